@@ -9,7 +9,7 @@ GOLANGCI   ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v
 ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 APIDIFF    ?= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
-.PHONY: all build etcd kubernetes release publish test test-kubernetes short bench catalogue lint api format clean
+.PHONY: all build etcd kubernetes release publish test test-kubernetes short bench catalogue versions lint api format clean
 
 all: build
 
@@ -72,6 +72,18 @@ catalogue: build
 	bin/firedrill run --all --repeat $(REPEAT) --runtime process --json --out bin/firedrill-runs >bin/process.json || [ $$? -lt 3 ]
 	bin/firedrill run --all --repeat $(REPEAT) --runtime container --json --out bin/firedrill-runs >bin/container.json || [ $$? -lt 3 ]
 	bin/firedrill catalogue --write scenarios/README.md bin/process.json bin/container.json
+
+# Every scenario on each of these releases, the upgrades from each to the next, and the table of scenarios/versions.md.
+VERSIONS ?= 3.5.36 3.6.17 3.7.4
+versions: build
+	set -e; old=; for version in $(VERSIONS); do \
+		$(MAKE) etcd VERSION=$$version >&2; new="--etcd-bin bin/etcd-$$version"; \
+		bin/firedrill run --all $$new --json --out bin/firedrill-runs || [ $$? -lt 3 ]; \
+		[ -z "$$old" ] || bin/firedrill run etcd-upgrade-member-lost etcd-upgrade-quorum-lost etcd-downgrade \
+			$$old $$new --json --out bin/firedrill-runs || [ $$? -lt 3 ]; \
+		old=$$new; \
+	done >bin/versions.json
+	bin/firedrill report versions --write scenarios/versions.md bin/versions.json
 
 lint: api
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml

@@ -113,6 +113,8 @@ type Evidence struct {
 	Caches        []CacheRecord `json:"caches"`
 	Login         *LoginRecord  `json:"login,omitempty"` // nil: the cluster has no authentication
 	Trials        []TrialRecord `json:"trials"`
+	// MemberWatches has a record for each etcd process that sent its watcher anything. Absent in evidence of older versions.
+	MemberWatches []MemberWatch `json:"member_watches,omitempty"`
 	// Kubernetes is nil if no control plane ran on the cluster, and in evidence of older versions.
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`
 	GameDay    *GameDayRecord    `json:"game_day,omitempty"` // nil: no people recovered it
@@ -239,6 +241,8 @@ type SiteHost struct {
 	PeerURL   string `json:"peer_url"`
 	ClientURL string `json:"client_url"`
 	Problem   string `json:"problem,omitempty"` // see EtcdState.Problem
+	// Impairments describes the faults of its network and its disk that are in force, "" if there are none.
+	Impairments string `json:"impairments,omitempty"`
 }
 
 // ListRecord is the result of a linearizable request for the member list, by a fresh client of all members. Without a

@@ -87,9 +87,14 @@ type InterruptionRecord struct {
 	Name  string        `json:"name,omitempty"` // of the step, or the command
 	After time.Duration `json:"after_ns,omitempty"`
 	Power bool          `json:"power,omitempty"`
-	At    time.Duration `json:"at_ns,omitempty"` // 0: the recovery ended before
-	Late  bool          `json:"late,omitempty"`  // the step had ended by itself before it could be stopped
+	At    time.Duration `json:"at_ns,omitempty"`    // 0: the recovery ended before
+	Again time.Duration `json:"again_ns,omitempty"` // when the second run began
+	Late  bool          `json:"late,omitempty"`     // the step had ended by itself before it could be stopped
 }
+
+// WritesLost is the outcome of the check data-still-there if what the recovery started from is intact, but the cluster serves
+// without writes that it acknowledged. A second restore does that to what clients wrote after the first.
+const WritesLost = "writes-lost"
 
 // DataCopy is a database file of etcd on a host, or a host on which none could be looked for.
 type DataCopy struct {

@@ -24,6 +24,9 @@ type MemberView struct {
 	// TimedOut: Error or ServeError is a time-out, although the member was asked repeatedly. It is set only in
 	// evidence, and absent in that of older versions.
 	TimedOut bool `json:"timed_out,omitempty"`
+
+	DBSize int64 `json:"db_size,omitempty"` // bytes of the database file
+	Quota  int64 `json:"quota,omitempty"`   // for that file; etcd 3.5 does not report it
 }
 
 // Membership prints the members and the cluster ID that the host reports, in order.
@@ -68,11 +71,16 @@ type MemberHash struct {
 // Dataset summarises the keys outside the traffic's prefix: preloaded, or the user's own. Digest covers key, value and
 // mod_revision of each, in byte order of the keys. Keys with a lease are left out, because they expire with it.
 type Dataset struct {
-	Keys   int64  `json:"keys"`
-	Bytes  int64  `json:"bytes"`
-	Digest string `json:"digest"`           // hexadecimal
-	Newest string `json:"newest,omitempty"` // the key that was changed last
+	Keys    int64  `json:"keys"`
+	Bytes   int64  `json:"bytes"`
+	Digest  string `json:"digest"`            // hexadecimal
+	Newest  string `json:"newest,omitempty"`  // the key that was changed last
+	Damaged string `json:"damaged,omitempty"` // a key below WitnessPrefix that has a wrong value
 }
+
+// WitnessPrefix is for keys that a fault writes in order to damage them. The true value of such a key is the rest of its
+// name in capitals, so a search for the value does not find the name.
+const WitnessPrefix = "/firedrill-witness/"
 
 // LeaseView is one lease as the cluster reports it.
 type LeaseView struct {

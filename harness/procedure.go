@@ -156,8 +156,11 @@ type PowerOn struct{}
 
 func (PowerOn) String() string { return "firedrill host on {{name}}" }
 
-// Do powers the host on.
+// Do powers the host on, unless it is on: a procedure may be started a second time.
 func (PowerOn) Do(ctx context.Context, _ Site, on Host, _ string) (Output, error) {
+	if _, err := on.Etcd(ctx); err == nil {
+		return Output{Stdout: on.Name() + " is on already\n"}, nil
+	}
 	begun := time.Now()
 	err := on.PowerOn(ctx)
 	return Output{Duration: time.Since(begun)}, err

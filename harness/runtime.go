@@ -35,4 +35,6 @@ type HostSpec struct {
 	Event func(HostEvent)
 	// Log receives etcd's own log as it is written. nil: it is dropped.
 	Log io.Writer
+	// Faultable are the parts that can be impaired. A runtime that cannot build them returns an error.
+	Faultable Faultable
 }

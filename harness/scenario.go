@@ -85,6 +85,9 @@ type ClusterSpec struct {
 	// operator's etcdctl (TLS.ClientCert) and the traffic. A client "app" logs in by name and password before the
 	// strike, and may only use keys below its own prefix.
 	Auth bool
+	// Room is by how many bytes the space quota exceeds what the data and the clients need until the strike; 0: the
+	// quota is etcd's own.
+	Room int64
 	// Files are on the hosts' disks from the start.
 	Files []HostFile
 }

@@ -37,6 +37,14 @@ func procedures() map[string]harness.Procedure {
 		"upgrade resumed":   recovery.UpgradeAfterLoss{Lost: "m3", Upgraded: []string{"m1"}},
 		"upgrade given up":  recovery.UpgradeRollback{Survivor: "m1"},
 		"downgrade":         recovery.Downgrade{},
+		"space quota":       recovery.FreeSpace{},
+		"corrupt member":    recovery.ReplaceCorrupt{Host: "m3"},
+		"minority":          recovery.ClearPartition{Minority: []string{"m3"}},
+		"no majority":       recovery.ClearPartition{},
+		"power cut":         recovery.AfterPowerCut{Damaged: "m3"},
+		"slow disk":         recovery.FasterDisk{Leader: "m3"},
+		"k3s":               recovery.K3sClusterReset{},
+		"openshift":         recovery.OpenShiftQuorumRestore{Survivor: "m1"},
 		"dcos, scaled up":   recovery.DcosScaleUp{To: 3},
 		"dcos, installed":   recovery.DcosReinstall{Failed: "m3"},
 		"dcos, all lost":    recovery.DcosRestore{From: recovery.DcosScenario("Scenario 4")},
@@ -139,7 +147,7 @@ func suited(p harness.Procedure) []int {
 		return []int{1}
 	case recovery.RancherDisaster:
 		return []int{3}
-	case recovery.RkeRestore:
+	case recovery.RkeRestore, recovery.FreeSpace:
 		return []int{1, 3, 5}
 	case recovery.TalosRecover:
 		if len(p.Survivors) == 0 {

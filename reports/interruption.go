@@ -30,11 +30,13 @@ type InterruptionOutcome string
 const (
 	NotSeen        InterruptionOutcome = "not-seen"
 	Converges      InterruptionOutcome = "converges"        // every promise held
+	NoDataYet      InterruptionOutcome = "no-data-yet"      // it does not converge, and there was no cluster that had data
 	DataStillThere InterruptionOutcome = "data-still-there" // the recovery has to be done in another way
+	WritesLost     InterruptionOutcome = harness.WritesLost
 	DataLost       InterruptionOutcome = "lost"
 )
 
-var outcomes = []InterruptionOutcome{NotSeen, Converges, DataStillThere, DataLost}
+var outcomes = []InterruptionOutcome{NotSeen, Converges, NoDataYet, DataStillThere, WritesLost, DataLost}
 
 // interruptionOf judges an interruption by the findings of the report.
 func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
@@ -59,15 +61,24 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 		i.Outcome = Converges
 		return i
 	}
+	if began, ok := ev.At(harness.TrafficBegan); !ok || began > was.At {
+		i.Outcome = NoDataYet
+	}
 	var why string
 	for _, f := range r.Findings {
 		switch {
+		case f.Outcome == harness.WritesLost:
+			i.Outcome, i.Data = WritesLost, f.Detail
+			why = "the cluster serves without writes that it acknowledged"
 		case f.Check == "data-still-there":
 			i.Outcome = map[harness.Verdict]InterruptionOutcome{harness.Held: DataStillThere, harness.Violated: DataLost, harness.Inconclusive: NotSeen}[f.Verdict]
 			i.Data = f.Detail
-		case f.Kind == harness.Promise && f.Verdict == harness.Violated && why == "":
+		case f.Kind == harness.Promise && f.Verdict == r.Verdict && why == "":
 			why = f.Detail
 		}
+	}
+	if r.Verdict == harness.Inconclusive { // it may have converged
+		i.Outcome = NotSeen
 	}
 	i.Detail, _, _ = strings.Cut(cmp.Or(secondRun(r.Procedure.Detail, was.Step), why), "\n") // the lines behind say what came before
 	i.Detail = logged.ReplaceAllString(i.Detail, "$1")
@@ -125,20 +136,28 @@ func (s InterruptedStep) Outcomes() []InterruptionOutcome {
 // CountInterrupted puts the interrupted drills of each procedure together. Of several drills with the same interruption the
 // worst outcome counts. Other drills are left out.
 func CountInterrupted(drills []Report) (all []Interrupted) {
+	var seen, unseen []Report
 	for _, r := range drills {
-		if r.Interruption == nil {
-			continue
+		switch {
+		case r.Interruption == nil:
+		case r.Interruption.Outcome == NotSeen:
+			unseen = append(unseen, r)
+		default:
+			seen = append(seen, r)
 		}
+	}
+	for _, r := range append(seen, unseen...) {
 		of := Interrupted{Scenario: r.Scenario, Runtime: r.Runtime, Etcd: r.EtcdVersion}
 		for _, s := range r.Steps {
 			of.Runbook = cmp.Or(of.Runbook, s.By)
 		}
 		at := slices.IndexFunc(all, func(i Interrupted) bool {
-			return i.Scenario == of.Scenario && i.Runbook == of.Runbook && i.Runtime == of.Runtime && i.Etcd == of.Etcd
+			return i.Scenario == of.Scenario && i.Runbook == of.Runbook && i.Runtime == of.Runtime && (i.Etcd == of.Etcd || i.Etcd == "" || of.Etcd == "")
 		})
 		if at < 0 {
 			at, all = len(all), append(all, of)
 		}
+		all[at].Etcd = cmp.Or(all[at].Etcd, of.Etcd) // a cluster that never served did not say its version
 		all[at].add(*r.Interruption)
 	}
 	return all
@@ -164,28 +183,43 @@ func (all *Interrupted) add(i Interruption) {
 	if slices.Index(outcomes, i.Outcome) >= slices.Index(outcomes, *cell) {
 		*cell = i.Outcome
 	}
+	if i.Outcome == NotSeen && *cell != NotSeen {
+		return // another drill saw it
+	}
 	why := i.Detail
 	if i.Outcome == DataLost || i.Outcome == NotSeen {
 		why = strings.Trim(i.Detail+"; "+i.Data, "; ")
 	}
+	why = incidental.ReplaceAllString(why, "$1")
 	if why != "" && !slices.Contains(s.Why, why) {
 		s.Why = append(s.Why, why)
 	}
 }
 
+// incidental is what differs between drills that fail for the same reason.
+var incidental = regexp.MustCompile(`, after \d+ attempts?|(wget: )Get "[^"]*": dial tcp \S+ `)
+
 // NoReturn says in words where the point of no return lies.
 func (all Interrupted) NoReturn() string {
-	has := func(s InterruptedStep, o InterruptionOutcome) bool { return slices.Contains(s.Outcomes(), o) }
-	lost := slices.IndexFunc(all.Steps, func(s InterruptedStep) bool { return has(s, DataLost) })
-	stuck := slices.IndexFunc(all.Steps, func(s InterruptedStep) bool { return has(s, DataStillThere) })
-	unseen := slices.ContainsFunc(all.Steps, func(s InterruptedStep) bool { return has(s, NotSeen) })
+	first := func(o InterruptionOutcome) string {
+		for _, s := range all.Steps {
+			if slices.Contains(s.Outcomes(), o) {
+				return s.named()
+			}
+		}
+		return ""
+	}
 	switch {
-	case lost >= 0:
-		return "The point of no return is step " + all.Steps[lost].named() + ": when the recovery was interrupted there and started again, the data were lost."
-	case unseen:
+	case first(DataLost) != "":
+		return "The point of no return is step " + first(DataLost) + ": when the recovery was interrupted there and started again, the data were lost."
+	case first(WritesLost) != "":
+		return "The point of no return is step " + first(WritesLost) + ": when the recovery was interrupted there and started again, acknowledged writes were lost. What it had started from was still there."
+	case first(NotSeen) != "":
 		return "No point of no return was found, but not every outcome was seen."
-	case stuck >= 0:
-		return "No point of no return was found: wherever the recovery did not converge, the data were still there. That begins with step " + all.Steps[stuck].named() + "."
+	case first(DataStillThere) != "":
+		return "No point of no return was found: wherever the recovery did not converge, the data were still there. That begins with step " + first(DataStillThere) + "."
+	case first(NoDataYet) != "":
+		return "Nothing can be lost, because the cluster has no data yet. The recovery first fails to converge at step " + first(NoDataYet) + "."
 	}
 	return "No point of no return was found: wherever the recovery was interrupted, it converged when it was started again."
 }

@@ -26,6 +26,19 @@ func TestWhatAnInterruptionDoes(t *testing.T) {
 			findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Violated}, {Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Held}},
 			want:     reports.DataStillThere, detail: "in the second run step 2 (take a snapshot) on m1 was not done; at last it printed: created temporary db file",
 		},
+		"a second restore undoes new writes": {
+			record:   harness.InterruptionRecord{Step: 2, At: time.Second},
+			findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Violated}, {Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Held, Outcome: harness.WritesLost}},
+			want:     reports.WritesLost, detail: "the cluster serves without writes that it acknowledged",
+		},
+		"an installation fails": {
+			record: harness.InterruptionRecord{Step: 2, At: time.Second}, findings: []harness.Finding{{Kind: harness.Promise, Verdict: harness.Violated, Detail: "no"}},
+			want: reports.NoDataYet, detail: "no",
+		},
+		"a promise could not be judged": {
+			record: harness.InterruptionRecord{Step: 2, At: time.Second}, findings: []harness.Finding{{Kind: harness.Promise, Detail: "busy"}, {Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Held}},
+			want: reports.NotSeen, detail: "busy",
+		},
 		"the data are gone": {
 			record: harness.InterruptionRecord{Step: 2, At: time.Second}, findings: []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Violated, Detail: "gone"}},
 			want: reports.DataLost,
@@ -52,5 +65,15 @@ func TestWhatAnInterruptionDoes(t *testing.T) {
 		if got.Outcome != c.want || got.Detail != c.detail {
 			t.Errorf("%s: %s: %q, want %s: %q", name, got.Outcome, got.Detail, c.want, c.detail)
 		}
+	}
+}
+
+func TestDrillsThatFailAlikeShareATableAndAReason(t *testing.T) {
+	all := reports.CountInterrupted([]reports.Report{
+		{Interruption: &reports.Interruption{Step: 1, Outcome: reports.NoDataYet, Detail: "late, after 6 attempts"}},
+		{EtcdVersion: "3.7.4", Interruption: &reports.Interruption{Step: 1, Power: true, Outcome: reports.NoDataYet, Detail: "late, after 1 attempt"}},
+	})
+	if len(all) != 1 || all[0].Etcd != "3.7.4" || len(all[0].Steps[0].Why) != 1 {
+		t.Errorf("%+v", all)
 	}
 }

@@ -32,5 +32,13 @@ func All() []harness.Scenario {
 		etcdSnapshotRestoreControllersStopped(),
 		etcdSnapshotRestoreAuth(),
 		etcdMemberReplace(),
+		etcdPartitionMinority(),
+		etcdPartitionMajority(),
+		etcdPowerCut(),
+		etcdSpaceQuota(),
+		etcdMemberCorrupt(),
+		etcdSlowDisk(),
+		k3sClusterReset(),
+		openShiftQuorumRestore(),
 	}
 }

@@ -30,7 +30,8 @@ type Control struct {
 
 // Controls returns every control, sabotaged procedures first.
 func Controls() []Control {
-	return slices.Concat(sabotaged(), carelessReplacements(), carelessInstall(), carelessDcos(), carelessLearners(), carelessSurvivors(), carelessRancher(), carelessRke(), carelessTalos(), doctored())
+	return slices.Concat(sabotaged(), carelessReplacements(), carelessInstall(), carelessDcos(), carelessLearners(), carelessSurvivors(), carelessRancher(), carelessRke(), carelessTalos(),
+		carelessPartitions(), carelessPowerCuts(), carelessQuotas(), carelessCorruptions(), carelessSlowDisks(), carelessK3s(), carelessOpenShift(), doctored())
 }
 
 func sabotaged() []Control {

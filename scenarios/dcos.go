@@ -29,6 +29,7 @@ func dcosInstallFailure() harness.Scenario {
 			check.ProcedureCompleted{},
 			check.MembersAre{Who: harness.Everyone},
 			check.ReplicasAgree{},
+			check.WatchersAgree{},
 			check.NoAlarms{},
 			check.EveryMemberServes{},
 			check.ServiceRestored{},

@@ -22,6 +22,7 @@ func doctored() []Control {
 	snapshot = withinPolicy(snapshot)
 	snapshot.Promises = append(snapshot.Promises, check.BackupsKept{})    // as where somebody recovers by hand
 	survivor.Promises = append(survivor.Promises, check.DataStillThere{}) // as where a recovery is interrupted
+	survivor.Premises = append(survivor.Premises, check.WritesSuffered{})
 	return []Control{
 		{Name: "write-dropped", Summary: "an acknowledged write is gone though later ones survived",
 			Scenario: survivor, Catches: "cut-at-survivor", Doctor: dropWrite},
@@ -37,6 +38,12 @@ func doctored() []Control {
 			Scenario: crash, Catches: "nothing-lost", Doctor: halveTransaction},
 		{Name: "answers-exchanged", Summary: "two writes were answered with each other's revision",
 			Scenario: crash, Catches: "linearizable", Doctor: exchangeAnswers},
+		{Name: "change-withheld", Summary: "the history has a change that no member sent to its watcher",
+			Scenario: replacement, Catches: "watchers-agree", Doctor: edit(func(ev *harness.Evidence) {
+				ev.Ledger = altered{Ledger: ev.Ledger, key: func(k *harness.KeyHistory) {
+					k.Replayed = append(k.Replayed, harness.WatchEvent{Key: k.Key, Delete: true, Revision: ev.Watcher.Last})
+				}}
+			})},
 		{Name: "new-write-lost", Summary: "the recovered cluster acknowledged a write and lost it",
 			Scenario: snapshot, Catches: "cut-at-snapshot", Doctor: dropNewWrite},
 		{Name: "dataset-altered", Summary: "the preloaded keys are not what they were",
@@ -56,6 +63,12 @@ func doctored() []Control {
 		{Name: "nobody-wrote", Summary: "no writer was acknowledged before the strike",
 			Scenario: survivor, Catches: "writes-were-acknowledged", Premise: true, Doctor: edit(func(ev *harness.Evidence) {
 				ev.Ledger = altered{Ledger: ev.Ledger, op: func(o *harness.Operation) bool { return o.Kind != harness.WriteOp }}
+			})},
+		{Name: "nobody-suffered", Summary: "no probe failed after the strike",
+			Scenario: survivor, Catches: "writes-suffered", Premise: true, Doctor: edit(func(ev *harness.Evidence) {
+				ev.Ledger = altered{Ledger: ev.Ledger, op: func(o *harness.Operation) bool {
+					return o.Return-o.Call < harness.GapThreshold && o.Outcome == harness.Acked
+				}}
 			})},
 		{Name: "nothing-crashed", Summary: "no etcd was seen to end",
 			Scenario: crash, Catches: "etcd-died", Premise: true, Doctor: edit(func(ev *harness.Evidence) { ev.Exits = nil })},

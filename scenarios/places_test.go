@@ -27,8 +27,9 @@ func TestMain(m *testing.M) {
 
 // place is a runtime to run on.
 type place struct {
-	name string
-	open func(context.Context) (harness.Runtime, error)
+	name     string
+	supports func(harness.Faultable) error
+	open     func(context.Context) (harness.Runtime, error)
 }
 
 // errNoEngine: containers cannot be had here.
@@ -36,8 +37,8 @@ var errNoEngine = errors.New("no Docker engine answers")
 
 func runtimes() []place {
 	return []place{
-		{"process", func(context.Context) (harness.Runtime, error) { return process.New(process.Options{}) }},
-		{"container", func(ctx context.Context) (harness.Runtime, error) {
+		{"process", process.Supports, func(context.Context) (harness.Runtime, error) { return process.New(process.Options{}) }},
+		{"container", container.Supports, func(ctx context.Context) (harness.Runtime, error) {
 			if !required.Is(required.Container) {
 				if _, err := container.Available(ctx); err != nil {
 					return nil, fmt.Errorf("%w: %w", errNoEngine, err)
@@ -59,6 +60,13 @@ func (p place) must(ctx context.Context) harness.Runtime {
 	}
 	Expect(err).NotTo(HaveOccurred())
 	return rt
+}
+
+// mustSupport skips a spec whose faults this machine cannot inject, unless they are required.
+func (p place) mustSupport(s harness.Scenario) {
+	if err := p.supports(harness.NeededBy(s.Break...)); err != nil && !required.Is(required.Faults) {
+		Skip(err.Error())
+	}
 }
 
 // mustFor opens the runtime for a benchmark, and skips it likewise.

@@ -17,6 +17,7 @@ func recovered(members check.MembersAre, idKept bool, data ...harness.Check) []h
 		check.Linearizable{},
 		check.DatasetIntact{},
 		check.ReplicasAgree{},
+		check.WatchersAgree{},
 		members,
 		check.ClusterID{Kept: idKept},
 		check.NoAlarms{},
@@ -37,6 +38,11 @@ func alone(promises []harness.Check) []harness.Check {
 // client waits for longer than an election takes.
 func quorumKept(members check.MembersAre) []harness.Check {
 	return recovered(members, true, check.NothingLost{}, check.NoOutageBeyondElection{}, check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{})
+}
+
+// nothingLost returns the promises where clients may wait, and the history stays whole.
+func nothingLost() []harness.Check {
+	return without(quorumKept(everyone), check.NoOutageBeyondElection{})
 }
 
 // historyHazards returns what may go wrong for clients if a recovery replaces history and does not tell them.

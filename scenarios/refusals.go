@@ -29,7 +29,7 @@ func Refusals() []harness.Scenario {
 	unsaved.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.AllBut("m1")}, check.WritesWereAcknowledged{}}
 	unsaved.Recover = careless{of: unsaved.Recover, slips: []slip{
 		rewrite("take a snapshot of the sole survivor", "snapshot save /root/", "snapshot save /no/such/directory/")}}
-	unsaved.Promises, unsaved.Hazards = []harness.Check{check.ProcedureRefused{Because: "no such file or directory"}, check.NothingChanged{}}, nil
+	unsaved.Promises, unsaved.Hazards = []harness.Check{check.ProcedureRefused{Because: "no such file or directory"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}, nil
 
 	return []harness.Scenario{full, restorable, unsaved}
 }

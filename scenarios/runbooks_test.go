@@ -39,6 +39,7 @@ const tearDown = 90 * time.Second
 func drillBy(ctx SpecContext, rt place, r runbooks.Runbook) (reports.Report, int) {
 	GinkgoHelper()
 	rt.must(ctx) // or skip
+	rt.mustSupport(named(r.Scenario))
 	dir := GinkgoT().TempDir()
 	file, err := r.Write(filepath.Join(dir, "runbooks"))
 	Expect(err).NotTo(HaveOccurred())

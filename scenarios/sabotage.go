@@ -118,3 +118,28 @@ func after(name string, extra harness.Step) slip {
 		return slices.Insert(steps, at+1, extra), nil
 	}
 }
+
+// until omits every step after this one: the work is taken to be done.
+func until(name string) slip {
+	return func(steps []harness.Step) ([]harness.Step, error) {
+		at, err := find(steps, name)
+		return steps[:at+1], err
+	}
+}
+
+// expel ends a procedure by removing the member of m3.
+func expel(steps []harness.Step) ([]harness.Step, error) {
+	through := harness.Hosts("m1")
+	return append(steps,
+		harness.Step{Name: "find the member to give up", On: through, Do: harness.Script("{{etcdctl name}} member list"),
+			Learns: []harness.Fact{{Name: "given up", Pattern: `(?m)^([0-9a-f]+), \w+, m3, `}}},
+		harness.Step{Name: "remove it", On: through, Await: true, Do: harness.Script(`{{etcdctl name}} member remove {{known "given up"}}`)},
+	), nil
+}
+
+// forceNewCluster makes a host's member the only one.
+func forceNewCluster(host string) harness.Step {
+	return harness.Step{Name: "force a new cluster", On: harness.Hosts(host), Replaces: true, Do: harness.Script(
+		"cat > /root/etcd.yaml <<'EOF'\n{{manifest name `force-new-cluster=true`}}EOF\nmv /root/etcd.yaml " + harness.ManifestPath +
+			"\nuntil {{etcdctl name}} endpoint health; do sleep 0.2; done")}
+}

@@ -217,6 +217,7 @@ func runOnce(ctx context.Context, rt place, s harness.Scenario, patience time.Du
 
 func runWith(ctx context.Context, rt place, s harness.Scenario, o drill.Options) reports.Report {
 	GinkgoHelper()
+	rt.mustSupport(s)
 	o.Seed, o.Out, o.PreloadKeys, o.Version = GinkgoRandomSeed(), GinkgoT().TempDir(), 200, "test"
 	o.Progress = func(e harness.Event) {
 		fmt.Fprintf(GinkgoWriter, "%8.3fs %-8s %-4s %s\n", e.At.Seconds(), e.Kind, e.Host, e.Text)

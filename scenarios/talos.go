@@ -93,7 +93,7 @@ func talosInitNode() harness.Scenario {
 	s.Summary = "as talos-recover-snapshot, with a node of type init: the procedure refuses before anything is wiped"
 	s.Labels = []string{"talos", "quorum-loss", "refusal"}
 	s.Given, s.Sized = withInitNode(s.Given), nil
-	s.Promises = []harness.Check{check.ProcedureRefused{Because: "nodes of type init cannot be recovered"}, check.NothingChanged{}}
+	s.Promises = []harness.Check{check.ProcedureRefused{Because: "nodes of type init cannot be recovered"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}
 	s.Hazards = nil // nobody serves in the end who could be asked
 	return s
 }

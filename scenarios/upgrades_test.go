@@ -28,7 +28,7 @@ var _ = Describe("upgrade", func() {
 		for _, tool := range []string{"etcd", "etcdctl", "etcdutl"} {
 			Expect(os.Symlink(this, filepath.Join(ours, tool))).To(Succeed())
 		}
-		versions := place{"process", func(context.Context) (harness.Runtime, error) {
+		versions := place{"process", process.Supports, func(context.Context) (harness.Runtime, error) {
 			return process.New(process.Options{EtcdBin: old, UpgradeTo: ours})
 		}}
 		all := scenarios.Upgrades()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -51,6 +52,9 @@ type etcdOf struct{ host, dir string }
 var onHost = regexp.MustCompile(`^(m[1-9][0-9]*)=(.*)$`)
 
 func (b etcdBin) parts() (parts []etcdOf) {
+	if _, err := os.Stat(string(b)); err == nil { // a comma may be part of its name
+		return []etcdOf{{dir: string(b)}}
+	}
 	for part := range strings.SplitSeq(string(b), ",") {
 		of := etcdOf{dir: part}
 		if m := onHost.FindStringSubmatch(part); m != nil {
@@ -61,15 +65,16 @@ func (b etcdBin) parts() (parts []etcdOf) {
 	return parts
 }
 
-// options returns the settings of the process runtime.
-func (b etcdBin) options() process.Options {
+// options returns the settings of the process runtime. Unless a scenario upgrades etcd, the last directory for all hosts
+// counts, as the last value of any flag does.
+func (b etcdBin) options(upgrade bool) process.Options {
 	on := map[string]string{}
 	o := process.Options{EtcdOn: &on}
 	for _, of := range b.parts() {
 		switch {
 		case of.host != "":
 			on[of.host] = of.dir
-		case o.EtcdBin == "":
+		case o.EtcdBin == "" || !upgrade:
 			o.EtcdBin = of.dir
 		default:
 			o.UpgradeTo = of.dir
@@ -79,14 +84,14 @@ func (b etcdBin) options() process.Options {
 }
 
 // fits returns an error if a scenario upgrades etcd and there are not two versions, one minor version apart, or if there
-// are two and it does not.
-func (b etcdBin) fits(sc harness.Scenario) error {
-	o := b.options()
+// are two for other scenarios of the command and it does not.
+func (b etcdBin) fits(sc harness.Scenario, upgrade bool) error {
+	o := b.options(upgrade)
 	switch {
 	case !sc.TwoVersions && o.UpgradeTo == "":
 		return nil
 	case !sc.TwoVersions:
-		return hint(fmt.Errorf("%s does not upgrade etcd, but --etcd-bin names two directories for all hosts", sc.Name), "--etcd-bin m2=%s is for m2 alone", o.UpgradeTo)
+		return hint(fmt.Errorf("%s does not upgrade etcd, but --etcd-bin names two directories for all hosts", sc.Name), "run the upgrades by a command of their own")
 	case o.UpgradeTo == "":
 		return hint(fmt.Errorf("%s needs two versions of etcd, the old one first", sc.Name),
 			"`make etcd VERSION=3.5.36` and `make etcd VERSION=3.6.17` build them; then: firedrill run %s --etcd-bin bin/etcd-3.5.36 --etcd-bin bin/etcd-3.6.17", sc.Name)

@@ -2,11 +2,16 @@ package main
 
 import (
 	"maps"
+	"os"
 	"strings"
 	"testing"
 )
 
 func TestEtcdBin(t *testing.T) {
+	comma := t.TempDir() + "/a,b"
+	if err := os.Mkdir(comma, 0o700); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
 		values []string
 		all    string
@@ -15,6 +20,8 @@ func TestEtcdBin(t *testing.T) {
 		says   string
 	}{
 		{values: nil},
+		{values: []string{comma}, all: comma},
+		{values: []string{"first", "last"}, all: "last"},
 		{values: []string{""}},
 		{values: []string{"bin/etcd-3.6.17"}, all: "bin/etcd-3.6.17"},
 		{values: []string{"old", "m2=new", "m10=/opt/new"}, all: "old", on: map[string]string{"m2": "new", "m10": "/opt/new"}},
@@ -38,7 +45,7 @@ func TestEtcdBin(t *testing.T) {
 			}
 			continue
 		}
-		if o := b.options(); err != nil || o.EtcdBin != c.all || o.UpgradeTo != c.to || !maps.Equal(*o.EtcdOn, c.on) {
+		if o := b.options(c.to != ""); err != nil || o.EtcdBin != c.all || o.UpgradeTo != c.to || !maps.Equal(*o.EtcdOn, c.on) {
 			t.Errorf("%q: %+v, %v", c.values, o, err)
 		}
 	}

@@ -35,7 +35,7 @@ type gameDayOrder struct {
 
 // notTheProcedures are the flags of gameday that do not apply to the comparison.
 var notTheProcedures = []string{
-	"surprise", "within", "quiet-least", "quiet-most", "listen", "no-comparison", "expect-members", "expect-cluster-id", "expect-loss",
+	"surprise", "within", "quiet-least", "quiet-most", "listen", "no-comparison", "faulty-network", "expect-members", "expect-cluster-id", "expect-loss",
 }
 
 func (a *app) gameDayCommand() *cobra.Command {
@@ -79,6 +79,8 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.Int64Var(&o.options.Seed, "seed", 0, "repeat the plan of an earlier game day, by its seed `n`: the scenario of --surprise and the moment of the strike (default: random)")
 	o.place.flags(c)
 	kubernetesFlags(f, &o.options)
+	faultyDisksFlag(f, &o.options)
+	f.BoolVar(&o.options.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
 	f.IntVar(&o.options.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
 	f.DurationVar(&o.options.Within, "within", 0, "`time` that the team has after the strike, without pauses (default 30m)")
 	f.DurationVar(&o.game.QuietLeast, "quiet-least", drill.QuietLeast, "shortest `time` before the strike")
@@ -105,7 +107,7 @@ func (a *app) leftOut() string {
 		}
 	}
 	return fmt.Sprintf("It never chooses\n%s,\nwhich breaks while the cluster is first created, or\n%s,\n"+
-		"which breaks in the same way as another scenario.", strings.Join(atBirth, ", "), strings.Join(verbatim, ", "))
+		"which breaks in the same way as another scenario. It chooses power cuts and slow disks only with --faulty-disks.", strings.Join(atBirth, ", "), strings.Join(verbatim, ", "))
 }
 
 // isVerbatim reports a variant that differs from its scenario only in the procedure.
@@ -116,10 +118,12 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOrder, args []string) (e
 	if least, most := o.game.QuietLeast, o.game.QuietMost; least < 0 || most < least {
 		return hint(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", most, least), "the strike comes between the two")
 	}
+	o.options.Faultable.Network = o.options.Faultable.Network && o.place.supports(ctx, harness.Faultable{Network: true}) == nil
 	sc, err := a.ofGameDay(o, args)
 	if err != nil {
 		return err
 	}
+	o.place.upgrade = sc.TwoVersions
 	team, own, err := o.jobs(sc)
 	if err != nil {
 		return err
@@ -172,7 +176,7 @@ func (a *app) ofGameDay(o gameDayOrder, args []string) (harness.Scenario, error)
 		return a.named(args[0])
 	}
 	fit := slices.DeleteFunc(a.scenarios(), func(sc harness.Scenario) bool {
-		if sc.AtBirth || isVerbatim(sc) {
+		if has := o.options.Faultable; sc.AtBirth || isVerbatim(sc) || has.With(harness.NeededBy(sc.Break...)) != has {
 			return true
 		}
 		team, own, err := o.jobs(sc)

@@ -25,7 +25,7 @@ func TestSurprise(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := int64(1); seed <= 300; seed++ {
 		var o gameDayOrder
-		o.surprise, o.options.Seed = true, seed
+		o.surprise, o.options.Seed, o.options.Faultable = true, seed, harness.Faultable{Network: true, Disk: true}
 		one, err := a.ofGameDay(o, nil)
 		if err != nil {
 			t.Fatal(err)

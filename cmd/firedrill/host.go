@@ -43,6 +43,9 @@ func (a *app) hostCommand() *cobra.Command {
 		a.verbCommand(bastion.On, "power a host on; it keeps its disk and its addresses", ""),
 		a.verbCommand(bastion.Off, "power a host off at once, as if its plug were pulled", ""),
 		a.verbCommand(bastion.Reboot, "power a host off and on", ""),
+		a.verbCommand(bastion.Heal, "repair the network and the disk of a host",
+			"End the faults of a host's network and disk, and print them. It stands for a repaired switch, or a larger or faster\n"+
+				"volume. A reboot ends none of these faults, and damaged data stay damaged."),
 		a.verbCommand(bastion.Certify, "make new certificates for a host",
 			"Make new certificates for a host, by the authority in the bundle at the path BUNDLE on that host."),
 	)

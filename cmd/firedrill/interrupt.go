@@ -3,7 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -48,7 +47,6 @@ func (o order) interrupted(jobs []job) error {
 
 func (j job) interrupted(at harness.Interruption) job {
 	j.options.Interrupt = at
-	j.options.Flags = append(slices.Clone(j.options.Flags), "--interrupt", at.String())
 	return j
 }
 
@@ -59,6 +57,10 @@ func (a *app) interruptEach(jobs []job, outcomes []render.Outcome) (each []job) 
 			a.say("%s is not interrupted, because it does not hold without that", o.Scenario)
 			continue
 		}
+		if o.Report.Procedure.Outcome == "refused" {
+			a.say("%s is not interrupted, because its procedure refuses before it changes anything", o.Scenario)
+			continue
+		}
 		for _, at := range interruptions(o.Report) {
 			j := jobs[i].interrupted(at)
 			if err := a.validate(j.scenario, j.options); err == nil { // no other action than a command on a host has a middle
@@ -66,6 +68,25 @@ func (a *app) interruptEach(jobs []job, outcomes []render.Outcome) (each []job) 
 			}
 		}
 	}
+	return batched(each)
+}
+
+// unseen returns the drills again whose outcome was not seen. A step that may have ended before it could be stopped is
+// stopped sooner.
+func unseen(jobs []job, outcomes []render.Outcome) (again []job) {
+	for i, o := range outcomes {
+		if was := o.Report.Interruption; was == nil || was.Outcome != reports.NotSeen {
+			continue
+		}
+		j := jobs[i]
+		j.options.Interrupt.After = (j.options.Interrupt.After / 4).Round(time.Millisecond)
+		again = append(again, j)
+	}
+	return batched(again)
+}
+
+// batched makes one batch of the jobs.
+func batched(each []job) []job {
 	batch := harness.Batch{ID: fmt.Sprintf("%08x", rand.Uint32()), Repeat: 1}
 	for _, j := range each {
 		batch.Scenarios = append(batch.Scenarios, j.scenario.Name)
@@ -152,55 +173,4 @@ func reportsOf(outcomes []render.Outcome) (all []reports.Report) {
 		}
 	}
 	return all
-}
-
-func (a *app) interruptionsCommand() *cobra.Command {
-	var asJSON bool
-	var output *output
-	var into string
-	c := &cobra.Command{
-		Use:   "interruptions FILE|DIR…",
-		Short: "say where a recovery must not be interrupted",
-		Long: "Put the drills of `run --interrupt` together, and say for each step what an interruption there does when the recovery\n" +
-			"is started again from the beginning:\n\n" +
-			"  converges         every promise holds\n" +
-			"  data still there  it has to be recovered in another way, and what the recovery started from is still there\n" +
-			"  LOST              neither: the point of no return was passed\n" +
-			"  not seen          the drill could not tell\n\n" +
-			"FILE holds the output of `run --json`; DIR is a run directory, or holds some; - is standard input.\n\n" +
-			"With --write, replace the text between the lines " + render.CatalogueBegin + " and\n" + render.CatalogueEnd + " of a file.",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return hint(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "firedrill run NAME --interrupt every-step --json >FILE makes one")
-			}
-			return nil
-		},
-		RunE: fromBuckets(func(c *cobra.Command, args []string) error {
-			files, err := storedFiles(args, "report.json")
-			if err != nil {
-				return err
-			}
-			drills, err := readDrills(c.InOrStdin(), files, func(reports.Report) error { return nil })
-			if err != nil {
-				return err
-			}
-			all := reports.CountInterrupted(drills)
-			switch {
-			case len(all) == 0:
-				return hint(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
-			case into != "":
-				return rewrite(into, render.InterruptionsMarkdown(all))
-			case asJSON:
-				return reports.NewEncoder(a.out).Encode(all)
-			case output.format == formatMarkdown:
-				_, err = io.WriteString(a.out, render.InterruptionsMarkdown(all))
-			default:
-				_, err = io.WriteString(a.out, a.style.Interruptions(all))
-			}
-			return err
-		}),
-	}
-	output = a.outputFlags(c, &asJSON, formatJSON, formatYAML, formatMarkdown)
-	c.Flags().StringVar(&into, "write", "", "replace the section between the markers of this `file`")
-	return c
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 )
@@ -46,15 +45,4 @@ func (a *app) withoutKubernetes(o drill.Options) error {
 		}
 	}
 	return nil
-}
-
-// ableToRun leaves out scenarios on whose cluster no control plane can run before the strike.
-func (a *app) ableToRun(chosen []harness.Scenario, o drill.Options) []harness.Scenario {
-	return slices.DeleteFunc(chosen, func(sc harness.Scenario) bool {
-		if o.Kubernetes && sc.AtBirth {
-			a.say("%s is left out: its cluster is struck while it is first created, before Kubernetes can run on it", sc.Name)
-			return true
-		}
-		return false
-	})
 }

@@ -113,6 +113,13 @@ func (a *app) measured(report reports.Report) error {
 		return unknown("scenario", report.Scenario, all, "firedrill list shows them all")
 	case !slices.Contains(measuredOn, report.Runtime):
 		return unknown("runtime", report.Runtime, measuredOn, "a report's runtime is process or container")
+	}
+	return wholeProcedure(report)
+}
+
+// wholeProcedure returns an error if a step was skipped, or the recovery was interrupted.
+func wholeProcedure(report reports.Report) error {
+	switch {
 	case len(report.Skipped) > 0:
 		return hint(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]), "the catalogue has figures of whole procedures")
 	case report.Interruption != nil:

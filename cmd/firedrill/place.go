@@ -24,6 +24,7 @@ type place struct {
 	runtime string // auto, process, container, kubernetes
 	image   string
 	etcdBin string // see etcdBin
+	upgrade bool   // a scenario upgrades etcd
 	pods    pods.Options
 	typed   *pflag.FlagSet // all of the command's
 }
@@ -74,7 +75,7 @@ func newRuntime(ctx context.Context, p place) (rt harness.Runtime, why string, e
 	case "kubernetes":
 		rt, err = pods.New(ctx, p.podOptions())
 	default:
-		rt, err = process.New(etcdBin(p.etcdBin).options())
+		rt, err = process.New(etcdBin(p.etcdBin).options(p.upgrade))
 	}
 	if err != nil && why != "" {
 		err = fmt.Errorf("use the %s runtime (%s): %w", name, why, err)

@@ -16,7 +16,7 @@ import (
 )
 
 func (a *app) reportCommand() *cobra.Command {
-	return group(&cobra.Command{Use: "report", Short: "compare stored reports, and put them together"}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), a.interruptionsCommand())
+	return group(&cobra.Command{Use: "report", Short: "compare stored reports, and put them together"}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), interruptionsCommand.of(a), versionsCommand.of(a))
 }
 
 func (a *app) trendCommand() *cobra.Command {

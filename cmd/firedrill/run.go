@@ -69,6 +69,7 @@ func (a *app) runCommand() *cobra.Command {
 	f.StringVar(&o.label, "label", "", "run the scenarios with this `label`")
 	o.place.flags(c)
 	kubernetesFlags(f, &o.options)
+	faultyDisksFlag(f, &o.options)
 	f.StringArrayVar(&o.options.EtcdArgs, "etcd-arg", nil, "a server `flag` for every member, --name=value; may be repeated")
 	f.IntVar(&o.options.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
 	f.IntVar(&o.options.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
@@ -133,7 +134,11 @@ func typed(flags *pflag.FlagSet, but ...string) []string {
 
 // rerun returns the flags of the command that runs this drill again.
 func (j job) rerun(runtime string) []string {
-	return append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.options.Seed, 10)}, j.options.Flags...)
+	flags := append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.options.Seed, 10)}, j.options.Flags...)
+	if at := j.options.Interrupt; at.Step > 0 {
+		flags = append(flags, "--interrupt", at.String())
+	}
+	return flags
 }
 
 // quoted returns a word as a POSIX shell reads it back.
@@ -147,7 +152,7 @@ func quoted(word string) string {
 
 // order runs what was asked for, or refuses before anything is started.
 func (a *app) order(ctx context.Context, o order, args []string) error {
-	chosen, err := a.choose(o, args)
+	chosen, err := a.choose(ctx, o, args)
 	if err != nil {
 		return err
 	}
@@ -162,6 +167,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	if chosen, err = o.own.instead(chosen); err != nil {
 		return err
 	}
+	o.place.upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
 	jobs, err := o.shard.choose(o.jobs(chosen))
 	if err != nil {
 		return err
@@ -188,7 +194,9 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	outcomes := f.run(ctx, jobs)
 	if o.interrupt == everyStep && ctx.Err() == nil {
 		each := a.interruptEach(jobs, outcomes)
-		jobs, outcomes = append(jobs, each...), append(outcomes, f.run(ctx, each)...)
+		first := f.run(ctx, each)
+		again := unseen(each, first)
+		jobs, outcomes = slices.Concat(jobs, each, again), slices.Concat(outcomes, first, f.run(ctx, again))
 	}
 	if len(outcomes) > 1 && !o.json {
 		f.write("\n"+a.style.Table(outcomes), false)
@@ -218,6 +226,13 @@ func (a *app) ready(ctx context.Context, o order, jobs []job) (harness.Runtime, 
 	if err := a.refuse(o, jobs); err != nil {
 		return nil, err
 	}
+	parts := o.options.Faultable
+	for _, j := range jobs {
+		parts = parts.With(harness.NeededBy(j.scenario.Break...))
+	}
+	if err := o.place.supports(ctx, parts); err != nil {
+		return nil, err
+	}
 	if err := o.papers.possible(); err != nil {
 		return nil, err
 	}
@@ -242,14 +257,17 @@ func (a *app) chosen(ctx context.Context, p place) (harness.Runtime, error) {
 	return rt, err
 }
 
-func (a *app) choose(o order, args []string) ([]harness.Scenario, error) {
+func (a *app) choose(ctx context.Context, o order, args []string) ([]harness.Scenario, error) {
 	ways := []bool{len(args) > 0, o.all, o.label != ""}
 	if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
 		return nil, hint(errors.New("run takes either names of scenarios, or --all, or --label"), "firedrill list shows the scenarios")
 	}
 	if o.all || o.label != "" {
 		chosen, err := labelled(a.scenarios(), o.label)
-		return a.ableToRun(chosen, o.options), err
+		if chosen = a.ableToRun(ctx, chosen, o); err == nil && len(chosen) == 0 {
+			err = hint(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
+		}
+		return chosen, err
 	}
 	var chosen []harness.Scenario
 	for _, name := range args {
@@ -304,7 +322,7 @@ func (a *app) refuse(o order, jobs []job) error {
 		return hint(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
 	}
 	for _, j := range jobs {
-		if err := etcdBin(o.place.etcdBin).fits(j.scenario); err != nil {
+		if err := etcdBin(o.place.etcdBin).fits(j.scenario, o.place.upgrade); err != nil {
 			return err
 		}
 		err := a.validate(j.scenario, j.options)

@@ -179,6 +179,11 @@ func (a *Agent) answer(ctx context.Context, stream *yamux.Stream) {
 func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code int, err error) {
 	switch req.Verb {
 	case verbRun, verbExec, verbUpload, verbUploadTree:
+		select {
+		case <-a.supervisor.up: // or a manifest that is written now would count as one that the host came up with
+		case <-ctx.Done():
+			return 0, context.Cause(ctx)
+		}
 		a.writers.Add(1)
 		defer func() { a.supervisor.lookNow(ctx, a.writers.Add(-1) == 0) }()
 	}
@@ -195,6 +200,8 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 		err = readFile(req.Path, s.Out)
 	case verbDownloadTree:
 		err = zipTree(ctx, req.Path, s.Out)
+	case verbConditions:
+		err = a.supervisor.faultable.apply(*req.Conditions)
 	case verbSignal:
 		err = a.supervisor.signal(ctx, syscall.Signal(req.Signal))
 	case verbEtcd:

@@ -54,8 +54,8 @@ type usageError string
 
 func (e usageError) Error() string { return string(e) }
 
-// commands are available to scripts on every host, whatever its image holds. So are kill, pidof
-// and sh, which need the script that calls them.
+// commands are available to scripts on every host, whatever its image holds. So are kill, pidof,
+// sh and sync, which need the script that calls them.
 // u-root's are taken where their exit status can be trusted. Its cp, find, ls,
 // mkdir, mv and rm are not: they end with 0 when a file could not be copied,
 // found, listed, made or removed, and mv cannot move between file systems. Its
@@ -82,11 +82,12 @@ func init() { // not a registry: xargs runs commands, so the map refers to itsel
 		"sha256sum": checksum,
 		"shasum":    borrowed(shasum.New),
 		"sleep":     sleep,
-		"sync":      syncDisk,
 		"tar":       tarFiles,
 		"touch":     borrowed(touch.New),
 		"wget":      getURL,
 		"xargs":     eachArgs,
+
+		"firedrill-damage": damageFile,
 	}
 }
 

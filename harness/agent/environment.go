@@ -22,7 +22,7 @@ const searchPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 func hostEnv() []string {
 	env := slices.DeleteFunc(os.Environ(), func(e string) bool {
 		name, _, _ := strings.Cut(e, "=")
-		return slices.Contains([]string{"HOME", "PATH", "PWD", "OLDPWD", "ETCDCTL_API"}, name)
+		return slices.Contains([]string{"HOME", "PATH", "PWD", "OLDPWD", "ETCDCTL_API", faultableVariable}, name)
 	})
 	return append(env, "HOME=/root", "PATH="+strings.Join(searchDirs(), ":"))
 }

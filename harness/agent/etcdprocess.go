@@ -90,14 +90,20 @@ func (s *supervisor) startEtcd(wanted pod) (*etcdProcess, error) {
 		return nil, err
 	}
 	args, env := wanted.command()
+	closePorts := s.faultable.forward(args, env)
 	cmd := &exec.Cmd{Path: program, Args: args, Dir: wanted.dir, Env: append(hostEnv(), env...), Stdin: in, Stdout: theirs, Stderr: theirs}
 	p, err := start(s.parent, cmd)
 	_ = theirs.Close()
 	if err != nil {
+		closePorts()
 		return nil, errors.Join(err, out.Close())
 	}
 	run := &etcdProcess{process: p, pod: wanted, began: time.Now()}
-	go func() { s.ended <- s.follow(run, out) }()
+	go func() {
+		end := s.follow(run, out)
+		closePorts()
+		s.ended <- end
+	}()
 	return run, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -25,8 +26,10 @@ var errReleased = errors.New("the session to the host was released")
 // harness.ErrHostGone, and harness.ErrAgentLost when the session ended by
 // itself, until the host is powered off and on again.
 type Host struct {
-	spec  harness.HostSpec
-	power Power
+	spec      harness.HostSpec
+	power     Power
+	fullUntil atomic.Int64 // see IsFull; in Unix seconds
+	rack      *impairments // nil: it has no faultable parts
 
 	switching sync.Mutex // held while power changes
 	telling   sync.Mutex // held while an event is delivered
@@ -49,6 +52,11 @@ func NewHost(ctx context.Context, spec harness.HostSpec, power Power) (*Host, er
 	h := &Host{spec: spec, power: power, down: harness.ErrHostOff, changed: make(chan struct{})}
 	if err := h.PowerOn(ctx); err != nil {
 		return nil, err
+	}
+	if spec.Faultable != (harness.Faultable{}) {
+		if err := h.send(ctx, &conditions{Parts: spec.Faultable}); err != nil {
+			return nil, errors.Join(err, h.PowerOff(context.WithoutCancel(ctx)))
+		}
 	}
 	return h, nil
 }
@@ -103,6 +111,13 @@ func (h *Host) PowerOn(ctx context.Context) error {
 		defer close(lost)
 		h.surely(func() { h.guard(l) })
 	}()
+	if h.rack == nil {
+		return nil
+	}
+	if err := h.rack.change(ctx, func() {}); err != nil {
+		_ = l.mux.Close() // an agent without its conditions runs nothing, and etcd must not be blamed for that
+		return fmt.Errorf("%w: %w", harness.ErrAgentLost, err)
+	}
 	return nil
 }
 

@@ -21,6 +21,8 @@ type Hosts[P any] struct {
 	mu     sync.Mutex
 	closed bool
 	slots  map[string]*slot[P]
+
+	impairments impairments
 }
 
 // slot is where a host stands. Its mutex is held while a host is put there.
@@ -64,6 +66,12 @@ func (r *Hosts[P]) provision(ctx context.Context, name string, find func(int) (P
 	host, err := build(s.place)
 	if err != nil {
 		return nil, err
+	}
+	if host.spec.Faultable != (harness.Faultable{}) {
+		host.rack = &r.impairments
+		if err := host.Heal(ctx); err != nil { // the others learn its address, and it learns their faults
+			return nil, errors.Join(err, host.Destroy(context.WithoutCancel(ctx)))
+		}
 	}
 	s.host = host
 	return host, nil

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -176,6 +177,7 @@ func dial(path string) (conn *net.UnixConn, err error) {
 //	firedrill agent stdio HOST         one session on the standard streams
 //	firedrill agent socket PATH HOST   sessions through a Unix socket
 //	firedrill agent attach PATH        relay the standard streams to that socket
+//	firedrill agent disk DIR           the file system of a disk that can fail
 //
 // SIGTERM and SIGINT stop etcd in order and then the agent.
 func Main(args []string) (status int, ran bool) {
@@ -190,6 +192,8 @@ func Main(args []string) (status int, ran bool) {
 		err = RunOnStdio(ctx, ServeOptions{Host: rest[0]})
 	case mode == "socket" && len(rest) == 2:
 		err = RunOnSocket(ctx, rest[0], ServeOptions{Host: rest[1]})
+	case mode == "disk" && len(rest) == 1:
+		err = disk.Serve(rest[0], os.Stdin, os.Stdout)
 	case mode == "attach" && len(rest) == 1:
 		err = Attach(rest[0])
 	default:

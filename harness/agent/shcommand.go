@@ -120,7 +120,7 @@ func (s *script) shell(ctx context.Context, c call) error {
 		}
 		main = func(ctx context.Context, r *interp.Runner) error { return r.Run(ctx, file) }
 	}
-	nested := &script{parent: s.parent, board: s.board, signal: s.signal, depth: s.depth + 1, jobs: s.jobs, command: s.command}
+	nested := &script{parent: s.parent, board: s.board, signal: s.signal, sync: s.sync, depth: s.depth + 1, jobs: s.jobs, command: s.command}
 	code := nested.run(ctx, setting{
 		dir: hc.Dir, env: expand.ListEnviron(exported(hc.Env)...), args: slices.Concat(inv.options, []string{"--"}, inv.params),
 		stdin: stdin, stdout: hc.Stdout, stderr: hc.Stderr,

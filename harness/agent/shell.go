@@ -36,7 +36,8 @@ type script struct {
 	parent *Parent
 	board  *board
 	signal func(context.Context, syscall.Signal) error // sends one to etcd
-	depth  int                                         // how many scripts called sh for this one to run
+	sync   command
+	depth  int // how many scripts called sh for this one to run
 	// jobs takes what is left running in the background; nil: that is ended with the script.
 	jobs    *jobs
 	command string // what somebody typed, for jobs
@@ -71,7 +72,7 @@ func newParser() *syntax.Parser { return syntax.NewParser(syntax.Variant(syntax.
 // run runs a script or a command in "/". A script ends with its main line: what it left
 // running in the background is killed then, as everything is when ctx ends first.
 func (a *Agent) run(ctx context.Context, req request, s harness.Streams) (code int) {
-	sh, file := &script{parent: a.parent, board: a.board, signal: a.supervisor.signal}, words()
+	sh, file := &script{parent: a.parent, board: a.board, signal: a.supervisor.signal, sync: a.supervisor.faultable.sync}, words()
 	if req.Verb == verbExec {
 		sh.jobs, sh.command = a.jobs, strings.Join(req.Argv, " ")
 	} else {
@@ -173,6 +174,8 @@ func (s *script) exec(ctx context.Context, args []string) error {
 		return s.inside(ctx, s.kill, args)
 	case "pidof":
 		return s.inside(ctx, s.pidOf, args)
+	case "sync":
+		return s.inside(ctx, s.sync, args)
 	case "sh":
 		return s.inside(ctx, s.shell, args)
 	}

@@ -29,14 +29,16 @@ const (
 // supervisor is to etcd what a kubelet is to a static pod. All its fields
 // belong to the goroutine in run.
 type supervisor struct {
-	opt    ServeOptions
-	board  *board
-	log    *etcdLog
-	parent *Parent
+	opt       ServeOptions
+	board     *board
+	log       *etcdLog
+	parent    *Parent
+	faultable *faultable
 
 	dir   string        // of manifests
 	looks chan look     // asks for a look at the manifest now
 	acts  chan act      // asks for the process, to signal it
+	up    chan struct{} // closed when it has seen what the host came up with
 	over  chan struct{} // closed when run has returned
 
 	tick    *time.Timer    // until the next look at the manifests
@@ -71,8 +73,8 @@ type act func(*etcdProcess)
 
 func newSupervisor(opt ServeOptions, b *board, l *etcdLog, p *Parent) *supervisor {
 	return &supervisor{
-		opt: opt, board: b, log: l, parent: p, dir: path.Dir(harness.ManifestPath),
-		looks: make(chan look), acts: make(chan act), ended: make(chan ending), over: make(chan struct{}),
+		opt: opt, board: b, log: l, parent: p, faultable: newFaultable(p), dir: path.Dir(harness.ManifestPath),
+		looks: make(chan look), acts: make(chan act), ended: make(chan ending), up: make(chan struct{}), over: make(chan struct{}),
 		tick: stoppedTimer(), grace: stoppedTimer(), backOff: stoppedTimer(), listing: stoppedTimer(),
 	}
 }
@@ -95,7 +97,13 @@ func (s *supervisor) run(ctx, power context.Context) {
 	defer s.grace.Stop()
 	defer s.listing.Stop()
 
-	s.firstLook()
+	select {
+	case <-s.faultable.ready:
+		s.firstLook()
+	case <-ctx.Done():
+	case <-power.Done():
+	}
+	close(s.up)
 	live, powered := ctx.Done(), power.Done()
 	ticks := s.tick.C
 	for {

@@ -41,6 +41,7 @@ const (
 	verbSignal       verb = "signal"
 	verbEtcd         verb = "etcd"  // outputs news, as JSON
 	verbWatch        verb = "watch" // news as JSON, one after another
+	verbConditions   verb = "conditions"
 	verbLog          verb = "log"
 )
 
@@ -58,6 +59,8 @@ type request struct {
 	Path   string      `json:"path,omitempty"`
 	Mode   fs.FileMode `json:"mode,omitempty"` // permission bits
 	Signal int         `json:"signal,omitempty"`
+
+	Conditions *conditions `json:"conditions,omitempty"`
 }
 
 func (r request) send(w io.Writer) error {

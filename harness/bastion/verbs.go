@@ -77,6 +77,8 @@ const (
 	Off = "off"
 	// Reboot is `reboot NAME`: powers a host off and on.
 	Reboot = "reboot"
+	// Heal is `heal NAME`: repairs the network and the disk of a host, and prints what was wrong.
+	Heal = "heal"
 	// Certify is `certify NAME BUNDLE`: makes new certificates for the host, by the authority in
 	// the bundle at the path BUNDLE on the host.
 	Certify = "certify"
@@ -158,6 +160,7 @@ var signatures = []Signature{
 	{Verb: On, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
 	{Verb: Off, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
 	{Verb: Reboot, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
+	{Verb: Heal, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
 	{Verb: Certify, Args: "NAME BUNDLE", Least: 2, Most: 2, Hosts: 1},
 	{Verb: Announce, Args: "NAME…", Least: 1, Most: many, Hosts: many},
 	{Verb: RestartComponents},

@@ -34,14 +34,20 @@ func (DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	} else {
 		result, least = copyStillThere(ev)
 	}
-	if result.Verdict == harness.Held || least == 0 {
-		return result
-	}
 	if !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }) {
 		return result
 	}
-	cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
-	if cut.Verdict == harness.Held && cut.Loss != nil && (cut.Loss.Cut == 0 || cut.Loss.Cut >= least) {
+	if least == 0 { // as when all hosts were off
+		if (NothingLost{}).Judge(ev).Verdict == harness.Held {
+			return held("the cluster serves every acknowledged write")
+		}
+		return result
+	}
+	switch cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} }); {
+	case result.Verdict == harness.Held && cut.Verdict == harness.Violated:
+		result.Outcome = harness.WritesLost
+		result.Detail += ", but the cluster serves without writes that it acknowledged"
+	case result.Verdict != harness.Held && cut.Verdict == harness.Held && cut.Loss != nil && (cut.Loss.Cut == 0 || cut.Loss.Cut >= least):
 		return held("the cluster serves the data")
 	}
 	return result

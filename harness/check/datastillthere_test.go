@@ -33,9 +33,12 @@ var stillThereCases = []judged{
 	{stillThere, "a host is off", withoutService(harness.DataCopy{Host: "m1", Error: "the host is powered off"}), harness.Inconclusive},
 	{stillThere, "nobody looked in the end", all(withoutService(), func(ev *harness.Evidence, _ *book) { ev.CopiesAfter = nil }), harness.Inconclusive},
 	{stillThere, "no member answered after the strike", all(withoutService(), func(ev *harness.Evidence, _ *book) { ev.Survivors = nil }), harness.Inconclusive},
+	{stillThere, "none answered, and the cluster serves everything", func(ev *harness.Evidence, _ *book) { ev.Survivors = nil }, harness.Held},
+	{stillThere, "none answered, and the cluster lacks a write", func(ev *harness.Evidence, b *book) { ev.Survivors = nil; delete(b.final, "g2/probe/k0") }, harness.Inconclusive},
 	{stillThere, "the backup that was fetched is there", all(withoutService(), restoring), harness.Held},
 	{stillThere, "the backup that was fetched is gone", all(withoutService(), restoring, inTheEnd(vanished)), harness.Violated},
 	{stillThere, "the backup that was fetched cannot be looked at", all(withoutService(), restoring, inTheEnd(untold)), harness.Inconclusive},
 	{stillThere, "the backup is gone, and the cluster serves", all(restoring, inTheEnd(vanished)), harness.Held},
+	{stillThere, "the backup was restored a second time", all(restoring, func(_ *harness.Evidence, b *book) { delete(b.final, "g2/probe/k0") }), harness.Held},
 	{stillThere, "the procedure never began", without(harness.ProcedureBegan), harness.Inconclusive},
 }

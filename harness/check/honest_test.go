@@ -13,11 +13,12 @@ import (
 
 // book is a ledger in memory. Its errors end its iterators at the last record.
 type book struct {
-	ops     []harness.Operation
-	seen    []harness.WatchEvent
-	final   map[string]*harness.KeyState
-	opsErr  error
-	keysErr error
+	ops      []harness.Operation
+	seen     []harness.WatchEvent
+	replayed []harness.WatchEvent
+	final    map[string]*harness.KeyState
+	opsErr   error
+	keysErr  error
 }
 
 func (b *book) Operations() iter.Seq2[harness.Operation, error] {
@@ -54,6 +55,11 @@ func (b *book) Keys() iter.Seq2[harness.KeyHistory, error] {
 			for _, e := range b.seen {
 				if e.Key == key {
 					h.Seen = append(h.Seen, e)
+				}
+			}
+			for _, e := range b.replayed {
+				if e.Key == key {
+					h.Replayed = append(h.Replayed, e)
 				}
 			}
 			if !yield(h, nil) {
@@ -244,6 +250,8 @@ func honestChecks() []harness.Check {
 	checks := check.All()
 	for i, c := range checks {
 		switch c.(type) {
+		case check.Linearizable:
+			checks[i] = check.Linearizable{UntilOutage: true}
 		case check.EtcdDied:
 			checks[i] = check.EtcdDied{Who: harness.Everyone}
 		case check.FailedToStart:

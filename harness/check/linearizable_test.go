@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +14,20 @@ import (
 
 var linearizableCases = []judged{
 	{check.Linearizable{}, "everything has its place", nothing, harness.Held},
+	{check.Linearizable{UntilOutage: true}, "nothing can be read after the outage", unread, harness.Held},
+	{check.Linearizable{UntilOutage: true}, "a revision was handed out twice before the outage", all(unread, func(_ *harness.Evidence, b *book) {
+		b.ops[20].Revision--
+	}), harness.Violated},
+	{check.Linearizable{}, "many serializable reads come before a revision that was handed out twice", func(_ *harness.Evidence, b *book) {
+		for revision := range int64(40) {
+			b.add(readOfNothing(3+revision, time.Second, true))
+		}
+		b.ops[60].Revision--
+	}, harness.Violated},
+	{check.Linearizable{}, "reads of one revision are recorded out of order", func(_ *harness.Evidence, b *book) {
+		b.add(readOfNothing(lastOld, 1990*time.Millisecond, false))
+		b.add(readOfNothing(lastOld, 1950*time.Millisecond, false))
+	}, harness.Held},
 	{check.Linearizable{}, "in one history too", func(ev *harness.Evidence, b *book) {
 		inPlace(ev, b)
 		ev.Replay.From = 2
@@ -140,5 +155,20 @@ func TestFalsifiedHistoriesHaveNoOrder(t *testing.T) {
 		if done == 0 {
 			t.Errorf("%s: nothing was falsified, so nothing was shown", name)
 		}
+	}
+}
+
+// unread is a drill whose cluster stops to answer at the strike, and cannot be read in the end.
+func unread(ev *harness.Evidence, b *book) {
+	inPlace(ev, b)
+	b.add(harness.Operation{Call: struckAt, Effects: []harness.Effect{{Key: "g1/probe/k0"}}})
+	b.keysErr = errors.New("there is no dump")
+}
+
+// readOfNothing is a read of a key that nobody writes.
+func readOfNothing(revision int64, at time.Duration, serializable bool) harness.Operation {
+	return harness.Operation{
+		Client: "reader", Kind: harness.ReadOp, Call: at, Return: at + time.Millisecond, Outcome: harness.Acked, Revision: revision, ClusterID: bornID,
+		Read: &harness.Read{Key: "none", Serializable: serializable},
 	}
 }

@@ -28,6 +28,7 @@ type linearization struct {
 	ev *harness.Evidence
 	h  *histories
 	*unanswered
+	untilOutage bool // nothing is judged beyond the cut
 
 	values     values // of every key, as the operations so far left them
 	kept       values // the same at the cut; nil: it has not been reached
@@ -46,6 +47,9 @@ type linearization struct {
 
 // judge ends at the first part that has no order. An error says why the ledger cannot be judged.
 func (l *linearization) judge() (err error) {
+	if l.untilOutage {
+		return l.judgeUntilOutage()
+	}
 	cut := int64(math.MaxInt64)
 	if l.h.replaced {
 		c, err := findCut(l.ev, l.h, interval{0, math.MaxInt64})
@@ -77,6 +81,30 @@ func (l *linearization) judge() (err error) {
 		}
 	}
 	return l.found()
+}
+
+// judgeUntilOutage judges the revisions that were acknowledged before the first write of unknown outcome was sent. No such
+// write can have one of them, so the cluster need not be asked what became of it.
+func (l *linearization) judgeUntilOutage() error {
+	outage := time.Duration(math.MaxInt64)
+	for o, err := range l.ev.Ledger.Operations() {
+		if err != nil {
+			return fmt.Errorf("the ledger cannot be read: %w", err)
+		}
+		if o.Outcome == harness.Unknown && len(o.Effects) > 0 {
+			outage = min(outage, o.Call)
+		}
+	}
+	l.unanswered, l.values = &unanswered{ev: l.ev, h: l.h}, values{}
+	for o, err := range l.ev.Ledger.Operations() {
+		if err != nil {
+			return fmt.Errorf("the ledger cannot be read: %w", err)
+		}
+		if o.Outcome == harness.Acked && o.Return < outage {
+			l.cut = max(l.cut, o.Revision)
+		}
+	}
+	return l.history(old)
 }
 
 // keptUpTo returns the last revision of the old history that the new one begins with. Where several explain what was found,
@@ -154,6 +182,9 @@ func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) 
 	slices.SortStableFunc(waiting, func(a, b modelOp) int {
 		if a.revision == b.revision && a.changes != b.changes {
 			return map[bool]int{true: -1, false: 1}[a.changes] // reads and failed compares see the state after the change
+		}
+		if a.revision == b.revision && !a.changes {
+			return cmp.Compare(a.SentAt(), b.SentAt()) // this order agrees with the times: see readsInTurn
 		}
 		return cmp.Compare(a.revision, b.revision)
 	})
@@ -280,6 +311,8 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 			}
 			t := modelOp{Operation: o, revision: o.Revision, changes: o.Effective, back: o.Return}
 			switch at := l.took[o.ID].in(e); {
+			case l.untilOutage && o.Revision > l.cut:
+				continue
 			case o.Outcome == harness.Unknown && at > 0:
 				t.revision, t.changes, t.back = at, true, math.MaxInt64
 			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || l.h.replaced && e == old && born != 0 && o.ClusterID != born:

@@ -16,8 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// mostSteps is how often the model may be asked about one part: some seconds, and some hundred megabytes.
-const mostSteps = 1 << 20
+// mostSteps is how often the model may be asked about one part, beside once for each operation. It bounds time and memory.
+const mostSteps = 1 << 16
 
 // orderBits is room for 1,048,576 operations in a part, and for parts of two hours.
 const orderBits = 20
@@ -126,12 +126,42 @@ func (p *part) model(steps *int) porcupine.Model {
 		return states
 	}
 	m.Step = func(state, request, answer any) (bool, any) {
-		if *steps++; *steps > mostSteps {
+		if *steps++; *steps > mostSteps+len(p.ops) {
 			return false, state
 		}
 		return step(state, request, answer)
 	}
-	return m
+	return readsInTurn(m)
+}
+
+// turn is a request with the number of operations before it in its part that change nothing, or a state with the number of
+// those that have their place.
+type turn struct {
+	of      any
+	reads   int
+	changes bool
+}
+
+// readsInTurn keeps porcupine from trying each subset of the reads when a history has no order. No order is lost by that: an
+// answer names its revision, so a read that is passed over finds no place later, and reads of one revision commute.
+func readsInTurn(m porcupine.Model) porcupine.Model {
+	return porcupine.Model{
+		Init: func() any { return turn{of: m.Init()} },
+		Step: func(state, request, answer any) (bool, any) {
+			s, r := state.(turn), request.(turn)
+			if s.reads < r.reads {
+				return false, state
+			}
+			if !r.changes {
+				s.reads++
+			}
+			ok, next := m.Step(s.of, r.of, answer)
+			return ok, turn{of: next, reads: s.reads}
+		},
+		Equal:             func(a, b any) bool { return m.Equal(a.(turn).of, b.(turn).of) },
+		DescribeOperation: func(request, answer any) string { return m.DescribeOperation(request.(turn).of, answer) },
+		DescribeState:     func(state any) string { return m.DescribeState(state.(turn).of) },
+	}
 }
 
 // history returns the part as porcupine takes it. What was sent at a time took effect no sooner than what has a smaller
@@ -144,7 +174,7 @@ func (p *part) history() []porcupine.Operation {
 	}
 	// Between two nanoseconds there is room for the order of the part.
 	moment := func(at time.Duration, place int) int64 { return int64(min(at, end+1)-begin)<<orderBits + int64(place) }
-	sent := begin
+	sent, reads := begin, 0
 	clients := map[string]int{}
 	now := values{}
 	for _, key := range p.keys() {
@@ -168,6 +198,10 @@ func (p *part) history() []porcupine.Operation {
 		} else {
 			o.Input, o.Output = writing(t)
 			now.apply(t)
+		}
+		o.Input = turn{of: o.Input, reads: reads, changes: t.changes}
+		if !t.changes {
+			reads++
 		}
 		list = append(list, o)
 	}
@@ -220,7 +254,7 @@ func (p *part) ordered() (bool, error) {
 	if porcupine.CheckOperations(p.model(&steps), p.history()) {
 		return true, nil
 	}
-	if steps > mostSteps {
+	if steps > mostSteps+len(p.ops) {
 		return false, errExhausted
 	}
 	return false, nil

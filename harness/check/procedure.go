@@ -22,6 +22,9 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	ended, done := ev.At(harness.ProcedureEnded)
 	p := ev.Procedure
+	if ev.Interruption != nil {
+		began = max(began, ev.Interruption.Again)
+	}
 	took := ended - began
 	if ev.GameDay != nil {
 		took -= ev.GameDay.Paused(began, ended) // its clock stood still

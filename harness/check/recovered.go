@@ -41,6 +41,8 @@ func Recovered(promises []harness.Check, born []string) []string {
 			works = append(works, "all members hold the same data")
 		case NoAlarms:
 			works = append(works, "no member reports an alarm")
+		case SpaceFreed:
+			works = append(works, "every database has room to grow")
 		case EveryMemberServes:
 			works = append(works, "every member serves")
 		case SurvivesOneMemberLoss:
@@ -55,6 +57,8 @@ func Recovered(promises []harness.Check, born []string) []string {
 			more = append(more, "No backup is removed or changed.")
 		case CachesFresh:
 			more = append(more, "No client goes on with outdated data.")
+		case FaultsHealed:
+			more = append(more, "No member is left with a faulty network or disk.")
 		case RestartKeepsMembers:
 			more = append(more, "Every host can be restarted, and all of them at once.")
 		}

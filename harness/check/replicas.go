@@ -84,6 +84,8 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 		newest = fmt.Sprintf("; the one that was changed last is %q, and no client of the drill wrote it", after.Newest)
 	}
 	switch {
+	case after.Damaged != "":
+		return violated(nil, "the cluster serves the damaged value of %s", after.Damaged)
 	case ev.DatasetBefore == nil && after.Keys == 0:
 		return held("no keys were preloaded, and none were found")
 	case before.Keys != after.Keys || before.Bytes != after.Bytes:

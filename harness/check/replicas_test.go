@@ -41,5 +41,6 @@ var replicaCases = []judged{
 	{intact, "a key that no client wrote", dataset(func(d *harness.Dataset) { d.Keys, d.Newest = d.Keys+1, "smoke-test" }), harness.Violated},
 	{intact, "a key is gone", dataset(func(d *harness.Dataset) { d.Keys-- }), harness.Violated},
 	{intact, "a value is another", dataset(func(d *harness.Dataset) { d.Digest = "d2" }), harness.Violated},
+	{intact, "the damage was kept", dataset(func(d *harness.Dataset) { d.Damaged = harness.WitnessPrefix + "a" }), harness.Violated},
 	{intact, "not read", func(ev *harness.Evidence, _ *book) { ev.DatasetAfter = nil }, harness.Inconclusive},
 }

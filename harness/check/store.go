@@ -13,12 +13,12 @@ import (
 // All lists one zero value of every check.
 func All() []harness.Check {
 	return slices.Concat([]harness.Check{
-		QuorumWasLost{}, WritesWereAcknowledged{}, EtcdDied{}, FailedToStart{}, HostsWereLost{}, HostsWereOff{}, SurvivorWasBehind{},
+		QuorumWasLost{}, WritesWereAcknowledged{}, EtcdDied{}, FailedToStart{}, HostsWereLost{}, HostsWereOff{}, SurvivorWasBehind{}, WritesSuffered{},
 		ProcedureCompleted{}, ProcedureRefused{}, NothingChanged{}, MachineKeptUp{},
 		NothingLost{}, NewWritesKept{}, Linearizable{}, CutAtSurvivor{}, CutAtSnapshot{}, BackupsKept{}, DataStillThere{}, LossWithinPolicy{}, DatasetIntact{},
 		ReplicasAgree{}, MembersAre{}, MemberReplaced{}, ClusterID{}, NoAlarms{}, EveryMemberServes{}, ServiceRestored{}, NoOutageBeyondElection{},
-		RevisionsUnique{}, WatcherInformed{}, CachesFresh{}, LeasesAgree{}, LeaseTermsKept{}, UsersBind{}, OldTokensWork{},
-		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{},
+		RevisionsUnique{}, WatcherInformed{}, WatchersAgree{}, CachesFresh{}, LeasesAgree{}, LeaseTermsKept{}, UsersBind{}, OldTokensWork{},
+		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{}, FaultsHealed{}, SpaceFreed{},
 	}, OfKubernetes())
 }
 

@@ -37,6 +37,7 @@ var _ = Describe("containers", func() {
 	runtimetest.Specs(func() (harness.Runtime, error) { return open(Options{}) }, runtimetest.Options{
 		Sweep:     func(ctx context.Context) ([]string, error) { return sweepOnly(ctx, "rt-") },
 		Leftovers: leftovers,
+		Supports:  Supports,
 	})
 })
 

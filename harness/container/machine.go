@@ -51,12 +51,12 @@ type machine struct {
 }
 
 // create makes a host's container and does not start it.
-func (k *rack) create(ctx context.Context, host string, at place) (*machine, error) {
-	name := k.containerName(host)
+func (k *rack) create(ctx context.Context, spec harness.HostSpec, at place) (*machine, error) {
+	host, name := spec.Name, k.containerName(spec.Name)
 	etcd, reap := network.MustParsePort(strconv.Itoa(harness.ClientPort)+"/tcp"), true
 	making, cancel := unbroken(ctx)
 	defer cancel()
-	made, err := k.runtime.engine.api.ContainerCreate(making, client.ContainerCreateOptions{
+	made, err := k.runtime.engine.api.ContainerCreate(making, equipped(spec.Faultable, client.ContainerCreateOptions{
 		Name: name,
 		Config: &container.Config{
 			Image: k.runtime.image, Labels: k.labels(), Hostname: host, User: "0:0", WorkingDir: "/",
@@ -78,7 +78,7 @@ func (k *rack) create(ctx context.Context, host string, at place) (*machine, err
 		NetworkingConfig: &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{
 			k.network: {IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: at.address}},
 		}},
-	})
+	}))
 	if err != nil {
 		// There may be a container although there is an error.
 		return nil, errors.Join(fmt.Errorf("make the container %s: %w", name, err), k.runtime.engine.removeContainer(making, name))

@@ -40,3 +40,6 @@ func Sweep(context.Context) ([]string, error) { return nil, nil }
 
 // RemoveKilled finds nothing: nothing can have been started here.
 func (r *Runtime) RemoveKilled(context.Context) []string { return nil }
+
+// Supports leaves it to New to say that there is no such runtime here.
+func Supports(harness.Faultable) error { return nil }

@@ -62,7 +62,10 @@ func (k *rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Ho
 }
 
 func (k *rack) build(ctx context.Context, spec harness.HostSpec, at place) (*agent.Host, error) {
-	m, err := k.create(ctx, spec.Name, at)
+	if err := Supports(spec.Faultable); err != nil {
+		return nil, err
+	}
+	m, err := k.create(ctx, spec, at)
 	if err != nil {
 		return nil, err
 	}

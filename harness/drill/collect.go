@@ -70,7 +70,7 @@ func (d *drill) collect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.Evidence.Caches = d.traffic.Caches()
+	d.Evidence.Caches, d.Evidence.MemberWatches = d.traffic.Caches(), d.traffic.MemberWatches()
 	d.traffic = nil
 	d.SetClients(nil)
 	d.Mark(harness.TrafficEnded)
@@ -158,10 +158,12 @@ func serving(views []harness.MemberView, targets []observe.Target) (observe.Targ
 // error of a read may be the member's, this one is ours.
 type dumpFile struct {
 	*ledger.DumpWriter
-	err error
+	err    error
+	newest int64 // the greatest mod_revision
 }
 
 func (k *dumpFile) Add(s harness.KeyState) error {
+	k.newest = max(k.newest, s.ModRevision)
 	k.err = k.DumpWriter.Add(s)
 	return k.err
 }
@@ -187,7 +189,7 @@ func (d *drill) dump(ctx context.Context, source observe.Target, targets []obser
 		return err
 	}
 	d.Evidence.DatasetAfter = d.birth.Kept(found.Dataset)
-	if err := d.replay(ctx, source); err != nil {
+	if err := d.replay(ctx, source, file.newest); err != nil {
 		return err
 	}
 	ids := make([]int64, 0, len(d.Evidence.LeasesBefore))
@@ -201,9 +203,9 @@ func (d *drill) dump(ctx context.Context, source observe.Target, targets []obser
 }
 
 // replay asks for every change of the traffic's keys. What could not be read is a warning and not in the evidence.
-func (d *drill) replay(ctx context.Context, source observe.Target) error {
+func (d *drill) replay(ctx context.Context, source observe.Target, newest int64) error {
 	var ours error // of the ledger
-	rec, err := observe.Replay(ctx, source, d.Evidence.TrafficPrefix, max(1, d.Evidence.Watcher.From), func(e harness.WatchEvent) error {
+	rec, err := observe.Replay(ctx, source, d.Evidence.TrafficPrefix, max(1, d.Evidence.Watcher.From), newest, func(e harness.WatchEvent) error {
 		ours = d.ledger.Replayed(e)
 		return ours
 	})

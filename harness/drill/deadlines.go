@@ -49,3 +49,14 @@ func (d *drill) writing(each int) time.Duration {
 	traffic := d.plan.traffic
 	return time.Duration(traffic.Writers*each) * time.Second / time.Duration(traffic.Rate)
 }
+
+// writtenUntilStrike estimates generously by how many bytes clients let the database grow before the strike.
+func (d *drill) writtenUntilStrike() int64 {
+	const probes, key, overhead = 60, 100, 3 // more writes per second, bytes beside a value, and bytes of database for each
+	until := 10 * time.Second
+	if g := d.opts.GameDay; g != nil {
+		_, most := g.quiet()
+		until += most
+	}
+	return int64(until.Seconds()) * int64(d.plan.traffic.Rate+probes) * int64(d.plan.traffic.ValueSize+key) * overhead
+}

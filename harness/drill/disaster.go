@@ -60,6 +60,9 @@ func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) erro
 	}
 	d.traffic = traffic
 	d.SetClients(traffic)
+	for _, host := range d.Running(ctx, nil) {
+		traffic.WatchMember(host, d.Reached(host))
+	}
 	d.Mark(harness.TrafficBegan)
 	return nil
 }
@@ -216,6 +219,8 @@ func (d *drill) detect(ctx context.Context) error {
 		// Once more, now that nothing is acknowledged: what the survivors hold
 		// until they are stopped.
 		d.readSurvivors(ctx)
+	} else if d.judges(check.DataStillThere{}) && len(d.Evidence.Survivors) == 0 {
+		d.readSurvivors(ctx) // on a busy machine the patience ends before the first answer
 	}
 	return nil
 }

@@ -12,6 +12,9 @@ import (
 // noSpace is called when etcd found no space on a host. From the beginning of a recovery by hand on, that is what the
 // recovery did. Otherwise this machine's disk is full.
 func (d *drill) noSpace(host string) {
+	if d.filledByFault(host) {
+		return
+	}
 	if !d.FillsDisks || !d.Marked(harness.ProcedureBegan) {
 		d.Broke(host, fmt.Errorf("the disk of host %s: %s", host, record.DiskFull))
 		return
@@ -23,6 +26,12 @@ func (d *drill) noSpace(host string) {
 	is := harness.FullDisk{Host: host, At: d.Now()}
 	d.Update(func(ev *harness.Evidence) { ev.FullDisks = append(ev.FullDisks, is) })
 	d.Say(harness.WarningEvent, host, "the disk is full: etcd found %s", record.DiskFull)
+}
+
+// filledByFault reports whether a fault has filled the host's file system.
+func (d *drill) filledByFault(host string) bool {
+	h, ok := d.Host(host).(interface{ IsFull() bool })
+	return ok && h.IsFull()
 }
 
 // fullDisks returns the hosts whose disks the recovery filled.

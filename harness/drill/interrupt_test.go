@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -35,6 +36,19 @@ func TestInterruptedProcedure(t *testing.T) {
 	says(t, i.Detail, "in the second run step 1 (make a directory) on m1 exited with status 1")
 	if power := r.evidence(t).Power; len(power) < 2 || power[len(power)-2].On || !power[len(power)-1].On {
 		t.Errorf("the host did not go off and on: %+v", power)
+	}
+}
+
+// No member answers after the strike, and the second run finds the host on.
+func TestInterruptedAfterAPowerFailure(t *testing.T) {
+	t.Parallel()
+	s := crash()
+	s.Break, s.OldHostsReturn = []harness.Fault{fault.PowerOff{Who: harness.Everyone}}, true
+	s.Premises = []harness.Check{check.HostsWereOff{Who: harness.Everyone}}
+	s.Recover = runbook{{Name: "power on", On: harness.Everyone, Do: harness.PowerOn{}}}
+	report, err := newRig(t).run(t.Context(), t, s, drill.Options{Interrupt: harness.Interruption{Step: 1}})
+	if err != nil || report.Interruption.Outcome != reports.Converges {
+		t.Errorf("%+v, %v", report.Interruption, err)
 	}
 }
 

@@ -50,6 +50,9 @@ type Options struct {
 	Rerun       string   // the command that runs the drill again; "": firedrill run with Flags
 	Version     string   // of firedrill
 
+	// Faultable are the parts of hosts that can fail, beside those that the scenario needs.
+	Faultable harness.Faultable
+
 	// Interrupt stops the recovery once. Then it is started again from the beginning.
 	Interrupt harness.Interruption
 
@@ -92,6 +95,7 @@ type plan struct {
 	within   time.Duration
 	args     []string // server flags without dashes
 
+	faultable    harness.Faultable
 	interruption *harness.InterruptionRecord // as far as it is known before the drill; nil: none
 }
 
@@ -160,6 +164,7 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	if err := p.policy(o); err != nil {
 		return unsuited("%v", err)
 	}
+	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
 	p.who.checks(&p.scenario)
 	if err := p.interrupt(o); err != nil {
 		return unsuited("%v", err)

@@ -53,7 +53,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: &recoverer.Procedure{}, witness: recoverer.Nobody{}}
 	ctx, d.abort = context.WithCancelCause(ctx)
 	book := &record.Book{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
-	d.Site = site.New(book, site.Cluster{Given: p.scenario.Given, Born: p.hosts, Args: p.args}, p.scenario.Backups)
+	d.Site = site.New(book, site.Cluster{Given: p.scenario.Given, Born: p.hosts, Args: p.args, Faultable: p.faultable}, p.scenario.Backups)
 	d.birth = &birth.Cluster{Site: d.Site, Plan: birth.Preload{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed, From: o.PreloadFrom}}
 	d.Listeners = append(d.Listeners, d.watch)
 	kept := false
@@ -86,7 +86,10 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if err != nil {
 		return reports.Report{}, fmt.Errorf("judge: %w", err)
 	}
-	d.saveData(ctx, report.Verdict)
+	// Most interrupted recoveries fail with their data intact, and there are dozens of them.
+	if i := report.Interruption; i == nil || i.Outcome == reports.DataLost || i.Outcome == reports.WritesLost || i.Outcome == reports.NotSeen {
+		d.saveData(ctx, report.Verdict)
+	}
 	if o.Keep && o.Hold != nil {
 		kept = true
 		d.Say(harness.DrillEvent, "", "kept: %s", d.ID)
@@ -134,7 +137,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.birth.Find(ctx); err != nil {
 		return err
 	}
-	return d.birth.RaiseQuota()
+	return d.birth.SetQuota(d.writtenUntilStrike())
 }
 
 // close ends everything that there is, and returns why with what went wrong meanwhile. It has a deadline

@@ -39,7 +39,7 @@ var (
 		},
 	}
 	people = who{
-		command: "firedrill gameday", gameDay: true, desk: true, within: 30 * time.Minute, checks: byhand.AddChecks,
+		command: "firedrill gameday", gameDay: true, desk: true, within: 30 * time.Minute, checks: team.AddChecks,
 		begin: func(ctx context.Context, d *drill, steps recoverer.Procedure) (recoverer.Recoverer, recoverer.Witness) {
 			g := d.opts.GameDay
 			if !g.Surprise {

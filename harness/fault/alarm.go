@@ -45,7 +45,7 @@ func raise(ctx context.Context, h harness.Host) error {
 			Member uint64 `json:"member_id,string"`
 		} `json:"header"`
 	}
-	if err := gateway(ctx, h, "status", "{}", &says); err != nil {
+	if err := gateway(ctx, h, "maintenance/status", "{}", &says); err != nil {
 		return err
 	}
 	var raised struct {
@@ -55,7 +55,7 @@ func raise(ctx context.Context, h harness.Host) error {
 		} `json:"alarms"`
 	}
 	ask := fmt.Sprintf(`{"action":"ACTIVATE","memberID":"%d","alarm":"NOSPACE"}`, says.Header.Member)
-	if err := gateway(ctx, h, "alarm", ask, &raised); err != nil {
+	if err := gateway(ctx, h, "maintenance/alarm", ask, &raised); err != nil {
 		return err
 	}
 	for _, a := range raised.Alarms {
@@ -71,7 +71,7 @@ const mostAnswer = 1 << 20
 
 // gateway sends a request to a host's etcd by HTTP, for which etcdctl has no command.
 func gateway(ctx context.Context, h harness.Host, what, ask string, answer any) (err error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+h.ClientAddress()+"/v3/maintenance/"+what, strings.NewReader(ask))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+h.ClientAddress()+"/v3/"+what, strings.NewReader(ask))
 	if err != nil {
 		return err
 	}

@@ -53,7 +53,7 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 	if len(others) == 0 {
 		return nil, errors.New("there is no other host that could go on")
 	}
-	last, err := f.lead(ctx, s, one[0])
+	last, err := lead(ctx, s, one[0])
 	if err != nil {
 		return nil, err
 	}
@@ -70,8 +70,21 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 	return struck, one[0].Signal(ctx, syscall.SIGCONT)
 }
 
+// MoveLeader makes a host's member the leader, so that the next fault strikes the leader on a known host, or spares it.
+type MoveLeader struct{ To string }
+
+func (f MoveLeader) String() string { return "let " + f.To + " lead" }
+
+// Inject waits until the member leads.
+func (f MoveLeader) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	return each(ctx, s, f, harness.Hosts(f.To), func(ctx context.Context, h harness.Host) error {
+		_, err := lead(ctx, s, h)
+		return err
+	})
+}
+
 // lead makes the host's member the leader, and returns its status.
-func (f LeaveBehind) lead(ctx context.Context, s harness.Strike, h harness.Host) (last status, err error) {
+func lead(ctx context.Context, s harness.Strike, h harness.Host) (last status, err error) {
 	err = wait.UntilOr(ctx, wait.Often, "etcd on "+h.Name()+" leads", func(ctx context.Context) (bool, string, error) {
 		var seen string
 		if last, seen, err = statusOf(ctx, s, h); err != nil || seen != "" {

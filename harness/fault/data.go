@@ -2,6 +2,7 @@ package fault
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"syscall"
@@ -31,18 +32,23 @@ const ruin = `for f in ` + harness.DataDir + `/member/snap/db ` + harness.DataDi
 // Inject ruins the files, kills etcd and waits until it failed to start from them.
 func (f RuinData) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
-		before, err := h.Etcd(ctx)
-		if err != nil {
-			return err
-		}
-		if err := behindItsBack(ctx, h, ruin); err != nil {
-			return err
-		}
-		_, err = h.AwaitEtcd(ctx, "etcd tried to start from the ruined data and ended", func(now harness.EtcdState) bool {
-			return now.Exits >= before.Exits+2
-		})
-		return err
+		return beyondRepair(ctx, h, func() error { return behindItsBack(ctx, h, ruin) })
 	})
+}
+
+// beyondRepair calls damage, which kills etcd, and waits until the next etcd has ended by itself.
+func beyondRepair(ctx context.Context, h harness.Host, damage func() error) error {
+	before, err := h.Etcd(ctx)
+	if err != nil {
+		return err
+	}
+	if err := damage(); err != nil {
+		return err
+	}
+	_, err = h.AwaitEtcd(ctx, "etcd tried to start from the ruined data and ended", func(now harness.EtcdState) bool {
+		return now.Exits >= before.Exits+2
+	})
+	return err
 }
 
 // SpoilDisk replaces the parent of the data directory by a file, as if a volume was not mounted. No etcd can start
@@ -68,7 +74,7 @@ func behindItsBack(ctx context.Context, h harness.Host, text string) error {
 		return err
 	}
 	if err := script(ctx, h, text); err != nil {
-		return err
+		return errors.Join(err, h.Signal(ctx, syscall.SIGCONT))
 	}
 	return kill(ctx, h)
 }

@@ -88,7 +88,7 @@ func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 }
 
 func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, prefix string, into Sink) (harness.Dataset, error) {
-	digest := NewDigest()
+	digest, damaged := NewDigest(), ""
 	under, kubernetes := []byte(prefix), []byte(harness.KubernetesPrefix+"/")
 	take := func(kvs []*mvccpb.KeyValue) error {
 		for _, kv := range kvs {
@@ -98,6 +98,8 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 					Key: string(kv.Key), Value: ledger.Hash(kv.Value), CreateRevision: kv.CreateRevision,
 					ModRevision: kv.ModRevision, Version: kv.Version, Lease: kv.Lease,
 				})
+			} else if name, witness := bytes.CutPrefix(kv.Key, []byte(harness.WitnessPrefix)); witness && !bytes.Equal(bytes.ToUpper(name), kv.Value) {
+				damaged = string(kv.Key)
 			} else if kv.Lease == 0 && !bytes.HasPrefix(kv.Key, kubernetes) {
 				err = digest.Add(kv.Key, kv.Value, kv.ModRevision)
 			}
@@ -110,7 +112,9 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 	if err := readAll(ctx, c, t, revision, take); err != nil {
 		return harness.Dataset{}, err
 	}
-	return digest.Sum(), nil
+	data := digest.Sum()
+	data.Damaged = damaged
+	return data, nil
 }
 
 // readAll reads every key at one revision, in byte order.

@@ -18,14 +18,17 @@ const progressEvery = 50 * time.Millisecond
 
 // Replay watches the keys under a prefix from a revision on, and gives take every change up to the present one, in
 // order of revision. Where etcd has compacted that revision, the replay begins after the compaction.
-func Replay(ctx context.Context, t Target, prefix string, from int64, take func(harness.WatchEvent) error) (rec harness.ReplayRecord, err error) {
+//
+// newest is the greatest mod_revision of these keys. Progress is not believed before it has come, because early releases
+// of 3.5 report progress to a watcher that has not caught up (etcd #15237).
+func Replay(ctx context.Context, t Target, prefix string, from, newest int64, take func(harness.WatchEvent) error) (rec harness.ReplayRecord, err error) {
 	err = with([]Target{t}, func(c *clientv3.Client) error {
 		present, err := present(ctx, c, t)
 		if err != nil {
 			return err
 		}
 		rec = harness.ReplayRecord{From: from, To: present}
-		if err := replay(ctx, c, prefix, &rec, take); err != nil {
+		if err := replay(ctx, c, prefix, newest, &rec, take); err != nil {
 			return fmt.Errorf("read the changes since revision %d from %s: %w", from, t.Host, err)
 		}
 		return nil
@@ -33,7 +36,7 @@ func Replay(ctx context.Context, t Target, prefix string, from int64, take func(
 	return rec, err
 }
 
-func replay(ctx context.Context, c *clientv3.Client, prefix string, rec *harness.ReplayRecord, take func(harness.WatchEvent) error) error {
+func replay(ctx context.Context, c *clientv3.Client, prefix string, newest int64, rec *harness.ReplayRecord, take func(harness.WatchEvent) error) error {
 	ctx, cancel := context.WithCancelCause(clientv3.WithRequireLeader(ctx))
 	defer cancel(nil)
 	stalled := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("no change came for %s", stallTimeout)) })
@@ -41,6 +44,7 @@ func replay(ctx context.Context, c *clientv3.Client, prefix string, rec *harness
 	tick := time.NewTicker(progressEvery)
 	defer tick.Stop()
 	changes := c.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(rec.From))
+	var last int64
 	for {
 		select {
 		case <-ctx.Done():
@@ -62,20 +66,22 @@ func replay(ctx context.Context, c *clientv3.Client, prefix string, rec *harness
 				return resp.Err()
 			}
 			for _, ev := range resp.Events {
-				if err := take(changeOf(ev)); err != nil {
+				if err := take(ChangeOf(ev)); err != nil {
 					return err
 				}
+				last = ev.Kv.ModRevision
 			}
 			if len(resp.Events) > 0 {
 				stalled.Reset(stallTimeout)
-			} else if resp.IsProgressNotify() && resp.Header.Revision >= rec.To {
+			} else if resp.IsProgressNotify() && resp.Header.Revision >= rec.To && max(last, rec.From-1) >= newest {
 				return nil
 			}
 		}
 	}
 }
 
-func changeOf(ev *clientv3.Event) harness.WatchEvent {
+// ChangeOf returns an event of a watch as evidence keeps it.
+func ChangeOf(ev *mvccpb.Event) harness.WatchEvent {
 	change := harness.WatchEvent{Key: string(ev.Kv.Key), Delete: ev.Type == mvccpb.Event_DELETE, Revision: ev.Kv.ModRevision}
 	if !change.Delete {
 		change.Value = ledger.Hash(ev.Kv.Value)

@@ -27,12 +27,14 @@ const rootDir = "root"
 
 // machine is one host's power and place (see agent.Power).
 type machine struct {
-	name     string
-	address  string // loopback IP address, kept for the name's life
-	dir      string // holds root and agent.log
-	programs string // the rack's, to link from
-	fence    fence
-	parent   *agent.Parent
+	name      string
+	address   string // loopback IP address, kept for the name's life
+	dir       string // holds root and agent.log
+	programs  string // the rack's, to link from
+	fence     fence
+	parent    *agent.Parent
+	parts     harness.Faultable
+	addressOf func(host string) (address string, ok bool) // of any host in the rack
 
 	mu   sync.Mutex
 	on   *running // nil: powered off
@@ -83,7 +85,7 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	agent, err := startFrom(m.parent, agentPath, []string{"firedrill", "agent", "stdio", m.name}, &os.ProcAttr{
+	agent, err := m.startAgent(&os.ProcAttr{
 		Dir:   "/",
 		Env:   []string{"PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin", "HOME=/root"},
 		Files: []*os.File{theirs.in, theirs.out, log},
@@ -97,6 +99,18 @@ func (m *machine) PowerOn(context.Context) (io.ReadWriteCloser, error) {
 	m.on = &running{agent: agent, over: make(chan struct{})}
 	go m.watch(m.on)
 	return session, nil
+}
+
+func (m *machine) startAgent(attr *os.ProcAttr) (*os.Process, error) {
+	streams := len(attr.Files)
+	err := m.equip(attr)
+	for _, f := range attr.Files[streams:] {
+		defer f.Close()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return startFrom(m.parent, agentPath, []string{"firedrill", "agent", "stdio", m.name}, attr)
 }
 
 // watch reaps the agent and, where no PID namespace does it, ends what the

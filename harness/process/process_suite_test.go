@@ -56,6 +56,8 @@ func conform(weak bool) {
 	}
 	if weak {
 		opt.ChildEnv = []string{weakFence + "=1"}
+	} else {
+		opt.Supports = Supports
 	}
 	runtimetest.Specs(func() (harness.Runtime, error) { return newRuntime(base, weak) }, opt)
 }

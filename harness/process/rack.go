@@ -88,7 +88,10 @@ func (k *rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Ho
 func (k *rack) build(ctx context.Context, spec harness.HostSpec, address string) (*agent.Host, error) {
 	m := &machine{
 		name: spec.Name, address: address, dir: k.hostDir(spec.Name),
-		programs: filepath.Join(k.dir, "bin"), fence: k.fence, parent: k.parent,
+		programs: filepath.Join(k.dir, "bin"), fence: k.fence, parent: k.parent, parts: spec.Faultable, addressOf: k.hosts.Place,
+	}
+	if err := Supports(m.parts); err != nil {
+		return nil, err
 	}
 	tools := k.ownTools(spec.Name)
 	if _, err := os.Stat(tools); err != nil {

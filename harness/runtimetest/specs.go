@@ -26,6 +26,8 @@ type Options struct {
 	RemovedWithHarness bool
 	// Sweep is what `firedrill clean` does for this runtime.
 	Sweep func(context.Context) ([]string, error)
+	// Supports returns why hosts cannot have these parts here. nil: the specs of faults are left out.
+	Supports func(harness.Faultable) error
 	// ChildEnv is added to the environment of child harnesses (see Child), on
 	// top of this process's own.
 	ChildEnv []string
@@ -48,6 +50,9 @@ func Specs(newRuntime func() (harness.Runtime, error), opt Options) {
 	Describe("the fence", b.fenceSpecs)
 	Describe("clusters", b.clusterSpecs)
 	Describe("the harness's death", b.deathSpecs)
+	if opt.Supports != nil {
+		Describe("faults", b.faultSpecs)
+	}
 }
 
 // bench is where one spec works: a runtime and one rack on it.

@@ -4,16 +4,21 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Stop stops sending and waits until every operation has returned, or at once if ctx ends. It gives the watcher time to
+// Stop stops sending and waits until every operation has returned, or at once if ctx ends. It gives the watchers time to
 // see the last changes, compares the caches with the cluster (see Caches), and closes everything. An error means that
 // the evidence is incomplete: the ledger refused a record, or a client panicked. A second call returns the same as the
 // first.
 func (t *Traffic) Stop(ctx context.Context) (harness.WatcherRecord, error) {
 	t.stop.Do(func() {
+		patience := time.Duration(0) // members of a cluster that does not serve have nothing to send
+		if t.ServedSince(t.cfg.Clock() - catchUp) {
+			patience = catchUp
+		}
 		t.stopIssue()
 		release := context.AfterFunc(ctx, t.cut)
 		t.issuers.Wait()
@@ -22,6 +27,9 @@ func (t *Traffic) Stop(ctx context.Context) (harness.WatcherRecord, error) {
 		t.mu.RUnlock()
 		var last sync.WaitGroup
 		t.start(&last, func() { t.watcher.drain(ctx, tail) })
+		for _, w := range t.memberWatchers() {
+			t.start(&last, func() { w.drain(ctx, tail, patience) })
+		}
 		for _, c := range t.caches {
 			t.start(&last, func() { c.compare(ctx) })
 		}

@@ -102,6 +102,8 @@ type Traffic struct {
 	link  *link
 	stock *clientv3.Client
 	tail  int64 // greatest revision acknowledged in this generation
+	// members has a watcher for each etcd process so far.
+	members []*memberWatcher
 
 	failOnce sync.Once
 	failed   chan struct{} // closed when the ledger refused a record, or a client panicked

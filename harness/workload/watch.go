@@ -66,15 +66,19 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 	if err := stream.Send(w.request(from)); err != nil {
 		return false
 	}
-	w.present(end, func() error {
+	progress := func() error {
 		return stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}}})
-	})
+	}
+	w.present(end, nil)
 	defer w.present(nil, nil)
 	for {
 		resp, err := stream.Recv()
-		switch {
-		case err != nil:
+		if err != nil {
 			return false
+		}
+		// Until etcd has answered, gRPC may wait for another member to send the stream to, and Send would wait with it.
+		w.present(end, progress)
+		switch {
 		case resp.CompactRevision != 0 || !resp.Canceled && !resp.Created:
 			if left, over := w.of.take(resp, from); left {
 				return over

@@ -7,11 +7,10 @@ import (
 	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/ledger"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
 // watcher is the held watcher: an informer that is never restarted. It resumes after the last revision that it saw, and
@@ -82,10 +81,8 @@ func (w *watcher) take(resp *pb.WatchResponse, from int64) (left, over bool) {
 		return false, false
 	}
 	for _, ev := range resp.Events {
-		seen := harness.WatchEvent{Key: string(ev.Kv.Key), Delete: ev.Type == mvccpb.Event_DELETE, Revision: ev.Kv.ModRevision, At: at}
-		if !seen.Delete {
-			seen.Value = ledger.Hash(ev.Kv.Value)
-		}
+		seen := observe.ChangeOf(ev)
+		seen.At = at
 		if err := w.t.cfg.Ledger.Saw(seen); err != nil {
 			w.t.fail(fmt.Errorf("record what the watcher saw: %w", err))
 		}

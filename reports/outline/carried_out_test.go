@@ -33,6 +33,7 @@ const (
 	token = "the token"
 	// said holds every fact that any step learns, with signs that a shell minds.
 	said = `Member  8e9e05c52164694d added to cluster 7
+3a57933972cb5131, started, m1, http://m1.example:2380, , false
 91bc3c398fb3c146, started, m3, http://m3.example:2380, , false
 c25fd181, 196, 90, 176 kB, 3.7.0
 {"hash":12345,"revision":196,"totalKey":90,"totalSize":176160,"version":"3.7.0"} "$HOME" \n %s * 'quoted'

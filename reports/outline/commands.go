@@ -39,7 +39,7 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 			return append([]string{"order"}, words(a.Names...)...), nil
 		}
 		return words(strings.Fields(text)...), nil
-	case harness.PowerOn, harness.Reboot, harness.Certify, harness.Announce, harness.RestartComponents,
+	case harness.PowerOn, harness.Reboot, harness.Heal, harness.Certify, harness.Announce, harness.RestartComponents,
 		harness.StopControllers, harness.StartControllers:
 		return words(strings.Fields(text)...), nil
 	}

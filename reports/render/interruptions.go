@@ -11,6 +11,7 @@ import (
 func outcomeOf(o reports.InterruptionOutcome) string {
 	return map[reports.InterruptionOutcome]string{
 		"": "–", reports.Converges: "converges", reports.DataStillThere: "data still there", reports.DataLost: "LOST", reports.NotSeen: "not seen",
+		reports.WritesLost: "WRITES LOST", reports.NoDataYet: "no data yet",
 	}[o]
 }
 
@@ -41,18 +42,7 @@ func InterruptionsMarkdown(all []reports.Interrupted) string {
 		b.WriteString("### " + plain(titleOf(p)) + "\n\n")
 		paragraph(&b, plain(p.NoReturn()))
 		t, reasons := interruptedSteps(p)
-		rows := [][]string{{}}
-		for _, c := range t.Columns {
-			rows[0] = append(rows[0], c.Name)
-		}
-		for _, r := range t.Rows {
-			cells := make([]string, len(r.Cells))
-			for i, cell := range r.Cells {
-				cells[i] = plain(cell)
-			}
-			rows = append(rows, cells)
-		}
-		b.WriteString(markdown(rows, len(t.Columns)-1) + "\n")
+		b.WriteString(markdown(plainRows(t), len(t.Columns)-1) + "\n")
 		for n, why := range reasons {
 			fmt.Fprintf(&b, "%d. %s\n", n+1, plain(why))
 		}

@@ -99,3 +99,17 @@ func Splice(document, section string) (string, error) {
 	}
 	return document[:at[0]] + CatalogueBegin + "\n" + section + document[at[1]:], nil
 }
+
+// plainRows returns the heading and the rows of a table, with their text escaped for Markdown.
+func plainRows(t table) [][]string {
+	rows := make([][]string, 1+len(t.Rows))
+	for _, c := range t.Columns {
+		rows[0] = append(rows[0], plain(c.Name))
+	}
+	for i, r := range t.Rows {
+		for _, cell := range r.Cells {
+			rows[1+i] = append(rows[1+i], plain(cell))
+		}
+	}
+	return rows
+}

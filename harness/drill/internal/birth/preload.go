@@ -88,8 +88,9 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 // bornFile is the snapshot that the cluster begins with, if it is the drill's own file.
 func (c *Cluster) bornFile() string { return filepath.Join(c.Dir, "born.db") }
 
-// RaiseQuota lets members hold what is preloaded: a quota is a flag, and not in a snapshot.
-func (c *Cluster) RaiseQuota() error {
+// SetQuota gives members a quota that what is preloaded fits into, unless the user has set one. If the scenario limits the
+// room, it also fits so many bytes that clients write.
+func (c *Cluster) SetQuota(written int64) error {
 	const perKey = 64 // beside the value
 	bytes := int64(c.Plan.Keys) * int64(c.Plan.ValueSize+perKey)
 	if c.Plan.From != "" {
@@ -98,6 +99,9 @@ func (c *Cluster) RaiseQuota() error {
 			return fmt.Errorf("look at the snapshot to preload: %w", err)
 		}
 		bytes = info.Size()
+	}
+	if room := c.Given.Room; room > 0 {
+		c.Args = harness.ChangeFlags([]string{fmt.Sprint("quota-backend-bytes=", 2*bytes+written+room)}, c.Args...)
 	}
 	if flag := harness.RaisedQuota(c.Args, bytes); flag != "" {
 		c.Args = append(slices.Clone(c.Args), flag)

@@ -40,7 +40,7 @@ func TestTheQuotaIsRaised(t *testing.T) {
 		book := &record.Book{Timeline: line, Evidence: &harness.Evidence{}}
 		c.plan.ValueSize = 512
 		d := Cluster{Site: site.New(book, site.Cluster{Args: c.args}, harness.BackupJob{}), Plan: c.plan}
-		err = d.RaiseQuota()
+		err = d.SetQuota(0)
 		got := strings.Join(d.Evidence.EtcdArgs, " ")
 		if err != nil {
 			got = "error"

@@ -77,21 +77,18 @@ type outcome struct {
 	cut             bool // neither: it was stopped on purpose
 }
 
-// errCut ends a step that is to be stopped in its middle.
-var errCut = errors.New("the step is interrupted")
-
-// Interrupted records that the recovery is interrupted now.
-func (p *Procedure) Interrupted() {
-	at := p.Now()
-	p.Update(func(ev *harness.Evidence) { ev.Interruption.At = at })
-}
-
 // Run runs the steps until one fails, and records how it went. ctx is the drill's, within the
 // procedure's.
 func (p *Procedure) Run(ctx, within context.Context) error {
 	record := &p.Evidence.Procedure
 	record.Completed = true
 	for i, step := range p.Steps {
+		if i > 0 && interrupts(p.Steps[i-1]) { // the second run has as much time as the first
+			p.AwaitRebooted(ctx)
+			var cancel context.CancelFunc
+			within, cancel = context.WithTimeout(ctx, p.Within)
+			defer cancel()
+		}
 		ended, err := p.step(within, i+1, step)
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -151,7 +148,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		p.Mark(harness.HistoryReplaced)
 		p.NextGeneration()
 	}
-	if _, is := step.Do.(harness.Interrupted); is {
+	if interrupts(step) {
 		p.Interrupted()
 	}
 	if step.Cut > 0 {
@@ -291,9 +288,14 @@ func (p *Procedure) untried(number int, step harness.Step, host string, why erro
 	return outcome{failed: placeOf(record) + ": " + why.Error()}, p.AddStep(record)
 }
 
-// attemptPause separates the attempts of a step that waits: an operator is no faster at
-// repeating a command.
-const attemptPause = 50 * time.Millisecond
+// attemptPause returns the pause between the attempts of a step that has waited so long. One that waits in vain
+// must not keep a core busy until its deadline.
+func attemptPause(waited time.Duration) time.Duration {
+	if waited > 10*time.Second {
+		return time.Second
+	}
+	return 50 * time.Millisecond
+}
 
 // attempt tries a step once. A step that waits for something is tried until it succeeds, or the
 // procedure's deadline passes.
@@ -314,7 +316,7 @@ func (p *Procedure) attempt(ctx context.Context, step harness.Step, on harness.H
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(attemptPause):
+		case <-time.After(attemptPause(p.Now() - record.At)):
 		}
 	}
 }

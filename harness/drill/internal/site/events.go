@@ -42,8 +42,23 @@ func (s *Site) note(e harness.HostEvent) {
 		}
 	}
 	s.Update(func(ev *harness.Evidence) { write(ev, e, at) })
+	s.followProcess(e)
 	for _, listen := range s.Listeners {
 		listen(e)
+	}
+}
+
+// followProcess gives each etcd process a watcher for as long as it runs.
+func (s *Site) followProcess(e harness.HostEvent) {
+	clients := s.clientsNow()
+	if clients == nil {
+		return
+	}
+	switch e.Kind {
+	case harness.EtcdStarted:
+		clients.WatchMember(e.Host, s.Reached(e.Host))
+	case harness.EtcdExited, harness.HostUnpowered, harness.HostDestroyed:
+		clients.UnwatchMember(e.Host)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
@@ -44,7 +45,7 @@ func (s *Site) provision(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	h, err := s.rack.Provision(ctx, harness.HostSpec{Name: name, Event: s.hostEvent, Log: log})
+	h, err := s.rack.Provision(ctx, harness.HostSpec{Name: name, Event: s.hostEvent, Log: log, Faultable: s.Faultable})
 	if err != nil {
 		return err
 	}
@@ -198,6 +199,11 @@ func (s *Site) HostsEvidence(ctx context.Context) []harness.SiteHost {
 			state, err := h.Etcd(ctx) // one that is off runs nothing
 			s.NoteLost(h, err)
 			is.Problem = state.Problem
+			if h, ok := h.(harness.Impairable); ok {
+				for _, i := range h.Impairments() {
+					is.Impairments = strings.TrimPrefix(is.Impairments+"; "+i.Text, "; ")
+				}
+			}
 		}
 		hosts = append(hosts, is)
 	}

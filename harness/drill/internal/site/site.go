@@ -49,9 +49,10 @@ type inventory struct {
 
 // Cluster is what the cluster is when it is first created.
 type Cluster struct {
-	Given harness.ClusterSpec
-	Born  []string // its hosts
-	Args  []string // etcd's flags beside the usual ones, without dashes
+	Given     harness.ClusterSpec
+	Born      []string          // its hosts
+	Args      []string          // etcd's flags beside the usual ones, without dashes
+	Faultable harness.Faultable // of every host
 }
 
 // Clients are the clients that write while the drill lasts.
@@ -59,6 +60,8 @@ type Clients interface {
 	Announce(endpoints []string) error
 	RestartCaches(ctx context.Context) error
 	NextGeneration()
+	WatchMember(host, endpoint string)
+	UnwatchMember(host string)
 }
 
 // ForSteps is what the steps of a procedure get of a site. harness.Site has more: a runbook, and a team.

@@ -61,7 +61,7 @@ func Draw(dir, scratch string, report reports.Report) (path string, err error) {
 	}
 	defer func() { err = errors.Join(err, done()) }()
 	var page bytes.Buffer
-	if _, err := (check.Linearizable{}).Picture(ev, &page); err != nil {
+	if _, err := (check.Linearizable{UntilOutage: ev.DatasetAfter == nil}).Picture(ev, &page); err != nil {
 		return "", fmt.Errorf("draw the operations that have no order: %w", err)
 	}
 	path = filepath.Join(dir, pictureFile)

@@ -147,7 +147,7 @@ func withRoomFor(host string, err error) error {
 	if host == "" {
 		return fmt.Errorf("%w\nhint: the disk is full: free some space on it, by firedrill host exec NAME -- rm FILE on a host that shares it, and try again", err)
 	}
-	return fmt.Errorf("%w\nhint: the disk of host %s is full: free some space on it, by firedrill host exec %s -- rm FILE, and try again", err, host, host)
+	return fmt.Errorf("%w\nhint: the disk of host %s is full: free some space on it, by firedrill host exec %s -- rm FILE, and try again; if a fault filled it: firedrill host heal %[2]s", err, host, host)
 }
 
 // host returns a host that is there, on or off.
@@ -231,6 +231,10 @@ func (a HostAPI) on(ctx context.Context, h harness.Host, c bastion.Call, s harne
 			return err
 		}
 		return h.PowerOn(ctx)
+	case bastion.Heal:
+		out, err := harness.Heal{}.Do(ctx, a.Gives, h, "")
+		fmt.Fprint(s.Out, out.Stdout)
+		return own(ctx, err)
 	case bastion.Certify:
 		text, err := a.Certify(ctx, h, c.Args[1])
 		if err == nil {

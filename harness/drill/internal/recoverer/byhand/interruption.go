@@ -84,8 +84,10 @@ func (r *Runbook) interrupted(ctx context.Context, path string) (out harness.Out
 	})
 	r.Say(harness.StepEvent, "", "the runbook is interrupted after command %d (%s), and is started again", i.at.Step, i.name)
 	if h := r.Host(i.host); h != nil && i.at.Power {
-		_, err = harness.Reboot{}.Do(ctx, r.Gives, h, "")
-		return out, true, err
+		if _, err := (harness.Reboot{}).Do(ctx, r.Gives, h, ""); err != nil {
+			return out, true, err
+		}
 	}
+	r.AwaitRebooted(ctx)
 	return out, true, nil
 }

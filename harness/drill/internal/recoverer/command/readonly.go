@@ -16,7 +16,7 @@ func Changes(c bastion.Call) bool {
 		return !onlyLooks(c.Args[1:])
 	case bastion.Tool:
 		return !onlyLooks(c.Args)
-	case bastion.Put, bastion.PutTree, bastion.Start, bastion.Stop, bastion.New, bastion.On, bastion.Off, bastion.Reboot,
+	case bastion.Put, bastion.PutTree, bastion.Start, bastion.Stop, bastion.New, bastion.On, bastion.Off, bastion.Reboot, bastion.Heal,
 		bastion.Certify, bastion.Announce, bastion.RestartComponents, bastion.StopControllers, bastion.StartControllers:
 		return true
 	}

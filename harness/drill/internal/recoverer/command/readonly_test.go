@@ -77,7 +77,7 @@ func TestOnlyLooks(t *testing.T) {
 
 // Every verb is one that changes something, or one that does not.
 func TestEveryVerbIsJudged(t *testing.T) {
-	change := "exec put put-tree start stop new on off reboot certify announce restart-components stop-controllers start-controllers tool"
+	change := "exec put put-tree start stop new on off reboot heal certify announce restart-components stop-controllers start-controllers tool"
 	for _, verb := range bastion.Verbs() {
 		c := bastion.Call{Verb: verb, Args: []string{"m1", "rm", "/x"}}
 		want := false

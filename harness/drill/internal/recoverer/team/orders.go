@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -11,40 +12,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
 // orderDeadline bounds one fault.
 const orderDeadline = 60 * time.Second
-
-// kind is something that the facilitator can break.
-type kind struct {
-	gameday.Kind
-	running bool // etcd has to run on the host
-	on      bool // the host has to be on
-	make    func(harness.Selector) harness.Fault
-}
-
-// wipeData is the only kind that can begin another history: see breaks.
-const wipeData = "wipe-data"
-
-var kinds = []kind{
-	{gameday.Kind{Name: "kill-etcd", Text: "kill etcd; its supervisor starts it again"}, true, true, func(who harness.Selector) harness.Fault { return fault.KillEtcd{Who: who} }},
-	{gameday.Kind{Name: "pause-etcd", Text: "pause etcd: it keeps its sockets and answers nobody"}, true, true, func(who harness.Selector) harness.Fault { return fault.PauseEtcd{Who: who} }},
-	{gameday.Kind{Name: "stop-etcd", Text: "stop etcd: its manifest is moved to /root"}, true, true, func(who harness.Selector) harness.Fault { return fault.StopEtcd{Who: who} }},
-	{gameday.Kind{Name: "power-off", Text: "power the host off, as pulling the plug"}, false, true, func(who harness.Selector) harness.Fault { return fault.PowerOff{Who: who} }},
-	{gameday.Kind{Name: "lose-host", Text: "lose the host for good, machine and disk"}, false, false, func(who harness.Selector) harness.Fault { return fault.LoseHost{Who: who} }},
-	{gameday.Kind{Name: wipeData, Text: "empty etcd's data directory, and kill etcd"}, true, true, func(who harness.Selector) harness.Fault { return fault.WipeData{Who: who} }},
-	{gameday.Kind{Name: "ruin-data", Text: "make etcd's data such that it cannot start from them"}, true, true, func(who harness.Selector) harness.Fault { return fault.RuinData{Who: who} }},
-}
-
-// breakable lists what a facilitator can break on a host.
-func breakable() []gameday.Kind {
-	list := make([]gameday.Kind, len(kinds))
-	for i, k := range kinds {
-		list[i] = k.Kind
-	}
-	return list
-}
 
 // Inject breaks more. An order that was begun is finished, even if the facilitator does not wait or the
 // team is done: nobody could explain half a fault.
@@ -73,7 +45,8 @@ func (g *GameDay) orders() error {
 }
 
 func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
-	i := slices.IndexFunc(kinds, func(k kind) bool { return k.Name == order.Kind })
+	kinds := g.kinds(order.Host)
+	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == order.Kind })
 	if i < 0 {
 		return refused("there is no fault %q", order.Kind)
 	}
@@ -93,20 +66,26 @@ func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order game
 	state, err := h.Etcd(ctx)
 	g.NoteLost(h, err)
 	switch {
-	case errors.Is(err, harness.ErrHostOff) && !k.on:
+	case errors.Is(err, harness.ErrHostOff) && k.needs == present:
 	case err != nil:
 		return false, refused("%v", err)
-	case k.running && (state.PID == 0 || state.Paused):
+	case k.needs == etcdRuns && (state.PID == 0 || state.Paused):
 		return false, refused("etcd on %s: %s", order.Host, state)
+	case k.needs == etcdServes && observe.FreshServed(ctx, g.TargetsOf([]harness.Host{h})) != nil:
+		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
 	}
-	if order.Kind == wipeData && g.blankQuorum(order.Host) {
-		// They form a cluster of their own, with nothing in it.
+	if blanks(k.fault.String()) && g.blankQuorum(order.Host) {
+		// They form a cluster of their own.
 		g.Replaced()
 	}
-	f := k.make(harness.Hosts(order.Host))
+	f := k.fault
 	record := harness.FaultRecord{Fault: f.String(), By: facilitator, At: g.Now()}
 	g.Say(harness.FaultEvent, "", "%s: %s", facilitator, f)
 	hosts, err := f.Inject(ctx, g.Site)
+	if errors.Is(err, fs.ErrNotExist) { // there is nothing to damage
+		g.Say(harness.FaultEvent, "", "not done: %v", err)
+		return false, refused("%v", err)
+	}
 	record.Hosts, record.Took = hosts, g.Now()-record.At
 	if len(hosts) > 0 { // also where it did not come to its end: something was broken
 		g.AddFault(record)
@@ -123,14 +102,20 @@ func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order game
 	return true, nil
 }
 
-// blankQuorum reports whether a quorum of the cluster's first members has no data once this host's are
-// wiped as well. Each then starts as it did when the cluster was created, and together they are a new
-// cluster. After any other damage to its data etcd cannot start.
+// blanks reports whether a fault with this text leaves a member without a write-ahead log. A young log has one segment.
+func blanks(text string) bool {
+	return slices.ContainsFunc([]harness.Fault{fault.WipeData{}, fault.RemoveWALSegment{}}, func(f harness.Fault) bool {
+		what, _, _ := strings.Cut(f.String(), " on ")
+		return strings.HasPrefix(text, what)
+	})
+}
+
+// blankQuorum reports whether a quorum of the cluster's first members has no log once this host has none
+// either. Each then starts as it did when the cluster was created, and together they are a new cluster.
 func (g *GameDay) blankQuorum(host string) bool {
 	blank := map[string]bool{host: true}
-	wiped, _, _ := strings.Cut(fault.WipeData{}.String(), " on ")
 	for _, f := range g.Faults() {
-		if strings.HasPrefix(f.Fault, wiped) {
+		if blanks(f.Fault) {
 			for _, name := range f.Hosts {
 				blank[name] = true
 			}

@@ -79,7 +79,7 @@ func (e *state) wall() gameday.Wall {
 func (g *GameDay) Stage() gameday.Stage {
 	s := gameday.Stage{
 		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.Evidence.Seed,
-		Struck: g.Faults(), Book: append([]string{}, g.plan.Book...), Faults: breakable(),
+		Struck: g.Faults(), Book: append([]string{}, g.plan.Book...), Faults: g.breakable(),
 	}
 	s.Wall.Recovered = g.recovered()
 	g.mu.Lock()

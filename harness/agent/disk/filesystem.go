@@ -1,0 +1,166 @@
+//go:build linux
+
+package disk
+
+import (
+	"context"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// syncTime is how long a healthy disk takes until data are durable. A power failure meanwhile loses them.
+const syncTime = 2 * time.Millisecond
+
+// fileSystem is what all files share.
+type fileSystem struct {
+	cache pageCache
+	fault atomic.Pointer[harness.DiskFault]
+}
+
+var errnos = map[harness.DiskError]syscall.Errno{harness.NoSpace: syscall.ENOSPC, harness.ReadOnly: syscall.EROFS, harness.IOError: syscall.EIO}
+
+// onWrite returns the error for an operation that needs disk space, or 0. Overwriting needs space too, as on a
+// copy-on-write file system.
+func (s *fileSystem) onWrite() syscall.Errno { return errnos[s.fault.Load().Error] }
+
+// onChange returns the error of a change that takes no space.
+func (s *fileSystem) onChange() syscall.Errno {
+	if errno := s.onWrite(); errno != syscall.ENOSPC {
+		return errno
+	}
+	return 0
+}
+
+// node is a file or a directory.
+type node struct {
+	*fs.LoopbackNode
+	*fileSystem
+}
+
+func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
+	return &node{child.(*fs.LoopbackNode), n.fileSystem}
+}
+
+func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
+	if errno := n.onWrite(); errno != 0 {
+		return nil, nil, 0, errno
+	}
+	child, below, _, errno := n.LoopbackNode.Create(ctx, name, readable(flags), mode, out)
+	if errno != 0 {
+		return nil, nil, 0, errno
+	}
+	return child, n.opened(child, below), 0, 0
+}
+
+func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
+	if errno := n.onChange(); errno != 0 && flags&syscall.O_ACCMODE != syscall.O_RDONLY {
+		return nil, 0, errno
+	}
+	below, _, errno := n.LoopbackNode.Open(ctx, readable(flags))
+	if errno != 0 {
+		return nil, 0, errno
+	}
+	return n.opened(&n.Inode, below), 0, 0
+}
+
+// readable returns flags with which a file can be read too, because a page is read before a part of it is changed.
+func readable(flags uint32) uint32 {
+	if flags&syscall.O_ACCMODE == syscall.O_WRONLY {
+		return flags&^syscall.O_ACCMODE | syscall.O_RDWR
+	}
+	return flags
+}
+
+func (n *node) Setattr(ctx context.Context, f fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) syscall.Errno {
+	if errno := n.onChange(); errno != 0 {
+		return errno
+	}
+	if size, ok := in.GetSize(); ok {
+		n.cache.truncate(n.StableAttr().Ino, int64(size))
+	}
+	return n.LoopbackNode.Setattr(ctx, f, in, out)
+}
+
+func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	if errno := n.onWrite(); errno != 0 {
+		return nil, errno
+	}
+	return n.LoopbackNode.Mkdir(ctx, name, mode, out)
+}
+
+func (n *node) Rmdir(ctx context.Context, name string) syscall.Errno {
+	if errno := n.onChange(); errno != 0 {
+		return errno
+	}
+	return n.LoopbackNode.Rmdir(ctx, name)
+}
+
+func (n *node) Unlink(ctx context.Context, name string) syscall.Errno {
+	if errno := n.onChange(); errno != 0 {
+		return errno
+	}
+	return n.LoopbackNode.Unlink(ctx, name)
+}
+
+func (n *node) Rename(ctx context.Context, name string, parent fs.InodeEmbedder, to string, flags uint32) syscall.Errno {
+	if errno := n.onChange(); errno != 0 {
+		return errno
+	}
+	return n.LoopbackNode.Rename(ctx, name, parent, to, flags)
+}
+
+// file is an open file. It embeds only those methods of the file below that leave its content alone: others would let the
+// kernel go past the page cache.
+type file struct {
+	attributes
+	*fileSystem
+	inode uint64
+	fd    int
+}
+
+type attributes interface {
+	fs.FileGetattrer
+	fs.FileSetattrer
+	fs.FileStatxer
+	fs.FileReleaser
+}
+
+func (s *fileSystem) opened(inode *fs.Inode, handle fs.FileHandle) *file {
+	below := handle.(*fs.LoopbackFile)
+	fd, _ := below.PassthroughFd()
+	return &file{below, s, inode.StableAttr().Ino, fd}
+}
+
+func (f *file) Read(_ context.Context, into []byte, at int64) (fuse.ReadResult, syscall.Errno) {
+	data, err := f.cache.read(f.inode, f.fd, into, at)
+	return fuse.ReadResultData(data), fs.ToErrno(err)
+}
+
+func (f *file) Write(_ context.Context, data []byte, at int64) (uint32, syscall.Errno) {
+	<-time.After(f.fault.Load().WriteDelay)
+	if errno := f.onWrite(); errno != 0 {
+		return 0, errno
+	}
+	return uint32(len(data)), fs.ToErrno(f.cache.write(f.inode, f.fd, data, at))
+}
+
+func (f *file) Fsync(context.Context, uint32) syscall.Errno {
+	<-time.After(syncTime + f.fault.Load().SyncDelay)
+	if errno := f.onChange(); errno != 0 {
+		return errno
+	}
+	return fs.ToErrno(f.cache.sync(f.inode))
+}
+
+func (f *file) Allocate(_ context.Context, at, size uint64, mode uint32) syscall.Errno {
+	if errno := f.onWrite(); errno != 0 {
+		return errno
+	}
+	return fs.ToErrno(syscall.Fallocate(f.fd, mode, int64(at), int64(size)))
+}

@@ -1,0 +1,138 @@
+//go:build linux
+
+package disk
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Device is where the kernel offers FUSE.
+const Device = "/dev/fuse"
+
+// OpenDevice opens Device for one mount. It is not os.OpenFile, because the server reads it blocking.
+func OpenDevice() (*os.File, error) {
+	fd, err := syscall.Open(Device, syscall.O_RDWR|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil, &os.PathError{Op: "open", Path: Device, Err: err}
+	}
+	return os.NewFile(uintptr(fd), Device), nil
+}
+
+// request is a line on the server's standard input. The answer is a string: an error, or "".
+type request struct {
+	Fault *harness.DiskFault // nil: sync all files
+}
+
+// Disk is a mounted file system.
+type Disk struct {
+	mu       sync.Mutex
+	requests *json.Encoder
+	answers  *json.Decoder
+}
+
+// Mount starts server, a command that calls Serve, and mounts its file system over a directory. device is an open Device.
+// The caller has a mount namespace of its own, with which the mount ends. The server ends with the thread that
+// starts it. That must be the one that starts etcd, or the disk would finish its sync after the power has failed.
+func Mount(dir string, device *os.File, server *exec.Cmd, onThread func(func() error) error) (*Disk, error) {
+	defer device.Close()
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	// In a copy of the mounts from before, the server sees the directory below.
+	server.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
+	server.ExtraFiles, server.Stderr = []*os.File{device}, os.Stderr
+	in, err := server.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := server.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := onThread(server.Start); err != nil {
+		return nil, fmt.Errorf("start the file system: %w", err)
+	}
+	options := fmt.Sprintf("fd=%d,rootmode=40000,user_id=0,group_id=0,max_read=%d", device.Fd(), mostBytes)
+	if err := syscall.Mount("firedrill", dir, "fuse", syscall.MS_NOSUID|syscall.MS_NODEV, options); err != nil {
+		return nil, errors.Join(fmt.Errorf("mount %s: %w", dir, err), in.Close())
+	}
+	d := &Disk{requests: json.NewEncoder(in), answers: json.NewDecoder(out)}
+	return d, d.Set(harness.DiskFault{})
+}
+
+// mostBytes is the size of the largest read or write.
+const mostBytes = 128 << 10
+
+// Set puts a fault in force, in place of the one before.
+func (d *Disk) Set(f harness.DiskFault) error { return d.ask(request{Fault: &f}) }
+
+// Sync makes all files durable. The kernel does not pass sync(2) on to FUSE.
+func (d *Disk) Sync() error { return d.ask(request{}) }
+
+func (d *Disk) ask(r request) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var problem string
+	if err := errors.Join(d.requests.Encode(r), d.answers.Decode(&problem)); err != nil {
+		return fmt.Errorf("the file system has ended: %w", err)
+	}
+	if problem != "" {
+		return errors.New(problem)
+	}
+	return nil
+}
+
+// Serve is the life of the process that Mount starts. It returns when its input ends, and syncs nothing.
+func Serve(dir string, in io.Reader, out io.Writer) error {
+	s := &fileSystem{cache: pageCache{files: map[uint64]*dirtyFile{}}}
+	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
+	serve := sync.OnceValue(func() error { return s.serve(dir) }) // the first request says that it is mounted
+	for {
+		var r request
+		err := requests.Decode(&r)
+		switch {
+		case err != nil:
+			return nil
+		case r.Fault != nil:
+			s.fault.Store(r.Fault)
+			err = serve()
+		case s.onChange() != 0:
+			err = s.onChange()
+		default:
+			err = s.cache.syncAll()
+		}
+		problem := ""
+		if err != nil {
+			problem = err.Error()
+		}
+		if err := answers.Encode(problem); err != nil {
+			return err
+		}
+	}
+}
+
+func (s *fileSystem) serve(dir string) error {
+	below, err := fs.NewLoopbackRoot(dir)
+	if err != nil {
+		return err
+	}
+	valid := time.Second // nobody else changes the directory below
+	_, err = fs.Mount("/dev/fd/3", &node{below.(*fs.LoopbackNode), s}, &fs.Options{
+		EntryTimeout: &valid, AttrTimeout: &valid, NullPermissions: true,
+		MountOptions: fuse.MountOptions{MaxWrite: mostBytes, DisableXAttrs: true, DisableSplice: true, ExplicitDataCacheControl: true},
+	})
+	return err
+}

@@ -1,0 +1,113 @@
+package agent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/network"
+)
+
+// conditions are what an agent needs to know of the impairments in its rack.
+type conditions struct {
+	Parts   harness.Faultable
+	Address string
+	Links   network.Faults
+	Disk    harness.DiskFault
+}
+
+// impairments are those of all hosts of a rack. They are kept on our side, because they outlast a reboot.
+type impairments struct {
+	mu sync.Mutex // also held while they are sent, so that no agent gets older ones last
+	of map[*Host][]harness.Impairment
+}
+
+var _ harness.Impairable = (*Host)(nil)
+
+// Faultable returns the parts that can fail.
+func (h *Host) Faultable() harness.Faultable { return h.spec.Faultable }
+
+// Impair adds an impairment, and returns when it is in force on every host that is on.
+func (h *Host) Impair(ctx context.Context, i harness.Impairment) error {
+	if parts := h.spec.Faultable; h.rack == nil || i.Link != nil && !parts.Network || i.Disk != nil && !parts.Disk {
+		return h.wrap("impair", errors.New("it was not built for this fault"))
+	}
+	if i.Disk != nil && i.Disk.Error == harness.NoSpace {
+		h.fullUntil.Store(math.MaxInt64)
+	}
+	return h.rack.change(ctx, func() { h.rack.of[h] = append(h.rack.of[h], i) })
+}
+
+// IsFull reports whether an impairment fills the host's file system, or did so a moment ago: etcd's log arrives late.
+func (h *Host) IsFull() bool { return time.Now().Unix() < h.fullUntil.Load() }
+
+// Heal ends all impairments of the host.
+func (h *Host) Heal(ctx context.Context) error {
+	if h.rack == nil {
+		return nil
+	}
+	defer func() { h.fullUntil.CompareAndSwap(math.MaxInt64, time.Now().Add(10*time.Second).Unix()) }()
+	return h.rack.change(ctx, func() { h.rack.of[h] = nil })
+}
+
+// Impairments returns those that are in force.
+func (h *Host) Impairments() []harness.Impairment {
+	if h.rack == nil {
+		return nil
+	}
+	h.rack.mu.Lock()
+	defer h.rack.mu.Unlock()
+	return slices.Clone(h.rack.of[h])
+}
+
+// change changes the impairments, and sends them to every host that is on. It goes on if the caller hangs up, because
+// hosts must not disagree about a link.
+func (r *impairments) change(ctx context.Context, change func()) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), sendLimit)
+	defer cancel()
+	if r.of == nil {
+		r.of = map[*Host][]harness.Impairment{}
+	}
+	change()
+	maps.DeleteFunc(r.of, func(h *Host, _ []harness.Impairment) bool { return h.gone() }) // a new host may have its address
+	var errs []error
+	for h := range r.of {
+		err := h.send(ctx, r.conditionsOf(h))
+		if !errors.Is(err, harness.ErrHostOff) && !errors.Is(err, harness.ErrHostGone) {
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+const sendLimit = time.Minute
+
+func (h *Host) send(ctx context.Context, c *conditions) error {
+	_, err := h.ask(ctx, "set up the network and the disk of", request{Verb: verbConditions, Conditions: c}, harness.Streams{})
+	return err
+}
+
+func (r *impairments) conditionsOf(host *Host) *conditions {
+	c := &conditions{Parts: host.spec.Faultable, Address: host.PeerAddress(), Links: network.Faults{}}
+	for h, all := range r.of {
+		var links []harness.LinkFault
+		for _, i := range all {
+			if i.Link != nil {
+				links = append(links, *i.Link)
+			}
+			if d := i.Disk; d != nil && h == host {
+				c.Disk = harness.DiskFault{Error: cmp.Or(d.Error, c.Disk.Error), WriteDelay: c.Disk.WriteDelay + d.WriteDelay, SyncDelay: c.Disk.SyncDelay + d.SyncDelay}
+			}
+		}
+		c.Links[h.PeerAddress()] = links
+	}
+	return c
+}

@@ -1,0 +1,157 @@
+package network
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// Relay forwards the connections to one host.
+type Relay struct {
+	// Sender returns the address of the host that opened a connection, or any other for a client. It is called only while
+	// there are faults. After an error the connection is closed.
+	Sender func(net.Conn) (string, error)
+
+	faults atomic.Pointer[hostFaults]
+}
+
+type hostFaults struct {
+	Faults
+	address string
+}
+
+// Set puts faults in force, on open connections too. address is that of the relay's own host.
+func (r *Relay) Set(address string, f Faults) { r.faults.Store(&hostFaults{f, address}) }
+
+// Forward takes connections at one address and passes them on to another, until the result is closed. Connections end with
+// either of their ends.
+func (r *Relay) Forward(from, to string) (io.Closer, error) {
+	listener, err := net.Listen("tcp", from)
+	if err != nil {
+		return nil, err
+	}
+	go func() {
+		for {
+			outer, err := listener.Accept()
+			if errors.Is(err, net.ErrClosed) {
+				return
+			}
+			if err == nil {
+				go r.serve(outer, to)
+			}
+		}
+	}()
+	return listener, nil
+}
+
+const (
+	// connectPatience is how long a new connection waits for a link that is cut. On a real network it would never have been
+	// established, so what was sent on it must not arrive minutes later.
+	connectPatience = 5 * time.Second
+	// linkPoll is how often data that wait look at their link.
+	linkPoll = 20 * time.Millisecond
+	// window is how many segments of at most segmentSize are under way in one direction.
+	window, segmentSize = 256, 32 << 10
+)
+
+// inner dials etcd from 127.0.0.1, because etcd compares a peer's address with its certificate, and those of all hosts have
+// that address.
+var inner = net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
+
+func (r *Relay) serve(outer net.Conn, to string) {
+	ctx, end := context.WithCancel(context.Background())
+	defer end()
+	defer outer.Close()
+	sender := sync.OnceValues(func() (string, error) { return r.Sender(outer) })
+	in, out := direction{r, sender, true}, direction{r, sender, false}
+	if wait.Within(ctx, connectPatience, in.awaitOpen) != nil {
+		return
+	}
+	etcd, err := inner.DialContext(ctx, "tcp", to)
+	if err != nil {
+		return
+	}
+	context.AfterFunc(ctx, func() { _, _ = outer.Close(), etcd.Close() })
+	go func() {
+		defer end()
+		in.copy(ctx, etcd, outer)
+	}()
+	out.copy(ctx, outer, etcd)
+}
+
+// direction is one half of a connection.
+type direction struct {
+	relay   *Relay
+	sender  func() (string, error)
+	inbound bool
+}
+
+func (d direction) link() (link, error) {
+	f := d.relay.faults.Load()
+	if f == nil || f.none() {
+		return nil, nil
+	}
+	other, err := d.sender()
+	if d.inbound {
+		return f.link(other, f.address), err
+	}
+	return f.link(f.address, other), err
+}
+
+func (d direction) awaitOpen(ctx context.Context) error {
+	return wait.UntilOr(ctx, linkPoll, "the link is not cut", func(context.Context) (bool, string, error) {
+		l, err := d.link()
+		return !l.cut(time.Now()), "", err
+	})
+}
+
+// segment is data under way. The last one is empty, because the end of a connection has to cross the link too.
+type segment struct {
+	data []byte
+	due  time.Time
+}
+
+// copy passes data on until either end is closed. It reads ahead, so that a delay does not limit the throughput.
+func (d direction) copy(ctx context.Context, to io.Writer, from io.Reader) {
+	segments := make(chan segment, window)
+	go d.read(ctx, from, segments)
+	for s := range segments {
+		if pause := time.Until(s.due); pause > 0 {
+			select {
+			case <-time.After(pause):
+			case <-ctx.Done():
+				return
+			}
+		}
+		if d.awaitOpen(ctx) != nil {
+			return
+		}
+		if _, err := to.Write(s.data); err != nil {
+			return
+		}
+	}
+}
+
+func (d direction) read(ctx context.Context, from io.Reader, segments chan<- segment) {
+	defer close(segments)
+	buffer := make([]byte, segmentSize)
+	for {
+		n, err := from.Read(buffer)
+		l, _ := d.link() // copy gets the same error
+		select {
+		case segments <- segment{bytes.Clone(buffer[:n]), time.Now().Add(l.latency())}:
+		case <-ctx.Done():
+			return
+		}
+		if err != nil {
+			return
+		}
+	}
+}

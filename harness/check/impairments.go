@@ -1,0 +1,70 @@
+package check
+
+import (
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// WritesSuffered is the premise of a fault that ends no process: clients must have felt it.
+type WritesSuffered struct{ none }
+
+// Name is writes-suffered.
+func (WritesSuffered) Name() string { return "writes-suffered" }
+
+// Claim says what Held affirms.
+func (WritesSuffered) Claim() string {
+	return fmt.Sprintf("between the strike and the procedure at least %d probes failed or took more than %v", minimum, harness.GapThreshold)
+}
+
+// Judge counts the probes that were sent in that time.
+func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
+	from, struck := ev.At(harness.TookEffect)
+	to, began := ev.At(harness.ProcedureBegan)
+	if !struck || !began {
+		return notSeen("the fault was not seen to take effect before the procedure")
+	}
+	sent, suffered := 0, 0
+	for o, err := range ev.Ledger.Operations() {
+		if err != nil {
+			return notSeen("the ledger cannot be read: %v", err)
+		}
+		if o.Kind != harness.ProbeOp || o.Call < from || o.Call >= to {
+			continue
+		}
+		if sent++; o.Outcome != harness.Acked || o.Return-o.Call > harness.GapThreshold {
+			suffered++
+		}
+	}
+	if suffered < minimum {
+		return notSeen("only %d of %d probes failed or were slow", suffered, sent)
+	}
+	return held("%d of %d probes failed or were slow", suffered, sent)
+}
+
+// FaultsHealed holds when no host of the recovered cluster has a fault of its network or its disk any more. A cluster can
+// pass every other check with a slow disk under a follower, until that member is elected.
+type FaultsHealed struct{ none }
+
+// Name is faults-healed.
+func (FaultsHealed) Name() string { return "faults-healed" }
+
+// Claim says what Held affirms.
+func (FaultsHealed) Claim() string { return "no member is left with a faulty network or disk" }
+
+// Judge reads the impairments of each host at the end.
+func (FaultsHealed) Judge(ev *harness.Evidence) harness.Result {
+	if len(ev.Hosts) == 0 {
+		return notSeen("no host was looked at")
+	}
+	var wrong, missing []string
+	for _, host := range ev.Hosts {
+		switch h, seen := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host }); {
+		case !seen:
+			missing = append(missing, host+" was not looked at")
+		case h.Impairments != "":
+			wrong = append(wrong, fmt.Sprintf("this is still in force on %s: %s", host, h.Impairments))
+		}
+	}
+	return conclude(wrong, missing, "no fault is in force on %s", enumerate(ev.Hosts))
+}

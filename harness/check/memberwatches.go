@@ -1,0 +1,112 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"sort"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// WatchersAgree holds when every member sent its own watcher the changes of the recovered cluster's history: all of them,
+// once, in order, and up to the last one. Where that history was compacted, members are compared with each other. If it
+// was replaced, only the order is judged of processes that have ended, because they may have had another history.
+type WatchersAgree struct{ none }
+
+// Name is watchers-agree.
+func (WatchersAgree) Name() string { return "watchers-agree" }
+
+// Claim says what Held affirms.
+func (WatchersAgree) Claim() string {
+	return "every member sends a watcher the same changes, once and in order, up to the last one"
+}
+
+// Judge compares what each member sent with the history that was read at the end.
+func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
+	var wrong, missing []string
+	var watches []harness.MemberWatch
+	_, replaced := ev.At(harness.HistoryReplaced)
+	for _, w := range ev.MemberWatches {
+		if w.Disorder != "" {
+			wrong = append(wrong, fmt.Sprintf("%s sent its watcher %s", w.Host, w.Disorder))
+		}
+		if !replaced || w.Current && slices.Contains(ev.Hosts, w.Host) {
+			watches = append(watches, w)
+		}
+	}
+	if ev.Replay == nil || len(ev.Hosts) == 0 {
+		return conclude(wrong, []string{"the history of the recovered cluster was not read"}, "")
+	}
+	history, err := replayedSpans(ev, watches)
+	if err != nil {
+		return conclude(wrong, []string{fmt.Sprintf("the recovered data cannot be read: %v", err)}, "")
+	}
+	compared, total, since := map[string]int64{}, int64(0), ""
+	for i, w := range watches {
+		for j, sent := range w.Spans {
+			if sent.From < ev.Replay.From {
+				since = " since the last compaction"
+				continue
+			}
+			if want := history[i][j]; sent != want {
+				wrong = append(wrong, fmt.Sprintf("the %d changes that %s sent of revisions %d to %d are not the %d of the cluster's history", sent.Events, w.Host, sent.From, sent.To, want.Events))
+			}
+			if total += sent.Events; w.Current {
+				compared[w.Host] += sent.Events
+			}
+		}
+	}
+	for _, host := range ev.Hosts {
+		w, _ := find(watches, func(w harness.MemberWatch) bool { return w.Host == host && w.Current })
+		switch {
+		case w.Last() < w.Awaited:
+			missing = append(missing, fmt.Sprintf("%s sent changes up to revision %d, and %d was acknowledged", host, w.Last(), w.Awaited))
+		case compared[host] < minimum:
+			missing = append(missing, fmt.Sprintf("%s sent only %d changes that can be compared", host, compared[host]))
+		}
+	}
+	return conclude(append(wrong, differingSpans(watches)...), missing, "all %d changes that members sent%s are those of the cluster's history", total, since)
+}
+
+// replayedSpans returns the spans of each watch as the recovered cluster's history has them.
+func replayedSpans(ev *harness.Evidence, watches []harness.MemberWatch) ([][]harness.WatchSpan, error) {
+	all := make([][]harness.WatchSpan, len(watches))
+	for i, w := range watches {
+		for _, s := range w.Spans {
+			all[i] = append(all[i], harness.WatchSpan{From: s.From, To: s.To})
+		}
+	}
+	for k, err := range ev.Ledger.Keys() {
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range k.Replayed {
+			for _, spans := range all {
+				at := sort.Search(len(spans), func(i int) bool { return spans[i].To >= e.Revision })
+				if at < len(spans) && spans[at].From <= e.Revision {
+					spans[at].Add(e)
+				}
+			}
+		}
+	}
+	return all, nil
+}
+
+// differingSpans describes where two members sent different changes for the same revisions.
+func differingSpans(watches []harness.MemberWatch) (wrong []string) {
+	type sent struct {
+		by   string
+		span harness.WatchSpan
+	}
+	first := map[interval]sent{}
+	for _, w := range watches {
+		for _, s := range w.Spans {
+			if other, ok := first[interval{s.From, s.To}]; !ok {
+				first[interval{s.From, s.To}] = sent{w.Host, s}
+			} else if other.span != s {
+				wrong = append(wrong, fmt.Sprintf("%s and %s sent different changes of revisions %d to %d", other.by, w.Host, s.From, s.To))
+			}
+		}
+	}
+	return wrong
+}

@@ -1,0 +1,41 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// SpaceFreed holds when every member's database has room to grow. etcd compares the size of the file with the quota, free
+// pages included (Available in server/storage/quota.go), so a member without an alarm can be one write away from it.
+type SpaceFreed struct{ none }
+
+// Name is space-freed.
+func (SpaceFreed) Name() string { return "space-freed" }
+
+// Claim says what Held affirms.
+func (SpaceFreed) Claim() string { return "no member's database takes more than 90% of its quota" }
+
+// Judge reads the size of each database. For a member that does not report its quota, the one that it began with counts.
+func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
+	var original, fullest int64 = harness.QuotaDefault, 0
+	for _, flag := range ev.EtcdArgs {
+		_, _ = fmt.Sscanf(flag, "quota-backend-bytes=%d", &original) // other flags change nothing
+	}
+	views, missing := heard(ev, ev.Hosts)
+	var wrong []string
+	for _, v := range views {
+		percent := 100 * v.DBSize / cmp.Or(v.Quota, original, harness.QuotaDefault)
+		fullest = max(fullest, percent)
+		switch {
+		case v.DBSize == 0:
+			missing = append(missing, v.Host+" did not report the size of its database")
+		case percent > 90 && v.Quota == 0:
+			missing = append(missing, fmt.Sprintf("the database of %s takes %d%% of the original quota, and its etcd does not say whether that was raised", v.Host, percent))
+		case percent > 90:
+			wrong = append(wrong, fmt.Sprintf("the database of %s takes %d%% of its quota", v.Host, percent))
+		}
+	}
+	return conclude(wrong, missing, "the fullest database takes %d%% of its quota", fullest)
+}

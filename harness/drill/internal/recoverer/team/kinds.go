@@ -1,0 +1,89 @@
+package team
+
+import (
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/harness/gameday"
+)
+
+// kind is something that the facilitator can break.
+type kind struct {
+	name, text string
+	needs      hostState
+	fault      harness.Fault
+}
+
+// hostState is what a fault needs of its host.
+type hostState int
+
+const (
+	present hostState = iota
+	poweredOn
+	etcdRuns
+	etcdServes
+)
+
+// kinds returns what can be broken on a host in this game day.
+func (g *GameDay) kinds(host string) []kind {
+	who := harness.Hosts(host)
+	all := []kind{
+		{"kill-etcd", "kill etcd; its supervisor starts it again", etcdRuns, fault.KillEtcd{Who: who}},
+		{"pause-etcd", "pause etcd: it keeps its sockets and answers nobody", etcdRuns, fault.PauseEtcd{Who: who}},
+		{"stop-etcd", "stop etcd: its manifest is moved to /root", etcdRuns, fault.StopEtcd{Who: who}},
+		{"power-off", "power the host off, as pulling the plug", poweredOn, fault.PowerOff{Who: who}},
+		{"lose-host", "lose the host for good, machine and disk", present, fault.LoseHost{Who: who}},
+		{"wipe-data", "empty etcd's data directory, and kill etcd", etcdRuns, fault.WipeData{Who: who}},
+		{"ruin-data", "make etcd's data such that it cannot start from them", etcdRuns, fault.RuinData{Who: who}},
+
+		{"flip-database", "data: flip a bit in the database", etcdServes, fault.FlipBitInDatabase{Who: who}},
+		{"flip-snapshot", "data: flip a bit in the newest snapshot", etcdRuns, fault.FlipBitInSnapshot{Who: who}},
+		{"flip-wal", "data: flip a bit in the write-ahead log", etcdRuns, fault.FlipBitInWAL{Who: who}},
+		{"truncate-wal", "data: truncate the write-ahead log", etcdRuns, fault.TruncateWAL{Who: who}},
+		{"remove-wal-segment", "data: remove a segment of the write-ahead log", etcdRuns, fault.RemoveWALSegment{Who: who}},
+
+		{"partition", "network: cut it off from the other hosts", present, fault.Partition{Who: who}},
+		{"partition-inbound", "network: it hears no other host", present, fault.Partition{Who: who, Direction: harness.Inbound}},
+		{"partition-outbound", "network: no other host hears it", present, fault.Partition{Who: who, Direction: harness.Outbound}},
+		{"cut-clients", "network: cut it off from the clients", present, fault.CutClients{Who: who}},
+		{"delay", "network: delay its links by 200 ms each way", present, fault.DelayLinks{Who: who, By: 200 * time.Millisecond}},
+		{"lose-packets", "network: lose 10% of its packets", present, fault.LosePackets{Who: who, Percent: 10}},
+		{"flap", "network: let its links flap, 5 s down and 5 s up", present, fault.FlapLinks{Who: who, Every: 5 * time.Second}},
+
+		{"disk-full", "disk: fill the file system", present, fault.FailDisk{Who: who, With: harness.NoSpace}},
+		{"disk-read-only", "disk: make the file system read-only", present, fault.FailDisk{Who: who, With: harness.ReadOnly}},
+		{"disk-errors", "disk: input/output errors", present, fault.FailDisk{Who: who, With: harness.IOError}},
+		{"slow-writes", "disk: slow each write by 20 ms", present, fault.SlowWrites{Who: who, By: 20 * time.Millisecond}},
+		{"slow-fsync", "disk: slow each fsync by 300 ms", present, fault.SlowSync{Who: who, By: 300 * time.Millisecond}},
+		{"cut-power", "power: cut it, and lose what was not synced", poweredOn, fault.CutPower{Who: who}},
+		{"cut-all-power", "power: cut it on all hosts at once", present, fault.CutPower{Who: harness.Everyone}},
+	}
+	switch {
+	case g.Given.TLS != harness.TLSFiles{}: // both go through etcd's gateway, without a certificate
+	case g.Given.Room > 0:
+		all = append(all, kind{"exceed-quota", "quota: write until it is exceeded", etcdServes, fault.ExceedQuota{Through: who}})
+	default:
+		all = append(all, kind{"raise-alarm", "quota: raise the alarm NOSPACE", etcdServes, fault.RaiseAlarm{Who: who}})
+	}
+	return slices.DeleteFunc(all, func(k kind) bool { return g.Faultable.With(harness.NeededBy(k.fault)) != g.Faultable })
+}
+
+// breakable lists the kinds for the facilitator's page.
+func (g *GameDay) breakable() (list []gameday.Kind) {
+	for _, k := range g.kinds("") {
+		list = append(list, gameday.Kind{Name: k.name, Text: k.text})
+	}
+	return list
+}
+
+// AddChecks adds to a scenario what is judged of a team. The facilitator can impair a host in any scenario. That promise is
+// always the last, because its place on the wall must not give a surprise away.
+func AddChecks(of *harness.Scenario) {
+	byhand.AddChecks(of)
+	healed := check.FaultsHealed{}
+	of.Promises = append(slices.DeleteFunc(of.Promises, func(c harness.Check) bool { return c.Name() == healed.Name() }), healed)
+}

@@ -1,0 +1,106 @@
+package fault
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// FlipBitInSnapshot flips a bit in the member's newest raft snapshot, and kills etcd. etcd 3.7 no longer reads these files
+// when it starts (recoverSnapshot in server/etcdserver/bootstrap.go).
+type FlipBitInSnapshot struct{ Who harness.Selector }
+
+func (f FlipBitInSnapshot) String() string {
+	return "flip a bit in the newest snapshot on " + f.Who.Words()
+}
+
+// Inject damages the file behind its checksum.
+func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+		file, err := newest(ctx, h, harness.DataDir+"/member/snap/*.snap")
+		if errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("%w\nhint: etcd writes its first snapshot after as many entries as --snapshot-count says", err)
+		}
+		if err != nil {
+			return err
+		}
+		return behindItsBack(ctx, h, damage("flip", file, 20))
+	})
+}
+
+// FlipBitInDatabase flips a bit in a stored value. The database has no checksums, so etcd goes on, and only its hash
+// differs from that of the other members. The key is the fault's own, so that no client gets a wrong answer before anybody
+// could have noticed. It has a lease of a day, which keeps it out of the digest of the dataset.
+type FlipBitInDatabase struct{ Who harness.Selector }
+
+func (f FlipBitInDatabase) String() string { return "flip a bit in the database on " + f.Who.Words() }
+
+// ownKey is the key that faults write.
+const ownKey = "/firedrill-fault"
+
+// Inject flips the bit, and waits until the member returns the damaged value.
+func (f FlipBitInDatabase) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+		value := rand.Text()
+		key := harness.WitnessPrefix + strings.ToLower(value)
+		tool, err := s.Render("{{etcdctl name}} ", h.Name())
+		if err != nil {
+			return err
+		}
+		if err := script(ctx, h, "set -- $("+tool+"lease grant 86400) && "+tool+"put --lease=$2 "+key+" "+value); err != nil {
+			return err
+		}
+		// It is repeated because etcd writes its database every 100 ms, and may have a copy of the page in memory.
+		return wait.UntilOr(ctx, 4*wait.Often, "etcd returns the damaged value", func(ctx context.Context) (bool, string, error) {
+			if err := flipValue(ctx, h, value); err != nil {
+				return false, "", err
+			}
+			// An idle etcd answers from its read buffer until the next write.
+			write := tool + "put " + ownKey + " x >/dev/null && " + tool + "del " + ownKey + " >/dev/null && "
+			out, err := h.Run(ctx, write+tool+"get --consistency=s --print-value-only "+key)
+			return out.Stdout == string(value[0]^1)+value[1:]+"\n", out.Stdout + out.Stderr, err
+		})
+	})
+}
+
+// flipValue flips a bit in each copy of a value in the database. etcd is paused meanwhile, because it reuses pages.
+func flipValue(ctx context.Context, h harness.Host, value string) error {
+	const database = harness.DataDir + "/member/snap/db"
+	if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
+		return err
+	}
+	flips := "set -e\n"
+	err := read(ctx, h, database, func(r *bufio.Reader) {
+		for _, at := range offsetsOf([]byte(value), r) {
+			flips += damage("flip", database, at)
+		}
+	})
+	if err == nil {
+		err = script(ctx, h, flips)
+	}
+	return errors.Join(err, h.Signal(context.WithoutCancel(ctx), syscall.SIGCONT))
+}
+
+func offsetsOf(value []byte, r *bufio.Reader) (offsets []int64) {
+	for at := int64(0); ; {
+		window, _ := r.Peek(r.Size())
+		if len(window) < len(value) {
+			return offsets
+		}
+		step := len(window) - len(value) + 1
+		if i := bytes.Index(window, value); i >= 0 {
+			offsets, step = append(offsets, at+int64(i)), i+1
+		}
+		_, _ = r.Discard(step) // it is buffered
+		at += int64(step)
+	}
+}

@@ -1,0 +1,37 @@
+package fault
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// ExceedQuota writes one key again and again until etcd raises the alarm NOSPACE, and deletes it. Its old revisions fill the
+// database, as in a cluster that nobody compacts. It uses etcd's HTTP gateway, without TLS; see harness.ClusterSpec.Room.
+type ExceedQuota struct{ Through harness.Selector }
+
+func (f ExceedQuota) String() string {
+	return fmt.Sprintf("write through %s until the space quota is exceeded", f.Through.Words())
+}
+
+// fillBytes is the size of each value. etcd refuses the first that does not fit, so less than that is left.
+const fillBytes = 64 << 10
+
+// Inject returns when etcd refuses writes.
+func (f ExceedQuota) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	key := base64.StdEncoding.EncodeToString([]byte(ownKey))
+	put := fmt.Sprintf(`{"key":%q,"value":%q}`, key, base64.StdEncoding.EncodeToString(make([]byte, fillBytes)))
+	return each(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) (err error) {
+		var answer struct{}
+		for err == nil {
+			err = gateway(ctx, h, "kv/put", put, &answer)
+		}
+		if !strings.Contains(err.Error(), "database space exceeded") {
+			return err
+		}
+		return gateway(ctx, h, "kv/deleterange", fmt.Sprintf(`{"key":%q}`, key), &answer)
+	})
+}

@@ -1,0 +1,88 @@
+package fault
+
+import (
+	"bufio"
+	"context"
+	"encoding/binary"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+const segments = harness.DataDir + "/member/wal/*.wal"
+
+// FlipBitInWAL flips a bit in a record in the middle of the write-ahead log's newest segment, and kills etcd. etcd repairs
+// only the end of its log, so it does not start again.
+type FlipBitInWAL struct{ Who harness.Selector }
+
+func (f FlipBitInWAL) String() string { return "flip a bit in the write-ahead log on " + f.Who.Words() }
+
+// Inject damages the log, and waits until etcd failed to start from it.
+func (f FlipBitInWAL) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+		return beyondRepair(ctx, h, func() error { return damageWAL(ctx, h, "flip") })
+	})
+}
+
+// TruncateWAL removes the second half of the records in the newest segment, as a disk does that only pretends to sync,
+// and kills etcd.
+type TruncateWAL struct{ Who harness.Selector }
+
+func (f TruncateWAL) String() string { return "truncate the write-ahead log on " + f.Who.Words() }
+
+// Inject cuts the log within a record.
+func (f TruncateWAL) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return damageWAL(ctx, h, "truncate") })
+}
+
+// RemoveWALSegment removes the newest segment of the write-ahead log, and kills etcd. A log has only one until it has grown
+// to 64 MB.
+type RemoveWALSegment struct{ Who harness.Selector }
+
+func (f RemoveWALSegment) String() string {
+	return "remove the newest segment of the write-ahead log on " + f.Who.Words()
+}
+
+// Inject removes the file.
+func (f RemoveWALSegment) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
+	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
+		file, err := newest(ctx, h, segments)
+		if err != nil {
+			return err
+		}
+		return behindItsBack(ctx, h, "rm "+file)
+	})
+}
+
+// damageWAL applies a verb of firedrill-damage to the last byte of the record in the middle.
+func damageWAL(ctx context.Context, h harness.Host, verb string) error {
+	file, err := newest(ctx, h, segments)
+	if err != nil {
+		return err
+	}
+	var ends []int64
+	if err := read(ctx, h, file, func(r *bufio.Reader) { ends = recordEnds(r) }); err != nil {
+		return err
+	}
+	if len(ends) == 0 {
+		return fmt.Errorf("%s has no record", file)
+	}
+	return behindItsBack(ctx, h, damage(verb, file, ends[len(ends)/2]-1))
+}
+
+// recordEnds returns the offset behind each record of a segment. A record follows its length in the low 56 bits of a
+// little-endian word, and is padded to 8 bytes (etcd's server/storage/wal/encoder.go). Zeros follow the last one.
+func recordEnds(r *bufio.Reader) (ends []int64) {
+	for at := int64(0); ; {
+		var word uint64
+		if binary.Read(r, binary.LittleEndian, &word) != nil || word == 0 {
+			return ends
+		}
+		size := int64(word << 8 >> 8)
+		padded := (size + 7) &^ 7
+		if _, err := r.Discard(int(padded)); err != nil {
+			return ends
+		}
+		ends, at = append(ends, at+8+size), at+8+padded
+	}
+}

@@ -1,0 +1,42 @@
+package harness
+
+import (
+	"fmt"
+	"hash/fnv"
+)
+
+// MemberWatch is what one etcd process sent to a watcher of the traffic's keys that asked no other member.
+type MemberWatch struct {
+	Host  string      `json:"host"`
+	Spans []WatchSpan `json:"spans"` // in order of revision
+	// Disorder describes the first change that came twice or out of order, "" if none did.
+	Disorder string `json:"disorder,omitempty"`
+	// Current: the process still ran when the traffic ended.
+	Current bool `json:"current,omitempty"`
+	// Awaited is the last acknowledged revision, which a current watcher was given time to receive.
+	Awaited int64 `json:"awaited_revision,omitempty"`
+}
+
+// Last returns the revision of the last change, 0 if there was none.
+func (w MemberWatch) Last() int64 {
+	if len(w.Spans) == 0 {
+		return 0
+	}
+	return w.Spans[len(w.Spans)-1].To
+}
+
+// WatchSpan sums up all changes from one revision to another, so that evidence need not hold each of them once per member.
+type WatchSpan struct {
+	From   int64  `json:"from_revision"`
+	To     int64  `json:"to_revision"`
+	Events int64  `json:"events"`
+	Digest uint64 `json:"digest,string"`
+}
+
+// Add counts a change. The digest does not depend on the order of the calls.
+func (s *WatchSpan) Add(e WatchEvent) {
+	h := fnv.New64a()
+	fmt.Fprintln(h, e.Revision, e.Delete, e.Value, e.Key)
+	s.Events++
+	s.Digest += h.Sum64()
+}

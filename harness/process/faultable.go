@@ -1,0 +1,57 @@
+//go:build linux
+
+package process
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+)
+
+// Supports returns why hosts cannot have these parts on this machine, nil if they can.
+func Supports(parts harness.Faultable) error {
+	if parts.Network {
+		if err := checkSenders(); err != nil {
+			return err
+		}
+	}
+	if !parts.Disk {
+		return nil
+	}
+	if (fence{pids: true}).try("/proc") != nil { // that takes CAP_SYS_ADMIN, as a mount does
+		return errors.New("disks that can fail need the right to mount a file system\nhint: run it with sudo, or use --runtime container")
+	}
+	device, err := disk.OpenDevice()
+	if err != nil {
+		return fmt.Errorf("disks that can fail need FUSE: %w\nhint: modprobe fuse", err)
+	}
+	return device.Close()
+}
+
+// equip gives the agent what agent.FaultableChroot promises. The caller closes the files that it adds.
+func (m *machine) equip(attr *os.ProcAttr) error {
+	if m.parts == (harness.Faultable{}) {
+		return nil
+	}
+	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, 0)
+	if err != nil {
+		return err
+	}
+	go m.tellSenders(os.NewFile(uintptr(ends[0]), "senders"))
+	attr.Env, attr.Files = append(attr.Env, agent.FaultableChroot), append(attr.Files, os.NewFile(uintptr(ends[1]), "senders"))
+	if !m.parts.Disk {
+		return nil
+	}
+	device, err := disk.OpenDevice()
+	if err != nil {
+		return err
+	}
+	attr.Sys.Unshareflags |= syscall.CLONE_NEWNS
+	attr.Files = append(attr.Files, device)
+	return nil
+}

@@ -1,0 +1,137 @@
+package runtimetest
+
+import (
+	"fmt"
+	"io/fs"
+	"slices"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+)
+
+func (b *bench) failingDisk(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{Disk: true}, 1)
+	m1 := hosts[0]
+	boot(ctx, m1)
+	for with, says := range map[harness.DiskError]string{
+		harness.NoSpace: "no space left on device", harness.ReadOnly: "read-only file system", harness.IOError: "input/output error",
+	} {
+		Eventually(ctx, func() error { return put(ctx, m1, "before", says) }).Should(Succeed())
+		run(ctx, m1, "echo old >/var/lib/file")
+		hosts.inject(ctx, fault.FailDisk{Who: harness.Everyone, With: with})
+		Eventually(ctx, func() string {
+			expectNoService(ctx, m1)
+			return run(ctx, m1, "cat /var/log/etcd.log")
+		}).Should(ContainSubstring(says))
+		Expect(run(ctx, m1, "cat /var/lib/file; ! mkdir /var/lib/new 2>&1")).To(And(HavePrefix("old\n"), ContainSubstring(says)))
+		Expect(run(ctx, m1, "rm /var/lib/file; echo $?") == "0\n").To(Equal(with == harness.NoSpace), "only a full disk lets files be removed")
+		hosts.heal(ctx)
+		awaitServing(ctx, m1)
+		Eventually(ctx, func() (string, error) { return get(ctx, m1, "before") }).Should(Equal(says))
+	}
+}
+
+func (b *bench) slowDisk(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{Disk: true}, 1)
+	boot(ctx, hosts[0])
+	const slow = 3 * silence
+	write := func() time.Duration {
+		began := time.Now()
+		awaitServing(ctx, hosts[0])
+		return time.Since(began)
+	}
+	for _, f := range []harness.Fault{fault.SlowWrites{Who: harness.Everyone, By: slow}, fault.SlowSync{Who: harness.Everyone, By: slow}} {
+		hosts.inject(ctx, f)
+		expectNoService(ctx, hosts[0])
+		hosts.heal(ctx)
+		Eventually(ctx, write).Should(BeNumerically("<", silence))
+	}
+}
+
+func (b *bench) powerCut(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{Disk: true}, 2)
+	boot(ctx, hosts...)
+	for _, who := range []harness.Selector{harness.Hosts("m1"), harness.Everyone} {
+		cut, err := hosts.Select(ctx, who)
+		Expect(err).NotTo(HaveOccurred())
+		for _, h := range cut {
+			Expect(run(ctx, h, "cd /var/lib; echo synced >file; sync; echo lost >>file; cat file")).To(Equal("synced\nlost\n"))
+		}
+		Eventually(ctx, func() error { return put(ctx, hosts[0], "acknowledged", who.String()) }).Should(Succeed())
+		hosts.inject(ctx, fault.CutPower{Who: who})
+		for _, h := range cut {
+			Expect(h.PowerOn(ctx)).To(Succeed())
+			Expect(run(ctx, h, "cat /var/lib/file")).To(Equal("synced\n\x00\x00\x00\x00\x00"))
+		}
+		Eventually(ctx, func() (string, error) { return get(ctx, hosts[0], "acknowledged") }).Should(Equal(who.String()))
+	}
+}
+
+// damagedLog looks for each damage in etcd's own words. Damage is not healed: the member gets an empty data directory.
+func (b *bench) damagedLog(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{}, 1)
+	m1, who := hosts[0], harness.Everyone
+	for _, c := range []struct {
+		fault harness.Fault
+		says  string
+	}{
+		{fault.FlipBitInWAL{Who: who}, "walpb: crc mismatch"},
+		{fault.TruncateWAL{Who: who}, "repairing"},
+		{fault.RemoveWALSegment{Who: who}, `(?s)("starting local member".*){4}`}, // once more than there were empty directories
+	} {
+		boot(ctx, m1)
+		hosts.inject(ctx, c.fault)
+		Eventually(ctx, func() string { return run(ctx, m1, "cat /var/log/etcd.log") }).Should(MatchRegexp(c.says))
+		run(ctx, m1, "rm "+harness.ManifestPath)
+		await(ctx, m1, "etcd has stopped", func(s harness.EtcdState) bool { return s.PID == 0 })
+		run(ctx, m1, "rm -r "+harness.DataDir)
+	}
+}
+
+func (b *bench) flippedSnapshot(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{}, 1)
+	m1, flip := hosts[0], fault.FlipBitInSnapshot{Who: harness.Everyone}
+	const snapshots = harness.DataDir + "/member/snap/*.snap"
+	_, err := flip.Inject(ctx, hosts)
+	Expect(err).To(MatchError(fs.ErrNotExist))
+	Expect(order(ctx, m1, append(flags(m1, m1), "snapshot-count=20"))).To(Succeed())
+	Eventually(ctx, func() string {
+		awaitServing(ctx, m1)
+		return run(ctx, m1, "cat "+snapshots+" || true")
+	}).ShouldNot(BeEmpty())
+	want := []byte(run(ctx, m1, "cat "+snapshots))
+	want[20] ^= 1
+	hosts.inject(ctx, flip)
+	Expect(run(ctx, m1, "cat "+snapshots)).To(HavePrefix(string(want)))
+}
+
+func (b *bench) flippedDatabase(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{}, 2)
+	boot(ctx, hosts...)
+	hashes := func() (all []string) {
+		for _, h := range hosts {
+			Eventually(ctx, func() (string, error) { return get(ctx, h, "serving") }).ShouldNot(BeEmpty())
+			all = append(all, run(ctx, h, "set -- $("+etcdctl(h)+"endpoint hashkv); echo $2"))
+		}
+		return slices.Compact(all)
+	}
+	Eventually(ctx, hashes).Should(HaveLen(1))
+	hosts.inject(ctx, fault.FlipBitInDatabase{Who: harness.Hosts("m2")})
+	Expect(hashes()).To(HaveLen(2))
+}
+
+func (b *bench) exceededQuota(ctx SpecContext) {
+	hosts := b.faultable(ctx, harness.Faultable{}, 1)
+	m1 := hosts[0]
+	Expect(order(ctx, m1, append(flags(m1, m1), "quota-backend-bytes=2000000"))).To(Succeed())
+	awaitServing(ctx, m1)
+	hosts.inject(ctx, fault.ExceedQuota{Through: harness.Everyone})
+	Eventually(ctx, func() error { return put(ctx, m1, "more", "") }).Should(MatchError(ContainSubstring("database space exceeded")))
+	run(ctx, m1, fmt.Sprintf(`set -e; r=$(%[1]s get none -w json); r=${r#*'"revision":'}
+%[1]s compact --physical ${r%%%%,*}; %[1]s defrag; %[1]s alarm disarm`, etcdctl(m1)))
+	awaitServing(ctx, m1)
+}

@@ -1,0 +1,46 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// CorruptMember is where etcd's guide describes how to replace a member whose data are damaged.
+var CorruptMember = harness.Source{Document: "etcd operations guide: data corruption", Section: "replace member"}
+
+// ReplaceCorrupt finds the member whose data differ from those of all others, and replaces it on the same host.
+type ReplaceCorrupt struct{ Host string }
+
+// Steps refuse unless this member alone differs: otherwise nobody knows whose data are right.
+func (p ReplaceCorrupt) Steps(hosts []string) ([]harness.Step, error) {
+	others, err := majorityWithout(hosts, p.Host)
+	if err != nil {
+		return nil, err
+	}
+	on, detection := harness.Hosts(others[0]), harness.Source{Document: CorruptMember.Document, Section: "latest revision hash check"}
+	// The read waits until the member has applied the revision.
+	compare := `digest() { "$@" get quorum >&2 && line=$("$@" --command-timeout=60s endpoint hashkv --rev={{known "revision"}}) && echo "$line" >&2 && set -- $line && echo "${2%,}"; }
+good=$(digest {{etcdctl name}}) && suspect=$(digest {{etcdctl "` + p.Host + `"}}) || exit 1`
+	for _, h := range others[1:] {
+		compare += "\n" + `other=$(digest {{etcdctl "` + h + `"}}) || exit 1
+[ "$other" = "$good" ] || { echo "` + h + ` differs from {{name}}: restore the whole cluster"; exit 1; }`
+	}
+	compare += "\n" + `[ "$suspect" != "$good" ] || { echo "all members have the same data"; exit 1; }`
+	return append([]harness.Step{
+		currentRevision(on, detection),
+		{Name: "find the member whose hash differs", From: detection, On: on, Precondition: true, Do: harness.Script(compare),
+			Why: "the leader compares the same hashes if its periodic check is enabled, which it is not by default"},
+	}, replaceInPlace(p.Host, others, hosts)...), nil
+}
+
+// replaceInPlace gives a host a new member with an empty data directory, while the others serve.
+func replaceInPlace(host string, others, hosts []string) []harness.Step {
+	on, through, id := harness.Hosts(host), harness.Hosts(others[0]), "ID of the old "+host
+	return slices.Concat(stop(on, host, CorruptMember), []harness.Step{
+		{Name: "move the data of " + host + " aside", From: CorruptMember, On: on, Do: moveDataAside},
+		findMember(host, id, through, CorruptMember),
+		{Name: "remove the member of " + host, From: CorruptMember, On: through, Await: true,
+			Do: harness.Script(`{{etcdctl name}} member remove {{known "` + id + `"}}`)},
+	}, join{host: host, through: others[0], members: hosts, from: CorruptMember}.steps(), []harness.Step{allHealthy(hosts, CorruptMember)})
+}

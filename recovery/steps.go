@@ -1,0 +1,52 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+const moveDataAside = harness.Script("mv " + harness.DataDir + " " + harness.DataDir + "-old")
+
+// majorityWithout returns the other hosts, or an error if they have no quorum.
+func majorityWithout(hosts []string, these ...string) ([]string, error) {
+	for _, h := range these {
+		if !slices.Contains(hosts, h) {
+			return nil, fmt.Errorf("%s is not one of the hosts %v", h, hosts)
+		}
+	}
+	others := without(hosts, these...)
+	if len(others) <= len(hosts)/2 {
+		return nil, fmt.Errorf("%d of %d members are not a majority: it needs at least %d members", len(others), len(hosts), 2*len(these)+1)
+	}
+	return others, nil
+}
+
+// stop stops etcd on some hosts. where names them in the steps.
+func stop(on harness.Selector, where string, from harness.Source) []harness.Step {
+	return []harness.Step{
+		{Name: "stop etcd on " + where, From: from, On: on, AtOnce: true, Do: parkEtcd},
+		{Name: "wait until etcd has stopped on " + where, From: from, On: on, Await: true, Do: etcdIsStopped},
+	}
+}
+
+// findMember learns the ID of a host's member as a fact.
+func findMember(host, fact string, on harness.Selector, from harness.Source) harness.Step {
+	return harness.Step{Name: "find the member on " + host, From: from, On: on, Do: harness.Script("{{etcdctl name}} member list"),
+		Learns: []harness.Fact{{Name: fact, Pattern: `(?m)^([0-9a-f]+), \w+, ` + host + `, `}}}
+}
+
+func allHealthy(hosts []string, from harness.Source) harness.Step {
+	return harness.Step{Name: "wait until every member is healthy", From: from, On: harness.Hosts(hosts[0]), Await: true, Do: healthy(hosts...)}
+}
+
+// growFrom lets all other hosts join a cluster of one as learners, one after another.
+func growFrom(first string, hosts []string, from harness.Source) (steps []harness.Step) {
+	members := []string{first}
+	for _, h := range without(hosts, first) {
+		members = append(members, h)
+		steps = append(steps, join{host: h, through: first, members: members, learner: true, from: from}.steps()...)
+	}
+	return steps
+}

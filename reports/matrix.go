@@ -1,0 +1,50 @@
+package reports
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// VersionTally is what the drills of one scenario on one version of etcd came to.
+type VersionTally struct {
+	Scenario string `json:"scenario"`
+	Etcd     string `json:"etcd_version"` // that the cluster began with; with the hosts, if they ran several
+	Drills   int    `json:"drills"`
+	Held     int    `json:"held"`
+	Violated int    `json:"violated"`
+	// Checks are those that kept a drill from holding.
+	Checks []string `json:"checks,omitempty"`
+}
+
+// CountVersions counts drills by scenario and version, in the order of their first drills.
+func CountVersions(drills []Report) (all []VersionTally) {
+	for _, r := range drills {
+		etcd := r.EtcdVersion
+		if len(r.VersionsBefore) > 0 {
+			etcd = spread(r.VersionsBefore)
+		}
+		at := slices.IndexFunc(all, func(t VersionTally) bool { return t.Scenario == r.Scenario && t.Etcd == etcd })
+		if at < 0 {
+			at, all = len(all), append(all, VersionTally{Scenario: r.Scenario, Etcd: etcd})
+		}
+		all[at].add(r)
+	}
+	return all
+}
+
+func (t *VersionTally) add(r Report) {
+	t.Drills++
+	switch r.Verdict {
+	case harness.Held:
+		t.Held++
+		return
+	case harness.Violated:
+		t.Violated++
+	}
+	for _, f := range r.Findings {
+		if f.Verdict == r.Verdict && (f.Kind != harness.Hazard || r.Strict) && !slices.Contains(t.Checks, f.Check) {
+			t.Checks = append(t.Checks, f.Check)
+		}
+	}
+}

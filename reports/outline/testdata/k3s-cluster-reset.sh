@@ -1,0 +1,185 @@
+#!/bin/sh
+# k3s-cluster-reset: quorum lost; --cluster-reset with a snapshot on the first server, the others
+# join with empty disks
+#
+# after K3s documentation: snapshot restore steps, multiple servers
+#
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
+# and try it:
+#
+#     firedrill run k3s-cluster-reset --runbook ./FILE
+#
+# What stands in for what the document relies on:
+# - the etcd within the k3s process, and systemctl: an etcd of its own with default timings, and its
+#   manifest
+#
+# What the document says that is not done here:
+# - the certificates that K3s takes out of the snapshot, and the file reset-flag, by which it
+#   refuses a second reset
+#
+# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+set -eu
+
+patience=${PATIENCE:-90} # seconds that any one thing is waited for
+
+step() { echo "== $*"; }
+
+# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+until_ok() {
+    end=$(($(date +%s) + patience))
+    until answer=$("$@" 2>&1); do
+        if [ "$(date +%s)" -ge "$end" ]; then
+            echo "waited $patience s in vain for: $*" >&2
+            echo "the last answer: $answer" >&2
+            exit 1
+        fi
+        sleep 1
+    done
+    printf '%s\n' "$answer"
+}
+
+# all_done: waits for what was begun on several hosts at once; fails if it failed on one.
+jobs=
+all_done() {
+    for job in $jobs; do
+        wait "$job" || { echo "it failed on a host" >&2; exit 1; }
+    done
+    jobs=
+}
+
+# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+learn() {
+    found=$(sed -nE "s/$2/\\1/p" | sed 1q)
+    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    echo "$found"
+}
+
+# backup N: the name of the newest backup for 1, of the one before it for 2, and so on; they are
+# listed newest first. etcdutl refuses to restore a damaged one: BACKUP=NAME takes another.
+backup() { firedrill backups | awk -v n="$1" '$1 ~ /\.db$/ && ++seen == n { print $1 }'; }
+BACKUP=${BACKUP:-$(backup 1)}
+[ -n "$BACKUP" ] || { echo "no backup is kept in $FIREDRILL_BACKUPS" >&2; exit 1; }
+
+step '1. fetch the snapshot to m1'
+# the document begins with the snapshot on the first server
+firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/snapshot.db
+
+step '2. stop etcd on all servers'
+# from K3s documentation: snapshot restore steps, step 1
+for host in m1 m2 m3; do
+    firedrill host exec "$host" -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml' &
+    jobs="$jobs $!"
+done
+all_done
+
+step '3. wait until etcd has stopped on all servers'
+# from K3s documentation: snapshot restore steps, step 1
+for host in m1 m2 m3; do
+    until_ok firedrill host exec "$host" -- sh -c '! pidof etcd'
+done
+
+step '4. move the data of m1 aside'
+# from K3s documentation: snapshot restore steps, step 2
+firedrill host exec m1 -- mv /var/lib/etcd /var/lib/etcd-old
+
+step '5. restore the snapshot on m1'
+# from K3s documentation: snapshot restore steps, step 2
+# K3s restores without a token, so the cluster gets a new ID
+firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/snapshot.db --data-dir /var/lib/etcd \\
+  --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\
+  --initial-cluster m1=$FIREDRILL_PEER_URL_m1 --initial-cluster-token ''"
+
+step '6. reset the members to m1'
+# from K3s documentation: snapshot restore steps, step 2
+# from here on members start from other data than clients were last told
+firedrill host start m1 --force-new-cluster=true
+
+step '7. wait until the members are reset'
+# from K3s documentation: snapshot restore steps, step 2
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
+
+step '8. stop etcd on m1'
+# from K3s documentation: snapshot restore steps, step 2
+firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
+
+step '9. wait until etcd has stopped on m1'
+# from K3s documentation: snapshot restore steps, step 2
+until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
+
+step '10. start etcd on m1 without the flag'
+# from K3s documentation: snapshot restore steps, step 3
+firedrill host start m1
+
+step '11. wait until m1 serves'
+# from K3s documentation: snapshot restore steps, step 3
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
+
+step '12. delete the data of the other servers'
+# from K3s documentation: snapshot restore steps, step 4
+for host in m2 m3; do
+    firedrill host exec "$host" -- rm -rf /var/lib/etcd &
+    jobs="$jobs $!"
+done
+all_done
+
+step '13. add m2 to the members'
+# from K3s documentation: snapshot restore steps, step 5
+# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+said=$(until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
+    --peer-urls="$FIREDRILL_PEER_URL_m2")
+printf '%s\n' "$said"
+id_of_m2=$(printf '%s\n' "$said" | learn 'ID of m2' '^.*Member +([0-9a-f]+) added.*$')
+
+step '14. start etcd on m2'
+# from K3s documentation: snapshot restore steps, step 5
+firedrill host start m2 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2" \
+    --initial-cluster-state=existing
+
+step '15. verify that m2 has joined'
+# from K3s documentation: snapshot restore steps, step 5
+until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
+case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac'
+
+step '16. promote the learner on m2'
+# from etcd operations guide: runtime reconfiguration, promote a learner member
+# repeated while etcd refuses because the learner is not in sync with the leader
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
+
+step '17. add m3 to the members'
+# from K3s documentation: snapshot restore steps, step 5
+# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+said=$(until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
+    --peer-urls="$FIREDRILL_PEER_URL_m3")
+printf '%s\n' "$said"
+id_of_m3=$(printf '%s\n' "$said" | learn 'ID of m3' '^.*Member +([0-9a-f]+) added.*$')
+
+step '18. start etcd on m3'
+# from K3s documentation: snapshot restore steps, step 5
+firedrill host start m3 \
+    --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
+    --initial-cluster-state=existing
+
+step '19. verify that m3 has joined'
+# from K3s documentation: snapshot restore steps, step 5
+until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
+case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
+
+step '20. promote the learner on m3'
+# from etcd operations guide: runtime reconfiguration, promote a learner member
+# repeated while etcd refuses because the learner is not in sync with the leader
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
+
+step '21. wait until every member is healthy'
+# from K3s documentation: snapshot restore steps, step 5
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
+
+step '22. restart the components'
+# they are part of the k3s process, which was restarted on every server
+firedrill restart-components

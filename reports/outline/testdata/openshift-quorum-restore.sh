@@ -1,0 +1,147 @@
+#!/bin/sh
+# openshift-quorum-restore: two of three machines lost; quorum-restore.sh on the third, then new
+# machines join
+#
+# after OpenShift documentation: restoring etcd quorum, high availability clusters
+#
+# Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Make it yours,
+# and try it:
+#
+#     firedrill run openshift-quorum-restore --runbook ./FILE
+#
+# What stands in for what the document relies on:
+# - the operator of etcd and the Machine API: etcdctl, manifests, and new hosts under the old names
+#
+# What the document says that is not done here:
+# - --force-new-cluster-bump-amount of the restore pod: etcd's own releases lack it, so revisions
+#   may be handed out twice here
+#
+# Exit status 77: it does not apply, and nothing was touched.
+#
+# shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
+set -eu
+
+patience=${PATIENCE:-90} # seconds that any one thing is waited for
+
+step() { echo "== $*"; }
+
+# refuse: the command before said why.
+refuse() { exit 77; }
+
+# until_ok COMMAND…: repeats the command until it succeeds, and prints what it printed then.
+until_ok() {
+    end=$(($(date +%s) + patience))
+    until answer=$("$@" 2>&1); do
+        if [ "$(date +%s)" -ge "$end" ]; then
+            echo "waited $patience s in vain for: $*" >&2
+            echo "the last answer: $answer" >&2
+            exit 1
+        fi
+        sleep 1
+    done
+    printf '%s\n' "$answer"
+}
+
+# learn WHAT PATTERN: what the pattern's group is in the first line of standard input that fits.
+learn() {
+    found=$(sed -nE "s/$2/\\1/p" | sed 1q)
+    [ -n "$found" ] || { echo "there is no $1 in what was printed" >&2; exit 1; }
+    echo "$found"
+}
+
+step '1. verify that etcd runs on m1'
+# from OpenShift documentation: restoring etcd quorum, step 3
+# if this fails the procedure does not apply, and goes no further
+firedrill host exec m1 -- sh -c 'pidof etcd || { echo "etcd does not run on the recovery host"; exit 1; }' || refuse
+
+step '2. stop etcd on m1'
+# from OpenShift documentation: restoring etcd quorum, step 4
+firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
+
+step '3. wait until etcd has stopped on m1'
+# from OpenShift documentation: restoring etcd quorum, step 4
+until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
+
+step '4. start the restore pod on m1'
+# from OpenShift documentation: restoring etcd quorum, step 4
+# from here on members start from other data than clients were last told
+firedrill host start m1 --force-new-cluster=true
+
+step '5. wait until m1 serves'
+# from OpenShift documentation: restoring etcd quorum, step 4
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
+
+step '6. create the offline machines again'
+# from OpenShift documentation: restoring etcd quorum, step 6
+firedrill host new m2 m3
+
+step '7. add m2 to the members'
+# from OpenShift documentation: restoring etcd quorum, step 6
+# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+said=$(until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m2 --learner \
+    --peer-urls="$FIREDRILL_PEER_URL_m2")
+printf '%s\n' "$said"
+id_of_m2=$(printf '%s\n' "$said" | learn 'ID of m2' '^.*Member +([0-9a-f]+) added.*$')
+
+step '8. start etcd on m2'
+# from OpenShift documentation: restoring etcd quorum, step 6
+firedrill host start m2 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2" \
+    --initial-cluster-state=existing
+
+step '9. verify that m2 has joined'
+# from OpenShift documentation: restoring etcd quorum, step 6
+until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
+case "$list" in *", started, m2, "*) ;; *) echo "m2 has not joined yet"; exit 1 ;; esac'
+
+step '10. promote the learner on m2'
+# from etcd operations guide: runtime reconfiguration, promote a learner member
+# repeated while etcd refuses because the learner is not in sync with the leader
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m2"
+
+step '11. add m3 to the members'
+# from OpenShift documentation: restoring etcd quorum, step 6
+# repeated while etcd refuses because a member has not been connected for its 5 s health interval
+said=$(until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member add m3 --learner \
+    --peer-urls="$FIREDRILL_PEER_URL_m3")
+printf '%s\n' "$said"
+id_of_m3=$(printf '%s\n' "$said" | learn 'ID of m3' '^.*Member +([0-9a-f]+) added.*$')
+
+step '12. start etcd on m3'
+# from OpenShift documentation: restoring etcd quorum, step 6
+firedrill host start m3 \
+    --initial-cluster="m1=$FIREDRILL_PEER_URL_m1,m2=$FIREDRILL_PEER_URL_m2,m3=$FIREDRILL_PEER_URL_m3" \
+    --initial-cluster-state=existing
+
+step '13. verify that m3 has joined'
+# from OpenShift documentation: restoring etcd quorum, step 6
+until_ok firedrill host exec m1 -- sh -c 'list=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m1"' member list) && echo "$list" &&
+case "$list" in *", started, m3, "*) ;; *) echo "m3 has not joined yet"; exit 1 ;; esac'
+
+step '14. promote the learner on m3'
+# from etcd operations guide: runtime reconfiguration, promote a learner member
+# repeated while etcd refuses because the learner is not in sync with the leader
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1" member promote "$id_of_m3"
+
+step '15. stop etcd on m1 again'
+# from OpenShift documentation: restoring etcd quorum, step 6
+firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
+
+step '16. wait until etcd has stopped on m1 again'
+# from OpenShift documentation: restoring etcd quorum, step 6
+until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
+
+step '17. roll out the usual pod on m1'
+# from OpenShift documentation: restoring etcd quorum, step 6
+# the operator's new revision replaces the restore pod, which would expel the others at its next
+# start
+firedrill host start m1
+
+step '18. wait until every member is healthy'
+# from OpenShift documentation: restoring etcd quorum, step 8
+until_ok firedrill host exec m1 -- etcdctl \
+    --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health

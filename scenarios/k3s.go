@@ -1,0 +1,46 @@
+package scenarios
+
+import (
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/recovery"
+)
+
+// k3sClusterReset: the data of two of three servers are ruined. The document has no revision bump, so revisions are
+// handed out again.
+func k3sClusterReset() harness.Scenario {
+	return harness.Scenario{
+		Name:     "k3s-cluster-reset",
+		Source:   recovery.K3sRestore("multiple servers"),
+		Summary:  "quorum lost; --cluster-reset with a snapshot on the first server, the others join with empty disks",
+		Labels:   []string{"k3s", "snapshot", "quorum-loss"},
+		Given:    harness.ClusterSpec{Members: 3, Grown: true},
+		Under:    harness.KubernetesTraffic,
+		Backups:  harness.BackupJob{Every: time.Second},
+		Break:    []harness.Fault{fault.RuinData{Who: harness.AllBut("m1")}},
+		Premises: []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}},
+		Recover:  recovery.K3sClusterReset{},
+		Promises: recovered(everyone, false, check.CutAtSnapshot{}),
+		Hazards:  historyHazards(),
+		StandIns: []string{"the etcd within the k3s process, and systemctl: an etcd of its own with default timings, and its manifest"},
+		LeftOut:  []string{"the certificates that K3s takes out of the snapshot, and the file reset-flag, by which it refuses a second reset"},
+		Within:   90 * time.Second,
+	}
+}
+
+func carelessK3s() []Control {
+	return []Control{
+		{Name: "k3s-older-snapshot", Summary: "the restore path names the snapshot before the newest",
+			Catches:  "cut-at-snapshot",
+			Scenario: slipped(k3sClusterReset(), instead("fetch the snapshot to m1", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
+		{Name: "k3s-started-empty", Summary: "the data of m1 are moved aside, and no snapshot is restored",
+			Catches:  "cut-at-snapshot",
+			Scenario: slipped(k3sClusterReset(), instead("restore the snapshot on m1", harness.Script("ls -l /root/snapshot.db")))},
+		{Name: "k3s-third-server-forgotten", Summary: "m2 joins, and with two servers the work is taken to be done",
+			Catches:  "members-are",
+			Scenario: slipped(k3sClusterReset(), until("promote the learner on m2"))},
+	}
+}

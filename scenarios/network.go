@@ -1,0 +1,65 @@
+package scenarios
+
+import (
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/recovery"
+)
+
+// etcdPartitionMinority: the leader is on the smaller side of a partition, and clients reach both sides. It steps down, the
+// others elect another, and it must answer nothing from its old data meanwhile.
+func etcdPartitionMinority() harness.Scenario {
+	s := harness.Scenario{
+		Name:     "etcd-partition-minority",
+		Source:   recovery.FailureModes("network partition"),
+		Summary:  "the leader is cut off from the majority, which serves on; repair the network",
+		Labels:   []string{"etcd", "network"},
+		Given:    harness.ClusterSpec{Members: 3},
+		Under:    harness.KubernetesTraffic,
+		Premises: []harness.Check{check.WritesSuffered{}, check.WritesWereAcknowledged{}},
+		Promises: append(quorumKept(everyone), check.FaultsHealed{}),
+		Hazards:  []harness.Check{check.LeaseTermsKept{}},
+		StandIns: []string{"the repair of the network: firedrill host heal"},
+		Within:   60 * time.Second,
+		Sized: func(of *harness.Scenario, members int) {
+			minority := harness.HostNames(members/2+2, (members-1)/2)
+			of.Break = []harness.Fault{fault.MoveLeader{To: harness.HostName(members)}, fault.Partition{Who: harness.Hosts(minority...)}}
+			of.Recover = recovery.ClearPartition{Minority: minority}
+		},
+	}
+	s.Sized(&s, s.Given.Members)
+	return s
+}
+
+// etcdPartitionMajority: no side of the partition has a majority. It looks like a disaster that takes a restore, and a
+// restore would lose writes that every member still has.
+func etcdPartitionMajority() harness.Scenario {
+	s := etcdPartitionMinority()
+	s.Name, s.Sized = "etcd-partition-majority", nil
+	s.Source = recovery.FailureModes("majority failure")
+	s.Summary = "no member reaches a majority; repair the network, and restore nothing"
+	s.Labels = []string{"etcd", "network", "quorum-loss"}
+	s.Break = []harness.Fault{fault.Partition{Who: harness.Everyone, Apart: true}}
+	s.Premises = []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}}
+	s.Recover = recovery.ClearPartition{}
+	s.Promises = append(nothingLost(), check.FaultsHealed{})
+	return s
+}
+
+func carelessPartitions() []Control {
+	return []Control{
+		{Name: "partition-left", Summary: "the majority serves, so nobody repairs the network",
+			Catches:  "every-member-serves",
+			Scenario: slipped(etcdPartitionMinority(), until("find the members that run without a leader"))},
+		{Name: "cut-off-member-removed", Summary: "m3 is taken for dead, and its member is removed",
+			Catches:  "members-are",
+			Scenario: slipped(etcdPartitionMinority(), until("repair the network"), expel)},
+		{Name: "forced-during-a-partition", Summary: "m1 is taken for the only survivor and forced into a cluster of its own, which expels the others",
+			Catches: "members-are",
+			Scenario: slipped(etcdPartitionMajority(), rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1"`),
+				after("find the members that run without a leader", forceNewCluster("m1")))},
+	}
+}

@@ -1,0 +1,46 @@
+package scenarios
+
+import (
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/recovery"
+)
+
+// openShiftQuorumRestore: two of three control plane machines are lost. The cluster goes on from the data of the third,
+// without a backup.
+func openShiftQuorumRestore() harness.Scenario {
+	return harness.Scenario{
+		Name:     "openshift-quorum-restore",
+		Source:   recovery.OpenShiftQuorum("high availability clusters"),
+		Summary:  "two of three machines lost; quorum-restore.sh on the third, then new machines join",
+		Labels:   []string{"openshift", "survivor", "quorum-loss"},
+		Given:    harness.ClusterSpec{Members: 3},
+		Under:    harness.KubernetesTraffic,
+		Break:    []harness.Fault{fault.LoseHost{Who: harness.AllBut("m1")}},
+		Premises: []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}},
+		Recover:  recovery.OpenShiftQuorumRestore{Survivor: "m1"},
+		Promises: recovered(everyone, true, check.CutAtSurvivor{Host: "m1"}),
+		Hazards:  historyHazards(),
+		StandIns: []string{"the operator of etcd and the Machine API: etcdctl, manifests, and new hosts under the old names"},
+		LeftOut:  []string{"--force-new-cluster-bump-amount of the restore pod: etcd's own releases lack it, so revisions may be handed out twice here"},
+		Within:   90 * time.Second,
+	}
+}
+
+func carelessOpenShift() []Control {
+	return []Control{
+		{Name: "restore-pod-left", Summary: "nobody waits for the new revision, and the restore pod stays on m1",
+			Catches: "restart-keeps-members",
+			Scenario: slipped(openShiftQuorumRestore(),
+				skip("stop etcd on m1 again"), skip("wait until etcd has stopped on m1 again"), skip("roll out the usual pod on m1"))},
+		{Name: "machines-not-created", Summary: "the API answers again, so nobody replaces the offline machines",
+			Catches:  "members-are",
+			Scenario: slipped(openShiftQuorumRestore(), until("wait until m1 serves"))},
+		{Name: "recovery-host-only-restarted", Summary: "the usual pod is started instead of the restore pod, and waits for the lost machines",
+			Catches: "procedure-completed", Says: "(wait until m1 serves)",
+			Scenario: hurried(slipped(openShiftQuorumRestore(), rewrite("start the restore pod on m1", "force-new-cluster=true", "force-new-cluster=false")), 20*time.Second)},
+	}
+}

@@ -1,0 +1,151 @@
+package scenarios
+
+import (
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/recovery"
+)
+
+// etcdPowerCut: all hosts lose their power at once, and with it what was not synced. The write-ahead log of m3 does not
+// open afterwards, so every acknowledged write has to be in the logs of the others.
+func etcdPowerCut() harness.Scenario {
+	return harness.Scenario{
+		Name:           "etcd-power-cut",
+		Source:         recovery.FailureModes("majority failure"),
+		Summary:        "all hosts lose their power, and one write-ahead log does not open; power them on, and replace that member",
+		Labels:         []string{"etcd", "disk", "member"},
+		Given:          harness.ClusterSpec{Members: 3},
+		Under:          harness.KubernetesTraffic,
+		Break:          []harness.Fault{fault.MoveLeader{To: "m1"}, fault.FlipBitInWAL{Who: harness.Hosts("m3")}, fault.CutPower{Who: harness.Everyone}},
+		OldHostsReturn: true,
+		Premises:       []harness.Check{check.HostsWereOff{Who: harness.Everyone}, check.EtcdDied{Who: harness.Hosts("m3")}, check.WritesWereAcknowledged{}},
+		Recover:        recovery.AfterPowerCut{Damaged: "m3"},
+		Promises:       nothingLost(),
+		Hazards:        []harness.Check{check.LeaseTermsKept{}},
+		StandIns:       []string{"a disk that damages what it had synced when its power fails: a bit that is flipped a moment before, on a follower"},
+		Within:         60 * time.Second,
+	}
+}
+
+// etcdSpaceQuota: old revisions fill the database, and the cluster takes only reads and deletes.
+func etcdSpaceQuota() harness.Scenario {
+	return harness.Scenario{
+		Name:     "etcd-space-quota",
+		Source:   recovery.SpaceQuota,
+		Summary:  "the database exceeds its quota; compact, defragment, disarm the alarm",
+		Labels:   []string{"etcd", "disk"},
+		Given:    harness.ClusterSpec{Members: 3, Room: 16 << 20},
+		Under:    harness.KubernetesTraffic,
+		Break:    []harness.Fault{fault.ExceedQuota{Through: harness.Hosts("m1")}},
+		Premises: []harness.Check{check.WritesSuffered{}, check.WritesWereAcknowledged{}},
+		Recover:  recovery.FreeSpace{},
+		Promises: append(nothingLost(), check.SpaceFreed{}),
+		Sized:    expendable,
+		Hazards:  []harness.Check{check.LeaseTermsKept{}},
+		StandIns: []string{"the put that tests the cluster at the end: etcdctl endpoint health, and the clients' own writes"},
+		Within:   60 * time.Second,
+	}
+}
+
+// etcdMemberCorrupt: one member has other data than the rest, and serves as if nothing were wrong.
+func etcdMemberCorrupt() harness.Scenario {
+	return harness.Scenario{
+		Name:     "etcd-member-corrupt",
+		Source:   recovery.CorruptMember,
+		Summary:  "a bit flips in one member's database; find it by its hash, and replace it",
+		Labels:   []string{"etcd", "disk", "member"},
+		Given:    harness.ClusterSpec{Members: 3},
+		Under:    harness.KubernetesTraffic,
+		Break:    []harness.Fault{fault.FlipBitInDatabase{Who: harness.Hosts("m3")}},
+		Premises: []harness.Check{check.WritesWereAcknowledged{}},
+		Recover:  recovery.ReplaceCorrupt{Host: "m3"},
+		Promises: nothingLost(),
+		Hazards:  []harness.Check{check.LeaseTermsKept{}},
+		LeftOut:  []string{"the alarm CORRUPT and its removal: etcd raises it only if a periodic check is enabled"},
+		Within:   60 * time.Second,
+	}
+}
+
+// etcdSlowDisk: the leader's disk is slow enough for every client to wait, and too fast for an election.
+func etcdSlowDisk() harness.Scenario {
+	return harness.Scenario{
+		Name:     "etcd-slow-disk",
+		Source:   recovery.SlowDisk,
+		Summary:  "fsync takes 300 ms under the leader; let another member lead, and give it a faster disk",
+		Labels:   []string{"etcd", "disk"},
+		Given:    harness.ClusterSpec{Members: 3},
+		Under:    harness.KubernetesTraffic,
+		Break:    []harness.Fault{fault.MoveLeader{To: "m3"}, fault.SlowSync{Who: harness.Hosts("m3"), By: 300 * time.Millisecond}},
+		Premises: []harness.Check{check.WritesSuffered{}, check.WritesWereAcknowledged{}},
+		Recover:  recovery.FasterDisk{Leader: "m3"},
+		Promises: append(nothingLost(), check.FaultsHealed{}),
+		Hazards:  []harness.Check{check.LeaseTermsKept{}},
+		StandIns: []string{"a faster disk, or one that nothing else uses: firedrill host heal"},
+		Within:   60 * time.Second,
+	}
+}
+
+func carelessPowerCuts() []Control {
+	return []Control{
+		{Name: "damaged-log-left", Summary: "the majority serves after the power cut, and nobody looks at m3",
+			Catches:  "every-member-serves",
+			Scenario: slipped(etcdPowerCut(), until("wait until m1, m2 serve"))},
+		{Name: "damaged-member-only-removed", Summary: "the member of m3 is removed, and none takes its place",
+			Catches:  "members-are",
+			Scenario: slipped(etcdPowerCut(), until("remove the member of m3"))},
+		{Name: "all-logs-moved-aside", Summary: "the data are moved aside on every host, and an empty cluster starts",
+			Catches: "nothing-lost",
+			Scenario: slipped(etcdPowerCut(), skip("find the member on m3"), skip("remove the member of m3"), skip("add m3 to the members"),
+				on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone), on("move the data of m3 aside", harness.Everyone),
+				on("start etcd on m3", harness.Everyone), instead("start etcd on m3", harness.Script("cat > "+harness.ManifestPath+" <<'EOF'\n{{manifest name}}EOF")))},
+	}
+}
+
+func carelessQuotas() []Control {
+	return []Control{
+		{Name: "alarm-only-disarmed", Summary: "the alarm is disarmed, and no space is freed",
+			Catches:  "space-freed",
+			Scenario: slipped(etcdSpaceQuota(), skip("compact all old revisions"), skip("defragment each member"), until("disarm the alarm"))},
+		{Name: "one-member-defragmented", Summary: "only m1 is defragmented, as in the guide's example",
+			Catches:  "space-freed",
+			Scenario: slipped(etcdSpaceQuota(), on("defragment each member", harness.Hosts("m1")), until("disarm the alarm"))},
+		{Name: "keys-deleted-for-space", Summary: "keys that are in use are deleted to make room",
+			Catches: "dataset-intact",
+			Scenario: slipped(etcdSpaceQuota(), after("confirm that the alarm is raised",
+				harness.Step{Name: "delete keys", On: harness.Hosts("m1"), Do: harness.Script("{{etcdctl name}} del --prefix /")}))},
+	}
+}
+
+func carelessCorruptions() []Control {
+	guessed := etcdMemberCorrupt()
+	guessed.Recover = recovery.ReplaceCorrupt{Host: "m2"}
+	return []Control{
+		{Name: "corrupt-member-restarted", Summary: "m3 is only restarted, and is healthy with its damaged data",
+			Catches:  "replicas-agree",
+			Scenario: slipped(etcdMemberCorrupt(), skip("move the data of m3 aside"), skip("remove the member of m3"), skip("add m3 to the members"))},
+		{Name: "sound-member-replaced", Summary: "nobody compares the hashes, and m2 is replaced instead of m3",
+			Catches:  "replicas-agree",
+			Scenario: slipped(guessed, skip("find the member whose hash differs"))},
+		{Name: "corrupt-member-believed", Summary: "m3 is taken for the sound member, and a new cluster is forced from its data",
+			Catches: "dataset-intact", Says: "damaged value",
+			Scenario: slipped(etcdMemberCorrupt(), on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone),
+				until("wait until etcd has stopped on m3"), after("wait until etcd has stopped on m3", forceNewCluster("m3")))},
+	}
+}
+
+func carelessSlowDisks() []Control {
+	return []Control{
+		{Name: "slow-disk-left", Summary: "another member leads and clients are content, so m3 keeps its disk",
+			Catches:  "faults-healed",
+			Scenario: slipped(etcdSlowDisk(), skip("give m3 a faster disk"))},
+		{Name: "wrong-disk-replaced", Summary: "the faster disk goes to the new leader",
+			Catches:  "faults-healed",
+			Scenario: slipped(etcdSlowDisk(), on("give m3 a faster disk", harness.Hosts("m1")))},
+		{Name: "slow-member-removed", Summary: "the member of m3 is removed, and two are left",
+			Catches:  "members-are",
+			Scenario: slipped(etcdSlowDisk(), until("let m1 lead"), expel)},
+	}
+}
