@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -53,14 +54,13 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 	if len(others) == 0 {
 		return nil, errors.New("there is no other host that could go on")
 	}
-	last, err := lead(ctx, s, one[0])
-	if err != nil {
+	if err := lead(ctx, s, one[0]); err != nil {
 		return nil, err
 	}
 	if err := one[0].Signal(ctx, syscall.SIGSTOP); err != nil {
 		return nil, err
 	}
-	if err := f.goOn(ctx, s, others[0], last); err != nil {
+	if err := f.goOn(ctx, s, others[0]); err != nil {
 		return nil, err
 	}
 	struck, err := f.Then.Inject(ctx, s)
@@ -77,17 +77,14 @@ func (f MoveLeader) String() string { return "let " + f.To + " lead" }
 
 // Inject waits until the member leads.
 func (f MoveLeader) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	return each(ctx, s, f, harness.Hosts(f.To), func(ctx context.Context, h harness.Host) error {
-		_, err := lead(ctx, s, h)
-		return err
-	})
+	return each(ctx, s, f, harness.Hosts(f.To), func(ctx context.Context, h harness.Host) error { return lead(ctx, s, h) })
 }
 
-// lead makes the host's member the leader, and returns its status.
-func lead(ctx context.Context, s harness.Strike, h harness.Host) (last status, err error) {
-	err = wait.UntilOr(ctx, wait.Often, "etcd on "+h.Name()+" leads", func(ctx context.Context) (bool, string, error) {
-		var seen string
-		if last, seen, err = statusOf(ctx, s, h); err != nil || seen != "" {
+// lead makes the host's member the leader.
+func lead(ctx context.Context, s harness.Strike, h harness.Host) error {
+	return wait.UntilOr(ctx, wait.Often, "etcd on "+h.Name()+" leads", func(ctx context.Context) (bool, string, error) {
+		last, seen, err := statusOf(ctx, s, h)
+		if err != nil || seen != "" {
 			return false, seen, err
 		}
 		if last.Leader == last.Header.Member {
@@ -100,33 +97,31 @@ func lead(ctx context.Context, s harness.Strike, h harness.Host) (last status, e
 		out, err := etcdctl(ctx, s, leader[0], fmt.Sprintf("move-leader %x", last.Header.Member))
 		return false, fmt.Sprintf("%x leads, asked to stand back: %s%s", last.Leader, out.Stdout, out.Stderr), err
 	})
-	return last, err
 }
 
-// goOn waits until a running host reports another leader and that many revisions since. They are not counted from the
-// paused leader's status, because it may have been ahead of that host.
-func (f LeaveBehind) goOn(ctx context.Context, s harness.Strike, h harness.Host, paused status) error {
-	var from int64 // the revision at which another was first seen to lead
-	return wait.UntilOr(ctx, wait.Often, fmt.Sprintf("%s tells of another leader and %d revisions since", h.Name(), f.Revisions), func(ctx context.Context) (bool, string, error) {
-		now, seen, err := statusOf(ctx, s, h)
-		if err != nil || seen != "" {
-			return false, seen, err
+// goOn waits until a running host has that many revisions which the paused member cannot have. They are counted from the
+// first linearizable read, which a new leader answers only after it has committed what the old one had sent (raft's
+// pendingReadIndexMessages). A member's status names the new leader before that.
+func (f LeaveBehind) goOn(ctx context.Context, s harness.Strike, h harness.Host) error {
+	var from int64
+	return wait.UntilOr(ctx, wait.Often, fmt.Sprintf("%s serves again and has %d new revisions", h.Name(), f.Revisions), func(ctx context.Context) (bool, string, error) {
+		out, err := etcdctl(ctx, s, h, "get --write-out=json "+ownKey)
+		if err != nil || out.ExitCode != 0 {
+			return false, out.Stderr, err
 		}
-		if now.Leader == 0 || now.Leader == paused.Header.Member {
-			return false, "no other leader yet", nil
+		var read struct{ Header struct{ Revision int64 } }
+		if err := json.Unmarshal([]byte(out.Stdout), &read); err != nil {
+			return false, "", fmt.Errorf("read from etcd on %s: %w in %q", h.Name(), err, out.Stdout)
 		}
-		if from == 0 {
-			from = max(now.Header.Revision, paused.Header.Revision)
-		}
-		return now.Header.Revision >= from+f.Revisions, fmt.Sprintf("revision %d, and from %d on another leads", now.Header.Revision, from), nil
+		from = cmp.Or(from, read.Header.Revision)
+		return read.Header.Revision >= from+f.Revisions, fmt.Sprintf("revision %d, and it serves since %d", read.Header.Revision, from), nil
 	})
 }
 
 // status is what a member reports.
 type status struct {
 	Header struct {
-		Member   uint64 `json:"member_id"`
-		Revision int64  `json:"revision"`
+		Member uint64 `json:"member_id"`
 	} `json:"header"`
 	Leader uint64 `json:"leader"` // 0: it knows none
 }
