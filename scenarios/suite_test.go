@@ -188,13 +188,19 @@ func honest() []string {
 // seen drills, and once more where this machine had no time for it: that judges nothing.
 func seen(drill func() reports.Report) reports.Report {
 	report := drill()
-	if slices.ContainsFunc(report.Findings, func(f harness.Finding) bool {
-		return f.Check == check.MachineKeptUp{}.Name() && f.Verdict == harness.Inconclusive
-	}) {
-		_, _ = fmt.Fprintf(GinkgoWriter, "once more: %s", explain(report))
+	if report.Verdict == harness.Inconclusive && tooBusy(report) {
+		AddReportEntry("drilled once more, because this machine was too busy", explain(report))
 		report = drill()
 	}
 	return report
+}
+
+// tooBusy reports whether the drill measured that this machine did not keep up.
+func tooBusy(report reports.Report) bool {
+	ev, done, err := drill.OpenEvidence(report.Directory)
+	Expect(err).NotTo(HaveOccurred())
+	Expect(done()).To(Succeed())
+	return ev.Machine.GaveUp != "" || ev.Machine.Unfit != ""
 }
 
 // run runs one drill with a small preloaded dataset, in a directory of its own.
@@ -254,9 +260,11 @@ func caughtBy(report reports.Report, c scenarios.Control) error {
 	return fmt.Errorf("control %s: the drill has no check %s", c.Name, c.Catches)
 }
 
+// explain lists the findings that did not hold.
 func explain(report reports.Report) string {
 	text := fmt.Sprintf("%s ended %s in %s\n", report.Scenario, report.Verdict, report.Directory)
-	for _, f := range report.Findings {
+	held := func(f harness.Finding) bool { return f.Verdict == harness.Held }
+	for _, f := range slices.DeleteFunc(slices.Clone(report.Findings), held) {
 		text += fmt.Sprintf("  %-12s %-8s %-26s %s\n", f.Verdict, f.Kind, f.Check, f.Detail)
 		for _, o := range f.Offending {
 			text += "      " + o + "\n"
