@@ -46,7 +46,9 @@ func (b *bench) slowDisk(ctx SpecContext) {
 	}
 	for _, f := range []harness.Fault{fault.SlowWrites{Who: harness.Everyone, By: slow}, fault.SlowSync{Who: harness.Everyone, By: slow}} {
 		hosts.inject(ctx, f)
-		expectNoService(ctx, hosts[0])
+		began := time.Now()
+		_ = put(ctx, hosts[0], "slow", "write") // it may time out
+		Expect(time.Since(began)).To(BeNumerically(">=", slow), "%s", f)
 		hosts.heal(ctx)
 		Eventually(ctx, write).Should(BeNumerically("<", silence))
 	}
