@@ -7,6 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
@@ -47,6 +48,7 @@ func (g *GameDay) kinds(host string) []kind {
 		{"remove-wal-segment", "data: remove a segment of the write-ahead log", etcdRuns, fault.RemoveWALSegment{Who: who}},
 
 		{"partition", "network: cut it off from the other hosts", present, fault.Partition{Who: who}},
+		{"partition-pair", "network: cut it and the next host off from the others", present, fault.Partition{Who: withNext(host, site.Names(g.Present()))}},
 		{"partition-inbound", "network: it hears no other host", present, fault.Partition{Who: who, Direction: harness.Inbound}},
 		{"partition-outbound", "network: no other host hears it", present, fault.Partition{Who: who, Direction: harness.Outbound}},
 		{"cut-clients", "network: cut it off from the clients", present, fault.CutClients{Who: who}},
@@ -70,6 +72,14 @@ func (g *GameDay) kinds(host string) []kind {
 		all = append(all, kind{"raise-alarm", "quota: raise the alarm NOSPACE", etcdServes, fault.RaiseAlarm{Who: who}})
 	}
 	return slices.DeleteFunc(all, func(k kind) bool { return g.Faultable.With(harness.NeededBy(k.fault)) != g.Faultable })
+}
+
+// withNext selects a host and the one after it. The first comes after the last.
+func withNext(host string, hosts []string) harness.Selector {
+	if len(hosts) < 2 {
+		return harness.Hosts(host)
+	}
+	return harness.Hosts(host, hosts[(slices.Index(hosts, host)+1)%len(hosts)])
 }
 
 // breakable lists the kinds for the facilitator's page.
