@@ -106,7 +106,8 @@ type Evidence struct {
 	Hashes        []MemberHash  `json:"hashes"` // HashKV of every member at one revision
 	DatasetBefore *Dataset      `json:"dataset_before,omitempty"`
 	DatasetAfter  *Dataset      `json:"dataset_after,omitempty"`
-	LeasesBefore  []LeaseView   `json:"leases_before"` // in steady state
+	Witnesses     int           `json:"witnesses,omitempty"` // how many keys faults wrote below WitnessPrefix
+	LeasesBefore  []LeaseView   `json:"leases_before"`       // in steady state
 	LeasesAfter   []LeaseView   `json:"leases_after"`
 	Watcher       WatcherRecord `json:"watcher"`
 	Replay        *ReplayRecord `json:"replay,omitempty"` // nil: it could not be had, or the evidence is of an older version

@@ -76,11 +76,16 @@ type Dataset struct {
 	Digest  string `json:"digest"`            // hexadecimal
 	Newest  string `json:"newest,omitempty"`  // the key that was changed last
 	Damaged string `json:"damaged,omitempty"` // a key below WitnessPrefix that has a wrong value
+	// Witnesses is the number of keys below WitnessPrefix.
+	Witnesses int `json:"witnesses,omitempty"`
 }
 
 // WitnessPrefix is for keys that a fault writes in order to damage them. The true value of such a key is the rest of its
 // name in capitals, so a search for the value does not find the name.
 const WitnessPrefix = "/firedrill-witness/"
+
+// WitnessCounter is a Strike that counts the keys which faults have written below WitnessPrefix.
+type WitnessCounter interface{ AddWitness() }
 
 // LeaseView is one lease as the cluster reports it.
 type LeaseView struct {

@@ -86,6 +86,8 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	switch {
 	case after.Damaged != "":
 		return violated(nil, "the cluster serves the damaged value of %s", after.Damaged)
+	case after.Witnesses < ev.Witnesses && (NothingLost{}).Judge(ev).Verdict == harness.Held: // a restore may lose it with other writes
+		return violated(nil, "a damaged key below %s is gone, although the clients' writes were all kept", harness.WitnessPrefix)
 	case ev.DatasetBefore == nil && after.Keys == 0:
 		return held("no keys were preloaded, and none were found")
 	case before.Keys != after.Keys || before.Bytes != after.Bytes:

@@ -24,6 +24,10 @@ func dataset(alter func(*harness.Dataset)) func(*harness.Evidence, *book) {
 	return func(ev *harness.Evidence, _ *book) { alter(ev.DatasetAfter) }
 }
 
+func witnesses(written, found int) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) { ev.Witnesses, ev.DatasetAfter.Witnesses = written, found }
+}
+
 var replicaCases = []judged{
 	{agree, "honest", nothing, harness.Held},
 	{agree, "another hash", hash(func(h *harness.MemberHash) { h.Hash++ }), harness.Violated},
@@ -42,5 +46,8 @@ var replicaCases = []judged{
 	{intact, "a key is gone", dataset(func(d *harness.Dataset) { d.Keys-- }), harness.Violated},
 	{intact, "a value is another", dataset(func(d *harness.Dataset) { d.Digest = "d2" }), harness.Violated},
 	{intact, "the damage was kept", dataset(func(d *harness.Dataset) { d.Damaged = harness.WitnessPrefix + "a" }), harness.Violated},
+	{intact, "the damage was repaired", witnesses(1, 1), harness.Held},
+	{intact, "one of two damaged keys was deleted", witnesses(2, 1), harness.Violated},
+	{intact, "the damaged key was lost with other writes", all(witnesses(1, 0), func(_ *harness.Evidence, b *book) { delete(b.final, "g0/stock/k0") }), harness.Held},
 	{intact, "not read", func(ev *harness.Evidence, _ *book) { ev.DatasetAfter = nil }, harness.Inconclusive},
 }

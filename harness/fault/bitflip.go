@@ -39,7 +39,7 @@ func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]stri
 
 // FlipBitInDatabase flips a bit in a stored value. The database has no checksums, so etcd goes on, and only its hash
 // differs from that of the other members. The key is the fault's own, so that no client gets a wrong answer before anybody
-// could have noticed. It has a lease of a day, which keeps it out of the digest of the dataset.
+// could have noticed.
 type FlipBitInDatabase struct{ Who harness.Selector }
 
 func (f FlipBitInDatabase) String() string { return "flip a bit in the database on " + f.Who.Words() }
@@ -56,8 +56,11 @@ func (f FlipBitInDatabase) Inject(ctx context.Context, s harness.Strike) ([]stri
 		if err != nil {
 			return err
 		}
-		if err := script(ctx, h, "set -- $("+tool+"lease grant 86400) && "+tool+"put --lease=$2 "+key+" "+value); err != nil {
+		if err := script(ctx, h, tool+"put "+key+" "+value); err != nil {
 			return err
+		}
+		if counter, ok := s.(harness.WitnessCounter); ok {
+			counter.AddWitness()
 		}
 		// It is repeated because etcd writes its database every 100 ms, and may have a copy of the page in memory.
 		return wait.UntilOr(ctx, 4*wait.Often, "etcd returns the damaged value", func(ctx context.Context) (bool, string, error) {

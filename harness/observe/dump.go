@@ -88,7 +88,7 @@ func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 }
 
 func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, prefix string, into Sink) (harness.Dataset, error) {
-	digest, damaged := NewDigest(), ""
+	digest, witnesses, damaged := NewDigest(), 0, ""
 	under, kubernetes := []byte(prefix), []byte(harness.KubernetesPrefix+"/")
 	take := func(kvs []*mvccpb.KeyValue) error {
 		for _, kv := range kvs {
@@ -98,8 +98,11 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 					Key: string(kv.Key), Value: ledger.Hash(kv.Value), CreateRevision: kv.CreateRevision,
 					ModRevision: kv.ModRevision, Version: kv.Version, Lease: kv.Lease,
 				})
-			} else if name, witness := bytes.CutPrefix(kv.Key, []byte(harness.WitnessPrefix)); witness && !bytes.Equal(bytes.ToUpper(name), kv.Value) {
-				damaged = string(kv.Key)
+			} else if name, witness := bytes.CutPrefix(kv.Key, []byte(harness.WitnessPrefix)); witness {
+				witnesses++
+				if !bytes.Equal(bytes.ToUpper(name), kv.Value) {
+					damaged = string(kv.Key)
+				}
 			} else if kv.Lease == 0 && !bytes.HasPrefix(kv.Key, kubernetes) {
 				err = digest.Add(kv.Key, kv.Value, kv.ModRevision)
 			}
@@ -113,7 +116,7 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 		return harness.Dataset{}, err
 	}
 	data := digest.Sum()
-	data.Damaged = damaged
+	data.Witnesses, data.Damaged = witnesses, damaged
 	return data, nil
 }
 

@@ -69,6 +69,11 @@ func (b *Book) AddFetch(record harness.FetchRecord) {
 	b.Update(func(ev *harness.Evidence) { ev.Fetches = append(ev.Fetches, record) })
 }
 
+// AddWitness counts a key that a fault has written in order to damage it.
+func (b *Book) AddWitness() {
+	b.Update(func(ev *harness.Evidence) { ev.Witnesses++ })
+}
+
 // AddFault records a fault that is in effect.
 func (b *Book) AddFault(f harness.FaultRecord) {
 	b.Update(func(ev *harness.Evidence) { ev.Faults = append(ev.Faults, f) })
