@@ -83,17 +83,23 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	if after.Newest != before.Newest && after.Keys >= before.Keys {
 		newest = fmt.Sprintf("; the one that was changed last is %q, and no client of the drill wrote it", after.Newest)
 	}
+	gone, writesKept := after.Witnesses < ev.Witnesses, harness.Result{}
+	if gone { // a restore may lose it with other writes
+		writesKept = NothingLost{}.Judge(ev)
+	}
 	switch {
 	case after.Damaged != "":
 		return violated(nil, "the cluster serves the damaged value of %s", after.Damaged)
-	case after.Witnesses < ev.Witnesses && (NothingLost{}).Judge(ev).Verdict == harness.Held: // a restore may lose it with other writes
+	case gone && writesKept.Verdict == harness.Held:
 		return violated(nil, "a damaged key below %s is gone, although the clients' writes were all kept", harness.WitnessPrefix)
-	case ev.DatasetBefore == nil && after.Keys == 0:
-		return held("no keys were preloaded, and none were found")
 	case before.Keys != after.Keys || before.Bytes != after.Bytes:
 		return violated(nil, "%d keys of %d bytes were preloaded, and %d of %d bytes were found%s", before.Keys, before.Bytes, after.Keys, after.Bytes, newest)
-	case before.Digest != after.Digest:
+	case ev.DatasetBefore != nil && before.Digest != after.Digest:
 		return violated(nil, "all %d keys are there, but not as they were: their digest was %s and is %s%s", after.Keys, before.Digest, after.Digest, newest)
+	case gone && writesKept.Verdict == harness.Inconclusive:
+		return notSeen("a damaged key is gone, and whether other writes were lost with it is not known: %s", writesKept.Detail)
+	case ev.DatasetBefore == nil:
+		return held("no keys were preloaded, and none were found")
 	}
 	return held("all %d keys", after.Keys)
 }

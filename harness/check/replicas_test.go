@@ -49,5 +49,6 @@ var replicaCases = []judged{
 	{intact, "the damage was repaired", witnesses(1, 1), harness.Held},
 	{intact, "one of two damaged keys was deleted", witnesses(2, 1), harness.Violated},
 	{intact, "the damaged key was lost with other writes", all(witnesses(1, 0), func(_ *harness.Evidence, b *book) { delete(b.final, "g0/stock/k0") }), harness.Held},
+	{intact, "the damaged key is gone, and the loss is not known", all(witnesses(1, 0), mark(harness.Struck, 0)), harness.Inconclusive},
 	{intact, "not read", func(ev *harness.Evidence, _ *book) { ev.DatasetAfter = nil }, harness.Inconclusive},
 }
