@@ -37,7 +37,9 @@ firedrill gameday --notice
 `
 
 var _ = Describe("game day", func() {
-	It("is played by two shells, of which one recovers by the book", Label("process", "gameday"), func(ctx SpecContext) {
+	kubeadm := named("kubeadm-force-new-cluster")
+
+	It("is played by two shells, of which one recovers by the book", labels("gameday", "by-the-book", runtimes()[0], kubeadm), func(ctx SpecContext) {
 		day := openDoors(ctx)
 		ann, did := day.shell(ctx, "ann", onceItStruck+"echo bob \"is called\"\nsh "+day.book()+" </dev/null && firedrill gameday --done\nexit $?\n")
 		Eventually(ctx, did).Should(gbytes.Say("bob is called"))
@@ -60,7 +62,7 @@ var _ = Describe("game day", func() {
 		}
 	}, SpecTimeout(specDeadline))
 
-	It("is Held where the team leaves alone what is not a disaster", Label("process", "gameday"), func(ctx SpecContext) {
+	It("is Held where the team leaves alone what is not a disaster", labels("gameday", "left-alone", runtimes()[0], named("rancher-healthy-stop")), func(ctx SpecContext) {
 		day := openDoorsOf(ctx, "rancher-healthy-stop", time.Second)
 		ann, did := day.shell(ctx, "ann", `until firedrill host ls | grep '^m3 ' | grep -q gone; do sleep 0.2; done
 firedrill gameday --notice
@@ -75,7 +77,7 @@ exit $?
 		Expect(record.Decided.By).To(BeEmpty())
 	}, SpecTimeout(specDeadline))
 
-	It("is played on containers, by a shell that was open before", Label("container", "gameday"), func(ctx SpecContext) {
+	It("is played on containers, by a shell that was open before", labels("gameday", "open-shell", runtimes()[1], kubeadm), func(ctx SpecContext) {
 		day := openDoorsOn(ctx, runtimes()[1], "kubeadm-force-new-cluster", time.Second)
 		ann, did := day.shell(ctx, "ann", onceItStruck+`eval "$(firedrill env)"
 etcdctl --command-timeout=2s get quorum
@@ -89,7 +91,7 @@ sh `+day.book()+" </dev/null && etcdctl member list && firedrill gameday --done\
 		Expect(commandsOf(report, "ann")).To(ContainElements("firedrill env", "etcdctl '--command-timeout=2s' get quorum", "etcdctl member list"))
 	}, SpecTimeout(specDeadline))
 
-	It("is followed on its pages, and ended there", Label("process", "gameday", "browser"), func(ctx SpecContext) {
+	It("is followed on its pages, and ended there", labels("gameday", "pages", runtimes()[0], kubeadm), Label("browser"), func(ctx SpecContext) {
 		facilitator := browser.Open(GinkgoT())
 		wall := facilitator.Tab()
 		day := openDoorsOf(ctx, "kubeadm-force-new-cluster", pagesOpened)

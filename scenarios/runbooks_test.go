@@ -24,7 +24,7 @@ import (
 var command string
 
 var _ = SynchronizedBeforeSuite(func() []byte {
-	path, err := gexec.BuildWithEnvironment("github.com/etcd-firedrill/firedrill/cmd/firedrill", []string{"CGO_ENABLED=0"})
+	path, err := gexec.BuildWithEnvironment("github.com/etcd-firedrill/firedrill/cmd/firedrill", []string{"CGO_ENABLED=0"}, "-ldflags=-s -w")
 	Expect(err).NotTo(HaveOccurred())
 	return []byte(path)
 }, func(path []byte) { command = string(path) })
@@ -66,7 +66,7 @@ var _ = Describe("runbook", func() {
 			if rt.name == "container" && !slices.Contains(onContainers, r.Name) {
 				continue
 			}
-			It(r.Name+" recovers "+r.Scenario+" on the "+rt.name+" runtime", Label(rt.name, "runbook"), func(ctx SpecContext) {
+			It(r.Name+" recovers "+r.Scenario+" on the "+rt.name+" runtime", labels("runbook", r.Name, rt, named(r.Scenario)), func(ctx SpecContext) {
 				report, code := drillBy(ctx, rt, r)
 				Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 				Expect(code).To(Equal(0))
@@ -76,7 +76,7 @@ var _ = Describe("runbook", func() {
 			if rt.name == "container" {
 				continue // what catches them does not depend on where hosts come from
 			}
-			It(r.Name+" is caught by "+r.Catches+" on the "+rt.name+" runtime", Label(rt.name, "runbook", "control"), func(ctx SpecContext) {
+			It(r.Name+" is caught by "+r.Catches+" on the "+rt.name+" runtime", labels("runbook", r.Name, rt, named(r.Scenario)), Label("control"), func(ctx SpecContext) {
 				report, code := drillBy(ctx, rt, r)
 				Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
 				Expect(verdictOf(report, r.Catches)).To(Equal(harness.Violated), "%s", explain(report))
@@ -99,7 +99,7 @@ var _ = Describe("slip", func() {
 			if rt.name == "container" && !slices.Contains(onContainers, r.Name) {
 				continue
 			}
-			It(r.Name+" in "+r.File+" on the "+rt.name+" runtime", Label(rt.name, "runbook", "slip"), func(ctx SpecContext) {
+			It(r.Name+" in "+r.File+" on the "+rt.name+" runtime", labels("runbook", r.Name, rt, named(r.Scenario)), Label("slip"), func(ctx SpecContext) {
 				report, _ := drillBy(ctx, rt, r)
 				drill, check := harness.Held, harness.Violated
 				if r.Unseen {

@@ -29,7 +29,7 @@ func smaller() (all []harness.Scenario) {
 // recovered.
 var _ = Describe("scenario for one member", func() {
 	for _, s := range smaller() {
-		It(s.Name+" holds with one member on the process runtime", Label("process", s.Name, "members"), func(ctx SpecContext) {
+		It(s.Name+" holds with one member on the process runtime", labels("members", s.Name, runtimes()[0], s), func(ctx SpecContext) {
 			report := run(ctx, runtimes()[0], s.WithMembers(1))
 			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 		}, SpecTimeout(specDeadline))

@@ -2,11 +2,9 @@ package scenarios_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -47,7 +45,7 @@ func begins(name string) SpecPriority {
 	return 0
 }
 
-func TestWhoIsNamedIsThere(t *testing.T) {
+func TestListedControlsAndRunbooksExist(t *testing.T) {
 	var names []string
 	for _, c := range scenarios.Controls() {
 		names = append(names, c.Name)
@@ -68,7 +66,7 @@ func TestWhoIsNamedIsThere(t *testing.T) {
 var _ = Describe("scenario", func() {
 	for _, rt := range runtimes() {
 		for _, s := range scenarios.All() {
-			It(s.Name+" holds on the "+rt.name+" runtime", Label(append([]string{rt.name, s.Name}, s.Labels...)...), func(ctx SpecContext) {
+			It(s.Name+" holds on the "+rt.name+" runtime", labels("scenario", s.Name, rt, s), func(ctx SpecContext) {
 				report := run(ctx, rt, s)
 				Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 				Expect(report.Findings).NotTo(BeEmpty())
@@ -87,6 +85,9 @@ var _ = Describe("scenario", func() {
 					Expect(report.Listed).NotTo(BeNil())
 					Expect(report.Listed.Answered).To(BeFalse())
 				}
+				if rt.name == "process" {
+					catchDoctored(report, s)
+				}
 			}, SpecTimeout(specDeadline))
 		}
 	}
@@ -94,96 +95,12 @@ var _ = Describe("scenario", func() {
 
 var _ = Describe("refusal", func() {
 	for _, s := range scenarios.Refusals() {
-		It(s.Name+" refuses and changes nothing", Label("process", "refusal"), func(ctx SpecContext) {
+		It(s.Name+" refuses and changes nothing", labels("refusal", s.Name, runtimes()[0], s), func(ctx SpecContext) {
 			report := run(ctx, runtimes()[0], s)
 			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 		}, SpecTimeout(specDeadline))
 	}
 })
-
-var _ = Describe("control", func() {
-	for _, rt := range runtimes() {
-		for _, c := range scenarios.Controls() {
-			if c.Doctor != nil || (rt.name == "container" && !c.Containers) {
-				continue
-			}
-			It(c.Name+" is caught by "+c.Catches+" on the "+rt.name+" runtime", Label(rt.name, "control"), func(ctx SpecContext) {
-				report := runBroken(ctx, rt, withoutIdleTrials(c))
-				Expect(caughtBy(report, c)).To(Succeed(), "%s", explain(report))
-			}, SpecTimeout(specDeadline), begins(c.Name))
-		}
-	}
-})
-
-var _ = Describe("doctored history", func() {
-	for _, name := range honest() {
-		It("of "+name+" is caught", Label("process", "control"), func(ctx SpecContext) {
-			var base harness.Scenario
-			for _, c := range scenarios.Controls() {
-				if c.Doctor != nil && c.Scenario.Name == name {
-					base = c.Scenario
-				}
-			}
-			report := run(ctx, runtimes()[0], base)
-			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-			for _, c := range scenarios.Controls() {
-				if c.Doctor == nil || c.Scenario.Name != name {
-					continue
-				}
-				By(c.Name + ": " + c.Summary)
-				ev, done, err := drill.OpenEvidence(report.Directory)
-				Expect(err).NotTo(HaveOccurred())
-				altered := c.Doctor(ev)
-				judged, err := drill.Judge(ev)
-				Expect(errors.Join(altered, err, done())).NotTo(HaveOccurred(), c.Name)
-				Expect(caughtBy(judged, c)).To(Succeed(), "%s: %s", c.Name, explain(judged))
-			}
-		}, SpecTimeout(specDeadline))
-	}
-})
-
-// A check that no control is caught by has not been seen to fail on a real drill. Those of Kubernetes are in kubernetes_test.go.
-func TestEveryCheckHasAControl(t *testing.T) {
-	for _, c := range check.All() {
-		if slices.Contains(check.OfKubernetes(), c) {
-			continue
-		}
-		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })
-		if !byRunbook && !slices.ContainsFunc(scenarios.Controls(), func(control scenarios.Control) bool { return control.Catches == c.Name() }) {
-			t.Errorf("no control is caught by %s", c.Name())
-		}
-	}
-}
-
-// A procedure that must not complete may be stopped by anything: its control says at
-// which step.
-func TestControlsSayWhereTheyEnd(t *testing.T) {
-	for _, c := range scenarios.Controls() {
-		if c.Catches == (check.ProcedureCompleted{}).Name() && !strings.HasPrefix(c.Says, "(") {
-			t.Errorf("%s is caught by %s, which says %q", c.Name, c.Catches, c.Says)
-		}
-	}
-}
-
-// withoutIdleTrials leaves out what needs a trial, unless that is what must catch
-// the control: a cluster that was left broken is waited for in vain.
-func withoutIdleTrials(c scenarios.Control) harness.Scenario {
-	s := c.Scenario
-	s.Promises = slices.DeleteFunc(slices.Clone(s.Promises), func(k harness.Check) bool { return len(k.Needs()) > 0 && k.Name() != c.Catches })
-	s.Hazards = nil
-	return s
-}
-
-// honest lists the scenarios whose histories are doctored.
-func honest() []string {
-	var names []string
-	for _, c := range scenarios.Controls() {
-		if c.Doctor != nil && !slices.Contains(names, c.Scenario.Name) {
-			names = append(names, c.Scenario.Name)
-		}
-	}
-	return names
-}
 
 // seen drills, and once more where this machine had no time for it: that judges nothing.
 func seen(drill func() reports.Report) reports.Report {
@@ -234,30 +151,6 @@ func runWith(ctx context.Context, rt place, s harness.Scenario, o drill.Options)
 		_, _ = GinkgoWriter.Write(text)
 	}
 	return report
-}
-
-// caughtBy tells whether the control ended as it must: never Held, and by the
-// check one would expect.
-func caughtBy(report reports.Report, c scenarios.Control) error {
-	want, verdict := harness.Violated, harness.Violated
-	if c.Premise {
-		want, verdict = harness.Inconclusive, harness.Inconclusive
-	}
-	if report.Verdict != verdict {
-		return fmt.Errorf("control %s ended %s, not %s", c.Name, report.Verdict, verdict)
-	}
-	for _, f := range report.Findings {
-		if f.Check == c.Catches {
-			if f.Verdict != want {
-				return fmt.Errorf("control %s: %s found it %s, not %s: %s", c.Name, f.Check, f.Verdict, want, f.Detail)
-			}
-			if said := append([]string{f.Detail}, f.Offending...); !slices.ContainsFunc(said, func(text string) bool { return strings.Contains(text, c.Says) }) {
-				return fmt.Errorf("control %s: %s says %q, and not %q", c.Name, f.Check, said, c.Says)
-			}
-			return nil
-		}
-	}
-	return fmt.Errorf("control %s: the drill has no check %s", c.Name, c.Catches)
 }
 
 // explain lists the findings that did not hold.

@@ -16,8 +16,9 @@ import (
 )
 
 // It upgrades every member and takes all of them back. The other upgrades are made of the same steps.
+// It is in no slice, because it compiles etcd 3.6.
 var _ = Describe("upgrade", func() {
-	It("etcd-downgrade holds between 3.6 and 3.7", Label("process", "etcd-downgrade"), func(ctx SpecContext) {
+	It("etcd-downgrade holds between 3.6 and 3.7", Label("process", "etcd", "upgrade", "etcd-downgrade"), func(ctx SpecContext) {
 		dir := GinkgoT().TempDir()
 		old, ours := filepath.Join(dir, "old"), filepath.Join(dir, "new")
 		out, err := exec.CommandContext(ctx, "../fixtures/etcd/build.sh", "3.6.17", old).CombinedOutput()

@@ -1,0 +1,168 @@
+package scenarios_test
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/runbooks"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+var _ = Describe("control", func() {
+	for _, rt := range runtimes() {
+		sabotaged := func(c scenarios.Control) bool { return c.Doctor == nil && (rt.name == "process" || c.Containers) }
+		for _, group := range byDrill(sabotaged) {
+			var caught []string
+			priority := SpecPriority(0)
+			for _, c := range group {
+				caught = append(caught, c.Name+" is caught by "+c.Catches)
+				priority = max(priority, begins(c.Name))
+			}
+			It(strings.Join(caught, ", and ")+" on the "+rt.name+" runtime", labels("control", group[0].Name, rt, group[0].Scenario), func(ctx SpecContext) {
+				report := runBroken(ctx, rt, withoutIdleTrials(group))
+				for _, c := range group {
+					Expect(caughtBy(report, c)).To(Succeed(), "%s", explain(report))
+				}
+			}, SpecTimeout(specDeadline), priority)
+		}
+	}
+})
+
+// The history of a scenario that is drilled just as the catalogue has it is doctored in that scenario's spec.
+var _ = Describe("doctored history", func() {
+	ownDrill := func(c scenarios.Control) bool {
+		return c.Doctor != nil && !sameDrill(c.Scenario, named(c.Scenario.Name))
+	}
+	for _, group := range byDrill(ownDrill) {
+		s, rt := group[0].Scenario, runtimes()[0]
+		It("of "+s.Name+" is caught", labels("control", "doctored-"+s.Name, rt, s), func(ctx SpecContext) {
+			report := run(ctx, rt, s)
+			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+			catchDoctored(report, s)
+		}, SpecTimeout(specDeadline))
+	}
+})
+
+// catchDoctored alters the evidence of a drill of s that held, once for each control that doctors such a drill.
+func catchDoctored(report reports.Report, s harness.Scenario) {
+	GinkgoHelper()
+	for _, c := range scenarios.Controls() {
+		if c.Doctor == nil || !sameDrill(c.Scenario, s) {
+			continue
+		}
+		By(c.Name + ": " + c.Summary)
+		ev, done, err := drill.OpenEvidence(report.Directory)
+		Expect(err).NotTo(HaveOccurred())
+		altered := c.Doctor(ev)
+		judged, err := drill.Judge(ev)
+		Expect(errors.Join(altered, err, done())).NotTo(HaveOccurred(), c.Name)
+		Expect(caughtBy(judged, c)).To(Succeed(), "%s: %s", c.Name, explain(judged))
+	}
+}
+
+// byDrill groups the wanted controls by the drill that they need, so that it runs once.
+func byDrill(wanted func(scenarios.Control) bool) (groups [][]scenarios.Control) {
+	for _, c := range scenarios.Controls() {
+		if !wanted(c) {
+			continue
+		}
+		if i := slices.IndexFunc(groups, func(g []scenarios.Control) bool { return sameDrill(g[0].Scenario, c.Scenario) }); i >= 0 {
+			groups[i] = append(groups[i], c)
+		} else {
+			groups = append(groups, []scenarios.Control{c})
+		}
+	}
+	return groups
+}
+
+// sameDrill reports whether two scenarios agree in their steps and in everything else that a drill uses.
+func sameDrill(a, b harness.Scenario) bool {
+	var steps [2][]harness.Step
+	for i, s := range []*harness.Scenario{&a, &b} {
+		if s.Recover != nil {
+			var err error
+			if steps[i], err = s.Recover.Steps(s.Given.Hosts()); err != nil {
+				return false
+			}
+		}
+		s.Recover, s.Sized = nil, nil // functions cannot be compared
+	}
+	return reflect.DeepEqual(a, b) && reflect.DeepEqual(steps[0], steps[1])
+}
+
+// catchDoctored would silently pass over a control whose scenario does not equal itself, as with a function in a step.
+func TestDoctoredControlsFindTheirDrill(t *testing.T) {
+	again := scenarios.Controls()
+	for i, c := range scenarios.Controls() {
+		if c.Doctor != nil && !sameDrill(c.Scenario, again[i].Scenario) {
+			t.Errorf("the scenario of %s cannot be compared", c.Name)
+		}
+	}
+}
+
+// A check that no control is caught by has not been seen to fail on a real drill. Those of Kubernetes are in kubernetes_test.go.
+func TestEveryCheckHasAControl(t *testing.T) {
+	for _, c := range check.All() {
+		if slices.Contains(check.OfKubernetes(), c) {
+			continue
+		}
+		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })
+		if !byRunbook && !slices.ContainsFunc(scenarios.Controls(), func(control scenarios.Control) bool { return control.Catches == c.Name() }) {
+			t.Errorf("no control is caught by %s", c.Name())
+		}
+	}
+}
+
+// A procedure that must not complete may be stopped by anything: its control says at
+// which step.
+func TestControlsSayWhereTheyEnd(t *testing.T) {
+	for _, c := range scenarios.Controls() {
+		if c.Catches == (check.ProcedureCompleted{}).Name() && !strings.HasPrefix(c.Says, "(") {
+			t.Errorf("%s is caught by %s, which says %q", c.Name, c.Catches, c.Says)
+		}
+	}
+}
+
+// withoutIdleTrials returns the scenario of a group of controls, with only the trials that must catch one of them.
+func withoutIdleTrials(group []scenarios.Control) harness.Scenario {
+	s := group[0].Scenario
+	s.Promises = slices.DeleteFunc(slices.Clone(s.Promises), func(k harness.Check) bool {
+		return len(k.Needs()) > 0 && !slices.ContainsFunc(group, func(c scenarios.Control) bool { return c.Catches == k.Name() })
+	})
+	s.Hazards = nil
+	return s
+}
+
+// caughtBy returns an error unless the drill was caught by the check that the control names.
+func caughtBy(report reports.Report, c scenarios.Control) error {
+	want, verdict := harness.Violated, harness.Violated
+	if c.Premise {
+		want, verdict = harness.Inconclusive, harness.Inconclusive
+	}
+	if report.Verdict != verdict {
+		return fmt.Errorf("control %s ended %s, not %s", c.Name, report.Verdict, verdict)
+	}
+	for _, f := range report.Findings {
+		if f.Check == c.Catches {
+			if f.Verdict != want {
+				return fmt.Errorf("control %s: %s found it %s, not %s: %s", c.Name, f.Check, f.Verdict, want, f.Detail)
+			}
+			if said := append([]string{f.Detail}, f.Offending...); !slices.ContainsFunc(said, func(text string) bool { return strings.Contains(text, c.Says) }) {
+				return fmt.Errorf("control %s: %s says %q, and not %q", c.Name, f.Check, said, c.Says)
+			}
+			return nil
+		}
+	}
+	return fmt.Errorf("control %s: the drill has no check %s", c.Name, c.Catches)
+}
