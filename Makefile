@@ -1,21 +1,23 @@
 # CGO_ENABLED=0: our binary is the agent and etcd on hosts that hold no C library.
 export CGO_ENABLED = 0
-# For all that is built alike, so that it is compiled once: etcd alone takes a minute.
+# Everything is built with the same flags, so that it is compiled once.
 GOFLAGS += -trimpath
 export GOFLAGS
 
 GO         ?= go
-GOLANGCI   ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
-ACTIONLINT ?= $(GO) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-APIDIFF    ?= $(GO) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
+# The compiler and the linters are faster if they collect garbage less often. Tests run without this.
+COMPILE    ?= env GOGC=400 $(GO)
+GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+ACTIONLINT ?= $(COMPILE) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+APIDIFF    ?= $(COMPILE) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
-.PHONY: all build etcd kubernetes release publish test test-kubernetes short bench catalogue versions lint api format clean
+.PHONY: all build etcd kubernetes release publish bench catalogue versions lint api format clean
 
 all: build
 
 # The command, in bin/.
 build:
-	$(GO) build -o bin/firedrill ./cmd/firedrill
+	$(COMPILE) build -o bin/firedrill ./cmd/firedrill
 
 # A released etcd with its tools, for --etcd-bin: make etcd VERSION=3.6.0 builds bin/etcd-3.6.0.
 etcd:
@@ -28,38 +30,15 @@ kubernetes:
 
 # Builds packages of the module into a directory. One program is the whole control plane, by the names of these links.
 define build-controlplane
-$(GO) build -C fixtures/controlplane -ldflags "$$(cat fixtures/controlplane/ldflags)" -o $(CURDIR)/$(1)/ $(2)
+$(COMPILE) build -C fixtures/controlplane -ldflags "$$(cat fixtures/controlplane/ldflags)" -o $(CURDIR)/$(1)/ $(2)
 cd $(1) && for name in kube-apiserver kube-controller-manager kube-scheduler kubectl; do ln -sf controlplane $$name; done
 endef
 
 # What users download, in bin/release.
 include .ci/release.mk
 
-# Every test, on both runtimes where a Docker engine answers. A drill that has no time
-# judges nothing, so what tests build is compiled first, and what needs a core for itself
-# (packages, drills on containers, game days) runs once for a core. A drill on processes
-# waits for half of its time: there are two for a core. What takes longest comes first.
-# go test ./scenarios runs all scenarios one by one.
-LONG := ./harness/drill ./harness/container ./cmd/firedrill ./harness/gameday ./harness/agent
-CORES := $(shell nproc)
-GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 75m --output-dir=bin
-test:
-	$(GO) vet ./...
-	$(GO) build -C fixtures/versitygw -o /dev/null github.com/versity/versitygw/cmd/versitygw
-	$(GO) build -C fixtures/etcd35 go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
-	$(GO) test -count=1 -p $(CORES) -timeout 60m $(LONG) $$($(GO) list ./... | grep -v -e /scenarios$$ $(LONG:.%=-e %$$))
-	$(GINKGO) --procs=$(CORES) --label-filter='container || gameday' --junit-report=containers.junit.xml ./scenarios
-	$(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='!container && !gameday && !control-plane' --junit-report=processes.junit.xml ./scenarios
-
-# What needs Kubernetes: a control plane on drilled clusters, and as root a node on this machine.
-test-kubernetes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
-test-kubernetes: kubernetes
-	$(GO) test -count=1 -p 1 -timeout 30m -run 'Kubernetes|Pod' ./fixtures/onenode ./harness/pods ./cmd/firedrill
-	$(GINKGO) --procs=$(CORES) --label-filter=control-plane --junit-report=kubernetes.junit.xml ./scenarios
-
-# Only what needs no host: no drill, no runtime. Single processes of etcd there are.
-short:
-	$(GO) test -count=1 -short -timeout 5m ./...
+# make short, make test, make test-all and their parts.
+include .ci/test.mk
 
 # The promises on speed and memory, as a table of ratios measured in this run.
 bench:
@@ -104,4 +83,4 @@ format:
 # What make made, and what drills left behind that were killed.
 clean: build
 	bin/firedrill clean
-	rm -rf bin
+	rm -rf bin $(SUITE)

@@ -107,51 +107,53 @@ func profiles(t *testing.T, text string) {
 }
 
 func TestCredentials(t *testing.T) {
-	for _, server := range []func(*testing.T) place{onOurServer, onGateway} {
-		p := server(t)
-		access, secret := p.options.Credentials.AccessKey, p.options.Credentials.SecretKey
-		file := fmt.Sprintf("[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n[wrong]\naws_access_key_id = %s\naws_secret_access_key = hunter2hunter2\n[half]\naws_access_key_id = %s\n", access, secret, access, access)
-		for _, c := range []struct {
-			name, file string
-			env        map[string]string
-			want       string // in the error
-		}{
-			{name: "environment", env: map[string]string{"AWS_ACCESS_KEY_ID": access, "AWS_SECRET_ACCESS_KEY": secret}},
-			{name: "environment before files", file: file, env: map[string]string{"AWS_ACCESS_KEY_ID": access, "AWS_SECRET_ACCESS_KEY": secret, "AWS_PROFILE": "wrong"}},
-			{name: "default profile", file: file},
-			{name: "other profile", file: strings.Replace(file, "[default]", "[good]", 1), env: map[string]string{"AWS_PROFILE": "good"}},
-			{name: "none", want: `"default"`},
-			{name: "no such profile", file: file, env: map[string]string{"AWS_PROFILE": "other"}, want: `"other"`},
-			{name: "half a profile", file: file, env: map[string]string{"AWS_PROFILE": "half"}, want: `"half"`},
-			{name: "no file of profiles", file: "[default\nsecret hunter2hunter2", want: `"default"`},
-			{name: "no secret", env: map[string]string{"AWS_ACCESS_KEY_ID": access}, want: "AWS_SECRET_ACCESS_KEY is not"},
-			{name: "no access key", env: map[string]string{"AWS_SECRET_ACCESS_KEY": secret}, want: "AWS_ACCESS_KEY_ID is not"},
-			{name: "wrong secret", file: file, env: map[string]string{"AWS_PROFILE": "wrong"}, want: "does not know these credentials"},
-			{name: "wrong access key", env: map[string]string{"AWS_ACCESS_KEY_ID": "AKIAHUNTER2HUNTER2", "AWS_SECRET_ACCESS_KEY": secret}, want: "does not know these credentials"},
-		} {
-			t.Run(p.name+" "+c.name, func(t *testing.T) {
-				profiles(t, c.file)
-				for name, value := range c.env {
-					t.Setenv(name, value)
+	t.Run("s3server", func(t *testing.T) { testCredentials(t, onOurServer(t)) })
+	t.Run("versitygw", func(t *testing.T) { testCredentials(t, onGateway(t)) })
+}
+
+func testCredentials(t *testing.T, p place) {
+	access, secret := p.options.Credentials.AccessKey, p.options.Credentials.SecretKey
+	file := fmt.Sprintf("[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n[wrong]\naws_access_key_id = %s\naws_secret_access_key = hunter2hunter2\n[half]\naws_access_key_id = %s\n", access, secret, access, access)
+	for _, c := range []struct {
+		name, file string
+		env        map[string]string
+		want       string // in the error
+	}{
+		{name: "environment", env: map[string]string{"AWS_ACCESS_KEY_ID": access, "AWS_SECRET_ACCESS_KEY": secret}},
+		{name: "environment before files", file: file, env: map[string]string{"AWS_ACCESS_KEY_ID": access, "AWS_SECRET_ACCESS_KEY": secret, "AWS_PROFILE": "wrong"}},
+		{name: "default profile", file: file},
+		{name: "other profile", file: strings.Replace(file, "[default]", "[good]", 1), env: map[string]string{"AWS_PROFILE": "good"}},
+		{name: "none", want: `"default"`},
+		{name: "no such profile", file: file, env: map[string]string{"AWS_PROFILE": "other"}, want: `"other"`},
+		{name: "half a profile", file: file, env: map[string]string{"AWS_PROFILE": "half"}, want: `"half"`},
+		{name: "no file of profiles", file: "[default\nsecret hunter2hunter2", want: `"default"`},
+		{name: "no secret", env: map[string]string{"AWS_ACCESS_KEY_ID": access}, want: "AWS_SECRET_ACCESS_KEY is not"},
+		{name: "no access key", env: map[string]string{"AWS_SECRET_ACCESS_KEY": secret}, want: "AWS_ACCESS_KEY_ID is not"},
+		{name: "wrong secret", file: file, env: map[string]string{"AWS_PROFILE": "wrong"}, want: "does not know these credentials"},
+		{name: "wrong access key", env: map[string]string{"AWS_ACCESS_KEY_ID": "AKIAHUNTER2HUNTER2", "AWS_SECRET_ACCESS_KEY": secret}, want: "does not know these credentials"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			profiles(t, c.file)
+			for name, value := range c.env {
+				t.Setenv(name, value)
+			}
+			s, err := Open(t.Context(), p.location, Options{Endpoint: p.options.Endpoint})
+			if c.want == "" {
+				if err != nil {
+					t.Fatal(err)
 				}
-				s, err := Open(t.Context(), p.location, Options{Endpoint: p.options.Endpoint})
-				if c.want == "" {
-					if err != nil {
-						t.Fatal(err)
-					}
-					put(t, s, "a.db", []byte("abc"))
-					if err := s.Close(); err != nil {
-						t.Error(err)
-					}
-					return
+				put(t, s, "a.db", []byte("abc"))
+				if err := s.Close(); err != nil {
+					t.Error(err)
 				}
-				if err == nil {
-					t.Fatal("opened")
-				}
-				secretless(t, fmt.Sprintf("%v %+v %#v", err, err, err), access, secret, "hunter2", "HUNTER2")
-				refused(t, err, nil, c.want)
-			})
-		}
+				return
+			}
+			if err == nil {
+				t.Fatal("opened")
+			}
+			secretless(t, fmt.Sprintf("%v %+v %#v", err, err, err), access, secret, "hunter2", "HUNTER2")
+			refused(t, err, nil, c.want)
+		})
 	}
 }
 

@@ -1,0 +1,70 @@
+# The tiers of tests. harness/README.md says what each one runs, and how long it takes.
+
+.PHONY: short test test-all test-slice test-packages test-scenarios test-kubernetes compile-tests
+
+CORES := $(shell nproc)
+# `make lint` vets.
+GOTEST := $(GO) test -count=1 -vet=off -p $(CORES)
+
+# Packages that take longest come first. The specs of ./scenarios are run by Ginkgo, in parallel.
+LONG     := ./harness/drill ./harness/container ./cmd/firedrill ./harness/process ./harness/rehearse ./harness/gameday ./harness/agent
+PACKAGES  = $(LONG) $$($(GO) list ./... | grep -v -e /scenarios$$ $(LONG:.%=-e %$$))
+
+# Go tests that need a Kubernetes node.
+NEED_NODE := TestPod TestPods TestManifestsOnKubernetes
+# Go tests that only test-all runs, because they are slow or compile etcd 3.5 or versitygw. The name with a wildcard
+# stays last, because `go test` stops at the first name that matches in part.
+SLOW := TestContainer TestWithAnotherEtcdThanOurs TestAServerOfOthers TestScripts/store-s3 Test.*/versitygw
+
+# $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.
+space := $() $()
+any = '$(subst /,$$/^,$(subst $(space),|,$(patsubst %,^%$$,$(strip $(1)))))'
+
+# $(call specs,NAME,FILTER) runs the specs whose labels match. A drill on containers and a game day need a core each.
+# A drill on processes waits for half of its time, so two share a core.
+SUITE  := scenarios/scenarios.test
+GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 75m --output-dir=bin
+define specs
+$(GINKGO) --procs=$(CORES) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE)
+$(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE)
+endef
+
+short:
+	$(GOTEST) -short -timeout 5m ./...
+
+test: compile-tests
+	$(GOTEST) -timeout 30m -skip $(call any,$(NEED_NODE) $(SLOW)) $(PACKAGES)
+	$(call specs,core,core)
+
+# PART selects specs of ./scenarios by their labels, as in PART=talos or PART='control && container'.
+test-all: compile-tests
+ifdef PART
+	$(call specs,part,$(PART))
+else
+	$(MAKE) -k -j1 test-packages test-scenarios test-kubernetes
+endif
+
+test-packages: compile-tests
+	$(COMPILE) build -C fixtures/versitygw -o /dev/null github.com/versity/versitygw/cmd/versitygw
+	$(COMPILE) build -C fixtures/etcd35 go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
+	$(GOTEST) -timeout 60m -skip $(call any,$(NEED_NODE)) $(PACKAGES)
+
+test-scenarios: compile-tests
+	$(call specs,all,!control-plane)
+
+test-kubernetes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
+test-kubernetes: kubernetes compile-tests
+	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./cmd/firedrill
+	$(GINKGO) --procs=$(CORES) --label-filter=control-plane --junit-report=kubernetes.junit.xml $(SUITE)
+
+# One slice of the specs that `make test` leaves out. The commit's hash chooses it, unless SLICE does.
+SLICES := 16
+SLICE  ?= $(shell echo $$((0x$$(git rev-parse --short=7 HEAD | cut -c1-7) % $(SLICES))))
+test-slice: compile-tests
+	@echo "slice $(SLICE) of 0 to $$(($(SLICES) - 1)); to run it again: make test-slice SLICE=$(SLICE)"
+	$(call specs,slice,slice-$(SLICE))
+
+# Compile first, because a drill that is short of CPU is inconclusive.
+compile-tests:
+	$(COMPILE) list -test -deps -export ./... >/dev/null
+	$(COMPILE) test -c -vet=off -ldflags='-s -w' -o $(SUITE) ./scenarios

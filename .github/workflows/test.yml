@@ -1,0 +1,29 @@
+# Every commit gets .ci/run, and main gets make test-all every night.
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    env:
+      TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || '' }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.26"
+          check-latest: true # fixtures/controlplane needs a recent patch
+          cache: false # the tests run as root, whose caches it would not keep
+      # Disks that can fail and the Kubernetes node need root.
+      - run: sudo env "PATH=$PATH" CI=true .ci/run "$TIER"
