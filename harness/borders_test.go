@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -35,6 +36,7 @@ const (
 	clientv3 = "go.etcd.io/etcd/client/v3"
 	serverv3 = "go.etcd.io/etcd/server/v3"
 	engine   = "github.com/moby/moby/client"
+	tcgo     = "github.com/testcontainers/testcontainers-go"
 	minio    = "github.com/minio/minio-go/v7"
 	gofakes3 = "github.com/rclone/gofakes3"
 	clientgo = "k8s.io/client-go"
@@ -129,7 +131,7 @@ var borders = []border{
 		why: "a sweep keeps and orders runs, and is given the function that makes one",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/container/..."}, never: []string{engine + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/harness/container/..."}, never: []string{engine + "/...", tcgo + "/..."},
 		why: "one package speaks to the container engine",
 	},
 	{
@@ -264,6 +266,20 @@ func TestBordersHold(t *testing.T) {
 		if !slices.ContainsFunc(ours, func(p pkg) bool { return matches(b.from, p.ImportPath, standard) }) {
 			t.Errorf("no package is bound by the border of %v: %s", b.from, b.why)
 		}
+	}
+}
+
+// The project's user asked for it to be built on testcontainers-go. So the library stays, although the engine's client
+// could do its work.
+func TestContainersAreBuiltOnTestcontainers(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("hosts are containers on Linux only")
+	}
+	ours, _ := packages(t)
+	if !slices.ContainsFunc(ours, func(p pkg) bool {
+		return p.ImportPath == module+"/harness/container" && slices.Contains(p.Imports, tcgo)
+	}) {
+		t.Errorf("harness/container does not import %s, on which the project is built", tcgo)
 	}
 }
 

@@ -105,7 +105,7 @@ func automatic(ctx context.Context, p place) (name, why string) {
 		return "process", "because of --etcd-bin"
 	}
 	engine, err := container.Available(ctx)
-	if errors.Is(err, container.ErrChosen) {
+	if errors.Is(err, container.ErrChosen) || errors.Is(err, container.ErrUnfit) {
 		reason, _, _ := strings.Cut(err.Error(), "\n")
 		return "process", "because " + reason
 	}
@@ -119,7 +119,7 @@ func automatic(ctx context.Context, p place) (name, why string) {
 // it says so: containers can be removed when the engine runs again.
 func sweep(ctx context.Context, told io.Writer) ([]string, error) {
 	lines, err := process.Sweep(ctx, "")
-	if _, absent := container.Available(ctx); absent != nil {
+	if _, absent := container.Available(ctx); absent != nil && !errors.Is(absent, container.ErrUnfit) {
 		fmt.Fprintf(told, "containers were not checked: %v\n", absent)
 		return lines, err
 	}

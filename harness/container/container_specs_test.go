@@ -35,6 +35,18 @@ var _ = Describe("a host that is a container", func() {
 	})
 	it := func(text string, body func(SpecContext)) { It(text, body, SpecTimeout(time.Minute)) }
 
+	it("is created by testcontainers-go, and so is its network", func(ctx SpecContext) {
+		_, k := build(ctx, r)
+		provision(ctx, k, harness.HostSpec{Name: "m1"})
+		host, err := r.engine.api.ContainerInspect(ctx, k.containerName("m1"), client.ContainerInspectOptions{})
+		Expect(err).NotTo(HaveOccurred())
+		Expect(host.Container.NetworkSettings.Networks).To(HaveLen(1))
+		rackNetwork, err := r.engine.api.NetworkInspect(ctx, k.network, client.NetworkInspectOptions{})
+		Expect(err).NotTo(HaveOccurred())
+		Expect([]map[string]string{host.Container.Config.Labels, rackNetwork.Network.Labels}).To(HaveEach(And(
+			HaveKey(versionLabel), HaveKeyWithValue(sessionLabel, HavePrefix("firedrill-")), Not(HaveKey(reapLabel)))))
+	})
+
 	it("runs on when it is kept, tells how to enter it, and is swept then", func(ctx SpecContext) {
 		drill, k := build(ctx, r)
 		host := bootCluster(ctx, k, "m1")[0]

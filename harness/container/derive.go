@@ -23,6 +23,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/registry"
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
@@ -171,22 +172,22 @@ func (e *engine) inject(ctx context.Context, from client.ImageInspectResult, tag
 	making, cancel := unbroken(ctx)
 	defer cancel()
 	defer func() { err = errors.Join(err, e.removeContainer(making, ourName(drill))) }()
-	made, err := e.api.ContainerCreate(making, client.ContainerCreateOptions{
-		Name:   ourName(drill),
-		Config: &container.Config{Image: from.ID, Entrypoint: []string{agentPath}, Labels: labels(base, drill)},
+	made, err := e.provider.CreateContainer(making, testcontainers.ContainerRequest{
+		Name: ourName(drill), Image: from.ID, Entrypoint: []string{agentPath}, Labels: labels(base, drill),
+		ExposedPorts: []string{etcdPort.String()}, // without any, the library reads the image's configuration, which may be nil
 	})
 	if err != nil {
 		return err
 	}
-	if err := e.expectPrograms(ctx, made.ID, from); err != nil {
+	if err := e.expectPrograms(ctx, made.GetContainerID(), from); err != nil {
 		return err
 	}
-	if err := e.putAgent(ctx, made.ID); err != nil {
+	if err := e.putAgent(ctx, made.GetContainerID()); err != nil {
 		return err
 	}
 	// The container's labels would become the image's, and the image is no drill's.
 	none := map[string]string{imageLabel: "derived", drillLabel: "", ownerLabel: "", machineLabel: "", mountsLabel: ""}
-	_, err = e.api.ContainerCommit(making, made.ID, client.ContainerCommitOptions{
+	_, err = e.api.ContainerCommit(making, made.GetContainerID(), client.ContainerCommitOptions{
 		Reference: tag, NoPause: true, Config: &container.Config{Entrypoint: []string{agentPath}, Labels: none},
 	})
 	return err

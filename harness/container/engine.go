@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 )
 
 // How long an engine may take to say what it is.
@@ -29,6 +30,8 @@ type engine struct {
 	host    string // as in DOCKER_HOST
 	api     *client.Client
 	version client.ServerVersionResult
+	// provider creates networks and containers. api does the rest.
+	provider *testcontainers.DockerProvider
 }
 
 func (e *engine) String() string {
@@ -50,11 +53,16 @@ func unbroken(ctx context.Context) (context.Context, context.CancelFunc) {
 // Available returns, within two seconds, the engine that can run containers, or why no
 // engine can.
 func Available(ctx context.Context) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerLimit)
+	defer cancel()
 	e, err := connect(ctx, answerLimit)
 	if err != nil {
 		return "", err
 	}
-	return e.String(), e.close()
+	if err := errors.Join(e.fits(ctx), e.close()); err != nil {
+		return "", err
+	}
+	return e.String(), nil
 }
 
 // connect returns the first engine that answers within the limit.
@@ -85,7 +93,11 @@ func ask(ctx context.Context, at endpoint) (*engine, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("ask the engine at %s for its version: %w", at.host, err), api.Close())
 	}
-	return &engine{host: at.host, api: api, version: version}, nil
+	provider, err := newProvider(api)
+	if err != nil {
+		return nil, errors.Join(err, api.Close())
+	}
+	return &engine{host: at.host, api: api, version: version, provider: provider}, nil
 }
 
 func hintFor(choice string, errs []error) string {
@@ -101,22 +113,28 @@ func hintFor(choice string, errs []error) string {
 	}
 }
 
+// ErrUnfit is wrapped by errors about an engine that answers and cannot run our hosts. Sweep can still use it.
+var ErrUnfit = errors.New("the Docker engine cannot run hosts")
+
 // fits returns why our binary could not run on the engine, or not be reached there.
 func (e *engine) fits(ctx context.Context) error {
 	if e.version.Os != runtime.GOOS || e.version.Arch != runtime.GOARCH {
-		return fmt.Errorf("use the engine at %s: it runs %s/%s, and our binary, which hosts run, is for %s/%s\nhint: use a firedrill built for %[2]s/%[3]s, or --runtime process",
-			e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH)
+		return fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s\nhint: use a firedrill built for %[3]s/%[4]s, or --runtime process",
+			ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH)
 	}
 	if e.isHere(ctx) {
 		return nil
 	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
+	}
 	const hint = "\nhint: run firedrill where the engine runs (docker run --network host), or use --runtime process"
 	if where, err := url.Parse(e.host); err == nil && where.Scheme != "unix" {
-		return fmt.Errorf("use the engine at %s: its networks are not this machine's, so we cannot reach the ports of hosts%s", e.host, hint)
+		return fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts%s", ErrUnfit, e.host, hint)
 	}
 	for _, mark := range []string{"/.dockerenv", "/run/.containerenv"} {
 		if _, err := os.Stat(mark); err == nil {
-			return fmt.Errorf("use the engine at %s: we run in a container of its own, where we cannot reach the ports of hosts%s", e.host, hint)
+			return fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes%s", ErrUnfit, e.host, hint)
 		}
 	}
 	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us

@@ -143,10 +143,9 @@ func TestEngineOfAnotherArchitecture(t *testing.T) {
 // hosts not.
 func TestForwardedEngine(t *testing.T) {
 	fakeEngine(t, runtime.GOARCH, func() {})
-	said, err := Available(t.Context())
-	if err != nil || said != "Docker Engine 99.0 (API 1.41)" {
+	if said, err := Available(t.Context()); !errors.Is(err, ErrUnfit) {
 		t.Errorf("it says %q, %v", said, err)
 	}
-	_, err = New(t.Context(), Options{})
+	_, err := New(t.Context(), Options{})
 	expectError(t, err, "not this machine's", "hint:")
 }

@@ -7,7 +7,6 @@ import (
 	"os"
 
 	"github.com/moby/moby/api/types/container"
-	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
@@ -22,14 +21,18 @@ func Supports(parts harness.Faultable) error {
 	return nil
 }
 
-// equipped returns a container with what its faultable parts need. Only a disk needs privileges: those to mount it.
-func equipped(parts harness.Faultable, c client.ContainerCreateOptions) client.ContainerCreateOptions {
-	if parts != (harness.Faultable{}) {
-		c.Config.Env = []string{agent.FaultableContainer}
+// faultableEnv returns the environment that tells an agent that its host has faultable parts.
+func faultableEnv(parts harness.Faultable) []string {
+	if parts == (harness.Faultable{}) {
+		return nil
 	}
+	return []string{agent.FaultableContainer}
+}
+
+// equip adds the privileges that faultable parts need. Only a disk needs any: those to mount it.
+func equip(h *container.HostConfig, parts harness.Faultable) {
 	if parts.Disk {
-		c.HostConfig.CapAdd, c.HostConfig.SecurityOpt = []string{"SYS_ADMIN"}, []string{"apparmor=unconfined"}
-		c.HostConfig.Devices = []container.DeviceMapping{{PathOnHost: disk.Device, PathInContainer: disk.Device, CgroupPermissions: "rw"}}
+		h.CapAdd, h.SecurityOpt = []string{"SYS_ADMIN"}, []string{"apparmor=unconfined"}
+		h.Devices = []container.DeviceMapping{{PathOnHost: disk.Device, PathInContainer: disk.Device, CgroupPermissions: "rw"}}
 	}
-	return c
 }

@@ -22,12 +22,16 @@ import (
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
 )
 
 var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+// etcdPort is the port that a host publishes.
+var etcdPort = network.MustParsePort(strconv.Itoa(harness.ClientPort) + "/tcp")
 
 // diskPath is where a host's volume is mounted.
 const diskPath = "/var"
@@ -53,37 +57,37 @@ type machine struct {
 // create makes a host's container and does not start it.
 func (k *rack) create(ctx context.Context, spec harness.HostSpec, at place) (*machine, error) {
 	host, name := spec.Name, k.containerName(spec.Name)
-	etcd, reap := network.MustParsePort(strconv.Itoa(harness.ClientPort)+"/tcp"), true
 	making, cancel := unbroken(ctx)
 	defer cancel()
-	made, err := k.runtime.engine.api.ContainerCreate(making, equipped(spec.Faultable, client.ContainerCreateOptions{
-		Name: name,
-		Config: &container.Config{
-			Image: k.runtime.image, Labels: k.labels(), Hostname: host, User: "0:0", WorkingDir: "/",
-			Entrypoint:   []string{agentPath, "agent", "socket", socketPath, host},
-			ExposedPorts: network.PortSet{etcd: {}},
+	made, err := k.runtime.engine.provider.CreateContainer(making, testcontainers.ContainerRequest{
+		Name: name, Image: k.runtime.image, Labels: k.labels(),
+		Entrypoint:   []string{agentPath, "agent", "socket", socketPath, host},
+		ExposedPorts: []string{etcdPort.String()},
+		ConfigModifier: func(c *container.Config) {
+			c.Hostname, c.User, c.WorkingDir, c.Env = host, "0:0", "/", faultableEnv(spec.Faultable)
 			// An image's own check would run in our hosts, at times of its choosing.
-			Healthcheck: &container.HealthConfig{Test: []string{"NONE"}},
+			c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 		},
-		HostConfig: &container.HostConfig{
-			Init: &reap, // orphans of scripts stay zombies otherwise
+		HostConfigModifier: func(h *container.HostConfig) {
+			h.Init = new(true) // orphans of scripts stay zombies otherwise
 			// What is under /var, etcd's data and its log above all, is not in the
 			// container's layer: there every write would pass through the engine's
 			// storage driver, and with FUSE through a process. It lives and goes with
 			// the container.
-			Mounts:       []mount.Mount{{Type: mount.TypeVolume, Target: diskPath, VolumeOptions: &mount.VolumeOptions{Labels: k.labels()}}},
-			PortBindings: network.PortMap{etcd: {{HostIP: loopback, HostPort: strconv.Itoa(at.port.Number)}}},
-			NetworkMode:  container.NetworkMode(k.network),
+			h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: diskPath, VolumeOptions: &mount.VolumeOptions{Labels: k.labels()}}}
+			h.PortBindings = network.PortMap{etcdPort: {{HostIP: loopback, HostPort: strconv.Itoa(at.port.Number)}}}
+			h.NetworkMode = container.NetworkMode(k.network)
+			equip(h, spec.Faultable)
 		},
-		NetworkingConfig: &network.NetworkingConfig{EndpointsConfig: map[string]*network.EndpointSettings{
-			k.network: {IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: at.address}},
-		}},
-	}))
+		EndpointSettingsModifier: func(networks map[string]*network.EndpointSettings) {
+			networks[k.network] = &network.EndpointSettings{IPAMConfig: &network.EndpointIPAMConfig{IPv4Address: at.address}}
+		},
+	})
 	if err != nil {
 		// There may be a container although there is an error.
 		return nil, errors.Join(fmt.Errorf("make the container %s: %w", name, err), k.runtime.engine.removeContainer(making, name))
 	}
-	return &machine{engine: k.runtime.engine, name: name, id: made.ID, place: at}, nil
+	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: at}, nil
 }
 
 func (m *machine) PeerAddress() string { return m.place.address.String() }

@@ -12,6 +12,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -27,8 +28,9 @@ func (e *engine) createNetwork(ctx context.Context, name string, labels map[stri
 		if ctx.Err() != nil {
 			return netip.Prefix{}, context.Cause(ctx)
 		}
-		_, last = e.api.NetworkCreate(making, name, client.NetworkCreateOptions{
-			Driver: "bridge", Labels: labels,
+		//nolint:staticcheck // its successor, network.New, takes no name and chooses the engine by itself
+		_, last = e.provider.CreateNetwork(making, testcontainers.NetworkRequest{
+			Name: name, Driver: testcontainers.Bridge, Labels: labels,
 			IPAM: &network.IPAM{Config: []network.IPAMConfig{{Subnet: subnet, Gateway: nth(subnet, 1)}}},
 		})
 		if last == nil {

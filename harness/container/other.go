@@ -15,6 +15,9 @@ var errSystem = errors.New("hosts run our own binary, which is for " + runtime.G
 // ErrChosen is for engines that the user chose, and none is used here.
 var ErrChosen = errors.New("the chosen Docker engine cannot be used")
 
+// ErrUnfit is for engines that cannot run hosts, and none is asked here.
+var ErrUnfit = errors.New("the Docker engine cannot run hosts")
+
 // Options are the settings of a runtime.
 type Options struct {
 	Image string

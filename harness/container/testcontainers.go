@@ -1,0 +1,99 @@
+//go:build linux
+
+package container
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"maps"
+	"reflect"
+
+	"github.com/containerd/errdefs"
+	"github.com/moby/moby/api/types/network"
+	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
+	tclog "github.com/testcontainers/testcontainers-go/log"
+)
+
+// The labels by which a reaper of testcontainers chooses what to remove.
+const (
+	sessionLabel = "org.testcontainers.sessionId"
+	reapLabel    = "org.testcontainers.reap"
+)
+
+// newProvider returns a provider of testcontainers that uses our client, logs nothing and starts no reaper. The reaper
+// needs a registry, and would remove the hosts that --keep keeps.
+//
+// It does not call testcontainers.NewDockerProvider, because that looks for an engine by itself, knows no Docker
+// contexts, and panics on some errors.
+func newProvider(api client.APIClient) (*testcontainers.DockerProvider, error) {
+	options := &testcontainers.DockerProviderOptions{
+		GenericProviderOptions: &testcontainers.GenericProviderOptions{Logger: tclog.NewNoopLogger()},
+	}
+	testcontainers.WithDefaultBridgeNetwork(testcontainers.Bridge).ApplyDockerTo(options)
+	provider := &testcontainers.DockerProvider{DockerProviderOptions: options}
+	provider.SetClient(providerClient{APIClient: api, session: "firedrill-" + rand.Text()})
+	return provider, disableReaper(provider)
+}
+
+// disableReaper sets a private field of one provider. The library's own switch is a variable of the environment, which
+// it reads once for the whole process: runbooks would inherit it, and a user's program that runs drills would lose the
+// reaper of its own containers, or force it on ours.
+func disableReaper(provider *testcontainers.DockerProvider) error {
+	settings := provider.Config().Config
+	settings.RyukDisabled = true
+	if field := reflect.ValueOf(provider).Elem().FieldByName("config"); field.IsValid() && field.Type() == reflect.TypeOf(settings) {
+		reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().Set(reflect.ValueOf(settings))
+	}
+	if !provider.Config().Config.RyukDisabled {
+		return errors.New("turn off the reaper of testcontainers-go: this version keeps its settings elsewhere\nhint: build with the version in firedrill's go.mod, or use --runtime process")
+	}
+	return nil
+}
+
+// providerClient is the engine's client as testcontainers gets it.
+type providerClient struct {
+	client.APIClient
+	session string
+}
+
+// ContainerCreate creates the container in our session.
+func (c providerClient) ContainerCreate(ctx context.Context, options client.ContainerCreateOptions) (client.ContainerCreateResult, error) {
+	options.Config.Labels = c.inSession(options.Config.Labels)
+	return c.APIClient.ContainerCreate(ctx, options)
+}
+
+// NetworkCreate creates the network in our session.
+func (c providerClient) NetworkCreate(ctx context.Context, name string, options client.NetworkCreateOptions) (client.NetworkCreateResult, error) {
+	options.Labels = c.inSession(options.Labels)
+	return c.APIClient.NetworkCreate(ctx, name, options)
+}
+
+// inSession returns the labels with our session. The library's session is shared by all programs with the same parent
+// process, so the reaper of another one would remove our hosts.
+func (c providerClient) inSession(labels map[string]string) map[string]string {
+	labels = maps.Clone(labels)
+	labels[sessionLabel] = c.session
+	delete(labels, reapLabel)
+	return labels
+}
+
+// ImageInspect reports a missing image by a plain error, because the library pulls an image that is "not found". Ours
+// are in no registry, so an image of the same name would be somebody else's.
+func (c providerClient) ImageInspect(ctx context.Context, ref string, options ...client.ImageInspectOption) (client.ImageInspectResult, error) {
+	image, err := c.APIClient.ImageInspect(ctx, ref, options...)
+	if errdefs.IsNotFound(err) {
+		err = errors.New(err.Error())
+	}
+	return image, err
+}
+
+// NetworkList lists the default bridge alone. On an engine without one, the library would create a network that nobody
+// removes, and attach every host to it.
+func (providerClient) NetworkList(context.Context, client.NetworkListOptions) (client.NetworkListResult, error) {
+	return client.NetworkListResult{Items: []network.Summary{{Network: network.Network{Name: testcontainers.Bridge}}}}, nil
+}
+
+// Close keeps the connections, which belong to the engine. The library calls it after every request.
+func (providerClient) Close() error { return nil }
