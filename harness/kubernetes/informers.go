@@ -8,8 +8,9 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/dynamic/dynamicinformer"
 	"k8s.io/client-go/tools/cache"
 )
 
@@ -18,25 +19,36 @@ type versions map[string]int64
 
 // informers is an informer of client-go for each kind, as every controller, operator and kubelet has them.
 type informers struct {
-	stop   context.CancelFunc
-	all    dynamicinformer.DynamicSharedInformerFactory
-	stores map[string]cache.Store // by kind
+	stop    context.CancelFunc
+	running sync.WaitGroup
+	stores  map[string]cache.Store // by kind
 }
 
 func newInformers(client dynamic.Interface) *informers {
 	ctx, cancel := context.WithCancel(context.Background())
-	i := &informers{stop: cancel, all: dynamicinformer.NewFilteredDynamicSharedInformerFactory(client, 0, namespace, nil), stores: map[string]cache.Store{}}
+	i := &informers{stop: cancel, stores: map[string]cache.Store{}}
 	for _, k := range kinds {
-		i.stores[k.name] = i.all.ForResource(k.resource).Informer().GetStore()
+		informer := newInformer(client, k.resource)
+		i.stores[k.name] = informer.GetStore()
+		i.running.Go(func() { informer.RunWithContext(ctx) })
 	}
-	i.all.Start(ctx.Done())
 	return i
+}
+
+// newInformer returns an informer for the drill's objects of one resource, with client-go's defaults and no resync.
+func newInformer(client dynamic.Interface, resource schema.GroupVersionResource) cache.SharedInformer {
+	objects := client.Resource(resource).Namespace(namespace)
+	source := &cache.ListWatch{
+		ListWithContextFunc:  func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return objects.List(ctx, o) },
+		WatchFuncWithContext: objects.Watch,
+	}
+	return cache.NewSharedIndexInformerWithOptions(source, &unstructured.Unstructured{}, cache.SharedIndexInformerOptions{ObjectDescription: resource.String()})
 }
 
 // close ends the informers, and returns when they have ended.
 func (i *informers) close() {
 	i.stop()
-	i.all.Shutdown()
+	i.running.Wait()
 }
 
 // pods returns the pods as the informer has them.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -24,8 +23,8 @@ func (c *cluster) awaitRunning(ctx context.Context, selector string) (*corev1.Po
 	defer cancel()
 	var running *corev1.Pod
 	err := wait.UntilOr(ctx, startInterval, "the pod runs", func(ctx context.Context) (bool, string, error) {
-		found, err := c.api.CoreV1().Pods(c.namespace).List(ctx, metav1.ListOptions{LabelSelector: selector})
-		if err != nil {
+		var found corev1.PodList
+		if err := c.pods().list(ctx, selector, &found); err != nil {
 			return false, "", c.explain(err)
 		}
 		if len(found.Items) == 0 {

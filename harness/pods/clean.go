@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -22,8 +24,8 @@ func Sweep(ctx context.Context, o Options) (lines []string, err error) {
 }
 
 func (c *cluster) sweep(ctx context.Context) (lines []string, err error) {
-	jobs, err := c.api.BatchV1().Jobs(c.namespace).List(ctx, metav1.ListOptions{LabelSelector: drillLabel})
-	if err != nil {
+	var jobs batchv1.JobList
+	if err := c.jobs().list(ctx, drillLabel, &jobs); err != nil {
 		return nil, fmt.Errorf("look for drills in the namespace %s: %w", c.namespace, c.explain(err))
 	}
 	for _, job := range jobs.Items {
@@ -47,22 +49,21 @@ func (c *cluster) remove(ctx context.Context, drill string) error {
 	defer cancel()
 	// In the foreground: an object goes after all that it owns, a pod after its claim.
 	deletion := metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationForeground)}
-	ours := metav1.ListOptions{LabelSelector: drillLabel + "=" + drill}
-	jobs, pods := c.api.BatchV1().Jobs(c.namespace), c.api.CoreV1().Pods(c.namespace)
-	if err := jobs.Delete(ctx, ourName(drill), deletion); err != nil && !apierrors.IsNotFound(err) {
+	jobs, pods := c.jobs(), c.pods()
+	if err := jobs.delete(ctx, ourName(drill), deletion); err != nil && !apierrors.IsNotFound(err) {
 		return c.explain(err)
 	}
 	deleted := map[string]bool{}
 	return wait.UntilOr(ctx, startInterval, "Kubernetes has removed the pods", func(ctx context.Context) (bool, string, error) {
-		left, err := pods.List(ctx, ours)
-		if err != nil {
+		var left corev1.PodList
+		if err := pods.list(ctx, drillLabel+"="+drill, &left); err != nil {
 			return false, "", c.explain(err)
 		}
 		for _, p := range left.Items {
 			if deleted[p.Name] {
 				continue
 			}
-			if err := pods.Delete(ctx, p.Name, deletion); err != nil && !apierrors.IsNotFound(err) {
+			if err := pods.delete(ctx, p.Name, deletion); err != nil && !apierrors.IsNotFound(err) {
 				return false, "", c.explain(err)
 			}
 			deleted[p.Name] = true
@@ -70,7 +71,7 @@ func (c *cluster) remove(ctx context.Context, drill string) error {
 		if len(left.Items) > 0 {
 			return false, fmt.Sprintf("%s is left", left.Items[0].Name), nil
 		}
-		_, err = jobs.Get(ctx, ourName(drill), metav1.GetOptions{})
+		err := jobs.get(ctx, ourName(drill), &batchv1.Job{})
 		return apierrors.IsNotFound(err), "its Job is left", nil
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/client-go/kubernetes"
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // logins as kubectl has them
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -16,7 +15,7 @@ import (
 // cluster is a namespace of a Kubernetes cluster that answered.
 type cluster struct {
 	config    *rest.Config
-	api       *kubernetes.Clientset
+	api       *api
 	namespace string
 	// inside: we run in a pod of this cluster, and reach other pods by their addresses.
 	inside bool
@@ -44,13 +43,12 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 		return nil, fmt.Errorf("find the namespace for a drill: %w", err)
 	}
 	config.WarningHandler = rest.NoWarnings{}
-	config.QPS, config.Burst = 50, 100 // all hosts of a drill come up at once
-	if c.api, err = kubernetes.NewForConfig(config); err != nil {
+	if c.api, err = newAPI(*config); err != nil {
 		return nil, fmt.Errorf("use the Kubernetes cluster at %s: %w", config.Host, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
-	if err := c.api.RESTClient().Get().AbsPath("/version").Do(ctx).Error(); err != nil {
+	if err := c.api.core.Get().AbsPath("/version").Do(ctx).Error(); err != nil {
 		return nil, fmt.Errorf("reach the Kubernetes cluster at %s: %w\nhint: does kubectl version answer? --kubeconfig and --context choose another cluster", config.Host, err)
 	}
 	return c, nil

@@ -9,7 +9,8 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
@@ -41,21 +42,21 @@ var _ = Describe("pods", func() {
 
 // leftovers lists what the cluster has of a drill.
 func leftovers(drill string) (left []string) {
-	ctx, ours := context.Background(), metav1.ListOptions{LabelSelector: drillLabel + "=" + drill}
+	ctx, ours := context.Background(), drillLabel+"="+drill
 	c, err := connect(ctx, testOptions)
 	Expect(err).NotTo(HaveOccurred())
-	jobs, err := c.api.BatchV1().Jobs(c.namespace).List(ctx, ours)
-	Expect(err).NotTo(HaveOccurred())
+	var jobs batchv1.JobList
+	Expect(c.jobs().list(ctx, ours, &jobs)).To(Succeed())
 	for _, j := range jobs.Items {
 		left = append(left, "job "+j.Name)
 	}
-	pods, err := c.api.CoreV1().Pods(c.namespace).List(ctx, ours)
-	Expect(err).NotTo(HaveOccurred())
+	var pods corev1.PodList
+	Expect(c.pods().list(ctx, ours, &pods)).To(Succeed())
 	for _, p := range pods.Items {
 		left = append(left, "pod "+p.Name)
 	}
-	claims, err := c.api.CoreV1().PersistentVolumeClaims(c.namespace).List(ctx, ours)
-	Expect(err).NotTo(HaveOccurred())
+	var claims corev1.PersistentVolumeClaimList
+	Expect(collection{c.api.core, c.namespace, "persistentvolumeclaims"}.list(ctx, ours, &claims)).To(Succeed())
 	for _, v := range claims.Items {
 		left = append(left, "claim "+v.Name)
 	}

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
@@ -37,8 +37,8 @@ type place struct {
 }
 
 func newRack(ctx context.Context, r *Runtime, drill string) (_ *rack, err error) {
-	k := &rack{cluster: r.cluster, shape: r.shape, drill: drill}
-	k.job, err = k.cluster.api.BatchV1().Jobs(k.cluster.namespace).Create(ctx, k.shape.job(drill), metav1.CreateOptions{})
+	k := &rack{cluster: r.cluster, shape: r.shape, drill: drill, job: &batchv1.Job{}}
+	err = k.cluster.jobs().create(ctx, k.shape.job(drill), k.job)
 	if apierrors.IsAlreadyExists(err) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
 		return nil, k.cluster.explain(err) // there is no Job, or it is another drill's
 	}
@@ -83,9 +83,8 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec, at *place) (*ag
 
 // create makes a host's pod and waits until it runs.
 func (k *rack) create(ctx context.Context, host string, at *place) error {
-	pods := k.cluster.api.CoreV1().Pods(k.cluster.namespace)
-	_, err := pods.Create(ctx, k.shape.host(k.job, k.drill, host), metav1.CreateOptions{})
-	err = k.cluster.explain(err)
+	pods := k.cluster.pods()
+	err := k.cluster.explain(pods.create(ctx, k.shape.host(k.job, k.drill, host), &corev1.Pod{}))
 	if err == nil {
 		err = k.pulse.await(ctx)
 	}
@@ -98,7 +97,7 @@ func (k *rack) create(ctx context.Context, host string, at *place) error {
 	}
 	clean, cancel := closing(ctx)
 	defer cancel()
-	if gone := pods.Delete(clean, at.pod, metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))}); !apierrors.IsNotFound(gone) {
+	if gone := pods.delete(clean, at.pod, metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))}); !apierrors.IsNotFound(gone) {
 		err = errors.Join(err, gone)
 	}
 	return err
@@ -159,6 +158,5 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 // keep lets the drill's Job, which ends without us, stay with all that it owns.
 func (k *rack) keep(ctx context.Context) error {
 	stay := fmt.Appendf(nil, `{"spec":{"ttlSecondsAfterFinished":%d}}`, lifetime/time.Second)
-	_, err := k.cluster.api.BatchV1().Jobs(k.cluster.namespace).Patch(ctx, k.job.Name, types.MergePatchType, stay, metav1.PatchOptions{})
-	return k.cluster.explain(err)
+	return k.cluster.explain(k.cluster.jobs().patch(ctx, k.job.Name, stay, &batchv1.Job{}))
 }

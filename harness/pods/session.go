@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/streaming/pkg/httpstream"
 
@@ -30,8 +29,8 @@ func (c *cluster) exec(ctx context.Context, pod string, in io.Reader, out io.Wri
 
 // stream connects streams to a subresource of a pod, exec or attach, until either side ends.
 func (c *cluster) stream(ctx context.Context, pod, subresource string, options runtime.Object, s remotecommand.StreamOptions) error {
-	at := c.api.CoreV1().RESTClient().Post().Resource("pods").Namespace(c.namespace).Name(pod).SubResource(subresource).
-		VersionedParams(options, scheme.ParameterCodec).URL()
+	at := c.api.core.Post().Resource("pods").Namespace(c.namespace).Name(pod).SubResource(subresource).
+		VersionedParams(options, c.api.parameters).URL()
 	// As kubectl does: what lies on the way may know only one of the two protocols.
 	old, err := remotecommand.NewSPDYExecutor(c.config, "POST", at)
 	if err != nil {
