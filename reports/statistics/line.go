@@ -3,8 +3,8 @@ package statistics
 import (
 	"math"
 
+	"github.com/montanaflynn/stats"
 	"gonum.org/v1/gonum/floats"
-	"gonum.org/v1/gonum/stat"
 )
 
 // Line is the straight line that leaves the least squares.
@@ -24,16 +24,29 @@ func FitLine(x, y []float64) (l Line, ok bool) {
 	if len(x) != len(y) || len(x) < 3 || floats.Min(x) == floats.Max(x) {
 		return Line{}, false
 	}
-	l.Fixed, l.Slope = stat.LinearRegression(x, y, nil, false)
+	points := make(stats.Series, len(x))
+	for i := range x {
+		points[i] = stats.Coordinate{X: x[i], Y: y[i]}
+	}
+	fitted, err := stats.LinearRegression(points)
+	if err != nil {
+		return Line{}, false
+	}
+	first, last := fitted[floats.MinIdx(x)], fitted[floats.MaxIdx(x)]
+	l.Slope = (last.Y - first.Y) / (last.X - first.X)
+	l.Fixed = first.Y - l.Slope*first.X
 	left := make([]float64, len(x))
 	for i := range x {
-		left[i] = y[i] - (l.Fixed + l.Slope*x[i])
+		left[i] = y[i] - fitted[i].Y
 	}
 	l.Residual = floats.Norm(left, 2) / math.Sqrt(float64(len(left)-2))
 	l.Worst = floats.Norm(left, math.Inf(1))
 	l.R2 = 1
 	if floats.Min(y) != floats.Max(y) {
-		l.R2 = stat.RSquared(x, y, nil, l.Fixed, l.Slope)
+		// Variance fails only without figures.
+		unexplained, _ := stats.Variance(left)
+		total, _ := stats.Variance(y)
+		l.R2 -= unexplained / total
 	}
 	return l, true
 }

@@ -3,8 +3,8 @@ package statistics
 import (
 	"slices"
 
-	"gonum.org/v1/gonum/stat"
-	"gonum.org/v1/gonum/stat/distuv"
+	"github.com/montanaflynn/stats"
+	"gonum.org/v1/gonum/mathext"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 
 // Median is the least figure that at least half of the figures do not exceed: one
 // that was measured. There must be at least one figure.
-func Median(figures []float64) float64 { return quantile(figures, 0.5) }
+func Median(figures []float64) float64 { return percentile(figures, 50) }
 
 // P95 is the least figure that at least 95 % of the figures do not exceed; ok is
 // false where they are fewer than EnoughForP95.
@@ -27,11 +27,15 @@ func P95(figures []float64) (p95 float64, ok bool) {
 	if len(figures) < EnoughForP95 {
 		return 0, false
 	}
-	return quantile(figures, 0.95), true
+	return percentile(figures, 95), true
 }
 
-func quantile(figures []float64, p float64) float64 {
-	return stat.Quantile(p, stat.Empirical, slices.Sorted(slices.Values(figures)), nil)
+func percentile(figures []float64, percent float64) float64 {
+	figure, err := stats.PercentileNearestRank(figures, percent)
+	if err != nil {
+		panic("statistics: a percentile of no figures")
+	}
+	return figure
 }
 
 // Interval encloses the true median, of which the figures are a sample.
@@ -46,14 +50,15 @@ type Interval struct {
 // is as likely above the median as below it. ok is false where they are too few.
 func MedianInterval(figures []float64, confidence float64) (i Interval, ok bool) {
 	n := len(figures)
-	below := distuv.Binomial{N: float64(n), P: 0.5} // figures below the median
+	// atMost is how likely at most k figures are below the median: the binomial distribution function.
+	atMost := func(k int) float64 { return mathext.RegIncBeta(float64(n-k), float64(k+1), 0.5) }
 	rank := 0
-	for rank < n/2 && 1-2*below.CDF(float64(rank)) >= confidence {
+	for rank < n/2 && 1-2*atMost(rank) >= confidence {
 		rank++
 	}
 	if rank == 0 {
 		return Interval{}, false
 	}
 	sorted := slices.Sorted(slices.Values(figures))
-	return Interval{Low: sorted[rank-1], High: sorted[n-rank], Confidence: 1 - 2*below.CDF(float64(rank-1))}, true
+	return Interval{Low: sorted[rank-1], High: sorted[n-rank], Confidence: 1 - 2*atMost(rank-1)}, true
 }

@@ -2,28 +2,30 @@ package trend
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"testing"
 
-	"gonum.org/v1/gonum/stat/distuv"
+	"github.com/aclements/go-moremath/stats"
 
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
-// drawn is a file of so many runs of each of so many subjects, whose phases take what
-// gonum draws: they have a part in common, or none. The first few subjects take this
+// drawn is a file of so many runs of each of so many subjects, whose phases take log-normal
+// times: they have a part in common, or none. The first few subjects take this
 // many times as long.
 func drawn(from rand.Source, subjects, runs int, common float64, changed int, times float64) Source {
-	of := func(sigma float64) distuv.LogNormal { return distuv.LogNormal{Mu: 7, Sigma: sigma, Src: from} }
+	random := rand.New(from)
+	draw := func() float64 { return math.Exp(7 + 0.3*random.NormFloat64()) }
 	s := Source{figures: map[Subject]map[policy.Phase][]float64{}}
 	for n := range subjects {
 		subject := Subject{Kind: Drills, Procedure: fmt.Sprintf("s%02d", n)}
 		s.figures[subject] = map[policy.Phase][]float64{}
 		for range runs {
-			shared := of(0.3).Rand()
+			shared := draw()
 			for _, phase := range Drills.phases() {
-				ms := common*shared + (1-common)*of(0.3).Rand()
+				ms := common*shared + (1-common)*draw()
 				if n < changed {
 					ms *= times
 				}
@@ -99,13 +101,15 @@ func TestRecoveriesAreRarelyCalledRarer(t *testing.T) {
 		"one subject": {1, 20, 0.4}, "one that rarely fails": {1, 40, 0.1}, "six subjects": {6, 12, 0.4},
 	} {
 		from := rand.NewPCG(7, uint64(len(name)))
-		failing := distuv.Bernoulli{P: c.fails, Src: from}
+		random := rand.New(from)
 		source := func() Source {
 			s := Source{outcomes: map[Subject]outcome{}, figures: map[Subject]map[policy.Phase][]float64{}}
 			for n := range c.subjects {
 				subject, so := Subject{Kind: Drills, Procedure: fmt.Sprintf("s%02d", n)}, outcome{counted: c.runs}
 				for range c.runs {
-					so.unrecovered += int(failing.Rand())
+					if random.Float64() < c.fails {
+						so.unrecovered++
+					}
 				}
 				s.outcomes[subject], s.figures[subject] = so, nil
 			}
@@ -129,7 +133,7 @@ func TestRecoveriesAreRarelyCalledRarer(t *testing.T) {
 // mostOf is how often a true rate of Alpha/2 is not exceeded by chance in 999 of 1000
 // tests.
 func mostOf(times float64) (most float64) {
-	for by := (distuv.Binomial{N: times, P: statistics.Alpha / 2}); by.CDF(most) < 0.999; most++ {
+	for by := (stats.BinomialDist{N: int(times), P: statistics.Alpha / 2}); by.CDF(most) < 0.999; most++ {
 	}
 	return most
 }
