@@ -47,6 +47,7 @@ func look(pod *corev1.Pod) (seen string, err error) {
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		switch {
+		case c.Name != hostContainer && c.Name != drillContainer: // a sidecar
 		case c.State.Terminated != nil:
 			return "", fmt.Errorf("the first process of the pod %s ended: %s (status %d) %s\nhint: the image %s must have the same build of firedrill as this machine; --image names another",
 				pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message, c.Image)

@@ -15,6 +15,12 @@ const (
 	hostLabel  = "firedrill.host"  // the host's name; the pod of the drill's Job has none
 )
 
+// Names of our containers. A pod can have others, because a service mesh adds its own.
+const (
+	drillContainer = "drill"
+	hostContainer  = "host"
+)
+
 // lifetime bounds the life of every pod, whatever else fails. A game day takes hours.
 const lifetime = 12 * time.Hour
 
@@ -27,7 +33,7 @@ func ourName(drill string) string { return "firedrill-" + drill }
 // job returns the Job that owns all of a drill. It is deleted as soon as its pod ends.
 func (s shape) job(drill string) *batchv1.Job {
 	labels := map[string]string{drillLabel: drill}
-	spec := s.pod("drill", "guard")
+	spec := s.pod(drillContainer, "guard")
 	spec.Containers[0].Stdin, spec.Containers[0].StdinOnce = true, true
 	// Without requests a quota would refuse it, and a node without memory would evict it first, and the drill with it.
 	spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
@@ -44,7 +50,7 @@ func (s shape) job(drill string) *batchv1.Job {
 // host returns the pod that is a host.
 func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 	labels := map[string]string{drillLabel: drill, hostLabel: host}
-	spec := s.pod("host", "hold")
+	spec := s.pod(hostContainer, "hold")
 	spec.Hostname, spec.NodeSelector = host, s.NodeSelector
 	spec.Containers[0].Resources.Requests = s.requests
 	spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "disk", MountPath: diskPath}}
@@ -61,8 +67,12 @@ func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 	// Preferred, so that a cluster of one node does too.
 	spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
-			TopologyKey:   corev1.LabelHostname,
-			LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{drillLabel: drill}},
+			TopologyKey: corev1.LabelHostname,
+			LabelSelector: &metav1.LabelSelector{
+				MatchLabels: map[string]string{drillLabel: drill},
+				// Hosts only, because the node of the Job's pod would otherwise count as taken.
+				MatchExpressions: []metav1.LabelSelectorRequirement{{Key: hostLabel, Operator: metav1.LabelSelectorOpExists}},
+			},
 		}}},
 	}}
 	return &corev1.Pod{

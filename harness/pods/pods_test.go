@@ -47,7 +47,7 @@ func TestAPulseEndsWithTheHarness(t *testing.T) {
 func TestPodsThatDoNotRun(t *testing.T) {
 	waiting := func(reason string) corev1.PodStatus {
 		return corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{
-			Image: "x:1", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: "why"}},
+			Name: hostContainer, Image: "x:1", State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: "why"}},
 		}}}
 	}
 	for _, c := range []struct {
@@ -60,9 +60,11 @@ func TestPodsThatDoNotRun(t *testing.T) {
 		{waiting("ImagePullBackOff"), "", "hint: --image"},
 		{corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "the node was low on resource: memory"}, "", "low on resource"},
 		{corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: []corev1.ContainerStatus{{
-			Image: "x:1", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ExitCode: 3}}}}}, "", "the image x:1 must have the same build"},
+			Name: hostContainer, Image: "x:1", State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Reason: "Error", ExitCode: 3}}}}}, "", "the image x:1 must have the same build"},
 		{corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "10.0.0.1", ContainerStatuses: []corev1.ContainerStatus{{
-			State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}}, "", ""},
+			Name: drillContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}}, "", ""},
+		{corev1.PodStatus{Phase: corev1.PodPending, PodIP: "10.0.0.1", ContainerStatuses: append([]corev1.ContainerStatus{{
+			Name: "envoy", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}, waiting("ContainerCreating").ContainerStatuses...)}, "ContainerCreating", ""},
 	} {
 		seen, err := look(&corev1.Pod{Status: c.status})
 		if !strings.Contains(seen, c.seen) || (seen == "") != (c.seen == "") {

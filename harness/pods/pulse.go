@@ -38,7 +38,7 @@ func (c *cluster) beat(drill string) *pulse {
 		p.err = err
 		close(p.begun)
 		if err == nil {
-			_ = c.stream(beating, guard.Name, "attach", &corev1.PodAttachOptions{Stdin: true, Stdout: true}, remotecommand.StreamOptions{Stdin: heard, Stdout: io.Discard})
+			_ = c.stream(beating, guard.Name, "attach", &corev1.PodAttachOptions{Container: drillContainer, Stdin: true, Stdout: true}, remotecommand.StreamOptions{Stdin: heard, Stdout: io.Discard})
 		}
 	})
 	p.work.Go(func() {

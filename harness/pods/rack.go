@@ -109,8 +109,8 @@ func (k *rack) HowToEnter(host string) string {
 	if !ok {
 		return "there is no host " + host
 	}
-	return fmt.Sprintf("its pod is %s; run its tools by: kubectl exec -n %s %[1]s -- etcdctl --endpoints=http(s)://%[3]s:%[4]d member list",
-		at.pod, k.cluster.namespace, at.address, harness.ClientPort)
+	return fmt.Sprintf("its pod is %s; run its tools by: kubectl exec -n %s %[1]s -c %[5]s -- etcdctl --endpoints=http(s)://%[3]s:%[4]d member list",
+		at.pod, k.cluster.namespace, at.address, harness.ClientPort, hostContainer)
 }
 
 // closeLimit bounds Close: a node may take long to end a pod.

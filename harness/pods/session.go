@@ -19,7 +19,7 @@ import (
 func (c *cluster) exec(ctx context.Context, pod string, in io.Reader, out io.Writer, command ...string) error {
 	var complaint bounded
 	err := c.stream(ctx, pod, "exec",
-		&corev1.PodExecOptions{Command: append([]string{"/proc/1/exe", mainWord}, command...), Stdin: in != nil, Stdout: out != nil, Stderr: true},
+		&corev1.PodExecOptions{Container: hostContainer, Command: append([]string{"/proc/1/exe", mainWord}, command...), Stdin: in != nil, Stdout: out != nil, Stderr: true},
 		remotecommand.StreamOptions{Stdin: in, Stdout: out, Stderr: &complaint})
 	if err != nil && ctx.Err() == nil {
 		err = fmt.Errorf("run %q in the pod %s: %w: %s", command, pod, err, bytes.TrimSpace(complaint.Bytes()))
