@@ -68,14 +68,18 @@ lint: api
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml
 	$(GOLANGCI) run
 
-# Programs written against the released version must still compile. .ci/released.api holds
-# its exported names, as `apidiff -m -w` wrote them there.
+# Programs written against a released version must still compile. .ci/released holds the
+# exported names of each: a copy of the bin/today.api of that commit.
 api:
-	@changes=$$($(APIDIFF) -m -incompatible .ci/released.api github.com/etcd-firedrill/firedrill) || exit 1; \
-	if [ -n "$$changes" ]; then \
-		echo "These changes break programs written against the released version:" >&2; \
-		echo "$$changes" >&2; exit 1; \
-	fi
+	@mkdir -p bin
+	$(APIDIFF) -m -w bin/today.api github.com/etcd-firedrill/firedrill
+	@for released in .ci/released/*.api; do \
+		changes=$$($(APIDIFF) -m -incompatible $$released bin/today.api) || exit 1; \
+		if [ -n "$$changes" ]; then \
+			echo "These changes break programs written against $$released:" >&2; \
+			echo "$$changes" >&2; exit 1; \
+		fi; \
+	done
 
 format:
 	$(GOLANGCI) fmt
