@@ -117,10 +117,15 @@ func flagsOf(c *cobra.Command) (names []string) {
 	return names
 }
 
+// variableOf returns the name of the variable that sets a flag.
+func variableOf(flag string) string {
+	return variablePrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+}
+
 // variables adds the settings in the environment.
 func variables(c *cobra.Command, settings map[string]setting) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		name := variablePrefix + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_"))
+		name := variableOf(f.Name)
 		value := os.Getenv(name)
 		if value == "" {
 			return

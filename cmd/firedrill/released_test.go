@@ -11,23 +11,29 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// TestReleasedInterface holds the commands, flags, exit codes and environment variables of
-// the released version, which scripts are written against: testdata/released.txt lists them.
-// What is new need not be in that file until it is released.
+// TestReleasedInterface holds the commands, flags, scenarios, exit codes and environment variables of the released
+// versions, which scripts are written against: testdata/released.txt lists them. With -v it prints the lines that the
+// next release adds to that file.
 func TestReleasedInterface(t *testing.T) {
 	t.Parallel()
 	released, err := os.ReadFile("testdata/released.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	today := commandLine()
-	for line := range strings.Lines(string(released)) {
-		if line = strings.TrimSpace(line); !slices.Contains(today, line) {
+	then, today := strings.Split(strings.TrimSpace(string(released)), "\n"), commandLine()
+	for _, line := range then {
+		if !slices.Contains(today, line) {
 			t.Errorf("%q was released and is missing: scripts that use it would break", line)
+		}
+	}
+	for _, line := range today {
+		if !slices.Contains(then, line) {
+			t.Log("not released:", line)
 		}
 	}
 }
@@ -44,6 +50,9 @@ func commandLine() (entries []string) {
 				value = ""
 			}
 			add("flag %s --%s%s", c.CommandPath(), f.Name, value)
+			if settable(f) {
+				add("variable %s", variableOf(f.Name))
+			}
 			if f.Shorthand != "" {
 				add("flag %s -%s%s", c.CommandPath(), f.Shorthand, value)
 			}
@@ -52,17 +61,23 @@ func commandLine() (entries []string) {
 			walk(sub)
 		}
 	}
-	walk((&app{scenarios: scenarios.All}).command())
+	a := &app{scenarios: scenarios.All, upgrades: scenarios.Upgrades()}
+	walk(a.command())
+	for _, sc := range a.everyScenario() {
+		add("scenario %s", sc.Name)
+	}
 	for _, v := range []harness.Verdict{harness.Held, harness.Violated, harness.Inconclusive} {
 		add("exit code %d (%s)", codeOf(v), v)
 	}
 	add("exit code %d (broke)", exitBroke)
-	add("variable %s", passwordVariable)
+	for _, name := range []string{passwordVariable, configVariable, programs.Variable} {
+		add("variable %s", name)
+	}
 	url := map[string]string{"m1": "http://m1"}
 	kit := new(operator.Desk).Kit(operator.Facts{Token: "t", Backups: "/b", PeerURLs: url, ClientURLs: url, S3: &operator.S3{}})
 	for name := range kit.Set {
 		add("variable %s", name)
 	}
 	slices.Sort(entries)
-	return entries
+	return slices.Compact(entries)
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// TestReleasedEvidence judges evidence that the released version stored, and expects each
-// verdict that it gave. The files in testdata/released are run directories of small drills,
-// without backups and without the disks of hosts.
+// TestReleasedEvidence judges evidence that the released versions stored, and expects each
+// verdict that they gave. The files in testdata/released are run directories of small drills,
+// without backups and without the disks of hosts. Those with no commit in their name are of 84e0520.
 func TestReleasedEvidence(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/released/*.zip")
@@ -55,7 +55,7 @@ func TestReleasedEvidence(t *testing.T) {
 	}
 }
 
-// secondJudge has etcd's own model judge evidence that was stored before there was such a check. In all of it clients were
+// secondJudge has etcd's own model judge the evidence, which for 84e0520 has no such check. In all of it clients were
 // told the truth, whatever the recovery did.
 func secondJudge(t *testing.T, dir string) {
 	t.Helper()

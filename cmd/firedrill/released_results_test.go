@@ -1,0 +1,210 @@
+package main
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
+	"github.com/etcd-firedrill/firedrill/reports/document"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// releasedResults unpacks the results that release 17e04ad stored, a directory each, and returns their parent. The drills
+// are those that harness/drill judges again. testdata/released has rehearsals, a sweep, and the output of that release's
+// commands for them.
+func releasedResults(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	drills, err := filepath.Glob("../../harness/drill/testdata/released/17e04ad-*.zip")
+	if err != nil || len(drills) == 0 {
+		t.Fatalf("no stored drills: %v", err)
+	}
+	for _, file := range append(drills, "testdata/released/17e04ad-results.zip") {
+		stored, err := zip.OpenReader(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		name := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "17e04ad-"), ".zip")
+		if name != "results" {
+			name = filepath.Join("drills", name)
+		}
+		if err := os.CopyFS(filepath.Join(dir, name), stored); err != nil {
+			t.Fatal(err)
+		}
+		stored.Close()
+	}
+	return dir
+}
+
+// Stored evidence is read without loss, and gives the report that it gave then.
+func TestReleasedDrillsAreReadWhole(t *testing.T) {
+	t.Parallel()
+	dirs, _ := filepath.Glob(filepath.Join(releasedResults(t), "drills", "*"))
+	for _, dir := range dirs {
+		t.Run(filepath.Base(dir), func(t *testing.T) {
+			ev, done, err := drill.OpenEvidence(dir)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer done()
+			expectKept(t, filepath.Join(dir, "evidence.json"), ev, everyText)
+			report, err := drill.Judge(ev)
+			if err != nil {
+				t.Fatal(err)
+			}
+			file := filepath.Join(dir, "report.json")
+			stored := readDocument(t, file).Drill
+			expectKept(t, file, stored, everyText)
+			report.Directory = stored.Directory
+			expectKept(t, file, report, noSentences)
+		})
+	}
+}
+
+// A stored rehearsal and a stored sweep are read without loss, and give the metrics and the CSV that they gave then.
+func TestReleasedRehearsalsAndSweepsAreReadWhole(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(releasedResults(t), "results")
+	for _, name := range []string{"rehearsal-held", "rehearsal-violated"} {
+		file := filepath.Join(dir, name+".json")
+		rehearsal := readDocument(t, file).Rehearsal
+		expectKept(t, file, rehearsal, everyText)
+		var metrics bytes.Buffer
+		if err := render.RehearsalMetrics(&metrics, *rehearsal, nil); err != nil {
+			t.Fatal(err)
+		}
+		expectLines(t, filepath.Join(dir, name+".prom"), metrics.String())
+	}
+
+	file := filepath.Join(dir, "sweep", sweeps.ResultFile)
+	expectKept(t, file, readDocument(t, file).Sweep, everyText)
+	assembled, err := sweeps.Read(filepath.Dir(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	expectKept(t, file, assembled, noSentences)
+	var metrics, table bytes.Buffer
+	if err := render.SweepPrometheus(&metrics, assembled); err != nil {
+		t.Fatal(err)
+	}
+	expectLines(t, filepath.Join(dir, "sweep.prom"), metrics.String())
+	if err := render.SweepCSV(&table, assembled); err != nil {
+		t.Fatal(err)
+	}
+	expectLines(t, filepath.Join(dir, "sweep.csv"), table.String())
+}
+
+// The commands that sum up stored results give the figures and the exit codes that they gave then.
+func TestReleasedResultsAreSummedUpAlike(t *testing.T) {
+	t.Parallel()
+	dir := releasedResults(t)
+	in := func(name string) string { return filepath.Join(dir, name) }
+	for _, c := range []struct {
+		name string
+		args []string
+		code int
+	}{
+		{"interruptions", []string{in("drills/interrupted")}, exitHeld},
+		{"versions", []string{in("drills/partition"), in("drills/power-cut")}, exitHeld},
+		{"trend", []string{in("results/sweep"), in("results/sweep")}, exitInconclusive},
+	} {
+		out, said, code := command(t.Context(), slices.Concat([]string{"report", c.name, "--json"}, c.args)...)
+		if code != c.code {
+			t.Errorf("report %s: exit %d, and it was %d: %s", c.name, code, c.code, said)
+			continue
+		}
+		expectKept(t, in("results/"+c.name+".json"), json.RawMessage(strings.ReplaceAll(out, dir+"/", "")), noSentences)
+	}
+	page, said, code := command(t.Context(), "report", "record", in("drills"), in("results/sweep"), in("results/rehearsal-held.json"))
+	for _, want := range []string{"etcd-snapshot-restore", "etcd-partition-minority", "etcd-power-cut", "every-minute", "backup.db"} {
+		if code != exitHeld || !strings.Contains(page, want) {
+			t.Errorf("report record: exit %d, want a page with %s: %s", code, want, said)
+		}
+	}
+}
+
+func readStored(t *testing.T, file string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+func readDocument(t *testing.T, file string) (one document.Document) {
+	t.Helper()
+	if err := document.Read(readStored(t, file), func(d document.Document) error { one = d; return nil }); err != nil {
+		t.Fatal(err)
+	}
+	return one
+}
+
+// expectLines fails for each line of a file that no line of today's text begins with, because a release may add metrics
+// and columns. Comments may change.
+func expectLines(t *testing.T, file, today string) {
+	t.Helper()
+	for line := range strings.Lines(string(readStored(t, file))) {
+		if line = strings.TrimSpace(line); !strings.HasPrefix(line, "# HELP") && !strings.Contains("\n"+today, "\n"+line) {
+			t.Errorf("%s: the line %q is missing", filepath.Base(file), line)
+		}
+	}
+}
+
+// These choose the strings that must be equal. A sentence that is generated again may be reworded.
+func everyText(string) bool        { return true }
+func noSentences(text string) bool { return !strings.Contains(text, " ") }
+
+// expectKept fails for each key or value of a JSON file that today's value lacks. New keys are allowed.
+func expectKept(t *testing.T, file string, today any, compared func(string) bool) {
+	t.Helper()
+	encoded, err := json.Marshal(today)
+	if err != nil {
+		t.Fatal(err)
+	}
+	values := func(text []byte) map[string]any {
+		var root any
+		d := json.NewDecoder(bytes.NewReader(text))
+		d.UseNumber() // IDs have 64 bits
+		if err := d.Decode(&root); err != nil {
+			t.Fatal(err)
+		}
+		byPath := map[string]any{}
+		flatten(byPath, "", root)
+		return byPath
+	}
+	now := values(encoded)
+	for path, was := range values(readStored(t, file)) {
+		is, ok := now[path]
+		if text, isText := was.(string); !ok {
+			t.Errorf("%s: %s is missing", filepath.Base(file), path)
+		} else if is != was && (!isText || compared(text)) {
+			t.Errorf("%s: %s is %v, and it was %v", filepath.Base(file), path, is, was)
+		}
+	}
+}
+
+// flatten stores each value of decoded JSON by its path. Objects and arrays are stored as nil.
+func flatten(byPath map[string]any, path string, value any) {
+	byPath[path] = nil
+	switch value := value.(type) {
+	case map[string]any:
+		for key, inner := range value {
+			flatten(byPath, path+"."+key, inner)
+		}
+	case []any:
+		for i, inner := range value {
+			flatten(byPath, fmt.Sprintf("%s[%d]", path, i), inner)
+		}
+	default:
+		byPath[path] = value
+	}
+}
