@@ -14,7 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// valuesOf returns the texts below a key, wherever it stands in the YAML documents of a file of fixtures/ci.
+// valuesOf returns the texts below a key, wherever it stands in the YAML documents of a file of fixtures/ci. The entries
+// of a mapping are NAME=VALUE.
 func valuesOf(t *testing.T, name, key string) (texts []string) {
 	t.Helper()
 	content, err := os.ReadFile(filepath.Join("../../fixtures/ci", name))
@@ -36,6 +37,12 @@ func valuesOf(t *testing.T, name, key string) (texts []string) {
 				case []any:
 					for _, line := range value {
 						texts = append(texts, line.(string))
+					}
+				case map[string]any:
+					for name, text := range value {
+						if text, ok := text.(string); ok {
+							texts = append(texts, name+"="+text)
+						}
 					}
 				}
 			}
@@ -59,33 +66,47 @@ func valuesOf(t *testing.T, name, key string) (texts []string) {
 // Here curl copies from a directory, and the program in the release writes down how it was called.
 func TestPipelines(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct{ job, key, example string }{
-		{"action.yml", "run", "github-actions.yml"},
-		{"gitlab.yml", "script", "gitlab-ci.yml"},
+	for _, c := range []struct{ job, key, variables, example string }{
+		{"action.yml", "run", "env", "github-actions.yml"},
+		{"gitlab.yml", "script", "variables", "gitlab-ci.yml"},
 	} {
 		script := strings.Join(valuesOf(t, c.job, c.key), "\n")
+		environment := func(command string) (env []string) {
+			inputs := strings.NewReplacer("${{ inputs.version }}", "v1.2.3", "$[[ inputs.version ]]", "v1.2.3",
+				"${{ inputs.command }}", command, "$[[ inputs.command ]]", command)
+			for _, variable := range valuesOf(t, c.job, c.variables) {
+				env = append(env, inputs.Replace(variable))
+			}
+			// On GitLab the variables of a project win over those of a job.
+			return append(env, "VERSION=of-the-project", "COMMAND=of-the-project")
+		}
 		commands := valuesOf(t, c.example, "command")
 		if len(commands) != 1 {
 			t.Fatalf("%s has the commands %q", c.example, commands)
 		}
-		for _, command := range append(commands, "rehearse 's3://backups/etcd/' --max-age 26h", "report merge shards") {
-			call, out, err := runJob(t, script, command, "sha256sum *.tar.gz >SHA256SUMS")
-			if err != nil || len(call) == 0 {
-				t.Fatalf("%s with %q: %v\n%s", c.job, command, err, out)
+		const sound = "sha256sum *.tar.gz >SHA256SUMS"
+		const block = "run etcd-snapshot-restore \\\n  --runbook ./restore.sh # as `command: |` gives it\n"
+		for _, command := range append(commands, block, "rehearse 's3://backups/etcd/' --max-age 26h\n", "report merge shards") {
+			call, out, err := runJob(t, script, environment(command), sound)
+			if err != nil || !slices.Contains(call, "--junit") || call[0] != strings.Fields(command)[0] {
+				t.Fatalf("%s with %q called firedrill %v: %v\n%s", c.job, command, call, err, out)
 			}
 			checkCall(t, c.job, call)
-			if slices.Contains(call, "--runbook") && !slices.Contains(call, "--out") {
-				t.Errorf("%s: firedrill %v keeps evidence where the runbook lies", c.job, call)
+			if call[0] == "run" && (!slices.Contains(call, "--runbook") || !slices.Contains(call, "--out")) {
+				t.Errorf("%s: firedrill %v lacks the runbook, or keeps evidence where the runbook lies", c.job, call)
 			}
 		}
-		if call, out, err := runJob(t, script, commands[0], "sha256sum *.tar.gz | tr 0-9 1-90 >SHA256SUMS"); err == nil || call != nil {
+		if _, out, err := runJob(t, script, append(environment(block), "CODE=2"), sound); err == nil || err.Error() != "exit status 2" {
+			t.Errorf("%s ends with %v after an inconclusive drill:\n%s", c.job, err, out)
+		}
+		if call, out, err := runJob(t, script, environment(commands[0]), "sha256sum *.tar.gz | tr 0-9 1-90 >SHA256SUMS"); err == nil || call != nil {
 			t.Errorf("%s runs a release with another checksum:\n%s", c.job, out)
 		}
 	}
 }
 
 // runJob runs the script of a job as a runner does, and returns the arguments that firedrill got.
-func runJob(t *testing.T, script, command, checksums string) (call []string, out []byte, err error) {
+func runJob(t *testing.T, script string, env []string, checksums string) (call []string, out []byte, err error) {
 	t.Helper()
 	dir := t.TempDir()
 	for _, name := range []string{"bin", "release", "checkout", "temp"} {
@@ -94,14 +115,14 @@ func runJob(t *testing.T, script, command, checksums string) (call []string, out
 		}
 	}
 	const release = `cd "$DIR/release"
-printf '%s\n' '#!/bin/sh' 'printf "%s\n" "$@" >"$DIR/call"' >firedrill
-printf '%s\n' '#!/bin/sh' 'for url; do case $url in https:*) cp "$DIR/release/${url##*/}" . ;; esac; done' >"$DIR/bin/curl"
+printf '%s\n' '#!/bin/sh' 'printf "%s\n" "$@" >"$DIR/call"' 'exit "${CODE:-0}"' >firedrill
+printf '%s\n' '#!/bin/sh' 'for url; do case $url in https:*/v1.2.3/*) cp "$DIR/release/${url##*/}" . ;; esac; done' >"$DIR/bin/curl"
 chmod +x firedrill "$DIR/bin/curl"
 for arch in amd64 arm64; do tar -czf firedrill-linux-$arch.tar.gz firedrill; done
 `
 	shell := exec.CommandContext(t.Context(), "bash", "-eo", "pipefail", "-c", release+checksums+"\ncd \"$DIR/checkout\"\n"+script)
 	temp := filepath.Join(dir, "temp")
-	shell.Env = append(os.Environ(), "DIR="+dir, "VERSION=latest", "COMMAND="+command, "TMPDIR="+temp,
+	shell.Env = append(append(os.Environ(), env...), "DIR="+dir, "TMPDIR="+temp,
 		"PATH="+filepath.Join(dir, "bin")+":"+filepath.Join(temp, "firedrill-bin")+":"+os.Getenv("PATH"),
 		"RUNNER_TEMP="+temp, "GITHUB_PATH="+filepath.Join(dir, "path"), "GITHUB_OUTPUT="+filepath.Join(dir, "output"), "GITHUB_STEP_SUMMARY="+filepath.Join(dir, "summary"),
 		"CI_PROJECT_DIR="+filepath.Join(dir, "checkout"))
