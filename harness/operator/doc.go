@@ -7,8 +7,8 @@
 // working directory, parent) does not lead to the drill's evidence. The caller's environment
 // may, for example if the evidence is kept below HOME. Where the system allows it, the
 // program therefore finds that directory empty (Program.Unseen): it gets its own mount
-// namespace. This is not a lock, because a program that may create such a namespace may
-// also leave it.
+// namespace. There this machine's /var/lib/etcd and /etc/kubernetes are read-only. This is
+// not a lock, because a program that may create such a namespace may also leave it.
 //
 // Nothing that a program starts outlives it. Between us and the program is a guard, which
 // is our own binary again:

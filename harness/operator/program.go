@@ -26,7 +26,8 @@ type Program struct {
 	Env  []string // all that is in its environment: see Desk.Environment
 	Dir  string   // its working directory; "": the desk's
 	// Unseen is a directory that it, and all that it starts, finds empty, whatever leads
-	// there; "": none. Run fails where Hides says that this cannot be done.
+	// there; "": none. Run fails where Hides says that this cannot be done. With it, this
+	// machine's /var/lib/etcd and /etc/kubernetes are read-only for the program.
 	Unseen string
 	// Streams are the program's. A file is handed to it as it is. Another In may still be read from after the
 	// program has ended, until a Read returns. A process that is stuck in the kernel may write to Out and Err after
