@@ -25,7 +25,7 @@ const defaultsHelp = "A variable sets a flag that is not typed: FIREDRILL_ETCD_B
 	"  policy:\n" +
 	"    runs: 10\n\n" +
 	"A typed flag wins, then the variable, then the file. Flags that choose the drills (--all, --label, --shard, --surprise)\n" +
-	"or are for one time (--dry-run, --keep, --resume, --skip-step, --interrupt) must be typed."
+	"or are for one time (--dry-run, --keep, --resume, --skip-step, --interrupt, --allow-unsafe-runbook) must be typed."
 
 const (
 	variablePrefix = "FIREDRILL_"
@@ -37,6 +37,7 @@ const (
 // not need the file.
 var typedOnly = []string{
 	"help", "version", "no-descriptions", "json", "all", "label", "shard", "surprise", "skip-step", "interrupt", "dry-run", "keep", "resume", "notice", "done", "leave-it", "stop",
+	allowUnsafe,
 }
 
 // setting is a flag's value that was not typed.

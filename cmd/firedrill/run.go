@@ -167,6 +167,9 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	if chosen, err = o.own.instead(chosen); err != nil {
 		return err
 	}
+	if err := a.checkRunbook(o.own); err != nil {
+		return err
+	}
 	o.place.upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
 	jobs, err := o.shard.choose(o.jobs(chosen))
 	if err != nil {

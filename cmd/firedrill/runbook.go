@@ -21,12 +21,14 @@ import (
 // ownRunbook is a runbook of the user's, and the result that is expected of it.
 type ownRunbook struct {
 	path    string
+	unsafe  bool // run it although it acts outside the drill
 	members string
 	expect  check.Expectation
 }
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
 	f.StringVar(&r.path, "runbook", "", "recover by your own executable `file` instead of the document's steps; `firedrill runbook new` writes a first version")
+	f.BoolVar(&r.unsafe, allowUnsafe, false, "run a runbook that calls ssh or systemctl, or changes this machine's etcd, and never calls firedrill")
 	r.expectations(f, "with --runbook: ")
 }
 
@@ -46,6 +48,8 @@ func (r *ownRunbook) expects() bool {
 // instead replaces a scenario's procedure by the runbook, and its promises by what is expected.
 func (r *ownRunbook) instead(chosen []harness.Scenario) ([]harness.Scenario, error) {
 	switch {
+	case r.path == "" && r.unsafe:
+		return nil, hint(errors.New("--"+allowUnsafe+" is for a runbook of yours, and none is given"), "give --runbook FILE as well")
 	case r.path == "" && !r.expects():
 		return chosen, nil
 	case r.path == "":

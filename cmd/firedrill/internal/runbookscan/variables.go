@@ -1,0 +1,233 @@
+package runbookscan
+
+import (
+	"io"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mvdan.cc/sh/v3/expand"
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// unknown stands for text that is known only when the runbook runs. A shell reads it as an ordinary letter.
+const unknown = "\x01"
+
+const (
+	maxValues     = 32       // of one variable
+	maxFields     = 256      // of one word, as {1..1000}, and of an array
+	maxValueBytes = 64 << 10 // of one value
+)
+
+// setByDrill matches the variables whose value in a runbook is not the caller's.
+var setByDrill = regexp.MustCompile(`^(PWD$|KUBECONFIG$|ETCDCTL_|FIREDRILL_(BASTION|BY|HOSTS|SPARES|BACKUPS|CLUSTER_TOKEN|PEER_URL|CLIENT_URL))`)
+
+// variables has the values that each variable may have, one for each branch that set it. A value is a list, as an
+// array is; nil means that the script has not set it. "@" has the positional parameters.
+type variables map[string][][]string
+
+func (v variables) set(name string, value ...string) {
+	v[name] = [][]string{append([]string{}, value...)}
+}
+
+// of returns the values of a variable: at least one.
+func (v variables) of(name string) [][]string {
+	if values := v[name]; len(values) > 0 {
+		return values
+	}
+	return [][]string{nil}
+}
+
+// with returns the values and one more, unless they have it.
+func with(values [][]string, value []string) [][]string {
+	if len(values) == maxValues || slices.ContainsFunc(values, func(v []string) bool { return slices.Equal(v, value) }) {
+		return values
+	}
+	return append(slices.Clip(values), value)
+}
+
+// subshell reads commands whose assignments are lost afterwards.
+func (s *scanner) subshell(read func()) {
+	before, locals := maps.Clone(s.variables), s.locals
+	s.locals = nil
+	read()
+	s.variables, s.locals = before, locals
+}
+
+// maybe reads commands that may not run. Afterwards a variable has its old values and its new ones.
+func (s *scanner) maybe(read func()) {
+	before := maps.Clone(s.variables)
+	read()
+	for name := range s.variables {
+		for _, old := range before.of(name) {
+			s.variables[name] = with(s.variables[name], old)
+		}
+	}
+}
+
+// choice is an environment in which each variable has its n-th value, or its last.
+type choice struct {
+	*scanner
+	n    int
+	more bool // a variable that was read has further values
+}
+
+// choices calls read until each value of each variable that it reads was used once.
+func (s *scanner) choices(read func(*choice)) {
+	for n, more := 0, true; more; n++ {
+		c := &choice{scanner: s, n: n}
+		read(c)
+		more = c.more
+	}
+}
+
+func (c *choice) value(name string) []string {
+	values := c.variables.of(name)
+	c.more = c.more || c.n < len(values)-1
+	if value := values[min(c.n, len(values)-1)]; value != nil {
+		return value
+	}
+	if setByDrill.MatchString(name) {
+		return []string{unknown}
+	}
+	if inherited := c.environment.Get(name); inherited.IsSet() && !strings.HasPrefix(name, "FIREDRILL_") { // the drill removes those
+		return []string{inherited.Str}
+	}
+	return nil
+}
+
+// Get implements expand.Environ.
+func (c *choice) Get(name string) expand.Variable {
+	var value []string
+	switch n, err := strconv.Atoi(name); {
+	case name == "@" || name == "*":
+		return expand.Variable{Set: true, Kind: expand.Indexed, List: append([]string{}, c.value("@")...)}
+	case err == nil && n > 0:
+		if all := c.value("@"); n <= len(all) {
+			value = all[n-1 : n]
+		}
+	case name == "#":
+		value = []string{strconv.Itoa(len(c.value("@")))}
+	case name == "BASH_SOURCE" && c.script != nil:
+		value = []string{c.script.path}
+	case name != "IFS": // it is mostly set for one read, and restored in ways that are not followed
+		value = c.value(name)
+	}
+	switch {
+	case value == nil:
+		return expand.Variable{}
+	case len(value) == 1:
+		return expand.Variable{Set: true, Kind: expand.String, Str: value[0]}
+	}
+	return expand.Variable{Set: true, Kind: expand.Indexed, List: slices.Clone(value)}
+}
+
+// Each implements expand.Environ. Only ${!prefix*} needs it.
+func (*choice) Each(func(string, expand.Variable) bool) {}
+
+// Set implements expand.WriteEnviron, for ${name:=default}.
+func (c *choice) Set(name string, v expand.Variable) error {
+	c.variables[name] = with(c.variables[name], []string{v.String()})
+	return nil
+}
+
+// config has no way to read directories, so patterns stay as they are.
+func (c *choice) config() *expand.Config {
+	return &expand.Config{
+		Env: c,
+		CmdSubst: func(w io.Writer, node *syntax.CmdSubst) error {
+			_, err := io.WriteString(w, c.printed[node])
+			return err
+		},
+		ProcSubst: func(*syntax.ProcSubst) (string, error) { return unknown, nil },
+	}
+}
+
+// fields returns the arguments that words become.
+func (c *choice) fields(words ...*syntax.Word) []string {
+	all := []string{}
+	for _, word := range words {
+		limit := len(all) + maxFields
+		done := survives(func() {
+			for field, err := range expand.FieldsSeq(c.config(), word) {
+				if all = append(all, known(field, err)); err != nil || len(all) == limit {
+					break
+				}
+			}
+		})
+		if !done {
+			all = append(all, unknown)
+		}
+	}
+	return all
+}
+
+// literal returns a word that is not split, as the value of an assignment.
+func (c *choice) literal(word *syntax.Word) string { return c.text(expand.Literal, word) }
+
+func (c *choice) text(how func(*expand.Config, *syntax.Word) (string, error), word *syntax.Word) string {
+	text := unknown
+	survives(func() { text = known(how(c.config(), word)) })
+	return text
+}
+
+// survives reports whether an expansion returned. Package expand panics at some that shells accept, as a pattern
+// that is not UTF-8.
+func survives(expansion func()) (ok bool) {
+	defer func() { ok = recover() == nil }()
+	expansion()
+	return true
+}
+
+func known(text string, err error) string {
+	if err != nil || len(text) > maxValueBytes {
+		return unknown
+	}
+	return text
+}
+
+func (s *scanner) assign(a *syntax.Assign) {
+	if a.Name == nil || a.Naked {
+		return
+	}
+	var values [][]string
+	s.choices(func(c *choice) {
+		value := []string{}
+		if a.Array == nil {
+			value = append(value, c.literal(a.Value))
+		} else {
+			for _, element := range a.Array.Elems {
+				if element.Value != nil {
+					value = append(value, c.fields(element.Value)...)
+				}
+			}
+		}
+		switch {
+		case a.Index != nil || a.Append && a.Array != nil:
+			value = slices.Concat(c.value(a.Name.Value), value)
+		case a.Append:
+			value[0] = known(strings.Join(c.value(a.Name.Value), " ")+value[0], nil)
+		}
+		values = with(values, value[:min(len(value), maxFields)])
+	})
+	s.variables[a.Name.Value] = values
+}
+
+// latest returns the value that a variable was given last.
+func (s *scanner) latest(name string) string {
+	return strings.Join((&choice{scanner: s}).value(name), " ")
+}
+
+// absolute returns a path from the current directory, which is unknown until the script changes it.
+func (s *scanner) absolute(path string) string {
+	if filepath.IsAbs(path) || strings.HasPrefix(path, unknown) {
+		return filepath.Clean(path)
+	}
+	if whole := filepath.Join(s.latest("PWD"), path); filepath.IsAbs(whole) || strings.HasPrefix(whole, unknown) {
+		return whole
+	}
+	return unknown + "/" + path // it leaves the unknown directory by ..
+}

@@ -1,0 +1,208 @@
+package runbookscan
+
+import (
+	"maps"
+	"slices"
+
+	"mvdan.cc/sh/v3/expand"
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// function is a shell function or an alias.
+type function struct {
+	script          *script
+	body            *syntax.Stmt
+	called, running bool
+}
+
+// walk reads all commands below a node, in the order in which they would run.
+func (s *scanner) walk(root syntax.Node) {
+	syntax.Walk(root, func(node syntax.Node) bool {
+		switch n := node.(type) {
+		case *syntax.Stmt:
+			s.statement(n)
+		case *syntax.CallExpr:
+			s.simple(n)
+		case *syntax.DeclClause:
+			s.declare(n)
+		case *syntax.FuncDecl:
+			if n.Name != nil {
+				s.define(n.Name.Value, &function{script: s.script, body: n.Body})
+			}
+		case *syntax.CmdSubst:
+			s.output = unknown
+			s.subshell(func() { s.list(n.Stmts) })
+			s.printed[n] = s.output
+		case *syntax.Subshell:
+			s.subshell(func() { s.list(n.Stmts) })
+		case *syntax.BinaryCmd:
+			s.binary(n)
+		case *syntax.IfClause:
+			s.list(n.Cond)
+			s.maybe(func() { s.list(n.Then) })
+			if n.Else != nil {
+				s.walk(n.Else)
+			}
+		case *syntax.CaseItem:
+			s.maybe(func() { s.list(n.Stmts) })
+		case *syntax.WhileClause:
+			s.list(n.Cond)
+			s.maybe(func() { s.list(n.Do) })
+		case *syntax.WordIter:
+			s.iterate(n)
+		default:
+			return true
+		}
+		return false
+	})
+}
+
+func (s *scanner) list(statements []*syntax.Stmt) {
+	for _, statement := range statements {
+		s.walk(statement)
+	}
+}
+
+// at makes a node the current command until leave is called.
+func (s *scanner) at(node syntax.Node) (leave func()) {
+	callers := s.callers
+	if s.script != nil {
+		s.callers = append(callers, command{s.script, node})
+	}
+	return func() { s.callers = callers }
+}
+
+func (s *scanner) statement(n *syntax.Stmt) {
+	if s.statements++; s.statements > maxStatements {
+		s.Unchecked = "it has too many commands to follow"
+		return
+	}
+	input := s.input
+	for _, r := range n.Redirs {
+		s.redirect(r)
+	}
+	if n.Cmd != nil {
+		s.walk(n.Cmd)
+	}
+	s.input = input
+}
+
+func (s *scanner) redirect(r *syntax.Redirect) {
+	s.walk(r)
+	defer s.at(r)()
+	switch c := (&choice{scanner: s}); r.Op {
+	case syntax.Hdoc, syntax.DashHdoc:
+		s.input = c.text(expand.Document, r.Hdoc)
+	case syntax.WordHdoc:
+		s.input = c.literal(r.Word)
+	case syntax.RdrIn, syntax.DplIn:
+		s.input = unknown
+	case syntax.DplOut:
+	default:
+		s.choices(func(c *choice) { s.changes(r.Op.String(), c.literal(r.Word)) })
+	}
+}
+
+func (s *scanner) binary(n *syntax.BinaryCmd) {
+	if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
+		s.walk(n.X)
+		s.maybe(func() { s.walk(n.Y) })
+		return
+	}
+	s.subshell(func() { s.walk(n.X) })
+	s.input = s.output
+	s.subshell(func() { s.walk(n.Y) })
+}
+
+// iterate gives the variable of a for loop all its values at once, so that the body is read once.
+func (s *scanner) iterate(n *syntax.WordIter) {
+	for _, word := range n.Items {
+		s.walk(word)
+	}
+	var values [][]string
+	s.choices(func(c *choice) {
+		items := c.fields(n.Items...)
+		if !n.InPos.IsValid() {
+			items = c.value("@")
+		}
+		for _, item := range items {
+			values = with(values, []string{item})
+		}
+	})
+	if values == nil {
+		values = [][]string{{unknown}}
+	}
+	s.variables[n.Name.Value] = values
+}
+
+func (s *scanner) declare(n *syntax.DeclClause) {
+	for _, a := range n.Args {
+		s.walk(a)
+		if a.Name != nil && s.locals != nil && n.Variant.Value == "local" && s.locals[a.Name.Value] == nil {
+			s.locals[a.Name.Value] = s.variables.of(a.Name.Value)
+		}
+		s.assign(a)
+	}
+}
+
+// simple reads a simple command, once for each value of its variables.
+func (s *scanner) simple(n *syntax.CallExpr) {
+	defer s.at(n)()
+	for _, word := range n.Args {
+		s.walk(word)
+	}
+	var commands [][]string
+	s.choices(func(c *choice) { commands = with(commands, c.fields(n.Args...)) })
+	before := variables{}
+	for _, a := range n.Assigns {
+		s.walk(a)
+		if a.Name != nil && len(n.Args) > 0 { // it is set for this command only
+			before[a.Name.Value] = s.variables.of(a.Name.Value)
+		}
+		s.assign(a)
+	}
+	for i, argv := range commands {
+		switch {
+		case len(argv) == 0:
+		case i == 0:
+			s.dispatch(argv)
+		default:
+			s.maybe(func() { s.dispatch(argv) })
+		}
+	}
+	maps.Copy(s.variables, before)
+}
+
+// dispatch prefers a function to a program, as a shell does. So a function ssh that calls firedrill is no risk.
+func (s *scanner) dispatch(argv []string) {
+	definitions := s.functions[argv[0]]
+	if len(definitions) == 0 || slices.ContainsFunc(definitions, func(f *function) bool { return f.running }) { // as in alias ssh='ssh -n'
+		s.run(argv)
+		return
+	}
+	s.call(definitions[0], argv[1:])
+	for _, f := range definitions[1:] {
+		s.maybe(func() { s.call(f, argv[1:]) })
+	}
+}
+
+func (s *scanner) define(name string, f *function) {
+	// A library may be sourced more than once.
+	again := func(old *function) bool {
+		return old.script != nil && f.script != nil && old.script.path == f.script.path && old.body.Pos() == f.body.Pos()
+	}
+	if all := s.functions[name]; len(all) < maxValues && !slices.ContainsFunc(all, again) {
+		s.functions[name] = append(all, f)
+	}
+}
+
+func (s *scanner) call(f *function, args []string) {
+	outer := s.locals
+	s.locals = variables{"@": s.variables.of("@")}
+	s.variables.set("@", args...)
+	f.called, f.running = true, true
+	s.within(f.script, f.body)
+	f.running = false
+	maps.Copy(s.variables, s.locals)
+	s.locals = outer
+}

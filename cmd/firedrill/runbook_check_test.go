@@ -1,0 +1,21 @@
+package main
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+func TestRerunKeepsAllowUnsafeRunbook(t *testing.T) {
+	t.Parallel()
+	c := (&app{scenarios: scenarios.All}).runCommand()
+	if err := c.ParseFlags([]string{"--runbook", "restore.sh", "--allow-unsafe-runbook"}); err != nil {
+		t.Fatal(err)
+	}
+	var j job
+	j.options.Flags = typed(c.Flags())
+	if flags := j.rerun("process"); !slices.Contains(flags, "--allow-unsafe-runbook=true") {
+		t.Errorf("the drill is run again with %q, which would be refused", flags)
+	}
+}
