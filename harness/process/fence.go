@@ -64,7 +64,7 @@ func bestFence(dir string) (fence, error) {
 		}
 		tried = append(tried, fmt.Errorf("%s: %w", f, err))
 	}
-	return fence{}, fmt.Errorf("chroot into %s: this system forbids it to us\n%w\nhint: %s", dir, errors.Join(tried...), fenceHint())
+	return fence{}, fmt.Errorf("chroot into %s: this system forbids it to us\n%w\nhint: %s", dir, errors.Join(tried...), fenceHint(os.Geteuid()))
 }
 
 // try starts a program that does not exist. That it was not found differs from
@@ -80,8 +80,11 @@ func (f fence) try(dir string) error {
 	return err
 }
 
-// fenceHint names the switch that is off, where one can be seen.
-func fenceHint() string {
+// fenceHint names the capability that root lacks, or for another user the switch that is off, where one can be seen.
+func fenceHint(user int) string {
+	if user == 0 {
+		return "add the capability SYS_CHROOT to this container: by securityContext.capabilities.add in a pod, by --cap-add for docker run"
+	}
 	switches := []struct{ file, off, set string }{
 		{"/proc/sys/kernel/unprivileged_userns_clone", "0", "kernel.unprivileged_userns_clone=1"},
 		{"/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1", "kernel.apparmor_restrict_unprivileged_userns=0"},

@@ -161,3 +161,13 @@ func TestBlocks(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// CRI-O gives root no SYS_CHROOT, and sudo does not help there.
+func TestRootWithoutChrootIsToldTheCapability(t *testing.T) {
+	if hint := fenceHint(0); !strings.Contains(hint, "SYS_CHROOT") || strings.Contains(hint, "sudo") {
+		t.Errorf("root is told: %s", hint)
+	}
+	if hint := fenceHint(1000); !strings.Contains(hint, "sudo") {
+		t.Errorf("another user is told: %s", hint)
+	}
+}

@@ -62,6 +62,12 @@ spec:
               envFrom:
                 - secretRef:
                     name: {{yaml .Name}}
+{{- if not .Account}}
+              securityContext: # each host is a chroot, which CRI-O does not allow by default
+                runAsUser: 0
+                capabilities:
+                  add: [SYS_CHROOT]
+{{- end}}
               resources:
                 requests:
 {{- if .Account}}
