@@ -22,5 +22,6 @@ jobs:
         with:
           go-version: "1.26" # go.mod names the oldest that works, and a release has the newest patches
       - run: echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+      - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring # for the BusyBox of the image
       - run: make publish
       - run: git push --force origin "HEAD:refs/tags/${GITHUB_REF_NAME%%.*}"

@@ -1,0 +1,11 @@
+# `make test-image` runs this in the image.
+set -eu
+mkdir /work
+cd /work
+
+firedrill runbook new etcd-snapshot-restore restore.sh
+firedrill run etcd-snapshot-restore --runbook ./restore.sh --rate 20 --writers 2 </dev/null
+
+printf '%s\n' '#!/usr/bin/env sh' 'etcdctl member list | grep -c started' >verify.sh
+chmod +x verify.sh
+firedrill rehearse firedrill-runs/latest/backups --verify ./verify.sh </dev/null
