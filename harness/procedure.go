@@ -140,15 +140,27 @@ type NewHosts struct{ Names []string }
 
 func (a NewHosts) String() string { return "firedrill host new " + strings.Join(a.Names, " ") }
 
-// Do provisions the hosts one after another.
+// Do provisions the hosts: all at once on a drill's site, and one after another on any other.
 func (a NewHosts) Do(ctx context.Context, site Site, _ Host, _ string) (Output, error) {
 	begun := time.Now()
-	for _, name := range a.Names {
-		if err := site.Provision(ctx, name); err != nil {
-			return Output{}, err
-		}
+	if err := a.provision(ctx, site); err != nil {
+		return Output{}, err
 	}
 	return Output{Stdout: "up: " + strings.Join(a.Names, " ") + "\n", Duration: time.Since(begun)}, nil
+}
+
+func (a NewHosts) provision(ctx context.Context, site Site) error {
+	if concurrent, ok := site.(interface {
+		ProvisionAll(ctx context.Context, names []string) error
+	}); ok {
+		return concurrent.ProvisionAll(ctx, a.Names)
+	}
+	for _, name := range a.Names {
+		if err := site.Provision(ctx, name); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // PowerOn is an Action on a host that is off: it comes back with the same disk and the same addresses.

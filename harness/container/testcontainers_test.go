@@ -45,7 +45,8 @@ func (e *recordingEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Api-Version", "1.41")
 	switch request {
-	case "HEAD /_ping", "GET /version", "GET /images/present/json":
+	case "HEAD /_ping", "GET /version", "GET /images/present/json",
+		"GET /info": // so that the library, if it searches for an engine, stops at the mock
 		fmt.Fprint(w, "{}")
 	case "GET /networks":
 		fmt.Fprint(w, "[]")

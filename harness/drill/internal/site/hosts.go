@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +38,18 @@ func (s *Site) Build(ctx context.Context, rt harness.Runtime) (err error) {
 	s.Mark(harness.Provisioned)
 	s.Say(harness.DrillEvent, "", "%s up on the %s runtime", text.Count(len(s.Born), "host"), rt.Name())
 	return nil
+}
+
+// ProvisionAll orders new hosts at once, because their time to start counts as outage. It returns the error of the first
+// name that has one. harness.NewHosts calls it.
+func (s *Site) ProvisionAll(ctx context.Context, names []string) error {
+	var wg crew.Crew
+	errs := make([]error, len(names))
+	for i, name := range names {
+		wg.Go(func() { errs[i] = s.Provision(ctx, name) })
+	}
+	wg.Wait()
+	return cmp.Or(errs...)
 }
 
 // provision orders one host and notes its addresses.

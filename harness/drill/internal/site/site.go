@@ -67,6 +67,7 @@ type Clients interface {
 // ForSteps is what the steps of a procedure get of a site. harness.Site has more: a runbook, and a team.
 type ForSteps interface {
 	Provision(ctx context.Context, name string) error
+	ProvisionAll(ctx context.Context, names []string) error
 	Fetch(ctx context.Context, on harness.Host, path string, back int) (string, error)
 	FetchBundle(ctx context.Context, on harness.Host, path string) (string, error)
 	Certify(ctx context.Context, on harness.Host, path string) (string, error)
