@@ -126,8 +126,7 @@ func unzip(w io.Writer, r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.Copy(w, zipped)
-	return err
+	return restoreZeros(w, zipped)
 }
 
 // Signal sends a signal to the etcd process. It is an error if none runs. With

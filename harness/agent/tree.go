@@ -40,15 +40,15 @@ func unpackInto(ctx context.Context, dir string, r io.Reader) error {
 	return err
 }
 
-// zipTree writes dir as a compressed tar stream. etcd reserves 64 MB of zeros for its log,
-// which an engine, the more so a remote one, carries slowly.
+// zipTree writes dir as a tar stream, without its zeros and compressed, because an engine carries bytes slowly.
 func zipTree(ctx context.Context, dir string, w io.Writer) error {
 	buffered := bufio.NewWriterSize(w, 64<<10) // gzip writes 240 bytes at a time
 	zipped, err := gzip.NewWriterLevel(buffered, gzip.BestSpeed)
 	if err != nil {
 		return err
 	}
-	return errors.Join(packFrom(ctx, dir, zipped), zipped.Close(), buffered.Flush())
+	runs := &zeroElider{to: zipped}
+	return errors.Join(packFrom(ctx, dir, runs), runs.Close(), zipped.Close(), buffered.Flush())
 }
 
 // packFrom writes dir as a tar stream, names relative to dir.

@@ -37,7 +37,7 @@ const (
 	verbUpload       verb = "upload"
 	verbDownload     verb = "download"
 	verbUploadTree   verb = "upload-tree"   // the input is a tar stream
-	verbDownloadTree verb = "download-tree" // the output is a compressed tar stream
+	verbDownloadTree verb = "download-tree" // the output is a tar stream, see zipTree
 	verbSignal       verb = "signal"
 	verbEtcd         verb = "etcd"  // outputs news, as JSON
 	verbWatch        verb = "watch" // news as JSON, one after another
