@@ -288,13 +288,13 @@ func (p *Procedure) untried(number int, step harness.Step, host string, why erro
 	return outcome{failed: placeOf(record) + ": " + why.Error()}, p.AddStep(record)
 }
 
-// attemptPause returns the pause between the attempts of a step that has waited so long. One that waits in vain
-// must not keep a core busy until its deadline.
-func attemptPause(waited time.Duration) time.Duration {
+// attemptPause returns the pause after an attempt that took so long, in a step that has waited so long. It grows with
+// the attempt, because each start of etcdctl takes CPU time from the members that are waited for.
+func attemptPause(took, waited time.Duration) time.Duration {
 	if waited > 10*time.Second {
 		return time.Second
 	}
-	return 50 * time.Millisecond
+	return min(max(3*took, 50*time.Millisecond), 250*time.Millisecond)
 }
 
 // attempt tries a step once. A step that waits for something is tried until it succeeds, or the
@@ -305,6 +305,7 @@ func (p *Procedure) attempt(ctx context.Context, step harness.Step, on harness.H
 		gives = documented{p.Site}
 	}
 	for {
+		begun := p.Now()
 		out, err := step.Do.Do(ctx, gives, on, record.Command)
 		record.Attempts++
 		if err == nil || record.Attempts == 1 {
@@ -316,7 +317,7 @@ func (p *Procedure) attempt(ctx context.Context, step harness.Step, on harness.H
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(attemptPause(p.Now() - record.At)):
+		case <-time.After(attemptPause(p.Now()-begun, p.Now()-record.At)):
 		}
 	}
 }
