@@ -34,7 +34,7 @@ func (PowerOnTheDead) String() string { return "power the dead on again with the
 func (PowerOnTheDead) Spec() harness.TrialSpec { return harness.TrialSpec{Name: "power-on-the-dead"} }
 
 // Try powers them on and watches until a member of the recovered cluster was captured, the lost hosts have served for a
-// while without harm, or the time is over.
+// while without harm, all of them were refused, or the time is over.
 func (t PowerOnTheDead) Try(ctx context.Context, r harness.Recovered) (harness.TrialRecord, error) {
 	record := harness.TrialRecord{Spec: t.Spec()}
 	living, err := r.Select(ctx, harness.Everyone)
@@ -103,8 +103,8 @@ type watch struct {
 	served       map[string]bool      // of the dead
 }
 
-// until looks at all hosts until the outcome is clear. A member that does not answer may yet be captured, so only
-// another membership, or a leader that it does not list, ends the wait.
+// until looks at all hosts until the outcome is clear. A member that does not answer may yet be captured, so its
+// silence does not end the wait.
 //
 // The lost hosts are looked at in another goroutine, because one that waits for a quorum opens no port and would delay
 // the looks at the others.
@@ -122,7 +122,7 @@ func (w *watch) until(ctx context.Context, r harness.Recovered) {
 	for {
 		living := r.Look(ctx, w.living)
 		w.back.Watched = time.Since(begun)
-		if w.captured(living) || !apart.IsZero() && time.Since(apart) > apartPatience {
+		if w.captured(living) || !apart.IsZero() && time.Since(apart) > apartPatience || apart.IsZero() && w.refused(ctx) {
 			return
 		}
 		select {
@@ -136,6 +136,12 @@ func (w *watch) until(ctx context.Context, r harness.Recovered) {
 		case <-tick.C:
 		}
 	}
+}
+
+// refused reports whether the etcd of every lost host has ended by itself several times, and does not run now.
+func (w *watch) refused(ctx context.Context) bool {
+	now, err := states(ctx, w.dead)
+	return err == nil && !slices.ContainsFunc(now, func(s harness.EtcdState) bool { return s.Exits < startsAllowed || s.PID != 0 })
 }
 
 // look looks at hosts repeatedly until ctx ends. A look that was cut short proves nothing, and is dropped.

@@ -35,8 +35,8 @@ type Hashed interface {
 // startsAllowed is how often an etcd may end by itself before the trial gives up.
 const startsAllowed = 3
 
-// Try restarts the hosts, the leader's last, so that there is only one more election. It ends after the first restart
-// that changes the members.
+// Try restarts the hosts, the leader's last. A member that was restarted is made leader before that, so that only the
+// restart of all waits for an election. It ends after the first restart that changes the members.
 func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness.TrialRecord, error) {
 	record := harness.TrialRecord{Spec: t.Spec()}
 	all, err := r.Select(ctx, harness.Everyone)
@@ -48,10 +48,11 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 		return record, nil
 	}
 	before := r.Members(ctx)
-	revision := int64(0)
+	revision, leader := int64(0), ""
 	for _, v := range before {
 		revision = max(revision, v.Revision)
 		if v.Leader != 0 && v.Leader == v.MemberID {
+			leader = v.Host
 			at := slices.IndexFunc(all, func(h harness.Host) bool { return h.Name() == v.Host })
 			all = append(slices.Delete(slices.Clone(all), at, at+1), all[at])
 		}
@@ -70,6 +71,9 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 	record.Struck = namesBut(all)
 	for _, hosts := range rounds {
 		begun := time.Now()
+		if len(all) > 1 && len(hosts) == 1 && hosts[0].Name() == leader && agree(before, len(all)) {
+			_ = r.Lead(ctx, all[0].Name()) // if that fails, the others elect a leader
+		}
 		exits, err := exitsOf(ctx, all, hosts)
 		if err != nil {
 			return record, err
@@ -83,7 +87,8 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 		}
 		record.Restarts = append(record.Restarts, harness.Restart{Hosts: namesBut(hosts), Took: time.Since(begun), Differs: differs})
 		if differs != "" {
-			break
+			record.Told, record.Ran = r.Look(ctx, all), true
+			return record, ctx.Err()
 		}
 	}
 	writeThrough(ctx, r, &record, namesBut(all))
@@ -116,7 +121,8 @@ func exitsOf(ctx context.Context, all, off []harness.Host) (map[string]int, erro
 }
 
 // awaitReturn waits until every member answers, serves and lists the same members as before. It returns what differs, ""
-// if nothing does. It gives up early if an etcd ended several times, or ended because the others had expelled it.
+// if nothing does. It gives up early if an etcd ended several times, ended because the others had expelled it, or is not
+// started because its manifest is invalid.
 func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, before []harness.MemberView, exits map[string]int) (differs string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -130,6 +136,10 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 		}
 		now, err := states(ctx, all)
 		for i, state := range now {
+			if state.Starts == 0 && state.Problem != "" && answered(before, all[i].Name()) {
+				crashed = fmt.Sprintf("etcd on %s is not started: %s", all[i].Name(), state.Problem)
+				return true, "", nil
+			}
 			times := state.Exits - exits[all[i].Name()]
 			if times <= 0 || state.LastExit == nil {
 				continue
@@ -166,4 +176,9 @@ func altered(before, now []harness.MemberView) string {
 		}
 	}
 	return strings.Join(wrong, "; ")
+}
+
+// answered reports whether the member on a host answered.
+func answered(views []harness.MemberView, host string) bool {
+	return slices.ContainsFunc(views, func(v harness.MemberView) bool { return v.Host == host && v.Error == "" })
 }
