@@ -178,7 +178,7 @@ const probePatience = time.Second
 
 // detect watches as a monitor would: until a fresh client's probe fails, and,
 // where the scenario says that quorum is lost, until that is seen. Meanwhile it
-// reads what the survivors hold, serializably. That nothing was detected is not
+// reads what the survivors hold, serializably. It ends early if the others mask a loss. That nothing was detected is not
 // an error; a premise may miss it.
 func (d *drill) detect(ctx context.Context) error {
 	if len(d.plan.steps) == 0 || !d.Marked(harness.Struck) {
@@ -191,7 +191,7 @@ func (d *drill) detect(ctx context.Context) error {
 	}
 	watch, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	err := wait.Until(watch, wait.Often, "the disaster is detected", func(ctx context.Context) (bool, string) {
+	err := wait.Until(watch, 2*wait.Often, "the disaster is detected", func(ctx context.Context) (bool, string) {
 		listed := func() *harness.ListRecord { return nil }
 		if wantsQuorumLoss {
 			listed = d.list(ctx)
@@ -204,11 +204,17 @@ func (d *drill) detect(ctx context.Context) error {
 		}
 		list := listed()
 		leaderless := d.readSurvivors(ctx)
+		if served != nil && wantsQuorumLoss && !leaderless {
+			leaderless = d.awaitLeaderless(ctx)
+		}
 		if served != nil && leaderless && ctx.Err() == nil {
 			d.Mark(harness.QuorumLost)
 			d.Evidence.Listed = list
 		}
 		detected, lost := d.Marked(harness.Detected), d.Marked(harness.QuorumLost)
+		if !wantsQuorumLoss && !detected && d.lossIsMasked(ctx) {
+			return true, ""
+		}
 		return detected && (lost || !wantsQuorumLoss), fmt.Sprintf("a fresh client: %v", served)
 	})
 	if ctx.Err() != nil {
@@ -223,6 +229,37 @@ func (d *drill) detect(ctx context.Context) error {
 		d.readSurvivors(ctx) // on a busy machine the patience ends before the first answer
 	}
 	return nil
+}
+
+// awaitLeaderless reports whether the survivors lose their leader before another probe could have failed. It needs two
+// such answers in a row, because an ordinary election leaves them without a leader for a moment too.
+func (d *drill) awaitLeaderless(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, probePatience)
+	defer cancel()
+	before := false
+	return wait.Until(ctx, 2*wait.Often, "the survivors have no leader", func(ctx context.Context) (bool, string) {
+		now := d.readSurvivors(ctx) && ctx.Err() == nil
+		twice := before && now
+		before = now
+		return twice, ""
+	}) == nil
+}
+
+// healthInterval is how long members must have been connected before etcd adds or removes one (etcdserver.HealthInterval).
+const healthInterval = 5 * time.Second
+
+// lossIsMasked reports whether no probe will fail: every struck host is off or gone, and all other members serve. A
+// manual recovery does not begin before healthInterval, because it is written for a cluster that has run for longer.
+func (d *drill) lossIsMasked(ctx context.Context) bool {
+	if booted, _ := d.Evidence.At(harness.Booted); d.plan.who.desk && d.Now()-booted < healthInterval {
+		return false
+	}
+	struck := d.struckHosts()
+	if slices.ContainsFunc(struck, func(h harness.Host) bool { return !site.IsOff(ctx, h) }) {
+		return false
+	}
+	others := slices.DeleteFunc(d.Present(), func(h harness.Host) bool { return slices.Contains(struck, h) })
+	return len(others) > 0 && !slices.ContainsFunc(d.Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
 }
 
 // list asks for the member list beside the monitor's probe, and for as long: it costs no

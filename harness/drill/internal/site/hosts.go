@@ -159,7 +159,7 @@ func (s *Site) Select(ctx context.Context, who harness.Selector) ([]harness.Host
 func (s *Site) SelectAmong(ctx context.Context, hosts []harness.Host, who harness.Selector) ([]harness.Host, error) {
 	leader := ""
 	if who.NeedsLeader() {
-		for _, v := range observe.Members(ctx, s.TargetsOf(hosts)) {
+		for _, v := range s.Look(ctx, hosts) {
 			if v.Error == "" && v.Leader != 0 && v.Leader == v.MemberID {
 				leader = v.Host
 			}
