@@ -3,7 +3,6 @@ package drill
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -13,25 +12,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// settle waits until service is calm and redundancy is back. Where that does
-// not come, the marks are missing and the checks say so.
+// settle waits until service is calm and redundancy is back, or until the cluster stops making progress. If they do not
+// come, the marks are missing and the checks say so.
 func (d *drill) settle(ctx context.Context) error {
 	whole := ctx
-	ctx, cancel := d.patient(ctx)
+	ctx, cancel := d.settleContext(ctx)
 	defer cancel()
+	watch := d.watchStandstill(ctx, d.jobsEnded)
+	defer watch.end()
 	ended, _ := d.Evidence.At(harness.ProcedureEnded)
 	var redundantErr error
 	var waiting crew.Crew
 	// After a refusal nothing was done about the members that are missing, and a
 	// cluster that the procedure creates was waited for before clients came.
 	if d.Evidence.Procedure.Refused == "" && !d.scenario.AtBirth {
-		waiting.Go(func() { redundantErr = d.awaitRedundancy(ctx) })
+		waiting.Go(func() { redundantErr = d.awaitRedundancy(ctx, watch) })
 	}
-	waiting.Go(func() { d.recoverer.Settle(ctx) })
 	var writersErr error
 	// One more, because the first may have been sent before the procedure ended.
-	waiting.Go(func() { writersErr = d.traffic.AwaitWriters(ctx, check.RestoredAcks+1) })
-	calmErr := d.traffic.AwaitCalm(ctx, ended, calm)
+	waiting.Go(func() { writersErr = d.traffic.AwaitWriters(watch.service, check.RestoredAcks+1) })
+	calmErr := d.traffic.AwaitCalm(watch.service, ended, calm)
 	if calmErr != nil && d.Evidence.Procedure.Refused != "" && d.traffic.ServedSince(ended) {
 		// Service is there, and calm is waited for as it is after a procedure that completed.
 		calmErr = d.traffic.AwaitCalm(whole, ended, calm)
@@ -48,9 +48,8 @@ func (d *drill) settle(ctx context.Context) error {
 	return nil
 }
 
-// patient bounds the wait for what a procedure that did not complete can hardly
-// have brought about.
-func (d *drill) patient(ctx context.Context) (context.Context, context.CancelFunc) {
+// settleContext shortens the wait after a failed procedure.
+func (d *drill) settleContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	switch {
 	case d.opts.Patience > 0:
 		return context.WithTimeout(ctx, d.opts.Patience)
@@ -66,7 +65,7 @@ func (d *drill) patient(ctx context.Context) (context.Context, context.CancelFun
 // be looked at is left out of the evidence, and no check passes on it; what our
 // own disk does not let be kept is an error.
 func (d *drill) collect(ctx context.Context) error {
-	watcher, err := d.traffic.Stop(ctx)
+	watcher, err := d.finishTraffic(ctx)
 	if err != nil {
 		return err
 	}
@@ -90,12 +89,12 @@ func (d *drill) collect(ctx context.Context) error {
 		d.Evidence.DisksAfter = d.Disks(ctx) // before the members are asked, who may take long to answer
 	}
 	d.Evidence.CopiesAfter = d.copies(ctx)
-	d.Evidence.After = observe.Views(ctx, targets)
+	d.Evidence.After = d.Views(ctx, living, d.stuck)
 	d.explainSilence(ctx)
 	d.recoverer.Collected()
 	d.Evidence.Site = d.HostsEvidence(ctx)
 	if source, ok := serving(d.Evidence.After, targets); ok {
-		if err := d.dump(ctx, source, targets); err != nil {
+		if err := d.dump(ctx, source, living); err != nil {
 			return err
 		}
 		if err := d.birth.AskAgain(ctx, source); err != nil {
@@ -112,19 +111,24 @@ func (d *drill) collect(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// finishTraffic stops the clients, and waits for their last answers unless no member can give one.
+func (d *drill) finishTraffic(ctx context.Context) (harness.WatcherRecord, error) {
+	if d.allStuck(ctx) {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, harness.GapThreshold)
+		defer cancel()
+	}
+	return d.traffic.Stop(ctx)
+}
+
 // explainSilence says of a member that did not answer whether its etcd runs at all, and why not.
 func (d *drill) explainSilence(ctx context.Context) {
 	for i, view := range d.Evidence.After {
 		if view.Error == "" {
 			continue
 		}
-		state, err := d.Host(view.Host).Etcd(ctx)
-		switch {
-		case err != nil || state.PID != 0 && state.Exits < 2:
-		case state.Exits > 1:
-			d.Evidence.After[i].Error = fmt.Sprintf("etcd there has ended %d times, and last %s", state.Exits, state.LastExit)
-		default:
-			d.Evidence.After[i].Error = "etcd there: " + state.String()
+		if state, err := d.Host(view.Host).Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1) {
+			d.Evidence.After[i].Error = site.Silence(state)
 		}
 	}
 }
@@ -170,14 +174,27 @@ func (k *dumpFile) Add(s harness.KeyState) error {
 
 // dump reads every key through one member, and every member's hash at that
 // same revision. What could not be read is a warning and not in the evidence.
-func (d *drill) dump(ctx context.Context, source observe.Target, targets []observe.Target) error {
+func (d *drill) dump(ctx context.Context, source observe.Target, hosts []harness.Host) error {
 	out, err := ledger.CreateDump(d.Dir)
 	if err != nil {
 		return err
 	}
 	file := &dumpFile{DumpWriter: out}
+	var targets []observe.Target
+	var silent []harness.MemberHash
+	for i, t := range d.TargetsOf(hosts) {
+		if view := d.Evidence.After[i]; view.Error != "" && d.Down(ctx, hosts[i]) != "" {
+			silent = append(silent, harness.MemberHash{Host: t.Host, Error: view.Error})
+		} else {
+			targets = append(targets, t)
+		}
+	}
 	found, err := observe.Verify(ctx, source, targets, d.Evidence.TrafficPrefix, file)
 	d.Evidence.Hashes = found.Hashes
+	for _, hash := range silent {
+		hash.Revision = found.Revision
+		d.Evidence.Hashes = append(d.Evidence.Hashes, hash)
+	}
 	if file.err != nil {
 		return errors.Join(err, out.Abort())
 	}

@@ -12,6 +12,7 @@
 //	who.go                   who recovers, and what that changes
 //	disaster.go, install.go  from the steady state to the recovery
 //	collect.go, trials.go    what came back, and what it stands
+//	standstill.go            when waiting for a broken cluster ends
 //	judge.go                 the evidence is closed and judged
 //	breakage.go, diskfull.go what ends a drill without a verdict
 //	options.go, gameday.go   what a user can ask for

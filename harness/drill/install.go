@@ -88,9 +88,11 @@ func (d *drill) struckHosts() []harness.Host {
 // awaitCreated looks whether the procedure has created a cluster. That it has
 // not is not an error: clients come all the same, and the checks see what they get.
 func (d *drill) awaitCreated(ctx context.Context) error {
-	wait, cancel := d.patient(ctx)
+	wait, cancel := d.settleContext(ctx)
 	defer cancel()
-	if err := d.awaitRedundancy(wait); err != nil {
+	watch := d.watchStandstill(wait, d.noJobs)
+	defer watch.end()
+	if err := d.awaitRedundancy(wait, watch); err != nil {
 		d.Say(harness.DrillEvent, "", "no whole cluster was created: %v", err)
 		return nil
 	}
@@ -109,8 +111,8 @@ func (d *drill) announced() []observe.Target {
 }
 
 // openToClients begins the traffic on what the procedure has created, and waits
-// until it is steady. That it does not become so is not an error, as in settle: the
-// checks miss what was not acknowledged. Where the procedure did not complete and
+// until it is steady. Unsteady traffic is not an error: the checks report the
+// missing writes. Where the procedure did not complete and
 // nobody is served, there is nothing to wait for.
 func (d *drill) openToClients(ctx context.Context) error {
 	if err := d.beginTraffic(ctx, d.announced()); err != nil {
@@ -124,9 +126,11 @@ func (d *drill) openToClients(ctx context.Context) error {
 	}
 	bounded, cancel := context.WithTimeout(ctx, d.steadyDeadline())
 	defer cancel()
-	wait, done := d.patient(bounded)
+	wait, done := d.settleContext(bounded)
 	defer done()
-	if err := d.traffic.AwaitSteady(wait, steadyAcks); err != nil {
+	watch := d.watchStandstill(wait, d.noJobs)
+	defer watch.end()
+	if err := d.traffic.AwaitSteady(watch.service, steadyAcks); err != nil {
 		d.Say(harness.DrillEvent, "", "no steady state: %v", err)
 		return ctx.Err()
 	}

@@ -69,9 +69,11 @@ func (d *drill) recordKubernetes(ctx context.Context) error {
 		return nil
 	}
 	if d.Marked(harness.Struck) {
-		waiting, cancel := d.patient(ctx)
-		d.kubernetes.Settle(waiting)
-		cancel()
+		if !d.allStuck(ctx) {
+			waiting, cancel := d.settleContext(ctx)
+			d.kubernetes.Settle(waiting)
+			cancel()
+		}
 		d.Evidence.Kubernetes = d.kubernetes.Record(ctx)
 	}
 	return d.closeKubernetes()

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -74,15 +75,21 @@ func (d *drill) lastStart(hosts []string) (at time.Duration) {
 	return at
 }
 
-// awaitRedundancy waits until the recovered cluster is redundant, and marks since when it has been.
-func (d *drill) awaitRedundancy(ctx context.Context) error {
+// awaitRedundancy waits until the recovered cluster is redundant, and marks since when it has been. It gives up at
+// a standstill.
+func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) error {
 	ctx, cancel := context.WithTimeout(ctx, redundancyPatience+d.Slack(redundancyPatience))
 	defer cancel()
 	var targets []observe.Target
 	end := d.watchWhole(ctx) // hashes may take long
-	err := wait.Until(ctx, wait.Often, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string) {
-		targets = d.TargetsOf(d.Living(ctx))
-		return observe.Redundant(ctx, targets, len(targets))
+	err := wait.UntilOr(ctx, wholeEvery, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string, error) {
+		living := d.Living(ctx)
+		targets = d.TargetsOf(living)
+		ok, seen := d.redundant(ctx, living)
+		if standstill := watch.err(); !ok && standstill != nil {
+			return false, seen, fmt.Errorf("redundancy cannot come: %w; last seen: %s", standstill, seen)
+		}
+		return ok, seen, nil
 	})
 	end()
 	if err != nil {
@@ -95,4 +102,14 @@ func (d *drill) awaitRedundancy(ctx context.Context) error {
 	d.MarkAt(harness.Redundant, since)
 	d.Say(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
 	return nil
+}
+
+// redundant looks once whether these hosts are a redundant cluster. If not, lacks says why.
+func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, lacks string) {
+	for _, h := range hosts {
+		if down := d.Down(ctx, h); down != "" {
+			return false, h.Name() + ": " + down
+		}
+	}
+	return observe.Redundant(ctx, d.TargetsOf(hosts), len(hosts))
 }

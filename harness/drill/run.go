@@ -37,6 +37,7 @@ type drill struct {
 	witness   recoverer.Witness
 	trouble   trouble
 	whole     whole
+	stuck     []string // hosts whose members were seen not to serve while the drill settled
 	// kubernetes is nil if none runs on the cluster.
 	kubernetes *kubernetes.Kubernetes
 	abort      context.CancelCauseFunc // ends the drill, see broke

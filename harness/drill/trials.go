@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/trialsite"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -31,7 +32,10 @@ func (d *drill) try(ctx context.Context) error {
 			kill.Known = d.Evidence.Procedure.Announced
 			t = kill
 		}
-		tried := harness.TrialRecord{Spec: spec, Reason: d.awaitAsCollected(ctx)}
+		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, d.Evidence)}
+		if tried.Reason == "" {
+			tried.Reason = d.awaitAsCollected(ctx)
+		}
 		begun := d.Now()
 		if tried.Reason == "" {
 			d.Say(harness.TrialEvent, "", "trial: %s", t)
@@ -45,9 +49,41 @@ func (d *drill) try(ctx context.Context) error {
 			d.Say(harness.TrialEvent, "", "not tried: %s: %s", t, tried.Reason)
 			continue
 		}
-		d.Say(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
+		if tried.Sent > 0 {
+			d.Say(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
+		}
 	}
 	return ctx.Err()
+}
+
+func (d *drill) recovered() trialsite.Cluster { return trialsite.Cluster{Site: d.Site, Stuck: d.stuck} }
+
+// brokenFor returns why the cluster is too broken for a trial, "" if it is not. It does so only if the promise
+// every-member-serves is violated, so that no verdict depends on the trial. The loss of a member is still tried
+// if one serves, because that shows the cost of the missing one.
+func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evidence) string {
+	promise := check.EveryMemberServes{}
+	if !slices.ContainsFunc(promises, func(c harness.Check) bool { return c.Name() == promise.Name() }) || promise.Judge(ev).Verdict != harness.Violated {
+		return ""
+	}
+	var broken []string
+	for _, v := range ev.After {
+		if !v.Serves {
+			broken = append(broken, v.Host)
+		}
+	}
+	switch {
+	case len(broken) == len(ev.After):
+		return "no member served after the recovery"
+	case spec == trial.KillOneMember{}.Spec():
+		return ""
+	}
+	return strings.Join(broken, ", ") + " did not serve after the recovery"
+}
+
+// brokeIt reports whether a trial saw that a restart changed the members.
+func brokeIt(t harness.TrialRecord) bool {
+	return len(t.Exits) > 0 || slices.ContainsFunc(t.Restarts, func(r harness.Restart) bool { return r.Differs != "" })
 }
 
 // carryOut carries out one trial. If a disk is full that a recovery by hand may have filled, the trial does not count:
@@ -55,7 +91,7 @@ func (d *drill) try(ctx context.Context) error {
 func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
 	full := d.trouble.full.Load()
 	err = wait.Within(ctx, trialDeadline+d.Slack(trialDeadline), func(ctx context.Context) error {
-		tried, err = t.Try(ctx, trialsite.Cluster{Site: d.Site})
+		tried, err = t.Try(ctx, d.recovered())
 		return err
 	})
 	if ctx.Err() == nil && (d.trouble.full.Load() > full || d.FillsDisks && err != nil && strings.Contains(err.Error(), record.DiskFull)) {
@@ -100,16 +136,20 @@ const asCollectedPatience = 15 * time.Second
 
 // awaitAsCollected waits until the cluster is what it was when the evidence was
 // collected, and says what is not, "" if all is. Of another cluster a trial
-// would tell nothing.
+// would tell nothing. If a trial has broken the cluster, it looks only once.
 func (d *drill) awaitAsCollected(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, asCollectedPatience+d.Slack(asCollectedPatience))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
-		now := trialsite.Cluster{Site: d.Site}.Members(ctx)
+		cluster, broken := d.recovered(), slices.ContainsFunc(d.Evidence.Trials, brokeIt)
+		if broken {
+			cluster.Stuck = d.Evidence.Hosts
+		}
+		now := cluster.Members(ctx)
 		if ctx.Err() == nil || differs == "" {
 			differs = changed(d.Evidence.After, now)
 		}
-		return differs == "", differs
+		return differs == "" || broken, differs
 	})
 	return differs
 }

@@ -31,11 +31,16 @@ type HostLog struct {
 	file *files.Record
 	boot int64 // how much of it is of before the machine came up that is there now
 	tail []byte
-	more chan struct{} // closed and replaced when something was logged
+	// elections counts the elections that etcd has started.
+	elections int
+	more      chan struct{} // closed and replaced when something was logged
 }
 
 // servesPeers is what etcd, 3.4 and later, logs when it takes its peers' requests.
 const servesPeers = "serving peer traffic"
+
+// startsElection is what raft logs when a member has heard of no leader for an election time-out.
+const startsElection = "is starting a new election"
 
 const tailBytes = 4096
 
@@ -65,6 +70,8 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.tail = append(l.tail, p...)
+	// The words may have begun in the previous write.
+	l.elections += bytes.Count(l.tail[max(0, len(l.tail)-len(p)-len(startsElection)+1):], []byte(startsElection))
 	if extra := len(l.tail) - tailBytes; extra > 0 {
 		l.tail = append(l.tail[:0], l.tail[extra:]...)
 	}
@@ -101,6 +108,13 @@ func (l *HostLog) SinceUp() int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.boot
+}
+
+// Elections returns how many elections etcd has logged.
+func (l *HostLog) Elections() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.elections
 }
 
 // Grown is closed when something more was logged.

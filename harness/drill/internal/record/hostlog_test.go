@@ -79,3 +79,19 @@ func TestAwaitPeerPort(t *testing.T) {
 		t.Errorf("of no host: %v", err)
 	}
 }
+
+func TestElectionsAreCountedAcrossWrites(t *testing.T) {
+	l, err := NewHostLog(t.TempDir(), "m1", func(err error) { t.Error(err) }, func() {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	for _, text := range []string{"1 is starting a new election", " at term 2\n1 is starting a n", "ew election at term 2\n", "1 became leader\n"} {
+		if _, err := l.Write([]byte(text)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := l.Elections(); got != 2 {
+		t.Errorf("%d elections, want 2", got)
+	}
+}

@@ -16,7 +16,10 @@ import (
 )
 
 // Cluster is the recovered cluster as a trial sees it.
-type Cluster struct{ *site.Site }
+type Cluster struct {
+	*site.Site
+	Stuck []string // hosts whose members are known not to serve
+}
 
 // Select returns those of the members' hosts that a selector means.
 func (r Cluster) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
@@ -36,29 +39,48 @@ func (r Cluster) Dead(ctx context.Context) []harness.Host {
 	})
 }
 
-// Look asks once.
-func (r Cluster) Look(ctx context.Context, hosts []harness.Host) []harness.MemberView {
-	return observe.Members(ctx, r.TargetsOf(hosts))
-}
-
 // Hashes asks every member for its hash at a revision.
 func (r Cluster) Hashes(ctx context.Context, revision int64) []harness.MemberHash {
 	return observe.Hashes(ctx, r.TargetsOf(r.members()), revision)
 }
 
-// Members asks the hosts that are on; the others' views say that they are off.
+// Members asks every member for its view. If a host is off, its view says so.
 func (r Cluster) Members(ctx context.Context) []harness.MemberView {
-	var on []harness.Host
-	var off []harness.MemberView
-	for _, h := range r.members() {
-		if _, err := h.Etcd(ctx); err != nil {
-			r.NoteLost(h, err)
-			off = append(off, harness.MemberView{Host: h.Name(), Error: err.Error()})
-			continue
-		}
-		on = append(on, h)
+	return r.Views(ctx, r.members(), r.stuck(ctx))
+}
+
+// stuck returns the hosts that need not be asked twice: without a quorum, all.
+func (r Cluster) stuck(ctx context.Context) []string {
+	if !r.hasQuorum(r.up(ctx)) {
+		return r.Evidence.Hosts
 	}
-	return append(observe.Views(ctx, r.TargetsOf(on)), off...)
+	return r.Stuck
+}
+
+// up returns the hosts whose members may serve.
+func (r Cluster) up(ctx context.Context) []string {
+	return site.Names(slices.DeleteFunc(r.members(), func(h harness.Host) bool {
+		return slices.Contains(r.Stuck, h.Name()) || r.Down(ctx, h) != ""
+	}))
+}
+
+// hasQuorum reports whether these hosts are enough for a majority of the voters that one of them listed when the
+// evidence was collected.
+func (r Cluster) hasQuorum(hosts []string) bool {
+	return slices.ContainsFunc(r.Evidence.After, func(v harness.MemberView) bool {
+		voters := slices.DeleteFunc(slices.Clone(v.Members), func(m harness.Member) bool { return m.Learner })
+		return slices.Contains(hosts, v.Host) && len(hosts) > len(voters)/2
+	})
+}
+
+// unreachable reports whether these hosts are members, and cannot acknowledge a write: none of them is up, or too few
+// members are.
+func (r Cluster) unreachable(ctx context.Context, hosts []string) bool {
+	if slices.ContainsFunc(hosts, func(h string) bool { return !slices.Contains(r.Evidence.Hosts, h) }) {
+		return false
+	}
+	up := r.up(ctx)
+	return !r.hasQuorum(up) || !slices.ContainsFunc(hosts, func(h string) bool { return slices.Contains(up, h) })
 }
 
 const (
@@ -127,7 +149,8 @@ func (r Cluster) below(name string) string {
 	return r.Evidence.TrafficPrefix + "trial/" + name + "/"
 }
 
-// asking asks these hosts' etcds again and again, until all is done or ctx ends.
+// asking asks these hosts' etcds again and again, until all is done or ctx ends. It gives up sooner if a
+// request fails after an election could have ended, and the hosts are unreachable.
 func (r Cluster) asking(ctx context.Context, what string, hosts []string, ask func(context.Context, *clientv3.Client) (done bool, err error)) error {
 	var endpoints []string
 	for _, name := range hosts {
@@ -140,6 +163,7 @@ func (r Cluster) asking(ctx context.Context, what string, hosts []string, ask fu
 	defer c.Close()
 	tick := time.NewTicker(tryAgain)
 	defer tick.Stop()
+	elected := time.Now().Add(2 * r.Evidence.ElectionTimeout)
 	for {
 		// One that was sent to a member without leader would wait there for
 		// seconds after the others have elected one.
@@ -151,6 +175,8 @@ func (r Cluster) asking(ctx context.Context, what string, hosts []string, ask fu
 			return nil
 		case err != nil && ctx.Err() != nil:
 			return fmt.Errorf("%s through %v: %w", what, hosts, err)
+		case err != nil && time.Now().After(elected) && r.unreachable(ctx, hosts):
+			return fmt.Errorf("%s through %v, which are down or have no quorum: %w", what, hosts, err)
 		case err != nil:
 			select {
 			case <-tick.C:

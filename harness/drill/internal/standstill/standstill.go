@@ -1,0 +1,204 @@
+package standstill
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Member is one look at a host and its etcd.
+type Member struct {
+	View      harness.MemberView
+	Process   harness.EtcdState
+	Err       error // why Process is not known
+	Elections int   // how many elections etcd has logged on this host
+}
+
+// condition is the state of a member, in words.
+type condition string
+
+const (
+	serving    condition = "serves"
+	refusing   condition = "refuses requests" // as a learner does
+	stopped    condition = "does not run"
+	restarting condition = "does not stay up"
+	leaderless condition = "finds no leader"
+	starting   condition = "starts or catches up"
+)
+
+const (
+	// brief is how many election time-outs an unchanged cluster is watched. An election begins within two.
+	brief = 3
+	// long replaces brief if members may still find each other. etcd drops a dead peer connection after 5 s, and the
+	// agent restarts a crashed etcd after 5 s at most.
+	long = 10
+	// gapped replaces both if clients are served, with gaps.
+	gapped = 20
+	// silent is after how many election time-outs a member that is still starting counts as stuck.
+	silent = 30
+	// crashes is how often an etcd must end in an unchanged cluster. The first may have begun before the last change.
+	crashes = 2
+)
+
+// Cluster is the history of looks at a cluster.
+type Cluster struct {
+	ElectionTimeout time.Duration
+	Slack           time.Duration // added to every wait, because of the size of the database
+
+	members    []member
+	since, now time.Duration
+}
+
+// member is the history of one member.
+type member struct {
+	Member
+	is          condition
+	detail      string        // a change of it is progress too
+	since       time.Duration // of is and detail
+	campaigned  time.Duration // when an election was last seen; 0: never
+	crashed     bool          // it ended by itself, and has neither answered nor campaigned since
+	exitsBefore int           // when the cluster last changed
+}
+
+// Add records a look at all members, which ended at an offset.
+func (c *Cluster) Add(at time.Duration, look []Member) {
+	changed := len(look) != len(c.members)
+	members := make([]member, len(look))
+	for i, seen := range look {
+		was := member{Member: seen}
+		if j := slices.IndexFunc(c.members, func(m member) bool { return m.View.Host == seen.View.Host }); j >= 0 {
+			was = c.members[j]
+		}
+		m := was
+		m.Member = seen
+		if seen.Elections > was.Elections {
+			m.campaigned = at
+		}
+		m.crashed = seen.Process.Exits > was.Process.Exits || seen.Process.PID == 0 || was.crashed && timedOut(seen.View.Error) && m.campaigned != at
+		m.is, m.detail = m.classify(m.campaigned > 0 && at-m.campaigned < c.timeOuts(brief))
+		if m.is != was.is || m.detail != was.detail {
+			m.since, changed = at, true
+		}
+		members[i] = m
+	}
+	c.members, c.now = members, at
+	if changed {
+		c.Restart()
+	}
+}
+
+// classify returns the member's condition. An etcd answers no client before it has had a leader, so only its elections
+// tell one without a quorum from one that loads its database or receives a snapshot.
+func (m member) classify(campaigns bool) (is condition, detail string) {
+	view := m.View
+	switch {
+	case errors.Is(m.Err, harness.ErrHostOff):
+		return stopped, ""
+	case m.Err != nil:
+		return starting, ""
+	case m.Process.Paused || m.Process.PID == 0 && !m.Process.Manifest:
+		return stopped, ""
+	case m.Process.PID == 0:
+		return restarting, ""
+	case view.Serves:
+		return serving, fmt.Sprint(view.Membership(), view.Leader, view.Term, m.Process.Starts)
+	case m.crashed:
+		return restarting, ""
+	case view.Error == "" && view.Leader == 0, view.Error != "" && campaigns:
+		return leaderless, ""
+	case timedOut(view.Error) || timedOut(view.ServeError):
+		return starting, ""
+	}
+	return refusing, ""
+}
+
+// timedOut reports whether an error says that no answer came: to the client, or to the member that asked its leader.
+func timedOut(err string) bool {
+	return strings.Contains(err, context.DeadlineExceeded.Error()) || strings.Contains(err, "timed out")
+}
+
+// Restart discards the time that has passed without a change, for example because the machine was too busy.
+func (c *Cluster) Restart() {
+	c.since = c.now
+	for i := range c.members {
+		c.members[i].exitsBefore = c.members[i].Process.Exits
+	}
+}
+
+// Since returns the offset of the last change.
+func (c *Cluster) Since() time.Duration { return c.since }
+
+func (c *Cluster) timeOuts(n int) time.Duration {
+	return time.Duration(n) * max(c.ElectionTimeout, harness.ElectionTimeout)
+}
+
+func (c *Cluster) lasted(since time.Duration, timeOuts int) bool {
+	return c.now-since >= c.timeOuts(timeOuts)+c.Slack
+}
+
+func (c *Cluster) count(is condition) (n int) {
+	for _, m := range c.members {
+		if m.is == is {
+			n++
+		}
+	}
+	return n
+}
+
+// Reached reports whether the members will stay as they are.
+func (c *Cluster) Reached() bool {
+	patience := brief
+	for _, m := range c.members {
+		switch {
+		case m.is == starting, m.is == restarting && m.Process.PID != 0:
+			return false
+		case m.is == restarting && m.Process.Exits-m.exitsBefore < crashes,
+			m.is == leaderless && len(c.members)-c.count(stopped) > 1:
+			patience = long
+		}
+	}
+	return c.lasted(c.since, patience)
+}
+
+// ServiceIsFinal reports whether clients will not be served better than they are. served says that a write was
+// acknowledged since the last change, and writing is how long clients need to send the writes that are waited for.
+func (c *Cluster) ServiceIsFinal(served bool, writing time.Duration) bool {
+	switch {
+	case !c.Reached():
+		return false
+	case served:
+		return c.lasted(c.since+writing, gapped)
+	case c.count(serving) > 0:
+		return c.lasted(c.since, long)
+	}
+	return true
+}
+
+// Stuck returns the hosts whose members were watched for long enough to know that they do not serve.
+func (c *Cluster) Stuck() (hosts []string) {
+	for _, m := range c.members {
+		patience := brief
+		if m.is == starting || m.is == restarting && m.Process.PID != 0 {
+			patience = silent
+		}
+		if m.is != serving && c.lasted(m.since, patience) {
+			hosts = append(hosts, m.View.Host)
+		}
+	}
+	return hosts
+}
+
+// String describes the members, and says for how long they have been so.
+func (c *Cluster) String() string {
+	var members []string
+	for _, m := range c.members {
+		members = append(members, fmt.Sprintf("etcd on %s %s", m.View.Host, m.is))
+	}
+	return fmt.Sprintf("nothing has changed for %.0f s (%s)", (c.now - c.since).Seconds(), cmp.Or(strings.Join(members, ", "), "there is no host"))
+}

@@ -1,0 +1,109 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/standstill"
+	"github.com/etcd-firedrill/firedrill/harness/hardware"
+)
+
+// standstillEvery is how often members are looked at after a recovery.
+const standstillEvery = 500 * time.Millisecond
+
+// standstillWatch ends the waits after a recovery if the cluster makes no progress.
+type standstillWatch struct {
+	// service ends when clients will not be served better than they are.
+	service context.Context
+	// end stops the watch, and notes the members that are stuck.
+	end func()
+
+	mu  sync.Mutex
+	why error // nil: the members may still change
+}
+
+// err returns why redundancy cannot come any more, nil if it can.
+func (w *standstillWatch) err() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.why
+}
+
+// watchStandstill starts a watch. It first calls idle, which waits for jobs that the recovery left running, and reports
+// whether all have ended: such a job may start a member at any time.
+func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) bool) *standstillWatch {
+	service, giveUp := context.WithCancelCause(ctx)
+	looking, stop := context.WithCancel(ctx)
+	w := &standstillWatch{service: service}
+	seen := standstill.Cluster{ElectionTimeout: d.Evidence.ElectionTimeout, Slack: d.Slack(settleDeadline)}
+	var watching crew.Crew
+	watching.Go(func() {
+		jobsEnded := idle(ctx)
+		tick := time.NewTicker(standstillEvery)
+		defer tick.Stop()
+		for {
+			members := d.lookAtMembers(looking)
+			if looking.Err() != nil {
+				return
+			}
+			seen.Add(d.Now(), members)
+			if !jobsEnded || d.machine.LateSince(seen.Since()) > hardware.StallLimit {
+				seen.Restart()
+			}
+			var why error
+			if seen.Reached() {
+				why = errors.New(seen.String())
+			}
+			w.mu.Lock()
+			w.why = why
+			w.mu.Unlock()
+			if d.traffic != nil && seen.ServiceIsFinal(d.traffic.ServedSince(seen.Since()), 2*d.writing(steadyAcks)) {
+				giveUp(why)
+			}
+			select {
+			case <-looking.Done():
+				return
+			case <-tick.C:
+			}
+		}
+	})
+	w.end = func() {
+		stop()
+		watching.Wait()
+		giveUp(nil)
+		d.stuck = seen.Stuck()
+	}
+	return w
+}
+
+// jobsEnded waits for the jobs that the recovery left running, and reports whether all have ended.
+func (d *drill) jobsEnded(ctx context.Context) bool {
+	d.recoverer.Settle(ctx)
+	return !slices.ContainsFunc(d.Evidence.Procedure.Left, func(l harness.LeftRunning) bool { return l.Ended == 0 })
+}
+
+// noJobs reports whether the recovery left no job running. It does not wait.
+func (d *drill) noJobs(context.Context) bool { return len(d.Evidence.Procedure.Left) == 0 }
+
+// allStuck reports whether every member was seen not to serve.
+func (d *drill) allStuck(ctx context.Context) bool { return len(d.stuck) == len(d.Living(ctx)) }
+
+// lookAtMembers asks the members of the recovered cluster and their hosts once.
+func (d *drill) lookAtMembers(ctx context.Context) []standstill.Member {
+	hosts := d.Living(ctx)
+	members := make([]standstill.Member, len(hosts))
+	for i, view := range d.Look(ctx, hosts) {
+		m := standstill.Member{View: view}
+		m.Process, m.Err = hosts[i].Etcd(ctx)
+		if log, err := d.Log(view.Host); err == nil {
+			m.Elections = log.Elections()
+		}
+		members[i] = m
+	}
+	return members
+}
