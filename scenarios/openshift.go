@@ -41,6 +41,7 @@ func carelessOpenShift() []Control {
 			Scenario: slipped(openShiftQuorumRestore(), until("wait until m1 serves"))},
 		{Name: "recovery-host-only-restarted", Summary: "the usual pod is started instead of the restore pod, and waits for the lost machines",
 			Catches: "procedure-completed", Says: "(wait until m1 serves)",
-			Scenario: hurried(slipped(openShiftQuorumRestore(), rewrite("start the restore pod on m1", "force-new-cluster=true", "force-new-cluster=false")), 20*time.Second)},
+			Scenario: slipped(openShiftQuorumRestore(), rewrite("start the restore pod on m1", "force-new-cluster=true", "force-new-cluster=false"),
+				once("wait until m1 serves"))},
 	}
 }

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -100,6 +101,45 @@ func mistake(name, old, read string) slip {
 		return nil
 	})
 }
+
+// once tries a step once that would wait for something that cannot come.
+func once(name string) slip {
+	return change(name, func(s *harness.Step) error { s.Await = false; return nil })
+}
+
+// onceAfter tries a step once, after another one has shown that waiting is of no use.
+func onceAfter(name string, shown harness.Step) slip {
+	return func(steps []harness.Step) ([]harness.Step, error) {
+		at, err := find(steps, name)
+		if err != nil {
+			return nil, err
+		}
+		steps[at].Await = false
+		return slices.Insert(steps, at, shown), nil
+	}
+}
+
+// crashLoop waits until etcd on a host has ended several times.
+func crashLoop(host string) harness.Step {
+	return harness.Step{Name: "see that etcd on " + host + " does not stay up", On: harness.Hosts(host), Await: true, Do: crashes{}}
+}
+
+// crashes succeeds if etcd has ended by itself, and has ended three times in all.
+type crashes struct{}
+
+func (crashes) String() string { return "count how often etcd has ended" }
+
+func (crashes) Do(ctx context.Context, _ harness.Site, on harness.Host, _ string) (harness.Output, error) {
+	state, err := on.Etcd(ctx)
+	out := harness.Output{Stdout: state.String() + "\n"}
+	if state.Exits < 3 || state.LastExit.Asked {
+		out.ExitCode = 1
+	}
+	return out, err
+}
+
+// connected waits for etcd's health interval, within which it refuses a correct change of members too.
+var connected = harness.Step{Name: "wait for etcd's health interval", On: harness.Hosts("m1"), Do: harness.Script("sleep 5")}
 
 // first adds steps before all others.
 func first(extra ...harness.Step) slip {
