@@ -82,7 +82,7 @@ func sabotaged() []Control {
 		{Name: "restored-and-not-started", Summary: "the data directories are ready and nobody starts etcd",
 			Catches: "service-restored",
 			Scenario: slipped(etcdSnapshotRestore(), skip("start etcd on every host"),
-				once("wait until every member is healthy"))},
+				inVain("wait until every member is healthy"))},
 		{Name: "member-left-unstarted", Summary: "m3 is added and never started",
 			Catches: "members-are", Containers: true,
 			Scenario: slipped(kubeadmForceNewCluster(), withoutStartingM3()...)},
@@ -96,7 +96,7 @@ func sabotaged() []Control {
 		{Name: "unwiped-m2", Summary: "the old data of m2 is left in place, so it cannot start and the procedure cannot go on",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: slipped(kubeadmForceNewCluster(), skip("remove the old data of m2"),
-				onceAfter("verify that m2 has joined", crashLoop("m2")))},
+				inVain("verify that m2 has joined", crashLoop("m2")))},
 		{Name: "flag-left-behind", Summary: "the manifest of m1 keeps --force-new-cluster, as the document leaves it",
 			Catches: "restart-keeps-members", Containers: true,
 			Scenario: strictly(kubeadmForceNewClusterVerbatim())},
@@ -113,7 +113,7 @@ func carelessReplacements() []Control {
 		{Name: "lost-member-not-removed", Summary: "the lost member of m3 is left in the list, and etcd refuses to add another to what is not healthy",
 			Catches: "procedure-completed", Says: "(add the new member)", Containers: true,
 			Scenario: slipped(etcdMemberReplace(), skip("remove the lost member"),
-				onceAfter("add the new member", connected))},
+				inVain("add the new member", connected))},
 		{Name: "lost-member-left-listed", Summary: "as before, and etcd's check is switched off: the new one joins beside the lost member of m3, which serves again when it comes back",
 			Catches: "dead-stay-out",
 			// The etcd that is restarted serves on for some seconds: asked to add a member it may do so and
@@ -133,11 +133,11 @@ func carelessReplacements() []Control {
 		{Name: "wrong-member-removed", Summary: "the member of m2, which is fine, is to be removed instead of that of m3, and etcd refuses",
 			Catches: "procedure-completed", Says: "(remove the lost member)",
 			Scenario: slipped(etcdMemberReplace(), mistake("find the member on m3", "m3, ", "m2, "),
-				onceAfter("remove the lost member", connected))},
+				inVain("remove the lost member", connected))},
 		{Name: "replacement-not-started", Summary: "m3 is added as a voter and never started",
 			Catches: "members-are",
 			Scenario: slipped(dcosPodReplace(), skip("start etcd on m3"),
-				once("wait until every member is healthy"))},
+				inVain("wait until every member is healthy"))},
 		{Name: "replacement-as-a-new-cluster", Summary: "the new member on m3 is started with --initial-cluster-state=new",
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: slipped(dcosPodReplace(),
@@ -147,7 +147,7 @@ func carelessReplacements() []Control {
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: slipped(dcosPodReplace(),
 				rewrite("start etcd on m3", `(cluster "m1" "m2" "m3")`, `(cluster "m3")`),
-				onceAfter("wait until every member is healthy", crashLoop("m3")))},
+				inVain("wait until every member is healthy", crashLoop("m3")))},
 	}
 }
 
@@ -176,7 +176,7 @@ func carelessDcos() []Control {
 		{Name: "relaunched-and-not-started", Summary: "the backup is restored and etcd is not started",
 			Catches: "service-restored",
 			Scenario: slipped(dcosAgentLoss(), skip("start etcd on every host"),
-				once("wait until every member is healthy"))},
+				inVain("wait until every member is healthy"))},
 		{Name: "scaled-up-from-an-older-backup", Summary: "the backup before the newest is restored before scaling up again",
 			Catches:  "cut-at-snapshot",
 			Scenario: slipped(dcosScaleUpCrash(), instead("fetch the backup", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
@@ -186,7 +186,7 @@ func carelessDcos() []Control {
 		{Name: "scale-up-not-started", Summary: "m3 is added and never started",
 			Catches: "members-are",
 			Scenario: slipped(dcosScaleUpCrash(), skip("start etcd on m3"),
-				once("verify that m3 has joined"))},
+				inVain("verify that m3 has joined"))},
 	}
 }
 
@@ -236,7 +236,7 @@ func carelessRancher() []Control {
 			Catches: "procedure-completed", Says: "(add m2 to the members)",
 			Scenario: slipped(rancherDirtyHosts(),
 				on("stop etcd on m2", harness.Hosts("m1")), on("wait until etcd has stopped on m2", harness.Hosts("m1")), on("remove the old data of m2", harness.Hosts("m1")),
-				once("add m2 to the members"))},
+				inVain("add m2 to the members"))},
 		{Name: "old-host-not-cleaned", Summary: "m2 comes back with its old data and delete is not run on it",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: slipped(rancherDirtyHosts(), skip("remove the old data of m2"),
@@ -247,7 +247,7 @@ func carelessRancher() []Control {
 		{Name: "new-host-not-started", Summary: "m5 is added to the members and never started",
 			Catches: "members-are",
 			Scenario: slipped(rancherSoleSurvivor(), skip("start etcd on m5"),
-				once("verify that m5 has joined"))},
+				inVain("verify that m5 has joined"))},
 	}
 }
 
@@ -288,7 +288,7 @@ func carelessRke() []Control {
 		{Name: "rke-without-certificates", Summary: "the bundle is not extracted on m6, whose etcd finds no certificates",
 			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
 			Scenario: slipped(rkeRestoreNewNodes(), on("make the nodes' certificates with the bundle's authority", harness.Hosts("m4", "m5")),
-				onceAfter("wait until every member is healthy", crashLoop("m6")))},
+				inVain("wait until every member is healthy", crashLoop("m6")))},
 		{Name: "rke-older-snapshot", Summary: "every node is restored from the snapshot before the latest",
 			Catches:  "cut-at-snapshot",
 			Scenario: slipped(rkeRestoreCleanedNodes(), instead("pull the snapshot to every node", harness.FetchBackup{To: "/opt/rke/etcd-snapshots/snapshot.db", Back: 1}))},
@@ -333,7 +333,7 @@ func carelessTalos() []Control {
 		{Name: "talos-lost-node-still-a-member", Summary: "the lost node's member is not removed, and a new one cannot take its place",
 			Catches: "procedure-completed", Says: "(add the new member)",
 			Scenario: slipped(talosQuorumRestorable(), skip("remove the lost member"),
-				onceAfter("add the new member", connected))},
+				inVain("add the new member", connected))},
 		{Name: "talos-replacement-left-a-learner", Summary: "the node that replaces m3 joins as a learner and is not promoted",
 			Catches: "members-are",
 			Scenario: slipped(talosQuorumRestorable(), skip("promote the learner on m3"),
@@ -365,7 +365,7 @@ func carelessLearners() []Control {
 		{Name: "learner-on-old-data", Summary: "the old data of m2 is left in place, so it cannot join",
 			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
 			Scenario: slipped(kubeadmForceNewClusterLearner(), skip("remove the old data of m2"),
-				onceAfter("verify that m2 has joined", crashLoop("m2")))},
+				inVain("verify that m2 has joined", crashLoop("m2")))},
 		{Name: "learner-not-started", Summary: "m3 is added as a learner and never started",
 			Catches:  "members-are",
 			Scenario: slipped(kubeadmForceNewClusterLearner(), append(withoutStartingM3(), skip("promote the learner on m3"))...)},
@@ -381,7 +381,7 @@ func carelessSurvivors() []Control {
 	return []Control{
 		{Name: "ruined-master-taken-for-the-survivor", Summary: "m2, which was not behind, is chosen as the survivor, and its data is ruined",
 			Catches: "procedure-completed", Says: "(verify that etcd on m2 is OK)",
-			Scenario: slipped(wrong, onceAfter("verify that etcd on m2 is OK", crashLoop("m2")))},
+			Scenario: slipped(wrong, inVain("verify that etcd on m2 is OK", crashLoop("m2")))},
 		{Name: "survivor-without-the-flag", Summary: "etcd on m1 is started again and --force-new-cluster is forgotten: it waits for the others",
 			Catches: "procedure-completed", Says: "(verify that etcd on m1 is OK)",
 			Scenario: slipped(kubeadmStaleSurvivor(), skip("add --force-new-cluster to the manifest of m1"),

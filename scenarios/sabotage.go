@@ -102,40 +102,39 @@ func mistake(name, old, read string) slip {
 	})
 }
 
-// once tries a step once that would wait for something that cannot come.
+// once tries a waiting step once. etcdctl itself waits 5 s for an answer, which is enough for a correct recovery.
 func once(name string) slip {
 	return change(name, func(s *harness.Step) error { s.Await = false; return nil })
 }
 
-// onceAfter tries a step once, after another one has shown that waiting is of no use.
-func onceAfter(name string, shown harness.Step) slip {
+// inVain tries a waiting step once and briefly, because it is known to fail. The steps in proof come first, and show that.
+func inVain(name string, proof ...harness.Step) slip {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
 		if err != nil {
 			return nil, err
 		}
-		steps[at].Await = false
-		return slices.Insert(steps, at, shown), nil
+		steps[at].Await, steps[at].Do = false, harness.Script("export ETCDCTL_COMMAND_TIMEOUT=1s\n"+steps[at].Do.String())
+		return slices.Insert(steps, at, proof...), nil
 	}
 }
 
-// crashLoop waits until etcd on a host has ended several times.
+// crashLoop waits until etcd on a host has ended twice more.
 func crashLoop(host string) harness.Step {
-	return harness.Step{Name: "see that etcd on " + host + " does not stay up", On: harness.Hosts(host), Await: true, Do: crashes{}}
+	return harness.Step{Name: "see that etcd on " + host + " does not stay up", On: harness.Hosts(host), Do: awaitCrashes{}}
 }
 
-// crashes succeeds if etcd has ended by itself, and has ended three times in all.
-type crashes struct{}
+type awaitCrashes struct{}
 
-func (crashes) String() string { return "count how often etcd has ended" }
+func (awaitCrashes) String() string { return "wait until etcd has ended twice more" }
 
-func (crashes) Do(ctx context.Context, _ harness.Site, on harness.Host, _ string) (harness.Output, error) {
-	state, err := on.Etcd(ctx)
-	out := harness.Output{Stdout: state.String() + "\n"}
-	if state.Exits < 3 || state.LastExit.Asked {
-		out.ExitCode = 1
+func (awaitCrashes) Do(ctx context.Context, _ harness.Site, on harness.Host, _ string) (harness.Output, error) {
+	before, err := on.Etcd(ctx)
+	if err != nil {
+		return harness.Output{}, err
 	}
-	return out, err
+	state, err := on.AwaitEtcd(ctx, "etcd has ended twice more", func(now harness.EtcdState) bool { return now.Exits >= before.Exits+2 })
+	return harness.Output{Stdout: state.String() + "\n"}, err
 }
 
 // connected waits for etcd's health interval, within which it refuses a correct change of members too.

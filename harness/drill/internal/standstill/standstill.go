@@ -42,8 +42,6 @@ const (
 	gapped = 20
 	// silent is after how many election time-outs a member that is still starting counts as stuck.
 	silent = 30
-	// crashes is how often an etcd must end in an unchanged cluster. The first may have begun before the last change.
-	crashes = 2
 )
 
 // Cluster is the history of looks at a cluster.
@@ -58,12 +56,12 @@ type Cluster struct {
 // member is the history of one member.
 type member struct {
 	Member
-	is          condition
-	detail      string        // a change of it is progress too
-	since       time.Duration // of is and detail
-	campaigned  time.Duration // when an election was last seen; 0: never
-	crashed     bool          // it ended by itself, and has neither answered nor campaigned since
-	exitsBefore int           // when the cluster last changed
+	is           condition
+	detail       string        // a change of it is progress too
+	since        time.Duration // of is and detail
+	campaigned   time.Duration // when an election was last seen; 0: never
+	crashed      bool          // it ended by itself, and has neither answered nor campaigned since
+	startsBefore int           // when the cluster last changed
 }
 
 // Add records a look at all members, which ended at an offset.
@@ -127,7 +125,7 @@ func timedOut(err string) bool {
 func (c *Cluster) Restart() {
 	c.since = c.now
 	for i := range c.members {
-		c.members[i].exitsBefore = c.members[i].Process.Exits
+		c.members[i].startsBefore = c.members[i].Process.Starts
 	}
 }
 
@@ -158,8 +156,8 @@ func (c *Cluster) Reached() bool {
 		switch {
 		case m.is == starting, m.is == restarting && m.Process.PID != 0:
 			return false
-		case m.is == restarting && m.Process.Exits-m.exitsBefore < crashes,
-			m.is == leaderless && len(c.members)-c.count(stopped) > 1:
+		case m.is == restarting && m.Process.Starts == m.startsBefore, // it has not been tried since the last change
+			m.is == leaderless && len(c.members)-c.count(stopped)-c.count(restarting) > 1:
 			patience = long
 		}
 	}

@@ -54,7 +54,7 @@ func learner(int) standstill.Member {
 
 func crashesEvery(seconds int) member {
 	return func(second int) standstill.Member {
-		return standstill.Member{Process: harness.EtcdState{Manifest: true, Exits: 2 + second/seconds}, View: harness.MemberView{Error: "it has ended"}}
+		return standstill.Member{Process: harness.EtcdState{Manifest: true, Starts: 2 + second/seconds, Exits: 2 + second/seconds}, View: harness.MemberView{Error: "it has ended"}}
 	}
 }
 
@@ -106,7 +106,8 @@ func TestStandstillNeedsEvidenceFromEveryMember(t *testing.T) {
 	}{
 		"nothing runs":             {members: []member{stopped, off}, want: 3, stuck: []string{"m1", "m2"}},
 		"a crash loop":             {members: []member{crashesEvery(1)}, want: 3, stuck: []string{"m1"}},
-		"a crash loop, backed off": {members: []member{serves, crashesEvery(4)}, want: 8, stuck: []string{"m2"}},
+		"a crash loop, backed off": {members: []member{serves, crashesEvery(5)}, want: 5, stuck: []string{"m2"}},
+		"its only peer crashes":    {members: []member{lostQuorum, crashesEvery(1)}, want: 3, stuck: []string{"m1", "m2"}},
 		"a lone survivor":          {members: []member{lostQuorum, stopped}, want: 3, stuck: []string{"m1", "m2"}},
 		"started without a quorum": {members: []member{campaigns}, want: 5, stuck: []string{"m1"}},
 		"two without a leader":     {members: []member{lostQuorum, campaigns}, want: 12, stuck: []string{"m1", "m2"}},
