@@ -67,7 +67,7 @@ func (s *scanner) list(statements []*syntax.Stmt) {
 func (s *scanner) at(node syntax.Node) (leave func()) {
 	callers := s.callers
 	if s.script != nil {
-		s.callers = append(callers, command{s.script, node})
+		s.callers = append(s.callers, command{s.script, node})
 	}
 	return func() { s.callers = callers }
 }
