@@ -75,7 +75,7 @@ func (s *scanner) judge(argv []string) {
 		s.report(name, reachesMachines)
 	case (name == "pkill" || name == "killall") && (strings.Contains(last(words), "etcd") || strings.Contains(last(words), "kube")):
 		s.report(name, "ends this machine's processes")
-	case name == "etcdctl" && isFixed(s.latest("ETCDCTL_ENDPOINTS")):
+	case name == "etcdctl" && slices.ContainsFunc(append(values(args, "--endpoints"), s.latest("ETCDCTL_ENDPOINTS")), isFixed):
 		s.report(name, "is given endpoints that are not the drill's")
 	case (name == "kubectl" || name == "oc" || name == "helm") && s.otherKubeconfig(args):
 		s.report(name, "is given a kubeconfig that is not the drill's")

@@ -79,7 +79,7 @@ func TestRiskyCommandsAreFound(t *testing.T) {
 		"rsync reaches real machines":                           {`rsync -a a.db "ops@$(cat host):/tmp"`},
 		"aws reaches real machines":                             {`aws ssm send-command`},
 		"pkill ends this machine's processes":                   {`pkill -9 etcd`},
-		"etcdctl is given endpoints that are not the drill's":   {`ETCDCTL_ENDPOINTS=https://etcd.invalid:2379 etcdctl member list`},
+		"etcdctl is given endpoints that are not the drill's":   {`ETCDCTL_ENDPOINTS=https://etcd.invalid:2379 etcdctl member list`, `sudo etcdctl --endpoints=etcd.invalid:2379 defrag`},
 		"kubectl is given a kubeconfig that is not the drill's": {`kubectl --kubeconfig ~/.kube/config get nodes`, `export KUBECONFIG=/etc/kubernetes/admin.conf; kubectl get nodes`},
 	} {
 		for _, script := range scripts {
@@ -98,6 +98,7 @@ func TestHarmlessCommandsPass(t *testing.T) {
 			`rm -rf var/lib/etcd "$(mktemp -d)/var/lib/etcd" ./*`, `d=/var/lib/etcd; d=copy; rm -rf $d`, `(cd /var/lib/etcd; ls); rm -rf member`,
 			`rm -rf "${SCRATCH:-/var/lib/etcd}"`, `read -r root; rm -rf "$root/var/lib/etcd"`, `if a; then d=x; fi; rm -rf "$d"/*`,
 			`etcdctl defrag; etcdutl snapshot restore a.db --data-dir restored`, `ETCDCTL_ENDPOINTS=${ETCDCTL_ENDPOINTS%%,*} etcdctl defrag`,
+			`e=$ETCDCTL_ENDPOINTS; unset ETCDCTL_ENDPOINTS; etcdctl --endpoints "$e" defrag`,
 			`kubectl get nodes; kubectl --kubeconfig "$KUBECONFIG" get nodes`, `aws s3 cp "$FIREDRILL_BACKUPS/a" .`, `docker run --rm -i jq`, `rsync -a a/ b/`,
 			`f() { f; }; f`, `. "$0"; "$0"`, `a='eval "$a"'; eval "$a"`, `for i in {1..999999999}; do :; done`,
 		},
