@@ -87,7 +87,7 @@ func (c *Cluster) Add(at time.Duration, look []Member) {
 	}
 	c.members, c.now = members, at
 	if changed {
-		c.Restart()
+		c.noteChange()
 	}
 }
 
@@ -123,6 +123,13 @@ func timedOut(err string) bool {
 
 // Restart discards the time that has passed without a change, for example because the machine was too busy.
 func (c *Cluster) Restart() {
+	c.noteChange()
+	for i := range c.members {
+		c.members[i].since = c.now
+	}
+}
+
+func (c *Cluster) noteChange() {
 	c.since = c.now
 	for i := range c.members {
 		c.members[i].startsBefore = c.members[i].Process.Starts

@@ -134,6 +134,9 @@ func TestTimeOnABusyMachineDoesNotCount(t *testing.T) {
 	got := watch(&c, []member{lostQuorum}, func() bool {
 		if looks++; looks <= 20 {
 			c.Restart()
+			if stuck := c.Stuck(); len(stuck) > 0 {
+				t.Fatalf("%v stuck after %d looks on a busy machine", stuck, looks)
+			}
 		}
 		return c.Reached()
 	})
