@@ -56,7 +56,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, lookPatience)
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {
-		views := observe.Members(ctx, d.Targets())
+		views := d.Look(ctx, d.Present())
 		if ctx.Err() != nil && found != nil {
 			return false, "" // what was cut short says less than the look before
 		}
@@ -137,7 +137,7 @@ func (d *drill) openToClients(ctx context.Context) error {
 	// What they are now is not what they were before the strike, which was
 	// nothing: Before stays empty.
 	serving := -1
-	views := observe.Members(ctx, d.Targets())
+	views := d.Look(ctx, d.Present())
 	for i, v := range views {
 		if v.Error == "" {
 			d.Evidence.EtcdVersion = v.Version

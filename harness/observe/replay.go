@@ -46,6 +46,10 @@ func replay(ctx context.Context, c *clientv3.Client, prefix string, newest int64
 	changes := c.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(rec.From))
 	var last int64
 	for {
+		// etcd reports no progress to a watcher of a future revision.
+		if rec.From > rec.To {
+			return fmt.Errorf("its history has no change after revision %d", rec.To)
+		}
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)

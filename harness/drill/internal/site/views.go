@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -46,16 +48,45 @@ func (s *Site) Views(ctx context.Context, hosts []harness.Host, once []string) [
 	var asking crew.Crew
 	for i, t := range s.TargetsOf(hosts) {
 		asking.Go(func() {
-			switch down := s.Down(ctx, hosts[i]); {
-			case down != "":
-				views[i] = harness.MemberView{Host: t.Host, Error: down}
-			case slices.Contains(once, t.Host):
-				views[i] = observe.Members(ctx, []observe.Target{t})[0]
-			default:
-				views[i] = observe.Views(ctx, []observe.Target{t})[0]
+			ask := observe.Views
+			if slices.Contains(once, t.Host) {
+				ask = observe.Members
 			}
+			views[i] = s.view(ctx, hosts[i], func(ctx context.Context) harness.MemberView { return ask(ctx, []observe.Target{t})[0] })
 		})
 	}
 	asking.Wait()
 	return views
+}
+
+// view returns the answer of ask, or why the host's etcd is down as soon as it is.
+func (s *Site) view(ctx context.Context, h harness.Host, ask func(context.Context) harness.MemberView) harness.MemberView {
+	down := s.Down(ctx, h)
+	if down != "" {
+		return harness.MemberView{Host: h.Name(), Error: down}
+	}
+	asking, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var view harness.MemberView
+	var asker crew.Crew
+	asker.Go(func() {
+		defer cancel()
+		view = ask(asking)
+	})
+	tick := time.NewTicker(2 * wait.Often)
+	defer tick.Stop()
+	for asking.Err() == nil {
+		select {
+		case <-asking.Done():
+		case <-tick.C:
+			if down = s.Down(ctx, h); down != "" {
+				cancel()
+			}
+		}
+	}
+	asker.Wait()
+	if down != "" {
+		return harness.MemberView{Host: h.Name(), Error: down}
+	}
+	return view
 }
