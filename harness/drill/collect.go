@@ -3,6 +3,8 @@ package drill
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -180,15 +182,7 @@ func (d *drill) dump(ctx context.Context, source observe.Target, hosts []harness
 		return err
 	}
 	file := &dumpFile{DumpWriter: out}
-	var targets []observe.Target
-	var silent []harness.MemberHash
-	for i, t := range d.TargetsOf(hosts) {
-		if view := d.Evidence.After[i]; view.Error != "" && d.Down(ctx, hosts[i]) != "" {
-			silent = append(silent, harness.MemberHash{Host: t.Host, Error: view.Error})
-		} else {
-			targets = append(targets, t)
-		}
-	}
+	targets, silent := d.hashable(ctx, source, hosts)
 	found, err := observe.Verify(ctx, source, targets, d.Evidence.TrafficPrefix, file)
 	d.Evidence.Hashes = found.Hashes
 	for _, hash := range silent {
@@ -217,6 +211,24 @@ func (d *drill) dump(ctx context.Context, source observe.Target, hosts []harness
 		d.Say(harness.WarningEvent, source.Host, "what became of the leases could not be read: %v", err)
 	}
 	return nil
+}
+
+// hashable returns the members that are asked for their hash. The others are down, or are stuck without a leader
+// before the source's revision: their records say so.
+func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []harness.Host) (targets []observe.Target, others []harness.MemberHash) {
+	revision := d.Evidence.After[slices.Index(site.Names(hosts), source.Host)].Revision
+	for i, t := range d.TargetsOf(hosts) {
+		switch view := d.Evidence.After[i]; {
+		case view.Error != "" && d.Down(ctx, hosts[i]) != "":
+			others = append(others, harness.MemberHash{Host: t.Host, Error: view.Error})
+		case view.Error == "" && view.Leader == 0 && view.Revision < revision && slices.Contains(d.stuck, t.Host):
+			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)
+			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
+		default:
+			targets = append(targets, t)
+		}
+	}
+	return targets, others
 }
 
 // replay asks for every change of the traffic's keys. What could not be read is a warning and not in the evidence.
