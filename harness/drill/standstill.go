@@ -93,11 +93,14 @@ func (d *drill) noJobs(context.Context) bool { return len(d.Evidence.Procedure.L
 // allStuck reports whether every member was seen not to serve.
 func (d *drill) allStuck(ctx context.Context) bool { return len(d.stuck) == len(d.Living(ctx)) }
 
-// lookAtMembers asks the members of the recovered cluster and their hosts once.
+// lookAtMembers asks the members of the recovered cluster and their hosts once. It is brief, because a member without a
+// leader never answers a read.
 func (d *drill) lookAtMembers(ctx context.Context) []standstill.Member {
 	hosts := d.Living(ctx)
 	members := make([]standstill.Member, len(hosts))
-	for i, view := range d.Look(ctx, hosts) {
+	asking, cancel := context.WithTimeout(ctx, probePatience)
+	defer cancel()
+	for i, view := range d.Look(asking, hosts) {
 		m := standstill.Member{View: view}
 		m.Process, m.Err = hosts[i].Etcd(ctx)
 		if log, err := d.Log(view.Host); err == nil {
