@@ -4,11 +4,12 @@
 
 CORES := $(shell nproc)
 # `make lint` vets.
-GOTEST := $(GO) test -count=1 -vet=off -p $(CORES)
+GOTEST := $(GO) test -count=1 -vet=off
 
-# Packages that take longest come first. The specs of ./scenarios are run by Ginkgo, in parallel.
-LONG     := ./harness/drill ./harness/container ./cmd/firedrill ./harness/process ./harness/rehearse ./harness/gameday ./harness/agent
-PACKAGES  = $(LONG) $$($(GO) list ./... | grep -v -e /scenarios$$ $(LONG:.%=-e %$$))
+# Packages whose tests start hosts, and the longest of the others. Each list begins with the one that takes longest.
+HOSTS := ./harness/drill ./harness/container ./cmd/firedrill ./harness/process ./harness/rehearse
+LONG  := ./harness/observe ./harness/workload ./harness/gameday ./reports/render ./harness/agent
+REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HOSTS) $(LONG)))
 
 # Go tests that need a Kubernetes node.
 NEED_NODE := TestPod TestPods TestManifestsOnKubernetes
@@ -20,6 +21,12 @@ SLOW := TestContainer TestWithAnotherEtcdThanOurs TestAServerOfOthers TestScript
 space := $() $()
 any = '$(subst /,$$/^,$(subst $(space),|,$(patsubst %,^%$$,$(strip $(1)))))'
 
+# $(call packages,NAMES) runs all Go tests but these. Tests without hosts mostly wait, so three packages share a core.
+define packages
+$(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(REST)
+$(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS)
+endef
+
 # $(call specs,NAME,FILTER) runs the specs whose labels match. A drill on containers and a game day need a core each.
 # A drill on processes waits for half of its time, so two share a core.
 SUITE  := scenarios/scenarios.test
@@ -30,10 +37,10 @@ $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !ga
 endef
 
 short:
-	$(GOTEST) -short -timeout 5m ./...
+	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m -short $(LONG) $(HOSTS) ./scenarios $(REST)
 
 test: compile-tests
-	$(GOTEST) -timeout 30m -skip $(call any,$(NEED_NODE) $(SLOW)) $(PACKAGES)
+	$(call packages,$(NEED_NODE) $(SLOW))
 	$(call specs,core,core)
 
 # PART selects specs of ./scenarios by their labels, as in PART=talos or PART='control && container'.
@@ -47,7 +54,7 @@ endif
 test-packages: compile-tests
 	$(COMPILE) build -C fixtures/versitygw -o /dev/null github.com/versity/versitygw/cmd/versitygw
 	$(COMPILE) build -C fixtures/etcd35 go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
-	$(GOTEST) -timeout 60m -skip $(call any,$(NEED_NODE)) $(PACKAGES)
+	$(call packages,$(NEED_NODE))
 
 test-scenarios: compile-tests
 	$(call specs,all,!control-plane)

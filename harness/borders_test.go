@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -228,14 +229,9 @@ func within(root, importPath string) bool {
 // packages are ours, and the set of those of the standard library.
 func packages(t *testing.T) (ours []pkg, standard map[string]bool) {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "go", "list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Deps,Standard", "./...")
-	list.Dir = ".."
-	list.Env = append(os.Environ(), "CGO_ENABLED=0")
-	var problems bytes.Buffer
-	list.Stderr = &problems
-	out, err := list.Output()
+	out, err := listPackages()
 	if err != nil {
-		t.Fatalf("go list: %v\n%s", err, problems.String())
+		t.Fatal(err)
 	}
 	standard = map[string]bool{}
 	for d := json.NewDecoder(bytes.NewReader(out)); ; {
@@ -253,6 +249,20 @@ func packages(t *testing.T) (ours []pkg, standard map[string]bool) {
 		}
 	}
 }
+
+// listPackages runs go list once for all tests.
+var listPackages = sync.OnceValues(func() ([]byte, error) {
+	list := exec.Command("go", "list", "-e", "-deps", "-json=ImportPath,Dir,GoFiles,Imports,Deps,Standard", "./...")
+	list.Dir = ".."
+	list.Env = append(os.Environ(), "CGO_ENABLED=0")
+	var problems bytes.Buffer
+	list.Stderr = &problems
+	out, err := list.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go list: %w\n%s", err, problems.String())
+	}
+	return out, nil
+})
 
 func TestBordersHold(t *testing.T) {
 	ours, standard := packages(t)
