@@ -57,6 +57,9 @@ var etcdPaths = []string{
 	"/etc/kubernetes", "/var/lib/kubelet", "/var/lib/rancher", "/etc/rancher", "/opt/rke",
 }
 
+// otherDataDir matches a data directory on a disk of its own, as /data/etcd.
+var otherDataDir = regexp.MustCompile(`^(/(?:data|mnt|opt|srv)[^/]*/(?:[^/]+/)?etcd(?:[-_]data)?)(?:/|$)`)
+
 // remotePath matches HOST:PATH.
 var remotePath = regexp.MustCompile(`^[^/]+:`)
 
@@ -75,6 +78,8 @@ func (s *scanner) judge(argv []string) {
 		s.report(name, reachesMachines)
 	case (name == "pkill" || name == "killall") && (strings.Contains(last(words), "etcd") || strings.Contains(last(words), "kube")):
 		s.report(name, "ends this machine's processes")
+	case (name == "pidof" || name == "pgrep") && strings.Contains(last(words), "etcd"):
+		s.report(name, "looks for this machine's etcd")
 	case name == "etcdctl" && slices.ContainsFunc(append(values(args, "--endpoints"), s.latest("ETCDCTL_ENDPOINTS")), isFixed):
 		s.report(name, "is given endpoints that are not the drill's")
 	case (name == "kubectl" || name == "oc" || name == "helm") && s.otherKubeconfig(args):
@@ -163,6 +168,9 @@ func (s *scanner) changes(program string, paths ...string) {
 			if path != "" && strings.HasPrefix(s.absolute(path), prefix) {
 				s.report(program, "changes this machine's "+prefix)
 			}
+		}
+		if match := otherDataDir.FindStringSubmatch(s.absolute(path)); match != nil && (program == "rm" || program == "mv") {
+			s.report(program, "changes this machine's "+match[1])
 		}
 	}
 }

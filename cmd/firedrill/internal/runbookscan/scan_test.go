@@ -79,6 +79,8 @@ func TestRiskyCommandsAreFound(t *testing.T) {
 		"rsync reaches real machines":                           {`rsync -a a.db "ops@$(cat host):/tmp"`},
 		"aws reaches real machines":                             {`aws ssm send-command`},
 		"pkill ends this machine's processes":                   {`pkill -9 etcd`},
+		"pidof looks for this machine's etcd":                   {`kill -9 $(pidof etcd)`},
+		"rm changes this machine's /data/etcd":                  {`rm -rf /data/etcd/*`},
 		"etcdctl is given endpoints that are not the drill's":   {`ETCDCTL_ENDPOINTS=https://etcd.invalid:2379 etcdctl member list`, `sudo etcdctl --endpoints=etcd.invalid:2379 defrag`},
 		"kubectl is given a kubeconfig that is not the drill's": {`kubectl --kubeconfig ~/.kube/config get nodes`, `export KUBECONFIG=/etc/kubernetes/admin.conf; kubectl get nodes`},
 	} {
