@@ -121,8 +121,7 @@ func exitsOf(ctx context.Context, all, off []harness.Host) (map[string]int, erro
 }
 
 // awaitReturn waits until every member answers, serves and lists the same members as before. It returns what differs, ""
-// if nothing does. It gives up early if an etcd ended several times, ended because the others had expelled it, or is not
-// started because its manifest is invalid.
+// if nothing does. It gives up early if an etcd ended several times, or ended because the others had expelled it.
 func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, before []harness.MemberView, exits map[string]int) (differs string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -136,10 +135,6 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 		}
 		now, err := states(ctx, all)
 		for i, state := range now {
-			if state.Starts == 0 && state.Problem != "" && answered(before, all[i].Name()) {
-				crashed = fmt.Sprintf("etcd on %s is not started: %s", all[i].Name(), state.Problem)
-				return true, "", nil
-			}
 			times := state.Exits - exits[all[i].Name()]
 			if times <= 0 || state.LastExit == nil {
 				continue
@@ -176,9 +171,4 @@ func altered(before, now []harness.MemberView) string {
 		}
 	}
 	return strings.Join(wrong, "; ")
-}
-
-// answered reports whether the member on a host answered.
-func answered(views []harness.MemberView, host string) bool {
-	return slices.ContainsFunc(views, func(v harness.MemberView) bool { return v.Host == host && v.Error == "" })
 }
