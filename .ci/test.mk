@@ -27,12 +27,12 @@ $(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(RE
 $(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS)
 endef
 
-# $(call specs,NAME,FILTER) runs the specs whose labels match. A drill on containers and a game day need a core each.
-# A drill on processes waits for half of its time, so two share a core.
+# $(call specs,NAME,FILTER) runs the specs whose labels match. A drill waits for much of its time, so two on processes
+# share a core. Of drills on containers and game days, three share two cores.
 SUITE  := scenarios/scenarios.test
 GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 75m --output-dir=bin
 define specs
-$(GINKGO) --procs=$(CORES) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE)
+$(GINKGO) --procs=$$((3 * $(CORES) / 2)) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE)
 $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE)
 endef
 

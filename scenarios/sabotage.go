@@ -102,7 +102,7 @@ func mistake(name, old, read string) slip {
 	})
 }
 
-// once tries a waiting step once. etcdctl itself waits 5 s for an answer, which is enough for a correct recovery.
+// once tries a waiting step once, for the 5 s that etcdctl waits. It suits a step that a correct recovery passes sooner.
 func once(name string) slip {
 	return change(name, func(s *harness.Step) error { s.Await = false; return nil })
 }
