@@ -321,9 +321,9 @@ func carelessTalos() []Control {
 				harness.Step{Name: "wipe too early", On: harness.Hosts("m1"), Do: harness.Script("rm -rf " + harness.DataDir)}))},
 		{Name: "talos-stopped-before-the-check", Summary: "etcd on the node is stopped before its machine type is looked at",
 			Catches: "nothing-changed", Says: "etcd on m1",
-			Scenario: slipped(talosInitNode(), first(
+			Scenario: hurried(slipped(talosInitNode(), first(
 				harness.Step{Name: "stop etcd too early", On: harness.Hosts("m1"), Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml")}),
-				skip("list the members on m1"))},
+				skip("list the members on m1")), 10*time.Second)},
 		{Name: "talos-manifest-edited-before-the-check", Summary: "a flag is put into etcd's manifest, behind a comment sign, so that etcd runs on, before the node's machine type is looked at",
 			Catches: "nothing-changed", Says: "manifest is not what it was on m1",
 			Scenario: slipped(talosInitNode(), first(
