@@ -36,8 +36,9 @@ $(GINKGO) --procs=$$((3 * $(CORES) / 2)) --label-filter='($(2)) && (container ||
 $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE)
 endef
 
+# Tests in a browser take a third of the time, so they wait for make test.
 short:
-	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m -short $(LONG) $(HOSTS) ./scenarios $(REST)
+	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m -short -skip InABrowser $(LONG) $(HOSTS) ./scenarios $(REST)
 
 test: compile-tests
 	$(call packages,$(NEED_NODE) $(SLOW))
