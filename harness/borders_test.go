@@ -43,7 +43,14 @@ const (
 	clientgo = "k8s.io/client-go"
 )
 
+// shared are the packages that every other may import, because they only format text.
+var shared = []string{"ours/harness/hint", "ours/harness/words", "mvdan.cc/sh/v3/syntax"}
+
 var borders = []border{
+	{
+		from: []string{"ours/harness/hint", "ours/harness/words"}, never: []string{"ours/...", "outside/...", "os", "os/...", "net", "net/..."},
+		why: "every package may import these, so they must lead nowhere",
+	},
 	{
 		from: []string{"ours/harness"}, never: []string{"ours/...", "outside/..."}, deep: true,
 		why: "the nouns import the standard library alone, so that everything may import them",
@@ -199,7 +206,7 @@ func crossed(p pkg, rules []border, standard map[string]bool) []string {
 			reached = p.Deps
 		}
 		for _, dep := range reached {
-			if matches(b.never, dep, standard) && !matches(b.save, dep, standard) {
+			if matches(b.never, dep, standard) && !matches(b.save, dep, standard) && !matches(shared, dep, standard) {
 				lines = append(lines, fmt.Sprintf("%s reaches %s: %s", p.ImportPath, dep, b.why))
 			}
 		}

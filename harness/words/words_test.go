@@ -1,0 +1,35 @@
+package words_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+func TestForms(t *testing.T) {
+	for _, c := range []struct{ got, want string }{
+		{words.Number(-123), "-123"},
+		{words.Number(-1234567), "-1,234,567"},
+		{words.Count(1, "key"), "1 key"},
+		{words.Count(int64(0), "key"), "0 keys"},
+		{words.Count(2000, "key"), "2,000 keys"},
+		{words.Seconds(1500 * time.Millisecond), "1.50 s"},
+		{words.And(nil), ""},
+		{words.And([]string{"m1", "m4", "m5"}), "m1, m4 and m5"},
+		{words.Capital("held"), "Held"},
+		{words.Capital(""), ""},
+		{words.Clip("größer", 6), "größer"},
+		{words.Clip("größer", 4), "grö…"},
+		{words.FirstLine("one\ntwo"), "one"},
+		{words.LastLine("one\ntwo\n\n"), "two"},
+		{words.LastLine(""), ""},
+		{words.Quote("m1"), "m1"},
+		{words.Quote("my snapshot"), "'my snapshot'"},
+		{words.Quote("a\x01b"), `"a\x01b"`},
+	} {
+		if c.got != c.want {
+			t.Errorf("%q, want %q", c.got, c.want)
+		}
+	}
+}
