@@ -25,6 +25,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
@@ -58,8 +59,8 @@ func (e *engine) derive(ctx context.Context, ref string) (string, error) {
 		return "", err
 	}
 	if base.Os != runtime.GOOS || base.Architecture != runtime.GOARCH {
-		return "", fmt.Errorf("it is for %s/%s, and our agent for %s/%s\nhint: docker pull --platform %[3]s/%[4]s, and then this again",
-			base.Os, base.Architecture, runtime.GOOS, runtime.GOARCH)
+		return "", hint.Add(fmt.Errorf("it is for %s/%s, and our agent for %s/%s", base.Os, base.Architecture, runtime.GOOS, runtime.GOARCH),
+			"docker pull --platform %s/%s, and try again", runtime.GOOS, runtime.GOARCH)
 	}
 	own, err := describeOwnImage()
 	if err != nil {
@@ -79,7 +80,7 @@ func (e *engine) find(ctx context.Context, ref string) (client.ImageInspectResul
 		return image, err
 	}
 	if err := e.pull(ctx, ref); err != nil {
-		return image, fmt.Errorf("it is not on this machine, and to pull it: %w\nhint: is the name right? Bring it by docker pull, docker load or docker build", err)
+		return image, hint.Add(fmt.Errorf("it is not on this machine, and to pull it: %w", err), "is the name right? Bring it by docker pull, docker load or docker build")
 	}
 	return e.api.ImageInspect(ctx, ref)
 }
@@ -215,8 +216,8 @@ func (e *engine) expectPrograms(ctx context.Context, id string, image client.Ima
 			return err
 		}
 		if !there {
-			return fmt.Errorf("it holds no %s in %s\nhint: is it an etcd image? Without --image the hosts run the etcd of our own binary",
-				program, strings.Join(dirs, ":"))
+			return hint.Add(fmt.Errorf("it holds no %s in %s", program, strings.Join(dirs, ":")),
+				"is it an etcd image? Without --image the hosts run the etcd of our own binary")
 		}
 	}
 	return nil

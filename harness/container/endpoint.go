@@ -17,6 +17,8 @@ import (
 
 	"github.com/cpuguy83/dockercfg"
 	"github.com/moby/moby/client"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // ErrChosen is wrapped by errors about an engine of the user's choice that cannot run hosts, whether it answers or not.
@@ -74,8 +76,8 @@ func chosenEndpoint() (endpoint, error) {
 	}
 	e, err := readContext(name)
 	if err != nil {
-		return endpoint{}, fmt.Errorf("%w: %w (chosen by %s)\nhint: docker context ls lists the contexts; %s=%s is the engine of this machine, and --runtime process needs none",
-			ErrChosen, err, choice, contextVariable, defaultContext)
+		return endpoint{}, hint.Add(fmt.Errorf("%w: %w (chosen by %s)", ErrChosen, err, choice),
+			"docker context ls lists the contexts; %s=%s is the engine of this machine, and --runtime process needs none", contextVariable, defaultContext)
 	}
 	return e, nil
 }
@@ -144,6 +146,6 @@ func (e endpoint) publishesToUs() error {
 	if e.choice != client.EnvOverrideHost {
 		here = "set " + contextVariable + "=" + defaultContext
 	}
-	return fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts\nhint: %s to use the engine of this machine, run firedrill on that one, or use --runtime process",
-		ErrChosen, e.host, e.choice, here)
+	return hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts", ErrChosen, e.host, e.choice),
+		"%s to use the engine of this machine, run firedrill on that one, or use --runtime process", here)
 }

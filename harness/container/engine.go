@@ -17,6 +17,8 @@ import (
 
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // How long an engine may take to say what it is.
@@ -81,7 +83,7 @@ func connect(ctx context.Context, limit time.Duration) (*engine, error) {
 		}
 		errs = append(errs, err)
 	}
-	return nil, fmt.Errorf("find a container engine: %w\nhint: %s", errors.Join(errs...), hintFor(places[0].choice, errs))
+	return nil, hint.Add(fmt.Errorf("find a container engine: %w", errors.Join(errs...)), "%s", hintFor(places[0].choice, errs))
 }
 
 func ask(ctx context.Context, at endpoint) (*engine, error) {
@@ -119,8 +121,8 @@ var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 // fits returns why our binary could not run on the engine, or not be reached there.
 func (e *engine) fits(ctx context.Context) error {
 	if e.version.Os != runtime.GOOS || e.version.Arch != runtime.GOARCH {
-		return fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s\nhint: use a firedrill built for %[3]s/%[4]s, or --runtime process",
-			ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH)
+		return hint.Add(fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
+			"use a firedrill built for %s/%s, or --runtime process", e.version.Os, e.version.Arch)
 	}
 	if e.isHere(ctx) {
 		return nil
@@ -128,13 +130,13 @@ func (e *engine) fits(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
 	}
-	const hint = "\nhint: run firedrill where the engine runs (docker run --network host), or use --runtime process"
+	const advice = "run firedrill where the engine runs (docker run --network host), or use --runtime process"
 	if where, err := url.Parse(e.host); err == nil && where.Scheme != "unix" {
-		return fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts%s", ErrUnfit, e.host, hint)
+		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), advice)
 	}
 	for _, mark := range []string{"/.dockerenv", "/run/.containerenv"} {
 		if _, err := os.Stat(mark); err == nil {
-			return fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes%s", ErrUnfit, e.host, hint)
+			return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), advice)
 		}
 	}
 	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us

@@ -11,12 +11,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Supports returns why hosts cannot have these parts on this machine, nil if they can.
 func Supports(parts harness.Faultable) error {
 	if _, err := os.Stat(disk.Device); parts.Disk && err != nil {
-		return fmt.Errorf("disks that can fail need FUSE: %w\nhint: modprobe fuse", err)
+		return hint.Add(fmt.Errorf("disks that can fail need FUSE: %w", err), "modprobe fuse")
 	}
 	return nil
 }

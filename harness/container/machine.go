@@ -25,6 +25,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
 )
 
@@ -125,7 +126,7 @@ func (m *machine) boot(ctx context.Context) (*session, error) {
 		err = errors.Join(m.place.port.Release(), m.start(ctx))
 	}
 	if isPortTaken(err) {
-		return nil, fmt.Errorf("%w\nhint: something took port %d of 127.0.0.1 (ss -ltnp), which is this host's: stop it", err, m.place.port.Number)
+		return nil, hint.Add(err, "another program listens on this host's port %d of 127.0.0.1: find it with ss -ltnp, and stop it", m.place.port.Number)
 	}
 	if err != nil {
 		return nil, err

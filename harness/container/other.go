@@ -8,9 +8,10 @@ import (
 	"runtime"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errSystem = errors.New("hosts run our own binary, which is for " + runtime.GOOS + " and not for Linux\nhint: run firedrill on Linux, in a virtual machine for one")
+var errSystem = hint.Add(errors.New("hosts run our own binary, which is for "+runtime.GOOS+" and not for Linux"), "run firedrill on Linux, for example in a virtual machine")
 
 // ErrChosen is for engines that the user chose, and none is used here.
 var ErrChosen = errors.New("the chosen Docker engine cannot be used")

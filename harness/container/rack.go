@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
@@ -143,7 +144,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 		all = append(all, k.runtime.engine.removeNetwork(ctx, k.network))
 	}
 	if err := errors.Join(append(all, k.owner.Release(keep))...); err != nil {
-		return fmt.Errorf("close the rack of drill %s: %w\nhint: firedrill clean removes what is left", k.drill, err)
+		return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "firedrill clean removes what is left")
 	}
 	return nil
 }

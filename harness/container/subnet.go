@@ -9,6 +9,8 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Racks have subnets of 64 addresses out of 198.18.0.0/15, which RFC 2544 sets
@@ -54,7 +56,7 @@ func freeSubnets() ([]netip.Prefix, error) {
 		}
 	}
 	if len(free) == 0 {
-		return nil, fmt.Errorf("find a subnet: network interfaces of this machine cover %v\nhint: ip address shows them; stop what made them, or use --runtime process", subnets)
+		return nil, hint.Add(fmt.Errorf("find a subnet: network interfaces of this machine cover %v", subnets), "ip address shows them; stop what made them, or use --runtime process")
 	}
 	return free, nil
 }

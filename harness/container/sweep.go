@@ -16,6 +16,7 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
@@ -154,7 +155,7 @@ func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line stri
 		return "removed " + r.String(), nil
 	}
 	if removing.Err() != nil && ctx.Err() == nil {
-		err = fmt.Errorf("the container engine did not remove it within %v: %w\nhint: restart the engine, and run firedrill clean again", removeLimit, err)
+		err = hint.Add(fmt.Errorf("the container engine did not remove it within %v: %w", removeLimit, err), "restart the engine, and run firedrill clean again")
 	}
 	return "", err
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 	tclog "github.com/testcontainers/testcontainers-go/log"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // The labels by which a reaper of testcontainers chooses what to remove.
@@ -47,7 +49,7 @@ func disableReaper(provider *testcontainers.DockerProvider) error {
 		reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().Set(reflect.ValueOf(settings))
 	}
 	if !provider.Config().Config.RyukDisabled {
-		return errors.New("turn off the reaper of testcontainers-go: this version keeps its settings elsewhere\nhint: build with the version in firedrill's go.mod, or use --runtime process")
+		return hint.Add(errors.New("turn off the reaper of testcontainers-go: this version keeps its settings elsewhere"), "build with the version in firedrill's go.mod, or use --runtime process")
 	}
 	return nil
 }

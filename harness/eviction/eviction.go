@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Rule reports whether a process is to be ended. proc is its directory, /proc/<pid>.
@@ -144,7 +146,7 @@ func spared(others []string) error {
 	if len(others) == 0 {
 		return nil
 	}
-	return fmt.Errorf("end process %s: they are another user's, and we may not\nhint: look at them and end them yourself: sudo kill -9 PID", strings.Join(others, ", "))
+	return hint.Add(fmt.Errorf("end process %s: they are another user's, and we may not", strings.Join(others, ", ")), "look at them and end them yourself: sudo kill -9 PID")
 }
 
 // Signal sends the process a signal; 0 only checks whether we may.

@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // firefighter is a name with what joins two letters to one.
@@ -61,7 +63,7 @@ func TestDeeds(t *testing.T) {
 				if got := v.post(at(t, s.WallURL(), d.path), d.form); got.status != c.status || got.text != c.err.Error()+"\n" {
 					t.Errorf("%v: %d %q", c.err, got.status, got.text)
 				}
-				if got := v.post(at(t, s.WallURL(), d.path), d.form, "Accept", "text/html"); got.status != c.status || !strings.Contains(got.text, capital(c.err.Error())) || strings.Contains(got.text, "\ufffd") {
+				if got := v.post(at(t, s.WallURL(), d.path), d.form, "Accept", "text/html"); got.status != c.status || !strings.Contains(got.text, words.Capital(c.err.Error())) || strings.Contains(got.text, "\ufffd") {
 					t.Errorf("%v: %d %q", c.err, got.status, got.text)
 				}
 			}

@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 const localhost = "127.0.0.1"
@@ -27,7 +29,7 @@ func listenAt(ctx context.Context, address string) (l net.Listener, host string,
 	port := "0"
 	if address != "" {
 		if host, port, err = net.SplitHostPort(address); err != nil {
-			return nil, "", fmt.Errorf("open the game day's pages at %q: %w\nhint: an address is host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback", address, err)
+			return nil, "", hint.Add(fmt.Errorf("open the game day's pages at %q: %w", address, err), "an address is host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback")
 		}
 	}
 	if host == "" {
@@ -35,7 +37,7 @@ func listenAt(ctx context.Context, address string) (l net.Listener, host string,
 	}
 	l, err = new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, port))
 	if err != nil {
-		return nil, "", fmt.Errorf("open the game day's pages at %s: %w\nhint: name another address; port 0 is any that is free", address, err)
+		return nil, "", hint.Add(fmt.Errorf("open the game day's pages at %s: %w", address, err), "name another address; port 0 is any that is free")
 	}
 	return l, host, nil
 }

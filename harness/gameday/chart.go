@@ -5,6 +5,8 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Charts are drawn here, into 600 × 100 units that the page stretches, so that they work
@@ -140,7 +142,7 @@ func (v *view) rates(d drawing, span string) {
 		return max(4, chartHeight*float64(s.Failed)/float64(s.Acked+s.Failed)) // a few must be visible
 	})
 	v.Paths["acked"] = d.line(func(s Second) float64 { return chartHeight * float64(s.Acked) / float64(top) })
-	v.Texts["rate-top"] = cell{Text: count(top)}
+	v.Texts["rate-top"] = cell{Text: words.Number(top)}
 
 	var lately Second
 	last := d.seconds[max(0, len(d.seconds)-recently):]
@@ -150,9 +152,9 @@ func (v *view) rates(d drawing, span string) {
 	if sum := lately.Acked + lately.Failed; sum > 0 {
 		v.Texts["errors"] = cell{Text: percent(lately.Failed, sum), Tone: badIf(lately.Failed > 0)}
 	}
-	v.Texts["rate"] = cell{Text: count(int64(math.Round(float64(lately.Acked) / float64(len(last))))), Tone: badIf(lately.Acked == 0)}
-	v.Texts["errors-said"] = cell{Text: fmt.Sprintf("%s of %s failed in %s", count(failed), count(acked+failed), span)}
-	v.Texts["rate-said"] = cell{Text: fmt.Sprintf("%s acknowledged in %s, at most %s in a second", count(acked), span, count(most))}
+	v.Texts["rate"] = cell{Text: words.Number(int64(math.Round(float64(lately.Acked) / float64(len(last))))), Tone: badIf(lately.Acked == 0)}
+	v.Texts["errors-said"] = cell{Text: fmt.Sprintf("%s of %s failed in %s", words.Number(failed), words.Number(acked+failed), span)}
+	v.Texts["rate-said"] = cell{Text: fmt.Sprintf("%s acknowledged in %s, at most %s in a second", words.Number(acked), span, words.Number(most))}
 }
 
 func badIf(bad bool) string {

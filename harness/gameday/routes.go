@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // headers hold for every answer. Nothing comes from elsewhere, no script runs but
@@ -77,12 +79,12 @@ func allowWriting(w http.ResponseWriter) {
 // say answers with a text for people: as a page in a browser, otherwise plain.
 func (s *Server) say(w http.ResponseWriter, r *http.Request, status int, text string) {
 	if wantsPage(r) {
-		text, hint, _ := strings.Cut(text, "\nhint: ")
+		text, advice := hint.Cut(text)
 		back := s.wall.page
 		if strings.HasPrefix(r.URL.Path, s.facilitator.page) {
 			back = s.facilitator.page
 		}
-		s.render(w, status, "message", message{Title: http.StatusText(status), Text: capital(text), Hint: capital(hint), Back: back})
+		s.render(w, status, "message", message{Title: http.StatusText(status), Text: words.Capital(text), Hint: words.Capital(advice), Back: back})
 		return
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")

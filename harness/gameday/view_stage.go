@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // stageEvent is a Stage with its words, as /facilitator/events sends it.
@@ -63,7 +64,7 @@ func falseAlarms(all []harness.Deed) cell {
 		return cell{Text: "none", Tone: "muted"}
 	}
 	last := all[len(all)-1]
-	return cell{Text: fmt.Sprintf("%s before the strike, the last by %s", count(int64(len(all))), last.By), Tone: "open", Count: countAgo, At: last.At}
+	return cell{Text: fmt.Sprintf("%s before the strike, the last by %s", words.Number(len(all)), last.By), Tone: "open", Count: countAgo, At: last.At}
 }
 
 func linesOf(texts []string) []row {
@@ -95,7 +96,7 @@ func insideTable(hosts []Inside) table {
 		alarms := absent
 		switch {
 		case h.Error != "":
-			members = cell{Text: "does not answer: " + clipped(h.Error, longText), Tone: "violated"}
+			members = cell{Text: "does not answer: " + words.Clip(h.Error, longText), Tone: "violated"}
 		case len(h.Alarms) > 0:
 			alarms = cell{Text: list(h.Alarms, ""), Tone: "violated"}
 		case h.EtcdAnswers:
@@ -135,11 +136,11 @@ func stepsTable(s Stage) table {
 		case step.Running:
 			exit = cell{Text: "runs", Tone: "open", Count: countFor, At: step.At}
 		case step.Error != "":
-			exit = cell{Text: clipped(step.Error, longText), Tone: "violated"}
+			exit = cell{Text: words.Clip(step.Error, longText), Tone: "violated"}
 		case step.ExitCode != 0:
 			exit = cell{Text: fmt.Sprint(step.ExitCode), Tone: "violated"}
 		}
-		r := row{Cells: []cell{{Text: digits(step.At)}, {Text: step.By}, {Text: step.Host}, {Text: clipped(strings.TrimSpace(step.Command), mostText)}, exit}}
+		r := row{Cells: []cell{{Text: digits(step.At)}, {Text: step.By}, {Text: step.Host}, {Text: words.Clip(strings.TrimSpace(step.Command), mostText)}, exit}}
 		if caused(s.GivenUp, step) {
 			r.Cells[4].Text = strings.TrimSpace(r.Cells[4].Text + " · gave data up")
 		}

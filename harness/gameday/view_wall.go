@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // wallEvent is a Wall with its words, as /wall/events sends it.
@@ -61,7 +62,7 @@ func (v *view) state(w Wall) {
 	}
 	outcome := cell{Text: "No verdict", Tone: "open"}
 	if w.Verdict != "" {
-		outcome.Text = capital(w.Verdict)
+		outcome.Text = words.Capital(w.Verdict)
 	}
 	if w.Verdict == "held" || w.Verdict == "violated" {
 		outcome.Tone = w.Verdict
@@ -82,12 +83,6 @@ func (v *view) state(w Wall) {
 	}
 	v.Texts["announcement"] = cell{Text: strings.Join(said, ". ") + "."}
 	v.Title = strings.Join(said, " – ")
-}
-
-// capital returns a text with a capital letter.
-func capital(word string) string {
-	_, n := utf8.DecodeRuneInString(word)
-	return strings.ToUpper(word[:n]) + word[n:]
 }
 
 // clocks are the team's clock and the time that it has left.
@@ -188,7 +183,7 @@ func backupsTable(backups []Backup) table {
 		state := cell{Text: "unchanged", Tone: "muted"}
 		switch {
 		case b.Changed != "":
-			state = cell{Text: "changed: " + clipped(b.Changed, longText), Tone: "violated"}
+			state = cell{Text: "changed: " + words.Clip(b.Changed, longText), Tone: "violated"}
 		case b.Unseen:
 			state = cell{Text: "cannot be read now", Tone: "open"}
 		}

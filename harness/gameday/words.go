@@ -2,7 +2,6 @@ package gameday
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -93,15 +92,6 @@ func size(n int64) string {
 	return fmt.Sprintf("%.0f %ciB", v, units[unit])
 }
 
-// count writes a number with commas between the thousands.
-func count(n int64) string {
-	text := strconv.FormatInt(n, 10)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
-
 // percent writes a share. Only none is "0 %", and only all is "100 %".
 func percent(part, whole int64) string {
 	switch share := 100 * float64(part) / float64(whole); {
@@ -124,13 +114,4 @@ func list(names []string, none string) string {
 		return none
 	}
 	return strings.Join(names, ", ")
-}
-
-// clipped cuts a text to this many characters.
-func clipped(text string, most int) string {
-	runes := []rune(text)
-	if len(runes) <= most {
-		return text
-	}
-	return string(runes[:most-1]) + "…"
 }

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // DefaultBase is the directory under which drills have theirs unless somebody
@@ -46,8 +48,8 @@ func makeBase(dir string) (string, error) {
 		return "", vanished(err)
 	}
 	if st, ok := info.Sys().(*syscall.Stat_t); ok && int(st.Uid) != os.Geteuid() {
-		return "", fmt.Errorf("use %s: it belongs to user %d, not to us (user %d)\nhint: remove it, or set TMPDIR to a directory of your own",
-			base, st.Uid, os.Geteuid())
+		return "", hint.Add(fmt.Errorf("use %s: it belongs to user %d, not to us (user %d)", base, st.Uid, os.Geteuid()),
+			"remove it, or set TMPDIR to a directory of your own")
 	}
 	return base, nil
 }

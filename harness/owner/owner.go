@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // ErrAlive means that the drill has a living owner.
@@ -86,7 +88,7 @@ func claim(base, drill string) (_ *Owner, err error) {
 		if Alive(base, drill) {
 			return nil, ErrAlive
 		}
-		return nil, fmt.Errorf("%w\nhint: a drill of this ID was run before; `firedrill clean` removes what it left", err)
+		return nil, hint.Add(err, "a drill of this ID was run before; `firedrill clean` removes what it left")
 	} else if err != nil {
 		return nil, vanished(err)
 	}

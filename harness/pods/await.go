@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -35,7 +36,7 @@ func (c *cluster) awaitRunning(ctx context.Context, selector string) (*corev1.Po
 		return err == nil && seen == "", seen, err
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("%w\nhint: kubectl describe jobs,pods -n %s -l '%s' says more", err, c.namespace, selector)
+		err = hint.Add(err, "kubectl describe jobs,pods -n %s -l '%s' says more", c.namespace, selector)
 	}
 	return running, err
 }
@@ -49,14 +50,14 @@ func look(pod *corev1.Pod) (seen string, err error) {
 		switch {
 		case c.Name != hostContainer && c.Name != drillContainer: // a sidecar
 		case c.State.Terminated != nil:
-			return "", fmt.Errorf("the first process of the pod %s ended: %s (status %d) %s\nhint: the image %s must have the same build of firedrill as this machine; --image names another",
-				pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message, c.Image)
+			return "", hint.Add(fmt.Errorf("the first process of the pod %s ended: %s (status %d) %s", pod.Name, c.State.Terminated.Reason, c.State.Terminated.ExitCode, c.State.Terminated.Message),
+				"the image %s must have the same build of firedrill as this machine; --image names another", c.Image)
 		case c.State.Waiting != nil:
 			why := c.State.Waiting
 			seen = why.Reason + ": " + why.Message
 			switch why.Reason {
 			case "ImagePullBackOff", "ErrImageNeverPull", "InvalidImageName":
-				return "", fmt.Errorf("the pod %s cannot have the image %s: %s\nhint: --image gives another, --image-pull-secret the login to a registry", pod.Name, c.Image, seen)
+				return "", hint.Add(fmt.Errorf("the pod %s cannot pull the image %s: %s", pod.Name, c.Image, seen), "--image gives another, --image-pull-secret the login to a registry")
 			case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 				return "", fmt.Errorf("the pod %s cannot start: %s", pod.Name, seen)
 			}

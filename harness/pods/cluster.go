@@ -10,6 +10,8 @@ import (
 	_ "k8s.io/client-go/plugin/pkg/client/auth" // logins as kubectl has them
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // cluster is a namespace of a Kubernetes cluster that answered.
@@ -33,10 +35,10 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 	chosen := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
 	config, err := chosen.ClientConfig()
 	if clientcmd.IsEmptyConfig(err) {
-		return nil, errors.New("find a Kubernetes cluster: there is no kubeconfig, and this is not a pod\nhint: set KUBECONFIG, or give --kubeconfig")
+		return nil, hint.Add(errors.New("find a Kubernetes cluster: there is no kubeconfig, and this is not a pod"), "set KUBECONFIG, or give --kubeconfig")
 	}
 	if err != nil {
-		return nil, fmt.Errorf("find a Kubernetes cluster: %w\nhint: kubectl config get-contexts lists the contexts; --kubeconfig and --context choose one", err)
+		return nil, hint.Add(fmt.Errorf("find a Kubernetes cluster: %w", err), "kubectl config get-contexts lists the contexts; --kubeconfig and --context choose one")
 	}
 	c := &cluster{config: config, inside: config.BearerTokenFile == serviceAccountToken}
 	if c.namespace, _, err = chosen.Namespace(); err != nil {
@@ -49,7 +51,7 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
 	if err := c.api.core.Get().AbsPath("/version").Do(ctx).Error(); err != nil {
-		return nil, fmt.Errorf("reach the Kubernetes cluster at %s: %w\nhint: does kubectl version answer? --kubeconfig and --context choose another cluster", config.Host, err)
+		return nil, hint.Add(fmt.Errorf("reach the Kubernetes cluster at %s: %w", config.Host, err), "check that kubectl version works; --kubeconfig and --context choose another cluster")
 	}
 	return c, nil
 }
@@ -61,9 +63,9 @@ const serviceAccountToken = "/var/run/secrets/kubernetes.io/serviceaccount/token
 func (c *cluster) explain(err error) error {
 	switch {
 	case apierrors.IsForbidden(err):
-		return fmt.Errorf("%w\nhint: firedrill manifest service-account prints the rights that drills need in the namespace %s", err, c.namespace)
+		return hint.Add(err, "firedrill manifest service-account prints the rights that drills need in the namespace %s", c.namespace)
 	case apierrors.IsNotFound(err):
-		return fmt.Errorf("%w\nhint: is the namespace %s right? --namespace chooses another", err, c.namespace)
+		return hint.Add(err, "is the namespace %s right? --namespace chooses another", c.namespace)
 	}
 	return err
 }

@@ -1,7 +1,6 @@
 package pods
 
 import (
-	"fmt"
 	"io"
 	"net"
 	"sync/atomic"
@@ -10,6 +9,7 @@ import (
 	"github.com/hashicorp/yamux"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // forward carries connections to a port of ours to a host's etcd, by one command in its pod. kubectl port-forward leads
@@ -25,7 +25,7 @@ type forward struct {
 func (c *cluster) forward(pod, ours, theirs string, lost func()) (*forward, error) {
 	listener, err := net.Listen("tcp", ours)
 	if err != nil {
-		return nil, fmt.Errorf("%w\nhint: something took this port, which is the host's: stop it (ss -ltnp)", err)
+		return nil, hint.Add(err, "another program listens on this host's port: find it with ss -ltnp, and stop it")
 	}
 	mux, err := yamux.Client(c.open(pod, "forward", theirs), muxConfig())
 	if err != nil {

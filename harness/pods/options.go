@@ -7,6 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Options are the settings of a runtime. The zero value needs an Image alone.
@@ -46,7 +48,7 @@ type shape struct {
 func (o Options) shape() (shape, error) {
 	s := shape{Options: o, requests: corev1.ResourceList{}}
 	if o.Image == "" {
-		return s, errors.New("hosts on Kubernetes need a container image of this build of firedrill\nhint: released versions know theirs; push the one that make release makes, and name it by --image")
+		return s, hint.Add(errors.New("hosts on Kubernetes need a container image of this build of firedrill"), "push the image that make release builds, and name it with --image; released versions need no --image")
 	}
 	if s.StorageSize == "" {
 		s.StorageSize = DefaultStorageSize
@@ -75,7 +77,7 @@ func (o Options) shape() (shape, error) {
 func quantity(what, text string) (resource.Quantity, error) {
 	q, err := resource.ParseQuantity(text)
 	if err != nil || q.Sign() <= 0 {
-		return q, fmt.Errorf("the %s must be a positive quantity of Kubernetes, got %q\nhint: 500m, 2 and 10Gi are quantities", what, text)
+		return q, hint.Add(fmt.Errorf("the %s must be a positive quantity of Kubernetes, got %q", what, text), "500m, 2 and 10Gi are quantities")
 	}
 	return q, nil
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
 )
 
@@ -150,7 +151,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 		all = append(all, k.cluster.remove(ctx, k.drill))
 	}
 	if err := errors.Join(all...); err != nil {
-		return fmt.Errorf("close the rack of drill %s: %w\nhint: Kubernetes removes what is left as soon as it can: kubectl get pods -n %s -l %s=%[1]s", k.drill, err, k.cluster.namespace, drillLabel)
+		return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "Kubernetes removes what is left as soon as it can: kubectl get pods -n %s -l %s=%s", k.cluster.namespace, drillLabel, k.drill)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Loopback blocks are 127.x.y.0/24 with x within these, away from 127.0.0.1
@@ -48,12 +49,12 @@ func claimBlock(draw func() (prefix string)) (*block, error) {
 			break
 		}
 	}
-	hint := "is the loopback interface up? (ip addr show lo)"
+	advice := "is the loopback interface up? (ip addr show lo)"
 	if errors.Is(last, syscall.EADDRINUSE) {
-		hint = fmt.Sprintf("something listens on every address at port %d or %d (ss -ltnp): stop it, or use --runtime container",
+		advice = fmt.Sprintf("something listens on every address at port %d or %d (ss -ltnp): stop it, or use --runtime container",
 			harness.ClientPort, harness.PeerPort)
 	}
-	return nil, fmt.Errorf("claim a block of loopback addresses: %w\nhint: %s", last, hint)
+	return nil, hint.Add(fmt.Errorf("claim a block of loopback addresses: %w", last), "%s", advice)
 }
 
 // anyPrefix draws one of all blocks.

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Supports returns why hosts cannot have these parts on this machine, nil if they can.
@@ -24,11 +25,11 @@ func Supports(parts harness.Faultable) error {
 		return nil
 	}
 	if (fence{pids: true}).try("/proc") != nil { // that takes CAP_SYS_ADMIN, as a mount does
-		return errors.New("disks that can fail need the right to mount a file system\nhint: run it with sudo, or use --runtime container")
+		return hint.Add(errors.New("disks that can fail need the right to mount a file system"), "run it with sudo, or use --runtime container")
 	}
 	device, err := disk.OpenDevice()
 	if err != nil {
-		return fmt.Errorf("disks that can fail need FUSE: %w\nhint: modprobe fuse", err)
+		return hint.Add(fmt.Errorf("disks that can fail need FUSE: %w", err), "modprobe fuse")
 	}
 	return device.Close()
 }

@@ -8,6 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // fence is how a host is kept apart from the operator's machine, as far as the
@@ -64,7 +66,7 @@ func bestFence(dir string) (fence, error) {
 		}
 		tried = append(tried, fmt.Errorf("%s: %w", f, err))
 	}
-	return fence{}, fmt.Errorf("chroot into %s: this system forbids it to us\n%w\nhint: %s", dir, errors.Join(tried...), fenceHint(os.Geteuid()))
+	return fence{}, hint.Add(fmt.Errorf("chroot into %s: this system forbids it to us\n%w", dir, errors.Join(tried...)), "%s", fenceHint(os.Geteuid()))
 }
 
 // try starts a program that does not exist. That it was not found differs from

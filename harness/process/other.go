@@ -8,10 +8,10 @@ import (
 	goruntime "runtime"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errSystem = errors.New("the process runtime needs Linux, and this is " + goruntime.GOOS +
-	"\nhint: use a Linux machine, a virtual one included")
+var errSystem = hint.Add(errors.New("the process runtime needs Linux, and this is "+goruntime.GOOS), "use a Linux machine or virtual machine")
 
 // Options are the settings of a runtime.
 type Options struct {

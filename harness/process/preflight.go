@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // enoughBytes is the least that a drill of three members needs: a copy of our
@@ -28,11 +30,11 @@ func checkFileSystem(base string) error {
 
 func judgeFileSystem(base string, st unix.Statfs_t) error {
 	if st.Flags&unix.ST_NOEXEC != 0 {
-		return fmt.Errorf("use %s: its file system is mounted noexec, and hosts run programs from it\nhint: set TMPDIR to a directory elsewhere", base)
+		return hint.Add(fmt.Errorf("use %s: its file system is mounted noexec, and hosts run programs from it", base), "set TMPDIR to a directory elsewhere")
 	}
 	if free := st.Bavail * uint64(st.Bsize); free < enoughBytes {
-		return fmt.Errorf("use %s: only %d MiB are free there, a drill needs %d\nhint: free some, or set TMPDIR to a directory elsewhere",
-			base, free>>20, enoughBytes>>20)
+		return hint.Add(fmt.Errorf("use %s: only %d MiB are free there, a drill needs %d", base, free>>20, enoughBytes>>20),
+			"free some, or set TMPDIR to a directory elsewhere")
 	}
 	return nil
 }
@@ -41,7 +43,7 @@ func judgeFileSystem(base string, st unix.Statfs_t) error {
 func checkKernel() error {
 	fd, err := unix.PidfdOpen(os.Getpid(), 0)
 	if err != nil {
-		return fmt.Errorf("open a handle to a process: %w\nhint: the process runtime needs Linux 5.3 or later; use --runtime container", err)
+		return hint.Add(fmt.Errorf("open a handle to a process: %w", err), "the process runtime needs Linux 5.3 or later; use --runtime container")
 	}
 	return unix.Close(fd)
 }
@@ -53,13 +55,13 @@ func checkPrograms(dir string) error {
 		path := filepath.Join(dir, tool)
 		info, err := os.Stat(path)
 		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("take etcd from %s: there is no %s\nhint: --etcd-bin names a directory that holds etcd, etcdctl and etcdutl, as in a release of etcd 3.5 or later", dir, path)
+			return hint.Add(fmt.Errorf("take etcd from %s: there is no %s", dir, path), "--etcd-bin names a directory that holds etcd, etcdctl and etcdutl, as in a release of etcd 3.5 or later")
 		}
 		if err != nil {
 			return fmt.Errorf("take etcd from %s: %w", dir, err)
 		}
 		if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
-			return fmt.Errorf("take etcd from %s: %s is not an executable file\nhint: chmod +x %s", dir, path, path)
+			return hint.Add(fmt.Errorf("take etcd from %s: %s is not an executable file", dir, path), "chmod +x %s", path)
 		}
 		if err := checkStatic(path); err != nil {
 			return fmt.Errorf("take etcd from %s: %w", dir, err)
@@ -76,7 +78,7 @@ func checkStatic(path string) error {
 	defer program.Close()
 	for _, p := range program.Progs {
 		if p.Type == elf.PT_INTERP {
-			return fmt.Errorf("%s is dynamically linked, and a host has no libraries\nhint: use a release binary, or build it with CGO_ENABLED=0", path)
+			return hint.Add(fmt.Errorf("%s is dynamically linked, and a host has no libraries", path), "use a release binary, or build it with CGO_ENABLED=0")
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
@@ -49,7 +50,7 @@ var _ harness.Runtime = (*Runtime)(nil)
 // It starts nothing that stays.
 func New(opt Options) (*Runtime, error) {
 	if len(os.Args) > 3 && os.Args[1] == "agent" { // or each host would start hosts of its own, without end
-		return nil, errors.New("this program does not call process.Main first\nhint: begin main with: if process.Main(os.Args) { return }")
+		return nil, hint.Add(errors.New("this program does not call process.Main first"), "begin main with: if process.Main(os.Args) { return }")
 	}
 	r := &Runtime{opt: opt}
 	if err := embedded.Static(); err != nil {

@@ -14,6 +14,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // checkSenders returns an error if this kernel does not say who has a socket.
@@ -24,7 +26,7 @@ func checkSenders() error {
 	}
 	defer l.Close()
 	if socketOf(l.Addr().String(), "0.0.0.0:0") == "" {
-		return fmt.Errorf("a network that can fail needs sock_diag, and the kernel does not find the socket at %s\nhint: modprobe tcp_diag, or use --runtime container", l.Addr())
+		return hint.Add(fmt.Errorf("a network that can fail needs sock_diag, and the kernel does not find the socket at %s", l.Addr()), "modprobe tcp_diag, or use --runtime container")
 	}
 	return nil
 }

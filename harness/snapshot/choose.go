@@ -19,6 +19,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // candidate is a file or an object that may be a snapshot.
@@ -51,7 +52,7 @@ func choose(ctx context.Context, all []candidate, random bool) (newest *candidat
 	copiesLast(all)
 	for i := range all {
 		if i == mostRead {
-			return nil, nil, fmt.Errorf("the %d newest files are not etcd snapshots\nhint: name the file, or the beginning of its name: 'PATH*'", mostRead)
+			return nil, nil, hint.Add(fmt.Errorf("the %d newest files are not etcd snapshots", mostRead), "name the file, or the beginning of its name: 'PATH*'")
 		}
 		head, err := all[i].head(ctx)
 		if err != nil {
@@ -192,15 +193,16 @@ func packedBy(head []byte) packing {
 }
 
 // None is returned by Locate for a place that holds no snapshot. A backup job that died leaves that.
-type None struct{ what, hint string }
+type None struct{ hinted error }
 
-func (n *None) Error() string { return n.what + "\nhint: " + n.hint }
+func (n *None) Error() string { return n.hinted.Error() }
+func (n *None) Unwrap() error { return n.hinted }
 
-func noneIn(what string, passedOver []string, hint string) error {
+func noneIn(what string, passedOver []string, more string) error {
 	if len(passedOver) > 0 {
 		what += "; files that are not snapshots: " + Names(passedOver)
 	}
-	return &None{what: what, hint: "see whether the backup job runs, and where it writes" + hint}
+	return &None{hint.Add(errors.New(what), "see whether the backup job runs, and where it writes%s", more)}
 }
 
 // Names lists some of the names.

@@ -18,6 +18,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -145,7 +146,7 @@ func (in *intake) Write(p []byte) (int, error) {
 	n, err := in.file.Write(p)
 	in.size += int64(n)
 	if err != nil {
-		err = fmt.Errorf("keep a copy of the snapshot: %w\nhint: TMPDIR names another place", err)
+		err = hint.Add(fmt.Errorf("keep a copy of the snapshot: %w", err), "set TMPDIR to another directory")
 	}
 	return n, err
 }
@@ -166,7 +167,7 @@ func (in *intake) verify() error {
 		return err
 	}
 	if string(in.hash.Sum(nil)) != string(in.last) {
-		return dataset.Damage("it is damaged: the checksum at its end is not that of its content\nhint: take an older backup, and see to what this one was stored on or sent through")
+		return hint.Add(dataset.Damage("it is damaged: the checksum at its end is not that of its content"), "take an older backup, and check the disk or the network that this one passed through")
 	}
 	return nil
 }
@@ -193,7 +194,7 @@ func (in *intake) unpack(ctx context.Context, o Options) (*intake, error) {
 		return in, err
 	}
 	if err = pour(ctx, inside, decoder{packed}); errors.Is(err, errCorrupt) {
-		err = dataset.Damage(fmt.Sprintf("it is damaged: as a %s file it cannot be unpacked to its end\nhint: was it copied while it was still being written? take an older backup", in.packing))
+		err = hint.Add(dataset.Damage(fmt.Sprintf("it is damaged: as a %s file it cannot be unpacked to its end", in.packing)), "was it copied while it was still being written? take an older backup")
 	}
 	return inside, errors.Join(err, in.file.Close())
 }
@@ -223,7 +224,7 @@ func (in *intake) open() (io.ReadCloser, int64, error) {
 		}
 		r, err := gzip.NewReader(whole)
 		if err != nil {
-			return nil, 0, dataset.Damage("it is damaged: it begins as a gzip file, but is not a valid one\nhint: take an older backup")
+			return nil, 0, hint.Add(dataset.Damage("it is damaged: it begins as a gzip file, but is not a valid one"), "take an older backup")
 		}
 		return r, int64(binary.LittleEndian.Uint32(last[:])), nil
 	case zstandard:
@@ -235,7 +236,7 @@ func (in *intake) open() (io.ReadCloser, int64, error) {
 	}
 	all, err := zip.NewReader(in.file, in.size)
 	if err != nil {
-		return nil, 0, dataset.Damage("it is damaged or truncated: it begins as a zip archive, and has no end of one\nhint: was it copied while it was still being written? take an older backup")
+		return nil, 0, hint.Add(dataset.Damage("it is damaged or truncated: it begins as a zip archive, but its end is missing"), "was it copied while it was still being written? take an older backup")
 	}
 	return snapshotIn(all.File)
 }
@@ -245,7 +246,7 @@ func snapshotIn(all []*zip.File) (io.ReadCloser, int64, error) {
 	for _, f := range all {
 		r, err := f.Open()
 		if err != nil {
-			return nil, 0, dataset.Damage(fmt.Sprintf("it is a zip archive that cannot be unpacked: %v\nhint: unpack it first, and rehearse the snapshot in it", err))
+			return nil, 0, hint.Add(dataset.Damage(fmt.Sprintf("it is a zip archive that cannot be unpacked: %v", err)), "unpack it first, and rehearse the snapshot in it")
 		}
 		if len(all) > 1 {
 			head, _ := io.ReadAll(io.LimitReader(r, dataset.SniffBytes)) // an error comes again when it is unpacked
@@ -258,5 +259,5 @@ func snapshotIn(all []*zip.File) (io.ReadCloser, int64, error) {
 		}
 		return r, int64(f.UncompressedSize64), nil
 	}
-	return nil, 0, dataset.Damage(fmt.Sprintf("it is a zip archive of %d files, and none of them is an etcd snapshot\nhint: see what the backup job puts into it", len(all)))
+	return nil, 0, hint.Add(dataset.Damage(fmt.Sprintf("it is a zip archive of %d files, and none of them is an etcd snapshot", len(all))), "see what the backup job puts into it")
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -60,7 +61,7 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 		return fileBelow(ctx, filepath.Clean(dir), begins[len(dir):], q)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("find the snapshot: %w\nhint: name a file that `etcdctl snapshot save` wrote, or a directory of them", err)
+		return nil, hint.Add(fmt.Errorf("find the snapshot: %w", err), "name a file that `etcdctl snapshot save` wrote, or a directory of them")
 	}
 	if info.IsDir() {
 		return fileBelow(ctx, location, "", q)
@@ -90,7 +91,7 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 			return err
 		}
 		if len(all) == mostFiles {
-			return fmt.Errorf("there are more than %d files\nhint: name the directory that holds the backups", mostFiles)
+			return hint.Add(fmt.Errorf("there are more than %d files", mostFiles), "name the directory that holds the backups")
 		}
 		all = append(all, candidate{name: below, modified: info.ModTime(), bytes: info.Size(), head: func(context.Context) ([]byte, error) { return headOf(path) }})
 		return nil
@@ -138,11 +139,11 @@ func openFile(path, object string) (*Source, error) {
 		err = fmt.Errorf("%s is not a regular file", path) // opening one may wait for ever
 	}
 	if err != nil {
-		return nil, fmt.Errorf("find the snapshot: %w\nhint: name a file that `etcdctl snapshot save` wrote, or a directory of them", err)
+		return nil, hint.Add(fmt.Errorf("find the snapshot: %w", err), "name a file that `etcdctl snapshot save` wrote, or a directory of them")
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("open the snapshot to read: %w\nhint: it needs to be readable for this user, and nothing else", err)
+		return nil, hint.Add(fmt.Errorf("open the snapshot to read: %w", err), "this user needs only the right to read it")
 	}
 	if info, err = f.Stat(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the snapshot to read: %w", err), f.Close())
@@ -185,7 +186,7 @@ func unchanged(f *os.File, was fs.FileInfo) error {
 		return fmt.Errorf("read the snapshot: %w", err)
 	}
 	if !is.ModTime().Equal(was.ModTime()) || is.Size() != was.Size() {
-		return fmt.Errorf("read the snapshot: %w\nhint: try again when the backup is complete", ErrChanged)
+		return hint.Add(fmt.Errorf("read the snapshot: %w", ErrChanged), "try again when the backup is complete")
 	}
 	return nil
 }
@@ -205,7 +206,7 @@ func pour(ctx context.Context, w io.Writer, from io.Reader) error {
 			return nil
 		}
 		if end != nil {
-			return fmt.Errorf("read the snapshot: %w\nhint: nothing is known about what is in it: see to its disk or file server", end)
+			return hint.Add(fmt.Errorf("read the snapshot: %w", end), "its content is unknown: check its disk or file server")
 		}
 	}
 }

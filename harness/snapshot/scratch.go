@@ -6,6 +6,8 @@ import (
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // scratchFile is a file for a copy of the snapshot, on the disk that the process runtime's
@@ -13,7 +15,7 @@ import (
 func scratchFile() (*os.File, error) {
 	f, err := nameless(os.TempDir())
 	if err != nil {
-		return nil, fmt.Errorf("make a file for a copy of the snapshot: %w\nhint: TMPDIR names another place", err)
+		return nil, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
 	}
 	return f, nil
 }
@@ -37,7 +39,7 @@ func HasRoom(f *os.File, need int64) error {
 		return fmt.Errorf("look for room for the snapshot: %w", err)
 	}
 	if free := int64(fs.Bavail * uint64(fs.Bsize)); free < need {
-		return fmt.Errorf("look for room for the snapshot: about %d MiB are needed, and the disk has %d MiB left\nhint: fewer --members, or TMPDIR on another disk", need>>20, free>>20)
+		return hint.Add(fmt.Errorf("look for room for the snapshot: about %d MiB are needed, and the disk has %d MiB left", need>>20, free>>20), "fewer --members, or TMPDIR on another disk")
 	}
 	return nil
 }

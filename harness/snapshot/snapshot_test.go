@@ -138,7 +138,7 @@ func layouts(t *testing.T) []layout {
 		{"an error of a server in its place", []file{{"etcd-17.db", older}, {"etcd-18.db", []byte(`{"error":"denied"}`)}, {"done.json", []byte(`{"at":1}`)}}, "etcd-18.db", "it is text"},
 		{"an error of a server, by weekdays", []file{{"etcd-monday", older}, {"etcd-tuesday", []byte(`{"error":"denied"}`)}}, "etcd-tuesday", "it is text"},
 		{"the same in folders", []file{{"monday/etcd.db", older}, {"tuesday/etcd.db", []byte(`{"error":"denied"}`)}}, "tuesday/etcd.db", "it is text"},
-		{"zeros", []file{{"a.db", older}, {"b.db", make([]byte, 8192)}}, "b.db", "zeros alone"},
+		{"zeros", []file{{"a.db", older}, {"b.db", make([]byte, 8192)}}, "b.db", "nothing but zeros"},
 		{"Kubespray's data directory without its snapshot", []file{{"etcd-2026-12-17_02:00:01/snapshot.db", older}, {"etcd-2026-12-18_02:00:01/member/snap/db", newer[:len(newer)-32]}}, "etcd-2026-12-18_02:00:01/member/snap/db", "checksum"},
 		{"a truncated zstd", []file{{"1.snap.zst", zstdOf(t, older)}, {"2.snap.zst", zstdOf(t, newer)[:100]}}, "2.snap.zst", "cannot be unpacked"},
 		{"a zip without a snapshot", []file{{"1_etcd.zip", zipOf(t, older)}, {"2_etcd.zip", zipOf(t, nil, "2_etcd.rkestate")}}, "2_etcd.zip", "none of them is an etcd snapshot"},

@@ -19,6 +19,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // bucket keeps objects under a prefix in a bucket of an S3 server.
@@ -47,7 +49,7 @@ func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 	name, prefix, _ := strings.Cut(where, "/")
 	prefix = strings.Trim(prefix, "/")
 	if name == "" || strings.ContainsAny(where, "@?#") || strings.Contains(name, ":") || prefix != "" && checkName(prefix) != nil {
-		return nil, errors.New(noLocation)
+		return nil, errNoLocation
 	}
 	b := &bucket{name: name, onePut: onePut, part: partSize}
 	if prefix != "" {
@@ -69,9 +71,9 @@ func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 	return b, nil
 }
 
-// noLocation is the error of an invalid S3 location, which is not repeated, because a
+// errNoLocation is the error of an invalid S3 location, which is not repeated, because a
 // password may stand before an @.
-const noLocation = "open store: an S3 location is s3://BUCKET or s3://BUCKET/PREFIX\nhint: credentials are taken from the environment or the AWS files, the server's address from the S3 endpoint"
+var errNoLocation = hint.Add(errors.New("open store: an S3 location is s3://BUCKET or s3://BUCKET/PREFIX"), "credentials are taken from the environment or the AWS files, the server's address from the S3 endpoint")
 
 // connect finds the server's address and the credentials, and sends no request.
 func (b *bucket) connect(ctx context.Context, o Options) error {
@@ -110,7 +112,7 @@ func endpoint(given string) (host string, secure bool, err error) {
 	}
 	u, err := url.Parse(given)
 	if err != nil || u.Host == "" || u.User != nil || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" || u.Scheme != "http" && u.Scheme != "https" {
-		return "", false, errors.New("the S3 endpoint is not a URL of a host alone\nhint: give http://HOST:PORT or https://HOST:PORT, without credentials or path")
+		return "", false, hint.Add(errors.New("the S3 endpoint is not a URL of a host alone"), "give http://HOST:PORT or https://HOST:PORT, without credentials or path")
 	}
 	return u.Host, u.Scheme == "https", nil
 }
@@ -232,7 +234,7 @@ func (b *bucket) get(ctx context.Context, a attempt, key string, take bool, w io
 	case recorded == "" && !take:
 		return Object{}, a.unchecked()
 	case recorded != "" && !isSum(recorded):
-		return Object{}, a.damaged("the SHA-256 that was stored with it is invalid%s", hintDamaged)
+		return Object{}, hint.Add(a.damaged("the SHA-256 that was stored with it is invalid"), hintDamaged)
 	}
 	if n, err := strconv.ParseInt(info.UserMetadata[metaBytes], 10, 64); err == nil && recorded != "" {
 		bytes = n

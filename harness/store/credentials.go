@@ -14,6 +14,8 @@ import (
 	"sync"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Credentials are for an S3 server. They never print or encode their secret.
@@ -27,7 +29,7 @@ func (Credentials) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redact
 // MarshalText encodes that these are credentials, in JSON too.
 func (Credentials) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
-const hintCredentials = "\nhint: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile in ~/.aws/credentials"
+const hintCredentials = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile in ~/.aws/credentials"
 
 // known provides credentials and remembers all that it ever returned, because minio-go
 // may read them again later.
@@ -73,9 +75,9 @@ func (c Credentials) find(ctx context.Context, client *http.Client) (*known, err
 	case id != "" && secret != "":
 		return &known{Provider: &credentials.EnvAWS{}}, nil
 	case id != "":
-		return nil, errors.New("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not" + hintCredentials)
+		return nil, hint.Add(errors.New("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"), hintCredentials)
 	case secret != "":
-		return nil, errors.New("AWS_SECRET_ACCESS_KEY is set, but AWS_ACCESS_KEY_ID is not" + hintCredentials)
+		return nil, hint.Add(errors.New("AWS_SECRET_ACCESS_KEY is set, but AWS_ACCESS_KEY_ID is not"), hintCredentials)
 	}
 	if ofTheTask() {
 		role := &credentials.IAM{}
@@ -84,7 +86,7 @@ func (c Credentials) find(ctx context.Context, client *http.Client) (*known, err
 		}
 		task := &known{Provider: role}
 		if _, err := task.RetrieveWithCredContext(&credentials.CredContext{Client: client, Context: ctx}); err != nil {
-			return nil, errors.New("the environment names a web identity or a task's credentials, and they could not be had\nhint: see whether the role allows it, and whether its endpoint can be reached from here")
+			return nil, hint.Add(errors.New("the environment names a web identity or a task's credentials, and they could not be had"), "check that the role allows it, and that its endpoint is reachable")
 		}
 		return task, nil
 	}
@@ -98,7 +100,7 @@ func (c Credentials) find(ctx context.Context, client *http.Client) (*known, err
 		return nil, end
 	}
 	if err != nil || value.AccessKeyID == "" || value.SecretAccessKey == "" {
-		return nil, fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files%s", profile, hintCredentials)
+		return nil, hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", profile), hintCredentials)
 	}
 	return files, nil
 }

@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // directory keeps objects as files of mode 0600, each with its checksum beside
@@ -32,7 +34,7 @@ func openDirectory(where string) (Store, error) {
 	}
 	root, err := os.OpenRoot(where)
 	if err != nil {
-		return nil, fmt.Errorf("open store %s: %w\nhint: give a directory that can be read and written", where, err)
+		return nil, hint.Add(fmt.Errorf("open store %s: %w", where, err), "give a directory that can be read and written")
 	}
 	return &directory{root: root, path: filepath.Clean(where)}, nil
 }
@@ -40,9 +42,9 @@ func openDirectory(where string) (Store, error) {
 const gone = "list the store to see which backups it has"
 
 // notThere makes a missing file ErrNotFound.
-func notThere(err error, hint string) error {
+func notThere(err error, advice string) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%w (%w)\nhint: %s", err, ErrNotFound, hint)
+		return hint.Add(fmt.Errorf("%w (%w)", err, ErrNotFound), "%s", advice)
 	}
 	return err
 }
@@ -58,7 +60,7 @@ func (d *directory) Put(ctx context.Context, name string, size int64, content io
 		return Object{}, err
 	}
 	if size <= 0 {
-		return Object{}, a.damaged("it is empty: there is nothing to keep\nhint: have the backup taken again")
+		return Object{}, hint.Add(a.damaged("it is empty: there is nothing to keep"), "take the backup again")
 	}
 	parent := path.Dir(name)
 	if err := d.root.MkdirAll(parent, 0o700); err != nil {
@@ -178,7 +180,7 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 	case err != nil:
 		return Object{}, a.failed(err)
 	case recorded == "":
-		return Object{}, a.damaged("%s%s does not hold a SHA-256%s", name, sumSuffix, hintDamaged)
+		return Object{}, hint.Add(a.damaged("%s%s does not hold a SHA-256", name, sumSuffix), hintDamaged)
 	}
 	f, err := d.root.Open(name)
 	if err != nil {

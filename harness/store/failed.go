@@ -11,6 +11,8 @@ import (
 	"net/url"
 
 	"github.com/minio/minio-go/v7"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // failure is an error with a text of ours, because that of the library or the server may
@@ -29,7 +31,7 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	if done := (*failure)(nil); errors.As(err, &done) {
 		return err
 	}
-	text, hint, kinds := err.Error(), "", []error(nil)
+	text, advice, kinds := err.Error(), "", []error(nil)
 	var (
 		told      minio.ErrorResponse
 		network   net.Error
@@ -40,33 +42,30 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	)
 	switch end := ctx.Err(); {
 	case errors.Is(end, context.DeadlineExceeded):
-		kinds, hint = []error{ErrUnavailable, end}, "the server did not answer in the time there was: see whether it can be reached, and is busy"
+		kinds, advice = []error{ErrUnavailable, end}, "the server did not answer in time: check that it is reachable and not overloaded"
 	case end != nil:
 		kinds = []error{end}
 	case errors.As(err, &told):
 		text = told.Code + ": " + told.Error()
-		kinds, hint = meaning(told)
+		kinds, advice = meaning(told)
 	case errors.As(err, &authority), errors.As(err, &host):
-		hint = "have SSL_CERT_FILE name the certificate of the authority that the server's is signed by"
+		advice = "set SSL_CERT_FILE to the certificate of the CA that signed the server's"
 	case errors.As(err, &handshake), errors.As(err, &address) && address.Err.Error() == "http: server gave HTTP response to HTTPS client":
-		hint = "the server does not speak TLS: give the S3 endpoint as http://HOST:PORT"
+		advice = "the server does not speak TLS: give the S3 endpoint as http://HOST:PORT"
 	case errors.As(err, &network), address != nil, errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
-		kinds, hint = []error{ErrUnavailable}, "see whether the server runs and can be reached, then try again"
+		kinds, advice = []error{ErrUnavailable}, "check that the server runs and is reachable, then try again"
 	}
 	for _, kind := range kinds {
 		text += " (" + kind.Error() + ")"
 	}
-	if hint != "" {
-		hint = "\nhint: " + hint
-	}
-	return &failure{a.doing + " " + a.on + ": " + scrub(text, b.known.parts()) + hint, kinds}
+	return hint.Default(&failure{a.doing + " " + a.on + ": " + scrub(text, b.known.parts()), kinds}, advice)
 }
 
 // meaning returns the kind of error of an answer, and a hint.
-func meaning(told minio.ErrorResponse) (kinds []error, hint string) {
+func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
 	switch told.Code {
 	case minio.NoSuchBucket:
-		return []error{ErrNotFound}, "create the bucket, or give the name of one that there is; and see whether this is an S3 endpoint"
+		return []error{ErrNotFound}, "create the bucket or name an existing one, and check that this is an S3 endpoint"
 	case minio.NoSuchKey:
 		return []error{ErrNotFound}, "list the store to see which backups it has"
 	case "BadDigest", "XAmzContentSHA256Mismatch", "InvalidDigest", "IncompleteBody":
@@ -74,7 +73,7 @@ func meaning(told minio.ErrorResponse) (kinds []error, hint string) {
 	case "SignatureDoesNotMatch", "InvalidAccessKeyId", "InvalidTokenId", "ExpiredToken", "XAdminUserNotFound": // the last is versitygw's
 		return nil, "the server does not know these credentials: see AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE"
 	case "AccessDenied":
-		return nil, "the server knows these credentials, or none, but does not let them do this: they must list and get below the prefix; put there too where backups are taken, and delete where old ones are to go"
+		return nil, "the server does not allow this: the credentials need list and get below the prefix, put to take backups, and delete to remove old ones"
 	case "RequestTimeTooSkewed":
 		return nil, "set the clock of this machine"
 	case "AuthorizationHeaderMalformed", "InvalidRegion", "PermanentRedirect":
@@ -82,7 +81,7 @@ func meaning(told minio.ErrorResponse) (kinds []error, hint string) {
 	}
 	switch {
 	case told.StatusCode >= http.StatusInternalServerError, told.StatusCode == http.StatusTooManyRequests, told.StatusCode == http.StatusRequestTimeout:
-		return []error{ErrUnavailable}, "the server is there but does not serve: try again when it does"
+		return []error{ErrUnavailable}, "the server is unavailable: try again later"
 	}
-	return nil, "see whether this is an S3 endpoint, and what its own log says"
+	return nil, "check that this is an S3 endpoint, and read the server's log"
 }

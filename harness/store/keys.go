@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"errors"
 	"io"
 	"strconv"
 	"strings"
@@ -22,7 +21,7 @@ func OpenBucket(ctx context.Context, location string, o Options) (b *Bucket, key
 	where, ok := strings.CutPrefix(location, "s3://")
 	name, key, _ := strings.Cut(where, "/")
 	if !ok || name == "" || strings.Contains(name, ":") || strings.ContainsAny(where, "@?#") || !printable(where) {
-		return nil, "", errors.New(noLocation)
+		return nil, "", errNoLocation
 	}
 	b = &Bucket{bucket{name: name}}
 	if err := b.bucket.connect(ctx, o); err != nil {

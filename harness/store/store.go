@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Store is a place where objects are kept under names.
@@ -109,23 +111,23 @@ func Open(ctx context.Context, location string, o Options) (Store, error) {
 	scheme, rest, ok := strings.Cut(location, "://")
 	switch {
 	case location == "":
-		return nil, errors.New("open store: no location given\nhint: give a directory, or s3://BUCKET/PREFIX")
+		return nil, hint.Add(errors.New("open store: no location given"), "give a directory, or s3://BUCKET/PREFIX")
 	case !ok, scheme == "file":
 		if o.Endpoint != "" {
-			return nil, errors.New("open store: a directory has no S3 endpoint\nhint: give s3://BUCKET/PREFIX, or leave the endpoint out")
+			return nil, hint.Add(errors.New("open store: a directory has no S3 endpoint"), "give s3://BUCKET/PREFIX, or leave the endpoint out")
 		}
 		if ok {
 			location = rest
 		}
 		if !filepath.IsAbs(location) && ok {
-			return nil, errors.New("open store: a file URL needs three slashes\nhint: give file:///PATH, or the directory's path alone")
+			return nil, hint.Add(errors.New("open store: a file URL needs three slashes"), "give file:///PATH, or the directory's path alone")
 		}
 		return openDirectory(location)
 	case scheme == "s3":
 		return openBucket(ctx, rest, o)
 	}
 	// The location is not repeated, because it may hold a password.
-	return nil, errors.New("open store: the location is neither a directory nor an s3:// URL\nhint: give a directory, or s3://BUCKET/PREFIX and, where it is not Amazon's, an S3 endpoint")
+	return nil, hint.Add(errors.New("open store: the location is neither a directory nor an s3:// URL"), "give a directory, or s3://BUCKET/PREFIX and, where it is not Amazon's, an S3 endpoint")
 }
 
 const (
@@ -174,34 +176,34 @@ func (a attempt) damaged(format string, args ...any) error {
 	return fmt.Errorf("%s %s: %w: %s", a.doing, a.on, ErrDamaged, fmt.Sprintf(format, args...))
 }
 
-const hintDamaged = "\nhint: take an older backup, or have this one taken again; the object itself was left as it is"
+const hintDamaged = "use an older backup, or take a new one; the object was not changed"
 
 // whole compares what came with what was put.
 func (a attempt) whole(o Object, bytes int64, sum string) error {
 	switch {
 	case o.Bytes == 0:
-		return a.damaged("it is empty%s", hintDamaged)
+		return hint.Add(a.damaged("it is empty"), hintDamaged)
 	case bytes >= 0 && o.Bytes != bytes:
-		return a.damaged("it has %d of %d bytes%s", o.Bytes, bytes, hintDamaged)
+		return hint.Add(a.damaged("it has %d of %d bytes", o.Bytes, bytes), hintDamaged)
 	case sum != "" && o.SHA256 != sum:
-		return a.damaged("its SHA-256 is %s, and was %s when it was put%s", o.SHA256, sum, hintDamaged)
+		return hint.Add(a.damaged("its SHA-256 is %s, and was %s when it was put", o.SHA256, sum), hintDamaged)
 	}
 	return nil
 }
 
 // foreign is unchecked, of what is not to be removed.
 func (a attempt) foreign() error {
-	return fmt.Errorf("%s %s: %w: no SHA-256 was stored with it, so it is not ours and stays\nhint: remove it with the tool that put it there", a.doing, a.on, ErrUnchecked)
+	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with it, so it is not ours and stays", a.doing, a.on, ErrUnchecked), "remove it with the tool that put it there")
 }
 
 func (a attempt) unchecked() error {
-	return fmt.Errorf("%s %s: %w: no SHA-256 was stored with it, so nothing says whether it is whole\nhint: have it put by firedrill", a.doing, a.on, ErrUnchecked)
+	return hint.Add(fmt.Errorf("%s %s: %w: no SHA-256 was stored with it, so nothing says whether it is whole", a.doing, a.on, ErrUnchecked), "store it with firedrill")
 }
 
 // sumOf reads all of what is to be put.
 func (a attempt) sumOf(ctx context.Context, size int64, content io.ReaderAt) (string, error) {
 	if size <= 0 {
-		return "", a.damaged("it is empty: there is nothing to keep\nhint: have the backup taken again")
+		return "", hint.Add(a.damaged("it is empty: there is nothing to keep"), "take the backup again")
 	}
 	return a.copy(ctx, io.Discard, size, content)
 }

@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // program is one file with all programs. A link to it runs the program that the link is named after.
@@ -53,7 +55,7 @@ func build(ctx context.Context, source string, say func(format string, args ...a
 func builtAt(source string) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", fmt.Errorf("find a directory for Kubernetes' control plane: %w\nhint: set HOME or XDG_CACHE_HOME", err)
+		return "", hint.Add(fmt.Errorf("find a directory for Kubernetes' control plane: %w", err), "set HOME or XDG_CACHE_HOME")
 	}
 	sum := crc32.NewIEEE()
 	for _, name := range []string{"go.mod", "ldflags", "main.go"} {
@@ -73,7 +75,7 @@ func compile(ctx context.Context, source string, args ...string) error {
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-mod=readonly", "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, exec.ErrNotFound) {
-		return fmt.Errorf("build Kubernetes' control plane: %w\nhint: install Go, or name a directory with the programs by --kubernetes-bin", err)
+		return hint.Add(fmt.Errorf("build Kubernetes' control plane: %w", err), "install Go, or name a directory with the programs by --kubernetes-bin")
 	}
 	if err != nil {
 		return fmt.Errorf("build Kubernetes' control plane in %s: %w: %s", source, err, bytes.TrimSpace(out))

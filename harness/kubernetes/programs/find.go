@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // The programs, by the names of their files.
@@ -41,16 +43,16 @@ func Find(ctx context.Context, dir string, say func(format string, args ...any))
 	}
 	source, err := checkout()
 	if err != nil {
-		return "", fmt.Errorf("there is no control plane of Kubernetes: %s\nhint: download %s of one version from https://dl.k8s.io, "+
-			"and name their directory by --kubernetes-bin or %s", strings.Join(append(passed, err.Error()), "; "), strings.Join(names, ", "), Variable)
+		return "", hint.Add(fmt.Errorf("there is no control plane of Kubernetes: %s", strings.Join(append(passed, err.Error()), "; ")),
+			"download %s of one version from https://dl.k8s.io, and name their directory by --kubernetes-bin or %s", strings.Join(names, ", "), Variable)
 	}
 	return build(ctx, source, say)
 }
 
 func given(dir string) (string, error) {
 	if missing := missingFrom(dir); len(missing) > 0 {
-		return "", fmt.Errorf("--kubernetes-bin %s: there is no %s that can be run\nhint: https://dl.k8s.io has %s of every version",
-			dir, strings.Join(missing, ", no "), strings.Join(names, ", "))
+		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: there is no %s that can be run", dir, strings.Join(missing, ", no ")),
+			"https://dl.k8s.io has %s of every version", strings.Join(names, ", "))
 	}
 	return filepath.Abs(dir)
 }
