@@ -85,7 +85,7 @@ func hinted(err error, hint string) error {
 
 // boot creates the cluster. If that takes too long, etcd's own words say why.
 func (d *drill) boot(ctx context.Context) error {
-	err := d.birth.Boot(ctx)
+	err := d.bootstrap.Boot(ctx)
 	if err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
 		return hinted(errors.Join(err, d.lastLines(d.Born...)), etcdHint)
 	}

@@ -99,7 +99,7 @@ func (d *drill) collect(ctx context.Context) error {
 		if err := d.dump(ctx, source, living); err != nil {
 			return err
 		}
-		if err := d.birth.AskAgain(ctx, source); err != nil {
+		if err := d.bootstrap.AskAgain(ctx, source); err != nil {
 			return err
 		}
 	} else {
@@ -199,7 +199,7 @@ func (d *drill) dump(ctx context.Context, source observe.Target, hosts []harness
 	if err := out.Close(); err != nil {
 		return err
 	}
-	d.Evidence.DatasetAfter = d.birth.Kept(found.Dataset)
+	d.Evidence.DatasetAfter = d.bootstrap.Kept(found.Dataset)
 	if err := d.replay(ctx, source, file.newest); err != nil {
 		return err
 	}

@@ -4,7 +4,7 @@ import (
 	"time"
 )
 
-// The drill's own deadlines; how long a recovery may take is decided in who.go. None of them decides a verdict: if one passes, the drill says what it
+// The drill's own deadlines; how long a recovery may take is decided in recoverykind.go. None of them decides a verdict: if one passes, the drill says what it
 // waited for, or the checks see less. They grow with what was preloaded: see record.Book.Slack.
 const (
 	archiveDeadline = 30 * time.Second // the store of backups opened, the bundle of certificates kept

@@ -36,7 +36,7 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.recordBefore(ctx); err != nil {
 		return err
 	}
-	if err := d.birth.LogIn(ctx); err != nil {
+	if err := d.bootstrap.LogIn(ctx); err != nil {
 		return err
 	}
 	d.Mark(harness.SteadyStateSeen)

@@ -9,7 +9,7 @@
 //
 //	run.go                   from the beginning to the verdict
 //	order.go, deadlines.go   the order of a drill, and how long each part may take
-//	who.go                   who recovers, and what that changes
+//	recoverykind.go                   who recovers, and what that changes
 //	disaster.go, install.go  from the steady state to the recovery
 //	collect.go, trials.go    what came back, and what it stands
 //	standstill.go            when waiting for a broken cluster ends

@@ -22,7 +22,7 @@ const failPatience = 20 * time.Second
 // watches until the starts there have failed. That they do not is not an error: a
 // premise misses it.
 func (d *drill) install(ctx context.Context) error {
-	if err := d.birth.Start(ctx); err != nil {
+	if err := d.bootstrap.Start(ctx); err != nil {
 		return err
 	}
 	watch, cancel := context.WithTimeout(ctx, failPatience)

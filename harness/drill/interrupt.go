@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
-// interrupt works an interruption into the steps. A runbook is interrupted while it runs: see byhand.
+// interrupt works an interruption into the steps. A runbook is interrupted while it runs: see manual.
 func (p *plan) interrupt(o Options) error {
 	at := o.Interrupt
 	switch {

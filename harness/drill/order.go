@@ -23,7 +23,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 	strike, recovery := part{"strike", strikeDeadline, d.strike}, part{"recover", 0, d.recover}
 	parts := []part{
 		provision,
-		{"preload", preloadDeadline, d.birth.Preload},
+		{"preload", preloadDeadline, d.bootstrap.Preload},
 		{"boot the cluster", bootDeadline, d.boot},
 		{"reach a steady state", 0, func(ctx context.Context) error { return wait.Within(ctx, d.steadyDeadline(), d.steady) }},
 		{"wait for the strike", 0, d.awaitStrike},
@@ -38,7 +38,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 			{"install the cluster", bootDeadline, d.install},
 			recovery,
 			{"see what was created", bootDeadline, d.awaitCreated},
-			{"preload", preloadDeadline, func(ctx context.Context) error { return d.birth.PreloadServed(ctx, d.announced()) }},
+			{"preload", preloadDeadline, func(ctx context.Context) error { return d.bootstrap.PreloadServed(ctx, d.announced()) }},
 			{"open to clients", 0, d.openToClients},
 		}
 	}

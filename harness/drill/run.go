@@ -11,7 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/birth"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -32,7 +32,7 @@ type drill struct {
 	machine   *hardware.Watch
 	ledger    *ledger.Writer
 	traffic   *workload.Traffic // nil: not begun, or over
-	birth     *birth.Cluster
+	bootstrap *bootstrap.Cluster
 	recoverer recoverer.Recoverer
 	witness   recoverer.Witness
 	trouble   trouble
@@ -55,7 +55,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	ctx, d.abort = context.WithCancelCause(ctx)
 	book := &record.Book{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
 	d.Site = site.New(book, site.Cluster{Given: p.scenario.Given, Born: p.hosts, Args: p.args, Faultable: p.faultable}, p.scenario.Backups)
-	d.birth = &birth.Cluster{Site: d.Site, Plan: birth.Preload{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed, From: o.PreloadFrom}}
+	d.bootstrap = &bootstrap.Cluster{Site: d.Site, Plan: bootstrap.Preload{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed, From: o.PreloadFrom}}
 	d.Listeners = append(d.Listeners, d.watch)
 	kept := false
 	defer func() {
@@ -135,10 +135,10 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		Interruption: d.plan.interruption,
 	}
 	d.recoverer, d.witness = d.plan.who.begin(ctx, d, recoverer.Procedure{Site: d.Site, Steps: d.plan.steps, Within: d.plan.within})
-	if err := d.birth.Find(ctx); err != nil {
+	if err := d.bootstrap.Find(ctx); err != nil {
 		return err
 	}
-	return d.birth.SetQuota(d.writtenUntilStrike())
+	return d.bootstrap.SetQuota(d.writtenUntilStrike())
 }
 
 // close ends everything that there is, and returns why with what went wrong meanwhile. It has a deadline
@@ -149,7 +149,7 @@ func (d *drill) close(kept bool, why error) error {
 	errs := []error{d.recoverer.Close()}
 	d.Backups.Stop()
 	errs = append(errs, d.closeKubernetes(), d.stopTraffic(ctx))
-	errs = append(errs, d.birth.Close())
+	errs = append(errs, d.bootstrap.Close())
 	errs = append(errs, d.TearDown(ctx, kept), d.Backups.Close(ctx, d.opts.StoreCleared && !kept))
 	if d.machine != nil {
 		d.machine.Finish(d.Dir)

@@ -1,5 +1,5 @@
 // Package recoverer brings a broken cluster back, in one of three ways: by the documented
-// procedure (here), by the user's own runbook (package byhand), or by a team on a game day
+// procedure (here), by the user's own runbook (package manual), or by a team on a game day
 // (package team). The rest of a drill is the same for all, so a fourth way is one new package.
 //
 //	recoverer.go  what a drill asks of each

@@ -7,14 +7,14 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
 
 // calls is the host API as the team of a game day gets it.
 type calls struct {
-	byhand.HostAPI
+	manual.HostAPI
 	game *GameDay
 }
 
@@ -52,7 +52,7 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 }
 
 // completes reports whether a shell asks by itself, to complete a word. No other call may claim that
-// nobody typed it: see byhand.HostAPI.
+// nobody typed it: see manual.HostAPI.
 func completes(c bastion.Call) bool { return c.By == bastion.ByCompletion && c.Verb == bastion.List }
 
 // unreserved refuses names that others could take for the facilitator's, or a shell's.

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/dataloss"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -34,7 +34,7 @@ type Plan struct {
 
 // GameDay is a recovery by a team.
 type GameDay struct {
-	byhand.Recovery
+	manual.Recovery
 	*state
 	plan     Plan
 	losses   *dataloss.Detector
@@ -57,7 +57,7 @@ type watching struct {
 
 // New returns the recovery by a team that the steps wait for.
 func New(ctx context.Context, steps recoverer.Procedure, plan Plan) *GameDay {
-	g := &GameDay{Recovery: byhand.Recovery{Procedure: steps}, plan: plan, drill: ctx}
+	g := &GameDay{Recovery: manual.Recovery{Procedure: steps}, plan: plan, drill: ctx}
 	say := func(format string, args ...any) { g.Say(harness.TeamEvent, "", format, args...) }
 	g.state = newState(plan.Surprise, steps.Within, g.Now, say)
 	g.watching.ctx, g.watching.end = context.WithCancel(context.Background())
@@ -99,7 +99,7 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 	g.served = make(chan error, 1)
 	go func() {
 		err := crew.Surely(func() error {
-			return g.server.Serve(calls{byhand.HostAPI{Recovery: &g.Recovery, Socket: g.server.Path()}, g})
+			return g.server.Serve(calls{manual.HostAPI{Recovery: &g.Recovery, Socket: g.server.Path()}, g})
 		})
 		if err != nil {
 			g.Broke("", err) // the team reaches no host any more

@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -93,7 +93,7 @@ func (g *GameDay) breakable() (list []gameday.Kind) {
 // AddChecks adds to a scenario what is judged of a team. The facilitator can impair a host in any scenario. That promise is
 // always the last, because its place on the wall must not give a surprise away.
 func AddChecks(of *harness.Scenario) {
-	byhand.AddChecks(of)
+	manual.AddChecks(of)
 	healed := check.FaultsHealed{}
 	of.Promises = append(slices.DeleteFunc(of.Promises, func(c harness.Check) bool { return c.Name() == healed.Name() }), healed)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
@@ -60,7 +60,7 @@ func TestBlankQuorum(t *testing.T) {
 		"beside one that is ruined": {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{{Fault: "ruin the data directory on m2", Hosts: []string{"m2"}}}},
 	} {
 		book := &record.Book{Evidence: &harness.Evidence{Faults: c.before}}
-		g := &GameDay{Recovery: byhand.Recovery{Procedure: recoverer.Procedure{Site: &site.Site{Book: book, Cluster: site.Cluster{Born: c.hosts}}}}}
+		g := &GameDay{Recovery: manual.Recovery{Procedure: recoverer.Procedure{Site: &site.Site{Book: book, Cluster: site.Cluster{Born: c.hosts}}}}}
 		if got := g.blankQuorum("m1"); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}

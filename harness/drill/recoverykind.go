@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/byhand"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/team"
 )
 
@@ -32,10 +32,10 @@ var (
 		},
 	}
 	runbook = who{
-		command: "firedrill run", desk: true, within: 10 * time.Minute, checks: byhand.AddChecks,
+		command: "firedrill run", desk: true, within: 10 * time.Minute, checks: manual.AddChecks,
 		begin: func(ctx context.Context, d *drill, steps recoverer.Procedure) (recoverer.Recoverer, recoverer.Witness) {
 			d.tellScenario()
-			return byhand.NewRunbook(ctx, steps), recoverer.Nobody{}
+			return manual.NewRunbook(ctx, steps), recoverer.Nobody{}
 		},
 	}
 	people = who{

@@ -1,4 +1,4 @@
-package birth
+package bootstrap
 
 import (
 	"context"
