@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"sync"
 
@@ -48,6 +47,7 @@ type app struct {
 	signals   *interrupts // nil in tests
 
 	quiet    bool     // no progress, see quietFlag
+	verbose  bool     // everything on a terminal too, see verboseFlag
 	settings []string // flags that were not typed, see defaults
 
 	code int // of a command that returned no error
@@ -149,11 +149,6 @@ func worse(a, b int) int {
 
 func codeOf(v harness.Verdict) int {
 	return [...]int{harness.Held: exitHeld, harness.Violated: exitViolated, harness.Inconclusive: exitInconclusive}[v]
-}
-
-// styleOf is coloured on a terminal, unless NO_COLOR is set (see https://no-color.org).
-func styleOf(w io.Writer) render.Style {
-	return render.Style{Color: isTerminal(w) && os.Getenv("NO_COLOR") == "", Width: terminalWidth(w)}
 }
 
 // hint adds to an error what the user can do about it.

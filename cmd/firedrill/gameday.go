@@ -89,6 +89,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.StringVar(&o.options.Out, "out", "firedrill-runs", "write run directories into `dir`")
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure afterwards")
 	a.outputFlags(c, &o.json, formatJSON, formatYAML)
+	a.verboseFlag(c)
 	o.papers.flags(f)
 	o.own.expectations(f, "")
 	o.say.flags(f)

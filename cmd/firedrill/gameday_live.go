@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -47,12 +48,12 @@ const lastWords = 2 * time.Second
 // The returned function ends that.
 func (l *liveGameDay) detach() func() error {
 	out, beside := l.out, l.err
-	screen, notes := newNonBlockingWriter(out), newNonBlockingWriter(beside)
+	screen, notes := terminal.NewNonBlockingWriter(out), terminal.NewNonBlockingWriter(beside)
 	l.out, l.err = screen, notes
 	back := l.signals.takenBy(l.hears, notes)
 	return func() error {
 		back()
-		err := errors.Join(screen.end(lastWords), notes.end(lastWords))
+		err := errors.Join(screen.End(lastWords), notes.End(lastWords))
 		l.out, l.err = out, beside
 		if err == nil || l.closed.Load() {
 			return nil

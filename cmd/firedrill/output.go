@@ -78,3 +78,8 @@ const sameAs = "boolfunc"
 func (a *app) quietFlag(c *cobra.Command) {
 	c.Flags().BoolVarP(&a.quiet, "quiet", "q", false, "print no progress, only the result and errors")
 }
+
+// verboseFlag adds --verbose to a command that shows a drill.
+func (a *app) verboseFlag(c *cobra.Command) {
+	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "on a terminal, print every event and every finding, as in a file or a pipe")
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -61,19 +62,14 @@ func (f *parallelRunner) one(ctx context.Context, number, of int, j job) render.
 	} else if of > 1 && !f.quiet {
 		f.write(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", number+1, of, j.scenario.Name, j.options.Seed), f.json)
 	}
-	style := f.style
+	to := f.out
 	if f.json {
-		style = styleOf(f.err)
+		to = f.err
 	}
-	if style.Width > 0 {
-		style.Width = max(style.Width-len(prefix), 1)
-	}
-	heading := style.ProgressHeading()
-	j.options.Progress = func(e harness.Event) { // one at a time
+	progress := terminal.NewDisplay(to, f.verbose).Progress(j.scenario.Name, prefix, func(text string) { f.write(text, f.json) })
+	j.options.Progress = func(e harness.Event) {
 		if j.shows == nil || j.shows(e) {
-			lines := strings.TrimSuffix(heading+style.Progress(e), "\n")
-			heading = ""
-			f.write(prefix+strings.ReplaceAll(lines, "\n", "\n"+prefix)+"\n", f.json)
+			progress(e)
 		}
 	}
 	j.options.Flags = j.rerun(f.runtime.Name())
@@ -96,7 +92,7 @@ func (f *parallelRunner) one(ctx context.Context, number, of int, j job) render.
 
 func (f *parallelRunner) show(r reports.Report) {
 	if !f.json {
-		f.write("\n"+f.style.Summary(r), false)
+		f.write("\n"+terminal.NewDisplay(f.out, f.verbose).Result(r), false)
 		return
 	}
 	var line strings.Builder

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
@@ -20,7 +21,7 @@ func (a *app) progressOf(s *policyRun) *progress {
 	if s.json {
 		to = a.err
 	}
-	return &progress{app: a, beside: s.json, live: isTerminal(to)}
+	return &progress{app: a, beside: s.json, live: terminal.Is(to)}
 }
 
 // say shows a line that stays.

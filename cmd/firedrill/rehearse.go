@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
@@ -109,7 +110,7 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	}
 	style := a.style
 	if o.json {
-		style = styleOf(a.err)
+		style = terminal.Style(a.err)
 	}
 	o.options.Progress = func(e harness.Event) {
 		if !a.quiet {

@@ -90,6 +90,7 @@ func (a *app) runCommand() *cobra.Command {
 	f.BoolVar(&o.options.Keep, "keep", false, "keep the cluster running, and say how to enter its hosts; one drill only")
 	a.outputFlags(c, &o.json, formatJSON, formatYAML)
 	a.quietFlag(c)
+	a.verboseFlag(c)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the drills and about how long they take; start and write nothing")
 	o.papers.flags(f)
 	o.own.flags(f)
@@ -103,7 +104,7 @@ func (a *app) runCommand() *cobra.Command {
 // those that rerun adds itself.
 var notTheDrills = map[string]bool{
 	"all": true, "label": true, "repeat": true, "shard": true, "parallel": true,
-	"out": true, "output": true, "json": true, "quiet": true, "dry-run": true, "report": true, "junit": true, "html": true, "markdown": true, "keep": true,
+	"out": true, "output": true, "json": true, "quiet": true, "verbose": true, "dry-run": true, "report": true, "junit": true, "html": true, "markdown": true, "keep": true,
 	"runtime": true, "seed": true, "interrupt": true,
 }
 

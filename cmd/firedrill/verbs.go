@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -29,11 +30,12 @@ func (a *app) checkCommand() *cobra.Command {
 			if asJSON {
 				return render.JSON(a.out, report)
 			}
-			_, err = io.WriteString(a.out, a.style.Summary(report))
+			_, err = io.WriteString(a.out, terminal.NewDisplay(a.out, a.verbose).Result(report))
 			return err
 		},
 	}
 	a.outputFlags(c, &asJSON, formatJSON, formatYAML)
+	a.verboseFlag(c)
 	return c
 }
 

@@ -20,6 +20,7 @@ const Width = 100
 type Style struct {
 	Color bool // ANSI colours
 	Width int  // of the terminal, in columns; 0: there is none
+	Brief bool // Summary fits a screen: it has no tables, and counts the findings that held
 }
 
 func (s Style) width() int { return cmp.Or(s.Width, Width) }

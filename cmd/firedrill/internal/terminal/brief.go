@@ -1,0 +1,50 @@
+package terminal
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// crashLoop is how many crashes for the same reason are called a crash loop.
+const crashLoop = 3
+
+var (
+	crash  = regexp.MustCompile(`^etcd exited with status [1-9]`)
+	digits = regexp.MustCompile(`[0-9]+`)
+	// infoLog matches the informational log lines of etcd's tools, of which one restore prints a dozen.
+	infoLog = regexp.MustCompile(`^\S+\tinfo\t|^\{"level":"info"`)
+)
+
+// briefFilter chooses the events of a drill that a terminal shows without --verbose.
+type briefFilter struct {
+	scenario string
+	crashes  map[string]int // by host and reason
+}
+
+// keep reports whether an event is shown. It rewords the crash that stands for a crash loop.
+func (f briefFilter) keep(e *harness.Event) bool {
+	begins := func(prefix string) bool { return strings.HasPrefix(e.Text, prefix) }
+	switch e.Kind {
+	case harness.DrillEvent: // preloading is shown because it can take minutes
+		return begins(f.scenario+":") || begins("preloading") || begins("the procedure")
+	case harness.HostLine:
+		if !crash.MatchString(e.Text) {
+			return begins("the manifest")
+		}
+		reason := e.Host + " " + digits.ReplaceAllString(e.Text, "") // times and ports differ from crash to crash
+		f.crashes[reason]++
+		e.Text = "crash loop: " + e.Text
+		return f.crashes[reason] == crashLoop
+	case harness.BackupEvent:
+		return strings.Contains(e.Text, " failed: ")
+	case harness.FaultEvent:
+		return !begins("in effect")
+	case harness.TrialEvent:
+		return begins("trial:") || begins("not tried:")
+	case harness.RunbookEvent:
+		return !infoLog.MatchString(e.Text)
+	}
+	return true
+}
