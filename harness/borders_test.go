@@ -80,7 +80,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/files", "ours/harness/drill/internal/record"}, deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/files", "ours/harness/internal/diskfull", "ours/harness/drill/internal/record"}, deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -210,13 +209,8 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 	default:
 		err = fmt.Errorf("nobody here knows how to %q", req.Verb)
 	}
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		code = codeNotExist
-	case err != nil:
-		code = codeFailed
-	}
-	return code, err
+	errno, _ := errors.AsType[syscall.Errno](err)
+	return int(errno), err
 }
 
 // tellNews writes the news until the session ends.

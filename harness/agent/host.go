@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 )
 
 // errReleased is returned by the methods of a Host after Close.
@@ -93,13 +94,13 @@ func (h *Host) PowerOn(ctx context.Context) error {
 	}
 	session, err := h.power.PowerOn(ctx)
 	if err != nil {
-		return h.wrap("power on", err)
+		return h.wrap("power on", diskfull.FromText(err))
 	}
 	l, err := shakeHands(ctx, session)
 	if err != nil {
 		off, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupLimit)
 		defer cancel()
-		return h.wrap("reach the agent", errors.Join(err, h.power.PowerOff(off)))
+		return h.wrap("reach the agent", diskfull.FromText(errors.Join(err, h.power.PowerOff(off))))
 	}
 	lost := make(chan struct{})
 	h.set(func() { h.link, h.down, h.latest, h.lost = l, nil, news{}, lost })
@@ -207,7 +208,7 @@ func (h *Host) end(ctx context.Context, verb string, end func(context.Context) e
 	}
 	forget(l, lost)
 	if err != nil {
-		return h.wrap(verb, err)
+		return h.wrap(verb, diskfull.FromText(err))
 	}
 	h.tell(harness.HostEvent{Kind: kind})
 	return h.crashed()

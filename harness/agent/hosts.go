@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 )
 
 // errRackClosed is returned for hosts that are wanted after Close.
@@ -39,7 +40,7 @@ type slot[P any] struct {
 func (r *Hosts[P]) Provision(ctx context.Context, spec harness.HostSpec, find func(taken int) (P, error), build func(P) (*Host, error)) (harness.Host, error) {
 	host, err := r.provision(ctx, spec.Name, find, build)
 	if err != nil {
-		return nil, fmt.Errorf("provision %s: %w", spec.Name, err)
+		return nil, fmt.Errorf("provision %s: %w", spec.Name, diskfull.FromText(err))
 	}
 	return host, nil
 }

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/yamux"
@@ -50,15 +50,6 @@ func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) 
 	}
 	return l, nil
 }
-
-// remoteError is an error that the agent reported.
-type remoteError struct {
-	text     string
-	notExist bool
-}
-
-func (e remoteError) Error() string        { return e.text }
-func (e remoteError) Is(target error) bool { return e.notExist && target == fs.ErrNotExist }
 
 // errNoReply means that the link broke before the agent replied.
 var errNoReply = errors.New("the session ended before the agent replied")
@@ -109,7 +100,7 @@ func (l *link) ask(ctx context.Context, req request, s harness.Streams) (code in
 	case req.Verb == verbRun, req.Verb == verbExec: // a command has no error, unless the agent or its session ends
 		return code, l.blame(ctx, errNoReply)
 	}
-	return code, remoteError{text: told.Text, notExist: code == codeNotExist}
+	return code, remoteError{text: told.Text, errno: syscall.Errno(code)}
 }
 
 // open opens a stream for a request and sends it.

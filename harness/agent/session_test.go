@@ -305,3 +305,24 @@ type exchange struct {
 type brokenWriter struct{}
 
 func (brokenWriter) Write([]byte) (int, error) { return 0, errors.New("the disk here is full") }
+
+// Errors of the host keep their errno, and those of a runtime get it from their text.
+func TestErrorsKeepTheirErrno(t *testing.T) {
+	w := boot(t, newMachine(t))
+	ctx := within(t, 20*time.Second)
+	if err := w.Upload(ctx, "/firedrill/below", 0o600, strings.NewReader("x")); !errors.Is(err, syscall.ENOTDIR) || errors.Is(err, os.ErrNotExist) {
+		t.Errorf("upload below a file: %v", err)
+	}
+	if err := w.Download(ctx, "/missing", io.Discard); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("download of a missing file: %v", err)
+	}
+	if err := w.Download(ctx, "/tmp", io.Discard); err == nil || errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) {
+		t.Errorf("download of a directory: %v", err)
+	}
+	var rack Hosts[int]
+	_, err := rack.Provision(ctx, harness.HostSpec{Name: "m2"}, func(int) (int, error) { return 0, nil },
+		func(int) (*Host, error) { return nil, errors.New("the engine: no space left on device") })
+	if !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("provisioning on a full engine: %v", err)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"runtime/debug"
 	"strings"
+	"syscall"
 	"time"
 	"unicode"
 
@@ -23,7 +24,7 @@ import (
 // many bytes of JSON. The rest is a relay's: files and their trees are its input or its
 // output. Only news and etcd's log, which have no end, follow the request as they are.
 const (
-	greeting    = "firedrill agent, protocol 2"
+	greeting    = "firedrill agent, protocol 3"
 	mostGreeted = 512 // bytes of the first line that are read at most
 )
 
@@ -45,12 +46,15 @@ const (
 	verbLog          verb = "log"
 )
 
-// The codes with which a request ends that is no command.
-const (
-	codeDone = iota
-	codeFailed
-	codeNotExist // a file is not there
-)
+// remoteError is an error that the agent reported. A request that is not a command ends with the error's errno as its
+// code, so that errors.Is recognises a missing file or a full disk. Their numbers are the same on every Unix.
+type remoteError struct {
+	text  string
+	errno syscall.Errno // 0: the error has none
+}
+
+func (e remoteError) Error() string        { return e.text }
+func (e remoteError) Is(target error) bool { return errors.Is(e.errno, target) }
 
 type request struct {
 	Verb   verb        `json:"verb"`

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
@@ -16,7 +17,7 @@ func (d *drill) noSpace(host string) {
 		return
 	}
 	if !d.FillsDisks || !d.Marked(harness.ProcedureBegan) {
-		d.Broke(host, fmt.Errorf("the disk of host %s: %s", host, record.DiskFull))
+		d.Broke(host, fmt.Errorf("the disk of host %s: %w", host, syscall.ENOSPC))
 		return
 	}
 	d.trouble.full.Add(1)
@@ -25,7 +26,7 @@ func (d *drill) noSpace(host string) {
 	}
 	is := harness.FullDisk{Host: host, At: d.Now()}
 	d.Update(func(ev *harness.Evidence) { ev.FullDisks = append(ev.FullDisks, is) })
-	d.Say(harness.WarningEvent, host, "the disk is full: etcd found %s", record.DiskFull)
+	d.Say(harness.WarningEvent, host, "the disk is full: etcd found %v", syscall.ENOSPC)
 }
 
 // filledByFault reports whether a fault has filled the host's file system.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -16,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
@@ -70,7 +70,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 		}
 		d.witness.Judged(nil)
 		report = reports.Report{}
-		if strings.Contains(err.Error(), record.DiskFull) {
+		if diskfull.In(err.Error()) { // by its text, because it may quote the output of any program
 			err = hinted(err, diskHint)
 		}
 		if d.Dir != "" {

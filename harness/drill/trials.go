@@ -2,14 +2,15 @@ package drill
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/trialsite"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
@@ -94,7 +95,7 @@ func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.Tr
 		tried, err = t.Try(ctx, d.recovered())
 		return err
 	})
-	if ctx.Err() == nil && (d.trouble.full.Load() > full || d.FillsDisks && err != nil && strings.Contains(err.Error(), record.DiskFull)) {
+	if ctx.Err() == nil && (d.trouble.full.Load() > full || d.FillsDisks && errors.Is(err, syscall.ENOSPC)) {
 		return harness.TrialRecord{Spec: t.Spec(), Reason: "a host's disk is full, and the recovery may have filled it"}, nil
 	}
 	return tried, err

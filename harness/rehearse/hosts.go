@@ -15,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -49,7 +50,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	ctx, cancel := context.WithTimeoutCause(ctx, hostsDeadline, fmt.Errorf("the time limit of %v passed: %w", hostsDeadline, context.DeadlineExceeded))
 	defer cancel()
 	if r.rack, err = rt.Build(ctx, r.report.ID); err != nil {
-		return err
+		return diskfull.FromText(err)
 	}
 	for _, name := range r.plan.hosts {
 		r.members = append(r.members, &member{name: name})

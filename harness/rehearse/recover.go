@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -132,8 +133,8 @@ func (r *rehearsal) place(ctx context.Context, m *member) error {
 // snapshot. The output of etcdutl is not shown, because it may quote keys and values.
 func (r *rehearsal) unrestored(m *member, out harness.Output) error {
 	switch {
-	case strings.Contains(out.Stderr, syscall.ENOSPC.Error()):
-		return fmt.Errorf("restore the snapshot on %s: %s", m.name, syscall.ENOSPC.Error())
+	case diskfull.In(out.Stderr):
+		return fmt.Errorf("restore the snapshot on %s: %w", m.name, syscall.ENOSPC)
 	case out.ExitCode > 125: // not run, not found, or ended by a signal
 		return fmt.Errorf("restore the snapshot on %s: etcdutl ended with status %d\nhint: did memory run out? (see dmesg)", m.name, out.ExitCode)
 	}
@@ -209,7 +210,7 @@ func (r *rehearsal) problem(ctx context.Context, m *member, err error) error {
 // flags or of what was restored.
 func (r *rehearsal) startless(m *member, how string) error {
 	lines := m.log.lines()
-	if len(r.o.EtcdArgs) > 0 || strings.Contains(strings.Join(lines, "\n"), syscall.ENOSPC.Error()) {
+	if len(r.o.EtcdArgs) > 0 || slices.ContainsFunc(lines, diskfull.In) {
 		return fmt.Errorf("etcd on %s does not start: it ended %d times, the last time it %s; its last lines:\n%s\nhint: without --etcd-arg this would be the snapshot's fault; with it, the flag may be the cause",
 			m.name, startsAllowed, how, strings.Join(lines, "\n"))
 	}

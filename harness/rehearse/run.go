@@ -85,7 +85,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 			return
 		}
 		report = reports.Rehearsal{}
-		if strings.Contains(err.Error(), syscall.ENOSPC.Error()) && !strings.Contains(err.Error(), "\nhint: ") {
+		if errors.Is(err, syscall.ENOSPC) && !strings.Contains(err.Error(), "\nhint: ") {
 			err = fmt.Errorf("%w\nhint: free some space, or put our copy and the process runtime's hosts elsewhere by TMPDIR", err)
 		}
 	}()

@@ -1,9 +1,12 @@
 package runtimetest
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
+	"syscall"
 	"time"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -28,6 +31,7 @@ func (b *bench) failingDisk(ctx SpecContext) {
 			return run(ctx, m1, "cat /var/log/etcd.log")
 		}).Should(ContainSubstring(says))
 		Expect(run(ctx, m1, "cat /var/lib/file; ! mkdir /var/lib/new 2>&1")).To(And(HavePrefix("old\n"), ContainSubstring(says)))
+		Expect(errors.Is(m1.Upload(ctx, "/var/lib/new", 0o600, strings.NewReader("new")), syscall.ENOSPC)).To(Equal(with == harness.NoSpace), "an upload's error has its errno")
 		Expect(run(ctx, m1, "rm /var/lib/file; echo $?") == "0\n").To(Equal(with == harness.NoSpace), "only a full disk lets files be removed")
 		hosts.heal(ctx)
 		awaitServing(ctx, m1)

@@ -9,14 +9,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 )
-
-// DiskFull is how every layer words ENOSPC; agents send their errors as text.
-var DiskFull = syscall.ENOSPC.Error()
 
 // HostLog is hosts/<name>/etcd.log: everything that etcd logged on hosts of this name, and
 // the last lines for error messages.
@@ -60,7 +57,7 @@ func NewHostLog(dir, host string, broke func(error), full func()) (*HostLog, err
 
 func (l *HostLog) Write(p []byte) (int, error) {
 	n, err := l.keep(p)
-	if bytes.Contains(p, []byte(DiskFull)) {
+	if diskfull.In(string(p)) {
 		l.full() // the line is among the last ones by now
 	}
 	return n, err

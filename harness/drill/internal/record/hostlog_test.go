@@ -3,9 +3,10 @@ package record
 import (
 	"context"
 	"errors"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 )
 
 // What etcd says of its usage hides what it does not like.
@@ -33,7 +34,7 @@ func TestAHostsDiskIsFull(t *testing.T) {
 	told := 0
 	var l *HostLog
 	l, err := NewHostLog(t.TempDir(), "m1", func(err error) { t.Error(err) }, func() {
-		if told++; !strings.Contains(l.Last(1), DiskFull) {
+		if told++; !diskfull.In(l.Last(1)) {
 			t.Errorf("the last line is %q", l.Last(1))
 		}
 	})

@@ -7,11 +7,11 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
@@ -123,7 +123,7 @@ func (a HostAPI) concern(ctx context.Context, host string, err error) error {
 		return nil
 	case ctx.Err() != nil:
 		return err // nobody wants it any more
-	case errors.As(err, &mine) && strings.Contains(err.Error(), record.DiskFull) && a.Marked(harness.ProcedureBegan):
+	case errors.As(err, &mine) && errors.Is(err, syscall.ENOSPC) && a.Marked(harness.ProcedureBegan):
 		// The recovery probably filled the disk itself, so the caller gets the error.
 		a.Say(harness.WarningEvent, host, "what was asked for could not be done: %v", err)
 	case errors.Is(err, harness.ErrAgentLost), errors.As(err, &mine):
@@ -136,7 +136,7 @@ func (a HostAPI) concern(ctx context.Context, host string, err error) error {
 // withRoomFor adds what somebody can do about a full disk: on this host or, "", where new hosts have
 // their disks.
 func withRoomFor(host string, err error) error {
-	if !strings.Contains(err.Error(), record.DiskFull) || strings.Contains(err.Error(), "\nhint: ") {
+	if !errors.Is(err, syscall.ENOSPC) || strings.Contains(err.Error(), "\nhint: ") {
 		return err
 	}
 	if host == "" {

@@ -29,7 +29,7 @@ func TestNoRoomIsARefusal(t *testing.T) {
 		says    []string
 	}{
 		"a host that is ordered":  {"", ownError{full}, by, true, []string{"m4", "no space left on device", "\nhint: the disk is full: "}},
-		"a copy to a host":        {"m1", errors.New("upload /x to m1: write /x: no space left on device"), by, true, append(onM1, "upload /x to m1")},
+		"a copy to a host":        {"m1", fmt.Errorf("upload /x to m1: write /x: %w", syscall.ENOSPC), by, true, append(onM1, "upload /x to m1")},
 		"a host powered on":       {"m1", fmt.Errorf("power on m1: %w", full), by, true, append(onM1, "power on m1")},
 		"what is hinted at":       {"m1", fmt.Errorf("%w\nhint: another", full), by, true, []string{"\nhint: another"}},
 		"another mistake":         {"m1", site.ErrMistake, by, true, []string{site.ErrMistake.Error()}},
