@@ -87,7 +87,7 @@ func hinted(err error, hint string) error {
 func (d *drill) boot(ctx context.Context) error {
 	err := d.bootstrap.Boot(ctx)
 	if err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return hinted(errors.Join(err, d.lastLines(d.Born...)), etcdHint)
+		return hinted(errors.Join(err, d.lastLines(d.site.Cluster.Initial...)), etcdHint)
 	}
 	return err
 }
@@ -100,15 +100,15 @@ func (d *drill) outpaced(ctx context.Context, err error) bool {
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
 		return false
 	}
-	busy := d.machine.Busy(d.Dir)
+	busy := d.machine.Busy(d.recorder.Dir)
 	if busy == "" {
 		return false
 	}
-	d.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
-	d.Backups.Stop()
-	d.Evidence.Backups = d.Backups.List()
+	d.recorder.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
+	d.site.Backups.Stop()
+	d.recorder.Evidence.Backups = d.site.Backups.List()
 	_ = d.stopTraffic(ctx) // nobody will ask what came back
-	d.Evidence.Machine.GaveUp = fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
+	d.recorder.Evidence.Machine.GaveUp = fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
 	d.scenario.Premises = append([]harness.Check{check.MachineKeptUp{}}, d.scenario.Premises...)
 	return true
 }
@@ -117,7 +117,7 @@ func (d *drill) outpaced(ctx context.Context, err error) bool {
 func (d *drill) lastLines(hosts ...string) error {
 	var errs []error
 	for _, name := range hosts {
-		if l, err := d.Log(name); err == nil {
+		if l, err := d.recorder.Log(name); err == nil {
 			errs = append(errs, fmt.Errorf("the last lines of etcd's log on %s:\n%s", name, l.Last(logLines)))
 		}
 	}
@@ -164,11 +164,11 @@ func (d *drill) badManifest(e harness.HostEvent) {
 // finding once the cluster was steady. If the scenario strikes while the cluster is created, it is a finding on
 // the hosts that were struck, and on every host once the procedure has begun.
 func (d *drill) ours(host string) bool {
-	if d.Marked(harness.SteadyStateSeen) {
+	if d.recorder.Marked(harness.SteadyStateSeen) {
 		return false
 	}
-	struck := slices.ContainsFunc(d.Faults(), func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, host) })
-	return !d.scenario.AtBirth || !d.Marked(harness.ProcedureBegan) && !struck
+	struck := slices.ContainsFunc(d.recorder.Faults(), func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, host) })
+	return !d.scenario.AtBirth || !d.recorder.Marked(harness.ProcedureBegan) && !struck
 }
 
 // ended counts an etcd that ended by itself while that is ours.

@@ -22,29 +22,29 @@ func (d *drill) settle(ctx context.Context) error {
 	defer cancel()
 	watch := d.watchStandstill(ctx, d.jobsEnded)
 	defer watch.end()
-	ended, _ := d.Evidence.At(harness.ProcedureEnded)
+	ended, _ := d.recorder.Evidence.At(harness.ProcedureEnded)
 	var redundantErr error
 	var waiting crew.Crew
 	// After a refusal nothing was done about the members that are missing, and a
 	// cluster that the procedure creates was waited for before clients came.
-	if d.Evidence.Procedure.Refused == "" && !d.scenario.AtBirth {
+	if d.recorder.Evidence.Procedure.Refused == "" && !d.scenario.AtBirth {
 		waiting.Go(func() { redundantErr = d.awaitRedundancy(ctx, watch) })
 	}
 	var writersErr error
 	// One more, because the first may have been sent before the procedure ended.
 	waiting.Go(func() { writersErr = d.traffic.AwaitWriters(watch.service, check.RestoredAcks+1) })
 	calmErr := d.traffic.AwaitCalm(watch.service, ended, calm)
-	if calmErr != nil && d.Evidence.Procedure.Refused != "" && d.traffic.ServedSince(ended) {
+	if calmErr != nil && d.recorder.Evidence.Procedure.Refused != "" && d.traffic.ServedSince(ended) {
 		// Service is there, and calm is waited for as it is after a procedure that completed.
 		calmErr = d.traffic.AwaitCalm(whole, ended, calm)
 	}
 	if calmErr == nil {
-		d.Mark(harness.Settled)
+		d.recorder.Mark(harness.Settled)
 	}
 	waiting.Wait()
 	for _, err := range []error{calmErr, writersErr, redundantErr} {
 		if err != nil {
-			d.Say(harness.DrillEvent, "", "not settled: %v", err)
+			d.recorder.Say(harness.DrillEvent, "", "not settled: %v", err)
 		}
 	}
 	return nil
@@ -55,9 +55,9 @@ func (d *drill) settleContext(ctx context.Context) (context.Context, context.Can
 	switch {
 	case d.opts.Patience > 0:
 		return context.WithTimeout(ctx, d.opts.Patience)
-	case len(d.plan.steps) == 0 || d.Evidence.Procedure.Completed:
+	case len(d.plan.steps) == 0 || d.recorder.Evidence.Procedure.Completed:
 		return context.WithCancel(ctx)
-	case d.Evidence.Procedure.Refused != "":
+	case d.recorder.Evidence.Procedure.Refused != "":
 		return context.WithTimeout(ctx, refusedPatience)
 	}
 	return context.WithTimeout(ctx, failedPatience)
@@ -71,31 +71,31 @@ func (d *drill) collect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.Evidence.Caches, d.Evidence.MemberWatches = d.traffic.Caches(), d.traffic.MemberWatches()
+	d.recorder.Evidence.Caches, d.recorder.Evidence.MemberWatches = d.traffic.Caches(), d.traffic.MemberWatches()
 	d.traffic = nil
-	d.SetClients(nil)
-	d.Mark(harness.TrafficEnded)
-	d.Say(harness.DrillEvent, "", "collecting evidence")
-	d.Quiet()
-	d.witness.Unmeasured()
-	d.Evidence.Watcher = watcher
-	d.Evidence.Survivors = nonNil(d.Evidence.Survivors)
-	d.Evidence.Backups = d.Backups.List()
+	d.site.SetClients(nil)
+	d.recorder.Mark(harness.TrafficEnded)
+	d.recorder.Say(harness.DrillEvent, "", "collecting evidence")
+	d.recorder.Quiet()
+	d.recoverer.Unmeasured()
+	d.recorder.Evidence.Watcher = watcher
+	d.recorder.Evidence.Survivors = nonNil(d.recorder.Evidence.Survivors)
+	d.recorder.Evidence.Backups = d.site.Backups.List()
 	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
-		d.Evidence.KeptAfter = append(d.Evidence.KeptAfter, d.Backups.Evidence(ctx)...)
+		d.recorder.Evidence.KeptAfter = append(d.recorder.Evidence.KeptAfter, d.site.Backups.Evidence(ctx)...)
 	}
-	living := d.Living(ctx)
-	d.Evidence.Hosts = site.Names(living)
-	targets := d.TargetsOf(living)
+	living := d.living(ctx)
+	d.recorder.Evidence.Hosts = site.Names(living)
+	targets := d.site.Hosts.TargetsOf(living)
 	if d.judges(check.NothingChanged{}) {
-		d.Evidence.DisksAfter = d.Disks(ctx) // before the members are asked, who may take long to answer
+		d.recorder.Evidence.DisksAfter = d.site.Hosts.Disks(ctx) // before the members are asked, who may take long to answer
 	}
-	d.Evidence.CopiesAfter = d.copies(ctx)
-	d.Evidence.After = d.Views(ctx, living, d.stuck)
+	d.recorder.Evidence.CopiesAfter = d.copies(ctx)
+	d.recorder.Evidence.After = d.site.Hosts.Views(ctx, living, d.stuck)
 	d.explainSilence(ctx)
 	d.recoverer.Collected()
-	d.Evidence.Site = d.HostsEvidence(ctx)
-	if source, ok := serving(d.Evidence.After, targets); ok {
+	d.recorder.Evidence.Site = d.site.Hosts.Evidence(ctx)
+	if source, ok := serving(d.recorder.Evidence.After, targets); ok {
 		if err := d.dump(ctx, source, living); err != nil {
 			return err
 		}
@@ -103,14 +103,20 @@ func (d *drill) collect(ctx context.Context) error {
 			return err
 		}
 	} else {
-		d.Say(harness.WarningEvent, "", "no member serves, so what the cluster holds cannot be read")
+		d.recorder.Say(harness.WarningEvent, "", "no member serves, so what the cluster holds cannot be read")
 	}
 	// A member that is not there because our own agent is gone is not a finding.
-	if err := d.Everywhere(ctx, agentThere); err != nil {
+	if err := d.site.Hosts.Everywhere(ctx, agentThere); err != nil {
 		return err
 	}
-	d.Mark(harness.Collected)
+	d.recorder.Mark(harness.Collected)
 	return ctx.Err()
+}
+
+// living returns the hosts of the recovered cluster. A manual recovery may leave other hosts on.
+func (d *drill) living(ctx context.Context) []harness.Host {
+	hosts := d.site.Hosts
+	return slices.DeleteFunc(hosts.Present(), func(h harness.Host) bool { return hosts.LeftBehind(ctx, h, d.plan.kind.manual) })
 }
 
 // finishTraffic stops the clients, and waits for their last answers unless no member can give one.
@@ -125,12 +131,12 @@ func (d *drill) finishTraffic(ctx context.Context) (harness.WatcherRecord, error
 
 // explainSilence says of a member that did not answer whether its etcd runs at all, and why not.
 func (d *drill) explainSilence(ctx context.Context) {
-	for i, view := range d.Evidence.After {
+	for i, view := range d.recorder.Evidence.After {
 		if view.Error == "" {
 			continue
 		}
-		if state, err := d.Host(view.Host).Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1) {
-			d.Evidence.After[i].Error = site.Silence(state)
+		if state, err := d.site.Hosts.Named(view.Host).Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1) {
+			d.recorder.Evidence.After[i].Error = site.Silence(state)
 		}
 	}
 }
@@ -163,52 +169,52 @@ func serving(views []harness.MemberView, targets []observe.Target) (observe.Targ
 // dumpFile is the dump's file, which remembers what kept it from being written: the
 // error of a read may be the member's, this one is ours.
 type dumpFile struct {
-	*ledger.DumpWriter
+	out    *ledger.DumpWriter
 	err    error
 	newest int64 // the greatest mod_revision
 }
 
 func (k *dumpFile) Add(s harness.KeyState) error {
 	k.newest = max(k.newest, s.ModRevision)
-	k.err = k.DumpWriter.Add(s)
+	k.err = k.out.Add(s)
 	return k.err
 }
 
 // dump reads every key through one member, and every member's hash at that
 // same revision. What could not be read is a warning and not in the evidence.
 func (d *drill) dump(ctx context.Context, source observe.Target, hosts []harness.Host) error {
-	out, err := ledger.CreateDump(d.Dir)
+	out, err := ledger.CreateDump(d.recorder.Dir)
 	if err != nil {
 		return err
 	}
-	file := &dumpFile{DumpWriter: out}
+	file := &dumpFile{out: out}
 	targets, silent := d.hashable(ctx, source, hosts)
-	found, err := observe.Verify(ctx, source, targets, d.Evidence.TrafficPrefix, file)
-	d.Evidence.Hashes = found.Hashes
+	found, err := observe.Verify(ctx, source, targets, d.recorder.Evidence.TrafficPrefix, file)
+	d.recorder.Evidence.Hashes = found.Hashes
 	for _, hash := range silent {
 		hash.Revision = found.Revision
-		d.Evidence.Hashes = append(d.Evidence.Hashes, hash)
+		d.recorder.Evidence.Hashes = append(d.recorder.Evidence.Hashes, hash)
 	}
 	if file.err != nil {
 		return errors.Join(err, out.Abort())
 	}
 	if err != nil {
-		d.Say(harness.WarningEvent, source.Host, "what the cluster holds could not be read: %v", err)
+		d.recorder.Say(harness.WarningEvent, source.Host, "what the cluster holds could not be read: %v", err)
 		return out.Abort()
 	}
 	if err := out.Close(); err != nil {
 		return err
 	}
-	d.Evidence.DatasetAfter = d.bootstrap.Kept(found.Dataset)
+	d.recorder.Evidence.DatasetAfter = d.bootstrap.Kept(found.Dataset)
 	if err := d.replay(ctx, source, file.newest); err != nil {
 		return err
 	}
-	ids := make([]int64, 0, len(d.Evidence.LeasesBefore))
-	for _, l := range d.Evidence.LeasesBefore {
+	ids := make([]int64, 0, len(d.recorder.Evidence.LeasesBefore))
+	for _, l := range d.recorder.Evidence.LeasesBefore {
 		ids = append(ids, l.ID)
 	}
-	if d.Evidence.LeasesAfter, err = observe.Leases(ctx, source, ids, d.Evidence.TrafficPrefix, d.Now); err != nil {
-		d.Say(harness.WarningEvent, source.Host, "what became of the leases could not be read: %v", err)
+	if d.recorder.Evidence.LeasesAfter, err = observe.Leases(ctx, source, ids, d.recorder.Evidence.TrafficPrefix, d.recorder.Now); err != nil {
+		d.recorder.Say(harness.WarningEvent, source.Host, "what became of the leases could not be read: %v", err)
 	}
 	return nil
 }
@@ -216,10 +222,10 @@ func (d *drill) dump(ctx context.Context, source observe.Target, hosts []harness
 // hashable returns the members that are asked for their hash. The others are down, or are stuck without a leader
 // before the source's revision: their records say so.
 func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []harness.Host) (targets []observe.Target, others []harness.MemberHash) {
-	revision := d.Evidence.After[slices.Index(site.Names(hosts), source.Host)].Revision
-	for i, t := range d.TargetsOf(hosts) {
-		switch view := d.Evidence.After[i]; {
-		case view.Error != "" && d.Down(ctx, hosts[i]) != "":
+	revision := d.recorder.Evidence.After[slices.Index(site.Names(hosts), source.Host)].Revision
+	for i, t := range d.site.Hosts.TargetsOf(hosts) {
+		switch view := d.recorder.Evidence.After[i]; {
+		case view.Error != "" && d.site.Hosts.Down(ctx, hosts[i]) != "":
 			others = append(others, harness.MemberHash{Host: t.Host, Error: view.Error})
 		case view.Error == "" && view.Leader == 0 && view.Revision < revision && slices.Contains(d.stuck, t.Host):
 			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)
@@ -234,7 +240,7 @@ func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []har
 // replay asks for every change of the traffic's keys. What could not be read is a warning and not in the evidence.
 func (d *drill) replay(ctx context.Context, source observe.Target, newest int64) error {
 	var ours error // of the ledger
-	rec, err := observe.Replay(ctx, source, d.Evidence.TrafficPrefix, max(1, d.Evidence.Watcher.From), newest, func(e harness.WatchEvent) error {
+	rec, err := observe.Replay(ctx, source, d.recorder.Evidence.TrafficPrefix, max(1, d.recorder.Evidence.Watcher.From), newest, func(e harness.WatchEvent) error {
 		ours = d.ledger.Replayed(e)
 		return ours
 	})
@@ -242,9 +248,9 @@ func (d *drill) replay(ctx context.Context, source observe.Target, newest int64)
 		return ours
 	}
 	if err != nil {
-		d.Say(harness.WarningEvent, source.Host, "the cluster's own history could not be read: %v", err)
+		d.recorder.Say(harness.WarningEvent, source.Host, "the cluster's own history could not be read: %v", err)
 		return nil
 	}
-	d.Evidence.Replay = &rec
+	d.recorder.Evidence.Replay = &rec
 	return nil
 }

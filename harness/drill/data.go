@@ -29,17 +29,17 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	if verdict == harness.Held || (d.opts.PreloadFrom != "" && !d.opts.Keep) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, saveDeadline+d.Slack(saveDeadline))
+	ctx, cancel := context.WithTimeout(ctx, saveDeadline+d.recorder.Slack(saveDeadline))
 	defer cancel()
 	var saving crew.Crew
-	for _, h := range d.Present() {
+	for _, h := range d.site.Hosts.Present() {
 		saving.Go(func() {
 			path := filepath.Join("hosts", h.Name(), dataFile)
-			if err := saveTree(ctx, h, harness.DataDir, filepath.Join(d.Dir, path)); err != nil {
-				d.Say(harness.WarningEvent, h.Name(), "its data directory could not be saved: %v", err)
+			if err := saveTree(ctx, h, harness.DataDir, filepath.Join(d.recorder.Dir, path)); err != nil {
+				d.recorder.Say(harness.WarningEvent, h.Name(), "its data directory could not be saved: %v", err)
 				return
 			}
-			d.Say(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
+			d.recorder.Say(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
 		})
 	}
 	saving.Wait()

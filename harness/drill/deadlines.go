@@ -5,7 +5,7 @@ import (
 )
 
 // The drill's own deadlines; how long a recovery may take is decided in recoverykind.go. None of them decides a verdict: if one passes, the drill says what it
-// waited for, or the checks see less. They grow with what was preloaded: see record.Book.Slack.
+// waited for, or the checks see less. They grow with what was preloaded: see record.Recorder.Slack.
 const (
 	archiveDeadline = 30 * time.Second // the store of backups opened, the bundle of certificates kept
 	hostsDeadline   = 5 * time.Minute  // hosts up; a Kubernetes cluster may make their disks and pull their image first
@@ -41,7 +41,7 @@ const steadyAcks = 20
 // needs, at the rate that was asked for, and until the backups were taken. A backup is read from the
 // member and read again to be verified.
 func (d *drill) steadyDeadline() time.Duration {
-	return steadyPatience + 2*d.writing(steadyAcks) + d.Backups.UntilStrike(steadyPatience)
+	return steadyPatience + 2*d.writing(steadyAcks) + d.site.Backups.UntilStrike(steadyPatience)
 }
 
 // writing is how long it takes until every writer has sent this many writes.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -22,15 +21,15 @@ import (
 // steady starts traffic and backups, waits until both are seen to work, and
 // records what the cluster is before anything happens to it.
 func (d *drill) steady(ctx context.Context) error {
-	if err := d.beginTraffic(ctx, d.Targets()); err != nil {
+	if err := d.beginTraffic(ctx, d.site.Hosts.Targets()); err != nil {
 		return err
 	}
 	// The job outlives the deadline of this part; recover and close stop it.
-	d.Backups.Start(context.WithoutCancel(ctx))
+	d.site.Backups.Start(context.WithoutCancel(ctx))
 	if err := d.traffic.AwaitSteady(ctx, steadyAcks); err != nil {
 		return err
 	}
-	if err := d.Backups.AwaitFirst(ctx); err != nil {
+	if err := d.site.Backups.AwaitFirst(ctx); err != nil {
 		return err
 	}
 	if err := d.recordBefore(ctx); err != nil {
@@ -39,8 +38,8 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.bootstrap.LogIn(ctx); err != nil {
 		return err
 	}
-	d.Mark(harness.SteadyStateSeen)
-	d.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", text.Count(len(d.Evidence.Before), "member"))
+	d.recorder.Mark(harness.SteadyStateSeen)
+	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", text.Count(len(d.recorder.Evidence.Before), "member"))
 	return nil
 }
 
@@ -50,20 +49,20 @@ func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) erro
 		endpoints = append(endpoints, t.Endpoint)
 	}
 	config := workload.Config{
-		Seed: d.opts.Seed, Prefix: d.Evidence.TrafficPrefix, Traffic: d.plan.traffic, Clock: d.Now,
-		Ledger: d.ledger, Endpoints: endpoints, TLS: d.TLS, Ended: d.witness.Answered,
-		Serving: func(at time.Duration, serving bool) { d.Service(at, serving); d.witness.Serves(at, serving) },
+		Seed: d.opts.Seed, Prefix: d.recorder.Evidence.TrafficPrefix, Traffic: d.plan.traffic, Clock: d.recorder.Now,
+		Ledger: d.ledger, Endpoints: endpoints, TLS: d.site.Certificates.TLS, Ended: d.recoverer.Answered,
+		Serving: func(at time.Duration, serving bool) { d.recorder.Service(at, serving); d.recoverer.Serves(at, serving) },
 	}
 	traffic, err := workload.Start(ctx, config)
 	if err != nil {
 		return err
 	}
 	d.traffic = traffic
-	d.SetClients(traffic)
-	for _, host := range d.Running(ctx, nil) {
-		traffic.WatchMember(host, d.Reached(host))
+	d.site.SetClients(traffic)
+	for _, host := range d.site.Hosts.Running(ctx, nil) {
+		traffic.WatchMember(host, d.site.Hosts.Reached(host))
 	}
-	d.Mark(harness.TrafficBegan)
+	d.recorder.Mark(harness.TrafficBegan)
 	return nil
 }
 
@@ -71,19 +70,19 @@ func (d *drill) recordBefore(ctx context.Context) error {
 	// A member that answers late on a busy machine is asked again, within the
 	// deadline of the steady state.
 	err := wait.Until(ctx, wait.Often, "every member has told what it is before the strike", func(ctx context.Context) (bool, string) {
-		d.Evidence.Before = observe.Members(ctx, d.Targets())
-		for _, v := range d.Evidence.Before {
+		d.recorder.Evidence.Before = observe.Members(ctx, d.site.Hosts.Targets())
+		for _, v := range d.recorder.Evidence.Before {
 			if v.Error != "" {
 				return false, v.Error
 			}
-			d.Evidence.EtcdVersion = v.Version
+			d.recorder.Evidence.EtcdVersion = v.Version
 		}
 		return true, ""
 	})
 	if err != nil {
 		return err
 	}
-	return d.leasesBefore(ctx, d.Targets()[0])
+	return d.leasesBefore(ctx, d.site.Hosts.Targets()[0])
 }
 
 // leasesBefore reads the traffic's leases, of which the traffic alone knows which
@@ -91,13 +90,13 @@ func (d *drill) recordBefore(ctx context.Context) error {
 func (d *drill) leasesBefore(ctx context.Context, source observe.Target) (err error) {
 	// As members are: one that answers late is asked again.
 	err = wait.Until(ctx, wait.Often, "the leases are read before the strike", func(ctx context.Context) (bool, string) {
-		if d.Evidence.LeasesBefore, err = observe.Leases(ctx, source, d.traffic.LeaseIDs(), d.Evidence.TrafficPrefix, d.Now); err != nil {
+		if d.recorder.Evidence.LeasesBefore, err = observe.Leases(ctx, source, d.traffic.LeaseIDs(), d.recorder.Evidence.TrafficPrefix, d.recorder.Now); err != nil {
 			return false, err.Error()
 		}
 		return true, ""
 	})
-	for i := range d.Evidence.LeasesBefore {
-		d.Evidence.LeasesBefore[i].Unrenewed = d.traffic.Unrenewed(d.Evidence.LeasesBefore[i].ID)
+	for i := range d.recorder.Evidence.LeasesBefore {
+		d.recorder.Evidence.LeasesBefore[i].Unrenewed = d.traffic.Unrenewed(d.recorder.Evidence.LeasesBefore[i].ID)
 	}
 	return err
 }
@@ -123,8 +122,8 @@ func (d *drill) awaitStrike(ctx context.Context) error {
 func (d *drill) untilTheStrike(ctx context.Context) error {
 	rnd := rand.New(rand.NewPCG(uint64(d.opts.Seed), 0x66697265))
 	return wait.Within(ctx, d.steadyDeadline(), func(ctx context.Context) error {
-		if d.Backups.Every > 0 {
-			return d.Backups.AwaitMoment(ctx, rnd, d.machine.LateSince)
+		if d.site.Backups.Job.Every > 0 {
+			return d.site.Backups.AwaitMoment(ctx, rnd, d.machine.LateSince)
 		}
 		select {
 		case <-ctx.Done():
@@ -137,7 +136,7 @@ func (d *drill) untilTheStrike(ctx context.Context) error {
 
 // strike injects the faults in order, at once where the scenario lists one.
 func (d *drill) strike(ctx context.Context) error {
-	defer d.Backups.Release()
+	defer d.site.Backups.Release()
 	if len(d.scenario.Break) == 0 {
 		return errors.New("the scenario breaks nothing")
 	}
@@ -145,27 +144,22 @@ func (d *drill) strike(ctx context.Context) error {
 }
 
 func (d *drill) inject(ctx context.Context) error {
-	d.Mark(harness.Struck)
+	d.recorder.Mark(harness.Struck)
 	if d.kubernetes != nil {
 		d.kubernetes.Struck()
 	}
-	d.NextGeneration()
+	d.site.NextGeneration()
 	for _, f := range d.scenario.Break {
-		record := harness.FaultRecord{Fault: f.String(), At: d.Now()}
-		d.Say(harness.FaultEvent, "", "strike: %s", f)
-		hosts, err := f.Inject(ctx, site.Strike{Site: d.Site})
+		hosts, err := d.site.Inject(ctx, f, "")
 		if err != nil {
 			return err
 		}
-		record.Hosts, record.Took = hosts, d.Now()-record.At
 		if !d.scenario.OldHostsReturn {
-			d.LoseForGood(ctx, hosts)
+			d.site.Hosts.LoseForGood(ctx, hosts)
 		}
-		d.AddFault(record)
-		d.Say(harness.FaultEvent, "", "in effect on %s after %d ms", strings.Join(hosts, ", "), record.Took.Milliseconds())
 	}
-	d.Mark(harness.TookEffect)
-	d.ForgetGone(ctx)
+	d.recorder.Mark(harness.TookEffect)
+	d.site.Hosts.ForgetGone(ctx)
 	return nil
 }
 
@@ -181,7 +175,7 @@ const probePatience = time.Second
 // reads what the survivors hold, serializably. It ends early if the others mask a loss. That nothing was detected is not
 // an error; a premise may miss it.
 func (d *drill) detect(ctx context.Context) error {
-	if len(d.plan.steps) == 0 || !d.Marked(harness.Struck) {
+	if len(d.plan.steps) == 0 || !d.recorder.Marked(harness.Struck) {
 		return nil // nobody waits for anything, or a game day was ended before the strike
 	}
 	wantsQuorumLoss := slices.ContainsFunc(d.scenario.Premises, func(c harness.Check) bool { return c.Name() == check.QuorumWasLost{}.Name() })
@@ -197,10 +191,10 @@ func (d *drill) detect(ctx context.Context) error {
 			listed = d.list(ctx)
 		}
 		probe, cancel := context.WithTimeout(ctx, probePatience)
-		served := observe.FreshServed(probe, d.Targets())
+		served := observe.FreshServed(probe, d.site.Hosts.Targets())
 		cancel()
 		if served != nil && ctx.Err() == nil {
-			d.Mark(harness.Detected)
+			d.recorder.Mark(harness.Detected)
 		}
 		list := listed()
 		leaderless := d.readSurvivors(ctx)
@@ -208,10 +202,10 @@ func (d *drill) detect(ctx context.Context) error {
 			leaderless = d.awaitLeaderless(ctx)
 		}
 		if served != nil && leaderless && ctx.Err() == nil {
-			d.Mark(harness.QuorumLost)
-			d.Evidence.Listed = list
+			d.recorder.Mark(harness.QuorumLost)
+			d.recorder.Evidence.Listed = list
 		}
-		detected, lost := d.Marked(harness.Detected), d.Marked(harness.QuorumLost)
+		detected, lost := d.recorder.Marked(harness.Detected), d.recorder.Marked(harness.QuorumLost)
 		if !wantsQuorumLoss && !detected && d.lossIsMasked(ctx) {
 			return true, ""
 		}
@@ -220,12 +214,12 @@ func (d *drill) detect(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return err
 	}
-	if d.Marked(harness.QuorumLost) {
-		d.Say(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.Evidence.Listed))
+	if d.recorder.Marked(harness.QuorumLost) {
+		d.recorder.Say(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.recorder.Evidence.Listed))
 		// Once more, now that nothing is acknowledged: what the survivors hold
 		// until they are stopped.
 		d.readSurvivors(ctx)
-	} else if d.judges(check.DataStillThere{}) && len(d.Evidence.Survivors) == 0 {
+	} else if d.judges(check.DataStillThere{}) && len(d.recorder.Evidence.Survivors) == 0 {
 		d.readSurvivors(ctx) // on a busy machine the patience ends before the first answer
 	}
 	return nil
@@ -251,21 +245,21 @@ const healthInterval = 5 * time.Second
 // lossIsMasked reports whether no probe will fail: every struck host is off or gone, and all other members serve. A
 // manual recovery does not begin before healthInterval, because it is written for a cluster that has run for longer.
 func (d *drill) lossIsMasked(ctx context.Context) bool {
-	if booted, _ := d.Evidence.At(harness.Booted); d.plan.who.desk && d.Now()-booted < healthInterval {
+	if booted, _ := d.recorder.Evidence.At(harness.Booted); d.plan.kind.manual && d.recorder.Now()-booted < healthInterval {
 		return false
 	}
 	struck := d.struckHosts()
 	if slices.ContainsFunc(struck, func(h harness.Host) bool { return !site.IsOff(ctx, h) }) {
 		return false
 	}
-	others := slices.DeleteFunc(d.Present(), func(h harness.Host) bool { return slices.Contains(struck, h) })
-	return len(others) > 0 && !slices.ContainsFunc(d.Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
+	others := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return slices.Contains(struck, h) })
+	return len(others) > 0 && !slices.ContainsFunc(d.site.Hosts.Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
 }
 
 // list asks for the member list beside the monitor's probe, and for as long: it costs no
 // time. What it returns waits for the answer.
 func (d *drill) list(ctx context.Context) func() *harness.ListRecord {
-	record, targets := &harness.ListRecord{At: d.Now()}, d.Targets()
+	record, targets := &harness.ListRecord{At: d.recorder.Now()}, d.site.Hosts.Targets()
 	var asked crew.Crew
 	asked.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, probePatience)
@@ -273,7 +267,7 @@ func (d *drill) list(ctx context.Context) func() *harness.ListRecord {
 		if err := observe.FreshListed(ctx, targets); err != nil {
 			record.Error = err.Error()
 		}
-		record.Took = d.Now() - record.At
+		record.Took = d.recorder.Now() - record.At
 	})
 	return func() *harness.ListRecord { asked.Wait(); return record }
 }
@@ -292,14 +286,14 @@ func listing(l *harness.ListRecord) string {
 // readSurvivors reads every host whose etcd runs. It reports whether every one of them answered that it has no
 // leader.
 func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
-	hosts, asked := d.Present(), d.Now()
+	hosts, asked := d.site.Hosts.Present(), d.recorder.Now()
 	reads := make([]*harness.SurvivorRead, len(hosts))
 	silent := make([]bool, len(hosts))
 	var wg crew.Crew
-	for i, t := range d.TargetsOf(hosts) {
+	for i, t := range d.site.Hosts.TargetsOf(hosts) {
 		was, err := hosts[i].Etcd(ctx)
 		if err != nil || was.PID == 0 {
-			d.NoteLost(hosts[i], err)
+			d.site.Hosts.NoteLost(hosts[i], err)
 			continue
 		}
 		wg.Go(func() {
@@ -310,7 +304,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 				silent[i] = err == nil && is.PID == was.PID && !is.Paused
 				return
 			}
-			read.At = d.Now()
+			read.At = d.recorder.Now()
 			reads[i] = &read
 		})
 	}
@@ -318,9 +312,9 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	leaderless = !slices.Contains(silent, true)
 	for _, read := range reads {
 		if read != nil {
-			d.Evidence.Survivors = append(d.Evidence.Survivors, *read)
+			d.recorder.Evidence.Survivors = append(d.recorder.Evidence.Survivors, *read)
 			leaderless = leaderless && !read.HasLeader
-			d.witness.Holds(read.Host, read.Revision, asked)
+			d.recoverer.Holds(read.Host, read.Revision, asked)
 		}
 	}
 	return leaderless
@@ -328,23 +322,22 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 
 // recover has the cluster recovered. How that went is evidence; the error is the harness's.
 func (d *drill) recover(ctx context.Context) error {
-	d.Backups.Stop()
-	if !d.Marked(harness.Struck) {
+	d.site.Backups.Stop()
+	if !d.recorder.Marked(harness.Struck) {
 		return d.recoverer.Close() // a game day was ended before the strike
 	}
 	if err := d.recoverer.Prepare(ctx); err != nil {
 		return err
 	}
-	d.OrdersAgain = d.Evidence.Interruption != nil
 	if d.judges(check.NothingChanged{}) {
-		d.Evidence.DisksBegan = d.Disks(ctx)
+		d.recorder.Evidence.DisksBegan = d.site.Hosts.Disks(ctx)
 	}
-	d.Evidence.CopiesBegan = d.copies(ctx)
+	d.recorder.Evidence.CopiesBegan = d.copies(ctx)
 	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
-		kept := d.Backups.Evidence(ctx)
-		d.Update(func(ev *harness.Evidence) { ev.KeptBegan = kept }) // a team asks for backups already
+		kept := d.site.Backups.Evidence(ctx)
+		d.recorder.Update(func(ev *harness.Evidence) { ev.KeptBegan = kept }) // a team asks for backups already
 	}
-	d.Mark(harness.ProcedureBegan)
+	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchWhole(ctx)()
 	return d.recoverer.Recover(ctx)
 }

@@ -15,7 +15,7 @@ import (
 // A full disk is a finding once a recovery by hand has begun. Before that it is a fault of this machine.
 func TestDiskFullDuringManualRecoveryIsAFinding(t *testing.T) {
 	for name, c := range map[string]struct {
-		byHand bool
+		manual bool
 		marks  []harness.Mark
 		ends   bool
 		kept   int
@@ -27,12 +27,12 @@ func TestDiskFullDuringManualRecoveryIsAFinding(t *testing.T) {
 		"during a documented one":   {false, []harness.Mark{harness.Struck, harness.ProcedureBegan}, true, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d, ctx := fillable(t, c.byHand, c.marks...)
+			d, ctx := fillable(t, c.manual, c.marks...)
 			for _, host := range []string{"m1", "m2", "m1"} {
 				d.noSpace(host)
 			}
-			if ended := ctx.Err() != nil; ended != c.ends || len(d.Evidence.FullDisks) != c.kept {
-				t.Errorf("it ended: %v, %v; %+v", ended, context.Cause(ctx), d.Evidence.FullDisks)
+			if ended := ctx.Err() != nil; ended != c.ends || len(d.recorder.Evidence.FullDisks) != c.kept {
+				t.Errorf("it ended: %v, %v; %+v", ended, context.Cause(ctx), d.recorder.Evidence.FullDisks)
 			}
 		})
 	}
@@ -71,14 +71,15 @@ func (tried) Spec() harness.TrialSpec                                           
 func (f tried) Try(context.Context, harness.Recovered) (harness.TrialRecord, error) { return f() }
 
 // fillable is a drill that is as far as these marks, recovered by hand or not.
-func fillable(t *testing.T, byHand bool, marks ...harness.Mark) (*drill, context.Context) {
+func fillable(t *testing.T, manual bool, marks ...harness.Mark) (*drill, context.Context) {
 	t.Helper()
 	ctx, abort := context.WithCancelCause(t.Context())
-	d := &drill{Site: sitetest.Build(t, 0).Site, abort: abort}
-	d.Broke = func(host string, err error) { d.broke(breakage{host: host, err: err}) }
-	d.FillsDisks = byHand
+	s := sitetest.Build(t, 0)
+	d := &drill{site: s.Site, recorder: s.Recorder, abort: abort}
+	d.recorder.Broke = func(host string, err error) { d.broke(breakage{host: host, err: err}) }
+	d.plan.kind.manual = manual
 	for _, m := range marks {
-		d.Mark(m)
+		d.recorder.Mark(m)
 	}
 	return d, ctx
 }

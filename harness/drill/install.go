@@ -31,11 +31,11 @@ func (d *drill) install(ctx context.Context) error {
 		_, err := h.AwaitEtcd(watch, "etcd failed to start", func(now harness.EtcdState) bool { return now.Exits >= check.FailedStarts })
 		switch {
 		case err == nil:
-			d.Say(harness.DrillEvent, h.Name(), "etcd does not start: it ended %d times", check.FailedStarts)
+			d.recorder.Say(harness.DrillEvent, h.Name(), "etcd does not start: it ended %d times", check.FailedStarts)
 		case errors.Is(err, harness.ErrAgentLost) || ctx.Err() != nil:
 			return err
 		case !errors.Is(err, harness.ErrHostOff):
-			d.Say(harness.WarningEvent, h.Name(), "it was not seen that etcd does not start: %v", err)
+			d.recorder.Say(harness.WarningEvent, h.Name(), "it was not seen that etcd does not start: %v", err)
 		}
 	}
 	d.lookAtInstallation(ctx)
@@ -56,7 +56,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, lookPatience)
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {
-		views := d.Look(ctx, d.Present())
+		views := d.site.Hosts.Look(ctx, d.site.Hosts.Present())
 		if ctx.Err() != nil && found != nil {
 			return false, "" // what was cut short says less than the look before
 		}
@@ -75,13 +75,13 @@ func (d *drill) lookAtInstallation(ctx context.Context) {
 		}
 		return all, ""
 	})
-	d.Say(harness.DrillEvent, "", "installed: %s", strings.Join(found, ", "))
+	d.recorder.Say(harness.DrillEvent, "", "installed: %s", strings.Join(found, ", "))
 }
 
 // struckHosts are the hosts that faults have struck and that are still there.
 func (d *drill) struckHosts() []harness.Host {
-	return slices.DeleteFunc(d.Present(), func(h harness.Host) bool {
-		return !slices.ContainsFunc(d.Evidence.Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, h.Name()) })
+	return slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool {
+		return !slices.ContainsFunc(d.recorder.Evidence.Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, h.Name()) })
 	})
 }
 
@@ -93,18 +93,18 @@ func (d *drill) awaitCreated(ctx context.Context) error {
 	watch := d.watchStandstill(wait, d.noJobs)
 	defer watch.end()
 	if err := d.awaitRedundancy(wait, watch); err != nil {
-		d.Say(harness.DrillEvent, "", "no whole cluster was created: %v", err)
+		d.recorder.Say(harness.DrillEvent, "", "no whole cluster was created: %v", err)
 		return nil
 	}
-	d.Mark(harness.Booted) // every member serves, and more
+	d.recorder.Mark(harness.Booted) // every member serves, and more
 	return nil
 }
 
 // announced are the members that the procedure points clients at; all that are
 // there if it never did.
 func (d *drill) announced() []observe.Target {
-	targets := d.Targets()
-	if to := d.Evidence.Procedure.Announced; len(to) > 0 {
+	targets := d.site.Hosts.Targets()
+	if to := d.recorder.Evidence.Procedure.Announced; len(to) > 0 {
 		targets = slices.DeleteFunc(targets, func(t observe.Target) bool { return !slices.Contains(to, t.Host) })
 	}
 	return targets
@@ -118,9 +118,9 @@ func (d *drill) openToClients(ctx context.Context) error {
 	if err := d.beginTraffic(ctx, d.announced()); err != nil {
 		return err
 	}
-	if !d.Evidence.Procedure.Completed {
+	if !d.recorder.Evidence.Procedure.Completed {
 		if err := observe.FreshServed(ctx, d.announced()); err != nil {
-			d.Say(harness.DrillEvent, "", "no steady state: %v", err)
+			d.recorder.Say(harness.DrillEvent, "", "no steady state: %v", err)
 			return ctx.Err()
 		}
 	}
@@ -131,27 +131,27 @@ func (d *drill) openToClients(ctx context.Context) error {
 	watch := d.watchStandstill(wait, d.noJobs)
 	defer watch.end()
 	if err := d.traffic.AwaitSteady(watch.service, steadyAcks); err != nil {
-		d.Say(harness.DrillEvent, "", "no steady state: %v", err)
+		d.recorder.Say(harness.DrillEvent, "", "no steady state: %v", err)
 		return ctx.Err()
 	}
 	// What they are now is not what they were before the strike, which was
 	// nothing: Before stays empty.
 	serving := -1
-	views := d.Look(ctx, d.Present())
+	views := d.site.Hosts.Look(ctx, d.site.Hosts.Present())
 	for i, v := range views {
 		if v.Error == "" {
-			d.Evidence.EtcdVersion = v.Version
+			d.recorder.Evidence.EtcdVersion = v.Version
 		}
 		if v.Serves && serving < 0 {
 			serving = i
 		}
 	}
 	if serving >= 0 {
-		if err := d.leasesBefore(ctx, d.Targets()[serving]); err != nil {
-			d.Say(harness.WarningEvent, views[serving].Host, "the leases could not be read: %v", err)
+		if err := d.leasesBefore(ctx, d.site.Hosts.Targets()[serving]); err != nil {
+			d.recorder.Say(harness.WarningEvent, views[serving].Host, "the leases could not be read: %v", err)
 		}
 	}
-	d.Mark(harness.SteadyStateSeen)
-	d.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")
+	d.recorder.Mark(harness.SteadyStateSeen)
+	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")
 	return ctx.Err()
 }

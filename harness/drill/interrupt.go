@@ -18,7 +18,7 @@ func (p *plan) interrupt(o Options) error {
 		return nil
 	case len(p.steps) == 0:
 		return errors.New("nobody does anything that could be interrupted")
-	case p.who.gameDay:
+	case p.kind.gameDay:
 		return errors.New("people recover it, and only a procedure or a runbook can be interrupted")
 	}
 	p.interruption = &harness.InterruptionRecord{Step: at.Step, After: at.After, Power: at.Power}
@@ -28,7 +28,7 @@ func (p *plan) interrupt(o Options) error {
 	if !p.scenario.AtBirth { // then there were no data
 		p.scenario.Promises = append(slices.Clone(p.scenario.Promises), check.DataStillThere{})
 	}
-	if p.who.desk {
+	if p.kind.manual {
 		return nil
 	}
 	if at.Step > len(p.steps) {
@@ -50,5 +50,5 @@ func (d *drill) copies(ctx context.Context) []harness.DataCopy {
 	if !d.judges(check.DataStillThere{}) {
 		return nil
 	}
-	return d.DataCopies(ctx)
+	return d.site.Hosts.DataCopies(ctx)
 }

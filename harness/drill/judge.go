@@ -15,10 +15,10 @@ import (
 // judge closes the books, stores the checks with the evidence, judges, and
 // writes the report.
 func (d *drill) judge() (reports.Report, error) {
-	gaveUp := d.Evidence.Machine.GaveUp
-	d.Evidence.Machine = d.machine.Finish(d.Dir)
-	d.Evidence.Machine.GaveUp = gaveUp
-	d.Evidence.Machine.FiguresFit = figuresFit(d.Evidence)
+	gaveUp := d.recorder.Evidence.Machine.GaveUp
+	d.recorder.Evidence.Machine = d.machine.Finish(d.recorder.Dir)
+	d.recorder.Evidence.Machine.GaveUp = gaveUp
+	d.recorder.Evidence.Machine.FiguresFit = figuresFit(d.recorder.Evidence)
 	d.machine = nil
 	for _, list := range []struct {
 		kind   harness.FindingKind
@@ -29,27 +29,27 @@ func (d *drill) judge() (reports.Report, error) {
 			if err != nil {
 				return reports.Report{}, err
 			}
-			d.Evidence.Checks = append(d.Evidence.Checks, entry)
+			d.recorder.Evidence.Checks = append(d.recorder.Evidence.Checks, entry)
 		}
 	}
 	if err := d.closeBooks(); err != nil {
 		return reports.Report{}, err
 	}
-	if err := stored.Write(d.Dir, d.Evidence); err != nil {
+	if err := stored.Write(d.recorder.Dir, d.recorder.Evidence); err != nil {
 		return reports.Report{}, err
 	}
-	report, err := stored.Rejudge(d.Dir, d.scratch())
+	report, err := stored.Rejudge(d.recorder.Dir, d.scratch())
 	if err != nil {
 		return reports.Report{}, err
 	}
-	if len(d.opts.Flags) > 0 && d.Evidence.Rerun == "" {
-		report.Rerun = strings.Join(append([]string{d.plan.who.command, d.scenario.Name}, d.opts.Flags...), " ")
+	if len(d.opts.Flags) > 0 && d.recorder.Evidence.Rerun == "" {
+		report.Rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")
 	}
-	if report.Picture, err = stored.Draw(d.Dir, d.scratch(), report); err != nil {
+	if report.Picture, err = stored.Draw(d.recorder.Dir, d.scratch(), report); err != nil {
 		return reports.Report{}, err
 	}
-	d.Say(harness.DrillEvent, "", "verdict: %s", report.Verdict)
-	return report, stored.WriteReport(d.Dir, report)
+	d.recorder.Say(harness.DrillEvent, "", "verdict: %s", report.Verdict)
+	return report, stored.WriteReport(d.recorder.Dir, report)
 }
 
 // closeBooks closes the ledger, and holds every record that grew while others could
@@ -58,7 +58,7 @@ func (d *drill) closeBooks() error {
 	if err := d.ledger.Close(); err != nil {
 		return err
 	}
-	if err := errors.Join(d.ledger.Intact(), d.Intact()); err != nil {
+	if err := errors.Join(d.ledger.Intact(), d.recorder.Intact()); err != nil {
 		return fmt.Errorf("close the books of the drill: %w\nhint: while a drill runs nobody may write in its directory; run it again", err)
 	}
 	return nil

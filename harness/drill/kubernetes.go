@@ -35,23 +35,23 @@ func judgeKubernetes(s *harness.Scenario) error {
 
 // startKubernetes starts a control plane on the cluster.
 func (d *drill) startKubernetes(ctx context.Context) error {
-	ca, cert, key, err := d.OperatorFiles()
+	ca, cert, key, err := d.site.Certificates.OperatorFiles()
 	if err != nil {
 		return err
 	}
 	var endpoints []string
-	for _, t := range d.Targets() {
+	for _, t := range d.site.Hosts.Targets() {
 		endpoints = append(endpoints, t.Endpoint)
 	}
-	say := func(format string, args ...any) { d.Say(harness.KubernetesEvent, "", format, args...) }
+	say := func(format string, args ...any) { d.recorder.Say(harness.KubernetesEvent, "", format, args...) }
 	d.kubernetes, err = kubernetes.Start(ctx, kubernetes.Config{
-		Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.Dir, Endpoints: endpoints, CA: ca, Cert: cert, Key: key, TLS: d.TLS, Now: d.Now,
-		Say: say, Broke: func(err error) { d.Broke("", err) },
+		Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.Dir, Endpoints: endpoints, CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS, Now: d.recorder.Now,
+		Say: say, Broke: func(err error) { d.recorder.Broke("", err) },
 	})
 	if err != nil {
 		return err
 	}
-	d.SetKubernetes(d.kubernetes)
+	d.site.SetKubernetes(d.kubernetes)
 	return nil
 }
 
@@ -60,7 +60,7 @@ func (d *drill) changeObjects(ctx context.Context) error {
 	if d.kubernetes == nil {
 		return nil
 	}
-	return wait.Within(ctx, kubernetesChanges+d.Slack(kubernetesChanges), d.kubernetes.Change)
+	return wait.Within(ctx, kubernetesChanges+d.recorder.Slack(kubernetesChanges), d.kubernetes.Change)
 }
 
 // recordKubernetes waits for what the control plane makes of the recovery, and ends it.
@@ -68,13 +68,13 @@ func (d *drill) recordKubernetes(ctx context.Context) error {
 	if d.kubernetes == nil {
 		return nil
 	}
-	if d.Marked(harness.Struck) {
+	if d.recorder.Marked(harness.Struck) {
 		if !d.allStuck(ctx) {
 			waiting, cancel := d.settleContext(ctx)
 			d.kubernetes.Settle(waiting)
 			cancel()
 		}
-		d.Evidence.Kubernetes = d.kubernetes.Record(ctx)
+		d.recorder.Evidence.Kubernetes = d.kubernetes.Record(ctx)
 	}
 	return d.closeKubernetes()
 }
@@ -83,7 +83,7 @@ func (d *drill) closeKubernetes() error {
 	if d.kubernetes == nil {
 		return nil
 	}
-	d.SetKubernetes(nil)
+	d.site.SetKubernetes(nil)
 	err := d.kubernetes.Close()
 	d.kubernetes = nil
 	return err

@@ -90,7 +90,7 @@ type plan struct {
 	scenario harness.Scenario // for as many members as there are hosts
 	hosts    []string
 	steps    []harness.Step
-	who      who // recovers
+	kind     recoveryKind
 	traffic  harness.Traffic
 	within   time.Duration
 	args     []string // server flags without dashes
@@ -125,16 +125,16 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		}
 		p.steps = steps
 	}
-	p.who = recoveredBy(p.steps)
-	if why := o.GameDay.unsuited(s, p.who.gameDay); why != "" {
+	p.kind = kindOf(p.steps)
+	if why := o.GameDay.unsuited(s, p.kind.gameDay); why != "" {
 		return unsuited("%s", why)
 	}
-	if p.who.desk {
+	if p.kind.manual {
 		if err := operator.CheckTemp(sampleID); err != nil {
 			return plan{}, err
 		}
 	}
-	p.within = max(p.within, p.who.within)
+	p.within = max(p.within, p.kind.within)
 	if o.Within > 0 {
 		p.within = o.Within
 	}
@@ -165,7 +165,7 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("%v", err)
 	}
 	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
-	p.who.checks(&p.scenario)
+	p.kind.checks(&p.scenario)
 	if err := p.interrupt(o); err != nil {
 		return unsuited("%v", err)
 	}

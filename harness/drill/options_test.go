@@ -9,8 +9,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
 func TestPlannedRefusesBeforeAnythingStarts(t *testing.T) {
@@ -158,7 +156,7 @@ func TestOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		var names []string
-		for _, part := range (&drill{Site: site.New(&record.Book{Evidence: &harness.Evidence{}}, site.Cluster{}, s.Backups), scenario: s, plan: p}).order(nil) {
+		for _, part := range (&drill{scenario: s, plan: p}).order(nil) {
 			names = append(names, part.name)
 			if part.name == "reach a steady state" && part.within != 0 {
 				t.Error("its deadline was decided before anything was preloaded")

@@ -19,7 +19,7 @@ type part struct {
 
 // order is the order of a drill, up to and including its trials.
 func (d *drill) order(rt harness.Runtime) []part {
-	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.Build(ctx, rt) }}
+	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, rt) }}
 	strike, recovery := part{"strike", strikeDeadline, d.strike}, part{"recover", 0, d.recover}
 	parts := []part{
 		provision,
@@ -58,7 +58,7 @@ func (d *drill) execute(ctx context.Context, rt harness.Runtime) error {
 	for _, part := range d.order(rt) {
 		// A part may end although the drill was stopped meanwhile: what it saw last is then not to be
 		// trusted.
-		if err := wait.Within(ctx, part.within+d.Slack(part.within), part.do); err != nil || ctx.Err() != nil {
+		if err := wait.Within(ctx, part.within+d.recorder.Slack(part.within), part.do); err != nil || ctx.Err() != nil {
 			return d.blame(ctx, part.name, err)
 		}
 	}

@@ -51,13 +51,13 @@ func (d *drill) watchWhole(ctx context.Context) (end func()) {
 // lookWhole looks once, and reports whether every member serves. A member that was started again counts from then on: it
 // may have run with flags that would have destroyed the cluster at the next start.
 func (d *drill) lookWhole(ctx context.Context) bool {
-	asked, running := d.Now(), d.Running(ctx, nil)
-	members := observe.Whole(ctx, slices.DeleteFunc(d.Targets(), func(t observe.Target) bool { return !slices.Contains(running, t.Host) }))
+	asked, running := d.recorder.Now(), d.site.Hosts.Running(ctx, nil)
+	members := observe.Whole(ctx, slices.DeleteFunc(d.site.Hosts.Targets(), func(t observe.Target) bool { return !slices.Contains(running, t.Host) }))
 	if ctx.Err() != nil || len(members) == 0 {
 		return false
 	}
 	if !slices.Equal(members, d.whole.members) || asked-d.whole.asked > hiccup || d.lastStart(members) > d.whole.asked {
-		d.whole = whole{members: members, since: d.Now()}
+		d.whole = whole{members: members, since: d.recorder.Now()}
 	}
 	d.whole.asked = asked
 	return true
@@ -65,7 +65,7 @@ func (d *drill) lookWhole(ctx context.Context) bool {
 
 // lastStart is when etcd was last started on one of these hosts.
 func (d *drill) lastStart(hosts []string) (at time.Duration) {
-	d.Update(func(ev *harness.Evidence) {
+	d.recorder.Update(func(ev *harness.Evidence) {
 		for _, s := range ev.Starts {
 			if slices.Contains(hosts, s.Host) {
 				at = max(at, s.At)
@@ -78,13 +78,13 @@ func (d *drill) lastStart(hosts []string) (at time.Duration) {
 // awaitRedundancy waits until the recovered cluster is redundant, and marks since when it has been. It gives up at
 // a standstill.
 func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) error {
-	ctx, cancel := context.WithTimeout(ctx, redundancyPatience+d.Slack(redundancyPatience))
+	ctx, cancel := context.WithTimeout(ctx, redundancyPatience+d.recorder.Slack(redundancyPatience))
 	defer cancel()
 	var targets []observe.Target
 	end := d.watchWhole(ctx) // hashes may take long
 	err := wait.UntilOr(ctx, wholeEvery, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string, error) {
-		living := d.Living(ctx)
-		targets = d.TargetsOf(living)
+		living := d.living(ctx)
+		targets = d.site.Hosts.TargetsOf(living)
 		ok, seen := d.redundant(ctx, living)
 		if standstill := watch.err(); !ok && standstill != nil {
 			return false, seen, fmt.Errorf("redundancy cannot come: %w; last seen: %s", standstill, seen)
@@ -95,21 +95,21 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	if err != nil {
 		return err
 	}
-	since := d.Now()
+	since := d.recorder.Now()
 	if d.lookWhole(ctx) && slices.EqualFunc(d.whole.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
 		since = d.whole.since
 	}
-	d.MarkAt(harness.Redundant, since)
-	d.Say(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
+	d.recorder.MarkAt(harness.Redundant, since)
+	d.recorder.Say(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
 	return nil
 }
 
 // redundant looks once whether these hosts are a redundant cluster. If not, lacks says why.
 func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, lacks string) {
 	for _, h := range hosts {
-		if down := d.Down(ctx, h); down != "" {
+		if down := d.site.Hosts.Down(ctx, h); down != "" {
 			return false, h.Name() + ": " + down
 		}
 	}
-	return observe.Redundant(ctx, d.TargetsOf(hosts), len(hosts))
+	return observe.Redundant(ctx, d.site.Hosts.TargetsOf(hosts), len(hosts))
 }

@@ -25,7 +25,8 @@ import (
 
 // drill is one execution of a scenario.
 type drill struct {
-	*site.Site
+	site      *site.Site
+	recorder  *record.Recorder
 	scenario  harness.Scenario
 	opts      Options
 	plan      plan
@@ -33,8 +34,7 @@ type drill struct {
 	ledger    *ledger.Writer
 	traffic   *workload.Traffic // nil: not begun, or over
 	bootstrap *bootstrap.Cluster
-	recoverer recoverer.Recoverer
-	witness   recoverer.Witness
+	recoverer recoverer.Hooks
 	trouble   trouble
 	whole     whole
 	stuck     []string // hosts whose members were seen not to serve while the drill settled
@@ -51,12 +51,12 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if err != nil {
 		return reports.Report{}, err
 	}
-	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: &recoverer.Procedure{}, witness: recoverer.Nobody{}}
+	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	ctx, d.abort = context.WithCancelCause(ctx)
-	book := &record.Book{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
-	d.Site = site.New(book, site.Cluster{Given: p.scenario.Given, Born: p.hosts, Args: p.args, Faultable: p.faultable}, p.scenario.Backups)
-	d.bootstrap = &bootstrap.Cluster{Site: d.Site, Plan: bootstrap.Preload{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed, From: o.PreloadFrom}}
-	d.Listeners = append(d.Listeners, d.watch)
+	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
+	d.site = site.New(d.recorder, site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable}, p.scenario.Backups)
+	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed, From: o.PreloadFrom}}
+	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
 	kept := false
 	defer func() {
 		if p := recover(); p != nil {
@@ -65,16 +65,16 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 		d.abort(nil)
 		err = d.close(kept && err == nil, err)
 		if err == nil {
-			d.witness.Judged(&report)
+			d.recoverer.Judged(&report)
 			return
 		}
-		d.witness.Judged(nil)
+		d.recoverer.Judged(nil)
 		report = reports.Report{}
 		if diskfull.In(err.Error()) { // by its text, because it may quote the output of any program
 			err = hinted(err, diskHint)
 		}
-		if d.Dir != "" {
-			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.ID, s.Name, d.Dir, err)
+		if d.recorder.Dir != "" {
+			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, s.Name, d.recorder.Dir, err)
 		}
 	}()
 	if err := d.open(ctx, rt); err != nil {
@@ -93,8 +93,8 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	}
 	if o.Keep && o.Hold != nil {
 		kept = true
-		d.Say(harness.DrillEvent, "", "kept: %s", d.ID)
-		o.Hold(ctx, report, d.HowToEnter())
+		d.recorder.Say(harness.DrillEvent, "", "kept: %s", d.recorder.ID)
+		o.Hold(ctx, report, d.site.Hosts.HowToEnter())
 	}
 	return report, nil
 }
@@ -103,38 +103,38 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 // last.
 func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	started := time.Now()
-	if err := d.Open(d.opts.Out, d.opts.GameDay.shownName(d.scenario), started, d.opts.Progress); err != nil {
+	if err := d.recorder.Open(d.opts.Out, d.opts.GameDay.shownName(d.scenario), started, d.opts.Progress); err != nil {
 		return err
 	}
-	if d.ledger, err = ledger.Create(d.Dir); err != nil {
+	if d.ledger, err = ledger.Create(d.recorder.Dir); err != nil {
 		return err
 	}
-	d.machine = hardware.Begin(d.Dir, d.Now, func(err error) { d.Broke("", err) })
+	d.machine = hardware.Begin(d.recorder.Dir, d.recorder.Now, func(err error) { d.recorder.Broke("", err) })
 	if d.opts.Kubernetes {
-		say := func(format string, args ...any) { d.Say(harness.KubernetesEvent, "", format, args...) }
+		say := func(format string, args ...any) { d.recorder.Say(harness.KubernetesEvent, "", format, args...) }
 		if d.opts.KubernetesBin, err = programs.Find(ctx, d.opts.KubernetesBin, say); err != nil {
 			return err
 		}
 	}
 	opening, cancel := context.WithTimeout(ctx, archiveDeadline)
 	defer cancel()
-	if err := d.Backups.Open(opening, d.opts.Store, d.opts.S3Endpoint); err != nil {
+	if err := d.site.Backups.Open(opening, d.opts.Store, d.opts.S3Endpoint); err != nil {
 		return err
 	}
-	if err := d.Found(opening); err != nil {
+	if err := d.site.Certificates.Create(opening, d.recorder.ID); err != nil {
 		return err
 	}
-	d.Evidence = &harness.Evidence{
-		Schema: harness.EvidenceSchema, Drill: d.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
-		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, BornHosts: d.Born,
-		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.ID), Writers: d.plan.traffic.Writers, Rate: d.plan.traffic.Rate, ValueSize: d.plan.traffic.ValueSize,
+	d.recorder.Evidence = &harness.Evidence{
+		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
+		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, BornHosts: d.site.Cluster.Initial,
+		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: d.plan.traffic.Writers, Rate: d.plan.traffic.Rate, ValueSize: d.plan.traffic.ValueSize,
 		Keeping:         harness.KeepingOf(d.opts.Store),
-		ElectionTimeout: harness.ElectionTimeoutOf(d.Args),
+		ElectionTimeout: harness.ElectionTimeoutOf(d.site.Cluster.Args),
 		Marks:           map[harness.Mark]time.Duration{}, Gone: map[string]time.Duration{}, Procedure: harness.ProcedureRecord{Within: d.plan.within},
 		Starts: []harness.HostStart{}, Fetches: []harness.FetchRecord{}, Rerun: d.opts.Rerun, Batch: d.opts.Batch,
 		Interruption: d.plan.interruption,
 	}
-	d.recoverer, d.witness = d.plan.who.begin(ctx, d, recoverer.Procedure{Site: d.Site, Steps: d.plan.steps, Within: d.plan.within})
+	d.recoverer = d.plan.kind.begin(ctx, d, &recoverer.Procedure{Site: d.site, Recorder: d.recorder, Steps: d.plan.steps, Within: d.plan.within})
 	if err := d.bootstrap.Find(ctx); err != nil {
 		return err
 	}
@@ -147,19 +147,19 @@ func (d *drill) close(kept bool, why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()
 	errs := []error{d.recoverer.Close()}
-	d.Backups.Stop()
+	d.site.Backups.Stop()
 	errs = append(errs, d.closeKubernetes(), d.stopTraffic(ctx))
 	errs = append(errs, d.bootstrap.Close())
-	errs = append(errs, d.TearDown(ctx, kept), d.Backups.Close(ctx, d.opts.StoreCleared && !kept))
+	errs = append(errs, d.site.Hosts.TearDown(ctx, kept), d.site.Backups.Close(ctx, d.opts.StoreCleared && !kept))
 	if d.machine != nil {
-		d.machine.Finish(d.Dir)
+		d.machine.Finish(d.recorder.Dir)
 	}
 	if d.ledger != nil {
 		errs = append(errs, d.ledger.Close())
 	}
-	errs = append(errs, d.CloseBook()...)
-	if d.Dir != "" && d.opts.PreloadFrom != "" && !kept {
-		errs = append(errs, os.RemoveAll(filepath.Join(d.Dir, record.BackupsDir)))
+	errs = append(errs, d.recorder.Close()...)
+	if d.recorder.Dir != "" && d.opts.PreloadFrom != "" && !kept {
+		errs = append(errs, os.RemoveAll(filepath.Join(d.recorder.Dir, record.BackupsDir)))
 	}
 	for _, err := range errs {
 		if err != nil && !errors.Is(why, err) { // the same error twice says no more
@@ -178,6 +178,6 @@ func (d *drill) stopTraffic(ctx context.Context) error {
 	cut()
 	_, err := d.traffic.Stop(now)
 	d.traffic = nil
-	d.SetClients(nil)
+	d.site.SetClients(nil)
 	return err
 }

@@ -40,7 +40,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 	service, giveUp := context.WithCancelCause(ctx)
 	looking, stop := context.WithCancel(ctx)
 	w := &standstillWatch{service: service}
-	seen := standstill.Cluster{ElectionTimeout: d.Evidence.ElectionTimeout, Slack: d.Slack(settleDeadline)}
+	seen := standstill.Cluster{ElectionTimeout: d.recorder.Evidence.ElectionTimeout, Slack: d.recorder.Slack(settleDeadline)}
 	var watching crew.Crew
 	watching.Go(func() {
 		jobsEnded := idle(ctx)
@@ -51,7 +51,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 			if looking.Err() != nil {
 				return
 			}
-			seen.Add(d.Now(), members)
+			seen.Add(d.recorder.Now(), members)
 			if !jobsEnded || d.machine.LateSince(seen.Since()) > hardware.StallLimit {
 				seen.Restart()
 			}
@@ -84,26 +84,26 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 // jobsEnded waits for the jobs that the recovery left running, and reports whether all have ended.
 func (d *drill) jobsEnded(ctx context.Context) bool {
 	d.recoverer.Settle(ctx)
-	return !slices.ContainsFunc(d.Evidence.Procedure.Left, func(l harness.LeftRunning) bool { return l.Ended == 0 })
+	return !slices.ContainsFunc(d.recorder.Evidence.Procedure.Left, func(l harness.LeftRunning) bool { return l.Ended == 0 })
 }
 
 // noJobs reports whether the recovery left no job running. It does not wait.
-func (d *drill) noJobs(context.Context) bool { return len(d.Evidence.Procedure.Left) == 0 }
+func (d *drill) noJobs(context.Context) bool { return len(d.recorder.Evidence.Procedure.Left) == 0 }
 
 // allStuck reports whether every member was seen not to serve.
-func (d *drill) allStuck(ctx context.Context) bool { return len(d.stuck) == len(d.Living(ctx)) }
+func (d *drill) allStuck(ctx context.Context) bool { return len(d.stuck) == len(d.living(ctx)) }
 
 // lookAtMembers asks the members of the recovered cluster and their hosts once. It is brief, because a member without a
 // leader never answers a read.
 func (d *drill) lookAtMembers(ctx context.Context) []standstill.Member {
-	hosts := d.Living(ctx)
+	hosts := d.living(ctx)
 	members := make([]standstill.Member, len(hosts))
 	asking, cancel := context.WithTimeout(ctx, probePatience)
 	defer cancel()
-	for i, view := range d.Look(asking, hosts) {
+	for i, view := range d.site.Hosts.Look(asking, hosts) {
 		m := standstill.Member{View: view}
 		m.Process, m.Err = hosts[i].Etcd(ctx)
-		if log, err := d.Log(view.Host); err == nil {
+		if log, err := d.recorder.Log(view.Host); err == nil {
 			m.Elections = log.Elections()
 		}
 		members[i] = m

@@ -20,7 +20,7 @@ import (
 // those of hazards, because a hazard's may end the cluster, and restarts before
 // losses. The return of the dead, which may end it for good, is the last of all.
 func (d *drill) try(ctx context.Context) error {
-	if d.Evidence.Interruption != nil && !d.Evidence.Procedure.Completed {
+	if d.recorder.Evidence.Interruption != nil && !d.recorder.Evidence.Procedure.Completed {
 		return nil // it is decided that the recovery does not converge, and many such drills follow each other
 	}
 	specs := trialsOf(d.scenario)
@@ -30,34 +30,34 @@ func (d *drill) try(ctx context.Context) error {
 			return err
 		}
 		if kill, is := t.(trial.KillOneMember); is {
-			kill.Known = d.Evidence.Procedure.Announced
+			kill.Known = d.recorder.Evidence.Procedure.Announced
 			t = kill
 		}
-		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, d.Evidence)}
+		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, d.recorder.Evidence)}
 		if tried.Reason == "" {
 			tried.Reason = d.awaitAsCollected(ctx)
 		}
-		begun := d.Now()
+		begun := d.recorder.Now()
 		if tried.Reason == "" {
-			d.Say(harness.TrialEvent, "", "trial: %s", t)
+			d.recorder.Say(harness.TrialEvent, "", "trial: %s", t)
 			if tried, err = d.carryOut(ctx, t); err != nil {
 				return fmt.Errorf("trial %s: %w", spec, err)
 			}
 		}
-		tried.Begun, tried.Took = begun, d.Now()-begun
-		d.Evidence.Trials = append(d.Evidence.Trials, tried)
+		tried.Begun, tried.Took = begun, d.recorder.Now()-begun
+		d.recorder.Evidence.Trials = append(d.recorder.Evidence.Trials, tried)
 		if !tried.Ran {
-			d.Say(harness.TrialEvent, "", "not tried: %s: %s", t, tried.Reason)
+			d.recorder.Say(harness.TrialEvent, "", "not tried: %s: %s", t, tried.Reason)
 			continue
 		}
 		if tried.Sent > 0 {
-			d.Say(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
+			d.recorder.Say(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
 		}
 	}
 	return ctx.Err()
 }
 
-func (d *drill) recovered() trialsite.Cluster { return trialsite.Cluster{Site: d.Site, Stuck: d.stuck} }
+func (d *drill) recovered() trialsite.Cluster { return trialsite.Cluster{Site: d.site, Stuck: d.stuck} }
 
 // brokenFor returns why the cluster is too broken for a trial, "" if it is not. It does so only if the promise
 // every-member-serves is violated, so that no verdict depends on the trial. The loss of a member is still tried
@@ -91,11 +91,11 @@ func brokeIt(t harness.TrialRecord) bool {
 // an etcd that ends because of that looks like one that was refused.
 func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
 	full := d.trouble.full.Load()
-	err = wait.Within(ctx, trialDeadline+d.Slack(trialDeadline), func(ctx context.Context) error {
+	err = wait.Within(ctx, trialDeadline+d.recorder.Slack(trialDeadline), func(ctx context.Context) error {
 		tried, err = t.Try(ctx, d.recovered())
 		return err
 	})
-	if ctx.Err() == nil && (d.trouble.full.Load() > full || d.FillsDisks && errors.Is(err, syscall.ENOSPC)) {
+	if ctx.Err() == nil && (d.trouble.full.Load() > full || d.mayFillDisks() && errors.Is(err, syscall.ENOSPC)) {
 		return harness.TrialRecord{Spec: t.Spec(), Reason: "a host's disk is full, and the recovery may have filled it"}, nil
 	}
 	return tried, err
@@ -139,16 +139,16 @@ const asCollectedPatience = 15 * time.Second
 // collected, and says what is not, "" if all is. Of another cluster a trial
 // would tell nothing. If a trial has broken the cluster, it looks only once.
 func (d *drill) awaitAsCollected(ctx context.Context) (differs string) {
-	ctx, cancel := context.WithTimeout(ctx, asCollectedPatience+d.Slack(asCollectedPatience))
+	ctx, cancel := context.WithTimeout(ctx, asCollectedPatience+d.recorder.Slack(asCollectedPatience))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
-		cluster, broken := d.recovered(), slices.ContainsFunc(d.Evidence.Trials, brokeIt)
+		cluster, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence.Trials, brokeIt)
 		if broken {
-			cluster.Stuck = d.Evidence.Hosts
+			cluster.Stuck = d.recorder.Evidence.Hosts
 		}
 		now := cluster.Members(ctx)
 		if ctx.Err() == nil || differs == "" {
-			differs = changed(d.Evidence.After, now)
+			differs = changed(d.recorder.Evidence.After, now)
 		}
 		return differs == "" || broken, differs
 	})

@@ -24,7 +24,7 @@ func (b *Backups) Bring(ctx context.Context, host string, back int, bring func(f
 	}
 	passed, usable := "", 0
 	for _, one := range kept {
-		record := harness.FetchRecord{Backup: one.Name, Host: host, At: b.book.Now()}
+		record := harness.FetchRecord{Backup: one.Name, Host: host, At: b.recorder.Now()}
 		file, done, err := b.File(ctx, one, &record)
 		if err == nil && back == 0 {
 			carried := time.Now()
@@ -32,7 +32,7 @@ func (b *Backups) Bring(ctx context.Context, host string, back int, bring func(f
 			record.Carry, record.Brought = time.Since(carried), err == nil
 		}
 		done()
-		b.book.AddFetch(record)
+		b.recorder.AddFetch(record)
 		switch {
 		case errors.Is(err, ErrUnfit):
 			passed += fmt.Sprintf("passed over %s: %v\n", one.Name, err)
@@ -78,7 +78,7 @@ func (b *Backups) File(ctx context.Context, one harness.Backup, record *harness.
 
 // KeepBundle keeps a bundle of certificates beside the backups.
 func (b *Backups) KeepBundle(ctx context.Context, write func(io.Writer) error) (err error) {
-	file := filepath.Join(b.Store.scratch, b.Bundle)
+	file := filepath.Join(b.Store.scratch, b.Job.Bundle)
 	f, err := os.OpenFile(file, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return fmt.Errorf("write the bundle of certificates: %w", err)
@@ -87,14 +87,14 @@ func (b *Backups) KeepBundle(ctx context.Context, write func(io.Writer) error) (
 	if err = errors.Join(write(f), f.Close()); err != nil {
 		return err
 	}
-	b.bundle, err = b.Store.put(ctx, b.Bundle, file)
+	b.bundle, err = b.Store.put(ctx, b.Job.Bundle, file)
 	return err
 }
 
 // BundleFile makes a local file of the bundle of certificates, for one host.
 func (b *Backups) BundleFile(ctx context.Context, host string) (path string, done func(), err error) {
-	if b.Bundle == "" {
+	if b.Job.Bundle == "" {
 		return "", func() {}, fmt.Errorf("%w: this site keeps no bundle of certificates", harness.ErrNoBackup)
 	}
-	return b.Store.fetch(ctx, b.Bundle, b.bundle, host)
+	return b.Store.fetch(ctx, b.Job.Bundle, b.bundle, host)
 }

@@ -54,8 +54,8 @@ type state struct {
 
 // Kept is a backup that is there now, as far as is known.
 type Kept struct {
-	harness.Backup
-	state
+	Backup          harness.Backup
+	Changed, Unseen string // see state
 }
 
 const (
@@ -71,13 +71,13 @@ const (
 func (b *Backups) Copied(desk string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.desk = desk
+	b.inventory.desk = desk
 }
 
 func (b *Backups) atDesk() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.desk
+	return b.inventory.desk
 }
 
 // Inventory returns the backups that are there, the newest first, as Look last saw them.
@@ -90,8 +90,8 @@ func (b *Backups) Inventory() ([]Kept, error) {
 	defer b.mu.Unlock()
 	var all []Kept
 	for _, one := range kept {
-		if is := b.seen[one.Name]; !is.gone {
-			all = append(all, Kept{one, is})
+		if is := b.inventory.seen[one.Name]; !is.gone {
+			all = append(all, Kept{one, is.Changed, is.Unseen})
 		}
 	}
 	return all, nil
@@ -109,8 +109,8 @@ func (b *Backups) Look(ctx context.Context) {
 	if err != nil {
 		return // this site takes none
 	}
-	b.oneLook.Lock()
-	defer b.oneLook.Unlock()
+	b.inventory.oneLook.Lock()
+	defer b.inventory.oneLook.Unlock()
 	look, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	seen := each(kept, func(one harness.Backup) state { return b.stateOf(look, one) })
@@ -119,9 +119,9 @@ func (b *Backups) Look(ctx context.Context) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.seen = make(map[string]state, len(kept))
+	b.inventory.seen = make(map[string]state, len(kept))
 	for i, one := range kept {
-		b.seen[one.Name] = seen[i]
+		b.inventory.seen[one.Name] = seen[i]
 	}
 }
 
@@ -170,7 +170,7 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 func (b *Backups) isOther(ctx context.Context, desk, name string, written time.Time) (bool, error) {
 	at := copyOf{desk != "", name}
 	b.mu.Lock()
-	known, ok := b.content[at]
+	known, ok := b.inventory.content[at]
 	b.mu.Unlock()
 	if !ok {
 		if was, began := b.asItBegan(name); began && was.Desk == at.desk && !was.Written.IsZero() {
@@ -202,10 +202,10 @@ func (b *Backups) justKept(ctx context.Context, name string) {
 func (b *Backups) know(at copyOf, is writtenAs) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.content == nil {
-		b.content = map[copyOf]writtenAs{}
+	if b.inventory.content == nil {
+		b.inventory.content = map[copyOf]writtenAs{}
 	}
-	b.content[at] = is
+	b.inventory.content[at] = is
 }
 
 // Evidence looks at every backup and returns its state, for the checks.
@@ -231,7 +231,7 @@ func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup 
 	case is.HarmedSince(was) == "" && !is.Written.Equal(was.Written):
 		is.Damage, err = b.damage(ctx, desk, name)
 	}
-	is.At = b.book.Now()
+	is.At = b.recorder.Now()
 	switch {
 	case isGone(err):
 		is = harness.KeptBackup{Backup: name, At: is.At, Desk: is.Desk, Missing: true}
@@ -251,7 +251,7 @@ func (b *Backups) Harmed(ctx context.Context, name string) string {
 	is := b.evidence(ctx, name)
 	harm := is.HarmedSince(was)
 	if harm != "" {
-		b.book.Update(func(ev *harness.Evidence) { ev.KeptAfter = append(ev.KeptAfter, is) })
+		b.recorder.Update(func(ev *harness.Evidence) { ev.KeptAfter = append(ev.KeptAfter, is) })
 	}
 	return harm
 }
@@ -262,7 +262,7 @@ func isGone(err error) bool {
 
 // asItBegan is how a backup was when the recovery began.
 func (b *Backups) asItBegan(name string) (was harness.KeptBackup, ok bool) {
-	b.book.Update(func(ev *harness.Evidence) { was, ok = ev.KeptAsBegan(name) })
+	b.recorder.Update(func(ev *harness.Evidence) { was, ok = ev.KeptAsBegan(name) })
 	return was, ok
 }
 

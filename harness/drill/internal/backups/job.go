@@ -32,19 +32,19 @@ type Hosts interface {
 // from a cluster that serves: a snapshot of a member without quorum is that member's state,
 // and not the cluster's.
 type Backups struct {
-	harness.BackupJob // Every 0: the site takes no backups
-	Store             *Store
-	ended             chan struct{} // closed when the job has ended
+	Job   harness.BackupJob // Every 0: the site takes no backups
+	Store *Store
+	ended chan struct{} // closed when the job has ended
 
-	book   *record.Book
-	hosts  Hosts
-	cancel context.CancelFunc // nil: the job was not started
-	bundle string             // SHA-256 of the bundle of certificates; "": none is kept
+	recorder *record.Recorder
+	hosts    Hosts
+	cancel   context.CancelFunc // nil: the job was not started
+	bundle   string             // SHA-256 of the bundle of certificates; "": none is kept
 
-	mu    sync.Mutex
-	taken []harness.Backup
-	pace
-	inventory
+	mu        sync.Mutex
+	taken     []harness.Backup
+	pace      pace
+	inventory inventory
 }
 
 // pace is when the job may begin the next backup.
@@ -56,20 +56,20 @@ type pace struct {
 }
 
 // New returns the backups of a site. Open comes next, and Close last.
-func New(book *record.Book, hosts Hosts, job harness.BackupJob) *Backups {
-	return &Backups{BackupJob: job, Store: &Store{}, ended: make(chan struct{}), book: book, hosts: hosts}
+func New(recorder *record.Recorder, hosts Hosts, job harness.BackupJob) *Backups {
+	return &Backups{Job: job, Store: &Store{}, ended: make(chan struct{}), recorder: recorder, hosts: hosts}
 }
 
 // Start starts the job, if the site takes backups.
 func (b *Backups) Start(ctx context.Context) {
-	if b.Every == 0 {
+	if b.Job.Every == 0 {
 		return
 	}
 	ctx, b.cancel = context.WithCancel(ctx)
 	go func() {
 		defer close(b.ended)
 		if err := crew.Caught(func() { b.work(ctx) }); err != nil {
-			b.book.Broke("", fmt.Errorf("the backup job panicked: %w", err))
+			b.recorder.Broke("", fmt.Errorf("the backup job panicked: %w", err))
 		}
 	}()
 }
@@ -93,16 +93,16 @@ func (b *Backups) List() []harness.Backup {
 func (b *Backups) Add(one harness.Backup) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.taken, b.underWay = append(b.taken, one), false
+	b.taken, b.pace.underWay = append(b.taken, one), false
 }
 
 // NewestFirst returns the backups that are kept now. The error is ErrNoBackup where the site
 // takes none.
 func (b *Backups) NewestFirst() ([]harness.Backup, error) {
-	if b.Every == 0 {
+	if b.Job.Every == 0 {
 		return nil, fmt.Errorf("%w: this site takes no backups", harness.ErrNoBackup)
 	}
-	now := b.book.Now()
+	now := b.recorder.Now()
 	kept := slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return !one.KeptAt(now) })
 	slices.Reverse(kept)
 	return kept, nil
@@ -110,7 +110,7 @@ func (b *Backups) NewestFirst() ([]harness.Backup, error) {
 
 // work takes backups until ctx ends, or the job dies.
 func (b *Backups) work(ctx context.Context) {
-	tick := time.NewTicker(b.Every)
+	tick := time.NewTicker(b.Job.Every)
 	defer tick.Stop()
 	for n, kept := 1, 0; b.begin(ctx); n++ {
 		begun := b.newest()
@@ -124,14 +124,14 @@ func (b *Backups) work(ctx context.Context) {
 			return
 		}
 		if err != nil {
-			b.book.Broke(one.Host, fmt.Errorf("take backup %s: %w", one.Name, err))
+			b.recorder.Broke(one.Host, fmt.Errorf("take backup %s: %w", one.Name, err))
 		}
 		b.tell(one)
 		if one.Kept() {
 			kept++
 			b.retain(ctx)
 		}
-		if b.Dies > 0 && kept == b.Dies {
+		if b.Job.Dies > 0 && kept == b.Job.Dies {
 			return
 		}
 		select {
@@ -144,14 +144,14 @@ func (b *Backups) work(ctx context.Context) {
 
 func (b *Backups) tell(one harness.Backup) {
 	if !one.Kept() {
-		b.book.Say(harness.BackupEvent, one.Host, "backup %s failed: %s", one.Name, one.Problem)
+		b.recorder.Say(harness.BackupEvent, one.Host, "backup %s failed: %s", one.Name, one.Problem)
 		return
 	}
 	how := ""
 	if one.Unverified {
 		how = ", not verified"
 	}
-	b.book.Say(harness.BackupEvent, one.Host, "backup %s: revision %d, %s, %d bytes%s", one.Name, one.Revision, text.Count(int(one.Keys), "key"), one.Bytes, how)
+	b.recorder.Say(harness.BackupEvent, one.Host, "backup %s: revision %d, %s, %d bytes%s", one.Name, one.Revision, text.Count(int(one.Keys), "key"), one.Bytes, how)
 }
 
 // takeDeadline bounds the taking of one backup, from whichever host.
@@ -175,10 +175,10 @@ func (b *Backups) take(ctx context.Context, n int, begun time.Duration) (one har
 	one = harness.Backup{Name: fmt.Sprintf("backup-%03d.db", n), Begun: begun}
 	defer func() {
 		if !one.Kept() {
-			one.Took = b.book.Now() - one.Begun
+			one.Took = b.recorder.Now() - one.Begun
 		}
 	}()
-	ctx, cancel := context.WithTimeout(ctx, takeDeadline+b.book.Slack(takeDeadline))
+	ctx, cancel := context.WithTimeout(ctx, takeDeadline+b.recorder.Slack(takeDeadline))
 	defer cancel()
 	one.Problem = "no host is there to take it from"
 	for _, h := range b.hosts.Present() {
@@ -225,9 +225,9 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 		one.Problem = err.Error()
 		return fmt.Errorf("keep backup %s: %w", one.Name, err)
 	}
-	pulled := b.book.Now()
+	pulled := b.recorder.Now()
 	one.Snapshot = pulled - one.Begun
-	if !b.Unverified {
+	if !b.Job.Unverified {
 		if _, err = dataset.Verify(ctx, partial); err != nil {
 			one.Problem = err.Error()
 			if errors.Is(err, dataset.ErrDamaged) {
@@ -236,8 +236,8 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 			return fmt.Errorf("verify backup %s: %w", one.Name, err)
 		}
 	}
-	verified := b.book.Now()
-	if !b.Unverified {
+	verified := b.recorder.Now()
+	if !b.Job.Unverified {
 		one.Verify = verified - pulled
 	}
 	if one.SHA256, err = b.Store.put(ctx, one.Name, partial); err != nil {
@@ -250,16 +250,16 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	// It counts as kept from now on, and the strike waits until the drill has looked at it.
 	b.looks(true)
 	defer b.looks(false)
-	kept := b.book.Now()
+	kept := b.recorder.Now()
 	one.Upload, one.Took = kept-verified, kept-one.Begun
-	one.Verified, one.Unverified, one.Problem = !b.Unverified, b.Unverified, ""
+	one.Verified, one.Unverified, one.Problem = !b.Job.Unverified, b.Job.Unverified, ""
 	return b.look(ctx, h, one)
 }
 
 func (b *Backups) looks(now bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.looking = now
+	b.pace.looking = now
 }
 
 // look records what is in a backup that is kept. Only the drill needs that, so it comes last
@@ -267,9 +267,9 @@ func (b *Backups) looks(now bool) {
 // anything about a cluster that was restored from this backup: it is removed from the store.
 func (b *Backups) look(ctx context.Context, h harness.Host, one *harness.Backup) error {
 	b.justKept(ctx, one.Name)
-	begun := b.book.Now()
+	begun := b.recorder.Now()
 	known, err := status(ctx, h, one)
-	one.Status = b.book.Now() - begun
+	one.Status = b.recorder.Now() - begun
 	if known {
 		return nil
 	}

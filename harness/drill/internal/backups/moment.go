@@ -17,12 +17,12 @@ const beforeStrike = 2
 
 // AwaitFirst waits until the site has the backups that it must have before the strike.
 func (b *Backups) AwaitFirst(ctx context.Context) error {
-	if b.Every == 0 {
+	if b.Job.Every == 0 {
 		return nil
 	}
 	want := beforeStrike
-	if b.Dies > 0 {
-		want = min(want, b.Dies)
+	if b.Job.Dies > 0 {
+		want = min(want, b.Job.Dies)
 	}
 	return wait.Until(ctx, wait.Often, fmt.Sprintf("%d backups were taken", want), func(context.Context) (bool, string) {
 		kept := 0
@@ -39,11 +39,11 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 
 // AwaitAnother waits for a backup that is begun from now on.
 func (b *Backups) AwaitAnother(ctx context.Context) error {
-	if b.Every == 0 {
+	if b.Job.Every == 0 {
 		return errors.New("wait for a backup: this site takes none")
 	}
 	b.Release()
-	now := b.book.Now()
+	now := b.recorder.Now()
 	return wait.Until(ctx, wait.Often, "a backup was taken", func(context.Context) (bool, string) {
 		last := "none was begun"
 		for _, one := range b.List() {
@@ -63,16 +63,16 @@ func (b *Backups) AwaitAnother(ctx context.Context) error {
 // other is begun until Release is called, because on a busy machine a strike takes a while.
 // late is by how much the machine was late since an offset.
 func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(since time.Duration) time.Duration) error {
-	if b.Dies > 0 {
+	if b.Job.Dies > 0 {
 		return b.awaitLongDead(ctx, late)
 	}
-	age := b.Age
+	age := b.Job.Age
 	if age == 0 {
-		age = time.Duration(rnd.Int64N(int64(b.Every)))
+		age = time.Duration(rnd.Int64N(int64(b.Job.Every)))
 	}
 	begun, err := b.holdAt(ctx, age)
 	if err == nil {
-		err = sleep(ctx, begun+age-b.book.Now())
+		err = sleep(ctx, begun+age-b.recorder.Now())
 	}
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		// At a moment that the seed chose the backup itself may well be under way.
-		return !b.looking && (b.Age == 0 || !b.underWay), "it is under way"
+		return !b.pace.looking && (b.Job.Age == 0 || !b.pace.underWay), "it is under way"
 	})
 }
 
@@ -91,7 +91,7 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Duration) time.Duration) error {
 	select {
 	case <-ctx.Done():
-		return fmt.Errorf("wait for the backup job to die after %d backups: %w", b.Dies, ctx.Err())
+		return fmt.Errorf("wait for the backup job to die after %d backups: %w", b.Job.Dies, ctx.Err())
 	case <-b.ended:
 	}
 	begun := b.newest()
@@ -100,7 +100,7 @@ func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Durati
 		longest = max(longest, one.Took+one.Status)
 	}
 	for {
-		left := begun + harness.DeadFor*b.Every + 2*longest + late(begun) - b.book.Now()
+		left := begun + harness.DeadFor*b.Job.Every + 2*longest + late(begun) - b.recorder.Now()
 		if left <= 0 {
 			return nil
 		}
@@ -124,7 +124,7 @@ func sleep(ctx context.Context, d time.Duration) error {
 func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Duration, err error) {
 	b.hold()
 	passed := b.newest()
-	if b.book.Now()-passed <= age {
+	if b.recorder.Now()-passed <= age {
 		return passed, nil
 	}
 	b.Release()
@@ -143,9 +143,9 @@ func (b *Backups) holdAt(ctx context.Context, age time.Duration) (begun time.Dur
 func (b *Backups) begin(ctx context.Context) bool {
 	for {
 		b.mu.Lock()
-		held := b.held
+		held := b.pace.held
 		if held == nil {
-			b.begun, b.underWay = b.book.Now(), true
+			b.pace.begun, b.pace.underWay = b.recorder.Now(), true
 			b.mu.Unlock()
 			return ctx.Err() == nil
 		}
@@ -162,8 +162,8 @@ func (b *Backups) begin(ctx context.Context) bool {
 func (b *Backups) hold() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.held == nil {
-		b.held = make(chan struct{})
+	if b.pace.held == nil {
+		b.pace.held = make(chan struct{})
 	}
 }
 
@@ -171,9 +171,9 @@ func (b *Backups) hold() {
 func (b *Backups) Release() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.held != nil {
-		close(b.held)
-		b.held = nil
+	if b.pace.held != nil {
+		close(b.pace.held)
+		b.pace.held = nil
 	}
 }
 
@@ -181,15 +181,15 @@ func (b *Backups) Release() {
 func (b *Backups) newest() (begun time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.begun
+	return b.pace.begun
 }
 
 // UntilStrike is how long the backups before a strike may take, if a backup takes no longer than that and is
 // read twice.
 func (b *Backups) UntilStrike(each time.Duration) time.Duration {
 	count := beforeStrike + 1
-	if b.Dies > 0 {
-		count = b.Dies + harness.DeadFor + 1
+	if b.Job.Dies > 0 {
+		count = b.Job.Dies + harness.DeadFor + 1
 	}
-	return time.Duration(count) * (b.Every + 2*b.book.Slack(each))
+	return time.Duration(count) * (b.Job.Every + 2*b.recorder.Slack(each))
 }

@@ -18,7 +18,7 @@ const removeDeadline = 30 * time.Second
 // removal that was begun is finished even if the job is told to stop: nobody can restore half
 // a backup, and nobody can see that it is half of one.
 func (b *Backups) retain(ctx context.Context) {
-	for _, name := range exceeding(b.Keep, b.List(), b.book.Now()) {
+	for _, name := range exceeding(b.Job.Keep, b.List(), b.recorder.Now()) {
 		if ctx.Err() != nil {
 			return
 		}
@@ -26,17 +26,17 @@ func (b *Backups) retain(ctx context.Context) {
 		err := b.Store.remove(whole, name)
 		cancel()
 		if err != nil && !errors.Is(err, store.ErrNotFound) { // somebody else may have removed it
-			b.book.Broke("", fmt.Errorf("remove old backup %s: %w", name, err))
+			b.recorder.Broke("", fmt.Errorf("remove old backup %s: %w", name, err))
 			return
 		}
 		b.mu.Lock()
 		for i := range b.taken {
 			if b.taken[i].Name == name {
-				b.taken[i].Removed = b.book.Now()
+				b.taken[i].Removed = b.recorder.Now()
 			}
 		}
 		b.mu.Unlock()
-		b.book.Say(harness.BackupEvent, "", "backup %s is removed: newer ones are kept", name)
+		b.recorder.Say(harness.BackupEvent, "", "backup %s is removed: newer ones are kept", name)
 	}
 }
 

@@ -49,17 +49,17 @@ type ownServer struct {
 // before anything else is started, so that a store that cannot be reached is known early.
 func (b *Backups) Open(ctx context.Context, location, endpoint string) (err error) {
 	s := b.Store
-	own := filepath.Join(b.book.Dir, record.BackupsDir)
-	s.scratch = filepath.Join(b.book.Dir, "on-its-way")
+	own := filepath.Join(b.recorder.Dir, record.BackupsDir)
+	s.scratch = filepath.Join(b.recorder.Dir, "on-its-way")
 	if err := os.Mkdir(s.scratch, 0o700); err != nil {
 		return fmt.Errorf("open the store of backups: %w", err)
 	}
 	switch {
 	case location != "":
-		s.prefix = store.DrillPrefix + b.book.ID + "/"
+		s.prefix = store.DrillPrefix + b.recorder.ID + "/"
 		s.objects, err = store.Open(ctx, location, store.Options{Endpoint: endpoint})
-	case b.Bucket != "":
-		err = s.serve(ctx, own, b.Bucket)
+	case b.Job.Bucket != "":
+		err = s.serve(ctx, own, b.Job.Bucket)
 	default:
 		s.Dir = own
 		s.objects, err = store.Open(ctx, own, store.Options{})
@@ -203,7 +203,7 @@ func (b *Backups) Close(ctx context.Context, cleared bool) error {
 		errs = append(errs, s.clear(ctx))
 	}
 	if s.own != nil && b.bundle != "" {
-		path, err := s.own.server.File(s.own.bucket, b.Bundle)
+		path, err := s.own.server.File(s.own.bucket, b.Job.Bundle)
 		if err == nil {
 			err = os.Remove(path)
 		}

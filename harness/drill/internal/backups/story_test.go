@@ -34,9 +34,9 @@ import (
 //	...                      what was chosen, and why not another
 type story struct {
 	*Backups
-	book *record.Book
-	desk string
-	user string // the user's own directory
+	recorder *record.Recorder
+	desk     string
+	user     string // the user's own directory
 }
 
 func TestStories(t *testing.T) {
@@ -51,7 +51,7 @@ func (s *story) end(t *testing.T) {
 	if s.Backups == nil {
 		return
 	}
-	if err := errors.Join(append(s.book.CloseBook(), s.Close(context.Background(), false))...); err != nil {
+	if err := errors.Join(append(s.recorder.Close(), s.Close(context.Background(), false))...); err != nil {
 		t.Error(err)
 	}
 }
@@ -81,14 +81,14 @@ func (s *story) tell(t *testing.T, d *datadriven.TestData) string {
 			}
 			s.Copied(s.desk)
 		}
-		s.book.Evidence.KeptBegan = s.Evidence(ctx)
-		s.book.Mark(harness.ProcedureBegan)
+		s.recorder.Evidence.KeptBegan = s.Evidence(ctx)
+		s.recorder.Mark(harness.ProcedureBegan)
 	case "list":
 		s.Look(ctx)
 		kept, err := s.Inventory()
 		lines := ""
 		for _, b := range kept {
-			lines += fmt.Sprintf("%s %s\n", b.Name, b.Changed+b.Unseen)
+			lines += fmt.Sprintf("%s %s\n", b.Backup.Name, b.Changed+b.Unseen)
 		}
 		return s.plain(lines, err)
 	case "ask":
@@ -97,7 +97,7 @@ func (s *story) tell(t *testing.T, d *datadriven.TestData) string {
 		}
 		return "unchanged since the recovery began\n"
 	case "judge":
-		ev := s.book.Evidence
+		ev := s.recorder.Evidence
 		ev.Backups, ev.KeptAfter = s.List(), append(ev.KeptAfter, s.Evidence(ctx)...)
 		got := check.BackupsKept{}.Judge(ev)
 		return s.plain(fmt.Sprintf("%s: %s", got.Verdict, got.Detail), nil)
@@ -112,7 +112,7 @@ func (s *story) plain(text string, err error) string {
 	if err != nil {
 		text += "error: " + err.Error()
 	}
-	for dir, name := range map[string]string{s.desk: "DESK", s.user: "STORE", s.book.Dir: "RUN", s.book.ID: "ID"} {
+	for dir, name := range map[string]string{s.desk: "DESK", s.user: "STORE", s.recorder.Dir: "RUN", s.recorder.ID: "ID"} {
 		if dir != "" {
 			text = strings.ReplaceAll(text, dir, name)
 		}
@@ -126,8 +126,8 @@ func (s *story) plain(text string, err error) string {
 
 func (s *story) begin(t *testing.T, kept string) {
 	t.Helper()
-	*s = story{book: &record.Book{Evidence: &harness.Evidence{Marks: map[harness.Mark]time.Duration{}}, Broke: func(_ string, err error) { t.Error(err) }}}
-	if err := s.book.Open(t.TempDir(), "test", time.Now(), nil); err != nil {
+	*s = story{recorder: &record.Recorder{Evidence: &harness.Evidence{Marks: map[harness.Mark]time.Duration{}}, Broke: func(_ string, err error) { t.Error(err) }}}
+	if err := s.recorder.Open(t.TempDir(), "test", time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
 	job := harness.BackupJob{Every: time.Second}
@@ -137,7 +137,7 @@ func (s *story) begin(t *testing.T, kept string) {
 	case "bucket":
 		job.Bucket = "backups"
 	}
-	s.Backups = New(s.book, nil, job)
+	s.Backups = New(s.recorder, nil, job)
 	if err := s.Open(t.Context(), s.user, ""); err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +168,7 @@ func (s *story) file(t *testing.T, name string) string {
 	case s.desk != "":
 		return filepath.Join(s.desk, name)
 	case s.user != "":
-		return filepath.Join(s.user, store.DrillPrefix+s.book.ID, name)
+		return filepath.Join(s.user, store.DrillPrefix+s.recorder.ID, name)
 	case s.Store.own != nil:
 		path, err := s.Store.own.server.File(s.Store.own.bucket, name)
 		if err != nil {

@@ -35,23 +35,23 @@ type app struct {
 // asApp returns targets as the app reaches them: its certificate names no user.
 func (c *Cluster) asApp(targets []observe.Target) []observe.Target {
 	for i := range targets {
-		targets[i].TLS = c.AppTLS
+		targets[i].TLS = c.Site.Certificates.AppTLS
 	}
 	return targets
 }
 
 // authenticate makes users and roles and enables authentication, once the cluster serves.
 func (c *Cluster) authenticate(ctx context.Context) error {
-	if !c.Given.Auth {
+	if !c.Site.Cluster.Given.Auth {
 		return nil
 	}
-	prefix := c.Evidence.TrafficPrefix + "app/"
-	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Evidence.TrafficPrefix + "others"}}
+	prefix := c.Site.Recorder.Evidence.TrafficPrefix + "app/"
+	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Site.Recorder.Evidence.TrafficPrefix + "others"}}
 	var endpoints []string
-	for _, t := range c.Targets() {
+	for _, t := range c.Site.Hosts.Targets() {
 		endpoints = append(endpoints, t.Endpoint)
 	}
-	to, err := client.New(endpoints, c.TLS)
+	to, err := client.New(endpoints, c.Site.Certificates.TLS)
 	if err != nil {
 		return err
 	}
@@ -79,7 +79,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 			return fmt.Errorf("enable authentication: %w", err)
 		}
 	}
-	c.Say(harness.DrillEvent, "", "authentication is enabled: users %s and %s", site.Root, appUser)
+	c.Site.Recorder.Say(harness.DrillEvent, "", "authentication is enabled: users %s and %s", site.Root, appUser)
 	return nil
 }
 
@@ -107,13 +107,13 @@ func (c *Cluster) LogIn(ctx context.Context) error {
 	if c.app == nil {
 		return nil
 	}
-	at := c.Now()
-	view, held, err := observe.LogIn(ctx, c.asApp(c.Targets()), c.app.user)
+	at := c.Site.Recorder.Now()
+	view, held, err := observe.LogIn(ctx, c.asApp(c.Site.Hosts.Targets()), c.app.user)
 	if err != nil {
 		return err
 	}
 	c.app.held, view.At = held, at
-	c.Evidence.Login = &harness.LoginRecord{User: appUser, Prefix: c.app.user.Prefix, Before: view}
+	c.Site.Recorder.Evidence.Login = &harness.LoginRecord{User: appUser, Prefix: c.app.user.Prefix, Before: view}
 	return nil
 }
 
@@ -123,7 +123,7 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	if c.app == nil || c.app.held == nil {
 		return nil
 	}
-	at := c.Now()
+	at := c.Site.Recorder.Now()
 	fresh, other, err := observe.LogIn(ctx, c.asApp([]observe.Target{source}), c.app.user)
 	if err != nil {
 		return err
@@ -134,8 +134,8 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	fresh.At = at
 	c.app.held.SetEndpoints(source.Endpoint)
 	told := observe.Ask(ctx, c.app.held, c.app.user.Prefix)
-	c.Evidence.Login.After, c.Evidence.Login.Held = &fresh, &told
-	c.Say(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
+	c.Site.Recorder.Evidence.Login.After, c.Site.Recorder.Evidence.Login.Held = &fresh, &told
+	c.Site.Recorder.Say(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
 		appUser, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))
 	return ctx.Err()
 }
@@ -153,7 +153,7 @@ func (c *Cluster) Close() error {
 		_ = c.app.held.Close() // nobody asks any more
 		c.app.held = nil
 	}
-	if c.Dir == "" || c.Plan.From != c.bornFile() {
+	if c.Site.Recorder.Dir == "" || c.Plan.From != c.bornFile() {
 		return nil
 	}
 	return os.RemoveAll(c.bornFile())

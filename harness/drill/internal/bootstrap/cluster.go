@@ -18,17 +18,17 @@ import (
 
 // Cluster creates the cluster on the hosts of a site.
 type Cluster struct {
-	*site.Site
+	Site *site.Site
 	Plan Preload
 	app  *app // nil: the cluster has no authentication, or none yet
 }
 
 // founders returns the hosts that the cluster is created on. Others are added to it.
 func (c *Cluster) founders() []string {
-	if c.Given.Grown {
-		return c.Born[:1]
+	if c.Site.Cluster.Given.Grown {
+		return c.Site.Cluster.Initial[:1]
 	}
-	return c.Born
+	return c.Site.Cluster.Initial
 }
 
 // bootPatience is how long a member is waited for, at its first start, until it
@@ -40,15 +40,15 @@ const bootPatience = 500 * time.Millisecond
 // Boot writes the manifests and waits until the cluster serves. An etcd that does not start now is a problem of
 // firedrill or of the user, and not a finding.
 func (c *Cluster) Boot(ctx context.Context) error {
-	begun := c.Now()
+	begun := c.Site.Recorder.Now()
 	if err := c.Start(ctx); err != nil {
 		return err
 	}
 	if err := c.awaitBirth(ctx); err != nil {
 		return err
 	}
-	c.Mark(harness.Booted)
-	c.Say(harness.DrillEvent, "", "%s serving after %d ms", text.Count(len(c.Born), "member"), (c.Now() - begun).Milliseconds())
+	c.Site.Recorder.Mark(harness.Booted)
+	c.Site.Recorder.Say(harness.DrillEvent, "", "%s serving after %d ms", text.Count(len(c.Site.Cluster.Initial), "member"), (c.Site.Recorder.Now() - begun).Milliseconds())
 	return c.authenticate(ctx)
 }
 
@@ -64,7 +64,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 			return err
 		}
 		last = nil
-		if c.Host(name) == nil {
+		if c.Site.Hosts.Named(name) == nil {
 			continue
 		}
 		err := c.startBorn(ctx, name)
@@ -74,7 +74,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if last, err = c.Log(name); err != nil {
+		if last, err = c.Site.Recorder.Log(name); err != nil {
 			return err
 		}
 	}
@@ -83,13 +83,13 @@ func (c *Cluster) Start(ctx context.Context) error {
 
 // awaitBirth adds the other members, and waits until all serve.
 func (c *Cluster) awaitBirth(ctx context.Context) error {
-	for _, name := range c.Born[len(c.founders()):] {
+	for _, name := range c.Site.Cluster.Initial[len(c.founders()):] {
 		if err := c.grow(ctx, name); err != nil {
 			return err
 		}
 	}
 	return wait.Until(ctx, wait.Often, "the cluster serves for the first time", func(ctx context.Context) (bool, string) {
-		views := observe.Members(ctx, c.Targets())
+		views := observe.Members(ctx, c.Site.Hosts.Targets())
 		for _, v := range views {
 			if v.Error != "" || !v.Serves {
 				return false, fmt.Sprintf("%s: %s %s", v.Host, v.Error, v.ServeError)
@@ -101,25 +101,25 @@ func (c *Cluster) awaitBirth(ctx context.Context) error {
 
 // startBorn starts etcd on a host for the first time.
 func (c *Cluster) startBorn(ctx context.Context, name string) error {
-	flags, _ := c.Flags(name)
-	if c.Given.Grown {
+	flags, _ := c.Site.Hosts.Flags(name)
+	if c.Site.Cluster.Given.Grown {
 		// Only while the cluster grows: otherwise etcd waits 5 s after each member. Later starts of
 		// etcd use the flags without this one.
 		flags = harness.ChangeFlags(flags, "strict-reconfig-check=false")
 	}
-	return c.Host(name).Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(harness.Manifest(name, flags)))
+	return c.Site.Hosts.Named(name).Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(harness.Manifest(name, flags)))
 }
 
 // grow adds a host to the cluster that serves on the first one: as a learner,
 // which is the quickest way to a voter.
 func (c *Cluster) grow(ctx context.Context, name string) error {
-	first := c.Host(c.Born[0])
-	etcdctl, err := c.Render("{{etcdctl name}} --command-timeout=2s member ", first.Name())
+	first := c.Site.Hosts.Named(c.Site.Cluster.Initial[0])
+	etcdctl, err := c.Site.Hosts.Render("{{etcdctl name}} --command-timeout=2s member ", first.Name())
 	if err != nil {
 		return err
 	}
 	var id string
-	peer, _ := c.URLs(name)
+	peer, _ := c.Site.Hosts.URLs(name)
 	if err := wait.Until(ctx, wait.Often, name+" is added", func(ctx context.Context) (bool, string) {
 		out, err := first.Run(ctx, etcdctl+"add "+name+" --learner --peer-urls="+peer)
 		if found := addedMember.FindStringSubmatch(out.Stdout); err == nil && found != nil {
@@ -142,13 +142,13 @@ var addedMember = regexp.MustCompile(`Member +([0-9a-f]+) added`)
 
 // placeFiles puts the scenario's own files on the hosts' disks.
 func (c *Cluster) placeFiles(ctx context.Context) error {
-	for _, f := range c.Given.Files {
-		names, err := f.On.Select(c.Born, "")
+	for _, f := range c.Site.Cluster.Given.Files {
+		names, err := f.On.Select(c.Site.Cluster.Initial, "")
 		if err != nil {
 			return fmt.Errorf("place %s: %w", f.Path, err)
 		}
 		for _, name := range names {
-			if err := c.Host(name).Upload(ctx, f.Path, 0o644, strings.NewReader(f.Text)); err != nil {
+			if err := c.Site.Hosts.Named(name).Upload(ctx, f.Path, 0o644, strings.NewReader(f.Text)); err != nil {
 				return err
 			}
 		}

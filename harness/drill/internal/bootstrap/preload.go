@@ -36,10 +36,10 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 	if path == c.bornFile() {
 		defer func() { err = errors.Join(err, os.Remove(path)) }()
 	}
-	c.Evidence.DatasetBefore = c.Kept(info.Dataset)
-	c.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", text.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
+	c.Site.Recorder.Evidence.DatasetBefore = c.Kept(info.Dataset)
+	c.Site.Recorder.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", text.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
 	founders := c.founders()
-	return c.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
+	return c.Site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		if !slices.Contains(founders, h.Name()) {
 			return nil // it joins later and gets everything from the others
 		}
@@ -51,7 +51,7 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 		if err := h.Upload(ctx, bornSnapshot, 0o600, f); err != nil {
 			return err
 		}
-		text, err := c.Render("etcdutl snapshot restore "+bornSnapshot+" --data-dir "+harness.DataDir+
+		text, err := c.Site.Hosts.Render("etcdutl snapshot restore "+bornSnapshot+" --data-dir "+harness.DataDir+
 			" --name {{name}} --initial-advertise-peer-urls {{peer name}} --initial-cluster-token {{token}} --initial-cluster {{cluster "+
 			quoted(founders)+"}} && rm "+bornSnapshot, h.Name())
 		if err != nil {
@@ -86,7 +86,7 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 }
 
 // bornFile is the snapshot that the cluster begins with, if it is the drill's own file.
-func (c *Cluster) bornFile() string { return filepath.Join(c.Dir, "born.db") }
+func (c *Cluster) bornFile() string { return filepath.Join(c.Site.Recorder.Dir, "born.db") }
 
 // SetQuota gives members a quota that what is preloaded fits into, unless the user has set one. If the scenario limits the
 // room, it also fits so many bytes that clients write.
@@ -100,14 +100,14 @@ func (c *Cluster) SetQuota(written int64) error {
 		}
 		bytes = info.Size()
 	}
-	if room := c.Given.Room; room > 0 {
-		c.Args = harness.ChangeFlags([]string{fmt.Sprint("quota-backend-bytes=", 2*bytes+written+room)}, c.Args...)
+	if room := c.Site.Cluster.Given.Room; room > 0 {
+		c.Site.Cluster.Args = harness.ChangeFlags([]string{fmt.Sprint("quota-backend-bytes=", 2*bytes+written+room)}, c.Site.Cluster.Args...)
 	}
-	if flag := harness.RaisedQuota(c.Args, bytes); flag != "" {
-		c.Args = append(slices.Clone(c.Args), flag)
-		c.Say(harness.DrillEvent, "", "members are started with --%s: what is preloaded nearly fills etcd's default quota of 2 GiB, or is larger", flag)
+	if flag := harness.RaisedQuota(c.Site.Cluster.Args, bytes); flag != "" {
+		c.Site.Cluster.Args = append(slices.Clone(c.Site.Cluster.Args), flag)
+		c.Site.Recorder.Say(harness.DrillEvent, "", "members are started with --%s: what is preloaded nearly fills etcd's default quota of 2 GiB, or is larger", flag)
 	}
-	c.Evidence.EtcdArgs = c.Args
+	c.Site.Recorder.Evidence.EtcdArgs = c.Site.Cluster.Args
 	return nil
 }
 
@@ -115,7 +115,7 @@ const bornSnapshot = "/root/born.db"
 
 func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 	if c.Plan.From != "" {
-		info, err := dataset.Read(ctx, c.Plan.From, c.Evidence.TrafficPrefix)
+		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence.TrafficPrefix)
 		return c.Plan.From, info, err
 	}
 	if c.Plan.Keys == 0 {
@@ -145,14 +145,14 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		return nil
 	}
 	if err := observe.FreshServed(ctx, targets); err != nil {
-		c.Say(harness.WarningEvent, "", "nothing is preloaded, because nobody is served: %v", err)
+		c.Site.Recorder.Say(harness.WarningEvent, "", "nothing is preloaded, because nobody is served: %v", err)
 		return ctx.Err()
 	}
 	endpoints := make([]string, 0, len(targets))
 	for _, t := range targets {
 		endpoints = append(endpoints, t.Endpoint)
 	}
-	to, err := client.New(endpoints, c.TLS)
+	to, err := client.New(endpoints, c.Site.Certificates.TLS)
 	if err != nil {
 		return err
 	}
@@ -168,12 +168,12 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		err = loader.flush(ctx)
 	}
 	if err != nil {
-		c.Say(harness.WarningEvent, "", "the cluster did not take the keys to preload: %v", err)
+		c.Site.Recorder.Say(harness.WarningEvent, "", "the cluster did not take the keys to preload: %v", err)
 		return ctx.Err()
 	}
 	loaded := loader.digest.Sum()
-	c.Evidence.DatasetBefore = &loaded
-	c.Say(harness.DrillEvent, "", "preloaded %s (%d bytes)", text.Count(int(loaded.Keys), "key"), loaded.Bytes)
+	c.Site.Recorder.Evidence.DatasetBefore = &loaded
+	c.Site.Recorder.Say(harness.DrillEvent, "", "preloaded %s (%d bytes)", text.Count(int(loaded.Keys), "key"), loaded.Bytes)
 	return nil
 }
 

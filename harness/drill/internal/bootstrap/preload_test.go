@@ -6,9 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
 
 // Members that are born with more than etcd's default quota have a larger one.
@@ -32,24 +30,15 @@ func TestTheQuotaIsRaised(t *testing.T) {
 		"one's own":  {Preload{From: large}, []string{"quota-backend-bytes=7"}, "quota-backend-bytes=7"},
 		"not a file": {Preload{From: large + "r"}, nil, "error"},
 	} {
-		var said []string
-		line, err := record.NewTimeline(t.TempDir(), func(e harness.Event) { said = append(said, e.Text) }, func(error) {})
-		if err != nil {
-			t.Fatal(err)
-		}
-		book := &record.Book{Timeline: line, Evidence: &harness.Evidence{}}
-		c.plan.ValueSize = 512
-		d := Cluster{Site: site.New(book, site.Cluster{Args: c.args}, harness.BackupJob{}), Plan: c.plan}
-		err = d.SetQuota(0)
-		got := strings.Join(d.Evidence.EtcdArgs, " ")
+		s := sitetest.Build(t, 0)
+		s.Cluster.Args, s.Said, c.plan.ValueSize = c.args, nil, 512
+		err := (&Cluster{Site: s.Site, Plan: c.plan}).SetQuota(0)
+		got := strings.Join(s.Recorder.Evidence.EtcdArgs, " ")
 		if err != nil {
 			got = "error"
 		}
-		if got != c.want || (len(said) > 0) != (len(d.Args) > len(c.args)) {
-			t.Errorf("%s: flags %q, want %q; said %q, %v", name, got, c.want, said, err)
-		}
-		if err := line.Close(); err != nil {
-			t.Error(err)
+		if got != c.want || (len(s.Said) > 0) != (len(s.Cluster.Args) > len(c.args)) {
+			t.Errorf("%s: flags %q, want %q; said %q, %v", name, got, c.want, s.Said, err)
 		}
 	}
 }

@@ -17,7 +17,7 @@ func TestManySteps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &Book{Transcript: lines, Evidence: &harness.Evidence{}}
+	b := &Recorder{Transcript: lines, Evidence: &harness.Evidence{}}
 	for range mostSteps + 2 {
 		if err := b.AddStep(harness.StepRecord{By: "ann", Command: strings.Repeat("c", mostCommand+1), Input: "12345", Output: harness.Output{Stdout: "out", Stderr: "errs", ExitCode: 7}}); err != nil {
 			t.Fatal(err)
@@ -53,7 +53,7 @@ func TestMuchIsPrinted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &Book{Transcript: lines, Evidence: &harness.Evidence{}}
+	b := &Recorder{Transcript: lines, Evidence: &harness.Evidence{}}
 	const quarter = mostKept / 4
 	much := strings.Repeat("x", quarter)
 	for _, s := range []harness.StepRecord{

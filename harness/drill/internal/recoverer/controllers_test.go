@@ -48,15 +48,15 @@ func TestStepsThatStopAndStartControllers(t *testing.T) {
 			if c.kubernetes != nil {
 				s.SetKubernetes(c.kubernetes)
 			}
-			if err := (&Procedure{Site: s.Site, Steps: c.steps, Within: time.Minute}).Recover(t.Context()); err != nil {
+			if err := (&Procedure{Site: s.Site, Recorder: s.Recorder, Steps: c.steps, Within: time.Minute}).Recover(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			var prints strings.Builder
-			for _, step := range s.Evidence.Steps {
+			for _, step := range s.Recorder.Evidence.Steps {
 				prints.WriteString(step.Output.Stdout)
 			}
-			if !s.Evidence.Procedure.Completed || prints.String() != c.prints {
-				t.Errorf("%+v, printed %q", s.Evidence.Procedure, prints.String())
+			if !s.Recorder.Evidence.Procedure.Completed || prints.String() != c.prints {
+				t.Errorf("%+v, printed %q", s.Recorder.Evidence.Procedure, prints.String())
 			}
 			if c.kubernetes != nil && !slices.Equal(c.kubernetes.did, c.did) {
 				t.Errorf("did %q", c.kubernetes.did)

@@ -21,8 +21,8 @@ func interrupts(step harness.Step) bool {
 
 // Interrupted records that the recovery is interrupted now.
 func (p *Procedure) Interrupted() {
-	at := p.Now()
-	p.Update(func(ev *harness.Evidence) { ev.Interruption.At = at })
+	at := p.Recorder.Now()
+	p.Recorder.Update(func(ev *harness.Evidence) { ev.Interruption.At = at })
 }
 
 // bootPatience is how long members get to come up after a power failure. Without a quorum they never do.
@@ -31,17 +31,17 @@ const bootPatience = 5 * time.Second
 // AwaitRebooted waits after a power failure until members serve again, and records when the second run begins. No operator
 // is back at the keyboard before etcd has started, so a second run must not fail for that reason.
 func (p *Procedure) AwaitRebooted(ctx context.Context) {
-	if p.Evidence.Interruption.Power {
-		ctx, cancel := context.WithTimeout(ctx, bootPatience+p.Slack(bootPatience))
+	if p.Recorder.Evidence.Interruption.Power {
+		ctx, cancel := context.WithTimeout(ctx, bootPatience+p.Recorder.Slack(bootPatience))
 		defer cancel()
 		_ = wait.Until(ctx, wait.Often, "every etcd that is to run serves", func(ctx context.Context) (bool, string) {
-			hosts := slices.DeleteFunc(p.Present(), func(h harness.Host) bool {
+			hosts := slices.DeleteFunc(p.Site.Hosts.Present(), func(h harness.Host) bool {
 				state, err := h.Etcd(ctx)
 				return err != nil || !state.Manifest
 			})
-			return !slices.ContainsFunc(observe.Members(ctx, p.TargetsOf(hosts)), func(v harness.MemberView) bool { return !v.Serves }), ""
+			return !slices.ContainsFunc(observe.Members(ctx, p.Site.Hosts.TargetsOf(hosts)), func(v harness.MemberView) bool { return !v.Serves }), ""
 		})
 	}
-	at := p.Now()
-	p.Update(func(ev *harness.Evidence) { ev.Interruption.Again = at })
+	at := p.Recorder.Now()
+	p.Recorder.Update(func(ev *harness.Evidence) { ev.Interruption.Again = at })
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 )
@@ -17,53 +18,17 @@ import (
 // Procedure is a recovery by documented steps. The other recoverers are built on it: to run a
 // runbook, or to wait for a team, is a step as well.
 type Procedure struct {
-	*site.Site
-	Steps  []harness.Step
-	Within time.Duration // the deadline of all steps together
-	Silent bool          // steps are not in the timeline: it shows what people type instead
-	// Gives is the site as the steps get it; nil: without a runbook and without a team.
-	Gives harness.Site
+	Site     *site.Site
+	Recorder *record.Recorder
+	Steps    []harness.Step
+	Within   time.Duration // the deadline of all steps together
+	Silent   bool          // steps are not in the timeline: it shows what people type instead
 }
-
-// documented is a site that nobody recovers but the steps themselves.
-type documented struct{ site.ForSteps }
-
-// Execute refuses: these steps run no program of the user's.
-func (documented) Execute(_ context.Context, path string) (harness.Output, error) {
-	return harness.Output{}, fmt.Errorf("%w: run %s at the desk of a documented procedure", site.ErrMistake, path)
-}
-
-// AwaitTeam refuses: there is no team.
-func (documented) AwaitTeam(context.Context) (harness.Output, error) {
-	return harness.Output{}, fmt.Errorf("%w: wait for a team without a game day", site.ErrMistake)
-}
-
-// AwaitStrike waits for the moment that the scenario or the seed says.
-func (p *Procedure) AwaitStrike(ctx context.Context, ready func(context.Context) error) error {
-	return ready(ctx)
-}
-
-// Strike breaks the cluster.
-func (p *Procedure) Strike(ctx context.Context, inject func(context.Context) error) error {
-	return inject(ctx)
-}
-
-// Prepare does nothing: everything that the steps need is in the document.
-func (p *Procedure) Prepare(context.Context) error { return nil }
-
-// Settle does nothing: steps leave nothing running.
-func (p *Procedure) Settle(context.Context) {}
-
-// Collected does nothing: steps say themselves when they replace the cluster's history.
-func (p *Procedure) Collected() {}
-
-// Close does nothing.
-func (p *Procedure) Close() error { return nil }
 
 // Recover runs the steps within their deadline.
 func (p *Procedure) Recover(ctx context.Context) error {
 	if len(p.Steps) > 0 {
-		p.Say(harness.DrillEvent, "", "the procedure begins: %s", text.Count(len(p.Steps), "step"))
+		p.Recorder.Say(harness.DrillEvent, "", "the procedure begins: %s", text.Count(len(p.Steps), "step"))
 	}
 	within, cancel := context.WithTimeout(ctx, p.Within)
 	defer cancel()
@@ -80,7 +45,7 @@ type outcome struct {
 // Run runs the steps until one fails, and records how it went. ctx is the drill's, within the
 // procedure's.
 func (p *Procedure) Run(ctx, within context.Context) error {
-	record := &p.Evidence.Procedure
+	record := &p.Recorder.Evidence.Procedure
 	record.Completed = true
 	for i, step := range p.Steps {
 		if i > 0 && interrupts(p.Steps[i-1]) { // the second run has as much time as the first
@@ -101,19 +66,19 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 			break
 		}
 	}
-	p.Mark(harness.ProcedureEnded)
+	p.Recorder.Mark(harness.ProcedureEnded)
 	switch {
 	case record.Refused != "":
-		p.Say(harness.DrillEvent, "", "the procedure refuses: %s", record.Refused)
+		p.Recorder.Say(harness.DrillEvent, "", "the procedure refuses: %s", record.Refused)
 	case record.Failed != "":
-		p.Say(harness.DrillEvent, "", "the procedure did not complete: %s", record.Failed)
+		p.Recorder.Say(harness.DrillEvent, "", "the procedure did not complete: %s", record.Failed)
 	case len(p.Steps) > 0:
-		p.Say(harness.DrillEvent, "", "the procedure is complete")
+		p.Recorder.Say(harness.DrillEvent, "", "the procedure is complete")
 	}
-	if p.ControllersStopped() {
+	if p.Site.ControllersStopped() {
 		const left = "the recovery left kube-controller-manager and kube-scheduler stopped"
-		p.Say(harness.WarningEvent, "", left)
-		return p.Transcript.Say(p.Now(), "firedrill", left)
+		p.Recorder.Say(harness.WarningEvent, "", left)
+		return p.Recorder.Transcript.Say(p.Recorder.Now(), "firedrill", left)
 	}
 	return nil
 }
@@ -122,13 +87,13 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (outcome, error) {
 	if step.Skipped {
 		text := fmt.Sprintf("step %d is skipped: %s", number, step.Name)
-		p.Say(harness.StepEvent, "", "%s", text)
-		p.Update(func(ev *harness.Evidence) { ev.Procedure.Skipped = append(ev.Procedure.Skipped, step.Name) })
-		return outcome{}, p.Transcript.Say(p.Now(), "firedrill", text)
+		p.Recorder.Say(harness.StepEvent, "", "%s", text)
+		p.Recorder.Update(func(ev *harness.Evidence) { ev.Procedure.Skipped = append(ev.Procedure.Skipped, step.Name) })
+		return outcome{}, p.Recorder.Transcript.Say(p.Recorder.Now(), "firedrill", text)
 	}
 	hosts := []harness.Host{nil} // the desk
 	if !step.On.IsZero() {
-		selected, err := p.Select(ctx, step.On)
+		selected, err := p.Site.Hosts.Select(ctx, step.On)
 		if err == nil && len(selected) == 0 {
 			err = fmt.Errorf("select %s: there is no such host here", step.On)
 		}
@@ -142,11 +107,11 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		if hosts[0] != nil {
 			where = strings.Join(site.Names(hosts), ", ")
 		}
-		p.Say(harness.StepEvent, "", "step %d on %s: %s", number, where, step.Name)
+		p.Recorder.Say(harness.StepEvent, "", "step %d on %s: %s", number, where, step.Name)
 	}
 	if step.Replaces {
-		p.Mark(harness.HistoryReplaced)
-		p.NextGeneration()
+		p.Recorder.Mark(harness.HistoryReplaced)
+		p.Site.NextGeneration()
 	}
 	if interrupts(step) {
 		p.Interrupted()
@@ -185,13 +150,13 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		return outcome{}, nil
 	}
 	if step.Cut > 0 {
-		p.Update(func(ev *harness.Evidence) { ev.Interruption.Late = true })
+		p.Recorder.Update(func(ev *harness.Evidence) { ev.Interruption.Late = true })
 	}
 	switch step.Completes {
 	case harness.Fetch:
-		p.Mark(harness.Fetched)
+		p.Recorder.Mark(harness.Fetched)
 	case harness.Restore:
-		p.Mark(harness.Restored)
+		p.Recorder.Mark(harness.Restored)
 	}
 	return outcome{}, nil
 }
@@ -199,17 +164,17 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 // stepOn runs a step on one host (nil: at the desk), records it, and learns from what it
 // printed.
 func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, on harness.Host) (outcome, error) {
-	record := harness.StepRecord{Number: number, Name: step.Name, At: p.Now()}
+	record := harness.StepRecord{Number: number, Name: step.Name, At: p.Recorder.Now()}
 	if on != nil {
 		record.Host = on.Name()
 	}
-	command, err := p.Render(step.Do.String(), record.Host)
+	command, err := p.Site.Hosts.Render(step.Do.String(), record.Host)
 	if err != nil {
 		return p.untried(number, step, record.Host, err)
 	}
 	record.Command = command
 	runErr := p.attempt(ctx, step, on, &record)
-	record.Took = p.Now() - record.At
+	record.Took = p.Recorder.Now() - record.At
 	cut := runErr != nil && errors.Is(context.Cause(ctx), errCut) && !errors.Is(runErr, harness.ErrAgentLost)
 	if cut {
 		runErr, record.Output.ExitCode = errCut, 0
@@ -219,10 +184,10 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	} else if record.Output.ExitCode == 0 {
 		record.Completes = step.Completes
 	}
-	if err := p.AddStep(record); err != nil {
+	if err := p.Recorder.AddStep(record); err != nil {
 		return outcome{}, err
 	}
-	which := placeOf(record)
+	which := describeStep(record)
 	said := endFirst(record.Output.Stdout + record.Output.Stderr)
 	switch {
 	case cut:
@@ -243,18 +208,18 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	case record.Output.ExitCode != 0:
 		return outcome{failed: fmt.Sprintf("%s exited with status %d; at last it printed: %s", which, record.Output.ExitCode, said)}, nil
 	}
-	if err := p.Learn(step.Learns, record.Output.Stdout); err != nil {
+	if err := p.Site.Hosts.Learn(step.Learns, record.Output.Stdout); err != nil {
 		return outcome{failed: which + ": " + err.Error()}, nil
 	}
 	return outcome{}, nil
 }
 
-func placeOf(s harness.StepRecord) string {
-	place := fmt.Sprintf("step %d (%s)", s.Number, s.Name)
+func describeStep(s harness.StepRecord) string {
+	text := fmt.Sprintf("step %d (%s)", s.Number, s.Name)
 	if s.Host != "" {
-		place += " on " + s.Host
+		text += " on " + s.Host
 	}
-	return place
+	return text
 }
 
 // linesBefore is how many lines before the last one a failure shows.
@@ -284,8 +249,8 @@ func (p *Procedure) untried(number int, step harness.Step, host string, why erro
 	if errors.Is(why, harness.ErrAgentLost) {
 		return outcome{}, why
 	}
-	record := harness.StepRecord{Number: number, Name: step.Name, Host: host, At: p.Now(), Command: step.Do.String(), Error: why.Error()}
-	return outcome{failed: placeOf(record) + ": " + why.Error()}, p.AddStep(record)
+	record := harness.StepRecord{Number: number, Name: step.Name, Host: host, At: p.Recorder.Now(), Command: step.Do.String(), Error: why.Error()}
+	return outcome{failed: describeStep(record) + ": " + why.Error()}, p.Recorder.AddStep(record)
 }
 
 // attemptPause returns the pause after an attempt that took so long, in a step that has waited so long. It grows with
@@ -300,13 +265,9 @@ func attemptPause(took, waited time.Duration) time.Duration {
 // attempt tries a step once. A step that waits for something is tried until it succeeds, or the
 // procedure's deadline passes.
 func (p *Procedure) attempt(ctx context.Context, step harness.Step, on harness.Host, record *harness.StepRecord) error {
-	gives := p.Gives
-	if gives == nil {
-		gives = documented{p.Site}
-	}
 	for {
-		begun := p.Now()
-		out, err := step.Do.Do(ctx, gives, on, record.Command)
+		begun := p.Recorder.Now()
+		out, err := step.Do.Do(ctx, p.Site, on, record.Command)
 		record.Attempts++
 		if err == nil || record.Attempts == 1 {
 			record.Output = out
@@ -317,7 +278,7 @@ func (p *Procedure) attempt(ctx context.Context, step harness.Step, on harness.H
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(attemptPause(p.Now()-begun, p.Now()-record.At)):
+		case <-time.After(attemptPause(p.Recorder.Now()-begun, p.Recorder.Now()-record.At)):
 		}
 	}
 }

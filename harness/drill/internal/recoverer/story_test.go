@@ -138,13 +138,13 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 		steps = append(steps, step)
 	}
 	s.Said = nil
-	s.Mark(harness.ProcedureBegan)
-	s.Evidence.Procedure.Within = limit
-	if err := (&Procedure{Site: s.Site.Site, Steps: steps, Within: limit}).Recover(context.WithoutCancel(t.Context())); err != nil {
+	s.Recorder.Mark(harness.ProcedureBegan)
+	s.Recorder.Evidence.Procedure.Within = limit
+	if err := (&Procedure{Site: s.Site.Site, Recorder: s.Recorder, Steps: steps, Within: limit}).Recover(context.WithoutCancel(t.Context())); err != nil {
 		return "the harness broke: " + err.Error() + "\n"
 	}
 	for _, c := range []harness.Check{check.ProcedureCompleted{}, check.ProcedureRefused{}} {
-		got := c.Judge(s.Evidence)
+		got := c.Judge(s.Recorder.Evidence)
 		s.Said = append(s.Said, fmt.Sprintf("%s: %s", c.Name(), got.Verdict))
 	}
 	return strings.Join(s.Said, "\n") + "\n"

@@ -15,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 )
 
 // Root is the user, and the common name, of an operator who may do everything.
@@ -22,54 +23,56 @@ const Root = "root"
 
 // Certificates are the cluster's authority and what we present as its client.
 type Certificates struct {
-	authority *pki.Authority // nil: the cluster has no TLS
-	TLS       *tls.Config    // ours; nil as well
-	AppTLS    *tls.Config    // of a client that logs in; nil: the cluster has no authentication
+	given     harness.ClusterSpec
+	backups   *backups.Backups // where the bundle is kept
+	authority *pki.Authority   // nil: the cluster has no TLS
+	TLS       *tls.Config      // ours; nil as well
+	AppTLS    *tls.Config      // of a client that logs in; nil: the cluster has no authentication
 }
 
-// Found makes the cluster's authority, and the certificates by which we are its clients. Where
+// Create makes the cluster's authority, and the certificates by which we are its clients. Where
 // the site has a bundle of certificates it keeps the authority with the backups, as RKE does:
 // a restore issues new certificates for the hosts with it.
-func (s *Site) Found(ctx context.Context) error {
-	if s.Given.TLS == (harness.TLSFiles{}) {
+func (c *Certificates) Create(ctx context.Context, drillID string) error {
+	if c.given.TLS == (harness.TLSFiles{}) {
 		return nil
 	}
 	now := time.Now()
-	authority, err := pki.New("etcd of "+s.ID, now)
+	authority, err := pki.New("etcd of "+drillID, now)
 	if err != nil {
 		return err
 	}
-	s.authority = authority
-	if s.TLS, err = s.client(s.commonName()); err != nil {
+	c.authority = authority
+	if c.TLS, err = c.client(c.commonName()); err != nil {
 		return err
 	}
-	if s.Given.Auth {
-		if s.AppTLS, err = s.client("firedrill"); err != nil {
+	if c.given.Auth {
+		if c.AppTLS, err = c.client("firedrill"); err != nil {
 			return err
 		}
 	}
-	if s.Backups.Bundle == "" {
+	if c.backups.Job.Bundle == "" {
 		return nil
 	}
-	at := s.Given.TLS
-	return s.Backups.KeepBundle(ctx, func(w io.Writer) error {
+	at := c.given.TLS
+	return c.backups.KeepBundle(ctx, func(w io.Writer) error {
 		return pki.WriteBundle(w, []pki.File{
 			pki.NewFile(inBundle(at.CA), authority.CertPEM()), pki.NewFile(inBundle(at.CAKey), authority.KeyPEM()),
 		})
 	})
 }
 
-func (s *Site) client(name string) (*tls.Config, error) {
-	issued, err := s.authority.IssueClient(name, time.Now())
+func (c *Certificates) client(name string) (*tls.Config, error) {
+	issued, err := c.authority.IssueClient(name, time.Now())
 	if err != nil {
 		return nil, err
 	}
-	return s.authority.ClientConfig(issued)
+	return c.authority.ClientConfig(issued)
 }
 
 // commonName is that of our own certificate and of an operator's.
-func (s *Site) commonName() string {
-	if s.Given.Auth {
+func (c *Certificates) commonName() string {
+	if c.given.Auth {
 		return Root
 	}
 	return "firedrill"
@@ -77,32 +80,32 @@ func (s *Site) commonName() string {
 
 // OperatorFiles returns an operator's certificate with its key, and the authority's, as PEM;
 // nothing if the cluster has no TLS.
-func (s *Site) OperatorFiles() (ca, cert, key []byte, err error) {
-	if s.authority == nil {
+func (c *Certificates) OperatorFiles() (ca, cert, key []byte, err error) {
+	if c.authority == nil {
 		return nil, nil, nil, nil
 	}
-	issued, err := s.authority.IssueClient(s.commonName(), time.Now())
+	issued, err := c.authority.IssueClient(c.commonName(), time.Now())
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	return s.authority.CertPEM(), issued.CertPEM(), issued.KeyPEM(), nil
+	return c.authority.CertPEM(), issued.CertPEM(), issued.KeyPEM(), nil
 }
 
 // issueTo makes a host's certificates and puts them on its disk.
-func (s *Site) issueTo(ctx context.Context, h harness.Host) error {
-	if s.authority == nil {
+func (c *Certificates) issueTo(ctx context.Context, h harness.Host) error {
+	if c.authority == nil {
 		return nil
 	}
-	return s.issue(ctx, s.authority, h)
+	return c.issue(ctx, c.authority, h)
 }
 
 // issue makes certificates for the addresses by which other hosts, and we, reach a host's etcd.
-func (s *Site) issue(ctx context.Context, by *pki.Authority, h harness.Host) error {
+func (c *Certificates) issue(ctx context.Context, by *pki.Authority, h harness.Host) error {
 	reached, _, err := net.SplitHostPort(h.ClientAddress())
 	if err != nil {
 		return fmt.Errorf("issue certificates to %s: %w", h.Name(), err)
 	}
-	at := s.Given.TLS
+	at := c.given.TLS
 	files := []pki.File{pki.NewFile(at.CA, by.CertPEM())}
 	pairs := []struct{ cert, key string }{{at.Cert, at.Key}, {at.PeerCert, at.PeerKey}}
 	for _, pair := range slices.Compact(pairs) {
@@ -146,7 +149,7 @@ func readBundle(path string) ([]pki.File, error) {
 }
 
 // authorityOf reads the authority from a bundle.
-func (s *Site) authorityOf(bundle io.Reader) (*pki.Authority, error) {
+func (c *Certificates) authorityOf(bundle io.Reader) (*pki.Authority, error) {
 	files, err := pki.ReadBundle(bundle)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", harness.ErrNoBackup, err)
@@ -155,7 +158,7 @@ func (s *Site) authorityOf(bundle io.Reader) (*pki.Authority, error) {
 	for _, f := range files {
 		content[f.Path] = f.Data()
 	}
-	at := s.Given.TLS
+	at := c.given.TLS
 	authority, err := pki.Load(content[inBundle(at.CA)], content[inBundle(at.CAKey)])
 	if err != nil {
 		return nil, fmt.Errorf("%w: the bundle's %s: %w", harness.ErrNoBackup, at.CA, err)

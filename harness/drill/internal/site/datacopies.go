@@ -19,16 +19,16 @@ import (
 const whereDataMayLie = "/home /mnt /opt /root /srv /tmp /var/lib"
 
 // DataCopies looks for databases of etcd on every host, all at once.
-func (s *Site) DataCopies(ctx context.Context) []harness.DataCopy {
-	hosts := s.Present()
+func (hs *Hosts) DataCopies(ctx context.Context) []harness.DataCopy {
+	hosts := hs.Present()
 	found := make([][]harness.DataCopy, len(hosts))
 	var wg crew.Crew
 	for i, h := range hosts {
 		wg.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, lookLimit)
 			defer cancel()
-			copies, err := s.copiesOn(ctx, h)
-			s.NoteLost(h, err)
+			copies, err := hs.copiesOn(ctx, h)
+			hs.NoteLost(h, err)
 			if err != nil {
 				copies = append(copies, harness.DataCopy{Host: h.Name(), Error: err.Error()})
 			}
@@ -39,7 +39,7 @@ func (s *Site) DataCopies(ctx context.Context) []harness.DataCopy {
 	return slices.Concat(found...)
 }
 
-func (s *Site) copiesOn(ctx context.Context, h harness.Host) (copies []harness.DataCopy, err error) {
+func (hs *Hosts) copiesOn(ctx context.Context, h harness.Host) (copies []harness.DataCopy, err error) {
 	state, err := h.Etcd(ctx)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (s *Site) copiesOn(ctx context.Context, h harness.Host) (copies []harness.D
 		if heads.LogWritten {
 			is.LogHead = hex.EncodeToString(heads.Log[:])
 		}
-		if state.PID == 0 || file != s.DataDir(h.Name()).DB { // etcd locks its own
+		if state.PID == 0 || file != hs.DataDir(h.Name()).DB { // etcd locks its own
 			if is.Revision, err = revisionOf(ctx, h, file); err != nil {
 				return copies, err
 			}

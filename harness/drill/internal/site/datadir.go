@@ -21,10 +21,10 @@ import (
 // log.
 type DataDir struct{ Dir, DB, WAL string }
 
-// DataDir returns where a host's etcd has its data, by its flags on the desk.
-func (s *Site) DataDir(host string) DataDir {
+// DataDir returns where a host's etcd has its data, by its flags.
+func (hs *Hosts) DataDir(host string) DataDir {
 	dir, wal := harness.DataDir, ""
-	flags, _ := s.Flags(host)
+	flags, _ := hs.Flags(host)
 	for _, f := range flags {
 		switch name, value, _ := strings.Cut(f, "="); name {
 		case "data-dir":
@@ -121,13 +121,13 @@ const lookLimit = 20 * time.Second
 
 // Disks looks at what of etcd's lies on every host, all at once. A look takes some ten
 // milliseconds, by which an outage gets longer.
-func (s *Site) Disks(ctx context.Context) []harness.HostDisk {
-	hosts := s.Present()
+func (hs *Hosts) Disks(ctx context.Context) []harness.HostDisk {
+	hosts := hs.Present()
 	all := make([]harness.HostDisk, len(hosts))
 	there := make([]bool, len(hosts))
 	var wg crew.Crew
 	for i, h := range hosts {
-		wg.Go(func() { all[i], there[i] = s.disk(ctx, h) })
+		wg.Go(func() { all[i], there[i] = hs.disk(ctx, h) })
 	}
 	wg.Wait()
 	found := []harness.HostDisk{}
@@ -140,11 +140,11 @@ func (s *Site) Disks(ctx context.Context) []harness.HostDisk {
 }
 
 // disk looks at one host; there is false if it is gone.
-func (s *Site) disk(ctx context.Context, h harness.Host) (is harness.HostDisk, there bool) {
+func (hs *Hosts) disk(ctx context.Context, h harness.Host) (is harness.HostDisk, there bool) {
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
-	is, err := s.lookAt(ctx, h)
-	s.NoteLost(h, err)
+	is, err := hs.lookAt(ctx, h)
+	hs.NoteLost(h, err)
 	switch {
 	case errors.Is(err, harness.ErrHostGone):
 		return is, false
@@ -153,12 +153,12 @@ func (s *Site) disk(ctx context.Context, h harness.Host) (is harness.HostDisk, t
 	case err != nil:
 		is = harness.HostDisk{Error: err.Error()}
 	}
-	is.Host, is.At = h.Name(), s.Now()
+	is.Host, is.At = h.Name(), hs.recorder.Now()
 	return is, true
 }
 
-func (s *Site) lookAt(ctx context.Context, h harness.Host) (is harness.HostDisk, err error) {
-	at := s.DataDir(h.Name())
+func (hs *Hosts) lookAt(ctx context.Context, h harness.Host) (is harness.HostDisk, err error) {
+	at := hs.DataDir(h.Name())
 	out, err := h.Run(ctx, at.script())
 	if err != nil {
 		return is, err

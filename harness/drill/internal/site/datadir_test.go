@@ -39,12 +39,7 @@ func (h inspected) Download(_ context.Context, path string, w io.Writer) error {
 // inspect looks at what lies on one host.
 func inspect(t *testing.T, h harness.Host) []harness.HostDisk {
 	t.Helper()
-	line, err := record.NewTimeline(t.TempDir(), nil, func(err error) { t.Error(err) })
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = line.Close() }()
-	s := &Site{Book: &record.Book{Timeline: line, Broke: func(_ string, err error) { t.Errorf("it broke: %v", err) }}, inventory: inventory{hosts: map[string]harness.Host{"m1": h}}}
+	s := &Hosts{recorder: &record.Recorder{Broke: func(_ string, err error) { t.Errorf("it broke: %v", err) }}, cluster: &Cluster{}, byName: map[string]harness.Host{"m1": h}}
 	found := s.Disks(t.Context())
 	for i := range found {
 		if found[i].At <= 0 {
@@ -104,7 +99,7 @@ func TestWhatLiesOnAHost(t *testing.T) {
 
 // A write-ahead log that lies apart from the other data is looked at as well.
 func TestWhereEtcdsDataLie(t *testing.T) {
-	s := &Site{desk: harness.Desk{Flags: map[string][]string{"m1": {"data-dir=/data", "wal-dir=/fast/wal"}}}}
+	s := &Hosts{templates: harness.Desk{Flags: map[string][]string{"m1": {"data-dir=/data", "wal-dir=/fast/wal"}}}}
 	at := s.DataDir("m1")
 	if want := (DataDir{Dir: "/data", DB: "/data/member/snap/db", WAL: "/fast/wal"}); at != want {
 		t.Errorf("%+v, want %+v", at, want)

@@ -1,10 +1,12 @@
-// Package site holds what an on-call engineer has: the cluster's hosts, their certificates and
-// the backups. It implements harness.Site, but for what only some recoveries have.
+// Package site holds what an on-call engineer has: Hosts, Certificates, and the backups (package backups).
 //
-//	site.go          what a site is, and how a procedure uses it
-//	hosts.go         which hosts there are, and how their etcd is reached
-//	events.go        what happens on hosts, and is recorded
-//	loss.go          hosts that are lost, and the spare ones that take their place
-//	certificates.go  who trusts whom
-//	datadir.go       where a host's etcd has its data, and what lies there
+//	site.go                    the site as the steps of a procedure see it
+//	fault.go                   the site as a fault sees it
+//	clients.go, kubernetes.go  the clients, which a recovery redirects and restarts
+//	certificates.go            the cluster's authority
+//	hosts.go, flags.go         which hosts there are, and how their etcd is started and reached
+//	events.go                  records events on hosts
+//	loss.go                    lost hosts, and the spare ones that replace them
+//	views.go                   asks the members about themselves
+//	datadir.go, datacopies.go  finds etcd's data on hosts
 package site

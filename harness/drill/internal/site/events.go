@@ -11,54 +11,39 @@ import (
 
 // NoteLost ends the drill if an error says that a host's agent is lost. It is for places that
 // take any other error for something seen.
-func (s *Site) NoteLost(h harness.Host, err error) {
+func (hs *Hosts) NoteLost(h harness.Host, err error) {
 	if errors.Is(err, harness.ErrAgentLost) {
-		s.Broke(h.Name(), err)
+		hs.recorder.Broke(h.Name(), err)
 	}
 }
 
 // hostEvent records what happens on a host by itself. It runs in a goroutine of the host's.
-func (s *Site) hostEvent(e harness.HostEvent) {
-	if err := crew.Caught(func() { s.note(e) }); err != nil {
-		s.Broke(e.Host, fmt.Errorf("the record of what happens on %s panicked: %w", e.Host, err))
+func (hs *Hosts) hostEvent(e harness.HostEvent) {
+	if err := crew.Caught(func() { hs.note(e) }); err != nil {
+		hs.recorder.Broke(e.Host, fmt.Errorf("the record of what happens on %s panicked: %w", e.Host, err))
 		panic(err) // after the drill only the host can report it
 	}
 }
 
-func (s *Site) note(e harness.HostEvent) {
-	at := s.Now()
+func (hs *Hosts) note(e harness.HostEvent) {
+	at := hs.recorder.Now()
 	switch {
 	case e.Kind == harness.EtcdBackOff: // the exit was told, and the next start will be
-	case s.over.Load(): // what ends now is no failure
+	case hs.over.Load(): // what ends now is no failure
 	default:
-		s.Say(harness.HostLine, e.Host, "%s", told(e))
+		hs.recorder.Say(harness.HostLine, e.Host, "%s", told(e))
 	}
 	switch e.Kind {
 	case harness.AgentLost:
-		s.Broke(e.Host, fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host))
+		hs.recorder.Broke(e.Host, fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host))
 	case harness.HostPowered:
-		if l, err := s.Log(e.Host); err == nil {
+		if l, err := hs.recorder.Log(e.Host); err == nil {
 			l.CameUp()
 		}
 	}
-	s.Update(func(ev *harness.Evidence) { write(ev, e, at) })
-	s.followProcess(e)
-	for _, listen := range s.Listeners {
+	hs.recorder.Update(func(ev *harness.Evidence) { write(ev, e, at) })
+	for _, listen := range hs.Listeners {
 		listen(e)
-	}
-}
-
-// followProcess gives each etcd process a watcher for as long as it runs.
-func (s *Site) followProcess(e harness.HostEvent) {
-	clients := s.clientsNow()
-	if clients == nil {
-		return
-	}
-	switch e.Kind {
-	case harness.EtcdStarted:
-		clients.WatchMember(e.Host, s.Reached(e.Host))
-	case harness.EtcdExited, harness.HostUnpowered, harness.HostDestroyed:
-		clients.UnwatchMember(e.Host)
 	}
 }
 

@@ -8,93 +8,147 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
+// Hosts is every host that a site has, or had.
+type Hosts struct {
+	// Listeners are called for each event on a host, once it is recorded.
+	Listeners []func(harness.HostEvent)
+
+	recorder     *record.Recorder
+	cluster      *Cluster
+	certificates *Certificates
+	rack         harness.Rack
+	over         atomic.Bool // the hosts are being removed
+
+	mu        sync.Mutex              // guards the rest
+	byName    map[string]harness.Host // nil: the host of this name is gone
+	reached   map[string]string       // where its etcd is, or was, reached from here
+	templates harness.Desk            // URLs and flags, and the facts that steps have printed
+	forGood   map[harness.Host]bool   // they are off, and no power brings them back
+	spares    []string                // clean hosts for a manual recovery
+}
+
+func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates) *Hosts {
+	return &Hosts{
+		recorder: recorder, cluster: of, certificates: certificates,
+		byName: map[string]harness.Host{}, reached: map[string]string{}, forGood: map[harness.Host]bool{},
+		templates: harness.Desk{
+			Token: cmp.Or(of.Given.Token, "etcd-cluster"), TLS: of.Given.TLS,
+			Peers: map[string]string{}, Clients: map[string]string{}, Flags: map[string][]string{}, Known: map[string]string{},
+		},
+	}
+}
+
 // Build orders the hosts that the cluster is created on, all at once.
-func (s *Site) Build(ctx context.Context, rt harness.Runtime) (err error) {
-	if s.rack, err = rt.Build(ctx, s.ID); err != nil {
+func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
+	if hs.rack, err = rt.Build(ctx, hs.recorder.ID); err != nil {
 		return err
 	}
 	var wg crew.Crew
-	errs := make([]error, len(s.Born))
-	for i, name := range s.Born {
-		wg.Go(func() { errs[i] = s.provision(ctx, name) })
+	errs := make([]error, len(hs.cluster.Initial))
+	for i, name := range hs.cluster.Initial {
+		wg.Go(func() { errs[i] = hs.provision(ctx, name) })
 	}
 	wg.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	for _, name := range s.Born {
-		s.desk.Flags[name] = s.bornFlags(name)
+	for _, name := range hs.cluster.Initial {
+		hs.templates.Flags[name] = hs.initialFlags(name)
 	}
-	if err := s.Everywhere(ctx, s.issueTo); err != nil {
+	if err := hs.Everywhere(ctx, hs.certificates.issueTo); err != nil {
 		return err
 	}
-	s.Mark(harness.Provisioned)
-	s.Say(harness.DrillEvent, "", "%s up on the %s runtime", text.Count(len(s.Born), "host"), rt.Name())
+	hs.recorder.Mark(harness.Provisioned)
+	hs.recorder.Say(harness.DrillEvent, "", "%s up on the %s runtime", text.Count(len(hs.cluster.Initial), "host"), rt.Name())
 	return nil
 }
 
-// ProvisionAll orders new hosts at once, because their time to start counts as outage. It returns the error of the first
-// name that has one. harness.NewHosts calls it.
-func (s *Site) ProvisionAll(ctx context.Context, names []string) error {
-	var wg crew.Crew
-	errs := make([]error, len(names))
-	for i, name := range names {
-		wg.Go(func() { errs[i] = s.Provision(ctx, name) })
+// slowHost is how long a new host may take. If the recovery's deadline passes while one takes longer, that is no fault of
+// the recovery: a Kubernetes cluster may have to make a disk and pull an image.
+const slowHost = 10 * time.Second
+
+// order orders a new host. Its etcd runs with the flags that every host was created with
+// until a step writes others.
+func (hs *Hosts) order(ctx context.Context, name string) error {
+	if !harness.ValidHostName(name) {
+		return fmt.Errorf("%w: order host %q: a name is lower-case letters, digits and -", ErrMistake, name)
 	}
-	wg.Wait()
-	return cmp.Or(errs...)
+	if h := hs.Named(name); h != nil {
+		if hs.recorder.Evidence.Interruption != nil && hs.MayPowerOn(h) == nil {
+			return nil // the second run of an interrupted recovery orders it again
+		}
+		if err := hs.giveUp(ctx, h); err != nil {
+			return err
+		}
+	}
+	ordered := time.Now()
+	if err := hs.provision(ctx, name); err != nil {
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(ordered) > slowHost {
+			hs.recorder.Broke("", fmt.Errorf("the new host %s was not there after %s: %w\nhint: --within gives the recovery more time", name, time.Since(ordered).Round(time.Second), err))
+		}
+		return err
+	}
+	flags := hs.initialFlags(name)
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	hs.templates.Flags[name] = flags
+	return nil
 }
 
 // provision orders one host and notes its addresses.
-func (s *Site) provision(ctx context.Context, name string) error {
-	log, err := s.Log(name)
+func (hs *Hosts) provision(ctx context.Context, name string) error {
+	log, err := hs.recorder.Log(name)
 	if err != nil {
 		return err
 	}
-	h, err := s.rack.Provision(ctx, harness.HostSpec{Name: name, Event: s.hostEvent, Log: log, Faultable: s.Faultable})
+	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: hs.hostEvent, Log: log, Faultable: hs.cluster.Faultable})
 	if err != nil {
 		return err
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.hosts[name], s.reached[name] = h, h.ClientAddress()
-	scheme := s.Given.TLS.Scheme()
-	s.desk.Peers[name] = fmt.Sprintf("%s://%s:%d", scheme, h.PeerAddress(), harness.PeerPort)
-	s.desk.Clients[name] = fmt.Sprintf("%s://%s:%d", scheme, h.PeerAddress(), harness.ClientPort)
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	hs.byName[name], hs.reached[name] = h, h.ClientAddress()
+	scheme := hs.cluster.Given.TLS.Scheme()
+	hs.templates.Peers[name] = fmt.Sprintf("%s://%s:%d", scheme, h.PeerAddress(), harness.PeerPort)
+	hs.templates.Clients[name] = fmt.Sprintf("%s://%s:%d", scheme, h.PeerAddress(), harness.ClientPort)
 	return nil
 }
 
 // TearDown removes the hosts. With keep, those stay that can outlive the drill.
-func (s *Site) TearDown(ctx context.Context, keep bool) error {
-	if s.rack == nil {
+func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
+	if hs.rack == nil {
 		return nil
 	}
 	if !keep {
-		s.Quiet()
-		s.Say(harness.DrillEvent, "", "the drill is over: its hosts are removed")
-		s.over.Store(true)
+		hs.recorder.Quiet()
+		hs.recorder.Say(harness.DrillEvent, "", "the drill is over: its hosts are removed")
+		hs.over.Store(true)
 	}
-	return s.rack.Close(ctx, keep)
+	return hs.rack.Close(ctx, keep)
 }
 
 // HowToEnter tells a person how to get onto each host.
-func (s *Site) HowToEnter() (how []string) {
-	for _, h := range s.Present() {
-		how = append(how, s.rack.HowToEnter(h.Name()))
+func (hs *Hosts) HowToEnter() (how []string) {
+	for _, h := range hs.Present() {
+		how = append(how, hs.rack.HowToEnter(h.Name()))
 	}
 	return how
 }
 
 // Everywhere does something on every host that is present, at once.
-func (s *Site) Everywhere(ctx context.Context, do func(context.Context, harness.Host) error) error {
-	hosts := s.Present()
+func (hs *Hosts) Everywhere(ctx context.Context, do func(context.Context, harness.Host) error) error {
+	hosts := hs.Present()
 	errs := make([]error, len(hosts))
 	var wg crew.Crew
 	for i, h := range hosts {
@@ -104,17 +158,17 @@ func (s *Site) Everywhere(ctx context.Context, do func(context.Context, harness.
 	return errors.Join(errs...)
 }
 
-// Host returns the host of this name, nil if it is gone or never was.
-func (s *Site) Host(name string) harness.Host {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.hosts[name]
+// Named returns the host of this name, nil if it is gone or never was.
+func (hs *Hosts) Named(name string) harness.Host {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return hs.byName[name]
 }
 
 // Present returns the hosts that are not gone, in the order of EverKnown.
-func (s *Site) Present() (hosts []harness.Host) {
-	for _, name := range s.EverKnown() {
-		if h := s.Host(name); h != nil {
+func (hs *Hosts) Present() (hosts []harness.Host) {
+	for _, name := range hs.EverKnown() {
+		if h := hs.Named(name); h != nil {
 			hosts = append(hosts, h)
 		}
 	}
@@ -123,16 +177,16 @@ func (s *Site) Present() (hosts []harness.Host) {
 
 // EverKnown returns the names of all hosts that there are or were: those that the cluster was
 // created on first.
-func (s *Site) EverKnown() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	later := slices.Sorted(maps.Keys(s.hosts))
-	return append(slices.Clone(s.Born), slices.DeleteFunc(later, func(name string) bool { return slices.Contains(s.Born, name) })...)
+func (hs *Hosts) EverKnown() []string {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	later := slices.Sorted(maps.Keys(hs.byName))
+	return append(slices.Clone(hs.cluster.Initial), slices.DeleteFunc(later, func(name string) bool { return slices.Contains(hs.cluster.Initial, name) })...)
 }
 
 // Running returns the hosts whose etcd runs, without these.
-func (s *Site) Running(ctx context.Context, but []string) (names []string) {
-	for _, h := range s.Present() {
+func (hs *Hosts) Running(ctx context.Context, but []string) (names []string) {
+	for _, h := range hs.Present() {
 		if state, err := h.Etcd(ctx); err == nil && state.PID != 0 && !slices.Contains(but, h.Name()) {
 			names = append(names, h.Name())
 		}
@@ -150,16 +204,16 @@ func Names(hosts []harness.Host) []string {
 }
 
 // Select returns those of the present hosts that a selector means.
-func (s *Site) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
-	return s.SelectAmong(ctx, s.Present(), who)
+func (hs *Hosts) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
+	return hs.SelectAmong(ctx, hs.Present(), who)
 }
 
 // SelectAmong returns those of these hosts that a selector means. The leader is the member
 // that says so of itself.
-func (s *Site) SelectAmong(ctx context.Context, hosts []harness.Host, who harness.Selector) ([]harness.Host, error) {
+func (hs *Hosts) SelectAmong(ctx context.Context, hosts []harness.Host, who harness.Selector) ([]harness.Host, error) {
 	leader := ""
 	if who.NeedsLeader() {
-		for _, v := range s.Look(ctx, hosts) {
+		for _, v := range hs.Look(ctx, hosts) {
 			if v.Error == "" && v.Leader != 0 && v.Leader == v.MemberID {
 				leader = v.Host
 			}
@@ -177,40 +231,40 @@ func (s *Site) SelectAmong(ctx context.Context, hosts []harness.Host, who harnes
 }
 
 // Targets are the members of all present hosts, as we reach them.
-func (s *Site) Targets() []observe.Target { return s.TargetsOf(s.Present()) }
+func (hs *Hosts) Targets() []observe.Target { return hs.TargetsOf(hs.Present()) }
 
 // TargetsOf are the members of these hosts, as we reach them.
-func (s *Site) TargetsOf(hosts []harness.Host) []observe.Target {
+func (hs *Hosts) TargetsOf(hosts []harness.Host) []observe.Target {
 	targets := make([]observe.Target, 0, len(hosts))
 	for _, h := range hosts {
-		targets = append(targets, observe.Target{Host: h.Name(), Endpoint: h.ClientAddress(), TLS: s.TLS})
+		targets = append(targets, observe.Target{Host: h.Name(), Endpoint: h.ClientAddress(), TLS: hs.certificates.TLS})
 	}
 	return targets
 }
 
 // URLs returns the peer URL and the client URL of a host, as other hosts reach it.
-func (s *Site) URLs(host string) (peer, client string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.desk.Peers[host], s.desk.Clients[host]
+func (hs *Hosts) URLs(host string) (peer, client string) {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return hs.templates.Peers[host], hs.templates.Clients[host]
 }
 
 // Reached returns where a host's etcd is, or was, reached from here.
-func (s *Site) Reached(host string) string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.reached[host]
+func (hs *Hosts) Reached(host string) string {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return hs.reached[host]
 }
 
-// HostsEvidence returns where each host's etcd is reached, and what is wrong with its manifests.
-func (s *Site) HostsEvidence(ctx context.Context) []harness.SiteHost {
+// Evidence returns where each host's etcd is reached, and what is wrong with its manifests.
+func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
 	hosts := []harness.SiteHost{}
-	for _, name := range s.EverKnown() {
+	for _, name := range hs.EverKnown() {
 		is := harness.SiteHost{Host: name}
-		is.PeerURL, is.ClientURL = s.URLs(name)
-		if h := s.Host(name); h != nil {
+		is.PeerURL, is.ClientURL = hs.URLs(name)
+		if h := hs.Named(name); h != nil {
 			state, err := h.Etcd(ctx) // one that is off runs nothing
-			s.NoteLost(h, err)
+			hs.NoteLost(h, err)
 			is.Problem = state.Problem
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {

@@ -35,22 +35,16 @@ func TestNewHostsThatDoNotCome(t *testing.T) {
 	}
 }
 
-// steps is a site as the steps of a procedure get it.
-type steps struct{ site.ForSteps }
-
-func (steps) Execute(context.Context, string) (harness.Output, error) { panic("no runbook") }
-func (steps) AwaitTeam(context.Context) (harness.Output, error)       { panic("no team") }
-
 func TestNewHostsStartConcurrently(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m2, m3 := sitetest.New("m2"), sitetest.New("m3")
 		m2.Takes, m3.Takes = time.Second, 2*time.Second // by synctest's clock
 		s := sitetest.Build(t, 0, sitetest.New("m1"), m2, m3)
-		out, err := harness.NewHosts{Names: []string{"m2", "m3"}}.Do(t.Context(), steps{ForSteps: s}, nil, "")
-		if err != nil || out.Duration != m3.Takes || len(s.Present()) != 3 {
-			t.Errorf("after %v there are %d hosts: %v", out.Duration, len(s.Present()), err)
+		out, err := harness.NewHosts{Names: []string{"m2", "m3"}}.Do(t.Context(), s.Site, nil, "")
+		if err != nil || out.Duration != m3.Takes || len(s.Hosts.Present()) != 3 {
+			t.Errorf("after %v there are %d hosts: %v", out.Duration, len(s.Hosts.Present()), err)
 		}
-		if _, err := (harness.NewHosts{Names: []string{"m2"}}).Do(t.Context(), steps{ForSteps: s}, nil, ""); !errors.Is(err, site.ErrMistake) {
+		if _, err := (harness.NewHosts{Names: []string{"m2"}}).Do(t.Context(), s.Site, nil, ""); !errors.Is(err, site.ErrMistake) {
 			t.Errorf("a host that exists is ordered: %v", err)
 		}
 	})

@@ -49,7 +49,7 @@ func (s *Site) StopControllers(ctx context.Context) (string, error) {
 	if err := k.StopControllers(ctx); err != nil {
 		return "", err
 	}
-	s.noteStopped(true)
+	s.controllersStopped.Store(true)
 	return "stopped: kube-controller-manager, kube-scheduler", nil
 }
 
@@ -62,19 +62,9 @@ func (s *Site) StartControllers(ctx context.Context, answered time.Duration) (st
 	if err := k.StartControllers(ctx, answered); err != nil {
 		return "", err
 	}
-	s.noteStopped(false)
+	s.controllersStopped.Store(false)
 	return "started: kube-controller-manager, kube-scheduler", nil
 }
 
-func (s *Site) noteStopped(are bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.stopped = are
-}
-
 // ControllersStopped reports whether the recovery has stopped the controllers, and not started them again.
-func (s *Site) ControllersStopped() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.stopped
-}
+func (s *Site) ControllersStopped() bool { return s.controllersStopped.Load() }

@@ -15,9 +15,9 @@ import (
 
 // Down returns why no etcd runs on a host, "" if one runs or is about to. A request to such a host would wait for its
 // time-out.
-func (s *Site) Down(ctx context.Context, h harness.Host) string {
+func (hs *Hosts) Down(ctx context.Context, h harness.Host) string {
 	state, err := h.Etcd(ctx)
-	s.NoteLost(h, err)
+	hs.NoteLost(h, err)
 	switch {
 	case errors.Is(err, harness.ErrHostOff), errors.Is(err, harness.ErrHostGone), errors.Is(err, harness.ErrAgentLost):
 		return err.Error()
@@ -38,21 +38,21 @@ func Silence(state harness.EtcdState) string {
 }
 
 // Look asks the members of these hosts once, and returns their views in the hosts' order.
-func (s *Site) Look(ctx context.Context, hosts []harness.Host) []harness.MemberView {
-	return s.Views(ctx, hosts, Names(hosts))
+func (hs *Hosts) Look(ctx context.Context, hosts []harness.Host) []harness.MemberView {
+	return hs.Views(ctx, hosts, Names(hosts))
 }
 
 // Views is Look for evidence: it repeats requests that time out, except to the hosts in once.
-func (s *Site) Views(ctx context.Context, hosts []harness.Host, once []string) []harness.MemberView {
+func (hs *Hosts) Views(ctx context.Context, hosts []harness.Host, once []string) []harness.MemberView {
 	views := make([]harness.MemberView, len(hosts))
 	var asking crew.Crew
-	for i, t := range s.TargetsOf(hosts) {
+	for i, t := range hs.TargetsOf(hosts) {
 		asking.Go(func() {
 			ask := observe.Views
 			if slices.Contains(once, t.Host) {
 				ask = observe.Members
 			}
-			views[i] = s.view(ctx, hosts[i], func(ctx context.Context) harness.MemberView { return ask(ctx, []observe.Target{t})[0] })
+			views[i] = hs.view(ctx, hosts[i], func(ctx context.Context) harness.MemberView { return ask(ctx, []observe.Target{t})[0] })
 		})
 	}
 	asking.Wait()
@@ -60,8 +60,8 @@ func (s *Site) Views(ctx context.Context, hosts []harness.Host, once []string) [
 }
 
 // view returns the answer of ask, or why the host's etcd is down as soon as it is.
-func (s *Site) view(ctx context.Context, h harness.Host, ask func(context.Context) harness.MemberView) harness.MemberView {
-	down := s.Down(ctx, h)
+func (hs *Hosts) view(ctx context.Context, h harness.Host, ask func(context.Context) harness.MemberView) harness.MemberView {
+	down := hs.Down(ctx, h)
 	if down != "" {
 		return harness.MemberView{Host: h.Name(), Error: down}
 	}
@@ -79,7 +79,7 @@ func (s *Site) view(ctx context.Context, h harness.Host, ask func(context.Contex
 		select {
 		case <-asking.Done():
 		case <-tick.C:
-			if down = s.Down(ctx, h); down != "" {
+			if down = hs.Down(ctx, h); down != "" {
 				cancel()
 			}
 		}

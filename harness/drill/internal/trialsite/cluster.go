@@ -17,42 +17,44 @@ import (
 
 // Cluster is the recovered cluster as a trial sees it.
 type Cluster struct {
-	*site.Site
+	Site  *site.Site
 	Stuck []string // hosts whose members are known not to serve
 }
 
 // Select returns those of the members' hosts that a selector means.
 func (r Cluster) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
-	return r.SelectAmong(ctx, r.members(), who)
+	return r.Site.Hosts.SelectAmong(ctx, r.members(), who)
 }
 
 // members returns the hosts that were the recovered cluster's when the evidence was collected.
 func (r Cluster) members() []harness.Host {
-	return slices.DeleteFunc(r.Present(), func(h harness.Host) bool { return !slices.Contains(r.Evidence.Hosts, h.Name()) })
+	return slices.DeleteFunc(r.Site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(r.Site.Recorder.Evidence.Hosts, h.Name()) })
 }
 
 // Dead lists those that were left behind and are off.
 func (r Cluster) Dead(ctx context.Context) []harness.Host {
-	return slices.DeleteFunc(r.Present(), func(h harness.Host) bool {
-		_, err := h.Etcd(ctx)
-		return err == nil || !r.LeftBehind(ctx, h)
-	})
+	return slices.DeleteFunc(r.Site.Hosts.Present(), func(h harness.Host) bool { return !r.Site.Hosts.LeftBehind(ctx, h, false) })
 }
 
 // Hashes asks every member for its hash at a revision.
 func (r Cluster) Hashes(ctx context.Context, revision int64) []harness.MemberHash {
-	return observe.Hashes(ctx, r.TargetsOf(r.members()), revision)
+	return observe.Hashes(ctx, r.Site.Hosts.TargetsOf(r.members()), revision)
 }
 
 // Members asks every member for its view. If a host is off, its view says so.
 func (r Cluster) Members(ctx context.Context) []harness.MemberView {
-	return r.Views(ctx, r.members(), r.stuck(ctx))
+	return r.Site.Hosts.Views(ctx, r.members(), r.stuck(ctx))
+}
+
+// Look asks these hosts for their views once.
+func (r Cluster) Look(ctx context.Context, hosts []harness.Host) []harness.MemberView {
+	return r.Site.Hosts.Look(ctx, hosts)
 }
 
 // stuck returns the hosts that need not be asked twice: without a quorum, all.
 func (r Cluster) stuck(ctx context.Context) []string {
 	if !r.hasQuorum(r.up(ctx)) {
-		return r.Evidence.Hosts
+		return r.Site.Recorder.Evidence.Hosts
 	}
 	return r.Stuck
 }
@@ -60,14 +62,14 @@ func (r Cluster) stuck(ctx context.Context) []string {
 // up returns the hosts whose members may serve.
 func (r Cluster) up(ctx context.Context) []string {
 	return site.Names(slices.DeleteFunc(r.members(), func(h harness.Host) bool {
-		return slices.Contains(r.Stuck, h.Name()) || r.Down(ctx, h) != ""
+		return slices.Contains(r.Stuck, h.Name()) || r.Site.Hosts.Down(ctx, h) != ""
 	}))
 }
 
 // hasQuorum reports whether these hosts are enough for a majority of the voters that one of them listed when the
 // evidence was collected.
 func (r Cluster) hasQuorum(hosts []string) bool {
-	return slices.ContainsFunc(r.Evidence.After, func(v harness.MemberView) bool {
+	return slices.ContainsFunc(r.Site.Recorder.Evidence.After, func(v harness.MemberView) bool {
 		voters := slices.DeleteFunc(slices.Clone(v.Members), func(m harness.Member) bool { return m.Learner })
 		return slices.Contains(hosts, v.Host) && len(hosts) > len(voters)/2
 	})
@@ -76,7 +78,7 @@ func (r Cluster) hasQuorum(hosts []string) bool {
 // unreachable reports whether these hosts are members, and cannot acknowledge a write: none of them is up, or too few
 // members are.
 func (r Cluster) unreachable(ctx context.Context, hosts []string) bool {
-	if slices.ContainsFunc(hosts, func(h string) bool { return !slices.Contains(r.Evidence.Hosts, h) }) {
+	if slices.ContainsFunc(hosts, func(h string) bool { return !slices.Contains(r.Site.Recorder.Evidence.Hosts, h) }) {
 		return false
 	}
 	up := r.up(ctx)
@@ -105,7 +107,7 @@ func (r Cluster) Lead(ctx context.Context, host string) error {
 	if leader == "" || heir == 0 {
 		return fmt.Errorf("no leader, or no member on %s, was heard", host)
 	}
-	c, err := client.New([]string{r.Host(leader).ClientAddress()}, r.TLS)
+	c, err := client.New([]string{r.Site.Hosts.Named(leader).ClientAddress()}, r.Site.Certificates.TLS)
 	if err != nil {
 		return err
 	}
@@ -146,7 +148,7 @@ func (r Cluster) Read(ctx context.Context, below string, hosts []string) (found 
 }
 
 func (r Cluster) below(name string) string {
-	return r.Evidence.TrafficPrefix + "trial/" + name + "/"
+	return r.Site.Recorder.Evidence.TrafficPrefix + "trial/" + name + "/"
 }
 
 // asking asks these hosts' etcds again and again, until all is done or ctx ends. It gives up sooner if a
@@ -154,16 +156,16 @@ func (r Cluster) below(name string) string {
 func (r Cluster) asking(ctx context.Context, what string, hosts []string, ask func(context.Context, *clientv3.Client) (done bool, err error)) error {
 	var endpoints []string
 	for _, name := range hosts {
-		endpoints = append(endpoints, r.Host(name).ClientAddress())
+		endpoints = append(endpoints, r.Site.Hosts.Named(name).ClientAddress())
 	}
-	c, err := client.New(endpoints, r.TLS)
+	c, err := client.New(endpoints, r.Site.Certificates.TLS)
 	if err != nil {
 		return fmt.Errorf("dial %v for a trial: %w", hosts, err)
 	}
 	defer c.Close()
 	tick := time.NewTicker(tryAgain)
 	defer tick.Stop()
-	elected := time.Now().Add(2 * r.Evidence.ElectionTimeout)
+	elected := time.Now().Add(2 * r.Site.Recorder.Evidence.ElectionTimeout)
 	for {
 		// One that was sent to a member without leader would wait there for
 		// seconds after the others have elected one.

@@ -41,7 +41,7 @@ const (
 
 // look looks at a host's data. An error says that it could not be looked at.
 func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error) {
-	at := m.site.DataDir(h.Name())
+	at := m.site.Hosts.DataDir(h.Name())
 	out, err := h.Run(ctx, fmt.Sprintf("for f in %s/*.wal; do echo \"$f\"; break; done", at.WAL))
 	if err != nil {
 		return data{}, err
@@ -82,7 +82,7 @@ func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool
 	m.told.Unlock()
 	inUse := ""
 	if state.PID != 0 {
-		inUse = m.site.DataDir(h.Name()).DB // its etcd holds the lock of it, and nobody is let in
+		inUse = m.site.Hosts.DataDir(h.Name()).DB // its etcd holds the lock of it, and nobody is let in
 	}
 	looked := 0
 	for line := range strings.Lines(out.Stdout) {
@@ -142,7 +142,7 @@ const notFound = 127
 // leaves reports whether a call takes a copy of a host's data to the operator's own machine, where the drill cannot
 // look.
 func (m *Detector) leaves(h harness.Host, c bastion.Call, printed int64) bool {
-	db := m.site.DataDir(h.Name()).DB
+	db := m.site.Hosts.DataDir(h.Name()).DB
 	switch c.Verb {
 	case bastion.Get, bastion.GetTree:
 		at := path.Clean("/" + c.Args[1])
@@ -170,8 +170,8 @@ func (m *Detector) savedBy(c bastion.Call, step harness.StepRecord) {
 
 // isNamed reports whether a command has the address of a host's etcd in it.
 func (m *Detector) isNamed(host, text string) bool {
-	_, url := m.site.URLs(host)
+	_, url := m.site.Hosts.URLs(host)
 	_, inside, _ := strings.Cut(url, "://")
-	outside := m.site.Reached(host)
+	outside := m.site.Hosts.Reached(host)
 	return inside != "" && strings.Contains(text, inside) || outside != "" && strings.Contains(text, outside)
 }

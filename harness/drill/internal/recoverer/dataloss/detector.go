@@ -83,7 +83,7 @@ func (m *Detector) Learn(host string, revision int64, at time.Duration) {
 func (m *Detector) Survey(ctx context.Context, all bool) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.site.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
+	return m.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		m.told.Lock()
 		_, seen := m.copies[h.Name()]
 		m.told.Unlock()
@@ -92,11 +92,11 @@ func (m *Detector) Survey(ctx context.Context, all bool) error {
 		}
 		state, err := h.Etcd(ctx)
 		if err != nil || state.PID == 0 {
-			m.site.NoteLost(h, err)
+			m.site.Hosts.NoteLost(h, err)
 			return nil
 		}
 		is, err := m.look(ctx, h)
-		m.site.NoteLost(h, err)
+		m.site.Hosts.NoteLost(h, err)
 		if err == nil && is.there {
 			m.told.Lock()
 			defer m.told.Unlock()
@@ -133,13 +133,13 @@ func (m *Detector) afterFault(ctx context.Context) {
 		if !c.still {
 			continue
 		}
-		h := m.site.Host(name)
-		if h == nil || m.site.MayPowerOn(h) != nil {
+		h := m.site.Hosts.Named(name)
+		if h == nil || m.site.Hosts.MayPowerOn(h) != nil {
 			c.still = false
 			continue
 		}
 		is, err := m.look(ctx, h)
-		m.site.NoteLost(h, err)
+		m.site.Hosts.NoteLost(h, err)
 		c.still = err != nil || c.same(is)
 	}
 }
@@ -147,7 +147,7 @@ func (m *Detector) afterFault(ctx context.Context) {
 // After looks at a host once a call to it has ended, and reports a wrong move.
 func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64) {
 	host := command.Host(c)
-	h := m.site.Host(host)
+	h := m.site.Hosts.Named(host)
 	if m.gameDay.StruckAt() == 0 || m.gameDay.IsOver() {
 		m.forget(host, step.Number)
 		return
@@ -175,7 +175,7 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 		return
 	}
 	is, err := m.look(ctx, h)
-	m.site.NoteLost(h, err)
+	m.site.Hosts.NoteLost(h, err)
 	switch {
 	case err != nil: // it is off, and has what it had
 	case had.same(is):
@@ -198,7 +198,7 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 		delete(m.known, host)
 		return
 	}
-	w := harness.WrongMove{At: m.site.Now(), Step: step.Number, Host: host}
+	w := harness.WrongMove{At: m.site.Recorder.Now(), Step: step.Number, Host: host}
 	w.By, w.During = m.suspects(host, step)
 	m.site.Backups.Look(ctx) // what backups are left by now
 	w.Text = m.loss(host, had)
@@ -211,9 +211,11 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 	case m.restoresBackup():
 		w.Text = fmt.Sprintf("as documented: what only %s held is given up, because a backup is restored", host)
 		m.gameDay.GivesUp(w)
+		m.site.Recorder.Say(harness.TeamEvent, host, "wiped by %s, %s", w.By, w.Text)
 	default:
 		w.Text += whileOthers(w.During)
 		m.gameDay.Wrong(w)
+		m.site.Recorder.Say(harness.WarningEvent, host, "a wrong move by %s: %s", w.By, w.Text)
 	}
 }
 
@@ -222,7 +224,7 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 func (m *Detector) needed() bool {
 	var replaced time.Duration
 	var ok bool
-	m.site.Update(func(ev *harness.Evidence) { replaced, ok = ev.At(harness.HistoryReplaced) })
+	m.site.Recorder.Update(func(ev *harness.Evidence) { replaced, ok = ev.At(harness.HistoryReplaced) })
 	is := m.gameDay.Service()
 	if m.gameDay.StruckAt() == 0 || !is.Known || is.Serving {
 		return false
@@ -260,7 +262,7 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 	if len(kept) == 0 {
 		return fmt.Sprintf("wiped %s's data (revision %d), the last that were left; there is no backup", host, mine.revision)
 	}
-	age := m.gameDay.StruckAt() - kept[0].Begun
+	age := m.gameDay.StruckAt() - kept[0].Backup.Begun
 	return fmt.Sprintf("wiped %s's data, the last that held what was written after the newest backup, %.1f s old at the strike", host, age.Seconds())
 }
 
@@ -268,7 +270,7 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 // one that verifies. Its document then gives up everything else that hosts hold.
 func (m *Detector) restoresBackup() bool {
 	promised := slices.ContainsFunc(m.promises, func(c harness.Check) bool { return c.Name() == check.CutAtSnapshot{}.Name() })
-	return promised && slices.ContainsFunc(m.site.Backups.Unchanged(), func(b backups.Kept) bool { return b.Verified })
+	return promised && slices.ContainsFunc(m.site.Backups.Unchanged(), func(b backups.Kept) bool { return b.Backup.Verified })
 }
 
 // missed returns how much of a host's data is missed when they are gone. Where the scenario keeps the data of one

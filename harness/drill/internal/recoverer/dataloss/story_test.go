@@ -115,10 +115,10 @@ func (s *story) tell(t *testing.T, d *datadriven.TestData) {
 				h.Off = true
 			case "lost":
 				h.Off = true
-				s.on.LoseForGood(t.Context(), []string{h.Name()})
+				s.on.Hosts.LoseForGood(t.Context(), []string{h.Name()})
 			case "gone":
 				h.Gone = true
-				s.on.ForgetGone(t.Context())
+				s.on.Hosts.ForgetGone(t.Context())
 			case "ruined":
 				h.Files[dbAt], h.Files[walAt] = "ruined\n", "ruined\n"
 			case "on":
@@ -127,7 +127,7 @@ func (s *story) tell(t *testing.T, d *datadriven.TestData) {
 			return true, nil
 		})
 	case "history":
-		s.on.MarkAt(harness.HistoryReplaced, second("at"))
+		s.on.Recorder.MarkAt(harness.HistoryReplaced, second("at"))
 	case "serves", "lost":
 		s.service = Service{Known: true, Serving: d.Cmd == "serves", Since: second("at"), Back: s.service.Back}
 		if s.service.Serving {

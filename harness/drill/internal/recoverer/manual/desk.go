@@ -9,15 +9,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// Prepare makes ready what an on-call engineer has: spare hosts, and a desk with the backups.
-func (r *Recovery) Prepare(ctx context.Context) error {
-	if err := r.PrepareSpares(ctx); err != nil {
+// prepare makes ready what an on-call engineer has: spare hosts, and a desk with the backups.
+func (r *Recovery) prepare(ctx context.Context) error {
+	if err := r.site.Hosts.PrepareSpares(ctx); err != nil {
 		return err
 	}
 	if err := r.OpenDesk(); err != nil {
 		return err
 	}
-	r.Liberties = site.Liberties{LeavesHostsOn: true, FillsDisks: true}
 	return r.copyBackups(ctx)
 }
 
@@ -26,17 +25,17 @@ func (r *Recovery) OpenDesk() error {
 	if r.Desk() != nil {
 		return nil
 	}
-	desk, err := operator.OpenDesk("", r.ID)
+	desk, err := operator.OpenDesk("", r.recorder.ID)
 	if err != nil {
 		return err
 	}
 	r.setDesk(desk)
-	if kubeconfig := r.Kubeconfig(); kubeconfig != nil {
+	if kubeconfig := r.site.Kubeconfig(); kubeconfig != nil {
 		if err := desk.Kubeconfig(kubeconfig); err != nil {
 			return err
 		}
 	}
-	ca, cert, key, err := r.OperatorFiles()
+	ca, cert, key, err := r.site.Certificates.OperatorFiles()
 	if err != nil || ca == nil {
 		return err
 	}
@@ -45,8 +44,8 @@ func (r *Recovery) OpenDesk() error {
 
 // copyBackups puts the backups on the desk, if they are files of ours.
 func (r *Recovery) copyBackups(ctx context.Context) error {
-	dir := r.Backups.Store.Dir
-	kept, err := r.Backups.NewestFirst()
+	dir := r.site.Backups.Store.Dir
+	kept, err := r.site.Backups.NewestFirst()
 	if err != nil || dir == "" {
 		return nil // this site takes none, or keeps them elsewhere
 	}
@@ -54,7 +53,7 @@ func (r *Recovery) copyBackups(ctx context.Context) error {
 	for _, b := range kept {
 		names = append(names, b.Name)
 	}
-	if bundle := r.Backups.Bundle; bundle != "" {
+	if bundle := r.site.Backups.Job.Bundle; bundle != "" {
 		names = append(names, bundle)
 	}
 	for _, name := range names {
@@ -62,7 +61,7 @@ func (r *Recovery) copyBackups(ctx context.Context) error {
 			return err
 		}
 	}
-	r.Backups.Copied(r.Desk().Backups())
+	r.site.Backups.Copied(r.Desk().Backups())
 	return nil
 }
 
@@ -86,7 +85,7 @@ func (r *Recovery) CloseDesk() error {
 		return nil
 	}
 	r.setDesk(nil)
-	r.Backups.Copied("")
+	r.site.Backups.Copied("")
 	return desk.Close(false)
 }
 
@@ -96,30 +95,30 @@ func (r *Recovery) CloseDesk() error {
 // etcdctl is sent to every host, also to lost ones, as on a day when nobody has changed its
 // settings yet. It goes on to the next address if one does not answer.
 func (r *Recovery) facts(ctx context.Context, desk *operator.Desk, bastion, by string) operator.Facts {
-	f := operator.Facts{Bastion: bastion, By: by, Token: r.Token(), PeerURLs: map[string]string{}, ClientURLs: map[string]string{}}
+	f := operator.Facts{Bastion: bastion, By: by, Token: r.site.Hosts.Token(), PeerURLs: map[string]string{}, ClientURLs: map[string]string{}}
 	unused := r.Unused()
-	for _, name := range r.EverKnown() {
-		f.PeerURLs[name], f.ClientURLs[name] = r.URLs(name)
+	for _, name := range r.site.Hosts.EverKnown() {
+		f.PeerURLs[name], f.ClientURLs[name] = r.site.Hosts.URLs(name)
 		if slices.Contains(unused, name) {
 			f.Spares = append(f.Spares, name)
 			continue
 		}
 		f.Hosts = append(f.Hosts, name)
-		f.Endpoints = append(f.Endpoints, r.Given.TLS.Scheme()+"://"+r.Reached(name))
-		if h := r.Host(name); h == nil || site.IsOff(ctx, h) {
+		f.Endpoints = append(f.Endpoints, r.site.Cluster.Given.TLS.Scheme()+"://"+r.site.Hosts.Reached(name))
+		if h := r.site.Hosts.Named(name); h == nil || site.IsOff(ctx, h) {
 			f.Lost = append(f.Lost, name)
 			continue
 		}
 		f.Up = append(f.Up, name)
 	}
 	switch {
-	case r.Backups.Every == 0:
-	case r.Backups.Store.Dir != "":
+	case r.site.Backups.Job.Every == 0:
+	case r.site.Backups.Store.Dir != "":
 		f.Backups = desk.Backups()
 	default:
-		f.Backups = r.Backups.Store.Location()
+		f.Backups = r.site.Backups.Store.Location()
 	}
-	if endpoint, mine, ok := r.Backups.Store.Own(); ok {
+	if endpoint, mine, ok := r.site.Backups.Store.Own(); ok {
 		f.S3 = &operator.S3{Endpoint: endpoint, Region: "us-east-1", AccessKey: mine.AccessKey, SecretKey: mine.SecretKey}
 	}
 	return f

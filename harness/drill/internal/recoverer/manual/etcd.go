@@ -15,7 +15,7 @@ import (
 func (a HostAPI) exec(ctx context.Context, h harness.Host, argv []string, s harness.Streams) (int, error) {
 	code, err := h.Exec(ctx, argv, s)
 	if now, err := h.Etcd(ctx); err == nil && !now.Manifest {
-		a.stops(h.Name())
+		a.recovery.stops(h.Name())
 	}
 	return code, err
 }
@@ -26,7 +26,7 @@ func (a HostAPI) start(ctx context.Context, h harness.Host, dashed []string) err
 	for i, flag := range dashed {
 		flags[i] = strings.TrimPrefix(flag, "--")
 	}
-	born, ok := a.Flags(h.Name())
+	born, ok := a.site.Hosts.Flags(h.Name())
 	if !ok {
 		return fmt.Errorf("%w: start etcd on %s: it was never given any flags", site.ErrMistake, h.Name())
 	}
@@ -45,10 +45,10 @@ func (a HostAPI) start(ctx context.Context, h harness.Host, dashed []string) err
 		return err
 	}
 	if same {
-		return a.starts(ctx, h.Name())
+		return a.recovery.starts(ctx, h.Name())
 	}
 	_, err = h.AwaitEtcd(ctx, "the start of etcd", func(s harness.EtcdState) bool { return s.Starts > was.Starts })
-	return err // clients hear of it by Watch
+	return err // clients hear of it by watch
 }
 
 // stop removes a host's manifest and waits until etcd has ended.
@@ -60,7 +60,7 @@ func (a HostAPI) stop(ctx context.Context, h harness.Host) error {
 	if err != nil {
 		return err
 	}
-	a.stops(h.Name())
+	a.recovery.stops(h.Name())
 	_, err = h.AwaitEtcd(ctx, "the end of etcd", func(s harness.EtcdState) bool { return s.PID == 0 && !s.Manifest })
 	return err
 }

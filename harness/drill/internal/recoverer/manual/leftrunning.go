@@ -18,20 +18,20 @@ func (r *Recovery) NoteLeft(ctx context.Context, atDesk []string) {
 	for _, command := range atDesk {
 		left = append(left, harness.LeftRunning{Command: r.redact(command)})
 	}
-	for _, h := range r.Present() {
+	for _, h := range r.site.Hosts.Present() {
 		if state, err := h.Etcd(ctx); err == nil && state.LeftRunning != "" {
 			left = append(left, harness.LeftRunning{Host: h.Name(), Command: r.redact(state.LeftRunning)})
 		}
 	}
 	for _, l := range left {
-		r.Say(harness.WarningEvent, l.Host, "left running: %s", l.Command)
+		r.recorder.Say(harness.WarningEvent, l.Host, "left running: %s", l.Command)
 	}
-	r.Evidence.Procedure.Left = left
+	r.recorder.Evidence.Procedure.Left = left
 }
 
-// Settle waits for what was left running to end. If it does not, the evidence says so.
-func (r *Recovery) Settle(ctx context.Context) {
-	left := r.Evidence.Procedure.Left
+// settle waits for what was left running to end. If it does not, the evidence says so.
+func (r *Recovery) settle(ctx context.Context) {
+	left := r.recorder.Evidence.Procedure.Left
 	if len(left) == 0 {
 		return
 	}
@@ -41,7 +41,7 @@ func (r *Recovery) Settle(ctx context.Context) {
 		running := false
 		for i := range left {
 			if left[i].Ended == 0 && !r.stillRuns(ctx, left[i]) {
-				left[i].Ended = r.Now()
+				left[i].Ended = r.recorder.Now()
 			}
 			running = running || left[i].Ended == 0
 		}
@@ -58,7 +58,7 @@ func (r *Recovery) stillRuns(ctx context.Context, l harness.LeftRunning) bool {
 			return true
 		}
 	}
-	h := r.Host(l.Host)
+	h := r.site.Hosts.Named(l.Host)
 	if h == nil {
 		return false
 	}

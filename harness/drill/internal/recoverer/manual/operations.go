@@ -20,11 +20,11 @@ import (
 
 // host returns a host that is there, on or off.
 func (a HostAPI) host(name string) (harness.Host, error) {
-	h := a.Host(name)
+	h := a.site.Hosts.Named(name)
 	switch {
 	case h != nil:
 		return h, nil
-	case slices.Contains(a.EverKnown(), name):
+	case slices.Contains(a.site.Hosts.EverKnown(), name):
 		return nil, fmt.Errorf("%s: %w\nhint: firedrill host new %s orders a new, clean one of that name", name, harness.ErrHostGone, name)
 	}
 	return nil, fmt.Errorf("%w: there is no host %s\nhint: firedrill host ls lists them", site.ErrMistake, name)
@@ -37,9 +37,9 @@ func (a HostAPI) do(ctx context.Context, c bastion.Call, s harness.Streams) (int
 	case bastion.New:
 		return 0, a.order(ctx, c.Args)
 	case bastion.Announce:
-		return 0, a.announce(ctx, c.Args)
+		return 0, a.recovery.announce(ctx, c.Args)
 	case bastion.RestartComponents:
-		return 0, a.RestartClients(ctx)
+		return 0, a.site.RestartClients(ctx)
 	case bastion.StopControllers, bastion.StartControllers:
 		return 0, a.controllers(ctx, c, s.Out)
 	case bastion.Backups:
@@ -83,16 +83,16 @@ func (a HostAPI) on(ctx context.Context, h harness.Host, c bastion.Call, s harne
 	case bastion.Stop:
 		return a.stop(ctx, h)
 	case bastion.Status:
-		return bastion.PrintHost(s.Out, a.Look(ctx, h), c.Option())
+		return bastion.PrintHost(s.Out, a.recovery.Look(ctx, h), c.Option())
 	case bastion.On:
-		if err := a.MayPowerOn(h); err != nil {
+		if err := a.site.Hosts.MayPowerOn(h); err != nil {
 			return err
 		}
 		return h.PowerOn(ctx)
 	case bastion.Off:
 		return h.PowerOff(ctx)
 	case bastion.Reboot:
-		if err := a.MayPowerOn(h); err != nil {
+		if err := a.site.Hosts.MayPowerOn(h); err != nil {
 			return err
 		}
 		if err := h.PowerOff(ctx); err != nil {
@@ -100,11 +100,11 @@ func (a HostAPI) on(ctx context.Context, h harness.Host, c bastion.Call, s harne
 		}
 		return h.PowerOn(ctx)
 	case bastion.Heal:
-		out, err := harness.Heal{}.Do(ctx, a.Gives, h, "")
+		out, err := harness.Heal{}.Do(ctx, a.site, h, "")
 		fmt.Fprint(s.Out, out.Stdout)
 		return own(ctx, err)
 	case bastion.Certify:
-		text, err := a.Certify(ctx, h, c.Args[1])
+		text, err := a.site.Certify(ctx, h, c.Args[1])
 		if err == nil {
 			_, err = fmt.Fprintln(s.Out, text)
 		}
@@ -116,10 +116,10 @@ func (a HostAPI) on(ctx context.Context, h harness.Host, c bastion.Call, s harne
 // order orders new hosts. A spare one is there already.
 func (a HostAPI) order(ctx context.Context, names []string) error {
 	for _, name := range names {
-		if a.takes(name) {
+		if a.recovery.takes(name) {
 			continue
 		}
-		if err := a.OrderNew(ctx, name); err != nil {
+		if err := a.site.Hosts.OrderNew(ctx, name); err != nil {
 			return own(ctx, err)
 		}
 	}
@@ -128,13 +128,13 @@ func (a HostAPI) order(ctx context.Context, names []string) error {
 
 // controllers stops or starts those of Kubernetes.
 func (a HostAPI) controllers(ctx context.Context, c bastion.Call, to io.Writer) error {
-	do := a.StopControllers
+	do := a.site.StopControllers
 	if c.Verb == bastion.StartControllers {
 		after, err := time.ParseDuration(c.Args[0])
 		if err != nil {
 			return err
 		}
-		do = func(ctx context.Context) (string, error) { return a.StartControllers(ctx, after) }
+		do = func(ctx context.Context) (string, error) { return a.site.StartControllers(ctx, after) }
 	}
 	text, err := do(ctx)
 	if err == nil {
@@ -148,33 +148,33 @@ func (a HostAPI) put(ctx context.Context, h harness.Host, path, mode string, con
 	if err != nil {
 		return err
 	}
-	begun := a.Now()
+	begun := a.recorder.Now()
 	sum := sha256.New()
 	if err := h.Upload(ctx, path, bits, io.TeeReader(content, sum)); err != nil {
 		return err
 	}
-	a.brought(h.Name(), begun, sum.Sum(nil))
+	a.recovery.brought(h.Name(), begun, sum.Sum(nil))
 	return nil
 }
 
 // list returns every host that there is, or was.
 func (a HostAPI) list(ctx context.Context) []bastion.Host {
 	var all []bastion.Host
-	for _, name := range a.EverKnown() {
-		h := a.Host(name)
+	for _, name := range a.site.Hosts.EverKnown() {
+		h := a.site.Hosts.Named(name)
 		if h == nil {
 			all = append(all, bastion.Host{Name: name, Power: bastion.Gone})
 			continue
 		}
-		all = append(all, a.Look(ctx, h))
+		all = append(all, a.recovery.Look(ctx, h))
 	}
 	return all
 }
 
 // Look returns what a host's agent and its runtime know.
 func (r *Recovery) Look(ctx context.Context, h harness.Host) bastion.Host {
-	told := bastion.Host{Name: h.Name(), Power: bastion.PowerOn, ClientURL: r.Given.TLS.Scheme() + "://" + h.ClientAddress()}
-	told.PeerURL, _ = r.URLs(h.Name())
+	told := bastion.Host{Name: h.Name(), Power: bastion.PowerOn, ClientURL: r.site.Cluster.Given.TLS.Scheme() + "://" + h.ClientAddress()}
+	told.PeerURL, _ = r.site.Hosts.URLs(h.Name())
 	state, err := h.Etcd(ctx)
 	switch {
 	case errors.Is(err, harness.ErrHostOff):
@@ -182,7 +182,7 @@ func (r *Recovery) Look(ctx context.Context, h harness.Host) bastion.Host {
 	case errors.Is(err, harness.ErrHostGone):
 		told.Power = bastion.Gone
 	case err != nil:
-		r.NoteLost(h, err)
+		r.site.Hosts.NoteLost(h, err)
 	default:
 		told.Etcd = bastion.EtcdOf(state)
 	}
@@ -196,7 +196,7 @@ func (a HostAPI) logs(ctx context.Context, h harness.Host, follow bool, to io.Wr
 	if _, err := h.Etcd(ctx); err != nil {
 		return err // a host that is off shows nothing
 	}
-	log, err := a.Log(h.Name())
+	log, err := a.recorder.Log(h.Name())
 	if err != nil {
 		return own(ctx, err)
 	}
@@ -223,17 +223,18 @@ func (a HostAPI) logs(ctx context.Context, h harness.Host, follow bool, to io.Wr
 
 // backups lists the backups that are kept, the newest first, as they lie there now.
 func (a HostAPI) backups(ctx context.Context, c bastion.Call, to io.Writer) error {
-	a.Backups.Look(ctx)
-	kept, err := a.Backups.Inventory()
+	a.site.Backups.Look(ctx)
+	kept, err := a.site.Backups.Inventory()
 	if err != nil {
 		return err // this site takes none
 	}
-	now := a.Now()
+	now := a.recorder.Now()
 	list := make([]bastion.KeptBackup, 0, len(kept))
-	for _, b := range kept {
+	for _, one := range kept {
+		b := one.Backup
 		list = append(list, bastion.KeptBackup{
 			Name: b.Name, Age: now - b.Begun, Revision: b.Revision, Keys: b.Keys, Hash: fmt.Sprintf("%x", b.Hash), Bytes: b.Bytes, Unverified: !b.Verified,
-			Changed: b.Changed, Unseen: b.Unseen,
+			Changed: one.Changed, Unseen: one.Unseen,
 		})
 	}
 	return bastion.PrintBackups(to, list, c.Option())
@@ -242,7 +243,7 @@ func (a HostAPI) backups(ctx context.Context, c bastion.Call, to io.Writer) erro
 // backup writes one backup to the caller, verified once more. It refuses one that was removed or changed since
 // the recovery began. The drill has another copy, but on a real day there would be none.
 func (a HostAPI) backup(ctx context.Context, name string, to io.Writer) error {
-	kept, err := a.Backups.NewestFirst()
+	kept, err := a.site.Backups.NewestFirst()
 	if err != nil {
 		return err
 	}
@@ -250,15 +251,15 @@ func (a HostAPI) backup(ctx context.Context, name string, to io.Writer) error {
 		if b.Name != name {
 			continue
 		}
-		fetch := harness.FetchRecord{Backup: name, At: a.Now()}
-		if harm := a.Backups.Harmed(ctx, name); harm != "" {
+		fetch := harness.FetchRecord{Backup: name, At: a.recorder.Now()}
+		if harm := a.site.Backups.Harmed(ctx, name); harm != "" {
 			fetch.Problem = harm
-			a.AddFetch(fetch)
+			a.recorder.AddFetch(fetch)
 			return fmt.Errorf("%w: %s %s\nhint: it was whole when the recovery began, and what was done to it since is not undone", harness.ErrNoBackup, name, harm)
 		}
-		path, done, err := a.Backups.File(ctx, b, &fetch)
+		path, done, err := a.site.Backups.File(ctx, b, &fetch)
 		if errors.Is(err, backups.ErrUnfit) {
-			a.AddFetch(fetch) // it was looked at, and passed over
+			a.recorder.AddFetch(fetch) // it was looked at, and passed over
 		}
 		if err != nil {
 			return own(ctx, err)
@@ -271,21 +272,21 @@ func (a HostAPI) backup(ctx context.Context, name string, to io.Writer) error {
 
 // Kit writes what somebody who takes part by this name has in the environment by now.
 func (a HostAPI) Kit(ctx context.Context, by string, to io.Writer) error {
-	if a.Observer != nil {
-		if err := a.Observer.AwaitBegun(ctx); err != nil {
+	if a.recovery.Observer != nil {
+		if err := a.recovery.Observer.AwaitBegun(ctx); err != nil {
 			return err
 		}
 	}
-	desk := a.Desk()
+	desk := a.recovery.Desk()
 	if desk == nil {
 		return fmt.Errorf("%w: the recovery is over", site.ErrMistake)
 	}
-	return json.NewEncoder(to).Encode(desk.Kit(a.facts(ctx, desk, a.Socket, by)))
+	return json.NewEncoder(to).Encode(desk.Kit(a.recovery.facts(ctx, desk, a.socket, by)))
 }
 
 // bundle writes the bundle of certificates to the caller.
 func (a HostAPI) bundle(ctx context.Context, to io.Writer) error {
-	path, done, err := a.Backups.BundleFile(ctx, "desk")
+	path, done, err := a.site.Backups.BundleFile(ctx, "desk")
 	if err != nil {
 		return own(ctx, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
@@ -20,8 +21,15 @@ import (
 // HostAPI is what the bastion leads to: what an on-call engineer can do with hosts and backups. Each
 // call is a step of the drill, with the name of the person who typed it.
 type HostAPI struct {
-	*Recovery
-	Socket string // the bastion's
+	recovery *Recovery
+	site     *site.Site
+	recorder *record.Recorder
+	socket   string // the bastion's
+}
+
+// API returns the host API for the bastion that listens on this socket.
+func (r *Recovery) API(socket string) HostAPI {
+	return HostAPI{recovery: r, site: r.site, recorder: r.recorder, socket: socket}
 }
 
 // Do carries out one call and records it.
@@ -31,21 +39,21 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		return code, a.concern(ctx, command.Host(c), err)
 	}
 	if c.By == "" {
-		c.By = a.name
+		c.By = a.recovery.name
 	}
 	host, shown := command.Host(c), a.shown(c)
-	ended, err := a.interruption.begins(ctx, shown)
+	ended, err := a.recovery.interruption.begins(ctx, shown)
 	if err != nil {
 		return 0, err
 	}
 	defer ended()
-	step := a.step(c.By, host, command.Summary(shown), command.Typed(shown))
+	step := a.recovery.step(c.By, host, command.Summary(shown), command.Typed(shown))
 	step.Looks = !command.Changes(shown)
-	if a.Observer != nil {
-		a.Observer.StepBegins(c, step)
+	if a.recovery.Observer != nil {
+		a.recovery.Observer.StepBegins(c, step)
 	}
 	out, complaints := relay.Clip{Most: mostCallKept}, relay.Clip{Most: mostCallKept}
-	outKept, complaintsKept := a.Backups.Store.Secrets.Writer(&out), a.Backups.Store.Secrets.Writer(&complaints)
+	outKept, complaintsKept := a.site.Backups.Store.Secrets.Writer(&out), a.site.Backups.Store.Secrets.Writer(&complaints)
 	if isForPeople(c.Verb) {
 		s.Out = io.MultiWriter(s.Out, outKept)
 	}
@@ -56,31 +64,31 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	}
 	code, err = a.do(ctx, c, s)
 	_, _ = outKept.Close(), complaintsKept.Close() // a Clip takes everything
-	step.Took = a.Now() - step.At
+	step.Took = a.recorder.Now() - step.At
 	step.Input, step.InputDropped = fed.kept()
-	step.Input = a.redact(step.Input)
+	step.Input = a.recovery.redact(step.Input)
 	said, dropped := out.Kept()
 	complained, more := complaints.Kept()
 	step.Output = harness.Output{Stdout: string(said), Stderr: string(complained), Dropped: dropped + more, ExitCode: code, Duration: step.Took}
 	if err != nil {
-		step.Error = a.redact(err.Error())
+		step.Error = a.recovery.redact(err.Error())
 	}
-	if a.Observer != nil {
-		a.Observer.StepEnds(c, step, int64(len(said))+dropped)
+	if a.recovery.Observer != nil {
+		a.recovery.Observer.StepEnds(c, step, int64(len(said))+dropped)
 	}
-	if unkept := a.AddStep(step); unkept != nil {
-		a.Broke("", unkept)
+	if unkept := a.recorder.AddStep(step); unkept != nil {
+		a.recorder.Broke("", unkept)
 	}
 	return code, a.concern(ctx, host, err)
 }
 
-func (r *Recovery) redact(text string) string { return r.Backups.Store.Secrets.Redact(text) }
+func (r *Recovery) redact(text string) string { return r.site.Backups.Store.Secrets.Redact(text) }
 
 // shown returns a call as it is recorded: without the secrets in it.
 func (a HostAPI) shown(c bastion.Call) bastion.Call {
 	c.Args = slices.Clone(c.Args)
 	for i, arg := range c.Args {
-		c.Args[i] = a.redact(arg)
+		c.Args[i] = a.recovery.redact(arg)
 	}
 	if c.Verb == bastion.Exec {
 		c.Args = bastion.MaskedCommand(c.Args)
@@ -103,9 +111,10 @@ func isForPeople(verb string) bool {
 }
 
 // ownError is an error of the drill's own, in what an operator asked for.
-type ownError struct{ error }
+type ownError struct{ err error }
 
-func (b ownError) Unwrap() error { return b.error }
+func (e ownError) Error() string { return e.err.Error() }
+func (e ownError) Unwrap() error { return e.err }
 
 // own marks an error of the rack or of the backup store, unless the operator caused it.
 func own(ctx context.Context, err error) error {
@@ -123,11 +132,11 @@ func (a HostAPI) concern(ctx context.Context, host string, err error) error {
 		return nil
 	case ctx.Err() != nil:
 		return err // nobody wants it any more
-	case errors.As(err, &mine) && errors.Is(err, syscall.ENOSPC) && a.Marked(harness.ProcedureBegan):
+	case errors.As(err, &mine) && errors.Is(err, syscall.ENOSPC) && a.recorder.Marked(harness.ProcedureBegan):
 		// The recovery probably filled the disk itself, so the caller gets the error.
-		a.Say(harness.WarningEvent, host, "what was asked for could not be done: %v", err)
+		a.recorder.Say(harness.WarningEvent, host, "what was asked for could not be done: %v", err)
 	case errors.Is(err, harness.ErrAgentLost), errors.As(err, &mine):
-		a.Broke(host, err)
+		a.recorder.Broke(host, err)
 		return err
 	}
 	return &bastion.Refusal{Err: withRoomFor(host, err)}

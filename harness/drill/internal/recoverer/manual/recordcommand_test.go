@@ -40,7 +40,7 @@ func TestNoRoomIsARefusal(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := sitetest.Build(t, 0)
 			s.Marks(c.marks...)
-			err := HostAPI{Recovery: &Recovery{Procedure: recoverer.Procedure{Site: s.Site}}}.concern(t.Context(), c.host, c.err)
+			err := New(&recoverer.Procedure{Site: s.Site, Recorder: s.Recorder}).API("").concern(t.Context(), c.host, c.err)
 			var no *bastion.Refusal
 			if refused := errors.As(err, &no); refused != c.refused || !errors.Is(err, c.err) {
 				t.Errorf("refused: %v, %v", refused, err)

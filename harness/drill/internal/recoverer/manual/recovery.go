@@ -13,34 +13,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/history"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
 // Recovery is a recovery by hand. A documented step says whether it replaces the cluster's
 // history, and where clients should go. Here both are concluded from what was done.
 type Recovery struct {
-	recoverer.Procedure
 	Observer Observer // nil: nobody
+
+	procedure *recoverer.Procedure
+	site      *site.Site
+	recorder  *record.Recorder
 
 	deskIdle <-chan struct{} // closed when nothing runs at the desk any more
 	// interruption is nil unless a runbook runs that is to be interrupted.
 	interruption *interruption
 
-	pointing
-	newHistory
-
-	mu      sync.Mutex
-	desk    *operator.Desk  // nil: not made yet, or gone
-	working bool            // somebody is at work
-	name    string          // of callers who do not give their name
-	number  int             // of the last step
-	taken   map[string]bool // spare hosts that were ordered
-	phases
-}
-
-// pointing is where clients are pointed.
-type pointing struct {
 	announcing sync.Mutex     // held while clients are pointed elsewhere
 	announced  bool           // somebody announced hosts, and is responsible from then on
 	told       []string       // where clients were last pointed because etcd was started there
@@ -48,18 +39,32 @@ type pointing struct {
 
 	startedMu sync.Mutex
 	started   []string // hosts where somebody started etcd and did not stop it since, in order
+
+	beginning sync.Mutex // held while another history begins
+	began     bool       // it has, for all that is known
+
+	mu       sync.Mutex
+	desk     *operator.Desk  // nil: not made yet, or gone
+	working  bool            // somebody is at work
+	name     string          // of callers who do not give their name
+	number   int             // of the last step
+	taken    map[string]bool // spare hosts that were ordered
+	fetched  time.Duration   // when a backup was on a host; 0: not yet
+	restored time.Duration   // when an etcd was started with restored data; 0: not yet
 }
 
-// newHistory is whether another history has begun, for all that is known.
-type newHistory struct {
-	beginning sync.Mutex // held while it begins
-	began     bool
+// New returns a manual recovery. One step of the procedure runs a runbook, or waits for a team.
+func New(p *recoverer.Procedure) *Recovery {
+	r := &Recovery{procedure: p, site: p.Site, recorder: p.Recorder}
+	r.site.Hosts.Listeners = append(r.site.Hosts.Listeners, r.watch)
+	return r
 }
 
-// phases are when the phases of the recovery ended; 0: not yet.
-type phases struct {
-	fetched  time.Duration // a backup is on a host
-	restored time.Duration // an etcd was started with restored data
+// Hooks returns the hooks that a runbook and a team have in common.
+func (r *Recovery) Hooks() recoverer.Hooks {
+	hooks := r.procedure.Hooks()
+	hooks.Prepare, hooks.Settle, hooks.Collected = r.prepare, r.settle, r.collected
+	return hooks
 }
 
 // Observer sees each command of a recovery by hand. A game day is one.
@@ -74,30 +79,30 @@ type Observer interface {
 func (r *Recovery) Begin(name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.working, r.name, r.number, r.taken = true, name, len(r.Steps), map[string]bool{}
+	r.working, r.name, r.number, r.taken = true, name, len(r.procedure.Steps), map[string]bool{}
 }
 
 // End ends the record, and marks the phases that the recovery had. Spare hosts on which no etcd
 // was ever started are no part of the site.
 func (r *Recovery) End() {
 	r.mu.Lock()
-	was, ended := r.working, r.phases
+	was, fetched, restored := r.working, r.fetched, r.restored
 	r.working = false
 	r.mu.Unlock()
 	if !was {
 		return
 	}
 	r.following.Wait()
-	if ended.fetched > 0 {
-		r.MarkAt(harness.Fetched, ended.fetched)
+	if fetched > 0 {
+		r.recorder.MarkAt(harness.Fetched, fetched)
 	}
-	if ended.restored > 0 {
-		r.MarkAt(harness.Restored, ended.restored)
+	if restored > 0 {
+		r.recorder.MarkAt(harness.Restored, restored)
 	}
-	r.Update(func(ev *harness.Evidence) {
+	r.recorder.Update(func(ev *harness.Evidence) {
 		slices.SortStableFunc(ev.Steps, func(a, b harness.StepRecord) int { return a.Number - b.Number })
 	})
-	r.ReleaseSpares()
+	r.site.Hosts.ReleaseSpares()
 }
 
 // step begins the record of a command.
@@ -110,8 +115,8 @@ func (r *Recovery) step(by, host, name, command string) harness.StepRecord {
 	if host != "" {
 		where = " on " + host
 	}
-	r.Say(harness.StepEvent, "", "step %d%s by %s: %s", number, where, by, name)
-	return harness.StepRecord{Number: number, Name: name, Host: host, By: by, Command: command, At: r.Now(), Attempts: 1}
+	r.recorder.Say(harness.StepEvent, "", "step %d%s by %s: %s", number, where, by, name)
+	return harness.StepRecord{Number: number, Name: name, Host: host, By: by, Command: command, At: r.recorder.Now(), Attempts: 1}
 }
 
 // Replaced marks the beginning of another history, the first time, and moves clients to new keys
@@ -119,12 +124,12 @@ func (r *Recovery) step(by, host, name, command string) harness.StepRecord {
 func (r *Recovery) Replaced() {
 	r.beginning.Lock()
 	defer r.beginning.Unlock()
-	if !r.Marked(harness.Struck) {
+	if !r.recorder.Marked(harness.Struck) {
 		return
 	}
 	r.began = true
-	r.Mark(harness.HistoryReplaced)
-	r.NextGeneration()
+	r.recorder.Mark(harness.HistoryReplaced)
+	r.site.NextGeneration()
 }
 
 // HasReplaced reports whether another history has begun, for all that is known.
@@ -134,11 +139,11 @@ func (r *Recovery) HasReplaced() bool {
 	return r.began
 }
 
-// Collected decides when the recovered cluster's history began. While the recovery went on, every
+// collected decides when the recovered cluster's history began. While the recovery went on, every
 // start of etcd that might have begun one counted as that. Some did not: a snapshot was tried on
 // a spare host, or a member was wiped to join again.
-func (r *Recovery) Collected() {
-	r.Update(func(ev *harness.Evidence) {
+func (r *Recovery) collected() {
+	r.recorder.Update(func(ev *harness.Evidence) {
 		at, replaced := history.Began(ev)
 		delete(ev.Marks, harness.HistoryReplaced)
 		if replaced {
@@ -149,13 +154,13 @@ func (r *Recovery) Collected() {
 
 // brought is called for a file that was put on a host. A backup is recognised by its content, not by its name.
 func (r *Recovery) brought(host string, begun time.Duration, sum []byte) {
-	if !r.Marked(harness.Struck) {
+	if !r.recorder.Marked(harness.Struck) {
 		return
 	}
-	for _, b := range r.Backups.List() {
+	for _, b := range r.site.Backups.List() {
 		if b.Kept() && b.SHA256 == hex.EncodeToString(sum) {
-			now := r.Now()
-			r.AddFetch(harness.FetchRecord{Backup: b.Name, Host: host, At: begun, Carry: now - begun, Bytes: b.Bytes, Brought: true})
+			now := r.recorder.Now()
+			r.recorder.AddFetch(harness.FetchRecord{Backup: b.Name, Host: host, At: begun, Carry: now - begun, Bytes: b.Bytes, Brought: true})
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			r.fetched = now
@@ -164,10 +169,10 @@ func (r *Recovery) brought(host string, begun time.Duration, sum []byte) {
 	}
 }
 
-// Watch is called for each event on a host. Clients go where somebody started etcd; what its
+// watch is called for each event on a host. Clients go where somebody started etcd; what its
 // supervisor starts by itself does not count.
-func (r *Recovery) Watch(e harness.HostEvent) {
-	if e.Kind != harness.EtcdStarted || e.Start == nil || !r.Marked(harness.Struck) {
+func (r *Recovery) watch(e harness.HostEvent) {
+	if e.Kind != harness.EtcdStarted || e.Start == nil || !r.recorder.Marked(harness.Struck) {
 		return
 	}
 	with := *e.Start
@@ -178,12 +183,12 @@ func (r *Recovery) Watch(e harness.HostEvent) {
 		return
 	}
 	if with.Data == harness.OtherData {
-		r.restored = r.Now()
+		r.restored = r.recorder.Now()
 	}
 	if !with.Unasked && !tried {
 		r.following.Go(func() {
 			if err := crew.Surely(func() error { return r.starts(context.Background(), e.Host) }); err != nil {
-				r.Broke(e.Host, fmt.Errorf("tell clients of %s: %w", e.Host, err))
+				r.recorder.Broke(e.Host, fmt.Errorf("tell clients of %s: %w", e.Host, err))
 			}
 		})
 	}
@@ -192,7 +197,7 @@ func (r *Recovery) Watch(e harness.HostEvent) {
 	case !with.BeginsAnew():
 	case with.Unasked && with.Data == harness.NoData: // a fault wiped the member: it finds its cluster, or ends
 	case tried:
-		r.NextGeneration()
+		r.site.NextGeneration()
 	default:
 		r.Replaced()
 	}
@@ -201,7 +206,7 @@ func (r *Recovery) Watch(e harness.HostEvent) {
 // triedBeside reports whether an etcd that begins with other data than the cluster's cannot be
 // meant to take the cluster's place: the cluster serves, and the host was no part of it.
 func (r *Recovery) triedBeside(host string) bool {
-	return !r.Marked(harness.QuorumLost) && !slices.Contains(r.Born, host)
+	return !r.recorder.Marked(harness.QuorumLost) && !slices.Contains(r.site.Cluster.Initial, host)
 }
 
 // starts is called when somebody started etcd on a host. Clients go to the hosts that were
@@ -211,7 +216,7 @@ func (r *Recovery) triedBeside(host string) bool {
 func (r *Recovery) starts(ctx context.Context, host string) error {
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
-	if !r.Marked(harness.Struck) {
+	if !r.recorder.Marked(harness.Struck) {
 		return nil
 	}
 	r.startedMu.Lock()
@@ -224,17 +229,17 @@ func (r *Recovery) starts(ctx context.Context, host string) error {
 		return nil
 	}
 	r.told = started
-	if !r.Marked(harness.QuorumLost) && !r.HasReplaced() {
-		started = slices.Concat(r.Running(ctx, started), started)
+	if !r.recorder.Marked(harness.QuorumLost) && !r.HasReplaced() {
+		started = slices.Concat(r.site.Hosts.Running(ctx, started), started)
 	}
-	return r.Announce(ctx, started)
+	return r.site.Announce(ctx, started)
 }
 
 // announce points clients at hosts because somebody said so.
 func (r *Recovery) announce(ctx context.Context, hosts []string) error {
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
-	err := r.Announce(ctx, hosts)
+	err := r.site.Announce(ctx, hosts)
 	r.announced = r.announced || err == nil
 	return err
 }
@@ -250,7 +255,7 @@ func (r *Recovery) stops(host string) {
 func (r *Recovery) takes(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !slices.Contains(r.Spares(), name) || r.taken[name] {
+	if !slices.Contains(r.site.Hosts.Spares(), name) || r.taken[name] {
 		return false
 	}
 	r.taken[name] = true
@@ -265,5 +270,5 @@ func (r *Recovery) Unused() []string {
 	r.mu.Lock()
 	used = slices.AppendSeq(used, maps.Keys(r.taken))
 	r.mu.Unlock()
-	return slices.DeleteFunc(r.Spares(), func(name string) bool { return slices.Contains(used, name) })
+	return slices.DeleteFunc(r.site.Hosts.Spares(), func(name string) bool { return slices.Contains(used, name) })
 }

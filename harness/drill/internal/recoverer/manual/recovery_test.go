@@ -26,8 +26,7 @@ func begun(t *testing.T, marks ...harness.Mark) byHand {
 	}
 	s := sitetest.Build(t, 0, all...)
 	s.Marks(marks...)
-	r.Recovery = &Recovery{Procedure: recoverer.Procedure{Site: s.Site}}
-	s.Listeners = append(s.Listeners, r.Watch)
+	r.Recovery = New(&recoverer.Procedure{Site: s.Site, Recorder: s.Recorder})
 	r.Begin("restore.sh")
 	return r
 }
@@ -63,7 +62,7 @@ func TestClientsFollowWhoeverStartsEtcd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := begun(t, c.marks...)
 			c.does(r)
-			if got := fmt.Sprint(r.Evidence.Procedure.Announced); got != c.want {
+			if got := fmt.Sprint(r.recorder.Evidence.Procedure.Announced); got != c.want {
 				t.Errorf("clients are pointed at %s, want %s", got, c.want)
 			}
 		})
@@ -77,8 +76,8 @@ func TestAHistoryBeginsAfterTheStrike(t *testing.T) {
 	if r.HasReplaced() {
 		t.Error("a new history has begun before the strike")
 	}
-	r.MarkAt(harness.Struck, time.Second)
-	r.MarkAt(harness.QuorumLost, time.Second)
+	r.recorder.MarkAt(harness.Struck, time.Second)
+	r.recorder.MarkAt(harness.QuorumLost, time.Second)
 	r.etcd("m1", harness.EtcdStart{Data: harness.OtherData})
 	if !r.HasReplaced() || r.restored == 0 {
 		t.Error("no new history has begun")
@@ -91,10 +90,10 @@ func TestAStartBeforeTheStrikeIsForgotten(t *testing.T) {
 	if err := r.starts(t.Context(), "m1"); err != nil {
 		t.Fatal(err)
 	}
-	r.MarkAt(harness.Struck, time.Second)
-	r.MarkAt(harness.QuorumLost, time.Second)
+	r.recorder.MarkAt(harness.Struck, time.Second)
+	r.recorder.MarkAt(harness.QuorumLost, time.Second)
 	r.etcd("m2", harness.EtcdStart{Data: harness.OwnData})
-	if got := fmt.Sprint(r.Evidence.Procedure.Announced); got != "[m2]" {
+	if got := fmt.Sprint(r.recorder.Evidence.Procedure.Announced); got != "[m2]" {
 		t.Errorf("clients are pointed at %s", got)
 	}
 }
@@ -104,7 +103,7 @@ func TestAStartLeavesItsWords(t *testing.T) {
 	r := begun(t)
 	words := []string{"m1", "--force-new-cluster=true"}
 	r.hosts["m1"].Off = true
-	if err := (HostAPI{Recovery: r.Recovery}).start(t.Context(), r.Host("m1"), words[1:]); err == nil {
+	if err := r.API("").start(t.Context(), r.site.Hosts.Named("m1"), words[1:]); err == nil {
 		t.Error("it was started on a host that is off")
 	}
 	if words[1] != "--force-new-cluster=true" {

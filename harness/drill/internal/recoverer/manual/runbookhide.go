@@ -13,15 +13,15 @@ import (
 
 // hide shows the program an empty directory in place of the evidence. If the system does not let us, a warning
 // before the strike names the variables and directories that lead there.
-func (r *Runbook) hide(ctx context.Context) {
-	dir := resolvedDir(r.Dir)
+func (r *runbook) hide(ctx context.Context) {
+	dir := resolvedDir(r.recorder.Dir)
 	why := operator.Hides(ctx, dir)
 	if why == nil {
 		r.hidden = dir
 		return
 	}
 	if ways := r.ways(os.Environ()); len(ways) > 0 {
-		r.Say(harness.WarningEvent, "", "the evidence cannot be hidden from the runbook here (%v), and this leads there: %s; --out DIR keeps it elsewhere",
+		r.recorder.Say(harness.WarningEvent, "", "the evidence cannot be hidden from the runbook here (%v), and this leads there: %s; --out DIR keeps it elsewhere",
 			why, strings.Join(ways, ", "))
 	}
 }
@@ -46,9 +46,9 @@ func elsewhere(evidence string, env []string) []string {
 }
 
 // ways returns what still leads the program to the evidence: places that hold both, and variables.
-func (r *Runbook) ways(env []string) (ways []string) {
-	evidence := resolvedDir(r.Dir)
-	for _, step := range r.Steps {
+func (r *runbook) ways(env []string) (ways []string) {
+	evidence := resolvedDir(r.recorder.Dir)
+	for _, step := range r.procedure.Steps {
 		own, ok := step.Do.(harness.Executable)
 		if !ok {
 			continue
@@ -61,7 +61,7 @@ func (r *Runbook) ways(env []string) (ways []string) {
 			ways = append(ways, "the directory that firedrill is run in, in which it lies as well")
 		}
 	}
-	for _, entry := range elsewhere(r.Dir, env) {
+	for _, entry := range elsewhere(r.recorder.Dir, env) {
 		name, value, _ := strings.Cut(entry, "=")
 		if slices.ContainsFunc(filepath.SplitList(value), func(dir string) bool { return holds(dir, evidence) }) {
 			ways = append(ways, name)

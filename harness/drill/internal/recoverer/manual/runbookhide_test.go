@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
 
 // What leads a runbook to the evidence is not in its environment, whether the directory is
@@ -38,9 +38,9 @@ func TestElsewhere(t *testing.T) {
 }
 
 // programRuns is a recovery by this program, whose evidence lies there.
-func programRuns(program string, book *record.Book) *Runbook {
+func programRuns(program string, recorder *record.Recorder) *runbook {
 	steps := []harness.Step{{Do: harness.Executable{Path: program}}}
-	return &Runbook{Recovery: Recovery{Procedure: recoverer.Procedure{Site: &site.Site{Book: book}, Steps: steps}}}
+	return &runbook{procedure: &recoverer.Procedure{Steps: steps}, recorder: recorder}
 }
 
 // What leads there all the same is known.
@@ -76,7 +76,7 @@ func TestWays(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(c.work)
-			d := programRuns(c.runbook, &record.Book{Dir: c.out})
+			d := programRuns(c.runbook, &record.Recorder{Dir: c.out})
 			if got := d.ways([]string{c.env}); !slices.Equal(got, c.want) {
 				t.Errorf("%s", strings.Join(got, ", "))
 			}
@@ -89,23 +89,16 @@ func TestWays(t *testing.T) {
 func TestWhatCannotBeHidden(t *testing.T) {
 	project := t.TempDir()
 	t.Setenv("TMPDIR", t.TempDir()) // the usual one may lead to the project
-	for runbook, want := range map[string]string{project + "/restore.sh": "this leads there: the directory that it lies in; --out DIR keeps it elsewhere", "/bin/restore.sh": ""} {
-		var told []string
-		lines, err := record.NewTimeline(t.TempDir(), func(e harness.Event) {
-			if e.Kind == harness.WarningEvent {
-				told = append(told, e.Text)
-			}
-		}, func(err error) { t.Error(err) })
-		if err != nil {
-			t.Fatal(err)
-		}
-		d := programRuns(runbook, &record.Book{Dir: filepath.Join(project, "gone"), Timeline: lines})
+	for program, want := range map[string]string{project + "/restore.sh": "this leads there: the directory that it lies in; --out DIR keeps it elsewhere", "/bin/restore.sh": ""} {
+		s := sitetest.Build(t, 0)
+		s.Recorder.Dir, s.Said = filepath.Join(project, "gone"), nil
+		d := programRuns(program, s.Recorder)
 		d.hide(t.Context())
-		if err := lines.Close(); err != nil || d.hidden != "" {
-			t.Errorf("%v, hidden: %q", err, d.hidden)
+		if d.hidden != "" {
+			t.Errorf("hidden: %q", d.hidden)
 		}
-		if text := strings.Join(told, "\n"); !strings.HasSuffix(text, want) || want == "" && text != "" {
-			t.Errorf("%s: it says %q", runbook, text)
+		if text := strings.Join(s.Said, "\n"); !strings.HasSuffix(text, want) || want == "" && text != "" {
+			t.Errorf("%s: it says %q", program, text)
 		}
 	}
 }

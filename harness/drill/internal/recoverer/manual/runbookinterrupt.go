@@ -63,11 +63,11 @@ func (i *interruption) begins(ctx context.Context, c bastion.Call) (ended func()
 }
 
 // interrupted runs the user's program until the interruption. again is false if the program ended before.
-func (r *Runbook) interrupted(ctx context.Context, path string) (out harness.Output, again bool, err error) {
-	i := &interruption{at: *r.Evidence.Interruption}
-	r.interruption = i
+func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Output, again bool, err error) {
+	i := &interruption{at: *r.recorder.Evidence.Interruption}
+	r.recovery.interruption = i
 	out, err = r.program(ctx, path)
-	r.interruption = nil
+	r.recovery.interruption = nil
 	stopped := i.over && errors.Is(err, context.Canceled)
 	if ctx.Err() != nil || !stopped && (err != nil || out.ExitCode != 0) || i.number < i.at.Step {
 		return out, false, err
@@ -76,18 +76,18 @@ func (r *Runbook) interrupted(ctx context.Context, path string) (out harness.Out
 		if err := r.end(); err != nil {
 			return out, false, err
 		}
-		r.end, r.left, r.deskIdle = nil, nil, nil
+		r.end, r.left, r.recovery.deskIdle = nil, nil, nil
 	}
-	r.Interrupted()
-	r.Update(func(ev *harness.Evidence) {
+	r.procedure.Interrupted()
+	r.recorder.Update(func(ev *harness.Evidence) {
 		ev.Interruption.Name, ev.Interruption.Late = i.name, i.at.After > 0 && !i.stopped
 	})
-	r.Say(harness.StepEvent, "", "the runbook is interrupted after command %d (%s), and is started again", i.at.Step, i.name)
-	if h := r.Host(i.host); h != nil && i.at.Power {
-		if _, err := (harness.Reboot{}).Do(ctx, r.Gives, h, ""); err != nil {
+	r.recorder.Say(harness.StepEvent, "", "the runbook is interrupted after command %d (%s), and is started again", i.at.Step, i.name)
+	if h := r.site.Hosts.Named(i.host); h != nil && i.at.Power {
+		if _, err := (harness.Reboot{}).Do(ctx, r.site, h, ""); err != nil {
 			return out, true, err
 		}
 	}
-	r.AwaitRebooted(ctx)
+	r.procedure.AwaitRebooted(ctx)
 	return out, true, nil
 }

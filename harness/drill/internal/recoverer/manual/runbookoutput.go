@@ -52,7 +52,7 @@ func (u untilOver) Write(p []byte) (int, error) {
 func (l *printed) stream(keep *relay.Clip) io.Writer {
 	s := &lineStream{of: l, keep: keep}
 	l.streams = append(l.streams, s)
-	w := l.recovery.Backups.Store.Secrets.Writer(s)
+	w := l.recovery.site.Backups.Store.Secrets.Writer(s)
 	l.all = append(l.all, w)
 	return untilOver{l, w}
 }
@@ -99,9 +99,9 @@ func (s *lineStream) tell() {
 
 func (l *printed) say(text string) {
 	r := l.recovery
-	r.Say(harness.RunbookEvent, "", "%s", text)
-	if err := r.Transcript.Say(r.Now(), l.by, text); err != nil {
-		r.Broke("", err)
+	r.recorder.Say(harness.RunbookEvent, "", "%s", text)
+	if err := r.recorder.Transcript.Say(r.recorder.Now(), l.by, text); err != nil {
+		r.recorder.Broke("", err)
 	}
 }
 

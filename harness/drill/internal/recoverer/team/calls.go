@@ -14,8 +14,8 @@ import (
 
 // calls is the host API as the team of a game day gets it.
 type calls struct {
-	manual.HostAPI
-	game *GameDay
+	api   manual.HostAPI
+	state *state
 }
 
 // Do carries out one call of the team's, if the rules let it.
@@ -33,15 +33,15 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	case bastion.Join:
 		err = t.join(ctx, c.Args[0], s)
 	case bastion.Notice:
-		err = t.game.Notice(by)
+		err = t.state.Notice(by)
 	case bastion.Done:
-		err = t.game.Done(by)
+		err = t.state.Done(by)
 	case bastion.Leave:
-		err = t.game.Leave(by)
+		err = t.state.Leave(by)
 	case bastion.Resume:
-		err = t.game.resume(by)
+		err = t.state.resume(by)
 	case bastion.CallOff:
-		err = t.game.stop(by, c.Args[0])
+		err = t.state.stop(by, c.Args[0])
 	default:
 		return t.play(ctx, c, s)
 	}
@@ -66,11 +66,11 @@ func unreserved(by string) error {
 // play carries out a call that somebody typed.
 func (t calls) play(ctx context.Context, c bastion.Call, s harness.Streams) (int, error) {
 	if !completes(c) {
-		if err := t.game.admit(ctx, c); err != nil {
+		if err := t.state.admit(ctx, c); err != nil {
 			return 0, err
 		}
 	}
-	return t.HostAPI.Do(ctx, c, s)
+	return t.api.Do(ctx, c, s)
 }
 
 // admit lets a call of the team through, and records what it is a sign of. Between the strike and the

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/dataloss"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
@@ -34,112 +35,98 @@ type Plan struct {
 
 // GameDay is a recovery by a team.
 type GameDay struct {
-	manual.Recovery
-	*state
-	plan     Plan
-	losses   *dataloss.Detector
-	drill    context.Context // the drill's own
-	ordered  sync.WaitGroup  // faults that the facilitator ordered
-	watching watching
-	server   *bastion.Server
-	served   chan error // how the bastion ended
+	recovery  *manual.Recovery
+	procedure *recoverer.Procedure
+	site      *site.Site
+	recorder  *record.Recorder
+	state     *state
+	plan      Plan
+	losses    *dataloss.Detector
+	drill     context.Context // the drill's own
+	ordered   sync.WaitGroup  // faults that the facilitator ordered
+	server    *bastion.Server
+	served    chan error // how the bastion ended
+
+	watchers    sync.WaitGroup  // look at the cluster
+	watching    context.Context // ends when the game day is closed
+	endWatching context.CancelFunc
 
 	closed bool
 	err    error // what went wrong when it was closed
 }
 
-// watching is everything that looks at the cluster until the game day is closed.
-type watching struct {
-	sync.WaitGroup
-	ctx context.Context
-	end context.CancelFunc
-}
-
 // New returns the recovery by a team that the steps wait for.
-func New(ctx context.Context, steps recoverer.Procedure, plan Plan) *GameDay {
-	g := &GameDay{Recovery: manual.Recovery{Procedure: steps}, plan: plan, drill: ctx}
-	say := func(format string, args ...any) { g.Say(harness.TeamEvent, "", format, args...) }
-	g.state = newState(plan.Surprise, steps.Within, g.Now, say)
-	g.watching.ctx, g.watching.end = context.WithCancel(context.Background())
-	g.losses = dataloss.New(g.watching.ctx, g.Site, g, plan.Scenario.Promises)
-	g.Observer, g.Gives, g.Silent = g, desk{g.Site, g}, true
-	g.Listeners = append(g.Listeners, g.Watch)
+func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks {
+	g := &GameDay{recovery: manual.New(p), procedure: p, site: p.Site, recorder: p.Recorder, plan: plan, drill: ctx}
+	say := func(format string, args ...any) { g.recorder.Say(harness.TeamEvent, "", format, args...) }
+	g.state = newState(plan.Surprise, p.Within, g.recorder.Now, say)
+	g.watching, g.endWatching = context.WithCancel(context.Background())
+	g.losses = dataloss.New(g.watching, g.site, g.state, plan.Scenario.Promises)
+	g.recovery.Observer, g.site.Team, p.Silent = g, g.await, true
 	if plan.Surprise {
-		g.Say(harness.DrillEvent, "", "a surprise: the scenario is shown when the game day is over")
+		g.recorder.Say(harness.DrillEvent, "", "a surprise: the scenario is shown when the game day is over")
 	}
-	return g
+	hooks := g.recovery.Hooks()
+	hooks.AwaitStrike, hooks.Strike, hooks.Recover, hooks.Close = g.awaitStrike, g.strike, g.recover, g.close
+	hooks.Answered, hooks.Serves, hooks.Unmeasured = g.state.Answered, g.state.Serves, g.state.Unmeasured
+	hooks.Holds, hooks.Judged = g.losses.Learn, g.judged
+	return hooks
 }
-
-// desk is the site as the steps get it: one of them waits for the team.
-type desk struct {
-	site.ForSteps
-	game *GameDay
-}
-
-// Execute refuses: the team has no program of the user's.
-func (desk) Execute(_ context.Context, path string) (harness.Output, error) {
-	return harness.Output{}, fmt.Errorf("%w: run %s beside a team", site.ErrMistake, path)
-}
-
-// AwaitTeam waits for the team.
-func (d desk) AwaitTeam(ctx context.Context) (harness.Output, error) { return d.game.await(ctx) }
 
 // open makes the desk, takes calls, and tells people that they may come.
 func (g *GameDay) open(ctx context.Context) (err error) {
-	if err := g.OpenDesk(); err != nil {
+	if err := g.recovery.OpenDesk(); err != nil {
 		return err
 	}
-	for _, v := range g.Evidence.Before {
-		g.losses.Learn(v.Host, v.Revision, g.Now())
+	for _, v := range g.recorder.Evidence.Before {
+		g.losses.Learn(v.Host, v.Revision, g.recorder.Now())
 	}
-	g.Begin(nobody)
-	if g.server, err = bastion.ListenToTeam(g.Desk().Dir()); err != nil {
+	g.recovery.Begin(nobody)
+	if g.server, err = bastion.ListenToTeam(g.recovery.Desk().Dir()); err != nil {
 		return err
 	}
 	g.served = make(chan error, 1)
 	go func() {
-		err := crew.Surely(func() error {
-			return g.server.Serve(calls{manual.HostAPI{Recovery: &g.Recovery, Socket: g.server.Path()}, g})
-		})
+		err := crew.Surely(func() error { return g.server.Serve(calls{g.recovery.API(g.server.Path()), g.state}) })
 		if err != nil {
-			g.Broke("", err) // the team reaches no host any more
+			g.recorder.Broke("", err) // the team reaches no host any more
 		}
 		g.served <- err
 	}()
 	g.watch()
-	g.say("the game day is open")
-	return g.plan.Open(ctx, g, g.server.Path())
+	g.state.say("the game day is open")
+	return g.plan.Open(ctx, exercise{g}, g.server.Path())
 }
 
 // openDeadline bounds the opening: a desk, the bastion and the pages.
 const openDeadline = 60 * time.Second
 
-// AwaitStrike opens the game day and returns at the moment of the strike. Only the facilitator knows it.
-func (g *GameDay) AwaitStrike(ctx context.Context, ready func(context.Context) error) error {
-	opening, cancel := context.WithTimeout(ctx, openDeadline+g.Slack(openDeadline))
+// awaitStrike opens the game day and returns at the moment of the strike. Only the facilitator knows it.
+func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) error) error {
+	opening, cancel := context.WithTimeout(ctx, openDeadline+g.recorder.Slack(openDeadline))
 	defer cancel()
 	if err := g.open(opening); err != nil {
 		return fmt.Errorf("open the game day: %w", err)
 	}
-	g.planStrike(g.Now() + g.plan.Quiet)
+	g.state.planStrike(g.recorder.Now() + g.plan.Quiet)
 	for {
-		if err := g.passUntilStrike(ctx); errors.Is(err, errEnded) {
-			return nil // see Strike
+		if err := g.state.passUntilStrike(ctx); errors.Is(err, errEnded) {
+			return nil // see strike
 		} else if err != nil {
 			return err
 		}
 		err := ready(ctx)
 		if err == nil {
-			err = wait.Within(ctx, wholePatience+g.Slack(wholePatience), g.awaitWhole)
+			err = wait.Within(ctx, wholePatience+g.recorder.Slack(wholePatience), g.awaitWhole)
 		}
 		if err != nil {
 			return err
 		}
 		// A pause that began meanwhile delays the strike as well.
-		if g.arms() {
+		if g.state.arms() {
 			return nil
 		}
-		g.Backups.Release()
+		g.site.Backups.Release()
 	}
 }
 
@@ -151,16 +138,16 @@ const wholePatience = 60 * time.Second
 // the team can repair nothing, so nothing is waited for.
 func (g *GameDay) awaitWhole(ctx context.Context) error {
 	err := wait.Until(ctx, wait.Often, "etcd runs on every host, for the strike", func(ctx context.Context) (bool, string) {
-		if g.IsOver() || g.isPaused() {
+		if g.state.IsOver() || g.state.isPaused() {
 			return true, ""
 		}
-		for _, name := range g.Born {
-			h := g.Host(name)
+		for _, name := range g.site.Cluster.Initial {
+			h := g.site.Hosts.Named(name)
 			if h == nil {
 				return false, name + " is gone"
 			}
 			state, err := h.Etcd(ctx)
-			g.NoteLost(h, err)
+			g.site.Hosts.NoteLost(h, err)
 			if err != nil || state.PID == 0 || state.Paused {
 				return false, fmt.Sprintf("%s: %s, %v", name, state, err)
 			}
@@ -173,13 +160,13 @@ func (g *GameDay) awaitWhole(ctx context.Context) error {
 	return err
 }
 
-// Strike breaks the cluster, unless the game day was ended before.
-func (g *GameDay) Strike(ctx context.Context, inject func(context.Context) error) error {
+// strike breaks the cluster, unless the game day was ended before.
+func (g *GameDay) strike(ctx context.Context, inject func(context.Context) error) error {
 	if err := g.losses.Survey(ctx, true); err != nil {
 		return err
 	}
-	if !g.strikes() {
-		g.Say(harness.DrillEvent, "", "nothing was broken, so there is nothing to recover from: %s", g.why())
+	if !g.state.strikes() {
+		g.recorder.Say(harness.DrillEvent, "", "nothing was broken, so there is nothing to recover from: %s", g.state.why())
 		return nil
 	}
 	if err := inject(ctx); err != nil {
@@ -189,16 +176,16 @@ func (g *GameDay) Strike(ctx context.Context, inject func(context.Context) error
 	return nil
 }
 
-// Recover waits for the team, within the time that it has.
-func (g *GameDay) Recover(ctx context.Context) error {
+// recover waits for the team, within the time that it has.
+func (g *GameDay) recover(ctx context.Context) error {
 	within, cancel := g.deadline(ctx)
 	defer cancel()
-	g.begins()
-	g.Say(harness.DrillEvent, "", "the team's recovery begins")
-	if err := g.Run(ctx, within); err != nil {
+	g.state.begins()
+	g.recorder.Say(harness.DrillEvent, "", "the team's recovery begins")
+	if err := g.procedure.Run(ctx, within); err != nil {
 		return err
 	}
-	g.NoteLeft(ctx, nil)
+	g.recovery.NoteLeft(ctx, nil)
 	return nil
 }
 
@@ -208,8 +195,8 @@ func (g *GameDay) deadline(ctx context.Context) (context.Context, context.Cancel
 	waited := make(chan struct{})
 	go func() {
 		defer close(waited)
-		if g.passSinceStrike(ctx, g.Within) == nil {
-			cancel(fmt.Errorf("the team's time of %v is over: %w", g.Within, context.DeadlineExceeded))
+		if g.state.passSinceStrike(ctx, g.procedure.Within) == nil {
+			cancel(fmt.Errorf("the team's time of %v is over: %w", g.procedure.Within, context.DeadlineExceeded))
 		}
 	}()
 	return ctx, func() {
@@ -222,24 +209,24 @@ func (g *GameDay) deadline(ctx context.Context) (context.Context, context.Cancel
 // any more, and the cluster is judged as it is.
 func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 	select {
-	case <-g.over:
+	case <-g.state.over:
 	case <-ctx.Done():
 		if errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-			g.timeIsUp()
+			g.state.timeIsUp()
 		}
 	}
 	if err := g.shut(); err != nil {
 		return out, err
 	}
-	switch g.ending() {
+	switch g.state.ending() {
 	case stopped:
-		return harness.Output{ExitCode: 1, Stderr: g.why() + "\n"}, nil
+		return harness.Output{ExitCode: 1, Stderr: g.state.why() + "\n"}, nil
 	case leftAsIs:
-		return harness.Output{ExitCode: harness.DoesNotApply, Stdout: g.why() + "\n"}, nil
+		return harness.Output{ExitCode: harness.DoesNotApply, Stdout: g.state.why() + "\n"}, nil
 	case unended:
-		return harness.Output{Stderr: g.why() + "; " + g.lastTyped() + "\n"}, context.Cause(ctx)
+		return harness.Output{Stderr: g.state.why() + "; " + g.state.lastTyped() + "\n"}, context.Cause(ctx)
 	}
-	return harness.Output{Stdout: g.why() + "\n"}, nil
+	return harness.Output{Stdout: g.state.why() + "\n"}, nil
 }
 
 // leaving is how long those who take part may take to hear why it is over.
@@ -251,56 +238,51 @@ func (g *GameDay) shut() error {
 		return nil
 	}
 	g.closed = true
-	g.finish("the drill was ended") // unless somebody ended it before
+	g.state.finish("the drill was ended") // unless somebody ended it before
 	if g.server != nil {
-		g.awaitLeave(leaving)
+		g.state.awaitLeave(leaving)
 		g.err = errors.Join(g.server.Close(), <-g.served)
 	}
 	g.ordered.Wait()
-	g.watching.end()
-	g.watching.Wait()
-	g.End()
+	g.endWatching()
+	g.watchers.Wait()
+	g.recovery.End()
 	if g.plan.Surprise {
-		g.Say(harness.DrillEvent, "", "%s: %s", g.plan.Scenario.Name, g.plan.Scenario.Summary)
+		g.recorder.Say(harness.DrillEvent, "", "%s: %s", g.plan.Scenario.Name, g.plan.Scenario.Summary)
 	}
-	record := g.record()
-	g.Update(func(ev *harness.Evidence) { ev.GameDay = &record })
+	record := g.state.record()
+	g.recorder.Update(func(ev *harness.Evidence) { ev.GameDay = &record })
 	return g.err
 }
 
-// Close ends the team's part, if it has not ended, and removes the desk.
-func (g *GameDay) Close() error { return errors.Join(g.shut(), g.CloseDesk()) }
+// close ends the team's part, if it has not ended, and removes the desk.
+func (g *GameDay) close() error { return errors.Join(g.shut(), g.recovery.CloseDesk()) }
 
 // AwaitBegun waits until the spare hosts are there, if the cluster was struck.
 func (g *GameDay) AwaitBegun(ctx context.Context) error {
-	if g.StruckAt() == 0 {
+	if g.state.StruckAt() == 0 {
 		return nil
 	}
 	select {
-	case <-g.started:
-	case <-g.over:
+	case <-g.state.started:
+	case <-g.state.over:
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
 	return nil
 }
 
-// Holds records how far a host's data go.
-func (g *GameDay) Holds(host string, revision int64, asked time.Duration) {
-	g.losses.Learn(host, revision, asked)
-}
-
-// Judged shows the verdict on the pages, and where the after-action report is.
-func (g *GameDay) Judged(report *reports.Report) {
+// judged shows the verdict on the pages, and where the after-action report is.
+func (g *GameDay) judged(report *reports.Report) {
 	if report == nil {
-		g.concluded("", "")
+		g.state.concluded("", "")
 		return
 	}
 	path := ""
 	if g.plan.Paper != nil {
 		path = g.plan.Paper(*report)
 	}
-	g.concluded(report.Verdict.String(), path)
+	g.state.concluded(report.Verdict.String(), path)
 }
 
 // Quiet chooses how long nothing happens between two bounds. It does not use the drill's own random
@@ -309,8 +291,3 @@ func Quiet(seed int64, least, most time.Duration) time.Duration {
 	rnd := rand.New(rand.NewPCG(uint64(seed), 0x67616d65))
 	return least + time.Duration(rnd.Int64N(int64(most-least)+1))
 }
-
-var (
-	_ recoverer.Recoverer = (*GameDay)(nil)
-	_ recoverer.Witness   = (*GameDay)(nil)
-)

@@ -48,7 +48,7 @@ func (g *GameDay) kinds(host string) []kind {
 		{"remove-wal-segment", "data: remove a segment of the write-ahead log", etcdRuns, fault.RemoveWALSegment{Who: who}},
 
 		{"partition", "network: cut it off from the other hosts", present, fault.Partition{Who: who}},
-		{"partition-pair", "network: cut it and the next host off from the others", present, fault.Partition{Who: withNext(host, site.Names(g.Present()))}},
+		{"partition-pair", "network: cut it and the next host off from the others", present, fault.Partition{Who: withNext(host, site.Names(g.site.Hosts.Present()))}},
 		{"partition-inbound", "network: it hears no other host", present, fault.Partition{Who: who, Direction: harness.Inbound}},
 		{"partition-outbound", "network: no other host hears it", present, fault.Partition{Who: who, Direction: harness.Outbound}},
 		{"cut-clients", "network: cut it off from the clients", present, fault.CutClients{Who: who}},
@@ -65,13 +65,15 @@ func (g *GameDay) kinds(host string) []kind {
 		{"cut-all-power", "power: cut it on all hosts at once", present, fault.CutPower{Who: harness.Everyone}},
 	}
 	switch {
-	case g.Given.TLS != harness.TLSFiles{}: // both go through etcd's gateway, without a certificate
-	case g.Given.Room > 0:
+	case g.site.Cluster.Given.TLS != harness.TLSFiles{}: // both go through etcd's gateway, without a certificate
+	case g.site.Cluster.Given.Room > 0:
 		all = append(all, kind{"exceed-quota", "quota: write until it is exceeded", etcdServes, fault.ExceedQuota{Through: who}})
 	default:
 		all = append(all, kind{"raise-alarm", "quota: raise the alarm NOSPACE", etcdServes, fault.RaiseAlarm{Who: who}})
 	}
-	return slices.DeleteFunc(all, func(k kind) bool { return g.Faultable.With(harness.NeededBy(k.fault)) != g.Faultable })
+	return slices.DeleteFunc(all, func(k kind) bool {
+		return g.site.Cluster.Faultable.With(harness.NeededBy(k.fault)) != g.site.Cluster.Faultable
+	})
 }
 
 // withNext selects a host and the one after it. The first comes after the last.

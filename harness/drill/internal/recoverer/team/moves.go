@@ -6,16 +6,10 @@ import "github.com/etcd-firedrill/firedrill/harness"
 const mostMoves = 1000
 
 // Wrong records a wrong move.
-func (g *GameDay) Wrong(w harness.WrongMove) {
-	g.keepMove(&g.kept.WrongMoves, w)
-	g.Say(harness.WarningEvent, w.Host, "a wrong move by %s: %s", w.By, w.Text)
-}
+func (e *state) Wrong(w harness.WrongMove) { e.keepMove(&e.kept.WrongMoves, w) }
 
 // GivesUp records data that were destroyed by the document.
-func (g *GameDay) GivesUp(w harness.WrongMove) {
-	g.keepMove(&g.kept.GivenUp, w)
-	g.Say(harness.TeamEvent, w.Host, "wiped by %s, %s", w.By, w.Text)
-}
+func (e *state) GivesUp(w harness.WrongMove) { e.keepMove(&e.kept.GivenUp, w) }
 
 func (e *state) keepMove(moves *[]harness.WrongMove, w harness.WrongMove) {
 	e.mu.Lock()

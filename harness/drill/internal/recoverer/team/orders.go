@@ -32,12 +32,12 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 
 // orders reports whether the facilitator may break more just now, and counts the order.
 func (g *GameDay) orders() error {
-	g.mu.Lock()
-	defer g.mu.Unlock()
+	g.state.mu.Lock()
+	defer g.state.mu.Unlock()
 	switch {
-	case g.isOverLocked():
-		return refused("the game day is over: %s", g.ended)
-	case !g.hasBegun():
+	case g.state.isOverLocked():
+		return refused("the game day is over: %s", g.state.ended)
+	case !g.state.hasBegun():
 		return refused("the scenario's own strike comes first, and is looked at\nhint: try again once the recovery has begun")
 	}
 	g.ordered.Add(1)
@@ -50,11 +50,11 @@ func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
 	if i < 0 {
 		return refused("there is no fault %q", order.Kind)
 	}
-	k, h := kinds[i], g.Host(order.Host)
+	k, h := kinds[i], g.site.Hosts.Named(order.Host)
 	if h == nil {
 		return refused("there is no host %q, or it is gone", order.Host)
 	}
-	if !g.HasReplaced() && g.isServing() {
+	if !g.recovery.HasReplaced() && g.state.isServing() {
 		if err := g.losses.Survey(ctx, true); err != nil {
 			return err
 		}
@@ -64,41 +64,31 @@ func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
 
 func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order gameday.Order) (broke bool, err error) {
 	state, err := h.Etcd(ctx)
-	g.NoteLost(h, err)
+	g.site.Hosts.NoteLost(h, err)
 	switch {
 	case errors.Is(err, harness.ErrHostOff) && k.needs == present:
 	case err != nil:
 		return false, refused("%v", err)
 	case k.needs == etcdRuns && (state.PID == 0 || state.Paused):
 		return false, refused("etcd on %s: %s", order.Host, state)
-	case k.needs == etcdServes && observe.FreshServed(ctx, g.TargetsOf([]harness.Host{h})) != nil:
+	case k.needs == etcdServes && observe.FreshServed(ctx, g.site.Hosts.TargetsOf([]harness.Host{h})) != nil:
 		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
 	}
 	if blanks(k.fault.String()) && g.blankQuorum(order.Host) {
 		// They form a cluster of their own.
-		g.Replaced()
+		g.recovery.Replaced()
 	}
-	f := k.fault
-	record := harness.FaultRecord{Fault: f.String(), By: facilitator, At: g.Now()}
-	g.Say(harness.FaultEvent, "", "%s: %s", facilitator, f)
-	hosts, err := f.Inject(ctx, g.Site)
+	hosts, err := g.site.Inject(ctx, k.fault, facilitator)
 	if errors.Is(err, fs.ErrNotExist) { // there is nothing to damage
-		g.Say(harness.FaultEvent, "", "not done: %v", err)
+		g.recorder.Say(harness.FaultEvent, "", "not done: %v", err)
 		return false, refused("%v", err)
 	}
-	record.Hosts, record.Took = hosts, g.Now()-record.At
-	if len(hosts) > 0 { // also where it did not come to its end: something was broken
-		g.AddFault(record)
-	}
-	g.ForgetGone(ctx)
-	g.mu.Lock()
-	g.change()
-	g.mu.Unlock()
+	g.site.Hosts.ForgetGone(ctx)
+	g.state.another()
 	if err != nil {
-		g.NoteLost(h, err)
+		g.site.Hosts.NoteLost(h, err)
 		return len(hosts) > 0, fmt.Errorf("%s: %w", facilitator, err)
 	}
-	g.Say(harness.FaultEvent, "", "in effect on %s after %d ms", strings.Join(hosts, ", "), record.Took.Milliseconds())
 	return true, nil
 }
 
@@ -114,12 +104,12 @@ func blanks(text string) bool {
 // either. Each then starts as it did when the cluster was created, and together they are a new cluster.
 func (g *GameDay) blankQuorum(host string) bool {
 	blank := map[string]bool{host: true}
-	for _, f := range g.Faults() {
+	for _, f := range g.recorder.Faults() {
 		if blanks(f.Fault) {
 			for _, name := range f.Hosts {
 				blank[name] = true
 			}
 		}
 	}
-	return len(blank) > len(g.Born)/2
+	return len(blank) > len(g.site.Cluster.Initial)/2
 }

@@ -63,25 +63,25 @@ func reserved(name string) bool {
 
 // join lets somebody take part for as long as the call lasts.
 func (t calls) join(ctx context.Context, name string, s harness.Streams) error {
-	leave, err := t.game.enter(name)
+	leave, err := t.state.enter(name)
 	if err != nil {
 		return err
 	}
 	defer leave()
-	t.game.say("%s has come", name)
+	t.state.say("%s has come", name)
 	defer func() {
-		if !t.game.IsOver() {
-			t.game.say("%s has left", name)
+		if !t.state.IsOver() {
+			t.state.say("%s has left", name)
 		}
 	}()
-	if err := t.Kit(ctx, name, s.Out); err != nil {
+	if err := t.api.Kit(ctx, name, s.Out); err != nil {
 		return err
 	}
 	select {
 	case <-ctx.Done():
 		return context.Cause(ctx)
-	case <-t.game.over:
-		_, err := fmt.Fprintf(s.Err, "the game day is over: %s\n", t.game.why())
+	case <-t.state.over:
+		_, err := fmt.Fprintf(s.Err, "the game day is over: %s\n", t.state.why())
 		return err
 	}
 }

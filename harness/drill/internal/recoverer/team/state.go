@@ -31,52 +31,34 @@ const longestPause = 30 * time.Minute
 // state is the rules of a game day: who may do what when, what counts as noticed and decided, and
 // the clock that pauses stop. It knows no host.
 type state struct {
-	clock  func() time.Duration
-	say    func(format string, args ...any) // to everybody
-	inside sync.WaitGroup
-	limits
-	signals
-
-	mu sync.Mutex // guards the rest
-	strike
-	outcome
-	shown
-	kept   harness.GameDayRecord
-	notice harness.Deed   // somebody reported that something is wrong
-	habits map[habit]bool // what shells did before the strike
-}
-
-type limits struct {
+	clock   func() time.Duration
+	say     func(format string, args ...any) // to everybody
+	inside  sync.WaitGroup
 	within  time.Duration // the team's time
 	longest time.Duration // of a pause
-}
 
-// signals are channels that are closed when something happens.
-type signals struct {
+	// Each is closed when something happens.
 	started chan struct{} // the recovery began: the evidence of the disaster is there
 	over    chan struct{} // the team is done, or was stopped, or its time is over
 	changed chan struct{} // anything changed; replaced each time
 	turned  chan struct{} // a pause began or ended; replaced each time
-}
 
-// strike is when disaster strikes.
-type strike struct {
+	mu     sync.Mutex // guards the rest
+	kept   harness.GameDayRecord
+	notice harness.Deed   // somebody reported that something is wrong
+	habits map[habit]bool // what shells did before the strike
+
 	planned  time.Duration // when strikeAt was decided
 	strikeAt time.Duration // without the pauses since then
 	armed    bool          // it strikes at any moment, and cannot be paused before
 	struck   time.Duration // 0: not yet
-}
 
-// outcome is how the game day ended.
-type outcome struct {
 	ended   string        // why it is over; "": it is not
 	endedAt time.Duration // and since when
 	verdict *string       // not nil: it was judged, or never will be
 	report  string        // where the report is
-}
 
-// shown is what the pages show of the cluster.
-type shown struct {
+	// The cluster, as the pages show it.
 	service dataloss.Service
 	figures figures
 	hosts   []gameday.Inside
@@ -86,10 +68,10 @@ type shown struct {
 
 func newState(surprise bool, within time.Duration, clock func() time.Duration, say func(string, ...any)) *state {
 	return &state{
-		clock: clock, say: say, limits: limits{within: within, longest: longestPause},
-		signals: signals{started: make(chan struct{}), over: make(chan struct{}), changed: make(chan struct{}), turned: make(chan struct{})},
-		kept:    harness.GameDayRecord{Surprise: surprise, Shells: []harness.ShellRecord{}, FalseAlarms: []harness.Deed{}, Pauses: []harness.PauseRecord{}, Hints: []harness.HintRecord{}, WrongMoves: []harness.WrongMove{}},
-		habits:  map[habit]bool{}, shown: shown{hosts: []gameday.Inside{}, steps: steps{}},
+		clock: clock, say: say, within: within, longest: longestPause,
+		started: make(chan struct{}), over: make(chan struct{}), changed: make(chan struct{}), turned: make(chan struct{}),
+		kept:   harness.GameDayRecord{Surprise: surprise, Shells: []harness.ShellRecord{}, FalseAlarms: []harness.Deed{}, Pauses: []harness.PauseRecord{}, Hints: []harness.HintRecord{}, WrongMoves: []harness.WrongMove{}},
+		habits: map[habit]bool{}, hosts: []gameday.Inside{}, steps: steps{},
 	}
 }
 

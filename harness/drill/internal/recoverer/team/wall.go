@@ -1,6 +1,7 @@
 package team
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -16,20 +17,23 @@ const stepsShown = 300
 
 // Wall is what everybody may see.
 func (g *GameDay) Wall() gameday.Wall {
-	w := g.wall()
+	w := g.state.wall()
 	w.Recovered = []string{}
 	if w.Alarm > 0 {
 		w.Recovered = g.recovered()
 	}
-	kept, _ := g.Backups.Inventory() // a site may take none
-	for _, b := range kept {
-		w.Backups = append(w.Backups, gameday.Backup{Name: b.Name, Begun: b.Begun, Bytes: b.Bytes, Revision: b.Revision, Changed: b.Changed, Unseen: b.Unseen != ""})
+	kept, _ := g.site.Backups.Inventory() // a site may take none
+	for _, one := range kept {
+		b := one.Backup
+		w.Backups = append(w.Backups, gameday.Backup{Name: b.Name, Begun: b.Begun, Bytes: b.Bytes, Revision: b.Revision, Changed: one.Changed, Unseen: one.Unseen != ""})
 	}
 	return w
 }
 
 // recovered returns what counts as recovered, by the promises that are judged.
-func (g *GameDay) recovered() []string { return check.Recovered(g.plan.Scenario.Promises, g.Born) }
+func (g *GameDay) recovered() []string {
+	return check.Recovered(g.plan.Scenario.Promises, g.site.Cluster.Initial)
+}
 
 func (e *state) wall() gameday.Wall {
 	e.mu.Lock()
@@ -78,15 +82,15 @@ func (e *state) wall() gameday.Wall {
 // Stage is what the facilitator sees.
 func (g *GameDay) Stage() gameday.Stage {
 	s := gameday.Stage{
-		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.Evidence.Seed,
-		Struck: g.Faults(), Book: append([]string{}, g.plan.Book...), Faults: g.breakable(),
+		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.recorder.Evidence.Seed,
+		Struck: g.recorder.Faults(), Book: append([]string{}, g.plan.Book...), Faults: g.breakable(),
 	}
 	s.Wall.Recovered = g.recovered()
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	s.FalseAlarms, s.Hosts = slices.Clone(g.kept.FalseAlarms), append([]gameday.Inside{}, g.hosts...)
-	s.StrikeAt, s.Steps = g.strikesAt(s.Wall.Now), g.steps.list()
-	s.WrongMoves, s.GivenUp = slices.Clone(g.kept.WrongMoves), append([]harness.WrongMove{}, g.kept.GivenUp...)
+	g.state.mu.Lock()
+	defer g.state.mu.Unlock()
+	s.FalseAlarms, s.Hosts = slices.Clone(g.state.kept.FalseAlarms), append([]gameday.Inside{}, g.state.hosts...)
+	s.StrikeAt, s.Steps = g.state.strikesAt(s.Wall.Now), g.state.steps.list()
+	s.WrongMoves, s.GivenUp = slices.Clone(g.state.kept.WrongMoves), append([]harness.WrongMove{}, g.state.kept.GivenUp...)
 	return s
 }
 
@@ -109,27 +113,27 @@ func (e *state) lastTyped() string {
 // StepBegins shows a call that begins.
 func (g *GameDay) StepBegins(c bastion.Call, r harness.StepRecord) {
 	g.losses.Before(c, r)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.steps = append(g.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: clipped(r.Command), Running: true})
-	if extra := len(g.steps) - stepsShown; extra > 0 {
-		g.steps = slices.Delete(g.steps, 0, extra)
+	g.state.mu.Lock()
+	defer g.state.mu.Unlock()
+	g.state.steps = append(g.state.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: clipped(r.Command), Running: true})
+	if extra := len(g.state.steps) - stepsShown; extra > 0 {
+		g.state.steps = slices.Delete(g.state.steps, 0, extra)
 	}
-	g.change()
+	g.state.change()
 }
 
 // StepEnds looks at what a call did, which printed so many bytes, and shows how it ended.
 func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) {
 	g.losses.After(c, r, printed)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	i := slices.IndexFunc(g.steps, func(s gameday.Step) bool { return s.Number == r.Number })
+	g.state.mu.Lock()
+	defer g.state.mu.Unlock()
+	i := slices.IndexFunc(g.state.steps, func(s gameday.Step) bool { return s.Number == r.Number })
 	if i < 0 {
 		return
 	}
-	s := &g.steps[i]
+	s := &g.state.steps[i]
 	s.Running, s.ExitCode, s.Error = false, r.Output.ExitCode, clipped(r.Error)
-	g.change()
+	g.state.change()
 }
 
 // clipped returns a text as it is shown: a command may be a script of megabytes.
@@ -140,4 +144,18 @@ func clipped(text string) string {
 	return text
 }
 
-var _ gameday.Exercise = (*GameDay)(nil)
+// exercise is the game day as its pages use it.
+type exercise struct{ game *GameDay }
+
+func (x exercise) Wall() gameday.Wall       { return x.game.Wall() }
+func (x exercise) Stage() gameday.Stage     { return x.game.Stage() }
+func (x exercise) Changed() <-chan struct{} { return x.game.state.Changed() }
+func (x exercise) Notice(by string) error   { return x.game.state.Notice(by) }
+func (x exercise) Done(by string) error     { return x.game.state.Done(by) }
+func (x exercise) Leave(by string) error    { return x.game.state.Leave(by) }
+func (x exercise) Hint(text string) error   { return x.game.state.Hint(text) }
+func (x exercise) Pause() error             { return x.game.state.Pause() }
+func (x exercise) Resume() error            { return x.game.state.Resume() }
+func (x exercise) Stop(why string) error    { return x.game.state.Stop(why) }
+
+func (x exercise) Inject(ctx context.Context, o gameday.Order) error { return x.game.Inject(ctx, o) }

@@ -26,24 +26,24 @@ const (
 
 // watch looks at service and hosts until the game day is closed.
 func (g *GameDay) watch() {
-	g.repeat(watchEvery, func(context.Context) { g.watchService() })
-	g.repeat(roundEvery, func(context.Context) { g.another() })
+	g.repeat(watchEvery, func(context.Context) { g.state.watchService() })
+	g.repeat(roundEvery, func(context.Context) { g.state.another() })
 	g.repeat(roundEvery, g.round)
-	g.repeat(backupsEvery, g.Backups.Look)
+	g.repeat(backupsEvery, g.site.Backups.Look)
 }
 
 // repeat does something again and again until the game day is closed.
 func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
-	g.watching.Go(func() {
+	g.watchers.Go(func() {
 		tick := time.NewTicker(every)
 		defer tick.Stop()
-		for g.watching.ctx.Err() == nil {
-			if err := crew.Caught(func() { do(g.watching.ctx) }); err != nil {
-				g.Broke("", fmt.Errorf("the watch of the game day panicked: %w", err))
+		for g.watching.Err() == nil {
+			if err := crew.Caught(func() { do(g.watching) }); err != nil {
+				g.recorder.Broke("", fmt.Errorf("the watch of the game day panicked: %w", err))
 				return
 			}
 			select {
-			case <-g.watching.ctx.Done():
+			case <-g.watching.Done():
 			case <-tick.C:
 			}
 		}
@@ -53,13 +53,13 @@ func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 // round asks every host for what can be seen of it. Everybody may see whether it answers, and what its
 // etcd says.
 func (g *GameDay) round(ctx context.Context) {
-	asked := g.clock()
+	asked := g.state.clock()
 	var hosts []gameday.Inside
 	var targets []observe.Target
-	for _, name := range g.EverKnown() {
+	for _, name := range g.site.Hosts.EverKnown() {
 		is := gameday.Inside{Host: gameday.Host{Name: name, Members: []string{}, Asked: asked}, Power: string(bastion.Gone), Alarms: []string{}}
-		if h := g.Host(name); h != nil {
-			told := g.Look(ctx, h)
+		if h := g.site.Hosts.Named(name); h != nil {
+			told := g.recovery.Look(ctx, h)
 			is.Power, is.Answers = string(told.Power), told.Power == bastion.PowerOn
 			switch {
 			case told.Etcd == nil:
@@ -67,18 +67,18 @@ func (g *GameDay) round(ctx context.Context) {
 				is.Etcd, is.Error = told.Etcd.Text, "it does not run"
 			default:
 				is.Etcd = told.Etcd.Text
-				targets = append(targets, g.TargetsOf([]harness.Host{h})...)
+				targets = append(targets, g.site.Hosts.TargetsOf([]harness.Host{h})...)
 			}
 		}
 		hosts = append(hosts, is)
 	}
 	// Spare hosts are made ready where a host was lost: a wall that listed them would show that.
-	unused := g.Unused()
+	unused := g.recovery.Unused()
 	views := observe.Members(ctx, targets)
 	if ctx.Err() != nil {
 		return // what was seen is that nobody waits any more
 	}
-	old := !g.HasReplaced()
+	old := !g.recovery.HasReplaced()
 	for _, v := range views {
 		i := slices.IndexFunc(hosts, func(h gameday.Inside) bool { return h.Name == v.Host })
 		hosts[i] = seen(hosts[i], v)
@@ -86,8 +86,8 @@ func (g *GameDay) round(ctx context.Context) {
 			g.losses.Learn(v.Host, v.Revision, asked)
 		}
 	}
-	g.show(hosts, unused)
-	if old && g.isServing() {
+	g.state.show(hosts, unused)
+	if old && g.state.isServing() {
 		// The error is that nobody waits any longer.
 		_ = g.losses.Survey(ctx, false)
 	}

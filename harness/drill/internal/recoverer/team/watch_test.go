@@ -9,8 +9,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
@@ -59,8 +57,8 @@ func TestBlankQuorum(t *testing.T) {
 		"a second of three":         {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{wiped("", "m3")}, want: true},
 		"beside one that is ruined": {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{{Fault: "ruin the data directory on m2", Hosts: []string{"m2"}}}},
 	} {
-		book := &record.Book{Evidence: &harness.Evidence{Faults: c.before}}
-		g := &GameDay{Recovery: manual.Recovery{Procedure: recoverer.Procedure{Site: &site.Site{Book: book, Cluster: site.Cluster{Born: c.hosts}}}}}
+		recorder := &record.Recorder{Evidence: &harness.Evidence{Faults: c.before}}
+		g := &GameDay{recorder: recorder, site: &site.Site{Cluster: &site.Cluster{Initial: c.hosts}}}
 		if got := g.blankQuorum("m1"); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}

@@ -127,26 +127,26 @@ func Build(t *testing.T, every time.Duration, hosts ...*Host) *Site {
 			names = append(names, h.name)
 		}
 	}
-	book := &record.Book{
+	recorder := &record.Recorder{
 		Evidence: &harness.Evidence{Marks: map[harness.Mark]time.Duration{}, Gone: map[string]time.Duration{}},
 		NoSpace:  func(string) {},
 		Broke:    func(_ string, err error) { s.Ended = err },
 	}
-	if err := book.Open(t.TempDir(), "test", time.Now(), func(e harness.Event) { s.Said = append(s.Said, e.Text) }); err != nil {
+	if err := recorder.Open(t.TempDir(), "test", time.Now(), func(e harness.Event) { s.Said = append(s.Said, e.Text) }); err != nil {
 		t.Fatal(err)
 	}
-	s.Site = site.New(book, site.Cluster{Born: names}, harness.BackupJob{Every: every})
+	s.Site = site.New(recorder, site.Cluster{Initial: names}, harness.BackupJob{Every: every})
 	if err := s.Backups.Open(t.Context(), "", ""); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Build(t.Context(), all); err != nil {
+	if err := s.Hosts.Build(t.Context(), all); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		if err := s.Backups.Close(context.Background(), false); err != nil {
 			t.Error(err)
 		}
-		for _, err := range book.CloseBook() {
+		for _, err := range recorder.Close() {
 			if err != nil {
 				t.Error(err)
 			}
@@ -158,7 +158,7 @@ func Build(t *testing.T, every time.Duration, hosts ...*Host) *Site {
 // Marks sets marks, each a second after the one before.
 func (s *Site) Marks(marks ...harness.Mark) {
 	for i, m := range marks {
-		s.MarkAt(m, time.Duration(i+1)*time.Second)
+		s.Recorder.MarkAt(m, time.Duration(i+1)*time.Second)
 	}
 }
 

@@ -1,0 +1,90 @@
+package site
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Clients are the clients that write while the drill lasts.
+type Clients interface {
+	Announce(endpoints []string) error
+	RestartCaches(ctx context.Context) error
+	NextGeneration()
+	WatchMember(host, endpoint string)
+	UnwatchMember(host string)
+}
+
+// SetClients says which clients there are; nil: none any more.
+func (s *Site) SetClients(all Clients) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.clients = all
+}
+
+func (s *Site) clientsNow() Clients {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.clients
+}
+
+// Announce points all clients at these hosts, those that there are and those to come.
+func (s *Site) Announce(ctx context.Context, hosts []string) error {
+	var endpoints []string
+	for _, name := range hosts {
+		h := s.Hosts.Named(name)
+		if h == nil {
+			return fmt.Errorf("%w: announce %s: there is no such host", ErrMistake, name)
+		}
+		endpoints = append(endpoints, h.ClientAddress())
+	}
+	if to := s.clientsNow(); to != nil {
+		if err := to.Announce(endpoints); err != nil {
+			return err
+		}
+	}
+	if k := s.kubernetesNow(); k != nil {
+		if err := k.Announce(ctx, endpoints); err != nil {
+			return err
+		}
+	}
+	s.Recorder.Update(func(ev *harness.Evidence) { ev.Procedure.Announced = hosts })
+	return nil
+}
+
+// RestartClients restarts the components that long-lived clients stand for.
+func (s *Site) RestartClients(ctx context.Context) error {
+	of := s.clientsNow()
+	if of == nil {
+		return fmt.Errorf("%w: the clients have not started yet, so they cannot be restarted", ErrMistake)
+	}
+	if k := s.kubernetesNow(); k != nil {
+		if err := k.Restart(ctx); err != nil {
+			return err
+		}
+		s.controllersStopped.Store(false)
+	}
+	return of.RestartCaches(ctx)
+}
+
+// NextGeneration moves clients to new keys, if there are any clients yet.
+func (s *Site) NextGeneration() {
+	if all := s.clientsNow(); all != nil {
+		all.NextGeneration()
+	}
+}
+
+// followProcess gives each etcd process a watcher for as long as it runs.
+func (s *Site) followProcess(e harness.HostEvent) {
+	clients := s.clientsNow()
+	if clients == nil {
+		return
+	}
+	switch e.Kind {
+	case harness.EtcdStarted:
+		clients.WatchMember(e.Host, s.Hosts.Reached(e.Host))
+	case harness.EtcdExited, harness.HostUnpowered, harness.HostDestroyed:
+		clients.UnwatchMember(e.Host)
+	}
+}

@@ -1,0 +1,45 @@
+package site
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Inject applies a fault, records it, and returns the hosts that it damaged. by is who ordered it, "" for the scenario.
+func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []string, err error) {
+	begun := s.Recorder.Now()
+	s.Recorder.Say(harness.FaultEvent, "", "%s: %s", cmp.Or(by, "strike"), f)
+	hosts, err = f.Inject(ctx, strike{site: s, initialOnly: by == ""})
+	took := s.Recorder.Now() - begun
+	if err == nil || len(hosts) > 0 { // a fault that failed halfway has done damage too
+		s.Recorder.AddFault(harness.FaultRecord{Fault: f.String(), By: by, At: begun, Hosts: hosts, Took: took})
+	}
+	if err == nil {
+		s.Recorder.Say(harness.FaultEvent, "", "in effect on %s after %d ms", strings.Join(hosts, ", "), took.Milliseconds())
+	}
+	return hosts, err
+}
+
+// strike is the site as a fault sees it.
+type strike struct {
+	site *Site
+	// initialOnly leaves out hosts that a team has ordered before the strike, because nothing runs on them.
+	initialOnly bool
+}
+
+var _ harness.WitnessCounter = strike{}
+
+func (s strike) Render(text, on string) (string, error) { return s.site.Hosts.Render(text, on) }
+func (s strike) AwaitBackup(ctx context.Context) error  { return s.site.Backups.AwaitAnother(ctx) }
+func (s strike) AddWitness()                            { s.site.Recorder.AddWitness() }
+
+func (s strike) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
+	hosts := slices.DeleteFunc(s.site.Hosts.Present(), func(h harness.Host) bool {
+		return s.initialOnly && !slices.Contains(s.site.Cluster.Initial, h.Name())
+	})
+	return s.site.Hosts.SelectAmong(ctx, hosts, who)
+}
