@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 )
@@ -33,7 +34,7 @@ func (a *app) startControllersCommand() *cobra.Command {
 		Short: "start Kubernetes' controllers again, in a runbook or on a game day",
 		Long: "Start kube-controller-manager and kube-scheduler, once the API server has answered for a few seconds. In a drill\n" +
 			"without Kubernetes the command does nothing.\n\n" + outside,
-		Args: none,
+		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.ask(c.Context(), nil, bastion.StartControllers, after.String())
 		},

@@ -6,17 +6,18 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // The exit codes. Of several drills the worst decides, in the order 3, 1, 2, 0.
@@ -29,11 +30,8 @@ const (
 
 // app is the command and all that it is wired to.
 type app struct {
-	in       io.Reader // for commands on hosts; nil: none
-	out, err io.Writer
-	style    render.Style // of out
-	lines    sync.Mutex   // held while a line is written to out or err
-	lost     error        // the first error of write
+	in      io.Reader // for commands on hosts; nil: none
+	console console.Console
 
 	scenarios func() []harness.Scenario
 	upgrades  []harness.Scenario // need two versions of etcd
@@ -46,8 +44,6 @@ type app struct {
 	pages     func(context.Context, string, gameday.Exercise) (pages, error)
 	signals   *interrupts // nil in tests
 
-	quiet    bool     // no progress, see quietFlag
-	verbose  bool     // everything on a terminal too, see verboseFlag
 	settings []string // flags that were not typed, see defaults
 
 	code int // of a command that returned no error
@@ -58,48 +54,20 @@ type app struct {
 func (a *app) execute(ctx context.Context, args []string) int {
 	root := a.command()
 	root.SetArgs(args)
-	root.SetOut(a.out)
-	root.SetErr(a.err)
+	root.SetOut(a.console.Out)
+	root.SetErr(a.console.Err)
 	var err error
 	if crash := crew.Caught(func() { err = root.ExecuteContext(ctx) }); crash != nil {
 		err = fmt.Errorf("firedrill itself panicked: %w", crash)
 	}
-	if err = errors.Join(err, a.lost); err != nil {
+	if err = errors.Join(err, a.console.Lost()); err != nil {
 		if len(a.settings) > 0 {
-			err = hint(err, "these flags were not typed: %s", strings.Join(a.settings, ", "))
+			err = hint.Add(err, "these flags were not typed: %s", strings.Join(a.settings, ", "))
 		}
-		a.complain(err)
+		a.console.Complain(err)
 		return exitBroke
 	}
 	return a.code
-}
-
-// complain prints an error, and what the user can do about it in lines that start with
-// "hint:".
-func (a *app) complain(err error) {
-	if crash := (*crew.Crash)(nil); errors.As(err, &crash) {
-		err = hint(err, "this is an error in firedrill: please report it, with all of the above")
-	}
-	a.lines.Lock()
-	defer a.lines.Unlock()
-	fmt.Fprintf(a.err, "firedrill: %s\n", harness.Printable(strings.TrimRight(err.Error(), "\n")))
-}
-
-// say prints a remark to standard error.
-func (a *app) say(format string, args ...any) { a.write(fmt.Sprintf(format+"\n", args...), true) }
-
-// write writes to standard output, or beside it to standard error. A reader that went away
-// must not end a drill before it is torn down, so execute reports the error at the end.
-func (a *app) write(text string, beside bool) {
-	a.lines.Lock()
-	defer a.lines.Unlock()
-	to := a.out
-	if beside {
-		to = a.err
-	}
-	if _, err := io.WriteString(to, text); err != nil && a.lost == nil {
-		a.lost = fmt.Errorf("write the output: %w", err)
-	}
 }
 
 func (a *app) command() *cobra.Command {
@@ -114,28 +82,11 @@ func (a *app) command() *cobra.Command {
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 	}
-	root.SetFlagErrorFunc(flagError)
-	return group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
+	root.SetFlagErrorFunc(usage.FlagError)
+	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
 		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.shellCommand(), a.envCommand(),
 		a.hostCommand(), a.announceCommand(), a.restartComponentsCommand(),
 		a.stopControllersCommand(), a.startControllersCommand(), a.backupsCommand())
-}
-
-// group adds subcommands to a command that does nothing itself.
-func group(c *cobra.Command, subcommands ...*cobra.Command) *cobra.Command {
-	c.AddCommand(subcommands...)
-	c.Args = func(c *cobra.Command, args []string) error {
-		if len(args) == 0 {
-			return nil
-		}
-		var names []string
-		for _, sub := range c.Commands() {
-			names = append(names, sub.Name())
-		}
-		return unknown("command", args[0], names, c.CommandPath()+" --help lists them")
-	}
-	c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
-	return c
 }
 
 // worse returns the exit code that decides: see exitHeld.
@@ -151,7 +102,12 @@ func codeOf(v harness.Verdict) int {
 	return [...]int{harness.Held: exitHeld, harness.Violated: exitViolated, harness.Inconclusive: exitInconclusive}[v]
 }
 
-// hint adds to an error what the user can do about it.
-func hint(err error, format string, args ...any) error {
-	return errors.Join(err, fmt.Errorf("hint: "+format, args...))
+// quietFlag adds --quiet to a command that shows its progress.
+func (a *app) quietFlag(c *cobra.Command) {
+	c.Flags().BoolVarP(&a.console.Quiet, "quiet", "q", false, "print no progress, only the result and errors")
+}
+
+// verboseFlag adds --verbose to a command that shows a drill.
+func (a *app) verboseFlag(c *cobra.Command) {
+	c.Flags().BoolVarP(&a.console.Verbose, "verbose", "v", false, "on a terminal, print every event and every finding, as in a file or a pipe")
 }

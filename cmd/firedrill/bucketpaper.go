@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -127,7 +128,7 @@ func fetchReports(ctx context.Context, location, dir string) ([]string, error) {
 		files = append(files, file)
 	}
 	if len(files) == 0 {
-		return nil, hint(fmt.Errorf("%s: there is no report in this bucket", location), "run --report s3://BUCKET/PATH/FILE.json writes one")
+		return nil, hint.Add(fmt.Errorf("%s: there is no report in this bucket", location), "run --report s3://BUCKET/PATH/FILE.json writes one")
 	}
 	return files, nil
 }

@@ -2,53 +2,53 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 func (a *app) listCommand() *cobra.Command {
-	var asJSON bool
-	var output *output
 	var label string
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "list the scenarios",
-		Args:  none,
+		Args:  usage.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			all, err := labelled(a.everyScenario(), label)
 			if err != nil {
 				return err
 			}
 			switch {
-			case asJSON:
-				return render.ListJSON(a.out, all)
-			case output.format == formatWide:
-				_, err = io.WriteString(a.out, a.style.WideList(all))
+			case a.console.JSON():
+				return render.ListJSON(a.console.Out, all)
+			case a.console.Format == console.Wide:
+				a.console.Print(a.console.Style.WideList(all))
 			default:
-				_, err = io.WriteString(a.out, a.style.List(all))
+				a.console.Print(a.console.Style.List(all))
 			}
-			return err
+			return nil
 		},
 	}
-	output = a.outputFlags(c, &asJSON, formatJSON, formatYAML, formatWide)
+	a.console.AddFormatFlags(c, console.Wide)
 	c.Flags().StringVar(&label, "label", "", "list only scenarios with this label")
-	a.completeLabels(c)
+	usage.Complete(c, "label", labels(a.scenarios())...)
 	return c
 }
 
 func (a *app) explainCommand() *cobra.Command {
-	members, asJSON := 0, false
+	var members int
 	var skipped []string
 	c := &cobra.Command{
 		Use:               "explain NAME",
 		Short:             "show what a scenario breaks, the steps of its recovery, and its promises",
-		Args:              one,
+		Args:              usage.OneArg,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(_ *cobra.Command, args []string) error {
 			sc, err := a.named(args[0])
@@ -57,24 +57,23 @@ func (a *app) explainCommand() *cobra.Command {
 			}
 			if members != 0 {
 				if err := a.validate(sc, drill.Options{Members: members}); err != nil {
-					return hint(err, "firedrill explain %s shows it for %d", sc.Name, sc.Given.Members)
+					return hint.Add(err, "firedrill explain %s shows it for %d", sc.Name, sc.Given.Members)
 				}
 			}
 			if sc, _, err = a.skip(sc, members, skipped); err != nil {
 				return err
 			}
-			if asJSON {
-				return render.ExplainJSON(a.out, sc.WithMembers(members))
+			if a.console.JSON() {
+				return render.ExplainJSON(a.console.Out, sc.WithMembers(members))
 			}
-			text, err := a.style.Explain(sc.WithMembers(members))
-			if err != nil {
-				return err
+			text, err := a.console.Style.Explain(sc.WithMembers(members))
+			if err == nil {
+				a.console.Print(text)
 			}
-			_, err = io.WriteString(a.out, text)
 			return err
 		},
 	}
-	a.outputFlags(c, &asJSON, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	c.Flags().IntVar(&members, "members", 0, "show it for a cluster of `n` members (default: the scenario's own)")
 	a.skipStepFlag(c, &skipped)
 	return c
@@ -87,7 +86,7 @@ func (a *app) named(name string) (harness.Scenario, error) {
 	all := a.everyScenario()
 	i := slices.IndexFunc(all, func(sc harness.Scenario) bool { return sc.Name == name })
 	if i < 0 {
-		return harness.Scenario{}, unknown("scenario", name, names(all), "firedrill list shows them all")
+		return harness.Scenario{}, usage.Unknown("scenario", name, names(all), "firedrill list shows them all")
 	}
 	return all[i], nil
 }
@@ -99,7 +98,7 @@ func labelled(all []harness.Scenario, label string) ([]harness.Scenario, error) 
 	}
 	found := slices.DeleteFunc(slices.Clone(all), func(sc harness.Scenario) bool { return !slices.Contains(sc.Labels, label) })
 	if len(found) == 0 {
-		return nil, unknown("label", label, labels(all), fmt.Sprintf("the labels are %v", labels(all)))
+		return nil, usage.Unknown("label", label, labels(all), fmt.Sprintf("the labels are %v", labels(all)))
 	}
 	return found, nil
 }
@@ -127,15 +126,4 @@ func (a *app) completeNames(*cobra.Command, []string, string) ([]string, cobra.S
 		out = append(out, cobra.CompletionWithDesc(sc.Name, sc.Summary))
 	}
 	return out, cobra.ShellCompDirectiveNoFileComp
-}
-
-func (a *app) completeLabels(c *cobra.Command) {
-	completes(c, "label", cobra.FixedCompletions(labels(a.scenarios()), cobra.ShellCompDirectiveNoFileComp))
-}
-
-// completes sets the completion of a flag's values.
-func completes(c *cobra.Command, flag string, by cobra.CompletionFunc) {
-	if err := c.RegisterFlagCompletionFunc(flag, by); err != nil {
-		panic(err) // the flag does not exist
-	}
 }

@@ -13,7 +13,9 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -83,7 +85,7 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 	}
 	for _, value := range s.values {
 		if err := c.Flags().Set(f.Name, value); err != nil {
-			return flagError(c, fmt.Errorf("%s: %w", s.from, err))
+			return usage.FlagError(c, fmt.Errorf("%s: %w", s.from, err))
 		}
 	}
 	if s.file {
@@ -102,7 +104,7 @@ func typedFlag(flags *pflag.FlagSet, name string) bool {
 // settable reports whether a flag can be set without being typed. A flag that stands for another, as --markdown for
 // -o markdown, cannot: other commands have a --markdown FILE.
 func settable(f *pflag.Flag) bool {
-	return f.Value.Type() != sameAs && !slices.Contains(typedOnly, f.Name)
+	return f.Value.Type() != "boolfunc" && !slices.Contains(typedOnly, f.Name)
 }
 
 // flagsOf returns the names of the settable flags of a command and of those below it.
@@ -154,12 +156,12 @@ func (a *app) configured(c *cobra.Command) (map[string]setting, error) {
 	text, err := os.ReadFile(path)
 	if err != nil && (!named || path == "") {
 		if errors.Is(err, fs.ErrPermission) { // as with HOME=/root and another user
-			a.say("warning: the defaults of flags were not read: %v", err)
+			a.console.Say("warning: the defaults of flags were not read: %v", err)
 		}
 		return settings, nil
 	}
 	if err != nil {
-		return nil, hint(fmt.Errorf("read the defaults of flags: %w", err), "%s names the file", configVariable)
+		return nil, hint.Add(fmt.Errorf("read the defaults of flags: %w", err), "%s names the file", configVariable)
 	}
 	part, err := policy.ReadYAML(text)
 	if err != nil {
@@ -182,7 +184,7 @@ func (a *app) configured(c *cobra.Command) (map[string]setting, error) {
 				continue // as if it were not there
 			}
 			if value.Kind == yaml.MappingNode {
-				sub, err := commandIn(of, key.Value)
+				sub, err := usage.Subcommand(of, key.Value)
 				if err != nil {
 					return nil, fmt.Errorf("%s: %w", from, err)
 				}
@@ -195,7 +197,7 @@ func (a *app) configured(c *cobra.Command) (map[string]setting, error) {
 				return nil, fmt.Errorf("%s: --%s must be typed", from, key.Value)
 			}
 			if known := flagsOf(of); !slices.Contains(known, key.Value) {
-				return nil, fmt.Errorf("%s: %w", from, unknown("flag", key.Value, known, of.CommandPath()+" --help lists the flags"))
+				return nil, fmt.Errorf("%s: %w", from, usage.Unknown("flag", key.Value, known, of.CommandPath()+" --help lists the flags"))
 			}
 			s := setting{values: []string{value.Value}, from: from, file: true}
 			if value.Kind == yaml.SequenceNode {
@@ -209,15 +211,4 @@ func (a *app) configured(c *cobra.Command) (map[string]setting, error) {
 		part, of = section, next
 	}
 	return settings, nil
-}
-
-func commandIn(c *cobra.Command, name string) (*cobra.Command, error) {
-	var names []string
-	for _, sub := range c.Commands() {
-		if sub.Name() == name {
-			return sub, nil
-		}
-		names = append(names, sub.Name())
-	}
-	return nil, unknown("command", name, names, c.CommandPath()+" --help lists them")
 }

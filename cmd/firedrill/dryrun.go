@@ -7,7 +7,6 @@ import (
 
 	snapshots "github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/store"
-	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -28,7 +27,7 @@ func (a *app) planPolicy(ctx context.Context, s *policyRun, drills sweepDrills) 
 	}
 	p := drills.plan.Forecast(drills.untried)
 	p.Runtime, p.EtcdArgs = where, s.etcdArgs
-	return a.planned(s.json, p, a.style.SweepPlan(p))
+	return a.console.Result(a.console.Style.SweepPlan(p), p)
 }
 
 // planDrills shows which drills would be run.
@@ -54,7 +53,7 @@ func (a *app) planDrills(ctx context.Context, o order, jobs []job) error {
 		}
 		p.Drills = append(p.Drills, drill)
 	}
-	return a.planned(o.json, p, a.style.DrillsPlan(p))
+	return a.console.Result(a.console.Style.DrillsPlan(p), p)
 }
 
 // planRehearsal shows which snapshot would be taken.
@@ -70,7 +69,7 @@ func (a *app) planRehearsal(ctx context.Context, o rehearsalOrder) error {
 		Random: o.options.Random, S3: store.Options{Endpoint: o.options.S3Endpoint, Credentials: o.options.Credentials},
 	})
 	if snapshots.IsNone(err) { // as the rehearsal would end
-		a.complain(err)
+		a.console.Complain(err)
 		a.code = exitViolated
 		return nil
 	}
@@ -85,16 +84,7 @@ func (a *app) planRehearsal(ctx context.Context, o rehearsalOrder) error {
 		p.Age = time.Since(p.Taken).Milliseconds()
 	}
 	p.Takes = aboutRehearsal.Milliseconds() + p.Bytes>>20*100 // 100 s for each GiB
-	return errors.Join(a.planned(o.json, p, a.style.RehearsalPlan(p)), source.Close())
-}
-
-// planned prints a plan.
-func (a *app) planned(asJSON bool, plan any, text string) error {
-	if asJSON {
-		return reports.NewEncoder(a.out).Encode(plan)
-	}
-	a.write(text, false)
-	return nil
+	return errors.Join(a.console.Result(a.console.Style.RehearsalPlan(p), p), source.Close())
 }
 
 // would returns the runtime that would be used, and why.

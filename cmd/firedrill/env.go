@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
@@ -23,7 +24,7 @@ func (a *app) envCommand() *cobra.Command {
 			"A shell is opened before anything breaks, and keeps the variables of that moment. Afterwards this command shows\n" +
 			"which hosts are up, which are lost, which are spare, and their addresses. PATH is not changed.\n\n" +
 			outside,
-		Args: none,
+		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			socket, err := drillSocket()
 			if err != nil {
@@ -32,7 +33,7 @@ func (a *app) envCommand() *cobra.Command {
 			defaultSignals()
 			var printed bytes.Buffer
 			call := bastion.Call{By: os.Getenv(bastion.ByVariable), Verb: bastion.Env}
-			code, err := bastion.Do(c.Context(), socket, call, harness.Streams{Out: &printed, Err: a.err})
+			code, err := bastion.Do(c.Context(), socket, call, harness.Streams{Out: &printed, Err: a.console.Err})
 			if err != nil || code != 0 {
 				return a.answered(code, err)
 			}
@@ -40,7 +41,7 @@ func (a *app) envCommand() *cobra.Command {
 			if err := json.Unmarshal(printed.Bytes(), &kit); err != nil {
 				return fmt.Errorf("read the environment from the drill: %w", err)
 			}
-			_, err = io.WriteString(a.out, kit.Exports())
+			_, err = io.WriteString(a.console.Out, kit.Exports())
 			return err
 		},
 	}

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // checkEtcdArgs returns an error for an --etcd-arg with which the etcd in firedrill would not start. Which flags another
@@ -25,10 +27,10 @@ func (p place) checkEtcdArgs() error {
 		if known.Lookup(name[2:]) == nil {
 			var names []string
 			known.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
-			return unknown("flag of etcd "+embedded.Version, name, names, "--image and --etcd-bin run another etcd")
+			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "--image and --etcd-bin run another etcd")
 		}
 		if err := known.Parse([]string{arg}); err != nil {
-			return hint(fmt.Errorf("--etcd-arg: %w", err), "give it as --name=value")
+			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "give it as --name=value")
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 
@@ -91,9 +92,9 @@ func (b etcdBin) fits(sc harness.Scenario, upgrade bool) error {
 	case !sc.TwoVersions && o.UpgradeTo == "":
 		return nil
 	case !sc.TwoVersions:
-		return hint(fmt.Errorf("%s does not upgrade etcd, but --etcd-bin names two directories for all hosts", sc.Name), "run the upgrades by a command of their own")
+		return hint.Add(fmt.Errorf("%s does not upgrade etcd, but --etcd-bin names two directories for all hosts", sc.Name), "run the upgrades by a command of their own")
 	case o.UpgradeTo == "":
-		return hint(fmt.Errorf("%s needs two versions of etcd, the old one first", sc.Name),
+		return hint.Add(fmt.Errorf("%s needs two versions of etcd, the old one first", sc.Name),
 			"`make etcd VERSION=3.5.36` and `make etcd VERSION=3.6.17` build them; then: firedrill run %s --etcd-bin bin/etcd-3.5.36 --etcd-bin bin/etcd-3.6.17", sc.Name)
 	}
 	from, err := minorIn(o.EtcdBin)
@@ -102,7 +103,7 @@ func (b etcdBin) fits(sc harness.Scenario, upgrade bool) error {
 	}
 	to, err := minorIn(o.UpgradeTo)
 	if err == nil && to != from+1 {
-		err = hint(fmt.Errorf("%s cannot go from etcd 3.%d to 3.%d", sc.Name, from, to), "etcd is upgraded by one minor version at a time: --etcd-bin OLD --etcd-bin NEW")
+		err = hint.Add(fmt.Errorf("%s cannot go from etcd 3.%d to 3.%d", sc.Name, from, to), "etcd is upgraded by one minor version at a time: --etcd-bin OLD --etcd-bin NEW")
 	}
 	return err
 }
@@ -117,7 +118,7 @@ func minorIn(dir string) (int, error) {
 	}
 	out, err := exec.CommandContext(context.Background(), path, "--version").Output()
 	if err != nil {
-		return 0, hint(fmt.Errorf("ask %s for its version: %w", path, err), "`make etcd VERSION=3.6.17` builds bin/etcd-3.6.17")
+		return 0, hint.Add(fmt.Errorf("ask %s for its version: %w", path, err), "`make etcd VERSION=3.6.17` builds bin/etcd-3.6.17")
 	}
 	m := minorVersion.FindSubmatch(out)
 	if m == nil {

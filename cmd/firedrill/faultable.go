@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 
@@ -31,7 +32,7 @@ func (p place) supports(ctx context.Context, parts harness.Faultable) error {
 	case "container":
 		return container.Supports(parts)
 	case "kubernetes":
-		return hint(errors.New("hosts that are pods have no network and no disk that can fail"), "use --runtime process or --runtime container")
+		return hint.Add(errors.New("hosts that are pods have no network and no disk that can fail"), "use --runtime process or --runtime container")
 	}
 	return process.Supports(parts)
 }
@@ -46,7 +47,7 @@ func (a *app) ableToRun(ctx context.Context, chosen []harness.Scenario, o order)
 			why, _, _ = strings.Cut(err.Error(), "\n")
 		}
 		if why != "" {
-			a.say("%s is left out: %s", sc.Name, why)
+			a.console.Say("%s is left out: %s", sc.Name, why)
 		}
 		return why != ""
 	})

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -88,7 +89,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the pages at this `address` (:8080 means loopback); elsewhere than on loopback the wall asks for a token too")
 	f.StringVar(&o.options.Out, "out", "firedrill-runs", "write run directories into `dir`")
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure afterwards")
-	a.outputFlags(c, &o.json, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
 	o.papers.flags(f)
 	o.own.expectations(f, "")
@@ -117,7 +118,7 @@ func isVerbatim(sc harness.Scenario) bool { return strings.HasSuffix(sc.Name, "-
 // holdGameDay holds a game day, or refuses before anything is started.
 func (a *app) holdGameDay(ctx context.Context, o gameDayOrder, args []string) (err error) {
 	if least, most := o.game.QuietLeast, o.game.QuietMost; least < 0 || most < least {
-		return hint(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", most, least), "the strike comes between the two")
+		return hint.Add(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", most, least), "the strike comes between the two")
 	}
 	o.options.Faultable.Network = o.options.Faultable.Network && o.place.supports(ctx, harness.Faultable{Network: true}) == nil
 	sc, err := a.ofGameDay(o, args)
@@ -138,7 +139,7 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOrder, args []string) (e
 	if err := gameday.CanListen(ctx, o.listen); err != nil {
 		return fmt.Errorf("--listen %s: %w", o.listen, err)
 	}
-	live := &liveGameDay{parallelRunner: &parallelRunner{app: a, runtime: rt, parallel: 1, json: o.json}, ctx: ctx, listen: o.listen}
+	live := &liveGameDay{parallelRunner: &parallelRunner{app: a, runtime: rt, parallel: 1}, ctx: ctx, listen: o.listen}
 	attach := live.detach()
 	defer func() { err = errors.Join(err, live.close(), attach()) }()
 	return live.conduct(team, own, o.noComparison, o.papers)
@@ -162,8 +163,8 @@ func (l *liveGameDay) compare(outcomes []render.Outcome) error {
 	if err := kept.replace(c.Encode); err != nil {
 		return err
 	}
-	if !l.json {
-		l.write("\n"+l.style.Comparison(c), false)
+	if !l.console.JSON() {
+		l.console.Print("\n" + l.console.Style.Comparison(c))
 	}
 	return nil
 }
@@ -172,7 +173,7 @@ func (l *liveGameDay) compare(outcomes []render.Outcome) error {
 func (a *app) ofGameDay(o gameDayOrder, args []string) (harness.Scenario, error) {
 	switch {
 	case o.surprise == (len(args) > 0) || len(args) > 1:
-		return harness.Scenario{}, hint(errors.New("gameday takes either the name of one scenario, or --surprise"), "firedrill list shows the scenarios")
+		return harness.Scenario{}, hint.Add(errors.New("gameday takes either the name of one scenario, or --surprise"), "firedrill list shows the scenarios")
 	case !o.surprise:
 		return a.named(args[0])
 	}
@@ -185,7 +186,7 @@ func (a *app) ofGameDay(o gameDayOrder, args []string) (harness.Scenario, error)
 		return err != nil || unsuited(team) || unsuited(own)
 	})
 	if len(fit) == 0 {
-		return harness.Scenario{}, hint(errors.New("no scenario fits these flags"), "firedrill gameday --help lists them")
+		return harness.Scenario{}, hint.Add(errors.New("no scenario fits these flags"), "firedrill gameday --help lists them")
 	}
 	return fit[rand.New(rand.NewPCG(uint64(o.options.Seed), 0x73757270)).IntN(len(fit))], nil
 }

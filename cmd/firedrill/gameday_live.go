@@ -47,14 +47,14 @@ const lastWords = 2 * time.Second
 // detach makes the game day independent of its terminal, and lets it take signals: see hears.
 // The returned function ends that.
 func (l *liveGameDay) detach() func() error {
-	out, beside := l.out, l.err
+	out, beside := l.console.Out, l.console.Err
 	screen, notes := terminal.NewNonBlockingWriter(out), terminal.NewNonBlockingWriter(beside)
-	l.out, l.err = screen, notes
+	l.console.Out, l.console.Err = screen, notes
 	back := l.signals.takenBy(l.hears, notes)
 	return func() error {
 		back()
 		err := errors.Join(screen.End(lastWords), notes.End(lastWords))
-		l.out, l.err = out, beside
+		l.console.Out, l.console.Err = out, beside
 		if err == nil || l.closed.Load() {
 			return nil
 		}
@@ -78,7 +78,7 @@ func (l *liveGameDay) hears(s os.Signal) bool {
 	if (*e).Stop(errInterrupted.Error()) != nil { // it is over already
 		text = "the checks are completed, without a comparison"
 	}
-	l.write("firedrill: interrupted: "+text+"\nhint: a second interrupt tears the cluster down at once, without a report\n", true)
+	l.console.Say("firedrill: interrupted: %s\nhint: a second interrupt tears the cluster down at once, without a report", text)
 	return true
 }
 
@@ -93,7 +93,7 @@ func (l *liveGameDay) conduct(team, own job, alone bool, papers reportPapers[[]r
 	err := l.compare(outcomes)
 	path, aerr := afterAction(outcomes[0])
 	if aerr == nil {
-		l.write("\nafter-action report: "+path+"\n", l.json)
+		l.console.Progress("\nafter-action report: " + path + "\n")
 	}
 	return errors.Join(err, aerr, papers.write(outcomes))
 }
@@ -109,21 +109,21 @@ func (l *liveGameDay) run(team job, alone bool, own job) []render.Outcome {
 		return path
 	}
 	team.shows = l.shows
-	l.write("preparing a cluster; what breaks, and when, is not shown here\n\n", l.json)
+	l.console.Progress("preparing a cluster; what breaks, and when, is not shown here\n\n")
 	outcomes := l.parallelRunner.run(l.ctx, []job{team})
 	l.judged.Store(true)
 	if alone || len(outcomes) == 0 || outcomes[0].Err != nil || l.ctx.Err() != nil {
 		return outcomes
 	}
 	if l.interrupted.Load() {
-		l.write("\nno comparison, because the game day was interrupted\n", l.json)
+		l.console.Progress("\nno comparison, because the game day was interrupted\n")
 		return outcomes
 	}
 	if len(outcomes[0].Report.Strikes) == 0 {
-		l.write("\nno comparison, because nothing was broken\n", l.json)
+		l.console.Progress("\nno comparison, because nothing was broken\n")
 		return outcomes
 	}
-	l.write(fmt.Sprintf("\nfor comparison: %s, seed %d, by its documented procedure\n\n", own.scenario.Name, own.options.Seed), l.json)
+	l.console.Progress(fmt.Sprintf("\nfor comparison: %s, seed %d, by its documented procedure\n\n", own.scenario.Name, own.options.Seed))
 	return append(outcomes, l.parallelRunner.run(l.ctx, []job{own})...)
 }
 
@@ -141,7 +141,7 @@ func (l *liveGameDay) open(_ context.Context, e gameday.Exercise, socket string)
 	}
 	text += fmt.Sprintf("\n  the wall, for all               %s\n  the facilitator's page          %s\n\n", l.pages.WallURL(), l.pages.FacilitatorURL())
 	l.exercise.Store(&e) // from now on an interrupt ends it with a report
-	l.write(text, l.json)
+	l.console.Progress(text)
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
@@ -46,7 +47,7 @@ func (a *app) tell(c *cobra.Command, s teamMessage, args []string) error {
 		}
 	}
 	if len(verbs) != 1 || len(args) > 0 {
-		return hint(errors.New("--notice, --done, --leave-it, --resume and --stop are for a running game day"), "give one of them, and no scenario")
+		return hint.Add(errors.New("--notice, --done, --leave-it, --resume and --stop are for a running game day"), "give one of them, and no scenario")
 	}
 	call := bastion.Call{By: cmp.Or(s.by, os.Getenv(bastion.ByVariable), userName()), Verb: verbs[0]}
 	if s.stop != "" {
@@ -60,7 +61,7 @@ func (a *app) tell(c *cobra.Command, s teamMessage, args []string) error {
 		return err
 	}
 	defaultSignals()
-	return a.answered(bastion.Do(c.Context(), socket, call, harness.Streams{Out: a.out, Err: a.err}))
+	return a.answered(bastion.Do(c.Context(), socket, call, harness.Streams{Out: a.console.Out, Err: a.console.Err}))
 }
 
 // userName returns the name of the current user.
@@ -84,9 +85,9 @@ func runningGameDay(socket string) (string, error) {
 	}
 	switch len(found) {
 	case 0:
-		return "", hint(errors.New("no game day is running"), "firedrill gameday --surprise starts one; if it runs with another TMPDIR, give the --socket that it printed")
+		return "", hint.Add(errors.New("no game day is running"), "firedrill gameday --surprise starts one; if it runs with another TMPDIR, give the --socket that it printed")
 	case 1:
 		return found[0], nil
 	}
-	return "", hint(errors.New("several game days are running"), "choose one by --socket: %s", strings.Join(found, ", "))
+	return "", hint.Add(errors.New("several game days are running"), "choose one by --socket: %s", strings.Join(found, ", "))
 }

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -59,7 +60,7 @@ func (s *signalTest) hold(out, errs io.Writer) int {
 	defer stop()
 	s.signals, s.exercise, s.kept = signals, &fakeExercise{phase: gameday.Waiting}, s.t.TempDir()
 	a := &app{
-		out: out, err: errs, scenarios: scenarios.All, validate: drill.Validate, run: s.run, signals: signals,
+		console: console.Console{Out: out, Err: errs}, scenarios: scenarios.All, validate: drill.Validate, run: s.run, signals: signals,
 		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -155,7 +156,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 			exercise, site := &fakeExercise{phase: gameday.Waiting}, &fakePages{}
 			runs, kept := 0, t.TempDir()
 			a := &app{
-				out: &out, err: &errs, scenarios: scenarios.All, validate: drill.Validate,
+				console: console.Console{Out: &out, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,
 				runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 				pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return site, nil },
 			}
@@ -235,7 +236,7 @@ func fileText(t *testing.T, path string) string {
 func TestNoPlaceForThePages(t *testing.T) {
 	var errs strings.Builder
 	a := &app{
-		out: io.Discard, err: &errs, scenarios: scenarios.All, validate: drill.Validate,
+		console: console.Console{Out: io.Discard, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,
 		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
 	}
@@ -249,7 +250,7 @@ func TestNoPlaceForThePages(t *testing.T) {
 func TestAGameDayInJSON(t *testing.T) {
 	var out strings.Builder
 	a := &app{
-		out: &out, err: io.Discard, scenarios: scenarios.All, validate: drill.Validate,
+		console: console.Console{Out: &out, Err: io.Discard}, scenarios: scenarios.All, validate: drill.Validate,
 		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
 	}

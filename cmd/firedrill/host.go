@@ -13,8 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // outside says where the commands that reach a drill's hosts work.
@@ -29,7 +31,7 @@ func (a *app) hostCommand() *cobra.Command {
 			"and order new machines.\n\n" +
 			outside,
 	}
-	return group(host,
+	return usage.Group(host,
 		a.verbCommand(bastion.List, "list the hosts: name, power, etcd",
 			"List the hosts, one per line: name, power (on, off or gone), and the state of etcd."),
 		a.execCommand(), a.copyCommand(),
@@ -54,7 +56,7 @@ func (a *app) hostCommand() *cobra.Command {
 // verbCommand returns the command for one verb of the bastion.
 func (a *app) verbCommand(verb, short, long string) *cobra.Command {
 	signature, _ := bastion.SignatureOf(verb)
-	var option bool
+	var follow bool
 	c := &cobra.Command{
 		Use:                   signature.String(),
 		Short:                 short,
@@ -65,7 +67,7 @@ func (a *app) verbCommand(verb, short, long string) *cobra.Command {
 		},
 		ValidArgsFunction: a.completeHosts(signature.Hosts),
 		RunE: func(c *cobra.Command, args []string) error {
-			if option {
+			if follow || signature.Option == bastion.OptionJSON && a.console.JSON() {
 				args = append(args, signature.Option)
 			}
 			return a.ask(c.Context(), nil, verb, args...)
@@ -73,9 +75,9 @@ func (a *app) verbCommand(verb, short, long string) *cobra.Command {
 	}
 	switch signature.Option {
 	case bastion.OptionJSON:
-		a.outputFlags(c, &option, formatJSON, formatYAML)
+		a.console.AddFormatFlags(c)
 	case bastion.OptionFollow:
-		c.Flags().BoolVarP(&option, "follow", "f", false, "keep printing new lines, until Ctrl-C")
+		c.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines, until Ctrl-C")
 	}
 	return c
 }
@@ -151,7 +153,7 @@ func withoutDashes(args []string) []string {
 // meant for firedrill, would be run as the command.
 func afterName(c *cobra.Command, args []string) ([]string, error) {
 	if len(args) > 1 && args[1] != "--" && strings.HasPrefix(args[1], "-") {
-		return nil, hint(fmt.Errorf("%s: %q stands where the command is expected", c.CommandPath(), args[1]), "flags come before the host's name: %s", c.UseLine())
+		return nil, hint.Add(fmt.Errorf("%s: %q stands where the command is expected", c.CommandPath(), args[1]), "flags come before the host's name: %s", c.UseLine())
 	}
 	return withoutDashes(args), nil
 }
@@ -164,7 +166,7 @@ func (a *app) ask(ctx context.Context, in io.Reader, verb string, args ...string
 	}
 	defaultSignals()
 	call := bastion.Call{By: os.Getenv(bastion.ByVariable), Verb: verb, Args: args}
-	return a.answered(bastion.Do(ctx, socket, call, harness.Streams{In: in, Out: a.out, Err: a.err}))
+	return a.answered(bastion.Do(ctx, socket, call, harness.Streams{In: in, Out: a.console.Out, Err: a.console.Err}))
 }
 
 // answered sets the exit code of a call to the drill.
@@ -174,10 +176,10 @@ func (a *app) answered(code int, err error) error {
 	case err == nil:
 		a.code = code
 	case errors.As(err, &refused):
-		a.complain(err)
+		a.console.Complain(err)
 		a.code = code
 	case errors.Is(err, bastion.ErrGone):
-		return hint(err, "its result is in the terminal that started it, and in its run directory")
+		return hint.Add(err, "its result is in the terminal that started it, and in its run directory")
 	default:
 		return err
 	}
@@ -189,7 +191,7 @@ func drillSocket() (string, error) {
 	if socket := os.Getenv(bastion.SocketVariable); socket != "" {
 		return socket, nil
 	}
-	return "", hint(errors.New("there is no drill here: these commands work inside a runbook or a shell of a game day"),
+	return "", hint.Add(errors.New("there is no drill here: these commands work inside a runbook or a shell of a game day"),
 		"use `firedrill run SCENARIO --runbook FILE` or, on a game day, `firedrill shell`; programs that they start find the drill by %s", bastion.SocketVariable)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 func (a *app) copyCommand() *cobra.Command {
@@ -36,7 +37,7 @@ func (a *app) copyCommand() *cobra.Command {
 		DisableFlagsInUseLine: true,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) != 2 {
-				return hint(fmt.Errorf("%s takes two arguments, but got %d", c.CommandPath(), len(args)), "usage: %s", c.UseLine())
+				return hint.Add(fmt.Errorf("%s takes two arguments, but got %d", c.CommandPath(), len(args)), "usage: %s", c.UseLine())
 			}
 			return nil
 		},
@@ -72,7 +73,7 @@ func (a *app) copy(ctx context.Context, from, to string, tree bool) error {
 	})
 	code, err := bastion.Copy{
 		Socket: socket, By: os.Getenv(bastion.ByVariable), Backups: os.Getenv(bastion.BackupsVariable),
-		From: from, To: to, Tree: tree, Streams: harness.Streams{In: a.in, Out: a.out, Err: a.err},
+		From: from, To: to, Tree: tree, Streams: harness.Streams{In: a.in, Out: a.console.Out, Err: a.console.Err},
 	}.Run(ctx)
 	cancel()
 	watching.Wait()

@@ -9,7 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -22,7 +24,7 @@ const longStep = 100 * time.Millisecond
 
 func interruptFlag(c *cobra.Command, at *string) {
 	c.Flags().StringVar(at, "interrupt", "", "stop the recovery once after a `step`, as 7, in the middle of it, as 7:600ms, or with a power failure, as 7:power, and start it again; "+everyStep+" tries all")
-	completes(c, "interrupt", cobra.FixedCompletions([]string{everyStep}, cobra.ShellCompDirectiveNoFileComp))
+	usage.Complete(c, "interrupt", everyStep)
 }
 
 // interrupted works --interrupt into the jobs, unless it is for every step.
@@ -31,13 +33,13 @@ func (o order) interrupted(jobs []job) error {
 	case o.interrupt == "":
 		return nil
 	case o.interrupt == everyStep && (o.repeat > 1 || o.shard.of > 0 || o.options.Keep):
-		return hint(errors.New("--interrupt every-step does not go with --repeat, --shard or --keep"), "--interrupt STEP does")
+		return hint.Add(errors.New("--interrupt every-step does not go with --repeat, --shard or --keep"), "--interrupt STEP does")
 	case o.interrupt == everyStep:
 		return nil
 	}
 	at, err := harness.ParseInterruption(o.interrupt)
 	if err != nil {
-		return hint(fmt.Errorf("--interrupt: %w", err), "give the number of a step, as in 7, 7:power, 7:600ms or 7:600ms:power, or every-step")
+		return hint.Add(fmt.Errorf("--interrupt: %w", err), "give the number of a step, as in 7, 7:power, 7:600ms or 7:600ms:power, or every-step")
 	}
 	for i := range jobs {
 		jobs[i] = jobs[i].interrupted(at)
@@ -54,11 +56,11 @@ func (j job) interrupted(at harness.Interruption) job {
 func (a *app) interruptEach(jobs []job, outcomes []render.Outcome) (each []job) {
 	for i, o := range outcomes {
 		if o.Err != nil || o.Report.Verdict != harness.Held {
-			a.say("%s is not interrupted, because it does not hold without that", o.Scenario)
+			a.console.Say("%s is not interrupted, because it does not hold without that", o.Scenario)
 			continue
 		}
 		if o.Report.Procedure.Outcome == "refused" {
-			a.say("%s is not interrupted, because its procedure refuses before it changes anything", o.Scenario)
+			a.console.Say("%s is not interrupted, because its procedure refuses before it changes anything", o.Scenario)
 			continue
 		}
 		for _, at := range interruptions(o.Report) {

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 )
 
@@ -27,7 +28,7 @@ func (a *app) findKubernetes(ctx context.Context, jobs []job) error {
 		if !o.Kubernetes {
 			return a.withoutKubernetes(*o)
 		}
-		dir, err := programs.Find(ctx, o.KubernetesBin, a.say)
+		dir, err := programs.Find(ctx, o.KubernetesBin, a.console.Say)
 		if err != nil {
 			return err
 		}
@@ -41,7 +42,7 @@ func (a *app) findKubernetes(ctx context.Context, jobs []job) error {
 func (a *app) withoutKubernetes(o drill.Options) error {
 	for name, given := range map[string]bool{"--kubernetes-bin": o.KubernetesBin != "", "--kube-controller-manager-arg": len(o.ControllerManagerArgs) > 0} {
 		if given && !slices.ContainsFunc(a.settings, func(s string) bool { return strings.HasPrefix(s, name+" ") }) {
-			return hint(errors.New(name+" is given without --kubernetes"), "add --kubernetes to run a control plane on the cluster")
+			return hint.Add(errors.New(name+" is given without --kubernetes"), "add --kubernetes to run a control plane on the cluster")
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	_ "golang.org/x/crypto/x509roots/fallback" // for S3 where there are no certificates, as in our image
 	"k8s.io/klog/v2"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
@@ -40,7 +41,7 @@ func firedrill(args []string) int {
 	signals, stop := interruptible(context.Background(), os.Stderr)
 	defer stop()
 	a := &app{
-		in: os.Stdin, out: os.Stdout, err: os.Stderr, style: terminal.Style(os.Stdout),
+		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)},
 		scenarios: scenarios.All, upgrades: scenarios.Upgrades(), validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
 		runtime: newRuntime, sweep: sweep, pages: servePages, signals: signals,
 	}

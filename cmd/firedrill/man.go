@@ -9,6 +9,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
 	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 )
 
 func (a *app) manCommand() *cobra.Command {
@@ -17,7 +19,7 @@ func (a *app) manCommand() *cobra.Command {
 		Short: "write the manual pages into a directory",
 		Long: "Write a manual page for each command into DIR, which is created if it is missing. `man -l DIR/firedrill.1` shows\n" +
 			"the first. Packages set SOURCE_DATE_EPOCH, which is the date of the pages.",
-		Args: one,
+		Args: usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
 			root := c.Root()
 			root.DisableAutoGenTag = true

@@ -10,6 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Manifests of Kubernetes objects that run firedrill.
@@ -31,7 +34,7 @@ type cronJob struct {
 }
 
 func (a *app) manifestCommand() *cobra.Command {
-	return group(&cobra.Command{
+	return usage.Group(&cobra.Command{
 		Use:   "manifest",
 		Short: "print Kubernetes manifests that run drills and rehearsals in your cluster",
 		Long: "Print Kubernetes manifests that run drills and rehearsals in your cluster. Set the values of the Secret at the\n" +
@@ -43,7 +46,7 @@ func (a *app) manifestAccountCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "service-account",
 		Short: "the service account for --runtime kubernetes, with the fewest rights",
-		Args:  none,
+		Args:  usage.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return a.printManifest("serviceaccount.yaml", nil) },
 	}
 }
@@ -57,13 +60,13 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 			"After -- come flags of `firedrill rehearse`:\n\n" +
 			"  firedrill manifest rehearse -- --max-age 26h --rto 15m >rehearse.yaml",
 		RunE: func(_ *cobra.Command, args []string) error {
-			rehearse := a.rehearseCommand()
+			rehearse := a.forParsing().rehearseCommand()
 			names, err := parsed(rehearse, args)
 			if err != nil {
 				return err
 			}
 			if len(names) > 0 {
-				return hint(fmt.Errorf("%s is not a flag", names[0]), "the location of the backups is a value in the manifest")
+				return hint.Add(fmt.Errorf("%s is not a flag", names[0]), "the location of the backups is a value in the manifest")
 			}
 			job.Args = []string{"rehearse", "$(BACKUPS)", "--report=$(RESULTS)/$(JOB)/report.json", "--prometheus=$(RESULTS)/firedrill.prom"}
 			if err := job.add(rehearse, args); err != nil {
@@ -93,9 +96,9 @@ func (a *app) manifestRunCommand() *cobra.Command {
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
 			if job.Pods < 1 {
-				return hint(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
+				return hint.Add(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
 			}
-			run := a.runCommand()
+			run := a.forParsing().runCommand()
 			names, err := parsed(run, args)
 			if err != nil {
 				return err
@@ -106,7 +109,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 				}
 			}
 			if len(names) == 0 && !run.Flags().Changed("all") && !run.Flags().Changed("label") {
-				return hint(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")
+				return hint.Add(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")
 			}
 			const result = "$(RESULTS)/$(JOB)/$(JOB_UID)/$(JOB_COMPLETION_INDEX)"
 			job.Args = []string{"run", "--out=/tmp/firedrill-runs", "--report=" + result + ".json", "--html=" + result + ".html"}
@@ -146,7 +149,7 @@ func (j *cronJob) flags(c *cobra.Command) {
 func (j *cronJob) add(c *cobra.Command, args []string) error {
 	// Kubernetes adds 11 characters to the name of a CronJob for each Job.
 	if wrong := validation.IsDNS1123Label(j.Name); len(wrong) > 0 || len(j.Name) > validation.DNS1123LabelMaxLength-11 {
-		return hint(fmt.Errorf("--name must be a name of Kubernetes with at most 52 characters, got %q", j.Name), "nightly-west is one")
+		return hint.Add(fmt.Errorf("--name must be a name of Kubernetes with at most 52 characters, got %q", j.Name), "nightly-west is one")
 	}
 	f := c.Flags()
 	value := func(name string) string { return f.Lookup(name).Value.String() }
@@ -160,7 +163,7 @@ func (j *cronJob) add(c *cobra.Command, args []string) error {
 	}
 	switch at.runtime {
 	case "container":
-		return hint(errors.New("--runtime container needs a Docker engine, which a pod does not have"), "without --runtime hosts are processes in the pod")
+		return hint.Add(errors.New("--runtime container needs a Docker engine, which a pod does not have"), "without --runtime hosts are processes in the pod")
 	case "kubernetes":
 		j.Account = true
 		if j.Image != latestImage && at.image == "" {
@@ -171,10 +174,13 @@ func (j *cronJob) add(c *cobra.Command, args []string) error {
 	return nil
 }
 
+// forParsing returns an app for commands whose flags are only checked, so that their -o does not change our output.
+func (a *app) forParsing() *app { return &app{scenarios: a.scenarios} }
+
 // parsed returns the arguments that are not flags, or what is wrong with a flag. It does not run the command.
 func parsed(c *cobra.Command, args []string) ([]string, error) {
 	if err := c.ParseFlags(args); err != nil {
-		return nil, flagError(c, err)
+		return nil, usage.FlagError(c, err)
 	}
 	return c.Flags().Args(), nil
 }
@@ -184,7 +190,7 @@ func (a *app) printManifest(name string, values any) error {
 	if err != nil {
 		return err
 	}
-	return t.Execute(a.out, values)
+	return t.Execute(a.console.Out, values)
 }
 
 // inYAML returns a text as YAML reads it back, in one line.

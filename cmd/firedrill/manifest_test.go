@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
@@ -71,7 +72,7 @@ func TestManifestsOnKubernetes(t *testing.T) {
 // command runs the command line in this process.
 func command(ctx context.Context, args ...string) (stdout, stderr string, code int) {
 	var out, said bytes.Buffer
-	a := app{out: &out, err: &said, scenarios: scenarios.All}
+	a := app{console: console.Console{Out: &out, Err: &said}, scenarios: scenarios.All}
 	code = a.execute(ctx, args)
 	return out.String(), said.String(), code
 }

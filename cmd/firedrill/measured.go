@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -31,7 +33,7 @@ func (a *app) catalogueCommand() *cobra.Command {
 			" of a file.",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return hint(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "firedrill run --all --json >FILE makes one; - is standard input")
+				return hint.Add(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "firedrill run --all --json >FILE makes one; - is standard input")
 			}
 			return nil
 		},
@@ -42,7 +44,7 @@ func (a *app) catalogueCommand() *cobra.Command {
 			}
 			section := render.Catalogue(a.scenarios(), measuredOn, drills)
 			if into == "" {
-				_, err = io.WriteString(a.out, section)
+				_, err = io.WriteString(a.console.Out, section)
 				return err
 			}
 			return rewrite(into, section)
@@ -92,7 +94,7 @@ func (r *reading) file(stdin io.Reader, name string) error {
 		err = errors.New("it has no reports")
 	}
 	if err != nil && refused == nil {
-		return hint(err, "firedrill run --json prints reports, one a line")
+		return hint.Add(err, "firedrill run --json prints reports, one a line")
 	}
 	return err
 }
@@ -100,7 +102,7 @@ func (r *reading) file(stdin io.Reader, name string) error {
 // twice returns an error if the drill was read before: it must not count twice.
 func (r *reading) twice(report reports.Report) error {
 	if place := r.places[report.Drill]; report.Drill != "" && place != "" {
-		return hint(fmt.Errorf("drill %s was read before, %s", report.Drill, place), "give each report once")
+		return hint.Add(fmt.Errorf("drill %s was read before, %s", report.Drill, place), "give each report once")
 	}
 	return nil
 }
@@ -110,9 +112,9 @@ func (a *app) measured(report reports.Report) error {
 	all := names(a.scenarios())
 	switch {
 	case !slices.Contains(all, report.Scenario):
-		return unknown("scenario", report.Scenario, all, "firedrill list shows them all")
+		return usage.Unknown("scenario", report.Scenario, all, "firedrill list shows them all")
 	case !slices.Contains(measuredOn, report.Runtime):
-		return unknown("runtime", report.Runtime, measuredOn, "a report's runtime is process or container")
+		return usage.Unknown("runtime", report.Runtime, measuredOn, "a report's runtime is process or container")
 	}
 	return wholeProcedure(report)
 }
@@ -121,9 +123,9 @@ func (a *app) measured(report reports.Report) error {
 func wholeProcedure(report reports.Report) error {
 	switch {
 	case len(report.Skipped) > 0:
-		return hint(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]), "the catalogue has figures of whole procedures")
+		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]), "the catalogue has figures of whole procedures")
 	case report.Interruption != nil:
-		return hint(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step), "firedrill report interruptions is for such drills")
+		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step), "firedrill report interruptions is for such drills")
 	}
 	return nil
 }
@@ -137,7 +139,7 @@ func rewrite(path, section string) error {
 	}
 	text, err := render.Splice(string(old), section)
 	if err != nil {
-		return hint(fmt.Errorf("--write: %s: %w", path, err), "the section stands between the lines %s and %s, once", render.CatalogueBegin, render.CatalogueEnd)
+		return hint.Add(fmt.Errorf("--write: %s: %w", path, err), "the section stands between the lines %s and %s, once", render.CatalogueBegin, render.CatalogueEnd)
 	}
 	return file.replace(func(w io.Writer) error {
 		_, err := io.WriteString(w, text)

@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 func (a *app) mergeCommand() *cobra.Command {
-	var asJSON bool
 	papers := drillPapers()
 	c := &cobra.Command{
 		Use:   "merge FILE|DIR…",
@@ -30,7 +30,7 @@ func (a *app) mergeCommand() *cobra.Command {
 			"Exit codes: as of `run`. 3 also if a result is missing.",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return hint(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "firedrill run --all --shard 1/2 --json >FILE makes one")
+				return hint.Add(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "firedrill run --all --shard 1/2 --json >FILE makes one")
 			}
 			return nil
 		},
@@ -51,7 +51,7 @@ func (a *app) mergeCommand() *cobra.Command {
 				}
 			}
 			if len(full) == 0 {
-				return hint(errors.New("there is no report in these files"), "the logs of the runners say why")
+				return hint.Add(errors.New("there is no report in these files"), "the logs of the runners say why")
 			}
 			drills, err := readDrills(c.InOrStdin(), full, func(r reports.Report) error { return placeable(r.Batch) })
 			if err != nil {
@@ -67,10 +67,10 @@ func (a *app) mergeCommand() *cobra.Command {
 					outcomes = append(outcomes, render.Outcome{Scenario: name, Err: errNoReport})
 				}
 			}
-			return errors.Join(a.showMerged(outcomes, asJSON), papers.write(outcomes))
+			return errors.Join(a.showMerged(outcomes), papers.write(outcomes))
 		}),
 	}
-	a.outputFlags(c, &asJSON, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	papers.flags(c.Flags())
 	return c
 }
@@ -87,7 +87,7 @@ func hasNoReport(name string) bool {
 }
 
 // showMerged prints what run prints at its end, and then what is missing.
-func (a *app) showMerged(outcomes []render.Outcome, asJSON bool) error {
+func (a *app) showMerged(outcomes []render.Outcome) error {
 	missing := map[string][]string{} // scenarios, by what the error says
 	for _, o := range outcomes {
 		if o.Err != nil {
@@ -96,21 +96,21 @@ func (a *app) showMerged(outcomes []render.Outcome, asJSON bool) error {
 			continue
 		}
 		a.code = worse(a.code, codeOf(o.Report.Verdict))
-		if asJSON {
-			if err := render.JSON(a.out, o.Report); err != nil {
+		if a.console.JSON() {
+			if err := render.JSON(a.console.Out, o.Report); err != nil {
 				return err
 			}
 		}
 	}
 	switch {
-	case asJSON:
+	case a.console.JSON():
 	case len(outcomes) == 1:
-		a.write(a.style.Summary(outcomes[0].Report), false)
+		a.console.Print(a.console.Style.Summary(outcomes[0].Report))
 	default:
-		a.write(a.style.Table(outcomes), false)
+		a.console.Print(a.console.Style.Table(outcomes))
 	}
 	for _, why := range slices.Sorted(maps.Keys(missing)) {
-		a.complain(hint(fmt.Errorf("%s: %s", why, strings.Join(missing[why], ", ")), "the log of that job says more"))
+		a.console.Complain(hint.Add(fmt.Errorf("%s: %s", why, strings.Join(missing[why], ", ")), "the log of that job says more"))
 	}
 	return nil
 }
@@ -141,7 +141,7 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 			commands[command] = map[int]reports.Report{}
 		}
 		if other, ok := commands[command][r.Batch.Drill]; ok {
-			return nil, hint(fmt.Errorf("%s, drill %d of %d, was run twice: as %s and as %s", r.Scenario, r.Batch.Drill, r.Batch.Drills(), other.Drill, r.Drill),
+			return nil, hint.Add(fmt.Errorf("%s, drill %d of %d, was run twice: as %s and as %s", r.Scenario, r.Batch.Drill, r.Batch.Drills(), other.Drill, r.Drill),
 				"give the results of one attempt, and merge the shards of each command separately")
 		}
 		commands[command][r.Batch.Drill] = r
@@ -149,7 +149,7 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 			continue // it never served
 		}
 		if other := versions[command]; other != "" && other != r.EtcdVersion {
-			return nil, hint(fmt.Errorf("%s ran with etcd %s, and others with %s", r.Scenario, r.EtcdVersion, other), "merge the shards of each command separately")
+			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, and others with %s", r.Scenario, r.EtcdVersion, other), "merge the shards of each command separately")
 		}
 		versions[command] = r.EtcdVersion
 	}

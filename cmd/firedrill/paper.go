@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -40,7 +41,7 @@ func (p paper) possible() error {
 		}
 	}
 	if err != nil {
-		return hint(fmt.Errorf("%s: %w", p.flag, err), "the directory must exist and be writable")
+		return hint.Add(fmt.Errorf("%s: %w", p.flag, err), "the directory must exist and be writable")
 	}
 	return nil
 }

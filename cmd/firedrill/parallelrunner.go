@@ -26,7 +26,6 @@ type parallelRunner struct {
 	*app
 	runtime  harness.Runtime
 	parallel int
-	json     bool
 	clean    string // the command that removes a cluster that was kept
 }
 
@@ -45,7 +44,7 @@ func (f *parallelRunner) run(ctx context.Context, jobs []job) []render.Outcome {
 		running.Go(func() {
 			defer func() { <-places }()
 			if crash := crew.Caught(func() { outcomes[i] = f.one(ctx, i, len(jobs), j) }); crash != nil {
-				f.complain(crash)
+				f.console.Complain(crash)
 				outcomes[i] = render.Outcome{Scenario: j.scenario.Name, Runtime: f.runtime.Name(), Seed: j.options.Seed, Err: crash}
 			}
 		})
@@ -59,14 +58,10 @@ func (f *parallelRunner) one(ctx context.Context, number, of int, j job) render.
 	prefix := ""
 	if f.parallel > 1 {
 		prefix = fmt.Sprintf("%s %d | ", j.scenario.Name, j.options.Seed)
-	} else if of > 1 && !f.quiet {
-		f.write(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", number+1, of, j.scenario.Name, j.options.Seed), f.json)
+	} else if of > 1 && !f.console.Quiet {
+		f.console.Progress(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", number+1, of, j.scenario.Name, j.options.Seed))
 	}
-	to := f.out
-	if f.json {
-		to = f.err
-	}
-	progress := terminal.NewDisplay(to, f.verbose).Progress(j.scenario.Name, prefix, func(text string) { f.write(text, f.json) })
+	progress := terminal.NewDisplay(f.console.ProgressOut(), f.console.Verbose).Progress(j.scenario.Name, prefix, f.console.Progress)
 	j.options.Progress = func(e harness.Event) {
 		if j.shows == nil || j.shows(e) {
 			progress(e)
@@ -82,7 +77,7 @@ func (f *parallelRunner) one(ctx context.Context, number, of int, j job) render.
 	begun := time.Now()
 	report, err := f.app.run(ctx, f.runtime, j.scenario, j.options)
 	if err != nil {
-		f.complain(err)
+		f.console.Complain(err)
 		report.Batch = j.options.Batch
 	} else if !shown {
 		f.show(report)
@@ -91,15 +86,15 @@ func (f *parallelRunner) one(ctx context.Context, number, of int, j job) render.
 }
 
 func (f *parallelRunner) show(r reports.Report) {
-	if !f.json {
-		f.write("\n"+terminal.NewDisplay(f.out, f.verbose).Result(r), false)
+	if !f.console.JSON() {
+		f.console.Print("\n" + f.console.Summary(r))
 		return
 	}
 	var line strings.Builder
 	if err := render.JSON(&line, r); err != nil {
-		f.complain(err)
+		f.console.Complain(err)
 	}
-	f.write(line.String(), false)
+	f.console.Print(line.String())
 }
 
 // hold waits until the user has looked around. Hosts that are processes end with this one,
@@ -110,9 +105,9 @@ func (f *parallelRunner) hold(ctx context.Context, enter []string) {
 		text += "  " + line + "\n"
 	}
 	if f.runtime.Name() != "process" {
-		f.write(text+f.clean+" removes it\n", f.json)
+		f.console.Progress(text + f.clean + " removes it\n")
 		return
 	}
-	f.write(text+"Ctrl-C ends it; firedrill clean then removes the disks\n", f.json)
+	f.console.Progress(text + "Ctrl-C ends it; firedrill clean then removes the disks\n")
 	<-ctx.Done()
 }

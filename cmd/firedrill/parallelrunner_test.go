@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -38,7 +39,7 @@ func newTestApp(t *testing.T) *testApp {
 	t.Cleanup(func() { goleak.VerifyNone(t) })
 	s := &testApp{}
 	s.app = app{
-		out: &s.stdout, err: &s.stderr, validate: drill.Validate, run: s.drill,
+		console: console.Console{Out: &s.stdout, Err: &s.stderr}, validate: drill.Validate, run: s.drill,
 		scenarios: func() []harness.Scenario {
 			var all []harness.Scenario
 			for _, name := range []string{"held", "violated", "inconclusive", "broke", "panicked"} {
@@ -300,7 +301,7 @@ func TestPapersOfSeveral(t *testing.T) {
 // A reader that goes away must not end a drill before it is torn down.
 func TestOutputThatGoesAwayIsToldAtTheEnd(t *testing.T) {
 	s := newTestApp(t)
-	s.out = broken{}
+	s.console.Out = broken{}
 	junit := filepath.Join(t.TempDir(), "junit.xml")
 	if code := s.execute(t.Context(), "run", "held", "violated", "--junit", junit); code != exitBroke {
 		t.Errorf("exit %d", code)
@@ -320,7 +321,7 @@ func (broken) Write([]byte) (int, error) { return 0, errors.New("no reader") }
 func TestKeepWaitsForTheUser(t *testing.T) {
 	s := newTestApp(t)
 	said := make(chan string, 16)
-	s.out = lines(said)
+	s.console.Out = lines(said)
 	ctx, interrupt := context.WithCancelCause(t.Context())
 	ended := make(chan int, 1)
 	go func() { ended <- s.execute(ctx, "run", "held", "--keep") }()

@@ -12,9 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
@@ -37,7 +39,7 @@ func (p *place) flags(c *cobra.Command) {
 	f.StringVar(&p.image, "image", "", "container runtime: take etcd from the image `ref`; kubernetes runtime: firedrill's own image")
 	f.Var((*etcdBin)(&p.etcdBin), "etcd-bin", "process runtime: take etcd, etcdctl and etcdutl from `dir`; m2=dir is for m2 alone. A second dir is the version to upgrade to")
 	podFlags(f, &p.pods)
-	completes(c, "runtime", cobra.FixedCompletions(runtimeNames, cobra.ShellCompDirectiveNoFileComp))
+	usage.Complete(c, "runtime", runtimeNames...)
 }
 
 // runtimeNames are the values of --runtime.
@@ -47,15 +49,15 @@ var runtimeNames = []string{"auto", "process", "container", "kubernetes"}
 func (p place) valid() error {
 	switch {
 	case !slices.Contains(runtimeNames, p.runtime):
-		return unknown("runtime", p.runtime, runtimeNames, "--runtime takes auto, process, container or kubernetes")
+		return usage.Unknown("runtime", p.runtime, runtimeNames, "--runtime takes auto, process, container or kubernetes")
 	case p.image != "" && p.etcdBin != "":
-		return hint(errors.New("--image is for containers and --etcd-bin for processes: both were given"), "give one of them")
+		return hint.Add(errors.New("--image is for containers and --etcd-bin for processes: both were given"), "give one of them")
 	case p.image != "" && p.runtime == "process":
-		return hint(errors.New("--image needs containers, but --runtime process was given"), "--etcd-bin gives the process runtime other binaries")
+		return hint.Add(errors.New("--image needs containers, but --runtime process was given"), "--etcd-bin gives the process runtime other binaries")
 	case p.etcdBin != "" && p.runtime == "kubernetes":
-		return hint(errors.New("--etcd-bin needs processes, but --runtime kubernetes was given"), "hosts that are pods run the etcd in firedrill")
+		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime kubernetes was given"), "hosts that are pods run the etcd in firedrill")
 	case p.etcdBin != "" && p.runtime == "container":
-		return hint(errors.New("--etcd-bin needs processes, but --runtime container was given"), "--image gives the container runtime another etcd")
+		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime container was given"), "--image gives the container runtime another etcd")
 	}
 	return errors.Join(p.onlyForPods(), p.checkEtcdArgs())
 }

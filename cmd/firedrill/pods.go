@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 )
 
@@ -40,7 +41,7 @@ func (p place) onlyForPods() (err error) {
 	podFlags(mine, &pods.Options{})
 	mine.VisitAll(func(f *pflag.Flag) {
 		if err == nil && typedFlag(p.typed, f.Name) {
-			err = hint(errors.New("--"+f.Name+" is for hosts that are pods"), "add --runtime kubernetes")
+			err = hint.Add(errors.New("--"+f.Name+" is for hosts that are pods"), "add --runtime kubernetes")
 		}
 	})
 	return err
@@ -93,9 +94,9 @@ func cleanPods(c *cobra.Command) (sweep func() ([]string, error)) {
 	c.PreRunE = func(*cobra.Command, []string) error {
 		switch {
 		case runtime == "" && c.Flags().NFlag() > 0:
-			return hint(errors.New("--kubeconfig, --context and --namespace are for hosts that are pods"), "add --runtime kubernetes")
+			return hint.Add(errors.New("--kubeconfig, --context and --namespace are for hosts that are pods"), "add --runtime kubernetes")
 		case runtime != "" && runtime != "kubernetes":
-			return hint(fmt.Errorf("--runtime must be kubernetes here, got %q", runtime), "hosts on this machine are always looked for")
+			return hint.Add(fmt.Errorf("--runtime must be kubernetes here, got %q", runtime), "hosts on this machine are always looked for")
 		}
 		return nil
 	}

@@ -16,10 +16,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/nearest"
 	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -35,7 +38,6 @@ type policyRun struct {
 	out      string
 	resume   string
 	keep     bool // backups in the policy's store
-	json     bool
 	dryRun   bool
 	papers   reportPapers[policy.Result]
 }
@@ -52,12 +54,7 @@ func (a *app) policyCommand() *cobra.Command {
 			"how it was read. --resume continues a sweep that was interrupted.\n\n" +
 			"Exit codes: 0 every target held, 1 one was violated, 2 inconclusive, or too few runs, 3 firedrill broke in a run or\n" +
 			"was misused.",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return one(c, args)
-			}
-			return nil
-		},
+		Args: usage.Args(0, 1, "takes one argument at most"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
 				s.file = args[0]
@@ -75,7 +72,7 @@ func (a *app) policyCommand() *cobra.Command {
 	f.StringVar(&s.out, "out", "", "keep the sweep in `dir` (default: firedrill-runs/TIME-policy-NAME)")
 	f.StringVar(&s.resume, "resume", "", "go on with the sweep in `dir`: only what is missing is run")
 	f.BoolVar(&s.keep, "keep-backups", false, "leave the drills' backups in the policy's store; without it each drill removes its own")
-	a.outputFlags(c, &s.json, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	f.BoolVar(&s.dryRun, "dry-run", false, "print every value as it was read, the drills and about how long they take; start and write nothing")
 	s.papers.flags(f)
@@ -85,7 +82,7 @@ func (a *app) policyCommand() *cobra.Command {
 // runPolicy runs or resumes a sweep, and shows its result.
 func (a *app) runPolicy(ctx context.Context, s *policyRun, flags *pflag.FlagSet) (err error) {
 	if s.resume != "" && s.out != "" {
-		return hint(errors.New("--resume and --out name two directories"), "give one of them")
+		return hint.Add(errors.New("--resume and --out name two directories"), "give one of them")
 	}
 	stored, err := s.stored(flags)
 	if err != nil {
@@ -107,7 +104,7 @@ func (a *app) runPolicy(ctx context.Context, s *policyRun, flags *pflag.FlagSet)
 	}
 	if stored != nil && stored.Finished {
 		if lines := plan.Differences(policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}); len(lines) > 0 {
-			return hint(fmt.Errorf("the sweep in %s is finished, with another plan:\n  %s", s.resume, strings.Join(lines, "\n  ")), "start another with --out DIR")
+			return hint.Add(fmt.Errorf("the sweep in %s is finished, with another plan:\n  %s", s.resume, strings.Join(lines, "\n  ")), "start another with --out DIR")
 		}
 		return a.showResult(s, *stored)
 	}
@@ -161,7 +158,7 @@ func (s *policyRun) plan(stored *policy.Result, flags *pflag.FlagSet) (policy.Pl
 		from = s.file
 		text, err := os.ReadFile(s.file)
 		if err != nil {
-			return p, hint(fmt.Errorf("read the policy: %w", err), "name a YAML file with the sections policy and sweep, or give flags alone")
+			return p, hint.Add(fmt.Errorf("read the policy: %w", err), "name a YAML file with the sections policy and sweep, or give flags alone")
 		}
 		if err := p.Read(text); err != nil {
 			return p, s.planError(from, err)
@@ -185,7 +182,7 @@ func (s *policyRun) plan(stored *policy.Result, flags *pflag.FlagSet) (policy.Pl
 func (s *policyRun) planError(from string, err error) error {
 	var problems policy.Problems
 	if !errors.As(err, &problems) {
-		return hint(fmt.Errorf("%s: %w", from, err), "firedrill policy --help lists its keys")
+		return hint.Add(fmt.Errorf("%s: %w", from, err), "firedrill policy --help lists its keys")
 	}
 	text := from + ": the policy has errors:"
 	for _, p := range problems {
@@ -204,7 +201,7 @@ func (s *policyRun) planError(from string, err error) error {
 			text += ": the keys are " + strings.Join(p.Known, ", ")
 		}
 	}
-	return hint(errors.New(text), "firedrill policy --help shows what each of them takes")
+	return hint.Add(errors.New(text), "firedrill policy --help shows what each of them takes")
 }
 
 // procedures returns the scenarios of these names. Each must restore a backup, not only take
@@ -222,9 +219,9 @@ func (a *app) procedures(wanted []string) (map[string]harness.Scenario, error) {
 		i := slices.IndexFunc(restoring, func(sc harness.Scenario) bool { return sc.Name == name })
 		if i < 0 {
 			if slices.Contains(names(all), name) {
-				return nil, hint(fmt.Errorf("scenario %s restores no backup, so it cannot test a policy", name), "these do: %s", strings.Join(names(restoring), ", "))
+				return nil, hint.Add(fmt.Errorf("scenario %s restores no backup, so it cannot test a policy", name), "these do: %s", strings.Join(names(restoring), ", "))
 			}
-			return nil, unknown("procedure", name, names(restoring), "these restore a backup: "+strings.Join(names(restoring), ", "))
+			return nil, usage.Unknown("procedure", name, names(restoring), "these restore a backup: "+strings.Join(names(restoring), ", "))
 		}
 		chosen[name] = restoring[i]
 	}
@@ -238,7 +235,7 @@ func (a *app) sweepThrough(ctx context.Context, s *policyRun, plan policy.Plan, 
 		return err
 	}
 	for _, w := range plan.Warnings() {
-		a.say("warning: %s", w)
+		a.console.Say("warning: %s", w)
 	}
 	rt, err := a.chosen(ctx, s.place)
 	if err != nil {
@@ -249,14 +246,14 @@ func (a *app) sweepThrough(ctx context.Context, s *policyRun, plan policy.Plan, 
 		return err
 	}
 	defer func() { err = errors.Join(err, book.Close()) }()
-	all.runtime, all.dir, all.progress = rt, dir, a.progressOf(s)
-	resume := strings.Join(append([]string{"firedrill policy --resume", quoted(dir)}, s.place.podsTyped(podFlags)...), " ")
+	all.runtime, all.dir, all.progress = rt, dir, a.progressOf()
+	resume := strings.Join(append([]string{"firedrill policy --resume", words.Quote(dir)}, s.place.podsTyped(podFlags)...), " ")
 	defer func() { err = errors.Join(err, all.close()) }()
 	if err := all.hasRoom(os.TempDir()); err != nil {
 		return err
 	}
 	if err := all.prepare(ctx); err != nil {
-		return hint(err, "%s continues it", resume)
+		return hint.Add(err, "%s continues it", resume)
 	}
 	result, broke := book.Run(ctx, all.drill, all.progress.say)
 	all.progress.replace("")
@@ -265,7 +262,7 @@ func (a *app) sweepThrough(ctx context.Context, s *policyRun, plan policy.Plan, 
 	}
 	if broke != nil {
 		a.code = exitBroke
-		return hint(broke, "the results so far are kept: %s continues the sweep", resume)
+		return hint.Add(broke, "the results so far are kept: %s continues the sweep", resume)
 	}
 	return nil
 }
@@ -299,10 +296,10 @@ func (a *app) showResult(s *policyRun, r policy.Result) error {
 		a.code = worse(a.code, exitBroke)
 	}
 	err := s.papers.write(r)
-	if s.json {
-		return errors.Join(err, r.Encode(a.out))
+	if a.console.JSON() {
+		return errors.Join(err, r.Encode(a.console.Out))
 	}
-	a.write("\n"+a.style.Sweep(r), false)
+	a.console.Print("\n" + a.console.Style.Sweep(r))
 	return err
 }
 

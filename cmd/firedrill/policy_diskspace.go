@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -99,5 +100,5 @@ func (all disks) short() error {
 	if len(errs) == 0 {
 		return nil
 	}
-	return hint(errors.Join(errs...), "smaller --sizes, fewer --members or a smaller --retention-count; or other disks, by --out and TMPDIR")
+	return hint.Add(errors.Join(errs...), "smaller --sizes, fewer --members or a smaller --retention-count; or other disks, by --out and TMPDIR")
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/scenarios"
@@ -52,11 +54,11 @@ func (r *sweepDrills) skipUnsuited() error {
 		for i, u := range r.untried {
 			lines[i] = u.String()
 		}
-		return hint(fmt.Errorf("no procedure works with any of the numbers of members:\n  %s", strings.Join(lines, "\n  ")), "firedrill explain %s shows how many it needs", r.plan.Sweep.Procedures[0])
+		return hint.Add(fmt.Errorf("no procedure works with any of the numbers of members:\n  %s", strings.Join(lines, "\n  ")), "firedrill explain %s shows how many it needs", r.plan.Sweep.Procedures[0])
 	}
 	for _, p := range points {
 		if err := r.validate(r.scenarios[p.Procedure], r.options(p, r.plan.Sweep.Seed)); err != nil {
-			return hint(err, "firedrill explain %s shows what it needs", p.Procedure)
+			return hint.Add(err, "firedrill explain %s shows what it needs", p.Procedure)
 		}
 	}
 	return nil
@@ -95,26 +97,26 @@ func (r *sweepDrills) rerun(p policy.Point, seed int64) string {
 	plan := r.plan
 	plan.Sweep.Sizes, plan.Sweep.ValueSizes, plan.Sweep.Members = []policy.Size{p.Size}, []int{p.ValueSize}, []int{p.Members}
 	plan.Sweep.Procedures, plan.Sweep.Runs, plan.Sweep.Seed = []string{p.Procedure}, 1, seed
-	words := []string{"firedrill", "policy"}
+	line := []string{"firedrill", "policy"}
 	for _, f := range planFlags() {
 		if value := plan.Get(f.key); value != policy.Defaults().Get(f.key) {
-			words = append(words, "--"+f.flag, quoted(value))
+			line = append(line, "--"+f.flag, words.Quote(value))
 		}
 	}
-	words = append(words, "--runtime", r.runtime.Name())
+	line = append(line, "--runtime", r.runtime.Name())
 	for flag, value := range map[string]string{"--image": r.place.image, "--etcd-bin": r.place.etcdBin} {
 		if value != "" {
-			words = append(words, flag, quoted(value))
+			line = append(line, flag, words.Quote(value))
 		}
 	}
-	words = append(words, r.place.podsTyped(podFlags)...)
+	line = append(line, r.place.podsTyped(podFlags)...)
 	for _, arg := range r.etcdArgs {
-		words = append(words, "--etcd-arg", quoted(arg))
+		line = append(line, "--etcd-arg", words.Quote(arg))
 	}
 	if r.keep {
-		words = append(words, "--keep-backups")
+		line = append(line, "--keep-backups")
 	}
-	return strings.Join(words, " ")
+	return strings.Join(line, " ")
 }
 
 // drill runs one drill of a point.

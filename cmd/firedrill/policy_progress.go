@@ -12,16 +12,11 @@ import (
 // the current drill is, until the next line replaces it.
 type progress struct {
 	*app
-	beside bool
-	live   bool
+	live bool
 }
 
-func (a *app) progressOf(s *policyRun) *progress {
-	to := a.out
-	if s.json {
-		to = a.err
-	}
-	return &progress{app: a, beside: s.json, live: terminal.Is(to)}
+func (a *app) progressOf() *progress {
+	return &progress{app: a, live: terminal.Is(a.console.ProgressOut())}
 }
 
 // say shows a line that stays.
@@ -29,13 +24,13 @@ func (p *progress) say(line string) { p.replace(harness.Printable(line) + "\n") 
 
 // replace replaces the last line.
 func (p *progress) replace(text string) {
-	if p.quiet {
+	if p.console.Quiet {
 		return
 	}
 	if p.live {
 		text = "\x1b[K" + text
 	}
-	p.write(text, p.beside)
+	p.console.Progress(text)
 }
 
 // stages are the first events of each stage of a drill, in order, and its name.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -23,7 +24,7 @@ func (a *app) recordCommand() *cobra.Command {
 			"holds some. s3://BUCKET/PATH stands for all JSON files there.",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return hint(fmt.Errorf("%s needs a file or a directory of reports", c.CommandPath()), "firedrill report record firedrill-runs >record.html")
+				return hint.Add(fmt.Errorf("%s needs a file or a directory of reports", c.CommandPath()), "firedrill report record firedrill-runs >record.html")
 			}
 			return nil
 		},
@@ -45,7 +46,7 @@ func (a *app) recordCommand() *cobra.Command {
 					})
 				}
 				if err != nil {
-					return hint(fmt.Errorf("%s: %w", name, err), "give sweep.json, report.json, or what run --json or rehearse --json printed")
+					return hint.Add(fmt.Errorf("%s: %w", name, err), "give sweep.json, report.json, or what run --json or rehearse --json printed")
 				}
 			}
 			if len(record.Exercises) == 0 {
@@ -54,7 +55,7 @@ func (a *app) recordCommand() *cobra.Command {
 			for _, sc := range a.everyScenario() {
 				record.Procedures[sc.Name] = sc.Source.String()
 			}
-			return render.RecordHTML(a.out, record)
+			return render.RecordHTML(a.console.Out, record)
 		}),
 	}
 	c.Flags().StringVar(&record.Operator, "operator", "", "`name` of who ran the exercises whose reports do not say it")

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
@@ -26,7 +27,6 @@ type rehearsalOrder struct {
 	options    rehearse.Options
 	user       string
 	pick       string // newest or random
-	json       bool
 	dryRun     bool
 	report     paper
 	junit      paper
@@ -53,7 +53,7 @@ func (a *app) rehearseCommand() *cobra.Command {
 			"Keys and values are never printed. Common key prefixes are, with counts and sizes, unless --no-keys is given.\n\n" +
 			"Exit codes: 0 everything held; 1 the backup is damaged or missing, or does not keep a bound; 2 something could not be\n" +
 			"seen; 3 the backup could not be reached, or firedrill broke or was misused.",
-		Args: one,
+		Args: usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.options.Snapshot = args[0]
 			o.options.Version = version()
@@ -75,7 +75,7 @@ func (a *app) rehearseCommand() *cobra.Command {
 	f.DurationVar(&o.options.RTO, "rto", 0, "fail if it takes longer than this `duration` until every member serves the same data")
 	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if there are fewer than `n` keys")
 	f.Int64Var(&o.options.Revision, "expect-revision-at-least", 0, "fail if the snapshot's revision is lower than this `revision`")
-	a.outputFlags(c, &o.json, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print which snapshot would be taken and about how long it takes; start and write nothing")
 	f.StringVar(&o.report.path, "report", "", "write the report as -o json prints it into a `file`")
@@ -108,13 +108,10 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	if err != nil {
 		return err
 	}
-	style := a.style
-	if o.json {
-		style = terminal.Style(a.err)
-	}
+	style := terminal.Style(a.console.ProgressOut())
 	o.options.Progress = func(e harness.Event) {
-		if !a.quiet {
-			a.write(style.Progress(e), o.json)
+		if !a.console.Quiet {
+			a.console.Progress(style.Progress(e))
 		}
 	}
 	began := time.Now()
@@ -142,9 +139,9 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 		return errors.Join(err, written)
 	}
 	a.code = codeOf(report.Verdict)
-	if o.json {
-		return errors.Join(written, report.Encode(a.out))
+	if a.console.JSON() {
+		return errors.Join(written, report.Encode(a.console.Out))
 	}
-	a.write("\n"+style.Rehearsal(report), false)
+	a.console.Print("\n" + style.Rehearsal(report))
 	return written
 }

@@ -3,25 +3,25 @@ package main
 import (
 	"bytes"
 	"errors"
-	"fmt"
-	"io"
+	"math"
 	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 	"github.com/etcd-firedrill/firedrill/reports/trend"
 )
 
 func (a *app) reportCommand() *cobra.Command {
-	return group(&cobra.Command{Use: "report", Short: "compare stored reports, and put them together"}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), interruptionsCommand.of(a), versionsCommand.of(a))
+	return usage.Group(&cobra.Command{Use: "report", Short: "compare stored reports, and put them together"}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), interruptionsCommand.of(a), versionsCommand.of(a))
 }
 
 func (a *app) trendCommand() *cobra.Command {
-	var asJSON bool
-	var output *output
 	c := &cobra.Command{
 		Use:   "trend FILE FILE…",
 		Short: "say whether restoring takes longer than before",
@@ -33,16 +33,11 @@ func (a *app) trendCommand() *cobra.Command {
 			"Times are compared by the Mann-Whitney U test. Runs that did not recover have no time; whether there are more of them\n" +
 			"is decided by Fisher's exact test. If more runs failed, the result is never \"unchanged\" or \"faster\".\n\n" +
 			"Exit codes: 0 unchanged or better, 1 slower, or fewer runs recover, 2 too few runs to say, 3 a file cannot be read.",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) < 2 {
-				return hint(fmt.Errorf("%s needs two files or more, but got %d", c.CommandPath(), len(args)), "usage: %s", c.UseLine())
-			}
-			return nil
-		},
+		Args: usage.Args(2, math.MaxInt, "needs two files or more"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			t, err := trendOf(args)
 			if err != nil {
-				return hint(err, "give sweep.json, report.json, or what run --json or rehearse --json printed")
+				return hint.Add(err, "give sweep.json, report.json, or what run --json or rehearse --json printed")
 			}
 			switch {
 			case t.Change.Worse():
@@ -51,17 +46,17 @@ func (a *app) trendCommand() *cobra.Command {
 				a.code = exitInconclusive
 			}
 			switch {
-			case asJSON:
-				return t.Encode(a.out)
-			case output.format == formatMarkdown:
-				_, err = io.WriteString(a.out, render.TrendMarkdown(t))
+			case a.console.JSON():
+				return t.Encode(a.console.Out)
+			case a.console.Format == console.Markdown:
+				a.console.Print(render.TrendMarkdown(t))
 			default:
-				_, err = io.WriteString(a.out, a.style.Trend(t))
+				a.console.Print(a.console.Style.Trend(t))
 			}
-			return err
+			return nil
 		},
 	}
-	output = a.outputFlags(c, &asJSON, formatJSON, formatYAML, formatMarkdown)
+	a.console.AddFormatFlags(c, console.Markdown)
 	return c
 }
 

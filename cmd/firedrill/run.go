@@ -13,10 +13,12 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -32,7 +34,6 @@ type order struct {
 	repeat   int
 	shard    shard
 	parallel int
-	json     bool
 	dryRun   bool
 	papers   reportPapers[[]render.Outcome]
 
@@ -88,7 +89,7 @@ func (a *app) runCommand() *cobra.Command {
 	f.StringVar(&o.options.Out, "out", "firedrill-runs", "write run directories into `dir`")
 	f.BoolVar(&o.options.Strict, "strict", false, "treat hazards as promises")
 	f.BoolVar(&o.options.Keep, "keep", false, "keep the cluster running, and say how to enter its hosts; one drill only")
-	a.outputFlags(c, &o.json, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	a.verboseFlag(c)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the drills and about how long they take; start and write nothing")
@@ -96,7 +97,7 @@ func (a *app) runCommand() *cobra.Command {
 	o.own.flags(f)
 	a.skipStepFlag(c, &o.skip)
 	interruptFlag(c, &o.interrupt)
-	a.completeLabels(c)
+	usage.Complete(c, "label", labels(a.scenarios())...)
 	return c
 }
 
@@ -119,15 +120,15 @@ func typed(flags *pflag.FlagSet, but ...string) []string {
 			out = append(out, "--"+f.Name+"="+f.Value.String())
 		case many:
 			for _, v := range list.GetSlice() {
-				out = append(out, "--"+f.Name, quoted(v))
+				out = append(out, "--"+f.Name, words.Quote(v))
 			}
 		case f.Value.Type() == "stringToString":
 			pairs, _ := flags.GetStringToString(f.Name)
 			for _, name := range slices.Sorted(maps.Keys(pairs)) {
-				out = append(out, "--"+f.Name, quoted(name+"="+pairs[name]))
+				out = append(out, "--"+f.Name, words.Quote(name+"="+pairs[name]))
 			}
 		default:
-			out = append(out, "--"+f.Name, quoted(f.Value.String()))
+			out = append(out, "--"+f.Name, words.Quote(f.Value.String()))
 		}
 	})
 	return out
@@ -142,15 +143,6 @@ func (j job) rerun(runtime string) []string {
 	return flags
 }
 
-// quoted returns a word as a POSIX shell reads it back.
-func quoted(word string) string {
-	text, err := syntax.Quote(word, syntax.LangPOSIX)
-	if err != nil { // POSIX cannot write characters that cannot be printed
-		return strconv.Quote(word)
-	}
-	return text
-}
-
 // order runs what was asked for, or refuses before anything is started.
 func (a *app) order(ctx context.Context, o order, args []string) error {
 	chosen, err := a.choose(ctx, o, args)
@@ -159,7 +151,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	}
 	if len(o.skip) > 0 {
 		if len(chosen) != 1 || o.own.path != "" {
-			return hint(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario, without --runbook")
+			return hint.Add(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario, without --runbook")
 		}
 		if chosen[0], o.skip, err = a.skip(chosen[0], o.options.Members, o.skip); err != nil {
 			return err
@@ -185,7 +177,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 		}
 		return a.planDrills(ctx, o, jobs)
 	}
-	if a.quiet {
+	if a.console.Quiet {
 		for i := range jobs {
 			jobs[i].shows = func(harness.Event) bool { return false }
 		}
@@ -194,7 +186,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	if err != nil {
 		return err
 	}
-	f := parallelRunner{app: a, runtime: rt, parallel: o.parallel, json: o.json, clean: o.place.clean()}
+	f := parallelRunner{app: a, runtime: rt, parallel: o.parallel, clean: o.place.clean()}
 	outcomes := f.run(ctx, jobs)
 	if o.interrupt == everyStep && ctx.Err() == nil {
 		each := a.interruptEach(jobs, outcomes)
@@ -202,11 +194,11 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 		again := unseen(each, first)
 		jobs, outcomes = slices.Concat(jobs, each, again), slices.Concat(outcomes, first, f.run(ctx, again))
 	}
-	if len(outcomes) > 1 && !o.json {
-		f.write("\n"+a.style.Table(outcomes), false)
+	if len(outcomes) > 1 && !a.console.JSON() {
+		f.console.Print("\n" + a.console.Style.Table(outcomes))
 	}
-	if o.interrupt == everyStep && !o.json {
-		f.write("\n"+a.style.Interruptions(reports.CountInterrupted(reportsOf(outcomes))), false)
+	if o.interrupt == everyStep && !a.console.JSON() {
+		f.console.Print("\n" + a.console.Style.Interruptions(reports.CountInterrupted(reportsOf(outcomes))))
 	}
 	if err := o.papers.write(outcomes); err != nil {
 		return err
@@ -219,7 +211,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 		a.code = worse(a.code, codeOf(outcome.Report.Verdict))
 	}
 	if ctx.Err() != nil && len(outcomes) < len(jobs) {
-		a.say("firedrill: %d of %d drills were not run", len(jobs)-len(outcomes), len(jobs))
+		a.console.Say("firedrill: %d of %d drills were not run", len(jobs)-len(outcomes), len(jobs))
 		a.code = exitBroke
 	}
 	return nil
@@ -252,11 +244,11 @@ func (a *app) chosen(ctx context.Context, p place) (harness.Runtime, error) {
 		return nil, err
 	}
 	rt, why, err := a.runtime(ctx, p)
-	if err == nil && why != "" && !a.quiet {
-		a.say("runtime %s: %s", rt.Name(), why)
+	if err == nil && why != "" && !a.console.Quiet {
+		a.console.Say("runtime %s: %s", rt.Name(), why)
 	}
-	if err == nil && len(a.settings) > 0 && !a.quiet {
-		a.say("flags that were not typed: %s", strings.Join(a.settings, ", "))
+	if err == nil && len(a.settings) > 0 && !a.console.Quiet {
+		a.console.Say("flags that were not typed: %s", strings.Join(a.settings, ", "))
 	}
 	return rt, err
 }
@@ -264,12 +256,12 @@ func (a *app) chosen(ctx context.Context, p place) (harness.Runtime, error) {
 func (a *app) choose(ctx context.Context, o order, args []string) ([]harness.Scenario, error) {
 	ways := []bool{len(args) > 0, o.all, o.label != ""}
 	if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
-		return nil, hint(errors.New("run takes either names of scenarios, or --all, or --label"), "firedrill list shows the scenarios")
+		return nil, hint.Add(errors.New("run takes either names of scenarios, or --all, or --label"), "firedrill list shows the scenarios")
 	}
 	if o.all || o.label != "" {
 		chosen, err := labelled(a.scenarios(), o.label)
 		if chosen = a.ableToRun(ctx, chosen, o); err == nil && len(chosen) == 0 {
-			err = hint(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
+			err = hint.Add(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
 		}
 		return chosen, err
 	}
@@ -309,21 +301,21 @@ func (o order) jobs(chosen []harness.Scenario) []job {
 func (a *app) refuse(o order, jobs []job) error {
 	switch {
 	case o.repeat < 1:
-		return hint(fmt.Errorf("--repeat must be at least 1, got %d", o.repeat), "firedrill run --help lists the flags")
+		return hint.Add(fmt.Errorf("--repeat must be at least 1, got %d", o.repeat), "firedrill run --help lists the flags")
 	case o.parallel < 1:
-		return hint(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill run --help lists the flags")
+		return hint.Add(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill run --help lists the flags")
 	case o.options.Within < 0:
-		return hint(fmt.Errorf("--within must be positive, got %s", o.options.Within), "firedrill run --help lists the flags")
+		return hint.Add(fmt.Errorf("--within must be positive, got %s", o.options.Within), "firedrill run --help lists the flags")
 	case o.options.Keep && len(jobs) > 1:
-		return hint(errors.New("--keep is for one drill"), "name one scenario, without --repeat")
+		return hint.Add(errors.New("--keep is for one drill"), "name one scenario, without --repeat")
 	}
 	if from := o.options.PreloadFrom; from != "" {
 		if _, err := os.Stat(from); err != nil {
-			return hint(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote")
+			return hint.Add(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote")
 		}
 	}
 	if o.options.S3Endpoint != "" && o.options.Store == "" {
-		return hint(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
+		return hint.Add(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
 	}
 	for _, j := range jobs {
 		if err := etcdBin(o.place.etcdBin).fits(j.scenario, o.place.upgrade); err != nil {
@@ -331,7 +323,7 @@ func (a *app) refuse(o order, jobs []job) error {
 		}
 		err := a.validate(j.scenario, j.options)
 		if errors.Is(err, drill.ErrUnsuited) {
-			return hint(err, "firedrill explain %s shows what it needs", j.scenario.Name)
+			return hint.Add(err, "firedrill explain %s shows what it needs", j.scenario.Name)
 		}
 		if err != nil {
 			return err

@@ -11,8 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports/outline"
@@ -49,13 +51,13 @@ func (r *ownRunbook) expects() bool {
 func (r *ownRunbook) instead(chosen []harness.Scenario) ([]harness.Scenario, error) {
 	switch {
 	case r.path == "" && r.unsafe:
-		return nil, hint(errors.New("--"+allowUnsafe+" is for a runbook of yours, and none is given"), "give --runbook FILE as well")
+		return nil, hint.Add(errors.New("--"+allowUnsafe+" is for a runbook of yours, and none is given"), "give --runbook FILE as well")
 	case r.path == "" && !r.expects():
 		return chosen, nil
 	case r.path == "":
-		return nil, hint(errors.New("--expect-… is for a runbook of yours, and none is given"), "give --runbook FILE as well")
+		return nil, hint.Add(errors.New("--expect-… is for a runbook of yours, and none is given"), "give --runbook FILE as well")
 	case len(chosen) != 1:
-		return nil, hint(fmt.Errorf("--runbook is for one scenario, but got %d", len(chosen)), "name the scenario that it is written for")
+		return nil, hint.Add(fmt.Errorf("--runbook is for one scenario, but got %d", len(chosen)), "name the scenario that it is written for")
 	}
 	if err := operator.Check(r.path); err != nil {
 		return nil, fmt.Errorf("--runbook: %w", err)
@@ -80,10 +82,10 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 	expected := r.expect
 	expected.Members = strings.FieldsFunc(r.members, func(c rune) bool { return c == ' ' || c == ',' })
 	if r.members != "" && len(expected.Members) == 0 {
-		return sc, hint(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\"")
+		return sc, hint.Add(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\"")
 	}
 	if _, err = expected.Of(sc.Promises); err != nil {
-		return sc, hint(err, "firedrill run --help shows what each flag takes")
+		return sc, hint.Add(err, "firedrill run --help shows what each flag takes")
 	}
 	return sc.Changed(func(sc *harness.Scenario) {
 		if sc.Promises, err = expected.Of(sc.Promises); err != nil {
@@ -97,7 +99,7 @@ func (a *app) runbookCommand() *cobra.Command {
 		Use:   "runbook",
 		Short: "write a first version of your runbook",
 	}
-	return group(c, a.newRunbookCommand())
+	return usage.Group(c, a.newRunbookCommand())
 }
 
 func (a *app) newRunbookCommand() *cobra.Command {
@@ -107,12 +109,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 		Long: "Write a runbook in POSIX sh that does what the scenario's procedure does. Each step names its place in the document.\n" +
 			"It is printed, or written to FILE and made executable; an existing FILE is not changed. Run it with\n\n" +
 			"  firedrill run SCENARIO --runbook ./FILE",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) < 1 || len(args) > 2 {
-				return hint(fmt.Errorf("%s takes a scenario and maybe a file, but got %d arguments", c.CommandPath(), len(args)), "usage: %s", c.UseLine())
-			}
-			return nil
-		},
+		Args:              usage.Args(1, 2, "takes a scenario and maybe a file"),
 		ValidArgsFunction: a.completeNames,
 		RunE: func(_ *cobra.Command, args []string) error {
 			sc, err := a.named(args[0])
@@ -124,7 +121,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 				return err
 			}
 			if len(args) == 1 {
-				_, err = io.WriteString(a.out, text)
+				_, err = io.WriteString(a.console.Out, text)
 				return err
 			}
 			return writeRunbook(args[1], text)
@@ -136,7 +133,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 func writeRunbook(path, text string) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o755)
 	if errors.Is(err, os.ErrExist) {
-		return hint(fmt.Errorf("write the runbook: %w", err), "give another name: this file is not overwritten")
+		return hint.Add(fmt.Errorf("write the runbook: %w", err), "give another name: this file is not overwritten")
 	}
 	if err != nil {
 		return fmt.Errorf("write the runbook: %w", err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runbookscan"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // allowUnsafe is the flag that runs a runbook which checkRunbook refuses.
@@ -30,15 +31,15 @@ func (a *app) checkRunbook(r ownRunbook) error {
 	risks := listRisks(found.Risks, filepath.Dir(path))
 	if risks != "" && !found.CallsFiredrill && !r.unsafe {
 		err := fmt.Errorf("--runbook: %s is refused, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
-		err = hint(err, "a runbook runs here, with your files and keys; reach the drill's hosts by `firedrill host exec HOST -- COMMAND` and `firedrill host stop HOST`")
-		err = hint(err, "`firedrill runbook new SCENARIO` writes an example")
-		return hint(err, "if these commands do no harm here, --%s runs it as it is", allowUnsafe)
+		err = hint.Add(err, "a runbook runs here, with your files and keys; reach the drill's hosts by `firedrill host exec HOST -- COMMAND` and `firedrill host stop HOST`")
+		err = hint.Add(err, "`firedrill runbook new SCENARIO` writes an example")
+		return hint.Add(err, "if these commands do no harm here, --%s runs it as it is", allowUnsafe)
 	}
 	if risks != "" {
-		a.say("%s", harness.Printable(fmt.Sprintf("warning: %s may act on this machine or on real servers, outside the drill:%s", r.path, risks)))
+		a.console.Say("%s", harness.Printable(fmt.Sprintf("warning: %s may act on this machine or on real servers, outside the drill:%s", r.path, risks)))
 	}
 	if found.Unchecked != "" {
-		a.say("%s", harness.Printable(fmt.Sprintf("warning: %s was not fully checked for commands that act outside the drill: %s", r.path, found.Unchecked)))
+		a.console.Say("%s", harness.Printable(fmt.Sprintf("warning: %s was not fully checked for commands that act outside the drill: %s", r.path, found.Unchecked)))
 	}
 	return nil
 }

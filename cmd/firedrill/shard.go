@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // shard is a part of the drills that a command asks for; the others are for other machines. The zero value is all
@@ -41,7 +43,7 @@ func shardOf(drill, shards int) int { return (drill-1)%shards + 1 }
 // choose returns the jobs of the shard.
 func (s shard) choose(jobs []job) ([]job, error) {
 	if s.of > len(jobs) {
-		return nil, hint(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &s, len(jobs), s.of), "no shard may be empty")
+		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &s, len(jobs), s.of), "no shard may be empty")
 	}
 	var chosen []job
 	for i, j := range jobs {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
@@ -30,7 +31,7 @@ func (a *app) shellCommand() *cobra.Command {
 			"with NAME; what you do without these programs is not.\n\n" +
 			"The shell ends when you leave it, or when the game day is over. Exit codes: the shell's own; 0 if the game day\n" +
 			"ended it; 1 if NAME is taken; 3 if there is no game day, it broke, or the command was misused.",
-		Args: none,
+		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.shell(c.Context(), cmp.Or(name, userName(), "somebody"), socket)
 		},
@@ -47,8 +48,8 @@ const defaultShell = "/bin/sh"
 // each ends the other.
 func (a *app) shell(ctx context.Context, name, socket string) error {
 	in, isFile := a.in.(*os.File)
-	out, outIsFile := a.out.(*os.File)
-	errs, errIsFile := a.err.(*os.File)
+	out, outIsFile := a.console.Out.(*os.File)
+	errs, errIsFile := a.console.Err.(*os.File)
 	if !isFile || !outIsFile || !errIsFile {
 		return errors.New("a shell needs standard streams that are files")
 	}
@@ -83,8 +84,8 @@ func (a *app) shell(ctx context.Context, name, socket string) error {
 		<-over
 		return a.answered(code, gone)
 	}
-	a.say("%s takes part in the game day; `exit` leaves it", name)
-	a.say("once hosts are lost, `eval \"$(firedrill env)\"` updates this shell")
+	a.console.Say("%s takes part in the game day; `exit` leaves it", name)
+	a.console.Say("once hosts are lost, `eval \"$(firedrill env)\"` updates this shell")
 	own, err := operator.Shell{
 		Path: cmp.Or(os.Getenv("SHELL"), defaultShell), Env: kit.Environment(os.Environ()), In: in, Out: out, Err: errs,
 	}.Run(lasting)
@@ -95,7 +96,7 @@ func (a *app) shell(ctx context.Context, name, socket string) error {
 		return err
 	}
 	if gone == nil {
-		a.say("firedrill: %s", strings.TrimSpace(why.String()))
+		a.console.Say("firedrill: %s", strings.TrimSpace(why.String()))
 	}
 	return a.answered(code, gone)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/scenarios"
@@ -16,7 +17,7 @@ import (
 // skipStepFlag adds the flag that leaves steps of the documented procedure out.
 func (a *app) skipStepFlag(c *cobra.Command, steps *[]string) {
 	c.Flags().StringArrayVar(steps, "skip-step", nil, "leave out a `step` of the document, by its name or number, to see what it protects from; may be repeated")
-	completes(c, "skip-step", func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	usage.CompleteFunc(c, "skip-step", func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		var names []string
 		if len(args) == 1 {
 			if sc, err := a.named(args[0]); err == nil {
@@ -44,7 +45,7 @@ func (a *app) skip(sc harness.Scenario, members int, steps []string) (harness.Sc
 		if number, err := strconv.Atoi(step); err == nil && number >= 1 && number <= len(all) {
 			names[i] = all[number-1]
 		} else if !slices.Contains(all, step) {
-			return sc, nil, fmt.Errorf("--skip-step: %w", unknown("step", step, all, "firedrill explain "+sc.Name+" lists the steps"))
+			return sc, nil, fmt.Errorf("--skip-step: %w", usage.Unknown("step", step, all, "firedrill explain "+sc.Name+" lists the steps"))
 		}
 	}
 	return scenarios.Skip(sc, names...), names, nil

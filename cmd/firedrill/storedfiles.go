@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // storedFiles returns the files to read: in place of a directory, the files below it that have one of these names. Where
@@ -50,7 +52,7 @@ func storedFiles(given []string, names ...string) ([]string, error) {
 			return nil, err
 		}
 		if !found {
-			return nil, hint(fmt.Errorf("%s: there is no %s in this directory", path, strings.Join(slices.Sorted(slices.Values(names)), " or ")),
+			return nil, hint.Add(fmt.Errorf("%s: there is no %s in this directory", path, strings.Join(slices.Sorted(slices.Values(names)), " or ")),
 				"give run directories, or files that --json printed")
 		}
 	}

@@ -3,10 +3,11 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -22,8 +23,6 @@ type tableCommand[T any] struct {
 }
 
 func (t tableCommand[T]) of(a *app) *cobra.Command {
-	var asJSON bool
-	var output *output
 	var into string
 	c := &cobra.Command{
 		Use:   t.name + " FILE|DIR…",
@@ -32,7 +31,7 @@ func (t tableCommand[T]) of(a *app) *cobra.Command {
 			"With --write, replace the text between the lines " + render.CatalogueBegin + " and\n" + render.CatalogueEnd + " of a file.",
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return hint(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "%s --json >FILE makes one", t.input)
+				return hint.Add(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "%s --json >FILE makes one", t.input)
 			}
 			return nil
 		},
@@ -50,17 +49,15 @@ func (t tableCommand[T]) of(a *app) *cobra.Command {
 			case err != nil:
 			case into != "":
 				err = rewrite(into, t.markdown(all))
-			case asJSON:
-				err = reports.NewEncoder(a.out).Encode(all)
-			case output.format == formatMarkdown:
-				_, err = io.WriteString(a.out, t.markdown(all))
+			case a.console.Format == console.Markdown:
+				a.console.Print(t.markdown(all))
 			default:
-				_, err = io.WriteString(a.out, t.text(a.style, all))
+				err = a.console.Result(t.text(a.console.Style, all), all)
 			}
 			return err
 		}),
 	}
-	output = a.outputFlags(c, &asJSON, formatJSON, formatYAML, formatMarkdown)
+	a.console.AddFormatFlags(c, console.Markdown)
 	c.Flags().StringVar(&into, "write", "", "replace the section between the markers of this `file`")
 	return c
 }
@@ -80,7 +77,7 @@ var interruptionsCommand = tableCommand[reports.Interrupted]{
 	count: func(drills []reports.Report) ([]reports.Interrupted, error) {
 		all := reports.CountInterrupted(drills)
 		if len(all) == 0 {
-			return nil, hint(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
+			return nil, hint.Add(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
 		}
 		return all, nil
 	},

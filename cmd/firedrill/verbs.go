@@ -1,40 +1,32 @@
 package main
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"runtime"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
-	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 func (a *app) checkCommand() *cobra.Command {
-	var asJSON bool
 	c := &cobra.Command{
 		Use:   "check DIR",
 		Short: "judge the stored evidence of a drill again",
-		Args:  one,
+		Args:  usage.OneArg,
 		RunE: func(_ *cobra.Command, args []string) error {
 			report, err := a.rejudge(args[0])
 			if err != nil {
 				return err
 			}
 			a.code = codeOf(report.Verdict)
-			if asJSON {
-				return render.JSON(a.out, report)
-			}
-			_, err = io.WriteString(a.out, terminal.NewDisplay(a.out, a.verbose).Result(report))
-			return err
+			return a.console.Result(a.console.Summary(report), report)
 		},
 	}
-	a.outputFlags(c, &asJSON, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
 	return c
 }
@@ -43,19 +35,19 @@ func (a *app) cleanCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "clean",
 		Short: "remove what killed drills left behind; running drills are not touched",
-		Args:  none,
+		Args:  usage.NoArgs,
 	}
 	sweepPods := cleanPods(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		pods, perr := sweepPods()
-		removed, err := a.sweep(c.Context(), a.err)
+		removed, err := a.sweep(c.Context(), a.console.Err)
 		err = errors.Join(perr, err)
 		removed = append(removed, pods...)
 		for _, line := range removed {
-			fmt.Fprintln(a.out, line)
+			fmt.Fprintln(a.console.Out, line)
 		}
 		if err == nil && len(removed) == 0 {
-			fmt.Fprintln(a.out, "nothing to clean")
+			fmt.Fprintln(a.console.Out, "nothing to clean")
 		}
 		return err
 	}
@@ -63,22 +55,17 @@ func (a *app) cleanCommand() *cobra.Command {
 }
 
 func (a *app) versionCommand() *cobra.Command {
-	asJSON := false
 	c := &cobra.Command{
 		Use:   "version",
 		Short: "print the versions of firedrill and of its etcd",
-		Args:  none,
+		Args:  usage.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			if asJSON {
-				return json.NewEncoder(a.out).Encode(map[string]string{
-					"firedrill": version(), "etcd": embedded.Version, "go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH,
-				})
-			}
-			_, err := fmt.Fprintf(a.out, "firedrill %s\netcd %s\n%s %s/%s\n", version(), embedded.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			return err
+			platform := runtime.GOOS + "/" + runtime.GOARCH
+			text := fmt.Sprintf("firedrill %s\netcd %s\n%s %s\n", version(), embedded.Version, runtime.Version(), platform)
+			return a.console.Result(text, map[string]string{"firedrill": version(), "etcd": embedded.Version, "go": runtime.Version(), "platform": platform})
 		},
 	}
-	a.outputFlags(c, &asJSON, formatJSON, formatYAML)
+	a.console.AddFormatFlags(c)
 	return c
 }
 

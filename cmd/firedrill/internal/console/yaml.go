@@ -1,4 +1,4 @@
-package main
+package console
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ import (
 // yamlWriter writes each line or object of JSON as a document of YAML.
 type yamlWriter struct {
 	to   io.Writer
-	text bytes.Buffer // that is not complete yet
+	text bytes.Buffer // an incomplete JSON value
 }
 
 func (w *yamlWriter) Write(p []byte) (int, error) {

@@ -1,0 +1,70 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// Console is the output of a command. Several drills may print to it at once.
+type Console struct {
+	Out, Err io.Writer
+	Style    render.Style // of Out
+	Format   string       // of the result, see AddFormatFlags
+	Quiet    bool         // print no progress
+	Verbose  bool         // print every event and finding on a terminal too
+
+	mu   sync.Mutex
+	lost error
+}
+
+// Print writes to standard output.
+func (c *Console) Print(text string) { c.write(c.Out, text) }
+
+// Progress writes to ProgressOut.
+func (c *Console) Progress(text string) { c.write(c.ProgressOut(), text) }
+
+// ProgressOut returns standard output, or standard error if the result is JSON.
+func (c *Console) ProgressOut() io.Writer {
+	if c.JSON() {
+		return c.Err
+	}
+	return c.Out
+}
+
+// Summary returns the result of a drill, as text for standard output.
+func (c *Console) Summary(r reports.Report) string {
+	return terminal.NewDisplay(c.Out, c.Verbose).Result(r)
+}
+
+// Say writes a line to standard error.
+func (c *Console) Say(format string, args ...any) { c.write(c.Err, fmt.Sprintf(format+"\n", args...)) }
+
+// Complain writes an error and its hints to standard error.
+func (c *Console) Complain(err error) {
+	if crash := (*crew.Crash)(nil); errors.As(err, &crash) {
+		err = hint.Add(err, "this is an error in firedrill: please report it, with all of the above")
+	}
+	c.Say("firedrill: %s", harness.Printable(strings.TrimRight(err.Error(), "\n")))
+}
+
+// Lost returns the first error in writing. It is kept for the end, because a reader that goes away must not end a drill
+// before its tear-down.
+func (c *Console) Lost() error { return c.lost }
+
+func (c *Console) write(to io.Writer, text string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, err := io.WriteString(to, text); err != nil && c.lost == nil {
+		c.lost = fmt.Errorf("write the output: %w", err)
+	}
+}

@@ -1,0 +1,90 @@
+package usage
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/nearest"
+)
+
+// Unknown returns an error for a name that does not exist. Its hint is the closest names, or else the given advice.
+func Unknown(kind, name string, names []string, advice string) error {
+	if near := nearest.Names(name, names); len(near) > 0 {
+		advice = "did you mean " + strings.Join(near, " or ") + "?"
+	}
+	return hint.Add(fmt.Errorf("there is no %s %q", kind, name), "%s", advice)
+}
+
+// FlagError adds a hint to cobra's errors about flags.
+func FlagError(c *cobra.Command, err error) error {
+	var missing *pflag.NotExistError
+	if errors.As(err, &missing) && missing.GetSpecifiedShortnames() == "" {
+		var names []string
+		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
+		return Unknown("flag", "--"+missing.GetSpecifiedName(), names, c.CommandPath()+" --help lists the flags")
+	}
+	return hint.Add(err, "%s --help shows what each flag takes", c.CommandPath())
+}
+
+// Args accepts from least to most arguments. The error for another number includes wants, such as "takes one argument".
+func Args(least, most int, wants string) cobra.PositionalArgs {
+	return func(c *cobra.Command, args []string) error {
+		if len(args) < least || len(args) > most {
+			return hint.Add(fmt.Errorf("%s %s, but got %d", c.CommandPath(), wants, len(args)), "usage: %s", c.UseLine())
+		}
+		return nil
+	}
+}
+
+// OneArg accepts exactly one argument.
+var OneArg = Args(1, 1, "takes one argument")
+
+// NoArgs accepts no argument.
+func NoArgs(c *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return hint.Add(fmt.Errorf("%s takes no argument, but got %q", c.CommandPath(), args[0]), "%s --help", c.CommandPath())
+	}
+	return nil
+}
+
+// Group adds subcommands to a command that only prints its help.
+func Group(c *cobra.Command, subcommands ...*cobra.Command) *cobra.Command {
+	c.AddCommand(subcommands...)
+	c.Args = func(c *cobra.Command, args []string) (err error) {
+		if len(args) > 0 {
+			_, err = Subcommand(c, args[0])
+		}
+		return err
+	}
+	c.RunE = func(c *cobra.Command, _ []string) error { return c.Help() }
+	return c
+}
+
+// Subcommand returns the subcommand of c that has this name.
+func Subcommand(c *cobra.Command, name string) (*cobra.Command, error) {
+	var names []string
+	for _, sub := range c.Commands() {
+		if sub.Name() == name {
+			return sub, nil
+		}
+		names = append(names, sub.Name())
+	}
+	return nil, Unknown("command", name, names, c.CommandPath()+" --help lists them")
+}
+
+// Complete lets the shell complete a flag with these values.
+func Complete(c *cobra.Command, flag string, values ...string) {
+	CompleteFunc(c, flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp))
+}
+
+// CompleteFunc lets the shell complete a flag with the values that a function returns.
+func CompleteFunc(c *cobra.Command, flag string, values cobra.CompletionFunc) {
+	if err := c.RegisterFlagCompletionFunc(flag, values); err != nil {
+		panic(err) // the flag does not exist
+	}
+}
