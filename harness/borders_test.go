@@ -44,7 +44,7 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format text.
-var shared = []string{"ours/harness/hint", "ours/harness/words", "mvdan.cc/sh/v3/syntax"}
+var shared = []string{"ours/harness/hint", "ours/harness/words", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 var borders = []border{
 	{
@@ -110,7 +110,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew", "ours/harness/files", "ours/harness/nearest", "ours/harness/relay"},
+		save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/operation", "ours/harness/nearest", "ours/harness/relay"},
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{

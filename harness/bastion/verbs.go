@@ -4,15 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
-	"strconv"
 	"strings"
-	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
 	"github.com/etcd-firedrill/firedrill/harness/nearest"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // The environment variables by which a program finds the drill that it runs in.
@@ -38,96 +36,51 @@ type Call struct {
 	Args []string // as the verb takes them, in order; of any bytes but NUL
 }
 
-// The verbs. NAME is a host, PATH and DIR are on that host, relative to its root directory. If
-// the standard output is a file, messages go to standard error. Unless documented otherwise, a
-// verb reads no standard input and its exit code is 0.
+// The verbs. SignatureOf returns the arguments of each, and Signature.Help says what those with a command do. NAME is a
+// host. PATH and DIR are on that host, relative to its root directory. Messages go to standard error if standard output
+// is a file. Only Exec and Tool have an exit code other than 0.
 const (
-	// List is `ls [--json]`: a line for each host, as PrintHosts has it.
-	List = "ls"
-	// Exec is `exec NAME COMMAND [ARG…]`: runs one command, as harness.Host.Exec
-	// does. The streams and the code are the command's.
-	Exec = "exec"
-	// Put is `put NAME PATH MODE`: writes standard input to the file PATH, which changes
-	// only if the input ends with io.EOF. MODE is in octal, see ParseMode.
-	Put = "put"
-	// PutTree is `put-tree NAME DIR`: unpacks standard input, a tar, under DIR.
-	PutTree = "put-tree"
-	// Get is `get NAME PATH`: standard output is the file PATH.
-	Get = "get"
-	// GetTree is `get-tree NAME DIR`: standard output is DIR as a tar, names
-	// relative to it.
-	GetTree = "get-tree"
-	// Logs is `logs NAME [--follow]`: prints what etcd has logged since the host
-	// came up, and with --follow what it logs from now on, until the caller hangs up.
-	Logs = "logs"
-	// Start is `start NAME [FLAG…]`: starts etcd by writing its manifest, with the flags of the
-	// host's first etcd, replaced or extended by those given. FLAG is --name or --name=value.
-	// It returns when etcd has started, which may not serve yet.
-	Start = "start"
-	// Stop is `stop NAME`: stops etcd, by removing its manifest, and returns when
-	// its process has ended.
-	Stop = "stop"
-	// Status is `status NAME [--json]`: the host as PrintHost has it.
-	Status = "status"
-	// New is `new NAME…`: orders new, clean hosts, and returns when they are up.
-	New = "new"
-	// On is `on NAME`: powers a host on. It comes back with its disk and addresses.
-	On = "on"
-	// Off is `off NAME`: powers a host off, as if its plug were pulled.
-	Off = "off"
-	// Reboot is `reboot NAME`: powers a host off and on.
-	Reboot = "reboot"
-	// Heal is `heal NAME`: repairs the network and the disk of a host, and prints what was wrong.
-	Heal = "heal"
-	// Certify is `certify NAME BUNDLE`: makes new certificates for the host, by the authority in
-	// the bundle at the path BUNDLE on the host.
-	Certify = "certify"
-	// Announce is `announce NAME…`: points clients at these hosts, and at no others.
-	Announce = "announce"
-	// RestartComponents is `restart-components`: restarts the long-lived clients, and returns when
-	// each has listed all keys again.
+	List              = "ls"       // prints as PrintHosts does
+	Exec              = "exec"     // runs a command as harness.Host.Exec does, with the call's streams
+	Put               = "put"      // writes standard input to a file, which changes only if the input ends with io.EOF
+	PutTree           = "put-tree" // unpacks standard input, a tar, under a directory
+	Get               = "get"      // prints a file
+	GetTree           = "get-tree" // prints a directory as a tar, with names relative to it
+	Logs              = "logs"
+	Start             = "start"
+	Stop              = "stop"
+	Status            = "status" // prints as PrintHost does
+	New               = "new"
+	On                = "on"
+	Off               = "off"
+	Reboot            = "reboot"
+	Heal              = "heal"
+	Certify           = "certify"
+	Announce          = "announce"
 	RestartComponents = "restart-components"
-	// StopControllers is `stop-controllers`: ends kube-controller-manager and kube-scheduler. Without
-	// Kubernetes it does nothing, and says so.
-	StopControllers = "stop-controllers"
-	// StartControllers is `start-controllers AFTER`: starts them once the API server has answered for
-	// that long, such as 6s.
-	StartControllers = "start-controllers"
-	// Backups is `backups [--json]`: the backups, the newest first, as PrintBackups has it.
-	Backups = "backups"
-	// Backup is `backup NAME`: standard output is the backup of this name. One that is damaged,
-	// deleted or changed is refused before the first byte.
-	Backup = "backup"
-	// Bundle is `bundle`: standard output is the certificates' bundle.
-	Bundle = "bundle"
-	// Env is `env`: standard output is one line of JSON, the current environment of a program
-	// (operator.Kit).
-	Env = "env"
-	// Tool is `tool etcdctl|etcdutl [ARG…]`: records that the caller runs one of etcd's tools,
-	// with these arguments (see Masked). The tool may start once something comes on standard
-	// output, and its exit code is sent in decimal on standard input. See Main and AwaitTool.
+	StopControllers   = "stop-controllers"
+	StartControllers  = "start-controllers"
+	Backups           = "backups" // prints as PrintBackups does
+	Backup            = "backup"  // prints a backup; one that is damaged, deleted or changed is refused before the first byte
+	Bundle            = "bundle"  // prints the bundle of certificates
+	Env               = "env"     // prints the current environment, an operator.Kit, as one line of JSON
+	// Tool records that the caller runs one of etcd's tools (see Masked). The tool may start once something comes on
+	// standard output, and its exit code is sent in decimal on standard input. See Main and AwaitTool.
 	Tool = "tool"
-	// Join is `join WHO`: takes part in a game day under this name, which no other shell has.
-	// Standard output is one line of JSON, the shell's environment (operator.Kit). The call
-	// lasts until the caller hangs up or the game day is over, and standard error then says why.
-	Join = "join"
-	// Notice is `notice`: reports on a game day that something is wrong.
-	Notice = "notice"
-	// Done is `done`: reports that the team has recovered the cluster.
-	Done = "done"
-	// Leave is `leave`: reports that the team leaves the cluster as it is, because there is
-	// nothing to recover or it must not be touched. It ends a game day as Done does.
-	Leave = "leave"
-	// Resume is `resume`: continues a paused game day.
-	Resume = "resume"
-	// CallOff is `call-off REASON`: ends a game day before the team does.
-	CallOff = "call-off"
+	// Join takes part in a game day, under a name that no other shell has. It prints as Env does, and lasts until the
+	// caller hangs up or the game day is over. Standard error then says why.
+	Join    = "join"
+	Notice  = "notice"   // reports on a game day that something is wrong
+	Done    = "done"     // reports that the team has recovered the cluster, which ends the game day
+	Leave   = "leave"    // reports that the team leaves the cluster as it is, which ends the game day
+	Resume  = "resume"   // continues a paused game day
+	CallOff = "call-off" // ends a game day before the team does
 )
 
 // Tools are the names of etcd's tools.
-var Tools = []string{"etcdctl", "etcdutl"}
+var Tools = operation.Tools
 
-// The options of verbs. They stand after the other arguments.
+// The options of verbs. They follow the other arguments.
 const (
 	OptionFollow = "--follow"
 	OptionJSON   = "--json"
@@ -139,62 +92,30 @@ type Signature struct {
 	Args   string // as they are shown: "NAME DIR"
 	Least  int    // how many there are, an option not counted
 	Most   int
-	Hosts  int    // how many of them, from the first, are hosts' names
-	Option string // may stand after them; "": the verb has none
+	Hosts  int    // how many of the first are host names
+	Option string // may follow them; "": the verb has none
 }
 
-const many = 1 << 20 // arguments: no limit
-
-var signatures = []Signature{
-	{Verb: List, Option: OptionJSON},
-	{Verb: Exec, Args: "NAME COMMAND [ARG…]", Least: 2, Most: many, Hosts: 1},
-	{Verb: Put, Args: "NAME PATH MODE", Least: 3, Most: 3, Hosts: 1},
-	{Verb: PutTree, Args: "NAME DIR", Least: 2, Most: 2, Hosts: 1},
-	{Verb: Get, Args: "NAME PATH", Least: 2, Most: 2, Hosts: 1},
-	{Verb: GetTree, Args: "NAME DIR", Least: 2, Most: 2, Hosts: 1},
-	{Verb: Logs, Args: "NAME", Least: 1, Most: 1, Hosts: 1, Option: OptionFollow},
-	{Verb: Start, Args: "NAME [FLAG…]", Least: 1, Most: many, Hosts: 1},
-	{Verb: Stop, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
-	{Verb: Status, Args: "NAME", Least: 1, Most: 1, Hosts: 1, Option: OptionJSON},
-	{Verb: New, Args: "NAME…", Least: 1, Most: many, Hosts: many},
-	{Verb: On, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
-	{Verb: Off, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
-	{Verb: Reboot, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
-	{Verb: Heal, Args: "NAME", Least: 1, Most: 1, Hosts: 1},
-	{Verb: Certify, Args: "NAME BUNDLE", Least: 2, Most: 2, Hosts: 1},
-	{Verb: Announce, Args: "NAME…", Least: 1, Most: many, Hosts: many},
-	{Verb: RestartComponents},
-	{Verb: StopControllers},
-	{Verb: StartControllers, Args: "AFTER", Least: 1, Most: 1},
-	{Verb: Backups, Option: OptionJSON},
-	{Verb: Backup, Args: "NAME", Least: 1, Most: 1},
-	{Verb: Bundle},
-	{Verb: Env},
-	{Verb: Tool, Args: "etcdctl|etcdutl [ARG…]", Least: 1, Most: many},
-	{Verb: Join, Args: "WHO", Least: 1, Most: 1},
-	{Verb: Notice},
-	{Verb: Done},
-	{Verb: Leave},
-	{Verb: Resume},
-	{Verb: CallOff, Args: "REASON", Least: 1, Most: 1},
-}
-
-// Verbs lists the verbs, in the order in which they are declared.
+// Verbs lists the verbs.
 func Verbs() []string {
-	names := make([]string, len(signatures))
-	for i, s := range signatures {
-		names[i] = s.Verb
+	names := make([]string, len(operation.Table))
+	for i, op := range operation.Table {
+		names[i] = op.Verb
 	}
 	return names
 }
 
 // SignatureOf returns how a verb is called; ok is false for an unknown verb.
 func SignatureOf(verb string) (s Signature, ok bool) {
-	i := slices.IndexFunc(signatures, func(s Signature) bool { return s.Verb == verb })
-	if i < 0 {
-		return Signature{}, false
-	}
-	return signatures[i], true
+	op, ok := operation.Lookup(verb)
+	least, most := op.Arity()
+	return Signature{Verb: op.Verb, Args: op.Args, Least: least, Most: most, Hosts: op.Hosts(), Option: op.Option}, ok
+}
+
+// Help returns the verb's command, such as "host stop", and its help. If short is empty, the verb has no command of its own.
+func (s Signature) Help() (command, short, long, example string) {
+	op := operation.Of(s.Verb)
+	return op.Command, op.Short, op.Long, op.Example
 }
 
 func (s Signature) String() string {
@@ -215,26 +136,26 @@ func (c Call) Check() error {
 	if !ok {
 		err := fmt.Errorf("there is no verb %q", c.Verb)
 		if near := nearest.Names(c.Verb, Verbs()); len(near) > 0 {
-			return fmt.Errorf("%w\nhint: did you mean %s?", err, strings.Join(near, " or "))
+			return hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 		}
-		return fmt.Errorf("%w\nhint: the verbs are %s", err, strings.Join(Verbs(), ", "))
+		return hint.Add(err, "the verbs are %s", strings.Join(Verbs(), ", "))
 	}
 	if err := s.check(c); err != nil {
-		return fmt.Errorf("%s: %w\nhint: usage: %s", c.Verb, err, s)
+		return hint.Add(fmt.Errorf("%s: %w", c.Verb, err), "usage: %s", s)
 	}
 	return nil
 }
 
 func (s Signature) check(c Call) error {
-	if !printable(c.By) {
-		return fmt.Errorf("%q is not a name: use one line of text with at most %d bytes", c.By, mostBy)
+	if err := operation.CheckLine([]string{c.By}); err != nil {
+		return fmt.Errorf("the caller's name %w", err)
 	}
 	args := c.Args
-	if s.Option != "" && len(args) > 0 && args[len(args)-1] == s.Option {
+	if c.Option() {
 		args = args[:len(args)-1]
 	}
 	if len(args) < s.Least || len(args) > s.Most {
-		return fmt.Errorf("it got %d arguments", len(c.Args))
+		return fmt.Errorf("it got %s", words.Count(len(c.Args), "argument"))
 	}
 	for i, arg := range args {
 		switch {
@@ -244,43 +165,10 @@ func (s Signature) check(c Call) error {
 			return fmt.Errorf("argument %q holds a NUL", arg)
 		case i == s.Hosts && arg == "":
 			return errors.New("an argument is empty")
-		case i >= s.Hosts && s.Verb == Start:
-			if err := checkFlag(arg); err != nil {
-				return err
-			}
 		}
 	}
-	switch s.Verb {
-	case Tool:
-		if !slices.Contains(Tools, args[0]) {
-			return fmt.Errorf("%q is not one of etcd's tools", args[0])
-		}
-	case Put:
-		_, err := ParseMode(args[2])
-		return err
-	case StartControllers:
-		if after, err := time.ParseDuration(args[0]); err != nil || after < 0 {
-			return fmt.Errorf("%q is not a duration from 0s on", args[0])
-		}
-	case Join, CallOff: // both are for people to read
-		if !printable(args[0]) {
-			return fmt.Errorf("%q is not one line of text with at most %d bytes", args[0], mostBy)
-		}
-	}
-	return nil
-}
-
-const mostBy = 200 // bytes
-
-func printable(text string) bool {
-	return len(text) <= mostBy && utf8.ValidString(text) && !strings.ContainsFunc(text, func(c rune) bool { return !unicode.IsPrint(c) })
-}
-
-// checkFlag returns what is wrong with a flag of etcd.
-func checkFlag(arg string) error {
-	flag, dashed := strings.CutPrefix(arg, "--")
-	if name, _, _ := strings.Cut(flag, "="); !dashed || name == "" || strings.ContainsAny(arg, " \n\t'") {
-		return fmt.Errorf("etcd's flag %q: give it as --name=value", arg)
+	if check := operation.Of(s.Verb).Check; check != nil {
+		return check(args)
 	}
 	return nil
 }
@@ -295,10 +183,4 @@ func (c Call) Option() bool {
 func FormatMode(mode fs.FileMode) string { return fmt.Sprintf("%04o", uint32(mode.Perm())) }
 
 // ParseMode reads a file's permissions, in octal: from 0 to 0777.
-func ParseMode(text string) (fs.FileMode, error) {
-	mode, err := strconv.ParseUint(text, 8, 32)
-	if err != nil || mode > 0o777 {
-		return 0, fmt.Errorf("%q is not a file mode: give it in octal, for example 0600", text)
-	}
-	return fs.FileMode(mode), nil
-}
+func ParseMode(text string) (fs.FileMode, error) { return operation.ParseMode(text) }

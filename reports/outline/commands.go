@@ -1,6 +1,7 @@
 package outline
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -11,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// command is what is typed for an action, as words of the shell's, quoted. at is the
-// host it is for, "" at the desk.
+// command returns the quoted words that carry out an action on the host at, or at the desk if at is "". An action whose
+// text is a command of firedrill needs no case of its own.
 func (o *writer) command(do harness.Action, at string) ([]string, error) {
 	text, err := o.desk.Render(do.String(), at)
 	if err != nil {
@@ -38,12 +39,13 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 			o.needs["order"] = true
 			return append([]string{"order"}, words(a.Names...)...), nil
 		}
-		return words(strings.Fields(text)...), nil
-	case harness.PowerOn, harness.Reboot, harness.Heal, harness.Certify, harness.Announce, harness.RestartComponents,
-		harness.StopControllers, harness.StartControllers:
-		return words(strings.Fields(text)...), nil
+	case harness.ByTeam:
+		return nil, errors.New("the recovery of a team has no steps to write")
 	}
-	return nil, fmt.Errorf("how a %T is typed is not known", do)
+	if !strings.HasPrefix(text, "firedrill ") {
+		return nil, fmt.Errorf("how a %T is typed is not known", do)
+	}
+	return words(strings.Fields(text)...), nil
 }
 
 // manifested is a script that writes a static-pod manifest by here-document, and

@@ -7,25 +7,21 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
 )
 
 // Changes reports whether a call changes a host, or where clients go.
 func Changes(c bastion.Call) bool {
-	switch c.Verb {
-	case bastion.Exec:
-		return !onlyLooks(c.Args[1:])
-	case bastion.Tool:
-		return !onlyLooks(c.Args)
-	case bastion.Put, bastion.PutTree, bastion.Start, bastion.Stop, bastion.New, bastion.On, bastion.Off, bastion.Reboot, bastion.Heal,
-		bastion.Certify, bastion.Announce, bastion.RestartComponents, bastion.StopControllers, bastion.StartControllers:
-		return true
+	op := operation.Of(c.Verb)
+	if op.Effect == operation.RunsCommand {
+		return !onlyLooks(c.Args[op.Hosts():])
 	}
-	return false
+	return op.Effect != operation.Reads
 }
 
-// TouchesDisk reports whether a call may change what lies on its host's disk.
+// TouchesDisk reports whether a call may overwrite data on its host.
 func TouchesDisk(c bastion.Call) bool {
-	return slices.Contains([]string{bastion.Exec, bastion.Put, bastion.PutTree, bastion.Start}, c.Verb) && Changes(c)
+	return Host(c) != "" && Changes(c) && operation.Of(c.Verb).Effect != operation.Changes
 }
 
 // onlyLooks reports whether a command changes nothing on its host. A command may change something

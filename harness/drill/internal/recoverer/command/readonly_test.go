@@ -75,17 +75,16 @@ func TestOnlyLooks(t *testing.T) {
 	}
 }
 
-// Every verb is one that changes something, or one that does not.
-func TestEveryVerbIsJudged(t *testing.T) {
-	change := "exec put put-tree start stop new on off reboot heal certify announce restart-components stop-controllers start-controllers tool"
-	for _, verb := range bastion.Verbs() {
-		c := bastion.Call{Verb: verb, Args: []string{"m1", "rm", "/x"}}
-		want := false
-		for _, v := range strings.Fields(change) {
-			want = want || v == verb
-		}
-		if got := Changes(c); got != want {
-			t.Errorf("%s changes something: %v", verb, got)
+func TestChangesFollowsTheEffectOfTheOperation(t *testing.T) {
+	for line, want := range map[string][2]bool{ // changes, touches the disk
+		"ls": {}, "get m1 /x": {}, "logs m1": {}, "backup b.db": {}, "done": {}, "exec m1 cat /x": {}, "tool etcdctl get /": {},
+		"stop m1": {true}, "new m4": {true}, "reboot m1": {true}, "announce m1": {true}, "stop-controllers": {true}, "tool etcdctl del /": {true},
+		"exec m1 rm /x": {true, true}, "put m1 /x 0600": {true, true}, "put-tree m1 /x": {true, true}, "start m1": {true, true},
+	} {
+		fields := strings.Fields(line)
+		c := bastion.Call{Verb: fields[0], Args: fields[1:]}
+		if got := [2]bool{Changes(c), TouchesDisk(c)}; got != want {
+			t.Errorf("%s: changes and touches the disk are %v, want %v", line, got, want)
 		}
 	}
 }

@@ -1,0 +1,84 @@
+package operation
+
+import (
+	"slices"
+	"strings"
+)
+
+// Operation describes one kind of call to a drill.
+type Operation struct {
+	Verb string // the name on the wire
+	// Args names the arguments. A leading NAME is a host, brackets mark an optional argument, and … repeats the last one.
+	Args   string
+	Option string                    // "--json" or "--follow", which may follow the arguments
+	Check  func(args []string) error // checks more than the number of arguments and the host names; may be nil
+
+	Effect  Effect
+	Raw     bool // its output is a file, a log or a secret, and is not recorded
+	GameDay bool // it works only on a game day
+
+	// Command is typed between "firedrill" and the arguments. Typed is the whole line, if it has another form. Summary is
+	// the line in the timeline, if it differs from the typed one. In both, the words of Args stand for the arguments.
+	Command, Typed, Summary string
+
+	// An operation with help gets a command that is generated from its entry.
+	Short, Long, Example string
+}
+
+// Effect says whether an operation changes the cluster.
+type Effect int
+
+// The effects. The zero value is invalid, because a change that is taken for a read would be missed by the checks.
+const (
+	Reads       Effect = iota + 1
+	Changes            // changes a host, or where clients go
+	WritesFiles        // changes a host, and may overwrite its data
+	RunsCommand        // runs its arguments, so the effect depends on them
+)
+
+// Many is the number of arguments, or hosts, of an operation that takes any number.
+const Many = 1 << 20
+
+// Lookup returns the operation of a verb, and whether there is one.
+func Lookup(verb string) (Operation, bool) {
+	i := slices.IndexFunc(Table, func(op Operation) bool { return op.Verb == verb })
+	if i < 0 {
+		return Operation{}, false
+	}
+	return Table[i], true
+}
+
+// Of returns the operation of a verb that is known to exist.
+func Of(verb string) Operation {
+	op, _ := Lookup(verb)
+	return op
+}
+
+// Arity returns the least and the greatest number of arguments.
+func (op Operation) Arity() (least, most int) {
+	most = len(strings.Fields(op.Args))
+	least = most - strings.Count(op.Args, "[")
+	if strings.Contains(op.Args, "…") {
+		most = Many
+	}
+	return least, most
+}
+
+// Hosts returns how many of the first arguments are host names.
+func (op Operation) Hosts() int {
+	first, _, _ := strings.Cut(op.Args, " ")
+	return map[string]int{"NAME": 1, "NAME…": Many}[first]
+}
+
+// Fill replaces the words of Args in a template with the arguments.
+func (op Operation) Fill(template string, args []string) string {
+	var pairs []string
+	for i, name := range strings.Fields(op.Args) {
+		values := args[min(i, len(args)):]
+		if !strings.Contains(name, "…") && len(values) > 1 {
+			values = values[:1]
+		}
+		pairs = append(pairs, name, strings.Join(values, " "))
+	}
+	return strings.TrimSpace(strings.NewReplacer(pairs...).Replace(template))
+}
