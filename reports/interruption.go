@@ -211,15 +211,15 @@ func (all Interrupted) NoReturn() string {
 	}
 	switch {
 	case first(DataLost) != "":
-		return "The point of no return is step " + first(DataLost) + ": when the recovery was interrupted there and started again, the data were lost."
+		return "The point of no return is step " + first(DataLost) + ". After an interruption there and a second run, the data were lost."
 	case first(WritesLost) != "":
-		return "The point of no return is step " + first(WritesLost) + ": when the recovery was interrupted there and started again, acknowledged writes were lost. What it had started from was still there."
+		return "The point of no return is step " + first(WritesLost) + ". After an interruption there and a second run, acknowledged writes were lost. The backup or the survivors' data were still there."
 	case first(NotSeen) != "":
 		return "No point of no return was found, but not every outcome was seen."
 	case first(DataStillThere) != "":
-		return "No point of no return was found: wherever the recovery did not converge, the data were still there. That begins with step " + first(DataStillThere) + "."
+		return "No point of no return was found. A second run first fails after step " + first(DataStillThere) + ", but the data were always still there."
 	case first(NoDataYet) != "":
-		return "Nothing can be lost, because the cluster has no data yet. The recovery first fails to converge at step " + first(NoDataYet) + "."
+		return "Nothing can be lost, because the cluster has no data yet. A second run first fails after step " + first(NoDataYet) + "."
 	}
-	return "No point of no return was found: wherever the recovery was interrupted, it converged when it was started again."
+	return "No point of no return was found. A second run recovered from every interruption."
 }

@@ -3,18 +3,18 @@ package render
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Catalogue is a section of Markdown: every scenario with its document and step,
-// the results of its drills on each of these runtimes, and
-// what it promises. It says what was not measured. The order of the drills does not matter,
-// and it reads no clock.
+// Catalogue returns Markdown that lists every scenario with its document, its results on each runtime, and its promises.
+// Missing measurements are marked. The result depends neither on the order of the drills nor on the clock.
 func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) string {
 	c := catalogue{all: all, runtimes: runtimes, drills: legible(drills), tallies: map[cellOf]reports.Tally{}}
 	of := map[cellOf][]reports.Report{}
@@ -40,14 +40,14 @@ type catalogue struct {
 	tallies  map[cellOf]reports.Tally
 }
 
-// cellOf is where a tally belongs.
+// cellOf is the key of a tally.
 type cellOf struct{ scenario, runtime string }
 
 func (c catalogue) tally(sc harness.Scenario, runtime string) reports.Tally {
 	return c.tallies[cellOf{sc.Name, runtime}]
 }
 
-// each is a row's cells for the runtimes.
+// each returns one cell for each runtime.
 func (c catalogue) each(sc harness.Scenario, cell func(reports.Tally) string) []string {
 	cells := make([]string, len(c.runtimes))
 	for i, rt := range c.runtimes {
@@ -56,25 +56,49 @@ func (c catalogue) each(sc harness.Scenario, cell func(reports.Tally) string) []
 	return cells
 }
 
-// provenance says where the figures come from.
-func (c catalogue) provenance(b *strings.Builder) {
-	b.WriteString("<!-- Written by `firedrill catalogue`: change the scenarios, not this text. -->\n\n")
-	text := "`firedrill catalogue` wrote this section from the reports of " + plural(int64(len(c.drills)), "drill") +
-		"; `make catalogue` runs them all again and rewrites it."
-	if len(c.drills) > 0 {
-		text += " " + c.verdicts() + " " + c.made()
+// headings returns the headings of a figure's columns, one for each runtime.
+func (c catalogue) headings(figure string) []string {
+	cells := make([]string, len(c.runtimes))
+	for i, rt := range c.runtimes {
+		cells[i] = figure + ", " + rt
 	}
-	paragraph(b, text)
-	text = "Outage and loss are medians, and in brackets of how many drills; of an even number, the worse of the two in " +
-		"the middle. An outage is the total of gaps of more than " + fmt.Sprint(harness.GapThreshold.Milliseconds()) +
-		" ms without an acknowledged write, ≥ where service did not come back. Loss is of acknowledged writes, and the time " +
-		"from the first lost to the last."
-	if every := c.backups(); every != "" {
-		text += " A restore loses what came after the newest backup: here one is begun " + every + ", so yours may lose more."
-	}
-	paragraph(b, text+" Drills on a machine that was too busy (unfit) count for verdicts and hazards, and not for figures.")
+	return cells
 }
 
+// provenance writes where the figures come from, and how to read them.
+func (c catalogue) provenance(b *strings.Builder) {
+	b.WriteString("<!-- Written by `firedrill catalogue`: change the scenarios, not this text. -->\n\n")
+	if len(c.drills) > 0 {
+		paragraph(b, c.verdicts()+" "+c.conditions())
+	}
+	text := "Each figure is a median, with the number of its drills in brackets. For an even number, it is the worse of the two middle values."
+	if n := c.measuredOnce(); n > 0 {
+		text += fmt.Sprintf(" **For %d of %s, each figure comes from a single drill**, so small differences mean nothing.", n, words.Count(len(c.all), "scenario"))
+	}
+	paragraph(b, text+" A drill is unfit if the machine was too busy. Its verdict and hazards count, but its figures do not.")
+	text = fmt.Sprintf("The outage is the sum of all gaps of more than %d ms without an acknowledged write. ≥ means that service "+
+		"did not come back. The loss is the number of lost acknowledged writes, and the time from the first to the last.", harness.GapThreshold.Milliseconds())
+	if every := c.backups(); every != "" {
+		text += " A restore loses all writes after the newest backup. Here a backup starts " + every + ", so you may lose more."
+	}
+	paragraph(b, text)
+}
+
+// measuredOnce returns the number of scenarios that have figures, but on no runtime from more than one drill.
+func (c catalogue) measuredOnce() (n int) {
+	for _, sc := range c.all {
+		most := 0
+		for _, rt := range c.runtimes {
+			most = max(most, c.tally(sc, rt).Timed)
+		}
+		if most == 1 {
+			n++
+		}
+	}
+	return n
+}
+
+// verdicts says how many drills ran, and how many of them held.
 func (c catalogue) verdicts() string {
 	parts := make([]string, len(c.runtimes))
 	held, unfit, unmet := 0, 0, 0
@@ -85,53 +109,63 @@ func (c catalogue) verdicts() string {
 				n, held, unfit, unmet = n+t.Drills, held+t.Held, unfit+t.Unfit, unmet+t.Unmet
 			}
 		}
-		parts[i] = fmt.Sprintf("%d on %s", n, rt)
-		if n == 0 {
-			parts[i] = "none on " + rt
-		}
+		parts[i] = fmt.Sprintf("%d on the %s runtime", n, rt)
 	}
-	n := len(c.drills)
-	text := fmt.Sprintf("Of them, %s: %d of %d held", strings.Join(parts, " and "), held, n)
+	text := fmt.Sprintf("The tables come from %s: %s. Of these, %d held.", words.Count(len(c.drills), "drill"), words.And(parts), held)
 	if unfit > 0 {
-		text += fmt.Sprintf("; in %d of %d the machine was unfit", unfit, n)
+		text += fmt.Sprintf(" In %d, the machine was too busy.", unfit)
 	}
 	if unmet > 0 {
-		text += fmt.Sprintf("; in %d of %d a premise was not met", unmet, n)
+		text += fmt.Sprintf(" In %d, a premise was not met.", unmet)
 	}
-	return text + "."
+	return text
 }
 
-// made says with which versions, on how many cores and when the drills ran.
-func (c catalogue) made() string {
-	etcd, firedrill, cores, flags := map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]int{}
+// conditions says with which versions, cores and flags the drills ran, and when.
+func (c catalogue) conditions() string {
+	etcd, builds, cores, flags := map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]int{}
 	var latest time.Time
 	for _, r := range c.drills {
 		etcd[orUnknown(r.EtcdVersion)] = true
-		firedrill[orUnknown(r.Firedrill)] = true
-		cores["cores unknown"] = cores["cores unknown"] || r.CPUs == 0
+		builds[buildName(r.Firedrill)] = true
 		if r.CPUs > 0 {
-			cores[plural(int64(r.CPUs), "core")] = true
+			cores[words.Count(r.CPUs, "core")] = true
+		} else {
+			cores["an unknown number of cores"] = true
 		}
 		if r.Started.After(latest) {
 			latest = r.Started
 		}
-		// Rerun is how `run` says which flags made a drill another one than
-		// the scenario's own.
+		// Only the command in Rerun tells which flags changed the scenario.
 		usual := fmt.Sprintf("firedrill run %s --runtime %s --seed %d", r.Scenario, r.Runtime, r.Seed)
 		if own := strings.TrimSpace(strings.TrimPrefix(r.Rerun, usual)); r.Rerun != own && own != "" && own != "--strict" && own != "--strict=true" {
 			flags[own]++
 		}
 	}
-	maps.DeleteFunc(cores, func(_ string, there bool) bool { return !there })
-	text := fmt.Sprintf("etcd %s; firedrill %s; %s; the latest drill began on %s.", either(etcd), either(firedrill), either(cores), latest.UTC().Format(time.DateOnly))
+	text := fmt.Sprintf("They ran on %s, with etcd %s and %s. The last one began on %s.",
+		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly))
 	for _, own := range slices.Sorted(maps.Keys(flags)) {
-		text += fmt.Sprintf(" %s with flags of its own: %s.", plural(int64(flags[own]), "drill"), code(own))
+		text += fmt.Sprintf(" %s had the flags %s.", words.Count(flags[own], "drill"), code(own))
 	}
 	return text
 }
 
-func either(words map[string]bool) string {
-	return plain(strings.Join(slices.Sorted(maps.Keys(words)), " and "))
+// pseudoVersion matches the version that Go gives to a commit without a tag.
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{7})[0-9a-f]{5}$`)
+
+// buildName returns a version of firedrill in a form that a reader can look up.
+func buildName(version string) string {
+	if strings.HasSuffix(version, "+dirty") {
+		return "a development build of firedrill"
+	}
+	if match := pseudoVersion.FindStringSubmatch(version); match != nil {
+		return "firedrill at commit " + match[1]
+	}
+	return "firedrill " + orUnknown(version)
+}
+
+func sortedList(set map[string]bool) string {
+	return plain(words.And(slices.Sorted(maps.Keys(set))))
 }
 
 // backups says how often the sites' backup jobs run.
@@ -145,17 +179,9 @@ func (c catalogue) backups() string {
 	return strings.Join(slices.Sorted(maps.Keys(every)), " or ")
 }
 
-// figures is the table of all scenarios. Figures come first, so that they stand
-// below each other in a terminal however long the words behind them are.
+// figures writes the table of all scenarios. Figures come before the summaries, so that they line up in a terminal.
 func (c catalogue) figures(b *strings.Builder) {
-	head := []string{"scenario"}
-	for _, rt := range c.runtimes {
-		head = append(head, "outage, "+rt)
-	}
-	for _, rt := range c.runtimes {
-		head = append(head, "loss, "+rt)
-	}
-	head = append(head, "what is broken, and how it is recovered", "step of the document")
+	head := slices.Concat([]string{"scenario"}, c.headings("outage"), c.headings("loss"), []string{"disaster and recovery", "section of the document"})
 	rows := [][]string{head}
 	for _, document := range c.documents() {
 		rows = append(rows, append([]string{"**" + plain(document) + "**"}, make([]string, len(head)-1)...))
@@ -168,9 +194,30 @@ func (c catalogue) figures(b *strings.Builder) {
 	b.WriteString(markdown(rows, 1+2*len(c.runtimes)) + "\n")
 }
 
+// variants writes the scenarios that recover from the same disaster in different ways, so that they can be compared.
+func (c catalogue) variants(b *strings.Builder) {
+	rows := [][]string{slices.Concat([]string{"scenario"}, c.headings("gaps"), c.headings("redundancy"))}
+	for _, base := range c.all {
+		variants := slices.DeleteFunc(slices.Clone(c.all), func(sc harness.Scenario) bool { return sc.VariantOf != base.Name })
+		if len(variants) == 0 {
+			continue
+		}
+		for _, sc := range slices.Insert(variants, 0, base) {
+			rows = append(rows, slices.Concat([]string{code(sc.Name)}, c.each(sc, gapsFigure), c.each(sc, redundancyFigure)))
+		}
+	}
+	if len(rows) == 1 {
+		return
+	}
+	b.WriteString("## Variants\n\n")
+	paragraph(b, "A variant changes one thing in a scenario. This table has two more figures from the same drills. The first is the number of gaps in the outage. "+
+		"Redundancy is the time from the start of the procedure until every voter is healthy, has caught up and has the same data.")
+	b.WriteString(markdown(rows, len(rows[0])) + "\n")
+}
+
 const noDocument = "without a document"
 
-// documents are those of the scenarios, in order of the first from each.
+// documents returns the scenarios' documents, in the order of their first scenarios.
 func (c catalogue) documents() []string {
 	var out []string
 	for _, sc := range c.all {
@@ -207,7 +254,7 @@ func orNone(text string) string {
 
 const notMeasured = "not measured"
 
-// outageFigure is the outage, with how many drills have a figure and how many held.
+// outageFigure returns the outage, with the number of drills that have a figure and the number that held.
 func outageFigure(t reports.Tally) string {
 	if t.Drills == 0 {
 		return notMeasured
@@ -232,7 +279,7 @@ func outageFigure(t reports.Tally) string {
 	return text + " (" + strings.Join(notes, "; ") + ")"
 }
 
-// figure shows a median; 0 is what did not occur.
+// figure returns a median as text. A median of 0 is "none".
 func figure(m reports.Median, show func(int64) string) string {
 	if m.Of == 0 {
 		return "not seen"
@@ -250,24 +297,40 @@ func figure(m reports.Median, show func(int64) string) string {
 	return text
 }
 
-func lossFigure(t reports.Tally) string {
+// measured returns the text of a figure, or the reason why there is none.
+func measured(t reports.Tally, text string) string {
 	switch {
 	case t.Drills == 0:
 		return notMeasured
 	case t.Timed == 0:
 		return "no figure"
-	case t.Loss.Of == 0:
-		return "unknown"
+	}
+	return text
+}
+
+func gapsFigure(t reports.Tally) string { return measured(t, figure(t.Gaps, words.Number)) }
+
+func redundancyFigure(t reports.Tally) string {
+	text := figure(t.Redundancy, human)
+	if missing := t.Timed - t.Redundancy.Of; missing > 0 && t.Redundancy.Of > 0 {
+		text += fmt.Sprintf("; not seen in %d", missing)
+	}
+	return measured(t, text)
+}
+
+func lossFigure(t reports.Tally) string {
+	if t.Loss.Of == 0 {
+		return measured(t, "unknown")
 	}
 	text := "none"
 	switch {
 	case t.Loss.LostWrites > 0:
-		text = plural(t.Loss.LostWrites, "write")
+		text = words.Count(t.Loss.LostWrites, "write")
 		if t.Loss.LostSpan > 0 {
 			text += ", " + human(t.Loss.LostSpan)
 		}
 	case t.Loss.Most > 0:
-		text += ", at most " + plural(t.Loss.Most, "write")
+		text += ", at most " + words.Count(t.Loss.Most, "write")
 	}
 	if t.Loss.Unknown > 0 {
 		text += fmt.Sprintf("; unknown in %d", t.Loss.Unknown)

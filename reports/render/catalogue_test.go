@@ -105,10 +105,11 @@ func oddDrills() []reports.Report {
 		drilled("learners-instead", "process", 7000, unmet, found(harness.Held, "revisions-unique")),
 		// No gap at all, and no redundancy to be seen.
 		drilled("crash", "container", 0),
-		drilled("crash", "container", 300, lost(3, 40)),
+		drilled("crash", "container", 300, lost(3, 40), func(r *reports.Report) { r.Firedrill = "v1.0.0+dirty" }),
 		drilled("crash", "container", 0),
 		// A loss, with flags of its own, elsewhere, later.
 		drilled("restore", "process", 6000, lost(32, 163), found(harness.Violated, "revisions-unique"), func(r *reports.Report) {
+			r.Firedrill = "v0.0.0-20260102030405-0123456789ab"
 			r.EtcdVersion, r.CPUs, r.Strict, r.Started = "3.6.1", 0, true, r.Started.Add(24*time.Hour)
 			r.Findings = append(r.Findings, harness.Finding{Check: "replicas-agree", Kind: harness.Promise, Verdict: harness.Held})
 			r.Verdict = harness.Violated

@@ -28,7 +28,14 @@ func TestInterruptions(t *testing.T) {
 		Interruption: &reports.Interruption{Step: 4, Name: "rm -rf /var/lib/etcd", Outcome: reports.DataLost, Detail: "in the second run it failed", Data: "the data of m1 are on no host any more"}}
 	all := reports.CountInterrupted(append(drills, lost))
 	golden(t, "interruptions.txt", render.Style{}.Interruptions(all), 0)
-	golden(t, "interruptions.md", render.InterruptionsMarkdown(all), 0)
+	golden(t, "interruptions.md", render.InterruptionsMarkdown(all[:1]), 0)
+
+	// Step 4 was not tried, and one of two interruptions at step 6 lost writes.
+	mixed := reports.Interrupted{Scenario: "mixed", Runtime: "container", Etcd: "3.6.1", Drills: 7, Steps: []reports.InterruptedStep{
+		{Step: 1, After: reports.Converges}, {Step: 2, After: reports.Converges}, {Step: 3, Power: reports.Converges}, {Step: 5, After: reports.Converges},
+		{Step: 6, Name: "start etcd", After: reports.Converges, Power: reports.WritesLost}, {Step: 7, Name: "wipe", After: reports.DataLost},
+	}}
+	golden(t, "interruptions-several.md", render.InterruptionsMarkdown(append(all, mixed)), 0)
 }
 
 // An outcome is never better than the worst that was seen.

@@ -1,59 +1,91 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"go/version"
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Versions shows which scenarios held on which version of etcd.
+// Versions returns a table with a row for each scenario and a column for each version of etcd.
 func (s Style) Versions(all []reports.VersionTally) string {
-	var b strings.Builder
-	t, sum := versionMatrix(legible(all))
-	s.table(&b, 0, t)
-	return b.String() + "\n" + sum + "\n"
-}
-
-// VersionsMarkdown is the same as a section of Markdown.
-func VersionsMarkdown(all []reports.VersionTally) string {
-	t, sum := versionMatrix(legible(all))
-	return "<!-- Written by `firedrill report versions`. -->\n\n" + markdown(plainRows(t), len(t.Columns)) + "\n" + sum + "\n"
-}
-
-func versionMatrix(all []reports.VersionTally) (t table, sum string) {
-	var scenarios, versions []string
-	cells := map[[2]string]string{}
-	held, drills := 0, 0
-	for _, c := range all {
-		scenarios, versions = append(scenarios, c.Scenario), append(versions, c.Etcd)
-		cells[[2]string{c.Scenario, c.Etcd}] = versionCell(c)
-		held, drills = held+c.Held, drills+c.Drills
+	m := newVersionMatrix(legible(all))
+	t := table{Label: "Versions", Columns: []column{{"scenario", headingCell}}}
+	for _, v := range m.versions {
+		t.Columns = append(t.Columns, column{"etcd " + v, wordCell})
 	}
-	slices.Sort(scenarios)
-	slices.Sort(versions)
-	versions = slices.Compact(versions)
-	slices.SortStableFunc(versions, func(a, b string) int { return version.Compare("go"+a, "go"+b) }) // 3.5.4 before 3.5.36
-	t = table{Label: "Versions", Columns: []column{{"scenario", headingCell}}}
-	for _, v := range versions {
-		t.Columns = append(t.Columns, column{"etcd " + orUnknown(v), wordCell})
-	}
-	for _, name := range slices.Compact(scenarios) {
+	for _, name := range m.scenarios {
 		row := []string{name}
-		for _, v := range versions {
-			row = append(row, cmp.Or(cells[[2]string{name, v}], "–"))
+		for _, v := range m.versions {
+			row = append(row, versionCell(m.cells[[2]string{name, v}]))
 		}
 		t.add(row...)
 	}
-	return t, fmt.Sprintf("%d of %s held.", held, plural(int64(drills), "drill"))
+	var b strings.Builder
+	s.table(&b, 0, t)
+	return b.String() + "\n" + m.total() + "\n"
+}
+
+// VersionsMarkdown returns the total, and a table of the exceptions: scenarios that did not hold or did not run on a version.
+func VersionsMarkdown(all []reports.VersionTally) string {
+	m := newVersionMatrix(legible(all))
+	rows := [][]string{{"scenario", "etcd", "result"}}
+	for _, name := range m.scenarios {
+		for _, v := range m.versions {
+			switch c := m.cells[[2]string{name, v}]; {
+			case c.Drills == 0:
+				rows = append(rows, []string{plain(name), plain(v), "not run"})
+			case c.Held < c.Drills:
+				rows = append(rows, []string{plain(name), plain(v), plain(versionCell(c))})
+			}
+		}
+	}
+	text := fmt.Sprintf("%s They cover %s on etcd %s, with at most %s for each scenario and version.",
+		m.total(), words.Count(len(m.scenarios), "scenario"), plain(words.And(m.versions)), words.Count(m.mostDrills, "drill"))
+	var b strings.Builder
+	b.WriteString("<!-- Written by `firedrill report versions`. -->\n\n")
+	if len(rows) == 1 {
+		paragraph(&b, text)
+		return b.String()
+	}
+	paragraph(&b, text+" These are the exceptions:")
+	return b.String() + markdown(rows, 2)
+}
+
+// versionMatrix holds tallies by scenario and version.
+type versionMatrix struct {
+	scenarios, versions []string // sorted
+	cells               map[[2]string]reports.VersionTally
+	held, drills        int
+	mostDrills          int // in one cell
+}
+
+func newVersionMatrix(all []reports.VersionTally) versionMatrix {
+	m := versionMatrix{cells: map[[2]string]reports.VersionTally{}}
+	for _, c := range all {
+		m.scenarios, m.versions = append(m.scenarios, c.Scenario), append(m.versions, orUnknown(c.Etcd))
+		m.cells[[2]string{c.Scenario, orUnknown(c.Etcd)}] = c
+		m.held, m.drills, m.mostDrills = m.held+c.Held, m.drills+c.Drills, max(m.mostDrills, c.Drills)
+	}
+	slices.Sort(m.scenarios)
+	slices.Sort(m.versions)
+	m.scenarios, m.versions = slices.Compact(m.scenarios), slices.Compact(m.versions)
+	slices.SortStableFunc(m.versions, func(a, b string) int { return version.Compare("go"+a, "go"+b) }) // 3.5.4 before 3.5.36
+	return m
+}
+
+func (m versionMatrix) total() string {
+	return fmt.Sprintf("%d of %s held.", m.held, words.Count(m.drills, "drill"))
 }
 
 // versionCell names the worst verdict.
 func versionCell(c reports.VersionTally) string {
 	switch {
+	case c.Drills == 0:
+		return "–"
 	case c.Violated > 0:
 		return fmt.Sprintf("VIOLATED in %d of %d: %s", c.Violated, c.Drills, strings.Join(c.Checks, ", "))
 	case c.Held < c.Drills:

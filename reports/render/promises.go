@@ -7,21 +7,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// promises shows how the promises of each scenario differ from the usual ones, and then what
-// each check says. The whole list with each scenario would hide what is special about it.
+// promises writes how each scenario's promises differ from the usual ones, and then the claim of each check.
+// A full list for each scenario would hide the differences.
 func (c catalogue) promises(b *strings.Builder) {
-	b.WriteString("### What they promise\n\n")
+	b.WriteString("## Promises\n\n")
 	v := c.vocabulary()
 	usual := c.usual(v)
 	if len(usual) > 0 {
-		paragraph(b, "The usual promises, which most scenarios make: "+strings.Join(usual, ", ")+".")
+		paragraph(b, "Most scenarios make these usual promises: "+strings.Join(usual, ", ")+".")
 	}
 	rows := [][]string{{"scenario", "promises"}}
 	for _, sc := range c.all {
 		rows = append(rows, []string{code(sc.Name), against(usual, v.promises(sc))})
 	}
 	b.WriteString(markdown(rows, 1) + "\n")
-	paragraph(b, "What each check affirms, where the table says nothing else:")
+	b.WriteString("## Checks\n\n")
+	paragraph(b, "Each check tests this claim, unless a table above gives another one in brackets:")
 	for _, name := range v.names {
 		hang(b, "- ", 2, code(name)+": "+plain(v.usual[name]))
 	}
