@@ -44,15 +44,15 @@ include .ci/test.mk
 bench:
 	FIREDRILL_BENCH=full $(GO) test -count=1 -p 1 -timeout 120m -run '^$$' -bench . -benchtime 1x ./...
 
-# Every scenario so often on each runtime, and the tables of scenarios/README.md made of it.
-# Drills that did not hold are figures too; only a broken harness (3) ends it.
+# Runs every scenario REPEAT times on processes and on containers, and rewrites the tables of scenarios/README.md.
+# Drills that did not hold count too. Only a failure of firedrill itself (exit code 3) stops it.
 REPEAT ?= 5
 catalogue: build
 	bin/firedrill run --all --repeat $(REPEAT) --runtime process --json --out bin/firedrill-runs >bin/process.json || [ $$? -lt 3 ]
 	bin/firedrill run --all --repeat $(REPEAT) --runtime container --json --out bin/firedrill-runs >bin/container.json || [ $$? -lt 3 ]
 	bin/firedrill catalogue --write scenarios/README.md bin/process.json bin/container.json
 
-# Every scenario on each of these releases, the upgrades from each to the next, and the table of scenarios/versions.md.
+# Runs every scenario on each release and the upgrades between them, and rewrites the results in scenarios/versions.md.
 VERSIONS ?= 3.5.36 3.6.17 3.7.4
 versions: build
 	set -e; old=; for version in $(VERSIONS); do \

@@ -17,7 +17,7 @@ import (
 
 // Manifests of Kubernetes objects that run firedrill.
 //
-//go:embed manifests
+//go:embed manifests/*.yaml
 var manifests embed.FS
 
 // cronJob is what the CronJob of a command needs.

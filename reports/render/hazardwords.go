@@ -17,7 +17,7 @@ var hazards = map[string]hazardWords{
 	"lease-terms-kept": {"leases start their time again", "expect keys with a lease to stay longer, and revoke a lease by `etcdctl lease revoke ID` if its keys must go"},
 	"dead-stay-out":    {"lost hosts do harm when they come back", "before a lost host is powered on again, take it off the network, and remove its etcd manifest and data"},
 	"old-tokens-work":  {"clients that were logged in are not answered", "restart the clients that log in with a password, so that they log in again"},
-	// Measured with a real control plane: see "What Kubernetes makes of the recovery" in reports/README.md.
+	// Measured with a real control plane: see harness/kubernetes/README.md.
 	"pods-undisturbed":   {"Kubernetes deletes healthy pods", "stop kube-controller-manager and kube-scheduler before etcd serves again, and start them a few seconds after kube-apiserver answers"},
 	"informers-current":  {"clients of Kubernetes keep outdated data", "restore with `etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted`, because a restart of the control plane does not reach kubelets and operators"},
 	"objects-kept":       {"Kubernetes objects are lost or outdated", "apply your manifests again, for example from Git, because changes since the backup are lost"},
