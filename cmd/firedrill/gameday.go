@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -40,7 +41,7 @@ var notTheProcedures = []string{
 }
 
 func (a *app) gameDayCommand() *cobra.Command {
-	o := gameDayOrder{order: order{repeat: 1, parallel: 1, papers: drillPapers()}}
+	o := gameDayOrder{order: order{repeat: 1, parallel: 1}}
 	c := &cobra.Command{
 		Use:   "gameday SCENARIO | --surprise | --notice | --done | --leave-it | --resume | --stop REASON",
 		Short: "hold a game day: your team recovers a broken cluster by hand",
@@ -91,7 +92,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure afterwards")
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
-	o.papers.flags(f)
+	addDrillFiles(f, &o.files)
 	o.own.expectations(f, "")
 	o.say.flags(f)
 	return c
@@ -142,7 +143,7 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOrder, args []string) (e
 	live := &liveGameDay{parallelRunner: &parallelRunner{app: a, runtime: rt, parallel: 1}, ctx: ctx, listen: o.listen}
 	attach := live.detach()
 	defer func() { err = errors.Join(err, live.close(), attach()) }()
-	return live.conduct(team, own, o.noComparison, o.papers)
+	return live.conduct(team, own, o.noComparison, o.files)
 }
 
 // comparisonFile lies beside the team's report.
@@ -159,8 +160,8 @@ func (l *liveGameDay) compare(outcomes []render.Outcome) error {
 		return err
 	}
 	outcomes[0].Comparison = &c
-	kept := paper{flag: "keep the comparison", path: filepath.Join(outcomes[0].Report.Directory, comparisonFile)}
-	if err := kept.replace(c.Encode); err != nil {
+	kept := outfile.File{Name: "keep the comparison", Path: filepath.Join(outcomes[0].Report.Directory, comparisonFile)}
+	if err := kept.Write(c.Encode); err != nil {
 		return err
 	}
 	if !l.console.JSON() {

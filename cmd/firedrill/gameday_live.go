@@ -83,11 +83,11 @@ func (l *liveGameDay) hears(s os.Signal) bool {
 }
 
 // conduct holds the game day and writes its reports.
-func (l *liveGameDay) conduct(team, own job, alone bool, papers reportPapers[[]render.Outcome]) error {
+func (l *liveGameDay) conduct(team, own job, alone bool, files drillFiles) error {
 	outcomes := l.run(team, alone, own)
 	l.code = exitBroke
 	if len(outcomes) == 0 || outcomes[0].Err != nil {
-		return papers.write(outcomes)
+		return l.writeDrillFiles(files, outcomes)
 	}
 	l.code = codeOf(outcomes[0].Report.Verdict)
 	err := l.compare(outcomes)
@@ -95,7 +95,7 @@ func (l *liveGameDay) conduct(team, own job, alone bool, papers reportPapers[[]r
 	if aerr == nil {
 		l.console.Progress("\nafter-action report: " + path + "\n")
 	}
-	return errors.Join(err, aerr, papers.write(outcomes))
+	return errors.Join(err, aerr, l.writeDrillFiles(files, outcomes))
 }
 
 // run runs the team's drill, and the one that it is compared with.

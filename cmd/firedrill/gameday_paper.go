@@ -4,6 +4,7 @@ import (
 	"io"
 	"path/filepath"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -17,13 +18,10 @@ const (
 func afterAction(o render.Outcome) (string, error) {
 	const what = "keep the after-action report"
 	one := []render.Outcome{o}
-	page := paper{flag: what, path: filepath.Join(o.Report.Directory, afterActionPage)}
-	if err := page.replace(func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
+	page := outfile.File{Name: what, Path: filepath.Join(o.Report.Directory, afterActionPage)}
+	if err := page.Write(func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
 		return "", err
 	}
-	text := paper{flag: what, path: filepath.Join(o.Report.Directory, afterActionMarkdown)}
-	return page.path, text.replace(func(w io.Writer) error {
-		_, err := io.WriteString(w, render.Markdown(one))
-		return err
-	})
+	text := outfile.File{Name: what, Path: filepath.Join(o.Report.Directory, afterActionMarkdown)}
+	return page.Path, text.WriteString(render.Markdown(one))
 }

@@ -4,14 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -19,7 +18,7 @@ import (
 )
 
 func (a *app) mergeCommand() *cobra.Command {
-	papers := drillPapers()
+	var out drillFiles
 	c := &cobra.Command{
 		Use:   "merge FILE|DIR…",
 		Short: "put the results of several runners together",
@@ -28,32 +27,29 @@ func (a *app) mergeCommand() *cobra.Command {
 			"for all JSON files there, as `run --report` writes them.\n\n" +
 			"Reports say which drills their command asked for. A drill without a report, and a shard without any, is an error.\n\n" +
 			"Exit codes: as of `run`. 3 also if a result is missing.",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return hint.Add(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "firedrill run --all --shard 1/2 --json >FILE makes one")
-			}
-			return nil
-		},
-		RunE: fromBuckets(func(c *cobra.Command, args []string) error {
-			if err := papers.possible(); err != nil {
+		Args: someResults,
+		RunE: func(c *cobra.Command, args []string) error {
+			if err := out.Check(); err != nil {
 				return err
 			}
-			files, err := storedFiles(args, "report.json", timelineFile)
+			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Report, results.Timeline)
 			if err != nil {
 				return err
 			}
-			var full, silent []string
-			for _, name := range files {
-				if hasNoReport(name) {
-					silent = append(silent, name)
+			// A drill that broke leaves only its timeline, or the empty output of `run --json`.
+			var full []results.File
+			var broke []render.Outcome
+			for _, f := range files {
+				if len(f.Text) > 0 {
+					full = append(full, f)
 				} else {
-					full = append(full, name)
+					broke = append(broke, render.Outcome{Scenario: f.Name, Err: errNoReport})
 				}
 			}
 			if len(full) == 0 {
-				return hint.Add(errors.New("there is no report in these files"), "the logs of the runners say why")
+				return hint.Add(results.ErrNone, "the logs of the runners say why")
 			}
-			drills, err := readDrills(c.InOrStdin(), full, func(r reports.Report) error { return placeable(r.Batch) })
+			drills, err := results.Drills(full, func(r reports.Report) error { return placeable(r.Batch) })
 			if err != nil {
 				return err
 			}
@@ -63,28 +59,17 @@ func (a *app) mergeCommand() *cobra.Command {
 			}
 			// Reports of the same command say which drills are missing. If none does, the files do.
 			if !slices.ContainsFunc(outcomes, func(o render.Outcome) bool { return o.Err != nil }) {
-				for _, name := range silent {
-					outcomes = append(outcomes, render.Outcome{Scenario: name, Err: errNoReport})
-				}
+				outcomes = append(outcomes, broke...)
 			}
-			return errors.Join(a.showMerged(outcomes), papers.write(outcomes))
-		}),
+			return errors.Join(a.showMerged(outcomes), a.writeDrillFiles(out, outcomes))
+		},
 	}
 	a.console.AddFormatFlags(c)
-	papers.flags(c.Flags())
+	addDrillFiles(c.Flags(), &out)
 	return c
 }
 
-// timelineFile is in each run directory from the beginning; report.json comes at the end.
-const timelineFile = "timeline.jsonl"
-
 var errNoReport = errors.New("there is no report, because the drill broke or was not run")
-
-// hasNoReport reports a file that a drill leaves which broke: its timeline, or the empty output of `run --json`.
-func hasNoReport(name string) bool {
-	info, err := os.Stat(name)
-	return filepath.Base(name) == timelineFile || err == nil && info.Mode().IsRegular() && info.Size() == 0
-}
 
 // showMerged prints what run prints at its end, and then what is missing.
 func (a *app) showMerged(outcomes []render.Outcome) error {

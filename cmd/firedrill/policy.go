@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
@@ -39,11 +40,11 @@ type policyRun struct {
 	resume   string
 	keep     bool // backups in the policy's store
 	dryRun   bool
-	papers   reportPapers[policy.Result]
+	files    outfile.Set[policy.Result]
 }
 
 func (a *app) policyCommand() *cobra.Command {
-	s := policyRun{typed: map[string]*planFlag{}, papers: policyPapers()}
+	s := policyRun{typed: map[string]*planFlag{}}
 	c := &cobra.Command{
 		Use:   "policy [FILE]",
 		Short: "measure a snapshot policy: how long a restore takes, and how much is lost",
@@ -75,7 +76,10 @@ func (a *app) policyCommand() *cobra.Command {
 	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	f.BoolVar(&s.dryRun, "dry-run", false, "print every value as it was read, the drills and about how long they take; start and write nothing")
-	s.papers.flags(f)
+	s.files.AddText(f, "markdown", "write the result as Markdown to a `file`", render.SweepMarkdown)
+	s.files.Add(f, "html", "write a page for people, one self-contained `file`", sweepPage)
+	s.files.Add(f, "csv", "write every run as CSV to a `file`", render.SweepCSV)
+	s.files.Add(f, "prometheus", "write the result to a `file` of a Prometheus textfile collector", render.SweepPrometheus)
 	return c
 }
 
@@ -99,7 +103,7 @@ func (a *app) runPolicy(ctx context.Context, s *policyRun, flags *pflag.FlagSet)
 	if s.dryRun {
 		return a.planPolicy(ctx, s, sweepDrills{app: a, plan: plan, etcdArgs: s.etcdArgs, scenarios: chosen})
 	}
-	if err := s.papers.possible(); err != nil {
+	if err := s.files.Check(); err != nil {
 		return err
 	}
 	if stored != nil && stored.Finished {
@@ -295,24 +299,12 @@ func (a *app) showResult(s *policyRun, r policy.Result) error {
 	if slices.ContainsFunc(r.Runs, func(run policy.Run) bool { return run.Broke != "" }) {
 		a.code = worse(a.code, exitBroke)
 	}
-	err := s.papers.write(r)
+	err := s.files.Write(r)
 	if a.console.JSON() {
 		return errors.Join(err, r.Encode(a.console.Out))
 	}
 	a.console.Print("\n" + a.console.Style.Sweep(r))
 	return err
-}
-
-func policyPapers() reportPapers[policy.Result] {
-	return reportPapers[policy.Result]{
-		{paper{flag: "--markdown"}, "write the result as Markdown to a `file`", func(w io.Writer, r policy.Result) error {
-			_, err := io.WriteString(w, render.SweepMarkdown(r))
-			return err
-		}},
-		{paper{flag: "--html"}, "write a page for people, one self-contained `file`", sweepPage},
-		{paper{flag: "--csv"}, "write every run as CSV to a `file`", render.SweepCSV},
-		{paper{flag: "--prometheus"}, "write the result to a `file` of a Prometheus textfile collector", render.SweepPrometheus},
-	}
 }
 
 // sweepPage is the page of a sweep, with the timeline of the run that took longest to recover,

@@ -1,14 +1,9 @@
 package main
 
 import (
-	"errors"
-	"fmt"
-
 	"github.com/spf13/cobra"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
-	"github.com/etcd-firedrill/firedrill/reports/document"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -22,41 +17,20 @@ func (a *app) recordCommand() *cobra.Command {
 			"not say is shown as \"not recorded\". The page is made to be printed.\n\n" +
 			"FILE is sweep.json or report.json, or holds the output of `run --json` or `rehearse --json`. DIR is a run directory, or\n" +
 			"holds some. s3://BUCKET/PATH stands for all JSON files there.",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return hint.Add(fmt.Errorf("%s needs a file or a directory of reports", c.CommandPath()), "firedrill report record firedrill-runs >record.html")
-			}
-			return nil
-		},
-		RunE: fromBuckets(func(_ *cobra.Command, args []string) error {
-			files, err := storedFiles(args, sweeps.ResultFile, "report.json")
+		Args: someResults,
+		RunE: func(c *cobra.Command, args []string) error {
+			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Sweep, results.Report)
 			if err != nil {
 				return err
 			}
-			seen := map[string]bool{}
-			for _, name := range files {
-				text, err := reportIn(name)
-				if err == nil {
-					err = document.Read(text, func(d document.Document) error {
-						if id := d.ID(); !seen[id] {
-							seen[id] = true
-							record.Exercises = append(record.Exercises, d)
-						}
-						return nil
-					})
-				}
-				if err != nil {
-					return hint.Add(fmt.Errorf("%s: %w", name, err), "give sweep.json, report.json, or what run --json or rehearse --json printed")
-				}
-			}
-			if len(record.Exercises) == 0 {
-				return errors.New("there is no report in these files")
+			if record.Exercises, err = results.Documents(files); err != nil {
+				return err
 			}
 			for _, sc := range a.everyScenario() {
 				record.Procedures[sc.Name] = sc.Source.String()
 			}
 			return render.RecordHTML(a.console.Out, record)
-		}),
+		},
 	}
 	c.Flags().StringVar(&record.Operator, "operator", "", "`name` of who ran the exercises whose reports do not say it")
 	return c

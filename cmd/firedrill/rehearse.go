@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -28,16 +29,16 @@ type rehearsalOrder struct {
 	user       string
 	pick       string // newest or random
 	dryRun     bool
-	report     paper
-	junit      paper
-	prometheus paper
+	report     outfile.File
+	junit      outfile.File
+	prometheus outfile.File
 }
 
 // passwordVariable may hold the password of --user, to keep it off the command line.
 const passwordVariable = "FIREDRILL_PASSWORD"
 
 func (a *app) rehearseCommand() *cobra.Command {
-	o := rehearsalOrder{report: paper{flag: "--report"}, junit: paper{flag: "--junit"}, prometheus: paper{flag: "--prometheus"}}
+	o := rehearsalOrder{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
 	c := &cobra.Command{
 		Use:   "rehearse SNAPSHOT",
 		Short: "restore your own backup into a temporary cluster, and prove what comes back",
@@ -78,9 +79,9 @@ func (a *app) rehearseCommand() *cobra.Command {
 	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print which snapshot would be taken and about how long it takes; start and write nothing")
-	f.StringVar(&o.report.path, "report", "", "write the report as -o json prints it into a `file`")
-	f.StringVar(&o.junit.path, "junit", "", "write a JUnit `file`")
-	f.StringVar(&o.prometheus.path, "prometheus", "", "write a `file` for the textfile collector of Prometheus's node exporter")
+	f.StringVar(&o.report.Path, "report", "", "write the report as -o json prints it into a `file`")
+	f.StringVar(&o.junit.Path, "junit", "", "write a JUnit `file`")
+	f.StringVar(&o.prometheus.Path, "prometheus", "", "write a `file` for the textfile collector of Prometheus's node exporter")
 	return c
 }
 
@@ -101,10 +102,10 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	if o.dryRun {
 		return a.planRehearsal(ctx, o)
 	}
-	if err := errors.Join(o.options.Validate(), o.place.valid(), o.report.possible(), o.junit.possible(), o.prometheus.possible()); err != nil {
+	if err := errors.Join(o.options.Validate(), o.place.valid(), o.report.Check(), o.junit.Check(), o.prometheus.Check()); err != nil {
 		return err
 	}
-	before, err := o.prometheus.before()
+	before, err := o.prometheus.Read()
 	if err != nil {
 		return err
 	}
@@ -122,14 +123,14 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	}
 	took := time.Since(began)
 	written := errors.Join(
-		o.report.replace(func(w io.Writer) error {
+		o.report.Write(func(w io.Writer) error {
 			if err != nil {
 				return nil
 			}
 			return report.Encode(w)
 		}),
-		o.junit.replace(func(w io.Writer) error { return render.RehearsalJUnit(w, report, took, err) }),
-		o.prometheus.replace(func(w io.Writer) error {
+		o.junit.Write(func(w io.Writer) error { return render.RehearsalJUnit(w, report, took, err) }),
+		o.prometheus.Write(func(w io.Writer) error {
 			if err != nil {
 				return render.BrokenRehearsalMetrics(w, o.options.Snapshot, began, before)
 			}

@@ -20,7 +20,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // order is what the user asked `run` for.
@@ -35,7 +34,7 @@ type order struct {
 	shard    shard
 	parallel int
 	dryRun   bool
-	papers   reportPapers[[]render.Outcome]
+	files    drillFiles
 
 	interrupt string // the value of --interrupt
 }
@@ -44,7 +43,7 @@ type order struct {
 const maxSeed = 1_000_000
 
 func (a *app) runCommand() *cobra.Command {
-	o := order{papers: drillPapers()}
+	var o order
 	c := &cobra.Command{
 		Use:   "run NAME… | --all | --label LABEL",
 		Short: "run drills: break a cluster, recover it, prove what came back",
@@ -93,7 +92,7 @@ func (a *app) runCommand() *cobra.Command {
 	a.quietFlag(c)
 	a.verboseFlag(c)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the drills and about how long they take; start and write nothing")
-	o.papers.flags(f)
+	addDrillFiles(f, &o.files)
 	o.own.flags(f)
 	a.skipStepFlag(c, &o.skip)
 	interruptFlag(c, &o.interrupt)
@@ -200,7 +199,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	if o.interrupt == everyStep && !a.console.JSON() {
 		f.console.Print("\n" + a.console.Style.Interruptions(reports.CountInterrupted(reportsOf(outcomes))))
 	}
-	if err := o.papers.write(outcomes); err != nil {
+	if err := a.writeDrillFiles(o.files, outcomes); err != nil {
 		return err
 	}
 	for _, outcome := range outcomes {
@@ -229,7 +228,7 @@ func (a *app) ready(ctx context.Context, o order, jobs []job) (harness.Runtime, 
 	if err := o.place.supports(ctx, parts); err != nil {
 		return nil, err
 	}
-	if err := o.papers.possible(); err != nil {
+	if err := o.files.Check(); err != nil {
 		return nil, err
 	}
 	if err := a.findKubernetes(ctx, jobs); err != nil {

@@ -7,90 +7,109 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// tableCommand is a command that sums up stored drills in tables with rows of T.
-type tableCommand[T any] struct {
-	name, short, long string
-	input             string                     // a command that prints reports for it
-	refuse            func(reports.Report) error // says why a report must not be counted
-	count             func([]reports.Report) ([]T, error)
-	text              func(render.Style, []T) string
-	markdown          func([]T) string
+// table is stored drills, summed up in each format.
+type table struct {
+	text, markdown string
+	value          any // for JSON
 }
 
-func (t tableCommand[T]) of(a *app) *cobra.Command {
-	var into string
-	c := &cobra.Command{
-		Use:   t.name + " FILE|DIR…",
-		Short: t.short,
-		Long: t.long + "\n\nFILE holds the output of `run --json`; DIR is a run directory, or holds some; - is standard input.\n\n" +
-			"With --write, replace the text between the lines " + render.CatalogueBegin + " and\n" + render.CatalogueEnd + " of a file.",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				return hint.Add(fmt.Errorf("%s needs a file of reports", c.CommandPath()), "%s --json >FILE makes one", t.input)
-			}
-			return nil
-		},
-		RunE: fromBuckets(func(c *cobra.Command, args []string) error {
-			files, err := storedFiles(args, "report.json")
-			if err != nil {
-				return err
-			}
-			drills, err := readDrills(c.InOrStdin(), files, t.refuse)
-			if err != nil {
-				return err
-			}
-			all, err := t.count(drills)
-			switch {
-			case err != nil:
-			case into != "":
-				err = rewrite(into, t.markdown(all))
-			case a.console.Format == console.Markdown:
-				a.console.Print(t.markdown(all))
-			default:
-				err = a.console.Result(t.text(a.console.Style, all), all)
-			}
+// tableHelp ends the description of each command that prints a table.
+const tableHelp = "\n\nFILE holds the output of `run --json`; DIR is a run directory, or holds some; - is standard input; s3://BUCKET/PATH\n" +
+	"stands for all JSON files there.\n\n" +
+	"With --write, replace the text between the lines " + render.CatalogueBegin + " and\n" + render.CatalogueEnd + " of a file."
+
+// tableCommand completes a command that sums up stored drills. accept returns why a report must not be counted.
+func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, sum func([]reports.Report) (table, error)) *cobra.Command {
+	page := outfile.File{Name: "--write"}
+	c.Flags().StringVar(&page.Path, "write", "", "replace the section between the markers of this `file`")
+	c.Long += tableHelp
+	c.Args = someResults
+	c.RunE = func(c *cobra.Command, args []string) error {
+		files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Report)
+		if err != nil {
 			return err
-		}),
+		}
+		drills, err := results.Drills(files, accept)
+		if err != nil {
+			return err
+		}
+		t, err := sum(drills)
+		switch {
+		case err != nil:
+			return err
+		case page.Path != "":
+			return replaceSection(page, t.markdown)
+		case a.console.Format == console.Markdown:
+			t.text = t.markdown
+		}
+		return a.console.Result(t.text, t.value)
 	}
-	a.console.AddFormatFlags(c, console.Markdown)
-	c.Flags().StringVar(&into, "write", "", "replace the section between the markers of this `file`")
 	return c
 }
 
-var interruptionsCommand = tableCommand[reports.Interrupted]{
-	name: "interruptions", short: "say where a recovery must not be interrupted",
-	long: "Put the drills of `run --interrupt` together, and say for each step what an interruption there does when the recovery\n" +
-		"is started again from the beginning:\n\n" +
-		"  converges         every promise holds\n" +
-		"  data still there  it has to be recovered in another way, and what the recovery started from is still there\n" +
-		"  no data yet       it has to be installed in another way, and there was no cluster that could lose anything\n" +
-		"  WRITES LOST       what it started from is still there, but the cluster serves without writes that it acknowledged\n" +
-		"  LOST              what it started from is gone\n" +
-		"  not seen          the drill could not tell",
-	input:  "firedrill run NAME --interrupt every-step",
-	refuse: func(reports.Report) error { return nil },
-	count: func(drills []reports.Report) ([]reports.Interrupted, error) {
-		all := reports.CountInterrupted(drills)
-		if len(all) == 0 {
-			return nil, hint.Add(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
-		}
-		return all, nil
-	},
-	text: render.Style.Interruptions, markdown: render.InterruptionsMarkdown,
+// replaceSection replaces the text between the markers of a page.
+func replaceSection(page outfile.File, section string) error {
+	old, err := page.Read()
+	if err != nil {
+		return err
+	}
+	text, err := render.Splice(string(old), section)
+	if err != nil {
+		return hint.Add(fmt.Errorf("--write: %s: %w", page.Path, err), "the section stands between the lines %s and %s, once", render.CatalogueBegin, render.CatalogueEnd)
+	}
+	return page.WriteString(text)
 }
 
-var versionsCommand = tableCommand[reports.VersionTally]{
-	name: "versions", short: "say which scenarios held on which version of etcd",
-	long:   "Put drills on several versions of etcd together: a row for each scenario, a column for each version that a cluster\nbegan with.",
-	input:  "firedrill run --all --etcd-bin DIR",
-	refuse: wholeProcedure,
-	count: func(drills []reports.Report) ([]reports.VersionTally, error) {
-		return reports.CountVersions(drills), nil
-	},
-	text: render.Style.Versions, markdown: render.VersionsMarkdown,
+// wholeProcedure returns an error if a step was skipped, or the recovery was interrupted.
+func wholeProcedure(report reports.Report) error {
+	switch {
+	case len(report.Skipped) > 0:
+		return hint.Add(fmt.Errorf("%s ran without the step %q", report.Scenario, report.Skipped[0]), "the catalogue has figures of whole procedures")
+	case report.Interruption != nil:
+		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step), "firedrill report interruptions is for such drills")
+	}
+	return nil
+}
+
+func (a *app) interruptionsCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "interruptions FILE|DIR…",
+		Short: "say where a recovery must not be interrupted",
+		Long: "Put the drills of `run --interrupt` together, and say for each step what an interruption there does when the recovery\n" +
+			"is started again from the beginning:\n\n" +
+			"  converges         every promise holds\n" +
+			"  data still there  it has to be recovered in another way, and what the recovery started from is still there\n" +
+			"  no data yet       it has to be installed in another way, and there was no cluster that could lose anything\n" +
+			"  WRITES LOST       what it started from is still there, but the cluster serves without writes that it acknowledged\n" +
+			"  LOST              what it started from is gone\n" +
+			"  not seen          the drill could not tell",
+	}
+	a.console.AddFormatFlags(c, console.Markdown)
+	return a.tableCommand(c, func(reports.Report) error { return nil }, func(drills []reports.Report) (table, error) {
+		all := reports.CountInterrupted(drills)
+		if len(all) == 0 {
+			return table{}, hint.Add(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
+		}
+		return table{a.console.Style.Interruptions(all), render.InterruptionsMarkdown(all), all}, nil
+	})
+}
+
+func (a *app) versionsCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "versions FILE|DIR…",
+		Short: "say which scenarios held on which version of etcd",
+		Long:  "Put drills on several versions of etcd together: a row for each scenario, a column for each version that a cluster\nbegan with.",
+	}
+	a.console.AddFormatFlags(c, console.Markdown)
+	return a.tableCommand(c, wholeProcedure, func(drills []reports.Report) (table, error) {
+		all := reports.CountVersions(drills)
+		return table{a.console.Style.Versions(all), render.VersionsMarkdown(all), all}, nil
+	})
 }

@@ -1,14 +1,13 @@
-package main
+package outfile
 
 import (
-	"io"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
 )
 
-// A paper in a bucket is replaced, and has the same name whether or not the value of a manifest ends in a slash.
-func TestPaperInABucket(t *testing.T) {
+// A file in a bucket is replaced, and has the same name whether or not the value of a manifest ends in a slash.
+func TestFileInABucketIsReplaced(t *testing.T) {
 	server, endpoint, err := s3server.Start(t.TempDir(), "results")
 	if err != nil {
 		t.Fatal(err)
@@ -19,26 +18,22 @@ func TestPaperInABucket(t *testing.T) {
 	t.Setenv("AWS_SECRET_ACCESS_KEY", server.Credentials().SecretKey)
 
 	for _, at := range []string{"s3://results/path/first/0.json", "s3://results/path//first/0.json", "s3://results/0.json"} {
-		p := paper{flag: "--report", path: at}
-		if text, err := p.before(); at != "s3://results/path//first/0.json" && (err != nil || len(text) > 0) {
+		p := File{Name: "--report", Path: at}
+		if text, err := p.Read(); at != "s3://results/path//first/0.json" && (err != nil || len(text) > 0) {
 			t.Errorf("%s is %q before it was written: %v", at, text, err)
 		}
-		if err := p.possible(); err != nil {
+		if err := p.Check(); err != nil {
 			t.Error(err)
 		}
-		if err := p.replace(func(w io.Writer) error { _, err := io.WriteString(w, at); return err }); err != nil {
+		if err := p.WriteString(at); err != nil {
 			t.Error(err)
 		}
-		if text, err := p.before(); err != nil || string(text) != at {
+		if text, err := p.Read(); err != nil || string(text) != at {
 			t.Errorf("%s is %q: %v", at, text, err)
 		}
 	}
-	files, err := fetchReports(t.Context(), "s3://results/", t.TempDir())
-	if err != nil || len(files) != 2 {
-		t.Errorf("the bucket has %q: %v", files, err)
-	}
 	for _, at := range []string{"s3://", "s3://results", "s3://results/first/"} {
-		if err := (paper{path: at}).possible(); err == nil {
+		if err := (File{Path: at}).Check(); err == nil {
 			t.Errorf("%s names an object", at)
 		}
 	}

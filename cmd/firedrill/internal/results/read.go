@@ -1,0 +1,144 @@
+package results
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/sweep"
+)
+
+// The files that Read can look for in directories.
+const (
+	Report   = "report.json"
+	Sweep    = sweep.ResultFile
+	Timeline = "timeline.jsonl" // a run directory has it from the beginning, and Report only at the end
+)
+
+// File is a file of results. The text of a Timeline is empty, because it holds no result.
+type File struct {
+	Name string
+	Text []byte
+}
+
+// Read returns the files at these locations, each of them once. A bucket stands for all its JSON files, and a directory
+// for the files below it that have one of the names.
+func Read(ctx context.Context, stdin io.Reader, locations []string, names ...string) ([]File, error) {
+	var files []File
+	seen := map[string]bool{}
+	for _, location := range locations {
+		if harness.InS3(location) {
+			objects, err := readBucket(ctx, location)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, objects...)
+			continue
+		}
+		paths, err := find(location, names)
+		if err != nil {
+			return nil, err
+		}
+		for _, path := range paths {
+			target, err := filepath.EvalSymlinks(path)
+			if err == nil && seen[target] { // the link latest leads to a run directory
+				continue
+			}
+			seen[target] = true
+			text, err := readFile(stdin, path)
+			if err != nil {
+				return nil, err
+			}
+			files = append(files, File{path, text})
+		}
+	}
+	return files, nil
+}
+
+// find returns a file itself, and searches a directory. It takes the first name that a directory has, and looks no
+// deeper. It skips latest, which CI stores as a copy of a run directory.
+func find(location string, names []string) (paths []string, err error) {
+	if info, err := os.Stat(location); err != nil || !info.IsDir() {
+		return []string{location}, nil // readFile reports the error
+	}
+	err = filepath.WalkDir(location+string(filepath.Separator), func(dir string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return err
+		}
+		if entry.Name() == "latest" && filepath.Clean(dir) != filepath.Clean(location) {
+			return fs.SkipDir
+		}
+		for _, name := range names {
+			if path := filepath.Join(dir, name); exists(path) {
+				paths = append(paths, path)
+				return fs.SkipDir
+			}
+		}
+		return nil
+	})
+	if err == nil && len(paths) == 0 {
+		err = hint.Add(fmt.Errorf("%s: there is no %s in this directory", location, strings.Join(names, " or ")), "give run directories, or files that --json printed")
+	}
+	return paths, err
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+func readFile(stdin io.Reader, path string) ([]byte, error) {
+	switch dir, name := filepath.Dir(path), filepath.Base(path); {
+	case path == "-":
+		return io.ReadAll(stdin)
+	case name == Timeline:
+		return nil, nil
+	case name == Sweep && exists(filepath.Join(dir, sweep.RunsFile)): // which has the runs of an unfinished sweep too
+		result, err := sweep.Read(dir)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(result)
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, errors.Unwrap(err))
+	}
+	return text, nil
+}
+
+func readBucket(ctx context.Context, location string) (files []File, err error) {
+	s, err := store.Open(ctx, location, store.Options{})
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	objects, err := s.List(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range objects {
+		if filepath.Ext(o.Name) != ".json" {
+			continue
+		}
+		var text bytes.Buffer
+		if _, err := s.Get(ctx, o.Name, &text); err != nil {
+			return nil, err
+		}
+		files = append(files, File{strings.TrimSuffix(location, "/") + "/" + o.Name, text.Bytes()})
+	}
+	if len(files) == 0 {
+		return nil, hint.Add(fmt.Errorf("%s: there is no report in this bucket", location), "run --report s3://BUCKET/PATH/FILE.json writes one")
+	}
+	return files, nil
+}
