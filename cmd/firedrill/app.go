@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/operations"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
@@ -83,10 +84,14 @@ func (a *app) command() *cobra.Command {
 		SilenceUsage:      true,
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
+	root.AddCommand(a.client().Commands()...)
 	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
-		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.shellCommand(), a.envCommand(),
-		a.hostCommand(), a.announceCommand(), a.restartComponentsCommand(),
-		a.stopControllersCommand(), a.startControllersCommand(), a.backupsCommand())
+		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.client().ShellCommand())
+}
+
+// client returns the client for calls to a running drill.
+func (a *app) client() operations.Client {
+	return operations.Client{In: a.in, Console: &a.console, ExitCode: &a.code}
 }
 
 // worse returns the exit code that decides: see exitHeld.

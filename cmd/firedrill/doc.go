@@ -4,9 +4,7 @@
 // This package is flags, wiring and exit codes: 0 Held, 1 Violated, 2 Inconclusive, 3 the harness
 // broke or was misused. harness/drill runs the drills, and reports/render shows them.
 //
-// The commands host, announce, restart-components, stop-controllers, start-controllers and backups
-// work in a runbook or a shell of a game day. They call the drill through harness/bastion and end
-// with the exit code of that call.
+// The commands for a runbook or a game day's shell are in internal/operations.
 //
 // The same binary is the agent on every host, and etcd, etcdctl and etcdutl if it is called by
 // those names: see dispatched.

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/operations"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -32,7 +33,7 @@ type gameDayOrder struct {
 	noComparison bool
 	flags        *pflag.FlagSet // as they were typed
 
-	say teamMessage
+	say operations.Message
 }
 
 // notTheProcedures are the flags of gameday that do not apply to the comparison.
@@ -66,8 +67,8 @@ func (a *app) gameDayCommand() *cobra.Command {
 			"broke, was interrupted or was misused.",
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
-			if o.say.any() {
-				return a.tell(c, o.say, args)
+			if o.say.Given() {
+				return a.client().Tell(c, o.say, args)
 			}
 			if !c.Flags().Changed("seed") {
 				o.options.Seed = 1 + rand.Int64N(maxSeed)
@@ -94,7 +95,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	a.verboseFlag(c)
 	addDrillFiles(f, &o.files)
 	o.own.expectations(f, "")
-	o.say.flags(f)
+	o.say.AddFlags(f)
 	return c
 }
 

@@ -1,4 +1,4 @@
-package main
+package operations
 
 import (
 	"bytes"
@@ -18,7 +18,7 @@ import (
 // completionLimit is how long the Tab key may wait for the names of hosts.
 const completionLimit = 2 * time.Second
 
-// hosts returns those of the drill that this runs in, nil if it does not answer.
+// hosts returns the hosts of the drill that this process runs in, or nil if it does not answer.
 func hosts(ctx context.Context) []bastion.Host {
 	socket := os.Getenv(bastion.SocketVariable)
 	if socket == "" {
@@ -38,10 +38,10 @@ func hosts(ctx context.Context) []bastion.Host {
 	return all
 }
 
-// completeHosts completes the first arguments, at most this many, as names of hosts.
-func (*app) completeHosts(most int) cobra.CompletionFunc {
+// completeHosts completes the first n arguments as host names.
+func completeHosts(n int) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		if len(args) >= most {
+		if len(args) >= n {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		var names []string
@@ -55,7 +55,7 @@ func (*app) completeHosts(most int) cobra.CompletionFunc {
 }
 
 // completeCopy completes the arguments of cp: hosts, with a colon, and local files.
-func (*app) completeCopy(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+func completeCopy(c *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
 	if len(args) >= 2 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

@@ -1,4 +1,4 @@
-package main
+package operations
 
 import (
 	"cmp"
@@ -15,53 +15,59 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// teamMessage is a report or a request to a running game day.
-type teamMessage struct {
+// Message is a message of the team to a running game day, as the flags of `firedrill gameday` give it.
+type Message struct {
 	notice, done, leave, resume bool
 	stop                        string
 	by, socket                  string
 }
 
-func (s *teamMessage) flags(f *pflag.FlagSet) {
-	f.BoolVar(&s.notice, "notice", false, "say on a running game day: we have seen that something is wrong")
-	f.BoolVar(&s.done, "done", false, "say: we have recovered the cluster")
-	f.BoolVar(&s.leave, "leave-it", false, "say: we leave the cluster as it is, because there is nothing to recover or it must not be touched")
-	f.BoolVar(&s.resume, "resume", false, "continue after a pause")
-	f.StringVar(&s.stop, "stop", "", "end it before the team is done, for this `reason`")
-	f.StringVar(&s.by, "by", "", "with these flags: `name` of the person who says so (default: the shell's name, or your user name)")
-	socketFlag(f, &s.socket)
+// AddFlags adds the flags that set the message.
+func (m *Message) AddFlags(f *pflag.FlagSet) {
+	f.BoolVar(&m.notice, "notice", false, "tell the running game day that you have noticed a problem")
+	f.BoolVar(&m.done, "done", false, "tell the running game day that you have recovered the cluster")
+	f.BoolVar(&m.leave, "leave-it", false, "tell the running game day that you leave the cluster as it is: it needs no recovery, or must not be touched")
+	f.BoolVar(&m.resume, "resume", false, "continue the running game day after a pause")
+	f.StringVar(&m.stop, "stop", "", "end the running game day early, and record this `reason`")
+	f.StringVar(&m.by, "by", "", "`name` to record with a message to the running game day (default: the shell's name, or your user name)")
+	socketFlag(f, &m.socket)
 }
 
 func socketFlag(f *pflag.FlagSet, socket *string) {
 	f.StringVar(socket, "socket", "", "the `path` of the game day's socket (default: $"+bastion.SocketVariable+", or that of the only game day on this machine)")
 }
 
-func (s teamMessage) any() bool { return s.notice || s.done || s.leave || s.resume || s.stop != "" }
+// Given reports whether a flag asks for a message.
+func (m *Message) Given() bool { return len(m.verbs()) > 0 }
 
-// tell sends it.
-func (a *app) tell(c *cobra.Command, s teamMessage, args []string) error {
-	var verbs []string
-	for verb, given := range map[string]bool{bastion.Notice: s.notice, bastion.Done: s.done, bastion.Leave: s.leave, bastion.Resume: s.resume, bastion.CallOff: s.stop != ""} {
+func (m *Message) verbs() (verbs []string) {
+	for verb, given := range map[string]bool{bastion.Notice: m.notice, bastion.Done: m.done, bastion.Leave: m.leave, bastion.Resume: m.resume, bastion.CallOff: m.stop != ""} {
 		if given {
 			verbs = append(verbs, verb)
 		}
 	}
+	return verbs
+}
+
+// Tell sends a message to the running game day. The command must have no arguments.
+func (cl Client) Tell(c *cobra.Command, m Message, args []string) error {
+	verbs := m.verbs()
 	if len(verbs) != 1 || len(args) > 0 {
 		return hint.Add(errors.New("--notice, --done, --leave-it, --resume and --stop are for a running game day"), "give one of them, and no scenario")
 	}
-	call := bastion.Call{By: cmp.Or(s.by, os.Getenv(bastion.ByVariable), userName()), Verb: verbs[0]}
-	if s.stop != "" {
-		call.Args = []string{s.stop}
+	call := bastion.Call{By: cmp.Or(m.by, os.Getenv(bastion.ByVariable), userName()), Verb: verbs[0]}
+	if m.stop != "" {
+		call.Args = []string{m.stop}
 	}
 	if err := call.Check(); err != nil {
 		return err
 	}
-	socket, err := runningGameDay(s.socket)
+	socket, err := runningGameDay(m.socket)
 	if err != nil {
 		return err
 	}
-	defaultSignals()
-	return a.answered(bastion.Do(c.Context(), socket, call, harness.Streams{Out: a.console.Out, Err: a.console.Err}))
+	resetSignals()
+	return cl.finish(bastion.Do(c.Context(), socket, call, harness.Streams{Out: cl.Console.Out, Err: cl.Console.Err}))
 }
 
 // userName returns the name of the current user.

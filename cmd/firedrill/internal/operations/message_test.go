@@ -1,4 +1,4 @@
-package main
+package operations
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 )
 
 // The only running game day is found by itself. Of several, the user names the socket.
-func TestWhichGameDay(t *testing.T) {
+func TestTheOnlyRunningGameDayIsFound(t *testing.T) {
 	dir, err := os.MkdirTemp("", "gd-") // a test's own is too long for a socket
 	if err != nil {
 		t.Fatal(err)
