@@ -5,14 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/operations"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -40,8 +44,8 @@ type app struct {
 	run       func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
 	rejudge   func(dir string) (reports.Report, error)
 	rehearse  func(context.Context, harness.Runtime, rehearse.Options) (reports.Rehearsal, error)
-	runtime   func(context.Context, place) (harness.Runtime, string, error)
-	sweep     func(ctx context.Context, told io.Writer) ([]string, error)
+	runtime   func(context.Context, runtimes.Options) (harness.Runtime, string, error)
+	clean     func(ctx context.Context, warnings io.Writer) ([]string, error)
 	pages     func(context.Context, string, gameday.Exercise) (pages, error)
 	signals   *interrupts // nil in tests
 
@@ -77,7 +81,7 @@ func (a *app) command() *cobra.Command {
 		Short: "fire drills for etcd",
 		Long: "firedrill starts a real etcd cluster, breaks it, recovers it, and proves what came back.\n\n" +
 			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.\n\n" +
-			defaultsHelp,
+			config.Help,
 		Version:           version(),
 		PersistentPreRunE: a.defaults,
 		SilenceErrors:     true,
@@ -85,13 +89,26 @@ func (a *app) command() *cobra.Command {
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.AddCommand(a.client().Commands()...)
-	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
+	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(&order{}), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(&rehearsalOrder{}), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
 		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.client().ShellCommand())
 }
 
 // client returns the client for calls to a running drill.
 func (a *app) client() operations.Client {
 	return operations.Client{In: a.in, Console: &a.console, ExitCode: &a.code}
+}
+
+// defaults sets the flags that were not typed. In a runbook or a game day's shell it does nothing, because the FIREDRILL_
+// variables there are the drill's. Help, completion and clean work with a broken file too.
+func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
+	switch {
+	case os.Getenv(bastion.SocketVariable) != "", c.HasSubCommands():
+	case c.Name() == "clean" && !c.Flags().Changed("runtime"):
+	case c.Parent().Name() == "manifest": // its --image is firedrill's, and that of drills may be etcd's
+	default:
+		a.settings, err = config.Apply(c, a.console.Say)
+	}
+	return err
 }
 
 // worse returns the exit code that decides: see exitHeld.

@@ -21,12 +21,12 @@ func (a *app) planPolicy(ctx context.Context, s *policyRun, drills sweepDrills) 
 	if err := drills.skipUnsuited(); err != nil {
 		return err
 	}
-	where, err := s.place.would(ctx)
+	where, err := s.hosts.planned(ctx)
 	if err != nil {
 		return err
 	}
 	p := drills.plan.Forecast(drills.untried)
-	p.Runtime, p.EtcdArgs = where, s.etcdArgs
+	p.Runtime, p.EtcdArgs = where, s.hosts.etcdArgs
 	return a.console.Result(a.console.Style.SweepPlan(p), p)
 }
 
@@ -35,7 +35,7 @@ func (a *app) planDrills(ctx context.Context, o order, jobs []job) error {
 	if err := a.refuse(o, jobs); err != nil {
 		return err
 	}
-	where, err := o.place.would(ctx)
+	where, err := o.hosts.planned(ctx)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (a *app) planRehearsal(ctx context.Context, o rehearsalOrder) error {
 	if err := o.options.Validate(); err != nil {
 		return err
 	}
-	where, err := o.place.would(ctx)
+	where, err := o.hosts.planned(ctx)
 	if err != nil {
 		return err
 	}
@@ -85,13 +85,4 @@ func (a *app) planRehearsal(ctx context.Context, o rehearsalOrder) error {
 	}
 	p.Takes = aboutRehearsal.Milliseconds() + p.Bytes>>20*100 // 100 s for each GiB
 	return errors.Join(a.console.Result(a.console.Style.RehearsalPlan(p), p), source.Close())
-}
-
-// would returns the runtime that would be used, and why.
-func (p place) would(ctx context.Context) (string, error) {
-	if err := p.valid(); err != nil || p.runtime != "auto" {
-		return p.runtime, err
-	}
-	name, why := automatic(ctx, p)
-	return name + ", " + why, nil
 }

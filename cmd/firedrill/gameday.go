@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/operations"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -36,10 +37,11 @@ type gameDayOrder struct {
 	say operations.Message
 }
 
-// notTheProcedures are the flags of gameday that do not apply to the comparison.
-var notTheProcedures = []string{
-	"surprise", "within", "quiet-least", "quiet-most", "listen", "no-comparison", "faulty-network", "expect-members", "expect-cluster-id", "expect-loss",
-}
+// Flags that are left out of the commands that run the team's drill, or the comparison, again.
+var (
+	notOfGameDay    = []string{"surprise", "listen", "no-comparison"}
+	notOfComparison = []string{"within", "quiet-least", "quiet-most", "faulty-network", "expect-members", "expect-cluster-id", "expect-loss"}
+)
 
 func (a *app) gameDayCommand() *cobra.Command {
 	o := gameDayOrder{order: order{repeat: 1, parallel: 1}}
@@ -80,7 +82,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f := c.Flags()
 	f.BoolVar(&o.surprise, "surprise", false, "let the seed choose the scenario, and show its name at the end")
 	f.Int64Var(&o.options.Seed, "seed", 0, "repeat the plan of an earlier game day, by its seed `n`: the scenario of --surprise and the moment of the strike (default: random)")
-	o.place.flags(c)
+	o.hosts.add(c)
 	kubernetesFlags(f, &o.options)
 	faultyDisksFlag(f, &o.options)
 	f.BoolVar(&o.options.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
@@ -122,12 +124,12 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOrder, args []string) (e
 	if least, most := o.game.QuietLeast, o.game.QuietMost; least < 0 || most < least {
 		return hint.Add(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", most, least), "the strike comes between the two")
 	}
-	o.options.Faultable.Network = o.options.Faultable.Network && o.place.supports(ctx, harness.Faultable{Network: true}) == nil
+	o.options.Faultable.Network = o.options.Faultable.Network && o.hosts.Supports(ctx, harness.Faultable{Network: true}) == nil
 	sc, err := a.ofGameDay(o, args)
 	if err != nil {
 		return err
 	}
-	o.place.upgrade = sc.TwoVersions
+	o.hosts.Upgrade = sc.TwoVersions
 	team, own, err := o.jobs(sc)
 	if err != nil {
 		return err
@@ -203,8 +205,8 @@ func (o gameDayOrder) jobs(sc harness.Scenario) (team, own job, err error) {
 	team = own
 	team.options.Within = o.options.Within
 	if o.flags != nil {
-		own.options.Flags = typed(o.flags, notTheProcedures...)
-		team.options.Flags = typed(o.flags, "surprise", "listen", "no-comparison")
+		own.options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay, notOfComparison)...)
+		team.options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay)...)
 	}
 	if team.scenario, err = o.own.expected(sc); err != nil {
 		return team, own, err

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -61,7 +62,7 @@ func (s *signalTest) hold(out, errs io.Writer) int {
 	s.signals, s.exercise, s.kept = signals, &fakeExercise{phase: gameday.Waiting}, s.t.TempDir()
 	a := &app{
 		console: console.Console{Out: out, Err: errs}, scenarios: scenarios.All, validate: drill.Validate, run: s.run, signals: signals,
-		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
+		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
 	}
 	return a.execute(signals.ctx, []string{"gameday", "kubeadm-force-new-cluster", "--runtime", "process", "--out", s.t.TempDir()})

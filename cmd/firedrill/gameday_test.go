@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -157,7 +158,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 			runs, kept := 0, t.TempDir()
 			a := &app{
 				console: console.Console{Out: &out, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,
-				runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
+				runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 				pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return site, nil },
 			}
 			a.run = func(_ context.Context, _ harness.Runtime, sc harness.Scenario, o drill.Options) (reports.Report, error) {
@@ -237,7 +238,7 @@ func TestNoPlaceForThePages(t *testing.T) {
 	var errs strings.Builder
 	a := &app{
 		console: console.Console{Out: io.Discard, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,
-		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
+		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
 	}
 	code := a.execute(t.Context(), []string{"gameday", "--surprise", "--listen", "127.0.0.1:none", "--out", t.TempDir()})
@@ -251,7 +252,7 @@ func TestAGameDayInJSON(t *testing.T) {
 	var out strings.Builder
 	a := &app{
 		console: console.Console{Out: &out, Err: io.Discard}, scenarios: scenarios.All, validate: drill.Validate,
-		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "", nil },
+		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
 		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
 	}
 	a.run = func(_ context.Context, _ harness.Runtime, _ harness.Scenario, o drill.Options) (reports.Report, error) {

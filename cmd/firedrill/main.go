@@ -9,6 +9,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
@@ -43,7 +44,7 @@ func firedrill(args []string) int {
 	a := &app{
 		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)},
 		scenarios: scenarios.All, upgrades: scenarios.Upgrades(), validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
-		runtime: newRuntime, sweep: sweep, pages: servePages, signals: signals,
+		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals,
 	}
 	return a.execute(signals.ctx, args)
 }

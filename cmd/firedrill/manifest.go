@@ -60,8 +60,8 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 			"After -- come flags of `firedrill rehearse`:\n\n" +
 			"  firedrill manifest rehearse -- --max-age 26h --rto 15m >rehearse.yaml",
 		RunE: func(_ *cobra.Command, args []string) error {
-			rehearse := a.forParsing().rehearseCommand()
-			names, err := parsed(rehearse, args)
+			var o rehearsalOrder
+			names, err := parsed(a.forParsing().rehearseCommand(&o), args)
 			if err != nil {
 				return err
 			}
@@ -69,7 +69,7 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 				return hint.Add(fmt.Errorf("%s is not a flag", names[0]), "the location of the backups is a value in the manifest")
 			}
 			job.Args = []string{"rehearse", "$(BACKUPS)", "--report=$(RESULTS)/$(JOB)/report.json", "--prometheus=$(RESULTS)/firedrill.prom"}
-			if err := job.add(rehearse, args); err != nil {
+			if err := job.add(&o.hosts, args); err != nil {
 				return err
 			}
 			return a.printManifest("cronjob.yaml", job)
@@ -98,8 +98,8 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			if job.Pods < 1 {
 				return hint.Add(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
 			}
-			run := a.forParsing().runCommand()
-			names, err := parsed(run, args)
+			var o order
+			names, err := parsed(a.forParsing().runCommand(&o), args)
 			if err != nil {
 				return err
 			}
@@ -108,7 +108,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 					return err
 				}
 			}
-			if len(names) == 0 && !run.Flags().Changed("all") && !run.Flags().Changed("label") {
+			if len(names) == 0 && !o.all && o.label == "" {
 				return hint.Add(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")
 			}
 			const result = "$(RESULTS)/$(JOB)/$(JOB_UID)/$(JOB_COMPLETION_INDEX)"
@@ -116,7 +116,7 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			if job.Pods > 1 {
 				job.Args = append(job.Args, fmt.Sprintf("--shard=$(JOB_COMPLETION_INDEX)/%d", job.Pods))
 			}
-			if err := job.add(run, args); err != nil {
+			if err := job.add(&o.hosts, args); err != nil {
 				return err
 			}
 			switch {
@@ -144,29 +144,26 @@ func (j *cronJob) flags(c *cobra.Command) {
 	c.Flags().StringVar(&j.Image, "image", latestImage, "container image `ref` of firedrill")
 }
 
-// add adds what was typed for the command c, and before it the flags that say where hosts are. It returns an error for a
-// place that c refuses, or that a pod does not have, and for a name that Kubernetes refuses.
-func (j *cronJob) add(c *cobra.Command, args []string) error {
+// add adds the flags that choose the runtime, and then the user's arguments. It returns an error for hosts that the job's
+// command would refuse or that a pod cannot have, and for a name that Kubernetes refuses.
+func (j *cronJob) add(hosts *hostFlags, args []string) error {
 	// Kubernetes adds 11 characters to the name of a CronJob for each Job.
 	if wrong := validation.IsDNS1123Label(j.Name); len(wrong) > 0 || len(j.Name) > validation.DNS1123LabelMaxLength-11 {
 		return hint.Add(fmt.Errorf("--name must be a name of Kubernetes with at most 52 characters, got %q", j.Name), "nightly-west is one")
 	}
-	f := c.Flags()
-	value := func(name string) string { return f.Lookup(name).Value.String() }
-	at := place{runtime: value("runtime"), image: value("image"), etcdBin: value("etcd-bin"), typed: f}
-	if !f.Changed("runtime") {
-		at.runtime = "process"
+	if !hosts.runtimeFlag.Changed {
+		hosts.Runtime = "process"
 		j.Args = append(j.Args, "--runtime=process")
 	}
-	if err := at.valid(); err != nil {
+	if err := hosts.validate(); err != nil {
 		return err
 	}
-	switch at.runtime {
+	switch hosts.Runtime {
 	case "container":
 		return hint.Add(errors.New("--runtime container needs a Docker engine, which a pod does not have"), "without --runtime hosts are processes in the pod")
 	case "kubernetes":
 		j.Account = true
-		if j.Image != latestImage && at.image == "" {
+		if j.Image != latestImage && hosts.Image == "" {
 			j.Args = append(j.Args, "--image="+j.Image)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -47,14 +48,16 @@ func newTestApp(t *testing.T) *testApp {
 			}
 			return all
 		},
-		runtime: func(context.Context, place) (harness.Runtime, string, error) { return nowhere{}, "because", nil },
+		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) {
+			return nowhere{}, "because", nil
+		},
 		rejudge: func(dir string) (reports.Report, error) {
 			if dir == "damaged" {
 				return reports.Report{}, errors.New("damaged/ledger.bin: record 4: checksum")
 			}
 			return reports.Report{Schema: 1, Scenario: dir, Verdict: harness.Violated}, nil
 		},
-		sweep: func(context.Context, io.Writer) ([]string, error) { return nil, nil },
+		clean: func(context.Context, io.Writer) ([]string, error) { return nil, nil },
 	}
 	return s
 }
@@ -357,7 +360,7 @@ func (l lines) Write(p []byte) (int, error) {
 
 func TestCleanSaysWhatItRemoved(t *testing.T) {
 	s := newTestApp(t)
-	s.sweep = func(context.Context, io.Writer) ([]string, error) {
+	s.clean = func(context.Context, io.Writer) ([]string, error) {
 		return []string{"drill d-1: 3 hosts"}, errors.New("drill d-2: busy")
 	}
 	if code := s.execute(t.Context(), "clean"); code != exitBroke || s.stdout.String() != "drill d-1: 3 hosts\n" || !strings.Contains(s.stderr.String(), "busy") {

@@ -16,7 +16,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
@@ -32,15 +34,14 @@ import (
 
 // policyRun is what the user asked `policy` for.
 type policyRun struct {
-	file     string // of the policy; "": all by flags
-	typed    map[string]*planFlag
-	place    place
-	etcdArgs []string
-	out      string
-	resume   string
-	keep     bool // backups in the policy's store
-	dryRun   bool
-	files    outfile.Set[policy.Result]
+	file   string // of the policy; "": all by flags
+	typed  map[string]*planFlag
+	hosts  hostFlags
+	out    string
+	resume string
+	keep   bool // backups in the policy's store
+	dryRun bool
+	files  outfile.Set[policy.Result]
 }
 
 func (a *app) policyCommand() *cobra.Command {
@@ -68,8 +69,7 @@ func (a *app) policyCommand() *cobra.Command {
 		s.typed[pf.key] = pf
 		f.Var(pf, pf.flag, pf.usage)
 	}
-	s.place.flags(c)
-	f.StringArrayVar(&s.etcdArgs, "etcd-arg", nil, "a server `flag` for every member, --name=value; may be repeated")
+	s.hosts.add(c)
 	f.StringVar(&s.out, "out", "", "keep the sweep in `dir` (default: firedrill-runs/TIME-policy-NAME)")
 	f.StringVar(&s.resume, "resume", "", "go on with the sweep in `dir`: only what is missing is run")
 	f.BoolVar(&s.keep, "keep-backups", false, "leave the drills' backups in the policy's store; without it each drill removes its own")
@@ -101,7 +101,7 @@ func (a *app) runPolicy(ctx context.Context, s *policyRun, flags *pflag.FlagSet)
 		return err
 	}
 	if s.dryRun {
-		return a.planPolicy(ctx, s, sweepDrills{app: a, plan: plan, etcdArgs: s.etcdArgs, scenarios: chosen})
+		return a.planPolicy(ctx, s, sweepDrills{app: a, plan: plan, etcdArgs: s.hosts.etcdArgs, scenarios: chosen})
 	}
 	if err := s.files.Check(); err != nil {
 		return err
@@ -125,17 +125,17 @@ func (s *policyRun) stored(flags *pflag.FlagSet) (*policy.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !typedFlag(flags, "runtime") {
-		s.place.runtime = r.Runtime
+	if !config.Given(flags.Lookup("runtime")) {
+		s.hosts.Runtime = r.Runtime
 	}
-	if !typedFlag(flags, "image") {
-		s.place.image = r.Image
+	if !config.Given(flags.Lookup("image")) {
+		s.hosts.Image = r.Image
 	}
-	if !typedFlag(flags, "etcd-bin") {
-		s.place.etcdBin = r.EtcdBin
+	if !config.Given(flags.Lookup("etcd-bin")) {
+		s.hosts.EtcdBin = runtimes.EtcdBin(r.EtcdBin)
 	}
-	if !typedFlag(flags, "etcd-arg") {
-		s.etcdArgs = r.EtcdArgs
+	if !config.Given(flags.Lookup("etcd-arg")) {
+		s.hosts.etcdArgs = r.EtcdArgs
 	}
 	return &r, nil
 }
@@ -146,7 +146,7 @@ func (s *policyRun) plan(stored *policy.Result, flags *pflag.FlagSet) (policy.Pl
 	p, from := policy.Defaults(), "the flags"
 	set := func(typed bool) error {
 		for _, key := range policy.Keys() {
-			if f := s.typed[key]; f.value != "" && typedFlag(flags, f.flag) == typed {
+			if f := s.typed[key]; f.value != "" && config.Given(flags.Lookup(f.flag)) == typed {
 				if err := p.Set(key, f.value); err != nil {
 					return s.planError(from, err)
 				}
@@ -234,14 +234,14 @@ func (a *app) procedures(wanted []string) (map[string]harness.Scenario, error) {
 
 // sweepThrough runs what is missing.
 func (a *app) sweepThrough(ctx context.Context, s *policyRun, plan policy.Plan, stored *policy.Result, chosen map[string]harness.Scenario) (err error) {
-	all := sweepDrills{app: a, plan: plan, place: s.place, etcdArgs: s.etcdArgs, keep: s.keep, scenarios: chosen}
+	all := sweepDrills{app: a, plan: plan, hosts: s.hosts, etcdArgs: s.hosts.etcdArgs, keep: s.keep, scenarios: chosen}
 	if err := all.skipUnsuited(); err != nil {
 		return err
 	}
 	for _, w := range plan.Warnings() {
 		a.console.Say("warning: %s", w)
 	}
-	rt, err := a.chosen(ctx, s.place)
+	rt, err := a.newRuntime(ctx, &s.hosts)
 	if err != nil {
 		return err
 	}
@@ -251,7 +251,7 @@ func (a *app) sweepThrough(ctx context.Context, s *policyRun, plan policy.Plan, 
 	}
 	defer func() { err = errors.Join(err, book.Close()) }()
 	all.runtime, all.dir, all.progress = rt, dir, a.progressOf()
-	resume := strings.Join(append([]string{"firedrill policy --resume", words.Quote(dir)}, s.place.podsTyped(podFlags)...), " ")
+	resume := strings.Join(append([]string{"firedrill policy --resume", words.Quote(dir)}, s.hosts.podWords()...), " ")
 	defer func() { err = errors.Join(err, all.close()) }()
 	if err := all.hasRoom(os.TempDir()); err != nil {
 		return err
@@ -279,7 +279,7 @@ func (s *policyRun) book(all sweepDrills, stored *policy.Result, runtime string)
 	}
 	head := policy.Result{
 		Firedrill: version(), Started: time.Now().UTC().Truncate(time.Second), Runtime: runtime, Machine: hardware.This(disk),
-		Image: s.place.image, EtcdBin: s.place.etcdBin, EtcdArgs: s.etcdArgs, Policy: all.plan.Policy, Sweep: all.plan.Sweep, Untried: all.untried,
+		Image: s.hosts.Image, EtcdBin: string(s.hosts.EtcdBin), EtcdArgs: s.hosts.etcdArgs, Policy: all.plan.Policy, Sweep: all.plan.Sweep, Untried: all.untried,
 	}
 	if stored != nil {
 		book, err := sweeps.Resume(s.resume, head)

@@ -22,7 +22,7 @@ type sweepDrills struct {
 	*app
 	plan      policy.Plan
 	scenarios map[string]harness.Scenario
-	place     place
+	hosts     hostFlags
 	etcdArgs  []string
 	keep      bool             // backups in the policy's store
 	untried   []policy.Untried // see skipUnsuited
@@ -104,12 +104,12 @@ func (r *sweepDrills) rerun(p policy.Point, seed int64) string {
 		}
 	}
 	line = append(line, "--runtime", r.runtime.Name())
-	for flag, value := range map[string]string{"--image": r.place.image, "--etcd-bin": r.place.etcdBin} {
+	for flag, value := range map[string]string{"--image": r.hosts.Image, "--etcd-bin": string(r.hosts.EtcdBin)} {
 		if value != "" {
 			line = append(line, flag, words.Quote(value))
 		}
 	}
-	line = append(line, r.place.podsTyped(podFlags)...)
+	line = append(line, r.hosts.podWords()...)
 	for _, arg := range r.etcdArgs {
 		line = append(line, "--etcd-arg", words.Quote(arg))
 	}

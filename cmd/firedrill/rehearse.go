@@ -24,7 +24,7 @@ import (
 
 // rehearsalOrder is what the user asked `rehearse` for.
 type rehearsalOrder struct {
-	place      place
+	hosts      hostFlags
 	options    rehearse.Options
 	user       string
 	pick       string // newest or random
@@ -37,8 +37,8 @@ type rehearsalOrder struct {
 // passwordVariable may hold the password of --user, to keep it off the command line.
 const passwordVariable = "FIREDRILL_PASSWORD"
 
-func (a *app) rehearseCommand() *cobra.Command {
-	o := rehearsalOrder{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
+func (a *app) rehearseCommand(o *rehearsalOrder) *cobra.Command {
+	*o = rehearsalOrder{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
 	c := &cobra.Command{
 		Use:   "rehearse SNAPSHOT",
 		Short: "restore your own backup into a temporary cluster, and prove what comes back",
@@ -57,13 +57,12 @@ func (a *app) rehearseCommand() *cobra.Command {
 		Args: usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.options.Snapshot = args[0]
-			o.options.Version = version()
-			return a.rehearsal(c.Context(), o)
+			o.options.Version, o.options.EtcdArgs = version(), o.hosts.etcdArgs
+			return a.rehearsal(c.Context(), *o)
 		},
 	}
 	f := c.Flags()
-	o.place.flags(c)
-	f.StringArrayVar(&o.options.EtcdArgs, "etcd-arg", nil, "a server `flag` for every member, --name=value; may be repeated")
+	o.hosts.add(c)
 	f.IntVar(&o.options.Members, "members", rehearse.DefaultMembers, "temporary cluster of `n` members")
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", "the S3 server's `url` (default: Amazon's); credentials come from AWS_* variables and files")
 	f.StringVar(&o.user, "user", "", "act as this user of a snapshot with authentication (`name[:password]`; default: root); without a password by certificate; the password may also be in "+passwordVariable)
@@ -102,7 +101,7 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	if o.dryRun {
 		return a.planRehearsal(ctx, o)
 	}
-	if err := errors.Join(o.options.Validate(), o.place.valid(), o.report.Check(), o.junit.Check(), o.prometheus.Check()); err != nil {
+	if err := errors.Join(o.options.Validate(), o.hosts.validate(), o.report.Check(), o.junit.Check(), o.prometheus.Check()); err != nil {
 		return err
 	}
 	before, err := o.prometheus.Read()
@@ -117,7 +116,7 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	}
 	began := time.Now()
 	var report reports.Rehearsal
-	rt, err := a.chosen(ctx, o.place)
+	rt, err := a.newRuntime(ctx, &o.hosts)
 	if err == nil {
 		report, err = a.rehearse(ctx, rt, o.options)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
@@ -50,8 +51,8 @@ func commandLine() (entries []string) {
 				value = ""
 			}
 			add("flag %s --%s%s", c.CommandPath(), f.Name, value)
-			if settable(f) {
-				add("variable %s", variableOf(f.Name))
+			if config.Settable(f) {
+				add("variable %s", config.VariableOf(f.Name))
 			}
 			if f.Shorthand != "" {
 				add("flag %s -%s%s", c.CommandPath(), f.Shorthand, value)
@@ -70,7 +71,7 @@ func commandLine() (entries []string) {
 		add("exit code %d (%s)", codeOf(v), v)
 	}
 	add("exit code %d (broke)", exitBroke)
-	for _, name := range []string{passwordVariable, configVariable, programs.Variable} {
+	for _, name := range []string{passwordVariable, config.FileVariable, programs.Variable} {
 		add("variable %s", name)
 	}
 	url := map[string]string{"m1": "http://m1"}

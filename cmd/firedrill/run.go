@@ -4,21 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -26,7 +23,7 @@ import (
 type order struct {
 	all      bool
 	label    string
-	place    place
+	hosts    hostFlags
 	options  drill.Options
 	own      ownRunbook
 	skip     []string // steps of the documented procedure
@@ -42,8 +39,7 @@ type order struct {
 // maxSeed keeps seeds short enough to be read out over the telephone.
 const maxSeed = 1_000_000
 
-func (a *app) runCommand() *cobra.Command {
-	var o order
+func (a *app) runCommand(o *order) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run NAME… | --all | --label LABEL",
 		Short: "run drills: break a cluster, recover it, prove what came back",
@@ -59,18 +55,17 @@ func (a *app) runCommand() *cobra.Command {
 			if !c.Flags().Changed("seed") {
 				o.options.Seed = 1 + rand.Int64N(maxSeed)
 			}
-			o.options.Flags = typed(c.Flags())
-			o.options.Version = version()
-			return a.order(c.Context(), o, args)
+			o.options.Flags = config.Words(c.Flags(), notRerun...)
+			o.options.Version, o.options.EtcdArgs = version(), o.hosts.etcdArgs
+			return a.order(c.Context(), *o, args)
 		},
 	}
 	f := c.Flags()
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringVar(&o.label, "label", "", "run the scenarios with this `label`")
-	o.place.flags(c)
+	o.hosts.add(c)
 	kubernetesFlags(f, &o.options)
 	faultyDisksFlag(f, &o.options)
-	f.StringArrayVar(&o.options.EtcdArgs, "etcd-arg", nil, "a server `flag` for every member, --name=value; may be repeated")
 	f.IntVar(&o.options.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
 	f.IntVar(&o.options.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
 	f.IntVar(&o.options.ValueSize, "value-size", 0, "`bytes` of each value (default: the scenario's own)")
@@ -100,37 +95,11 @@ func (a *app) runCommand() *cobra.Command {
 	return c
 }
 
-// notTheDrills are the flags of run that the command to run one drill again does not need, and
-// those that rerun adds itself.
-var notTheDrills = map[string]bool{
-	"all": true, "label": true, "repeat": true, "shard": true, "parallel": true,
-	"out": true, "output": true, "json": true, "quiet": true, "verbose": true, "dry-run": true, "report": true, "junit": true, "html": true, "markdown": true, "keep": true,
-	"runtime": true, "seed": true, "interrupt": true,
-}
-
-// typed returns the flags that the user typed, without those in notTheDrills and but.
-func typed(flags *pflag.FlagSet, but ...string) []string {
-	var out []string
-	flags.Visit(func(f *pflag.Flag) {
-		list, many := f.Value.(pflag.SliceValue)
-		switch {
-		case notTheDrills[f.Name] || slices.Contains(but, f.Name):
-		case f.Value.Type() == "bool":
-			out = append(out, "--"+f.Name+"="+f.Value.String())
-		case many:
-			for _, v := range list.GetSlice() {
-				out = append(out, "--"+f.Name, words.Quote(v))
-			}
-		case f.Value.Type() == "stringToString":
-			pairs, _ := flags.GetStringToString(f.Name)
-			for _, name := range slices.Sorted(maps.Keys(pairs)) {
-				out = append(out, "--"+f.Name, words.Quote(name+"="+pairs[name]))
-			}
-		default:
-			out = append(out, "--"+f.Name, words.Quote(f.Value.String()))
-		}
-	})
-	return out
+// notRerun are the flags that the command to run one drill again does not need, and those that the runner adds to it.
+var notRerun = []string{
+	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
+	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
+	"runtime", "seed", "interrupt",
 }
 
 // rerun returns the flags of the command that runs this drill again.
@@ -162,7 +131,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	if err := a.checkRunbook(o.own); err != nil {
 		return err
 	}
-	o.place.upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
+	o.hosts.Upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
 	jobs, err := o.shard.choose(o.jobs(chosen))
 	if err != nil {
 		return err
@@ -185,7 +154,7 @@ func (a *app) order(ctx context.Context, o order, args []string) error {
 	if err != nil {
 		return err
 	}
-	f := parallelRunner{app: a, runtime: rt, parallel: o.parallel, clean: o.place.clean()}
+	f := parallelRunner{app: a, runtime: rt, parallel: o.parallel, clean: o.hosts.cleanCommand()}
 	outcomes := f.run(ctx, jobs)
 	if o.interrupt == everyStep && ctx.Err() == nil {
 		each := a.interruptEach(jobs, outcomes)
@@ -225,7 +194,7 @@ func (a *app) ready(ctx context.Context, o order, jobs []job) (harness.Runtime, 
 	for _, j := range jobs {
 		parts = parts.With(harness.NeededBy(j.scenario.Break...))
 	}
-	if err := o.place.supports(ctx, parts); err != nil {
+	if err := o.hosts.Supports(ctx, parts); err != nil {
 		return nil, err
 	}
 	if err := o.files.Check(); err != nil {
@@ -234,22 +203,7 @@ func (a *app) ready(ctx context.Context, o order, jobs []job) (harness.Runtime, 
 	if err := a.findKubernetes(ctx, jobs); err != nil {
 		return nil, err
 	}
-	return a.chosen(ctx, o.place)
-}
-
-// chosen returns the runtime. It says why if the user did not name it, and which flags were not typed.
-func (a *app) chosen(ctx context.Context, p place) (harness.Runtime, error) {
-	if err := p.valid(); err != nil {
-		return nil, err
-	}
-	rt, why, err := a.runtime(ctx, p)
-	if err == nil && why != "" && !a.console.Quiet {
-		a.console.Say("runtime %s: %s", rt.Name(), why)
-	}
-	if err == nil && len(a.settings) > 0 && !a.console.Quiet {
-		a.console.Say("flags that were not typed: %s", strings.Join(a.settings, ", "))
-	}
-	return rt, err
+	return a.newRuntime(ctx, &o.hosts)
 }
 
 func (a *app) choose(ctx context.Context, o order, args []string) ([]harness.Scenario, error) {
@@ -317,7 +271,7 @@ func (a *app) refuse(o order, jobs []job) error {
 		return hint.Add(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
 	}
 	for _, j := range jobs {
-		if err := etcdBin(o.place.etcdBin).fits(j.scenario, o.place.upgrade); err != nil {
+		if err := o.hosts.EtcdBin.Fits(j.scenario, o.hosts.Upgrade); err != nil {
 			return err
 		}
 		err := a.validate(j.scenario, j.options)

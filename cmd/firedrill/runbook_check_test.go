@@ -4,17 +4,18 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
 func TestRerunKeepsAllowUnsafeRunbook(t *testing.T) {
 	t.Parallel()
-	c := (&app{scenarios: scenarios.All}).runCommand()
+	c := (&app{scenarios: scenarios.All}).runCommand(&order{})
 	if err := c.ParseFlags([]string{"--runbook", "restore.sh", "--allow-unsafe-runbook"}); err != nil {
 		t.Fatal(err)
 	}
 	var j job
-	j.options.Flags = typed(c.Flags())
+	j.options.Flags = config.Words(c.Flags(), notRerun...)
 	if flags := j.rerun("process"); !slices.Contains(flags, "--allow-unsafe-runbook=true") {
 		t.Errorf("the drill is run again with %q, which would be refused", flags)
 	}

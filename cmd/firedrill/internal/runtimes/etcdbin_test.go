@@ -1,4 +1,4 @@
-package main
+package runtimes
 
 import (
 	"maps"
@@ -32,7 +32,7 @@ func TestEtcdBin(t *testing.T) {
 		{values: []string{"m2=a", "m2=b"}, says: "two directories for m2"},
 		{values: []string{"a", "b", "c"}, says: "three directories for all hosts"},
 	} {
-		var b etcdBin
+		var b EtcdBin
 		var err error
 		for _, value := range c.values {
 			if err = b.Set(value); err != nil {

@@ -9,16 +9,16 @@ import (
 
 // A sweep that is repeated or resumed gets the same disks.
 func TestPodsAreTypedAgain(t *testing.T) {
-	c, p := &cobra.Command{}, place{}
-	p.flags(c)
+	c, p := &cobra.Command{}, hostFlags{}
+	p.add(c)
 	c.Flags().Int("runs", 1, "")
 	if err := c.ParseFlags([]string{"--runtime=kubernetes", "--runs=3", "--storage-class=fast", "--namespace=drills", "--image=x:1"}); err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Join(p.podsTyped(podFlags), " "); got != "--namespace drills --storage-class fast" {
+	if got := strings.Join(p.podWords(), " "); got != "--namespace drills --storage-class fast" {
 		t.Errorf("got %s", got)
 	}
-	if got := p.clean(); got != "firedrill clean --runtime kubernetes --namespace drills" {
+	if got := p.cleanCommand(); got != "firedrill clean --runtime kubernetes --namespace drills" {
 		t.Errorf("hosts that were kept are removed by: %s", got)
 	}
 }

@@ -1,6 +1,6 @@
 //go:build linux
 
-package main
+package runtimes
 
 import (
 	"fmt"
@@ -51,14 +51,14 @@ func TestAutoUsesProcessesInAJobContainer(t *testing.T) {
 		t.Skip("this test does not run in a container")
 	}
 	foreignEngine(t, "unix", filepath.Join(t.TempDir(), "s"))
-	if name, why := automatic(t.Context(), place{}); name != "process" || !strings.Contains(why, "firedrill runs in a container") {
+	if name, why := (Options{Runtime: "auto"}).Choose(t.Context()); name != "process" || !strings.Contains(why, "firedrill runs in a container") {
 		t.Errorf("the runtime is %s, %s", name, why)
 	}
 }
 
 func TestAutoUsesProcessesBesideAForwardedEngine(t *testing.T) {
 	foreignEngine(t, "tcp", "127.0.0.1:0")
-	if name, why := automatic(t.Context(), place{}); name != "process" || !strings.Contains(why, "cannot reach the ports") || strings.Contains(why, "hint") {
+	if name, why := (Options{Runtime: "auto"}).Choose(t.Context()); name != "process" || !strings.Contains(why, "cannot reach the ports") || strings.Contains(why, "hint") {
 		t.Errorf("the runtime is %s, %s", name, why)
 	}
 }
@@ -67,7 +67,7 @@ func TestCleanChecksAnEngineThatCannotRunHosts(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	listed := foreignEngine(t, "tcp", "127.0.0.1:0")
 	var told strings.Builder
-	if _, err := sweep(t.Context(), &told); err != nil || !listed.Load() {
+	if _, err := Clean(t.Context(), &told); err != nil || !listed.Load() {
 		t.Errorf("containers were listed: %v; the error is %v, and it says %q", listed.Load(), err, told.String())
 	}
 }

@@ -1,4 +1,4 @@
-package main
+package runtimes
 
 import (
 	"context"
@@ -16,21 +16,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 
-// etcdBin is the value of --etcd-bin, with commas between: a directory for all hosts, HOST=DIR for single ones, and a
+// EtcdBin is the value of --etcd-bin, with commas between: a directory for all hosts, HOST=DIR for single ones, and a
 // second directory for all hosts with the etcd that a scenario upgrades to.
-type etcdBin string
+type EtcdBin string
 
-func (b *etcdBin) String() string { return string(*b) }
+func (b *EtcdBin) String() string { return string(*b) }
 
-// Type is that of flags which take several values in the file of defaults too.
-func (*etcdBin) Type() string { return "list" }
+// Type is "list", so that the configuration file may give several values.
+func (*EtcdBin) Type() string { return "list" }
 
-// Set adds what one --etcd-bin says.
-func (b *etcdBin) Set(value string) error {
+// Set adds the value of one --etcd-bin.
+func (b *EtcdBin) Set(value string) error {
 	if value == "" {
 		return nil
 	}
-	more := etcdBin(strings.TrimPrefix(string(*b)+","+value, ","))
+	more := EtcdBin(strings.TrimPrefix(string(*b)+","+value, ","))
 	seen := map[string]int{}
 	for _, part := range more.parts() {
 		seen[part.host]++
@@ -47,19 +47,19 @@ func (b *etcdBin) Set(value string) error {
 	return nil
 }
 
-// etcdOf is where the etcd of a host is taken from, of all hosts for "".
-type etcdOf struct{ host, dir string }
+// hostDir is the directory with the etcd of a host, or of all hosts if host is "".
+type hostDir struct{ host, dir string }
 
 var onHost = regexp.MustCompile(`^(m[1-9][0-9]*)=(.*)$`)
 
-func (b etcdBin) parts() (parts []etcdOf) {
+func (b EtcdBin) parts() (parts []hostDir) {
 	if _, err := os.Stat(string(b)); err == nil { // a comma may be part of its name
-		return []etcdOf{{dir: string(b)}}
+		return []hostDir{{dir: string(b)}}
 	}
 	for part := range strings.SplitSeq(string(b), ",") {
-		of := etcdOf{dir: part}
+		of := hostDir{dir: part}
 		if m := onHost.FindStringSubmatch(part); m != nil {
-			of = etcdOf{m[1], m[2]}
+			of = hostDir{m[1], m[2]}
 		}
 		parts = append(parts, of)
 	}
@@ -68,7 +68,7 @@ func (b etcdBin) parts() (parts []etcdOf) {
 
 // options returns the settings of the process runtime. Unless a scenario upgrades etcd, the last directory for all hosts
 // counts, as the last value of any flag does.
-func (b etcdBin) options(upgrade bool) process.Options {
+func (b EtcdBin) options(upgrade bool) process.Options {
 	on := map[string]string{}
 	o := process.Options{EtcdOn: &on}
 	for _, of := range b.parts() {
@@ -84,9 +84,9 @@ func (b etcdBin) options(upgrade bool) process.Options {
 	return o
 }
 
-// fits returns an error if a scenario upgrades etcd and there are not two versions, one minor version apart, or if there
-// are two for other scenarios of the command and it does not.
-func (b etcdBin) fits(sc harness.Scenario, upgrade bool) error {
+// Fits returns an error unless the directories suit the scenario. An upgrade needs two versions of etcd, one minor version
+// apart, and cannot share a command with other scenarios.
+func (b EtcdBin) Fits(sc harness.Scenario, upgrade bool) error {
 	o := b.options(upgrade)
 	switch {
 	case !sc.TwoVersions && o.UpgradeTo == "":

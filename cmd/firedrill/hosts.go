@@ -1,0 +1,120 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/pods"
+)
+
+// hostFlags are the flags of every command that starts hosts.
+type hostFlags struct {
+	runtimes.Options
+	etcdArgs     []string
+	runtimeFlag  *pflag.Flag
+	cluster, pod *pflag.FlagSet // pod includes cluster
+}
+
+// releasedVersion matches the versions for which there is an image.
+var releasedVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
+
+func (h *hostFlags) add(c *cobra.Command) {
+	f := c.Flags()
+	f.StringVar(&h.Runtime, "runtime", "auto", "`where` the hosts run: process, container, kubernetes or auto")
+	h.runtimeFlag = f.Lookup("runtime")
+	usage.Complete(c, "runtime", runtimes.Names...)
+	f.StringVar(&h.Image, "image", "", "container runtime: take etcd from the image `ref`; kubernetes runtime: firedrill's own image")
+	f.Var(&h.EtcdBin, "etcd-bin", "process runtime: take etcd, etcdctl and etcdutl from `dir`; m2=dir is for m2 alone. A second dir is the version to upgrade to")
+	if c.Name() != "gameday" {
+		f.StringArrayVar(&h.etcdArgs, "etcd-arg", nil, "a server `flag` for every member, --name=value; may be repeated")
+	}
+	h.cluster, h.pod = clusterFlags(&h.Pods), podFlags(&h.Pods)
+	h.pod.AddFlagSet(h.cluster)
+	f.AddFlagSet(h.pod)
+	if v := version(); releasedVersion.MatchString(v) {
+		h.Pods.Image = "ghcr.io/etcd-firedrill/firedrill:" + v
+	}
+}
+
+// clusterFlags returns the flags that choose a Kubernetes cluster, which are those of kubectl.
+func clusterFlags(o *pods.Options) *pflag.FlagSet {
+	f := pflag.NewFlagSet("", pflag.ContinueOnError)
+	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubernetes runtime: the kubeconfig `file`; KUBECONFIG names it too")
+	f.StringVar(&o.Context, "context", "", "kubernetes runtime: the `context` of the kubeconfig")
+	f.StringVar(&o.Namespace, "namespace", "", "kubernetes runtime: the `namespace` for pods; default: that of the context")
+	return f
+}
+
+// podFlags returns the other flags of hosts that are pods.
+func podFlags(o *pods.Options) *pflag.FlagSet {
+	f := pflag.NewFlagSet("", pflag.ContinueOnError)
+	f.StringVar(&o.PullPolicy, "image-pull-policy", "", "kubernetes runtime: `when` to pull the image: Always, IfNotPresent or Never")
+	f.StringVar(&o.PullSecret, "image-pull-secret", "", "kubernetes runtime: the `secret` with the login to the image's registry")
+	f.StringVar(&o.StorageClass, "storage-class", "", "kubernetes runtime: the storage `class` of the hosts' disks; default: the cluster's")
+	f.StringVar(&o.StorageSize, "storage-size", pods.DefaultStorageSize, "kubernetes runtime: the `size` of each host's disk")
+	f.StringToStringVar(&o.Requests, "requests", nil, "kubernetes runtime: the `resources` that each host requests, such as cpu=1,memory=2Gi")
+	f.StringToStringVar(&o.NodeSelector, "node-selector", nil, "kubernetes runtime: run hosts on nodes with these `labels`, such as disk=ssd")
+	f.Lookup("requests").DefValue, f.Lookup("node-selector").DefValue = pods.DefaultRequests, ""
+	return f
+}
+
+// validate also refuses a flag for pods if the hosts are not pods.
+func (h *hostFlags) validate() error {
+	err := h.Validate(h.etcdArgs)
+	h.pod.VisitAll(func(f *pflag.Flag) {
+		if err == nil && h.Runtime != "kubernetes" && config.Given(f) {
+			err = hint.Add(errors.New("--"+f.Name+" is for hosts that are pods"), "add --runtime kubernetes")
+		}
+	})
+	return err
+}
+
+// podWords returns the flags for pods that are set, for a command that uses the same hosts again.
+func (h *hostFlags) podWords() []string {
+	if h.Runtime != "kubernetes" {
+		return nil
+	}
+	return config.Words(h.pod)
+}
+
+// cleanCommand returns the command that removes hosts which were kept.
+func (h *hostFlags) cleanCommand() string {
+	if h.Runtime != "kubernetes" {
+		return "firedrill clean"
+	}
+	return strings.Join(append([]string{"firedrill clean --runtime kubernetes"}, config.Words(h.cluster)...), " ")
+}
+
+// planned returns the runtime of a dry run, and why it would be chosen.
+func (h *hostFlags) planned(ctx context.Context) (string, error) {
+	if err := h.validate(); err != nil {
+		return "", err
+	}
+	name, why := h.Choose(ctx)
+	return strings.TrimSuffix(name+", "+why, ", "), nil
+}
+
+// newRuntime returns the runtime. It says why it was chosen, and which flags were not typed.
+func (a *app) newRuntime(ctx context.Context, h *hostFlags) (harness.Runtime, error) {
+	if err := h.validate(); err != nil {
+		return nil, err
+	}
+	rt, why, err := a.runtime(ctx, h.Options)
+	if err == nil && why != "" && !a.console.Quiet {
+		a.console.Say("runtime %s: %s", rt.Name(), why)
+	}
+	if err == nil && len(a.settings) > 0 && !a.console.Quiet {
+		a.console.Say("flags that were not typed: %s", strings.Join(a.settings, ", "))
+	}
+	return rt, err
+}

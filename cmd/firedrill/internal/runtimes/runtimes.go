@@ -1,0 +1,149 @@
+package runtimes
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/pods"
+	"github.com/etcd-firedrill/firedrill/harness/process"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Names are the values of --runtime.
+var Names = []string{"auto", "process", "container", "kubernetes"}
+
+// Options are the user's choice of hosts.
+type Options struct {
+	Runtime string // one of Names
+	Image   string
+	EtcdBin EtcdBin
+	Upgrade bool // a scenario upgrades etcd
+	Pods    pods.Options
+}
+
+// Validate returns an error for options that contradict each other, and for a server flag that etcd does not have.
+func (o Options) Validate(etcdArgs []string) error {
+	switch {
+	case !slices.Contains(Names, o.Runtime):
+		return usage.Unknown("runtime", o.Runtime, Names, "--runtime takes auto, process, container or kubernetes")
+	case o.Image != "" && o.EtcdBin != "":
+		return hint.Add(errors.New("--image is for containers and --etcd-bin for processes: both were given"), "give one of them")
+	case o.Image != "" && o.Runtime == "process":
+		return hint.Add(errors.New("--image needs containers, but --runtime process was given"), "--etcd-bin gives the process runtime other binaries")
+	case o.EtcdBin != "" && o.Runtime == "kubernetes":
+		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime kubernetes was given"), "hosts that are pods run the etcd in firedrill")
+	case o.EtcdBin != "" && o.Runtime == "container":
+		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime container was given"), "--image gives the container runtime another etcd")
+	case o.EtcdBin != "", o.Image != "" && o.Runtime != "kubernetes":
+		return nil // the flags of another etcd are not known before it runs
+	}
+	return checkEtcdArgs(etcdArgs)
+}
+
+// checkEtcdArgs returns an error for a flag with which the etcd in firedrill would not start.
+func checkEtcdArgs(args []string) error {
+	known := embedded.ServerFlags()
+	for _, arg := range args {
+		arg = "--" + strings.TrimLeft(arg, "-")
+		name, _, _ := strings.Cut(arg, "=")
+		if known.Lookup(name[2:]) == nil {
+			var names []string
+			known.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
+			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "--image and --etcd-bin run another etcd")
+		}
+		if err := known.Parse([]string{arg}); err != nil {
+			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "give it as --name=value")
+		}
+	}
+	return nil
+}
+
+// Choose returns the name of the runtime. If the user did not name it, it also returns why it was chosen.
+func (o Options) Choose(ctx context.Context) (name, why string) {
+	switch {
+	case o.Runtime != "auto":
+		return o.Runtime, ""
+	case o.Image != "":
+		return "container", "because of --image"
+	case o.EtcdBin != "":
+		return "process", "because of --etcd-bin"
+	}
+	engine, err := container.Available(ctx)
+	if errors.Is(err, container.ErrChosen) || errors.Is(err, container.ErrUnfit) {
+		return "process", "because " + words.FirstLine(err.Error())
+	}
+	if err != nil {
+		return "process", "because no Docker engine answers"
+	}
+	return "container", "because " + engine + " answers"
+}
+
+// Supports returns an error if these parts of a host cannot be made to fail here.
+func (o Options) Supports(ctx context.Context, parts harness.Faultable) error {
+	if parts == (harness.Faultable{}) {
+		return nil
+	}
+	switch name, _ := o.Choose(ctx); name {
+	case "container":
+		return container.Supports(parts)
+	case "kubernetes":
+		return hint.Add(errors.New("hosts that are pods have no network and no disk that can fail"), "use --runtime process or --runtime container")
+	}
+	return process.Supports(parts)
+}
+
+// New returns the runtime, and the reason of Choose. It begins to remove the leftovers of killed drills, and says so on
+// standard error.
+func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err error) {
+	if err := embedded.Static(); err != nil {
+		return nil, "", err
+	}
+	name, why := o.Choose(ctx)
+	switch name {
+	case "container":
+		rt, err = container.New(ctx, container.Options{Image: o.Image})
+	case "kubernetes":
+		o.Pods.Image = cmp.Or(o.Image, o.Pods.Image)
+		rt, err = pods.New(ctx, o.Pods)
+	default:
+		rt, err = process.New(o.EtcdBin.options(o.Upgrade))
+	}
+	if err != nil && why != "" {
+		err = fmt.Errorf("use the %s runtime (%s): %w", name, why, err)
+	}
+	if err != nil {
+		return nil, why, err
+	}
+	lines := process.RemoveKilled(ctx)
+	if engine, ok := rt.(*container.Runtime); ok {
+		lines = append(lines, engine.RemoveKilled(ctx)...)
+	}
+	for _, line := range lines {
+		fmt.Fprintln(os.Stderr, line)
+	}
+	return rt, why, nil
+}
+
+// Clean removes the processes and containers of killed drills, and returns a line for each drill. Without a container
+// engine it warns, because containers may be left.
+func Clean(ctx context.Context, warnings io.Writer) ([]string, error) {
+	lines, err := process.Sweep(ctx, "")
+	if _, absent := container.Available(ctx); absent != nil && !errors.Is(absent, container.ErrUnfit) {
+		fmt.Fprintf(warnings, "containers were not checked: %v\n", absent)
+		return lines, err
+	}
+	more, cerr := container.Sweep(ctx)
+	return append(lines, more...), errors.Join(err, cerr)
+}
