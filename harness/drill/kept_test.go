@@ -54,7 +54,7 @@ func TestBackupsOnTheDesk(t *testing.T) {
 			transcript := read(t, r.latest(t), "transcript.txt")
 			says(t, transcript, "restore.sh: "+c.said)
 			if strings.Contains(transcript, "refused") {
-				says(t, transcript, "it was whole when the recovery began")
+				says(t, transcript, "it was intact when the recovery began")
 			}
 		})
 	}

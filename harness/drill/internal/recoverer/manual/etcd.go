@@ -11,56 +11,56 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
-// exec runs one command on a host.
-func (a HostAPI) exec(ctx context.Context, h harness.Host, argv []string, s harness.Streams) (int, error) {
-	code, err := h.Exec(ctx, argv, s)
-	if now, err := h.Etcd(ctx); err == nil && !now.Manifest {
-		a.recovery.stops(h.Name())
+// execCommand runs one command on a host.
+func execCommand(ctx context.Context, r *request) (err error) {
+	r.exitCode, err = r.host.Exec(ctx, r.args[1:], harness.Streams{In: r.in, Out: r.out, Err: r.err})
+	if now, err := r.host.Etcd(ctx); err == nil && !now.Manifest {
+		r.recovery.stops(r.host.Name())
 	}
-	return code, err
+	return err
 }
 
-// start writes a host's manifest and waits until the agent has started etcd by it.
-func (a HostAPI) start(ctx context.Context, h harness.Host, dashed []string) error {
-	flags := make([]string, len(dashed))
-	for i, flag := range dashed {
-		flags[i] = strings.TrimPrefix(flag, "--")
+// startEtcd writes a host's manifest and waits until the agent has started etcd by it.
+func startEtcd(ctx context.Context, r *request) error {
+	var flags []string
+	for _, flag := range r.args[1:] {
+		flags = append(flags, strings.TrimPrefix(flag, "--"))
 	}
-	born, ok := a.site.Hosts.Flags(h.Name())
+	original, ok := r.site.Hosts.Flags(r.host.Name())
 	if !ok {
-		return fmt.Errorf("%w: start etcd on %s: it was never given any flags", site.ErrMistake, h.Name())
+		return fmt.Errorf("%w: start etcd on %s: it was never given any flags", site.ErrMistake, r.host.Name())
 	}
-	manifest := harness.ChangedManifest(born, flags...)
-	was, err := h.Etcd(ctx)
+	manifest := harness.ChangedManifest(original, flags...)
+	was, err := r.host.Etcd(ctx)
 	if err != nil {
 		return err
 	}
 	var old strings.Builder
-	err = h.Download(ctx, harness.ManifestPath, &old)
+	err = r.host.Download(ctx, harness.ManifestPath, &old)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	same := err == nil && old.String() == manifest && was.PID != 0
-	if err := h.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(manifest)); err != nil {
+	if err := r.host.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(manifest)); err != nil {
 		return err
 	}
 	if same {
-		return a.recovery.starts(ctx, h.Name())
+		return r.recovery.starts(ctx, r.host.Name())
 	}
-	_, err = h.AwaitEtcd(ctx, "the start of etcd", func(s harness.EtcdState) bool { return s.Starts > was.Starts })
-	return err // clients hear of it by watch
+	_, err = r.host.AwaitEtcd(ctx, "the start of etcd", func(s harness.EtcdState) bool { return s.Starts > was.Starts })
+	return err // watch points the clients at it
 }
 
-// stop removes a host's manifest and waits until etcd has ended.
-func (a HostAPI) stop(ctx context.Context, h harness.Host) error {
-	out, err := h.Run(ctx, "rm -f "+harness.ManifestPath)
+// stopEtcd removes a host's manifest and waits until etcd has ended.
+func stopEtcd(ctx context.Context, r *request) error {
+	out, err := r.host.Run(ctx, "rm -f "+harness.ManifestPath)
 	if err == nil && out.ExitCode != 0 {
-		err = fmt.Errorf("%w: remove the manifest of %s: %s", site.ErrMistake, h.Name(), strings.TrimSpace(out.Stderr))
+		err = fmt.Errorf("%w: remove the manifest of %s: %s", site.ErrMistake, r.host.Name(), strings.TrimSpace(out.Stderr))
 	}
 	if err != nil {
 		return err
 	}
-	a.recovery.stops(h.Name())
-	_, err = h.AwaitEtcd(ctx, "the end of etcd", func(s harness.EtcdState) bool { return s.PID == 0 && !s.Manifest })
+	r.recovery.stops(r.host.Name())
+	_, err = r.host.AwaitEtcd(ctx, "the end of etcd", func(s harness.EtcdState) bool { return s.PID == 0 && !s.Manifest })
 	return err
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -15,11 +14,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
-// HostAPI is what the bastion leads to: what an on-call engineer can do with hosts and backups. Each
-// call is a step of the drill, with the name of the person who typed it.
+// HostAPI carries out the calls that arrive at the bastion. It records each as a step of the drill, with the name of
+// the person who typed it.
 type HostAPI struct {
 	recovery *Recovery
 	site     *site.Site
@@ -35,8 +36,8 @@ func (r *Recovery) API(socket string) HostAPI {
 // Do carries out one call and records it.
 func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	if c.By == bastion.ByCompletion && c.Verb == bastion.List { // a shell completes a name, and nobody typed this
-		code, err = a.do(ctx, c, s)
-		return code, a.concern(ctx, command.Host(c), err)
+		code, err = a.handle(ctx, c, s)
+		return code, a.classify(ctx, command.Host(c), err)
 	}
 	if c.By == "" {
 		c.By = a.recovery.name
@@ -52,34 +53,34 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}
-	out, complaints := relay.Clip{Most: mostCallKept}, relay.Clip{Most: mostCallKept}
-	outKept, complaintsKept := a.site.Backups.Store.Secrets.Writer(&out), a.site.Backups.Store.Secrets.Writer(&complaints)
-	if isForPeople(c.Verb) {
+	out, errOut := relay.Clip{Most: maxOutputKept}, relay.Clip{Most: maxOutputKept}
+	outKept, errKept := a.site.Backups.Store.Secrets.Writer(&out), a.site.Backups.Store.Secrets.Writer(&errOut)
+	if !operation.Of(c.Verb).Raw {
 		s.Out = io.MultiWriter(s.Out, outKept)
 	}
-	s.Err = io.MultiWriter(s.Err, complaintsKept)
+	s.Err = io.MultiWriter(s.Err, errKept)
 	fed := &input{from: s.In}
 	if c.Verb == bastion.Exec {
 		s.In = fed
 	}
-	code, err = a.do(ctx, c, s)
-	_, _ = outKept.Close(), complaintsKept.Close() // a Clip takes everything
+	code, err = a.handle(ctx, c, s)
+	_, _ = outKept.Close(), errKept.Close() // a Clip takes everything
 	step.Took = a.recorder.Now() - step.At
 	step.Input, step.InputDropped = fed.kept()
 	step.Input = a.recovery.redact(step.Input)
-	said, dropped := out.Kept()
-	complained, more := complaints.Kept()
-	step.Output = harness.Output{Stdout: string(said), Stderr: string(complained), Dropped: dropped + more, ExitCode: code, Duration: step.Took}
+	stdout, dropped := out.Kept()
+	stderr, more := errOut.Kept()
+	step.Output = harness.Output{Stdout: string(stdout), Stderr: string(stderr), Dropped: dropped + more, ExitCode: code, Duration: step.Took}
 	if err != nil {
 		step.Error = a.recovery.redact(err.Error())
 	}
 	if a.recovery.Observer != nil {
-		a.recovery.Observer.StepEnds(c, step, int64(len(said))+dropped)
+		a.recovery.Observer.StepEnds(c, step, int64(len(stdout))+dropped)
 	}
-	if unkept := a.recorder.AddStep(step); unkept != nil {
-		a.recorder.Broke("", unkept)
+	if err := a.recorder.AddStep(step); err != nil {
+		a.recorder.Broke("", err)
 	}
-	return code, a.concern(ctx, host, err)
+	return code, a.classify(ctx, host, err)
 }
 
 func (r *Recovery) redact(text string) string { return r.site.Backups.Store.Secrets.Redact(text) }
@@ -96,60 +97,49 @@ func (a HostAPI) shown(c bastion.Call) bastion.Call {
 	return c
 }
 
-// mostCallKept is how many bytes of a call's output are kept from its beginning, and from its end:
-// there may be thousands of calls.
-const mostCallKept = 16 << 10
+// maxOutputKept is how many bytes are kept from each end of a call's output. It is small, because there may be
+// thousands of calls.
+const maxOutputKept = 16 << 10
 
-// isForPeople reports whether a verb prints something for people to read. Others print files, a
-// program's environment with its secrets, or what is said to a tool.
-func isForPeople(verb string) bool {
-	switch verb {
-	case bastion.Get, bastion.GetTree, bastion.Backup, bastion.Bundle, bastion.Logs, bastion.Env, bastion.Tool:
-		return false
-	}
-	return true
-}
+// harnessError is a failure of the harness during a call.
+type harnessError struct{ err error }
 
-// ownError is an error of the drill's own, in what an operator asked for.
-type ownError struct{ err error }
+func (e harnessError) Error() string { return e.err.Error() }
+func (e harnessError) Unwrap() error { return e.err }
 
-func (e ownError) Error() string { return e.err.Error() }
-func (e ownError) Unwrap() error { return e.err }
-
-// own marks an error of the rack or of the backup store, unless the operator caused it.
-func own(ctx context.Context, err error) error {
+// blameHarness marks an error of the rack or of the backup store, unless the operator caused it.
+func blameHarness(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() != nil || errors.Is(err, site.ErrMistake) || errors.Is(err, backups.ErrUnfit) || errors.Is(err, harness.ErrNoBackup) {
 		return err
 	}
-	return ownError{err}
+	return harnessError{err}
 }
 
-// concern separates what the operator has to deal with, a refusal, from what ends the drill.
-func (a HostAPI) concern(ctx context.Context, host string, err error) error {
-	var mine ownError
+// classify ends the drill if an error is the harness's. Otherwise it returns the error as a refusal for the operator.
+func (a HostAPI) classify(ctx context.Context, host string, err error) error {
+	var ours harnessError
 	switch {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
-		return err // nobody wants it any more
-	case errors.As(err, &mine) && errors.Is(err, syscall.ENOSPC) && a.recorder.Marked(harness.ProcedureBegan):
+		return err // the caller has hung up, or the drill is over
+	case errors.As(err, &ours) && errors.Is(err, syscall.ENOSPC) && a.recorder.Marked(harness.ProcedureBegan):
 		// The recovery probably filled the disk itself, so the caller gets the error.
-		a.recorder.Say(harness.WarningEvent, host, "what was asked for could not be done: %v", err)
-	case errors.Is(err, harness.ErrAgentLost), errors.As(err, &mine):
+		a.recorder.Say(harness.WarningEvent, host, "the command failed: %v", err)
+	case errors.Is(err, harness.ErrAgentLost), errors.As(err, &ours):
 		a.recorder.Broke(host, err)
 		return err
 	}
-	return &bastion.Refusal{Err: withRoomFor(host, err)}
+	return &bastion.Refusal{Err: withDiskFullHint(host, err)}
 }
 
-// withRoomFor adds what somebody can do about a full disk: on this host or, "", where new hosts have
-// their disks.
-func withRoomFor(host string, err error) error {
-	if !errors.Is(err, syscall.ENOSPC) || strings.Contains(err.Error(), "\nhint: ") {
+// withDiskFullHint adds advice to an error about a full disk. If host is "", it is the disk that new hosts would use.
+func withDiskFullHint(host string, err error) error {
+	if !errors.Is(err, syscall.ENOSPC) {
 		return err
 	}
 	if host == "" {
-		return fmt.Errorf("%w\nhint: the disk is full: free some space on it, by firedrill host exec NAME -- rm FILE on a host that shares it, and try again", err)
+		return hint.Default(err, "the disk is full: free some space on it, by firedrill host exec NAME -- rm FILE on a host that shares it, and try again")
 	}
-	return fmt.Errorf("%w\nhint: the disk of host %s is full: free some space on it, by firedrill host exec %s -- rm FILE, and try again; if a fault filled it: firedrill host heal %[2]s", err, host, host)
+	return hint.Default(err, fmt.Sprintf("the disk of host %s is full: free some space on it, by firedrill host exec %[1]s -- rm FILE, and try again; if a fault filled it: firedrill host heal %[1]s", host))
 }

@@ -1,11 +1,13 @@
 package manual
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
@@ -98,13 +100,13 @@ func TestAStartBeforeTheStrikeIsForgotten(t *testing.T) {
 	}
 }
 
-// What was typed stays as it was typed: it is still to be recorded.
-func TestAStartLeavesItsWords(t *testing.T) {
+// The arguments are recorded after the call.
+func TestStartDoesNotChangeItsArguments(t *testing.T) {
 	r := begun(t)
 	words := []string{"m1", "--force-new-cluster=true"}
 	r.hosts["m1"].Off = true
-	if err := r.API("").start(t.Context(), r.site.Hosts.Named("m1"), words[1:]); err == nil {
-		t.Error("it was started on a host that is off")
+	if _, err := r.API("").handle(t.Context(), bastion.Call{Verb: bastion.Start, Args: words}, harness.Streams{}); !errors.Is(err, harness.ErrHostOff) {
+		t.Errorf("a start on a host that is off returns %v", err)
 	}
 	if words[1] != "--force-new-cluster=true" {
 		t.Errorf("what was typed is %q by now", words)

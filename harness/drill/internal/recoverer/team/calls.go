@@ -1,6 +1,7 @@
 package team
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -18,33 +19,36 @@ type calls struct {
 	state *state
 }
 
-// Do carries out one call of the team's, if the rules let it.
+// handlers carry out the operations that work only on a game day.
+var handlers = map[string]func(context.Context, request) error{
+	bastion.Join:    func(ctx context.Context, r request) error { return r.calls.join(ctx, r.args[0], r.streams) },
+	bastion.Notice:  func(_ context.Context, r request) error { return r.calls.state.Notice(r.by) },
+	bastion.Done:    func(_ context.Context, r request) error { return r.calls.state.Done(r.by) },
+	bastion.Leave:   func(_ context.Context, r request) error { return r.calls.state.Leave(r.by) },
+	bastion.Resume:  func(_ context.Context, r request) error { return r.calls.state.resume(r.by) },
+	bastion.CallOff: func(_ context.Context, r request) error { return r.calls.state.stop(r.by, r.args[0]) },
+}
+
+type request struct {
+	calls   calls
+	by      string
+	args    []string
+	streams harness.Streams
+}
+
+// Do carries out one call of the team, if the rules allow it.
 func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
-	by := c.By
-	if by == "" {
-		by = nobody
-	}
+	by := cmp.Or(c.By, nobody)
 	if !completes(c) {
 		if err := unreserved(by); err != nil {
 			return 0, &bastion.Refusal{Err: err}
 		}
 	}
-	switch c.Verb {
-	case bastion.Join:
-		err = t.join(ctx, c.Args[0], s)
-	case bastion.Notice:
-		err = t.state.Notice(by)
-	case bastion.Done:
-		err = t.state.Done(by)
-	case bastion.Leave:
-		err = t.state.Leave(by)
-	case bastion.Resume:
-		err = t.state.resume(by)
-	case bastion.CallOff:
-		err = t.state.stop(by, c.Args[0])
-	default:
+	handle := handlers[c.Verb]
+	if handle == nil {
 		return t.play(ctx, c, s)
 	}
+	err = handle(ctx, request{calls: t, by: by, args: c.Args, streams: s})
 	if errors.Is(err, gameday.ErrRefused) {
 		return 0, &bastion.Refusal{Err: err}
 	}
@@ -130,10 +134,7 @@ func (e *state) signs(c bastion.Call, change bool) {
 		}
 		return
 	}
-	deed := harness.Deed{By: c.By, At: e.clock()}
-	if deed.By == "" {
-		deed.By = nobody
-	}
+	deed := harness.Deed{By: cmp.Or(c.By, nobody), At: e.clock()}
 	if e.kept.Noticed.By == "" && !e.habits[is] {
 		e.kept.Noticed = deed
 	}

@@ -1,0 +1,85 @@
+package manual
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// listBackups prints the backups, newest first, with their current state in the store.
+func listBackups(ctx context.Context, r *request) error {
+	r.site.Backups.Look(ctx)
+	kept, err := r.site.Backups.Inventory()
+	if err != nil {
+		return err // this site takes none
+	}
+	now := r.recorder.Now()
+	list := make([]bastion.KeptBackup, 0, len(kept))
+	for _, one := range kept {
+		b := one.Backup
+		list = append(list, bastion.KeptBackup{
+			Name: b.Name, Age: now - b.Begun, Revision: b.Revision, Keys: b.Keys, Hash: fmt.Sprintf("%x", b.Hash), Bytes: b.Bytes, Unverified: !b.Verified,
+			Changed: one.Changed, Unseen: one.Unseen,
+		})
+	}
+	return bastion.PrintBackups(r.out, list, r.option)
+}
+
+// fetchBackup verifies a backup again, and prints it. It refuses one that was removed or changed since the recovery
+// began, because in a real outage there would be no second copy.
+func fetchBackup(ctx context.Context, r *request) error {
+	name := r.args[0]
+	kept, err := r.site.Backups.NewestFirst()
+	if err != nil {
+		return err
+	}
+	for _, b := range kept {
+		if b.Name != name {
+			continue
+		}
+		fetch := harness.FetchRecord{Backup: name, At: r.recorder.Now()}
+		if harm := r.site.Backups.Harmed(ctx, name); harm != "" {
+			fetch.Problem = harm
+			r.recorder.AddFetch(fetch)
+			return hint.Add(fmt.Errorf("%w: %s %s", harness.ErrNoBackup, name, harm), "it was intact when the recovery began, and later changes are not undone")
+		}
+		path, done, err := r.site.Backups.File(ctx, b, &fetch)
+		if errors.Is(err, backups.ErrUnfit) {
+			r.recorder.AddFetch(fetch) // it was looked at, and passed over
+		}
+		if err != nil {
+			return blameHarness(ctx, err)
+		}
+		defer done()
+		return copyFile(r.out, path)
+	}
+	return hint.Add(fmt.Errorf("%w of the name %s", harness.ErrNoBackup, name), "firedrill backups lists them")
+}
+
+// fetchBundle prints the bundle of certificates.
+func fetchBundle(ctx context.Context, r *request) error {
+	path, done, err := r.site.Backups.BundleFile(ctx, "desk")
+	if err != nil {
+		return blameHarness(ctx, err)
+	}
+	defer done()
+	return copyFile(r.out, path)
+}
+
+func copyFile(to io.Writer, path string) error {
+	f, err := os.Open(filepath.Clean(path))
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(to, f)
+	return err
+}

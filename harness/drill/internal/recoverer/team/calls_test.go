@@ -1,0 +1,20 @@
+package team
+
+import (
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
+)
+
+func TestEveryGameDayOperationHasAHandler(t *testing.T) {
+	for _, op := range operation.Table {
+		if op.GameDay && handlers[op.Verb] == nil {
+			t.Errorf("operation %s has no entry in handlers", op.Verb)
+		}
+	}
+	for verb := range handlers {
+		if op, ok := operation.Lookup(verb); !ok || !op.GameDay {
+			t.Errorf("the handler of %s has no operation in the table, or belongs in package manual", verb)
+		}
+	}
+}
