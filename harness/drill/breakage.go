@@ -92,25 +92,23 @@ func (d *drill) boot(ctx context.Context) error {
 	return err
 }
 
-// outpaced reports that a drill was broken off because this machine was too busy to do something in
-// time. Neither firedrill nor etcd is at fault, so the drill is judged, and the premise machine-kept-up
-// fails. The user's store is not on this machine, so a store that does not answer stays an error.
-func (d *drill) outpaced(ctx context.Context, err error) bool {
+// outpaced returns why this machine was too busy to do something in time, or "" if err has another cause. Neither
+// firedrill nor etcd is at fault then, so the drill is judged, and the premise machine-kept-up fails.
+// The user's store is not on this machine, so a store that does not answer stays an error.
+func (d *drill) outpaced(ctx context.Context, err error) (why string) {
 	elsewhere := d.opts.Store != "" && errors.Is(err, store.ErrUnavailable)
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
-		return false
+		return ""
 	}
 	busy := d.machine.Busy(d.recorder.Dir)
 	if busy == "" {
-		return false
+		return ""
 	}
 	d.recorder.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
 	d.site.Backups.Stop()
-	d.recorder.Evidence.Backups = d.site.Backups.List()
 	_ = d.stopTraffic(ctx) // nobody will ask what came back
-	d.recorder.Evidence.Machine.GaveUp = fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
 	d.scenario.Premises = append([]harness.Check{check.MachineKeptUp{}}, d.scenario.Premises...)
-	return true
+	return fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
 }
 
 // lastLines are the ends of the hosts' etcd logs, for errors.
@@ -167,7 +165,7 @@ func (d *drill) ours(host string) bool {
 	if d.recorder.Marked(harness.SteadyStateSeen) {
 		return false
 	}
-	struck := slices.ContainsFunc(d.recorder.Faults(), func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, host) })
+	struck := slices.ContainsFunc(d.recorder.Evidence().Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, host) })
 	return !d.scenario.AtBirth || !d.recorder.Marked(harness.ProcedureBegan) && !struck
 }
 

@@ -60,7 +60,8 @@ func TestSteadyDeadline(t *testing.T) {
 		{harness.KubernetesTraffic, time.Minute, nil, 3 * time.Minute},
 		{harness.KubernetesTraffic, time.Second, &harness.Dataset{Bytes: 1 << 30}, 3 * time.Minute},
 	} {
-		recorder := &record.Recorder{Evidence: &harness.Evidence{DatasetBefore: c.born}}
+		recorder := &record.Recorder{}
+		recorder.SetPreloaded(c.born)
 		d := &drill{plan: plan{traffic: c.traffic}, recorder: recorder, site: site.New(recorder, site.Cluster{}, harness.BackupJob{Every: c.every})}
 		if got := d.steadyDeadline(); got < c.least {
 			t.Errorf("%+v with backups every %v: %v", c.traffic, c.every, got)

@@ -32,14 +32,20 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.site.Backups.AwaitFirst(ctx); err != nil {
 		return err
 	}
-	if err := d.recordBefore(ctx); err != nil {
+	members, err := d.askMembers(ctx)
+	if err != nil {
+		return err
+	}
+	leases, err := d.readLeases(ctx, d.site.Hosts.Targets()[0])
+	d.recorder.SetSteadyState(members[len(members)-1].Version, members, leases)
+	if err != nil {
 		return err
 	}
 	if err := d.bootstrap.LogIn(ctx); err != nil {
 		return err
 	}
 	d.recorder.Mark(harness.SteadyStateSeen)
-	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", text.Count(len(d.recorder.Evidence.Before), "member"))
+	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", text.Count(len(members), "member"))
 	return nil
 }
 
@@ -49,7 +55,7 @@ func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) erro
 		endpoints = append(endpoints, t.Endpoint)
 	}
 	config := workload.Config{
-		Seed: d.opts.Seed, Prefix: d.recorder.Evidence.TrafficPrefix, Traffic: d.plan.traffic, Clock: d.recorder.Now,
+		Seed: d.opts.Seed, Prefix: d.recorder.Evidence().TrafficPrefix, Traffic: d.plan.traffic, Clock: d.recorder.Now,
 		Ledger: d.ledger, Endpoints: endpoints, TLS: d.site.Certificates.TLS, Ended: d.recoverer.Answered,
 		Serving: func(at time.Duration, serving bool) { d.recorder.Service(at, serving); d.recoverer.Serves(at, serving) },
 	}
@@ -66,39 +72,31 @@ func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) erro
 	return nil
 }
 
-func (d *drill) recordBefore(ctx context.Context) error {
-	// A member that answers late on a busy machine is asked again, within the
-	// deadline of the steady state.
-	err := wait.Until(ctx, wait.Often, "every member has told what it is before the strike", func(ctx context.Context) (bool, string) {
-		d.recorder.Evidence.Before = observe.Members(ctx, d.site.Hosts.Targets())
-		for _, v := range d.recorder.Evidence.Before {
+// askMembers returns the view of every member. One that answers late on a busy machine is asked again.
+func (d *drill) askMembers(ctx context.Context) (views []harness.MemberView, err error) {
+	err = wait.Until(ctx, wait.Often, "every member has answered before the strike", func(ctx context.Context) (bool, string) {
+		views = observe.Members(ctx, d.site.Hosts.Targets())
+		for _, v := range views {
 			if v.Error != "" {
 				return false, v.Error
 			}
-			d.recorder.Evidence.EtcdVersion = v.Version
 		}
 		return true, ""
 	})
-	if err != nil {
-		return err
-	}
-	return d.leasesBefore(ctx, d.site.Hosts.Targets()[0])
+	return views, err
 }
 
-// leasesBefore reads the traffic's leases, of which the traffic alone knows which
-// one it does not renew.
-func (d *drill) leasesBefore(ctx context.Context, source observe.Target) (err error) {
-	// As members are: one that answers late is asked again.
+// readLeases returns the traffic's leases, and marks the one that the traffic does not renew. A member that answers late
+// is asked again.
+func (d *drill) readLeases(ctx context.Context, source observe.Target) (leases []harness.LeaseView, err error) {
 	err = wait.Until(ctx, wait.Often, "the leases are read before the strike", func(ctx context.Context) (bool, string) {
-		if d.recorder.Evidence.LeasesBefore, err = observe.Leases(ctx, source, d.traffic.LeaseIDs(), d.recorder.Evidence.TrafficPrefix, d.recorder.Now); err != nil {
-			return false, err.Error()
-		}
-		return true, ""
+		leases, err = observe.Leases(ctx, source, d.traffic.LeaseIDs(), d.recorder.Evidence().TrafficPrefix, d.recorder.Now)
+		return err == nil, fmt.Sprint(err)
 	})
-	for i := range d.recorder.Evidence.LeasesBefore {
-		d.recorder.Evidence.LeasesBefore[i].Unrenewed = d.traffic.Unrenewed(d.recorder.Evidence.LeasesBefore[i].ID)
+	for i := range leases {
+		leases[i].Unrenewed = d.traffic.Unrenewed(leases[i].ID)
 	}
-	return err
+	return leases, err
 }
 
 // noBackups is the part of a second within which disaster strikes a site that takes no backups.
@@ -203,7 +201,7 @@ func (d *drill) detect(ctx context.Context) error {
 		}
 		if served != nil && leaderless && ctx.Err() == nil {
 			d.recorder.Mark(harness.QuorumLost)
-			d.recorder.Evidence.Listed = list
+			d.recorder.SetListed(list)
 		}
 		detected, lost := d.recorder.Marked(harness.Detected), d.recorder.Marked(harness.QuorumLost)
 		if !wantsQuorumLoss && !detected && d.lossIsMasked(ctx) {
@@ -215,11 +213,11 @@ func (d *drill) detect(ctx context.Context) error {
 		return err
 	}
 	if d.recorder.Marked(harness.QuorumLost) {
-		d.recorder.Say(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.recorder.Evidence.Listed))
+		d.recorder.Say(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.recorder.Evidence().Listed))
 		// Once more, now that nothing is acknowledged: what the survivors hold
 		// until they are stopped.
 		d.readSurvivors(ctx)
-	} else if d.judges(check.DataStillThere{}) && len(d.recorder.Evidence.Survivors) == 0 {
+	} else if d.judges(check.DataStillThere{}) && len(d.recorder.Evidence().Survivors) == 0 {
 		d.readSurvivors(ctx) // on a busy machine the patience ends before the first answer
 	}
 	return nil
@@ -245,7 +243,7 @@ const healthInterval = 5 * time.Second
 // lossIsMasked reports whether no probe will fail: every struck host is off or gone, and all other members serve. A
 // manual recovery does not begin before healthInterval, because it is written for a cluster that has run for longer.
 func (d *drill) lossIsMasked(ctx context.Context) bool {
-	if booted, _ := d.recorder.Evidence.At(harness.Booted); d.plan.kind.manual && d.recorder.Now()-booted < healthInterval {
+	if booted, _ := d.recorder.At(harness.Booted); d.plan.kind.manual && d.recorder.Now()-booted < healthInterval {
 		return false
 	}
 	struck := d.struckHosts()
@@ -312,7 +310,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	leaderless = !slices.Contains(silent, true)
 	for _, read := range reads {
 		if read != nil {
-			d.recorder.Evidence.Survivors = append(d.recorder.Evidence.Survivors, *read)
+			d.recorder.AddSurvivor(*read)
 			leaderless = leaderless && !read.HasLeader
 			d.recoverer.Holds(read.Host, read.Revision, asked)
 		}
@@ -329,14 +327,7 @@ func (d *drill) recover(ctx context.Context) error {
 	if err := d.recoverer.Prepare(ctx); err != nil {
 		return err
 	}
-	if d.judges(check.NothingChanged{}) {
-		d.recorder.Evidence.DisksBegan = d.site.Hosts.Disks(ctx)
-	}
-	d.recorder.Evidence.CopiesBegan = d.copies(ctx)
-	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
-		kept := d.site.Backups.Evidence(ctx)
-		d.recorder.Update(func(ev *harness.Evidence) { ev.KeptBegan = kept }) // a team asks for backups already
-	}
+	d.recorder.SetStorageBefore(d.inspectStorage(ctx))
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchWhole(ctx)()
 	return d.recoverer.Recover(ctx)

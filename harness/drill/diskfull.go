@@ -21,11 +21,11 @@ func (d *drill) noSpace(host string) {
 		return
 	}
 	d.trouble.full.Add(1)
-	if d.recorder.Marked(harness.Collected) || slices.Contains(d.fullDisks(), host) {
+	known := slices.ContainsFunc(d.recorder.Evidence().FullDisks, func(f harness.FullDisk) bool { return f.Host == host })
+	if known || d.recorder.Marked(harness.Collected) {
 		return
 	}
-	is := harness.FullDisk{Host: host, At: d.recorder.Now()}
-	d.recorder.Update(func(ev *harness.Evidence) { ev.FullDisks = append(ev.FullDisks, is) })
+	d.recorder.AddFullDisk(harness.FullDisk{Host: host, At: d.recorder.Now()})
 	d.recorder.Say(harness.WarningEvent, host, "the disk is full: etcd found %v", syscall.ENOSPC)
 }
 
@@ -40,20 +40,10 @@ func (d *drill) filledByFault(host string) bool {
 	return ok && h.IsFull()
 }
 
-// fullDisks returns the hosts whose disks the recovery filled.
-func (d *drill) fullDisks() (hosts []string) {
-	d.recorder.Update(func(ev *harness.Evidence) {
-		for _, f := range ev.FullDisks {
-			hosts = append(hosts, f.Host)
-		}
-	})
-	return hosts
-}
-
 // scratch is the directory under which evidence is sorted to be judged, "" for the usual one. Hosts that are
 // processes have their disks there, and a recovery may have filled it.
 func (d *drill) scratch() string {
-	if len(d.fullDisks()) > 0 || !record.HasRoom(os.TempDir()) {
+	if len(d.recorder.Evidence().FullDisks) > 0 || !record.HasRoom(os.TempDir()) {
 		return d.recorder.Dir
 	}
 	return ""

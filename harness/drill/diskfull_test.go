@@ -31,8 +31,8 @@ func TestDiskFullDuringManualRecoveryIsAFinding(t *testing.T) {
 			for _, host := range []string{"m1", "m2", "m1"} {
 				d.noSpace(host)
 			}
-			if ended := ctx.Err() != nil; ended != c.ends || len(d.recorder.Evidence.FullDisks) != c.kept {
-				t.Errorf("it ended: %v, %v; %+v", ended, context.Cause(ctx), d.recorder.Evidence.FullDisks)
+			if ended := ctx.Err() != nil; ended != c.ends || len(d.recorder.Evidence().FullDisks) != c.kept {
+				t.Errorf("it ended: %v, %v; %+v", ended, context.Cause(ctx), d.recorder.Evidence().FullDisks)
 			}
 		})
 	}

@@ -81,7 +81,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) {
 // struckHosts are the hosts that faults have struck and that are still there.
 func (d *drill) struckHosts() []harness.Host {
 	return slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool {
-		return !slices.ContainsFunc(d.recorder.Evidence.Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, h.Name()) })
+		return !slices.ContainsFunc(d.recorder.Evidence().Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, h.Name()) })
 	})
 }
 
@@ -104,7 +104,7 @@ func (d *drill) awaitCreated(ctx context.Context) error {
 // there if it never did.
 func (d *drill) announced() []observe.Target {
 	targets := d.site.Hosts.Targets()
-	if to := d.recorder.Evidence.Procedure.Announced; len(to) > 0 {
+	if to := d.recorder.Evidence().Procedure.Announced; len(to) > 0 {
 		targets = slices.DeleteFunc(targets, func(t observe.Target) bool { return !slices.Contains(to, t.Host) })
 	}
 	return targets
@@ -118,7 +118,7 @@ func (d *drill) openToClients(ctx context.Context) error {
 	if err := d.beginTraffic(ctx, d.announced()); err != nil {
 		return err
 	}
-	if !d.recorder.Evidence.Procedure.Completed {
+	if !d.recorder.Evidence().Procedure.Completed {
 		if err := observe.FreshServed(ctx, d.announced()); err != nil {
 			d.recorder.Say(harness.DrillEvent, "", "no steady state: %v", err)
 			return ctx.Err()
@@ -134,23 +134,21 @@ func (d *drill) openToClients(ctx context.Context) error {
 		d.recorder.Say(harness.DrillEvent, "", "no steady state: %v", err)
 		return ctx.Err()
 	}
-	// What they are now is not what they were before the strike, which was
-	// nothing: Before stays empty.
-	serving := -1
+	var version string
+	var leases []harness.LeaseView
 	views := d.site.Hosts.Look(ctx, d.site.Hosts.Present())
-	for i, v := range views {
+	for _, v := range views {
 		if v.Error == "" {
-			d.recorder.Evidence.EtcdVersion = v.Version
-		}
-		if v.Serves && serving < 0 {
-			serving = i
+			version = v.Version
 		}
 	}
-	if serving >= 0 {
-		if err := d.leasesBefore(ctx, d.site.Hosts.Targets()[serving]); err != nil {
-			d.recorder.Say(harness.WarningEvent, views[serving].Host, "the leases could not be read: %v", err)
+	if source, ok := serving(views, d.site.Hosts.Targets()); ok {
+		var err error
+		if leases, err = d.readLeases(ctx, source); err != nil {
+			d.recorder.Say(harness.WarningEvent, source.Host, "the leases could not be read: %v", err)
 		}
 	}
+	d.recorder.SetSteadyState(version, nil, leases) // there were no members before the strike
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")
 	return ctx.Err()

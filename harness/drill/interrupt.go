@@ -1,7 +1,6 @@
 package drill
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -43,12 +42,4 @@ func (p *plan) interrupt(o Options) error {
 	}
 	p.interruption.Name, p.steps = step.Name, at.Steps(p.steps)
 	return nil
-}
-
-// copies looks for the cluster's data on all hosts, if a check asks for it.
-func (d *drill) copies(ctx context.Context) []harness.DataCopy {
-	if !d.judges(check.DataStillThere{}) {
-		return nil
-	}
-	return d.site.Hosts.DataCopies(ctx)
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -12,14 +13,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// judge closes the books, stores the checks with the evidence, judges, and
-// writes the report.
-func (d *drill) judge() (reports.Report, error) {
-	gaveUp := d.recorder.Evidence.Machine.GaveUp
-	d.recorder.Evidence.Machine = d.machine.Finish(d.recorder.Dir)
-	d.recorder.Evidence.Machine.GaveUp = gaveUp
-	d.recorder.Evidence.Machine.FiguresFit = figuresFit(d.recorder.Evidence)
+// judge completes and stores the evidence, judges it, and writes the report. gaveUp is why a busy machine ended the drill
+// early, "" if it did not.
+func (d *drill) judge(gaveUp string) (reports.Report, error) {
+	machine := d.machine.Finish(d.recorder.Dir)
+	machine.GaveUp, machine.FiguresFit = gaveUp, figuresFit(machine, d.recorder.Evidence().Marks)
 	d.machine = nil
+	var checks []harness.StoredCheck
 	for _, list := range []struct {
 		kind   harness.FindingKind
 		checks []harness.Check
@@ -29,20 +29,21 @@ func (d *drill) judge() (reports.Report, error) {
 			if err != nil {
 				return reports.Report{}, err
 			}
-			d.recorder.Evidence.Checks = append(d.recorder.Evidence.Checks, entry)
+			checks = append(checks, entry)
 		}
 	}
-	if err := d.closeBooks(); err != nil {
+	d.recorder.Finish(d.site.Backups.List(), machine, checks)
+	if err := d.verifyFiles(); err != nil {
 		return reports.Report{}, err
 	}
-	if err := stored.Write(d.recorder.Dir, d.recorder.Evidence); err != nil {
+	if err := stored.Write(d.recorder.Dir, new(d.recorder.Evidence())); err != nil {
 		return reports.Report{}, err
 	}
 	report, err := stored.Rejudge(d.recorder.Dir, d.scratch())
 	if err != nil {
 		return reports.Report{}, err
 	}
-	if len(d.opts.Flags) > 0 && d.recorder.Evidence.Rerun == "" {
+	if len(d.opts.Flags) > 0 && d.opts.Rerun == "" {
 		report.Rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")
 	}
 	if report.Picture, err = stored.Draw(d.recorder.Dir, d.scratch(), report); err != nil {
@@ -52,9 +53,9 @@ func (d *drill) judge() (reports.Report, error) {
 	return report, stored.WriteReport(d.recorder.Dir, report)
 }
 
-// closeBooks closes the ledger, and holds every record that grew while others could
-// reach it against what was written to it. Where one was altered there is no verdict.
-func (d *drill) closeBooks() error {
+// verifyFiles closes the ledger, and compares each file that a recovery could reach with what was written to it. If one was
+// altered, there is no verdict.
+func (d *drill) verifyFiles() error {
 	if err := d.ledger.Close(); err != nil {
 		return err
 	}
@@ -80,9 +81,8 @@ func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(e
 
 // figuresFit reports whether a busy machine left the figures right: it kept up from the strike until the
 // cluster had settled, and its disk was never too slow.
-func figuresFit(ev *harness.Evidence) bool {
-	struck, began := ev.At(harness.Struck)
-	settled, ended := ev.At(harness.Settled)
-	m := ev.Machine
+func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
+	struck, began := marks[harness.Struck]
+	settled, ended := marks[harness.Settled]
 	return m.Unfit != "" && began && ended && m.FsyncWorst <= hardware.FsyncLimit && m.WorstStall(struck, settled) <= hardware.StallLimit
 }

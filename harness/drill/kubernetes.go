@@ -74,7 +74,7 @@ func (d *drill) recordKubernetes(ctx context.Context) error {
 			d.kubernetes.Settle(waiting)
 			cancel()
 		}
-		d.recorder.Evidence.Kubernetes = d.kubernetes.Record(ctx)
+		d.recorder.SetKubernetes(d.kubernetes.Record(ctx))
 	}
 	return d.closeKubernetes()
 }

@@ -33,7 +33,7 @@ func TestFiguresAreFitWhereNothingStalled(t *testing.T) {
 		if c.alter != nil {
 			c.alter(ev)
 		}
-		if got := figuresFit(ev); got != c.fit {
+		if got := figuresFit(ev.Machine, ev.Marks); got != c.fit {
 			t.Errorf("it stalled %s: figures are fit: %v", name, got)
 		}
 	}

@@ -65,13 +65,11 @@ func (d *drill) lookWhole(ctx context.Context) bool {
 
 // lastStart is when etcd was last started on one of these hosts.
 func (d *drill) lastStart(hosts []string) (at time.Duration) {
-	d.recorder.Update(func(ev *harness.Evidence) {
-		for _, s := range ev.Starts {
-			if slices.Contains(hosts, s.Host) {
-				at = max(at, s.At)
-			}
+	for _, s := range d.recorder.Evidence().Starts {
+		if slices.Contains(hosts, s.Host) {
+			at = max(at, s.At)
 		}
-	})
+	}
 	return at
 }
 

@@ -80,11 +80,13 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if err := d.open(ctx, rt); err != nil {
 		return reports.Report{}, err
 	}
-	if err := d.execute(ctx, rt); err != nil && !d.outpaced(ctx, err) {
-		return reports.Report{}, err
+	gaveUp := ""
+	if err := d.execute(ctx, rt); err != nil {
+		if gaveUp = d.outpaced(ctx, err); gaveUp == "" {
+			return reports.Report{}, err
+		}
 	}
-	report, err = d.judge()
-	if err != nil {
+	if report, err = d.judge(gaveUp); err != nil {
 		return reports.Report{}, fmt.Errorf("judge: %w", err)
 	}
 	// Most interrupted recoveries fail with their data intact, and there are dozens of them.
@@ -124,21 +126,26 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.site.Certificates.Create(opening, d.recorder.ID); err != nil {
 		return err
 	}
-	d.recorder.Evidence = &harness.Evidence{
-		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
-		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, BornHosts: d.site.Cluster.Initial,
-		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: d.plan.traffic.Writers, Rate: d.plan.traffic.Rate, ValueSize: d.plan.traffic.ValueSize,
-		Keeping:         harness.KeepingOf(d.opts.Store),
-		ElectionTimeout: harness.ElectionTimeoutOf(d.site.Cluster.Args),
-		Marks:           map[harness.Mark]time.Duration{}, Gone: map[string]time.Duration{}, Procedure: harness.ProcedureRecord{Within: d.plan.within},
-		Starts: []harness.HostStart{}, Fetches: []harness.FetchRecord{}, Rerun: d.opts.Rerun, Batch: d.opts.Batch,
-		Interruption: d.plan.interruption,
+	steps := &recoverer.Procedure{Site: d.site, Recorder: d.recorder, Steps: d.plan.steps, Within: d.plan.within}
+	if d.plan.interruption != nil {
+		steps.Interruption = *d.plan.interruption
 	}
-	d.recoverer = d.plan.kind.begin(ctx, d, &recoverer.Procedure{Site: d.site, Recorder: d.recorder, Steps: d.plan.steps, Within: d.plan.within})
+	d.recoverer = d.plan.kind.begin(ctx, d, steps)
 	if err := d.bootstrap.Find(ctx); err != nil {
 		return err
 	}
-	return d.bootstrap.SetQuota(d.writtenUntilStrike())
+	if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
+		return err
+	}
+	cluster, traffic := d.site.Cluster, d.plan.traffic
+	d.recorder.Begin(harness.Evidence{
+		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
+		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: d.opts.Rerun, Batch: d.opts.Batch,
+		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: harness.ElectionTimeoutOf(cluster.Args),
+		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
+		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
+	})
+	return nil
 }
 
 // close ends everything that there is, and returns why with what went wrong meanwhile. It has a deadline

@@ -40,7 +40,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 	service, giveUp := context.WithCancelCause(ctx)
 	looking, stop := context.WithCancel(ctx)
 	w := &standstillWatch{service: service}
-	seen := standstill.Cluster{ElectionTimeout: d.recorder.Evidence.ElectionTimeout, Slack: d.recorder.Slack(settleDeadline)}
+	seen := standstill.Cluster{ElectionTimeout: d.recorder.Evidence().ElectionTimeout, Slack: d.recorder.Slack(settleDeadline)}
 	var watching crew.Crew
 	watching.Go(func() {
 		jobsEnded := idle(ctx)
@@ -84,11 +84,11 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 // jobsEnded waits for the jobs that the recovery left running, and reports whether all have ended.
 func (d *drill) jobsEnded(ctx context.Context) bool {
 	d.recoverer.Settle(ctx)
-	return !slices.ContainsFunc(d.recorder.Evidence.Procedure.Left, func(l harness.LeftRunning) bool { return l.Ended == 0 })
+	return !slices.ContainsFunc(d.recorder.Evidence().Procedure.Left, func(l harness.LeftRunning) bool { return l.Ended == 0 })
 }
 
 // noJobs reports whether the recovery left no job running. It does not wait.
-func (d *drill) noJobs(context.Context) bool { return len(d.recorder.Evidence.Procedure.Left) == 0 }
+func (d *drill) noJobs(context.Context) bool { return len(d.recorder.Evidence().Procedure.Left) == 0 }
 
 // allStuck reports whether every member was seen not to serve.
 func (d *drill) allStuck(ctx context.Context) bool { return len(d.stuck) == len(d.living(ctx)) }

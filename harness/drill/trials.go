@@ -20,7 +20,8 @@ import (
 // those of hazards, because a hazard's may end the cluster, and restarts before
 // losses. The return of the dead, which may end it for good, is the last of all.
 func (d *drill) try(ctx context.Context) error {
-	if d.recorder.Evidence.Interruption != nil && !d.recorder.Evidence.Procedure.Completed {
+	ev := d.recorder.Evidence()
+	if ev.Interruption != nil && !ev.Procedure.Completed {
 		return nil // it is decided that the recovery does not converge, and many such drills follow each other
 	}
 	specs := trialsOf(d.scenario)
@@ -30,10 +31,10 @@ func (d *drill) try(ctx context.Context) error {
 			return err
 		}
 		if kill, is := t.(trial.KillOneMember); is {
-			kill.Known = d.recorder.Evidence.Procedure.Announced
+			kill.Known = ev.Procedure.Announced
 			t = kill
 		}
-		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, d.recorder.Evidence)}
+		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, &ev)}
 		if tried.Reason == "" {
 			tried.Reason = d.awaitAsCollected(ctx)
 		}
@@ -45,7 +46,7 @@ func (d *drill) try(ctx context.Context) error {
 			}
 		}
 		tried.Begun, tried.Took = begun, d.recorder.Now()-begun
-		d.recorder.Evidence.Trials = append(d.recorder.Evidence.Trials, tried)
+		d.recorder.AddTrial(tried)
 		if !tried.Ran {
 			d.recorder.Say(harness.TrialEvent, "", "not tried: %s: %s", t, tried.Reason)
 			continue
@@ -142,13 +143,13 @@ func (d *drill) awaitAsCollected(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, asCollectedPatience+d.recorder.Slack(asCollectedPatience))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
-		cluster, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence.Trials, brokeIt)
+		cluster, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, brokeIt)
 		if broken {
-			cluster.Stuck = d.recorder.Evidence.Hosts
+			cluster.Stuck = d.recorder.Evidence().Hosts
 		}
 		now := cluster.Members(ctx)
 		if ctx.Err() == nil || differs == "" {
-			differs = changed(d.recorder.Evidence.After, now)
+			differs = changed(d.recorder.Evidence().After, now)
 		}
 		return differs == "" || broken, differs
 	})

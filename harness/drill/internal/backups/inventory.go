@@ -251,7 +251,7 @@ func (b *Backups) Harmed(ctx context.Context, name string) string {
 	is := b.evidence(ctx, name)
 	harm := is.HarmedSince(was)
 	if harm != "" {
-		b.recorder.Update(func(ev *harness.Evidence) { ev.KeptAfter = append(ev.KeptAfter, is) })
+		b.recorder.AddHarmedBackup(is)
 	}
 	return harm
 }
@@ -262,8 +262,8 @@ func isGone(err error) bool {
 
 // asItBegan is how a backup was when the recovery began.
 func (b *Backups) asItBegan(name string) (was harness.KeptBackup, ok bool) {
-	b.recorder.Update(func(ev *harness.Evidence) { was, ok = ev.KeptAsBegan(name) })
-	return was, ok
+	ev := b.recorder.Evidence()
+	return ev.KeptAsBegan(name)
 }
 
 // stat returns what is kept under a name, without reading it.

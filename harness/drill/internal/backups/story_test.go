@@ -81,7 +81,7 @@ func (s *story) tell(t *testing.T, d *datadriven.TestData) string {
 			}
 			s.Copied(s.desk)
 		}
-		s.recorder.Evidence.KeptBegan = s.Evidence(ctx)
+		s.recorder.SetStorageBefore(record.Storage{Backups: s.Evidence(ctx)})
 		s.recorder.Mark(harness.ProcedureBegan)
 	case "list":
 		s.Look(ctx)
@@ -97,9 +97,9 @@ func (s *story) tell(t *testing.T, d *datadriven.TestData) string {
 		}
 		return "unchanged since the recovery began\n"
 	case "judge":
-		ev := s.recorder.Evidence
+		ev := s.recorder.Evidence()
 		ev.Backups, ev.KeptAfter = s.List(), append(ev.KeptAfter, s.Evidence(ctx)...)
-		got := check.BackupsKept{}.Judge(ev)
+		got := check.BackupsKept{}.Judge(&ev)
 		return s.plain(fmt.Sprintf("%s: %s", got.Verdict, got.Detail), nil)
 	default:
 		t.Fatalf("%s: there is no command %s", d.Pos, d.Cmd)
@@ -126,10 +126,11 @@ func (s *story) plain(text string, err error) string {
 
 func (s *story) begin(t *testing.T, kept string) {
 	t.Helper()
-	*s = story{recorder: &record.Recorder{Evidence: &harness.Evidence{Marks: map[harness.Mark]time.Duration{}}, Broke: func(_ string, err error) { t.Error(err) }}}
+	*s = story{recorder: &record.Recorder{Broke: func(_ string, err error) { t.Error(err) }}}
 	if err := s.recorder.Open(t.TempDir(), "test", time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
+	s.recorder.Begin(harness.Evidence{})
 	job := harness.BackupJob{Every: time.Second}
 	switch kept {
 	case "user":

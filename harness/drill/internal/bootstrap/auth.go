@@ -45,8 +45,8 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	if !c.Site.Cluster.Given.Auth {
 		return nil
 	}
-	prefix := c.Site.Recorder.Evidence.TrafficPrefix + "app/"
-	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Site.Recorder.Evidence.TrafficPrefix + "others"}}
+	prefix := c.Site.Recorder.Evidence().TrafficPrefix + "app/"
+	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Site.Recorder.Evidence().TrafficPrefix + "others"}}
 	var endpoints []string
 	for _, t := range c.Site.Hosts.Targets() {
 		endpoints = append(endpoints, t.Endpoint)
@@ -113,7 +113,7 @@ func (c *Cluster) LogIn(ctx context.Context) error {
 		return err
 	}
 	c.app.held, view.At = held, at
-	c.Site.Recorder.Evidence.Login = &harness.LoginRecord{User: appUser, Prefix: c.app.user.Prefix, Before: view}
+	c.Site.Recorder.SetLogin(&harness.LoginRecord{User: appUser, Prefix: c.app.user.Prefix, Before: view})
 	return nil
 }
 
@@ -134,7 +134,9 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	fresh.At = at
 	c.app.held.SetEndpoints(source.Endpoint)
 	told := observe.Ask(ctx, c.app.held, c.app.user.Prefix)
-	c.Site.Recorder.Evidence.Login.After, c.Site.Recorder.Evidence.Login.Held = &fresh, &told
+	login := *c.Site.Recorder.Evidence().Login
+	login.After, login.Held = &fresh, &told
+	c.Site.Recorder.SetLogin(&login)
 	c.Site.Recorder.Say(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
 		appUser, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))
 	return ctx.Err()

@@ -36,7 +36,7 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 	if path == c.bornFile() {
 		defer func() { err = errors.Join(err, os.Remove(path)) }()
 	}
-	c.Site.Recorder.Evidence.DatasetBefore = c.Kept(info.Dataset)
+	c.Site.Recorder.SetPreloaded(c.Kept(info.Dataset))
 	c.Site.Recorder.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", text.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
 	founders := c.founders()
 	return c.Site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
@@ -107,7 +107,6 @@ func (c *Cluster) SetQuota(written int64) error {
 		c.Site.Cluster.Args = append(slices.Clone(c.Site.Cluster.Args), flag)
 		c.Site.Recorder.Say(harness.DrillEvent, "", "members are started with --%s: what is preloaded nearly fills etcd's default quota of 2 GiB, or is larger", flag)
 	}
-	c.Site.Recorder.Evidence.EtcdArgs = c.Site.Cluster.Args
 	return nil
 }
 
@@ -115,7 +114,7 @@ const bornSnapshot = "/root/born.db"
 
 func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 	if c.Plan.From != "" {
-		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence.TrafficPrefix)
+		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence().TrafficPrefix)
 		return c.Plan.From, info, err
 	}
 	if c.Plan.Keys == 0 {
@@ -172,7 +171,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		return ctx.Err()
 	}
 	loaded := loader.digest.Sum()
-	c.Site.Recorder.Evidence.DatasetBefore = &loaded
+	c.Site.Recorder.SetPreloaded(&loaded)
 	c.Site.Recorder.Say(harness.DrillEvent, "", "preloaded %s (%d bytes)", text.Count(int(loaded.Keys), "key"), loaded.Bytes)
 	return nil
 }

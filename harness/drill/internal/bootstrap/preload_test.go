@@ -33,7 +33,7 @@ func TestTheQuotaIsRaised(t *testing.T) {
 		s := sitetest.Build(t, 0)
 		s.Cluster.Args, s.Said, c.plan.ValueSize = c.args, nil, 512
 		err := (&Cluster{Site: s.Site, Plan: c.plan}).SetQuota(0)
-		got := strings.Join(s.Recorder.Evidence.EtcdArgs, " ")
+		got := strings.Join(s.Cluster.Args, " ")
 		if err != nil {
 			got = "error"
 		}

@@ -18,17 +18,15 @@ import (
 type Recorder struct {
 	ID, Dir    string
 	Transcript *Transcript
-	// Evidence is written directly by the drill's own goroutine alone. Hosts, commands of a team
-	// and the backup job write there by Update.
-	Evidence *harness.Evidence
 
 	Broke   func(host string, err error) // ends the drill: the record is useless, or an agent is lost
 	NoSpace func(host string)            // told that etcd found no space on a host
 
 	timeline timeline
 
-	mu   sync.Mutex // guards logs, and Evidence while others write
-	logs map[string]*HostLog
+	mu       sync.Mutex // guards the rest
+	evidence harness.Evidence
+	logs     map[string]*HostLog
 }
 
 // Open makes the run directory and begins the record in it.
@@ -42,79 +40,6 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 	r.timeline.start, r.timeline.progress = time.Now(), progress
 	r.Transcript, err = NewTranscript(r.Dir)
 	return err
-}
-
-// Update reads or changes the evidence while others do. change must not call the Recorder.
-func (r *Recorder) Update(change func(*harness.Evidence)) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	change(r.Evidence)
-}
-
-// Mark sets a mark to this moment, unless it was set before.
-func (r *Recorder) Mark(m harness.Mark) { r.MarkAt(m, r.Now()) }
-
-// MarkAt sets a mark, unless it was set before.
-func (r *Recorder) MarkAt(m harness.Mark, at time.Duration) {
-	r.Update(func(ev *harness.Evidence) {
-		if _, already := ev.Marks[m]; !already {
-			ev.Marks[m] = at
-		}
-	})
-}
-
-// Marked reports whether a mark was set.
-func (r *Recorder) Marked(m harness.Mark) (is bool) {
-	r.Update(func(ev *harness.Evidence) { _, is = ev.At(m) })
-	return is
-}
-
-// AddFetch records a backup that was looked at; several hosts fetch at once.
-func (r *Recorder) AddFetch(record harness.FetchRecord) {
-	r.Update(func(ev *harness.Evidence) { ev.Fetches = append(ev.Fetches, record) })
-}
-
-// AddWitness counts a key that a fault has written in order to damage it.
-func (r *Recorder) AddWitness() {
-	r.Update(func(ev *harness.Evidence) { ev.Witnesses++ })
-}
-
-// AddFault records a fault that is in effect.
-func (r *Recorder) AddFault(f harness.FaultRecord) {
-	r.Update(func(ev *harness.Evidence) { ev.Faults = append(ev.Faults, f) })
-}
-
-// Faults returns what was broken so far.
-func (r *Recorder) Faults() (faults []harness.FaultRecord) {
-	r.Update(func(ev *harness.Evidence) { faults = append([]harness.FaultRecord{}, ev.Faults...) })
-	return faults
-}
-
-// How many steps are in the evidence, which is held in memory: with their output, and at
-// all. A shell that looks every second makes more than mostWhole steps in an hour, a script
-// that polls as fast as it can more than mostSteps in ten minutes.
-const (
-	mostWhole = 2000
-	mostSteps = 10_000
-)
-
-// AddStep records a step in the evidence and in the transcript.
-func (r *Recorder) AddStep(step harness.StepRecord) error {
-	step, err := r.Transcript.afford(step)
-	if err != nil {
-		return err
-	}
-	r.Update(func(ev *harness.Evidence) {
-		switch n := len(ev.Steps); {
-		case n < mostWhole:
-			ev.Steps = append(ev.Steps, step)
-		case n < mostSteps || step.By == "":
-			ev.Steps = append(ev.Steps, abridged(step))
-		default:
-			ev.StepsMore++
-		}
-	})
-	return r.Transcript.Add(step)
 }
 
 // Log returns the log of the hosts of this name.
@@ -167,8 +92,9 @@ const slowestDisk = 32 << 20
 
 // Slack is how much longer something with this limit may take because of what was preloaded.
 func (r *Recorder) Slack(limit time.Duration) time.Duration {
-	if limit == 0 || r.Evidence.DatasetBefore == nil {
+	preloaded := r.Evidence().DatasetBefore
+	if limit == 0 || preloaded == nil {
 		return 0
 	}
-	return time.Duration(r.Evidence.DatasetBefore.Bytes/slowestDisk) * time.Second
+	return time.Duration(preloaded.Bytes/slowestDisk) * time.Second
 }

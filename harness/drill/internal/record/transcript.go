@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -21,6 +22,40 @@ type Transcript struct {
 	said bool          // all that a runbook printed is there, as it came
 	kept int           // bytes of calls by hand that are kept whole
 	full bool          // they are mostKept, and no further one is
+}
+
+// How many steps are in the evidence, which is held in memory: with their output, and at
+// all. A shell that looks every second makes more than mostInFull steps in an hour, a script
+// that polls as fast as it can more than mostSteps in ten minutes.
+const (
+	mostInFull = 2000
+	mostSteps  = 10_000
+)
+
+// AddStep records a step in the evidence and in the transcript.
+func (r *Recorder) AddStep(step harness.StepRecord) error {
+	step, err := r.Transcript.afford(step)
+	if err != nil {
+		return err
+	}
+	r.update(func(ev *harness.Evidence) {
+		switch n := len(ev.Steps); {
+		case n < mostInFull:
+			ev.Steps = append(ev.Steps, step)
+		case n < mostSteps || step.By == "":
+			ev.Steps = append(ev.Steps, abridged(step))
+		default:
+			ev.StepsMore++
+		}
+	})
+	return r.Transcript.Add(step)
+}
+
+// SortSteps puts the steps in the order in which they began. Typed commands end in any order.
+func (r *Recorder) SortSteps() {
+	r.update(func(ev *harness.Evidence) {
+		ev.Steps = slices.SortedStableFunc(slices.Values(ev.Steps), func(a, b harness.StepRecord) int { return a.Number - b.Number })
+	})
 }
 
 // mostKept is how many bytes of calls by hand are kept in a drill: commands, input and output together. A script

@@ -52,11 +52,11 @@ func TestStepsThatStopAndStartControllers(t *testing.T) {
 				t.Fatal(err)
 			}
 			var prints strings.Builder
-			for _, step := range s.Recorder.Evidence.Steps {
+			for _, step := range s.Recorder.Evidence().Steps {
 				prints.WriteString(step.Output.Stdout)
 			}
-			if !s.Recorder.Evidence.Procedure.Completed || prints.String() != c.prints {
-				t.Errorf("%+v, printed %q", s.Recorder.Evidence.Procedure, prints.String())
+			if !s.Recorder.Evidence().Procedure.Completed || prints.String() != c.prints {
+				t.Errorf("%+v, printed %q", s.Recorder.Evidence().Procedure, prints.String())
 			}
 			if c.kubernetes != nil && !slices.Equal(c.kubernetes.did, c.did) {
 				t.Errorf("did %q", c.kubernetes.did)

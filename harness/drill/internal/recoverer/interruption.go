@@ -19,19 +19,13 @@ func interrupts(step harness.Step) bool {
 	return is
 }
 
-// Interrupted records that the recovery is interrupted now.
-func (p *Procedure) Interrupted() {
-	at := p.Recorder.Now()
-	p.Recorder.Update(func(ev *harness.Evidence) { ev.Interruption.At = at })
-}
-
 // bootPatience is how long members get to come up after a power failure. Without a quorum they never do.
 const bootPatience = 5 * time.Second
 
 // AwaitRebooted waits after a power failure until members serve again, and records when the second run begins. No operator
 // is back at the keyboard before etcd has started, so a second run must not fail for that reason.
 func (p *Procedure) AwaitRebooted(ctx context.Context) {
-	if p.Recorder.Evidence.Interruption.Power {
+	if p.Interruption.Power {
 		ctx, cancel := context.WithTimeout(ctx, bootPatience+p.Recorder.Slack(bootPatience))
 		defer cancel()
 		_ = wait.Until(ctx, wait.Often, "every etcd that is to run serves", func(ctx context.Context) (bool, string) {
@@ -42,6 +36,5 @@ func (p *Procedure) AwaitRebooted(ctx context.Context) {
 			return !slices.ContainsFunc(observe.Members(ctx, p.Site.Hosts.TargetsOf(hosts)), func(v harness.MemberView) bool { return !v.Serves }), ""
 		})
 	}
-	at := p.Recorder.Now()
-	p.Recorder.Update(func(ev *harness.Evidence) { ev.Interruption.Again = at })
+	p.Interruption.Again = p.Recorder.Now()
 }

@@ -23,6 +23,8 @@ type Procedure struct {
 	Steps    []harness.Step
 	Within   time.Duration // the deadline of all steps together
 	Silent   bool          // steps are not in the timeline: it shows what people type instead
+	// Interruption is filled in while the steps run. Step 0: there is none.
+	Interruption harness.InterruptionRecord
 }
 
 // Recover runs the steps within their deadline.
@@ -45,14 +47,16 @@ type outcome struct {
 // Run runs the steps until one fails, and records how it went. ctx is the drill's, within the
 // procedure's.
 func (p *Procedure) Run(ctx, within context.Context) error {
-	record := &p.Recorder.Evidence.Procedure
-	record.Completed = true
+	record := harness.ProcedureRecord{Completed: true, Within: p.Within}
 	for i, step := range p.Steps {
 		if i > 0 && interrupts(p.Steps[i-1]) { // the second run has as much time as the first
 			p.AwaitRebooted(ctx)
 			var cancel context.CancelFunc
 			within, cancel = context.WithTimeout(ctx, p.Within)
 			defer cancel()
+		}
+		if step.Skipped {
+			record.Skipped = append(record.Skipped, step.Name)
 		}
 		ended, err := p.step(within, i+1, step)
 		if ctx.Err() != nil {
@@ -66,6 +70,7 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 			break
 		}
 	}
+	p.Recorder.SetOutcome(record, p.Interruption)
 	p.Recorder.Mark(harness.ProcedureEnded)
 	switch {
 	case record.Refused != "":
@@ -88,7 +93,6 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 	if step.Skipped {
 		text := fmt.Sprintf("step %d is skipped: %s", number, step.Name)
 		p.Recorder.Say(harness.StepEvent, "", "%s", text)
-		p.Recorder.Update(func(ev *harness.Evidence) { ev.Procedure.Skipped = append(ev.Procedure.Skipped, step.Name) })
 		return outcome{}, p.Recorder.Transcript.Say(p.Recorder.Now(), "firedrill", text)
 	}
 	hosts := []harness.Host{nil} // the desk
@@ -114,7 +118,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		p.Site.NextGeneration()
 	}
 	if interrupts(step) {
-		p.Interrupted()
+		p.Interruption.At = p.Recorder.Now()
 	}
 	if step.Cut > 0 {
 		var cancel context.CancelFunc
@@ -150,7 +154,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		return outcome{}, nil
 	}
 	if step.Cut > 0 {
-		p.Recorder.Update(func(ev *harness.Evidence) { ev.Interruption.Late = true })
+		p.Interruption.Late = true
 	}
 	switch step.Completes {
 	case harness.Fetch:

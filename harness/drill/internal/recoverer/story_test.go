@@ -139,12 +139,11 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 	}
 	s.Said = nil
 	s.Recorder.Mark(harness.ProcedureBegan)
-	s.Recorder.Evidence.Procedure.Within = limit
 	if err := (&Procedure{Site: s.Site.Site, Recorder: s.Recorder, Steps: steps, Within: limit}).Recover(context.WithoutCancel(t.Context())); err != nil {
 		return "the harness broke: " + err.Error() + "\n"
 	}
 	for _, c := range []harness.Check{check.ProcedureCompleted{}, check.ProcedureRefused{}} {
-		got := c.Judge(s.Recorder.Evidence)
+		got := c.Judge(new(s.Recorder.Evidence()))
 		s.Said = append(s.Said, fmt.Sprintf("%s: %s", c.Name(), got.Verdict))
 	}
 	return strings.Join(s.Said, "\n") + "\n"

@@ -49,7 +49,7 @@ func (s *Site) Announce(ctx context.Context, hosts []string) error {
 			return err
 		}
 	}
-	s.Recorder.Update(func(ev *harness.Evidence) { ev.Procedure.Announced = hosts })
+	s.Recorder.SetAnnounced(hosts)
 	return nil
 }
 

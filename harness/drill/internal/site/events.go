@@ -3,7 +3,6 @@ package site
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
@@ -41,31 +40,9 @@ func (hs *Hosts) note(e harness.HostEvent) {
 			l.CameUp()
 		}
 	}
-	hs.recorder.Update(func(ev *harness.Evidence) { write(ev, e, at) })
+	hs.recorder.AddHostEvent(e, at)
 	for _, listen := range hs.Listeners {
 		listen(e)
-	}
-}
-
-// write puts an event into the evidence. What happens once that was collected is the work of
-// trials, which have records of their own, or of the end of the drill.
-func write(ev *harness.Evidence, e harness.HostEvent, at time.Duration) {
-	if _, collected := ev.Marks[harness.Collected]; collected {
-		return
-	}
-	switch e.Kind {
-	case harness.EtcdStarted:
-		ev.Starts = append(ev.Starts, harness.HostStart{Host: e.Host, At: at, EtcdStart: e.Start})
-	case harness.EtcdExited:
-		if e.Exit != nil {
-			ev.Exits = append(ev.Exits, harness.HostExit{Host: e.Host, At: at, EtcdExit: *e.Exit})
-		}
-	case harness.HostDestroyed:
-		if _, already := ev.Gone[e.Host]; !already {
-			ev.Gone[e.Host] = at
-		}
-	case harness.HostPowered, harness.HostUnpowered:
-		ev.Power = append(ev.Power, harness.PowerRecord{Host: e.Host, At: at, On: e.Kind == harness.HostPowered})
 	}
 }
 

@@ -85,7 +85,7 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 		return fmt.Errorf("%w: order host %q: a name is lower-case letters, digits and -", ErrMistake, name)
 	}
 	if h := hs.Named(name); h != nil {
-		if hs.recorder.Evidence.Interruption != nil && hs.MayPowerOn(h) == nil {
+		if hs.recorder.Evidence().Interruption != nil && hs.MayPowerOn(h) == nil {
 			return nil // the second run of an interrupted recovery orders it again
 		}
 		if err := hs.giveUp(ctx, h); err != nil {

@@ -71,10 +71,8 @@ func (hs *Hosts) MayPowerOn(h harness.Host) error {
 // LeftBehind reports whether the recovery is complete without this host: it points clients at other hosts, and this one
 // is off. With evenIfOn, it is enough that the host has no manifest. Any other host that is off counts as missing.
 func (hs *Hosts) LeftBehind(ctx context.Context, h harness.Host, evenIfOn bool) bool {
-	var completed bool
-	var announced []string
-	hs.recorder.Update(func(ev *harness.Evidence) { completed, announced = ev.Procedure.Completed, ev.Procedure.Announced })
-	if !completed || len(announced) == 0 || slices.Contains(announced, h.Name()) {
+	p := hs.recorder.Evidence().Procedure
+	if !p.Completed || len(p.Announced) == 0 || slices.Contains(p.Announced, h.Name()) {
 		return false
 	}
 	state, err := h.Etcd(ctx)
@@ -121,8 +119,7 @@ func (hs *Hosts) Spares() []string {
 
 // ReleaseSpares takes the spare hosts off the site on which no etcd was ever started.
 func (hs *Hosts) ReleaseSpares() {
-	var starts []harness.HostStart
-	hs.recorder.Update(func(ev *harness.Evidence) { starts = ev.Starts })
+	starts := hs.recorder.Evidence().Starts
 	for _, name := range hs.Spares() {
 		if !slices.ContainsFunc(starts, func(start harness.HostStart) bool { return start.Host == name }) {
 			hs.forget(name)

@@ -55,7 +55,7 @@ type Cluster struct {
 
 // member is the history of one member.
 type member struct {
-	Member
+	last         Member
 	is           condition
 	detail       string        // a change of it is progress too
 	since        time.Duration // of is and detail
@@ -69,16 +69,16 @@ func (c *Cluster) Add(at time.Duration, look []Member) {
 	changed := len(look) != len(c.members)
 	members := make([]member, len(look))
 	for i, seen := range look {
-		was := member{Member: seen}
-		if j := slices.IndexFunc(c.members, func(m member) bool { return m.View.Host == seen.View.Host }); j >= 0 {
+		was := member{last: seen}
+		if j := slices.IndexFunc(c.members, func(m member) bool { return m.last.View.Host == seen.View.Host }); j >= 0 {
 			was = c.members[j]
 		}
 		m := was
-		m.Member = seen
-		if seen.Elections > was.Elections {
+		m.last = seen
+		if seen.Elections > was.last.Elections {
 			m.campaigned = at
 		}
-		m.crashed = seen.Process.Exits > was.Process.Exits || seen.Process.PID == 0 || was.crashed && timedOut(seen.View.Error) && m.campaigned != at
+		m.crashed = seen.Process.Exits > was.last.Process.Exits || seen.Process.PID == 0 || was.crashed && timedOut(seen.View.Error) && m.campaigned != at
 		m.is, m.detail = m.classify(m.campaigned > 0 && at-m.campaigned < c.timeOuts(brief))
 		if m.is != was.is || m.detail != was.detail {
 			m.since, changed = at, true
@@ -94,18 +94,18 @@ func (c *Cluster) Add(at time.Duration, look []Member) {
 // classify returns the member's condition. An etcd answers no client before it has had a leader, so only its elections
 // tell one without a quorum from one that loads its database or receives a snapshot.
 func (m member) classify(campaigns bool) (is condition, detail string) {
-	view := m.View
+	view := m.last.View
 	switch {
-	case errors.Is(m.Err, harness.ErrHostOff):
+	case errors.Is(m.last.Err, harness.ErrHostOff):
 		return stopped, ""
-	case m.Err != nil:
+	case m.last.Err != nil:
 		return starting, ""
-	case m.Process.Paused || m.Process.PID == 0 && !m.Process.Manifest:
+	case m.last.Process.Paused || m.last.Process.PID == 0 && !m.last.Process.Manifest:
 		return stopped, ""
-	case m.Process.PID == 0:
+	case m.last.Process.PID == 0:
 		return restarting, ""
 	case view.Serves:
-		return serving, fmt.Sprint(view.Membership(), view.Leader, view.Term, m.Process.Starts)
+		return serving, fmt.Sprint(view.Membership(), view.Leader, view.Term, m.last.Process.Starts)
 	case m.crashed:
 		return restarting, ""
 	case view.Error == "" && view.Leader == 0, view.Error != "" && campaigns:
@@ -132,7 +132,7 @@ func (c *Cluster) Restart() {
 func (c *Cluster) noteChange() {
 	c.since = c.now
 	for i := range c.members {
-		c.members[i].startsBefore = c.members[i].Process.Starts
+		c.members[i].startsBefore = c.members[i].last.Process.Starts
 	}
 }
 
@@ -161,9 +161,9 @@ func (c *Cluster) Reached() bool {
 	patience := brief
 	for _, m := range c.members {
 		switch {
-		case m.is == starting, m.is == restarting && m.Process.PID != 0:
+		case m.is == starting, m.is == restarting && m.last.Process.PID != 0:
 			return false
-		case m.is == restarting && m.Process.Starts == m.startsBefore, // it has not been tried since the last change
+		case m.is == restarting && m.last.Process.Starts == m.startsBefore, // it has not been tried since the last change
 			m.is == leaderless && len(c.members)-c.count(stopped)-c.count(restarting) > 1:
 			patience = long
 		}
@@ -189,11 +189,11 @@ func (c *Cluster) ServiceIsFinal(served bool, writing time.Duration) bool {
 func (c *Cluster) Stuck() (hosts []string) {
 	for _, m := range c.members {
 		patience := brief
-		if m.is == starting || m.is == restarting && m.Process.PID != 0 {
+		if m.is == starting || m.is == restarting && m.last.Process.PID != 0 {
 			patience = silent
 		}
 		if m.is != serving && c.lasted(m.since, patience) {
-			hosts = append(hosts, m.View.Host)
+			hosts = append(hosts, m.last.View.Host)
 		}
 	}
 	return hosts
@@ -203,7 +203,7 @@ func (c *Cluster) Stuck() (hosts []string) {
 func (c *Cluster) String() string {
 	var members []string
 	for _, m := range c.members {
-		members = append(members, fmt.Sprintf("etcd on %s %s", m.View.Host, m.is))
+		members = append(members, fmt.Sprintf("etcd on %s %s", m.last.View.Host, m.is))
 	}
 	return fmt.Sprintf("nothing has changed for %.0f s (%s)", (c.now - c.since).Seconds(), cmp.Or(strings.Join(members, ", "), "there is no host"))
 }

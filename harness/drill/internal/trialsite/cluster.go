@@ -28,7 +28,7 @@ func (r Cluster) Select(ctx context.Context, who harness.Selector) ([]harness.Ho
 
 // members returns the hosts that were the recovered cluster's when the evidence was collected.
 func (r Cluster) members() []harness.Host {
-	return slices.DeleteFunc(r.Site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(r.Site.Recorder.Evidence.Hosts, h.Name()) })
+	return slices.DeleteFunc(r.Site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(r.Site.Recorder.Evidence().Hosts, h.Name()) })
 }
 
 // Dead lists those that were left behind and are off.
@@ -54,7 +54,7 @@ func (r Cluster) Look(ctx context.Context, hosts []harness.Host) []harness.Membe
 // stuck returns the hosts that need not be asked twice: without a quorum, all.
 func (r Cluster) stuck(ctx context.Context) []string {
 	if !r.hasQuorum(r.up(ctx)) {
-		return r.Site.Recorder.Evidence.Hosts
+		return r.Site.Recorder.Evidence().Hosts
 	}
 	return r.Stuck
 }
@@ -69,7 +69,7 @@ func (r Cluster) up(ctx context.Context) []string {
 // hasQuorum reports whether these hosts are enough for a majority of the voters that one of them listed when the
 // evidence was collected.
 func (r Cluster) hasQuorum(hosts []string) bool {
-	return slices.ContainsFunc(r.Site.Recorder.Evidence.After, func(v harness.MemberView) bool {
+	return slices.ContainsFunc(r.Site.Recorder.Evidence().After, func(v harness.MemberView) bool {
 		voters := slices.DeleteFunc(slices.Clone(v.Members), func(m harness.Member) bool { return m.Learner })
 		return slices.Contains(hosts, v.Host) && len(hosts) > len(voters)/2
 	})
@@ -78,7 +78,7 @@ func (r Cluster) hasQuorum(hosts []string) bool {
 // unreachable reports whether these hosts are members, and cannot acknowledge a write: none of them is up, or too few
 // members are.
 func (r Cluster) unreachable(ctx context.Context, hosts []string) bool {
-	if slices.ContainsFunc(hosts, func(h string) bool { return !slices.Contains(r.Site.Recorder.Evidence.Hosts, h) }) {
+	if slices.ContainsFunc(hosts, func(h string) bool { return !slices.Contains(r.Site.Recorder.Evidence().Hosts, h) }) {
 		return false
 	}
 	up := r.up(ctx)
@@ -148,7 +148,7 @@ func (r Cluster) Read(ctx context.Context, below string, hosts []string) (found 
 }
 
 func (r Cluster) below(name string) string {
-	return r.Site.Recorder.Evidence.TrafficPrefix + "trial/" + name + "/"
+	return r.Site.Recorder.Evidence().TrafficPrefix + "trial/" + name + "/"
 }
 
 // asking asks these hosts' etcds again and again, until all is done or ctx ends. It gives up sooner if a
@@ -165,7 +165,7 @@ func (r Cluster) asking(ctx context.Context, what string, hosts []string, ask fu
 	defer c.Close()
 	tick := time.NewTicker(tryAgain)
 	defer tick.Stop()
-	elected := time.Now().Add(2 * r.Site.Recorder.Evidence.ElectionTimeout)
+	elected := time.Now().Add(2 * r.Site.Recorder.Evidence().ElectionTimeout)
 	for {
 		// One that was sent to a member without leader would wait there for
 		// seconds after the others have elected one.

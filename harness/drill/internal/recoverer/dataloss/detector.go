@@ -55,7 +55,7 @@ func New(ctx context.Context, on *site.Site, gameDay GameDay, promises []harness
 
 // dataCopy is the old history's data on one host, as they were last seen.
 type dataCopy struct {
-	data
+	data  data
 	still bool // it is there
 	taken bool // a copy left the host, by ways that cannot be looked at
 }
@@ -140,7 +140,7 @@ func (m *Detector) afterFault(ctx context.Context) {
 		}
 		is, err := m.look(ctx, h)
 		m.site.Hosts.NoteLost(h, err)
-		c.still = err != nil || c.same(is)
+		c.still = err != nil || c.data.same(is)
 	}
 }
 
@@ -178,7 +178,7 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 	m.site.Hosts.NoteLost(h, err)
 	switch {
 	case err != nil: // it is off, and has what it had
-	case had.same(is):
+	case had.data.same(is):
 		had.data = is
 		m.acquit(host)
 	default:
@@ -222,9 +222,7 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 // needed reports whether the old history's data are still needed: nothing serves, and nothing did since
 // another history began.
 func (m *Detector) needed() bool {
-	var replaced time.Duration
-	var ok bool
-	m.site.Recorder.Update(func(ev *harness.Evidence) { replaced, ok = ev.At(harness.HistoryReplaced) })
+	replaced, ok := m.site.Recorder.At(harness.HistoryReplaced)
 	is := m.gameDay.Service()
 	if m.gameDay.StruckAt() == 0 || !is.Known || is.Serving {
 		return false

@@ -2,14 +2,15 @@ package manual
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// leftPatience is how long the drill waits for what a recovery left running. A job that sleeps
-// before it does harm is to do it while somebody looks.
+// leftPatience is how long the drill waits for jobs that a recovery left running, so that the damage of a delayed job
+// is seen.
 const leftPatience = 30 * time.Second
 
 // NoteLeft records what the recovery left running, on hosts and, by these commands, at the desk.
@@ -26,12 +27,12 @@ func (r *Recovery) NoteLeft(ctx context.Context, atDesk []string) {
 	for _, l := range left {
 		r.recorder.Say(harness.WarningEvent, l.Host, "left running: %s", l.Command)
 	}
-	r.recorder.Evidence.Procedure.Left = left
+	r.recorder.SetLeftRunning(left)
 }
 
 // settle waits for what was left running to end. If it does not, the evidence says so.
 func (r *Recovery) settle(ctx context.Context) {
-	left := r.recorder.Evidence.Procedure.Left
+	left := slices.Clone(r.recorder.Evidence().Procedure.Left)
 	if len(left) == 0 {
 		return
 	}
@@ -47,6 +48,7 @@ func (r *Recovery) settle(ctx context.Context) {
 		}
 		return !running, ""
 	})
+	r.recorder.SetLeftRunning(left)
 }
 
 func (r *Recovery) stillRuns(ctx context.Context, l harness.LeftRunning) bool {

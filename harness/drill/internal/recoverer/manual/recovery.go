@@ -99,9 +99,7 @@ func (r *Recovery) End() {
 	if restored > 0 {
 		r.recorder.MarkAt(harness.Restored, restored)
 	}
-	r.recorder.Update(func(ev *harness.Evidence) {
-		slices.SortStableFunc(ev.Steps, func(a, b harness.StepRecord) int { return a.Number - b.Number })
-	})
+	r.recorder.SortSteps()
 	r.site.Hosts.ReleaseSpares()
 }
 
@@ -143,13 +141,11 @@ func (r *Recovery) HasReplaced() bool {
 // start of etcd that might have begun one counted as that. Some did not: a snapshot was tried on
 // a spare host, or a member was wiped to join again.
 func (r *Recovery) collected() {
-	r.recorder.Update(func(ev *harness.Evidence) {
-		at, replaced := history.Began(ev)
-		delete(ev.Marks, harness.HistoryReplaced)
-		if replaced {
-			ev.Marks[harness.HistoryReplaced] = at
-		}
-	})
+	ev := r.recorder.Evidence()
+	r.recorder.Unmark(harness.HistoryReplaced)
+	if at, replaced := history.Began(&ev); replaced {
+		r.recorder.MarkAt(harness.HistoryReplaced, at)
+	}
 }
 
 // brought is called for a file that was put on a host. A backup is recognised by its content, not by its name.

@@ -64,7 +64,7 @@ func TestClientsFollowWhoeverStartsEtcd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := begun(t, c.marks...)
 			c.does(r)
-			if got := fmt.Sprint(r.recorder.Evidence.Procedure.Announced); got != c.want {
+			if got := fmt.Sprint(r.recorder.Evidence().Procedure.Announced); got != c.want {
 				t.Errorf("clients are pointed at %s, want %s", got, c.want)
 			}
 		})
@@ -95,7 +95,7 @@ func TestAStartBeforeTheStrikeIsForgotten(t *testing.T) {
 	r.recorder.MarkAt(harness.Struck, time.Second)
 	r.recorder.MarkAt(harness.QuorumLost, time.Second)
 	r.etcd("m2", harness.EtcdStart{Data: harness.OwnData})
-	if got := fmt.Sprint(r.recorder.Evidence.Procedure.Announced); got != "[m2]" {
+	if got := fmt.Sprint(r.recorder.Evidence().Procedure.Announced); got != "[m2]" {
 		t.Errorf("clients are pointed at %s", got)
 	}
 }

@@ -61,7 +61,7 @@ const unguarded = 128 + 9
 func (r *runbook) execute(ctx context.Context, path string) (harness.Output, error) {
 	r.recovery.Begin(filepath.Base(path))
 	defer r.recovery.End()
-	if r.recorder.Evidence.Interruption != nil {
+	if r.procedure.Interruption.Step > 0 {
 		if out, again, err := r.interrupted(ctx, path); !again || err != nil {
 			return out, err
 		}

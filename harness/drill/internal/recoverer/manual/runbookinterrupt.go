@@ -64,7 +64,7 @@ func (i *interruption) begins(ctx context.Context, c bastion.Call) (ended func()
 
 // interrupted runs the user's program until the interruption. again is false if the program ended before.
 func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Output, again bool, err error) {
-	i := &interruption{at: *r.recorder.Evidence.Interruption}
+	i := &interruption{at: r.procedure.Interruption}
 	r.recovery.interruption = i
 	out, err = r.program(ctx, path)
 	r.recovery.interruption = nil
@@ -78,10 +78,8 @@ func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Out
 		}
 		r.end, r.left, r.recovery.deskIdle = nil, nil, nil
 	}
-	r.procedure.Interrupted()
-	r.recorder.Update(func(ev *harness.Evidence) {
-		ev.Interruption.Name, ev.Interruption.Late = i.name, i.at.After > 0 && !i.stopped
-	})
+	at := &r.procedure.Interruption
+	at.At, at.Name, at.Late = r.recorder.Now(), i.name, i.at.After > 0 && !i.stopped
 	r.recorder.Say(harness.StepEvent, "", "the runbook is interrupted after command %d (%s), and is started again", i.at.Step, i.name)
 	if h := r.site.Hosts.Named(i.host); h != nil && i.at.Power {
 		if _, err := (harness.Reboot{}).Do(ctx, r.site, h, ""); err != nil {

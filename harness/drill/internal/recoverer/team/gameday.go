@@ -78,7 +78,7 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 	if err := g.recovery.OpenDesk(); err != nil {
 		return err
 	}
-	for _, v := range g.recorder.Evidence.Before {
+	for _, v := range g.recorder.Evidence().Before {
 		g.losses.Learn(v.Host, v.Revision, g.recorder.Now())
 	}
 	g.recovery.Begin(nobody)
@@ -250,8 +250,7 @@ func (g *GameDay) shut() error {
 	if g.plan.Surprise {
 		g.recorder.Say(harness.DrillEvent, "", "%s: %s", g.plan.Scenario.Name, g.plan.Scenario.Summary)
 	}
-	record := g.state.record()
-	g.recorder.Update(func(ev *harness.Evidence) { ev.GameDay = &record })
+	g.recorder.SetGameDay(g.state.record())
 	return g.err
 }
 

@@ -104,7 +104,7 @@ func blanks(text string) bool {
 // either. Each then starts as it did when the cluster was created, and together they are a new cluster.
 func (g *GameDay) blankQuorum(host string) bool {
 	blank := map[string]bool{host: true}
-	for _, f := range g.recorder.Faults() {
+	for _, f := range g.recorder.Evidence().Faults {
 		if blanks(f.Fault) {
 			for _, name := range f.Hosts {
 				blank[name] = true

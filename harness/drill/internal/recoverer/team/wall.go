@@ -82,8 +82,8 @@ func (e *state) wall() gameday.Wall {
 // Stage is what the facilitator sees.
 func (g *GameDay) Stage() gameday.Stage {
 	s := gameday.Stage{
-		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.recorder.Evidence.Seed,
-		Struck: g.recorder.Faults(), Book: append([]string{}, g.plan.Book...), Faults: g.breakable(),
+		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.recorder.Evidence().Seed,
+		Struck: append([]harness.FaultRecord{}, g.recorder.Evidence().Faults...), Book: append([]string{}, g.plan.Book...), Faults: g.breakable(),
 	}
 	s.Wall.Recovered = g.recovered()
 	g.state.mu.Lock()

@@ -57,7 +57,8 @@ func TestBlankQuorum(t *testing.T) {
 		"a second of three":         {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{wiped("", "m3")}, want: true},
 		"beside one that is ruined": {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{{Fault: "ruin the data directory on m2", Hosts: []string{"m2"}}}},
 	} {
-		recorder := &record.Recorder{Evidence: &harness.Evidence{Faults: c.before}}
+		recorder := &record.Recorder{}
+		recorder.Begin(harness.Evidence{Faults: c.before})
 		g := &GameDay{recorder: recorder, site: &site.Site{Cluster: &site.Cluster{Initial: c.hosts}}}
 		if got := g.blankQuorum("m1"); got != c.want {
 			t.Errorf("%s: %v", name, got)

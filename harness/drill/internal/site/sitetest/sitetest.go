@@ -128,13 +128,13 @@ func Build(t *testing.T, every time.Duration, hosts ...*Host) *Site {
 		}
 	}
 	recorder := &record.Recorder{
-		Evidence: &harness.Evidence{Marks: map[harness.Mark]time.Duration{}, Gone: map[string]time.Duration{}},
-		NoSpace:  func(string) {},
-		Broke:    func(_ string, err error) { s.Ended = err },
+		NoSpace: func(string) {},
+		Broke:   func(_ string, err error) { s.Ended = err },
 	}
 	if err := recorder.Open(t.TempDir(), "test", time.Now(), func(e harness.Event) { s.Said = append(s.Said, e.Text) }); err != nil {
 		t.Fatal(err)
 	}
+	recorder.Begin(harness.Evidence{})
 	s.Site = site.New(recorder, site.Cluster{Initial: names}, harness.BackupJob{Every: every})
 	if err := s.Backups.Open(t.Context(), "", ""); err != nil {
 		t.Fatal(err)

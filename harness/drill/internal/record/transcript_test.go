@@ -17,7 +17,7 @@ func TestManySteps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &Recorder{Transcript: lines, Evidence: &harness.Evidence{}}
+	b := &Recorder{Transcript: lines}
 	for range mostSteps + 2 {
 		if err := b.AddStep(harness.StepRecord{By: "ann", Command: strings.Repeat("c", mostCommand+1), Input: "12345", Output: harness.Output{Stdout: "out", Stderr: "errs", ExitCode: 7}}); err != nil {
 			t.Fatal(err)
@@ -29,10 +29,10 @@ func TestManySteps(t *testing.T) {
 	if err := lines.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if n := len(b.Evidence.Steps); n != mostSteps+1 || b.Evidence.StepsMore != 2 || b.Evidence.Steps[n-1].Name != "run restore.sh" {
-		t.Errorf("%d steps, and %d more, the last %.100v", n, b.Evidence.StepsMore, b.Evidence.Steps[n-1])
+	if n := len(b.evidence.Steps); n != mostSteps+1 || b.evidence.StepsMore != 2 || b.evidence.Steps[n-1].Name != "run restore.sh" {
+		t.Errorf("%d steps, and %d more, the last %.100v", n, b.evidence.StepsMore, b.evidence.Steps[n-1])
 	}
-	whole, short := b.Evidence.Steps[mostWhole-1], b.Evidence.Steps[mostWhole]
+	whole, short := b.evidence.Steps[mostInFull-1], b.evidence.Steps[mostInFull]
 	if whole.Output.Stdout != "out" || whole.Input != "12345" || len(whole.Command) != mostCommand+1 {
 		t.Errorf("%.100v", whole)
 	}
@@ -53,7 +53,7 @@ func TestMuchIsPrinted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b := &Recorder{Transcript: lines, Evidence: &harness.Evidence{}}
+	b := &Recorder{Transcript: lines}
 	const quarter = mostKept / 4
 	much := strings.Repeat("x", quarter)
 	for _, s := range []harness.StepRecord{
@@ -71,11 +71,11 @@ func TestMuchIsPrinted(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i, dropped := range []int64{0, 0, 0, 0, 0, 3, 1, 0} {
-		if got := b.Evidence.Steps[i].Output.Dropped; got != dropped {
+		if got := b.evidence.Steps[i].Output.Dropped; got != dropped {
 			t.Errorf("step %d: %d bytes of output are not kept, want %d", i, got, dropped)
 		}
 	}
-	if s := b.Evidence.Steps[5]; s.Command != "host ls" || s.Output.Stdout != "" || s.Input != "" || s.InputDropped != 2 || s.Output.ExitCode != 7 {
+	if s := b.evidence.Steps[5]; s.Command != "host ls" || s.Output.Stdout != "" || s.Input != "" || s.InputDropped != 2 || s.Output.ExitCode != 7 {
 		t.Errorf("%.100v", s)
 	}
 	text, err := os.ReadFile(filepath.Join(dir, "transcript.txt"))

@@ -1,0 +1,103 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/ledger"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
+)
+
+// dumpFile is the dump's file, which remembers what kept it from being written: the
+// error of a read may be the member's, this one is ours.
+type dumpFile struct {
+	out    *ledger.DumpWriter
+	err    error
+	newest int64 // the greatest mod_revision
+}
+
+func (k *dumpFile) Add(s harness.KeyState) error {
+	k.newest = max(k.newest, s.ModRevision)
+	k.err = k.out.Add(s)
+	return k.err
+}
+
+// readContents dumps every key through one member, and reads every member's hash at the same revision, the history and
+// the leases. A part that etcd does not give is a warning, and is left out.
+func (d *drill) readContents(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (got record.Contents, err error) {
+	out, err := ledger.CreateDump(d.recorder.Dir)
+	if err != nil {
+		return got, err
+	}
+	ev, file := d.recorder.Evidence(), &dumpFile{out: out}
+	targets, silent := d.hashable(ctx, source, hosts, views)
+	found, err := observe.Verify(ctx, source, targets, ev.TrafficPrefix, file)
+	got.Hashes = found.Hashes
+	for _, hash := range silent {
+		hash.Revision = found.Revision
+		got.Hashes = append(got.Hashes, hash)
+	}
+	if file.err != nil {
+		return got, errors.Join(err, out.Abort())
+	}
+	if err != nil {
+		d.recorder.Say(harness.WarningEvent, source.Host, "what the cluster holds could not be read: %v", err)
+		return got, out.Abort()
+	}
+	if err := out.Close(); err != nil {
+		return got, err
+	}
+	got.Dataset = d.bootstrap.Kept(found.Dataset)
+	if got.Replay, err = d.replay(ctx, source, file.newest); err != nil {
+		return got, err
+	}
+	ids := make([]int64, 0, len(ev.LeasesBefore))
+	for _, l := range ev.LeasesBefore {
+		ids = append(ids, l.ID)
+	}
+	if got.Leases, err = observe.Leases(ctx, source, ids, ev.TrafficPrefix, d.recorder.Now); err != nil {
+		d.recorder.Say(harness.WarningEvent, source.Host, "what became of the leases could not be read: %v", err)
+	}
+	return got, nil
+}
+
+// hashable returns the members that are asked for their hash. The others are down, or are stuck without a leader
+// before the source's revision: their records say so.
+func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (targets []observe.Target, others []harness.MemberHash) {
+	revision := views[slices.Index(site.Names(hosts), source.Host)].Revision
+	for i, t := range d.site.Hosts.TargetsOf(hosts) {
+		switch view := views[i]; {
+		case view.Error != "" && d.site.Hosts.Down(ctx, hosts[i]) != "":
+			others = append(others, harness.MemberHash{Host: t.Host, Error: view.Error})
+		case view.Error == "" && view.Leader == 0 && view.Revision < revision && slices.Contains(d.stuck, t.Host):
+			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)
+			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
+		default:
+			targets = append(targets, t)
+		}
+	}
+	return targets, others
+}
+
+// replay asks for every change of the traffic's keys. What could not be read is a warning and not in the evidence.
+func (d *drill) replay(ctx context.Context, source observe.Target, newest int64) (*harness.ReplayRecord, error) {
+	ev := d.recorder.Evidence()
+	var ours error // of the ledger
+	rec, err := observe.Replay(ctx, source, ev.TrafficPrefix, max(1, ev.Watcher.From), newest, func(e harness.WatchEvent) error {
+		ours = d.ledger.Replayed(e)
+		return ours
+	})
+	if ours != nil {
+		return nil, ours
+	}
+	if err != nil {
+		d.recorder.Say(harness.WarningEvent, source.Host, "the cluster's own history could not be read: %v", err)
+		return nil, nil
+	}
+	return &rec, nil
+}

@@ -1,0 +1,218 @@
+package record
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Evidence returns a copy of the evidence so far. The copy shares its lists and records with the recorder, so they are
+// read-only.
+func (r *Recorder) Evidence() harness.Evidence {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	ev := r.evidence
+	ev.Marks, ev.Gone = maps.Clone(ev.Marks), maps.Clone(ev.Gone)
+	return ev
+}
+
+// update changes the evidence. change must not call the Recorder. It may append to a list or replace it, but must leave
+// its elements as they are, because copies share them.
+func (r *Recorder) update(change func(*harness.Evidence)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.evidence)
+}
+
+// Begin begins the evidence with the facts that are known before the first host starts.
+func (r *Recorder) Begin(known harness.Evidence) {
+	known.Marks, known.Gone = map[harness.Mark]time.Duration{}, map[string]time.Duration{}
+	known.Starts, known.Fetches, known.Survivors = []harness.HostStart{}, []harness.FetchRecord{}, []harness.SurvivorRead{}
+	r.update(func(ev *harness.Evidence) { *ev = known })
+}
+
+// Mark sets a mark to this moment, unless it was set before.
+func (r *Recorder) Mark(m harness.Mark) { r.MarkAt(m, r.Now()) }
+
+// MarkAt sets a mark, unless it was set before.
+func (r *Recorder) MarkAt(m harness.Mark, at time.Duration) {
+	r.update(func(ev *harness.Evidence) {
+		if _, already := ev.Marks[m]; !already {
+			ev.Marks[m] = at
+		}
+	})
+}
+
+// Unmark removes a mark.
+func (r *Recorder) Unmark(m harness.Mark) {
+	r.update(func(ev *harness.Evidence) { delete(ev.Marks, m) })
+}
+
+// At returns the offset of a mark; ok is false if it is not set.
+func (r *Recorder) At(m harness.Mark) (offset time.Duration, ok bool) {
+	r.update(func(ev *harness.Evidence) { offset, ok = ev.At(m) })
+	return offset, ok
+}
+
+// Marked reports whether a mark is set.
+func (r *Recorder) Marked(m harness.Mark) bool {
+	_, ok := r.At(m)
+	return ok
+}
+
+// AddHostEvent records an event on a host, unless the evidence was collected. Later events are caused by trials, which
+// have records of their own, or by the tear-down.
+func (r *Recorder) AddHostEvent(e harness.HostEvent, at time.Duration) {
+	r.update(func(ev *harness.Evidence) {
+		_, collected := ev.Marks[harness.Collected]
+		_, gone := ev.Gone[e.Host]
+		switch {
+		case collected:
+		case e.Kind == harness.EtcdStarted:
+			ev.Starts = append(ev.Starts, harness.HostStart{Host: e.Host, At: at, EtcdStart: e.Start})
+		case e.Kind == harness.EtcdExited && e.Exit != nil:
+			ev.Exits = append(ev.Exits, harness.HostExit{Host: e.Host, At: at, EtcdExit: *e.Exit})
+		case e.Kind == harness.HostDestroyed && !gone:
+			ev.Gone[e.Host] = at
+		case e.Kind == harness.HostPowered, e.Kind == harness.HostUnpowered:
+			ev.Power = append(ev.Power, harness.PowerRecord{Host: e.Host, At: at, On: e.Kind == harness.HostPowered})
+		}
+	})
+}
+
+// SetPreloaded records the keys that the cluster has before its clients come.
+func (r *Recorder) SetPreloaded(keys *harness.Dataset) {
+	r.update(func(ev *harness.Evidence) { ev.DatasetBefore = keys })
+}
+
+// SetSteadyState records the cluster in its steady state.
+func (r *Recorder) SetSteadyState(version string, members []harness.MemberView, leases []harness.LeaseView) {
+	r.update(func(ev *harness.Evidence) { ev.EtcdVersion, ev.Before, ev.LeasesBefore = version, members, leases })
+}
+
+// SetLogin records the answers to the client that logs in.
+func (r *Recorder) SetLogin(login *harness.LoginRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Login = login })
+}
+
+// AddFault records a fault that is in effect.
+func (r *Recorder) AddFault(f harness.FaultRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Faults = append(ev.Faults, f) })
+}
+
+// AddWitness counts a key that a fault has written in order to damage it.
+func (r *Recorder) AddWitness() {
+	r.update(func(ev *harness.Evidence) { ev.Witnesses++ })
+}
+
+// SetListed records the request for the member list that was made while quorum was lost.
+func (r *Recorder) SetListed(list *harness.ListRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Listed = list })
+}
+
+// AddSurvivor records a serializable read of a member after the strike.
+func (r *Recorder) AddSurvivor(read harness.SurvivorRead) {
+	r.update(func(ev *harness.Evidence) { ev.Survivors = append(ev.Survivors, read) })
+}
+
+// Storage is etcd's data on the hosts and in the backups, at one moment.
+type Storage struct {
+	Disks   []harness.HostDisk
+	Copies  []harness.DataCopy
+	Backups []harness.KeptBackup
+}
+
+// SetStorageBefore records the storage when the recovery begins.
+func (r *Recorder) SetStorageBefore(s Storage) {
+	r.update(func(ev *harness.Evidence) { ev.DisksBegan, ev.CopiesBegan, ev.KeptBegan = s.Disks, s.Copies, s.Backups })
+}
+
+// SetStorageAfter records the storage at collection.
+func (r *Recorder) SetStorageAfter(s Storage) {
+	r.update(func(ev *harness.Evidence) {
+		ev.DisksAfter, ev.CopiesAfter, ev.KeptAfter = s.Disks, s.Copies, append(ev.KeptAfter, s.Backups...)
+	})
+}
+
+// AddFetch records a backup that the recovery asked for.
+func (r *Recorder) AddFetch(fetch harness.FetchRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Fetches = append(ev.Fetches, fetch) })
+}
+
+// AddHarmedBackup records a backup that the recovery had changed before it asked for it.
+func (r *Recorder) AddHarmedBackup(b harness.KeptBackup) {
+	r.update(func(ev *harness.Evidence) { ev.KeptAfter = append(ev.KeptAfter, b) })
+}
+
+// AddFullDisk records a disk that the recovery may have filled.
+func (r *Recorder) AddFullDisk(disk harness.FullDisk) {
+	r.update(func(ev *harness.Evidence) { ev.FullDisks = append(ev.FullDisks, disk) })
+}
+
+// SetAnnounced records the hosts that clients are pointed at.
+func (r *Recorder) SetAnnounced(hosts []string) {
+	r.update(func(ev *harness.Evidence) { ev.Procedure.Announced = hosts })
+}
+
+// SetOutcome records how the steps ended, and where they were interrupted.
+func (r *Recorder) SetOutcome(outcome harness.ProcedureRecord, interruption harness.InterruptionRecord) {
+	r.update(func(ev *harness.Evidence) {
+		outcome.Announced, outcome.Left = ev.Procedure.Announced, ev.Procedure.Left
+		ev.Procedure = outcome
+		if interruption.Step > 0 {
+			ev.Interruption = &interruption
+		}
+	})
+}
+
+// SetLeftRunning records the jobs that a manual recovery left running.
+func (r *Recorder) SetLeftRunning(jobs []harness.LeftRunning) {
+	r.update(func(ev *harness.Evidence) { ev.Procedure.Left = slices.Clone(jobs) })
+}
+
+// SetGameDay records the moves of the team and the facilitator.
+func (r *Recorder) SetGameDay(game harness.GameDayRecord) {
+	r.update(func(ev *harness.Evidence) { ev.GameDay = &game })
+}
+
+// SetKubernetes records how the control plane took the recovery.
+func (r *Recorder) SetKubernetes(k *harness.KubernetesRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Kubernetes = k })
+}
+
+// SetClients records the watchers and caches of the clients, once they have stopped.
+func (r *Recorder) SetClients(watcher harness.WatcherRecord, caches []harness.CacheRecord, watches []harness.MemberWatch) {
+	r.update(func(ev *harness.Evidence) { ev.Watcher, ev.Caches, ev.MemberWatches = watcher, caches, watches })
+}
+
+// SetRecovered records the recovered cluster's hosts, their members' views, and all hosts of the site.
+func (r *Recorder) SetRecovered(hosts []string, members []harness.MemberView, site []harness.SiteHost) {
+	r.update(func(ev *harness.Evidence) { ev.Hosts, ev.After, ev.Site = hosts, members, site })
+}
+
+// Contents is the data of the recovered cluster. A part that could not be read is nil.
+type Contents struct {
+	Hashes  []harness.MemberHash
+	Dataset *harness.Dataset
+	Replay  *harness.ReplayRecord
+	Leases  []harness.LeaseView
+}
+
+// SetContents records the data of the recovered cluster.
+func (r *Recorder) SetContents(c Contents) {
+	r.update(func(ev *harness.Evidence) {
+		ev.Hashes, ev.DatasetAfter, ev.Replay, ev.LeasesAfter = c.Hashes, c.Dataset, c.Replay, c.Leases
+	})
+}
+
+// AddTrial records a trial, whether or not it ran.
+func (r *Recorder) AddTrial(t harness.TrialRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Trials = append(ev.Trials, t) })
+}
+
+// Finish completes the evidence.
+func (r *Recorder) Finish(taken []harness.Backup, machine harness.MachineRecord, checks []harness.StoredCheck) {
+	r.update(func(ev *harness.Evidence) { ev.Backups, ev.Machine, ev.Checks = taken, machine, checks })
+}
