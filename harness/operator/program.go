@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Program is a program of the operator's own.
@@ -44,11 +45,13 @@ var (
 	ErrUnguarded = errors.New("its guard was killed")
 )
 
-// unfit is an ErrUnfit with a hint.
-type unfit struct{ text, hint string }
+// unfitError is an ErrUnfit with a text of its own.
+type unfitError string
 
-func (u unfit) Error() string        { return u.text + "\nhint: " + u.hint }
-func (u unfit) Is(target error) bool { return target == ErrUnfit }
+func (e unfitError) Error() string      { return string(e) }
+func (unfitError) Is(target error) bool { return target == ErrUnfit }
+
+func unfit(text, advice string) error { return hint.Add(unfitError(text), "%s", advice) }
 
 // Check reports whether a file is a program that can be run here, so that this is
 // known before a drill is begun. The error is ErrUnfit where the file is to
@@ -60,25 +63,25 @@ func Check(path string) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if to, err := os.Readlink(path); err == nil {
-			return unfit{fmt.Sprintf("%s is a link to %s, which is not there", path, to), "give the path of an executable file"}
+			return unfit(fmt.Sprintf("%s is a link to %s, which is not there", path, to), "give the path of an executable file")
 		}
-		return unfit{"there is no file " + path, "give the path of an executable file"}
+		return unfit("there is no file " + path, "give the path of an executable file")
 	}
 	if err != nil {
-		return unfit{err.Error(), "give the path of an executable file that you may read"}
+		return unfit(err.Error(), "give the path of an executable file that you may read")
 	}
 	switch {
 	case info.IsDir():
-		return unfit{path + " is a directory", "give the path of an executable file in it"}
+		return unfit(path + " is a directory", "give the path of an executable file in it")
 	case !info.Mode().IsRegular():
-		return unfit{path + " is not a file", "give the path of an executable file"}
+		return unfit(path + " is not a file", "give the path of an executable file")
 	case info.Mode()&0o111 == 0:
-		return unfit{path + " is not executable", "chmod +x " + path}
+		return unfit(path + " is not executable", "chmod +x " + path)
 	case info.Size() == 0:
-		return unfit{path + " is empty", "a script begins with #!/bin/sh"}
+		return unfit(path + " is empty", "a script begins with #!/bin/sh")
 	}
 	if err := unix.Access(path, unix.X_OK); err != nil {
-		return unfit{fmt.Sprintf("%s may not be executed by us: %v", path, err), permissionHint(path)}
+		return unfit(fmt.Sprintf("%s may not be executed by us: %v", path, err), permissionHint(path))
 	}
 	return checkContent(path)
 }
@@ -107,7 +110,7 @@ func checkContent(path string) error {
 	head := make([]byte, headBytes)
 	n, err := io.ReadFull(file, head)
 	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
-		return unfit{fmt.Sprintf("%s cannot be read: %v", path, err), "look at the disk it is on"}
+		return unfit(fmt.Sprintf("%s cannot be read: %v", path, err), "look at the disk it is on")
 	}
 	head = head[:n]
 	switch {
@@ -117,7 +120,7 @@ func checkContent(path string) error {
 	case bytes.HasPrefix(head, []byte(elf.ELFMAG)):
 		return checkLoader(path, file)
 	case !bytes.Contains(head, []byte{0}): // a text
-		return unfit{path + " has no #! line that says what runs it", "make its first line #!/bin/sh, or that of another interpreter"}
+		return unfit(path + " has no #! line that says what runs it", "make its first line #!/bin/sh, or that of another interpreter")
 	}
 	return nil
 }
@@ -125,14 +128,14 @@ func checkContent(path string) error {
 func checkInterpreter(path, line string) error {
 	words := strings.Fields(line)
 	if len(words) == 0 {
-		return unfit{path + " has a #! line that names nothing", "make its first line #!/bin/sh, or that of another interpreter"}
+		return unfit(path + " has a #! line that names nothing", "make its first line #!/bin/sh, or that of another interpreter")
 	}
 	if strings.HasSuffix(line, "\r") {
-		return unfit{path + " has lines that end in CR LF, so that its interpreter is not found", "convert it: sed -i 's/\\r$//' " + path}
+		return unfit(path + " has lines that end in CR LF, so that its interpreter is not found", "convert it: sed -i 's/\\r$//' " + path)
 	}
 	if info, err := os.Stat(words[0]); err != nil || info.IsDir() || info.Mode()&0o111 == 0 {
-		return unfit{fmt.Sprintf("%s is to be run by %s, which is not there, or not executable", path, words[0]),
-			"install it, or write its path on this machine into the first line"}
+		return unfit(fmt.Sprintf("%s is to be run by %s, which is not there, or not executable", path, words[0]),
+			"install it, or write its path on this machine into the first line")
 	}
 	return nil
 }
@@ -153,7 +156,7 @@ func checkLoader(path string, file io.ReaderAt) error {
 		}
 		loader := strings.TrimRight(string(name), "\x00")
 		if _, err := os.Stat(loader); err != nil {
-			return unfit{fmt.Sprintf("%s is dynamically linked by %s, which is not there", path, loader), "use one that was built for this system, or a static one"}
+			return unfit(fmt.Sprintf("%s is dynamically linked by %s, which is not there", path, loader), "use one that was built for this system, or a static one")
 		}
 	}
 	return nil
@@ -164,11 +167,11 @@ func refused(path string, errno syscall.Errno) error {
 	if err := Check(path); err != nil {
 		return err // it has changed meanwhile
 	}
-	hint := "run it by hand, and see"
+	advice := "run it by hand, and see"
 	if errno == syscall.ENOEXEC {
-		hint = "it is not a program for this machine: file " + filepath.Clean(path)
+		advice = "it is not a program for this machine: file " + filepath.Clean(path)
 	}
-	return unfit{fmt.Sprintf("%s: %v", path, errno), hint}
+	return unfit(fmt.Sprintf("%s: %v", path, errno), advice)
 }
 
 // Shell is an interactive program in the operator's own terminal, one that is not of
