@@ -3,11 +3,11 @@
 //
 //	user's runbook (sh, python, …)
 //	  └─ firedrill host exec m1 -- CMD ──unix socket──▶ Server ──▶ Estate, the drill's
-//	       (cmd/firedrill: Do, Copy)
+//	       (Do, Copy)
 //
 // A call is one connection: a line of JSON, then the streams and the exit code of a command
-// (harness/relay). The verbs, their arguments and their streams are defined here, for the command
-// line and the drill alike. Only the owner of the socket's file can call.
+// (harness/relay). Each verb is an entry of the table in harness/internal/operation. Only the owner
+// of the socket's file can call.
 //
 // On a game day each shell takes part by a call that lasts as long as the shell (Join). The
 // socket then has another name, by which shells find it.

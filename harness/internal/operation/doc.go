@@ -2,7 +2,6 @@
 // drill. An entry yields the check of the arguments (harness/bastion), the command with its help (cmd/firedrill), and
 // the way in which the drill records the call.
 //
-// To add an operation, add an entry to Table, and a handler under the same verb to the handlers of the drill. A test
-// beside the handlers reports a missing one. The handlers are not in the table, because the command line and the bastion
-// must not import the drill.
+// To add an operation, add an entry to Table, and its handler to harness/drill/internal/recoverer/manual/handlers.go. A
+// test there reports a missing one. The handlers are not in the table, because the bastion must not import the drill.
 package operation

@@ -1,9 +1,6 @@
 package operation
 
-import (
-	"slices"
-	"strings"
-)
+import "strings"
 
 // Operation describes one kind of call to a drill.
 type Operation struct {
@@ -39,19 +36,14 @@ const (
 // Many is the number of arguments, or hosts, of an operation that takes any number.
 const Many = 1 << 20
 
-// Lookup returns the operation of a verb, and whether there is one.
-func Lookup(verb string) (Operation, bool) {
-	i := slices.IndexFunc(Table, func(op Operation) bool { return op.Verb == verb })
-	if i < 0 {
-		return Operation{}, false
-	}
-	return Table[i], true
-}
-
-// Of returns the operation of a verb that is known to exist.
+// Of returns the operation of a verb, or the zero value if there is none.
 func Of(verb string) Operation {
-	op, _ := Lookup(verb)
-	return op
+	for _, op := range Table {
+		if op.Verb == verb {
+			return op
+		}
+	}
+	return Operation{}
 }
 
 // Arity returns the least and the greatest number of arguments.

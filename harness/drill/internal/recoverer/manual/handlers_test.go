@@ -13,7 +13,7 @@ func TestEveryOperationHasAHandler(t *testing.T) {
 		}
 	}
 	for verb := range handlers {
-		if op, ok := operation.Lookup(verb); !ok || op.GameDay {
+		if op := operation.Of(verb); op.Verb == "" || op.GameDay {
 			t.Errorf("the handler of %s has no operation in the table, or belongs in package team", verb)
 		}
 	}

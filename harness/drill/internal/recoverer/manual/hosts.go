@@ -67,10 +67,8 @@ func reboot(ctx context.Context, r *request) error {
 	if err := r.site.Hosts.MayPowerOn(r.host); err != nil {
 		return err
 	}
-	if err := r.host.PowerOff(ctx); err != nil {
-		return err
-	}
-	return r.host.PowerOn(ctx)
+	_, err := harness.Reboot{}.Do(ctx, r.site, r.host, "")
+	return err
 }
 
 // putFile writes a file to a host, and records it if it is a backup.
