@@ -65,20 +65,20 @@ func Check(path string) error {
 		if to, err := os.Readlink(path); err == nil {
 			return unfit(fmt.Sprintf("%s is a link to %s, which is not there", path, to), "give the path of an executable file")
 		}
-		return unfit("there is no file " + path, "give the path of an executable file")
+		return unfit("there is no file "+path, "give the path of an executable file")
 	}
 	if err != nil {
 		return unfit(err.Error(), "give the path of an executable file that you may read")
 	}
 	switch {
 	case info.IsDir():
-		return unfit(path + " is a directory", "give the path of an executable file in it")
+		return unfit(path+" is a directory", "give the path of an executable file in it")
 	case !info.Mode().IsRegular():
-		return unfit(path + " is not a file", "give the path of an executable file")
+		return unfit(path+" is not a file", "give the path of an executable file")
 	case info.Mode()&0o111 == 0:
-		return unfit(path + " is not executable", "chmod +x " + path)
+		return unfit(path+" is not executable", "chmod +x "+path)
 	case info.Size() == 0:
-		return unfit(path + " is empty", "a script begins with #!/bin/sh")
+		return unfit(path+" is empty", "a script begins with #!/bin/sh")
 	}
 	if err := unix.Access(path, unix.X_OK); err != nil {
 		return unfit(fmt.Sprintf("%s may not be executed by us: %v", path, err), permissionHint(path))
@@ -120,7 +120,7 @@ func checkContent(path string) error {
 	case bytes.HasPrefix(head, []byte(elf.ELFMAG)):
 		return checkLoader(path, file)
 	case !bytes.Contains(head, []byte{0}): // a text
-		return unfit(path + " has no #! line that says what runs it", "make its first line #!/bin/sh, or that of another interpreter")
+		return unfit(path+" has no #! line that says what runs it", "make its first line #!/bin/sh, or that of another interpreter")
 	}
 	return nil
 }
@@ -128,10 +128,10 @@ func checkContent(path string) error {
 func checkInterpreter(path, line string) error {
 	words := strings.Fields(line)
 	if len(words) == 0 {
-		return unfit(path + " has a #! line that names nothing", "make its first line #!/bin/sh, or that of another interpreter")
+		return unfit(path+" has a #! line that names nothing", "make its first line #!/bin/sh, or that of another interpreter")
 	}
 	if strings.HasSuffix(line, "\r") {
-		return unfit(path + " has lines that end in CR LF, so that its interpreter is not found", "convert it: sed -i 's/\\r$//' " + path)
+		return unfit(path+" has lines that end in CR LF, so that its interpreter is not found", "convert it: sed -i 's/\\r$//' "+path)
 	}
 	if info, err := os.Stat(words[0]); err != nil || info.IsDir() || info.Mode()&0o111 == 0 {
 		return unfit(fmt.Sprintf("%s is to be run by %s, which is not there, or not executable", path, words[0]),
