@@ -405,18 +405,16 @@ func TestConfigIsChecked(t *testing.T) {
 	}
 }
 
-// An operation that was begun while nobody was there, and acknowledged by who came, was
-// sent to whoever that was when he was there, and not before.
-func TestSentToWhoWasThere(t *testing.T) {
-	cluster, kept := startCluster(t, 1), &book{}
-	cfg := config(t, kept, cluster.Endpoints())
+// An operation that began during an outage counts as sent when the server was reachable again. The outage is a closed
+// gate, because a restart of etcd may take longer than opTimeout.
+func TestOperationIsSentWhenTheServerIsReachable(t *testing.T) {
+	gate, kept := startGate(t, startCluster(t, 1).Endpoints()[0]), &book{}
+	cfg := config(t, kept, []string{gate.listener.Addr().String()})
 	traffic := startTraffic(t, cfg)
 	if err := traffic.AwaitSteady(within(t, 20*time.Second), 1); err != nil {
 		t.Fatal(err)
 	}
-	if err := cluster.Members[0].Kill(); err != nil {
-		t.Fatal(err)
-	}
+	reopen := gate.close()
 	eventually(t, "service is lost", func() error {
 		if traffic.Serving() {
 			return errors.New("serving")
@@ -424,9 +422,7 @@ func TestSentToWhoWasThere(t *testing.T) {
 		return nil
 	})
 	back := cfg.Clock()
-	if err := cluster.Members[0].Start(); err != nil {
-		t.Fatal(err)
-	}
+	reopen()
 	if err := traffic.AwaitCalm(within(t, 20*time.Second), back, 0); err != nil {
 		t.Fatal(err)
 	}
@@ -439,14 +435,14 @@ func TestSentToWhoWasThere(t *testing.T) {
 		switch {
 		case o.Outcome != harness.Acked:
 			if o.Sent != 0 {
-				t.Errorf("%v: who was told nothing was sent something at %v", o, o.Sent)
+				t.Errorf("%v: not acknowledged, but sent at %v", o, o.Sent)
 			}
 		case o.Sent < o.Call || o.Sent > o.Return:
 			t.Errorf("%v: sent at %v", o, o.Sent)
 		case o.Call < back && o.Return >= back:
 			waited++
 			if o.Sent < back {
-				t.Errorf("%v: sent at %v, when nobody was there until %v", o, o.Sent, back)
+				t.Errorf("%v: sent at %v, but the server was unreachable until %v", o, o.Sent, back)
 			}
 		}
 	}
