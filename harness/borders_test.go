@@ -171,7 +171,11 @@ var borders = []border{
 		why: "etcd's internals are for making fixtures, not for judging etcd",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, never: []string{"ours/..."}, deep: true,
+		from: []string{"ours/harness/internal/cluster"}, never: []string{"ours/harness/drill/...", "ours/harness/rehearse/...", "ours/harness/ledger", "ours/harness/workload"},
+		why: "trials get the same cluster in a drill and in a rehearsal, and it knows neither",
+	},
+	{
+		from: []string{"ours/harness/internal/..."}, but: []string{"ours/harness/internal/cluster"}, never: []string{"ours/..."}, deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

@@ -47,8 +47,8 @@ func (a *app) rehearseCommand(o *rehearsalOrder) *cobra.Command {
 			"beginning of names, 'PATH*' or 's3://BUCKET/PREFIX*'. Files that other tools keep beside snapshots are passed over, and\n" +
 			"gzip, zip and zstd are unpacked. The source is only read.\n\n" +
 			"The snapshot's checksum is verified, and the hosts' own etcdutl restores it on all of them. Then every member must\n" +
-			"serve, hold the same data, list the same members and raise no alarm, and the cluster must accept writes, also when one\n" +
-			"member is lost.\n\n" +
+			"serve, hold the same data, list the same members and raise no alarm, and the cluster must accept writes. It must also\n" +
+			"survive a restart of each host, a restart of all at once, and the loss of the leader. These do not count for --rto.\n\n" +
 			"--max-age goes by the time of the last change, and a copy of an old backup looks new. --expect-revision-at-least, with\n" +
 			"the revision of the last backup, finds that.\n\n" +
 			"Keys and values are never printed. Common key prefixes are, with counts and sizes, unless --no-keys is given.\n\n" +

@@ -58,12 +58,7 @@ func takenBy(t *testing.T, bin string, keys int) string {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for i := range keys {
-		if err := await(ctx, "a key is put", func(ctx context.Context) (bool, string) {
-			_, err := c.Put(ctx, fmt.Sprintf("/registry/pods/%04d", i), "x")
-			return err == nil, fmt.Sprint(err)
-		}, nil); err != nil {
-			t.Fatal(err)
-		}
+		awaitPut(ctx, t, c, fmt.Sprintf("/registry/pods/%04d", i))
 	}
 	path := filepath.Join(t.TempDir(), "taken.db")
 	save := exec.CommandContext(ctx, filepath.Join(bin, "etcdctl"), "--endpoints="+m.Endpoint, "snapshot", "save", path)

@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -123,12 +124,12 @@ func plainly(b *testing.B, snapshot string) time.Duration {
 		b.Fatal(err)
 	}
 	defer c.Close()
-	if err := await(ctx, "the first write is acknowledged", func(ctx context.Context) (bool, string) {
-		ctx, cancel := context.WithTimeout(ctx, tryWithin)
+	if err := wait.Until(ctx, 20*time.Millisecond, "the first write is acknowledged", func(ctx context.Context) (bool, string) {
+		ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 		defer cancel()
 		_, err := c.Put(ctx, "plain", "plain")
 		return err == nil, fmt.Sprint(err)
-	}, nil); err != nil {
+	}); err != nil {
 		b.Fatal(err)
 	}
 	served := time.Since(begun)

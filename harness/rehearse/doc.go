@@ -1,9 +1,9 @@
-// Package rehearse restores a user's own snapshot into a throw-away cluster and
-// checks the result: the file is whole, the hosts' etcdutl restores it, every member
-// serves the same data, the cluster takes writes, and it survives the loss of a member.
+// Package rehearse restores a user's snapshot into a temporary cluster and checks the result: the file is intact, the
+// hosts' etcdutl restores it, every member serves the same data, and the cluster accepts writes, survives restarts and
+// survives the loss of a member.
 //
-// It is apart from drill because nothing is broken here and there is no traffic. The
-// two share the nouns, the runtimes, the store and the questions to a cluster (observe).
+// It is apart from drill because there is no disaster and no traffic. Once the cluster serves, it runs the drills'
+// trials (trials.go) and their checks (judge.go).
 //
 // The source is opened for reading only. Hosts get a copy without a name, which
 // disappears with this process however that ends. Values are never kept or reported,

@@ -4,402 +4,265 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// seen is what was observed and has no place in the report.
+// seen holds the observations that are not in the report.
 type seen struct {
-	fetched   time.Duration       // how long it took to fetch and verify the file; 0: that did not happen
-	begun     time.Time           // of the restore; before it the hosts boot, which costs the user nothing
-	none      bool                // there is no snapshot where it was looked for; unfit says so too
-	unfit     string              // why it is not a whole snapshot
-	tooNew    string              // why the hosts' etcd cannot read it
-	raised    bool                // restoring it was begun
-	serving   bool                // every member came up and said what it was asked
-	lastWords map[string][]string // by host: of an etcd that does not start
-	unasked   map[string]string   // by host: why it could not be asked
-	unhashed  map[string]string   // by host: why it returned no hash
-	views     []harness.MemberView
-	uncounted string // why there is no number of keys
-	decrypted bool   // every value was looked at, for its encryption
-	verified  trial  // by the user's program
-	busy      string // how busy this machine was, "" if it never was too busy for figures
-	key       string // that was written first
-	write     trial  // held: that was acknowledged, and no more
-	undo      trial  // held: it was read back and deleted, and is gone on every member
-	lost      string // host that was taken away, and what its member was
-	loss      trial
+	fetched   time.Duration // how long it took to fetch and verify the file; 0: that did not happen
+	waited    time.Duration // from the fetch until the cluster had recovered or failed, without the start of the hosts
+	none      bool          // there is no snapshot; unfit says so too
+	unfit     string        // why the file is not an intact snapshot
+	tooNew    string        // why the hosts' etcd cannot read it
+	serving   bool          // every member started and served a read
+	unasked   string        // why a member could not be asked
+	uncounted string        // why the keys were not counted
+	decrypted bool          // the encryption of every value was checked
+
+	write, verified harness.Result   // of the first write, and of the program of --verify
+	evidence        harness.Evidence // for the drills' checks
 }
 
-// judge makes findings of what was seen. What was not seen never passes.
-func judge(o Options, r reports.Rehearsal, s seen) []harness.Finding {
-	findings := []harness.Finding{whole(r, s), readable(r, s), restored(r, s)}
-	cluster := func(check, claim string, judge func(harness.Finding, reports.Rehearsal, seen) harness.Finding) {
-		f := promise(check, claim)
-		if why := s.before(r); why != "" {
-			f = found(f, harness.Inconclusive, "%s", why)
-		} else {
-			f = judge(f, r, s)
+// judge returns the findings. A promise that was not observed is never held.
+func (r *rehearsal) judge() (findings []harness.Finding) {
+	o := r.o
+	promise := func(name, claim, untried string, judge func() harness.Result) {
+		found := result(harness.Inconclusive, "not tried: %s", untried)
+		if untried == "" {
+			found = judge()
 		}
-		findings = append(findings, f)
+		findings = append(findings, harness.Finding{Check: name, Kind: harness.Promise, Claim: claim, Verdict: found.Verdict, Detail: found.Detail, Offending: found.Offending})
 	}
-	cluster("members-serve", "Every member starts from what was restored and serves linearizable reads.", serves)
-	cluster("members-agree", "Every member reports the same cluster ID and the same members: those of the throw-away cluster alone.", agree)
-	cluster("hashes-equal", "Every member has the same data at the snapshot's revision, by HashKV.", hashes)
-	cluster("no-alarm", "No member raises an alarm.", unalarmed)
-	cluster("takes-writes", "The cluster takes a write, every member applies it, and it is gone once deleted.", writes)
+	by := func(c harness.Check) func() harness.Result {
+		return func() harness.Result { return c.Judge(&r.seen.evidence) }
+	}
+	unread, unreadable, unrestored, unserved := r.obstacles()
+	promise("snapshot-whole", "The file is an intact etcd snapshot: its checksum matches its content.", "", r.intact)
+	promise("format-known", "The file was not written by a newer etcd than the hosts run.", unread, r.formatKnown)
+	promise("restored-everywhere", "etcdutl snapshot restore succeeds on every host.", unreadable, r.restoredEverywhere)
+	promise("members-serve", "Every member starts from the restored data and serves linearizable reads.", unrestored, r.membersServe)
+	promise("members-agree", "Every member reports the same cluster ID, and lists only the members of the temporary cluster.", unserved, r.membersAgree)
+	promise("hashes-equal", "Every member has the same data at the snapshot's revision, by HashKV.", unrestored, by(check.ReplicasAgree{}))
+	promise("no-alarm", "No member raises an alarm.", unrestored, r.noAlarm)
+	promise("takes-writes", "The cluster accepts a write and its deletion, and every member applies both.", unserved, func() harness.Result { return r.seen.write })
 	if o.EncryptionConfig != "" {
-		cluster("secrets-readable", "The given encryption configuration decrypts every value that Kubernetes encrypted.", decrypts)
+		promise("secrets-readable", "The given encryption configuration decrypts every value that Kubernetes encrypted.", unserved, r.secretsReadable)
 	}
 	if o.Verify != "" {
-		cluster("verified-by-program", "The program of --verify exits with 0 on the restored cluster.", verifies)
+		promise("verified-by-program", "The program of --verify exits with 0 on the restored cluster.", unserved, func() harness.Result { return r.seen.verified })
 	}
-	if r.Members >= fewest {
-		cluster("survives-member-loss", "Writes go on when one member is lost for good.", losesOne)
+	promise("restart-keeps-members", "The same members serve the same data after a restart of each host, and of all hosts at once.", unserved, r.survivesRestarts)
+	if r.report.Members >= minFaultTolerant {
+		promise("survives-member-loss", "Writes continue while the leader's host is powered off.", unserved, by(check.SurvivesOneMemberLoss{}))
 	}
 	if o.MaxAge > 0 {
-		findings = append(findings, young(o, r))
+		promise("young-enough", "The snapshot was last modified within --max-age; the file does not say when it was taken.", "", r.youngEnough)
 	}
 	if o.RTO > 0 {
-		findings = append(findings, inTime(o, r, s))
+		promise("within-rto", "Every member serves the same data within --rto after the fetch began; the start of the hosts does not count.", unreadable, r.withinRTO)
 	}
 	if o.MinKeys > 0 {
-		findings = append(findings, enough(o, r, s))
+		promise("enough-keys", "There are at least --min-keys keys.", unserved, r.enoughKeys)
 	}
 	if o.Revision > 0 {
-		findings = append(findings, far(o, r, s))
+		promise("revision-reached", "The snapshot's revision is at least --expect-revision-at-least.", unread, func() harness.Result {
+			return atLeast("the revision", r.report.Snapshot.Revision, o.Revision)
+		})
 	}
 	return findings
 }
 
-func promise(check, claim string) harness.Finding {
-	return harness.Finding{Check: check, Kind: harness.Promise, Claim: claim}
-}
-
-func found(f harness.Finding, v harness.Verdict, format string, args ...any) harness.Finding {
-	f.Verdict, f.Detail = v, fmt.Sprintf(format, args...)
-	return f
-}
-
-// before says what failed earlier, so that a check was not tried; "": nothing.
-func (s seen) before(r reports.Rehearsal) string {
+// obstacles returns why the file was not read, not readable by the hosts, not restored, and not served. Each is "" if
+// that step succeeded, and implies the following ones.
+func (r *rehearsal) obstacles() (unread, unreadable, unrestored, unserved string) {
 	switch {
-	case s.none:
-		return "not tried: there is no snapshot"
-	case s.unfit != "":
-		return "not tried: the file is not a whole snapshot"
-	case s.tooNew != "":
-		return "not tried: the hosts' etcd cannot read the file"
-	case r.Snapshot == nil:
-		return "not tried: the file's own records were not read"
-	case slices.ContainsFunc(r.Hosts, func(h reports.RehearsedHost) bool { return h.Restore == 0 }):
-		return "not tried: the file was not restored on every host"
+	case r.seen.none:
+		unread = "there is no snapshot"
+	case r.seen.unfit != "":
+		unread = "the file is not an intact snapshot"
+	case r.report.Snapshot == nil:
+		unread = "the file's metadata were not read"
+	case r.seen.tooNew != "":
+		unreadable = "the hosts' etcd cannot read the file"
+	case len(r.report.Hosts) < r.report.Members || slices.ContainsFunc(r.report.Hosts, func(h reports.RehearsedHost) bool { return h.Restore == 0 }):
+		unrestored = "the file was not restored on every host"
+	case !r.seen.serving:
+		unserved = "not every member was seen to serve"
 	}
-	return ""
+	return unread, cmp.Or(unread, unreadable), cmp.Or(unread, unreadable, unrestored), cmp.Or(unread, unreadable, unrestored, unserved)
 }
 
-func whole(r reports.Rehearsal, s seen) harness.Finding {
-	f := promise("snapshot-whole", "The file is a whole etcd snapshot: the checksum at its end is that of its content.")
-	if s.unfit != "" {
-		return found(f, harness.Violated, "%s", s.unfit)
-	}
-	if s.fetched == 0 {
-		return found(f, harness.Inconclusive, "it was not seen to be fetched and verified")
-	}
-	return found(f, harness.Held, "%d bytes, and the checksum at their end is right", r.Source.Bytes)
+func result(v harness.Verdict, format string, args ...any) harness.Result {
+	return harness.Result{Verdict: v, Detail: fmt.Sprintf(format, args...)}
 }
 
-func readable(r reports.Rehearsal, s seen) harness.Finding {
-	f := promise("format-known", "The file is not of a newer version of etcd than the hosts'.")
+func (r *rehearsal) intact() harness.Result {
 	switch {
-	case s.unfit != "":
-		return found(f, harness.Inconclusive, "%s", s.before(r))
-	case s.tooNew != "":
-		return found(f, harness.Violated, "%s", s.tooNew)
-	case r.Snapshot == nil:
-		return found(f, harness.Inconclusive, "%s", s.before(r))
-	case r.Snapshot.StorageVersion == "" && above(r.Snapshot.ClusterVersion, r.EtcdVersion):
-		return found(f, harness.Inconclusive, "it has no storage version; its cluster ran etcd %s, and the hosts run %s", r.Snapshot.ClusterVersion, r.EtcdVersion)
-	case r.Snapshot.StorageVersion == "":
-		return found(f, harness.Held, "it has no storage version, like all files of etcd before 3.6; the hosts run etcd %s", r.EtcdVersion)
+	case r.seen.unfit != "":
+		return result(harness.Violated, "%s", r.seen.unfit)
+	case r.seen.fetched == 0:
+		return result(harness.Inconclusive, "the file was not fetched and verified")
+	case r.o.SkipHashCheck:
+		return result(harness.Held, "%s; with --skip-hash-check a checksum is not required", words.Count(r.report.Source.Bytes, "byte"))
 	}
-	if _, known := newer(r.Snapshot.StorageVersion, r.EtcdVersion); !known {
-		return found(f, harness.Inconclusive, "its storage version is %s, the hosts' etcd %s: it is not known which is newer", escaped(r.Snapshot.StorageVersion), r.EtcdVersion)
-	}
-	return found(f, harness.Held, "its storage version is %s, the hosts' etcd %s", r.Snapshot.StorageVersion, r.EtcdVersion)
+	return result(harness.Held, "%s, and the checksum matches", words.Count(r.report.Source.Bytes, "byte"))
 }
 
-func restored(r reports.Rehearsal, s seen) harness.Finding {
-	f := promise("restored-everywhere", "etcdutl snapshot restore succeeds on every host.")
-	if s.unfit != "" || s.tooNew != "" {
-		return found(f, harness.Inconclusive, "%s", s.before(r))
+func (r *rehearsal) formatKnown() harness.Result {
+	file, etcd := r.report.Snapshot, r.report.EtcdVersion
+	switch _, known := newer(file.StorageVersion, etcd); {
+	case r.seen.tooNew != "":
+		return result(harness.Violated, "%s", r.seen.tooNew)
+	case file.StorageVersion == "" && above(file.ClusterVersion, etcd):
+		return result(harness.Inconclusive, "the file has no storage version; its cluster ran etcd %s, and the hosts run %s", file.ClusterVersion, etcd)
+	case file.StorageVersion == "":
+		return result(harness.Held, "the file has no storage version, like all files of etcd before 3.6; the hosts run etcd %s", etcd)
+	case !known:
+		return result(harness.Inconclusive, "the storage version is %s, and the hosts run etcd %s: it is not known which is newer", escaped(file.StorageVersion), etcd)
 	}
-	for _, h := range r.Hosts {
+	return result(harness.Held, "the storage version is %s, and the hosts run etcd %s", file.StorageVersion, etcd)
+}
+
+func (r *rehearsal) restoredEverywhere() harness.Result {
+	var failed []string
+	for _, h := range r.report.Hosts {
 		if h.Restore == 0 && h.Problem != "" {
-			f.Offending = append(f.Offending, h.Host+": "+h.Problem)
+			failed = append(failed, h.Host+": "+h.Problem)
 		}
 	}
-	if len(f.Offending) > 0 {
-		return found(f, harness.Violated, "it failed on %s", text.Count(len(f.Offending), "host"))
+	if len(failed) > 0 {
+		return harness.Result{Verdict: harness.Violated, Detail: "the restore failed on " + words.Count(len(failed), "host"), Offending: failed}
 	}
-	if s.before(r) != "" || len(r.Hosts) < r.Members {
-		return found(f, harness.Inconclusive, "it was not seen to end on every host")
+	if _, _, unrestored, _ := r.obstacles(); unrestored != "" {
+		return result(harness.Inconclusive, "%s", unrestored)
 	}
-	return found(f, harness.Held, "on %s at once, in %d ms where it took longest", text.Count(len(r.Hosts), "host"), r.Phases.Restore)
+	return result(harness.Held, "restored on %s in %d ms", words.Count(len(r.report.Hosts), "host"), r.report.Phases.Restore)
 }
 
-func serves(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	for _, h := range r.Hosts {
+func (r *rehearsal) membersServe() harness.Result {
+	var failed []string
+	for _, h := range r.report.Hosts {
 		if h.Problem != "" {
-			f.Offending = append(f.Offending, h.Host+": "+h.Problem)
-			for _, line := range s.lastWords[h.Host] {
-				f.Offending = append(f.Offending, h.Host+" logged: "+line)
-			}
+			failed = append(failed, h.Host+": "+h.Problem)
 		}
 	}
-	switch {
-	case len(f.Offending) > 0:
-		return found(f, harness.Violated, "not every member does")
-	case wantsUser(r) && len(s.views) == 0:
-		return found(f, harness.Inconclusive, "no member accepted the login%s", asUser)
-	case !s.serving || len(r.Hosts) < r.Members:
-		return found(f, harness.Inconclusive, "not every member was seen to serve%s", because(r, s.unasked))
+	switch again := (check.EveryMemberServes{}).Judge(&r.seen.evidence); {
+	case len(failed) > 0:
+		return harness.Result{Verdict: harness.Violated, Detail: "etcd does not serve on " + words.Count(len(failed), "host"), Offending: failed}
+	case !r.seen.serving:
+		return result(harness.Inconclusive, "not every member was seen to serve: %s", r.seen.unasked)
+	case again.Verdict != harness.Held && !r.report.Snapshot.Auth: // with authentication, the user may lack permission
+		return result(harness.Inconclusive, "every member served, but not when asked again: %s", again.Detail)
 	}
-	for _, v := range s.views {
-		if v.Error == "" && !v.Serves && !wantsUser(r) { // not every user may read
-			return found(f, harness.Inconclusive, "%s served, and did not when it was asked again: %s", v.Host, v.ServeError)
-		}
-	}
-	return found(f, harness.Held, "all %d do", len(r.Hosts))
+	return result(harness.Held, "etcd serves on %s", words.And(r.seen.evidence.Hosts))
 }
 
-// because is the first host's reason, after a colon.
-func because(r reports.Rehearsal, why map[string]string) string {
-	for _, h := range r.Hosts {
-		if why[h.Host] != "" {
-			return ": " + h.Host + ": " + why[h.Host]
+// membersAgree adds the IDs to the drills' check, which compares names.
+func (r *rehearsal) membersAgree() harness.Result {
+	ev := &r.seen.evidence
+	names := check.MembersAre{Who: harness.Everyone}.Judge(ev)
+	if names.Verdict != harness.Held {
+		return names
+	}
+	for _, v := range ev.After {
+		if v.Membership() != ev.After[0].Membership() {
+			return result(harness.Violated, "%s lists %s, and %s lists %s", v.Host, v.Membership(), ev.After[0].Host, ev.After[0].Membership())
+		}
+		if !slices.ContainsFunc(v.Members, func(m harness.Member) bool { return m.ID == v.MemberID && m.Name == v.Host }) {
+			return result(harness.Violated, "%s has the ID %016x, and lists %s", v.Host, v.MemberID, v.Membership())
 		}
 	}
-	return ""
+	return names
 }
 
-// wantsUser reports whether the snapshot has authentication.
-func wantsUser(r reports.Rehearsal) bool { return r.Snapshot != nil && r.Snapshot.Auth }
-
-const asUser = "; without --user the rehearsal acts as root, who may do everything and needs no password"
-
-func agree(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	switch {
-	case wantsUser(r) && len(s.views) == 0:
-		return found(f, harness.Inconclusive, "the members were not asked%s", asUser)
-	case len(s.views) < r.Members:
-		return found(f, harness.Inconclusive, "not every member was asked")
+func (r *rehearsal) noAlarm() harness.Result {
+	if alarms := r.report.Snapshot.Alarms; len(alarms) > 0 { // they are restored with the data
+		return result(harness.Violated, "the snapshot contains the alarm %s, so members refuse writes: repair its cluster (defragment or raise the quota, then etcdctl alarm disarm), and take another snapshot", strings.Join(alarms, " and "))
 	}
-	first := s.views[0]
-	asked := map[uint64]string{} // host by member ID
-	for _, v := range s.views {
-		switch other, twice := asked[v.MemberID]; {
-		case v.Error != "":
-			return found(f, harness.Inconclusive, "%s did not answer: %s", v.Host, v.Error)
-		case len(v.Members) != r.Members, v.Membership() != first.Membership():
-			f.Offending = append(f.Offending, v.Host+" reports "+v.Membership())
-		case !first.Lists(v.MemberID):
-			f.Offending = append(f.Offending, fmt.Sprintf("%s is %016x, which is not in the list", v.Host, v.MemberID))
-		case twice:
-			f.Offending = append(f.Offending, fmt.Sprintf("%s and %s are both %016x", other, v.Host, v.MemberID))
-		}
-		asked[v.MemberID] = v.Host
-		for _, m := range v.Members {
-			if m.Learner {
-				f.Offending = append(f.Offending, fmt.Sprintf("%s lists %s as a learner", v.Host, m.Name))
-			}
-		}
-	}
-	if len(f.Offending) > 0 {
-		return found(f, harness.Violated, "the members are not %s", first.Membership())
-	}
-	return found(f, harness.Held, "all list %s", first.Membership())
+	return check.NoAlarms{}.Judge(&r.seen.evidence)
 }
 
-func hashes(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	missing := ""
-	for _, h := range r.Hosts {
-		switch {
-		case h.Hash == "":
-			missing = h.Host
-		case h.Hash != r.Hosts[0].Hash || h.Compact != r.Hosts[0].Compact:
-			f.Offending = append(f.Offending, fmt.Sprintf("%s: %s above revision %d; %s: %s above revision %d",
-				r.Hosts[0].Host, r.Hosts[0].Hash, r.Hosts[0].Compact, h.Host, h.Hash, h.Compact))
-		}
+func (r *rehearsal) survivesRestarts() harness.Result {
+	restarts := check.RestartKeepsMembers{}
+	found := restarts.Judge(&r.seen.evidence)
+	if record, _ := r.seen.evidence.Trial(restarts.Needs()[0]); found.Verdict == harness.Held {
+		found.Detail += "; this took " + words.Seconds(record.Took) + ", which is not part of the recovery time"
 	}
-	switch {
-	case missing == "" && len(f.Offending) > 0:
-		return found(f, harness.Violated, "at revision %d the hashes differ", r.Snapshot.Revision)
-	case missing != "" && wantsUser(r):
-		return found(f, harness.Inconclusive, "%s returned no hash: the snapshot has authentication%s%s", missing, because(r, s.unhashed), asUser)
-	case missing != "" || len(r.Hosts) < r.Members:
-		return found(f, harness.Inconclusive, "%s returned no hash%s", cmp.Or(missing, "one member"), because(r, s.unhashed))
-	}
-	return found(f, harness.Held, "%s at revision %d, %d of %d members", r.Hosts[0].Hash, r.Snapshot.Revision, len(r.Hosts), r.Members)
+	return found
 }
 
-func unalarmed(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	switch {
-	case len(r.Snapshot.Alarms) > 0: // it is restored with all else
-		return found(f, harness.Violated, "the snapshot carries %s, which makes members refuse writes: repair the cluster that it was taken of (defragment or raise the quota, etcdctl alarm disarm), and take another", strings.Join(r.Snapshot.Alarms, " and "))
-	case len(s.views) < r.Members:
-		return found(f, harness.Inconclusive, "the file holds none; not every member was asked")
-	}
-	for _, v := range s.views {
-		if v.Error != "" {
-			return found(f, harness.Inconclusive, "%s did not answer: %s", v.Host, v.Error)
-		}
-		for _, a := range v.Alarms {
-			f.Offending = append(f.Offending, v.Host+": "+a)
-		}
-	}
-	if len(f.Offending) > 0 {
-		return found(f, harness.Violated, "there are alarms")
-	}
-	return found(f, harness.Held, "none, on any of %d members", len(s.views))
-}
-
-func writes(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	switch w, u := s.write, s.undo; {
-	case u.held:
-		return found(f, harness.Held, "a key of ours was put after %s, read back, deleted again, and is gone on every member", seconds(r.Phases.FirstAck))
-	case w.refused != "":
-		return found(f, harness.Inconclusive, "the write was refused: %s%s", w.refused, asUser)
-	case u.refused != "":
-		return found(f, harness.Inconclusive, "a write was acknowledged, and the next request was refused: %s%s", u.refused, asUser)
-	case w.failed != "" || u.failed != "":
-		return found(f, harness.Violated, "%s", w.failed+u.failed)
-	case w.held:
-		return found(f, harness.Inconclusive, "a write was acknowledged, and not read back: not every member was seen to serve")
-	}
-	return found(f, harness.Inconclusive, "not tried: not every member was seen to serve")
-}
-
-func decrypts(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	if !s.decrypted {
-		return found(f, harness.Inconclusive, "the values were not read")
-	}
-	values, sealed := int64(0), int64(0)
-	for _, u := range r.Encryption {
+func (r *rehearsal) secretsReadable() harness.Result {
+	var values, byKMS int64
+	var unreadable []string
+	for _, u := range r.report.Encryption {
 		values += u.Values
 		switch {
 		case u.Problem == encryption.ByKMS:
-			sealed += u.Values
+			byKMS += u.Values
 		case u.Readable < u.Values:
-			f.Offending = append(f.Offending, fmt.Sprintf("%d of %d values by %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, escaped(u.Key), u.Problem))
+			unreadable = append(unreadable, fmt.Sprintf("%d of %d values by %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, escaped(u.Key), u.Problem))
 		}
 	}
 	switch {
-	case len(f.Offending) > 0:
-		return found(f, harness.Violated, "some values cannot be read with it")
-	case sealed > 0:
-		return found(f, harness.Inconclusive, "%d values are encrypted by a KMS plugin, which only the API server can ask", sealed)
+	case !r.seen.decrypted:
+		return result(harness.Inconclusive, "the values were not read")
+	case len(unreadable) > 0:
+		return harness.Result{Verdict: harness.Violated, Detail: "the configuration does not decrypt every value", Offending: unreadable}
+	case byKMS > 0:
+		return result(harness.Inconclusive, "a KMS plugin encrypted %s, and only the API server can ask it", words.Count(byKMS, "value"))
 	}
-	return found(f, harness.Held, "all %d encrypted values", values)
+	return result(harness.Held, "the configuration decrypts %s", words.Count(values, "encrypted value"))
 }
 
-func verifies(f harness.Finding, _ reports.Rehearsal, s seen) harness.Finding {
+// clockSkew is how far in the future a file's time may be.
+const clockSkew = 5 * time.Minute
+
+func (r *rehearsal) youngEnough() harness.Result {
+	age, known := r.report.Age()
+	if !known {
+		return result(harness.Inconclusive, "the file's modification time is not known")
+	}
+	modified := r.report.Source.Taken.Format(time.RFC3339)
+	if age < -clockSkew {
+		return result(harness.Inconclusive, "the file was last modified at %s, which is in the future: the clocks differ", modified)
+	}
+	return result(heldIf(age <= r.o.MaxAge), "the file was last modified %s ago, at %s; the limit is %s", max(age, 0).Round(time.Second), modified, r.o.MaxAge)
+}
+
+func (r *rehearsal) withinRTO() harness.Result {
+	took, busy := time.Duration(r.report.Phases.Recovered)*time.Millisecond, r.seen.evidence.Machine.Unfit
 	switch {
-	case s.verified.held:
-		return found(f, harness.Held, "it did")
-	case s.verified.failed != "":
-		return found(f, harness.Violated, "%s", s.verified.failed)
-	}
-	return found(f, harness.Inconclusive, "not tried: not every member was seen to serve")
-}
-
-func losesOne(f harness.Finding, r reports.Rehearsal, s seen) harness.Finding {
-	switch l := s.loss; {
-	case l.held:
-		return found(f, harness.Held, "%s was powered off; the next write was acknowledged %s later", s.lost, seconds(r.Phases.MemberLoss))
-	case l.refused != "":
-		return found(f, harness.Inconclusive, "without %s the write was refused: %s%s", s.lost, l.refused, asUser)
-	case l.failed != "":
-		return found(f, harness.Violated, "without %s: %s", s.lost, l.failed)
-	}
-	if !s.serving {
-		return found(f, harness.Inconclusive, "not tried: not every member was seen to serve")
-	}
-	return found(f, harness.Inconclusive, "not tried: the cluster took no writes before")
-}
-
-// ahead is how far in the future a file's time may be, because clocks differ.
-const ahead = 5 * time.Minute
-
-func young(o Options, r reports.Rehearsal) harness.Finding {
-	f := promise("young-enough", "The snapshot was last modified within --max-age; the file does not say when it was taken.")
-	age, ok := r.Age()
-	switch {
-	case !ok:
-		return found(f, harness.Inconclusive, "its modification time is not known")
-	case age < -ahead:
-		return found(f, harness.Inconclusive, "it was last modified at %s, which is in the future: clocks differ", r.Source.Taken.Format(time.RFC3339))
-	case age > o.MaxAge:
-		return found(f, harness.Violated, "it was last modified %s ago, at %s; %s are allowed", rounded(age), r.Source.Taken.Format(time.RFC3339), o.MaxAge)
-	}
-	return found(f, harness.Held, "it was last modified %s ago, at %s; %s are allowed", rounded(max(age, 0)), r.Source.Taken.Format(time.RFC3339), o.MaxAge)
-}
-
-func rounded(d time.Duration) time.Duration { return d.Round(time.Second) }
-
-func inTime(o Options, r reports.Rehearsal, s seen) harness.Finding {
-	f := promise("within-rto", "Every member serves, with the same data, within --rto after the fetch began; the start of hosts does not count.")
-	took := time.Duration(r.Phases.Recovered) * time.Millisecond
-	switch {
-	case took > o.RTO && s.busy != "":
-		return found(f, harness.Inconclusive, "it took %s, and %s are allowed, perhaps because this machine was busy: %s", seconds(r.Phases.Recovered), o.RTO, s.busy)
-	case took > o.RTO:
-		return found(f, harness.Violated, "it took %s; %s are allowed", seconds(r.Phases.Recovered), o.RTO)
+	case took > r.o.RTO && busy != "":
+		return result(harness.Inconclusive, "the recovery took %s, and the limit is %s, perhaps because this machine was busy: %s", took, r.o.RTO, busy)
 	case took > 0:
-		return found(f, harness.Held, "it took %s; %s are allowed", seconds(r.Phases.Recovered), o.RTO)
+		return result(heldIf(took <= r.o.RTO), "the recovery took %s; the limit is %s", took, r.o.RTO)
+	case r.seen.waited > r.o.RTO && busy == "" && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
+		return result(harness.Violated, "the cluster had not recovered after %s; the limit is %s", r.seen.waited.Round(time.Millisecond), r.o.RTO)
 	}
-	// Without the right to ask, the recovery would not have been seen in time either.
-	if had := time.Duration(r.Phases.Total-r.Phases.Hosts) * time.Millisecond; s.raised && had > o.RTO && !wantsUser(r) && s.busy == "" {
-		return found(f, harness.Violated, "not seen within %s: not after %s either", o.RTO, seconds(r.Phases.Total-r.Phases.Hosts))
-	}
-	if why := s.before(r); why != "" {
-		return found(f, harness.Inconclusive, "%s", why)
-	}
-	return found(f, harness.Inconclusive, "every member serving with the same data was not seen")
+	return result(harness.Inconclusive, "the members were not seen to serve the same data")
 }
 
-func enough(o Options, r reports.Rehearsal, s seen) harness.Finding {
-	f := promise("enough-keys", "There are at least --min-keys keys.")
-	switch {
-	case r.Keys != nil && *r.Keys < o.MinKeys:
-		return found(f, harness.Violated, "there are %d; at least %d are expected", *r.Keys, o.MinKeys)
-	case r.Keys != nil:
-		return found(f, harness.Held, "there are %d; at least %d are expected", *r.Keys, o.MinKeys)
-	case s.uncounted != "":
-		return found(f, harness.Inconclusive, "they could not be counted: %s", s.uncounted)
+func (r *rehearsal) enoughKeys() harness.Result {
+	if r.report.Keys == nil {
+		return result(harness.Inconclusive, "the keys could not be counted: %s", r.seen.uncounted)
 	}
-	if why := s.before(r); why != "" {
-		return found(f, harness.Inconclusive, "%s", why)
-	}
-	return found(f, harness.Inconclusive, "they were not counted")
+	return atLeast("the number of keys", *r.report.Keys, r.o.MinKeys)
 }
 
-func far(o Options, r reports.Rehearsal, s seen) harness.Finding {
-	f := promise("revision-reached", "The snapshot's revision is at least --expect-revision-at-least.")
-	switch {
-	case r.Snapshot == nil:
-		return found(f, harness.Inconclusive, "%s", s.before(r))
-	case r.Snapshot.Revision < o.Revision:
-		return found(f, harness.Violated, "it is %d; at least %d is expected", r.Snapshot.Revision, o.Revision)
-	}
-	return found(f, harness.Held, "it is %d; at least %d is expected", r.Snapshot.Revision, o.Revision)
+func atLeast(name string, value, minimum int64) harness.Result {
+	return result(heldIf(value >= minimum), "%s is %d; the minimum is %d", name, value, minimum)
 }
 
-func seconds(ms int64) string { return strconv.FormatFloat(float64(ms)/1000, 'f', 3, 64) + " s" }
+func heldIf(ok bool) harness.Verdict {
+	if ok {
+		return harness.Held
+	}
+	return harness.Violated
+}

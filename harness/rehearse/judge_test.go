@@ -1,16 +1,20 @@
 package rehearse
 
 import (
-	"fmt"
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/trial"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// allSeen is a rehearsal of which all was seen, and held.
+// allSeen returns the observations of a rehearsal in which every promise held.
 func allSeen() (Options, reports.Rehearsal, seen) {
 	started := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	taken, keys := started.Add(-time.Hour), int64(100)
@@ -19,20 +23,34 @@ func allSeen() (Options, reports.Rehearsal, seen) {
 		Snapshot: &reports.RehearsedFile{Revision: 101, StorageVersion: "3.6.0"},
 		Phases:   reports.RehearsalPhases{Restore: 20, FirstAck: 900, Serving: 1000, Recovered: 1500, MemberLoss: 1200},
 	}
-	s := seen{fetched: time.Second, serving: true, raised: true, write: trial{held: true}, undo: trial{held: true}, lost: "m2 (its member was the leader)", loss: trial{held: true}}
+	s := seen{fetched: time.Second, waited: 1500 * time.Millisecond, serving: true, write: writeResult(nil)}
+	ev := &s.evidence
+	ev.Hosts, ev.BornHosts, ev.ElectionTimeout = harness.HostNames(1, 3), harness.HostNames(1, 3), time.Second
 	var members []harness.Member
-	for i := range 3 {
-		members = append(members, harness.Member{ID: uint64(i + 1), Name: fmt.Sprintf("m%d", i+1)})
+	for i, host := range ev.Hosts {
+		members = append(members, harness.Member{ID: uint64(i + 1), Name: host})
 	}
 	for _, m := range members {
-		r.Hosts = append(r.Hosts, reports.RehearsedHost{Host: m.Name, Restore: 20, Up: 300, Hash: "4ad0c1f3", Compact: 7})
-		s.views = append(s.views, harness.MemberView{Host: m.Name, ClusterID: 0xc1, MemberID: m.ID, Members: members, Serves: true})
+		r.Hosts = append(r.Hosts, reports.RehearsedHost{Host: m.Name, Restore: 20, Up: 300})
+		ev.After = append(ev.After, harness.MemberView{Host: m.Name, ClusterID: 0xc1, MemberID: m.ID, Members: members, Serves: true})
+		ev.Hashes = append(ev.Hashes, harness.MemberHash{Host: m.Name, Revision: 101, CompactRevision: 7, Hash: 0x4ad0c1f3})
 	}
+	ev.Trials = []harness.TrialRecord{{
+		Spec: trial.RestartEveryHost{}.Spec(), Ran: true, Sent: 20, Acked: 20, Read: true, Found: 20,
+		Restarts:     []harness.Restart{{Hosts: []string{"m1"}}, {Hosts: []string{"m2"}}, {Hosts: []string{"m3"}}, {Hosts: ev.Hosts}},
+		HashesBefore: slices.Clone(ev.Hashes), HashesAfter: slices.Clone(ev.Hashes),
+	}, {
+		Spec: trial.KillOneMember{}.Spec(), Ran: true, Sent: 20, Acked: 20, Read: true, Found: 20,
+		Struck: []string{"m2"}, Told: []harness.MemberView{{Host: "m2", Error: "the host is powered off"}},
+	}}
 	return Options{MaxAge: 2 * time.Hour, RTO: 2 * time.Second, MinKeys: 100, Revision: 101}, r, s
 }
 
-// Each finding is seen to be violated by what it is there to see, and to be
-// inconclusive where that was not looked at.
+func judge(o Options, r reports.Rehearsal, s seen) []harness.Finding {
+	return (&rehearsal{o: o, report: r, seen: s}).judge()
+}
+
+// Each finding is violated by its fault, and inconclusive without evidence.
 func TestJudge(t *testing.T) {
 	o, r, s := allSeen()
 	for _, f := range judge(o, r, s) {
@@ -50,7 +68,7 @@ func TestJudge(t *testing.T) {
 		"no snapshot": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Snapshot, r.Hosts, s.unfit = nil, nil, "it is empty"
 		}, "snapshot-whole", violated, "it is empty"},
-		"never fetched":         {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.fetched = 0 }, "snapshot-whole", inconclusive, "not seen to be fetched"},
+		"never fetched":         {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.fetched = 0 }, "snapshot-whole", inconclusive, "not fetched"},
 		"never read":            {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Snapshot = nil }, "format-known", inconclusive, "not read"},
 		"too new":               {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.tooNew = "it was written by etcd 3.9" }, "format-known", violated, "3.9"},
 		"too new to restore":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.tooNew = "it was written by etcd 3.9" }, "restored-everywhere", inconclusive, "cannot read"},
@@ -74,61 +92,70 @@ func TestJudge(t *testing.T) {
 		"a host missing: serving":  {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts = r.Hosts[:2] }, "members-serve", inconclusive, ""},
 		"a host missing: its hash": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts = r.Hosts[:2] }, "hashes-equal", inconclusive, ""},
 		"serves no longer": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
-			s.views[1].Serves, s.views[1].ServeError = false, "no leader"
-		}, "members-serve", inconclusive, "m2 served, and did not when it was asked again: no leader"},
+			s.evidence.After[1].Serves, s.evidence.After[1].ServeError = false, "no leader"
+		}, "members-serve", inconclusive, "not when asked again: m2 does not serve: no leader"},
 		"may not read": {func(_ *Options, r *reports.Rehearsal, s *seen) {
-			s.views[1].Serves, s.views[1].ServeError, r.Snapshot.Auth = false, "permission denied", true
+			s.evidence.After[1].Serves, s.evidence.After[1].ServeError, r.Snapshot.Auth = false, "permission denied", true
 		}, "members-serve", held, ""},
 		"restore unseen":  {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts[1].Restore = 0 }, "restored-everywhere", inconclusive, ""},
 		"no host":         {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts = nil }, "restored-everywhere", inconclusive, ""},
 		"does not serve":  {func(_ *Options, r *reports.Rehearsal, s *seen) { r.Hosts[2].Problem, s.serving = "no leader", false }, "members-serve", violated, ""},
 		"serving unseen":  {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.serving = false }, "members-serve", inconclusive, ""},
-		"another cluster": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views[1].ClusterID = 0xc2 }, "members-agree", violated, ""},
+		"another cluster": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After[1].ClusterID = 0xc2 }, "members-agree", violated, ""},
 		"a ghost": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
-			s.views[1].Members = append(s.views[1].Members[:3:3], harness.Member{ID: 9})
+			s.evidence.After[1].Members = append(s.evidence.After[1].Members[:3:3], harness.Member{ID: 9})
 		}, "members-agree", violated, ""},
 		"a ghost in all": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
-			for i := range s.views {
-				s.views[i].Members = append(s.views[i].Members[:3:3], harness.Member{ID: 9})
+			for i := range s.evidence.After {
+				s.evidence.After[i].Members = append(s.evidence.After[i].Members[:3:3], harness.Member{ID: 9})
 			}
 		}, "members-agree", violated, ""},
 		"of another cluster": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
-			for i := range s.views {
-				s.views[i].Members = []harness.Member{{ID: 7, Name: "m1"}, {ID: 8, Name: "m2"}, {ID: 9, Name: "m3"}}
+			for i := range s.evidence.After {
+				s.evidence.After[i].Members = []harness.Member{{ID: 7, Name: "m1"}, {ID: 8, Name: "m2"}, {ID: 9, Name: "m3"}}
 			}
 		}, "members-agree", violated, ""},
-		"one of them twice": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views[2].MemberID = 1 }, "members-agree", violated, ""},
+		"one of them twice": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After[2].MemberID = 1 }, "members-agree", violated, ""},
 		"a learner in all": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
-			for i := range s.views {
-				s.views[i].Members[2].Learner = true // all views share the list
+			for i := range s.evidence.After {
+				s.evidence.After[i].Members[2].Learner = true // all views share the list
 			}
 		}, "members-agree", violated, ""},
-		"a view too few":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views = s.views[:2] }, "members-agree", inconclusive, ""},
-		"an alarm unseen":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views = s.views[:2] }, "no-alarm", inconclusive, ""},
-		"a view missing":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views[1].Error = "refused" }, "members-agree", inconclusive, "m2"},
-		"no views":           {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views = nil }, "members-agree", inconclusive, ""},
-		"another hash":       {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts[2].Hash = "00000000" }, "hashes-equal", violated, "differ"},
-		"another compaction": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts[2].Compact = 8 }, "hashes-equal", violated, "differ"},
-		"a hash missing":     {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Hosts[0].Hash = "" }, "hashes-equal", inconclusive, "m1"},
-		"an alarm":           {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views[1].Alarms = []string{"CORRUPT of 1"} }, "no-alarm", violated, ""},
+		"a view too few":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After = s.evidence.After[:2] }, "members-agree", inconclusive, ""},
+		"an alarm unseen":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After = s.evidence.After[:2] }, "no-alarm", inconclusive, ""},
+		"a view missing":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After[1].Error = "refused" }, "members-agree", inconclusive, "m2"},
+		"no views":           {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After = nil }, "members-agree", inconclusive, ""},
+		"another hash":       {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Hashes[2].Hash = 0 }, "hashes-equal", violated, "m3 has 00000000"},
+		"another compaction": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Hashes[2].CompactRevision = 8 }, "hashes-equal", violated, "m3 at 8"},
+		"a hash missing":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Hashes[0].Error = "refused" }, "hashes-equal", inconclusive, "m1"},
+		"an alarm":           {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After[1].Alarms = []string{"CORRUPT of 1"} }, "no-alarm", violated, ""},
 		"an alarm in it":     {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Snapshot.Alarms = []string{"NOSPACE"} }, "no-alarm", violated, "NOSPACE"},
-		"alarms unseen":      {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.views = nil }, "no-alarm", inconclusive, ""},
-		"no write":           {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.write, s.undo = trial{failed: "no space"}, trial{} }, "takes-writes", violated, "no space"},
-		"a write refused": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
-			s.write, s.undo = trial{refused: "user name is empty"}, trial{}
-		}, "takes-writes", inconclusive, "--user"},
-		"writes untried":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.write, s.undo = trial{}, trial{} }, "takes-writes", inconclusive, "not tried"},
-		"a write not undone": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.undo = trial{failed: "still there on m2"} }, "takes-writes", violated, "still there on m2"},
-		"may only write":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.undo = trial{refused: "permission denied"} }, "takes-writes", inconclusive, "the next request was refused"},
+		"alarms unseen":      {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.After = nil }, "no-alarm", inconclusive, ""},
+		"no write":           {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.write = writeResult(rpctypes.ErrNoSpace) }, "takes-writes", violated, "space exceeded"},
+		"a write refused":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.write = writeResult(rpctypes.ErrUserEmpty) }, "takes-writes", inconclusive, "refused the user"},
+		"writes untried":     {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.write = harness.Result{} }, "takes-writes", inconclusive, ""},
+		"a write not undone": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
+			s.write = writeResult(errors.New("still there on m2"))
+		}, "takes-writes", violated, "still there on m2"},
+		"may only write": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
+			s.write = writeResult(errors.Join(rpctypes.ErrPermissionDenied))
+		}, "takes-writes", inconclusive, "permission denied"},
 		"a write not read back": {func(_ *Options, r *reports.Rehearsal, s *seen) {
-			r.Hosts[2].Problem, s.serving, s.undo, s.loss = "etcd does not start", false, trial{}, trial{}
-		}, "takes-writes", inconclusive, "a write was acknowledged, and not read back"},
+			r.Hosts[2].Problem, s.serving = "etcd does not start", false
+		}, "takes-writes", inconclusive, "not every member was seen to serve"},
 		"a loss not tried": {func(_ *Options, r *reports.Rehearsal, s *seen) {
-			r.Hosts[2].Problem, s.serving, s.undo, s.loss = "etcd does not start", false, trial{}, trial{}
+			r.Hosts[2].Problem, s.serving = "etcd does not start", false
 		}, "survives-member-loss", inconclusive, "not every member was seen to serve"},
-		"stops without one": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.loss = trial{failed: "not within 45s"} }, "survives-member-loss", violated, "m2"},
-		"loss untried":      {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.loss = trial{} }, "survives-member-loss", inconclusive, "not tried"},
-		"too old":           {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.MaxAge = 59 * time.Minute }, "young-enough", violated, "1h0m0s"},
+		"stops without one": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[1].Acked = 0 }, "survives-member-loss", violated, "m2"},
+		"loss untried":      {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[1].Ran = false }, "survives-member-loss", inconclusive, "not tried"},
+		"restarts untried":  {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials = nil }, "restart-keeps-members", inconclusive, "not tried"},
+		"a restart missing": {func(_ *Options, _ *reports.Rehearsal, s *seen) {
+			s.evidence.Trials[0].Restarts = s.evidence.Trials[0].Restarts[:3]
+		}, "restart-keeps-members", inconclusive, "3 of 4"},
+		"no hash after the restarts":    {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[0].HashesAfter = nil }, "restart-keeps-members", inconclusive, "not known"},
+		"other data after the restarts": {func(_ *Options, _ *reports.Rehearsal, s *seen) { s.evidence.Trials[0].HashesAfter[1].Hash = 0 }, "restart-keeps-members", violated, "m2"},
+		"slow trials":                   {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Phases.Total = 62_001 }, "within-rto", held, "1.5s"},
+		"too old":                       {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.MaxAge = 59 * time.Minute }, "young-enough", violated, "1h0m0s"},
 		"of the future": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
 			late := r.Started.Add(time.Hour)
 			r.Source.Taken = &late
@@ -138,28 +165,28 @@ func TestJudge(t *testing.T) {
 			r.Source.Taken = &late
 		}, "young-enough", held, ""},
 		"of unknown age": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Source.Taken = nil }, "young-enough", inconclusive, ""},
-		"too slow":       {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.RTO = 1499 * time.Millisecond }, "within-rto", violated, "1.500 s"},
+		"too slow":       {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.RTO = 1499 * time.Millisecond }, "within-rto", violated, "1.5s"},
 		"too slow, as was the machine": {func(o *Options, _ *reports.Rehearsal, s *seen) {
-			o.RTO, s.busy = 1499*time.Millisecond, "the machine was too busy"
+			o.RTO, s.evidence.Machine.Unfit = 1499*time.Millisecond, "the machine was too busy"
 		}, "within-rto", inconclusive, "perhaps because this machine was busy: the machine was too busy"},
 		"never recovered": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Phases.Recovered = 0 }, "within-rto", inconclusive, ""},
 		"never recovered, on a busy machine": {func(_ *Options, r *reports.Rehearsal, s *seen) {
-			r.Phases.Recovered, r.Phases.Total, s.busy = 0, 62_001, "the machine was too busy"
+			r.Phases.Recovered, s.waited, s.evidence.Machine.Unfit = 0, time.Minute, "the machine was too busy"
 		}, "within-rto", inconclusive, ""},
-		"never recovered, and it is late": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
-			r.Phases.Recovered, r.Phases.Total = 0, 62_001
-		}, "within-rto", violated, "not seen within 2s: not after 62.001 s either"},
-		"not restored, and it is late": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
-			r.Phases.Recovered, r.Phases.Total, r.Hosts[1].Restore = 0, 62_001, 0
-		}, "within-rto", violated, "not seen within"},
-		"never recovered, and there is time": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
-			r.Phases.Recovered, r.Phases.Total = 0, 1999
+		"never recovered, and it is late": {func(_ *Options, r *reports.Rehearsal, s *seen) {
+			r.Phases.Recovered, s.waited = 0, time.Minute
+		}, "within-rto", violated, "had not recovered after 1m0s; the limit is 2s"},
+		"not restored, and it is late": {func(_ *Options, r *reports.Rehearsal, s *seen) {
+			r.Phases.Recovered, s.waited, r.Hosts[1].Restore = 0, time.Minute, 0
+		}, "within-rto", violated, "had not recovered"},
+		"never recovered, and there is time": {func(_ *Options, r *reports.Rehearsal, s *seen) {
+			r.Phases.Recovered, r.Phases.Total, s.waited = 0, 62_000, 1999*time.Millisecond
 		}, "within-rto", inconclusive, "not seen"},
 		"late before it was begun": {func(_ *Options, r *reports.Rehearsal, s *seen) {
-			r.Phases.Recovered, r.Phases.Total, s.raised, s.unfit, r.Hosts = 0, 62_001, false, "it is empty", nil
-		}, "within-rto", inconclusive, "not a whole snapshot"},
-		"late, and nobody may look": {func(_ *Options, r *reports.Rehearsal, _ *seen) {
-			r.Phases.Recovered, r.Phases.Total, r.Snapshot.Auth = 0, 62_001, true
+			r.Phases.Recovered, r.Phases.Total, s.waited, s.unfit, r.Hosts = 0, 62_000, 0, "it is empty", nil
+		}, "within-rto", inconclusive, "not an intact snapshot"},
+		"late, and nobody may look": {func(_ *Options, r *reports.Rehearsal, s *seen) {
+			r.Phases.Recovered, s.waited, r.Snapshot.Auth = 0, time.Minute, true
 		}, "within-rto", inconclusive, "not seen"},
 		"too few keys":        {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Keys = &few }, "enough-keys", violated, "99"},
 		"keys uncounted":      {func(_ *Options, r *reports.Rehearsal, s *seen) { r.Keys, s.uncounted = nil, "permission denied" }, "enough-keys", inconclusive, "permission denied"},
@@ -186,8 +213,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// What is not asked for is not promised.
-func TestJudgeWhatWasNotAskedFor(t *testing.T) {
+func TestBoundsThatWereNotGivenAreNotJudged(t *testing.T) {
 	_, r, s := allSeen()
 	r.Members = 2
 	for _, f := range judge(Options{}, r, s) {

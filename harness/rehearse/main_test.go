@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/goleak"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
@@ -17,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -111,7 +114,7 @@ func (p *progress) take(e harness.Event) {
 // rehearsed runs a rehearsal that must come to a verdict.
 func rehearsed(t *testing.T, rt harness.Runtime, o Options) reports.Rehearsal {
 	t.Helper()
-	var told progress
+	told := progress{told: o.Progress}
 	o.Version, o.Progress = "test", told.take
 	report, err := Run(t.Context(), rt, o)
 	if err != nil {
@@ -149,6 +152,17 @@ func expect(t *testing.T, r reports.Rehearsal, all harness.Verdict, want map[str
 			t.Logf("%s %s: %s %q", f.Verdict, f.Check, f.Detail, f.Offending)
 		}
 		t.Logf("notes: %q", r.Notes)
+	}
+}
+
+// awaitPut puts a key as soon as etcd accepts it.
+func awaitPut(ctx context.Context, t *testing.T, c *clientv3.Client, key string) {
+	t.Helper()
+	if err := wait.Until(ctx, wait.Often, "a key is put", func(ctx context.Context) (bool, string) {
+		_, err := c.Put(ctx, key, "x")
+		return err == nil, fmt.Sprint(err)
+	}); err != nil {
+		t.Fatal(err)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -20,7 +21,7 @@ type Options struct {
 	Snapshot    string            // where it is: see snapshot.Locate
 	S3Endpoint  string            // URL of the S3 server; "": Amazon's
 	Credentials store.Credentials // for it; zero: from the environment, as store.Options says
-	Members     int               // of the throw-away cluster, 1 to 9; 0: DefaultMembers
+	Members     int               // of the temporary cluster, 1 to 9; 0: DefaultMembers
 	EtcdArgs    []string          // further server flags for every member, "--name=value"
 	As          observe.Login     // the user of a cluster with authentication, by certificate without a password; zero: root
 	// SkipHashCheck takes a database without a checksum: the member/snap/db of a data directory.
@@ -42,11 +43,11 @@ type Options struct {
 	Progress func(harness.Event) // called for each line of progress, one at a time
 }
 
-// DefaultMembers is how many members the throw-away cluster has.
+// DefaultMembers is how many members the temporary cluster has.
 const DefaultMembers = 3
 
-// most members; etcd itself advises seven.
-const most = 9
+// maxMembers is the size of the largest cluster. etcd advises seven at most.
+const maxMembers = 9
 
 // Validate reports what is wrong with the options. It starts and reads nothing.
 func (o Options) Validate() error {
@@ -68,22 +69,22 @@ func planned(o Options) (plan, error) {
 	}
 	switch {
 	case o.Snapshot == "":
-		return plan{}, errors.New("rehearse: no snapshot was given\nhint: name a file, a directory of them, or s3://BUCKET/PREFIX")
+		return plan{}, hint.Add(errors.New("rehearse: no snapshot was given"), "name a file, a directory of them, or s3://BUCKET/PREFIX")
 	case o.Snapshot == snapshot.StandardInput && o.MaxAge != 0:
-		return plan{}, errors.New("rehearse: standard input has no age, so --max-age cannot be checked\nhint: leave --max-age out, or name the file")
+		return plan{}, hint.Add(errors.New("rehearse: standard input has no age, so --max-age cannot be checked"), "leave --max-age out, or name the file")
 	case strings.Contains(o.Snapshot, "://") && !harness.InS3(o.Snapshot):
 		// The location is not repeated, because it may hold a password.
-		return plan{}, errors.New("rehearse: the snapshot is neither a path nor an s3:// URL\nhint: name a file, a directory of them, or s3://BUCKET/PREFIX")
+		return plan{}, hint.Add(errors.New("rehearse: the snapshot is neither a path nor an s3:// URL"), "name a file, a directory of them, or s3://BUCKET/PREFIX")
 	case o.S3Endpoint != "" && !harness.InS3(o.Snapshot):
-		return plan{}, errors.New("rehearse: an S3 endpoint was given, but the snapshot is a path\nhint: give s3://BUCKET/PREFIX, or leave the endpoint out")
-	case members < 1 || members > most:
-		return plan{}, fmt.Errorf("rehearse: %d members\nhint: from 1 to %d are possible", members, most)
+		return plan{}, hint.Add(errors.New("rehearse: an S3 endpoint was given, but the snapshot is a path"), "give s3://BUCKET/PREFIX, or leave the endpoint out")
+	case members < 1 || members > maxMembers:
+		return plan{}, hint.Add(fmt.Errorf("rehearse: a cluster cannot have %d members", members), "give --members from 1 to %d", maxMembers)
 	case o.MaxAge < 0 || o.RTO < 0:
-		return plan{}, errors.New("rehearse: a time limit is negative\nhint: give it as 90s, 15m or 26h")
+		return plan{}, hint.Add(errors.New("rehearse: a time limit is negative"), "give it as 90s, 15m or 26h")
 	case o.MinKeys < 0 || o.Revision < 0:
-		return plan{}, errors.New("rehearse: the numbers of keys and revisions cannot be negative\nhint: 0, the default, judges neither")
+		return plan{}, hint.Add(errors.New("rehearse: the numbers of keys and revisions cannot be negative"), "give a positive number, or leave the flag out")
 	case o.As.Name == "" && o.As.Password != "":
-		return plan{}, errors.New("rehearse: a password was given without a user\nhint: give --user NAME:PASSWORD")
+		return plan{}, hint.Add(errors.New("rehearse: a password was given without a user"), "give --user NAME:PASSWORD")
 	}
 	args, err := harness.UserFlags(o.EtcdArgs)
 	if err != nil {
@@ -97,7 +98,7 @@ func planned(o Options) (plan, error) {
 	}
 	if o.Verify != "" {
 		if _, err := exec.LookPath(o.Verify); err != nil {
-			return plan{}, fmt.Errorf("rehearse: %w\nhint: --verify takes a program that can be run", err)
+			return plan{}, hint.Add(fmt.Errorf("rehearse: %w", err), "--verify takes an executable file")
 		}
 	}
 	return p, nil

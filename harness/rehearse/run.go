@@ -1,8 +1,8 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -17,46 +17,47 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// The rehearsal's own deadlines. When one passes, a finding names what was waited
-// for. They grow with the snapshot; see weight.
+// The rehearsal's deadlines. Most grow with the snapshot; see scaled.
 const (
-	hostsDeadline   = 5 * time.Minute  // hosts up; a Kubernetes cluster may make their disks and pull their image first
-	restoreDeadline = 10 * time.Minute // the file on the hosts, and restored
+	hostsDeadline   = 5 * time.Minute  // hosts up; a Kubernetes cluster may create their disks and pull their image first
+	restoreDeadline = 10 * time.Minute // the file copied to the hosts, and restored
 	serveDeadline   = 60 * time.Second // etcd started, serving and hashed
-	lookDeadline    = time.Minute      // members' lists, keys counted
-	writeDeadline   = 30 * time.Second // the first acknowledged write, and again what takes it back
-	lossDeadline    = 45 * time.Second // the first acknowledged write without one member
+	inspectDeadline = time.Minute      // members listed, keys counted
+	writeDeadline   = 30 * time.Second // the first acknowledged write, and again its deletion
+	trialSlack      = 45 * time.Second // added to a trial's waits, so that a member has as long for a restart as for its start
 	closeDeadline   = 60 * time.Second // tear down, also after Ctrl-C
 )
 
 // slowest is the speed, in bytes per second, by which deadlines grow with a snapshot.
 const slowest = 32 << 20
 
-// rehearsal is one rehearsal.
+// rehearsal is the state of one call of Run.
 type rehearsal struct {
 	o     Options
 	plan  plan
 	start time.Time
 	abort context.CancelCauseFunc // ends the rehearsal because the harness broke
 
-	scratch *os.File // our own copy of the snapshot, while it is needed
-	size    int64    // of it
-	rack    harness.Rack
-	members []*member
+	scratch      *os.File // our own copy of the snapshot, while it is needed
+	rack         harness.Rack
+	members      []*member
+	restoreBegun time.Time // the restore time starts here, because the user's hosts need not boot
 
+	client      cluster.Client
 	authority   *pki.Authority // of the members' certificates; nil: they have none
-	certificate pki.Pair       // ours
-	tls         *tls.Config    // with it; nil: plain text
+	certificate pki.Pair       // the client's
 
-	told   sync.Mutex // held while progress is reported
-	report reports.Rehearsal
-	seen   seen
+	progress sync.Mutex // held while progress is reported
+	report   reports.Rehearsal
+	seen     seen
 }
 
 // Run rehearses a snapshot. An error means that there is no verdict, because the
@@ -72,9 +73,14 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 		Schema: reports.RehearsalSchemaVersion, Kind: reports.RehearsalKind, ID: fmt.Sprintf("%08x", rand.Uint32()), Started: r.start, Firedrill: o.Version,
 		Runtime: rt.Name(), Members: len(p.hosts), Source: reports.RehearsedSource{Location: o.Snapshot}, Hosts: []reports.RehearsedHost{},
 	}
+	r.seen.evidence = harness.Evidence{
+		Hosts: p.hosts, BornHosts: p.hosts, ElectionTimeout: harness.ElectionTimeoutOf(p.args),
+		TrafficPrefix: "/firedrill/rehearsal/" + r.report.ID + "/", // the ID is random, so no key of the snapshot is replaced
+	}
 	ctx, r.abort = context.WithCancelCause(ctx)
 	watch := hardware.Begin(os.TempDir(), func() time.Duration { return time.Since(r.start) }, func(err error) { r.abort(err) })
-	defer watch.Finish(os.TempDir())
+	finishWatch := sync.OnceValue(func() harness.MachineRecord { return watch.Finish(os.TempDir()) })
+	defer finishWatch()
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the rehearsal panicked: %w", crew.Crashed(p))
@@ -85,12 +91,12 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 			return
 		}
 		report = reports.Rehearsal{}
-		if errors.Is(err, syscall.ENOSPC) && !strings.Contains(err.Error(), "\nhint: ") {
-			err = fmt.Errorf("%w\nhint: free some space, or put our copy and the process runtime's hosts elsewhere by TMPDIR", err)
+		if errors.Is(err, syscall.ENOSPC) {
+			err = hint.Default(err, "free some space, or set TMPDIR to move the snapshot's copy and the process runtime's hosts")
 		}
 	}()
 	err = r.run(ctx, rt)
-	// What was seen after the context ended cannot be trusted.
+	// Observations after the end of the context cannot be trusted.
 	if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
 		err = fmt.Errorf("rehearse %s: %w", o.Snapshot, cause)
 	}
@@ -98,12 +104,19 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 		return reports.Rehearsal{}, err
 	}
 	r.report.Phases.Total = milliseconds(time.Since(r.start))
-	if r.seen.raised {
-		r.collected()
+	r.seen.evidence.Machine = finishWatch()
+	r.seen.evidence.Machine.Unfit = watch.Busy(os.TempDir())
+	if !r.restoreBegun.IsZero() {
+		for _, m := range r.members {
+			r.report.Hosts = append(r.report.Hosts, m.report)
+			r.report.Phases.Restore = max(r.report.Phases.Restore, m.report.Restore)
+		}
 	}
-	r.seen.busy = watch.Busy(os.TempDir())
-	r.report.Findings = judge(r.o, r.report, r.seen)
+	r.report.Findings = r.judge()
 	r.report.Verdict = harness.Judge(r.report.Findings, false)
+	if r.report.Verdict == harness.Inconclusive && o.As.Name != "" && r.report.Snapshot != nil && r.report.Snapshot.Auth {
+		r.note("hint: without --user the rehearsal acts as root, who has every permission and needs no password")
+	}
 	disk := ""
 	if rt.Name() == "process" {
 		disk = os.TempDir()
@@ -112,6 +125,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	return r.report, nil
 }
 
+// run is the order of a rehearsal.
 func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	if err := r.fetch(ctx); err != nil {
 		return err
@@ -134,17 +148,14 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	}
 	if version := r.report.Snapshot.StorageVersion; above(version, r.report.EtcdVersion) {
 		r.seen.tooNew = fmt.Sprintf("it was written by etcd %s, and the hosts' etcd is %s, which cannot read it", minor(version), r.report.EtcdVersion)
-		r.note("hint: rehearse with etcd %s or later: --image or --etcd-bin names another", minor(version))
+		r.note("hint: rehearse with etcd %s or later: choose it with --image or --etcd-bin", minor(version))
 		r.say(harness.WarningEvent, "", "the snapshot cannot be restored: %s", r.seen.tooNew)
 		return nil
 	}
-	if err := r.recover(ctx); err != nil || !r.seen.serving {
+	if err := r.restore(ctx); err != nil || !r.seen.serving {
 		return err
 	}
-	if err := r.look(ctx); err != nil {
-		return err
-	}
-	if err := r.write(ctx); err != nil {
+	if err := r.inspect(ctx); err != nil {
 		return err
 	}
 	if r.o.Verify != "" {
@@ -152,7 +163,7 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 			return err
 		}
 	}
-	return r.lose(ctx)
+	return r.runTrials(ctx)
 }
 
 // fetch makes a copy of the snapshot and verifies it.
@@ -160,7 +171,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	r.say(harness.StepEvent, "", "fetching %s", r.o.Snapshot)
 	source, err := snapshot.Locate(ctx, r.o.Snapshot, snapshot.Query{Random: r.o.Random, S3: store.Options{Endpoint: r.o.S3Endpoint, Credentials: r.o.Credentials}})
 	if snapshot.IsNone(err) {
-		r.seen.none, r.seen.unfit = true, r.hinted(err)
+		r.seen.none, r.seen.unfit = true, r.noteHint(err)
 		return nil
 	}
 	if err != nil {
@@ -173,43 +184,38 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 		if r.o.Random {
 			which = "a random one"
 		}
-		r.say(harness.StepEvent, "", "%s of %s is %s, last modified at %s", which, text.Count(source.Among, "file"), r.report.Source.Object, source.Taken.UTC().Format(time.RFC3339))
+		r.say(harness.StepEvent, "", "%s of %s is %s, last modified at %s", which, words.Count(source.Among, "file"), r.report.Source.Object, source.Taken.UTC().Format(time.RFC3339))
 	}
 	if len(source.PassedOver) > 0 && !r.o.Random {
 		r.note("newer files that are not snapshots: %s", escaped(snapshot.Names(source.PassedOver)))
 	}
 	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck})
-	r.scratch, r.size = copied.File, copied.Bytes
+	r.scratch = copied.File
 	if err != nil && !snapshot.IsUnfit(err) {
 		return err
 	}
 	if !copied.Taken.IsZero() {
-		r.dated(copied.Taken)
+		taken, age := copied.Taken.UTC(), int64(r.start.Sub(copied.Taken)/time.Second)
+		r.report.Source.Taken, r.report.Source.Age = &taken, &age
 	}
 	r.report.Source.Bytes, r.report.Source.SHA256, r.report.Source.Packed = copied.Bytes, copied.SHA256, copied.Packed
 	if err != nil {
-		r.seen.unfit = r.hinted(err)
+		r.seen.unfit = r.noteHint(err)
 		return nil
 	}
 	r.seen.fetched = time.Since(r.start)
 	r.report.Phases.Fetch, r.report.Phases.Verify = milliseconds(r.seen.fetched-copied.Verify), milliseconds(copied.Verify)
-	r.say(harness.StepEvent, "", "fetched and verified %s", mebibytes(r.size))
+	r.say(harness.StepEvent, "", "fetched and verified %s", mebibytes(copied.Bytes))
 	return nil
 }
 
-func (r *rehearsal) dated(taken time.Time) {
-	taken = taken.UTC()
-	age := int64(r.start.Sub(taken) / time.Second)
-	r.report.Source.Taken, r.report.Source.Age = &taken, &age
-}
-
-// hinted returns what is wrong with the file. The hint becomes a note.
-func (r *rehearsal) hinted(bad error) string {
-	what, hint, ok := strings.Cut(bad.Error(), "\nhint: ")
-	if ok {
-		r.note("hint: %s", strings.ReplaceAll(hint, "\n", " "))
+// noteHint adds an error's hint to the notes, and returns the rest of its text.
+func (r *rehearsal) noteHint(err error) string {
+	problem, advice := hint.Cut(err.Error())
+	if advice != "" {
+		r.note("hint: %s", strings.ReplaceAll(advice, "\n", " "))
 	}
-	return what
+	return problem
 }
 
 func (r *rehearsal) note(format string, args ...any) {
@@ -220,7 +226,7 @@ func (r *rehearsal) note(format string, args ...any) {
 func (r *rehearsal) examine() error {
 	f, err := dataset.ExamineFile(r.scratch)
 	if errors.Is(err, dataset.ErrDamaged) {
-		r.seen.unfit = r.hinted(err)
+		r.seen.unfit = r.noteHint(err)
 		return nil
 	}
 	if err != nil {
@@ -230,21 +236,11 @@ func (r *rehearsal) examine() error {
 		Revision: f.Revision, Compacted: f.Compacted, StorageVersion: f.StorageVersion, ClusterVersion: f.ClusterVersion,
 		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members,
 	}
-	r.say(harness.StepEvent, "", "it holds revision %d, of etcd %s", f.Revision, versionOf(f))
+	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
 	if f.Leases > 0 {
-		r.note("leases granted in the snapshot: %d; their keys disappear when they expire, but keys are counted, and hashes taken, at the snapshot's revision", f.Leases)
+		r.note("the snapshot has %s; leased keys may expire during the rehearsal, so keys are counted and hashed at the snapshot's revision", words.Count(f.Leases, "lease"))
 	}
 	return nil
-}
-
-func versionOf(f dataset.Facts) string {
-	switch {
-	case f.ClusterVersion != "":
-		return f.ClusterVersion
-	case f.StorageVersion != "":
-		return f.StorageVersion
-	}
-	return "of unknown version"
 }
 
 // newer reports whether one version is of a later minor version than another; known
@@ -266,7 +262,7 @@ func above(version, than string) bool {
 	return is
 }
 
-// minor is a version without its patch.
+// minor returns a version without its patch.
 func minor(version string) string {
 	parts := strings.SplitN(version, ".", 3)
 	return strings.Join(parts[:min(2, len(parts))], ".")
@@ -300,22 +296,22 @@ func (r *rehearsal) discard() error {
 	return err
 }
 
-// weight extends a limit for a large snapshot.
-func (r *rehearsal) weight(limit time.Duration) time.Duration {
+// scaled extends a limit for a large snapshot.
+func (r *rehearsal) scaled(limit time.Duration) time.Duration {
 	return limit + time.Duration(r.report.Source.Bytes/slowest)*time.Second
 }
 
-// within sets a limit that its error names.
+// within sets a time limit, which errors name once it has passed.
 func within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("not within %v", limit))
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v passed: %w", limit, context.DeadlineExceeded))
 }
 
 func (r *rehearsal) say(kind harness.EventKind, host, format string, args ...any) {
 	if r.o.Progress == nil {
 		return
 	}
-	r.told.Lock()
-	defer r.told.Unlock()
+	r.progress.Lock()
+	defer r.progress.Unlock()
 	r.o.Progress(harness.Event{At: time.Since(r.start), Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
 }
 

@@ -26,10 +26,14 @@ func TestAGoodBackupHolds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			rt := on(t)
 			path := aFile(t, 1000)
-			r := rehearsed(t, rt, Options{Snapshot: path, MaxAge: time.Hour, RTO: time.Hour, MinKeys: 1000, Revision: 1001})
+			var events []harness.Event
+			r := rehearsed(t, rt, Options{
+				Snapshot: path, MaxAge: time.Hour, RTO: time.Hour, MinKeys: 1000, Revision: 1001, Progress: func(e harness.Event) { events = append(events, e) },
+			})
+			checkRestarts(t, events, time.Duration(r.Phases.Recovered)*time.Millisecond)
 			expect(t, r, held, map[string]harness.Verdict{
 				"snapshot-whole": held, "format-known": held, "restored-everywhere": held, "members-serve": held, "members-agree": held, "hashes-equal": held,
-				"no-alarm": held, "takes-writes": held, "survives-member-loss": held,
+				"no-alarm": held, "takes-writes": held, "restart-keeps-members": held, "survives-member-loss": held,
 				"young-enough": held, "within-rto": held, "enough-keys": held, "revision-reached": held,
 			})
 			if r.Keys == nil || *r.Keys != 1000 || r.Snapshot.Revision != 1001 || r.Members != 3 || len(r.Hosts) != 3 || r.EtcdVersion == "" || r.Cluster == "" {
@@ -76,7 +80,7 @@ func tellsNoKey(t *testing.T, r reports.Rehearsal) {
 func TestFewMembers(t *testing.T) {
 	for members := 1; members <= 2; members++ {
 		r := rehearsed(t, onProcess(t), Options{Snapshot: aFile(t, 10), Members: members, NoKeys: true, MinKeys: 10})
-		expect(t, r, held, map[string]harness.Verdict{"takes-writes": held, "hashes-equal": held, "enough-keys": held})
+		expect(t, r, held, map[string]harness.Verdict{"takes-writes": held, "restart-keeps-members": held, "hashes-equal": held, "enough-keys": held})
 		if _, promised := verdicts(r)["survives-member-loss"]; promised || !strings.Contains(strings.Join(r.Notes, "\n"), "cannot lose a member") {
 			t.Errorf("%q", r.Notes)
 		}
@@ -93,10 +97,10 @@ func TestBoundsAreSeenBroken(t *testing.T) {
 	if err := os.Chtimes(path, old, old); err != nil {
 		t.Fatal(err)
 	}
-	r := rehearsed(t, onProcess(t), Options{Snapshot: path, MaxAge: 24 * time.Hour, MinKeys: 11, Revision: 12})
+	r := rehearsed(t, onProcess(t), Options{Snapshot: path, Members: 1, MaxAge: 24 * time.Hour, MinKeys: 11, Revision: 12})
 	expect(t, r, violated, map[string]harness.Verdict{
 		"young-enough": violated, "enough-keys": violated, "revision-reached": violated,
-		"snapshot-whole": held, "members-serve": held, "members-agree": held, "hashes-equal": held, "takes-writes": held, "survives-member-loss": held,
+		"snapshot-whole": held, "members-serve": held, "members-agree": held, "hashes-equal": held, "takes-writes": held, "restart-keeps-members": held,
 	})
 	if age := r.Source.Age; age == nil || *age < 48*3600 || *age > 49*3600 {
 		t.Errorf("the age is %v s", age)

@@ -42,12 +42,7 @@ func taken(t *testing.T, do func(ctx context.Context, c *clientv3.Client) error,
 	defer c.Close()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	if err := await(ctx, "etcd serves", func(ctx context.Context) (bool, string) {
-		_, err := c.Put(ctx, "first", "value-of-first")
-		return err == nil, fmt.Sprint(err)
-	}, nil); err != nil {
-		t.Fatal(err)
-	}
+	awaitPut(ctx, t, c, "first")
 	if err := do(ctx, c); err != nil {
 		t.Fatal(err)
 	}
@@ -84,9 +79,9 @@ func TestASnapshotWithAuthentication(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("ETCDCTL_CACERT", "/etc/kubernetes/pki/etcd/ca.crt") // of the user's own cluster
-	for _, as := range []observe.Login{{}, {Name: "root"}, {Name: "root", Password: "secret"}} {
-		r := rehearsed(t, rt, Options{Snapshot: path, MinKeys: 1, As: as, Verify: program})
-		expect(t, r, held, map[string]harness.Verdict{"verified-by-program": held})
+	for as, members := range map[observe.Login]int{{}: 1, {Name: "root"}: 1, {Name: "root", Password: "secret"}: 3} {
+		r := rehearsed(t, rt, Options{Snapshot: path, Members: members, MinKeys: 1, As: as, Verify: program})
+		expect(t, r, held, map[string]harness.Verdict{"verified-by-program": held, "restart-keeps-members": held})
 		if told := strings.Contains(strings.Join(r.Notes, "\n"), "acts as its user root by a client certificate"); !r.Snapshot.Auth || told != (as.Password == "") {
 			t.Errorf("%+v, %q", r.Snapshot, r.Notes)
 		}
@@ -95,7 +90,11 @@ func TestASnapshotWithAuthentication(t *testing.T) {
 		r := rehearsed(t, rt, Options{Snapshot: path, As: as})
 		expect(t, r, inconclusive, map[string]harness.Verdict{
 			"snapshot-whole": held, "restored-everywhere": held, "hashes-equal": inconclusive, "takes-writes": inconclusive, "survives-member-loss": inconclusive,
+			"restart-keeps-members": inconclusive,
 		})
+		if notes := strings.Join(r.Notes, "\n"); !strings.Contains(notes, "without --user") {
+			t.Errorf("no hint: %s", notes)
+		}
 		for _, f := range r.Findings {
 			if as.Password != "" && strings.Contains(f.Detail, as.Password) {
 				t.Errorf("the password is in %s: %s", f.Check, f.Detail)
@@ -117,7 +116,7 @@ func TestASnapshotWithAnAlarm(t *testing.T) {
 		return errors.New("the quota was never used up")
 	}, nil, "--quota-backend-bytes=8388608")
 	r := rehearsed(t, onProcess(t), Options{Snapshot: path})
-	expect(t, r, violated, map[string]harness.Verdict{"no-alarm": violated, "takes-writes": violated, "survives-member-loss": inconclusive, "hashes-equal": held, "members-agree": held})
+	expect(t, r, violated, map[string]harness.Verdict{"no-alarm": violated, "takes-writes": violated, "restart-keeps-members": inconclusive, "survives-member-loss": inconclusive, "hashes-equal": held, "members-agree": held})
 	if !slices.Equal(r.Snapshot.Alarms, []string{"NOSPACE"}) {
 		t.Errorf("%q", r.Snapshot.Alarms)
 	}
@@ -154,7 +153,7 @@ func TestASnapshotWithAPast(t *testing.T) {
 		_, err = c.Compact(ctx, last)
 		return err
 	}, nil)
-	r := rehearsed(t, onProcess(t), Options{Snapshot: path, MinKeys: 10, Revision: last})
+	r := rehearsed(t, onProcess(t), Options{Snapshot: path, Members: 1, MinKeys: 10, Revision: last})
 	expect(t, r, held, nil)
 	if r.Snapshot.Revision != last || r.Snapshot.Compacted != last || r.Snapshot.Leases != 1 || *r.Keys != 10 || !slices.Equal(r.Snapshot.TakenOf, []string{"m1"}) {
 		t.Errorf("%+v, %d keys", r.Snapshot, *r.Keys)

@@ -49,7 +49,7 @@ func TestFilesThatAreNoGood(t *testing.T) {
 			expect(t, r, violated, map[string]harness.Verdict{
 				"snapshot-whole": violated, "format-known": inconclusive, "restored-everywhere": inconclusive, "members-serve": inconclusive,
 				"members-agree": inconclusive, "hashes-equal": inconclusive, "no-alarm": inconclusive, "takes-writes": inconclusive,
-				"survives-member-loss": inconclusive, "within-rto": inconclusive, "enough-keys": inconclusive, "revision-reached": inconclusive,
+				"restart-keeps-members": inconclusive, "survives-member-loss": inconclusive, "within-rto": inconclusive, "enough-keys": inconclusive, "revision-reached": inconclusive,
 				"young-enough": held,
 			})
 			detail := verdicts(r)["snapshot-whole"].Detail
@@ -122,7 +122,7 @@ func TestAFileThatNoEtcdStartsFrom(t *testing.T) {
 	})
 	r := rehearsed(t, onProcess(t), Options{Snapshot: written(t, content)})
 	expect(t, r, violated, map[string]harness.Verdict{"snapshot-whole": held, "restored-everywhere": held, "members-serve": violated, "takes-writes": inconclusive, "hashes-equal": inconclusive})
-	if f := verdicts(r)["members-serve"]; !strings.Contains(strings.Join(f.Offending, "\n"), "does not start") || !strings.Contains(strings.Join(f.Offending, "\n"), "logged: failed to unmarshal") {
+	if f := verdicts(r)["members-serve"]; !strings.Contains(strings.Join(f.Offending, "\n"), "does not start") || !strings.Contains(strings.Join(f.Offending, "\n"), "failed to unmarshal") {
 		t.Errorf("%+v", f)
 	}
 }
@@ -177,7 +177,7 @@ func TestWhatTheUserKnows(t *testing.T) {
 		if len(r.Encryption) != 1 || r.Encryption[0].Values != 1 || r.Encryption[0].Key != key {
 			t.Errorf("%+v", r.Encryption)
 		}
-		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; at last it printed: no pods") {
+		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; its last line: no pods") {
 			t.Errorf("%+v", verdicts(r)["verified-by-program"])
 		}
 		if at, err := os.ReadFile(filepath.Join(dir, "endpoints")); err != nil || !strings.HasPrefix(string(at), "http") && !strings.Contains(string(at), ":2379") {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // verifyDeadline is how long the user's program may take, beside what a large snapshot adds.
@@ -21,14 +21,11 @@ const verifyDeadline = 10 * time.Minute
 // verify runs the user's program with the restored cluster in its environment, as etcdctl reads it. Its exit code is
 // the verdict.
 func (r *rehearsal) verify(ctx context.Context) error {
-	if !r.seen.serving {
-		return nil
-	}
-	limited, cancel := within(ctx, r.weight(verifyDeadline))
+	limited, cancel := within(ctx, r.scaled(verifyDeadline))
 	defer cancel()
 	var endpoints []string
-	for _, t := range r.targets() {
-		endpoints = append(endpoints, t.Endpoint)
+	for _, m := range r.members {
+		endpoints = append(endpoints, m.ClientAddress())
 	}
 	var out bytes.Buffer
 	program := exec.CommandContext(limited, r.o.Verify)
@@ -37,7 +34,7 @@ func (r *rehearsal) verify(ctx context.Context) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	login, err := r.loginOf(dir)
+	login, err := r.etcdctlLogin(dir)
 	if err != nil {
 		return err
 	}
@@ -49,13 +46,13 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	var exit *exec.ExitError
 	switch {
 	case err == nil:
-		r.seen.verified = trial{held: true}
+		r.seen.verified = result(harness.Held, "%s exited with status 0", r.o.Verify)
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case limited.Err() != nil:
-		r.seen.verified = trial{failed: fmt.Sprintf("%s did not end within %v", r.o.Verify, r.weight(verifyDeadline))}
+		r.seen.verified = result(harness.Violated, "%s did not exit within %v", r.o.Verify, r.scaled(verifyDeadline))
 	case errors.As(err, &exit):
-		r.seen.verified = trial{failed: fmt.Sprintf("%s: %v; at last it printed: %s", r.o.Verify, err, escaped(text.LastLine(out.String())))}
+		r.seen.verified = result(harness.Violated, "%s: %v; its last line: %s", r.o.Verify, err, escaped(words.LastLine(out.String())))
 	default:
 		return fmt.Errorf("run %s: %w", r.o.Verify, err)
 	}

@@ -41,6 +41,15 @@ const (
 	restartPatience = 30 * time.Second
 )
 
+// patienceWith returns how long a trial waits for these members. Members with much data ask for extra time, because they
+// start slowly.
+func patienceWith(r harness.Recovered) time.Duration {
+	if slow, ok := r.(interface{ ExtraTime() time.Duration }); ok {
+		return patience + slow.ExtraTime()
+	}
+	return patience
+}
+
 // KillOneMember powers the leader's host off and writes through the others. The leader is the hardest loss: if one of
 // the others does not really take part, the rest have no quorum. If the leader's host is in Spare, another member is
 // made leader first, because the return of a host restarts its etcd.
@@ -173,7 +182,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 // awaitAgreement waits until all members list the same number of members, or etcd ended on one of the other hosts because
 // it was expelled.
 func awaitAgreement(ctx context.Context, r harness.Recovered, others []harness.Host, before []harness.EtcdState) (expelled []harness.HostExit, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, patienceWith(r))
 	defer cancel()
 	err = wait.UntilOr(ctx, 4*wait.Often, "the members agree", func(ctx context.Context) (bool, string, error) {
 		now, err := states(ctx, others)
@@ -199,7 +208,7 @@ func agree(views []harness.MemberView, members int) bool {
 }
 
 func writeThrough(ctx context.Context, r harness.Recovered, record *harness.TrialRecord, hosts []string) {
-	write, cancel := context.WithTimeout(ctx, patience)
+	write, cancel := context.WithTimeout(ctx, patienceWith(r))
 	defer cancel()
 	below := record.Spec.String()
 	acked, err := r.Write(write, below, writes, hosts)

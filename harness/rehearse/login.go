@@ -28,9 +28,13 @@ const (
 // byPassword reports whether the rehearsal logs in by a password.
 func (r *rehearsal) byPassword() bool { return r.report.Snapshot.Auth && r.o.As.Password != "" }
 
-// certify lets the rehearsal act as a user without a password: the members trust an authority of its own, and take the
-// common name of a client's certificate for the user's name (etcd's documentation: "Using TLS Common Name").
-func (r *rehearsal) certify() (err error) {
+// chooseLogin sets the client's user, if the snapshot has authentication. Without a password it uses a certificate: the
+// members trust a new authority, and take the common name for the user's name (etcd's documentation: "Using TLS Common
+// Name").
+func (r *rehearsal) chooseLogin() (err error) {
+	if r.byPassword() {
+		r.client.As = r.o.As
+	}
 	if !r.report.Snapshot.Auth || r.byPassword() {
 		return nil
 	}
@@ -41,19 +45,19 @@ func (r *rehearsal) certify() (err error) {
 	if r.certificate, err = r.authority.IssueClient(user, now); err != nil {
 		return err
 	}
-	if r.tls, err = r.authority.ClientConfig(r.certificate); err != nil {
+	if r.client.TLS, err = r.authority.ClientConfig(r.certificate); err != nil {
 		return err
 	}
 	for _, m := range r.members {
-		m.client = strings.Replace(m.client, "http://", "https://", 1)
+		m.clientURL = strings.Replace(m.clientURL, "http://", "https://", 1)
 	}
 	r.plan.args = append([]string{"client-cert-auth=true", "trusted-ca-file=" + caPath, "cert-file=" + certPath, "key-file=" + keyPath}, r.plan.args...)
 	r.note("the snapshot has authentication: the rehearsal acts as its user %s by a client certificate, and no password was tried", escaped(user))
 	return nil
 }
 
-// certifyHost puts a member's certificate on its host.
-func (r *rehearsal) certifyHost(ctx context.Context, h harness.Host) error {
+// installCertificate puts a member's certificate on its host.
+func (r *rehearsal) installCertificate(ctx context.Context, h harness.Host) error {
 	if r.authority == nil {
 		return nil
 	}
@@ -73,8 +77,8 @@ func (r *rehearsal) certifyHost(ctx context.Context, h harness.Host) error {
 	return nil
 }
 
-// loginOf returns the environment by which etcdctl acts as the same user as the rehearsal. Files are written to dir.
-func (r *rehearsal) loginOf(dir string) (env []string, err error) {
+// etcdctlLogin returns the environment by which etcdctl acts as the same user as the rehearsal. Files are written to dir.
+func (r *rehearsal) etcdctlLogin(dir string) (env []string, err error) {
 	if r.byPassword() {
 		return []string{"ETCDCTL_USER=" + r.o.As.Name + ":" + r.o.As.Password}, nil
 	}

@@ -1,0 +1,154 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
+)
+
+// Recovered implements harness.Recovered.
+type Recovered struct {
+	Client Client
+	Hosts  []harness.Host // all that exist, with or without a member of the cluster
+	// Evidence supplies the members' hosts and views, the prefix for keys, and the election timeout.
+	Evidence harness.Evidence
+	IsDead   func(context.Context, harness.Host) bool // reports whether a host is off and was left behind; nil: none is
+	Stuck    []string                                 // hosts whose members are known not to serve
+	Slack    time.Duration                            // added to time limits, for members with much data
+	Acked    func()                                   // called for each acknowledged write; may be nil
+}
+
+// ExtraTime returns how much longer than usual a trial must wait for these members.
+func (r Recovered) ExtraTime() time.Duration { return r.Slack }
+
+// Select returns the members' hosts that a selector chooses.
+func (r Recovered) Select(ctx context.Context, selector harness.Selector) ([]harness.Host, error) {
+	return r.Client.Select(ctx, r.members(), selector)
+}
+
+// members returns the hosts that belonged to the cluster when the evidence was collected.
+func (r Recovered) members() []harness.Host {
+	return slices.DeleteFunc(slices.Clone(r.Hosts), func(h harness.Host) bool { return !slices.Contains(r.Evidence.Hosts, h.Name()) })
+}
+
+// Dead returns the hosts that were left behind and are off.
+func (r Recovered) Dead(ctx context.Context) []harness.Host {
+	return slices.DeleteFunc(slices.Clone(r.Hosts), func(h harness.Host) bool { return r.IsDead == nil || !r.IsDead(ctx, h) })
+}
+
+// Hashes asks every member for its hash at a revision.
+func (r Recovered) Hashes(ctx context.Context, revision int64) []harness.MemberHash {
+	return observe.HashesWithin(ctx, r.Client.Targets(r.members()...), revision, time.Minute+r.Slack)
+}
+
+// Look asks the members on these hosts for their views once.
+func (r Recovered) Look(ctx context.Context, hosts []harness.Host) []harness.MemberView {
+	return r.Client.Look(ctx, hosts)
+}
+
+// Members asks every member for its view. It asks only once if the member is stuck or the cluster has no quorum.
+func (r Recovered) Members(ctx context.Context) []harness.MemberView {
+	if !r.hasQuorum(r.up(ctx)) {
+		return r.Look(ctx, r.members())
+	}
+	return r.Client.Views(ctx, r.members(), r.Stuck)
+}
+
+// up returns the hosts whose members may serve.
+func (r Recovered) up(ctx context.Context) []string {
+	return Names(slices.DeleteFunc(r.members(), func(h harness.Host) bool {
+		return slices.Contains(r.Stuck, h.Name()) || r.Client.Down(ctx, h) != ""
+	}))
+}
+
+// hasQuorum reports whether these hosts are a majority of the voters that one of them listed when the evidence was
+// collected.
+func (r Recovered) hasQuorum(hosts []string) bool {
+	return slices.ContainsFunc(r.Evidence.After, func(v harness.MemberView) bool {
+		voters := slices.DeleteFunc(slices.Clone(v.Members), func(m harness.Member) bool { return m.Learner })
+		return slices.Contains(hosts, v.Host) && len(hosts) > len(voters)/2
+	})
+}
+
+// unreachable reports whether these hosts are members and cannot acknowledge a write: none of them is up, or too few
+// members are.
+func (r Recovered) unreachable(ctx context.Context, hosts []string) bool {
+	if slices.ContainsFunc(hosts, func(h string) bool { return !slices.Contains(r.Evidence.Hosts, h) }) {
+		return false
+	}
+	up := r.up(ctx)
+	return !r.hasQuorum(up) || !slices.ContainsFunc(hosts, func(h string) bool { return slices.Contains(up, h) })
+}
+
+// transferTimeout bounds a transfer of leadership: an election timeout and a margin.
+const transferTimeout = 5 * time.Second
+
+// Lead transfers leadership to the member on a host.
+func (r Recovered) Lead(ctx context.Context, host string) error {
+	views := r.Members(ctx)
+	leader := leaderOf(views)
+	next := slices.IndexFunc(views, func(v harness.MemberView) bool { return v.Host == host && v.MemberID != 0 })
+	if leader == "" || next < 0 {
+		return fmt.Errorf("the leader or the member on %s did not answer", host)
+	}
+	c, err := r.Client.dial(named(r.Hosts, leader))
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	defer cancel()
+	_, err = c.MoveLeader(ctx, views[next].MemberID)
+	return err
+}
+
+// Write puts n new keys below the traffic's prefix. They are in no ledger, because the data were read before.
+func (r Recovered) Write(ctx context.Context, below string, n int, hosts []string) (acked int, err error) {
+	err = r.retry(ctx, fmt.Sprintf("%d keys are written", n), hosts, func(ctx context.Context, c *clientv3.Client) error {
+		for ; acked < n; acked++ {
+			key := r.prefix(below) + strconv.Itoa(acked)
+			if _, err := c.Put(ctx, key, key); err != nil {
+				return err
+			}
+			if r.Acked != nil {
+				r.Acked()
+			}
+		}
+		return nil
+	})
+	return acked, err
+}
+
+// Read counts the keys that Write put.
+func (r Recovered) Read(ctx context.Context, below string, hosts []string) (found int, err error) {
+	err = r.retry(ctx, "the written keys are counted", hosts, func(ctx context.Context, c *clientv3.Client) error {
+		resp, err := c.Get(ctx, r.prefix(below), clientv3.WithPrefix(), clientv3.WithCountOnly())
+		if err == nil {
+			found = int(resp.Count)
+		}
+		return err
+	})
+	return found, err
+}
+
+func (r Recovered) prefix(name string) string {
+	return r.Evidence.TrafficPrefix + "trial/" + name + "/"
+}
+
+// retry is Client.Retry. It gives up if the hosts are still unreachable when an election could have ended.
+func (r Recovered) retry(ctx context.Context, condition string, hosts []string, request Request) error {
+	elected := time.Now().Add(2 * r.Evidence.ElectionTimeout)
+	return r.Client.Retry(ctx, fmt.Sprintf("%s through %v", condition, hosts), named(r.Hosts, hosts...), request, func(err error) error {
+		if time.Now().After(elected) && r.unreachable(ctx, hosts) {
+			return fmt.Errorf("the members on %v are down or have no quorum: %w", hosts, err)
+		}
+		return nil
+	})
+}

@@ -1,0 +1,76 @@
+package rehearse
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func TestLastMessageOfEtcdIsRedacted(t *testing.T) {
+	for message, want := range map[string]string{
+		"":                                  "",
+		"failed to open: disk":              "failed to open: disk",
+		"flag provided but not defined: -x": "flag provided but not defined: -x",
+		`failed to parse: parsing "/registry/secrets/x": invalid`: "failed to parse: parsing …",
+		"panic: /registry/secrets/x":                              "panic",
+		"panic: runtime error: index out of range [3]":            "panic: runtime error: index out of range [3]",
+	} {
+		exit := harness.EtcdExit{Code: 2, Words: message}
+		state, err := (&member{Host: exited{exit: exit}}).Etcd(t.Context())
+		if err != nil || state.LastExit.Words != want {
+			t.Errorf("%q became %q, want %q: %v", message, state.LastExit.Words, want, err)
+		}
+		var told progress
+		(&rehearsal{o: Options{Progress: told.take}}).hostEvent(&member{}, harness.HostEvent{Kind: harness.EtcdExited, Exit: &exit, Text: exit.String()})
+		if len(told.lines) != 1 || !strings.HasSuffix(told.lines[0], want) {
+			t.Errorf("%q was reported as %q, want %q", message, told.lines, want)
+		}
+	}
+}
+
+// exited is a host whose etcd has exited.
+type exited struct {
+	harness.Host
+	exit harness.EtcdExit
+}
+
+func (h exited) Etcd(context.Context) (harness.EtcdState, error) {
+	return harness.EtcdState{Exits: 1, LastExit: &h.exit}, nil
+}
+
+func TestFullDiskIsNotBlamedOnTheSnapshot(t *testing.T) {
+	ctx, abort := context.WithCancelCause(t.Context())
+	defer abort(nil)
+	(&rehearsal{abort: abort}).hostEvent(&member{}, harness.HostEvent{Kind: harness.EtcdExited, Exit: &harness.EtcdExit{Words: "failed to save: " + syscall.ENOSPC.Error()}})
+	if err := context.Cause(ctx); !errors.Is(err, syscall.ENOSPC) {
+		t.Errorf("the rehearsal ended with %v", err)
+	}
+}
+
+// etcdutl quotes the data that it cannot read.
+func TestOutputOfEtcdutlIsNeverShown(t *testing.T) {
+	const secret = "/registry/secrets/x"
+	for _, said := range []string{
+		`{"level":"panic","msg":"failed to parse member id from key","error":"strconv.ParseUint: parsing \"` + secret + `\": invalid syntax"}`,
+		"panic: " + secret + "\n\ngoroutine 1 [running]:\n", "Error: " + secret + ": no space left on device\n", secret,
+	} {
+		for _, status := range []int{1, 2, 126, 137} {
+			var told progress
+			r := &rehearsal{o: Options{Progress: told.take}}
+			m := &member{}
+			err := r.restoreFailed(m, harness.Output{ExitCode: status, Stderr: said, Stdout: said})
+			all := fmt.Sprint(err, m.report.Problem, r.report, r.seen, told.lines)
+			if strings.Contains(all, secret) {
+				t.Errorf("status %d: %s", status, all)
+			}
+			if (err == nil) == (m.report.Problem == "") {
+				t.Errorf("status %d: it is either the host's fault or the backup's: %v, %q", status, err, m.report.Problem)
+			}
+		}
+	}
+}

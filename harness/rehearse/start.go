@@ -1,0 +1,169 @@
+package rehearse
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// startCluster starts etcd on the restored hosts, waits until every member serves or has failed, and tries a write.
+func (r *rehearsal) startCluster(ctx context.Context) error {
+	for i, m := range r.members {
+		if i > 0 {
+			// Members that start together can lose 1–2 s to each other's half-open listeners.
+			select {
+			case <-time.After(30 * time.Millisecond):
+			case <-ctx.Done():
+				return context.Cause(ctx)
+			}
+		}
+		if err := r.installCertificate(ctx, m); err != nil {
+			return err
+		}
+		flags := harness.ChangeFlags(harness.BirthFlags(m.Name(), m.peerURL, m.clientURL, r.initialCluster(), "new", token), r.plan.args...)
+		if err := m.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(harness.Manifest(m.Name(), flags))); err != nil {
+			return err
+		}
+	}
+	var writer crew.Crew
+	defer writer.Wait()
+	writing, stop := context.WithCancel(ctx)
+	defer stop()
+	var revision int64
+	var writeErr error
+	writer.Go(func() { revision, writeErr = r.firstWrite(writing) })
+	if err := r.everywhere(func(m *member) error { return r.awaitMember(ctx, m) }); err != nil {
+		return err
+	}
+	if r.recordRecovery(ctx); !r.seen.serving {
+		return nil
+	}
+	if writer.Wait(); writeErr == nil {
+		writeErr = r.deleteFirstWrite(ctx, revision)
+	}
+	r.seen.write = writeResult(writeErr)
+	return nil
+}
+
+// awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An
+// error means that the harness broke.
+func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
+	ctx, cancel := within(ctx, r.scaled(serveDeadline))
+	defer cancel()
+	begun := time.Now()
+	// This read needs neither a leader nor a login: it is answered as soon as the member has loaded its data.
+	if err := awaitRead(ctx, cluster.Client{TLS: r.client.TLS}, m, "answers", clientv3.WithSerializable()); err != nil {
+		return r.startFailed(ctx, m, err)
+	}
+	m.report.Up = milliseconds(time.Since(begun))
+	var hashing crew.Crew
+	hash := func() {
+		begun := time.Now()
+		if m.hash = r.hashes(ctx, m)[0]; m.hash.Error == "" {
+			m.report.HashKV = milliseconds(time.Since(begun))
+		}
+	}
+	if !r.byPassword() {
+		hashing.Go(hash) // a hash needs no leader, so it is computed during the election
+	}
+	err := awaitRead(ctx, r.client, m, "serves")
+	if r.byPassword() && err == nil {
+		hash() // a login needs a leader
+	}
+	hashing.Wait()
+	if err != nil {
+		return r.startFailed(ctx, m, err)
+	}
+	if m.hash.Error != "" && m.hash.Reached > 0 { // it has not reached the snapshot's revision, so it lacks data
+		m.report.Problem = m.hash.Error
+	}
+	r.say(harness.StepEvent, m.Name(), "etcd serves")
+	return nil
+}
+
+// startsAllowed is how often an etcd may exit before it counts as dead, because a port may still have been in use.
+const startsAllowed = 3
+
+// errCrashLoop ends the wait for a member.
+var errCrashLoop = errors.New("etcd does not start")
+
+// awaitRead waits until a member answers a read. A lack of permission is an answer, because etcd checks it last. A
+// wrong password is not.
+func awaitRead(ctx context.Context, client cluster.Client, m *member, verb string, options ...clientv3.OpOption) error {
+	err := client.Retry(ctx, "etcd on "+m.Name()+" "+verb, []harness.Host{m}, func(ctx context.Context, c *clientv3.Client) error {
+		_, err := c.Get(ctx, "\x00", options...)
+		return err
+	}, func(error) error {
+		state, err := m.Etcd(ctx)
+		if err == nil && state.Exits >= startsAllowed {
+			return fmt.Errorf("%w: it exited %d times, and last %s", errCrashLoop, state.Exits, state.LastExit)
+		}
+		return err
+	})
+	if cluster.Denied(err) && !errors.Is(err, rpctypes.ErrAuthFailed) {
+		return nil
+	}
+	return err
+}
+
+// startFailed records why a member does not serve. It returns an error if the snapshot may not be the cause.
+func (r *rehearsal) startFailed(ctx context.Context, m *member, err error) error {
+	switch {
+	case errors.Is(err, errCrashLoop) && len(r.o.EtcdArgs) > 0:
+		return hint.Add(fmt.Errorf("on %s %w", m.Name(), err), "a flag may be the cause: rehearse without --etcd-arg to see whether the snapshot is")
+	case errors.Is(err, errCrashLoop):
+		m.report.Problem = err.Error()
+	case errors.Is(context.Cause(ctx), context.Canceled) || errors.Is(err, harness.ErrAgentLost):
+		return err
+	default:
+		m.unasked = m.Name() + ": " + err.Error() // it runs, and may only be slow
+	}
+	r.say(harness.WarningEvent, m.Name(), "%v", err)
+	return nil
+}
+
+// hashes asks members for their hashes at the snapshot's revision.
+func (r *rehearsal) hashes(ctx context.Context, hosts ...harness.Host) []harness.MemberHash {
+	return observe.HashesWithin(ctx, r.client.Targets(hosts...), r.report.Snapshot.Revision, r.scaled(serveDeadline))
+}
+
+// recordRecovery records whether every member serves the same data, and how long that took.
+func (r *rehearsal) recordRecovery(ctx context.Context) {
+	ev := &r.seen.evidence
+	r.seen.serving = true
+	for _, m := range r.members {
+		ev.Hashes = append(ev.Hashes, m.hash)
+		r.seen.unasked = cmp.Or(r.seen.unasked, m.unasked)
+		r.seen.serving = r.seen.serving && m.unasked == "" && m.report.Problem == ""
+	}
+	// A member that was still compacting returned a hash that cannot be compared.
+	if r.seen.serving && slices.ContainsFunc(ev.Hashes, func(h harness.MemberHash) bool { return h.CompactRevision != ev.Hashes[0].CompactRevision }) {
+		ev.Hashes = r.hashes(ctx, r.hosts()...)
+	}
+	for i, h := range ev.Hashes {
+		if h.Host != "" && h.Error == "" {
+			r.members[i].report.Hash, r.members[i].report.Compact = fmt.Sprintf("%08x", h.Hash), max(h.CompactRevision, 0)
+		}
+	}
+	took := time.Since(r.restoreBegun)
+	r.seen.waited = r.seen.fetched + took
+	if r.seen.serving && (check.ReplicasAgree{}).Judge(ev).Verdict == harness.Held {
+		r.report.Phases.Serving, r.report.Phases.Recovered = milliseconds(took), milliseconds(r.seen.waited)
+		r.say(harness.ServiceEvent, "", "every member serves the same data after %s", words.Seconds(took))
+	}
+}
