@@ -43,7 +43,7 @@ func (p DcosRestore) Steps(hosts []string) ([]harness.Step, error) {
 			Why: "stands in for the scheduler, which finds other agents for the tasks"},
 		{Name: "fetch the backup to every host", From: p.From, On: harness.Everyone, AtOnce: true,
 			Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
-			Why: "stands in for Ark, which the package's restore command reads its backups with; before anything is wiped, in case none is whole"},
+			Why: "stands in for Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"},
 	}
 	if len(p.Survivors) > 0 {
 		steps = append(steps, clearAway(harness.Hosts(p.Survivors...), p.From, uninstalling)...)
@@ -59,7 +59,7 @@ func (p DcosRestore) Steps(hosts []string) ([]harness.Step, error) {
 			Do:  healthy(hosts...),
 			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at the cluster", Do: harness.Announce{Hosts: hosts},
-			Why: "the members serve at the addresses of the old ones; clients dial anew"},
+			Why: "the members serve at the addresses of the old ones; clients reconnect"},
 	), nil
 }
 
@@ -78,14 +78,14 @@ func (p DcosScaleUp) Steps(hosts []string) ([]harness.Step, error) {
 	first, from := hosts[0], DcosScenario("Scenario 2, perform a backup of the existing installation")
 	on := harness.Hosts(first)
 	fetch := harness.Step{Name: "fetch the backup", From: from, On: on, Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
-		Why: "stands in for Ark, which the package's restore command reads its backups with; before anything is wiped, in case none is whole"}
+		Why: "stands in for Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"}
 	steps := append(append([]harness.Step{fetch}, clearAway(on, from, uninstalling)...),
 		harness.Step{Name: "restore the backup to a new cluster", From: from, On: on, Replaces: true, Completes: harness.Restore, Do: restoreSnapshot(snapshotPath, onlyMember, "{{token}}")},
 		harness.Step{Name: "start etcd on " + first, From: from, On: on, Do: startWith(first, "initial-cluster="+onlyMember, "initial-cluster-state=new")},
 		harness.Step{Name: "wait until " + first + " is healthy", On: on, Await: true, Do: healthy(first),
 			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at " + first, Do: harness.Announce{Hosts: []string{first}},
-			Why: "the new cluster serves at the address of the old one; clients dial anew"})
+			Why: "the new cluster serves at the address of the old one; clients reconnect"})
 	all := []string{first}
 	for len(all) < p.To {
 		h := harness.HostName(len(all) + 1)
@@ -99,6 +99,6 @@ func (p DcosScaleUp) Steps(hosts []string) ([]harness.Step, error) {
 		harness.Step{Name: "wait until every member is healthy", On: on, Await: true, Do: healthy(all...),
 			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at all members", Do: harness.Announce{Hosts: all},
-			Why: "stands in for the service's name, which stands for every task"},
+			Why: "stands in for the service's name, which resolves to every task"},
 	), nil
 }

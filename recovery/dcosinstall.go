@@ -31,17 +31,17 @@ func (p DcosReinstall) Steps(hosts []string) ([]harness.Step, error) {
 	steps := clearAway(harness.Everyone, from, uninstalling)
 	steps = append(steps,
 		harness.Step{Name: "repair the disk of " + p.Failed, On: harness.Hosts(p.Failed), Do: repairDisk,
-			Why: "the agent is not healthy, for its disk holds no directory for data; stands in for whatever mends a machine"},
+			Why: "the agent is unhealthy because its disk has no data directory; stands in for any repair of a machine"},
 		harness.Step{Name: "check that each agent is healthy", From: from, On: harness.Everyone, AtOnce: true, Do: diskIsHealthy},
 		harness.Step{Name: "check that the agents reach each other", From: from, On: harness.Everyone, AtOnce: true, Await: true, Do: reaches(hosts),
-			Why: "no etcd runs, so a connection refused is the answer of a machine that is reached; stands in for the health checks of the DC/OS cluster"},
+			Why: "no etcd runs, so a refused connection proves that the machine is reachable; stands in for the health checks of the DC/OS cluster"},
 		harness.Step{Name: "install etcd on every host", From: from, On: harness.Everyone,
 			Do:  startWith("", "initial-cluster="+clusterOf(hosts), "initial-cluster-state=new"),
 			Why: "stands in for installing the package, which launches the tasks"},
 		harness.Step{Name: "wait until every member is healthy", On: first, Await: true, Do: healthy(hosts...),
 			Why: "stands in for the package's plan, which is complete when its tasks are ready"},
 		harness.Step{Name: "point clients at the cluster", Do: harness.Announce{Hosts: hosts},
-			Why: "stands in for the service's name, which stands for every task"})
+			Why: "stands in for the service's name, which resolves to every task"})
 	return steps, nil
 }
 

@@ -53,20 +53,20 @@ func (p EtcdSnapshotRestore) Steps(hosts []string) ([]harness.Step, error) {
 	var stop, start []harness.Step
 	if p.StopControllers {
 		stop = []harness.Step{{Name: "stop the controllers", Do: harness.StopControllers{},
-			Why: "on the restored data they would act by their old caches, and delete healthy pods"}}
+			Why: "with stale caches they would delete healthy pods after the restore"}}
 		start = []harness.Step{{Name: "start the controllers", Do: harness.StartControllers{After: harness.ControllersWait},
-			Why: "by then the API server lists what was restored, and other clients have been told"}}
+			Why: "by then the API server lists the restored objects, and other clients have been notified"}}
 	}
 	return slices.Concat(stop, []harness.Step{
 		{Name: "order new hosts", Do: harness.NewHosts{Names: lost}, Why: gone},
 		{Name: "fetch the snapshot to every host", From: etcdGuide("restoring a cluster"), On: harness.Everyone, AtOnce: true,
 			Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
-			Why: "before anything is stopped or moved, in case none is whole"},
+			Why: "done before anything is stopped or moved, in case no backup is intact"},
 	}, p.certify(lost), p.sameSnapshot(hosts), p.setAside(), p.restore(hosts), []harness.Step{
 		{Name: "wait until every member is healthy", From: etcdGuide("restoring a cluster"), On: harness.Hosts(hosts[0]), Await: true,
 			Do: healthy(hosts...)},
 		{Name: "point clients at the new cluster", Do: harness.Announce{Hosts: hosts},
-			Why: "the new members serve at the addresses of the old ones; clients dial anew"},
+			Why: "the new members serve at the addresses of the old ones; clients reconnect"},
 	}, start), nil
 }
 
@@ -78,12 +78,12 @@ func (p EtcdSnapshotRestore) setAside() []harness.Step {
 	survivor := harness.Hosts(p.Survivor)
 	return []harness.Step{
 		{Name: "stop etcd on " + p.Survivor, On: survivor, Do: parkEtcd,
-			Why: "a member of the old cluster that serves on takes part in nothing that follows, and clients may still reach it"},
+			Why: "an old member takes no part in the restore, and clients could still reach it"},
 		{Name: "wait until etcd has stopped on " + p.Survivor, On: survivor, Await: true, Do: etcdIsStopped,
 			Why: "its data directory is moved next"},
 		{Name: "move the old data of " + p.Survivor + " aside", On: survivor,
 			Do:  harness.Script("mv " + harness.DataDir + " " + harness.DataDir + ".before-restore"),
-			Why: "kept, not removed: until the restore is proven it is the last copy of what came after the snapshot"},
+			Why: "kept, not removed: until the restore is proven it is the last copy of the writes after the snapshot"},
 	}
 }
 
@@ -95,7 +95,7 @@ func (p EtcdSnapshotRestore) certify(hosts []string) []harness.Step {
 	return []harness.Step{
 		{Name: "fetch the bundle of certificates to the new hosts", On: harness.Hosts(hosts...), AtOnce: true,
 			Do:  harness.FetchBundle{To: bundlePath},
-			Why: "the members take nobody without a certificate of their authority, which is kept beside the backups"},
+			Why: "the members accept only certificates from their CA, which is kept beside the backups"},
 		{Name: "make the new hosts' certificates", On: harness.Hosts(hosts...), AtOnce: true,
 			Do:  harness.Certify{Bundle: bundlePath},
 			Why: "for etcd, and for an operator's etcdctl, whose certificate is that of the user root"},
@@ -111,8 +111,8 @@ func (p EtcdSnapshotRestore) sameSnapshot(hosts []string) []harness.Step {
 			Why:    "all members should be restored from the same snapshot"},
 		{Name: "compare the snapshot's hash on every host", From: etcdGuide("restoring a cluster"), On: harness.Everyone, AtOnce: true,
 			Do: harness.Script(`status=$(` + status + `) && echo "$status" &&
-case "$status" in *'"hash":{{known "snapshot's hash"}},'*) ;; *) echo "this is another snapshot"; exit 1 ;; esac`),
-			Why: "different snapshots start healthy and differ for ever"},
+case "$status" in *'"hash":{{known "snapshot's hash"}},'*) ;; *) echo "this is a different snapshot"; exit 1 ;; esac`),
+			Why: "members that are restored from different snapshots look healthy, but never converge"},
 	}
 }
 

@@ -36,7 +36,7 @@ func (p ClearPartition) Steps(hosts []string) ([]harness.Step, error) {
 		harness.Step{Name: "find the members that run without a leader", From: from, On: cut, AtOnce: true, Await: true,
 			Do: harness.Script(`status=$({{etcdctl name}} endpoint status) && echo "$status" &&
 case "$status" in *"no leader"*) ;; *) echo "{{name}} has a leader"; exit 1 ;; esac`),
-			Why: "members that run have their data, so none has to be replaced or restored"},
+			Why: "running members still have their data, so none has to be replaced or restored"},
 		harness.Step{Name: "repair the network", From: from, On: cut, AtOnce: true, Do: harness.Heal{}},
 		allHealthy(hosts, from),
 	), nil

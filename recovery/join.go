@@ -68,11 +68,11 @@ func restoreSnapshot(snapshot, initial, token string, more ...string) harness.Sc
 // clearAway stops etcd on hosts and removes its data.
 func clearAway(who harness.Selector, from harness.Source, as string) []harness.Step {
 	return []harness.Step{
-		{Name: "stop etcd on what is left", From: from, On: who, AtOnce: true, Do: parkEtcd,
-			Why: "stands in for " + as + ", which ends what runs"},
+		{Name: "stop etcd on the remaining hosts", From: from, On: who, AtOnce: true, Do: parkEtcd,
+			Why: "stands in for " + as + ", which stops the running members"},
 		{Name: "wait until etcd has stopped", On: who, Await: true, Do: etcdIsStopped,
 			Why: "its data directory is wiped next"},
-		{Name: "wipe what is left of the old cluster", From: from, On: who, AtOnce: true, Do: wipeData,
-			Why: "stands in for " + as + ", which gives the disk back"},
+		{Name: "wipe the old cluster's data", From: from, On: who, AtOnce: true, Do: wipeData,
+			Why: "stands in for " + as + ", which frees the disk"},
 	}
 }

@@ -37,7 +37,7 @@ func (p RancherDisaster) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, fmt.Errorf("the survivor %s is not one of the hosts %v", p.Survivor, hosts)
 	}
 	if len(hosts) != 3 {
-		return nil, fmt.Errorf("it is about 3 hosts, as many as Rancher runs etcd on, and not about %d", len(hosts))
+		return nil, fmt.Errorf("the document needs 3 hosts, because Rancher runs etcd on 3, not %d", len(hosts))
 	}
 	steps := p.disaster()
 	members := []string{p.Survivor}
@@ -55,7 +55,7 @@ func (p RancherDisaster) Steps(hosts []string) ([]harness.Step, error) {
 		harness.Step{Name: "wait until every member is healthy", From: rancher("step 4"), On: harness.Hosts(p.Survivor), Await: true, Do: healthy(members...),
 			Why: "stands in for looking at the stack, in which everything heals"},
 		harness.Step{Name: "point clients at all members", Do: harness.Announce{Hosts: members},
-			Why: "stands in for the service's name, which stands for every container"},
+			Why: "stands in for the service's name, which resolves to every container"},
 	), nil
 }
 
@@ -76,7 +76,7 @@ func (p RancherDisaster) disaster() []harness.Step {
 			Do: wipeData + " &&\n" + restoreSnapshot(disasterSnapshot, onlyMember, "{{token}}")},
 		{Name: "start etcd on the sole survivor", From: rancher("step 3, disaster"), On: on,
 			Do:  startWith(p.Survivor, "initial-cluster="+onlyMember, "initial-cluster-state=new"),
-			Why: "the script gives --force-new-cluster to this one start; what was restored is a cluster of one already, and in a manifest the flag would stay"},
+			Why: "the script gives --force-new-cluster to this one start; the restored data are a cluster of one already, and in a manifest the flag would stay"},
 		{Name: "wait until the sole survivor is healthy", From: rancher("step 3"), On: on, Await: true, Do: healthy(p.Survivor),
 			Why: "system functionality will be restored"},
 		{Name: "point clients at the sole survivor", Do: harness.Announce{Hosts: []string{p.Survivor}},

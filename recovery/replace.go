@@ -86,9 +86,9 @@ func (p MemberReplace) order(heir string) harness.Step {
 // dialled is why clients are pointed at the members anew.
 func (p MemberReplace) dialled() string {
 	if p.NewName {
-		return "the new member has an address of its own, and " + p.Lost + " is to be asked by nobody, should it come back"
+		return "the new member has an address of its own, and " + p.Lost + " must get no requests if it comes back"
 	}
-	return "the new member serves at the address of the old one; clients dial it anew"
+	return "the new member serves at the address of the old one; clients reconnect to it"
 }
 
 func (p MemberReplace) learner() string {

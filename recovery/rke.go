@@ -77,11 +77,11 @@ func (p RkeRestore) pull(all, first harness.Selector) []harness.Step {
 		{Name: "pull the snapshot to every node", From: rke("1, step 3"), On: all, AtOnce: true, Do: harness.FetchBackup{To: rkeSnapshot},
 			Why: "stands in for s3cmd get; the nodes hold no credentials of the store"},
 		{Name: "pull the bundle of certificates to every node", From: rke("1, step 4"), On: all, AtOnce: true, Do: harness.FetchBundle{To: rkeBundle}, Completes: harness.Fetch},
-		{Name: "sum up what was pulled", On: first, Do: harness.Script(sum), Learns: []harness.Fact{{Name: sums, Pattern: `(?s)^(.*?)\s*$`}},
+		{Name: "compute the checksums of the pulled files", On: first, Do: harness.Script(sum), Learns: []harness.Fact{{Name: sums, Pattern: `(?s)^(.*?)\s*$`}},
 			Why: "RKE from v0.2 on compares checksums on all nodes before it cleans anything"},
-		{Name: "compare what was pulled on every node", On: all, AtOnce: true, Do: harness.Script(`sums=$(` + sum + `) && echo "$sums" &&
+		{Name: "compare the checksums on every node", On: all, AtOnce: true, Do: harness.Script(`sums=$(` + sum + `) && echo "$sums" &&
 if test "$sums" != '{{known "` + sums + `"}}'; then echo "this node has another snapshot or bundle"; exit 1; fi`),
-			Why: "different snapshots start healthy and differ for ever"},
+			Why: "members that are restored from different snapshots look healthy, but never converge"},
 	}
 }
 
@@ -98,6 +98,6 @@ rm -rf /etc/kubernetes/.tmp
 rm -rf ` + harness.DataDir + `
 rm -rf /etc/cni
 rm -rf /etc/kube-flannel/`),
-			Why: "the document cleans first and pulls afterwards; here, as in RKE from v0.2 on, what is restored is on every node, and compared, before anything is removed"},
+			Why: "the document cleans first and pulls afterwards; here, as in RKE from v0.2 on, the snapshot is pulled to every node and compared before anything is removed"},
 	}
 }

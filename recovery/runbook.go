@@ -22,7 +22,7 @@ func (p Runbook) Steps([]string) ([]harness.Step, error) {
 	case p.Path == "":
 		return nil, fmt.Errorf("no runbook is named")
 	case !filepath.IsAbs(p.Path):
-		return nil, fmt.Errorf("the runbook %s is not named by its whole path, and it runs in a directory of its own", p.Path)
+		return nil, fmt.Errorf("the runbook %s needs an absolute path, because it runs in a directory of its own", p.Path)
 	case strings.Contains(p.Path, "{{"):
 		// A step's text is a template.
 		return nil, fmt.Errorf("the runbook %s has {{ in its path: give it another name", p.Path)

@@ -38,11 +38,11 @@ func TestRunbookIsOneStepAtTheDesk(t *testing.T) {
 func TestRunbookMustBeFound(t *testing.T) {
 	for path, says := range map[string]string{
 		"":                  "no runbook is named",
-		"restore.sh":        "whole path",
-		"./restore.sh":      "whole path",
+		"restore.sh":        "absolute path",
+		"./restore.sh":      "absolute path",
 		"/srv/{{name}}.sh":  "another name",
 		"/srv/{{/restore":   "another name",
-		"../etc/restore.sh": "whole path",
+		"../etc/restore.sh": "absolute path",
 	} {
 		if steps, err := (recovery.Runbook{Path: path}).Steps(hosts(3)); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%q: %v, %v", path, steps, err)

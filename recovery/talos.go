@@ -48,7 +48,7 @@ func (p TalosRecover) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, fmt.Errorf("%d of %d nodes survive: the quorum can be restored, which is the better strategy", len(p.Survivors), len(hosts))
 	}
 	if (p.DBCopy || len(p.Convert) > 0) && len(p.Survivors) == 0 {
-		return nil, fmt.Errorf("no node of %v survives whose database could be copied, or whose machine type converted", hosts)
+		return nil, fmt.Errorf("none of the nodes %v survives, so no database can be copied and no machine type converted", hosts)
 	}
 	// The node that is bootstrapped is one that survives, so that what it is recovered
 	// from is there before anything is wiped.
@@ -115,7 +115,7 @@ func (p TalosRecover) machineTypes() []harness.Step {
 		steps = append(steps,
 			harness.Step{Name: "stage the conversion to controlplane", From: talos("init node"), On: on, Do: harness.Script("echo controlplane > " + TalosMachineType),
 				Why: "stands in for talosctl edit mc --mode=staged"},
-			harness.Step{Name: "reboot what was converted", From: talos("init node"), On: on, Do: harness.Reboot{}})
+			harness.Step{Name: "reboot the converted nodes", From: talos("init node"), On: on, Do: harness.Reboot{}})
 	}
 	return append(steps, harness.Step{Name: "check that no node is of type init", From: talos("init node"), On: harness.Hosts(p.Survivors...), AtOnce: true, Precondition: true,
 		Do: harness.Script(`type=$(cat ` + TalosMachineType + `) && echo "{{name}} is of type $type" &&
@@ -145,35 +145,35 @@ func (p TalosRecover) getHold(node string) harness.Step {
 	case p.DBCopy:
 		return harness.Step{Name: "copy the database of " + node, From: talos("disaster database snapshot"), On: on, Completes: harness.Fetch,
 			Do:  harness.Script("cp " + harness.DataDir + "/member/snap/db " + talosSnapshot),
-			Why: "stands in for talosctl cp to the operator's own disk: what is wiped later is the etcd data directory only"}
+			Why: "stands in for talosctl cp to the operator's own disk: only etcd's data directory is wiped later"}
 	case len(p.Survivors) > 0 && !p.FromBackup:
 		return harness.Step{Name: "create a snapshot of " + node, From: talos("latest etcd snapshot"), On: on, Completes: harness.Fetch,
 			Do: harness.Script(`{{etcdctl name}} snapshot save ` + talosSnapshot + ` && etcdutl snapshot status ` + talosSnapshot + ` &&
 etcdutl snapshot status ` + talosSnapshot + ` --write-out=json`),
 			Learns: figures(`(?m)^([0-9a-f]+), \d+, `, `(?m)^[0-9a-f]+, (\d+), `, `(?m)^[0-9a-f]+, \d+, (\d+), `, `"totalSize":(\d+)`),
-			Why:    "stands in for talosctl etcd snapshot, which works although the cluster is unhealthy: what was written since the last one on schedule is not lost"}
+			Why:    "stands in for talosctl etcd snapshot, which works although the cluster is unhealthy: writes since the last scheduled snapshot are kept"}
 	}
-	return harness.Step{Name: "get hold of the latest snapshot", From: talos("latest etcd snapshot"), On: on, Completes: harness.Fetch,
+	return harness.Step{Name: "fetch the latest snapshot", From: talos("latest etcd snapshot"), On: on, Completes: harness.Fetch,
 		Do:     harness.FetchBackup{To: talosSnapshot},
 		Learns: figures(`hash ([0-9a-f]+),`, `revision (\d+),`, `total keys (\d+),`, `total size (\d+)`),
-		Why:    "before anything is wiped: without one that is whole there would be nothing to recover from"}
+		Why:    "done before anything is wiped, in case no snapshot is intact"}
 }
 
 func (p TalosRecover) bootstrap(node string) []harness.Step {
 	on, from := harness.Hosts(node), talos("recovering from the backup")
-	figures := harness.Step{Name: "hold the snapshot against what was saved", From: from, On: on,
+	figures := harness.Step{Name: "check the snapshot against the saved figures", From: from, On: on,
 		Do: harness.Script(`info=$(etcdutl snapshot status ` + talosSnapshot + `) && json=$(etcdutl snapshot status ` + talosSnapshot + ` --write-out=json) &&
 echo "recovering from snapshot: $info" &&
-case "$info" in "{{known "hash at save"}}, {{known "revision at save"}}, {{known "total keys at save"}}, "*) ;; *) echo "this is not what was saved"; exit 1 ;; esac &&
-case "$json" in *'"totalSize":{{known "total size at save"}}'[,}]*) ;; *) echo "this has not the size that was saved"; exit 1 ;; esac`),
-		Why: "talosctl bootstrap prints the figures before it restores: they are to be those that the snapshot's taking printed"}
+case "$info" in "{{known "hash at save"}}, {{known "revision at save"}}, {{known "total keys at save"}}, "*) ;; *) echo "this is not the snapshot that was saved"; exit 1 ;; esac &&
+case "$json" in *'"totalSize":{{known "total size at save"}}'[,}]*) ;; *) echo "its size differs from the saved size"; exit 1 ;; esac`),
+		Why: "talosctl bootstrap prints the figures before it restores: they must match those that were printed when the snapshot was taken"}
 	restore := harness.Step{Name: "bootstrap " + node + " from the snapshot", From: from, On: on, Replaces: true, Completes: harness.Restore,
 		Do: restoreSnapshot(talosSnapshot, onlyMember, noToken)}
 	if p.DBCopy {
 		figures.Name, figures.Do = "read the figures of the copy", harness.Script(`echo "recovering from snapshot: $(etcdutl snapshot status `+talosSnapshot+`)"`)
-		figures.Why = "talosctl bootstrap prints them before it restores; of a copy there are none to hold them against"
+		figures.Why = "talosctl bootstrap prints them before it restores; a copied database has no saved figures to compare them with"
 		restore.Do = restoreSnapshot(talosSnapshot, onlyMember, noToken, "--skip-hash-check")
-		restore.Why = "a copied database has no hash to be checked by"
+		restore.Why = "a copied database has no hash to check"
 	}
 	return []harness.Step{
 		figures,

@@ -93,11 +93,11 @@ func (Downgrade) Steps(hosts []string) ([]harness.Step, error) {
 	}
 	steps := []harness.Step{
 		{Name: "check that every member is healthy", From: downgradeGuide("step 1"), On: first, Precondition: true, Do: healthy(hosts...)},
-		clusterRuns(harness.NewEtcd, "check that the cluster is of the new version", downgradeGuide("step 1")),
+		clusterRuns(harness.NewEtcd, "check that the cluster runs the new version", downgradeGuide("step 1")),
 		{Name: "save a snapshot", From: downgradeGuide("step 2"), On: first, Do: etcdctl("snapshot save /root/before-downgrade.db")},
-		{Name: "validate the version to go back to", From: downgradeGuide("step 3"), On: first, Do: etcdctl("downgrade validate $minor")},
+		{Name: "validate the target version", From: downgradeGuide("step 3"), On: first, Do: etcdctl("downgrade validate $minor")},
 		{Name: "enable the downgrade", From: downgradeGuide("step 4"), On: first, Do: etcdctl("downgrade enable $minor")},
-		{Name: "wait until the data are of the old version", From: downgradeGuide("step 4"), On: harness.Everyone, Await: true,
+		{Name: "wait until the data have the old storage version", From: downgradeGuide("step 4"), On: harness.Everyone, Await: true,
 			Do: harness.Script(minorOf(harness.OldEtcd) + `
 answer=$(wget -qO- {{client name}}/version) && echo "$answer"
 case "$answer" in *'"storage":"'"$minor."*) ;; *) echo "the data are not at $minor yet"; exit 1 ;; esac`),
@@ -106,5 +106,5 @@ case "$answer" in *'"storage":"'"$minor."*) ;; *) echo "the data are not at $min
 	for _, h := range hosts {
 		steps = append(steps, exchange(h, harness.OldEtcd, hosts, downgradeGuide("step 5"), downgradeGuide("step 6"))...)
 	}
-	return append(steps, clusterRuns(harness.OldEtcd, "check that the cluster is of the old version", downgradeGuide("step 7"))), nil
+	return append(steps, clusterRuns(harness.OldEtcd, "check that the cluster runs the old version", downgradeGuide("step 7"))), nil
 }

@@ -44,7 +44,7 @@ func dcosInstallFailure() harness.Scenario {
 		StandIns: []string{
 			"installing and uninstalling the package: static-pod manifests, and the removal of etcd's data",
 			"an agent that is not healthy: a file in the place of the directory for data, which uninstalling does not remove",
-			"the health checks of the DC/OS cluster: a file written and read on each agent, and etcdctl, which tells whether a machine is reached by the refusal of its connection; what else the package's pre-requisites are (its versions, its resources) is not checked",
+			"the health checks of the DC/OS cluster: a file written and read on each agent, and etcdctl, whose refused connection shows that a machine is reachable; the package's other prerequisites (versions, resources) are not checked",
 		},
 		Within: 60 * time.Second,
 	}
@@ -88,7 +88,7 @@ func dcosScaleUpCrash() harness.Scenario {
 		Hazards:  historyHazards(),
 		StandIns: dcosStandIns(),
 		LeftOut: []string{
-			"Scenario 2, the snapshot of the keyspace by etcdctl: it is for a cluster outside DC/OS, and the backup is what is restored",
+			"Scenario 2, the snapshot of the keyspace by etcdctl: it is for a cluster outside DC/OS, and the backup is restored instead",
 			"Scenario 2, technical support, where scaling up fails again",
 		},
 		Within: 60 * time.Second,

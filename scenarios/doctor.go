@@ -46,7 +46,7 @@ func doctored() []Control {
 			})},
 		{Name: "new-write-lost", Summary: "the recovered cluster acknowledged a write and lost it",
 			Scenario: snapshot, Catches: "cut-at-snapshot", Doctor: dropNewWrite},
-		{Name: "dataset-altered", Summary: "the preloaded keys are not what they were",
+		{Name: "dataset-altered", Summary: "the preloaded keys have changed",
 			Scenario: crash, Catches: "dataset-intact", Doctor: edit(func(ev *harness.Evidence) { ev.DatasetAfter.Digest = "altered" })},
 		{Name: "alarm-raised", Summary: "a member carries a NOSPACE alarm",
 			Scenario: survivor, Catches: "no-alarms", Doctor: edit(func(ev *harness.Evidence) { ev.After[2].Alarms = []string{"NOSPACE of the last member"} })},
@@ -88,7 +88,7 @@ func doctored() []Control {
 					ev.Backups[i].Begun -= 10 * snapshot.Backups.Every
 				}
 			})},
-		{Name: "backup-removed", Summary: "the newest backup is not where backups are kept any more when the cluster is recovered",
+		{Name: "backup-removed", Summary: "the newest backup is gone from the store after the recovery",
 			Scenario: snapshot, Catches: "backups-kept", Doctor: removeBackup},
 		{Name: "data-lost-for-good", Summary: "no member serves, and the data that the recovery started from are on no host",
 			Scenario: survivor, Catches: "data-still-there", Doctor: edit(func(ev *harness.Evidence) {
@@ -99,7 +99,7 @@ func doctored() []Control {
 			})},
 		{Name: "broken-off-on-a-busy-machine", Summary: "the machine was too busy, and the drill was broken off",
 			Scenario: crash, Catches: "machine-kept-up", Premise: true, Doctor: breakOff},
-		{Name: "cache-keeps-what-is-gone", Summary: "a component was never told, and its cache keeps a key that is gone",
+		{Name: "cache-keeps-what-is-gone", Summary: "a component was never notified, and its stale cache keeps a deleted key",
 			Scenario: snapshot, Catches: "caches-fresh", Doctor: keepInCache},
 	}
 }

@@ -74,7 +74,7 @@ func etcdSnapshotRestoreControllersStopped() harness.Scenario {
 func etcdSnapshotRestoreAuth() harness.Scenario {
 	s := etcdSnapshotRestore()
 	s.Name, s.VariantOf = "etcd-snapshot-restore-auth", s.Name
-	s.Summary = "as etcd-snapshot-restore, with authentication: users and roles bind, and what becomes of old tokens"
+	s.Summary = "as etcd-snapshot-restore, with authentication: checks users, roles and old tokens"
 	s.Labels = append(s.Labels, "auth")
 	s.Given.TLS, s.Given.Auth = etcdTLS, true
 	s.Backups.Bucket, s.Backups.Bundle = "etcd-backups", "pki.bundle.tar.gz"
@@ -83,7 +83,7 @@ func etcdSnapshotRestoreAuth() harness.Scenario {
 	s.Promises = append(s.Promises, check.UsersBind{})
 	s.Hazards = append(s.Hazards, check.OldTokensWork{})
 	s.StandIns = []string{
-		"a log as long as that of a cluster which has served for long: 6,400 entries that change nothing, before the first client comes",
+		"the long log of an old cluster: 6,400 entries that change nothing, before the first client comes",
 		"an authority that gives new hosts their certificates: its key, in a bundle beside the backups",
 	}
 	return s

@@ -35,12 +35,12 @@ func carelessK3s() []Control {
 	return []Control{
 		{Name: "k3s-older-snapshot", Summary: "the restore path names the snapshot before the newest",
 			Catches:  "cut-at-snapshot",
-			Scenario: slipped(k3sClusterReset(), instead("fetch the snapshot to m1", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
+			Scenario: withMistakes(k3sClusterReset(), instead("fetch the snapshot to m1", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
 		{Name: "k3s-started-empty", Summary: "the data of m1 are moved aside, and no snapshot is restored",
 			Catches:  "cut-at-snapshot",
-			Scenario: slipped(k3sClusterReset(), instead("restore the snapshot on m1", harness.Script("ls -l /root/snapshot.db")))},
-		{Name: "k3s-third-server-forgotten", Summary: "m2 joins, and with two servers the work is taken to be done",
+			Scenario: withMistakes(k3sClusterReset(), instead("restore the snapshot on m1", harness.Script("ls -l /root/snapshot.db")))},
+		{Name: "k3s-third-server-forgotten", Summary: "m2 joins, and the recovery stops at two servers",
 			Catches:  "members-are",
-			Scenario: slipped(k3sClusterReset(), until("promote the learner on m2"))},
+			Scenario: withMistakes(k3sClusterReset(), until("promote the learner on m2"))},
 	}
 }

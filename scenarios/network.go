@@ -15,7 +15,7 @@ func etcdPartitionMinority() harness.Scenario {
 	s := harness.Scenario{
 		Name:     "etcd-partition-minority",
 		Source:   recovery.FailureModes("network partition"),
-		Summary:  "the leader is cut off from the majority, which serves on; repair the network",
+		Summary:  "the leader is cut off from the majority, which keeps serving; repair the network",
 		Labels:   []string{"etcd", "network"},
 		Given:    harness.ClusterSpec{Members: 3},
 		Under:    harness.KubernetesTraffic,
@@ -53,13 +53,13 @@ func carelessPartitions() []Control {
 	return []Control{
 		{Name: "partition-left", Summary: "the majority serves, so nobody repairs the network",
 			Catches:  "every-member-serves",
-			Scenario: slipped(etcdPartitionMinority(), until("find the members that run without a leader"))},
+			Scenario: withMistakes(etcdPartitionMinority(), until("find the members that run without a leader"))},
 		{Name: "cut-off-member-removed", Summary: "m3 is taken for dead, and its member is removed",
 			Catches:  "members-are",
-			Scenario: slipped(etcdPartitionMinority(), until("repair the network"), expel)},
+			Scenario: withMistakes(etcdPartitionMinority(), until("repair the network"), expel)},
 		{Name: "forced-during-a-partition", Summary: "m1 is taken for the only survivor and forced into a cluster of its own, which expels the others",
 			Catches: "members-are",
-			Scenario: slipped(etcdPartitionMajority(), rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1"`),
+			Scenario: withMistakes(etcdPartitionMajority(), rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1"`),
 				after("find the members that run without a leader", forceNewCluster("m1")))},
 	}
 }

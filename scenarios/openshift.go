@@ -34,14 +34,14 @@ func carelessOpenShift() []Control {
 	return []Control{
 		{Name: "restore-pod-left", Summary: "nobody waits for the new revision, and the restore pod stays on m1",
 			Catches: "restart-keeps-members",
-			Scenario: slipped(openShiftQuorumRestore(),
+			Scenario: withMistakes(openShiftQuorumRestore(),
 				skip("stop etcd on m1 again"), skip("wait until etcd has stopped on m1 again"), skip("roll out the usual pod on m1"))},
 		{Name: "machines-not-created", Summary: "the API answers again, so nobody replaces the offline machines",
 			Catches:  "members-are",
-			Scenario: slipped(openShiftQuorumRestore(), until("wait until m1 serves"))},
+			Scenario: withMistakes(openShiftQuorumRestore(), until("wait until m1 serves"))},
 		{Name: "recovery-host-only-restarted", Summary: "the usual pod is started instead of the restore pod, and waits for the lost machines",
 			Catches: "procedure-completed", Says: "(wait until m1 serves)",
-			Scenario: slipped(openShiftQuorumRestore(), rewrite("start the restore pod on m1", "force-new-cluster=true", "force-new-cluster=false"),
+			Scenario: withMistakes(openShiftQuorumRestore(), rewrite("start the restore pod on m1", "force-new-cluster=true", "force-new-cluster=false"),
 				once("wait until m1 serves"))},
 	}
 }

@@ -24,10 +24,10 @@ func Refusals() []harness.Scenario {
 
 	unsaved := rancherSoleSurvivor()
 	unsaved.Name = "rancher-disaster-without-a-snapshot"
-	unsaved.Summary = "the snapshot that disaster begins with cannot be written: it ends there, and the survivor's etcd runs on"
+	unsaved.Summary = "the disaster script cannot save its snapshot: it stops, and the survivor's etcd keeps running"
 	unsaved.Break = []harness.Fault{fault.LoseHost{Who: harness.AllBut("m1")}} // what is off cannot be asked whether it changed
 	unsaved.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.AllBut("m1")}, check.WritesWereAcknowledged{}}
-	unsaved.Recover = careless{of: unsaved.Recover, slips: []slip{
+	unsaved.Recover = careless{of: unsaved.Recover, mistakes: []mistake{
 		rewrite("take a snapshot of the sole survivor", "snapshot save /root/", "snapshot save /no/such/directory/")}}
 	unsaved.Promises, unsaved.Hazards = []harness.Check{check.ProcedureRefused{Because: "no such file or directory"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}, nil
 

@@ -35,12 +35,12 @@ func rkeRestoreNewNodes() harness.Scenario {
 		},
 		Hazards: []harness.Check{check.RevisionsUnique{}, check.WatcherInformed{}, check.LeaseTermsKept{}, check.DeadStayOut{}},
 		StandIns: []string{
-			"s3cmd, and the nodes' access to S3: what is pulled comes through the operator's session",
-			"rke etcd snapshot-restore and rke up: what they have done on the nodes",
+			"s3cmd, and the nodes' access to S3: the files come through the operator's session",
+			"rke etcd snapshot-restore and rke up: the commands that they run on the nodes",
 			"the certificates in the bundle that RKE extracts: its authority, which makes them for each node anew",
 		},
 		LeftOut: []string{
-			"2, the warning to back up what is in the current cluster: no node of it is up",
+			"2, the warning to back up the current cluster: no node of it is up",
 			"2, steps 1 to 4, rancher-cluster.yml: it would name these nodes",
 		},
 		Within: 60 * time.Second,
@@ -65,7 +65,7 @@ func rkeRestoreCleanedNodes() harness.Scenario {
 	s.Premises = []harness.Check{check.EtcdDied{Who: harness.Everyone}, check.WritesWereAcknowledged{}}
 	s.LeftOut = []string{
 		"1, docker volume rm of all that docker volume ls lists: a node has no volume but etcd's data directory",
-		"2, the warning to back up what is in the current cluster: its data is ruined on every node",
+		"2, the warning to back up the current cluster: its data is ruined on every node",
 		"2, steps 1 to 4, rancher-cluster.yml: it names these nodes",
 	}
 	s.Recover = recovery.RkeRestore{}

@@ -11,12 +11,12 @@ import (
 
 // careless is a procedure with mistakes in it.
 type careless struct {
-	of    harness.Procedure
-	slips []slip
+	of       harness.Procedure
+	mistakes []mistake
 }
 
-// slip is one mistake. If it finds nothing to change, it returns an error, because the control would test nothing.
-type slip func([]harness.Step) ([]harness.Step, error)
+// mistake changes the steps of a procedure. If it finds nothing to change, it returns an error, because the control would test nothing.
+type mistake func([]harness.Step) ([]harness.Step, error)
 
 // Steps returns the steps of the honest procedure with all mistakes.
 func (c careless) Steps(hosts []string) ([]harness.Step, error) {
@@ -25,7 +25,7 @@ func (c careless) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, err
 	}
 	steps = slices.Clone(steps)
-	for _, s := range c.slips {
+	for _, s := range c.mistakes {
 		if steps, err = s(steps); err != nil {
 			return nil, err
 		}
@@ -42,21 +42,21 @@ func find(steps []harness.Step, name string) (int, error) {
 }
 
 // skip omits a step.
-func skip(name string) slip {
+func skip(name string) mistake {
 	return change(name, func(s *harness.Step) error { s.Skipped = true; return nil })
 }
 
 // Skip returns the scenario without these steps of its procedure, to see what they protect from.
 func Skip(s harness.Scenario, names ...string) harness.Scenario {
-	slips := make([]slip, len(names))
+	mistakes := make([]mistake, len(names))
 	for i, name := range names {
-		slips[i] = skip(name)
+		mistakes[i] = skip(name)
 	}
-	return s.Changed(func(of *harness.Scenario) { *of = slipped(*of, slips...) })
+	return s.Changed(func(of *harness.Scenario) { *of = withMistakes(*of, mistakes...) })
 }
 
 // change alters a step.
-func change(name string, how func(*harness.Step) error) slip {
+func change(name string, how func(*harness.Step) error) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
 		if err != nil {
@@ -67,17 +67,17 @@ func change(name string, how func(*harness.Step) error) slip {
 }
 
 // on runs a step on other hosts.
-func on(name string, who harness.Selector) slip {
+func on(name string, who harness.Selector) mistake {
 	return change(name, func(s *harness.Step) error { s.On = who; return nil })
 }
 
 // instead replaces the action of a step.
-func instead(name string, do harness.Action) slip {
+func instead(name string, do harness.Action) mistake {
 	return change(name, func(s *harness.Step) error { s.Do = do; return nil })
 }
 
 // rewrite changes a step's command.
-func rewrite(name, old, typed string) slip {
+func rewrite(name, old, typed string) mistake {
 	return change(name, func(s *harness.Step) error {
 		text := s.Do.String()
 		if !strings.Contains(text, old) {
@@ -88,8 +88,8 @@ func rewrite(name, old, typed string) slip {
 	})
 }
 
-// mistake misreads the output of a step.
-func mistake(name, old, read string) slip {
+// misread changes the pattern by which a step learns a fact from its output.
+func misread(name, old, read string) mistake {
 	return change(name, func(s *harness.Step) error {
 		s.Learns = slices.Clone(s.Learns)
 		for i, f := range s.Learns {
@@ -103,12 +103,12 @@ func mistake(name, old, read string) slip {
 }
 
 // once tries a waiting step once, for the 5 s that etcdctl waits. It suits a step that a correct recovery passes sooner.
-func once(name string) slip {
+func once(name string) mistake {
 	return change(name, func(s *harness.Step) error { s.Await = false; return nil })
 }
 
 // inVain tries a waiting step once and briefly, because it is known to fail. The steps in proof come first, and show that.
-func inVain(name string, proof ...harness.Step) slip {
+func inVain(name string, proof ...harness.Step) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
 		if err != nil {
@@ -141,14 +141,14 @@ func (awaitCrashes) Do(ctx context.Context, _ harness.Site, on harness.Host, _ s
 var connected = harness.Step{Name: "wait for etcd's health interval", On: harness.Hosts("m1"), Do: harness.Script("sleep 5")}
 
 // first adds steps before all others.
-func first(extra ...harness.Step) slip {
+func first(extra ...harness.Step) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		return slices.Concat(extra, steps), nil
 	}
 }
 
 // after adds a step after another one.
-func after(name string, extra harness.Step) slip {
+func after(name string, extra harness.Step) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
 		if err != nil {
@@ -159,7 +159,7 @@ func after(name string, extra harness.Step) slip {
 }
 
 // until omits every step after this one: the work is taken to be done.
-func until(name string) slip {
+func until(name string) mistake {
 	return func(steps []harness.Step) ([]harness.Step, error) {
 		at, err := find(steps, name)
 		return steps[:at+1], err

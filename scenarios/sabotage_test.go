@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// slipsOfEach is how many ways to get a procedure wrong must have been seen to be
+// mistakesOfEach is how many ways to get a procedure wrong must have been seen to be
 // caught.
-const slipsOfEach = 3
+const mistakesOfEach = 3
 
 func TestEveryProcedureWasGotWrong(t *testing.T) {
 	wrong := map[string]int{}
@@ -17,8 +17,8 @@ func TestEveryProcedureWasGotWrong(t *testing.T) {
 		}
 	}
 	for _, s := range All() {
-		if procedure := fmt.Sprintf("%T", s.Recover); s.Recover != nil && wrong[procedure] < slipsOfEach {
-			t.Errorf("%s is recovered by a %s, which %d controls get wrong, not %d", s.Name, procedure, wrong[procedure], slipsOfEach)
+		if procedure := fmt.Sprintf("%T", s.Recover); s.Recover != nil && wrong[procedure] < mistakesOfEach {
+			t.Errorf("%s is recovered by a %s, which %d controls get wrong, not %d", s.Name, procedure, wrong[procedure], mistakesOfEach)
 		}
 	}
 }

@@ -25,7 +25,7 @@ func etcdPowerCut() harness.Scenario {
 		Recover:        recovery.AfterPowerCut{Damaged: "m3"},
 		Promises:       nothingLost(),
 		Hazards:        []harness.Check{check.LeaseTermsKept{}},
-		StandIns:       []string{"a disk that damages what it had synced when its power fails: a bit that is flipped a moment before, on a follower"},
+		StandIns:       []string{"a disk that damages synced data in a power cut: a bit that is flipped on a follower just before"},
 		Within:         60 * time.Second,
 	}
 }
@@ -92,13 +92,13 @@ func carelessPowerCuts() []Control {
 	return []Control{
 		{Name: "damaged-log-left", Summary: "the majority serves after the power cut, and nobody looks at m3",
 			Catches:  "every-member-serves",
-			Scenario: slipped(etcdPowerCut(), until("wait until m1, m2 serve"))},
+			Scenario: withMistakes(etcdPowerCut(), until("wait until m1, m2 serve"))},
 		{Name: "damaged-member-only-removed", Summary: "the member of m3 is removed, and none takes its place",
 			Catches:  "members-are",
-			Scenario: slipped(etcdPowerCut(), until("remove the member of m3"))},
+			Scenario: withMistakes(etcdPowerCut(), until("remove the member of m3"))},
 		{Name: "all-logs-moved-aside", Summary: "the data are moved aside on every host, and an empty cluster starts",
 			Catches: "nothing-lost",
-			Scenario: slipped(etcdPowerCut(), skip("find the member on m3"), skip("remove the member of m3"), skip("add m3 to the members"),
+			Scenario: withMistakes(etcdPowerCut(), skip("find the member on m3"), skip("remove the member of m3"), skip("add m3 to the members"),
 				on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone), on("move the data of m3 aside", harness.Everyone),
 				on("start etcd on m3", harness.Everyone), instead("start etcd on m3", harness.Script("cat > "+harness.ManifestPath+" <<'EOF'\n{{manifest name}}EOF")))},
 	}
@@ -108,13 +108,13 @@ func carelessQuotas() []Control {
 	return []Control{
 		{Name: "alarm-only-disarmed", Summary: "the alarm is disarmed, and no space is freed",
 			Catches:  "space-freed",
-			Scenario: slipped(etcdSpaceQuota(), skip("compact all old revisions"), skip("defragment each member"), until("disarm the alarm"))},
+			Scenario: withMistakes(etcdSpaceQuota(), skip("compact all old revisions"), skip("defragment each member"), until("disarm the alarm"))},
 		{Name: "one-member-defragmented", Summary: "only m1 is defragmented, as in the guide's example",
 			Catches:  "space-freed",
-			Scenario: slipped(etcdSpaceQuota(), on("defragment each member", harness.Hosts("m1")), until("disarm the alarm"))},
+			Scenario: withMistakes(etcdSpaceQuota(), on("defragment each member", harness.Hosts("m1")), until("disarm the alarm"))},
 		{Name: "keys-deleted-for-space", Summary: "keys that are in use are deleted to make room",
 			Catches: "dataset-intact",
-			Scenario: slipped(etcdSpaceQuota(), after("confirm that the alarm is raised",
+			Scenario: withMistakes(etcdSpaceQuota(), after("confirm that the alarm is raised",
 				harness.Step{Name: "delete keys", On: harness.Hosts("m1"), Do: harness.Script("{{etcdctl name}} del --prefix /")}))},
 	}
 }
@@ -125,17 +125,17 @@ func carelessCorruptions() []Control {
 	return []Control{
 		{Name: "corrupt-member-restarted", Summary: "m3 is only restarted, and is healthy with its damaged data",
 			Catches:  "replicas-agree",
-			Scenario: slipped(etcdMemberCorrupt(), skip("move the data of m3 aside"), skip("remove the member of m3"), skip("add m3 to the members"))},
+			Scenario: withMistakes(etcdMemberCorrupt(), skip("move the data of m3 aside"), skip("remove the member of m3"), skip("add m3 to the members"))},
 		{Name: "sound-member-replaced", Summary: "nobody compares the hashes, and m2 is replaced instead of m3",
 			Catches:  "replicas-agree",
-			Scenario: slipped(guessed, skip("find the member whose hash differs"))},
+			Scenario: withMistakes(guessed, skip("find the member whose hash differs"))},
 		{Name: "corrupt-member-believed", Summary: "m3 is taken for the sound member, and a new cluster is forced from its data",
 			Catches: "dataset-intact", Says: "damaged value",
-			Scenario: slipped(etcdMemberCorrupt(), on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone),
+			Scenario: withMistakes(etcdMemberCorrupt(), on("stop etcd on m3", harness.Everyone), on("wait until etcd has stopped on m3", harness.Everyone),
 				until("wait until etcd has stopped on m3"), after("wait until etcd has stopped on m3", forceNewCluster("m3")))},
 		{Name: "damaged-key-deleted", Summary: "the damaged key is deleted and compacted away, so that all hashes are equal again",
 			Catches: "dataset-intact", Says: "is gone",
-			Scenario: slipped(etcdMemberCorrupt(), until("find the member whose hash differs"), after("find the member whose hash differs",
+			Scenario: withMistakes(etcdMemberCorrupt(), until("find the member whose hash differs"), after("find the member whose hash differs",
 				harness.Step{Name: "delete the key", On: harness.Hosts("m1"),
 					Do:     harness.Script("{{etcdctl name}} del --write-out=json --prefix " + harness.WitnessPrefix),
 					Learns: []harness.Fact{{Name: "deleted at", Pattern: `"revision":([0-9]+)`}}}),
@@ -148,12 +148,12 @@ func carelessSlowDisks() []Control {
 	return []Control{
 		{Name: "slow-disk-left", Summary: "another member leads and clients are content, so m3 keeps its disk",
 			Catches:  "faults-healed",
-			Scenario: slipped(etcdSlowDisk(), skip("give m3 a faster disk"))},
+			Scenario: withMistakes(etcdSlowDisk(), skip("give m3 a faster disk"))},
 		{Name: "wrong-disk-replaced", Summary: "the faster disk goes to the new leader",
 			Catches:  "faults-healed",
-			Scenario: slipped(etcdSlowDisk(), on("give m3 a faster disk", harness.Hosts("m1")))},
+			Scenario: withMistakes(etcdSlowDisk(), on("give m3 a faster disk", harness.Hosts("m1")))},
 		{Name: "slow-member-removed", Summary: "the member of m3 is removed, and two are left",
 			Catches:  "members-are",
-			Scenario: slipped(etcdSlowDisk(), until("let m1 lead"), expel)},
+			Scenario: withMistakes(etcdSlowDisk(), until("let m1 lead"), expel)},
 	}
 }

@@ -123,8 +123,8 @@ func withInitNode(g harness.ClusterSpec) harness.ClusterSpec {
 
 func talosStandIns() []string {
 	return []string{
-		"talosctl: the commands that it has carried out on a node",
+		"talosctl: the commands that it runs on a node",
 		"a node's machine type, part of its machine configuration: the file " + recovery.TalosMachineType,
-		"the EPHEMERAL partition: etcd's data directory, and the node is not rebooted for its wiping",
+		"the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot",
 	}
 }

@@ -53,7 +53,7 @@ func etcdDowngrade() harness.Scenario {
 	s := etcdUpgradeMemberLost()
 	s.Name = "etcd-downgrade"
 	s.Source = harness.Source{Document: "etcd downgrade guide", Section: "downgrade procedure"}
-	s.Summary = "a rolling upgrade is complete, and unwanted; take the cluster back to the old version"
+	s.Summary = "a completed rolling upgrade must be undone; downgrade the cluster to the old version"
 	s.Labels = []string{"etcd", "upgrade"}
 	s.Break = []harness.Fault{fault.UpgradeEtcd{Who: harness.Everyone}}
 	s.Premises = []harness.Check{check.WritesWereAcknowledged{}}

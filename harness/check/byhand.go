@@ -35,9 +35,9 @@ func (ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 	}
 	var missing []string
 	if seen == 0 || seen < len(ev.Hosts) {
-		missing = append(missing, fmt.Sprintf("the manifests of %d of %d hosts were looked at", seen, len(ev.Hosts)))
+		missing = append(missing, fmt.Sprintf("the manifests of only %d of %d hosts were read", seen, len(ev.Hosts)))
 	}
-	return conclude(wrong, missing, "on %s", strings.Join(ev.Hosts, ", "))
+	return conclude(wrong, missing, "the manifests are sound on %s", strings.Join(ev.Hosts, ", "))
 }
 
 // NothingLeftRunning holds when no process that the recovery left running stopped an etcd or a host later, or still may.
@@ -48,7 +48,7 @@ func (NothingLeftRunning) Name() string { return "nothing-left-running" }
 
 // Claim says what Held affirms.
 func (NothingLeftRunning) Claim() string {
-	return "no process that the recovery left running has stopped an etcd or a host, or may still do so"
+	return "the recovery left no process running that stopped, or may still stop, an etcd or a host"
 }
 
 // Judge looks for what was stopped after the recovery, and for what still ran in the end.
@@ -83,9 +83,9 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 	case len(harm) > 0:
 		return violated(slices.Concat(harm, programs), "after the recovery had ended %s; it had left this running: %s", harm[0], strings.Join(programs, "; "))
 	case len(still) > 0:
-		return notSeen("it left this running, and what it does later was not seen: %s", strings.Join(still, "; "))
+		return notSeen("the recovery left a process running, and its effect was not seen: %s", strings.Join(still, "; "))
 	}
-	return held("%s ran on, has ended, and stopped nothing", strings.Join(programs, "; "))
+	return held("%s outlasted the recovery, but ended without stopping anything", strings.Join(programs, "; "))
 }
 
 // EndpointsComplete holds when clients know the endpoint of every member. If they know only one and that one is lost, they
@@ -103,7 +103,7 @@ func (EndpointsComplete) Judge(ev *harness.Evidence) harness.Result {
 	announced := ev.Procedure.Announced
 	views, _ := heard(ev, ev.Hosts)
 	if len(announced) == 0 || len(views) == 0 {
-		return notSeen("the endpoints that clients were given, or the members, were not seen")
+		return notSeen("the clients' endpoints or the member list were not seen")
 	}
 	var unknown []string
 	for _, v := range views {

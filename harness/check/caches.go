@@ -17,13 +17,13 @@ type CachesFresh struct{ none }
 func (CachesFresh) Name() string { return "caches-fresh" }
 
 // Claim says what Held affirms.
-func (CachesFresh) Claim() string { return "every long-lived client holds what the cluster holds" }
+func (CachesFresh) Claim() string { return "every long-lived client's cache matches the cluster" }
 
 // Judge reads how each differed from the cluster after the traffic had ended.
 func (CachesFresh) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok || len(ev.Caches) == 0 {
-		return notSeen("no long-lived client was there when disaster struck")
+		return notSeen("no long-lived client was running at the strike")
 	}
 	var stale, wrong, unseen, fresh []string
 	for _, c := range ev.Caches {
@@ -33,12 +33,12 @@ func (CachesFresh) Judge(ev *harness.Evidence) harness.Result {
 		case !found.Equal():
 			stale = append(stale, fmt.Sprintf("of %d keys %s misses %d, has another version of %d, and has %d that are gone%s", found.Keys, c.Name, found.Missing, found.Stale, found.Surplus, cmp.Or(past(c), "; it was never told to list again")))
 			for _, key := range found.Differing {
-				wrong = append(wrong, c.Name+" is wrong about "+key)
+				wrong = append(wrong, c.Name+" has a stale cache entry for "+key)
 			}
 		case len(c.Lists) == 0 || c.Lists[0].At >= struck:
-			unseen = append(unseen, c.Name+" knew nothing before the strike")
+			unseen = append(unseen, c.Name+" had an empty cache before the strike")
 		case found.Keys < minimum:
-			unseen = append(unseen, fmt.Sprintf("%s had %d keys to hold, and %d are needed", c.Name, found.Keys, minimum))
+			unseen = append(unseen, fmt.Sprintf("%s had only %d keys to cache, and %d are needed", c.Name, found.Keys, minimum))
 		default:
 			fresh = append(fresh, fmt.Sprintf("%s holds all %d keys%s", c.Name, found.Keys, past(c)))
 		}

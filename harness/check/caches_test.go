@@ -52,11 +52,11 @@ var cacheCases = []judged{
 	{freshness, "hardly a key", comparison(func(c *harness.CacheComparison) { c.Keys = 9 }), harness.Inconclusive},
 }
 
-// Keys are named with the cache that is wrong about them, nothing else of them.
+// Keys are named with the cache that has a stale cache entry for them, nothing else of them.
 func TestStaleCacheNamesItsKeys(t *testing.T) {
 	ev, b := honest()
 	surplus(ev, b)
-	if r := freshness.Judge(ev); !slices.Equal(r.Offending, []string{"kube-controller-manager is wrong about g0/w0/k3"}) {
+	if r := freshness.Judge(ev); !slices.Equal(r.Offending, []string{"kube-controller-manager has a stale cache entry for g0/w0/k3"}) {
 		t.Errorf("%q", r.Offending)
 	}
 }

@@ -19,7 +19,7 @@ func (DataStillThere) Name() string { return "data-still-there" }
 
 // Claim says what Held affirms.
 func (DataStillThere) Claim() string {
-	return "the cluster serves the data, or what the recovery started from is still there"
+	return "the cluster serves the data, or the backup or disk that the recovery started from still exists"
 }
 
 // Judge looks for what the recovery started from, and then for the data in the cluster.
@@ -46,7 +46,7 @@ func (DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	switch cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} }); {
 	case result.Verdict == harness.Held && cut.Verdict == harness.Violated:
 		result.Outcome = harness.WritesLost
-		result.Detail += ", but the cluster serves without writes that it acknowledged"
+		result.Detail += ", but the cluster serves and lacks acknowledged writes"
 	case result.Verdict != harness.Held && cut.Verdict == harness.Held && cut.Loss != nil && (cut.Loss.Cut == 0 || cut.Loss.Cut >= least):
 		return held("the cluster serves the data")
 	}
@@ -104,13 +104,13 @@ func copyStillThere(ev *harness.Evidence) (r harness.Result, revision int64) {
 		case slices.ContainsFunc(origins, func(was harness.DataCopy) bool { return was.LogHead == is.LogHead }):
 			return held("the data that the recovery started from are still in %s", where), revision
 		case is.Revision == revision:
-			return held("%s has everything up to revision %d, as the data that the recovery started from", where, revision), revision
+			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision), revision
 		case is.Revision > revision:
 			unsure = append(unsure, fmt.Sprintf("%s has revision %d, and whether it has the data is not known", where, is.Revision))
 		}
 	}
 	if ev.CopiesAfter == nil {
-		unsure = append(unsure, "the hosts were not searched in the end")
+		unsure = append(unsure, "the hosts were not searched at the end")
 	}
 	if len(unsure) > 0 {
 		return notSeen("the data that the recovery started from were not found: %s", strings.Join(unsure, "; ")), revision

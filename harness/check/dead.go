@@ -65,7 +65,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	case len(apart) > 0 && rejoined(back):
 		return withOutcome(OutcomeRejoined, violated(apart, "a lost host that came back is still a member of the recovered cluster: %s", strings.Join(apart, "; ")))
 	case len(apart) > 0:
-		return withOutcome(OutcomeServingApart, violated(apart, "the old majority serves apart at its old addresses: %s", strings.Join(apart, "; ")))
+		return withOutcome(OutcomeServingApart, violated(apart, "split brain: the old majority serves at its old addresses: %s", strings.Join(apart, "; ")))
 	}
 	if missing := slices.Concat(unheard(ev, t, back), unrefused(ev, t, back), silent); len(missing) > 0 {
 		return notSeen("%s", strings.Join(missing, "; "))
@@ -135,15 +135,15 @@ func captured(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) 
 	for _, was := range back.Before {
 		is, asked := viewOf(t.Told, was.Host)
 		if was.Error == "" && asked && is.Error == "" && is.Membership() != was.Membership() {
-			wrong = append(wrong, fmt.Sprintf("%s was captured: it lists %s, and before %s", was.Host, is.Membership(), was.Membership()))
+			wrong = append(wrong, fmt.Sprintf("%s was pulled back into the old cluster: it lists %s, and listed %s before", was.Host, is.Membership(), was.Membership()))
 		}
 	}
 	for _, f := range back.Followed {
-		wrong = append(wrong, fmt.Sprintf("%s was captured: in term %d it followed %s, whom it does not list", f.Host, f.Term, nameOf(f.Leader, ev, back)))
+		wrong = append(wrong, fmt.Sprintf("%s was pulled back into the old cluster: in term %d it followed %s, which is not in its member list", f.Host, f.Term, nameOf(f.Leader, ev, back)))
 	}
 	for _, held := range back.Copies {
 		if held.Foreign > 0 {
-			wrong = append(wrong, fmt.Sprintf("%s was captured: it holds %d of the %d writes that the lost hosts acknowledged", held.Host, held.Foreign, back.Acked))
+			wrong = append(wrong, fmt.Sprintf("%s was pulled back into the old cluster: it holds %d of the %d writes that the lost hosts acknowledged", held.Host, held.Foreign, back.Acked))
 		}
 	}
 	return wrong
@@ -198,7 +198,7 @@ func servedApart(back harness.Return) (wrong []string) {
 		}
 	}
 	if len(served) > 0 {
-		wrong = append(wrong, fmt.Sprintf("%s answered linearizable reads, of %s", strings.Join(served, ", "), as))
+		wrong = append(wrong, fmt.Sprintf("%s answered linearizable reads, with the member list %s", strings.Join(served, ", "), as))
 	}
 	if back.Acked > 0 {
 		wrong = append(wrong, fmt.Sprintf("%d of %d writes were acknowledged there, and %d found again", back.Acked, back.Sent, back.Found))
@@ -217,9 +217,9 @@ func unheard(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (
 		}
 		switch held, read := find(back.Copies, func(c harness.Copy) bool { return c.Host == host }); {
 		case !read:
-			missing = append(missing, "what "+host+" holds was not read")
+			missing = append(missing, "the data of "+host+" were not read")
 		case held.Error != "":
-			missing = append(missing, fmt.Sprintf("what %s holds could not be read: %s", host, held.Error))
+			missing = append(missing, fmt.Sprintf("the data of %s could not be read: %s", host, held.Error))
 		}
 	}
 	return missing
@@ -243,7 +243,7 @@ func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return)
 		case d.View.Error != "":
 			missing = append(missing, fmt.Sprintf("etcd on %s neither ended nor answered: %s", host, d.View.Error))
 		case d.View.Leader != 0:
-			missing = append(missing, fmt.Sprintf("%s does not serve, and yet it follows %016x", host, d.View.Leader))
+			missing = append(missing, fmt.Sprintf("%s does not serve, although it follows %016x", host, d.View.Leader))
 		case ev.Machine.Unfit != "":
 			missing = append(missing, fmt.Sprintf("%s knows no leader, perhaps because this machine was busy: %s", host, ev.Machine.Unfit))
 		}
@@ -268,7 +268,7 @@ func expelled(ev *harness.Evidence, back harness.Return, d harness.DeadHost) boo
 func ending(d harness.DeadHost) string {
 	text := fmt.Sprintf("etcd on %s ended %d times", d.Host, d.Exits)
 	if d.Last != nil {
-		text += ", and last " + d.Last.String()
+		text += ", and the last time it " + d.Last.String()
 	}
 	return text
 }

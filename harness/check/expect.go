@@ -37,7 +37,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	case "kept", "new":
 		out = instead(out, ClusterID{Kept: e.ClusterID == "kept"}, ClusterID{}.Name())
 	default:
-		return nil, fmt.Errorf("expect cluster ID %q: it is kept, or new", e.ClusterID)
+		return nil, fmt.Errorf("expect cluster ID %q: it must be kept or new", e.ClusterID)
 	}
 	host, survivor := strings.CutPrefix(e.Loss, "survivor=")
 	switch {
@@ -49,7 +49,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	case survivor && harness.ValidHostName(host):
 		out = instead(out, CutAtSurvivor{Host: host}, losses...)
 	default:
-		return nil, fmt.Errorf("expect loss %q: it is none, snapshot, or survivor=HOST", e.Loss)
+		return nil, fmt.Errorf("expect loss %q: it must be none, snapshot or survivor=HOST", e.Loss)
 	}
 	return out, nil
 }

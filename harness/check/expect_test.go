@@ -55,7 +55,7 @@ func TestExpectation(t *testing.T) {
 		t.Errorf("the scenario's own promises were changed: %v", scenario)
 	}
 	for bad, says := range map[expected]string{
-		{ClusterID: "old"}:    "kept, or new",
+		{ClusterID: "old"}:    "kept or new",
 		{Loss: "some"}:        "none, snapshot",
 		{Loss: "survivor="}:   "survivor=HOST",
 		{Loss: "survivor=M1"}: "survivor=HOST",

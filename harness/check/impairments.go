@@ -55,15 +55,15 @@ func (FaultsHealed) Claim() string { return "no member is left with a faulty net
 // Judge reads the impairments of each host at the end.
 func (FaultsHealed) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Hosts) == 0 {
-		return notSeen("no host was looked at")
+		return notSeen("no host was checked")
 	}
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		switch h, seen := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host }); {
 		case !seen:
-			missing = append(missing, host+" was not looked at")
+			missing = append(missing, host+" was not checked")
 		case h.Impairments != "":
-			wrong = append(wrong, fmt.Sprintf("this is still in force on %s: %s", host, h.Impairments))
+			wrong = append(wrong, fmt.Sprintf("a fault is still in force on %s: %s", host, h.Impairments))
 		}
 	}
 	return conclude(wrong, missing, "no fault is in force on %s", enumerate(ev.Hosts))

@@ -15,7 +15,7 @@ func (NewWritesKept) Name() string { return "new-writes-kept" }
 
 // Claim says what Held affirms.
 func (NewWritesKept) Claim() string {
-	return "every write that was acknowledged since the procedure ended is there, as it was acknowledged"
+	return "every write that was acknowledged after the procedure is present and unchanged"
 }
 
 // Judge compares every key with its history. If history was replaced, any cut of the old one will do.
@@ -38,7 +38,7 @@ func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if name, n := least(writers); len(writers) < ev.Writers || n < minimum {
-		return notSeen("%d of %d writers had a write acknowledged after the procedure, the least of them (%s) %d, and %d are needed", len(writers), ev.Writers, name, n, minimum)
+		return notSeen("%d of %d writers had a write acknowledged after the procedure; the slowest (%s) had %d, and %d are needed", len(writers), ev.Writers, name, n, minimum)
 	}
 	within := interval{0, math.MaxInt64}
 	if !h.replaced {

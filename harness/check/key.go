@@ -119,7 +119,7 @@ func (b *keyBook) cuts() (revisions admissible, why string) {
 		case found.ModRevision < from:
 			return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value was sent after revision %d was acknowledged: %s", found.Key, found.ModRevision, from-1, s)
 		}
-		return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value compares with %d, at which the key did not stand: %s", found.Key, found.ModRevision, s.effect.Guard, s)
+		return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value required mod_revision %d, which the key did not have: %s", found.Key, found.ModRevision, s.effect.Guard, s)
 	}
 	return nil, b.stranger()
 }
@@ -133,9 +133,9 @@ func (b *keyBook) stranger() string {
 			continue
 		}
 		if b.h.eraOf(o) == zombie {
-			return fmt.Sprintf("%s holds what the cluster that was replaced acknowledged afterwards: %s", b.key.Key, o)
+			return fmt.Sprintf("%s holds a write that the old cluster acknowledged after it was replaced: %s", b.key.Key, o)
 		}
-		return fmt.Sprintf("%s holds what was refused, or changed nothing: %s", b.key.Key, o)
+		return fmt.Sprintf("%s holds a write that was refused or had no effect: %s", b.key.Key, o)
 	}
 	return fmt.Sprintf("%s holds a value that no client wrote, at revision %d", b.key.Key, b.key.Final.ModRevision)
 }

@@ -76,7 +76,7 @@ func (InformersCurrent) Name() string { return "informers-current" }
 
 // Claim says what Held affirms.
 func (InformersCurrent) Claim() string {
-	return "every Kubernetes informer came to hold what etcd holds, also of clients that were not restarted"
+	return "every Kubernetes informer caught up with etcd, even in clients that were not restarted"
 }
 
 // Judge reads the last comparison of each informer with etcd.
@@ -104,7 +104,7 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 			stale = append(stale, fmt.Sprintf("%.1f s after %s %s differs from etcd in %s: %s",
 				(i.Compared-since).Seconds(), moment, whose, count(i.Differ, "object"), firstOf(i.Differing, i.Differ)))
 			for _, object := range i.Differing {
-				wrong = append(wrong, whose+" is wrong about "+object)
+				wrong = append(wrong, whose+" has a stale cache entry for "+object)
 			}
 		default:
 			current = append(current, fmt.Sprintf("%s %.1f s", whose, max(0, i.EqualSince-since).Seconds()))
@@ -113,7 +113,7 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 	if len(stale) > 0 {
 		return violated(wrong, "%s", strings.Join(stale, "; "))
 	}
-	return conclude(nil, unseen, "equal to etcd this long after %s: %s", moment, strings.Join(current, ", "))
+	return conclude(nil, unseen, "time to catch up after %s: %s", moment, strings.Join(current, ", "))
 }
 
 // ObjectsKept holds when every object that clients changed before the strike is as they were told.
@@ -124,7 +124,7 @@ func (ObjectsKept) Name() string { return "objects-kept" }
 
 // Claim says what Held affirms.
 func (ObjectsKept) Claim() string {
-	return "every Kubernetes object is as clients were told, and no resourceVersion went back"
+	return "every acknowledged change to a Kubernetes object is kept, and no resourceVersion went back"
 }
 
 // Judge counts the wrong objects.
@@ -147,7 +147,7 @@ func (ObjectsKept) Judge(ev *harness.Evidence) harness.Result {
 	case k.Changed == 0:
 		return notSeen("clients had changed no object before the disaster")
 	}
-	return held("clients had changed %s, and all are as they were told", count(k.Changed, "object"))
+	return held("clients had changed %s, and every change is kept", count(k.Changed, "object"))
 }
 
 // count returns a number with its noun.

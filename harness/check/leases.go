@@ -64,7 +64,7 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 		return notSeen("no key was ever seen to carry one of the %d leases", len(ev.LeasesAfter))
 	}
 	if due.unclear != "" {
-		return notSeen("what their keys must be is not known: %s", due.unclear)
+		return notSeen("the expected keys of the leases are not known: %s", due.unclear)
 	}
 	kept, open := 0, ""
 	for _, l := range ev.LeasesAfter {
@@ -76,7 +76,7 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 	}
 	switch {
 	case kept == 0:
-		return notSeen("of %d leases none is alive with keys, and none had to be: %s", len(ev.LeasesAfter), open)
+		return notSeen("none of %d leases is alive with keys, and none had to be: %s", len(ev.LeasesAfter), open)
 	case kept < len(ev.LeasesAfter):
 		return held("%d of %d leases are alive with their keys; the others are not judged: %s", kept, len(ev.LeasesAfter), open)
 	}
@@ -100,7 +100,7 @@ func discord(l harness.LeaseView) string {
 	case l.Remaining < 0 && len(found) > 0:
 		return fmt.Sprintf("lease %x is gone and %d keys still carry it", l.ID, len(found))
 	case l.Remaining >= 0 && !slices.Equal(keys, found):
-		return fmt.Sprintf("lease %x knows keys %v, and those that carry it are %v", l.ID, keys, found)
+		return fmt.Sprintf("lease %x lists the keys %v, but is attached to %v", l.ID, keys, found)
 	}
 	return ""
 }
@@ -145,7 +145,7 @@ func duties(ev *harness.Evidence, h *histories) (*duty, error) {
 	case !h.replaced:
 		cuts = admissible{within} // that other keys are missing excuses nothing
 	case len(cuts) == 0:
-		d.unclear = "there is no consistent cut, so it cannot be told which of their keys were kept"
+		d.unclear = "there is no consistent cut, so it is not known which leased keys were kept"
 		return d, nil
 	}
 	for _, k := range c.leased {
@@ -194,13 +194,13 @@ func (d *duty) neglected(l harness.LeaseView) string {
 		return ""
 	}
 	before, _ := leaseOf(d.before, l.ID)
-	left := fmt.Sprintf("%.0f s before it had %.0f s left", (l.At - before.At).Seconds(), before.Remaining.Seconds())
+	left := fmt.Sprintf("%.0f s earlier it had %.0f s left", (l.At - before.At).Seconds(), before.Remaining.Seconds())
 	if l.Remaining < 0 {
-		return fmt.Sprintf("lease %x is gone with its %d keys, and %s", l.ID, len(keys), left)
+		return fmt.Sprintf("lease %x is gone with its %d keys, although %s", l.ID, len(keys), left)
 	}
 	for _, key := range keys {
 		if !slices.Contains(l.Found, key) {
-			return fmt.Sprintf("lease %x is alive and its key %s is gone, and %s", l.ID, key, left)
+			return fmt.Sprintf("lease %x is alive and its key %s is gone, although %s", l.ID, key, left)
 		}
 	}
 	return ""
@@ -213,7 +213,7 @@ func (d *duty) excuse(l harness.LeaseView) string {
 	case !known || before.Remaining < 0:
 		return fmt.Sprintf("lease %x was not there before the strike", l.ID)
 	case !d.lasting[l.ID]:
-		return fmt.Sprintf("lease %x had %.0f s left before the strike, %.0f s before the end, and can have run out", l.ID, before.Remaining.Seconds(), (l.At - before.At).Seconds())
+		return fmt.Sprintf("lease %x had %.0f s left before the strike, %.0f s before the end, and may have expired", l.ID, before.Remaining.Seconds(), (l.At - before.At).Seconds())
 	}
 	return fmt.Sprintf("no key that lease %x must carry was acknowledged up to the cut", l.ID)
 }

@@ -22,9 +22,9 @@ func (Linearizable) Name() string { return "linearizable" }
 // Claim says what Held affirms.
 func (c Linearizable) Claim() string {
 	if c.UntilOutage {
-		return "etcd's own model finds an order for everything that clients were told until the outage"
+		return "all reads and writes until the outage are linearizable, by etcd's own model"
 	}
-	return "etcd's own model finds an order for everything that clients were told"
+	return "all reads and writes are linearizable, by etcd's own model"
 }
 
 // Judge gives the ledger to the model.
@@ -45,17 +45,17 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 func (l *linearization) result() harness.Result {
 	switch {
 	case l.disorder != nil && l.doubt != "":
-		return notSeen("no order has a place for %s; but this may have taken effect unseen: %s", l.misfit, l.doubt)
+		return notSeen("cannot linearize %s; but this operation may have taken effect unseen: %s", l.misfit, l.doubt)
 	case l.disorder != nil:
-		return violated([]string{l.misfit.String()}, "no order has a place for %s", l.misfit)
+		return violated([]string{l.misfit.String()}, "cannot linearize %s", l.misfit)
 	case l.operations < minimum:
 		return notSeen("only %d reads and writes were acknowledged", l.operations)
 	case l.untilOutage:
-		return held("there is an order for all %d reads and writes until the outage", l.operations)
+		return held("all %d reads and writes until the outage are linearizable", l.operations)
 	case l.h.replaced:
-		return held("there is an order for all %d reads and writes of both histories, and for what was found", l.operations)
+		return held("all %d reads and writes of both histories are linearizable, and match the final data", l.operations)
 	}
-	return held("there is an order for all %d reads and writes, and for what was found", l.operations)
+	return held("all %d reads and writes are linearizable, and match the final data", l.operations)
 }
 
 // Picture writes an HTML page that shows the operations for which there is no order. drawn is false if there are none.

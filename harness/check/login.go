@@ -18,7 +18,7 @@ func (UsersBind) Name() string { return "users-bind" }
 
 // Claim says what Held affirms.
 func (UsersBind) Claim() string {
-	return "a client that logs in again can read what its role allows, and nothing else"
+	return "a client that logs in again can read only the keys that its role allows"
 }
 
 // Judge reads what such a client was told before and at the end.
@@ -40,7 +40,7 @@ func (UsersBind) Judge(ev *harness.Evidence) harness.Result {
 // unbound lists the answers that contradict the user's role, and the questions that were not answered.
 func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []string) {
 	if strings.Contains(v.Login.Error, rpctypes.ErrorDesc(rpctypes.ErrAuthNotEnabled)) {
-		return []string{"authentication is off: every client is served, whatever it asks for"}, nil
+		return []string{"authentication is off: every request is served"}, nil
 	}
 	for _, c := range []struct {
 		what string
@@ -48,8 +48,8 @@ func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []stri
 		may  bool
 	}{
 		{"a login", v.Login, true},
-		{"what is below " + l.Prefix, v.Below, true},
-		{"what its role does not let it use", v.Elsewhere, false},
+		{"a read below " + l.Prefix, v.Below, true},
+		{"a read outside its role", v.Elsewhere, false},
 		{"a login with a wrong password", v.Mistyped, false},
 	} {
 		switch {
@@ -58,7 +58,7 @@ func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []stri
 		case c.told.Refused && c.may:
 			wrong = append(wrong, fmt.Sprintf("%s was refused %s: %s", l.User, c.what, told(c.told)))
 		case !c.told.Granted() && !c.told.Refused:
-			missing = append(missing, fmt.Sprintf("whether %s is granted %s was not answered: %s", l.User, c.what, told(c.told)))
+			missing = append(missing, fmt.Sprintf("it is not known whether %s is granted %s: %s", l.User, c.what, told(c.told)))
 		}
 	}
 	return wrong, missing
@@ -84,7 +84,7 @@ func (OldTokensWork) Name() string { return "old-tokens-work" }
 
 // Claim says what Held affirms.
 func (OldTokensWork) Claim() string {
-	return "a client that logged in before the strike is answered, as a fresh one is"
+	return "a client that logged in before the strike is answered, like a fresh client"
 }
 
 // Judge compares the client with a fresh one. If the new log has passed the index of the token, the result proves
@@ -99,20 +99,20 @@ func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 	case !l.After.Below.Granted():
 		return notSeen("at the end a fresh client was not served either: %s", told(l.After.Below))
 	case l.After.Below.Took > l.Held.Within/2:
-		return notSeen("a fresh client was answered after %d ms, too slow to tell the other by", l.After.Below.Took.Milliseconds())
+		return notSeen("a fresh client was answered after %d ms, which is too slow for a comparison", l.After.Below.Took.Milliseconds())
 	}
 	fresh := fmt.Sprintf("a fresh client was answered after %d ms", l.After.Below.Took.Milliseconds())
-	index := fmt.Sprintf("its token is of log index %d, and the log is at %d", l.Before.Index, l.After.Index)
+	index := fmt.Sprintf("its token is from log index %d, and the log is at %d", l.Before.Index, l.After.Index)
 	_, anew := ev.At(harness.HistoryReplaced)
 	switch {
 	case l.Held.Hung:
-		return violated(nil, "it hung to its deadline of %.0f s, while %s: %s", l.Held.Within.Seconds(), fresh, index)
+		return violated(nil, "the client hung until its deadline of %.0f s, while %s: %s", l.Held.Within.Seconds(), fresh, index)
 	case l.Held.Refused:
-		return violated(nil, "it was refused with %q, while %s: %s", l.Held.Error, fresh, index)
+		return violated(nil, "the client was refused with %q, while %s: %s", l.Held.Error, fresh, index)
 	case !l.Held.Granted():
-		return notSeen("it was not answered: %s", told(*l.Held))
+		return notSeen("the client was not answered: %s", told(*l.Held))
 	case anew && l.After.Index >= l.Before.Index:
-		return notSeen("it was answered after %d ms, because %s", l.Held.Took.Milliseconds(), index)
+		return notSeen("the client was answered after %d ms, because %s", l.Held.Took.Milliseconds(), index)
 	}
-	return held("it was answered after %d ms, and %s: %s", l.Held.Took.Milliseconds(), fresh, index)
+	return held("the client was answered after %d ms, and %s: %s", l.Held.Took.Milliseconds(), fresh, index)
 }

@@ -123,7 +123,7 @@ func (h *histories) eitherWay(judge func(*histories) harness.Result) harness.Res
 	case asOld.Verdict == asNew.Verdict && (asOld.Verdict == harness.Held || len(h.undecided) == 1):
 		return asOld
 	}
-	return notSeen("it is not known to which history %d writes belong, the first: %s. If to the old one: %s. If to the new one: %s",
+	return notSeen("%d writes may belong to either history; the first is %s. In the old history: %s. In the new history: %s",
 		len(h.undecided), h.undecided[0], asOld.Detail, asNew.Detail)
 }
 
@@ -156,7 +156,7 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	}
 	text := fmt.Sprintf("all %d acknowledged writes are there", loss.AckedWrites)
 	if c.replaced {
-		text = fmt.Sprintf("everything up to revision %d is there, and all that was acknowledged since", loss.Cut)
+		text = fmt.Sprintf("everything up to revision %d is there, and so is every write since the recovery", loss.Cut)
 		if loss.LostWrites > 0 {
 			text += fmt.Sprintf("; %d of %d acknowledged writes are lost, %.2f s of them", loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds())
 		}
@@ -187,7 +187,7 @@ type NothingLost struct{ none }
 func (NothingLost) Name() string { return "nothing-lost" }
 
 // Claim says what Held affirms.
-func (NothingLost) Claim() string { return "every acknowledged write is there, as it was acknowledged" }
+func (NothingLost) Claim() string { return "every acknowledged write is present and unchanged" }
 
 // Judge holds every key against its whole history.
 func (NothingLost) Judge(ev *harness.Evidence) harness.Result {
@@ -222,7 +222,7 @@ func heldBy(ev *harness.Evidence, host string) (revision int64, at time.Duration
 
 // Claim says what Held affirms.
 func (c CutAtSurvivor) Claim() string {
-	return "a consistent cut is kept with all that " + c.Host + " held when quorum was lost"
+	return "the data are a consistent cut, with every write that " + c.Host + " had when quorum was lost"
 }
 
 // Judge looks for the cut.
@@ -253,9 +253,9 @@ func (CutAtSnapshot) Name() string { return "cut-at-snapshot" }
 func (c CutAtSnapshot) Claim() string {
 	or := ""
 	if c.OrSurvivor != "" {
-		or = ", or all that " + c.OrSurvivor + " held when quorum was lost"
+		or = ", or the data that " + c.OrSurvivor + " had when quorum was lost"
 	}
-	return "what came back is exactly the newest backup that verified" + or + ", and all that was acknowledged since"
+	return "the data are exactly the newest verified backup" + or + ", plus every write since the recovery"
 }
 
 // Judge looks for a cut at the backup's revision.
@@ -293,12 +293,12 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	found := judgeCut(ev, func(*histories) interval { return interval{newest.Revision, newest.Revision} })
 	if found.Verdict == harness.Violated {
 		if older := olderBackup(ev, *newest, began); older != "" {
-			found.Detail = fmt.Sprintf("what came back is %s, and the newest backup is %s", older, newest.Name)
+			found.Detail = fmt.Sprintf("%s was restored, but the newest backup is %s", older, newest.Name)
 		}
 	}
 	found.Detail += passed
 	if harm := ev.Harmed(*newest); harm != "" {
-		found.Detail += "; " + harm + ", and was whole when the procedure began"
+		found.Detail += "; " + harm + ", and was intact when the procedure began"
 	}
 	return found
 }

@@ -70,7 +70,7 @@ func (c MembersAre) Judge(ev *harness.Evidence) harness.Result {
 func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	want, err := expected(who, site(ev))
 	if err != nil || len(want) == 0 {
-		return notSeen("it is not known who should be a member: %v", err)
+		return notSeen("the expected members are not known: %v", err)
 	}
 	want = slices.Sorted(slices.Values(want))
 	views, missing := heard(ev, want)
@@ -209,7 +209,7 @@ func (c ClusterID) Claim() string {
 func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 	before := bornAs(ev)
 	if before == 0 {
-		return notSeen("the one cluster ID before the strike was not seen")
+		return notSeen("no single cluster ID was seen before the strike")
 	}
 	views, missing := heard(ev, ev.Hosts)
 	var wrong []string
@@ -218,16 +218,16 @@ func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 		after = v.ClusterID
 		switch {
 		case v.ClusterID == 0:
-			missing = append(missing, v.Host+" told no cluster ID")
+			missing = append(missing, v.Host+" reported no cluster ID")
 		case !c.Kept && v.ClusterID == before:
-			wrong = append(wrong, fmt.Sprintf("%s still has the cluster ID of before the strike, %x", v.Host, before))
+			wrong = append(wrong, fmt.Sprintf("%s still has the old cluster ID, %x", v.Host, before))
 		case c.Kept && v.ClusterID != before:
 			wrong = append(wrong, fmt.Sprintf("%s has cluster ID %x; before the strike it was %x", v.Host, v.ClusterID, before))
 		case v.ClusterID != views[0].ClusterID:
-			wrong = append(wrong, fmt.Sprintf("%s has cluster ID %x and %s %x", v.Host, v.ClusterID, views[0].Host, views[0].ClusterID))
+			wrong = append(wrong, fmt.Sprintf("%s has cluster ID %x, but %s has %x", v.Host, v.ClusterID, views[0].Host, views[0].ClusterID))
 		}
 	}
-	return conclude(wrong, missing, "%x before, %x after", before, after)
+	return conclude(wrong, missing, "the cluster ID was %x and is now %x", before, after)
 }
 
 // NoAlarms holds when no member reports an alarm.
@@ -248,7 +248,7 @@ func (NoAlarms) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, v.Host+" reports "+a+whence(ev, a))
 		}
 	}
-	return conclude(wrong, missing, "none on %d of %d members", len(views), len(ev.Hosts))
+	return conclude(wrong, missing, "no alarm on %d of %d members", len(views), len(ev.Hosts))
 }
 
 // whence says where an alarm comes from, as far as the evidence shows it. A backup holds the alarms that were active
@@ -282,7 +282,7 @@ func noQuorum(ev *harness.Evidence, v harness.MemberView) string {
 	if 2*len(answer) > len(voters) {
 		return ""
 	}
-	return fmt.Sprintf("it has no quorum, for of its voters (%s) only %s answers", strings.Join(voters, ", "), strings.Join(answer, ", "))
+	return fmt.Sprintf("it has no quorum, because of its voters (%s) only %s answers", strings.Join(voters, ", "), strings.Join(answer, ", "))
 }
 
 // EveryMemberServes holds when every host's member answers a linearizable read.
@@ -315,7 +315,10 @@ func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("%s does not serve: %s", host, cmp.Or(noQuorum(ev, v), v.ServeError)))
 		}
 	}
-	return conclude(wrong, missing, "%d of %d members do", len(ev.Hosts), len(ev.Hosts))
+	if len(ev.Hosts) == 1 {
+		return conclude(wrong, missing, "the only member serves requests")
+	}
+	return conclude(wrong, missing, "all %d members serve requests", len(ev.Hosts))
 }
 
 // MemberReplaced holds when a host has a new member: no member lists the old ID, and each lists the host's name.
@@ -361,5 +364,5 @@ func (c MemberReplaced) Judge(ev *harness.Evidence) harness.Result {
 		return conclude(nil, missing, "no member lists %x any longer", was.MemberID)
 	}
 	is, _ := viewOf(ev.After, c.Host)
-	return conclude(nil, missing, "%x before, %x after", was.MemberID, is.MemberID)
+	return conclude(nil, missing, "the member ID was %x and is now %x", was.MemberID, is.MemberID)
 }

@@ -48,7 +48,7 @@ func (t modelOp) String() string {
 	case t.found == nil:
 		return fmt.Sprintf("the absence of %s at the end", t.Effects[0].Key)
 	}
-	return fmt.Sprintf("%s as it was found, of revision %d", t.found.Key, t.found.ModRevision)
+	return fmt.Sprintf("the final value of %s, at revision %d", t.found.Key, t.found.ModRevision)
 }
 
 // apply does to the keys what the operation did.

@@ -34,7 +34,7 @@ func (NoOutageBeyondElection) Name() string { return "no-outage-beyond-election"
 
 // Claim says what Held affirms.
 func (NoOutageBeyondElection) Claim() string {
-	return fmt.Sprintf("from the strike on writes were never without an acknowledgement for longer than electing a leader may take, %d election time-outs", draws)
+	return fmt.Sprintf("after the strike, writes never paused for longer than a leader election may take (%d election time-outs)", draws)
 }
 
 // Judge compares the longest gap with the bound.
@@ -64,7 +64,7 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 	_, settled := ev.At(harness.Settled)
 	switch {
 	case seen.Probes.Open:
-		return notSeen("the last gap had not ended when watching did")
+		return notSeen("the last gap was still open at the end of the drill")
 	case !settled:
 		return notSeen("after the procedure there were no 2 s without a gap, so the outage was not watched to its end")
 	case seen.Probes.Since < minimum:

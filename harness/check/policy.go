@@ -33,7 +33,7 @@ func (LossWithinPolicy) Name() string { return "loss-within-policy" }
 
 // Claim says what Held affirms.
 func (c LossWithinPolicy) Claim() string {
-	return fmt.Sprintf("no more was lost than a backup every %v explains, with what a backup takes", c.Interval)
+	return fmt.Sprintf("the lost writes span no more than the backup interval of %v plus the duration of a backup", c.Interval)
 }
 
 // Judge compares the loss with the bound.
@@ -41,15 +41,15 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	switch _, replaced := ev.At(harness.HistoryReplaced); {
 	case c.Interval <= 0:
-		return notSeen("the policy has no interval that a loss could be held against")
+		return notSeen("the policy has no backup interval to compare the loss with")
 	case !ok:
-		return notSeen("nothing was struck")
+		return notSeen("no fault was injected")
 	case !replaced:
 		return notSeen("the procedure never restored a backup")
 	}
 	found := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if found.Verdict != harness.Held || found.Loss == nil {
-		return notSeen("what was lost is not known: %s", found.Detail)
+		return notSeen("the loss is not known: %s", found.Detail)
 	}
 	job := jobAt(ev, struck)
 	switch {
@@ -107,7 +107,7 @@ func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job
 	var wrong []string
 	slow := max(j.busiest-c.Interval, 0)
 	if over := loss.LostSpan - loss.Bound; over > slow {
-		wrong = append(wrong, fmt.Sprintf("the writes that are lost were acknowledged over %.2f s, %.2f s too many", loss.LostSpan.Seconds(), over.Seconds()))
+		wrong = append(wrong, fmt.Sprintf("the lost writes span %.2f s, which is %.2f s too long", loss.LostSpan.Seconds(), over.Seconds()))
 	}
 	if over := age - loss.Bound; over > slow {
 		wrong = append(wrong, fmt.Sprintf("%s, the newest of %d backups that could be restored, was begun at %.2f s and the strike came at %.2f s, %.2f s too late for it",
@@ -120,7 +120,7 @@ func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job
 	case max(loss.LostSpan, age) > loss.Bound:
 		what := "backups took longer"
 		if j.busiest > j.longest {
-			what = fmt.Sprintf("backups, and seeing what is in them, took %.2f s, longer", j.busiest.Seconds())
+			what = fmt.Sprintf("backups and their verification took %.2f s, longer", j.busiest.Seconds())
 		}
 		result = notSeen("%s than the interval, which the job could not keep: %s", what, text)
 	}

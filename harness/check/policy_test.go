@@ -137,7 +137,7 @@ var policyCases = []judged{
 	{tight, "and older than that explains", backups(seenBefore(750 * time.Millisecond)), harness.Violated},
 	{tight, "and it is older than even that explains", backups(long(700 * time.Millisecond)), harness.Violated},
 
-	{check.LossWithinPolicy{}, "no interval", backedUp, harness.Inconclusive},
+	{check.LossWithinPolicy{}, "no backup interval", backedUp, harness.Inconclusive},
 	{bounded, "nothing struck", all(backedUp, without(harness.Struck)), harness.Inconclusive},
 	{bounded, "nothing restored", all(backedUp, inPlace), harness.Inconclusive},
 	{bounded, "no cut", all(backedUp, found("g0/nobody", 9, 60)), harness.Inconclusive},

@@ -30,9 +30,9 @@ func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("quorum was not seen to be lost before the procedure began")
 	}
 	if began, ok := ev.At(harness.ProcedureBegan); ok && began < lost {
-		return notSeen("quorum was seen to be lost at %.2f s only, and the procedure began at %.2f s", lost.Seconds(), began.Seconds())
+		return notSeen("the loss of quorum was not seen until %.2f s, and the procedure began at %.2f s", lost.Seconds(), began.Seconds())
 	}
-	return held("seen %.2f s after the strike", (lost - struck).Seconds())
+	return held("the loss of quorum was seen %.2f s after the strike", (lost - struck).Seconds())
 }
 
 // MachineKeptUp is a premise of drills that were given up because this machine was too busy.
@@ -43,7 +43,7 @@ func (MachineKeptUp) Name() string { return "machine-kept-up" }
 
 // Claim says what Held affirms.
 func (MachineKeptUp) Claim() string {
-	return "this machine was not so busy that the drill could not be brought to its end"
+	return "this machine was fast enough to finish the drill"
 }
 
 // Judge reads why the drill was given up.
@@ -54,7 +54,7 @@ func (MachineKeptUp) Judge(ev *harness.Evidence) harness.Result {
 	case ev.Machine.CPUs == 0:
 		return notSeen("the machine was not watched")
 	default:
-		return held("it was not")
+		return held("the drill ran to its end")
 	}
 }
 
@@ -76,7 +76,7 @@ func (WritesWereAcknowledged) Claim() string {
 func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {
-		return notSeen("nothing was struck")
+		return notSeen("no fault was injected")
 	}
 	writers, probes, total := map[string]int{}, 0, 0
 	for o, err := range ev.Ledger.Operations() {
@@ -121,7 +121,7 @@ func least(clients map[string]int) (name string, n int) {
 func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host string, struck, began time.Duration) string) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {
-		return notSeen("nothing was struck")
+		return notSeen("no fault was injected")
 	}
 	hosts, err := who.Select(ev.BornHosts, "")
 	if err != nil {
@@ -152,7 +152,7 @@ type EtcdDied struct {
 func (EtcdDied) Name() string { return "etcd-died" }
 
 // Claim says what Held affirms.
-func (c EtcdDied) Claim() string { return "etcd ended unasked on " + c.Who.String() }
+func (c EtcdDied) Claim() string { return "etcd exited by itself on " + c.Who.String() }
 
 // Judge looks for the exits.
 func (c EtcdDied) Judge(ev *harness.Evidence) harness.Result {
@@ -190,7 +190,7 @@ func (FailedToStart) Name() string { return "failed-to-start" }
 
 // Claim says what Held affirms.
 func (c FailedToStart) Claim() string {
-	return "etcd ended unasked, again and again, on " + c.Who.String() + " before the procedure began"
+	return "etcd was in a crash loop on " + c.Who.String() + " before the procedure began"
 }
 
 // Judge counts the exits in that time.
@@ -222,7 +222,7 @@ func (HostsWereOff) Name() string { return "hosts-were-off" }
 
 // Claim says what Held affirms.
 func (c HostsWereOff) Claim() string {
-	return c.Who.String() + " off, with their disks, when the procedure began"
+	return "the power of " + c.Who.Words() + " was off when the procedure began, and no disk was lost"
 }
 
 // Judge reads the last that was seen of each host's power before the procedure.
@@ -258,7 +258,9 @@ type HostsWereLost struct {
 func (HostsWereLost) Name() string { return "hosts-were-lost" }
 
 // Claim says what Held affirms.
-func (c HostsWereLost) Claim() string { return c.Who.String() + " lost, machine and disk" }
+func (c HostsWereLost) Claim() string {
+	return "the machine and the disk of " + c.Who.Words() + " were lost"
+}
 
 // Judge looks for the moments at which the hosts were gone.
 func (c HostsWereLost) Judge(ev *harness.Evidence) harness.Result {
@@ -304,7 +306,7 @@ func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 	if lacks < Behind {
-		return notSeen("%s was read to hold revision %d and lacked %d acknowledged writes, and %d are needed", c.Host, had, lacks, Behind)
+		return notSeen("%s was at revision %d and lacked %d acknowledged writes, and %d are needed", c.Host, had, lacks, Behind)
 	}
-	return held("%s was read to hold revision %d, and lacked %d writes that had been acknowledged", c.Host, had, lacks)
+	return held("%s was at revision %d and lacked %d acknowledged writes", c.Host, had, lacks)
 }

@@ -35,7 +35,7 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	case p.Refused != "":
 		return violated(nil, "the procedure refused: %s", p.Refused)
 	case (p.TimedOut || p.Completed && took > p.Within && p.Within > 0) && ev.Machine.Unfit != "" && ev.Machine.WorstStall(began, ended) > p.Within/2:
-		return notSeen("the procedure was not done in time, for half of which this machine stood still: %s", ev.Machine.Unfit)
+		return notSeen("the procedure was not done in time, but this machine stalled for half of that time: %s", ev.Machine.Unfit)
 	case p.Failed != "":
 		return violated(nil, "the procedure did not complete: %s", p.Failed)
 	case !p.Completed:
@@ -125,7 +125,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		return violated(nil, "after the procedure there were no 2 s without a gap")
 	}
 	if len(clusters) == 0 {
-		return notSeen("all %d writers were acknowledged again, by a cluster none of whose members answered in the end", len(writers))
+		return notSeen("all %d writers were acknowledged again, but no member answered at the end", len(writers))
 	}
 	return held("all %d writers were acknowledged again", len(writers))
 }
@@ -164,7 +164,7 @@ func (c ProcedureRefused) Judge(ev *harness.Evidence) harness.Result {
 	case p.Refused == "" || len(ev.Steps) == 0:
 		return notSeen("how the procedure ended was not recorded")
 	case !strings.Contains(p.Refused, c.Because):
-		return notSeen("the procedure refused for another reason than %q: %s", c.Because, p.Refused)
+		return notSeen("the procedure refused for a reason other than %q: %s", c.Because, p.Refused)
 	}
 	return held("%s", p.Refused)
 }

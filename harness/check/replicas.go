@@ -32,7 +32,7 @@ func (ReplicasAgree) Judge(ev *harness.Evidence) harness.Result {
 		case h.Error == "":
 			hashes = append(hashes, h)
 		case h.Reached != 0 && h.Reached < h.Revision && serves(ev, host):
-			wrong = append(wrong, fmt.Sprintf("%s has applied all there is and is at revision %d, not %d", host, h.Reached, h.Revision))
+			wrong = append(wrong, fmt.Sprintf("%s has applied its whole log and is at revision %d, not %d", host, h.Reached, h.Revision))
 		default:
 			missing = append(missing, fmt.Sprintf("the hash of %s is not known: %s", host, h.Error))
 		}
@@ -43,7 +43,7 @@ func (ReplicasAgree) Judge(ev *harness.Evidence) harness.Result {
 		case h.Revision != first.Revision:
 			missing = append(missing, fmt.Sprintf("%s was hashed at revision %d and %s at %d, which cannot be compared", first.Host, first.Revision, h.Host, h.Revision))
 		case h.CompactRevision != first.CompactRevision:
-			wrong = append(wrong, fmt.Sprintf("%s is compacted at revision %d and %s at %d, and stay so", first.Host, first.CompactRevision, h.Host, h.CompactRevision))
+			wrong = append(wrong, fmt.Sprintf("%s is compacted at revision %d and %s at %d, and the difference persists", first.Host, first.CompactRevision, h.Host, h.CompactRevision))
 		case h.Hash != first.Hash:
 			wrong = append(wrong, fmt.Sprintf("at revision %d %s has hash %08x and %s has %08x", h.Revision, first.Host, first.Hash, h.Host, h.Hash))
 		}
@@ -73,7 +73,7 @@ func (DatasetIntact) Claim() string {
 // Judge compares the digests of keys, values and mod_revisions.
 func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	if ev.DatasetAfter == nil {
-		return notSeen("what the cluster held at the end was not read")
+		return notSeen("the cluster's final data were not read")
 	}
 	before, after := harness.Dataset{}, *ev.DatasetAfter
 	if ev.DatasetBefore != nil {
@@ -95,11 +95,11 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	case before.Keys != after.Keys || before.Bytes != after.Bytes:
 		return violated(nil, "%d keys of %d bytes were preloaded, and %d of %d bytes were found%s", before.Keys, before.Bytes, after.Keys, after.Bytes, newest)
 	case ev.DatasetBefore != nil && before.Digest != after.Digest:
-		return violated(nil, "all %d keys are there, but not as they were: their digest was %s and is %s%s", after.Keys, before.Digest, after.Digest, newest)
+		return violated(nil, "all %d keys are there, but some have changed: their digest was %s and is %s%s", after.Keys, before.Digest, after.Digest, newest)
 	case gone && writesKept.Verdict == harness.Inconclusive:
-		return notSeen("a damaged key is gone, and whether other writes were lost with it is not known: %s", writesKept.Detail)
+		return notSeen("a damaged key is gone, and other writes may have been lost with it: %s", writesKept.Detail)
 	case ev.DatasetBefore == nil:
 		return held("no keys were preloaded, and none were found")
 	}
-	return held("all %d keys", after.Keys)
+	return held("all %d preloaded keys are unchanged", after.Keys)
 }

@@ -86,7 +86,7 @@ func noneToRepeat(ev *harness.Evidence) string {
 			return fmt.Sprintf("the recovered data cannot be read: %v", err)
 		}
 		if len(c.revisions) > 0 && len(c.wrong) == 0 {
-			return fmt.Sprintf("nothing that was acknowledged lay beyond %s, so no revision could be handed out twice", b.Name)
+			return fmt.Sprintf("no acknowledged write was newer than %s, so no revision could be handed out twice", b.Name)
 		}
 	}
 	return ""

@@ -15,7 +15,7 @@ func (LeaseTermsKept) Name() string { return "lease-terms-kept" }
 
 // Claim says what Held affirms.
 func (LeaseTermsKept) Claim() string {
-	return "a lease that nobody renews does not get its time back"
+	return "the TTL of a lease that nobody renews is not reset"
 }
 
 // leaseGrain is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
@@ -36,7 +36,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	case !asked:
 		return notSeen("lease %x was not checked at the end", before.ID)
 	case after.Remaining < 0:
-		return notSeen("lease %x is gone, so its time is not known", before.ID)
+		return notSeen("lease %x is gone, so its TTL is not known", before.ID)
 	}
 	passed := after.Asked - before.At // at least
 	most := before.Remaining + leaseGrain - passed
@@ -45,7 +45,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	was, is := before.Remaining.Seconds(), after.Remaining.Seconds()
 	switch {
 	case after.Remaining >= most:
-		return violated(nil, "lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now: its time started again", before.ID, was, passed.Seconds(), is)
+		return violated(nil, "lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now: its TTL was reset", before.ID, was, passed.Seconds(), is)
 	case anew < most:
 		return notSeen("lease %x had %.0f of its %.0f s left before the strike: too little of it had passed to tell", before.ID, was, before.Granted.Seconds())
 	}

@@ -139,9 +139,9 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 	case is.Manifest == "":
 		blame("etcd's manifest is gone")
 	case was.Manifest == "":
-		blame("there is an etcd manifest that was not there")
+		blame("there is a new etcd manifest")
 	default:
-		blame("etcd's manifest is not what it was")
+		blame("etcd's manifest has changed")
 	}
 	gone := "/" // the last directory that was removed or replaced: its files are not reported one by one
 	for _, f := range was.Files {
@@ -149,7 +149,7 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 		case there && now.Inode == f.Inode, strings.HasPrefix(f.Path, gone+"/"):
 		case there:
 			gone = f.Path
-			blame("another file, or directory, is in the place of %s", f.Path)
+			blame("%s was replaced", f.Path)
 		case rotated(f.Path, is.Files) >= harness.KeptFiles:
 		case rotated(f.Path, is.Files) > 0:
 			unsure = append(unsure, fmt.Sprintf("whether etcd itself removed %s on %s is not known", f.Path, is.Host))
@@ -160,14 +160,14 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 	}
 	for _, f := range is.Files {
 		if _, before := fileAt(was.Files, f.Path); !before && (is.Manifest == "" || !rotates(f.Path)) {
-			blame("%s was not there, and is", f.Path)
+			blame("%s is new", f.Path)
 		}
 	}
 	if was.Database && !is.Database {
 		blame("the database file no longer holds a database")
 	}
 	if was.LogHead != "" && was.LogHead != is.LogHead && was.OldestLog() == is.OldestLog() {
-		blame("the write-ahead log is another one")
+		blame("the write-ahead log was replaced")
 	}
 	return wrong, unsure
 }

@@ -31,20 +31,20 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	ended, over := ev.At(harness.TrafficEnded)
 	struck, ok := ev.At(harness.Struck)
 	if !w.Opened || !over || !ok {
-		return notSeen("no watcher was held through the disaster until the traffic ended")
+		return notSeen("no watcher ran from before the disaster until the traffic ended")
 	}
 	if strings.Contains(w.Told, "compacted") {
 		if w.ToldAt < struck {
-			return notSeen("it was told %q at %.2f s, before the strike, and held no more", w.Told, w.ToldAt.Seconds())
+			return notSeen("the watcher was told %q at %.2f s, before the strike, and stopped", w.Told, w.ToldAt.Seconds())
 		}
-		return held("it was told %q at %.2f s, after %d events", w.Told, w.ToldAt.Seconds(), w.Events)
+		return held("the watcher was told %q at %.2f s, after %d events", w.Told, w.ToldAt.Seconds(), w.Events)
 	}
 	h, err := readHistories(ev)
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
 	}
 	if len(h.undecided) > 0 {
-		return notSeen("it is not known to which history %d writes belong, the first: %s", len(h.undecided), h.undecided[0])
+		return notSeen("%d writes may belong to either history; the first is %s", len(h.undecided), h.undecided[0])
 	}
 	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp}
 	if h.replaced {
@@ -53,7 +53,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 			return notSeen("the recovered data cannot be read: %v", err)
 		}
 		if len(c.revisions) == 0 || len(c.wrong) > 0 {
-			return notSeen("there is no consistent cut, so it is not known what a watcher should have seen")
+			return notSeen("there is no consistent cut, so a watcher's expected events are not known")
 		}
 		s.since, s.kept, s.gone = h.moment, c.revisions[0].from, c.revisions[len(c.revisions)-1].to
 	}
@@ -88,11 +88,11 @@ type sight struct {
 func (s *staleness) result() harness.Result {
 	switch {
 	case s.missed+s.phantom > 0:
-		return violated(s.wrong, "it was told of no gap, and missed %d changes and saw %d that are gone or never existed", s.missed, s.phantom)
+		return violated(s.wrong, "the watcher got no error, but missed %d changes and saw %d that are gone or never existed", s.missed, s.phantom)
 	case s.seen < minimum || s.late < minimum:
-		return notSeen("only %d changes were there to be seen, %d of them after the disaster", s.seen, s.late)
+		return notSeen("there were only %d changes to watch, %d of them after the disaster", s.seen, s.late)
 	}
-	return held("it saw all %d acknowledged changes", s.seen)
+	return held("the watcher saw all %d acknowledged changes", s.seen)
 }
 
 // key compares what the watcher saw of one key with what was done to it.
@@ -144,7 +144,7 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 	switch {
 	case lost && seen:
 		s.phantom++
-		s.complain("it holds a change that is gone: %s", o)
+		s.complain("the watcher holds a change that is gone: %s", o)
 	case due && seen:
 		s.seen++
 		if o.Return >= s.since {
@@ -152,7 +152,7 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 		}
 	case due && o.Return <= s.until:
 		s.missed++
-		s.complain("it never saw %s", o)
+		s.complain("the watcher never saw %s", o)
 	}
 }
 
@@ -165,16 +165,16 @@ func (s *staleness) event(k *harness.KeyHistory, e *harness.WatchEvent, o *harne
 	switch {
 	case o == nil:
 		s.phantom++
-		s.complain("it was told at revision %d of %s of %s, which no client caused", e.Revision, what, k.Key)
+		s.complain("at revision %d the watcher saw %s of %s, which no client caused", e.Revision, what, k.Key)
 	case o.Outcome == harness.Rejected || o.Outcome == harness.Acked && !o.Effective:
 		s.phantom++
-		s.complain("it was told at revision %d of what was refused, or changed nothing: %s", e.Revision, o)
+		s.complain("at revision %d the watcher saw a write that was refused or had no effect: %s", e.Revision, o)
 	case o.Outcome == harness.Acked && o.Revision != e.Revision && !s.h.spans(o):
 		s.phantom++
-		s.complain("it was told at revision %d of what was acknowledged with %d: %s", e.Revision, o.Revision, o)
+		s.complain("at revision %d the watcher saw a write that was acknowledged with revision %d: %s", e.Revision, o.Revision, o)
 	case o.Outcome == harness.Unknown && s.abandoned(k, e, o):
 		s.phantom++
-		s.complain("it was told at revision %d of a change that is gone: %s", e.Revision, o)
+		s.complain("at revision %d the watcher saw a change that is gone: %s", e.Revision, o)
 	}
 }
 

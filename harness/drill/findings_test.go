@@ -35,7 +35,7 @@ func TestWhatARefusalLeavesOnDisk(t *testing.T) {
 	}{
 		"nothing":          {"ls /", harness.Inconclusive, "there was no host to ask"},
 		"it wipes":         {"rm -rf " + harness.DataDir, harness.Violated, harness.DataDir + " is gone on m1"},
-		"it leaves a file": {"cp -a /var/lib/etcd/member/snap/db /var/lib/etcd/member/wal/1.wal", harness.Violated, "/var/lib/etcd/member/wal/1.wal was not there, and is on m1"},
+		"it leaves a file": {"cp -a /var/lib/etcd/member/snap/db /var/lib/etcd/member/wal/1.wal", harness.Violated, "/var/lib/etcd/member/wal/1.wal is new on m1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

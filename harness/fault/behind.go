@@ -52,7 +52,7 @@ func (f LeaveBehind) inject(ctx context.Context, s harness.Strike) ([]string, er
 		return nil, err
 	}
 	if len(others) == 0 {
-		return nil, errors.New("there is no other host that could go on")
+		return nil, errors.New("no other host is left to take writes")
 	}
 	if err := lead(ctx, s, one[0]); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func lead(ctx context.Context, s harness.Strike, h harness.Host) error {
 			return false, err.Error(), nil // between two leaders there is none
 		}
 		out, err := etcdctl(ctx, s, leader[0], fmt.Sprintf("move-leader %x", last.Header.Member))
-		return false, fmt.Sprintf("%x leads, asked to stand back: %s%s", last.Leader, out.Stdout, out.Stderr), err
+		return false, fmt.Sprintf("%x is the leader, and was asked to move leadership: %s%s", last.Leader, out.Stdout, out.Stderr), err
 	})
 }
 
@@ -114,7 +114,7 @@ func (f LeaveBehind) goOn(ctx context.Context, s harness.Strike, h harness.Host)
 			return false, "", fmt.Errorf("read from etcd on %s: %w in %q", h.Name(), err, out.Stdout)
 		}
 		from = cmp.Or(from, read.Header.Revision)
-		return read.Header.Revision >= from+f.Revisions, fmt.Sprintf("revision %d, and it serves since %d", read.Header.Revision, from), nil
+		return read.Header.Revision >= from+f.Revisions, fmt.Sprintf("revision %d; it has served since revision %d", read.Header.Revision, from), nil
 	})
 }
 

@@ -77,14 +77,14 @@ type CutPower struct {
 }
 
 func (f CutPower) String() string {
-	return fmt.Sprintf("cut the power of %s: what was not synced is lost", f.Who.Words())
+	return fmt.Sprintf("cut the power of %s: unsynced writes are lost", f.Who.Words())
 }
 
 // Inject powers the hosts off. It refuses a host with an ordinary disk, which would lose nothing.
 func (f CutPower) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if host, ok := h.(harness.Impairable); !ok || !host.Faultable().Disk {
-			return errors.New("it was not built for this fault, and would keep what was not synced\nhint: set HostSpec.Faultable.Disk, or use PowerOff")
+			return errors.New("it was not built for this fault, and would keep unsynced writes\nhint: set HostSpec.Faultable.Disk, or use PowerOff")
 		}
 		return h.PowerOff(ctx)
 	})

@@ -14,8 +14,8 @@
 # - an agent that is not healthy: a file in the place of the directory for data, which uninstalling
 #   does not remove
 # - the health checks of the DC/OS cluster: a file written and read on each agent, and etcdctl,
-#   which tells whether a machine is reached by the refusal of its connection; what else the
-#   package's pre-requisites are (its versions, its resources) is not checked
+#   whose refused connection shows that a machine is reachable; the package's other prerequisites
+#   (versions, resources) are not checked
 #
 # shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
 set -eu
@@ -47,9 +47,9 @@ all_done() {
     jobs=
 }
 
-step '1. stop etcd on what is left'
+step '1. stop etcd on the remaining hosts'
 # from dcos-troubleshooting-etcd.md, Scenario 1
-# stands in for uninstalling the package, which ends what runs
+# stands in for uninstalling the package, which stops the running members
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml' &
     jobs="$jobs $!"
@@ -62,9 +62,9 @@ for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c '! pidof etcd'
 done
 
-step '3. wipe what is left of the old cluster'
+step "3. wipe the old cluster's data"
 # from dcos-troubleshooting-etcd.md, Scenario 1
-# stands in for uninstalling the package, which gives the disk back
+# stands in for uninstalling the package, which frees the disk
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- rm -rf /var/lib/etcd &
     jobs="$jobs $!"
@@ -72,7 +72,7 @@ done
 all_done
 
 step '4. repair the disk of m3'
-# the agent is not healthy, for its disk holds no directory for data; stands in for whatever mends a
+# the agent is unhealthy because its disk has no data directory; stands in for any repair of a
 # machine
 firedrill host exec m3 -- sh -c 'ls -ld /var/lib
 test -d /var/lib || { rm -f /var/lib && mkdir -p /var/lib; }'
@@ -89,8 +89,8 @@ all_done
 
 step '6. check that the agents reach each other'
 # from dcos-troubleshooting-etcd.md, Scenario 1
-# no etcd runs, so a connection refused is the answer of a machine that is reached; stands in for
-# the health checks of the DC/OS cluster
+# no etcd runs, so a refused connection proves that the machine is reachable; stands in for the
+# health checks of the DC/OS cluster
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c "said=\$(etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3 --command-timeout=1s endpoint health 2>&1)
 for url in $FIREDRILL_CLIENT_URL_m1 $FIREDRILL_CLIENT_URL_m2 $FIREDRILL_CLIENT_URL_m3; do
@@ -115,5 +115,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '9. point clients at the cluster'
-# stands in for the service's name, which stands for every task
+# stands in for the service's name, which resolves to every task
 firedrill announce m1 m2 m3

@@ -16,7 +16,7 @@
 #
 # What the document says that is not done here:
 # - Scenario 2, the snapshot of the keyspace by etcdctl: it is for a cluster outside DC/OS, and the
-#   backup is what is restored
+#   backup is restored instead
 # - Scenario 2, technical support, where scaling up fails again
 #
 # shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
@@ -68,22 +68,22 @@ BACKUP=${BACKUP:-$(backup 1)}
 
 step '1. fetch the backup'
 # from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
-# stands in for Ark, which the package's restore command reads its backups with; before anything is
-# wiped, in case none is whole
+# stands in for Ark, which reads backups for the package's restore command; done before anything is
+# wiped, in case no backup is intact
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/snapshot.db
 
-step '2. stop etcd on what is left'
+step '2. stop etcd on the remaining hosts'
 # from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
-# stands in for uninstalling the package, which ends what runs
+# stands in for uninstalling the package, which stops the running members
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '3. wait until etcd has stopped'
 # its data directory is wiped next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
-step '4. wipe what is left of the old cluster'
+step "4. wipe the old cluster's data"
 # from dcos-troubleshooting-etcd.md, Scenario 2, perform a backup of the existing installation
-# stands in for uninstalling the package, which gives the disk back
+# stands in for uninstalling the package, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '5. restore the backup to a new cluster'
@@ -105,7 +105,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
 step '8. point clients at m1'
-# the new cluster serves at the address of the old one; clients dial anew
+# the new cluster serves at the address of the old one; clients reconnect
 firedrill announce m1
 
 step '9. order host m2'
@@ -157,5 +157,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '18. point clients at all members'
-# stands in for the service's name, which stands for every task
+# stands in for the service's name, which resolves to every task
 firedrill announce m1 m2 m3

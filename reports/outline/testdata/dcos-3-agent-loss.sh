@@ -47,8 +47,8 @@ firedrill host new m1
 
 step '2. fetch the backup to every host'
 # from dcos-troubleshooting-etcd.md, Scenario 3, the DC/OS agent permanently fails
-# stands in for Ark, which the package's restore command reads its backups with; before anything is
-# wiped, in case none is whole
+# stands in for Ark, which reads backups for the package's restore command; done before anything is
+# wiped, in case no backup is intact
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/snapshot.db
 
 step '3. restore the backup on every host'
@@ -70,5 +70,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1" endpoint health
 
 step '6. point clients at the cluster'
-# the members serve at the addresses of the old ones; clients dial anew
+# the members serve at the addresses of the old ones; clients reconnect
 firedrill announce m1

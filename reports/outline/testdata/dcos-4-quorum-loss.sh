@@ -59,26 +59,26 @@ firedrill host new m2 m3
 
 step '2. fetch the backup to every host'
 # from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
-# stands in for Ark, which the package's restore command reads its backups with; before anything is
-# wiped, in case none is whole
+# stands in for Ark, which reads backups for the package's restore command; done before anything is
+# wiped, in case no backup is intact
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" "$host:/root/snapshot.db" &
     jobs="$jobs $!"
 done
 all_done
 
-step '3. stop etcd on what is left'
+step '3. stop etcd on the remaining hosts'
 # from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
-# stands in for uninstalling the package, which ends what runs
+# stands in for uninstalling the package, which stops the running members
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '4. wait until etcd has stopped'
 # its data directory is wiped next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
-step '5. wipe what is left of the old cluster'
+step "5. wipe the old cluster's data"
 # from dcos-troubleshooting-etcd.md, Scenario 4, two or more etcd tasks crash permanently
-# stands in for uninstalling the package, which gives the disk back
+# stands in for uninstalling the package, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '6. restore the backup on every host'
@@ -108,5 +108,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '9. point clients at the cluster'
-# the members serve at the addresses of the old ones; clients dial anew
+# the members serve at the addresses of the old ones; clients reconnect
 firedrill announce m1 m2 m3

@@ -1,5 +1,5 @@
 #!/bin/sh
-# etcd-downgrade: a rolling upgrade is complete, and unwanted; take the cluster back to the old
+# etcd-downgrade: a completed rolling upgrade must be undone; downgrade the cluster to the old
 # version
 #
 # after etcd downgrade guide, downgrade procedure
@@ -44,7 +44,7 @@ step '1. check that every member is healthy'
 firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health || refuse
 
-step '2. check that the cluster is of the new version'
+step '2. check that the cluster runs the new version'
 # from etcd downgrade guide, step 1
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c 'set -- $(/opt/etcd-new/etcd --version) && minor=${3%.*}
@@ -56,7 +56,7 @@ step '3. save a snapshot'
 # from etcd downgrade guide, step 2
 firedrill host exec m1 -- sh -c "set -- \$(/opt/etcd-old/etcd --version) && minor=\${3%.*} && etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 snapshot save /root/before-downgrade.db"
 
-step '4. validate the version to go back to'
+step '4. validate the target version'
 # from etcd downgrade guide, step 3
 firedrill host exec m1 -- sh -c "set -- \$(/opt/etcd-old/etcd --version) && minor=\${3%.*} && etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 downgrade validate \$minor"
 
@@ -64,7 +64,7 @@ step '5. enable the downgrade'
 # from etcd downgrade guide, step 4
 firedrill host exec m1 -- sh -c "set -- \$(/opt/etcd-old/etcd --version) && minor=\${3%.*} && etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 downgrade enable \$minor"
 
-step '6. wait until the data are of the old version'
+step '6. wait until the data have the old storage version'
 # from etcd downgrade guide, step 4
 # the old etcd does not start from data of the new one
 for host in m1 m2 m3; do
@@ -136,7 +136,7 @@ step '21. wait until every member is healthy with the other etcd on m3'
 until_ok firedrill host exec m3 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
-step '22. check that the cluster is of the old version'
+step '22. check that the cluster runs the old version'
 # from etcd downgrade guide, step 7
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c 'set -- $(/opt/etcd-old/etcd --version) && minor=${3%.*}

@@ -113,5 +113,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m4" endpoint health
 
 step '9. point clients at all members'
-# the new member has an address of its own, and m3 is to be asked by nobody, should it come back
+# the new member has an address of its own, and m3 must get no requests if it comes back
 firedrill announce m1 m2 m4

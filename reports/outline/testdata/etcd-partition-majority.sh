@@ -46,7 +46,7 @@ url() { eval "echo \"\$FIREDRILL_$1_URL_$(echo "$2" | tr - _)\""; }
 
 step '1. find the members that run without a leader'
 # from etcd operations guide: failure modes, majority failure
-# members that run have their data, so none has to be replaced or restored
+# running members still have their data, so none has to be replaced or restored
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c 'status=$(etcdctl --endpoints='"$(url CLIENT "$host")"' endpoint status) && echo "$status" &&
 case "$status" in *"no leader"*) ;; *) echo "'"$host"' has a leader"; exit 1 ;; esac' &

@@ -1,5 +1,5 @@
 #!/bin/sh
-# etcd-partition-minority: the leader is cut off from the majority, which serves on; repair the
+# etcd-partition-minority: the leader is cut off from the majority, which keeps serving; repair the
 # network
 #
 # after etcd operations guide: failure modes, network partition
@@ -40,7 +40,7 @@ until_ok firedrill host exec m1 -- etcdctl \
 
 step '2. find the members that run without a leader'
 # from etcd operations guide: failure modes, network partition
-# members that run have their data, so none has to be replaced or restored
+# running members still have their data, so none has to be replaced or restored
 until_ok firedrill host exec m3 -- sh -c 'status=$(etcdctl --endpoints='"$FIREDRILL_CLIENT_URL_m3"' endpoint status) && echo "$status" &&
 case "$status" in *"no leader"*) ;; *) echo "m3 has a leader"; exit 1 ;; esac'
 

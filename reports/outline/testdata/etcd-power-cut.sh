@@ -10,8 +10,7 @@
 #     firedrill run etcd-power-cut --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - a disk that damages what it had synced when its power fails: a bit that is flipped a moment
-#   before, on a follower
+# - a disk that damages synced data in a power cut: a bit that is flipped on a follower just before
 #
 # shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
 set -eu

@@ -1,6 +1,6 @@
 #!/bin/sh
-# etcd-snapshot-restore-auth: as etcd-snapshot-restore, with authentication: users and roles bind,
-# and what becomes of old tokens
+# etcd-snapshot-restore-auth: as etcd-snapshot-restore, with authentication: checks users, roles and
+# old tokens
 #
 # after etcd operations guide: disaster recovery, restoring a cluster
 #
@@ -10,8 +10,7 @@
 #     firedrill run etcd-snapshot-restore-auth --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - a log as long as that of a cluster which has served for long: 6,400 entries that change nothing,
-#   before the first client comes
+# - the long log of an old cluster: 6,400 entries that change nothing, before the first client comes
 # - an authority that gives new hosts their certificates: its key, in a bundle beside the backups
 #
 # shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
@@ -66,7 +65,7 @@ firedrill host new m2 m3
 
 step '2. fetch the snapshot to every host'
 # from etcd operations guide: disaster recovery, restoring a cluster
-# before anything is stopped or moved, in case none is whole
+# done before anything is stopped or moved, in case no backup is intact
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" "$host:/root/snapshot.db" &
     jobs="$jobs $!"
@@ -74,7 +73,7 @@ done
 all_done
 
 step '3. fetch the bundle of certificates to the new hosts'
-# the members take nobody without a certificate of their authority, which is kept beside the backups
+# the members accept only certificates from their CA, which is kept beside the backups
 for host in m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/pki.bundle.tar.gz" "$host:/root/pki.bundle.tar.gz" &
     jobs="$jobs $!"
@@ -98,17 +97,16 @@ snapshots_hash=$(printf '%s\n' "$said" | learn "snapshot's hash" '^.*"hash":([0-
 
 step "6. compare the snapshot's hash on every host"
 # from etcd operations guide: disaster recovery, restoring a cluster
-# different snapshots start healthy and differ for ever
+# members that are restored from different snapshots look healthy, but never converge
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'status=$(etcdutl snapshot status /root/snapshot.db --write-out=json) && echo "$status" &&
-case "$status" in *'\''"hash":'"$snapshots_hash"','\''*) ;; *) echo "this is another snapshot"; exit 1 ;; esac' &
+case "$status" in *'\''"hash":'"$snapshots_hash"','\''*) ;; *) echo "this is a different snapshot"; exit 1 ;; esac' &
     jobs="$jobs $!"
 done
 all_done
 
 step '7. stop etcd on m1'
-# a member of the old cluster that serves on takes part in nothing that follows, and clients may
-# still reach it
+# an old member takes no part in the restore, and clients could still reach it
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '8. wait until etcd has stopped on m1'
@@ -116,7 +114,8 @@ step '8. wait until etcd has stopped on m1'
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '9. move the old data of m1 aside'
-# kept, not removed: until the restore is proven it is the last copy of what came after the snapshot
+# kept, not removed: until the restore is proven it is the last copy of the writes after the
+# snapshot
 firedrill host exec m1 -- mv /var/lib/etcd /var/lib/etcd.before-restore
 
 step '10. restore the snapshot on every host'
@@ -149,5 +148,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --key=/etc/etcd/pki/root.key endpoint health
 
 step '13. point clients at the new cluster'
-# the new members serve at the addresses of the old ones; clients dial anew
+# the new members serve at the addresses of the old ones; clients reconnect
 firedrill announce m1 m2 m3

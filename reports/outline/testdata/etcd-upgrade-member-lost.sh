@@ -96,7 +96,7 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '9. point clients at all members'
-# the new member serves at the address of the old one; clients dial it anew
+# the new member serves at the address of the old one; clients reconnect to it
 firedrill announce m1 m2 m3
 
 step '10. stop etcd on m2'

@@ -61,7 +61,7 @@ firedrill host new m2 m3
 
 step '2. fetch the snapshot to every host'
 # from etcd operations guide: disaster recovery, restoring a cluster
-# before anything is stopped or moved, in case none is whole
+# done before anything is stopped or moved, in case no backup is intact
 for host in m1 m2 m3; do
     firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" "$host:/root/snapshot.db" &
     jobs="$jobs $!"
@@ -77,17 +77,16 @@ snapshots_hash=$(printf '%s\n' "$said" | learn "snapshot's hash" '^.*"hash":([0-
 
 step "4. compare the snapshot's hash on every host"
 # from etcd operations guide: disaster recovery, restoring a cluster
-# different snapshots start healthy and differ for ever
+# members that are restored from different snapshots look healthy, but never converge
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'status=$(etcdutl snapshot status /root/snapshot.db --write-out=json) && echo "$status" &&
-case "$status" in *'\''"hash":'"$snapshots_hash"','\''*) ;; *) echo "this is another snapshot"; exit 1 ;; esac' &
+case "$status" in *'\''"hash":'"$snapshots_hash"','\''*) ;; *) echo "this is a different snapshot"; exit 1 ;; esac' &
     jobs="$jobs $!"
 done
 all_done
 
 step '5. stop etcd on m1'
-# a member of the old cluster that serves on takes part in nothing that follows, and clients may
-# still reach it
+# an old member takes no part in the restore, and clients could still reach it
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '6. wait until etcd has stopped on m1'
@@ -99,7 +98,8 @@ step '7. put the old etcd back on m1'
 firedrill host exec m1 -- sh -c 'cp /opt/etcd-old/* /usr/local/bin/ && etcd --version'
 
 step '8. move the old data of m1 aside'
-# kept, not removed: until the restore is proven it is the last copy of what came after the snapshot
+# kept, not removed: until the restore is proven it is the last copy of the writes after the
+# snapshot
 firedrill host exec m1 -- mv /var/lib/etcd /var/lib/etcd.before-restore
 
 step '9. restore the snapshot on every host'
@@ -130,5 +130,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '12. point clients at the new cluster'
-# the new members serve at the addresses of the old ones; clients dial anew
+# the new members serve at the addresses of the old ones; clients reconnect
 firedrill announce m1 m2 m3

@@ -84,8 +84,7 @@ done
 all_done
 
 step '2. wait until etcd has stopped on all masters'
-# how the survivor was stopped is part of the procedure: the flag discards what was not yet
-# persisted as committed
+# a clean stop matters, because the flag discards entries that were not yet persisted as committed
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c '! pidof etcd' &
     jobs="$jobs $!"
@@ -209,11 +208,11 @@ step '22. stop etcd on m1 again'
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '23. wait until etcd has stopped on m1 again'
-# so that what is verified below is the etcd without the flag; the others serve meanwhile
+# so that the next steps verify the etcd without the flag; the others serve meanwhile
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
 step '24. start etcd on m1 without the flag'
-# its manifest is again what it was before the disaster
+# this restores its manifest from before the disaster
 firedrill host start m1
 
 step '25. verify that m1 serves again'

@@ -77,8 +77,7 @@ done
 all_done
 
 step '2. wait until etcd has stopped on all masters'
-# how the survivor was stopped is part of the procedure: the flag discards what was not yet
-# persisted as committed
+# a clean stop matters, because the flag discards entries that were not yet persisted as committed
 for host in m1 m2 m3; do
     until_ok firedrill host exec "$host" -- sh -c '! pidof etcd' &
     jobs="$jobs $!"

@@ -99,7 +99,7 @@ etcdutl snapshot restore /root/disaster.db --data-dir /var/lib/etcd \\
 
 step '6. start etcd on the sole survivor'
 # from rancher-1.5-disaster-recovery.md, step 3, disaster
-# the script gives --force-new-cluster to this one start; what was restored is a cluster of one
+# the script gives --force-new-cluster to this one start; the restored data are a cluster of one
 # already, and in a manifest the flag would stay
 firedrill host start m1 --initial-cluster="m1=$FIREDRILL_PEER_URL_m1" \
     --initial-cluster-state=new
@@ -162,5 +162,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m4,$FIREDRILL_CLIENT_URL_m5" endpoint health
 
 step '18. point clients at all members'
-# stands in for the service's name, which stands for every container
+# stands in for the service's name, which resolves to every container
 firedrill announce m1 m4 m5

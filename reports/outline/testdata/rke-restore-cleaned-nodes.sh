@@ -10,15 +10,15 @@
 #     firedrill run rke-restore-cleaned-nodes --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - s3cmd, and the nodes' access to S3: what is pulled comes through the operator's session
-# - rke etcd snapshot-restore and rke up: what they have done on the nodes
+# - s3cmd, and the nodes' access to S3: the files come through the operator's session
+# - rke etcd snapshot-restore and rke up: the commands that they run on the nodes
 # - the certificates in the bundle that RKE extracts: its authority, which makes them for each node
 #   anew
 #
 # What the document says that is not done here:
 # - 1, docker volume rm of all that docker volume ls lists: a node has no volume but etcd's data
 #   directory
-# - 2, the warning to back up what is in the current cluster: its data is ruined on every node
+# - 2, the warning to back up the current cluster: its data is ruined on every node
 # - 2, steps 1 to 4, rancher-cluster.yml: it names these nodes
 #
 # shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
@@ -85,14 +85,14 @@ for host in m1 m2 m3; do
 done
 all_done
 
-step '4. sum up what was pulled'
+step '4. compute the checksums of the pulled files'
 # RKE from v0.2 on compares checksums on all nodes before it cleans anything
 said=$(firedrill host exec m1 -- sha256sum /opt/rke/etcd-snapshots/snapshot.db /opt/rke/etcd-snapshots/pki.bundle.tar.gz)
 printf '%s\n' "$said"
 checksums=$said
 
-step '5. compare what was pulled on every node'
-# different snapshots start healthy and differ for ever
+step '5. compare the checksums on every node'
+# members that are restored from different snapshots look healthy, but never converge
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c "sums=\$(sha256sum /opt/rke/etcd-snapshots/snapshot.db /opt/rke/etcd-snapshots/pki.bundle.tar.gz) && echo \"\$sums\" &&
 if test \"\$sums\" != '$checksums'; then echo \"this node has another snapshot or bundle\"; exit 1; fi" &
@@ -119,8 +119,8 @@ all_done
 
 step '8. clean the nodes'
 # from rke-ha-restore.md, 1, use the existing nodes
-# the document cleans first and pulls afterwards; here, as in RKE from v0.2 on, what is restored is
-# on every node, and compared, before anything is removed
+# the document cleans first and pulls afterwards; here, as in RKE from v0.2 on, the snapshot is
+# pulled to every node and compared before anything is removed
 for host in m1 m2 m3; do
     firedrill host exec "$host" -- sh -c 'rm -rf /etc/kubernetes/ssl
 rm -rf /etc/kubernetes/.tmp

@@ -10,13 +10,13 @@
 #     firedrill run rke-restore-new-nodes --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - s3cmd, and the nodes' access to S3: what is pulled comes through the operator's session
-# - rke etcd snapshot-restore and rke up: what they have done on the nodes
+# - s3cmd, and the nodes' access to S3: the files come through the operator's session
+# - rke etcd snapshot-restore and rke up: the commands that they run on the nodes
 # - the certificates in the bundle that RKE extracts: its authority, which makes them for each node
 #   anew
 #
 # What the document says that is not done here:
-# - 2, the warning to back up what is in the current cluster: no node of it is up
+# - 2, the warning to back up the current cluster: no node of it is up
 # - 2, steps 1 to 4, rancher-cluster.yml: it would name these nodes
 #
 # shellcheck disable=SC2016,SC2154 # what is quoted is for a host's shell; firedrill sets the addresses
@@ -107,14 +107,14 @@ for host in m4 m5 m6; do
 done
 all_done
 
-step '5. sum up what was pulled'
+step '5. compute the checksums of the pulled files'
 # RKE from v0.2 on compares checksums on all nodes before it cleans anything
 said=$(firedrill host exec m4 -- sha256sum /opt/rke/etcd-snapshots/snapshot.db /opt/rke/etcd-snapshots/pki.bundle.tar.gz)
 printf '%s\n' "$said"
 checksums=$said
 
-step '6. compare what was pulled on every node'
-# different snapshots start healthy and differ for ever
+step '6. compare the checksums on every node'
+# members that are restored from different snapshots look healthy, but never converge
 for host in m4 m5 m6; do
     firedrill host exec "$host" -- sh -c "sums=\$(sha256sum /opt/rke/etcd-snapshots/snapshot.db /opt/rke/etcd-snapshots/pki.bundle.tar.gz) && echo \"\$sums\" &&
 if test \"\$sums\" != '$checksums'; then echo \"this node has another snapshot or bundle\"; exit 1; fi" &

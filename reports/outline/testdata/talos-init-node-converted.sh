@@ -10,9 +10,9 @@
 #     firedrill run talos-init-node-converted --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - talosctl: the commands that it has carried out on a node
+# - talosctl: the commands that it runs on a node
 # - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, and the node is not rebooted for its wiping
+# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
 #
 # What the document says that is not done here:
 # - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
@@ -78,8 +78,8 @@ esac' || refuse
 
 step '3. create a snapshot of m1'
 # from talos-disaster-recovery.md, latest etcd snapshot
-# stands in for talosctl etcd snapshot, which works although the cluster is unhealthy: what was
-# written since the last one on schedule is not lost
+# stands in for talosctl etcd snapshot, which works although the cluster is unhealthy: writes since
+# the last scheduled snapshot are kept
 said=$(firedrill host exec m1 -- sh -c "etcdctl --endpoints=$FIREDRILL_CLIENT_URL_m1 snapshot save /root/db.snapshot && etcdutl snapshot status /root/db.snapshot &&
 etcdutl snapshot status /root/db.snapshot --write-out=json")
 printf '%s\n' "$said"
@@ -93,7 +93,7 @@ step '4. stage the conversion to controlplane'
 # stands in for talosctl edit mc --mode=staged
 firedrill host exec m1 -- sh -c 'echo controlplane > /system/state/machinetype'
 
-step '5. reboot what was converted'
+step '5. reboot the converted nodes'
 # from talos-disaster-recovery.md, init node
 firedrill host reboot m1
 
@@ -103,18 +103,18 @@ step '6. check that no node is of type init'
 firedrill host exec m1 -- sh -c 'type=$(cat /system/state/machinetype) && echo "m1 is of type $type" &&
 if test "$type" = init; then echo "nodes of type init cannot be recovered: convert it to controlplane first"; exit 1; fi' || refuse
 
-step '7. stop etcd on what is left'
+step '7. stop etcd on the remaining hosts'
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for talosctl reset of the EPHEMERAL partition, which ends what runs
+# stands in for talosctl reset of the EPHEMERAL partition, which stops the running members
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '8. wait until etcd has stopped'
 # its data directory is wiped next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
-step '9. wipe what is left of the old cluster'
+step "9. wipe the old cluster's data"
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for talosctl reset of the EPHEMERAL partition, which gives the disk back
+# stands in for talosctl reset of the EPHEMERAL partition, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '10. order new nodes'
@@ -141,14 +141,14 @@ echo "STATE Preparing"' &
 done
 all_done
 
-step '13. hold the snapshot against what was saved'
+step '13. check the snapshot against the saved figures'
 # from talos-disaster-recovery.md, recovering from the backup
-# talosctl bootstrap prints the figures before it restores: they are to be those that the snapshot's
-# taking printed
+# talosctl bootstrap prints the figures before it restores: they must match those that were printed
+# when the snapshot was taken
 firedrill host exec m1 -- sh -c "info=\$(etcdutl snapshot status /root/db.snapshot) && json=\$(etcdutl snapshot status /root/db.snapshot --write-out=json) &&
 echo \"recovering from snapshot: \$info\" &&
-case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*) ;; *) echo \"this is not what was saved\"; exit 1 ;; esac &&
-case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"this has not the size that was saved\"; exit 1 ;; esac"
+case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*) ;; *) echo \"this is not the snapshot that was saved\"; exit 1 ;; esac &&
+case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"its size differs from the saved size\"; exit 1 ;; esac"
 
 step '14. bootstrap m1 from the snapshot'
 # from talos-disaster-recovery.md, recovering from the backup

@@ -9,9 +9,9 @@
 #     firedrill run talos-quorum-restorable --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - talosctl: the commands that it has carried out on a node
+# - talosctl: the commands that it runs on a node
 # - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, and the node is not rebooted for its wiping
+# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
 #
 # What the document says that is not done here:
 # - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
@@ -125,5 +125,5 @@ until_ok firedrill host exec m1 -- etcdctl \
     --endpoints="$FIREDRILL_CLIENT_URL_m1,$FIREDRILL_CLIENT_URL_m2,$FIREDRILL_CLIENT_URL_m3" endpoint health
 
 step '12. point clients at all members'
-# the new member serves at the address of the old one; clients dial it anew
+# the new member serves at the address of the old one; clients reconnect to it
 firedrill announce m1 m2 m3

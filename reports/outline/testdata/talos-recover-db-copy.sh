@@ -10,9 +10,9 @@
 #     firedrill run talos-recover-db-copy --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - talosctl: the commands that it has carried out on a node
+# - talosctl: the commands that it runs on a node
 # - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, and the node is not rebooted for its wiping
+# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
 #
 # What the document says that is not done here:
 # - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
@@ -78,8 +78,7 @@ esac' || refuse
 
 step '3. copy the database of m1'
 # from talos-disaster-recovery.md, disaster database snapshot
-# stands in for talosctl cp to the operator's own disk: what is wiped later is the etcd data
-# directory only
+# stands in for talosctl cp to the operator's own disk: only etcd's data directory is wiped later
 firedrill host exec m1 -- cp /var/lib/etcd/member/snap/db /root/db.snapshot
 
 step '4. check that no node is of type init'
@@ -88,18 +87,18 @@ step '4. check that no node is of type init'
 firedrill host exec m1 -- sh -c 'type=$(cat /system/state/machinetype) && echo "m1 is of type $type" &&
 if test "$type" = init; then echo "nodes of type init cannot be recovered: convert it to controlplane first"; exit 1; fi' || refuse
 
-step '5. stop etcd on what is left'
+step '5. stop etcd on the remaining hosts'
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for talosctl reset of the EPHEMERAL partition, which ends what runs
+# stands in for talosctl reset of the EPHEMERAL partition, which stops the running members
 firedrill host exec m1 -- sh -c 'mkdir -p /root && mv /etc/kubernetes/manifests/etcd.yaml /root/etcd.yaml'
 
 step '6. wait until etcd has stopped'
 # its data directory is wiped next
 until_ok firedrill host exec m1 -- sh -c '! pidof etcd'
 
-step '7. wipe what is left of the old cluster'
+step "7. wipe the old cluster's data"
 # from talos-disaster-recovery.md, preparing control plane nodes
-# stands in for talosctl reset of the EPHEMERAL partition, which gives the disk back
+# stands in for talosctl reset of the EPHEMERAL partition, which frees the disk
 firedrill host exec m1 -- rm -rf /var/lib/etcd
 
 step '8. order new nodes'
@@ -128,12 +127,13 @@ all_done
 
 step '11. read the figures of the copy'
 # from talos-disaster-recovery.md, recovering from the backup
-# talosctl bootstrap prints them before it restores; of a copy there are none to hold them against
+# talosctl bootstrap prints them before it restores; a copied database has no saved figures to
+# compare them with
 firedrill host exec m1 -- sh -c 'echo "recovering from snapshot: $(etcdutl snapshot status /root/db.snapshot)"'
 
 step '12. bootstrap m1 from the snapshot'
 # from talos-disaster-recovery.md, recovering from the backup
-# a copied database has no hash to be checked by
+# a copied database has no hash to check
 # from here on members start from other data than clients were last told
 firedrill host exec m1 -- sh -c "etcdutl snapshot restore /root/db.snapshot --data-dir /var/lib/etcd \\
   --name m1 --initial-advertise-peer-urls $FIREDRILL_PEER_URL_m1 \\

@@ -9,9 +9,9 @@
 #     firedrill run talos-single-node --runbook ./FILE
 #
 # What stands in for what the document relies on:
-# - talosctl: the commands that it has carried out on a node
+# - talosctl: the commands that it runs on a node
 # - a node's machine type, part of its machine configuration: the file /system/state/machinetype
-# - the EPHEMERAL partition: etcd's data directory, and the node is not rebooted for its wiping
+# - the EPHEMERAL partition: etcd's data directory, which is wiped without a reboot
 #
 # What the document says that is not done here:
 # - Preparing Control Plane Nodes, pointing the Kubernetes endpoint to other addresses: nodes keep
@@ -67,9 +67,9 @@ step '2. apply the machine configuration'
 # stands in for the backup of the machine configuration
 firedrill host exec m1 -- sh -c 'mkdir -p /system/state && echo controlplane > /system/state/machinetype'
 
-step '3. get hold of the latest snapshot'
+step '3. fetch the latest snapshot'
 # from talos-disaster-recovery.md, latest etcd snapshot
-# before anything is wiped: without one that is whole there would be nothing to recover from
+# done before anything is wiped, in case no snapshot is intact
 firedrill host cp "$FIREDRILL_BACKUPS/$BACKUP" m1:/root/db.snapshot
 said=$(saved "$BACKUP")
 printf '%s\n' "$said"
@@ -85,14 +85,14 @@ firedrill host exec m1 -- sh -c 'if pidof etcd; then echo "STATE Running"; exit 
 if test -e /var/lib/etcd && test -n "$(ls -A /var/lib/etcd)"; then echo "STATE Finished, the data directory is not empty"; exit 1; fi
 echo "STATE Preparing"'
 
-step '5. hold the snapshot against what was saved'
+step '5. check the snapshot against the saved figures'
 # from talos-disaster-recovery.md, recovering from the backup
-# talosctl bootstrap prints the figures before it restores: they are to be those that the snapshot's
-# taking printed
+# talosctl bootstrap prints the figures before it restores: they must match those that were printed
+# when the snapshot was taken
 firedrill host exec m1 -- sh -c "info=\$(etcdutl snapshot status /root/db.snapshot) && json=\$(etcdutl snapshot status /root/db.snapshot --write-out=json) &&
 echo \"recovering from snapshot: \$info\" &&
-case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*) ;; *) echo \"this is not what was saved\"; exit 1 ;; esac &&
-case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"this has not the size that was saved\"; exit 1 ;; esac"
+case \"\$info\" in \"$hash_at_save, $revision_at_save, $total_keys_at_save, \"*) ;; *) echo \"this is not the snapshot that was saved\"; exit 1 ;; esac &&
+case \"\$json\" in *'\"totalSize\":$total_size_at_save'[,}]*) ;; *) echo \"its size differs from the saved size\"; exit 1 ;; esac"
 
 step '6. bootstrap m1 from the snapshot'
 # from talos-disaster-recovery.md, recovering from the backup
