@@ -5,13 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -45,10 +44,7 @@ const newsDelay = time.Second
 // person can do about it.
 func (d *drill) blame(ctx context.Context, doing string, err error) error {
 	if errors.Is(err, harness.ErrAgentLost) {
-		select {
-		case <-ctx.Done():
-		case <-time.After(newsDelay):
-		}
+		_ = wait.For(ctx, newsDelay)
 	}
 	cause := context.Cause(ctx)
 	var own *breakage
@@ -58,13 +54,13 @@ func (d *drill) blame(ctx context.Context, doing string, err error) error {
 		if own.host != "" {
 			err = errors.Join(err, d.lastLines(own.host))
 		}
-		return hinted(err, own.hint)
+		return hint.Default(err, own.hint)
 	case cause != nil && err == nil:
 		return fmt.Errorf("%s: %w", doing, cause)
 	case cause != nil && !errors.Is(err, cause):
 		return fmt.Errorf("%s: %w (%w)", doing, cause, err)
 	case errors.Is(err, harness.ErrAgentLost):
-		return hinted(fmt.Errorf("%s: %w", doing, err), agentHint)
+		return hint.Default(fmt.Errorf("%s: %w", doing, err), agentHint)
 	}
 	return fmt.Errorf("%s: %w", doing, err)
 }
@@ -75,19 +71,11 @@ const (
 	diskHint  = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
 )
 
-// hinted adds what a person can do, unless something better is said already.
-func hinted(err error, hint string) error {
-	if hint == "" || strings.Contains(err.Error(), "\nhint: ") {
-		return err
-	}
-	return errors.Join(err, errors.New("hint: "+hint))
-}
-
 // boot creates the cluster. If that takes too long, etcd's own words say why.
 func (d *drill) boot(ctx context.Context) error {
 	err := d.bootstrap.Boot(ctx)
 	if err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return hinted(errors.Join(err, d.lastLines(d.site.Cluster.Initial...)), etcdHint)
+		return hint.Default(errors.Join(err, d.lastLines(d.site.Cluster.Initial...)), etcdHint)
 	}
 	return err
 }
@@ -132,14 +120,6 @@ const logLines = 5
 // deadline.
 const startsAllowed = 3
 
-// trouble counts what hosts reported.
-type trouble struct {
-	full atomic.Int64 // how often etcd found no space after the recovery had begun
-
-	mu     sync.Mutex
-	deaths map[string]int // etcds that ended by themselves before the steady state, by host
-}
-
 // watch sees each event on a host.
 func (d *drill) watch(e harness.HostEvent) {
 	switch {
@@ -174,13 +154,12 @@ func (d *drill) ended(host string, exit harness.EtcdExit) {
 	if exit.Asked || !d.ours(host) {
 		return
 	}
-	d.trouble.mu.Lock()
-	if d.trouble.deaths == nil {
-		d.trouble.deaths = map[string]int{}
+	deaths := 0
+	for _, earlier := range d.recorder.Evidence().Exits {
+		if earlier.Host == host && !earlier.Asked {
+			deaths++
+		}
 	}
-	d.trouble.deaths[host]++
-	deaths := d.trouble.deaths[host]
-	d.trouble.mu.Unlock()
 	if deaths == startsAllowed {
 		d.broke(breakage{
 			host: host, hint: etcdHint,

@@ -5,13 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 )
 
 const (
@@ -31,18 +29,15 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, saveDeadline+d.recorder.Slack(saveDeadline))
 	defer cancel()
-	var saving crew.Crew
-	for _, h := range d.site.Hosts.Present() {
-		saving.Go(func() {
-			path := filepath.Join("hosts", h.Name(), dataFile)
-			if err := saveTree(ctx, h, harness.DataDir, filepath.Join(d.recorder.Dir, path)); err != nil {
-				d.recorder.Say(harness.WarningEvent, h.Name(), "its data directory could not be saved: %v", err)
-				return
-			}
-			d.recorder.Say(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
-		})
-	}
-	saving.Wait()
+	_ = d.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
+		path := filepath.Join("hosts", h.Name(), dataFile)
+		if err := saveTree(ctx, h, harness.DataDir, filepath.Join(d.recorder.Dir, path)); err != nil {
+			d.recorder.Say(harness.WarningEvent, h.Name(), "its data directory could not be saved: %v", err)
+			return err
+		}
+		d.recorder.Say(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
+		return nil
+	})
 }
 
 // saveTree saves a directory of a host as a tar file that takes no more disk
@@ -113,5 +108,3 @@ func (s *sparse) Close() error {
 	}
 	return nil
 }
-
-var _ io.WriteCloser = (*sparse)(nil)

@@ -50,13 +50,9 @@ func (d *drill) steady(ctx context.Context) error {
 }
 
 func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) error {
-	endpoints := []string{}
-	for _, t := range targets {
-		endpoints = append(endpoints, t.Endpoint)
-	}
 	config := workload.Config{
 		Seed: d.opts.Seed, Prefix: d.recorder.Evidence().TrafficPrefix, Traffic: d.plan.traffic, Clock: d.recorder.Now,
-		Ledger: d.ledger, Endpoints: endpoints, TLS: d.site.Certificates.TLS, Ended: d.recoverer.Answered,
+		Ledger: d.ledger, Endpoints: site.Endpoints(targets), TLS: d.site.Certificates.TLS, Ended: d.recoverer.Answered,
 		Serving: func(at time.Duration, serving bool) { d.recorder.Service(at, serving); d.recoverer.Serves(at, serving) },
 	}
 	traffic, err := workload.Start(ctx, config)
@@ -123,12 +119,7 @@ func (d *drill) untilTheStrike(ctx context.Context) error {
 		if d.site.Backups.Job.Every > 0 {
 			return d.site.Backups.AwaitMoment(ctx, rnd, d.machine.LateSince)
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Duration(rnd.Int64N(int64(noBackups)))):
-			return nil
-		}
+		return wait.For(ctx, time.Duration(rnd.Int64N(int64(noBackups))))
 	})
 }
 

@@ -20,7 +20,7 @@ func (d *drill) noSpace(host string) {
 		d.recorder.Broke(host, fmt.Errorf("the disk of host %s: %w", host, syscall.ENOSPC))
 		return
 	}
-	d.trouble.full.Add(1)
+	d.noSpaceErrors.Add(1)
 	known := slices.ContainsFunc(d.recorder.Evidence().FullDisks, func(f harness.FullDisk) bool { return f.Host == host })
 	if known || d.recorder.Marked(harness.Collected) {
 		return

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
@@ -39,14 +40,11 @@ func (d *drill) startKubernetes(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var endpoints []string
-	for _, t := range d.site.Hosts.Targets() {
-		endpoints = append(endpoints, t.Endpoint)
-	}
 	say := func(format string, args ...any) { d.recorder.Say(harness.KubernetesEvent, "", format, args...) }
 	d.kubernetes, err = kubernetes.Start(ctx, kubernetes.Config{
-		Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.Dir, Endpoints: endpoints, CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS, Now: d.recorder.Now,
-		Say: say, Broke: func(err error) { d.recorder.Broke("", err) },
+		Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.Dir,
+		Endpoints: site.Endpoints(d.site.Hosts.Targets()), CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS,
+		Now: d.recorder.Now, Say: say, Broke: func(err error) { d.recorder.Broke("", err) },
 	})
 	if err != nil {
 		return err

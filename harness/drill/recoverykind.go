@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/team"
 )
 
-// recoveryKind says who recovers, and what that changes in a drill. Only this file tells the kinds apart.
+// recoveryKind says who recovers, and what that changes in a drill.
 type recoveryKind struct {
 	command string // by which the drill is run
 	gameDay bool   // people recover
@@ -20,37 +20,12 @@ type recoveryKind struct {
 	within time.Duration
 	// checks adds to the scenario's promises and hazards.
 	checks func(of *harness.Scenario)
-	begin  func(context.Context, *drill, *recoverer.Procedure) recoverer.Hooks
 }
 
 var (
-	documented = recoveryKind{
-		command: "firedrill run", checks: func(*harness.Scenario) {},
-		begin: func(_ context.Context, d *drill, steps *recoverer.Procedure) recoverer.Hooks {
-			d.tellScenario()
-			return steps.Hooks()
-		},
-	}
-	runbook = recoveryKind{
-		command: "firedrill run", manual: true, within: 10 * time.Minute, checks: manual.AddChecks,
-		begin: func(ctx context.Context, d *drill, steps *recoverer.Procedure) recoverer.Hooks {
-			d.tellScenario()
-			return manual.NewRunbook(ctx, steps)
-		},
-	}
-	people = recoveryKind{
-		command: "firedrill gameday", gameDay: true, manual: true, within: 30 * time.Minute, checks: team.AddChecks,
-		begin: func(ctx context.Context, d *drill, steps *recoverer.Procedure) recoverer.Hooks {
-			g := d.opts.GameDay
-			if !g.Surprise {
-				d.tellScenario()
-			}
-			least, most := g.quiet()
-			return team.New(ctx, steps, team.Plan{
-				Scenario: d.scenario, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, least, most), Book: g.Book, Open: g.Open, Paper: g.Paper,
-			})
-		},
-	}
+	documented = recoveryKind{command: "firedrill run", checks: func(*harness.Scenario) {}}
+	runbook    = recoveryKind{command: "firedrill run", manual: true, within: 10 * time.Minute, checks: manual.AddChecks}
+	people     = recoveryKind{command: "firedrill gameday", gameDay: true, manual: true, within: 30 * time.Minute, checks: team.AddChecks}
 )
 
 // kindOf returns the kind of recovery that has these steps.
@@ -67,6 +42,20 @@ func kindOf(steps []harness.Step) recoveryKind {
 	return by
 }
 
-func (d *drill) tellScenario() {
-	d.recorder.Say(harness.DrillEvent, "", "%s: %s", d.scenario.Name, d.scenario.Summary)
+// newRecoverer returns the hooks of the drill's kind of recovery. It names the scenario, unless that is a surprise.
+func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) recoverer.Hooks {
+	g := d.opts.GameDay
+	if g == nil || !g.Surprise {
+		d.recorder.Say(harness.DrillEvent, "", "%s: %s", d.scenario.Name, d.scenario.Summary)
+	}
+	switch {
+	case d.plan.kind.gameDay:
+		least, most := g.quiet()
+		return team.New(ctx, steps, team.Plan{
+			Scenario: d.scenario, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, least, most), Book: g.Book, Open: g.Open, Paper: g.Paper,
+		})
+	case d.plan.kind.manual:
+		return manual.NewRunbook(ctx, steps)
+	}
+	return steps.Hooks()
 }

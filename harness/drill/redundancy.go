@@ -31,17 +31,7 @@ type whole struct {
 func (d *drill) watchWhole(ctx context.Context) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching crew.Crew
-	watching.Go(func() {
-		tick := time.NewTicker(wholeEvery)
-		defer tick.Stop()
-		for ctx.Err() == nil {
-			d.lookWhole(ctx)
-			select {
-			case <-ctx.Done():
-			case <-tick.C:
-			}
-		}
-	})
+	watching.Go(func() { wait.Repeat(ctx, wholeEvery, func(ctx context.Context) { d.lookWhole(ctx) }) })
 	return func() {
 		cancel()
 		watching.Wait()

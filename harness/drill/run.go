@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -15,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -25,22 +27,22 @@ import (
 
 // drill is one execution of a scenario.
 type drill struct {
-	site      *site.Site
-	recorder  *record.Recorder
-	scenario  harness.Scenario
-	opts      Options
-	plan      plan
-	machine   *hardware.Watch
-	ledger    *ledger.Writer
-	traffic   *workload.Traffic // nil: not begun, or over
-	bootstrap *bootstrap.Cluster
-	recoverer recoverer.Hooks
-	trouble   trouble
-	whole     whole
-	stuck     []string // hosts whose members were seen not to serve while the drill settled
-	// kubernetes is nil if none runs on the cluster.
-	kubernetes *kubernetes.Kubernetes
+	site       *site.Site
+	recorder   *record.Recorder
+	scenario   harness.Scenario
+	opts       Options
+	plan       plan
+	machine    *hardware.Watch
+	ledger     *ledger.Writer
+	traffic    *workload.Traffic // nil: not begun, or over
+	bootstrap  *bootstrap.Cluster
+	recoverer  recoverer.Hooks
+	whole      whole
+	stuck      []string                // hosts whose members were seen not to serve while the drill settled
+	kubernetes *kubernetes.Kubernetes  // nil: none runs on the cluster
 	abort      context.CancelCauseFunc // ends the drill, see broke
+
+	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }
 
 // Run runs one drill and returns its report. The error is not nil only if the harness broke: then
@@ -71,7 +73,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
 		if diskfull.In(err.Error()) { // by its text, because it may quote the output of any program
-			err = hinted(err, diskHint)
+			err = hint.Default(err, diskHint)
 		}
 		if d.recorder.Dir != "" {
 			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, s.Name, d.recorder.Dir, err)
@@ -130,7 +132,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if d.plan.interruption != nil {
 		steps.Interruption = *d.plan.interruption
 	}
-	d.recoverer = d.plan.kind.begin(ctx, d, steps)
+	d.recoverer = d.newRecoverer(ctx, steps)
 	if err := d.bootstrap.Find(ctx); err != nil {
 		return err
 	}

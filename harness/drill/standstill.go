@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/standstill"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
 // standstillEvery is how often members are looked at after a recovery.
@@ -44,9 +45,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 	var watching crew.Crew
 	watching.Go(func() {
 		jobsEnded := idle(ctx)
-		tick := time.NewTicker(standstillEvery)
-		defer tick.Stop()
-		for {
+		wait.Repeat(looking, standstillEvery, func(looking context.Context) {
 			members := d.lookAtMembers(looking)
 			if looking.Err() != nil {
 				return
@@ -65,12 +64,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 			if d.traffic != nil && seen.ServiceIsFinal(d.traffic.ServedSince(seen.Since()), 2*d.writing(steadyAcks)) {
 				giveUp(why)
 			}
-			select {
-			case <-looking.Done():
-				return
-			case <-tick.C:
-			}
-		}
+		})
 	})
 	w.end = func() {
 		stop()

@@ -91,12 +91,12 @@ func brokeIt(t harness.TrialRecord) bool {
 // carryOut carries out one trial. If a disk is full that a recovery by hand may have filled, the trial does not count:
 // an etcd that ends because of that looks like one that was refused.
 func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
-	full := d.trouble.full.Load()
+	full := d.noSpaceErrors.Load()
 	err = wait.Within(ctx, trialDeadline+d.recorder.Slack(trialDeadline), func(ctx context.Context) error {
 		tried, err = t.Try(ctx, d.recovered())
 		return err
 	})
-	if ctx.Err() == nil && (d.trouble.full.Load() > full || d.mayFillDisks() && errors.Is(err, syscall.ENOSPC)) {
+	if ctx.Err() == nil && (d.noSpaceErrors.Load() > full || d.mayFillDisks() && errors.Is(err, syscall.ENOSPC)) {
 		return harness.TrialRecord{Spec: t.Spec(), Reason: "a host's disk is full, and the recovery may have filled it"}, nil
 	}
 	return tried, err

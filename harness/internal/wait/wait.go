@@ -50,3 +50,23 @@ func Within(ctx context.Context, limit time.Duration, do func(context.Context) e
 	}
 	return do(ctx)
 }
+
+// Repeat calls do at once, and then at an interval until ctx ends.
+func Repeat(ctx context.Context, every time.Duration, do func(context.Context)) {
+	_ = Until(ctx, every, "", func(ctx context.Context) (bool, string) {
+		if ctx.Err() == nil {
+			do(ctx)
+		}
+		return false, ""
+	})
+}
+
+// For waits for a duration. It returns the error of ctx if that ends first.
+func For(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}

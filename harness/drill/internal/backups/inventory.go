@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
@@ -125,15 +125,10 @@ func (b *Backups) Look(ctx context.Context) {
 	}
 }
 
-// each does something for every backup, for a few at once.
-func each[T any](kept []harness.Backup, do func(harness.Backup) T) []T {
-	all := make([]T, len(kept))
-	for first := 0; first < len(kept); first += atOnce {
-		var wg crew.Crew
-		for i := first; i < min(first+atOnce, len(kept)); i++ {
-			wg.Go(func() { all[i] = do(kept[i]) })
-		}
-		wg.Wait()
+// each calls do for every backup, for a few at once.
+func each[T any](kept []harness.Backup, do func(harness.Backup) T) (all []T) {
+	for few := range slices.Chunk(kept, atOnce) {
+		all = append(all, parallel.Map(few, do)...)
 	}
 	return all
 }

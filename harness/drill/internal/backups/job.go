@@ -277,8 +277,7 @@ func (b *Backups) look(ctx context.Context, h harness.Host, one *harness.Backup)
 	return errors.Join(err, b.withdraw(ctx, one.Name))
 }
 
-// withdraw removes a backup that does not count from the store, whether or not the job was
-// told to stop.
+// withdraw removes a backup from the store, even if the job was told to stop. Somebody else may have removed it.
 func (b *Backups) withdraw(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeDeadline)
 	defer cancel()

@@ -72,7 +72,7 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 	}
 	begun, err := b.holdAt(ctx, age)
 	if err == nil {
-		err = sleep(ctx, begun+age-b.recorder.Now())
+		err = wait.For(ctx, begun+age-b.recorder.Now())
 	}
 	if err != nil {
 		return err
@@ -104,18 +104,9 @@ func (b *Backups) awaitLongDead(ctx context.Context, late func(since time.Durati
 		if left <= 0 {
 			return nil
 		}
-		if err := sleep(ctx, left); err != nil {
+		if err := wait.For(ctx, left); err != nil {
 			return err
 		}
-	}
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
 	}
 }
 

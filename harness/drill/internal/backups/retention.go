@@ -2,13 +2,10 @@ package backups
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
 // removeDeadline bounds the removal of one old backup.
@@ -22,11 +19,8 @@ func (b *Backups) retain(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		whole, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeDeadline)
-		err := b.Store.remove(whole, name)
-		cancel()
-		if err != nil && !errors.Is(err, store.ErrNotFound) { // somebody else may have removed it
-			b.recorder.Broke("", fmt.Errorf("remove old backup %s: %w", name, err))
+		if err := b.withdraw(ctx, name); err != nil {
+			b.recorder.Broke("", err)
 			return
 		}
 		b.mu.Lock()

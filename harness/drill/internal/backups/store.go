@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -187,10 +188,7 @@ func (s *Store) clear(ctx context.Context) error {
 			errs = append(errs, fmt.Errorf("remove the drill's own %s: %w", name, err))
 		}
 	}
-	if len(errs) > 0 {
-		errs = append(errs, errors.New("hint: give the credentials the right to remove objects, or keep the backups (--keep-backups)"))
-	}
-	return errors.Join(errs...)
+	return hint.Add(errors.Join(errs...), "give the credentials the right to remove objects, or keep the backups (--keep-backups)")
 }
 
 // Close ends a server of the drill's own, and leaves the backups. The bundle of certificates

@@ -6,12 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -47,11 +48,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	}
 	prefix := c.Site.Recorder.Evidence().TrafficPrefix + "app/"
 	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Site.Recorder.Evidence().TrafficPrefix + "others"}}
-	var endpoints []string
-	for _, t := range c.Site.Hosts.Targets() {
-		endpoints = append(endpoints, t.Endpoint)
-	}
-	to, err := client.New(endpoints, c.Site.Certificates.TLS)
+	to, err := client.New(site.Endpoints(c.Site.Hosts.Targets()), c.Site.Certificates.TLS)
 	if err != nil {
 		return err
 	}
@@ -86,20 +83,12 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 // age makes the log longer by deleting a key that never was, which changes
 // nothing else.
 func age(ctx context.Context, c *clientv3.Client, key string) error {
-	var wg crew.Crew
-	errs := make([]error, abreast)
-	for i := range errs {
-		wg.Go(func() {
-			for range lived / abreast {
-				if _, err := c.Delete(ctx, key); err != nil {
-					errs[i] = err
-					return
-				}
-			}
-		})
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return errors.Join(parallel.Map(slices.Repeat([]int{lived / abreast}, abreast), func(deletes int) (err error) {
+		for ; deletes > 0 && err == nil; deletes-- {
+			_, err = c.Delete(ctx, key)
+		}
+		return err
+	})...)
 }
 
 // LogIn logs the app in, and records what it may do before the strike.

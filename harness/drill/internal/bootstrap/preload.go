@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -147,11 +148,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		c.Site.Recorder.Say(harness.WarningEvent, "", "nothing is preloaded, because nobody is served: %v", err)
 		return ctx.Err()
 	}
-	endpoints := make([]string, 0, len(targets))
-	for _, t := range targets {
-		endpoints = append(endpoints, t.Endpoint)
-	}
-	to, err := client.New(endpoints, c.Site.Certificates.TLS)
+	to, err := client.New(site.Endpoints(targets), c.Site.Certificates.TLS)
 	if err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package record
 
 import (
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,10 +17,10 @@ import (
 // evidence.json has the output as it was.
 type Transcript struct {
 	mu   sync.Mutex
-	file *files.Record // nil when the books are closed
-	said bool          // all that a runbook printed is there, as it came
-	kept int           // bytes of calls by hand that are kept whole
-	full bool          // they are mostKept, and no further one is
+	file *files.Record
+	said bool // all that a runbook printed is there, as it came
+	kept int  // bytes of calls by hand that are kept whole
+	full bool // they are mostKept, and no further one is
 }
 
 // How many steps are in the evidence, which is held in memory: with their output, and at
@@ -76,9 +75,7 @@ func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
 	}
 	if !t.full {
 		t.full = true
-		if _, err := fmt.Fprintf(t.file, "%8.3fs  (as many bytes of calls are kept as are in a drill, %d: of each from here on what was typed, up to %d bytes, and how it ended)\n\n", s.At.Seconds(), mostKept, mostCommand); err != nil {
-			return s, fmt.Errorf("write the transcript: %w", err)
-		}
+		return abridged(s), t.printf("%8.3fs  (as many bytes of calls are kept as are in a drill, %d: of each from here on what was typed, up to %d bytes, and how it ended)\n\n", s.At.Seconds(), mostKept, mostCommand)
 	}
 	return abridged(s), nil
 }
@@ -105,12 +102,8 @@ func (t *Transcript) Add(s harness.StepRecord) error {
 		where += ", by " + s.By
 	}
 	fmt.Fprintf(&b, "%8.3fs  step %d %s: %s\n", s.At.Seconds(), s.Number, where, s.Name)
-	for line := range strings.Lines(s.Command) {
-		fmt.Fprintf(&b, "  $ %s\n", strings.TrimRight(line, "\n"))
-	}
-	for line := range strings.Lines(s.Input) {
-		fmt.Fprintf(&b, "  < %s\n", strings.TrimRight(line, "\n"))
-	}
+	indent(&b, "  $ ", s.Command)
+	indent(&b, "  < ", s.Input)
 	if s.InputDropped > 0 {
 		fmt.Fprintf(&b, "  < (%d bytes of input not kept)\n", s.InputDropped)
 	}
@@ -119,9 +112,7 @@ func (t *Transcript) Add(s harness.StepRecord) error {
 		printed = []string{"(what it printed is above, as it came)"}
 	}
 	for _, text := range printed {
-		for line := range strings.Lines(text) {
-			fmt.Fprintf(&b, "    %s\n", strings.TrimRight(line, "\n"))
-		}
+		indent(&b, "    ", text)
 	}
 	if s.Output.Dropped > 0 {
 		fmt.Fprintf(&b, "    (%d bytes of output not kept)\n", s.Output.Dropped)
@@ -135,17 +126,26 @@ func (t *Transcript) Add(s harness.StepRecord) error {
 		ended = "not run to its end: " + s.Error
 	}
 	fmt.Fprintf(&b, "  %s%s, %d ms\n\n", ended, attempts, s.Took.Milliseconds())
-	if _, err := io.WriteString(t.file, harness.Printable(b.String())); err != nil {
-		return fmt.Errorf("write the transcript: %w", err)
+	return t.printf("%s", harness.Printable(b.String()))
+}
+
+// indent writes each line of a text behind a prefix.
+func indent(b *strings.Builder, prefix, text string) {
+	for line := range strings.Lines(text) {
+		b.WriteString(prefix + strings.TrimRight(line, "\n") + "\n")
 	}
-	return nil
 }
 
 // Say adds a line that a runbook printed.
 func (t *Transcript) Say(at time.Duration, by, line string) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if _, err := fmt.Fprintf(t.file, "%8.3fs  %s: %s\n", at.Seconds(), by, harness.Printable(line)); err != nil {
+	return t.printf("%8.3fs  %s: %s\n", at.Seconds(), by, harness.Printable(line))
+}
+
+// printf writes to the file; t.mu is held.
+func (t *Transcript) printf(format string, args ...any) error {
+	if _, err := fmt.Fprintf(t.file, format, args...); err != nil {
 		return fmt.Errorf("write the transcript: %w", err)
 	}
 	return nil
@@ -169,12 +169,7 @@ func (t *Transcript) Intact() error {
 func (t *Transcript) Close() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.file == nil {
-		return nil
-	}
-	err := t.file.Close()
-	t.file = nil
-	return err
+	return t.file.Close()
 }
 
 // mostCommand is how many bytes of a command an abridged step keeps.

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
 // Procedure is a recovery by documented steps. The other recoverers are built on it: to run a
@@ -279,10 +280,8 @@ func (p *Procedure) attempt(ctx context.Context, step harness.Step, on harness.H
 		if err != nil || out.ExitCode == 0 || !step.Await {
 			return err
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(attemptPause(p.Recorder.Now()-begun, p.Recorder.Now()-record.At)):
+		if err := wait.For(ctx, attemptPause(p.Recorder.Now()-begun, p.Recorder.Now()-record.At)); err != nil {
+			return err
 		}
 	}
 }

@@ -23,10 +23,11 @@ func (s *Site) SetClients(all Clients) {
 	s.clients = all
 }
 
-func (s *Site) clientsNow() Clients {
+// users returns the clients and the control plane. Either may be nil.
+func (s *Site) users() (Clients, Kubernetes) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.clients
+	return s.clients, s.kubernetes
 }
 
 // Announce points all clients at these hosts, those that there are and those to come.
@@ -39,12 +40,13 @@ func (s *Site) Announce(ctx context.Context, hosts []string) error {
 		}
 		endpoints = append(endpoints, h.ClientAddress())
 	}
-	if to := s.clientsNow(); to != nil {
-		if err := to.Announce(endpoints); err != nil {
+	clients, k := s.users()
+	if clients != nil {
+		if err := clients.Announce(endpoints); err != nil {
 			return err
 		}
 	}
-	if k := s.kubernetesNow(); k != nil {
+	if k != nil {
 		if err := k.Announce(ctx, endpoints); err != nil {
 			return err
 		}
@@ -55,29 +57,29 @@ func (s *Site) Announce(ctx context.Context, hosts []string) error {
 
 // RestartClients restarts the components that long-lived clients stand for.
 func (s *Site) RestartClients(ctx context.Context) error {
-	of := s.clientsNow()
-	if of == nil {
+	clients, k := s.users()
+	if clients == nil {
 		return fmt.Errorf("%w: the clients have not started yet, so they cannot be restarted", ErrMistake)
 	}
-	if k := s.kubernetesNow(); k != nil {
+	if k != nil {
 		if err := k.Restart(ctx); err != nil {
 			return err
 		}
 		s.controllersStopped.Store(false)
 	}
-	return of.RestartCaches(ctx)
+	return clients.RestartCaches(ctx)
 }
 
 // NextGeneration moves clients to new keys, if there are any clients yet.
 func (s *Site) NextGeneration() {
-	if all := s.clientsNow(); all != nil {
-		all.NextGeneration()
+	if clients, _ := s.users(); clients != nil {
+		clients.NextGeneration()
 	}
 }
 
 // followProcess gives each etcd process a watcher for as long as it runs.
 func (s *Site) followProcess(e harness.HostEvent) {
-	clients := s.clientsNow()
+	clients, _ := s.users()
 	if clients == nil {
 		return
 	}

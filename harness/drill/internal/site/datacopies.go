@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 )
 
@@ -20,23 +20,16 @@ const whereDataMayLie = "/home /mnt /opt /root /srv /tmp /var/lib"
 
 // DataCopies looks for databases of etcd on every host, all at once.
 func (hs *Hosts) DataCopies(ctx context.Context) []harness.DataCopy {
-	hosts := hs.Present()
-	found := make([][]harness.DataCopy, len(hosts))
-	var wg crew.Crew
-	for i, h := range hosts {
-		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(ctx, lookLimit)
-			defer cancel()
-			copies, err := hs.copiesOn(ctx, h)
-			hs.NoteLost(h, err)
-			if err != nil {
-				copies = append(copies, harness.DataCopy{Host: h.Name(), Error: err.Error()})
-			}
-			found[i] = copies
-		})
-	}
-	wg.Wait()
-	return slices.Concat(found...)
+	return slices.Concat(parallel.Map(hs.Present(), func(h harness.Host) []harness.DataCopy {
+		ctx, cancel := context.WithTimeout(ctx, lookLimit)
+		defer cancel()
+		copies, err := hs.copiesOn(ctx, h)
+		hs.NoteLost(h, err)
+		if err != nil {
+			copies = append(copies, harness.DataCopy{Host: h.Name(), Error: err.Error()})
+		}
+		return copies
+	})...)
 }
 
 func (hs *Hosts) copiesOn(ctx context.Context, h harness.Host) (copies []harness.DataCopy, err error) {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 )
 
 // DataDir is where a host's etcd has its data: the directory, the database and the write-ahead
@@ -122,39 +122,26 @@ const lookLimit = 20 * time.Second
 // Disks looks at what of etcd's lies on every host, all at once. A look takes some ten
 // milliseconds, by which an outage gets longer.
 func (hs *Hosts) Disks(ctx context.Context) []harness.HostDisk {
-	hosts := hs.Present()
-	all := make([]harness.HostDisk, len(hosts))
-	there := make([]bool, len(hosts))
-	var wg crew.Crew
-	for i, h := range hosts {
-		wg.Go(func() { all[i], there[i] = hs.disk(ctx, h) })
-	}
-	wg.Wait()
-	found := []harness.HostDisk{}
-	for i, is := range all {
-		if there[i] {
-			found = append(found, is)
-		}
-	}
-	return found
+	disks := parallel.Map(hs.Present(), func(h harness.Host) harness.HostDisk { return hs.disk(ctx, h) })
+	return slices.DeleteFunc(disks, func(d harness.HostDisk) bool { return d.Host == "" })
 }
 
-// disk looks at one host; there is false if it is gone.
-func (hs *Hosts) disk(ctx context.Context, h harness.Host) (is harness.HostDisk, there bool) {
+// disk looks at one host. It returns the zero value if the host is gone.
+func (hs *Hosts) disk(ctx context.Context, h harness.Host) harness.HostDisk {
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	is, err := hs.lookAt(ctx, h)
 	hs.NoteLost(h, err)
 	switch {
 	case errors.Is(err, harness.ErrHostGone):
-		return is, false
+		return harness.HostDisk{}
 	case errors.Is(err, harness.ErrHostOff):
 		is = harness.HostDisk{Off: true}
 	case err != nil:
 		is = harness.HostDisk{Error: err.Error()}
 	}
 	is.Host, is.At = h.Name(), hs.recorder.Now()
-	return is, true
+	return is
 }
 
 func (hs *Hosts) lookAt(ctx context.Context, h harness.Host) (is harness.HostDisk, err error) {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -54,12 +54,7 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 	if hs.rack, err = rt.Build(ctx, hs.recorder.ID); err != nil {
 		return err
 	}
-	var wg crew.Crew
-	errs := make([]error, len(hs.cluster.Initial))
-	for i, name := range hs.cluster.Initial {
-		wg.Go(func() { errs[i] = hs.provision(ctx, name) })
-	}
-	wg.Wait()
+	errs := parallel.Map(hs.cluster.Initial, func(name string) error { return hs.provision(ctx, name) })
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
@@ -148,14 +143,7 @@ func (hs *Hosts) HowToEnter() (how []string) {
 
 // Everywhere does something on every host that is present, at once.
 func (hs *Hosts) Everywhere(ctx context.Context, do func(context.Context, harness.Host) error) error {
-	hosts := hs.Present()
-	errs := make([]error, len(hosts))
-	var wg crew.Crew
-	for i, h := range hosts {
-		wg.Go(func() { errs[i] = do(ctx, h) })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return errors.Join(parallel.Map(hs.Present(), func(h harness.Host) error { return do(ctx, h) })...)
 }
 
 // Named returns the host of this name, nil if it is gone or never was.
@@ -240,6 +228,14 @@ func (hs *Hosts) TargetsOf(hosts []harness.Host) []observe.Target {
 		targets = append(targets, observe.Target{Host: h.Name(), Endpoint: h.ClientAddress(), TLS: hs.certificates.TLS})
 	}
 	return targets
+}
+
+// Endpoints returns the addresses of targets.
+func Endpoints(targets []observe.Target) (endpoints []string) {
+	for _, t := range targets {
+		endpoints = append(endpoints, t.Endpoint)
+	}
+	return endpoints
 }
 
 // URLs returns the peer URL and the client URL of a host, as other hosts reach it.

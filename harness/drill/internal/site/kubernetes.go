@@ -26,15 +26,9 @@ func (s *Site) SetKubernetes(k Kubernetes) {
 	s.kubernetes = k
 }
 
-func (s *Site) kubernetesNow() Kubernetes {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.kubernetes
-}
-
 // Kubeconfig returns an administrator's kubeconfig for the control plane, nil without one.
 func (s *Site) Kubeconfig() []byte {
-	if k := s.kubernetesNow(); k != nil {
+	if _, k := s.users(); k != nil {
 		return k.Kubeconfig()
 	}
 	return nil
@@ -42,7 +36,7 @@ func (s *Site) Kubeconfig() []byte {
 
 // StopControllers ends kube-controller-manager and kube-scheduler, if there are any.
 func (s *Site) StopControllers(ctx context.Context) (string, error) {
-	k := s.kubernetesNow()
+	_, k := s.users()
 	if k == nil {
 		return "this drill has no Kubernetes: nothing to stop", nil
 	}
@@ -55,7 +49,7 @@ func (s *Site) StopControllers(ctx context.Context) (string, error) {
 
 // StartControllers starts them once the API server has answered for that long.
 func (s *Site) StartControllers(ctx context.Context, answered time.Duration) (string, error) {
-	k := s.kubernetesNow()
+	_, k := s.users()
 	if k == nil {
 		return "this drill has no Kubernetes: nothing to start", nil
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 )
 
 // LoseForGood records which of the hosts that were struck are off. The documents call them
@@ -101,13 +101,7 @@ func (hs *Hosts) PrepareSpares(ctx context.Context) error {
 	hs.mu.Lock()
 	hs.spares = names
 	hs.mu.Unlock()
-	errs := make([]error, missing)
-	var wg crew.Crew
-	for i, name := range names {
-		wg.Go(func() { errs[i] = hs.OrderNew(ctx, name) })
-	}
-	wg.Wait()
-	return errors.Join(errs...)
+	return errors.Join(parallel.Map(names, func(name string) error { return hs.OrderNew(ctx, name) })...)
 }
 
 // Spares returns the names of the spare hosts, used or not.

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 )
@@ -64,13 +64,7 @@ func (s *Site) Provision(ctx context.Context, name string) error { return s.Host
 // ProvisionAll orders new hosts at once, because their time to start counts as outage. It returns the error of the first
 // name that has one. harness.NewHosts calls it.
 func (s *Site) ProvisionAll(ctx context.Context, names []string) error {
-	var wg crew.Crew
-	errs := make([]error, len(names))
-	for i, name := range names {
-		wg.Go(func() { errs[i] = s.Provision(ctx, name) })
-	}
-	wg.Wait()
-	return cmp.Or(errs...)
+	return cmp.Or(parallel.Map(names, func(name string) error { return s.Provision(ctx, name) })...)
 }
 
 // Fetch puts a backup on a host: see backups.Bring.

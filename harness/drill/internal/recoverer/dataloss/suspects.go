@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // doing is a call that may change what lies on its host's disk, and is not known to have
@@ -84,6 +85,5 @@ func whileOthers(during []int) string {
 	for i, n := range during {
 		numbers[i] = strconv.Itoa(n)
 	}
-	last := len(numbers) - 1
-	return fmt.Sprintf("; during the commands %s and %s, any of which may have done it", strings.Join(numbers[:last], ", "), numbers[last])
+	return fmt.Sprintf("; during the commands %s, any of which may have done it", words.And(numbers))
 }

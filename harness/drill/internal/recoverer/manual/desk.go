@@ -29,7 +29,7 @@ func (r *Recovery) OpenDesk() error {
 	if err != nil {
 		return err
 	}
-	r.setDesk(desk)
+	r.desk.Store(desk)
 	if kubeconfig := r.site.Kubeconfig(); kubeconfig != nil {
 		if err := desk.Kubeconfig(kubeconfig); err != nil {
 			return err
@@ -66,25 +66,14 @@ func (r *Recovery) copyBackups(ctx context.Context) error {
 }
 
 // Desk returns the desk. It is nil before OpenDesk and after CloseDesk.
-func (r *Recovery) Desk() *operator.Desk {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.desk
-}
-
-func (r *Recovery) setDesk(desk *operator.Desk) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.desk = desk
-}
+func (r *Recovery) Desk() *operator.Desk { return r.desk.Load() }
 
 // CloseDesk removes the desk.
 func (r *Recovery) CloseDesk() error {
-	desk := r.Desk()
+	desk := r.desk.Swap(nil)
 	if desk == nil {
 		return nil
 	}
-	r.setDesk(nil)
 	r.site.Backups.Copied("")
 	return desk.Close(false)
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -28,7 +29,8 @@ type Recovery struct {
 	site      *site.Site
 	recorder  *record.Recorder
 
-	deskIdle <-chan struct{} // closed when nothing runs at the desk any more
+	desk     atomic.Pointer[operator.Desk] // nil: not made yet, or gone
+	deskIdle <-chan struct{}               // closed when nothing runs at the desk any more
 	// interruption is nil unless a runbook runs that is to be interrupted.
 	interruption *interruption
 
@@ -44,7 +46,6 @@ type Recovery struct {
 	began     bool       // it has, for all that is known
 
 	mu       sync.Mutex
-	desk     *operator.Desk  // nil: not made yet, or gone
 	working  bool            // somebody is at work
 	name     string          // of callers who do not give their name
 	number   int             // of the last step

@@ -100,11 +100,8 @@ func (e *state) admit(ctx context.Context, c bastion.Call) error {
 		if !wait {
 			return nil
 		}
-		select {
-		case <-e.started:
-		case <-e.over:
-		case <-ctx.Done():
-			return context.Cause(ctx)
+		if err := e.awaitBegun(ctx); err != nil {
+			return err
 		}
 	}
 }

@@ -3,6 +3,7 @@ package team
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -10,57 +11,43 @@ import (
 
 // Pause stops the team's clock.
 func (e *state) Pause() error {
-	e.mu.Lock()
-	switch {
-	case e.isOverLocked():
-		e.mu.Unlock()
-		return refused("the game day is over: %s", e.ended)
-	case e.paused():
-		e.mu.Unlock()
-		return nil
-	case len(e.kept.Pauses) >= mostPauses:
-		e.mu.Unlock()
-		return refused("it was paused %d times by now", mostPauses)
-	case e.armed && e.struck == 0:
-		e.mu.Unlock()
-		return refused("it strikes at this moment\nhint: pause it once it has")
-	}
-	e.kept.Pauses = append(e.kept.Pauses, harness.PauseRecord{From: e.clock()})
-	e.turn()
-	e.mu.Unlock()
-	e.say("paused by %s", facilitator)
-	return nil
+	return e.act(func() (string, error) {
+		switch {
+		case e.paused():
+			return "", nil
+		case len(e.kept.Pauses) >= mostPauses:
+			return "", refused("it was paused %d times by now", mostPauses)
+		case e.armed && e.struck == 0:
+			return "", refused("it strikes at this moment\nhint: pause it once it has")
+		}
+		e.kept.Pauses = append(e.kept.Pauses, harness.PauseRecord{From: e.clock()})
+		e.turn()
+		return "paused by " + facilitator, nil
+	})
 }
 
 // Resume starts the team's clock again.
 func (e *state) Resume() error { return e.resume(facilitator) }
 
 func (e *state) resume(by string) error {
-	e.mu.Lock()
-	switch {
-	case e.isOverLocked():
-		e.mu.Unlock()
-		return refused("the game day is over: %s", e.ended)
-	case !e.paused():
-		e.mu.Unlock()
-		return nil
-	}
-	e.goOn()
-	e.mu.Unlock()
-	e.say("%s has it go on", by)
-	return nil
+	return e.act(func() (string, error) {
+		if !e.paused() {
+			return "", nil
+		}
+		e.goOn()
+		return by + " has it go on", nil
+	})
 }
 
 // expire ends a pause that has lasted as long as one may.
 func (e *state) expire() {
-	e.mu.Lock()
-	if e.isOverLocked() || !e.paused() || e.clock() < e.pauseEnds() {
-		e.mu.Unlock()
-		return
-	}
-	e.goOn()
-	e.mu.Unlock()
-	e.say("it goes on by itself: it was paused for %v", e.longest)
+	_ = e.act(func() (string, error) { // a game day that is over needs no resuming
+		if !e.paused() || e.clock() < e.pauseEnds() {
+			return "", nil
+		}
+		e.goOn()
+		return fmt.Sprintf("it goes on by itself: it was paused for %v", e.longest), nil
+	})
 }
 
 // goOn ends a pause; e.mu is held.
@@ -85,7 +72,6 @@ func (e *state) pauseEnds() time.Duration {
 func (e *state) turn() {
 	close(e.turned)
 	e.turned = make(chan struct{})
-	e.change()
 }
 
 // paused reports whether the clock is stopped; e.mu is held.

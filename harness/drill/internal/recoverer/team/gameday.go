@@ -218,15 +218,16 @@ func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 	if err := g.shut(); err != nil {
 		return out, err
 	}
-	switch g.state.ending() {
-	case stopped:
-		return harness.Output{ExitCode: 1, Stderr: g.state.why() + "\n"}, nil
-	case leftAsIs:
-		return harness.Output{ExitCode: harness.DoesNotApply, Stdout: g.state.why() + "\n"}, nil
-	case unended:
-		return harness.Output{Stderr: g.state.why() + "; " + g.state.lastTyped() + "\n"}, context.Cause(ctx)
+	why := g.state.why()
+	switch game := g.state.record(); {
+	case game.Ended.By == "":
+		return harness.Output{Stderr: why + "; " + g.state.lastTyped() + "\n"}, context.Cause(ctx)
+	case game.Stopped != "":
+		return harness.Output{ExitCode: 1, Stderr: why + "\n"}, nil
+	case game.Left:
+		return harness.Output{ExitCode: harness.DoesNotApply, Stdout: why + "\n"}, nil
 	}
-	return harness.Output{Stdout: g.state.why() + "\n"}, nil
+	return harness.Output{Stdout: why + "\n"}, nil
 }
 
 // leaving is how long those who take part may take to hear why it is over.
@@ -258,18 +259,7 @@ func (g *GameDay) shut() error {
 func (g *GameDay) close() error { return errors.Join(g.shut(), g.recovery.CloseDesk()) }
 
 // AwaitBegun waits until the spare hosts are there, if the cluster was struck.
-func (g *GameDay) AwaitBegun(ctx context.Context) error {
-	if g.state.StruckAt() == 0 {
-		return nil
-	}
-	select {
-	case <-g.state.started:
-	case <-g.state.over:
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-	return nil
-}
+func (g *GameDay) AwaitBegun(ctx context.Context) error { return g.state.awaitBegun(ctx) }
 
 // judged shows the verdict on the pages, and where the after-action report is.
 func (g *GameDay) judged(report *reports.Report) {

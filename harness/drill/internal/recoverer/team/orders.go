@@ -32,16 +32,13 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 
 // orders reports whether the facilitator may break more just now, and counts the order.
 func (g *GameDay) orders() error {
-	g.state.mu.Lock()
-	defer g.state.mu.Unlock()
-	switch {
-	case g.state.isOverLocked():
-		return refused("the game day is over: %s", g.state.ended)
-	case !g.state.hasBegun():
-		return refused("the scenario's own strike comes first, and is looked at\nhint: try again once the recovery has begun")
-	}
-	g.ordered.Add(1)
-	return nil
+	return g.state.act(func() (string, error) {
+		if !g.state.hasBegun() {
+			return "", refused("the scenario's own strike comes first, and is looked at\nhint: try again once the recovery has begun")
+		}
+		g.ordered.Add(1)
+		return "", nil
+	})
 }
 
 func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {

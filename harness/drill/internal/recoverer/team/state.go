@@ -1,6 +1,8 @@
 package team
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -62,8 +64,8 @@ type state struct {
 	service dataloss.Service
 	figures figures
 	hosts   []gameday.Inside
-	unused  []string // clean hosts that nobody ordered: no part of the cluster
-	steps   steps
+	unused  []string       // clean hosts that nobody ordered: no part of the cluster
+	steps   []gameday.Step // the last of the team's calls
 }
 
 func newState(surprise bool, within time.Duration, clock func() time.Duration, say func(string, ...any)) *state {
@@ -71,7 +73,7 @@ func newState(surprise bool, within time.Duration, clock func() time.Duration, s
 		clock: clock, say: say, within: within, longest: longestPause,
 		started: make(chan struct{}), over: make(chan struct{}), changed: make(chan struct{}), turned: make(chan struct{}),
 		kept:   harness.GameDayRecord{Surprise: surprise, Shells: []harness.ShellRecord{}, FalseAlarms: []harness.Deed{}, Pauses: []harness.PauseRecord{}, Hints: []harness.HintRecord{}, WrongMoves: []harness.WrongMove{}},
-		habits: map[habit]bool{}, hosts: []gameday.Inside{}, steps: steps{},
+		habits: map[habit]bool{}, hosts: []gameday.Inside{},
 	}
 }
 
@@ -88,6 +90,24 @@ func (e *state) change() {
 	e.changed = make(chan struct{})
 }
 
+// act carries out a request of the team or the facilitator, unless the game day is over. do runs with e.mu held, and
+// returns the news for everybody, "" if nothing has changed.
+func (e *state) act(do func() (news string, err error)) error {
+	e.mu.Lock()
+	news, err := "", refused("the game day is over: %s", e.ended)
+	if !e.isOverLocked() {
+		news, err = do()
+	}
+	if news != "" {
+		e.change()
+	}
+	e.mu.Unlock()
+	if news != "" {
+		e.say("%s", news)
+	}
+	return err
+}
+
 // Changed is closed at the next change.
 func (e *state) Changed() <-chan struct{} {
 	e.mu.Lock()
@@ -102,29 +122,19 @@ func (e *state) Notice(by string) error {
 	if err := unreserved(by); err != nil {
 		return err
 	}
-	e.mu.Lock()
-	switch {
-	case e.isOverLocked():
-		e.mu.Unlock()
-		return refused("the game day is over: %s", e.ended)
-	case e.notice.By != "", e.struck == 0 && len(e.kept.FalseAlarms) >= mostFalseAlarms:
-		e.mu.Unlock()
-		return nil
-	}
-	deed := harness.Deed{By: by, At: e.clock()}
-	if e.struck == 0 {
-		e.kept.FalseAlarms = append(e.kept.FalseAlarms, deed)
-	} else {
-		e.notice = deed
-		if e.kept.Noticed.By == "" {
-			e.kept.Noticed = deed
+	return e.act(func() (string, error) {
+		deed := harness.Deed{By: by, At: e.clock()}
+		switch {
+		case e.notice.By != "", e.struck == 0 && len(e.kept.FalseAlarms) >= mostFalseAlarms:
+			return "", nil
+		case e.struck == 0:
+			e.kept.FalseAlarms = append(e.kept.FalseAlarms, deed)
+		default:
+			e.notice, e.kept.Noticed = deed, cmp.Or(e.kept.Noticed, deed)
+			e.ring()
 		}
-		e.ring()
-	}
-	e.change()
-	e.mu.Unlock()
-	e.say("%s has seen that something is wrong", by)
-	return nil
+		return by + " has seen that something is wrong", nil
+	})
 }
 
 // ring rings the alarm, once; e.mu is held.
@@ -135,21 +145,11 @@ func (e *state) ring() {
 }
 
 // Done is called when the team says that it has finished.
-func (e *state) Done(by string) error {
-	if err := e.endBy(by, false, "it is done"); err != nil {
-		return err
-	}
-	e.say("%s says that it is done", by)
-	return nil
-}
+func (e *state) Done(by string) error { return e.endBy(by, false, "it is done") }
 
 // Leave is called when the team leaves the cluster as it is, as a procedure that refuses.
 func (e *state) Leave(by string) error {
-	if err := e.endBy(by, true, "the team leaves the cluster as it is"); err != nil {
-		return err
-	}
-	e.say("%s says that the team leaves the cluster as it is", by)
-	return nil
+	return e.endBy(by, true, "the team leaves the cluster as it is")
 }
 
 // endBy ends the game day because somebody of the team said so.
@@ -157,31 +157,18 @@ func (e *state) endBy(by string, left bool, said string) error {
 	if err := unreserved(by); err != nil {
 		return err
 	}
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if err := e.unready(); err != nil {
-		return err
-	}
-	now := e.clock()
-	if e.kept.Noticed.By == "" {
-		e.kept.Noticed = harness.Deed{By: by, At: now}
-	}
-	e.kept.Ended, e.kept.Left = harness.Deed{By: by, At: now}, left
-	e.finishLocked(by + " said that " + said)
-	return nil
-}
-
-// unready returns why the team cannot end the game day now; e.mu is held.
-func (e *state) unready() error {
-	switch {
-	case e.isOverLocked():
-		return refused("the game day is over: %s", e.ended)
-	case e.struck == 0:
-		return refused("nothing has happened yet")
-	case e.paused():
-		return refused("the game day is paused, and has to go on first\nhint: firedrill gameday --resume has it go on")
-	}
-	return nil
+	return e.act(func() (string, error) {
+		switch {
+		case e.struck == 0:
+			return "", refused("nothing has happened yet")
+		case e.paused():
+			return "", refused("the game day is paused, and has to go on first\nhint: firedrill gameday --resume has it go on")
+		}
+		deed := harness.Deed{By: by, At: e.clock()}
+		e.kept.Noticed, e.kept.Ended, e.kept.Left = cmp.Or(e.kept.Noticed, deed), deed, left
+		e.finishLocked(by + " said that " + said)
+		return by + " says that " + said, nil
+	})
 }
 
 // Stop ends the game day without the team.
@@ -194,16 +181,11 @@ func (e *state) stop(by, why string) error {
 	if n := utf8.RuneCountInString(why); n > mostText {
 		return refused("the reason has %d characters, and %d at most are kept", n, mostText)
 	}
-	e.mu.Lock()
-	if e.isOverLocked() {
-		e.mu.Unlock()
-		return refused("the game day is over: %s", e.ended)
-	}
-	e.kept.Ended, e.kept.Stopped = harness.Deed{By: by, At: e.clock()}, why
-	e.finishLocked(fmt.Sprintf("%s stopped it: %s", by, why))
-	e.mu.Unlock()
-	e.say("%s has stopped the game day: %s", by, why)
-	return nil
+	return e.act(func() (string, error) {
+		e.kept.Ended, e.kept.Stopped = harness.Deed{By: by, At: e.clock()}, why
+		e.finishLocked(fmt.Sprintf("%s stopped it: %s", by, why))
+		return fmt.Sprintf("%s has stopped the game day: %s", by, why), nil
+	})
 }
 
 // finish ends the game day for a reason that is nobody's doing, unless it is over.
@@ -240,47 +222,16 @@ func (e *state) why() string {
 	return e.ended
 }
 
-// ending is how it ended.
-type ending uint8
-
-const (
-	unended  ending = iota // by nobody
-	done                   // the team has finished
-	leftAsIs               // the team touches nothing
-	stopped                // before the team said either
-)
-
-func (e *state) ending() ending {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	switch {
-	case e.kept.Ended.By == "":
-		return unended
-	case e.kept.Stopped != "":
-		return stopped
-	case e.kept.Left:
-		return leftAsIs
-	}
-	return done
-}
-
 // Hint shows a hint to all.
 func (e *state) Hint(text string) error {
 	text = strings.TrimSpace(text)
-	e.mu.Lock()
-	switch {
-	case e.isOverLocked():
-		e.mu.Unlock()
-		return refused("the game day is over: %s", e.ended)
-	case text == "" || utf8.RuneCountInString(text) > mostText || len(e.kept.Hints) >= mostHints:
-		e.mu.Unlock()
-		return refused("a hint has from 1 to %d characters, and there are %d at most", mostText, mostHints)
-	}
-	e.kept.Hints = append(e.kept.Hints, harness.HintRecord{At: e.clock(), Text: text})
-	e.change()
-	e.mu.Unlock()
-	e.say("a hint from %s: %s", facilitator, text)
-	return nil
+	return e.act(func() (string, error) {
+		if text == "" || utf8.RuneCountInString(text) > mostText || len(e.kept.Hints) >= mostHints {
+			return "", refused("a hint has from 1 to %d characters, and there are %d at most", mostText, mostHints)
+		}
+		e.kept.Hints = append(e.kept.Hints, harness.HintRecord{At: e.clock(), Text: text})
+		return fmt.Sprintf("a hint from %s: %s", facilitator, text), nil
+	})
 }
 
 // planStrike records when disaster is to strike, for the facilitator.
@@ -335,7 +286,21 @@ func (e *state) begins() {
 	e.change()
 }
 
-// record is the evidence.
+// awaitBegun waits until the recovery has begun or the game day is over, if the cluster was struck.
+func (e *state) awaitBegun(ctx context.Context) error {
+	if e.StruckAt() == 0 {
+		return nil
+	}
+	select {
+	case <-e.started:
+	case <-e.over:
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+	return nil
+}
+
+// record returns the evidence.
 func (e *state) record() harness.GameDayRecord {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -89,15 +89,10 @@ func (g *GameDay) Stage() gameday.Stage {
 	g.state.mu.Lock()
 	defer g.state.mu.Unlock()
 	s.FalseAlarms, s.Hosts = slices.Clone(g.state.kept.FalseAlarms), append([]gameday.Inside{}, g.state.hosts...)
-	s.StrikeAt, s.Steps = g.state.strikesAt(s.Wall.Now), g.state.steps.list()
+	s.StrikeAt, s.Steps = g.state.strikesAt(s.Wall.Now), append([]gameday.Step{}, g.state.steps...)
 	s.WrongMoves, s.GivenUp = slices.Clone(g.state.kept.WrongMoves), append([]harness.WrongMove{}, g.state.kept.GivenUp...)
 	return s
 }
-
-// steps are the last of the team's calls.
-type steps []gameday.Step
-
-func (s steps) list() []gameday.Step { return append([]gameday.Step{}, s...) }
 
 // lastTyped returns what somebody typed last.
 func (e *state) lastTyped() string {

@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -35,17 +36,8 @@ func (g *GameDay) watch() {
 // repeat does something again and again until the game day is closed.
 func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 	g.watchers.Go(func() {
-		tick := time.NewTicker(every)
-		defer tick.Stop()
-		for g.watching.Err() == nil {
-			if err := crew.Caught(func() { do(g.watching) }); err != nil {
-				g.recorder.Broke("", fmt.Errorf("the watch of the game day panicked: %w", err))
-				return
-			}
-			select {
-			case <-g.watching.Done():
-			case <-tick.C:
-			}
+		if err := crew.Caught(func() { wait.Repeat(g.watching, every, do) }); err != nil {
+			g.recorder.Broke("", fmt.Errorf("the watch of the game day panicked: %w", err))
 		}
 	})
 }
