@@ -186,7 +186,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 					report.Strikes = []reports.Strike{{Fault: "ruin data"}}
 				}
 				if c.err == nil {
-					if path := o.GameDay.Paper(report); path != filepath.Join(kept, "after-action.html") || !strings.Contains(fileText(t, filepath.Join(kept, "after-action.md")), "not run beside it") {
+					if path := o.GameDay.Paper(report); path != filepath.Join(kept, "after-action.html") || !strings.Contains(fileText(t, filepath.Join(kept, "after-action.md")), "not run for comparison") {
 						t.Errorf("before the comparison the after-action report is %q", path)
 					}
 				}
@@ -210,7 +210,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 			}
 			if c.err == nil {
 				page, plain := fileText(t, filepath.Join(kept, "after-action.html")), fileText(t, filepath.Join(kept, "after-action.md"))
-				if strings.Contains(page, "<h2>Beside the documented procedure") != (c.drill == 2) || strings.Contains(plain, "not run beside it") == (c.drill == 2) {
+				if strings.Contains(page, "not run for comparison") == (c.drill == 2) || strings.Contains(plain, "not run for comparison") == (c.drill == 2) {
 					t.Errorf("with a comparison: %v\n%s\n%s", c.drill == 2, page, plain)
 				}
 			}

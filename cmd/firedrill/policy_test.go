@@ -132,7 +132,7 @@ func TestPolicyRunsItsSweep(t *testing.T) {
 			t.Errorf("%q is not in\n%s", want, th.stdout.String())
 		}
 	}
-	for name, want := range map[string]string{"s.md": "## Policy small: HELD", "s.csv": "small,1h,3600,process", "s.prom": `firedrill_policy_time_scale{policy="small"} 3600`} {
+	for name, want := range map[string]string{"s.md": "## HELD: policy small", "s.csv": "small,1h,3600,process", "s.prom": `firedrill_policy_time_scale{policy="small"} 3600`} {
 		text, err := os.ReadFile(name)
 		if err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%s: %v\n%s", name, err, text)
@@ -365,7 +365,7 @@ func TestTrendCommand(t *testing.T) {
 		"before slow after":                    {exitHeld, "UNCHANGED"},
 		"slow before":                          {exitHeld, "FASTER"},
 		"before slow --json":                   {exitViolated, `"change": "slower"`},
-		"before slow --markdown":               {exitViolated, "## Restore time: SLOWER"},
+		"before slow --markdown":               {exitViolated, "## SLOWER: restoring takes longer"},
 		"before":                               {exitBroke, "needs two files or more"},
 		"before damaged.json":                  {exitBroke, "damaged.json: "},
 		"before missing.json":                  {exitBroke, "missing.json"},

@@ -1,15 +1,13 @@
-// Package render shows drills, sweeps, trends, rehearsals and scenarios: as text for a
-// terminal, as Markdown for a pull request, as HTML pages, and as JSON, JUnit, CSV and
-// Prometheus files for programs.
+// Package render shows drills, rehearsals, sweeps, trends and scenarios: as text for a terminal, as Markdown for a pull request,
+// as HTML pages, and as JSON, JUnit, CSV and Prometheus files for programs.
 //
-// Lists are built once, as a table, and each output writes it in its own way. The same
-// holds for the figures and the findings of a drill.
+// A result is laid out once. Package internal/sections decides its sections, and three writers print them: text.go,
+// markdown.go and html.go. results.go has the exported functions, which connect the two.
 //
-// It is apart from reports so that what is true of a drill does not depend on how it is
-// shown. It writes to an io.Writer that it is given, and Style says what the terminal can
-// show. Of this module it imports harness and reports, with the packages below it.
+// The package is apart from reports so that the facts of a drill do not depend on how they are shown. Of this module it
+// imports only harness and reports, with the packages below them.
 //
-// Text is as wide as the terminal, and elsewhere at most Width columns, except commands, paths and wide tables.
+// Text is as wide as the terminal. Elsewhere it has at most Width columns, except for commands, paths and wide tables.
 //
-// What people, programs and files say stays text: each function that shows something makes it legible first.
+// Text from people, programs and files stays text: each exported function makes it printable, and each writer escapes it.
 package render

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
 const explainColumn = 11
@@ -17,42 +19,35 @@ const explainColumn = 11
 func (s Style) Explain(sc harness.Scenario) (string, error) {
 	var b strings.Builder
 	b.WriteString(s.paint(bold, sc.Name) + "\n")
-	indented(&b, 2, strings.Join(fold(sc.Summary, s.width()-2), "\n"))
-	b.WriteString("\n")
-	if sc.Source != (harness.Source{}) {
-		s.hang(&b, "source", explainColumn, sc.Source.String())
-	}
-	if len(sc.Labels) > 0 {
-		s.hang(&b, "labels", explainColumn, strings.Join(sc.Labels, ", "))
-	}
-	s.hang(&b, "given", explainColumn, given(sc))
-	s.hang(&b, "under", explainColumn, fmt.Sprintf("%s, %d writes/s, values of %d bytes, %s, one probe every 20 ms",
-		plural(int64(sc.Under.Writers), "writer"), sc.Under.Rate, sc.Under.ValueSize, plural(int64(sc.Under.Leases), "lease")))
-	if sc.Backups.Every > 0 {
-		text := "a snapshot every " + limit(sc.Backups.Every)
-		if age := sc.Backups.Age; age > 0 {
-			text += ", the newest " + limit(age) + " old when disaster strikes"
+	b.WriteString(s.hang("", 2, sc.Summary) + "\n")
+	field := func(name string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				b.WriteString(s.hang(name, explainColumn, value))
+				name = ""
+			}
 		}
-		s.hang(&b, "backups", explainColumn, text)
 	}
-	label := "break"
-	for _, f := range sc.Break {
-		s.hang(&b, label, explainColumn, f.String())
-		label = ""
+	if sc.Source != (harness.Source{}) {
+		field("source", sc.Source.String())
 	}
+	field("labels", strings.Join(sc.Labels, ", "))
+	field("given", given(sc))
+	field("under", fmt.Sprintf("%s, %d writes/s, values of %d bytes, %s, one probe every 20 ms",
+		words.Count(sc.Under.Writers, "writer"), sc.Under.Rate, sc.Under.ValueSize, words.Count(sc.Under.Leases, "lease")))
+	if sc.Backups.Every > 0 {
+		text := "a snapshot every " + sections.Limit(sc.Backups.Every)
+		if age := sc.Backups.Age; age > 0 {
+			text += ", the newest " + sections.Limit(age) + " old when disaster strikes"
+		}
+		field("backups", text)
+	}
+	field("break", faultsOf(sc)...)
 	if sc.AtBirth {
-		s.hang(&b, "when", explainColumn, "while the cluster is first created; preload, traffic and steady state come after the procedure")
+		field("when", "while the cluster is first created; preload, traffic and steady state come after the procedure")
 	}
-	label = "stand-ins"
-	for _, text := range sc.StandIns {
-		s.hang(&b, label, explainColumn, text)
-		label = ""
-	}
-	label = "left out"
-	for _, text := range sc.LeftOut {
-		s.hang(&b, label, explainColumn, text)
-		label = ""
-	}
+	field("stand-ins", sc.StandIns...)
+	field("left out", sc.LeftOut...)
 	if err := s.recovery(&b, sc); err != nil {
 		return "", err
 	}
@@ -65,7 +60,7 @@ func (s Style) Explain(sc harness.Scenario) (string, error) {
 
 // given says the cluster's size and whether --members may change it.
 func given(sc harness.Scenario) string {
-	text := plural(int64(sc.Given.Members), "member")
+	text := words.Count(sc.Given.Members, "member")
 	if sc.Given.Grown && sc.Given.Members > 1 {
 		text += ", born as one, to which the others were added"
 	}
@@ -112,7 +107,7 @@ func (s Style) recovery(b *strings.Builder, sc harness.Scenario) error {
 	}
 	title := "recover"
 	if sc.Within > 0 {
-		title += " within " + limit(sc.Within)
+		title += " within " + sections.Limit(sc.Within)
 	}
 	b.WriteString("\n" + s.paint(bold, title) + "\n")
 	number := 0
@@ -132,15 +127,15 @@ func (s Style) recovery(b *strings.Builder, sc harness.Scenario) error {
 func (s Style) step(b *strings.Builder, number int, step harness.Step, hosts []string, tls harness.TLSFiles) error {
 	const column = 6
 	b.WriteString("\n")
-	s.hang(b, fmt.Sprintf("%4d.", number), column, s.paint(bold, step.Name)+where(step))
+	b.WriteString(s.hang(fmt.Sprintf("%4d.", number), column, s.paint(bold, step.Name)+where(step)))
 	if step.From != (harness.Source{}) {
-		s.hang(b, strings.Repeat(" ", column)+"from ", column+5, step.From.String())
+		b.WriteString(s.hang(strings.Repeat(" ", column)+"from ", column+5, step.From.String()))
 	}
 	if step.Why != "" {
-		s.hang(b, strings.Repeat(" ", column)+"why  ", column+5, step.Why)
+		b.WriteString(s.hang(strings.Repeat(" ", column)+"why  ", column+5, step.Why))
 	}
 	for _, note := range notes(step) {
-		s.hang(b, strings.Repeat(" ", column)+"note ", column+5, note)
+		b.WriteString(s.hang(strings.Repeat(" ", column)+"note ", column+5, note))
 	}
 	commands, err := commands(step, hosts, tls)
 	if err != nil {
@@ -150,7 +145,7 @@ func (s Style) step(b *strings.Builder, number int, step harness.Step, hosts []s
 		if len(commands) > 1 {
 			b.WriteString(strings.Repeat(" ", column) + "on " + strings.Join(c.hosts, ", ") + ":\n")
 		}
-		indented(b, column+2, c.text)
+		b.WriteString(indented(column+2, c.text))
 	}
 	return nil
 }
@@ -231,6 +226,6 @@ func (s Style) checks(b *strings.Builder, title string, checks []harness.Check) 
 		for _, trial := range c.Needs() {
 			text += "; needs the trial " + trial.String()
 		}
-		s.hang(b, "  - ", 4, s.paint(bold, c.Name())+": "+text)
+		b.WriteString(s.hang("  - ", 4, s.paint(bold, c.Name())+": "+text))
 	}
 }

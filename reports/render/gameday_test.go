@@ -27,7 +27,7 @@ func TestManyShortGaps(t *testing.T) {
 		text = strings.Join(strings.Fields(text), " ")
 		_, after, _ := strings.Cut(text, "left as it is")
 		if name == "page" {
-			text, _, _ = strings.Cut(text, "What happened when") // that has all
+			text, _, _ = strings.Cut(text, "<h2>Timeline") // it has every gap
 		}
 		if !strings.Contains(after, "104 short gaps together; the longest took 600 ms, at 172.100 s") || strings.Contains(text, "a slow disk") {
 			t.Errorf("%s:\n%s", name, text)
@@ -42,7 +42,7 @@ func TestQuietGameDay(t *testing.T) {
 	for name, text := range map[string]string{"summary": render.Style{}.Summary(r), "Markdown": render.Markdown(all), "page": drillsPage(t, all)} {
 		for _, want := range []string{
 			"nobody noticed", "nobody changed anything", "stopped by the facilitator before the team was done: the fire bell rang", "Nobody opened a shell", "did not ring",
-			"None was seen on the hosts", "deleted data was no longer looked for", "Not checked were later effects of a command",
+			"None was seen on the hosts", "deleted data was no longer looked for", "These were not checked: later effects of a command",
 		} {
 			if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 				t.Errorf("%s: there is no %q in\n%s", name, want, text)
@@ -53,7 +53,7 @@ func TestQuietGameDay(t *testing.T) {
 		}
 	}
 	golden(t, "gameday-quiet-comparison.txt", render.Style{}.Comparison(*all[0].Comparison), render.Width)
-	if !strings.Contains(render.Markdown(one(r)), "was not run beside it") {
+	if !strings.Contains(render.Markdown(one(r)), "was not run for comparison") {
 		t.Error("a comparison that was not made is not said to be missing")
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
 // githubShows is how many annotations of a kind GitHub shows for a step.
@@ -20,9 +22,10 @@ var (
 // page of the pull request. If there are more than GitHub shows, the last names the others.
 func GitHubAnnotations(w io.Writer, drills []Outcome) error {
 	var titles, texts []string
-	for _, o := range legible(drills) {
+	for _, o := range legibleOutcomes(drills) {
 		var text string
-		switch why := decisive(o.Report); {
+		result := sections.Drill(o, "", sections.Screen)
+		switch why := result.Because; {
 		case o.Err != nil:
 			text = o.Err.Error()
 		case why != "":
@@ -30,7 +33,7 @@ func GitHubAnnotations(w io.Writer, drills []Outcome) error {
 		default:
 			continue
 		}
-		titles = append(titles, strings.ToUpper(outcomeWord(o))+": "+o.Scenario)
+		titles = append(titles, strings.ToUpper(result.Verdict)+": "+o.Scenario)
 		texts = append(texts, text)
 	}
 	if len(titles) > githubShows {

@@ -4,24 +4,30 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
 type junitSuites struct {
-	XMLName  xml.Name     `xml:"testsuites"`
-	Tests    int          `xml:"tests,attr"`
-	Failures int          `xml:"failures,attr"`
-	Errors   int          `xml:"errors,attr"`
-	Time     string       `xml:"time,attr"`
-	Suites   []junitSuite `xml:"testsuite"`
+	XMLName xml.Name `xml:"testsuites"`
+	junitTotals
+	Suites []junitSuite `xml:"testsuite"`
 }
 
 type junitSuite struct {
-	Name     string      `xml:"name,attr"`
-	Tests    int         `xml:"tests,attr"`
-	Failures int         `xml:"failures,attr"`
-	Errors   int         `xml:"errors,attr"`
-	Time     string      `xml:"time,attr"`
-	Cases    []junitCase `xml:"testcase"`
+	Name string `xml:"name,attr"`
+	junitTotals
+	Cases []junitCase `xml:"testcase"`
+}
+
+type junitTotals struct {
+	Tests    int    `xml:"tests,attr"`
+	Failures int    `xml:"failures,attr"`
+	Errors   int    `xml:"errors,attr"`
+	Time     string `xml:"time,attr"`
 }
 
 type junitCase struct {
@@ -59,7 +65,7 @@ type junitProblem struct {
 // (https://docs.gitlab.com/ci/testing/unit_test_reports). It compares each with the same case of the target branch,
 // so the name of a repetition has its number, and not its seed.
 func JUnit(w io.Writer, outcomes []Outcome) error {
-	suite := junitSuite{Name: "firedrill", Tests: len(outcomes)}
+	suite := junitSuite{Name: "firedrill"}
 	total := 0.0
 	taken := map[junitID]bool{}
 	for _, o := range legible(outcomes) {
@@ -68,12 +74,6 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 			c.Name = numbered(o.Scenario, n)
 		}
 		taken[c.junitID] = true
-		if c.Failure != nil {
-			suite.Failures++
-		}
-		if c.Error != nil {
-			suite.Errors++
-		}
 		total += o.Took.Seconds()
 		suite.Cases = append(suite.Cases, c)
 	}
@@ -97,20 +97,29 @@ func numbered(scenario string, n int) string {
 	return fmt.Sprintf("%s (%d)", scenario, n)
 }
 
+// writeJUnit counts the cases of a suite, and writes it.
 func writeJUnit(w io.Writer, suite junitSuite) error {
-	if _, err := io.WriteString(w, xml.Header); err != nil {
-		return fmt.Errorf("write the JUnit file: %w", err)
+	suite.Tests = len(suite.Cases)
+	for _, c := range suite.Cases {
+		if c.Failure != nil {
+			suite.Failures++
+		}
+		if c.Error != nil {
+			suite.Errors++
+		}
 	}
-	e := xml.NewEncoder(w)
-	e.Indent("", "  ")
-	err := e.Encode(junitSuites{Tests: suite.Tests, Failures: suite.Failures, Errors: suite.Errors, Time: suite.Time, Suites: []junitSuite{suite}})
+	text, err := xml.MarshalIndent(junitSuites{junitTotals: suite.junitTotals, Suites: []junitSuite{suite}}, "", "  ")
+	if err == nil {
+		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	}
 	if err != nil {
 		return fmt.Errorf("write the JUnit file: %w", err)
 	}
-	if _, err := io.WriteString(w, "\n"); err != nil {
-		return fmt.Errorf("write the JUnit file: %w", err)
-	}
 	return nil
+}
+
+func junitError(err error) *junitProblem {
+	return &junitProblem{Type: sections.Broke, Message: fold(err.Error(), Width)[0], Text: err.Error()}
 }
 
 func junitOf(o Outcome) junitCase {
@@ -121,15 +130,16 @@ func junitOf(o Outcome) junitCase {
 		c.Properties = append(c.Properties, junitProperty{"seed", fmt.Sprint(o.Seed)})
 	}
 	if o.Err != nil {
-		c.Error = &junitProblem{Type: "broke", Message: fold(o.Err.Error(), Width)[0], Text: o.Err.Error()}
+		c.Error = junitError(o.Err)
 		return c
 	}
 	c.Properties = append(c.Properties, junitProperty{"verdict", o.Report.Verdict.String()})
 	if o.Report.Directory != "" {
 		c.Properties = append(c.Properties, junitProperty{"directory", o.Report.Directory})
 	}
-	summary := Style{}.Summary(o.Report)
-	if why := decisive(o.Report); why != "" {
+	result := sections.Drill(sections.Outcome(o), "", sections.Text)
+	summary := Style{}.text(result)
+	if why := result.Because; why != "" {
 		c.Failure = &junitProblem{Type: o.Report.Verdict.String(), Message: why, Text: summary}
 		return c
 	}
@@ -138,3 +148,37 @@ func junitOf(o Outcome) junitCase {
 }
 
 func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
+
+// RehearsalJUnit writes a rehearsal as a JUnit file: a suite of one test case for each
+// promise. As in JUnit, what is inconclusive is a failure too. broke, where it is
+// not nil, is why there is no verdict: then there is one case, with an error.
+func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke error) error {
+	r, broke = legible(r), legible(broke)
+	suite := junitSuite{Name: "firedrill rehearse", junitTotals: junitTotals{Time: seconds(took.Seconds())}}
+	class := "firedrill.rehearse"
+	if r.Runtime != "" {
+		class += "." + r.Runtime
+	}
+	if broke != nil {
+		suite.Cases = []junitCase{{junitID: junitID{Name: "rehearse", Class: class}, Time: suite.Time, Error: junitError(broke)}}
+		return writeJUnit(w, suite)
+	}
+	for i, f := range r.Findings {
+		c := junitCase{junitID: junitID{Name: f.Check, Class: class}, Time: seconds(0), Properties: []junitProperty{{"claim", f.Claim}}}
+		if i == 0 { // the first case has the whole result
+			result := sections.Rehearsal(r)
+			c.Time = suite.Time
+			c.Properties = append(c.Properties, junitProperty{"snapshot", result.Title}, junitProperty{"verdict", r.Verdict.String()})
+			c.Out = Style{}.text(result)
+		}
+		if f.Verdict != harness.Held {
+			text := f.Claim + "\n" + f.Detail
+			for _, o := range f.Offending {
+				text += "\n- " + o
+			}
+			c.Failure = &junitProblem{Type: f.Verdict.String(), Message: f.Detail, Text: text}
+		}
+		suite.Cases = append(suite.Cases, c)
+	}
+	return writeJUnit(w, suite)
+}

@@ -1,115 +1,233 @@
 package render
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
-	"unicode/utf8"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
-// markdown lines the first columns of a table up, so that its source reads as a
-// table too. Those behind hold words and are as long as they are. A row of one
-// cell, the others empty, is a heading and lines nothing up.
-func markdown(rows [][]string, lined int) string {
-	widths := make([]int, lined)
-	for _, row := range rows {
-		for i := range lined {
-			if !heading(row) {
-				widths[i] = max(widths[i], utf8.RuneCountInString(row[i]), len("---"))
-			}
-		}
-	}
-	rule := make([]string, len(rows[0]))
-	for i := range rule {
-		rule[i] = "---"
-		if i < lined {
-			rule[i] = strings.Repeat("-", widths[i])
-		}
-	}
-	var b strings.Builder
-	for _, row := range slices.Insert(slices.Clone(rows), 1, rule) {
-		for i, cell := range row {
-			if i < lined && !heading(row) {
-				cell += strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell))
-			}
-			b.WriteString("| " + cell)
-			if cell != "" {
-				b.WriteString(" ")
-			}
-		}
-		b.WriteString("|\n")
-	}
-	return b.String()
-}
+// MarkdownLimit is the most bytes that Markdown returns. A comment on a pull request holds that, with some room to spare.
+const MarkdownLimit = 60_000
 
-func heading(row []string) bool {
-	return len(row) > 1 && !slices.ContainsFunc(row[1:], func(cell string) bool { return cell != "" })
-}
-
-// plain is text in which Markdown finds nothing to do, on one line.
-func plain(text string) string {
-	return strings.NewReplacer("\n", " ", `\`, `\\`, "|", `\|`, "&", "&amp;", "<", "&lt;", "*", `\*`, "`", "\\`").Replace(strings.TrimSpace(text))
-}
-
-func code(name string) string { return "`" + name + "`" }
-
-func codes(names []string) string {
-	quoted := make([]string, len(names))
-	for i, name := range names {
-		quoted[i] = code(name)
-	}
-	return strings.Join(quoted, ", ")
-}
-
-// paragraph is folded text and the empty line after it.
-func paragraph(b *strings.Builder, text string) {
-	b.WriteString(strings.Join(fold(text, Width), "\n") + "\n\n")
-}
-
-// The markers between which Splice puts a section, each on a line of its own.
+// The most letters of one text in limited Markdown.
 const (
-	CatalogueBegin = "<!-- catalogue: begin -->"
-	CatalogueEnd   = "<!-- catalogue: end -->"
+	longestName     = 40
+	longestCommand  = 200
+	longestCell     = 300
+	longestSentence = 600
+	longestBlock    = 2000
 )
 
-// Splice returns the document with the section between the two markers replaced.
-// It refuses a document in which they are not there exactly once, in order: what
-// would be replaced is then anyone's guess.
-func Splice(document, section string) (string, error) {
-	var at [2]int
-	for i, marker := range []string{CatalogueBegin, CatalogueEnd} {
-		at[i] = -1
-		offset := 0
-		for text := range strings.Lines(document) {
-			if strings.TrimRight(text, "\r\n") == marker {
-				if at[i] >= 0 {
-					return "", fmt.Errorf("the line %s is there more than once", marker)
-				}
-				at[i] = offset
-			}
-			offset += len(text)
-		}
-		if at[i] < 0 {
-			return "", fmt.Errorf("there is no line %s", marker)
-		}
-	}
-	if at[1] < at[0] {
-		return "", errors.New("the line " + CatalogueEnd + " comes before " + CatalogueBegin)
-	}
-	return document[:at[0]] + CatalogueBegin + "\n" + section + document[at[1]:], nil
+// markdownWriter is the writer of Markdown.
+type markdownWriter struct {
+	limit  int  // bytes of the whole result; 0: nothing is left out or cut
+	room   int  // bytes of each table or list, if there is a limit
+	markup bool // see sections.Result
 }
 
-// plainRows returns the heading and the rows of a table, with their text escaped for Markdown.
-func plainRows(t table) [][]string {
-	rows := make([][]string, 1+len(t.Rows))
-	for _, c := range t.Columns {
-		rows[0] = append(rows[0], plain(c.Name))
-	}
-	for i, r := range t.Rows {
-		for _, cell := range r.Cells {
-			rows[1+i] = append(rows[1+i], plain(cell))
+// markdown returns all of a result.
+func markdown(r sections.Result) string { return markdownWriter{markup: r.Markup}.result(r, 2) }
+
+// limitedMarkdown returns a result with a heading of this level. It shortens tables and lists until the text fits the limit.
+func limitedMarkdown(r sections.Result, level, limit int) string {
+	const leastRoom = 1000
+	for m := (markdownWriter{limit: limit, room: limit / 4}); ; m.room /= 2 {
+		if text := m.result(r, level); len(text) <= limit || m.room < leastRoom {
+			return text
 		}
 	}
-	return rows
+}
+
+func (m markdownWriter) result(r sections.Result, level int) string {
+	var blocks []string
+	if r.Title != "" {
+		remarks := prefixed(" · ", strings.Join(r.Remarks, " · "))
+		blocks = []string{
+			m.heading(level, strings.TrimPrefix(strings.ToUpper(r.Verdict)+": "+r.Title, ": ")),
+			m.paragraph(r.Sentence + prefixed(" Reason: ", r.Because)), m.paragraph(words.Capital(r.Setting) + remarks),
+		}
+		level++
+	}
+	text := joinBlocks(blocks)
+	for _, section := range r.Sections {
+		text = joinBlocks([]string{text, m.section(section, level)})
+		text += m.results(section.Results, level, m.limit-len(text))
+	}
+	return text
+}
+
+// results returns as many inner results as fit into the bytes that are left, and says how many it leaves out.
+func (m markdownWriter) results(results []sections.Result, level, left int) (text string) {
+	const reserve = 100 // for the last sentence
+	for i, r := range results {
+		next := "\n" + limitedMarkdown(r, level, m.limit*2/3)
+		if len(text)+len(next)+reserve > left {
+			return text + "\n" + words.Count(len(results)-i, "drill") + " more had no room here.\n"
+		}
+		text += next
+	}
+	return text
+}
+
+func (m markdownWriter) section(section sections.Section, level int) string {
+	if section.Empty() {
+		return ""
+	}
+	var blocks, list, facts []string
+	if section.Title != "" {
+		blocks = []string{m.heading(level, section.Title+prefixed(": ", section.Tag)), m.paragraph(section.About)}
+		level++
+	}
+	for _, text := range section.Paragraphs {
+		blocks = append(blocks, Style{}.paragraph(0, m.text(text, longestSentence)))
+	}
+	for _, f := range section.Findings {
+		list = append(list, m.finding(f))
+	}
+	for _, item := range section.List {
+		list = append(list, "- "+m.text(item, longestSentence)+"\n")
+	}
+	for _, f := range foldedFacts(section) {
+		facts = append(facts, "- **"+f.Name+"**: "+m.text(f.Value, longestSentence)+"\n")
+	}
+	blocks = append(blocks, m.table(section), m.list(list), m.list(facts))
+	for _, f := range section.Verbatim {
+		blocks = append(blocks, words.Capital(f.Name)+":\n", fenced(m.cut(f.Value, longestBlock)))
+	}
+	blocks = append(blocks, m.paragraph(section.Note))
+	for _, inner := range section.Sections {
+		blocks = append(blocks, m.section(inner, level))
+	}
+	return joinBlocks(blocks)
+}
+
+func (m markdownWriter) heading(level int, title string) string {
+	return strings.Repeat("#", level) + " " + m.paragraph(title)
+}
+
+// paragraph returns a text on one line, because a comment on a pull request keeps line breaks.
+func (m markdownWriter) paragraph(text string) string {
+	if text == "" {
+		return ""
+	}
+	return m.text(text, longestSentence) + "\n"
+}
+
+func (m markdownWriter) finding(f sections.Finding) string {
+	f.Subject = m.text(f.Subject, longestCell)
+	if f.Check != "" {
+		f.Check = codeSpan(f.Check)
+	}
+	text := fmt.Sprintf("- **%s** %s: %s\n", f.Word, f.Name(), m.text(f.Detail, longestSentence))
+	for _, op := range f.Offending {
+		text += "  - " + codeSpan(m.cut(op, longestSentence)) + "\n"
+	}
+	if f.Todo != "" {
+		text += "  - to do: " + f.Todo + "\n"
+	}
+	return text
+}
+
+// list returns as many items as there is room for, and says how many it leaves out.
+func (m markdownWriter) list(items []string) string {
+	size := 0
+	for i, item := range items {
+		if size += len(item); m.limit > 0 && size > m.room {
+			return strings.Join(items[:i], "") + "\n" + words.Count(len(items)-i, "row") + " more had no room here; the report has them all.\n"
+		}
+	}
+	return strings.Join(items, "")
+}
+
+// table returns the table of a section. The columns before the first one with sentences are lined up, so that the source reads
+// as a table too. A row that has only its first cell is a heading, and is not lined up.
+func (m markdownWriter) table(t sections.Section) string {
+	if len(t.Rows) == 0 {
+		return ""
+	}
+	rows := make([][]string, 2+len(t.Rows))
+	widths := make([]int, len(t.Columns))
+	lined := true
+	for i, c := range t.Columns {
+		lined = lined && c.Kind != sections.TextCell && c.Kind != sections.CommandCell
+		rows[0] = append(rows[0], m.text(c.Name, longestCell))
+		for n, r := range t.Rows {
+			rows[2+n] = append(rows[2+n], m.cell(c.Kind, r.Cells[i]))
+			if lined && !headingRow(r.Cells) {
+				widths[i] = max(widths[i], visible(rows[0][i]), visible(rows[2+n][i]), len("---"))
+			}
+		}
+		rows[1] = append(rows[1], strings.Repeat("-", max(widths[i], len("---"))))
+	}
+	lines := make([]string, len(rows))
+	for n, row := range rows {
+		for i, cell := range row {
+			if n == 0 || !headingRow(row) {
+				cell = padded(cell, widths[i])
+			}
+			lines[n] += "|" + prefixed(" ", cell) + " "
+		}
+		lines[n] += "|\n"
+	}
+	return m.list(lines)
+}
+
+func headingRow(cells []string) bool { return len(cells) > 1 && strings.Join(cells[1:], "") == "" }
+
+func (m markdownWriter) cell(kind sections.Kind, cell string) string {
+	switch {
+	case cell == "":
+		return ""
+	case kind == sections.CommandCell:
+		return strings.ReplaceAll(codeSpan(m.cut(cell, longestCommand)), "|", `\|`)
+	case kind == sections.NameCell:
+		return strings.ReplaceAll(codeSpan(m.cut(cell, longestName)), "|", `\|`)
+	case kind == sections.VerdictCell && cell != harness.Held.String():
+		return "**" + cell + "**"
+	}
+	return m.text(cell, longestCell)
+}
+
+func (m markdownWriter) cut(text string, letters int) string {
+	if m.limit == 0 {
+		return text
+	}
+	return words.Clip(text, letters)
+}
+
+// unlinked escapes links. GitHub and GitLab also find addresses, mentions and issue numbers in rendered text, where only a
+// word joiner breaks them.
+var unlinked = strings.NewReplacer("[", `\[`, "]", `\]`, "_", `\_`, "~", `\~`, "@", "@\u2060", "#", "#\u2060", "tp://", "tp:\u2060//", "tps://", "tps:\u2060//", "www.", "www\u2060.")
+
+// text returns a text on one line, escaped so that it stays text.
+func (m markdownWriter) text(text string, letters int) string {
+	if m.markup {
+		return text
+	}
+	return unlinked.Replace(sections.Escape(m.cut(text, letters)))
+}
+
+// codeSpan returns a text as code, on one line.
+func codeSpan(text string) string {
+	text = strings.Join(strings.Fields(text), " ")
+	ticks := "`"
+	for strings.Contains(text, ticks) {
+		ticks += "`"
+	}
+	if strings.HasPrefix(text, "`") || strings.HasSuffix(text, "`") {
+		text = " " + text + " "
+	}
+	return ticks + text + ticks
+}
+
+// fenced returns a text as a block of code.
+func fenced(text string) string {
+	fence := "```"
+	for strings.Contains(text, fence) {
+		fence += "`"
+	}
+	return fence + "\n" + strings.TrimRight(text, "\n") + "\n" + fence + "\n"
 }

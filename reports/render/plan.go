@@ -7,8 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
 const planColumn = 22
@@ -37,7 +41,7 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 		planLine(&b, name, value+planUnits[key])
 	}
 	b.WriteString("\n  " + s.paint(bold, "drills") + "\n")
-	planLine(&b, "number", fmt.Sprintf("%d: %s of each of %s", f.Drills, plural(int64(f.Sweep.Runs), "run"), plural(int64(f.Drills/f.Sweep.Runs), "combination")))
+	planLine(&b, "number", fmt.Sprintf("%d: %s of each of %s", f.Drills, words.Count(f.Sweep.Runs, "run"), words.Count(f.Drills/f.Sweep.Runs, "combination")))
 	for _, u := range f.Untried {
 		planLine(&b, "left out", u.String())
 	}
@@ -45,12 +49,13 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 	if len(f.EtcdArgs) > 0 {
 		planLine(&b, "flags of etcd", strings.Join(f.EtcdArgs, " "))
 	}
-	planLine(&b, "interval", span(f.Sweep.Scaled(f.Policy.Interval))+" in the drills")
-	s.hang(&b, "    time", planColumn, fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated by the size of the database, as seen on two cores",
-		policy.Duration(f.Takes*1e6).Roughly(), span(f.Sweep.Scaled(f.Policy.Interval)), span(2*f.Sweep.Scaled(f.Policy.Interval))))
+	interval := policy.Duration(f.Sweep.Scaled(f.Policy.Interval))
+	planLine(&b, "interval", interval.Words()+" in the drills")
+	b.WriteString(s.hang("    time", planColumn, fmt.Sprintf("about %s. Each drill waits %s to %s for its backups; the rest is estimated by the size of the database, as seen on two cores",
+		policy.Duration(f.Takes*1e6).Roughly(), interval.Words(), (2*interval).Words())))
 	for _, w := range f.Warnings {
 		b.WriteString("\n")
-		s.hang(&b, "  "+s.paint(yellow, "warning"), planColumn, w.Error())
+		b.WriteString(s.hang("  "+s.paint(yellow, "warning"), planColumn, w.Error()))
 	}
 	return b.String()
 }
@@ -76,22 +81,21 @@ type PlannedDrill struct {
 // DrillsPlan shows the drills in a table.
 func (s Style) DrillsPlan(p DrillsPlan) string {
 	var b strings.Builder
-	s.planTitle(&b, plural(int64(len(p.Drills)), "drill"))
+	s.planTitle(&b, words.Count(len(p.Drills), "drill"))
 	planLine(&b, "runtime", p.Runtime)
 	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
 	}
-	t := figureTable("drills", "scenario", "members", "seed", "deadline")
+	t := sections.NumberTable("drills", "scenario", "members", "seed", "deadline")
 	for _, d := range p.Drills {
 		scenario := d.Scenario
 		if d.Interrupt != "" {
 			scenario += ", interrupted at " + d.Interrupt
 		}
-		t.add(scenario, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), limit(time.Duration(d.Within)*time.Millisecond))
+		t.AddRow(scenario, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), sections.Limit(time.Duration(d.Within)*time.Millisecond))
 	}
-	s.tables(&b, t)
-	return b.String()
+	return b.String() + "\n" + s.section(t, 2)
 }
 
 // RehearsalPlan is what `rehearse` would do.
@@ -118,12 +122,12 @@ func (s Style) RehearsalPlan(p RehearsalPlan) string {
 		planLine(&b, "age", fmt.Sprintf("%s, by its last change at %s", policy.Duration(p.Age*1e6).Roughly(), p.Taken.UTC().Format(time.RFC3339)))
 	}
 	if p.Bytes > 0 {
-		planLine(&b, "size", sizeCell(p.Bytes))
+		planLine(&b, "size", humanize.IBytes(uint64(p.Bytes)))
 	}
 	for _, name := range p.PassedOver {
 		planLine(&b, "passed over", name)
 	}
-	planLine(&b, "restored on", plural(int64(p.Members), "member")+", runtime "+p.Runtime)
+	planLine(&b, "restored on", words.Count(p.Members, "member")+", runtime "+p.Runtime)
 	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")
 	return b.String()
 }

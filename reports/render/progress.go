@@ -32,9 +32,7 @@ func (s Style) Progress(e harness.Event) string {
 	if e.Host != "" && !strings.HasPrefix(text, e.Host+":") {
 		text = e.Host + ": " + text
 	}
-	var b strings.Builder
-	s.hang(&b, fmt.Sprintf("%8.3f  %s  %s", e.At.Seconds(), mark, s.kind(e.Kind)), textColumn, text)
-	return b.String()
+	return s.hang(fmt.Sprintf("%8.3f  %s  %s", e.At.Seconds(), mark, s.kind(e.Kind)), textColumn, text)
 }
 
 func (s Style) kind(k harness.EventKind) string {

@@ -150,3 +150,18 @@ func TestList(t *testing.T) {
 		t.Errorf("%d entries, %v", len(entries), err)
 	}
 }
+
+// On a terminal the result fits a screen, and still has every finding that did not hold.
+func TestBriefSummary(t *testing.T) {
+	var b strings.Builder
+	for _, r := range []reports.Report{restored(), violated(), inconclusive()} {
+		text := render.Style{Brief: true}.Summary(r)
+		for _, f := range r.Findings {
+			if shown := strings.Contains(strings.Join(strings.Fields(text), " "), f.Detail); shown == (f.Verdict == harness.Held) {
+				t.Errorf("%s is %s, shown: %t, in\n%s", f.Check, f.Verdict, shown, text)
+			}
+		}
+		b.WriteString(text + "\n")
+	}
+	golden(t, "summary-brief.txt", b.String(), render.Width)
+}

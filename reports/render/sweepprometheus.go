@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
 // SweepPrometheus writes the result of a sweep in Prometheus' text format.
@@ -22,7 +23,7 @@ func SweepPrometheus(to io.Writer, r policy.Result) error {
 		}
 		if t.Wanted > 0 {
 			text.set("target_wanted_seconds", "What a target of the policy allows; for loss-bound, what the policy explains in the run that came closest.", inSeconds(t.Wanted), "target", t.Target)
-			if !unseen(t) {
+			if !sections.Unseen(t) {
 				text.set("target_worst_seconds", "Worst that was seen; for rpo, the most that the policy can lose (computed).", inSeconds(t.Worst), "target", t.Target)
 			}
 		}

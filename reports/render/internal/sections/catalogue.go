@@ -1,0 +1,291 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards, promises and checks.
+func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) Result {
+	c := catalogue{all: all, runtimes: runtimes, drills: drills, tallies: map[cellOf]reports.Tally{}}
+	of := map[cellOf][]reports.Report{}
+	for _, r := range c.drills {
+		of[cellOf{r.Scenario, r.Runtime}] = append(of[cellOf{r.Scenario, r.Runtime}], r)
+	}
+	for cell, some := range of {
+		c.tallies[cell] = reports.Count(some)
+	}
+	v := c.vocabulary()
+	return Result{Markup: true, Sections: []Section{c.provenance(), c.figures(), c.variants(), c.hazards(v), c.promises(v), v.checks()}}
+}
+
+type catalogue struct {
+	all      []harness.Scenario
+	runtimes []string
+	drills   []reports.Report
+	tallies  map[cellOf]reports.Tally
+}
+
+// cellOf is the key of a tally.
+type cellOf struct{ scenario, runtime string }
+
+func (c catalogue) tally(sc harness.Scenario, runtime string) reports.Tally {
+	return c.tallies[cellOf{sc.Name, runtime}]
+}
+
+// each returns one cell for each runtime.
+func (c catalogue) each(sc harness.Scenario, cell func(reports.Tally) string) []string {
+	cells := make([]string, len(c.runtimes))
+	for i, rt := range c.runtimes {
+		cells[i] = cell(c.tally(sc, rt))
+	}
+	return cells
+}
+
+// columns returns the columns of a figure, one for each runtime.
+func (c catalogue) columns(figure string) (columns []Column) {
+	for _, rt := range c.runtimes {
+		columns = append(columns, Column{figure + ", " + rt, NumberCell})
+	}
+	return columns
+}
+
+// provenance says where the figures come from, and how to read them.
+func (c catalogue) provenance() (s Section) {
+	if len(c.drills) > 0 {
+		s.Paragraphs = append(s.Paragraphs, c.verdicts()+" "+c.conditions())
+	}
+	text := "Each figure is a median, with the number of its drills in brackets. For an even number, it is the worse of the two middle values."
+	if n := c.measuredOnce(); n > 0 {
+		text += fmt.Sprintf(" **For %d of %s, each figure comes from a single drill**, so small differences mean nothing.", n, words.Count(len(c.all), "scenario"))
+	}
+	s.Paragraphs = append(s.Paragraphs, text+" A drill is unfit if the machine was too busy. Its verdict and hazards count, but its figures do not.")
+	text = fmt.Sprintf("The outage is the sum of all gaps of more than %d ms without an acknowledged write. ≥ means that service "+
+		"did not come back. The loss is the number of lost acknowledged writes, and the time from the first to the last.", harness.GapThreshold.Milliseconds())
+	if every := c.backups(); every != "" {
+		text += " A restore loses all writes after the newest backup. Here a backup starts " + every + ", so you may lose more."
+	}
+	s.Paragraphs = append(s.Paragraphs, text)
+	return s
+}
+
+// measuredOnce returns the number of scenarios that have figures, but on no runtime from more than one drill.
+func (c catalogue) measuredOnce() (n int) {
+	for _, sc := range c.all {
+		most := 0
+		for _, rt := range c.runtimes {
+			most = max(most, c.tally(sc, rt).Timed)
+		}
+		if most == 1 {
+			n++
+		}
+	}
+	return n
+}
+
+// verdicts says how many drills ran, and how many of them held.
+func (c catalogue) verdicts() string {
+	parts := make([]string, len(c.runtimes))
+	held, unfit, unmet := 0, 0, 0
+	for i, rt := range c.runtimes {
+		n := 0
+		for cell, t := range c.tallies {
+			if cell.runtime == rt {
+				n, held, unfit, unmet = n+t.Drills, held+t.Held, unfit+t.Unfit, unmet+t.Unmet
+			}
+		}
+		parts[i] = fmt.Sprintf("%d on the %s runtime", n, rt)
+	}
+	text := fmt.Sprintf("The tables come from %s: %s. Of these, %d held.", words.Count(len(c.drills), "drill"), words.And(parts), held)
+	if unfit > 0 {
+		text += fmt.Sprintf(" In %d, the machine was too busy.", unfit)
+	}
+	if unmet > 0 {
+		text += fmt.Sprintf(" In %d, a premise was not met.", unmet)
+	}
+	return text
+}
+
+// conditions says with which versions, cores and flags the drills ran, and when.
+func (c catalogue) conditions() string {
+	etcd, builds, cores, flags := map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]int{}
+	var latest time.Time
+	for _, r := range c.drills {
+		etcd[orUnknown(r.EtcdVersion)] = true
+		builds[buildName(r.Firedrill)] = true
+		if r.CPUs > 0 {
+			cores[words.Count(r.CPUs, "core")] = true
+		} else {
+			cores["an unknown number of cores"] = true
+		}
+		if r.Started.After(latest) {
+			latest = r.Started
+		}
+		// Only the command in Rerun tells which flags changed the scenario.
+		usual := fmt.Sprintf("firedrill run %s --runtime %s --seed %d", r.Scenario, r.Runtime, r.Seed)
+		if own := strings.TrimSpace(strings.TrimPrefix(r.Rerun, usual)); r.Rerun != own && own != "" && own != "--strict" && own != "--strict=true" {
+			flags[own]++
+		}
+	}
+	text := fmt.Sprintf("They ran on %s, with etcd %s and %s. The last one began on %s.",
+		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly))
+	for _, own := range slices.Sorted(maps.Keys(flags)) {
+		text += fmt.Sprintf(" %s had the flags %s.", words.Count(flags[own], "drill"), code(own))
+	}
+	return text
+}
+
+// pseudoVersion matches the version that Go gives to a commit without a tag.
+var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{7})[0-9a-f]{5}$`)
+
+// buildName returns a version of firedrill in a form that a reader can look up.
+func buildName(version string) string {
+	if strings.HasSuffix(version, "+dirty") {
+		return "a development build of firedrill"
+	}
+	if match := pseudoVersion.FindStringSubmatch(version); match != nil {
+		return "firedrill at commit " + match[1]
+	}
+	return "firedrill " + orUnknown(version)
+}
+
+func sortedList(set map[string]bool) string {
+	return Escape(words.And(slices.Sorted(maps.Keys(set))))
+}
+
+// backups says how often the sites' backup jobs run.
+func (c catalogue) backups() string {
+	every := map[string]bool{}
+	for _, sc := range c.all {
+		if sc.Backups.Every > 0 {
+			every["every "+Limit(sc.Backups.Every)] = true
+		}
+	}
+	return strings.Join(slices.Sorted(maps.Keys(every)), " or ")
+}
+
+// figures returns the table of all scenarios, by document. Figures come before the summaries, so that they line up in a terminal.
+func (c catalogue) figures() Section {
+	s := Section{Columns: slices.Concat([]Column{{"scenario", HeadingCell}}, c.columns("outage"), c.columns("loss"),
+		[]Column{{"disaster and recovery", TextCell}, {"section of the document", TextCell}})}
+	var documents []string
+	scenarios := map[string][]harness.Scenario{}
+	for _, sc := range c.all {
+		name := cmp.Or(sc.Source.Document, "without a document")
+		if scenarios[name] == nil {
+			documents = append(documents, name)
+		}
+		scenarios[name] = append(scenarios[name], sc)
+	}
+	for _, document := range documents {
+		s.AddRow(append([]string{"**" + Escape(document) + "**"}, make([]string, len(s.Columns)-1)...)...)
+		for _, sc := range scenarios[document] {
+			described := []string{Escape(sc.Summary), cmp.Or(Escape(sc.Source.Section), "none")}
+			s.AddRow(slices.Concat([]string{code(sc.Name)}, c.each(sc, outageFigure), c.each(sc, lossFigure), described)...)
+		}
+	}
+	return s
+}
+
+// variants lists the scenarios that recover from the same disaster in different ways, so that they can be compared.
+func (c catalogue) variants() Section {
+	s := Section{Title: "Variants", Columns: slices.Concat([]Column{{"scenario", HeadingCell}}, c.columns("gaps"), c.columns("redundancy"))}
+	for _, base := range c.all {
+		variants := slices.DeleteFunc(slices.Clone(c.all), func(sc harness.Scenario) bool { return sc.VariantOf != base.Name })
+		if len(variants) == 0 {
+			continue
+		}
+		for _, sc := range slices.Insert(variants, 0, base) {
+			s.AddRow(slices.Concat([]string{code(sc.Name)}, c.each(sc, gapsFigure), c.each(sc, redundancyFigure))...)
+		}
+	}
+	if len(s.Rows) > 0 {
+		s.Paragraphs = []string{"A variant changes one thing in a scenario. This table has two more figures from the same drills. The first is the number of gaps in the outage. " +
+			"Redundancy is the time from the start of the procedure until every voter is healthy, has caught up and has the same data."}
+	}
+	return s
+}
+
+const notMeasured = "not measured"
+
+// outageFigure returns the outage, with the number of drills that have a figure and the number that held.
+func outageFigure(t reports.Tally) string {
+	if t.Drills == 0 {
+		return notMeasured
+	}
+	text := "no figure"
+	notes := []string{}
+	if t.Timed > 0 {
+		text = median(t.Outage, human)
+		notes = append(notes, fmt.Sprint(t.Timed))
+	}
+	for _, left := range []struct {
+		n    int
+		what string
+	}{{t.Unfit, "unfit"}, {t.Unmet, "without its premises"}} {
+		if left.n > 0 {
+			notes = append(notes, fmt.Sprintf("%d of %d %s", left.n, t.Drills, left.what))
+		}
+	}
+	if t.Held < t.Drills {
+		notes = append(notes, fmt.Sprintf("**%d of %d held**", t.Held, t.Drills))
+	}
+	return text + " (" + strings.Join(notes, "; ") + ")"
+}
+
+// measured returns the text of a figure, or the reason why there is none.
+func measured(t reports.Tally, text string) string {
+	switch {
+	case t.Drills == 0:
+		return notMeasured
+	case t.Timed == 0:
+		return "no figure"
+	}
+	return text
+}
+
+func gapsFigure(t reports.Tally) string { return measured(t, median(t.Gaps, words.Number)) }
+
+func redundancyFigure(t reports.Tally) string {
+	text := median(t.Redundancy, human)
+	if missing := t.Timed - t.Redundancy.Of; missing > 0 && t.Redundancy.Of > 0 {
+		text += fmt.Sprintf("; not seen in %d", missing)
+	}
+	return measured(t, text)
+}
+
+func lossFigure(t reports.Tally) string {
+	if t.Loss.Of == 0 {
+		return measured(t, "unknown")
+	}
+	text := "none"
+	switch {
+	case t.Loss.LostWrites > 0:
+		text = words.Count(t.Loss.LostWrites, "write")
+		if t.Loss.LostSpan > 0 {
+			text += ", " + human(t.Loss.LostSpan)
+		}
+	case t.Loss.Most > 0:
+		text += ", at most " + words.Count(t.Loss.Most, "write")
+	}
+	if t.Loss.Unknown > 0 {
+		text += fmt.Sprintf("; unknown in %d", t.Loss.Unknown)
+	}
+	return text
+}
+
+var escapes = strings.NewReplacer("\n", " ", `\`, `\\`, "|", `\|`, "&", "&amp;", "<", "&lt;", "*", `\*`, "`", "\\`")
+
+// Escape returns a text on one line, without Markdown's markup.
+func Escape(text string) string { return escapes.Replace(strings.TrimSpace(text)) }
+
+func code(name string) string { return "`" + name + "`" }

@@ -1,0 +1,72 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// hazards returns the table of hazards, with one row for each scenario.
+func (c catalogue) hazards(v vocabulary) Section {
+	s := Section{Title: "Hazards", Columns: []Column{{"scenario", HeadingCell}, {"drills", NumberCell}, {"present", TextCell}, {"absent", TextCell}, {"not judged", TextCell}}}
+	s.Paragraphs = []string{"A hazard is a weakness about which the procedure promises nothing. It is present if its check fails. " +
+		"The table counts the drills on all runtimes. A hazard without a number had the same result in every drill."}
+	var without []string
+	for _, sc := range c.all {
+		if len(sc.Hazards) == 0 {
+			without = append(without, code(sc.Name))
+			continue
+		}
+		s.AddRow(c.hazardRow(sc, v)...)
+	}
+	if len(without) > 0 {
+		s.Note = "These scenarios check no hazard: " + strings.Join(without, ", ") + "."
+	}
+	return s
+}
+
+// hazardRow returns the row of a scenario. A drill without a finding for a hazard counts as "not judged".
+func (c catalogue) hazardRow(sc harness.Scenario, v vocabulary) []string {
+	tally := reports.Count(slices.DeleteFunc(slices.Clone(c.drills), func(r reports.Report) bool { return r.Scenario != sc.Name }))
+	var present, absent, unjudged []string
+	for _, hazard := range sc.Hazards {
+		h := tally.Hazard(hazard.Name())
+		describe := func(drills int, notes ...string) string {
+			if drills < tally.Drills {
+				notes = slices.Insert(notes, 0, fmt.Sprintf("in %d", drills))
+			}
+			if len(notes) == 0 {
+				return v.say(hazard)
+			}
+			return v.say(hazard) + " (" + strings.Join(notes, "; ") + ")"
+		}
+		notes := outcomes(h) // shown once, in the first column that lists the hazard
+		if h.Present > 0 {
+			present, notes = append(present, describe(h.Present, notes...)), nil
+		}
+		if h.Absent > 0 {
+			absent = append(absent, describe(h.Absent, notes...))
+		}
+		if rest := tally.Drills - h.Present - h.Absent; rest > 0 || tally.Drills == 0 {
+			unjudged = append(unjudged, describe(rest))
+		}
+	}
+	return []string{code(sc.Name), fmt.Sprint(tally.Drills), strings.Join(present, ", "), strings.Join(absent, ", "), strings.Join(unjudged, ", ")}
+}
+
+// outcomes returns the outcomes of a hazard with their counts, the most frequent first.
+func outcomes(h reports.HazardTally) []string {
+	names := slices.SortedFunc(maps.Keys(h.Outcomes), func(a, b string) int {
+		return cmp.Or(cmp.Compare(h.Outcomes[b], h.Outcomes[a]), cmp.Compare(a, b))
+	})
+	parts := make([]string, len(names))
+	for i, name := range names {
+		parts[i] = fmt.Sprintf("%s in %d", Escape(strings.ReplaceAll(name, "-", " ")), h.Outcomes[name])
+	}
+	return parts
+}

@@ -1,0 +1,91 @@
+package sections
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// Drill returns the sections of a drill or a game day. id must be unique on its page.
+func Drill(o Outcome, id string, out Output) Result {
+	if o.Err != nil {
+		return Result{
+			ID: id, Verdict: Broke, Tone: harness.Inconclusive.String(), Title: o.Scenario, Setting: fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed),
+			Sentence: "The harness broke before the drill was judged, so nothing is known about the procedure.",
+			Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
+		}
+	}
+	r, c := o.Report, courseOf(o.Report)
+	result := drillHeader(r)
+	result.ID = id
+	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
+
+	figures := Section{Figures: figuresOf(r)}
+	for _, why := range r.Unfit {
+		figures.Warnings = append(figures.Warnings, Fact{"unfit", "the figures are unreliable, but verdicts on data are not affected: " + why})
+	}
+	if r.GameDay != nil {
+		add(c.team(), c.wrongMoves(out))
+		figures.Title = "The cluster"
+	}
+	add(figures)
+	if out != Screen {
+		add(Section{Class: "columns", Sections: []Section{gapsOf(r), membersOf(r), podsOf(r.Kubernetes)}})
+	}
+	if out == HTML {
+		add(Section{Title: "Faults", List: faultsOf(r)}, c.timeline(id))
+	}
+	add(findingsOf(r.Findings, r.Strict, out)...)
+	switch {
+	case out <= Text:
+	case r.GameDay != nil:
+		add(c.afterAction(o.Comparison, out)...)
+	case out == HTML:
+		add(stepsOf(r))
+	}
+	if out == HTML {
+		add(backupsOf(r), fetchesOf(r))
+	}
+	add(evidenceOf(r, out))
+	return result
+}
+
+func drillHeader(r reports.Report) Result {
+	result := Result{
+		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario, Sentence: headline(r), Because: decisive(r.Verdict, r.Findings, r.Strict),
+		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", r.Runtime, orUnknown(r.Etcd()), r.Seed),
+	}
+	if r.Strict {
+		result.Setting += ", strict"
+	}
+	if !r.Started.IsZero() {
+		result.Remarks = append(result.Remarks, r.Started.UTC().Format(minutes))
+	}
+	if r.CPUs > 0 {
+		result.Remarks = append(result.Remarks, words.Count(r.CPUs, "CPU"))
+	}
+	if r.Firedrill != "" {
+		result.Remarks = append(result.Remarks, "firedrill "+r.Firedrill)
+	}
+	if n := countFindings(r.Findings, harness.Hazard, harness.Violated); n > 0 {
+		result.Remarks = append(result.Remarks, words.Count(n, "hazard")+" present")
+	}
+	return result
+}
+
+// evidenceOf says where the evidence is, and how to run the drill again.
+func evidenceOf(r reports.Report, out Output) Section {
+	s := Section{Verbatim: []Fact{{"evidence", r.Directory}, {"picture", r.Picture}}}
+	if out > Text || r.Verdict != harness.Held {
+		s.Verbatim = append(s.Verbatim, Fact{"run again", r.Rerun})
+	}
+	s.Verbatim = slices.DeleteFunc(s.Verbatim, func(f Fact) bool { return f.Value == "" })
+	if out > Text {
+		s.Title, s.About = "Look closer, or run it again", "The evidence has the ledger, the transcript, the timeline and each host's etcd log."
+		s.Link = Fact{"Open the picture of the operations that are not linearizable", r.Picture}
+	}
+	return s
+}

@@ -1,0 +1,159 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+func gapsOf(r reports.Report) Section {
+	t := Section{Title: "Gaps in service", Columns: []Column{{"from", NumberCell}, {"length", NumberCell}, {"cause", TextCell}}}
+	long, short := byLength(r.Gaps)
+	for _, g := range long {
+		t.AddRow(secondsAt(g.From), bound(g.Open)+human(g.MS), g.Cause)
+	}
+	if len(short) > 0 {
+		longest, total := short[0], int64(0)
+		for _, g := range short {
+			total += g.MS
+			if g.MS > longest.MS {
+				longest = g
+			}
+		}
+		t.AddRow(secondsAt(short[0].From), human(total), fmt.Sprintf("%d short gaps together; the longest took %s, at %s", len(short), human(longest.MS), secondsAt(longest.From)))
+	}
+	return t
+}
+
+const (
+	shortGap     = 1000 // ms: shorter gaps are summed up
+	fewShortGaps = 3    // unless there are no more than these
+)
+
+// byLength separates the gaps that get a row each from the short ones.
+func byLength(gaps []reports.Gap) (long, short []reports.Gap) {
+	for _, g := range gaps {
+		if g.Open || g.MS >= shortGap {
+			long = append(long, g)
+		} else {
+			short = append(short, g)
+		}
+	}
+	if len(short) <= fewShortGaps {
+		return gaps, nil
+	}
+	return long, short
+}
+
+// membersOf lays the members before and after side by side, the cluster last. The first
+// digits of their IDs show whether a member of the same name is the same member.
+func membersOf(r reports.Report) Section {
+	t := Section{Title: "Members", Columns: []Column{{"name", HeadingCell}, {"before", WordCell}, {"after", WordCell}, {"", TextCell}}}
+	names := map[string]bool{}
+	for _, name := range slices.Concat(r.MembersBefore, r.MembersAfter) {
+		names[name] = true
+	}
+	for _, name := range slices.Sorted(maps.Keys(names)) {
+		before, after := slices.Contains(r.MembersBefore, name), slices.Contains(r.MembersAfter, name)
+		note := "new, of the same name"
+		switch {
+		case len(r.MembersAfter) == 0:
+			note = "no member answered"
+		case !after:
+			note = "gone"
+		case !before:
+			note = "new"
+		case r.MemberIDsBefore[name] == r.MemberIDsAfter[name]:
+			note = "the same"
+		}
+		t.AddRow(name, shortID(r.MemberIDsBefore[name]), shortID(r.MemberIDsAfter[name]), note)
+	}
+	if before, after := r.ClusterIDBefore, r.ClusterIDAfter; before != "" || after != "" {
+		note := ""
+		switch {
+		case before == after:
+			note = "the same"
+		case before != "" && after != "":
+			note = "a new one"
+		}
+		t.AddRow("cluster", shortID(before), shortID(after), note)
+	}
+	return t
+}
+
+// shortID returns enough digits of an ID to tell members apart.
+func shortID(id string) string { return cmp.Or(id[:min(len(id), 6)], "–") }
+
+// stepsOf lists the steps of the procedure. A step on several hosts is named once.
+func stepsOf(r reports.Report) Section {
+	t := Section{Title: "Steps of the procedure", Columns: []Column{
+		{"no.", NumberCell}, {"step", TextCell}, {"host", WordCell}, {"at", NumberCell}, {"took", NumberCell}, {"attempts", NumberCell}, {"exit", NumberCell},
+	}}
+	for i, s := range r.Steps {
+		number, name, attempts := fmt.Sprint(s.Number), s.Name, ""
+		if i > 0 && r.Steps[i-1].Number == s.Number && r.Steps[i-1].Name == s.Name {
+			number, name = "", ""
+		}
+		if s.Attempts > 1 {
+			attempts = fmt.Sprint(s.Attempts)
+		}
+		t.AddRow(number, name, s.Host, secondsAt(s.At), human(s.Took), attempts, fmt.Sprint(s.ExitCode))
+		t.Rows[i].Failed = s.ExitCode != 0
+	}
+	return t.compact()
+}
+
+func backupsOf(r reports.Report) Section {
+	t := Section{Title: "Backups", Columns: []Column{
+		{"backup", WordCell}, {"of", WordCell}, {"at", NumberCell}, {"took", NumberCell}, {"snapshot", NumberCell}, {"verify", NumberCell},
+		{"upload", NumberCell}, {"size", NumberCell}, {"fate", TextCell},
+	}}
+	for i, b := range r.Backups {
+		t.AddRow(b.Name, b.Host, secondsAt(b.At), human(b.Took), cell(b.Snapshot), cell(b.Verify), cell(b.Upload), sizeCell(b.Bytes), backupFate(b))
+		t.Rows[i].Failed = b.Problem != ""
+	}
+	return t
+}
+
+func backupFate(b reports.Backup) string {
+	switch {
+	case b.Problem != "":
+		return b.Problem
+	case !b.Kept:
+		return "not there when disaster struck"
+	}
+	return "kept"
+}
+
+func fetchesOf(r reports.Report) Section {
+	t := Section{Title: "Backups fetched onto hosts", Columns: []Column{
+		{"backup", WordCell}, {"onto", WordCell}, {"at", NumberCell}, {"fetch", NumberCell}, {"verify", NumberCell}, {"size", NumberCell},
+	}}
+	for _, f := range r.Fetches {
+		t.AddRow(f.Backup, f.Host, secondsAt(f.At), cell(f.Fetch), cell(f.Verify), sizeCell(f.Bytes))
+	}
+	return t
+}
+
+// faultsOf lists the faults, with those that the facilitator of a game day added.
+func faultsOf(r reports.Report) []string {
+	if r.GameDay == nil || len(r.Strikes) == 0 {
+		return r.Faults
+	}
+	var faults []string
+	for _, s := range r.Strikes {
+		faults = append(faults, strikeWords(s))
+	}
+	return faults
+}
+
+func strikeWords(s reports.Strike) string {
+	text := s.Fault + onHosts(s.Hosts)
+	if s.By != "" {
+		text += ", by " + shortName(s.By)
+	}
+	return text
+}

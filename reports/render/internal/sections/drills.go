@@ -1,0 +1,94 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// Outcome is a drill's report, or the error that left it without one. It has the fields of render.Outcome.
+type Outcome struct {
+	Scenario   string
+	Runtime    string
+	Seed       int64
+	Took       time.Duration
+	Report     reports.Report
+	Err        error
+	Comparison *reports.Comparison
+}
+
+// Broke is the verdict of a drill in which the harness failed.
+const Broke = "broke"
+
+func (o Outcome) verdict() string {
+	if o.Err != nil {
+		return Broke
+	}
+	return o.Report.Verdict.String()
+}
+
+// Drills returns the sections of several drills: an index, and a comparison of their effects on Kubernetes.
+// Markdown and HTML then have each drill.
+func Drills(drills []Outcome, out Output) Result {
+	index, kubernetes := indexOf(drills), kubernetesTable(drills)
+	if out <= Text {
+		index.Note = words.Count(len(drills), "drill") + ": " + countsOf(drills)
+		return Result{Sections: []Section{index, kubernetes}}
+	}
+	var each, held []Result
+	for i, o := range drills {
+		if result := Drill(o, drillID(i), out); out == Markdown && result.Verdict == harness.Held.String() {
+			held = append(held, result) // last, because Markdown may have no room for all
+		} else {
+			each = append(each, result)
+		}
+	}
+	return Result{
+		Title:    words.Count(len(drills), "fire drill") + ": " + countsOf(drills),
+		Sections: []Section{index, kubernetes, {Results: append(each, held...)}},
+	}
+}
+
+// indexOf returns a row for each drill. On a page the row links to the drill.
+func indexOf(drills []Outcome) Section {
+	t := Section{Columns: []Column{
+		{"scenario", HeadingCell}, {"seed", NumberCell}, {"verdict", VerdictCell}, {"outage", NumberCell}, {"lost", NumberCell}, {"redundancy", NumberCell}, {"took", NumberCell},
+	}}
+	for i, o := range drills {
+		seed, outage, lost, redundancy := "", "", "", ""
+		if o.Seed != 0 { // a drill without a report has no seed
+			seed = fmt.Sprint(o.Seed)
+		}
+		if o.Err == nil {
+			outage, lost, redundancy = outageCell(o.Report), "?", cell(o.Report.Phases.Redundancy)
+			if l := o.Report.Loss; l != nil {
+				lost = words.Number(l.LostWrites)
+			}
+		}
+		t.AddRow(o.Scenario, seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()))
+		t.Rows[i].Link = drillID(i)
+	}
+	return t
+}
+
+func drillID(i int) string { return fmt.Sprintf("drill-%d", i+1) }
+
+// countsOf counts the drills by verdict.
+func countsOf(drills []Outcome) string {
+	counts := map[string]int{}
+	for _, o := range drills {
+		counts[o.verdict()]++
+	}
+	var parts []string
+	for _, word := range []string{"held", "violated", "inconclusive", Broke} {
+		if counts[word] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[word], word))
+		}
+	}
+	return cmp.Or(strings.Join(parts, ", "), "no drill was run")
+}

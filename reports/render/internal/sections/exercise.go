@@ -1,0 +1,312 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+// exercise is one entry of a record. An empty field was not recorded.
+type exercise struct {
+	ID        string // on the page
+	Kind      string
+	Subject   string // what was exercised
+	Reference string // ID of the drill or rehearsal
+	Started   time.Time
+	Verdict   string
+	Operator  string
+	Followed  string // document, runbook or program
+	Failure   string // that was simulated
+	Backup    fetchedBackup
+	RTO, RPO  objective
+	Checks    string
+	Where     string // versions and runtime
+	Evidence  string
+	Findings  []harness.Finding
+	Strict    bool     // hazards count as promises
+	Notes     []string // what else a reader of the figures must know
+	Why       string   // the finding that decided
+	Repeated  string   // when the same exercise held later; "": it is open
+}
+
+// Unheld returns the findings that did not hold. Hazards are among them, because an auditor wants to know them.
+func (e exercise) Unheld() (unheld []Finding) {
+	for _, k := range findingKinds {
+		for _, f := range e.Findings {
+			if f.Kind == k.kind && f.Verdict != harness.Held {
+				unheld = append(unheld, findingOf(f, e.Strict))
+			}
+		}
+	}
+	return unheld
+}
+
+// settledBy reports whether a later exercise was the same, and everything held in it that did not in this one.
+func (e exercise) settledBy(later exercise) bool {
+	if e.Started.IsZero() || later.Verdict != harness.Held.String() || later.Kind != e.Kind || later.Subject != e.Subject || later.Followed != e.Followed {
+		return false
+	}
+	for _, f := range e.Findings {
+		holds := func(l harness.Finding) bool { return l.Check == f.Check && l.Verdict == harness.Held }
+		if f.Verdict != harness.Held && (f.Kind != harness.Hazard || e.Strict) && !slices.ContainsFunc(later.Findings, holds) {
+			return false
+		}
+	}
+	return true
+}
+
+// fetchedBackup is the backup that an exercise was to restore.
+type fetchedBackup struct {
+	Name, Taken, Revision, Checksum, Content string
+
+	Alone bool // the name says it all: it is not one backup
+}
+
+// objective is a recovery time or a recovery point, with its target.
+type objective struct{ Reached, Wanted string }
+
+// Facts are all that a record says of an exercise, in the same order for each.
+func (e exercise) Facts() []Fact {
+	facts := []Fact{
+		{"Operator", e.Operator}, {"Procedure", e.Followed}, {"Failure simulated", e.Failure}, {"Checks", e.Checks},
+		{"Recovery time", e.RTO.Reached}, {"RTO", e.RTO.Wanted}, {"Recovery point", e.RPO.Reached}, {"RPO", e.RPO.Wanted},
+		{"Environment", e.Where}, {"Evidence", e.Evidence}, {"Backup fetched", e.Backup.Name},
+	}
+	if !e.Backup.Alone {
+		facts = append(facts, Fact{"Backup date", e.Backup.Taken}, Fact{"Revision", e.Backup.Revision}, Fact{"Content", e.Backup.Content}, Fact{"SHA-256", e.Backup.Checksum})
+	}
+	for i := range facts {
+		facts[i].Value = cmp.Or(facts[i].Value, notRecorded)
+	}
+	return facts
+}
+
+// Day is when it began.
+func (e exercise) Day() string { return recordedTime(e.Started, time.DateOnly) }
+
+// Time is Day with the time.
+func (e exercise) Time() string { return recordedTime(e.Started, minutes) }
+
+const minutes = "2006-01-02 15:04 UTC"
+
+func recordedTime(t time.Time, layout string) string {
+	if t.IsZero() {
+		return notRecorded
+	}
+	return t.UTC().Format(layout)
+}
+
+const (
+	kindRehearsal = "Restore test"
+	kindDrill     = "Recovery drill"
+	kindGameDay   = "Game day"
+	kindSweep     = "Policy measurement"
+)
+
+func rehearsalExercise(r reports.Rehearsal) exercise {
+	e := exercise{
+		Kind: kindRehearsal, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict.String(),
+		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup goes into a new cluster",
+		Backup: fetchedBackup{Name: snapshotName(r), Checksum: r.Source.SHA256},
+		Checks: checksHeld(r.Findings, false), Findings: r.Findings, Notes: r.Notes, Why: decisive(r.Verdict, r.Findings, false),
+		Where: ranIn(r.Firedrill, r.EtcdVersion, r.Runtime, r.Members),
+		RTO:   objective{Reached: "not seen"}, RPO: objective{Reached: "not seen"},
+	}
+	age, dated := r.Age()
+	if dated {
+		e.Backup.Taken = "last modified " + recordedTime(*r.Source.Taken, minutes)
+	}
+	if r.Phases.Recovered > 0 { // how old a backup is that does not restore is no recovery point
+		e.RTO.Reached, e.RPO.Reached = human(r.Phases.Recovered), ""
+		if dated {
+			e.RPO.Reached = "backup modified " + strings.Replace(agedBy(int64(age/time.Second)), "ago", "earlier", 1)
+		}
+	}
+	if r.Snapshot != nil {
+		e.Backup.Revision = fmt.Sprint(r.Snapshot.Revision)
+	}
+	if r.Source.Bytes > 0 {
+		e.Backup.Content = sizeCell(r.Source.Bytes)
+		if r.Keys != nil {
+			e.Backup.Content += ", " + words.Count(*r.Keys, "key")
+		}
+	}
+	for _, f := range r.Findings {
+		switch f.Check {
+		case "within-rto":
+			e.RTO.Wanted = f.Verdict.String() + ": " + f.Detail
+		case "young-enough":
+			e.RPO.Wanted = f.Verdict.String() + ": " + f.Detail
+		}
+	}
+	return e
+}
+
+func drillExercise(r reports.Report, written string) exercise {
+	e := exercise{
+		Kind: kindDrill, Subject: r.Scenario, Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
+		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r),
+		RTO: objective{Reached: timeReached(r)}, RPO: objective{Reached: pointReached(r.Loss)},
+		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: decisive(r.Verdict, r.Findings, r.Strict),
+		Where: ranIn(r.Firedrill, r.Etcd(), r.Runtime, len(r.MembersBefore)), Evidence: r.Directory,
+	}
+	for _, why := range r.Unfit {
+		e.Notes = append(e.Notes, "times are not to be relied upon: "+why)
+	}
+	if r.Procedure.Within > 0 {
+		e.RTO.Wanted = notRecorded + "; the procedure had to end within " + span(time.Duration(r.Procedure.Within)*time.Millisecond)
+	}
+	if r.Loss != nil && r.Loss.Bound > 0 {
+		e.RPO.Wanted = notRecorded + "; by the backup policy, up to " + human(r.Loss.Bound) + " may be lost"
+	}
+	if g := r.GameDay; g != nil {
+		e.Kind, e.Followed = kindGameDay, "by hand"
+		if written != "" {
+			e.Followed += "; the scenario is that of " + written
+		}
+		var names []string
+		for _, s := range g.Shells {
+			names = append(names, s.Name)
+		}
+		slices.Sort(names)
+		e.Operator = strings.Join(slices.Compact(names), ", ")
+		if g.Recovery != nil && g.Recovery.LessPauses != nil {
+			e.RTO.Reached += ", " + human(*g.Recovery.LessPauses) + " without pauses"
+		}
+		return e
+	}
+	for _, s := range r.Steps {
+		if s.By != "" {
+			e.Followed = "runbook " + s.By
+			break
+		}
+	}
+	if len(r.Skipped) > 0 { // another exercise than that of the whole procedure: see settledBy
+		e.Followed = cmp.Or(written, "the document") + ", without: " + strings.Join(r.Skipped, "; ")
+	}
+	if i := r.Interruption; i != nil { // neither is this
+		e.Followed = fmt.Sprintf("%s, interrupted at step %d and started again", cmp.Or(e.Followed, written, "the document"), i.Step)
+	}
+	return e
+}
+
+// drilledBackup is the last backup that a recovery fetched.
+func drilledBackup(r reports.Report) fetchedBackup {
+	if len(r.Fetches) == 0 {
+		if len(r.Moments) == 0 { // of an older version
+			return fetchedBackup{}
+		}
+		return fetchedBackup{Name: "none from the backup store", Alone: true}
+	}
+	last := r.Fetches[len(r.Fetches)-1]
+	b := fetchedBackup{Name: last.Backup, Content: sizeCell(last.Bytes)}
+	at := slices.IndexFunc(r.Backups, func(b reports.Backup) bool { return b.Name == last.Backup })
+	if at < 0 {
+		return b
+	}
+	taken := r.Backups[at]
+	if taken.Revision > 0 {
+		b.Revision = fmt.Sprint(taken.Revision)
+	}
+	if struck, ok := r.Moments[string(harness.Struck)]; ok {
+		b.Taken = human(max(struck-taken.At, 0)) + " before the failure"
+	}
+	return b
+}
+
+func timeReached(r reports.Report) string {
+	_, struck := r.Moments[string(harness.Struck)]
+	switch {
+	case r.OutageOpen:
+		return "service was down at the end"
+	case r.OutageUnmeasured != "":
+		return "not measured: " + r.OutageUnmeasured
+	case r.Phases.Recovered > 0 && len(r.Unfit) > 0:
+		return human(r.Phases.Recovered) + ", not to be relied upon"
+	case r.Phases.Recovered > 0:
+		return human(r.Phases.Recovered)
+	case len(r.Gaps) > 0:
+		return "service was down for " + human(r.Phases.Outage)
+	case struck:
+		return "service was not interrupted"
+	}
+	return ""
+}
+
+func pointReached(l *reports.Loss) string {
+	switch {
+	case l == nil:
+		return "not seen"
+	case l.LostWrites == 0:
+		return "no data was lost"
+	case l.BackTo > 0:
+		return human(l.BackTo) + " before the failure, " + words.Count(l.LostWrites, "write") + " lost"
+	}
+	return words.Count(l.LostWrites, "write") + " lost"
+}
+
+func sweepExercise(r policy.Result) exercise {
+	unwanted := objective{Reached: "not judged", Wanted: "the policy has none"}
+	e := exercise{
+		RTO: unwanted, RPO: unwanted,
+		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
+		Followed: strings.Join(r.Sweep.Procedures, ", "), Failure: "loss of members",
+		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
+		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
+	}
+	held := 0
+	for _, run := range r.Runs {
+		if run.Broke == "" && run.Verdict == harness.Held {
+			held++
+		}
+	}
+	e.Checks = fmt.Sprintf("%d of %d drills held", held, r.Planned)
+	for _, t := range r.Targets {
+		worst, computed := "not seen", ""
+		if !Unseen(t) {
+			worst, computed = bound(t.AtLeast)+lasting(t.Worst), ", computed"
+		}
+		switch t.Target {
+		case policy.TargetRTO:
+			e.RTO = objective{worst, lasting(t.Wanted)}
+		case policy.TargetRPO:
+			e.RPO = objective{worst + computed, lasting(t.Wanted)}
+		}
+		e.Findings = append(e.Findings, harness.Finding{Check: t.Target, Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
+	}
+	e.Why = decisive(r.Verdict(), e.Findings, false)
+	return e
+}
+
+// ranIn describes the environment of an exercise. A policy is measured on clusters of several sizes.
+func ranIn(version, etcd, runtime string, members ...int) string {
+	sizes := notRecorded
+	if members[0] > 0 {
+		sizes = strings.Trim(strings.Join(strings.Fields(fmt.Sprint(members)), ", "), "[]")
+	}
+	return fmt.Sprintf("etcd %s; members: %s; runtime: %s; firedrill %s", cmp.Or(etcd, notRecorded), sizes, cmp.Or(runtime, notRecorded), cmp.Or(version, notRecorded))
+}
+
+// checksHeld counts the promises that held.
+func checksHeld(findings []harness.Finding, strict bool) string {
+	all, held := 0, 0
+	for _, f := range findings {
+		if promised(f, strict) {
+			all++
+			if f.Verdict == harness.Held {
+				held++
+			}
+		}
+	}
+	if all == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d of %d held", held, all)
+}

@@ -1,0 +1,121 @@
+package sections
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+)
+
+// figuresOf returns the figures of a drill. Phases that did not occur are left out.
+func figuresOf(r reports.Report) []Figure {
+	figures := []Figure{outageOf(r), lossOf(r.Loss)}
+	add := func(name string, ms int64, notes ...string) {
+		if ms > 0 {
+			figures = append(figures, Figure{Name: name, Value: human(ms), Notes: notes})
+		}
+	}
+	add("Detected", r.Phases.Detection, detectionNotes(r)...)
+	add("Fetched", r.Phases.Fetch, "after the procedure began: backup and keys are on the hosts")
+	add("Restored", r.Phases.Restore, "after the procedure began: data directories are ready")
+	add("Recovered", r.Phases.Recovered, "after the strike: first acknowledged write of the recovered cluster")
+	figures = append(figures, redundancyOf(r))
+	if r.Procedure.Outcome != "none" && r.Procedure.Outcome != "" {
+		figures = append(figures, procedureOf(r))
+	}
+	return append(figures, kubernetesOf(r.Kubernetes)...)
+}
+
+func outageOf(r reports.Report) Figure {
+	f := Figure{Name: "Outage", Value: outageCell(r)}
+	switch n := len(r.Gaps); {
+	case r.OutageUnmeasured != "":
+		return Figure{Name: "Outage", Value: "not measured", Class: "none", Notes: []string{"because " + r.OutageUnmeasured}}
+	case n == 0:
+		f.Value, f.Notes = "none", []string{"longer than 250 ms"}
+	case n == 1:
+		f.Notes = []string{"in one gap"}
+	default:
+		f.Notes = []string{fmt.Sprintf("in %d gaps, %s from the first to the last", n, human(r.Phases.OutageSpan))}
+	}
+	if r.OutageOpen {
+		f.Class, f.Notes = "bad", append(f.Notes, "service did not come back")
+	}
+	if r.StockOutage > 0 {
+		text := "a client with default settings: "
+		if r.StockOutageOpen {
+			text += "≥ "
+		}
+		f.Notes = append(f.Notes, text+human(r.StockOutage))
+	}
+	return f
+}
+
+func lossOf(l *reports.Loss) Figure {
+	if l == nil {
+		return Figure{Name: "Loss", Value: "unknown", Class: "none", Notes: []string{"because no consistent cut was found"}}
+	}
+	f := Figure{Name: "Loss", Value: "none", Notes: []string{"of " + words.Count(l.AckedWrites, "acknowledged write")}}
+	if l.LostWrites > 0 {
+		f.Value = words.Number(l.LostWrites)
+	}
+	if l.LostSpan > 0 {
+		f.Notes = append(f.Notes, human(l.LostSpan)+" from the first to the last")
+	}
+	if l.Cut > 0 && l.LostWrites > 0 {
+		f.Notes = append(f.Notes, fmt.Sprintf("those after revision %d", l.Cut))
+	}
+	return f
+}
+
+// detectionNotes says how the strike was detected, because in a game day people notice it too.
+func detectionNotes(r reports.Report) []string {
+	notes := []string{"after the strike, by a probe"}
+	if l := r.Listed; l != nil && l.Answered {
+		notes = append(notes, "a linearizable member list was answered after "+human(l.Took))
+	} else if l != nil {
+		notes = append(notes, "a linearizable member list was not answered in "+human(l.Took))
+	}
+	return notes
+}
+
+func redundancyOf(r reports.Report) Figure {
+	if r.Phases.Redundancy == 0 {
+		return Figure{Name: "Redundancy", Value: "not seen", Class: "none", Notes: []string{"that every member was healthy, caught up and equal"}}
+	}
+	since := "the procedure began"
+	if r.Procedure.Outcome == "none" {
+		since = "the strike"
+	}
+	return Figure{Name: "Redundancy", Value: human(r.Phases.Redundancy), Notes: []string{"after " + since + ": every member healthy, caught up and equal"}}
+}
+
+func procedureOf(r reports.Report) Figure {
+	f := Figure{Name: "Procedure", Value: r.Procedure.Outcome, Class: "none"}
+	if r.Procedure.Outcome == "failed" {
+		f.Class = "none bad"
+	}
+	switch within := r.Procedure.Within; {
+	case within > 0 && r.GameDay != nil:
+		f.Notes = append(f.Notes, "with a deadline of "+chart.Time(float64(within))+", pauses left out")
+	case within > 0:
+		f.Notes = append(f.Notes, "with a deadline of "+Limit(time.Duration(within)*time.Millisecond))
+	}
+	for _, step := range r.Skipped {
+		f.Notes = append(f.Notes, fmt.Sprintf("without the step %q", step))
+	}
+	if i := r.Interruption; i != nil {
+		f.Notes = append(f.Notes, fmt.Sprintf("interrupted at step %d, %q, and started again: %s", i.Step, i.Name, outcomeOf(i.Outcome)))
+	}
+	// Where a check judges the procedure, its finding has the detail.
+	if r.Procedure.Detail != "" && finding(r, "procedure-completed") == nil && finding(r, "procedure-refused") == nil {
+		f.Notes = append(f.Notes, r.Procedure.Detail)
+	}
+	return f
+}
+
+func outageCell(r reports.Report) string {
+	return bound(r.OutageOpen) + cell(r.Phases.Outage)
+}

@@ -1,0 +1,98 @@
+package sections
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// findingKinds are the sections of findings, in order.
+var findingKinds = []struct {
+	kind        harness.FindingKind
+	noun, about string
+}{
+	{harness.Promise, "promise", "They must hold after the recovery."},
+	{harness.Hazard, "hazard", "Weaknesses of the procedure. They do not change the verdict."},
+	{harness.Premise, "premise", "They must be met, or the drill proves nothing."},
+}
+
+// mostOffending is how many offending operations the short outputs list for a finding. These outputs only count the
+// findings that held.
+var mostOffending = map[Output]int{Screen: 3, Markdown: 5}
+
+// findingsOf returns a section for each kind of finding. Findings that did not hold come first.
+func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
+	most, short := mostOffending[out]
+	var sections []Section
+	var counts []string
+	for _, k := range findingKinds {
+		s := Section{Title: words.Capital(k.noun) + "s", About: k.about}
+		if k.kind == harness.Hazard && strict {
+			s.About = "Weaknesses of the procedure. This drill was strict, so they count as promises."
+		}
+		var held []Finding
+		for _, f := range findings {
+			switch {
+			case f.Kind != k.kind:
+			case f.Verdict == harness.Held:
+				f.Offending = nil
+				held = append(held, findingOf(f, strict))
+			case short && len(f.Offending) > most:
+				f.Offending = append(f.Offending[:most:most], fmt.Sprintf("and %d more", len(f.Offending)-most))
+				fallthrough
+			default:
+				s.Findings = append(s.Findings, findingOf(f, strict))
+			}
+		}
+		all, word := len(held)+len(s.Findings), findingWord(k.kind, harness.Held)
+		if !short {
+			s.Tag, s.Findings = fmt.Sprintf("%d of %d %s", len(held), all, word), append(s.Findings, held...)
+		} else if all > 0 {
+			counts = append(counts, fmt.Sprintf("%d of %s %s", len(held), words.Count(all, k.noun), word))
+		}
+		sections = append(sections, s)
+	}
+	if out == Screen {
+		counts = append(counts, "see --verbose")
+	}
+	return append(sections, Section{Note: strings.Join(counts, "; ")})
+}
+
+func findingOf(f harness.Finding, strict bool) Finding {
+	shown := Finding{Word: findingWord(f.Kind, f.Verdict), Tone: f.Verdict.String(), Check: f.Check, Detail: f.Detail, Claim: f.Claim, Offending: f.Offending}
+	if f.Kind != harness.Hazard {
+		return shown
+	}
+	shown.Subject = hazards[f.Check].is
+	if f.Verdict == harness.Violated {
+		shown.Todo = hazards[f.Check].todo
+		if !strict {
+			shown.Tone = harness.Inconclusive.String() // worth knowing, but not a violation
+		}
+	}
+	return shown
+}
+
+// findingWord returns the word for a verdict. A hazard is present or absent, because nobody promised it.
+func findingWord(kind harness.FindingKind, v harness.Verdict) string {
+	if kind == harness.Hazard {
+		return [...]string{harness.Inconclusive: "not seen", harness.Held: "absent", harness.Violated: "present"}[v]
+	}
+	return v.String()
+}
+
+// promised reports whether a finding counts for the verdict as a promise.
+func promised(f harness.Finding, strict bool) bool {
+	return f.Kind == harness.Promise || f.Kind == harness.Hazard && strict
+}
+
+func countFindings(findings []harness.Finding, kind harness.FindingKind, v harness.Verdict) (n int) {
+	for _, f := range findings {
+		if f.Kind == kind && f.Verdict == v {
+			n++
+		}
+	}
+	return n
+}

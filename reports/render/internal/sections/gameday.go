@@ -1,0 +1,294 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// noWrongMove names the limits of the search for wrong moves.
+const noWrongMove = "None was seen on the hosts' disks. Each host that was on was checked after every command on it. Once writes were " +
+	"acknowledged again, deleted data was no longer looked for. These were not checked: later effects of a command, hosts that were off " +
+	"or were changed outside these shells, and copies of the data outside a host's own disk. Backups have a check of their own."
+
+// mostWrongMoves is how many wrong moves text lists.
+const mostWrongMoves = 10
+
+// team returns the section about the people of a game day.
+func (c course) team() Section {
+	return Section{Title: "Game day", Sections: []Section{c.times(), c.announcements(), c.crew()}}
+}
+
+// afterAction returns the sections for the team's review of a game day.
+func (c course) afterAction(comparison *reports.Comparison, out Output) []Section {
+	compared := Section{Title: comparisonTitle, Note: "The documented procedure was not run for comparison."}
+	if comparison != nil {
+		compared = Comparison(*comparison, out)
+	}
+	if out == HTML {
+		return []Section{compared, c.commands()}
+	}
+	notes := Section{Title: "Notes", List: []string{"What went well:", "What was hard:", "What we change, who does it, and by when:"}}
+	return []Section{c.events(true), c.commands(), compared, notes}
+}
+
+// person is somebody at a shell, with their commands.
+type person struct {
+	Name  string
+	Shell *reports.Shell // nil: no shell of this name is known
+	Steps []reports.Step
+	Wrong []reports.WrongMove
+}
+
+// crewOf lists everybody who had a shell, in the order in which they opened it, and then
+// everybody else who typed anything.
+func crewOf(r reports.Report) []person {
+	var crew []person
+	at := map[string]int{}
+	find := func(name string) *person {
+		i, ok := at[name]
+		if !ok {
+			i = len(crew)
+			at[name] = i
+			crew = append(crew, person{Name: name})
+		}
+		return &crew[i]
+	}
+	for i, s := range r.GameDay.Shells {
+		find(s.Name).Shell = &r.GameDay.Shells[i]
+	}
+	for _, s := range r.Typed() {
+		p := find(s.By)
+		p.Steps = append(p.Steps, s)
+	}
+	for _, w := range r.GameDay.WrongMoves {
+		p := find(nameOrSomebody(w.By))
+		p.Wrong = append(p.Wrong, w)
+	}
+	return crew
+}
+
+// wentWrong reports whether a command ended with an error, or was not carried out.
+func wentWrong(s reports.Step) bool { return s.ExitCode != 0 || s.Error != "" }
+
+// commandOf is a step as it was typed.
+func commandOf(s reports.Step) string { return cmp.Or(s.Command, s.Name) }
+
+func nameOrSomebody(name string) string { return cmp.Or(name, "somebody") }
+
+// shortName cuts a name, because some are very long.
+func shortName(name string) string { return oneLine(nameOrSomebody(name), 60) }
+
+// times lists the milestones of the team and of the cluster, counted from the strike. A milestone that was not reached has a
+// row too.
+func (c course) times() Section {
+	t := Section{Title: "The team's times", Columns: []Column{{"", HeadingCell}, {"after the strike", NumberCell}, {"less pauses", NumberCell}, {"by", NameCell}, {"", TextCell}}}
+	if c.struck < 0 {
+		return t
+	}
+	add := func(what string, at int64, by, about string) {
+		less := ""
+		if paused := c.GameDay.Paused(c.struck, at); paused > 0 {
+			less = human(at - c.struck - paused)
+		}
+		t.AddRow(what, human(at-c.struck), less, by, about)
+	}
+	did := func(what string, d *reports.Deed, about, none string) {
+		if d == nil {
+			t.AddRow(what, "–", "", "", none)
+			return
+		}
+		add(what, d.At, shortName(d.By), about)
+	}
+	g := c.GameDay
+	mistaken := ""
+	if n := len(g.FalseAlarms); n > 0 {
+		mistaken = "after " + words.Count(n, "false alarm")
+	}
+	did("noticed", g.Noticed, mistaken, "nobody noticed")
+	look, command := c.firstLook()
+	did("first look", look, command, "nobody typed a new command")
+	did("first change", g.Decided, "", "nobody changed anything")
+	switch back := c.Phases.Recovered; {
+	case back > 0:
+		add("service back", c.struck+back, "", "writes are acknowledged again")
+	case len(c.Gaps) == 0 && c.OutageUnmeasured == "":
+		t.AddRow("service back", "–", "", "", "service was not lost")
+	default:
+		t.AddRow("service back", "–", "", "", "not seen")
+	}
+	switch at, seen := c.at(harness.Redundant); {
+	case !seen:
+		t.AddRow("members back", "–", "", "", "it was not seen that every member was back")
+	case g.Ended != nil && at > g.Ended.At:
+		add("members back", at, "", "every member serves, with the same data; not seen before the end")
+	default:
+		add("members back", at, "", "every member serves, with the same data")
+	}
+	switch {
+	case g.Stopped != "":
+		did("stopped", g.Ended, "before the team was done", "")
+	case g.Left:
+		did("left as it is", g.Ended, "", "")
+	default:
+		did("declared done", g.Ended, "", "nobody said so")
+	}
+	return t.compact()
+}
+
+// firstLook is the first command after the strike. A command that was repeated before the strike too, perhaps in a loop, does not count.
+func (c course) firstLook() (by *reports.Deed, command string) {
+	type habit struct{ by, command string }
+	habits := map[habit]bool{}
+	for _, s := range c.Typed() {
+		is := habit{s.By, commandOf(s)}
+		if s.At < c.struck {
+			habits[is] = true
+		} else if !habits[is] {
+			return &reports.Deed{By: s.By, At: s.At}, oneLine(is.command, 60)
+		}
+	}
+	return nil, ""
+}
+
+// crew lists the people at the shells.
+func (c course) crew() Section {
+	t := Section{Title: "Shells", Note: "Commands that ran on the hosts outside these shells are not recorded.", Columns: []Column{
+		{"shell", NameCell}, {"opened", NumberCell}, {"closed", NumberCell}, {"commands", NumberCell}, {"failed", NumberCell}, {"wrong moves", NumberCell},
+	}}
+	for _, p := range crewOf(c.Report) {
+		opened, closed, failed := "–", "–", 0
+		if p.Shell != nil {
+			opened, closed = secondsAt(p.Shell.Opened), "at the end"
+			if p.Shell.Closed > 0 {
+				closed = secondsAt(p.Shell.Closed)
+			}
+		}
+		for _, s := range p.Steps {
+			if wentWrong(s) {
+				failed++
+			}
+		}
+		t.AddRow(shortName(p.Name), opened, closed, fmt.Sprint(len(p.Steps)), fmt.Sprint(failed), fmt.Sprint(len(p.Wrong)))
+	}
+	if len(t.Rows) == 0 {
+		t.Note = "Nobody opened a shell. " + t.Note
+	}
+	return t
+}
+
+// commands lists the typed commands. A wrong move is noted at each command that may have made it.
+func (c course) commands() Section {
+	wrong := map[int]string{}
+	for _, w := range c.GameDay.WrongMoves {
+		for _, number := range w.Marked() {
+			wrong[number] += "; a wrong move: " + w.Text
+		}
+	}
+	t := Section{Title: "Every command in order", Columns: []Column{
+		{"no.", NumberCell}, {"since the strike", NumberCell}, {"by", NameCell}, {"command", CommandCell}, {"took", NumberCell}, {"exit", NumberCell}, {"note", TextCell},
+	}}
+	for i, s := range c.Typed() {
+		exit, note := fmt.Sprint(s.ExitCode), wrong[s.Number]
+		if s.Error != "" {
+			exit, note = "–", "; not run to its end: "+s.Error+note
+		}
+		t.AddRow(fmt.Sprint(s.Number), cmp.Or(c.since(s.At), "before it"), shortName(s.By), commandOf(s), human(s.Took), exit, strings.TrimPrefix(note, "; "))
+		t.Rows[i].Failed = wentWrong(s) || wrong[s.Number] != ""
+	}
+	return t.compact()
+}
+
+func (c course) wrongMoves(out Output) Section {
+	s := Section{Title: "Wrong moves", About: "Each destroyed the only copy of data that was still needed, as seen on the host's disk."}
+	moves := c.GameDay.WrongMoves
+	if len(moves) == 0 {
+		return Section{Title: s.Title, Note: noWrongMove}
+	}
+	if out <= Text && len(moves) > mostWrongMoves {
+		moves, s.Note = moves[:mostWrongMoves], fmt.Sprintf("and %d more", len(moves)-mostWrongMoves)
+	}
+	for _, w := range moves {
+		s.Findings = append(s.Findings, Finding{
+			Word: "wrong", Tone: harness.Violated.String(), Detail: w.Text, Offending: []string{oneLine(w.Command, 300)},
+			Subject: fmt.Sprintf("%s on %s (command %d), %s", shortName(w.By), oneLine(w.Host, 60), w.Step, c.when(w.At)),
+		})
+	}
+	return s
+}
+
+// announcements lists the alarms, hints, pauses and the end of a game day.
+func (c course) announcements() Section {
+	var told Section
+	add := func(name, format string, args ...any) { told.addFact(name, fmt.Sprintf(format, args...)) }
+	g := c.GameDay
+	if g.Surprise {
+		add("surprise", "nobody was told which scenario it is")
+	}
+	if g.Alarm > 0 {
+		add("alarm", "%s", c.when(g.Alarm))
+	} else {
+		add("alarm", "did not ring")
+	}
+	for _, a := range g.FalseAlarms {
+		add("false alarm", "%s, by %s", c.when(a.At), shortName(a.By))
+	}
+	for _, s := range c.Strikes {
+		if s.By != "" {
+			add("also broken", "%s: %s", c.when(s.At), strikeWords(s))
+		}
+	}
+	for _, h := range g.Hints {
+		add("hint", "%s: %s", c.when(h.At), oneLine(h.Text, 300))
+	}
+	for _, p := range g.Pauses {
+		add("pause", "%s, for %s", c.when(p.From), human(c.until(p.To)-p.From))
+	}
+	for _, w := range g.GivenUp {
+		add("given up", "%s, by %s on %s (command %d): %s", c.when(w.At), shortName(w.By), oneLine(w.Host, 60), w.Step, oneLine(w.Text, 300))
+	}
+	add("ended", "%s", c.ended())
+	return told
+}
+
+// until is the end of a pause or a shell, if it is known: most end with the game day.
+func (c course) until(end *int64) int64 {
+	switch {
+	case end != nil:
+		return *end
+	case c.GameDay.Ended != nil:
+		return c.GameDay.Ended.At
+	}
+	if at, ok := c.at(harness.ProcedureEnded); ok {
+		return at
+	}
+	return c.end
+}
+
+// ended says how it ended, and by whom.
+func (c course) ended() string {
+	g := c.GameDay
+	switch {
+	case g.Stopped != "" && g.Ended != nil:
+		return fmt.Sprintf("%s: stopped by %s before the team was done: %s", c.when(g.Ended.At), shortName(g.Ended.By), oneLine(g.Stopped, 300))
+	case g.Stopped != "":
+		return "stopped before the team was done: " + oneLine(g.Stopped, 300)
+	case g.Ended != nil && g.Left:
+		return fmt.Sprintf("%s: %s said that the team leaves the cluster as it is", c.when(g.Ended.At), shortName(g.Ended.By))
+	case g.Ended != nil:
+		return fmt.Sprintf("%s: %s said that it is done", c.when(g.Ended.At), shortName(g.Ended.By))
+	}
+	return "nobody ended it: the time was over, or the drill was ended"
+}
+
+// when formats an offset as the time since the strike, if it is after the strike.
+func (c course) when(at int64) string {
+	if c.struck < 0 || at < c.struck {
+		return "at " + secondsAt(at) + " of the drill"
+	}
+	return human(at-c.struck) + " after the strike"
+}

@@ -1,0 +1,112 @@
+package sections
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// headline sums up a drill for somebody who does not know etcd.
+func headline(r reports.Report) string {
+	if refused := finding(r, "procedure-refused"); refused != nil && refused.Verdict == harness.Held && r.Verdict == harness.Held {
+		return "The procedure refused, as it should, and changed nothing."
+	}
+	if busy := finding(r, "machine-kept-up"); busy != nil && busy.Verdict != harness.Held {
+		return "The drill was broken off, because this machine was too busy."
+	}
+	parts := []string{"it is not known which data came back"}
+	if l := r.Loss; l != nil {
+		parts = nil
+		if l.LostWrites == 0 {
+			parts = append(parts, "no data was lost")
+		} else if l.BackTo > 0 {
+			parts = append(parts, "data is back to "+roughly(l.BackTo)+" before the failure")
+		}
+	}
+	switch {
+	case r.OutageUnmeasured != "":
+	case r.OutageOpen:
+		parts = append(parts, "service did not come back")
+	case len(r.Gaps) == 0:
+		parts = append(parts, "neither failure nor recovery interrupted service")
+	default:
+		parts = append(parts, "service was down for "+roughly(r.Phases.Outage))
+	}
+	if l := r.Loss; l != nil && l.LostWrites == 1 {
+		parts = append(parts, "1 write was lost")
+	} else if l != nil && l.LostWrites > 1 {
+		parts = append(parts, fmt.Sprintf("%d writes were lost", l.LostWrites))
+	}
+	text := words.Capital(strings.Join(parts, "; ")) + "."
+	if k := r.Kubernetes; k != nil && k.PodsSeen() {
+		if n := len(k.DisturbedPods); n > 0 {
+			text = fmt.Sprintf("Kubernetes deleted %s after the %s. ", words.Count(n, "healthy pod"), recoveryWord(r)) + text
+		} else {
+			text += " No Kubernetes controller deleted a healthy pod."
+		}
+	}
+	switch r.Verdict {
+	case harness.Violated:
+		text += " The recovery does not hold."
+	case harness.Inconclusive:
+		text += " The drill could not show whether the recovery holds."
+	}
+	return text
+}
+
+// recoveryWord returns "restore" if the recovery restored a backup.
+func recoveryWord(r reports.Report) string {
+	if _, ok := r.Moments[string(harness.Restored)]; ok {
+		return "restore"
+	}
+	return "recovery"
+}
+
+func finding(r reports.Report, check string) *harness.Finding {
+	at := slices.IndexFunc(r.Findings, func(f harness.Finding) bool { return f.Check == check })
+	if at < 0 {
+		return nil
+	}
+	return &r.Findings[at]
+}
+
+// causes are the checks whose failure explains other failures, the most basic first. All other checks rank after them,
+// and cluster-id ranks last.
+var causes = []string{
+	"nothing-left-running", "manifests-sound", "procedure-refused", "procedure-completed",
+	"members-are", "every-member-serves", "service-restored", "replicas-agree",
+}
+
+func rank(check string) int {
+	if at := slices.Index(causes, check); at >= 0 {
+		return at
+	}
+	if check == "cluster-id" {
+		return len(causes) + 1
+	}
+	return len(causes)
+}
+
+// decisive returns the first line of the finding that decided a verdict other than held.
+func decisive(verdict harness.Verdict, findings []harness.Finding, strict bool) string {
+	if verdict == harness.Held {
+		return ""
+	}
+	var first *harness.Finding
+	for i, f := range findings {
+		if f.Kind == harness.Premise && f.Verdict != harness.Held {
+			return "a premise was not met: " + words.FirstLine(f.Detail)
+		}
+		if promised(f, strict) && f.Verdict == verdict && (first == nil || rank(f.Check) < rank(first.Check)) {
+			first = &findings[i]
+		}
+	}
+	if first == nil {
+		return "nothing was promised"
+	}
+	return first.Check + ": " + words.FirstLine(first.Detail)
+}

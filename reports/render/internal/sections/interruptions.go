@@ -1,0 +1,111 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// outcomeOf returns the outcome of an interruption in words.
+func outcomeOf(o reports.InterruptionOutcome) string {
+	return map[reports.InterruptionOutcome]string{
+		"": "–", reports.Converges: "converges", reports.DataStillThere: "data still there", reports.DataLost: "LOST", reports.NotSeen: "not seen",
+		reports.WritesLost: "WRITES LOST", reports.NoDataYet: "no data yet",
+	}[o]
+}
+
+// Interruptions returns a section for each procedure. In Markdown, several procedures get one row each instead.
+func Interruptions(all []reports.Interrupted, out Output) (result Result) {
+	if out == Markdown && len(all) != 1 {
+		return Result{Sections: []Section{interruptedProcedures(all)}}
+	}
+	for _, p := range all {
+		result.Sections = append(result.Sections, interruptedSteps(p))
+	}
+	return result
+}
+
+func interruptedProcedures(all []reports.Interrupted) Section {
+	s := Section{Columns: []Column{
+		{"procedure", HeadingCell}, {"runtime", WordCell}, {"etcd", WordCell}, {"drills", NumberCell}, {"a second run recovers after step", WordCell}, {"data at risk", TextCell},
+	}}
+	for _, p := range all {
+		s.AddRow(procedureName(p), p.Runtime, p.Etcd, fmt.Sprint(p.Drills), convergingSteps(p), dataAtRisk(p))
+	}
+	return s
+}
+
+// convergingSteps returns the steps at which every interruption that was tried converged, as in "1–4, 9 (of 12 tried)".
+func convergingSteps(p reports.Interrupted) string {
+	var ranges []string
+	first, last := 0, 0
+	for _, step := range p.Steps {
+		if slices.ContainsFunc(step.Outcomes(), func(o reports.InterruptionOutcome) bool { return o != "" && o != reports.Converges }) {
+			continue
+		}
+		if len(ranges) > 0 && step.Step == last+1 {
+			ranges[len(ranges)-1] = fmt.Sprintf("%d–%d", first, step.Step)
+		} else {
+			first, ranges = step.Step, append(ranges, fmt.Sprint(step.Step))
+		}
+		last = step.Step
+	}
+	return fmt.Sprintf("%s (of %d tried)", cmp.Or(strings.Join(ranges, ", "), "none"), len(p.Steps))
+}
+
+// dataAtRisk returns the first step with each kind of loss, and the first step whose outcome was not seen.
+func dataAtRisk(p reports.Interrupted) string {
+	first := func(o reports.InterruptionOutcome) int {
+		return slices.IndexFunc(p.Steps, func(s reports.InterruptedStep) bool { return slices.Contains(s.Outcomes(), o) })
+	}
+	var risks []string
+	for _, risk := range []struct {
+		outcome reports.InterruptionOutcome
+		text    string
+	}{{reports.DataLost, "data LOST, first at"}, {reports.WritesLost, "WRITES LOST, first at"}, {reports.NotSeen, "outcome not seen at"}} {
+		if i := first(risk.outcome); i >= 0 {
+			risks = append(risks, fmt.Sprintf("%s step %d (%s)", risk.text, p.Steps[i].Step, p.Steps[i].Name))
+		}
+	}
+	if len(risks) == 0 && first(reports.NoDataYet) >= 0 {
+		return "no data yet"
+	}
+	return cmp.Or(strings.Join(risks, "; "), "no loss found")
+}
+
+func procedureName(p reports.Interrupted) string {
+	if p.Runbook == "" {
+		return p.Scenario
+	}
+	return p.Scenario + " by " + p.Runbook
+}
+
+// interruptedSteps returns the table of steps, and the reasons to which its last column refers.
+func interruptedSteps(p reports.Interrupted) Section {
+	var reasons []string
+	title := fmt.Sprintf("%s, interrupted %s, on %s, etcd %s", procedureName(p), words.Count(p.Drills, "time"), p.Runtime, p.Etcd)
+	t := Section{Title: title, Paragraphs: []string{p.NoReturn()}, Columns: []Column{
+		{"", NumberCell}, {"step", HeadingCell}, {"after it", WordCell}, {"after it, power", WordCell},
+		{"in the middle", WordCell}, {"in the middle, power", WordCell}, {"why", WordCell},
+	}}
+	for _, step := range p.Steps {
+		cells := []string{fmt.Sprint(step.Step), step.Name}
+		for _, o := range step.Outcomes() {
+			cells = append(cells, outcomeOf(o))
+		}
+		var notes []string
+		for _, why := range step.Why {
+			if !slices.Contains(reasons, why) {
+				reasons = append(reasons, why)
+				t.List = append(t.List, fmt.Sprintf("(%d) %s", len(reasons), why))
+			}
+			notes = append(notes, fmt.Sprintf("(%d)", slices.Index(reasons, why)+1))
+		}
+		t.AddRow(append(cells, strings.Join(notes, " "))...)
+	}
+	return t
+}

@@ -1,0 +1,233 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+)
+
+// kubernetesOf returns the figures of the recovery's effect on Kubernetes.
+func kubernetesOf(k *reports.Kubernetes) []Figure {
+	switch {
+	case k == nil:
+		return nil
+	case k.Incomplete != "":
+		return []Figure{{Name: "Kubernetes", Value: "not seen", Class: "none", Notes: []string{"because " + k.Incomplete}}}
+	}
+	return []Figure{apiOutageOf(k), informersOf(k), podsFigure(k), objectsOf(k)}
+}
+
+func apiOutageOf(k *reports.Kubernetes) Figure {
+	f := Figure{Name: "API outage", Value: bound(k.APIOutageOpen) + human(k.APIOutage), Notes: []string{"without a successful write through kube-apiserver"}}
+	switch n := len(k.APIGaps); {
+	case k.APIOutageOpen:
+		f.Class, f.Notes = "bad", append(f.Notes, "it did not come back")
+	case n == 0:
+		f.Value = "none"
+	case n > 1:
+		f.Notes = append(f.Notes, fmt.Sprintf("in %d gaps", n))
+	}
+	return f
+}
+
+// informerNames are the informers as people speak of them.
+var informerNames = map[string]string{harness.InformerClient: "a client that was not restarted"}
+
+func informersOf(k *reports.Kubernetes) Figure {
+	after, atLeast := k.InformersEqual()
+	f := Figure{Name: "Informers", Value: human(after), Notes: []string{"after etcd was back every one held what etcd holds"}}
+	if k.EtcdBack == 0 {
+		f.Notes[0] = "after the strike every one held what etcd holds"
+	}
+	if atLeast {
+		f.Value, f.Class, f.Notes = "not seen", "none", []string{"that every one held what etcd holds"}
+	}
+	for _, i := range k.Informers {
+		name := cmp.Or(informerNames[i.Name], i.Name)
+		switch {
+		case i.EqualAfter != nil:
+			f.Notes = append(f.Notes, name+": equal after "+human(*i.EqualAfter))
+		case i.ComparedAfter == 0:
+			f.Notes = append(f.Notes, name+": not compared")
+		default:
+			f.Value, f.Class, f.Notes[0] = "outdated", "none bad", "when they were last compared with etcd"
+			f.Notes = append(f.Notes, fmt.Sprintf("%s: %s outdated after %s", name, words.Count(i.Differ, "object"), human(i.ComparedAfter)))
+		}
+	}
+	return f
+}
+
+func podsFigure(k *reports.Kubernetes) Figure {
+	if !k.PodsSeen() {
+		return Figure{Name: "Pods", Value: "not seen", Class: "none", Notes: []string{"whether Kubernetes disturbs them, because no pod was ready or no controller acted"}}
+	}
+	f := Figure{Name: "Pods", Value: "none deleted", Class: "none", Notes: []string{fmt.Sprintf("of %d that were healthy", k.ReadyPods)}}
+	if n := len(k.DisturbedPods); n > 0 {
+		f.Value, f.Class = fmt.Sprintf("%d deleted", n), "none bad"
+	}
+	for _, u := range k.Unready {
+		f.Notes = append(f.Notes, fmt.Sprintf("%s had no ready pod for %s", u.Workload, human(u.Longest)))
+	}
+	return f
+}
+
+func objectsOf(k *reports.Kubernetes) Figure {
+	f := Figure{Name: "Objects", Value: "none wrong", Class: "none", Notes: []string{fmt.Sprintf("of %d that clients had changed", k.Changed)}}
+	if k.Changed == 0 {
+		f.Value, f.Notes = "not seen", []string{"because clients had changed none"}
+	}
+	if n := len(k.Wrong); n > 0 {
+		f.Value, f.Class = fmt.Sprintf("%d wrong", n), "none bad"
+		kinds := map[harness.ObjectWrong]int{}
+		for _, w := range k.Wrong {
+			kinds[w.Wrong]++
+		}
+		for _, kind := range slices.Sorted(maps.Keys(kinds)) {
+			f.Notes = append(f.Notes, fmt.Sprintf("%d %s", kinds[kind], kind.Words()))
+		}
+	}
+	return f
+}
+
+// podsOf lists the healthy pods that controllers deleted.
+func podsOf(k *reports.Kubernetes) Section {
+	t := Section{Title: "Healthy pods that Kubernetes deleted", Columns: []Column{{"at", NumberCell}, {"pod", HeadingCell}, {"of", WordCell}, {"by", TextCell}}}
+	if k == nil || k.Incomplete != "" {
+		return t
+	}
+	for _, d := range k.DisturbedPods {
+		t.AddRow(secondsAt(d.At), d.Pod, d.Workload, d.By)
+	}
+	return t
+}
+
+// lastOf returns when the recovery was over for Kubernetes, as far as its record tells.
+func lastOf(k *reports.Kubernetes) (last int64) {
+	if k == nil {
+		return 0
+	}
+	for _, g := range k.APIGaps {
+		if g.To != nil {
+			last = max(last, *g.To)
+		}
+	}
+	for _, d := range k.DisturbedPods {
+		last = max(last, d.At)
+	}
+	return max(last, k.ControllersBack)
+}
+
+// kubernetes returns the lane of API outages, restarts of the control plane and deleted pods.
+func (c course) kubernetes() chart.Lane {
+	lane := chart.Lane{Name: "K8s"}
+	if c.Kubernetes == nil {
+		return lane
+	}
+	for _, g := range c.Kubernetes.APIGaps {
+		bar := chart.Bar{From: g.From, To: c.end, Paint: chart.Gap, Title: "no write through kube-apiserver succeeds from " + secondsAt(g.From) + " on"}
+		if g.To != nil {
+			bar.To, bar.Title = *g.To, fmt.Sprintf("no write through kube-apiserver succeeds for %s from %s", human(*g.To-g.From), secondsAt(g.From))
+		}
+		lane.Bars = append(lane.Bars, bar)
+	}
+	for _, e := range c.Kubernetes.Components {
+		paint := chart.Ended
+		if e.Started {
+			paint = chart.Started
+		}
+		lane.Points = append(lane.Points, chart.Point{At: e.At, Paint: paint, Title: componentWords(e) + " at " + secondsAt(e.At)})
+	}
+	for _, d := range c.Kubernetes.DisturbedPods {
+		lane.Points = append(lane.Points, chart.Point{At: d.At, Paint: chart.Deleted, Title: podWords(d) + " at " + secondsAt(d.At)})
+	}
+	return lane
+}
+
+func componentWords(e reports.ComponentEvent) string {
+	switch {
+	case e.Started:
+		return e.Component + " starts"
+	case e.Asked:
+		return e.Component + " is stopped"
+	}
+	return e.Component + " ends by itself"
+}
+
+func podWords(d reports.DisturbedPod) string {
+	return fmt.Sprintf("%s deletes %s of %s, which was healthy", d.By, d.Pod, d.Workload)
+}
+
+// kubernetesEvents returns the events of that lane.
+func (c course) kubernetesEvents(brief bool) []event {
+	if c.Kubernetes == nil {
+		return nil
+	}
+	var all []event
+	for _, d := range c.Kubernetes.DisturbedPods {
+		all = append(all, event{at: d.At, text: podWords(d)})
+	}
+	if brief {
+		return all
+	}
+	for _, g := range c.Kubernetes.APIGaps {
+		all = append(all, event{at: g.From, text: "the last successful write through kube-apiserver before a gap"})
+		if g.To != nil {
+			all = append(all, event{at: *g.To, text: "writes through kube-apiserver succeed again, after " + human(*g.To-g.From)})
+		}
+	}
+	for _, e := range c.Kubernetes.Components {
+		all = append(all, event{at: e.At, text: componentWords(e)})
+	}
+	if at := c.Kubernetes.ControllersBack; at > 0 {
+		all = append(all, event{at: at, text: "a controller acts on the recovered cluster"})
+	}
+	return all
+}
+
+// kubernetesTable compares commands by their effect on Kubernetes. A row has the medians of all drills of a
+// command, whatever their seeds.
+func kubernetesTable(drills []Outcome) Section {
+	t := Section{Title: "What Kubernetes made of the recovery", Columns: []Column{
+		{"drills", NumberCell}, {"API outage", NumberCell}, {"informers equal etcd after", NumberCell}, {"healthy pods deleted", NumberCell},
+		{"objects wrong", NumberCell}, {"command", CommandCell},
+	}}
+	var commands []string
+	of := map[string][]reports.Report{}
+	for _, o := range drills {
+		if o.Err != nil || o.Report.Kubernetes == nil {
+			continue
+		}
+		command := strings.Replace(o.Report.Rerun, fmt.Sprintf(" --seed %d", o.Report.Seed), "", 1)
+		if of[command] == nil {
+			commands = append(commands, command)
+		}
+		of[command] = append(of[command], o.Report)
+	}
+	for _, command := range commands {
+		k := reports.Count(of[command]).Kubernetes
+		t.AddRow(fmt.Sprint(k.Drills), median(k.Outage, human), median(k.Informers, human), deletedPods(k), median(k.Wrong, words.Number), command)
+	}
+	return t
+}
+
+// deletedPods says in how many drills healthy pods were deleted, and how many.
+func deletedPods(k reports.KubernetesTally) string {
+	switch {
+	case k.Watched == 0:
+		return "not seen"
+	case k.Disturbed == 0:
+		return "none in " + words.Count(k.Watched, "drill")
+	}
+	text := words.Number(k.Pods.Value)
+	if k.Pods.Most > k.Pods.Value {
+		text += " (at most " + words.Number(k.Pods.Most) + ")"
+	}
+	return text + fmt.Sprintf(" in %d of %s", k.Disturbed, words.Count(k.Watched, "drill"))
+}

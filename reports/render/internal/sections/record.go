@@ -1,0 +1,93 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/document"
+)
+
+// notRecorded replaces a value that a report lacks, so that the gap is visible.
+const notRecorded = "not recorded"
+
+// RecordPage is a record of exercises. It is a form to print and sign, so it has a template of its own.
+type RecordPage struct {
+	Figures   []Figure
+	Overview  Section
+	Unheld    []exercise
+	Exercises []exercise
+}
+
+// Record returns the record of these exercises. The arguments are the fields of render.Record.
+func Record(exercises []document.Document, operator string, procedures map[string]string) RecordPage {
+	var all []exercise
+	for _, d := range exercises {
+		var e exercise
+		switch {
+		case d.Rehearsal != nil:
+			e = rehearsalExercise(*d.Rehearsal)
+		case d.Sweep != nil:
+			e = sweepExercise(*d.Sweep)
+		default:
+			e = drillExercise(*d.Drill, procedures[d.Drill.Scenario])
+		}
+		e.Operator = cmp.Or(e.Operator, operator)
+		all = append(all, e)
+	}
+	slices.SortStableFunc(all, func(a, b exercise) int { return a.Started.Compare(b.Started) })
+	view := RecordPage{Exercises: all, Overview: Section{Title: "Exercises", Columns: []Column{
+		{"date", HeadingCell}, {"result", VerdictCell}, {"exercise", TextCell}, {"operator", TextCell}, {"recovery time", TextCell}, {"recovery point", TextCell},
+	}}}
+	for i := range all {
+		e := &all[i]
+		e.ID = fmt.Sprintf("exercise-%d", i+1)
+		view.Overview.AddRow(e.Day(), e.Verdict, e.Kind+": "+e.Subject, cmp.Or(e.Operator, notRecorded), cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded))
+		view.Overview.Rows[i].Link = e.ID
+		if e.Verdict == harness.Held.String() {
+			continue
+		}
+		if later := slices.IndexFunc(all[i+1:], e.settledBy); later >= 0 {
+			e.Repeated = all[i+1+later].Day()
+		}
+		view.Unheld = append(view.Unheld, *e)
+	}
+	view.Figures = recordFigures(all)
+	return view
+}
+
+// recordFigures are the first things that an auditor asks for.
+func recordFigures(all []exercise) []Figure {
+	kinds, counts, open := map[string]int64{}, map[string]int{}, 0
+	first := all[len(all)-1]
+	for _, e := range slices.Backward(all) {
+		if !e.Started.IsZero() {
+			first = e
+		}
+		kinds[e.Kind]++
+		counts[e.Verdict]++
+		if e.Verdict != harness.Held.String() && e.Repeated == "" {
+			open++
+		}
+	}
+	var parts []string
+	for _, kind := range []string{kindRehearsal, kindDrill, kindGameDay, kindSweep} {
+		if kinds[kind] > 0 {
+			parts = append(parts, words.Count(kinds[kind], strings.ToLower(kind)))
+		}
+	}
+	class := ""
+	if open > 0 {
+		class = "bad"
+	}
+	return []Figure{
+		{Name: "Period", Value: first.Day(), Notes: []string{"to " + all[len(all)-1].Day()}},
+		{Name: "Exercises", Value: fmt.Sprint(len(all)), Notes: []string{strings.Join(parts, ", ")}},
+		{Name: "Held", Value: fmt.Sprint(counts[harness.Held.String()]), Notes: []string{
+			fmt.Sprintf("%d violated, %d inconclusive", counts[harness.Violated.String()], counts[harness.Inconclusive.String()])}},
+		{Name: "Open", Value: fmt.Sprint(open), Class: class, Notes: []string{"not yet repeated successfully"}},
+	}
+}

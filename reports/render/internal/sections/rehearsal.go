@@ -1,0 +1,142 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// Rehearsal returns the sections of a rehearsal: the snapshot, the times, the hosts, the keys and the findings.
+func Rehearsal(r reports.Rehearsal) Result {
+	var facts, notes Section
+	facts.addFact("file", snapshotFile(r))
+	facts.addFact("sha256", r.Source.SHA256)
+	facts.addFact("holds", snapshotContent(r))
+	facts.addFact("recovered", recoveredAfter(r.Phases.Recovered))
+	facts.addFact("times", rehearsedTimes(r.Phases))
+	for _, note := range r.Notes {
+		notes.addFact("note", note)
+	}
+	return Result{
+		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
+		Setting:  fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
+		Sections: slices.Concat([]Section{facts, rehearsedHosts(r), censusTable(r.Census)}, findingsOf(r.Findings, false, Text), []Section{notes}),
+	}
+}
+
+// snapshotName returns the path or URL of the snapshot.
+func snapshotName(r reports.Rehearsal) string {
+	where := r.Source.Location
+	if r.Source.Object == "" {
+		return where
+	}
+	if harness.InS3(where) && strings.HasSuffix(where, "*") { // a prefix of keys
+		where = where[:strings.LastIndex(where, "/")]
+	}
+	return strings.TrimRight(where, "/") + "/" + r.Source.Object
+}
+
+func snapshotFile(r reports.Rehearsal) string {
+	var parts []string
+	if r.Source.Bytes > 0 {
+		parts = append(parts, sizeCell(r.Source.Bytes))
+	}
+	if r.Source.Taken != nil {
+		parts = append(parts, "last modified "+agedBy(int64(r.Started.Sub(*r.Source.Taken)/time.Second))+", at "+r.Source.Taken.Format("2006-01-02 15:04:05 MST"))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func snapshotContent(r reports.Rehearsal) string {
+	f := r.Snapshot
+	if f == nil {
+		return ""
+	}
+	text := fmt.Sprintf("revision %d", f.Revision)
+	if f.Compacted > 0 {
+		text += fmt.Sprintf(", compacted at %d", f.Compacted)
+	}
+	if r.Keys != nil {
+		text += ", " + words.Count(*r.Keys, "key")
+	}
+	if f.Leases > 0 {
+		text += ", " + words.Count(f.Leases, "lease")
+	}
+	if f.Auth {
+		text += ", with authentication"
+	}
+	if f.ClusterVersion != "" {
+		text += "; of etcd " + f.ClusterVersion
+	}
+	if len(f.TakenOf) > 0 {
+		text += "; taken of a cluster of " + strings.Join(f.TakenOf, ", ")
+	}
+	return text
+}
+
+// agedBy formats an age. Up to three days it counts hours, because a usual limit is 26h.
+func agedBy(seconds int64) string {
+	const hour, day = 3600, 24 * 3600
+	switch {
+	case seconds < 0:
+		return "in the future"
+	case seconds < 2*hour:
+		return fmt.Sprintf("%d min ago", seconds/60)
+	case seconds < 3*day:
+		return fmt.Sprintf("%.1f h ago", float64(seconds)/hour)
+	}
+	return fmt.Sprintf("%.1f days ago", float64(seconds)/day)
+}
+
+func recoveredAfter(ms int64) string {
+	if ms == 0 {
+		return "not seen that every member served the same data"
+	}
+	return human(ms) + " after the fetch began: every member serves the same data"
+}
+
+func rehearsedTimes(p reports.RehearsalPhases) string {
+	var parts []string
+	for _, part := range []struct {
+		name string
+		ms   int64
+	}{
+		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"census", p.Census}, {"member loss", p.MemberLoss},
+	} {
+		if part.ms > 0 {
+			parts = append(parts, part.name+" "+human(part.ms))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func rehearsedHosts(r reports.Rehearsal) Section {
+	t := Section{Title: "Hosts", Columns: []Column{{"host", HeadingCell}, {"restored in", NumberCell}, {"answered after", NumberCell}, {"hashed in", NumberCell}, {"hash", WordCell}, {"problem", TextCell}}}
+	for _, h := range r.Hosts {
+		t.AddRow(h.Host, cell(h.Restore), cell(h.Up), cell(h.HashKV), h.Hash, h.Problem)
+	}
+	return t.compact()
+}
+
+// censusTable lists the number and size of keys by prefix.
+func censusTable(census *reports.Census) Section {
+	t := Section{Title: "Keys", Columns: []Column{{"keys", NumberCell}, {"size", NumberCell}, {"prefix", TextCell}}}
+	if census == nil {
+		return t
+	}
+	for _, r := range census.Prefixes {
+		prefix := oneLine(cmp.Or(r.Prefix, "(without a common prefix)"), 60)
+		if r.Others > 0 {
+			prefix += fmt.Sprintf(" (%d others)", r.Others)
+		}
+		t.AddRow(words.Number(r.Keys), sizeCell(r.Bytes), prefix)
+	}
+	t.AddRow(words.Number(census.Keys), sizeCell(census.Bytes), "in all")
+	return t
+}

@@ -1,0 +1,278 @@
+package sections
+
+import (
+	"fmt"
+	"html/template"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+)
+
+// chartsOf returns a section for each kind of chart, with a picture for each group.
+func chartsOf(result policy.Result, groups []group) []Section {
+	charts := []Section{recoveryStacks.chart(groups), backupStacks.chart(groups)}
+	for _, s := range spreadsOf(result) {
+		charts = append(charts, s.chart(groups))
+	}
+	return charts
+}
+
+// stacks are phases on top of each other, a bar for each size of the database.
+type stacks struct {
+	id, title, text string
+	parts           []part
+}
+
+// part is the median of a phase. One that counts from the procedure's beginning is
+// shown without the parts before it.
+type part struct {
+	paint     chart.Paint
+	text      string
+	phase     policy.Phase
+	fromBegin bool
+}
+
+var recoveryStacks = stacks{
+	"recover", "Phases of a recovery",
+	"Medians, from the beginning of the procedure, one bar for each size of the database. A figure with “>” is of runs of which none recovered.",
+	[]part{
+		{chart.PhaseA, "fetched onto the hosts", policy.Fetch, false},
+		{chart.PhaseB, "verified", policy.VerifyFetched, false},
+		{chart.PhaseC, "restored on the slowest host", policy.RestoreHost, false},
+		{chart.PhaseD, "until the first acknowledged write", policy.Ack, true},
+		{chart.PhaseE, "until full redundancy", policy.Redundancy, true},
+	},
+}
+
+var backupStacks = stacks{
+	"backup", "Phases of a backup", "Medians, of the backup that was restored.",
+	[]part{
+		{chart.PhaseA, "snapshot saved and pulled", policy.Snapshot, false},
+		{chart.PhaseB, "verified", policy.VerifyTaken, false},
+		{chart.PhaseC, "uploaded", policy.Upload, false},
+	},
+}
+
+func (k stacks) chart(groups []group) Section {
+	v := Section{Title: k.title, About: k.text}
+	for _, p := range k.parts {
+		v.Legend = append(v.Legend, LegendEntry{chart.AsBar, p.paint, p.text})
+	}
+	rows := make([][]chart.Whole, len(groups))
+	some := false
+	for i, g := range groups {
+		for _, p := range g.points {
+			bar := k.bar(p)
+			some = some || len(bar.Parts) > 0
+			rows[i] = append(rows[i], bar)
+		}
+	}
+	if !some {
+		return v
+	}
+	scale := chart.StackScale(slices.Concat(rows...))
+	for i, g := range groups {
+		var said []string
+		for _, bar := range rows[i] {
+			for _, p := range bar.Parts {
+				said = append(said, p.Title)
+			}
+		}
+		drawing := chart.Stack{Heading: headingOf(k.id, k.title, i, g, said), Scale: scale, Rows: rows[i]}
+		v.Pictures = append(v.Pictures, Picture{Caption: g.title(), SVG: template.HTML(drawing.SVG())})
+	}
+	return v
+}
+
+func headingOf(id, title string, i int, g group, said []string) chart.Heading {
+	return chart.Heading{ID: fmt.Sprintf("%s-%d", id, i+1), Title: title + ": " + g.title(), Description: strings.Join(said, "; ")}
+}
+
+func (k stacks) bar(p measuredPoint) chart.Whole {
+	bar := chart.Whole{Name: p.Size.String(), Note: "no figures"}
+	if p.summary == nil {
+		return bar
+	}
+	total := 0.0
+	for _, part := range k.parts {
+		spread := p.summary.Phases[part.phase]
+		ms := float64(spread.P50)
+		if part.fromBegin {
+			ms = max(ms-total, 0)
+			bar.Worst = float64(spread.Worst)
+		}
+		if ms == 0 {
+			continue
+		}
+		total += ms
+		bar.Parts = append(bar.Parts, chart.Part{Paint: part.paint, MS: ms, Title: fmt.Sprintf("%s, %s: %s", p.Size, part.text, human(int64(ms)))})
+		bar.Note = human(int64(total))
+	}
+	if k.id == recoveryStacks.id && len(bar.Parts) > 0 && p.summary.Unrecovered > 0 && p.summary.Recovered.Of == 0 {
+		bar.Note = beyond(int64(total)) // its parts are whole, and it is not
+	}
+	return bar
+}
+
+// spreadOf shows one figure of every run as a dot.
+type spreadOf struct {
+	id, title, text string
+	figure          func(policy.Run) (ms int64, seen bool)
+	median          func(policy.Summary) policy.Spread
+	bounds          bool // those of the runs' losses
+	target          policy.Duration
+}
+
+func spreadsOf(result policy.Result) []spreadOf {
+	recovered := spreadOf{
+		id: "recovered", title: "How long until it serves again", text: "From the strike to the first acknowledged write of the recovered cluster. A dot is a run.",
+		figure: func(r policy.Run) (int64, bool) { return r.Recovered, r.Recovered > 0 },
+		median: func(s policy.Summary) policy.Spread { return s.Recovered }, target: result.Policy.Targets.RTO,
+	}
+	outage := spreadOf{
+		id: "outage", title: "Outage", text: "All gaps longer than 250 ms without an acknowledged write, added up.",
+		figure: func(r policy.Run) (int64, bool) { return r.Phases[policy.Outage], r.Phases[policy.Outage] > 0 },
+		median: func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] },
+	}
+	loss := spreadOf{
+		id: "loss", title: "How much is lost", bounds: true,
+		text: "From the first lost acknowledgement to the last, beside the most that this policy explains in the same run.",
+		figure: func(r policy.Run) (int64, bool) {
+			if r.Loss == nil {
+				return 0, false
+			}
+			return r.Loss.LostMS, true
+		},
+		median: func(s policy.Summary) policy.Spread { return s.LostMS },
+	}
+	if result.Sweep.TimeScale > 1 {
+		loss.text += " The RPO is not drawn: it is in real time, and this axis is not."
+	} else {
+		loss.target = result.Policy.Targets.RPO
+	}
+	return []spreadOf{recovered, outage, loss}
+}
+
+func (k spreadOf) chart(groups []group) Section {
+	v := Section{Title: k.title, About: k.text, Legend: []LegendEntry{
+		{chart.AsMark, chart.SeriesA, "a run"}, {chart.AsMark, chart.Uncounted, "one that is not counted"}, {chart.AsLine, chart.Median, "the median"},
+	}}
+	if k.bounds {
+		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Bound, "what the policy explains in a run"}, LegendEntry{chart.AsMark, chart.Failed, "a loss beyond it"})
+	} else {
+		v.Legend = append(v.Legend, LegendEntry{chart.AsMark, chart.Unended, "one that was not back when watching ended: it took longer"})
+	}
+	var limits []chart.Limit
+	if k.target > 0 {
+		limits = []chart.Limit{{MS: float64(time.Duration(k.target).Milliseconds()), Name: "target " + spanOf(k.target)}}
+		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Target, "the target"})
+	}
+	rows := make([][]chart.Row, len(groups))
+	some := false
+	for i, g := range groups {
+		for _, p := range g.points {
+			row := k.row(p)
+			some = some || len(row.Dots) > 0
+			rows[i] = append(rows[i], row)
+		}
+	}
+	if !some {
+		return v
+	}
+	scale := chart.StripScale(slices.Concat(rows...), limits)
+	for i, g := range groups {
+		var said []string
+		for _, row := range rows[i] {
+			for _, d := range row.Dots {
+				said = append(said, d.Title)
+			}
+		}
+		strip := chart.Strip{Heading: headingOf(k.id, k.title, i, g, said), Scale: scale, Rows: rows[i], Limits: limits}
+		p := Picture{Caption: g.title(), SVG: template.HTML(strip.SVG())}
+		if scale.Logarithmic() {
+			p.Axis = "logarithmic axis: each step is ten times the one before"
+		}
+		v.Pictures = append(v.Pictures, p)
+	}
+	return v
+}
+
+func (k spreadOf) row(p measuredPoint) chart.Row {
+	row := chart.Row{Name: p.Size.String()}
+	for _, r := range p.runs {
+		ms, seen := k.figure(r)
+		took, open := human(ms), false
+		if !seen && !k.bounds && r.Unrecovered > 0 {
+			ms, open = r.Unrecovered, true
+			took = beyond(ms) + ", not back when watching ended"
+		}
+		if !seen && !open {
+			continue
+		}
+		dot := chart.Dot{MS: float64(ms), Open: open, Uncounted: !r.Counts(), Title: fmt.Sprintf("%s, run %d, seed %d: %s", r.Size, r.Number, r.Seed, took)}
+		if k.bounds {
+			dot.Exceeds = r.Loss.Exceeded()
+			row.Bounds = append(row.Bounds, float64(r.Loss.BoundMS))
+			dot.Title += ", explained " + human(r.Loss.BoundMS)
+		}
+		row.Dots = append(row.Dots, dot)
+	}
+	if p.summary != nil {
+		if s := k.median(*p.summary); s.Of > 0 {
+			half := float64(s.P50)
+			row.Median = &half
+		}
+	}
+	return row
+}
+
+const gib = 1 << 30
+
+// fitsOf draws the computed lines, always with the figures that they were computed from.
+func fitsOf(result policy.Result, groups []group) (legend []LegendEntry, pictures []Picture) {
+	legend = []LegendEntry{{chart.AsFit, chart.SeriesA, "computed, in the colour of its points"}}
+	for i, g := range groups {
+		legend = append(legend, LegendEntry{chart.AsMark, chart.Series(i), g.title() + ": measured"})
+	}
+	for _, phase := range phasesOf(result.Fits) {
+		pictures = append(pictures, fitPicture(result, groups, phase))
+	}
+	return legend, pictures
+}
+
+func fitPicture(result policy.Result, groups []group, phase policy.Phase) Picture {
+	k := chart.Scatter{
+		Heading: chart.Heading{ID: "fit-" + string(phase), Title: phaseName(phase) + " over the size of the database"},
+		Name:    func(v float64) string { return policy.Size(v).String() },
+	}
+	for _, size := range result.Sweep.Sizes {
+		k.Ticks = append(k.Ticks, float64(size))
+	}
+	slices.Sort(k.Ticks)
+	sizes := slices.Clone(k.Ticks)
+	said := []string{"points are measured, dashed lines computed"}
+	for i, g := range groups {
+		cloud := chart.Cloud{Paint: chart.Series(i)}
+		for _, p := range g.points {
+			for _, r := range p.runs {
+				if ms, ok := r.Phases[phase]; ok && r.Counts() {
+					sizes = append(sizes, float64(r.DatabaseBytes))
+					cloud.Points = append(cloud.Points, chart.XY{X: float64(r.DatabaseBytes), Y: float64(ms), Title: fmt.Sprintf("%s, run %d: %s", p.Size, r.Number, human(ms))})
+				}
+			}
+		}
+		if f, ok := g.fit(result.Fits, phase); ok {
+			at := func(bytes int64) float64 { return f.Fixed + f.PerGiB*float64(bytes)/gib }
+			line := fmt.Sprintf("%s: %s + %s for each GiB", g.title(), signed(f.Fixed), signed(f.PerGiB))
+			cloud.Lines = []chart.Segment{{FromX: float64(f.From), FromY: at(f.From), ToX: float64(f.To), ToY: at(f.To), Title: "computed: " + line}}
+			said = append(said, line)
+		}
+		k.Clouds = append(k.Clouds, cloud)
+	}
+	k.X = chart.Linear(sizes...)
+	k.Description = strings.Join(said, "; ")
+	return Picture{Caption: phaseName(phase), SVG: template.HTML(k.SVG()), Axis: "size of the database"}
+}

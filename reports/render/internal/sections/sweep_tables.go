@@ -1,0 +1,165 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+// overview is a row for each size: how the drills went.
+func (g group) overview() Section {
+	t := NumberTable("Drills of "+g.title(), "size", "snapshot", "runs", "held", "counted", "not seen to recover", "lost more than explained")
+	for _, p := range g.points {
+		if s := p.summary; s != nil {
+			t.AddRow(s.Size.String(), p.snapshotSize(), fmt.Sprint(s.Runs), fmt.Sprint(s.Held), fmt.Sprint(s.Counted), fmt.Sprint(s.Unrecovered), fmt.Sprint(s.Exceeded))
+		}
+	}
+	return t
+}
+
+// snapshotSize is how large the largest snapshot was that a point's runs restored.
+func (p measuredPoint) snapshotSize() string {
+	var bytes int64
+	for _, run := range p.runs {
+		bytes = max(bytes, run.DatabaseBytes)
+	}
+	return sizeCell(bytes)
+}
+
+// spreads shows how each figure is spread over the runs of each size.
+func (g group) spreads() Section {
+	t := NumberTable("Figures of "+g.title(), "figure", "size", "of", "p50", "median between", "p95", "worst")
+	add := func(figure string, show func(int64) string, of func(policy.Summary) policy.Spread) {
+		for _, p := range g.points {
+			if p.summary == nil || of(*p.summary).Of == 0 {
+				continue
+			}
+			s := of(*p.summary)
+			t.AddRow(figure, p.Size.String(), fmt.Sprint(s.Of), show(s.P50), between(s, show), p95(s, show), show(s.Worst))
+			figure = ""
+		}
+	}
+	add("strike → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
+	for _, p := range g.points {
+		if s := p.summary; s != nil && s.UnrecoveredMS > 0 {
+			t.AddRow("not back after", p.Size.String(), fmt.Sprint(s.Unrecovered), "", "", "", beyond(s.UnrecoveredMS))
+		}
+	}
+	add("loss, in time", human, func(s policy.Summary) policy.Spread { return s.LostMS })
+	add("loss, in writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
+	add("loss that the policy explains", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
+	for _, phase := range policy.Phases() {
+		add(phaseName(phase), human, func(s policy.Summary) policy.Spread { return s.Phases[phase] })
+	}
+	return t
+}
+
+// beyond is a time that had not ended.
+func beyond(ms int64) string { return "> " + human(ms) }
+
+func p95(s policy.Spread, show func(int64) string) string {
+	if s.P95 == nil {
+		return "too few runs"
+	}
+	return show(*s.P95)
+}
+
+func between(s policy.Spread, show func(int64) string) string {
+	if s.Low == nil || s.High == nil {
+		return "too few runs"
+	}
+	return fmt.Sprintf("%s – %s (%.0f %%)", show(*s.Low), show(*s.High), math.Floor(100*s.Confidence))
+}
+
+// phaseNames is each phase in words.
+var phaseNames = map[policy.Phase]string{
+	policy.Snapshot:      "snapshot saved and pulled",
+	policy.VerifyTaken:   "verified when taken",
+	policy.Upload:        "uploaded",
+	policy.Fetch:         "fetched onto the hosts",
+	policy.VerifyFetched: "verified when fetched",
+	policy.RestoreHost:   "restored on a host",
+	policy.Ack:           "procedure → first write",
+	policy.Redundancy:    "procedure → full redundancy",
+	policy.Outage:        "outage, all gaps",
+}
+
+func phaseName(p policy.Phase) string { return cmp.Or(phaseNames[p], string(p)) }
+
+// fits is a row for each phase through which a line was drawn.
+func (g group) fits(r policy.Result) Section {
+	t := NumberTable("Lines of "+g.title(), "phase", "fixed", "per GiB", "R²", "residual", "worst off", "of", "between")
+	for _, phase := range phasesOf(r.Fits) {
+		if f, ok := g.fit(r.Fits, phase); ok {
+			t.AddRow(phaseName(f.Phase), signed(f.Fixed), signed(f.PerGiB), fmt.Sprintf("%.3f", f.R2), signed(f.Residual), signed(f.Worst), fmt.Sprint(f.Figures), sizeCell(f.From)+" – "+sizeCell(f.To))
+		}
+	}
+	return t
+}
+
+// phasesOf lists the phases of fits.
+func phasesOf(fits []policy.Fit) []policy.Phase {
+	var phases []policy.Phase
+	for _, f := range fits {
+		if !slices.Contains(phases, f.Phase) {
+			phases = append(phases, f.Phase)
+		}
+	}
+	return phases
+}
+
+// signed shows milliseconds that may be below 0, as a line's may.
+func signed(ms float64) string {
+	if ms <= -0.5 {
+		return "−" + human(int64(-ms+0.5))
+	}
+	return human(int64(ms + 0.5))
+}
+
+// alternatives is a row for each policy.
+func alternatives(r policy.Result) Section {
+	t := NumberTable("Other policies", "policy", "interval", "kept", "stored", "a day", "lost at worst", "within the RPO")
+	t.Columns = append(t.Columns, Column{"", TextCell})
+	t.About = "The next cheaper and the next safer policy, by the figures of the largest database."
+	if len(r.Alternatives) == 0 {
+		t.Note = "None can be computed, because no backup was restored."
+	}
+	for _, a := range r.Alternatives {
+		kept, stored := "all", "grows for ever"
+		if a.Count > 0 {
+			kept, stored = fmt.Sprint(a.Count), sizeCell(a.Bytes)
+		}
+		meets := "no such target"
+		if a.MeetsRPO != nil {
+			meets = map[bool]string{true: "yes", false: "NO"}[*a.MeetsRPO]
+		}
+		t.AddRow(a.Name, spanOf(a.Interval), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), lasting(a.LossMS), meets, a.Detail)
+	}
+	return t
+}
+
+func (g group) everyRun() Section {
+	t := Section{Title: "Runs of " + g.title(), Columns: []Column{
+		{"database", HeadingCell}, {"run", NumberCell}, {"verdict", VerdictCell}, {"first write", NumberCell}, {"outage", NumberCell}, {"redundancy", NumberCell},
+		{"lost", NumberCell}, {"explained", NumberCell}, {"lost writes", NumberCell}, {"drill took", NumberCell}, {"seed", NumberCell}, {"", TextCell},
+	}}
+	for _, p := range g.points {
+		for _, r := range p.runs {
+			word, lost, explained, writes := r.Verdict.String(), "–", "–", "–"
+			if r.Broke != "" {
+				word = Broke
+			}
+			if r.Loss != nil {
+				lost, explained, writes = human(r.Loss.LostMS), human(r.Loss.BoundMS), words.Number(r.Loss.LostWrites)
+			}
+			t.AddRow(r.Size.String(), strconv.Itoa(r.Number), word, cell(r.Recovered), cell(r.Phases[policy.Outage]), cell(r.Phases[policy.Redundancy]),
+				lost, explained, writes, cell(r.Took), strconv.FormatInt(r.Seed, 10), problemsOf(r))
+		}
+	}
+	return t.compact()
+}

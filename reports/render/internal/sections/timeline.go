@@ -1,0 +1,108 @@
+package sections
+
+import (
+	"fmt"
+	"html/template"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+)
+
+// timeline returns the course of the drill as pictures and as a table. It is empty if nothing in the report has a time.
+func (c course) timeline(id string) Section {
+	if c.end == 0 {
+		return Section{}
+	}
+	draw := func(id, title, text string, from, to int64) Picture {
+		return Picture{Caption: title, Text: text, SVG: template.HTML(c.chart(id, title, from, to).SVG()), Axis: "seconds since the drill began"}
+	}
+	whole, events := draw(id+"-whole", "The whole drill", "", 0, c.end), c.events(false)
+	events.Class = "folded"
+	s := Section{Title: "Timeline", Legend: legendOf(whole.SVG), Pictures: []Picture{whole}, Sections: []Section{events}}
+	if from, to, ok := c.closeUp(); ok {
+		text := fmt.Sprintf("Enlarged: %s to %s of the drill.", secondsAt(from), secondsAt(to))
+		s.Pictures = []Picture{draw(id+"-close", "From the strike to the recovered cluster", text, from, to), whole}
+	}
+	if len(c.Tracks) == 0 { // written by an older version
+		s.Note = "This report does not say when hosts and their etcd were up."
+	}
+	return s
+}
+
+// chart returns the picture of a part of the drill.
+func (c course) chart(id, title string, from, to int64) chart.Timeline {
+	t := chart.Timeline{Heading: chart.Heading{ID: id, Title: title, Description: c.description()}, From: from, To: to}
+	for i, s := range c.Strikes {
+		t.Flags = append(t.Flags, chart.Key{At: s.At, Key: flagKey(i, len(c.Strikes)), Title: strikeWords(s) + " at " + secondsAt(s.At)})
+	}
+	if len(t.Flags) == 0 && c.struck >= 0 {
+		t.Flags = []chart.Key{{At: c.struck, Key: "strike", Title: strings.Join(c.Faults, "; ")}}
+	}
+	for _, g := range c.Gaps {
+		t.Bands = append(t.Bands, chart.Bar{From: g.From, To: g.To, Paint: chart.Gap})
+	}
+	addUnlessEmpty := func(lane chart.Lane) {
+		if len(lane.Bars)+len(lane.Points) > 0 {
+			t.Lanes = append(t.Lanes, lane)
+		}
+	}
+	addUnlessEmpty(c.service())
+	if c.GameDay == nil {
+		addUnlessEmpty(c.steps())
+	} else {
+		t.Bands = append(t.Bands, c.pauses()...)
+		addUnlessEmpty(c.facilitator())
+		for _, p := range crewOf(c.Report) {
+			t.Lanes = append(t.Lanes, c.person(p))
+		}
+	}
+	addUnlessEmpty(c.backups())
+	addUnlessEmpty(c.kubernetes())
+	for _, track := range c.Tracks {
+		t.Lanes = append(t.Lanes, c.host(track))
+	}
+	for _, m := range c.marks {
+		t.Moments = append(t.Moments, chart.Key{At: m.at, Key: m.key, Title: m.text + " at " + secondsAt(m.at)})
+	}
+	return t
+}
+
+// description tells the picture in words for people who cannot see it.
+func (c course) description() string {
+	var said []string
+	for _, event := range c.events(true).Rows {
+		said = append(said, event.Cells[0]+": "+event.Cells[3])
+	}
+	return strings.Join(said, "; ")
+}
+
+// legend explains the paints of a timeline.
+var legend = []LegendEntry{
+	{chart.AsMark, chart.Strike, "the strike"},
+	{chart.AsBar, chart.Serving, "writes are acknowledged"},
+	{chart.AsBar, chart.Gap, "no write is acknowledged"},
+	{chart.AsBar, chart.Working, "the procedure is under way"},
+	{chart.AsBar, chart.Shell, "somebody is at a shell"},
+	{chart.AsBar, chart.Step, "a step or a command, by its number"},
+	{chart.AsBar, chart.Failed, "one that ended with an error or was refused"},
+	{chart.AsMark, chart.Wrong, "a wrong move"},
+	{chart.AsMark, chart.Advice, "a hint"},
+	{chart.AsBar, chart.Paused, "the game day is paused"},
+	{chart.AsBar, chart.Backup, "a backup is taken"},
+	{chart.AsBar, chart.Dropped, "one that could not be restored from"},
+	{chart.AsBar, chart.Fetched, "a backup is fetched"},
+	{chart.AsMark, chart.Deleted, "Kubernetes deletes a healthy pod"},
+	{chart.AsMark, chart.Started, "a process of its control plane starts"},
+	{chart.AsMark, chart.Ended, "one ends"},
+	{chart.AsBar, chart.Powered, "a host is on"},
+	{chart.AsHost, chart.Etcd, "and etcd runs on it"},
+	{chart.AsMark, chart.Moment, "a moment, by its letter"},
+}
+
+// legendOf returns the entries for the paints that a picture uses.
+func legendOf(svg template.HTML) []LegendEntry {
+	return slices.DeleteFunc(slices.Clone(legend), func(e LegendEntry) bool {
+		return !strings.Contains(string(svg), `class="`+string(e.Paint)+`"`) && !strings.Contains(string(svg), `class="bar `+string(e.Paint)+`"`)
+	})
+}

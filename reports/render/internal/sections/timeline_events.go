@@ -1,0 +1,145 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// moments describes each mark, in their usual order.
+var moments = []struct {
+	mark harness.Mark
+	text string
+}{
+	{harness.Provisioned, "every host is up"},
+	{harness.Booted, "every member serves for the first time"},
+	{harness.TrafficBegan, "clients begin to write"},
+	{harness.SteadyStateSeen, "a steady state is seen"},
+	{harness.Struck, "disaster strikes"},
+	{harness.TookEffect, "the last fault has taken effect"},
+	{harness.Detected, "a fresh client is not served"},
+	{harness.QuorumLost, "quorum is seen to be lost"},
+	{harness.ProcedureBegan, "the procedure begins"},
+	{harness.Fetched, "backup and keys are on the hosts"},
+	{harness.Restored, "data directories are ready"},
+	{harness.HistoryReplaced, "history is replaced: members start from other data than clients were told"},
+	{harness.ProcedureEnded, "the procedure ends"},
+	{harness.Redundant, "full redundancy: every member is healthy, caught up and equal"},
+	{harness.Settled, "2 s have passed without a gap"},
+	{harness.TrafficEnded, "clients have stopped"},
+	{harness.Collected, "the evidence is collected"},
+}
+
+func order(m harness.Mark) int {
+	for i, known := range moments {
+		if known.mark == m {
+			return i
+		}
+	}
+	return len(moments)
+}
+
+// momentText is a mark in words. A mark that this version does not know is shown by its name.
+func momentText(m harness.Mark) string {
+	if i := order(m); i < len(moments) {
+		return moments[i].text
+	}
+	return strings.ReplaceAll(string(m), "-", " ")
+}
+
+// event is something that happened, with its letter or number in the picture.
+type event struct {
+	at   int64
+	key  string
+	text string
+}
+
+// events lists the events of the timeline in order, without the steps. brief leaves out hosts, backups and the drill's
+// own milestones.
+func (c course) events(brief bool) Section {
+	var all []event
+	add := func(at int64, key, format string, args ...any) {
+		all = append(all, event{at, key, fmt.Sprintf(format, args...)})
+	}
+	for i, s := range c.Strikes {
+		add(s.At, flagKey(i, len(c.Strikes)), "%s; took effect within %s", strikeWords(s), human(s.Took))
+	}
+	telling := []harness.Mark{"alarm", "noticed", "decided", "ended", harness.QuorumLost, harness.Fetched, harness.Restored, harness.HistoryReplaced, harness.Redundant}
+	for _, m := range c.marks {
+		if !brief || slices.Contains(telling, m.mark) {
+			add(m.at, m.key, "%s", m.text)
+		}
+	}
+	gaps := c.Gaps
+	if brief {
+		gaps, _ = byLength(gaps)
+	}
+	for _, g := range gaps {
+		add(g.From, "", "the last acknowledged write before a gap: %s", g.Cause)
+		if !g.Open {
+			add(g.To, "", "writes are acknowledged again, after %s", human(g.MS))
+		}
+	}
+	if c.GameDay != nil {
+		all = append(all, c.peopleEvents()...)
+	}
+	all = append(all, c.kubernetesEvents(brief)...)
+	if !brief {
+		all = append(all, c.hostEvents()...)
+	}
+	slices.SortStableFunc(all, func(a, b event) int { return cmp.Compare(a.at, b.at) })
+	t := Section{Title: "Events in order", Columns: []Column{{"at", NumberCell}, {"since the strike", NumberCell}, {"mark", WordCell}, {"what happened", TextCell}}}
+	for _, e := range all {
+		t.AddRow(secondsAt(e.at), c.since(e.at), e.key, e.text)
+	}
+	return t
+}
+
+// hostEvents returns the events of hosts, their etcd and their backups.
+func (c course) hostEvents() []event {
+	var all []event
+	spans := func(spans []reports.Span, begins, ends string) {
+		for _, s := range spans {
+			all = append(all, event{at: s.From, text: begins})
+			if s.To != nil {
+				all = append(all, event{at: *s.To, text: ends})
+			}
+		}
+	}
+	for _, t := range c.Tracks {
+		spans(t.Power, t.Host+" is on", t.Host+" is off")
+		spans(t.Etcd, t.Host+": etcd starts", t.Host+": etcd ends")
+	}
+	for _, b := range c.Backups {
+		text := "backup " + b.Name + " begins"
+		if b.Problem != "" {
+			text += ", and fails: " + b.Problem
+		}
+		all = append(all, event{at: b.At, text: text})
+	}
+	for _, f := range c.Fetches {
+		all = append(all, event{at: f.At, text: fmt.Sprintf("backup %s is fetched onto %s, within %s", f.Backup, f.Host, human(f.Fetch+f.Verify))})
+	}
+	return all
+}
+
+// since is an offset from the strike; "" before it.
+func (c course) since(at int64) string {
+	if c.struck < 0 || at < c.struck {
+		return ""
+	}
+	return "+" + secondsAt(at-c.struck)
+}
+
+// flagKey returns the label of a strike in the picture.
+func flagKey(i, of int) string {
+	if of == 1 {
+		return "strike"
+	}
+	return strconv.Itoa(i + 1)
+}

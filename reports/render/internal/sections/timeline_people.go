@@ -1,0 +1,105 @@
+package sections
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+)
+
+// peopleMoments returns the milestones of a team.
+func peopleMoments(g *reports.GameDay) []moment {
+	if g == nil {
+		return nil
+	}
+	var all []moment
+	if g.Alarm > 0 {
+		all = append(all, moment{mark: "alarm", at: g.Alarm, text: "the alarm rings"})
+	}
+	if d := g.Noticed; d != nil {
+		all = append(all, moment{mark: "noticed", at: d.At, text: shortName(d.By) + " notices"})
+	}
+	if d := g.Decided; d != nil {
+		all = append(all, moment{mark: "decided", at: d.At, text: shortName(d.By) + " decides, by changing something for the first time"})
+	}
+	if d := g.Ended; d != nil {
+		text := shortName(d.By) + " says that it is done"
+		if g.Left {
+			text = shortName(d.By) + " says that the team leaves the cluster as it is"
+		}
+		if g.Stopped != "" {
+			text = shortName(d.By) + " stops the game day: " + oneLine(g.Stopped, 300)
+		}
+		all = append(all, moment{mark: "ended", at: d.At, text: text})
+	}
+	return all
+}
+
+// peopleEvents are the events of a game day that have no letter.
+func (c course) peopleEvents() []event {
+	var all []event
+	for _, p := range c.GameDay.Pauses {
+		all = append(all, event{at: p.From, text: "the game day is paused"})
+		if p.To != nil {
+			all = append(all, event{at: *p.To, text: "it goes on, after " + human(*p.To-p.From)})
+		}
+	}
+	for _, h := range c.GameDay.Hints {
+		all = append(all, event{at: h.At, text: "a hint for all: " + oneLine(h.Text, 300)})
+	}
+	for _, w := range c.GameDay.WrongMoves {
+		all = append(all, event{at: w.At, text: fmt.Sprintf("a wrong move, by %s on %s (%d): %s", shortName(w.By), w.Host, w.Step, w.Text)})
+	}
+	return all
+}
+
+// facilitator returns the lane of pauses and hints.
+func (c course) facilitator() chart.Lane {
+	lane := chart.Lane{Name: "game day", Bars: c.pauses()}
+	for _, h := range c.GameDay.Hints {
+		lane.Points = append(lane.Points, chart.Point{At: h.At, Paint: chart.Advice, Title: "a hint at " + secondsAt(h.At) + ": " + oneLine(h.Text, 300)})
+	}
+	return lane
+}
+
+func (c course) pauses() []chart.Bar {
+	var bars []chart.Bar
+	for _, p := range c.GameDay.Pauses {
+		to := c.until(p.To)
+		bars = append(bars, chart.Bar{
+			From: p.From, To: to, Paint: chart.Paused, Title: fmt.Sprintf("the game day is paused from %s, for %s", secondsAt(p.From), human(to-p.From)),
+		})
+	}
+	return bars
+}
+
+// person returns the lane of somebody's shell and commands.
+func (c course) person(p person) chart.Lane {
+	lane := chart.Lane{Name: p.Name}
+	if s := p.Shell; s != nil {
+		var closed *int64
+		if s.Closed > 0 {
+			closed = &s.Closed
+		}
+		to := c.until(closed)
+		lane.Bars = append(lane.Bars, chart.Bar{
+			From: s.Opened, To: to, Paint: chart.Shell, Title: fmt.Sprintf("%s is at a shell from %s to %s", shortName(p.Name), secondsAt(s.Opened), secondsAt(to)),
+		})
+	}
+	for _, s := range p.Steps {
+		// A command that took no time must be visible too.
+		bar := chart.Bar{From: s.At, To: s.At + max(s.Took, c.end/5000), Paint: chart.Step, Key: strconv.Itoa(s.Number)}
+		if wentWrong(s) {
+			bar.Paint = chart.Failed
+		}
+		bar.Title = fmt.Sprintf("%d, %s at %s, %s: %s", s.Number, shortName(s.By), secondsAt(s.At), human(s.Took), oneLine(commandOf(s), 300))
+		lane.Bars = append(lane.Bars, bar)
+	}
+	for _, w := range p.Wrong {
+		lane.Points = append(lane.Points, chart.Point{
+			At: w.At, Paint: chart.Wrong, Title: fmt.Sprintf("a wrong move at %s (%d): %s", secondsAt(w.At), w.Step, w.Text),
+		})
+	}
+	return lane
+}

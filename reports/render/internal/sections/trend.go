@@ -1,0 +1,155 @@
+package sections
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/statistics"
+	"github.com/etcd-firedrill/firedrill/reports/trend"
+)
+
+// Trend returns the sections of a trend: the files, and a table for each kind of recovery.
+func Trend(t trend.Trend) Result {
+	tone := harness.Held
+	switch {
+	case t.Change.Worse():
+		tone = harness.Violated
+	case t.Change == trend.TooFew:
+		tone = harness.Inconclusive
+	}
+	sections := []Section{trendSources(t)}
+	for _, r := range t.Recoveries {
+		sections = append(sections, trendRows(t, r))
+	}
+	return Result{Verdict: string(t.Change), Tone: tone.String(), Title: trendWords(t), Sections: append(sections, Section{Note: trendMethod(t)})}
+}
+
+func trendWords(t trend.Trend) string {
+	if len(t.Sources) < 2 {
+		return "one file alone has no trend"
+	}
+	from, to := t.Sources[0], t.Sources[len(t.Sources)-1]
+	first, last := from.Name, to.Name
+	failed := ""
+	if to.Unrecovered > 0 {
+		failed = fmt.Sprintf("; in %s %d of %d runs did not recover", last, to.Unrecovered, to.Counted)
+	}
+	switch t.Change {
+	case trend.NoLonger:
+		return "what always recovered in " + first + " no longer does in " + last + failed
+	case trend.LessOften:
+		return "recoveries fail more often in " + last + " than in " + first + failed
+	case trend.MoreOften:
+		return "recoveries fail less often in " + last + " than in " + first + failed
+	case trend.Slower:
+		return "restoring takes longer in " + last + " than in " + first + failed
+	case trend.Faster:
+		return "restoring takes less time in " + last + " than in " + first + failed
+	case trend.TooFew:
+		return "so few runs cannot tell whether restoring has changed between " + first + " and " + last + failed
+	}
+	return "between " + first + " and " + last + " no change beyond chance is seen" + failed
+}
+
+// trendSources gives each file the letter that heads its columns of figures.
+func trendSources(t trend.Trend) Section {
+	sources := Section{Columns: []Column{
+		{"", HeadingCell}, {"file", WordCell}, {"first run", WordCell}, {"runs", NumberCell}, {"counted", NumberCell}, {"not recovered", NumberCell},
+		{"firedrill", WordCell}, {"etcd", WordCell}, {"cores", NumberCell},
+	}}
+	for i, s := range t.Sources {
+		cores := "–"
+		if s.CPUs > 0 {
+			cores = fmt.Sprint(s.CPUs)
+		}
+		sources.AddRow(strings.ToUpper(letter(i)), s.Name, s.Started.UTC().Format(time.DateOnly), fmt.Sprint(s.Runs), fmt.Sprint(s.Counted), fmt.Sprint(s.Unrecovered), s.Firedrill, s.Etcd, cores)
+	}
+	if len(t.Differences) > 0 {
+		sources.Warnings = []Fact{{"not alike", strings.Join(t.Differences, "; ")}}
+	}
+	return sources
+}
+
+// shownSources are the columns that fit on a page: the first and the newest.
+func shownSources(n int) []int {
+	const most = 3
+	shown := []int{0}
+	for i := max(1, n-most+1); i < n; i++ {
+		shown = append(shown, i)
+	}
+	return shown
+}
+
+// trendRows is a row for each phase of a subject.
+func trendRows(t trend.Trend, of trend.Recovery) Section {
+	rows := NumberTable(of.String(), "phase")
+	shown := shownSources(len(t.Sources))
+	for _, i := range shown {
+		file := strings.ToUpper(letter(i))
+		rows.Columns = append(rows.Columns, Column{file + " p50", NumberCell}, Column{"worst", NumberCell}, Column{"n", NumberCell})
+	}
+	rows.Columns = append(rows.Columns, Column{"ratio", NumberCell}, Column{"p", NumberCell}, Column{"change", WordCell})
+	for _, r := range t.Rows {
+		if r.Subject != of.Subject {
+			continue
+		}
+		cells := []string{string(r.Phase)}
+		for _, i := range shown {
+			f := r.Figures[i]
+			cells = append(cells, cell(f.P50), cell(f.Worst), fmt.Sprint(f.Of))
+		}
+		ratio, p := "–", "–"
+		if r.Ratio > 0 {
+			ratio = fmt.Sprintf("%.2f", r.Ratio)
+		}
+		if r.P < 1 || r.Change == trend.Unchanged {
+			p = fmt.Sprintf("%.3f", r.Adjusted)
+		}
+		rows.AddRow(append(cells, ratio, p, changeWords(r.Change))...)
+	}
+	if slices.Max(of.Unrecovered) > 0 {
+		rows.Warnings = []Fact{{"not recovered", trendRecovery(t, of)}}
+	}
+	return rows
+}
+
+// trendRecovery says how many runs of a subject did not recover. They have no times.
+func trendRecovery(t trend.Trend, r trend.Recovery) string {
+	var counts []string
+	for _, i := range shownSources(len(t.Sources)) {
+		counts = append(counts, fmt.Sprintf("%s %d of %d", strings.ToUpper(letter(i)), r.Unrecovered[i], r.Counted[i]))
+	}
+	text := strings.Join(counts, ", ")
+	if r.P < 1 {
+		text += fmt.Sprintf("; p %.3f", r.Adjusted)
+	}
+	return text + ": " + changeWords(r.Change)
+}
+
+func changeWords(c trend.Change) string {
+	if c.Worse() {
+		return strings.ToUpper(string(c))
+	}
+	return string(c)
+}
+
+func trendMethod(t trend.Trend) string {
+	var names []string
+	for _, r := range t.Rows {
+		if name := string(r.Phase); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	text := fmt.Sprintf("The last file is compared with the first by the two-sided Mann-Whitney U test. p is adjusted for the number of rows (Benjamini and Hochberg; slower and faster apart); below %g it counts as a change. The ratio is that of the medians, and n the number of figures. Phases: %s.",
+		statistics.Alpha, strings.Join(names, ", "))
+	if slices.ContainsFunc(t.Recoveries, func(r trend.Recovery) bool { return slices.Max(r.Unrecovered) > 0 }) {
+		text += " Runs that did not recover have no times. Fisher's exact test, adjusted in the same way, says whether there are more of them. If there are, even by chance, the times of the other runs are not called unchanged or faster."
+	}
+	if len(shownSources(len(t.Sources))) < len(t.Sources) {
+		text += " Of the files in between the newest are shown."
+	}
+	return text
+}

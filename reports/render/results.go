@@ -1,0 +1,159 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/document"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
+	"github.com/etcd-firedrill/firedrill/reports/trend"
+)
+
+// Outcome is one drill of several: its report, or the error that left it without one.
+type Outcome struct {
+	Scenario string
+	Runtime  string
+	Seed     int64
+	Took     time.Duration // wall clock, provisioning and teardown included
+	Report   reports.Report
+	Err      error // the harness broke: Report is not to be read
+	// Comparison lays a game day beside the documented procedure; nil if that was not run.
+	Comparison *reports.Comparison
+}
+
+// JSON writes a report as one line.
+func JSON(w io.Writer, r reports.Report) error {
+	e := reports.NewEncoder(w)
+	if err := e.Encode(r); err != nil {
+		return fmt.Errorf("write the report of %s: %w", r.Drill, err)
+	}
+	return nil
+}
+
+// Summary returns the result of a drill as text: its outcome in one sentence, the verdict, the figures and the findings.
+func (s Style) Summary(r reports.Report) string {
+	out := sections.Text
+	if s.Brief {
+		out = sections.Screen
+	}
+	return s.text(sections.Drill(sections.Outcome{Report: legible(r)}, "", out))
+}
+
+// Table returns a line for each drill, and counts the verdicts. Drills with Kubernetes are then compared by their command.
+func (s Style) Table(outcomes []Outcome) string {
+	return s.text(sections.Drills(legibleOutcomes(outcomes), sections.Text))
+}
+
+// Markdown returns drills for a pull request or the summary of a CI job, in at most MarkdownLimit bytes. Several drills
+// begin with a table, and those that did not hold come first. The text says what it leaves out, and ends with a line break.
+func Markdown(drills []Outcome) string {
+	return limitedMarkdown(drillsOf(drills, sections.Markdown), 2, MarkdownLimit)
+}
+
+// HTML writes drills as one page that needs no network, script or font. Several drills begin with an index.
+// The page is legible at any width, in dark and light, and on paper. Its tables have everything that its pictures show.
+func HTML(w io.Writer, drills []Outcome) error {
+	result := drillsOf(drills, sections.HTML)
+	title := result.Title
+	if len(drills) == 1 && drills[0].Report.GameDay != nil {
+		title = "Game day: " + title
+	} else if len(drills) == 1 {
+		title = "Fire drill: " + title
+	}
+	return writePage(w, "drills", title, result)
+}
+
+func drillsOf(drills []Outcome, out sections.Output) sections.Result {
+	if len(drills) == 1 {
+		return sections.Drill(legibleOutcomes(drills)[0], "drill-1", out)
+	}
+	return sections.Drills(legibleOutcomes(drills), out)
+}
+
+func legibleOutcomes(drills []Outcome) (all []sections.Outcome) {
+	for _, o := range drills {
+		all = append(all, sections.Outcome(legible(o)))
+	}
+	return all
+}
+
+// Comparison returns a table that compares a game day with the documented procedure.
+func (s Style) Comparison(c reports.Comparison) string {
+	return s.section(sections.Comparison(legible(c), sections.Text), 0)
+}
+
+// Rehearsal returns the result of a rehearsal as text: the verdict, the snapshot, the times, the keys and the findings.
+func (s Style) Rehearsal(r reports.Rehearsal) string { return s.text(sections.Rehearsal(legible(r))) }
+
+// Sweep returns the result of a policy's sweep as text: the verdict, the targets, the measurements and the computed figures.
+func (s Style) Sweep(r policy.Result) string {
+	return s.text(sections.Sweep(legible(r), nil, sections.Text))
+}
+
+// SweepMarkdown returns the result of a policy's sweep for a pull request or the summary of a CI job.
+func SweepMarkdown(r policy.Result) string {
+	return markdown(sections.Sweep(legible(r), nil, sections.Markdown))
+}
+
+// SweepHTML returns a sweep as one page, as HTML does for drills. worst is the report of the run whose timeline is shown,
+// or nil.
+func SweepHTML(result policy.Result, worst *reports.Report) (string, error) {
+	var b strings.Builder
+	sweep := sections.Sweep(legible(result), legible(worst), sections.HTML)
+	err := writePage(&b, "sweep", "Snapshot "+sweep.Title, sweep)
+	return b.String(), err
+}
+
+// WorstRun returns the run that took longest to recover, of those whose figures count and whose evidence was kept.
+// A run that had not recovered when watching ended is worse than any that had.
+func WorstRun(result policy.Result) (worst policy.Run, ok bool) { return sections.WorstRun(result) }
+
+// Trend returns reports side by side as text, with the change first.
+func (s Style) Trend(t trend.Trend) string { return s.text(sections.Trend(legible(t))) }
+
+// TrendMarkdown returns a trend for a pull request or the summary of a CI job.
+func TrendMarkdown(t trend.Trend) string { return markdown(sections.Trend(legible(t))) }
+
+// Interruptions returns a table for each procedure, with the outcome of an interruption at each step.
+func (s Style) Interruptions(all []reports.Interrupted) string {
+	return s.text(sections.Interruptions(legible(all), sections.Text))
+}
+
+// InterruptionsMarkdown returns the table of steps for a single procedure. For several, it returns one row for each.
+func InterruptionsMarkdown(all []reports.Interrupted) string {
+	return "<!-- Written by `firedrill report interruptions`. -->\n\n" + markdown(sections.Interruptions(legible(all), sections.Markdown))
+}
+
+// Versions returns a table with a row for each scenario and a column for each version of etcd.
+func (s Style) Versions(all []reports.VersionTally) string {
+	return s.text(sections.Versions(legible(all), sections.Text))
+}
+
+// VersionsMarkdown returns the total, and a table of the exceptions: scenarios that did not hold or did not run on a version.
+func VersionsMarkdown(all []reports.VersionTally) string {
+	return "<!-- Written by `firedrill report versions`. -->\n\n" + markdown(sections.Versions(legible(all), sections.Markdown))
+}
+
+// Catalogue returns Markdown that lists every scenario with its document, its results on each runtime, and its promises.
+// Missing measurements are marked. The result depends neither on the order of the drills nor on the clock.
+func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) string {
+	return "<!-- Written by `firedrill catalogue`: change the scenarios, not this text. -->\n\n" + markdown(sections.Catalogue(all, runtimes, legible(drills)))
+}
+
+// Record is the input of RecordHTML.
+type Record struct {
+	Exercises  []document.Document
+	Operator   string            // who ran those whose report does not say; "": not known
+	Procedures map[string]string // the document that each scenario follows, by its name
+}
+
+// RecordHTML writes a record of exercises as one page for auditors, made to be printed.
+func RecordHTML(w io.Writer, r Record) error {
+	r = legible(r)
+	return writePage(w, "record", "Record of backup and recovery exercises", sections.Record(r.Exercises, r.Operator, r.Procedures))
+}

@@ -1,0 +1,132 @@
+package render
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
+)
+
+// The widths of labels in text, with the space after them.
+const (
+	factWidth    = 12 // at least
+	findingWidth = 13
+)
+
+// text is the writer of text.
+func (s Style) text(r sections.Result) string {
+	blocks, indent := []string{s.header(r)}, 2
+	if r.Title == "" {
+		blocks, indent = nil, 0
+	}
+	for _, section := range r.Sections {
+		blocks = append(blocks, s.section(section, indent))
+	}
+	return joinBlocks(blocks)
+}
+
+// joinBlocks puts an empty line between the blocks that are not empty. Each block ends with a line break.
+func joinBlocks(blocks []string) string {
+	return strings.Join(slices.DeleteFunc(blocks, func(block string) bool { return block == "" }), "\n")
+}
+
+func (s Style) header(r sections.Result) string {
+	verdict, title := s.paint(bold, s.colour(r.Tone, strings.ToUpper(r.Verdict))), strings.TrimSpace(r.Title+" "+r.Setting)
+	line := verdict + "  " + title + "\n" // folded only for a terminal, because programs look for this line
+	if s.Width > 0 {
+		line = s.hang(verdict, visible(verdict)+2, title)
+	}
+	if r.Because != "" {
+		line += s.hang("  because", 2+factWidth, r.Because)
+	}
+	return s.paragraph(0, r.Sentence) + line
+}
+
+func (s Style) section(section sections.Section, indent int) string {
+	if section.Empty() {
+		return ""
+	}
+	heading := ""
+	if section.Title != "" {
+		heading = s.paragraph(indent, s.paint(bold, lowered(section.Title))+s.paint(dim, prefixed(": ", section.Tag)))
+		indent += 2
+	}
+	var blocks []string
+	for _, text := range section.Paragraphs {
+		blocks = append(blocks, s.paragraph(indent, text))
+	}
+	list := ""
+	for _, item := range section.List {
+		list += s.hang(padded("", indent)+"-", indent+2, item)
+	}
+	blocks = append(blocks, s.table(section, indent), s.findings(section.Findings, indent), list, s.facts(section, indent), s.paragraph(indent, section.Note))
+	for _, inner := range section.Sections {
+		blocks = append(blocks, s.section(inner, indent))
+	}
+	return heading + s.paragraph(indent, s.paint(dim, section.About)) + joinBlocks(blocks)
+}
+
+func (s Style) paragraph(indent int, text string) string {
+	if text == "" {
+		return ""
+	}
+	return s.hang("", indent, text)
+}
+
+func (s Style) findings(findings []sections.Finding, indent int) (text string) {
+	column := indent + findingWidth
+	for _, f := range findings {
+		text += s.hang(padded("", indent)+s.colour(f.Tone, f.Word), column, s.paint(bold, f.Name())+": "+f.Detail)
+		for _, op := range f.Offending {
+			text += s.hang(padded("", column)+"-", column+2, op)
+		}
+		text += s.paragraph(column, prefixed("to do: ", f.Todo))
+	}
+	return text
+}
+
+// facts returns all named values of a section, lined up in one column.
+func (s Style) facts(section sections.Section, indent int) (text string) {
+	folded := foldedFacts(section)
+	column := indent + factWidth
+	for _, f := range slices.Concat(folded, section.Verbatim) {
+		column = max(column, indent+visible(f.Name)+2)
+	}
+	for _, f := range folded {
+		label := padded("", indent) + f.Name
+		if slices.Contains(section.Warnings, f) {
+			label = s.paint(yellow, label)
+		}
+		text += s.hang(label, column, f.Value)
+	}
+	for _, f := range section.Verbatim {
+		text += padded(padded("", indent)+f.Name, column) + f.Value + "\n"
+	}
+	return text
+}
+
+// foldedFacts returns the figures, warnings and facts of a section, which text and Markdown show alike.
+func foldedFacts(section sections.Section) (facts []sections.Fact) {
+	for _, f := range section.Figures {
+		facts = append(facts, sections.Fact{Name: lowered(f.Name), Value: f.Line()})
+	}
+	return slices.Concat(facts, section.Warnings, section.Facts)
+}
+
+// lowered returns a name with its first letter in lower case. "API outage" stays as it is.
+func lowered(name string) string {
+	if strings.HasPrefix(name, "API") {
+		return name
+	}
+	_, first := utf8.DecodeRuneInString(name)
+	return strings.ToLower(name[:first]) + name[first:]
+}
+
+// prefixed returns a text after a prefix, or "" if there is no text.
+func prefixed(prefix, text string) string {
+	if text == "" {
+		return ""
+	}
+	return prefix + text
+}
