@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/operations"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
@@ -23,6 +25,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // The exit codes. Of several drills the worst decides, in the order 3, 1, 2, 0.
@@ -46,8 +49,8 @@ type app struct {
 	rehearse  func(context.Context, harness.Runtime, rehearse.Options) (reports.Rehearsal, error)
 	runtime   func(context.Context, runtimes.Options) (harness.Runtime, string, error)
 	clean     func(ctx context.Context, warnings io.Writer) ([]string, error)
-	pages     func(context.Context, string, gameday.Exercise) (pages, error)
-	signals   *interrupts // nil in tests
+	pages     func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error)
+	signals   *console.Interrupts // nil in tests
 
 	settings []string // flags that were not typed, see defaults
 
@@ -89,7 +92,7 @@ func (a *app) command() *cobra.Command {
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.AddCommand(a.client().Commands()...)
-	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(&order{}), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(&rehearsalOrder{}), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
+	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(&runOptions{}), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(&rehearsalOrder{}), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
 		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.client().ShellCommand())
 }
 
@@ -111,13 +114,18 @@ func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	return err
 }
 
-// worse returns the exit code that decides: see exitHeld.
-func worse(a, b int) int {
-	rank := [...]int{exitHeld: 0, exitInconclusive: 1, exitViolated: 2, exitBroke: 3}
-	if rank[a] >= rank[b] {
-		return a
+// judge sets the exit code by the worst of these drills.
+func (a *app) judge(outcomes []render.Outcome) {
+	fromBest := []int{exitHeld, exitInconclusive, exitViolated, exitBroke}
+	for _, o := range outcomes {
+		code := exitBroke
+		if o.Err == nil {
+			code = codeOf(o.Report.Verdict)
+		}
+		if slices.Index(fromBest, code) > slices.Index(fromBest, a.code) {
+			a.code = code
+		}
 	}
-	return b
 }
 
 func codeOf(v harness.Verdict) int {

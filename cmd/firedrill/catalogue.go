@@ -91,6 +91,16 @@ func (a *app) named(name string) (harness.Scenario, error) {
 	return all[i], nil
 }
 
+func (a *app) allNamed(names []string) (all []harness.Scenario, err error) {
+	all = make([]harness.Scenario, len(names))
+	for i, name := range names {
+		if all[i], err = a.named(name); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
 // labelled returns the scenarios with a label, all of them for "".
 func labelled(all []harness.Scenario, label string) ([]harness.Scenario, error) {
 	if label == "" {

@@ -10,11 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// How long a drill or a rehearsal takes on two cores, without a large database.
-const (
-	aboutDrill     = 30 * time.Second
-	aboutRehearsal = 5 * time.Second
-)
+// aboutRehearsal is how long a rehearsal takes on two cores, without a large database.
+const aboutRehearsal = 5 * time.Second
 
 // planPolicy shows what a sweep would do.
 func (a *app) planPolicy(ctx context.Context, s *policyRun, drills sweepDrills) error {
@@ -28,32 +25,6 @@ func (a *app) planPolicy(ctx context.Context, s *policyRun, drills sweepDrills) 
 	p := drills.plan.Forecast(drills.untried)
 	p.Runtime, p.EtcdArgs = where, s.hosts.etcdArgs
 	return a.console.Result(a.console.Style.SweepPlan(p), p)
-}
-
-// planDrills shows which drills would be run.
-func (a *app) planDrills(ctx context.Context, o order, jobs []job) error {
-	if err := a.refuse(o, jobs); err != nil {
-		return err
-	}
-	where, err := o.hosts.planned(ctx)
-	if err != nil {
-		return err
-	}
-	rounds := (len(jobs) + o.parallel - 1) / o.parallel
-	p := render.DrillsPlan{Runtime: where, Takes: int64(rounds) * aboutDrill.Milliseconds(), Skipped: o.skip}
-	for _, j := range jobs {
-		sc := j.scenario.WithMembers(j.options.Members)
-		within := sc.Within
-		if j.options.Within > 0 {
-			within = j.options.Within
-		}
-		drill := render.PlannedDrill{Scenario: sc.Name, Members: sc.Given.Members, Seed: j.options.Seed, Within: within.Milliseconds()}
-		if at := j.options.Interrupt; at.Step > 0 {
-			drill.Interrupt = at.String()
-		}
-		p.Drills = append(p.Drills, drill)
-	}
-	return a.console.Result(a.console.Style.DrillsPlan(p), p)
 }
 
 // planRehearsal shows which snapshot would be taken.

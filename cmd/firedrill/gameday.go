@@ -5,36 +5,32 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/operations"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/recovery"
-	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// gameDayOrder is what the user asked `gameday` for: to hold one, or to report something to one
-// that runs.
-type gameDayOrder struct {
-	order
+// gameDayOptions are the flags of gameday, which holds a game day or sends a message to one.
+type gameDayOptions struct {
+	drillFlags
 	surprise     bool
 	game         drill.GameDay
 	listen       string
 	noComparison bool
-	flags        *pflag.FlagSet // as they were typed
-
-	say operations.Message
+	flags        *pflag.FlagSet
+	message      operations.Message
 }
 
 // Flags that are left out of the commands that run the team's drill, or the comparison, again.
@@ -44,7 +40,7 @@ var (
 )
 
 func (a *app) gameDayCommand() *cobra.Command {
-	o := gameDayOrder{order: order{repeat: 1, parallel: 1}}
+	var o gameDayOptions
 	c := &cobra.Command{
 		Use:   "gameday SCENARIO | --surprise | --notice | --done | --leave-it | --resume | --stop REASON",
 		Short: "hold a game day: your team recovers a broken cluster by hand",
@@ -69,35 +65,28 @@ func (a *app) gameDayCommand() *cobra.Command {
 			"broke, was interrupted or was misused.",
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
-			if o.say.Given() {
-				return a.client().Tell(c, o.say, args)
+			if o.message.Given() {
+				return a.client().Tell(c, o.message, args)
 			}
-			if !c.Flags().Changed("seed") {
-				o.options.Seed = 1 + rand.Int64N(maxSeed)
-			}
-			o.flags, o.options.Version = c.Flags(), version()
+			o.flags = c.Flags()
+			o.complete(o.flags)
 			return a.holdGameDay(c.Context(), o, args)
 		},
 	}
 	f := c.Flags()
 	f.BoolVar(&o.surprise, "surprise", false, "let the seed choose the scenario, and show its name at the end")
-	f.Int64Var(&o.options.Seed, "seed", 0, "repeat the plan of an earlier game day, by its seed `n`: the scenario of --surprise and the moment of the strike (default: random)")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the plan of an earlier game day, by its seed `n`: the scenario of --surprise and the moment of the strike (default: random)")
 	o.hosts.add(c)
-	kubernetesFlags(f, &o.options)
-	faultyDisksFlag(f, &o.options)
-	f.BoolVar(&o.options.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
-	f.IntVar(&o.options.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
-	f.DurationVar(&o.options.Within, "within", 0, "`time` that the team has after the strike, without pauses (default 30m)")
+	o.addCluster(f)
+	f.BoolVar(&o.drill.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
+	f.DurationVar(&o.drill.Within, "within", 0, "`time` that the team has after the strike, without pauses (default 30m)")
 	f.DurationVar(&o.game.QuietLeast, "quiet-least", drill.QuietLeast, "shortest `time` before the strike")
 	f.DurationVar(&o.game.QuietMost, "quiet-most", drill.QuietMost, "longest `time` before the strike")
 	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the pages at this `address` (:8080 means loopback); elsewhere than on loopback the wall asks for a token too")
-	f.StringVar(&o.options.Out, "out", "firedrill-runs", "write run directories into `dir`")
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure afterwards")
-	a.console.AddFormatFlags(c)
-	a.verboseFlag(c)
-	addDrillFiles(f, &o.files)
-	o.own.expectations(f, "")
-	o.say.AddFlags(f)
+	a.addOutputFlags(c, &o.drillFlags)
+	o.runbook.expectations(f, "")
+	o.message.AddFlags(f)
 	return c
 }
 
@@ -120,61 +109,43 @@ func (a *app) leftOut() string {
 func isVerbatim(sc harness.Scenario) bool { return strings.HasSuffix(sc.Name, "-verbatim") }
 
 // holdGameDay holds a game day, or refuses before anything is started.
-func (a *app) holdGameDay(ctx context.Context, o gameDayOrder, args []string) (err error) {
+func (a *app) holdGameDay(ctx context.Context, o gameDayOptions, args []string) error {
 	if least, most := o.game.QuietLeast, o.game.QuietMost; least < 0 || most < least {
 		return hint.Add(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", most, least), "the strike comes between the two")
 	}
-	o.options.Faultable.Network = o.options.Faultable.Network && o.hosts.Supports(ctx, harness.Faultable{Network: true}) == nil
-	sc, err := a.ofGameDay(o, args)
+	o.drill.Faultable.Network = o.drill.Faultable.Network && o.hosts.Supports(ctx, harness.Faultable{Network: true}) == nil
+	sc, err := a.gameDayScenario(o, args)
 	if err != nil {
 		return err
 	}
-	o.hosts.Upgrade = sc.TwoVersions
-	team, own, err := o.jobs(sc)
+	team, documented, err := o.jobs(sc)
 	if err != nil {
 		return err
 	}
 	// Both, even without a comparison: if the documented procedure cannot recover so many
 	// members, the scenario is not meant for them.
-	rt, err := a.ready(ctx, o.order, []job{team, own})
+	runner, err := a.newRunner(ctx, &o.drillFlags, []batch.Job{team, documented})
 	if err != nil {
 		return err
 	}
 	if err := gameday.CanListen(ctx, o.listen); err != nil {
 		return fmt.Errorf("--listen %s: %w", o.listen, err)
 	}
-	live := &liveGameDay{parallelRunner: &parallelRunner{app: a, runtime: rt, parallel: 1}, ctx: ctx, listen: o.listen}
-	attach := live.detach()
-	defer func() { err = errors.Join(err, live.close(), attach()) }()
-	return live.conduct(team, own, o.noComparison, o.files)
+	g := gamedayrun.GameDay{
+		Runner: runner, Signals: a.signals, NoComparison: o.noComparison,
+		Serve: func(e gameday.Exercise) (gamedayrun.Pages, error) { return a.pages(ctx, o.listen, e) },
+	}
+	outcomes, err := g.Conduct(ctx, team, documented)
+	if len(outcomes) == 0 {
+		a.code = exitBroke
+	} else {
+		a.judge(outcomes[:1])
+	}
+	return errors.Join(err, a.writeDrillFiles(o.files, outcomes))
 }
 
-// comparisonFile lies beside the team's report.
-const comparisonFile = "comparison.json"
-
-// compare compares the team's drill with the documented procedure, if both have a report. The
-// result is shown, and kept with the team's evidence.
-func (l *liveGameDay) compare(outcomes []render.Outcome) error {
-	if len(outcomes) < 2 || outcomes[1].Err != nil {
-		return nil
-	}
-	c, err := reports.Compare(outcomes[0].Report, outcomes[1].Report)
-	if err != nil {
-		return err
-	}
-	outcomes[0].Comparison = &c
-	kept := outfile.File{Name: "keep the comparison", Path: filepath.Join(outcomes[0].Report.Directory, comparisonFile)}
-	if err := kept.Write(c.Encode); err != nil {
-		return err
-	}
-	if !l.console.JSON() {
-		l.console.Print("\n" + l.console.Style.Comparison(c))
-	}
-	return nil
-}
-
-// ofGameDay returns the scenario of a game day.
-func (a *app) ofGameDay(o gameDayOrder, args []string) (harness.Scenario, error) {
+// gameDayScenario returns the scenario of a game day.
+func (a *app) gameDayScenario(o gameDayOptions, args []string) (harness.Scenario, error) {
 	switch {
 	case o.surprise == (len(args) > 0) || len(args) > 1:
 		return harness.Scenario{}, hint.Add(errors.New("gameday takes either the name of one scenario, or --surprise"), "firedrill list shows the scenarios")
@@ -182,60 +153,44 @@ func (a *app) ofGameDay(o gameDayOrder, args []string) (harness.Scenario, error)
 		return a.named(args[0])
 	}
 	fit := slices.DeleteFunc(a.scenarios(), func(sc harness.Scenario) bool {
-		if has := o.options.Faultable; sc.AtBirth || isVerbatim(sc) || has.With(harness.NeededBy(sc.Break...)) != has {
+		if has := o.drill.Faultable; sc.AtBirth || isVerbatim(sc) || has.With(harness.NeededBy(sc.Break...)) != has {
 			return true
 		}
-		team, own, err := o.jobs(sc)
-		unsuited := func(j job) bool { return errors.Is(a.validate(j.scenario, j.options), drill.ErrUnsuited) }
-		return err != nil || unsuited(team) || unsuited(own)
+		team, documented, err := o.jobs(sc)
+		unsuited := func(j batch.Job) bool { return errors.Is(a.validate(j.Scenario, j.Options), drill.ErrUnsuited) }
+		return err != nil || unsuited(team) || unsuited(documented)
 	})
 	if len(fit) == 0 {
 		return harness.Scenario{}, hint.Add(errors.New("no scenario fits these flags"), "firedrill gameday --help lists them")
 	}
-	return fit[rand.New(rand.NewPCG(uint64(o.options.Seed), 0x73757270)).IntN(len(fit))], nil
+	return fit[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x73757270)).IntN(len(fit))], nil
 }
 
 // surpriseBucket is the bucket of backups in a surprise: a scenario's own is named after its document.
 const surpriseBucket = "etcd-backups"
 
 // jobs returns the drill that the team recovers, and the one for comparison.
-func (o gameDayOrder) jobs(sc harness.Scenario) (team, own job, err error) {
-	own = job{scenario: sc, options: o.options}
-	own.options.Within = 0 // the team's time is not the procedure's
-	team = own
-	team.options.Within = o.options.Within
-	if o.flags != nil {
-		own.options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay, notOfComparison)...)
-		team.options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay)...)
+func (o gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, err error) {
+	team, documented = batch.Job{Options: o.drill}, batch.Job{Scenario: sc, Options: o.drill}
+	team.Options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay)...)
+	documented.Options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay, notOfComparison)...)
+	documented.Options.Within = 0 // the team's time is not the procedure's
+	if team.Scenario, err = o.runbook.expected(sc); err != nil {
+		return team, documented, err
 	}
-	if team.scenario, err = o.own.expected(sc); err != nil {
-		return team, own, err
-	}
-	team.scenario = team.scenario.Changed(func(sc *harness.Scenario) {
+	team.Scenario = team.Scenario.Changed(func(sc *harness.Scenario) {
 		sc.Recover = recovery.Team{}
 		if o.surprise && sc.Backups.Bucket != "" {
 			sc.Backups.Bucket = surpriseBucket
 		}
 	})
 	game := o.game
-	game.Surprise, game.Book, game.Open = o.surprise, book(sc, o.options.Members), notOpen
-	team.options.GameDay = &game
-	return team, own, nil
-}
-
-// book returns the names of the documented steps, for a cluster of so many members.
-func book(sc harness.Scenario, members int) []string {
-	sc = sc.WithMembers(members)
-	if sc.Recover == nil {
-		return nil
+	game.Surprise = o.surprise
+	game.Book, _ = stepNames(sc.WithMembers(o.drill.Members)) // a team may recover without documented steps
+	// Validation needs an Open, and Conduct replaces it.
+	game.Open = func(context.Context, gameday.Exercise, string) error {
+		return errors.New("the game day is not conducted")
 	}
-	steps, err := sc.Recover.Steps(sc.Given.Hosts())
-	if err != nil {
-		return nil // there are none for so many members, and the team may still recover
-	}
-	names := make([]string, len(steps))
-	for i, step := range steps {
-		names[i] = step.Name
-	}
-	return names
+	team.Options.GameDay = &game
+	return team, documented, nil
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -21,7 +22,7 @@ import (
 // signalTest is a game day whose drills are played, and in which signals are heard.
 type signalTest struct {
 	t         *testing.T
-	signals   *interrupts
+	signals   *console.Interrupts
 	exercise  *fakeExercise
 	kept      string // the directory of the team's drill
 	runs      int
@@ -32,7 +33,7 @@ type signalTest struct {
 // at has the signals heard that come at a moment.
 func (s *signalTest) at(moment string) {
 	for _, one := range s.hear[moment] {
-		s.signals.hear(one)
+		s.signals.Handle(one)
 	}
 }
 
@@ -57,15 +58,15 @@ func (s *signalTest) run(ctx context.Context, _ harness.Runtime, sc harness.Scen
 }
 
 func (s *signalTest) hold(out, errs io.Writer) int {
-	signals, stop := interruptible(s.t.Context(), errs)
+	signals, stop := console.CatchInterrupts(s.t.Context(), errs)
 	defer stop()
 	s.signals, s.exercise, s.kept = signals, &fakeExercise{phase: gameday.Waiting}, s.t.TempDir()
 	a := &app{
 		console: console.Console{Out: out, Err: errs}, scenarios: scenarios.All, validate: drill.Validate, run: s.run, signals: signals,
 		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
-		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
+		pages:   func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error) { return &fakePages{}, nil },
 	}
-	return a.execute(signals.ctx, []string{"gameday", "kubeadm-force-new-cluster", "--runtime", "process", "--out", s.t.TempDir()})
+	return a.execute(signals.Context, []string{"gameday", "kubeadm-force-new-cluster", "--runtime", "process", "--out", s.t.TempDir()})
 }
 
 // A closed terminal does not end a game day. The first interrupt ends it with a report, the second
@@ -98,7 +99,7 @@ func TestSignalsOfAGameDay(t *testing.T) {
 			if code != c.code || s.runs != c.runs || s.exercise.stopped != c.stopped || !strings.Contains(s.errs.String(), c.says) {
 				t.Errorf("exit code %d after %d drills, stopped because %q\n%s\n%s", code, s.runs, s.exercise.stopped, s.out.String(), s.errs.String())
 			}
-			if _, err := os.Stat(filepath.Join(s.kept, afterActionPage)); (err == nil) != c.report {
+			if _, err := os.Stat(filepath.Join(s.kept, "after-action.html")); (err == nil) != c.report {
 				t.Errorf("the after-action report: %v", err)
 			}
 			if told := strings.Contains(s.out.String(), "no comparison, because the game day was interrupted"); told != (c.report && c.runs == 1) {
@@ -128,7 +129,7 @@ func TestAGameDayWaitsForNoTerminal(t *testing.T) {
 			if code := s.hold(c.out, &s.errs); code != c.code || s.errs.String() != c.says || s.runs != 2 {
 				t.Errorf("exit code %d after %d drills\n%s", code, s.runs, s.errs.String())
 			}
-			for _, file := range []string{afterActionPage, afterActionMarkdown, comparisonFile} {
+			for _, file := range []string{"after-action.html", "after-action.md", "comparison.json"} {
 				if _, err := os.Stat(filepath.Join(s.kept, file)); err != nil {
 					t.Error(err)
 				}

@@ -11,7 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -26,13 +30,13 @@ func TestSurprise(t *testing.T) {
 	a := &app{scenarios: scenarios.All, validate: drill.Validate}
 	seen := map[string]bool{}
 	for seed := int64(1); seed <= 300; seed++ {
-		var o gameDayOrder
-		o.surprise, o.options.Seed, o.options.Faultable = true, seed, harness.Faultable{Network: true, Disk: true}
-		one, err := a.ofGameDay(o, nil)
+		o := gameDayOptions{flags: &pflag.FlagSet{}}
+		o.surprise, o.drill.Seed, o.drill.Faultable = true, seed, harness.Faultable{Network: true, Disk: true}
+		one, err := a.gameDayScenario(o, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := a.ofGameDay(o, nil)
+		again, err := a.gameDayScenario(o, nil)
 		if err != nil || again.Name != one.Name {
 			t.Fatalf("seed %d: %s, and then %s (%v)", seed, one.Name, again.Name, err)
 		}
@@ -42,7 +46,7 @@ func TestSurprise(t *testing.T) {
 			t.Fatal(err)
 		}
 		for word := range strings.SplitSeq(one.Name, "-") {
-			if bucket := team.scenario.Backups.Bucket; word != "etcd" && strings.Contains(bucket, word) {
+			if bucket := team.Scenario.Backups.Bucket; word != "etcd" && strings.Contains(bucket, word) {
 				t.Errorf("the bucket %s gives %s away", bucket, one.Name)
 			}
 		}
@@ -62,13 +66,13 @@ func TestSurprise(t *testing.T) {
 			t.Errorf("%s: a team can be held to neither of being done and leaving it, or to both", sc.Name)
 		}
 	}
-	var o gameDayOrder
-	o.surprise, o.options.Members = true, 1
-	if one, err := a.ofGameDay(o, nil); err != nil || one.Given.OnlyBecause != "" && one.Given.Members != 1 {
+	o := gameDayOptions{flags: &pflag.FlagSet{}}
+	o.surprise, o.drill.Members = true, 1
+	if one, err := a.gameDayScenario(o, nil); err != nil || one.Given.OnlyBecause != "" && one.Given.Members != 1 {
 		t.Errorf("of one member: %s, %v", one.Name, err)
 	}
-	o.options.Members = 99
-	if one, err := a.ofGameDay(o, nil); err == nil {
+	o.drill.Members = 99
+	if one, err := a.gameDayScenario(o, nil); err == nil {
 		t.Errorf("of 99 members: %s", one.Name)
 	}
 }
@@ -80,9 +84,9 @@ func TestTheTwoDrills(t *testing.T) {
 	if err := c.ParseFlags([]string{"--members", "5", "--within", "1h", "--quiet-least", "1s", "--quiet-most", "2s", "--no-comparison", "--expect-members", "m1 m9"}); err != nil {
 		t.Fatal(err)
 	}
-	var o gameDayOrder
-	o.flags, o.own.members = c.Flags(), "m1 m9"
-	o.options = drill.Options{Members: 5, Within: time.Hour, Seed: 7}
+	o := gameDayOptions{flags: &pflag.FlagSet{}}
+	o.flags, o.runbook.members = c.Flags(), "m1 m9"
+	o.drill = drill.Options{Members: 5, Within: time.Hour, Seed: 7}
 	o.game = drill.GameDay{QuietLeast: time.Second, QuietMost: 2 * time.Second}
 	sc, err := a.named("kubeadm-force-new-cluster")
 	if err != nil {
@@ -92,21 +96,21 @@ func TestTheTwoDrills(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Join(own.rerun("process"), " "); got != "--runtime process --seed 7 --members 5" {
+	if got := strings.Join(own.Rerun("process"), " "); got != "--runtime process --seed 7 --members 5" {
 		t.Errorf("the procedure's: %s", got)
 	}
-	if got := strings.Join(team.rerun("process"), " "); got != "--runtime process --seed 7 --expect-members 'm1 m9' --members 5 --quiet-least 1s --quiet-most 2s --within 1h0m0s" {
+	if got := strings.Join(team.Rerun("process"), " "); got != "--runtime process --seed 7 --expect-members 'm1 m9' --members 5 --quiet-least 1s --quiet-most 2s --within 1h0m0s" {
 		t.Errorf("the team's: %s", got)
 	}
-	if own.options.Within != 0 || own.options.GameDay != nil || own.scenario.Recover != sc.Recover {
+	if own.Options.Within != 0 || own.Options.GameDay != nil || own.Scenario.Recover != sc.Recover {
 		t.Errorf("%+v", own)
 	}
-	g := team.options.GameDay
-	if team.options.Within != time.Hour || g == nil || g.QuietMost != 2*time.Second || !slices.Contains(g.Book, "stop etcd on all masters") {
-		t.Errorf("%+v, %+v", team.options, g)
+	g := team.Options.GameDay
+	if team.Options.Within != time.Hour || g == nil || g.QuietMost != 2*time.Second || !slices.Contains(g.Book, "stop etcd on all masters") {
+		t.Errorf("%+v, %+v", team.Options, g)
 	}
-	for _, j := range []job{team, own} {
-		if err := drill.Validate(j.scenario, j.options); err != nil {
+	for _, j := range []batch.Job{team, own} {
+		if err := drill.Validate(j.Scenario, j.Options); err != nil {
 			t.Error(err)
 		}
 	}
@@ -159,7 +163,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 			a := &app{
 				console: console.Console{Out: &out, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,
 				runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
-				pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return site, nil },
+				pages:   func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error) { return site, nil },
 			}
 			a.run = func(_ context.Context, _ harness.Runtime, sc harness.Scenario, o drill.Options) (reports.Report, error) {
 				runs++
@@ -205,7 +209,7 @@ func TestAGameDayIsHeld(t *testing.T) {
 			if strings.Contains(text, "HIDDEN") || strings.Contains(text, "by the book") != (c.drill == 2) {
 				t.Errorf("it tells:\n%s", text)
 			}
-			if _, err := os.Stat(filepath.Join(kept, comparisonFile)); (err == nil) != (c.drill == 2) || strings.Contains(text, "beside the documented procedure") != (c.drill == 2) {
+			if _, err := os.Stat(filepath.Join(kept, "comparison.json")); (err == nil) != (c.drill == 2) || strings.Contains(text, "beside the documented procedure") != (c.drill == 2) {
 				t.Errorf("the comparison: %v\n%s", err, text)
 			}
 			if c.err == nil {
@@ -239,7 +243,7 @@ func TestNoPlaceForThePages(t *testing.T) {
 	a := &app{
 		console: console.Console{Out: io.Discard, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,
 		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
-		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
+		pages:   func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error) { return &fakePages{}, nil },
 	}
 	code := a.execute(t.Context(), []string{"gameday", "--surprise", "--listen", "127.0.0.1:none", "--out", t.TempDir()})
 	if code != exitBroke || !strings.Contains(errs.String(), "--listen 127.0.0.1:none") || !strings.Contains(errs.String(), "\nhint: name another address; port 0 is any that is free") {
@@ -253,7 +257,7 @@ func TestAGameDayInJSON(t *testing.T) {
 	a := &app{
 		console: console.Console{Out: &out, Err: io.Discard}, scenarios: scenarios.All, validate: drill.Validate,
 		runtime: func(context.Context, runtimes.Options) (harness.Runtime, string, error) { return nowhere{}, "", nil },
-		pages:   func(context.Context, string, gameday.Exercise) (pages, error) { return &fakePages{}, nil },
+		pages:   func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error) { return &fakePages{}, nil },
 	}
 	a.run = func(_ context.Context, _ harness.Runtime, _ harness.Scenario, o drill.Options) (reports.Report, error) {
 		if o.GameDay != nil {

@@ -9,6 +9,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
@@ -39,18 +40,18 @@ func dispatched(args []string) bool {
 
 // firedrill runs the command line and returns its exit code.
 func firedrill(args []string) int {
-	signals, stop := interruptible(context.Background(), os.Stderr)
+	signals, stop := console.CatchInterrupts(context.Background(), os.Stderr)
 	defer stop()
 	a := &app{
 		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)},
 		scenarios: scenarios.All, upgrades: scenarios.Upgrades(), validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
 		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals,
 	}
-	return a.execute(signals.ctx, args)
+	return a.execute(signals.Context, args)
 }
 
 // servePages serves the pages of a game day.
-func servePages(ctx context.Context, address string, e gameday.Exercise) (pages, error) {
+func servePages(ctx context.Context, address string, e gameday.Exercise) (gamedayrun.Pages, error) {
 	s, err := gameday.Listen(ctx, address, e)
 	if err != nil {
 		return nil, err

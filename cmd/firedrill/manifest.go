@@ -98,15 +98,13 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			if job.Pods < 1 {
 				return hint.Add(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
 			}
-			var o order
+			var o runOptions
 			names, err := parsed(a.forParsing().runCommand(&o), args)
 			if err != nil {
 				return err
 			}
-			for _, name := range names {
-				if _, err := a.named(name); err != nil {
-					return err
-				}
+			if _, err := a.allNamed(names); err != nil {
+				return err
 			}
 			if len(names) == 0 && !o.all && o.label == "" {
 				return hint.Add(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")

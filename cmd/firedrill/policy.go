@@ -295,9 +295,9 @@ func (s *policyRun) book(all sweepDrills, stored *policy.Result, runtime string)
 
 // showResult shows a result, writes the files, and sets the exit code.
 func (a *app) showResult(s *policyRun, r policy.Result) error {
-	a.code = worse(a.code, codeOf(r.Verdict()))
+	a.code = codeOf(r.Verdict())
 	if slices.ContainsFunc(r.Runs, func(run policy.Run) bool { return run.Broke != "" }) {
-		a.code = worse(a.code, exitBroke)
+		a.code = exitBroke
 	}
 	err := s.files.Write(r)
 	if a.console.JSON() {

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -239,7 +240,7 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	th.during = func(context.Context) {
 		if len(th.options) == 5 {
-			cancel(errInterrupted)
+			cancel(console.ErrInterrupted)
 		}
 	}
 	if code := th.execute(ctx, "policy", "small.yaml", "--out", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "--resume s continues the sweep") {

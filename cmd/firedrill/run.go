@@ -4,42 +4,36 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"slices"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// order is what the user asked `run` for.
-type order struct {
-	all      bool
-	label    string
-	hosts    hostFlags
-	options  drill.Options
-	own      ownRunbook
-	skip     []string // steps of the documented procedure
-	repeat   int
-	shard    shard
-	parallel int
-	dryRun   bool
-	files    drillFiles
-
-	interrupt string // the value of --interrupt
+// runOptions are the flags of run.
+type runOptions struct {
+	drillFlags
+	all       bool
+	label     string
+	skip      []string // steps of the documented procedure
+	interrupt string
+	repeat    int
+	shard     batch.Shard
+	parallel  int
+	dryRun    bool
 }
 
-// maxSeed keeps seeds short enough to be read out over the telephone.
-const maxSeed = 1_000_000
+// everyStep is the value of --interrupt that tries each interruption in a drill of its own.
+const everyStep = "every-step"
 
-func (a *app) runCommand(o *order) *cobra.Command {
+func (a *app) runCommand(o *runOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run NAME… | --all | --label LABEL",
 		Short: "run drills: break a cluster, recover it, prove what came back",
@@ -52,235 +46,168 @@ func (a *app) runCommand(o *order) *cobra.Command {
 			"run all of them, and `firedrill report merge` puts their results together.",
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
-			if !c.Flags().Changed("seed") {
-				o.options.Seed = 1 + rand.Int64N(maxSeed)
-			}
-			o.options.Flags = config.Words(c.Flags(), notRerun...)
-			o.options.Version, o.options.EtcdArgs = version(), o.hosts.etcdArgs
-			return a.order(c.Context(), *o, args)
+			o.complete(c.Flags())
+			return a.runDrills(c.Context(), o, args)
 		},
 	}
 	f := c.Flags()
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringVar(&o.label, "label", "", "run the scenarios with this `label`")
 	o.hosts.add(c)
-	kubernetesFlags(f, &o.options)
-	faultyDisksFlag(f, &o.options)
-	f.IntVar(&o.options.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
-	f.IntVar(&o.options.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
-	f.IntVar(&o.options.ValueSize, "value-size", 0, "`bytes` of each value (default: the scenario's own)")
-	f.StringVar(&o.options.PreloadFrom, "preload-from", "", "start the cluster from your snapshot: a `file`, or a directory with its newest")
-	f.StringVar(&o.options.Store, "store", "", "keep backups in a directory or s3://bucket/prefix (`where`; default: with the evidence)")
-	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", "the S3 server's `url` (default: Amazon's); credentials come from AWS_* variables and files")
-	f.IntVar(&o.options.Writers, "writers", 0, "`n` writers (default: the scenario's own)")
-	f.IntVar(&o.options.Rate, "rate", 0, "`n` writes per second, all writers together (default: the scenario's own)")
-	f.DurationVar(&o.options.Maintenance, "maintenance", 0, "compact etcd and defragment a member each `time`, for example 5s, while clients write")
-	f.Int64Var(&o.options.Seed, "seed", 0, "repeat the plan of an earlier drill, by its seed `n`; the timing may differ (default: random)")
+	o.addCluster(f)
+	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
+	f.IntVar(&o.drill.ValueSize, "value-size", 0, "`bytes` of each value (default: the scenario's own)")
+	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from your snapshot: a `file`, or a directory with its newest")
+	f.StringVar(&o.drill.Store, "store", "", "keep backups in a directory or s3://bucket/prefix (`where`; default: with the evidence)")
+	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", "the S3 server's `url` (default: Amazon's); credentials come from AWS_* variables and files")
+	f.IntVar(&o.drill.Writers, "writers", 0, "`n` writers (default: the scenario's own)")
+	f.IntVar(&o.drill.Rate, "rate", 0, "`n` writes per second, all writers together (default: the scenario's own)")
+	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "compact etcd and defragment a member each `time`, for example 5s, while clients write")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the plan of an earlier drill, by its seed `n`; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times")
 	f.Var(&o.shard, "shard", "run only a part of the drills, `K/N`: the K-th of N")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
-	f.DurationVar(&o.options.Within, "within", 0, "`deadline` of the procedure, for example 90s (default: the scenario's own)")
-	f.StringVar(&o.options.Out, "out", "firedrill-runs", "write run directories into `dir`")
-	f.BoolVar(&o.options.Strict, "strict", false, "treat hazards as promises")
-	f.BoolVar(&o.options.Keep, "keep", false, "keep the cluster running, and say how to enter its hosts; one drill only")
-	a.console.AddFormatFlags(c)
+	f.DurationVar(&o.drill.Within, "within", 0, "`deadline` of the procedure, for example 90s (default: the scenario's own)")
+	f.BoolVar(&o.drill.Strict, "strict", false, "treat hazards as promises")
+	f.BoolVar(&o.drill.Keep, "keep", false, "keep the cluster running, and say how to enter its hosts; one drill only")
+	a.addOutputFlags(c, &o.drillFlags)
 	a.quietFlag(c)
-	a.verboseFlag(c)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the drills and about how long they take; start and write nothing")
-	addDrillFiles(f, &o.files)
-	o.own.flags(f)
+	o.runbook.flags(f)
 	a.skipStepFlag(c, &o.skip)
-	interruptFlag(c, &o.interrupt)
+	f.StringVar(&o.interrupt, "interrupt", "", "stop the recovery once after a `step`, as 7, in the middle of it, as 7:600ms, or with a power failure, as 7:power, and start it again; "+everyStep+" tries all")
+	usage.Complete(c, "interrupt", everyStep)
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	return c
 }
 
-// notRerun are the flags that the command to run one drill again does not need, and those that the runner adds to it.
-var notRerun = []string{
-	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
-	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
-	"runtime", "seed", "interrupt",
-}
-
-// rerun returns the flags of the command that runs this drill again.
-func (j job) rerun(runtime string) []string {
-	flags := append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.options.Seed, 10)}, j.options.Flags...)
-	if at := j.options.Interrupt; at.Step > 0 {
-		flags = append(flags, "--interrupt", at.String())
-	}
-	return flags
-}
-
-// order runs what was asked for, or refuses before anything is started.
-func (a *app) order(ctx context.Context, o order, args []string) error {
-	chosen, err := a.choose(ctx, o, args)
-	if err != nil {
-		return err
-	}
-	if len(o.skip) > 0 {
-		if len(chosen) != 1 || o.own.path != "" {
-			return hint.Add(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario, without --runbook")
-		}
-		if chosen[0], o.skip, err = a.skip(chosen[0], o.options.Members, o.skip); err != nil {
-			return err
-		}
-	}
-	if chosen, err = o.own.instead(chosen); err != nil {
-		return err
-	}
-	if err := a.checkRunbook(o.own); err != nil {
-		return err
-	}
-	o.hosts.Upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
-	jobs, err := o.shard.choose(o.jobs(chosen))
-	if err != nil {
-		return err
-	}
-	if err := o.interrupted(jobs); err != nil {
-		return err
-	}
-	if o.dryRun {
-		if o.interrupt == everyStep {
-			jobs = append(jobs, foreseen(jobs)...)
-		}
-		return a.planDrills(ctx, o, jobs)
-	}
-	if a.console.Quiet {
-		for i := range jobs {
-			jobs[i].shows = func(harness.Event) bool { return false }
-		}
-	}
-	rt, err := a.ready(ctx, o, jobs)
-	if err != nil {
-		return err
-	}
-	f := parallelRunner{app: a, runtime: rt, parallel: o.parallel, clean: o.hosts.cleanCommand()}
-	outcomes := f.run(ctx, jobs)
-	if o.interrupt == everyStep && ctx.Err() == nil {
-		each := a.interruptEach(jobs, outcomes)
-		first := f.run(ctx, each)
-		again := unseen(each, first)
-		jobs, outcomes = slices.Concat(jobs, each, again), slices.Concat(outcomes, first, f.run(ctx, again))
-	}
-	if len(outcomes) > 1 && !a.console.JSON() {
-		f.console.Print("\n" + a.console.Style.Table(outcomes))
-	}
-	if o.interrupt == everyStep && !a.console.JSON() {
-		f.console.Print("\n" + a.console.Style.Interruptions(reports.CountInterrupted(reportsOf(outcomes))))
-	}
-	if err := a.writeDrillFiles(o.files, outcomes); err != nil {
-		return err
-	}
-	for _, outcome := range outcomes {
-		if outcome.Err != nil {
-			a.code = worse(a.code, exitBroke)
-			continue
-		}
-		a.code = worse(a.code, codeOf(outcome.Report.Verdict))
-	}
-	if ctx.Err() != nil && len(outcomes) < len(jobs) {
-		a.console.Say("firedrill: %d of %d drills were not run", len(jobs)-len(outcomes), len(jobs))
-		a.code = exitBroke
-	}
-	return nil
-}
-
-// ready checks what these drills need before anything is started, and returns the runtime.
-func (a *app) ready(ctx context.Context, o order, jobs []job) (harness.Runtime, error) {
-	if err := a.refuse(o, jobs); err != nil {
-		return nil, err
-	}
-	parts := o.options.Faultable
-	for _, j := range jobs {
-		parts = parts.With(harness.NeededBy(j.scenario.Break...))
-	}
-	if err := o.hosts.Supports(ctx, parts); err != nil {
-		return nil, err
-	}
-	if err := o.files.Check(); err != nil {
-		return nil, err
-	}
-	if err := a.findKubernetes(ctx, jobs); err != nil {
-		return nil, err
-	}
-	return a.newRuntime(ctx, &o.hosts)
-}
-
-func (a *app) choose(ctx context.Context, o order, args []string) ([]harness.Scenario, error) {
-	ways := []bool{len(args) > 0, o.all, o.label != ""}
-	if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
-		return nil, hint.Add(errors.New("run takes either names of scenarios, or --all, or --label"), "firedrill list shows the scenarios")
-	}
-	if o.all || o.label != "" {
-		chosen, err := labelled(a.scenarios(), o.label)
-		if chosen = a.ableToRun(ctx, chosen, o); err == nil && len(chosen) == 0 {
-			err = hint.Add(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
-		}
-		return chosen, err
-	}
-	var chosen []harness.Scenario
-	for _, name := range args {
-		sc, err := a.named(name)
-		if err != nil {
-			return nil, err
-		}
-		chosen = append(chosen, sc)
-	}
-	return chosen, nil
-}
-
-// jobs returns every scenario once, then each again with the next seed.
-func (o order) jobs(chosen []harness.Scenario) []job {
-	var jobs []job
-	batch := harness.Batch{
-		ID: fmt.Sprintf("%08x", rand.Uint32()), Scenarios: names(chosen), Repeat: o.repeat,
-		Shard: o.shard.number, Shards: o.shard.of,
-	}
-	for i := range o.repeat {
-		for _, sc := range chosen {
-			options := o.options
-			options.Seed += int64(i)
-			if batch.Drill++; batch.Drills() > 1 {
-				place := batch
-				options.Batch = &place
-			}
-			jobs = append(jobs, job{scenario: sc, options: options})
-		}
-	}
-	return jobs
-}
-
-// refuse returns what is wrong with an order, before anything is started.
-func (a *app) refuse(o order, jobs []job) error {
+// validate returns an error for flags that are wrong whichever scenario is run.
+func (o *runOptions) validate() (err error) {
 	switch {
 	case o.repeat < 1:
 		return hint.Add(fmt.Errorf("--repeat must be at least 1, got %d", o.repeat), "firedrill run --help lists the flags")
 	case o.parallel < 1:
 		return hint.Add(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill run --help lists the flags")
-	case o.options.Within < 0:
-		return hint.Add(fmt.Errorf("--within must be positive, got %s", o.options.Within), "firedrill run --help lists the flags")
-	case o.options.Keep && len(jobs) > 1:
-		return hint.Add(errors.New("--keep is for one drill"), "name one scenario, without --repeat")
-	}
-	if from := o.options.PreloadFrom; from != "" {
-		if _, err := os.Stat(from); err != nil {
-			return hint.Add(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote")
-		}
-	}
-	if o.options.S3Endpoint != "" && o.options.Store == "" {
+	case o.drill.S3Endpoint != "" && o.drill.Store == "":
 		return hint.Add(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
+	case o.interrupt == everyStep && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
+		return hint.Add(errors.New("--interrupt every-step does not go with --repeat, --shard or --keep"), "--interrupt STEP does")
 	}
-	for _, j := range jobs {
-		if err := o.hosts.EtcdBin.Fits(j.scenario, o.hosts.Upgrade); err != nil {
-			return err
-		}
-		err := a.validate(j.scenario, j.options)
-		if errors.Is(err, drill.ErrUnsuited) {
-			return hint.Add(err, "firedrill explain %s shows what it needs", j.scenario.Name)
-		}
-		if err != nil {
-			return err
+	if _, err := os.Stat(o.drill.PreloadFrom); o.drill.PreloadFrom != "" && err != nil {
+		return hint.Add(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote")
+	}
+	if o.interrupt != "" && o.interrupt != everyStep {
+		if o.drill.Interrupt, err = harness.ParseInterruption(o.interrupt); err != nil {
+			return hint.Add(fmt.Errorf("--interrupt: %w", err), "give the number of a step, as in 7, 7:power, 7:600ms or 7:600ms:power, or every-step")
 		}
 	}
 	return nil
+}
+
+// runDrills runs the drills, or refuses before anything is started.
+func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error {
+	jobs, err := a.planJobs(ctx, o, args)
+	if err != nil {
+		return err
+	}
+	if o.dryRun {
+		return a.forecastDrills(ctx, o, jobs)
+	}
+	runner, err := a.newRunner(ctx, &o.drillFlags, jobs)
+	if err != nil {
+		return err
+	}
+	runner.Parallel = o.parallel
+	outcomes, planned := runner.Run(ctx, jobs...), len(jobs)
+	if o.interrupt == everyStep && ctx.Err() == nil {
+		more, n := runner.InterruptEach(ctx, jobs, outcomes, a.validate)
+		outcomes, planned = append(outcomes, more...), planned+n
+	}
+	if len(outcomes) > 1 && !a.console.JSON() {
+		a.console.Print("\n" + a.console.Style.Table(outcomes))
+	}
+	if o.interrupt == everyStep && !a.console.JSON() {
+		a.console.Print("\n" + a.console.Style.Interruptions(reports.CountInterrupted(batch.Reports(outcomes))))
+	}
+	a.judge(outcomes)
+	if len(outcomes) < planned {
+		a.console.Say("firedrill: %d of %d drills were not run", planned-len(outcomes), planned)
+		a.code = exitBroke
+	}
+	return a.writeDrillFiles(o.files, outcomes)
+}
+
+// planJobs returns the drills that the flags and arguments ask for.
+func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]batch.Job, error) {
+	if err := o.validate(); err != nil {
+		return nil, err
+	}
+	chosen, err := a.choose(ctx, o, args)
+	if err != nil {
+		return nil, err
+	}
+	if len(o.skip) > 0 {
+		if len(chosen) != 1 || o.runbook.path != "" {
+			return nil, hint.Add(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario, without --runbook")
+		}
+		if chosen[0], o.skip, err = a.skip(chosen[0], o.drill.Members, o.skip); err != nil {
+			return nil, err
+		}
+	}
+	if chosen, err = o.runbook.instead(chosen, a.console.Say); err != nil {
+		return nil, err
+	}
+	jobs, err := batch.Plan(chosen, o.drill, o.repeat, o.shard)
+	if o.drill.Keep && len(jobs) > 1 {
+		return nil, hint.Add(errors.New("--keep is for one drill"), "name one scenario, without --repeat")
+	}
+	return jobs, err
+}
+
+// choose returns the scenarios of the names, of --all or of --label.
+func (a *app) choose(ctx context.Context, o *runOptions, names []string) ([]harness.Scenario, error) {
+	ways := []bool{len(names) > 0, o.all, o.label != ""}
+	if len(slices.DeleteFunc(ways, func(used bool) bool { return !used })) != 1 {
+		return nil, hint.Add(errors.New("run takes either names of scenarios, or --all, or --label"), "firedrill list shows the scenarios")
+	}
+	if len(names) > 0 {
+		return a.allNamed(names)
+	}
+	chosen, err := labelled(a.scenarios(), o.label)
+	if chosen = a.ableToRun(ctx, chosen, o); err == nil && len(chosen) == 0 {
+		err = hint.Add(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
+	}
+	return chosen, err
+}
+
+// ableToRun leaves out the scenarios of --all or --label that cannot run here, and says so.
+func (a *app) ableToRun(ctx context.Context, chosen []harness.Scenario, o *runOptions) []harness.Scenario {
+	return slices.DeleteFunc(chosen, func(sc harness.Scenario) bool {
+		why := ""
+		if o.drill.Kubernetes && sc.AtBirth {
+			why = "its cluster is struck while it is first created, before Kubernetes can run on it"
+		} else if err := o.hosts.Supports(ctx, harness.NeededBy(sc.Break...)); err != nil {
+			why = words.FirstLine(err.Error())
+		}
+		if why != "" {
+			a.console.Say("%s is left out: %s", sc.Name, why)
+		}
+		return why != ""
+	})
+}
+
+// forecastDrills prints the drills of a dry run.
+func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Job) (err error) {
+	if o.interrupt == everyStep {
+		jobs = append(jobs, batch.Foreseen(jobs)...)
+	}
+	if err := a.checkJobs(&o.drillFlags, jobs); err != nil {
+		return err
+	}
+	plan := batch.Forecast(jobs, o.parallel)
+	plan.Skipped = o.skip
+	if plan.Runtime, err = o.hosts.planned(ctx); err != nil {
+		return err
+	}
+	return a.console.Result(a.console.Style.DrillsPlan(plan), plan)
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 )
 
 // The shards together run what one command would, and each report says where in it the drill belongs.
@@ -34,8 +36,8 @@ func TestEveryDrillIsInOneShard(t *testing.T) {
 
 // The pods of an Indexed Job count from 0.
 func TestShardZeroIsTheLast(t *testing.T) {
-	var s shard
-	if err := s.Set("0/5"); err != nil || s != (shard{5, 5}) {
+	var s batch.Shard
+	if err := s.Set("0/5"); err != nil || s.String() != "5/5" {
 		t.Errorf("0/5 is %s, %v", &s, err)
 	}
 }

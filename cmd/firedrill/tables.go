@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -76,40 +75,4 @@ func wholeProcedure(report reports.Report) error {
 		return hint.Add(fmt.Errorf("%s was interrupted at step %d", report.Scenario, report.Interruption.Step), "firedrill report interruptions is for such drills")
 	}
 	return nil
-}
-
-func (a *app) interruptionsCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use:   "interruptions FILE|DIR…",
-		Short: "say where a recovery must not be interrupted",
-		Long: "Put the drills of `run --interrupt` together, and say for each step what an interruption there does when the recovery\n" +
-			"is started again from the beginning:\n\n" +
-			"  converges         every promise holds\n" +
-			"  data still there  it has to be recovered in another way, and what the recovery started from is still there\n" +
-			"  no data yet       it has to be installed in another way, and there was no cluster that could lose anything\n" +
-			"  WRITES LOST       what it started from is still there, but the cluster serves without writes that it acknowledged\n" +
-			"  LOST              what it started from is gone\n" +
-			"  not seen          the drill could not tell",
-	}
-	a.console.AddFormatFlags(c, console.Markdown)
-	return a.tableCommand(c, func(reports.Report) error { return nil }, func(drills []reports.Report) (table, error) {
-		all := reports.CountInterrupted(drills)
-		if len(all) == 0 {
-			return table{}, hint.Add(errors.New("no recovery was interrupted in these drills"), "firedrill run NAME --interrupt every-step does that")
-		}
-		return table{a.console.Style.Interruptions(all), render.InterruptionsMarkdown(all), all}, nil
-	})
-}
-
-func (a *app) versionsCommand() *cobra.Command {
-	c := &cobra.Command{
-		Use:   "versions FILE|DIR…",
-		Short: "say which scenarios held on which version of etcd",
-		Long:  "Put drills on several versions of etcd together: a row for each scenario, a column for each version that a cluster\nbegan with.",
-	}
-	a.console.AddFormatFlags(c, console.Markdown)
-	return a.tableCommand(c, wholeProcedure, func(drills []reports.Report) (table, error) {
-		all := reports.CountVersions(drills)
-		return table{a.console.Style.Versions(all), render.VersionsMarkdown(all), all}, nil
-	})
 }

@@ -28,7 +28,11 @@ func (c *Console) JSON() bool { return c.Format == JSON || c.Format == YAML }
 // Result prints the text of a result, or its value if the format is JSON.
 func (c *Console) Result(text string, value any) error {
 	if c.JSON() {
-		return reports.NewEncoder(c.Out).Encode(value)
+		var line strings.Builder
+		if err := reports.NewEncoder(&line).Encode(value); err != nil {
+			return fmt.Errorf("encode the result: %w", err)
+		}
+		text = line.String()
 	}
 	c.Print(text)
 	return nil

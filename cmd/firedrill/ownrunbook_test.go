@@ -4,19 +4,20 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
 func TestRerunKeepsAllowUnsafeRunbook(t *testing.T) {
 	t.Parallel()
-	c := (&app{scenarios: scenarios.All}).runCommand(&order{})
+	c := (&app{scenarios: scenarios.All}).runCommand(&runOptions{})
 	if err := c.ParseFlags([]string{"--runbook", "restore.sh", "--allow-unsafe-runbook"}); err != nil {
 		t.Fatal(err)
 	}
-	var j job
-	j.options.Flags = config.Words(c.Flags(), notRerun...)
-	if flags := j.rerun("process"); !slices.Contains(flags, "--allow-unsafe-runbook=true") {
+	var j batch.Job
+	j.Options.Flags = config.Words(c.Flags(), notRerun...)
+	if flags := j.Rerun("process"); !slices.Contains(flags, "--allow-unsafe-runbook=true") {
 		t.Errorf("the drill is run again with %q, which would be refused", flags)
 	}
 }

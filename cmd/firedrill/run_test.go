@@ -223,7 +223,7 @@ func TestSoManyAtATime(t *testing.T) {
 func TestInterruptedDrillsAreNotFollowedByOthers(t *testing.T) {
 	s := newTestApp(t)
 	ctx, cancel := context.WithCancelCause(t.Context())
-	s.during = func(context.Context) { cancel(errInterrupted) }
+	s.during = func(context.Context) { cancel(console.ErrInterrupted) }
 	if code := s.execute(ctx, "run", "held", "--repeat", "5"); code != exitBroke {
 		t.Errorf("exit %d", code)
 	}
@@ -240,7 +240,7 @@ func TestAPanicEndsInExit3AndIsToldWithItsStack(t *testing.T) {
 	if code := s.execute(t.Context(), "run", "panicked", "held"); code != exitBroke {
 		t.Errorf("exit %d", code)
 	}
-	for _, want := range []string{"a nil map", "parallelrunner_test.go", "hint: this is an error in firedrill: please report it"} {
+	for _, want := range []string{"a nil map", "run_test.go", "hint: this is an error in firedrill: please report it"} {
 		if !strings.Contains(s.stderr.String(), want) {
 			t.Errorf("no %q in %s", want, s.stderr.String())
 		}
@@ -340,7 +340,7 @@ func TestKeepWaitsForTheUser(t *testing.T) {
 	if len(ended) > 0 {
 		t.Error("it ended by itself")
 	}
-	interrupt(errInterrupted)
+	interrupt(console.ErrInterrupted)
 	if code := <-ended; code != exitHeld {
 		t.Errorf("exit %d, want the verdict's", code)
 	}

@@ -1,0 +1,152 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// drillFlags are the flags that run and gameday share.
+type drillFlags struct {
+	hosts   hostFlags
+	drill   drill.Options
+	runbook ownRunbook
+	files   drillFiles
+}
+
+// notRerun are the flags that the command to run one drill again does not need, and those that the runner adds to it.
+var notRerun = []string{
+	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
+	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
+	"runtime", "seed", "interrupt",
+}
+
+// maxSeed keeps seeds short enough to be read out over the telephone.
+const maxSeed = 1_000_000
+
+func (o *drillFlags) addCluster(f *pflag.FlagSet) {
+	f.IntVar(&o.drill.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
+	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give hosts disks that lose what was not synced when the power fails, and that a facilitator can break; needs FUSE")
+	f.BoolVar(&o.drill.Kubernetes, "kubernetes", false, "run a real Kubernetes control plane on the cluster, and report what it makes of the recovery")
+	f.StringVar(&o.drill.KubernetesBin, "kubernetes-bin", "", "its programs, of any version: a `dir` with kube-apiserver, kube-controller-manager and kube-scheduler "+
+		"(default: $"+programs.Variable+", or firedrill's own)")
+	f.StringArrayVar(&o.drill.ControllerManagerArgs, "kube-controller-manager-arg", nil, "a `flag` for its kube-controller-manager, --name=value; may be repeated")
+}
+
+func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
+	a.console.AddFormatFlags(c)
+	a.verboseFlag(c)
+	c.Flags().StringVar(&o.drill.Out, "out", "firedrill-runs", "write run directories into `dir`")
+	addDrillFiles(c.Flags(), &o.files)
+}
+
+// complete sets the options of a drill that no flag sets directly.
+func (o *drillFlags) complete(flags *pflag.FlagSet) {
+	if !flags.Changed("seed") {
+		o.drill.Seed = 1 + rand.Int64N(maxSeed)
+	}
+	o.drill.Version, o.drill.EtcdArgs, o.drill.Flags = version(), o.hosts.etcdArgs, config.Words(flags, notRerun...)
+}
+
+// checkJobs returns an error if one of the drills cannot run with its options.
+func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
+	if o.drill.Within < 0 {
+		return hint.Add(fmt.Errorf("--within must be positive, got %s", o.drill.Within), "firedrill run --help lists the flags")
+	}
+	o.hosts.Upgrade = slices.ContainsFunc(jobs, func(j batch.Job) bool { return j.Scenario.TwoVersions })
+	for _, j := range jobs {
+		if err := o.hosts.EtcdBin.Fits(j.Scenario, o.hosts.Upgrade); err != nil {
+			return err
+		}
+		err := a.validate(j.Scenario, j.Options)
+		if errors.Is(err, drill.ErrUnsuited) {
+			return hint.Add(err, "firedrill explain %s shows what it needs", j.Scenario.Name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// newRunner checks all that the drills need before anything is started, and returns their runner.
+func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r batch.Runner, err error) {
+	if err := a.checkJobs(o, jobs); err != nil {
+		return r, err
+	}
+	parts := o.drill.Faultable
+	for _, j := range jobs {
+		parts = parts.With(harness.NeededBy(j.Scenario.Break...))
+	}
+	if err := errors.Join(o.hosts.Supports(ctx, parts), o.files.Check()); err != nil {
+		return r, err
+	}
+	dir, err := a.findKubernetes(ctx, o.drill)
+	if err != nil {
+		return r, err
+	}
+	for i := range jobs {
+		jobs[i].Options.KubernetesBin = dir
+	}
+	rt, err := a.newRuntime(ctx, &o.hosts)
+	return batch.Runner{Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, err
+}
+
+// findKubernetes returns the directory of the control plane's binaries before the first drill, because building them takes
+// long. Without --kubernetes it refuses the flags for them, unless they are defaults.
+func (a *app) findKubernetes(ctx context.Context, o drill.Options) (string, error) {
+	if o.Kubernetes {
+		return programs.Find(ctx, o.KubernetesBin, a.console.Say)
+	}
+	for name, given := range map[string]bool{"--kubernetes-bin": o.KubernetesBin != "", "--kube-controller-manager-arg": len(o.ControllerManagerArgs) > 0} {
+		if given && !slices.ContainsFunc(a.settings, func(s string) bool { return strings.HasPrefix(s, name+" ") }) {
+			return "", hint.Add(errors.New(name+" is given without --kubernetes"), "add --kubernetes to run a control plane on the cluster")
+		}
+	}
+	return "", nil
+}
+
+// drillFiles are the output files of run, gameday and report merge.
+type drillFiles = outfile.Set[[]render.Outcome]
+
+func addDrillFiles(f *pflag.FlagSet, files *drillFiles) {
+	files.Add(f, "report", "write the reports as -o json prints them into a `file`", writeReports)
+	files.Add(f, "junit", "write a JUnit `file`", render.JUnit)
+	files.Add(f, "html", "write an HTML page, one self-contained `file`", render.HTML)
+	files.AddText(f, "markdown", "write a Markdown `file` for a pull request or a CI job's summary", render.Markdown)
+}
+
+func writeReports(w io.Writer, outcomes []render.Outcome) error {
+	for _, report := range batch.Reports(outcomes) {
+		if err := render.JSON(w, report); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// writeDrillFiles also annotates a job of GitHub Actions, on standard error, because that does not disturb --json.
+func (a *app) writeDrillFiles(files drillFiles, outcomes []render.Outcome) error {
+	err := files.Write(outcomes)
+	if os.Getenv("GITHUB_ACTIONS") == "true" {
+		err = errors.Join(err, render.GitHubAnnotations(a.console.Err, outcomes))
+	}
+	return err
+}

@@ -1,0 +1,115 @@
+package batch
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// longStep is the duration from which a step is also interrupted in its middle.
+const longStep = 100 * time.Millisecond
+
+// InterruptEach runs a drill for each interruption of the recoveries that held without one. It returns the outcomes, and
+// how many drills it meant to run.
+func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, validate func(harness.Scenario, drill.Options) error) ([]render.Outcome, int) {
+	var each, again []Job
+	for i, o := range outcomes {
+		switch {
+		case o.Err != nil || o.Report.Verdict != harness.Held:
+			r.Console.Say("%s is not interrupted, because it does not hold without that", o.Scenario)
+		case o.Report.Procedure.Outcome == "refused":
+			r.Console.Say("%s is not interrupted, because its procedure refuses before it changes anything", o.Scenario)
+		default:
+			for _, at := range interruptions(o.Report) {
+				if j := jobs[i].interrupted(at); validate(j.Scenario, j.Options) == nil { // only a command on a host has a middle
+					each = append(each, j)
+				}
+			}
+		}
+	}
+	outcomes = r.Run(ctx, numbered(each, 1, Shard{})...)
+	// If the outcome was not seen, the step may have ended before it could be stopped. So it is stopped sooner.
+	for i, o := range outcomes {
+		if was, j := o.Report.Interruption, each[i]; was != nil && was.Outcome == reports.NotSeen {
+			j.Options.Interrupt.After = (j.Options.Interrupt.After / 4).Round(time.Millisecond)
+			again = append(again, j)
+		}
+	}
+	return append(outcomes, r.Run(ctx, numbered(again, 1, Shard{})...)...), len(each) + len(again)
+}
+
+func (j Job) interrupted(at harness.Interruption) Job {
+	j.Options.Interrupt = at
+	return j
+}
+
+// Foreseen returns the jobs of InterruptEach that are known in advance: none of a runbook, and none in the middle of a step.
+func Foreseen(jobs []Job) (each []Job) {
+	for _, j := range jobs {
+		sc := j.Scenario.WithMembers(j.Options.Members)
+		if sc.Recover == nil {
+			continue
+		}
+		steps, err := sc.Recover.Steps(sc.Given.Hosts())
+		if err != nil {
+			continue // validation reports it
+		}
+		for n, step := range steps {
+			if _, own := step.Do.(harness.Executable); own {
+				continue
+			}
+			each = append(each, j.interrupted(harness.Interruption{Step: n + 1}))
+			if !step.On.IsZero() {
+				each = append(each, j.interrupted(harness.Interruption{Step: n + 1, Power: true}))
+			}
+		}
+	}
+	return each
+}
+
+// interruptions returns the points at which to interrupt a completed recovery: after each step, and in the middle of a long
+// one, each without and with a power failure. It counts the commands of a runbook as the drill does: read-only commands do
+// not count, and a repeated command counts once.
+func interruptions(r reports.Report) (all []harness.Interruption) {
+	ofRunbook := slices.ContainsFunc(r.Steps, func(s reports.Step) bool { return s.By != "" })
+	var last reports.Step
+	number := 0
+	for _, s := range r.Steps {
+		if ofRunbook {
+			if s.By == "" || s.Looks || s.Name == last.Name && s.Host == last.Host {
+				continue
+			}
+			number++
+		} else if number = s.Number; number == last.Number {
+			continue // on another host
+		}
+		last = s
+		long := took(r.Steps, s)
+		for _, power := range []bool{false, true} {
+			if power && s.Host == "" {
+				continue
+			}
+			all = append(all, harness.Interruption{Step: number, Power: power})
+			if long >= longStep && s.Attempts == 1 {
+				all = append(all, harness.Interruption{Step: number, Power: power, After: (long / 2).Round(10 * time.Millisecond)})
+			}
+		}
+	}
+	return all
+}
+
+// took returns how long a step took on all its hosts.
+func took(steps []reports.Step, one reports.Step) time.Duration {
+	var end int64
+	for _, s := range steps {
+		if s.Number == one.Number {
+			end = max(end, s.At+s.Took)
+		}
+	}
+	return time.Duration(end-one.At) * time.Millisecond
+}

@@ -1,0 +1,128 @@
+package batch
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+var errNoReport = errors.New("there is no report, because the drill broke or was not run")
+
+// Merge returns the outcomes of all drills that the files' commands asked for. A drill without a report has an error.
+func Merge(files []results.File) ([]render.Outcome, error) {
+	// A drill that broke leaves only its timeline, or the empty output of `run --json`.
+	var full []results.File
+	var broke []render.Outcome
+	for _, f := range files {
+		if len(f.Text) > 0 {
+			full = append(full, f)
+		} else {
+			broke = append(broke, render.Outcome{Scenario: f.Name, Err: errNoReport})
+		}
+	}
+	if len(full) == 0 {
+		return nil, hint.Add(results.ErrNone, "the logs of the runners say why")
+	}
+	drills, err := results.Drills(full, checkPosition)
+	if err != nil {
+		return nil, err
+	}
+	outcomes, err := merged(drills)
+	// Reports of the same command say which drills are missing. If none does, the empty files do.
+	if err == nil && len(Reports(outcomes)) == len(outcomes) {
+		outcomes = append(outcomes, broke...)
+	}
+	return outcomes, err
+}
+
+// checkPosition returns an error if a report's position in its batch is impossible.
+func checkPosition(r reports.Report) error {
+	b := r.Batch
+	if b == nil || len(b.Scenarios) > 0 && b.Drill >= 1 && b.Drill <= b.Drills() && b.Shard <= b.Shards && (b.Shard > 0) == (b.Shards > 0) {
+		return nil
+	}
+	return fmt.Errorf("it says that it is drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)
+}
+
+// merged sorts the reports by command, and completes each command. It refuses reports that do not belong together.
+func merged(drills []reports.Report) ([]render.Outcome, error) {
+	var outcomes []render.Outcome
+	var order []string
+	commands := map[string]map[int]reports.Report{}
+	versions := map[string]string{} // of etcd, by command
+	for _, r := range drills {
+		if r.Batch == nil {
+			outcomes = append(outcomes, outcomeOf(r))
+			continue
+		}
+		command := commandOf(r)
+		if commands[command] == nil {
+			order = append(order, command)
+			commands[command] = map[int]reports.Report{}
+		}
+		if other, ok := commands[command][r.Batch.Drill]; ok {
+			return nil, hint.Add(fmt.Errorf("%s, drill %d of %d, was run twice: as %s and as %s", r.Scenario, r.Batch.Drill, r.Batch.Drills(), other.Drill, r.Drill),
+				"give the results of one attempt, and merge the shards of each command separately")
+		}
+		commands[command][r.Batch.Drill] = r
+		if r.EtcdVersion == "" {
+			continue // it never served
+		}
+		if other := versions[command]; other != "" && other != r.EtcdVersion {
+			return nil, hint.Add(fmt.Errorf("%s ran with etcd %s, and others with %s", r.Scenario, r.EtcdVersion, other), "merge the shards of each command separately")
+		}
+		versions[command] = r.EtcdVersion
+	}
+	for _, command := range order {
+		outcomes = append(outcomes, completed(commands[command])...)
+	}
+	return outcomes, nil
+}
+
+// commandOf identifies the command that a report comes from. The ID does not for shards, because each has its own.
+func commandOf(r reports.Report) string {
+	if r.Batch.Shards == 0 {
+		return r.Batch.ID
+	}
+	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, r.Runtime)
+}
+
+// completed returns the outcome of every drill of a command, with an error in place of each missing report.
+func completed(have map[int]reports.Report) []render.Outcome {
+	first := have[slices.Min(slices.Collect(maps.Keys(have)))]
+	seen := map[int]bool{} // shards
+	for _, r := range have {
+		seen[r.Batch.Shard] = true
+	}
+	var outcomes []render.Outcome
+	for drill := 1; drill <= first.Batch.Drills(); drill++ {
+		if r, ok := have[drill]; ok {
+			outcomes = append(outcomes, outcomeOf(r))
+			continue
+		}
+		position := *first.Batch
+		position.Drill, position.ID = drill, ""
+		why := errNoReport
+		if position.Shards > 0 {
+			position.Shard = shardOf(drill, position.Shards)
+			if !seen[position.Shard] {
+				why = fmt.Errorf("shard %d of %d is missing", position.Shard, position.Shards)
+			}
+		}
+		outcomes = append(outcomes, render.Outcome{Scenario: position.Scenario(drill), Runtime: first.Runtime, Err: why, Report: reports.Report{Batch: &position}})
+	}
+	return outcomes
+}
+
+// outcomeOf returns the outcome of a stored drill, which took until the last moment in its report.
+func outcomeOf(r reports.Report) render.Outcome {
+	took := slices.Max(append(slices.Collect(maps.Values(r.Moments)), 0))
+	return render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Took: time.Duration(took) * time.Millisecond, Report: r}
+}

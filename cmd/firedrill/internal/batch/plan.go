@@ -1,0 +1,104 @@
+package batch
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// Job is one drill to run.
+type Job struct {
+	Scenario harness.Scenario
+	Options  drill.Options
+	Shows    func(harness.Event) bool // chooses the events to print; nil: all
+}
+
+// Plan returns the jobs of a shard. Every scenario runs once, and then again with the next seed.
+func Plan(scenarios []harness.Scenario, options drill.Options, repeat int, shard Shard) ([]Job, error) {
+	var jobs []Job
+	for range repeat {
+		for _, sc := range scenarios {
+			jobs = append(jobs, Job{Scenario: sc, Options: options})
+		}
+		options.Seed++
+	}
+	if shard.of > len(jobs) {
+		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &shard, len(jobs), shard.of), "no shard may be empty")
+	}
+	if len(jobs) < 2 {
+		return jobs, nil
+	}
+	return slices.DeleteFunc(numbered(jobs, repeat, shard), func(j Job) bool {
+		return shard.of > 0 && shardOf(j.Options.Batch.Drill, shard.of) != shard.number
+	}), nil
+}
+
+// numbered records in each job its position in the batch, by which Merge finds missing drills.
+func numbered(jobs []Job, repeat int, shard Shard) []Job {
+	id, names := fmt.Sprintf("%08x", rand.Uint32()), make([]string, len(jobs)/repeat)
+	for i, j := range jobs {
+		names[i%len(names)] = j.Scenario.Name
+		jobs[i].Options.Batch = &harness.Batch{ID: id, Scenarios: names, Repeat: repeat, Drill: i + 1, Shard: shard.number, Shards: shard.of}
+	}
+	return jobs
+}
+
+// aboutDrill is how long a drill takes on two cores, without a large database.
+const aboutDrill = 30 * time.Second
+
+// Forecast describes the jobs for a dry run.
+func Forecast(jobs []Job, parallel int) render.DrillsPlan {
+	rounds := (len(jobs) + parallel - 1) / parallel
+	plan := render.DrillsPlan{Takes: int64(rounds) * aboutDrill.Milliseconds()}
+	for _, j := range jobs {
+		sc := j.Scenario.WithMembers(j.Options.Members)
+		planned := render.PlannedDrill{Scenario: sc.Name, Members: sc.Given.Members, Seed: j.Options.Seed, Within: cmp.Or(j.Options.Within, sc.Within).Milliseconds()}
+		if at := j.Options.Interrupt; at.Step > 0 {
+			planned.Interrupt = at.String()
+		}
+		plan.Drills = append(plan.Drills, planned)
+	}
+	return plan
+}
+
+// Shard is one machine's part of the drills, and the value of --shard. The zero value is all drills.
+type Shard struct{ number, of int }
+
+// Set parses K/N.
+func (s *Shard) Set(text string) error {
+	number, of, _ := strings.Cut(text, "/")
+	n, notNumber := strconv.Atoi(number)
+	all, notCount := strconv.Atoi(of)
+	if notNumber != nil || notCount != nil || n < 0 || n > all || all < 1 {
+		return errors.New("it must be K/N with K from 1 to N, such as 2/5 for the second of five")
+	}
+	if n == 0 { // Kubernetes counts the pods of a Job from 0
+		n = all
+	}
+	*s = Shard{n, all}
+	return nil
+}
+
+func (s *Shard) String() string {
+	if s.of == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d/%d", s.number, s.of)
+}
+
+// Type names the value in the help.
+func (*Shard) Type() string { return "K/N" }
+
+// shardOf returns the shard that a drill is in; both count from 1. Related scenarios follow each other in the catalogue
+// and take about as long, so the drills are dealt out like cards.
+func shardOf(drill, shards int) int { return (drill-1)%shards + 1 }

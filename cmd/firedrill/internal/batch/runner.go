@@ -1,0 +1,125 @@
+package batch
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// Runner runs drills, and prints their progress and results.
+type Runner struct {
+	Console  *console.Console
+	Drill    func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
+	Runtime  harness.Runtime
+	Parallel int    // drills at a time
+	Clean    string // the command that removes a cluster that was kept
+}
+
+// Run returns the outcomes in the order of the jobs. After ctx has ended it starts no more jobs, and returns when the
+// running ones are torn down.
+func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
+	outcomes, begun := make([]render.Outcome, len(jobs)), 0
+	slots := make(chan struct{}, r.Parallel)
+	var running crew.Crew
+	for i, j := range jobs {
+		slots <- struct{}{}
+		if ctx.Err() != nil {
+			break
+		}
+		begun++
+		if r.Parallel == 1 && len(jobs) > 1 && !r.Console.Quiet {
+			r.Console.Progress(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", begun, len(jobs), j.Scenario.Name, j.Options.Seed))
+		}
+		running.Go(func() {
+			defer func() { <-slots }()
+			outcomes[i] = r.run(ctx, j)
+		})
+	}
+	running.Wait()
+	return outcomes[:begun]
+}
+
+func (r Runner) run(ctx context.Context, j Job) render.Outcome {
+	outcome := render.Outcome{Scenario: j.Scenario.Name, Runtime: r.Runtime.Name(), Seed: j.Options.Seed}
+	j.Options.Progress, j.Options.Flags = r.progress(j), j.Rerun(r.Runtime.Name())
+	shown := false
+	j.Options.Hold = func(ctx context.Context, report reports.Report, enter []string) {
+		r.show(report)
+		shown = true
+		r.hold(ctx, enter)
+	}
+	begun := time.Now()
+	outcome.Err = crew.Surely(func() (err error) {
+		if outcome.Report, err = r.Drill(ctx, r.Runtime, j.Scenario, j.Options); err == nil && !shown {
+			r.show(outcome.Report)
+		}
+		return err
+	})
+	outcome.Took = time.Since(begun)
+	if outcome.Err != nil {
+		r.Console.Complain(outcome.Err)
+		outcome.Report.Batch = j.Options.Batch
+	}
+	return outcome
+}
+
+// Rerun returns the flags of the command that runs this drill again.
+func (j Job) Rerun(runtime string) []string {
+	flags := append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.Options.Seed, 10)}, j.Options.Flags...)
+	if at := j.Options.Interrupt; at.Step > 0 {
+		flags = append(flags, "--interrupt", at.String())
+	}
+	return flags
+}
+
+// progress returns the function that prints the events of a job.
+func (r Runner) progress(j Job) func(harness.Event) {
+	prefix := ""
+	if r.Parallel > 1 {
+		prefix = fmt.Sprintf("%s %d | ", j.Scenario.Name, j.Options.Seed)
+	}
+	show := terminal.NewDisplay(r.Console.ProgressOut(), r.Console.Verbose).Progress(j.Scenario.Name, prefix, r.Console.Progress)
+	return func(e harness.Event) {
+		if !r.Console.Quiet && (j.Shows == nil || j.Shows(e)) {
+			show(e)
+		}
+	}
+}
+
+func (r Runner) show(report reports.Report) {
+	if err := r.Console.Result("\n"+r.Console.Summary(report), report); err != nil {
+		r.Console.Complain(err)
+	}
+}
+
+// hold says how to enter the hosts of a cluster that is kept. Hosts that are processes end with this one, so it waits for
+// Ctrl-C.
+func (r Runner) hold(ctx context.Context, enter []string) {
+	text := "\nthe cluster is kept; to get onto a host:\n  " + strings.Join(enter, "\n  ") + "\n"
+	if r.Runtime.Name() != "process" {
+		r.Console.Progress(text + r.Clean + " removes it\n")
+		return
+	}
+	r.Console.Progress(text + "Ctrl-C ends it; firedrill clean then removes the disks\n")
+	<-ctx.Done()
+}
+
+// Reports returns the reports of the drills that did not break.
+func Reports(outcomes []render.Outcome) (all []reports.Report) {
+	for _, o := range outcomes {
+		if o.Err == nil {
+			all = append(all, o.Report)
+		}
+	}
+	return all
+}

@@ -1,0 +1,84 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+)
+
+// ErrInterrupted is the cause of a context that Ctrl-C or SIGTERM ended.
+var ErrInterrupted = errors.New("interrupted")
+
+// Interrupts are the signals that end a command: Ctrl-C, SIGTERM and SIGHUP. The first ends the
+// command's context, and then everything is torn down. More signals do not cut that short.
+//
+// SIGPIPE is ignored: by default a reader that goes away (run … | head) would end this process
+// without a tear-down.
+type Interrupts struct {
+	Context context.Context // of the command
+	end     context.CancelCauseFunc
+
+	mu       sync.Mutex
+	messages io.Writer
+	handler  func(os.Signal) bool // see Intercept; may be nil
+}
+
+// CatchInterrupts catches the signals until the returned function is called.
+func CatchInterrupts(parent context.Context, messages io.Writer) (*Interrupts, func()) {
+	i := &Interrupts{messages: messages}
+	i.Context, i.end = context.WithCancelCause(parent)
+	signals := make(chan os.Signal, 8)
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
+	watched := make(chan struct{})
+	go func() {
+		defer close(watched)
+		for s := range signals {
+			if s != syscall.SIGPIPE {
+				i.Handle(s)
+			}
+		}
+	}()
+	return i, func() {
+		signal.Stop(signals)
+		close(signals)
+		<-watched
+		i.end(nil)
+	}
+}
+
+// Intercept passes signals to a handler first. If it returns false, the signal ends the command.
+// Messages go to messages meanwhile. The returned function ends that.
+func (i *Interrupts) Intercept(handler func(os.Signal) bool, messages io.Writer) func() {
+	if i == nil {
+		return func() {}
+	}
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	before := i.messages
+	i.handler, i.messages = handler, messages
+	return func() {
+		i.mu.Lock()
+		defer i.mu.Unlock()
+		i.handler, i.messages = nil, before
+	}
+}
+
+// Handle reacts to one signal.
+func (i *Interrupts) Handle(s os.Signal) {
+	i.mu.Lock()
+	handler, messages := i.handler, i.messages
+	i.mu.Unlock()
+	switch {
+	case handler != nil && i.Context.Err() == nil && handler(s):
+	case i.Context.Err() == nil:
+		i.end(ErrInterrupted)
+		fmt.Fprint(messages, "firedrill: interrupted, tearing down\n")
+	default:
+		fmt.Fprint(messages, "firedrill: still tearing down\nhint: after SIGKILL, `firedrill clean` removes what is left\n")
+	}
+}

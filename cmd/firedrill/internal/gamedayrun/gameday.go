@@ -1,0 +1,148 @@
+package gamedayrun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// Pages are the web pages of a game day.
+type Pages interface {
+	WallURL() string
+	FacilitatorURL() string
+	Close() error
+}
+
+// GameDay is one game day.
+type GameDay struct {
+	Runner       batch.Runner
+	Signals      *console.Interrupts // may be nil
+	Serve        func(gameday.Exercise) (Pages, error)
+	NoComparison bool
+
+	exercise    atomic.Pointer[gameday.Exercise] // nil: not open yet
+	pages       Pages
+	closed      atomic.Bool // the terminal was closed
+	interrupted atomic.Bool // the team's drill was interrupted
+	judged      atomic.Bool // the team's drill has ended
+}
+
+// Conduct runs the team's drill and then the documented one, and writes the after-action report. The team's outcome is
+// the first.
+func (g *GameDay) Conduct(ctx context.Context, team, documented batch.Job) (outcomes []render.Outcome, err error) {
+	attach := g.detach()
+	defer func() {
+		if g.pages != nil {
+			err = errors.Join(err, g.pages.Close())
+		}
+		err = errors.Join(err, attach())
+	}()
+	progress := g.Runner.Console.Progress
+	team.Options.GameDay.Open, team.Options.GameDay.Paper, team.Shows = g.open, earlyAfterAction, g.shows
+	progress("preparing a cluster; what breaks, and when, is not shown here\n\n")
+	outcomes = g.Runner.Run(ctx, team)
+	g.judged.Store(true)
+	switch {
+	case len(outcomes) == 0 || outcomes[0].Err != nil:
+		return outcomes, nil
+	case g.NoComparison || ctx.Err() != nil:
+	case g.interrupted.Load():
+		progress("\nno comparison, because the game day was interrupted\n")
+	case len(outcomes[0].Report.Strikes) == 0:
+		progress("\nno comparison, because nothing was broken\n")
+	default:
+		progress(fmt.Sprintf("\nfor comparison: %s, seed %d, by its documented procedure\n\n", documented.Scenario.Name, documented.Options.Seed))
+		outcomes = append(outcomes, g.Runner.Run(ctx, documented)...)
+		err = g.compare(outcomes)
+	}
+	path, werr := afterAction(outcomes[0])
+	if werr == nil {
+		progress("\nafter-action report: " + path + "\n")
+	}
+	return outcomes, errors.Join(err, werr)
+}
+
+// flushTimeout is how long a terminal may take to show the end of the output.
+const flushTimeout = 2 * time.Second
+
+// detach makes the game day independent of its terminal, and passes signals to handle. The returned function undoes that.
+func (g *GameDay) detach() func() error {
+	c := g.Runner.Console
+	out, errOut := c.Out, c.Err
+	screen, notes := terminal.NewNonBlockingWriter(out), terminal.NewNonBlockingWriter(errOut)
+	c.Out, c.Err = screen, notes
+	release := g.Signals.Intercept(g.handle, notes)
+	return func() error {
+		release()
+		err := errors.Join(screen.End(flushTimeout), notes.End(flushTimeout))
+		c.Out, c.Err = out, errOut
+		if err == nil || g.closed.Load() {
+			return nil
+		}
+		return fmt.Errorf("write the output: %w", err)
+	}
+}
+
+// handle handles a signal, or returns false to have the command torn down. A closed terminal does
+// not end a game day. The first interrupt stops it, with a report; the second, or one before it
+// is open, tears it down.
+func (g *GameDay) handle(s os.Signal) bool {
+	if s == syscall.SIGHUP {
+		g.closed.Store(true)
+		return true
+	}
+	e := g.exercise.Load()
+	if e == nil || g.judged.Load() || !g.interrupted.CompareAndSwap(false, true) {
+		return false
+	}
+	text := "the game day is stopped, and the checks run"
+	if (*e).Stop(console.ErrInterrupted.Error()) != nil { // it is over already
+		text = "the checks are completed, without a comparison"
+	}
+	g.Runner.Console.Say("firedrill: interrupted: %s\nhint: a second interrupt tears the cluster down at once, without a report", text)
+	return true
+}
+
+// open serves the pages, and prints how to take part.
+func (g *GameDay) open(_ context.Context, e gameday.Exercise, socket string) (err error) {
+	text := "\nthe game day is open. In other terminals:\n\n" +
+		"  firedrill shell --name YOU      a shell that reaches the hosts\n" +
+		"  firedrill gameday --notice      you have seen that something is wrong\n" +
+		"  firedrill gameday --done        you have recovered the cluster\n" +
+		"  firedrill gameday --leave-it    you leave it as it is\n\n" +
+		"They find this game day themselves or, with another TMPDIR, by --socket " + socket + "\n"
+	// They are served until this command ends, also after the drill.
+	if g.pages, err = g.Serve(e); err != nil {
+		return fmt.Errorf("serve the pages: %w", err)
+	}
+	text += fmt.Sprintf("\n  the wall, for all               %s\n  the facilitator's page          %s\n\n", g.pages.WallURL(), g.pages.FacilitatorURL())
+	g.exercise.Store(&e) // from now on an interrupt ends it with a report
+	g.Runner.Console.Progress(text)
+	return nil
+}
+
+// shows reports whether an event is shown. Until the game day is over, events that would reveal
+// the fault are not: a failed backup, for example.
+func (g *GameDay) shows(event harness.Event) bool {
+	switch event.Kind {
+	case harness.StepEvent, harness.TeamEvent, harness.ServiceEvent:
+		return true
+	}
+	e := g.exercise.Load()
+	if e == nil {
+		return false
+	}
+	phase := (*e).Wall().Phase
+	return phase == gameday.Judging || phase == gameday.Over
+}

@@ -1,0 +1,49 @@
+package gamedayrun
+
+import (
+	"io"
+	"path/filepath"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// compare compares the team's drill with the documented one, if that has a report. It prints the result, and stores it with
+// the team's evidence.
+func (g *GameDay) compare(outcomes []render.Outcome) error {
+	if len(outcomes) < 2 || outcomes[1].Err != nil {
+		return nil
+	}
+	c, err := reports.Compare(outcomes[0].Report, outcomes[1].Report)
+	if err != nil {
+		return err
+	}
+	outcomes[0].Comparison = &c
+	if out := g.Runner.Console; !out.JSON() {
+		out.Print("\n" + out.Style.Comparison(c))
+	}
+	return inRunDirectory(outcomes[0], "comparison.json").Write(c.Encode)
+}
+
+// afterAction writes the after-action report, and returns the path of its page.
+func afterAction(o render.Outcome) (string, error) {
+	one, page := []render.Outcome{o}, inRunDirectory(o, "after-action.html")
+	if err := page.Write(func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
+		return "", err
+	}
+	return page.Path, inRunDirectory(o, "after-action.md").WriteString(render.Markdown(one))
+}
+
+// earlyAfterAction writes the report before the comparison, for the game day's pages.
+func earlyAfterAction(r reports.Report) string {
+	path, err := afterAction(render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Report: r})
+	if err != nil {
+		return "" // it is written again at the end, which reports the error
+	}
+	return path
+}
+
+func inRunDirectory(o render.Outcome, name string) outfile.File {
+	return outfile.File{Name: "write " + name, Path: filepath.Join(o.Report.Directory, name)}
+}
