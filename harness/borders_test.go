@@ -101,6 +101,11 @@ var borders = []border{
 		why: "what carries a command's streams knows neither where it runs nor who wants it, so that every way to a host is made of it",
 	},
 	{
+		from: []string{"ours/harness/agent/internal/..."}, never: []string{"ours/harness/agent/...", "ours/harness/relay", "github.com/hashicorp/yamux"},
+		save: []string{"ours/harness/agent/internal/child", "ours/harness/agent/internal/ctxio"}, deep: true,
+		why: "the shell and the kubelet know neither each other nor the session: the agent connects them",
+	},
+	{
 		from: []string{"ours/harness/eviction"}, never: []string{"ours/...", "outside/..."}, save: []string{"golang.org/x/sys/unix"}, deep: true,
 		why: "what ends processes is told by a rule which, and knows neither hosts nor drills",
 	},

@@ -40,12 +40,6 @@ var habits = []habit{
 	},
 }
 
-// inits are the packages that may have an init function, and why no plain
-// declaration would do.
-var inits = map[string]string{
-	module + "/harness/agent": "xargs runs commands, so the map of commands refers to itself",
-}
-
 // forbiddenNames say nothing about what a package is for.
 var forbiddenNames = []string{"util", "utils", "common", "helper", "helpers", "manager"}
 
@@ -62,7 +56,7 @@ func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			if n.Recv == nil && n.Name.Name == "init" && inits[importPath] == "" {
+			if n.Recv == nil && n.Name.Name == "init" {
 				say(n.Pos(), "init: lists are explicit, and nothing happens because a package was imported")
 			}
 		case *ast.SelectorExpr:

@@ -9,16 +9,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/hashicorp/yamux"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
+
+// LogPath is where etcd's log is kept on a host. At 32 MiB the file is renamed to LogPath + ".1", in place of the older one.
+const LogPath = "/var/log/etcd.log"
 
 // ServeOptions say how an agent runs its host. The zero value is complete.
 type ServeOptions struct {
@@ -30,59 +35,48 @@ type ServeOptions struct {
 	Listing time.Duration
 }
 
-// BackOff says how long the supervisor waits before it starts an etcd again
+// BackOff says how long the agent waits before it starts an etcd again
 // that ended without being asked to, whatever its exit status. The first
 // restart is immediate; the nth after it waits First doubled n-1 times, at most
 // Most. A run of Reset or longer starts the count anew. Zeros: 0.2 s, 5 s, 10 s.
 type BackOff struct{ First, Most, Reset time.Duration }
 
-// delay is the wait before the start that follows n failures in a row, from 2.
-func (b BackOff) delay(n int) time.Duration {
-	d := b.First
-	for range n - 2 {
-		if d >= b.Most {
-			break
-		}
-		d *= 2
-	}
-	return min(d, b.Most)
-}
-
-func (o ServeOptions) complete() ServeOptions {
-	o.Grace = cmp.Or(o.Grace, 10*time.Second)
-	o.Listing = cmp.Or(o.Listing, 20*time.Second)
-	o.BackOff.First = cmp.Or(o.BackOff.First, 200*time.Millisecond)
-	o.BackOff.Most = cmp.Or(o.BackOff.Most, 5*time.Second)
-	o.BackOff.Reset = cmp.Or(o.BackOff.Reset, 10*time.Second)
-	return o
-}
-
 // Agent is the host's side. Run supervises etcd for the agent's whole life;
 // Serve answers one session, and sessions may come and go meanwhile.
 type Agent struct {
-	opt        ServeOptions
-	board      *board
-	log        *etcdLog
-	parent     *Parent
-	supervisor *supervisor
-	jobs       *jobs
+	opt       ServeOptions
+	parent    *Parent
+	faultable *faultable
+	kubelet   *kubelet.Kubelet
+	shell     *shell.Shell
 
 	power    context.Context // ends with Close
 	powerOff context.CancelFunc
 
-	writers atomic.Int64 // requests that may be writing the manifest
-
 	mu   sync.Mutex
-	work sync.WaitGroup // Run, and what sessions asked for
+	work sync.WaitGroup // Run, sessions and background jobs
 }
 
 // New returns an agent for the machine it is called on: its root is "/".
 func New(opt ServeOptions) *Agent {
-	opt = opt.complete()
-	a := &Agent{opt: opt, board: newBoard(), log: newEtcdLog(LogPath), parent: NewParent()}
+	a := &Agent{opt: opt, parent: NewParent()}
 	a.power, a.powerOff = context.WithCancel(context.Background())
-	a.supervisor = newSupervisor(opt, a.board, a.log, a.parent)
-	a.jobs = &jobs{agent: a}
+	a.faultable = newFaultable(a.parent)
+	a.kubelet = kubelet.New(kubelet.Config{
+		Grace:   cmp.Or(opt.Grace, 10*time.Second),
+		Listing: cmp.Or(opt.Listing, 20*time.Second),
+		BackOff: kubelet.BackOff{
+			First: cmp.Or(opt.BackOff.First, 200*time.Millisecond),
+			Most:  cmp.Or(opt.BackOff.Most, 5*time.Second),
+			Reset: cmp.Or(opt.BackOff.Reset, 10*time.Second),
+		},
+		ManifestDir: path.Dir(harness.ManifestPath), LogPath: LogPath,
+		Parent: a.parent, Ready: a.faultable.ready, Forward: a.faultable.forward,
+	})
+	a.shell = &shell.Shell{
+		Parent: a.parent, SignalEtcd: a.kubelet.Signal, SyncDisk: a.faultable.sync, KeepJob: (&jobs{agent: a}).keep,
+		EtcdPID: func() int { status, _ := a.kubelet.History.Latest(); return status.State.PID },
+	}
 	return a
 }
 
@@ -106,7 +100,7 @@ func (a *Agent) Run(ctx context.Context) error {
 		return err
 	}
 	defer a.work.Done()
-	a.supervisor.run(ctx, a.power)
+	a.kubelet.Run(ctx, a.power)
 	return nil
 }
 
@@ -120,7 +114,6 @@ func (a *Agent) Close() {
 	a.work.Wait()
 	if !closed {
 		a.parent.Close()
-		a.log.close()
 	}
 }
 
@@ -166,81 +159,44 @@ func (a *Agent) answer(ctx context.Context, stream *yamux.Stream) {
 	switch {
 	case err != nil: // the session ended
 	case req.Verb == verbWatch:
-		a.tellNews(ctx, stream)
+		a.kubelet.History.Stream(ctx, stream)
 	case req.Verb == verbLog:
-		a.tellLog(ctx, stream)
+		a.kubelet.StreamLog(ctx, stream)
 	default:
 		// It fails only if nobody listens any more.
 		_ = relay.Serve(ctx, stream, func(ctx context.Context, s harness.Streams) (int, error) { return a.do(ctx, req, s) })
 	}
 }
 
+// do carries out a request that has an end. The code is a command's exit status, or else the errno of err.
 func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code int, err error) {
 	switch req.Verb {
 	case verbRun, verbExec, verbUpload, verbUploadTree:
-		select {
-		case <-a.supervisor.up: // or a manifest that is written now would count as one that the host came up with
-		case <-ctx.Done():
-			return 0, context.Cause(ctx)
+		end, err := a.kubelet.BeginWrite(ctx)
+		if err != nil {
+			return 0, err
 		}
-		a.writers.Add(1)
-		defer func() { a.supervisor.lookNow(ctx, a.writers.Add(-1) == 0) }()
+		defer end()
 	}
 	switch req.Verb {
 	case verbHello:
 		_, err = io.WriteString(s.Out, build())
-	case verbRun, verbExec:
-		return a.run(ctx, req, s), context.Cause(ctx)
-	case verbUpload:
-		err = writeFile(req.Path, req.Mode, s.In)
-	case verbUploadTree:
-		err = unpackInto(ctx, req.Path, s.In)
-	case verbDownload:
-		err = readFile(req.Path, s.Out)
-	case verbDownloadTree:
-		err = zipTree(ctx, req.Path, s.Out)
+	case verbRun:
+		return a.shell.Run(ctx, req.Script, s), context.Cause(ctx)
+	case verbExec:
+		return a.shell.Exec(ctx, req.Argv, s), context.Cause(ctx)
+	case verbUpload, verbUploadTree, verbDownload, verbDownloadTree:
+		err = transfer(ctx, req, s)
 	case verbConditions:
-		err = a.supervisor.faultable.apply(*req.Conditions)
+		err = a.faultable.apply(*req.Conditions)
 	case verbSignal:
-		err = a.supervisor.signal(ctx, syscall.Signal(req.Signal))
+		err = a.kubelet.Signal(ctx, syscall.Signal(req.Signal))
 	case verbEtcd:
-		n, _ := a.board.latest()
-		err = json.NewEncoder(s.Out).Encode(n)
+		status, _ := a.kubelet.History.Latest()
+		err = json.NewEncoder(s.Out).Encode(status)
 	default:
-		err = fmt.Errorf("nobody here knows how to %q", req.Verb)
+		err = fmt.Errorf("the agent knows no request %q", req.Verb)
 	}
 	errno, _ := errors.AsType[syscall.Errno](err)
 	return int(errno), err
-}
-
-// tellNews writes the news until the session ends.
-func (a *Agent) tellNews(ctx context.Context, w io.Writer) {
-	last, out := 0, json.NewEncoder(w)
-	for {
-		items, changed := a.board.since(last)
-		for _, n := range items {
-			if out.Encode(n) != nil {
-				return
-			}
-			last = n.Number
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return
-		}
-	}
-}
-
-// tellLog writes etcd's log until the session ends.
-func (a *Agent) tellLog(ctx context.Context, w io.Writer) {
-	for {
-		text, err := a.log.fetch(ctx)
-		if err == nil {
-			_, err = w.Write(text)
-		}
-		if err != nil {
-			return
-		}
-	}
 }

@@ -1,10 +1,8 @@
 // Package agent is the program that runs on a host, and the client to it.
 //
-// On the host, the Agent is to etcd what a kubelet is to a static pod: it runs etcd from
-// the manifest at harness.ManifestPath. It also carries out scripts, commands, file
-// transfers and signals, and reports etcd's log and what etcd did. One interpreter runs all
-// scripts and commands, with the same commands of our own on every host. The agent's root
-// is that of its chroot or container, so paths in steps, flags and manifests mean the host's.
+// On the host, the Agent answers requests. Its kubelet (internal/kubelet) runs etcd from the manifest at
+// harness.ManifestPath, and its shell (internal/shell) runs scripts and commands. The agent itself transfers files. Its
+// root is that of its chroot or container, so paths in steps, flags and manifests mean the host's.
 //
 // On our side, Host is that machine for its whole life. It implements harness.Host over any
 // Power, which is all that a runtime has to provide:

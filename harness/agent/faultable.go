@@ -4,7 +4,6 @@ package agent
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -21,18 +20,17 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/agent/network"
 )
 
 // A runtime sets one of these in the environment of an agent whose host has faultable parts.
 const (
 	// FaultableContainer: the host has a network of its own, and the device of FUSE if it needs that.
-	FaultableContainer = faultableVariable + "=container"
+	FaultableContainer = child.FaultableVariable + "=container"
 	// FaultableChroot: descriptor 3 is a socket, which answers a line with both ends of a connection by a line with the
 	// address of its sender, or "?". Descriptor 4 is the device of FUSE.
-	FaultableChroot = faultableVariable + "=chroot"
-
-	faultableVariable = "FIREDRILL_AGENT_FAULTABLE"
+	FaultableChroot = child.FaultableVariable + "=chroot"
 )
 
 // faultable is the relay and the file system of a host. Both are set up when the first conditions arrive, and etcd does not
@@ -51,7 +49,7 @@ type faultable struct {
 
 func newFaultable(parent *Parent) *faultable {
 	f := &faultable{parent: parent, ready: make(chan struct{})}
-	switch faultableVariable + "=" + os.Getenv(faultableVariable) {
+	switch child.FaultableVariable + "=" + os.Getenv(child.FaultableVariable) {
 	case FaultableContainer:
 		f.fuse = disk.OpenDevice
 		f.relay.Sender = func(c net.Conn) (string, error) { return c.RemoteAddr().(*net.TCPAddr).IP.String(), nil }
@@ -123,14 +121,12 @@ func (f *faultable) mount() error {
 	return nil
 }
 
-// sync is the command of that name.
-func (f *faultable) sync(ctx context.Context, c call) error {
+// sync flushes the page cache of the disk, if the host has one that can fail.
+func (f *faultable) sync() error {
 	if d := f.disk.Load(); d != nil {
-		if err := d.Sync(); err != nil {
-			return err
-		}
+		return d.Sync()
 	}
-	return syncDisk(ctx, c)
+	return nil
 }
 
 // innerPorts is added to the ports of an etcd that is behind the relay.

@@ -3,62 +3,64 @@
 package agent
 
 import (
+	"archive/tar"
+	"bufio"
+	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/ctxio"
+	"github.com/etcd-firedrill/firedrill/harness/files"
 )
 
-// hostPath makes a path that a client named one of the host's: relative ones
-// mean the root directory, as in scripts. That ".." cannot leave the root is
-// the chroot's or the container's doing.
-func hostPath(path string) (string, error) {
-	if path == "" {
-		return "", errors.New("the path is empty")
+// transfer uploads or downloads a file or a tree. A relative path starts at the root directory, as in scripts. The chroot or
+// the container keeps ".." from leaving the root.
+func transfer(ctx context.Context, req request, s harness.Streams) error {
+	path := filepath.Join("/", req.Path)
+	switch {
+	case req.Path == "":
+		return errors.New("the path is empty")
+	case req.Verb == verbUpload:
+		return writeFile(path, req.Mode, s.In)
+	case req.Verb == verbUploadTree:
+		return unpackInto(path, s.In)
+	case req.Verb == verbDownload:
+		return readFile(path, s.Out)
 	}
-	return filepath.Join("/", path), nil
+	return zipTree(ctx, path, s.Out)
 }
 
 // writeFile writes a file by rename, so that a reader sees the whole content or the old one.
 // It does not sync: a host's power cut kills its processes and not the kernel.
-func writeFile(path string, mode fs.FileMode, content io.Reader) (err error) {
-	path, err = hostPath(path)
+func writeFile(path string, mode fs.FileMode, content io.Reader) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	file, err := files.Draft(path)
 	if err != nil {
 		return err
 	}
-	dir := filepath.Dir(path)
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
+	if _, err = io.Copy(file, content); err != nil {
+		err = fmt.Errorf("write %s: %w", path, err)
+	} else {
+		err = file.Chmod(mode.Perm()) // not at creation, where the umask applies
 	}
-	file, err := os.CreateTemp(dir, "."+filepath.Base(path)+".*")
+	if err = errors.Join(err, file.Close()); err == nil {
+		err = os.Rename(file.Name(), path)
+	}
 	if err != nil {
-		return err
+		return errors.Join(err, os.Remove(file.Name()))
 	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, os.Remove(file.Name()))
-		}
-	}()
-	if _, err := io.Copy(file, content); err != nil {
-		return errors.Join(fmt.Errorf("write %s: %w", path, err), file.Close())
-	}
-	// Not at creation, where the umask has a say.
-	if err := file.Chmod(mode.Perm()); err != nil {
-		return errors.Join(err, file.Close())
-	}
-	if err := file.Close(); err != nil {
-		return err
-	}
-	return os.Rename(file.Name(), path)
+	return nil
 }
 
 func readFile(path string, w io.Writer) error {
-	path, err := hostPath(path)
-	if err != nil {
-		return err
-	}
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
@@ -73,4 +75,47 @@ func readFile(path string, w io.Writer) error {
 	defer file.Close()
 	_, err = io.Copy(w, file)
 	return err
+}
+
+// unpackInto unpacks a tar stream under dir, which is made if it is not there.
+func unpackInto(dir string, r io.Reader) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if err := files.Unpack(root, r, nil); err != nil {
+		return fmt.Errorf("unpack into %s: %w", dir, err)
+	}
+	// The end of an archive comes before the end of its stream.
+	_, err = io.Copy(io.Discard, r)
+	return err
+}
+
+// zipTree writes dir as a tar stream, without its zeros and compressed, because an engine carries bytes slowly.
+func zipTree(ctx context.Context, dir string, w io.Writer) error {
+	buffered := bufio.NewWriterSize(w, 64<<10) // gzip writes 240 bytes at a time
+	zipped, err := gzip.NewWriterLevel(buffered, gzip.BestSpeed)
+	if err != nil {
+		return err
+	}
+	runs := &zeroElider{to: zipped}
+	return errors.Join(packFrom(ctx, dir, runs), runs.Close(), zipped.Close(), buffered.Flush())
+}
+
+// packFrom writes dir as a tar stream, names relative to dir.
+func packFrom(ctx context.Context, dir string, w io.Writer) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	archive := tar.NewWriter(ctxio.Writer(ctx, w))
+	if err := files.Pack(root, ".", archive, nil); err != nil {
+		return fmt.Errorf("pack %s: %w", dir, err)
+	}
+	return archive.Close()
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
 )
@@ -39,7 +40,7 @@ type Host struct {
 	link    *link // nil: see down
 	down    error // why there is no session
 	lost    chan struct{}
-	latest  news
+	latest  kubelet.Status
 	crash   error         // the first panic of spec.Event or spec.Log
 	changed chan struct{} // closed and replaced when latest, link or down change
 }
@@ -71,11 +72,17 @@ func (h *Host) PeerAddress() string { return h.power.PeerAddress() }
 // ClientAddress is host:port by which the harness reaches this host's etcd.
 func (h *Host) ClientAddress() string { return h.power.ClientAddress() }
 
-// gone reports whether the host was destroyed.
-func (h *Host) gone() bool {
+// session returns the link to the agent, or the reason why there is none.
+func (h *Host) session() (*link, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return errors.Is(h.down, harness.ErrHostGone)
+	return h.link, h.down
+}
+
+// gone reports whether the host was destroyed.
+func (h *Host) gone() bool {
+	_, down := h.session()
+	return errors.Is(down, harness.ErrHostGone)
 }
 
 // PowerOn brings the host up, with the disk and the addresses it had, and
@@ -83,11 +90,8 @@ func (h *Host) gone() bool {
 func (h *Host) PowerOn(ctx context.Context) error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
-	h.mu.Lock()
-	up, down := h.link != nil, h.down
-	h.mu.Unlock()
-	switch {
-	case up:
+	switch l, down := h.session(); {
+	case l != nil:
 		return h.wrap("power on", errors.New("it is on already"))
 	case !errors.Is(down, harness.ErrHostOff):
 		return h.wrap("power on", down)
@@ -103,10 +107,10 @@ func (h *Host) PowerOn(ctx context.Context) error {
 		return h.wrap("reach the agent", diskfull.FromText(errors.Join(err, h.power.PowerOff(off))))
 	}
 	lost := make(chan struct{})
-	h.set(func() { h.link, h.down, h.latest, h.lost = l, nil, news{}, lost })
+	h.set(func() { h.link, h.down, h.latest, h.lost = l, nil, kubelet.Status{}, lost })
 	h.tell(harness.HostEvent{Kind: harness.HostPowered})
 	// They fail only with the session, of which guard tells.
-	_ = l.follow(ctx, verbWatch, func(r io.Reader) { h.surely(func() { h.readNews(r) }) })
+	_ = l.follow(ctx, verbWatch, func(r io.Reader) { h.surely(func() { h.readStatus(r) }) })
 	_ = l.follow(ctx, verbLog, func(r io.Reader) { h.surely(func() { h.readLog(r) }) })
 	go func() {
 		defer close(lost)
@@ -172,14 +176,10 @@ func (h *Host) crashed() error {
 func (h *Host) PowerOff(ctx context.Context) error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
-	h.mu.Lock()
-	down := h.down
-	off := h.link == nil && !errors.Is(down, harness.ErrAgentLost)
-	h.mu.Unlock()
-	switch {
-	case off && errors.Is(down, harness.ErrHostOff):
+	switch _, down := h.session(); {
+	case errors.Is(down, harness.ErrHostOff):
 		return nil
-	case off:
+	case down != nil && !errors.Is(down, harness.ErrAgentLost):
 		return h.wrap("power off", down)
 	}
 	return h.end(ctx, "power off", h.power.PowerOff, harness.ErrHostOff, harness.HostUnpowered)
@@ -197,10 +197,7 @@ func (h *Host) Destroy(ctx context.Context) error {
 
 // end ends the machine's life, and returns when everything from it has arrived.
 func (h *Host) end(ctx context.Context, verb string, end func(context.Context) error, state error, kind harness.HostEventKind) error {
-	h.mu.Lock()
-	l, lost := h.link, h.lost
-	h.mu.Unlock()
-	h.set(func() { h.link, h.down = nil, harness.ErrHostOff })
+	l, lost := h.detach(harness.ErrHostOff)
 	err := end(ctx)
 	if err == nil {
 		h.set(func() { h.down = state })
@@ -222,11 +219,9 @@ func (h *Host) drain(ctx context.Context, l *link) {
 	if l == nil {
 		return
 	}
-	limit := time.NewTimer(drainLimit)
-	defer limit.Stop()
 	select {
 	case <-l.mux.CloseChan():
-	case <-limit.C:
+	case <-time.After(drainLimit):
 	case <-ctx.Done():
 	}
 }
@@ -247,17 +242,19 @@ func forget(l *link, lost <-chan struct{}) {
 func (h *Host) Close() error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
-	h.mu.Lock()
-	l, lost := h.link, h.lost
-	h.mu.Unlock()
+	forget(h.detach(errReleased))
+	return h.crashed()
+}
+
+// detach takes the link away from the host, whose methods then fail with down. A destroyed host stays destroyed.
+func (h *Host) detach(down error) (l *link, lost <-chan struct{}) {
 	h.set(func() {
-		h.link = nil
+		l, lost, h.link = h.link, h.lost, nil
 		if !errors.Is(h.down, harness.ErrHostGone) {
-			h.down = errReleased
+			h.down = down
 		}
 	})
-	forget(l, lost)
-	return h.crashed()
+	return l, lost
 }
 
 // set changes what mu guards and wakes those who wait for a change.
@@ -265,6 +262,11 @@ func (h *Host) set(change func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	change()
+	h.wake()
+}
+
+// wake is called with mu held.
+func (h *Host) wake() {
 	close(h.changed)
 	h.changed = make(chan struct{})
 }
@@ -280,30 +282,26 @@ func (h *Host) tell(e harness.HostEvent) {
 	h.surely(func() { h.spec.Event(e) })
 }
 
-func (h *Host) readNews(r io.Reader) {
+func (h *Host) readStatus(r io.Reader) {
 	for all := json.NewDecoder(r); ; {
-		var n news
+		var n kubelet.Status
 		if err := all.Decode(&n); err != nil {
 			return // the session ended; guard tells
 		}
 		h.learn(n)
 		if n.Event != nil {
-			h.tell(harness.HostEvent{Kind: n.Event.Kind, Exit: n.Event.Exit, Text: n.Event.Text, Start: n.Event.Start})
+			h.tell(*n.Event)
 		}
 	}
 }
 
-// learn takes news unless newer ones are known.
-func (h *Host) learn(n news) {
+// learn stores a status, unless a newer one is known.
+func (h *Host) learn(n kubelet.Status) {
 	h.mu.Lock()
-	newer := n.Number > h.latest.Number
-	h.mu.Unlock()
-	if newer {
-		h.set(func() {
-			if n.Number > h.latest.Number {
-				h.latest = n
-			}
-		})
+	defer h.mu.Unlock()
+	if n.Number > h.latest.Number {
+		h.latest = n
+		h.wake()
 	}
 }
 

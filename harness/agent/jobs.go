@@ -7,38 +7,32 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
-
-	"mvdan.cc/sh/v3/interp"
-	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// jobs are the background processes that commands of people, and of their runbooks, left running.
-// They go on, as on any host, until they end or the host is powered off.
+// jobs are the background processes that commands left running. As on any host, they run until they end or the power is cut.
 type jobs struct {
 	agent *Agent
 	mu    sync.Mutex
 	left  []string // the commands that left them
 }
 
-// mostCommand is how many letters of a command are told.
-const mostCommand = 200
+// maxCommand is how many characters of a command are reported.
+const maxCommand = 200
 
-// keep has a job of a command go on. done is closed when it has ended; end ends it. It counts as left running until it
-// shows what it did to etcd.
+// keep lets a command's background jobs run on. done is closed when they have ended, and end ends them. They count as
+// running until etcd's state shows their effect.
 func (j *jobs) keep(command string, done <-chan struct{}, end func()) {
-	if letters := []rune(command); len(letters) > mostCommand {
-		command = string(letters[:mostCommand]) + "…"
-	}
+	command = words.Clip(command, maxCommand)
 	j.change(func() { j.left = append(j.left, command) })
 	stop := context.AfterFunc(j.agent.power, end)
 	j.agent.work.Go(func() {
 		<-done
 		stop()
 		end()
-		j.agent.supervisor.lookThrough(j.agent.power)
+		j.agent.kubelet.Settle(j.agent.power)
 		j.change(func() { j.left = slices.Delete(j.left, slices.Index(j.left, command), slices.Index(j.left, command)+1) })
 	})
 }
@@ -48,24 +42,5 @@ func (j *jobs) change(how func()) {
 	defer j.mu.Unlock()
 	how()
 	left := strings.Join(j.left, "; ")
-	j.agent.board.post(func(st *harness.EtcdState) { st.LeftRunning = left }, nil)
-}
-
-// backgroundGrace is how long a script's background may take to end with it.
-const backgroundGrace = 20 * time.Millisecond
-
-// background returns a channel that is closed when nothing that a script began in the background
-// runs any more; nil if nothing does now.
-func background(ctx context.Context, r *interp.Runner) <-chan struct{} {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = r.Run(ctx, &syntax.Stmt{Cmd: &syntax.CallExpr{Args: []*syntax.Word{{Parts: []syntax.WordPart{&syntax.Lit{Value: "wait"}}}}}})
-	}()
-	select {
-	case <-done:
-		return nil
-	case <-time.After(backgroundGrace):
-		return done
-	}
+	j.agent.kubelet.History.Record(func(st *harness.EtcdState) { st.LeftRunning = left }, nil)
 }

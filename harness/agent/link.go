@@ -20,7 +20,7 @@ import (
 // link is one session with an agent, as the client sees it.
 type link struct {
 	mux   *yamux.Session
-	pumps sync.WaitGroup // what carries news and log
+	pumps sync.WaitGroup // read etcd's status and log
 	cut   atomic.Bool    // the session was ended because the agent took nothing in
 }
 
@@ -43,7 +43,7 @@ func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) 
 	var theirs bytes.Buffer
 	_, err = l.ask(ctx, request{Verb: verbHello}, harness.Streams{Out: &theirs})
 	if err == nil && theirs.String() != build() {
-		err = fmt.Errorf("the agent there is of another build (%s, we are %s)\nhint: remove the image or the injected agent, so that it is made again", &theirs, build())
+		err = otherBuild(theirs.String(), build())
 	}
 	if err != nil {
 		return nil, errors.Join(err, mux.Close())
@@ -54,26 +54,20 @@ func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) 
 // errNoReply means that the link broke before the agent replied.
 var errNoReply = errors.New("the session ended before the agent replied")
 
-// hangUpLimit is how long the agent may take, after ctx has ended, to end what
-// it does and to reply.
-const hangUpLimit = relay.HangUpLimit
-
 // cutLimit is how long a request may hold on after ctx has ended. An agent that
 // takes nothing in (a frozen one, with the pipe to it full) holds up whatever
 // writes to the session, the closing of a stream included, and yamux gives up
-// after muxConfig's hour. It is longer than hangUpLimit: an agent that merely
+// after muxConfig's hour. It is longer than relay.HangUpLimit: an agent that merely
 // does not reply costs the request and not the session.
-const cutLimit = 2 * hangUpLimit
+const cutLimit = 2 * relay.HangUpLimit
 
 // limit ends the session if a request is not over cutLimit after ctx has ended.
 func (l *link) limit(ctx context.Context) (over func()) {
 	done := make(chan struct{})
 	stop := context.AfterFunc(ctx, func() {
-		patience := time.NewTimer(cutLimit)
-		defer patience.Stop()
 		select {
 		case <-done:
-		case <-patience.C:
+		case <-time.After(cutLimit):
 			l.cut.Store(true)
 			_ = l.mux.Close() // it always succeeds
 		}
@@ -82,7 +76,7 @@ func (l *link) limit(ctx context.Context) (over func()) {
 }
 
 // ask makes one request, with these streams, and returns the code with which it ended.
-// When ctx ends, it hangs up, and the agent has hangUpLimit to end what it does. If the agent
+// When ctx ends, it hangs up, and the agent has relay.HangUpLimit to end what it does. If the agent
 // does not even read that, the session is given up.
 func (l *link) ask(ctx context.Context, req request, s harness.Streams) (code int, err error) {
 	defer l.limit(ctx)() // the last to be undone: closing the stream may hang too

@@ -21,10 +21,7 @@ type Placer interface {
 // the other. So it is for files that only we use.
 func (h *Host) Place(ctx context.Context, path string, mode fs.FileMode, file *os.File) error {
 	if p, ok := h.power.(Placer); ok {
-		h.mu.Lock()
-		up, why := h.link != nil, h.down
-		h.mu.Unlock()
-		if !up {
+		if l, why := h.session(); l == nil {
 			return h.wrap("place "+path+" on", why)
 		}
 		if err := p.Place(ctx, path, mode, file); err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
@@ -20,9 +21,7 @@ import (
 // ask makes a request of the host's agent, if there is a session to it. doing, such as
 // "run a script on", names the request in errors.
 func (h *Host) ask(ctx context.Context, doing string, req request, s harness.Streams) (code int, err error) {
-	h.mu.Lock()
-	l, why := h.link, h.down
-	h.mu.Unlock()
+	l, why := h.session()
 	if l == nil {
 		return 0, h.wrap(doing, why)
 	}
@@ -41,16 +40,14 @@ func (h *Host) ask(ctx context.Context, doing string, req request, s harness.Str
 
 // whyNoReply returns why a link ended in the middle of a request.
 func (h *Host) whyNoReply(l *link) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.link != l && h.down != nil {
-		return h.down
+	if now, down := h.session(); now != l && down != nil {
+		return down
 	}
 	return harness.ErrAgentLost
 }
 
 // Run runs a POSIX sh script on the host, in its root directory. The shell and
-// the commands are the agent's own (listed in commands), then programs of the host.
+// the commands are the agent's own (see internal/shell), then programs of the host.
 // What the script leaves running in the background is ended with it.
 func (h *Host) Run(ctx context.Context, script string) (harness.Output, error) {
 	began := time.Now()
@@ -66,7 +63,7 @@ func (h *Host) Run(ctx context.Context, script string) (harness.Output, error) {
 
 // Exec runs one command on the host, in its root directory: argv is its words, as
 // a script would find them in "$@". It is one of the shell's own, one of the agent's
-// (listed in commands), or a program of the host, in this order. What a script leaves
+// (see internal/shell), or a program of the host, in this order. What a script leaves
 // running in the background goes on: see harness.EtcdState.LeftRunning.
 //
 // When ctx ends, the agent has a few seconds to end the command and to report its code, which
@@ -137,14 +134,14 @@ func (h *Host) Signal(ctx context.Context, sig syscall.Signal) error {
 	return err
 }
 
-// Etcd returns the state of etcd as the agent's supervisor sees it now.
+// Etcd returns the state of etcd as the agent sees it now.
 func (h *Host) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	const doing = "ask for the state of etcd on"
 	var text bytes.Buffer
 	if _, err := h.ask(ctx, doing, request{Verb: verbEtcd}, harness.Streams{Out: &text}); err != nil {
 		return harness.EtcdState{}, err
 	}
-	var n news
+	var n kubelet.Status
 	if err := json.Unmarshal(text.Bytes(), &n); err != nil {
 		return harness.EtcdState{}, h.wrap(doing, err)
 	}

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -68,7 +69,7 @@ func stdio() (stream, error) {
 		}
 		moved[fd] = os.NewFile(uintptr(own), "session")
 	}
-	none, err := noInput()
+	none, err := child.EmptyInput()
 	if err != nil {
 		return stream{}, err
 	}

@@ -16,13 +16,13 @@ import (
 
 	"github.com/hashicorp/yamux"
 
-	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
 // A request is a stream of its own. It begins with a 32-bit big-endian length and that
 // many bytes of JSON. The rest is a relay's: files and their trees are its input or its
-// output. Only news and etcd's log, which have no end, follow the request as they are.
+// output. Only etcd's status and log, which have no end, follow the request as they are.
 const (
 	greeting    = "firedrill agent, protocol 3"
 	mostGreeted = 512 // bytes of the first line that are read at most
@@ -40,8 +40,8 @@ const (
 	verbUploadTree   verb = "upload-tree"   // the input is a tar stream
 	verbDownloadTree verb = "download-tree" // the output is a tar stream, see zipTree
 	verbSignal       verb = "signal"
-	verbEtcd         verb = "etcd"  // outputs news, as JSON
-	verbWatch        verb = "watch" // news as JSON, one after another
+	verbEtcd         verb = "etcd"  // outputs a kubelet.Status as JSON
+	verbWatch        verb = "watch" // every kubelet.Status as JSON
 	verbConditions   verb = "conditions"
 	verbLog          verb = "log"
 )
@@ -84,22 +84,6 @@ func readRequest(r io.Reader) (req request, err error) {
 	return req, json.NewDecoder(io.LimitReader(r, int64(size))).Decode(&req)
 }
 
-// news is the state of etcd after a change, and the change itself if it is an event. Number
-// counts all news since the agent came up.
-type news struct {
-	Number int               `json:"number"`
-	State  harness.EtcdState `json:"state"`
-	Event  *event            `json:"event,omitempty"`
-}
-
-type event struct {
-	Kind harness.HostEventKind `json:"kind"`
-	Exit *harness.EtcdExit     `json:"exit,omitempty"`
-	Text string                `json:"text,omitempty"`
-
-	Start *harness.EtcdStart `json:"start,omitempty"`
-}
-
 // readGreeting reads the first line of a session. Its error quotes anything but the greeting.
 func readGreeting(r io.Reader) error {
 	// One byte at a time: what follows the line belongs to the session.
@@ -116,13 +100,17 @@ func readGreeting(r io.Reader) error {
 	}, line))
 	switch {
 	case strings.HasPrefix(said, "firedrill agent"):
-		return fmt.Errorf("the agent there is of another build (%q, we speak %q)\nhint: remove the image or the injected agent, so that it is made again", said, greeting)
+		return otherBuild(said, greeting)
 	case said != "":
 		return fmt.Errorf("no agent answers there; what answers says: %s", said)
 	case err != nil && !errors.Is(err, io.EOF):
 		return err
 	}
 	return errors.New("the agent ended before it said anything")
+}
+
+func otherBuild(theirs, ours string) error {
+	return hint.Add(fmt.Errorf("the agent is of another build: %q, not %q", theirs, ours), "remove the image or the injected agent, so that it is made again")
 }
 
 // oneByte reads a byte at a time, so that a buffered reader on top of it never

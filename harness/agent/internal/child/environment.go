@@ -1,0 +1,51 @@
+//go:build linux
+
+package child
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// searchPath is searched for programs on every host, before the PATH of the host's image.
+const searchPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
+
+// FaultableVariable is set by a runtime for the agent alone. Children do not inherit it.
+const FaultableVariable = "FIREDRILL_AGENT_FAULTABLE"
+
+// Env returns the environment of every process on a host: that of the image, with the same HOME and PATH on every host.
+// ETCDCTL_API is removed, so that the image does not choose etcdctl's API version.
+func Env() []string {
+	env := slices.DeleteFunc(os.Environ(), func(e string) bool {
+		name, _, _ := strings.Cut(e, "=")
+		return slices.Contains([]string{"HOME", "PATH", "PWD", "OLDPWD", "ETCDCTL_API", FaultableVariable}, name)
+	})
+	return append(env, "HOME=/root", "PATH="+strings.Join(searchDirs(), ":"))
+}
+
+func searchDirs() []string {
+	dirs := strings.Split(searchPath, ":")
+	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+		if filepath.IsAbs(dir) && !slices.Contains(dirs, dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+// LookPath finds a program in the host's PATH.
+func LookPath(name string) (string, error) {
+	if strings.Contains(name, "/") {
+		return name, nil
+	}
+	for _, dir := range searchDirs() {
+		path := filepath.Join(dir, name)
+		if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0 {
+			return path, nil
+		}
+	}
+	return "", fmt.Errorf("there is no %s in %s", name, strings.Join(searchDirs(), ":"))
+}

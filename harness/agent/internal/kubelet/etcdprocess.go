@@ -1,0 +1,162 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+)
+
+// etcdProcess is one run of etcd.
+type etcdProcess struct {
+	*child.Process
+	pod   pod
+	began time.Time
+}
+
+type exit struct {
+	of     *etcdProcess
+	status syscall.WaitStatus
+	err    error
+	words  string // the reason that it logged
+}
+
+func (k *Kubelet) start() {
+	began := k.origin(*k.wanted)
+	p, err := k.startEtcd(*k.wanted)
+	if err != nil {
+		k.failures++
+		k.delayStart("etcd cannot be started: "+err.Error(), max(2, k.failures))
+		return
+	}
+	k.running, k.stopping = p, false
+	k.History.Record(func(st *harness.EtcdState) {
+		st.PID, st.Paused = p.PID, false
+		st.Starts++
+	}, &harness.HostEvent{Kind: harness.EtcdStarted, Text: fmt.Sprintf("pid %d", p.PID), Start: &began})
+}
+
+// origin describes the data and the flags that an etcd is about to be started with.
+func (k *Kubelet) origin(wanted pod) harness.EtcdStart {
+	is := harness.EtcdStart{
+		Forced: !slices.Contains([]string{"", "false"}, wanted.flag("force-new-cluster")),
+		Joins:  wanted.flag("initial-cluster-state") == "existing", Unasked: k.unasked,
+	}
+	dir, mounted := wanted.logDir()
+	log, err := dataset.ReadLog(dir)
+	if !mounted {
+		log, err = nil, nil // it is emptied first
+	}
+	switch {
+	case err != nil: // etcd will report the damage
+		return is
+	case log == nil:
+		is.Data = harness.NoData
+		return is
+	case k.lastWAL != nil && *log == *k.lastWAL:
+		is.Data = harness.OwnData
+	default:
+		is.Data = harness.OtherData
+	}
+	is.ClusterID, is.MemberID = log.ClusterID, log.MemberID
+	return is
+}
+
+func (k *Kubelet) startEtcd(wanted pod) (*etcdProcess, error) {
+	program, err := child.LookPath(wanted.argv[0])
+	if err != nil {
+		return nil, err
+	}
+	if err := wanted.prepare(); err != nil {
+		return nil, err
+	}
+	// Without a file the log still reaches the session.
+	_ = k.log.open()
+	out, theirs, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	args, env := wanted.command()
+	closePorts := k.config.Forward(args, env)
+	cmd := &exec.Cmd{Path: program, Args: args, Dir: wanted.dir, Env: append(child.Env(), env...), Stdout: theirs, Stderr: theirs}
+	p, err := child.Start(k.config.Parent, cmd)
+	_ = theirs.Close()
+	if err != nil {
+		closePorts()
+		return nil, errors.Join(err, out.Close())
+	}
+	run := &etcdProcess{Process: p, pod: wanted, began: time.Now()}
+	go func() {
+		end := k.follow(run, out)
+		closePorts()
+		k.exits <- end
+	}()
+	return run, nil
+}
+
+// follow reads etcd's output until etcd has exited.
+func (k *Kubelet) follow(run *etcdProcess, out *os.File) exit {
+	logged := make(chan struct{})
+	var words string
+	go func() {
+		defer close(logged)
+		words = k.log.consume(out)
+	}()
+	status, err := run.Wait()
+	select {
+	case <-logged:
+	case <-time.After(child.OutputLinger): // something that left the process group holds the stream open
+	}
+	_ = out.Close()
+	<-logged
+	return exit{of: run, status: status, err: err, words: words}
+}
+
+func (k *Kubelet) onExit(end exit) {
+	k.grace.Stop()
+	reason := &harness.EtcdExit{Code: end.status.ExitStatus(), Asked: k.stopping}
+	switch {
+	case end.status.Signaled():
+		reason.Signal = end.status.Signal().String()
+	case !reason.Asked:
+		reason.Words = end.words
+	}
+	text := reason.String()
+	if end.err != nil {
+		text = end.err.Error()
+	}
+	k.running = nil
+	dir, _ := end.of.pod.logDir()
+	k.lastWAL, _ = dataset.ReadLog(dir)
+	k.History.Record(func(st *harness.EtcdState) {
+		st.PID, st.Paused, st.LastExit = 0, false, reason
+		st.Exits++
+	}, &harness.HostEvent{Kind: harness.EtcdExited, Exit: reason, Text: text})
+
+	switch {
+	case k.wanted == nil:
+	case reason.Asked:
+		k.failures, k.unasked = 0, false
+	default:
+		k.unasked = true
+		if time.Since(end.of.began) >= k.config.BackOff.Reset {
+			k.failures = 0
+		}
+		k.failures++
+		if k.failures > 1 {
+			k.delayStart(text, k.failures)
+			return
+		}
+	}
+	k.stopping = false
+	k.reconcile()
+}

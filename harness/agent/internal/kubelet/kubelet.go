@@ -1,0 +1,279 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/signal"
+	"path"
+	"slices"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+)
+
+// manifestPoll is how often the manifests are checked, and settlePoll how soon changed ones are checked again. Polling
+// stamps is cheap, and unlike inotify it notices a directory that is moved away and back.
+const (
+	manifestPoll = 100 * time.Millisecond
+	settlePoll   = 20 * time.Millisecond
+)
+
+// Config configures a Kubelet. All fields are required; agent.ServeOptions describes the durations.
+type Config struct {
+	Grace, Listing       time.Duration
+	BackOff              BackOff
+	ManifestDir, LogPath string
+	Parent               child.Parent
+	Ready                <-chan struct{} // etcd does not start before it is closed
+	// Forward may change etcd's arguments and environment, to put a relay on its ports.
+	Forward func(words ...[]string) (closePorts func())
+}
+
+// BackOff is agent.BackOff.
+type BackOff struct{ First, Most, Reset time.Duration }
+
+// delay is the wait before the start that follows n failures in a row, from 2.
+func (b BackOff) delay(n int) time.Duration {
+	d := b.First
+	for range n - 2 {
+		if d >= b.Most {
+			break
+		}
+		d *= 2
+	}
+	return min(d, b.Most)
+}
+
+// Kubelet runs the etcd of one host. The fields from tick on belong to the goroutine of Run.
+type Kubelet struct {
+	History *History
+
+	config  Config
+	log     *etcdLog
+	writers atomic.Int64 // requests that may be writing a manifest
+	syncs   chan syncRequest
+	calls   chan func()   // are called in the goroutine of Run
+	booted  chan struct{} // closed when the manifests were read for the first time
+	stopped chan struct{} // closed when Run has returned
+
+	tick    *time.Timer    // until the next check of the manifests
+	read    stamps         // of the manifests when they were last read
+	applied []manifestFile // the manifests that are in force
+	pending []manifestFile // changed manifests that must be read once more; nil: none
+	waiting []syncRequest  // until no manifests are pending
+	wanted  *pod           // nil: etcd must not run
+	listing *time.Timer    // runs while etcd outlives its valid manifest
+
+	running  *etcdProcess
+	exits    chan exit
+	stopping bool // the running process was sent SIGTERM
+	grace    *time.Timer
+	booting  bool
+	lastWAL  *dataset.Log // as the last etcd left it, or as it was at boot
+
+	failures   int         // exits in a row that nobody asked for
+	unasked    bool        // the next start is a restart or follows a boot
+	backOff    *time.Timer // runs while backingOff
+	backingOff bool
+}
+
+// syncRequest asks for the manifests to be read now.
+type syncRequest struct {
+	settled bool          // nobody is writing them
+	done    chan struct{} // closed when they are applied
+}
+
+// New returns a kubelet that does nothing before Run.
+func New(config Config) *Kubelet {
+	return &Kubelet{
+		History: &History{changed: make(chan struct{})}, config: config, log: newEtcdLog(config.LogPath),
+		syncs: make(chan syncRequest), calls: make(chan func()), exits: make(chan exit), booted: make(chan struct{}), stopped: make(chan struct{}),
+		tick: stoppedTimer(), grace: stoppedTimer(), backOff: stoppedTimer(), listing: stoppedTimer(),
+	}
+}
+
+func stoppedTimer() *time.Timer {
+	t := time.NewTimer(time.Hour)
+	t.Stop()
+	return t
+}
+
+// Run runs etcd until ctx ends, and then stops it as if its manifest were removed. If power ends, it kills etcd.
+func (k *Kubelet) Run(ctx, power context.Context) {
+	defer close(k.stopped)
+	defer k.log.close()
+	children := make(chan os.Signal, 1)
+	signal.Notify(children, syscall.SIGCHLD)
+	defer signal.Stop(children)
+
+	select {
+	case <-k.config.Ready:
+		k.boot()
+	case <-ctx.Done():
+	case <-power.Done():
+	}
+	close(k.booted)
+	live, powered := ctx.Done(), power.Done()
+	ticks := k.tick.C
+	for {
+		select {
+		case <-ticks:
+			k.readManifests(false)
+		case l := <-k.syncs:
+			k.waiting = append(k.waiting, l)
+			if ticks != nil {
+				k.readManifests(l.settled)
+			}
+		case do := <-k.calls:
+			do()
+		case <-children:
+			k.observePause()
+		case end := <-k.exits:
+			k.onExit(end)
+		case <-k.backOff.C:
+			k.backingOff = false
+			k.reconcile()
+		case <-k.listing.C:
+			k.wanted = nil
+			k.reconcile()
+		case <-k.grace.C:
+			if k.running != nil {
+				k.running.Kill()
+			}
+		case <-live:
+			live, ticks = nil, nil
+			k.wanted = nil
+			k.reconcile()
+		case <-powered:
+			powered, live, ticks = nil, nil, nil
+			k.wanted = nil
+			if k.running != nil {
+				k.running.Kill()
+			}
+		}
+		if k.pending == nil || ticks == nil {
+			for _, l := range k.waiting {
+				close(l.done)
+			}
+			k.waiting = nil
+		}
+		if ticks == nil && k.running == nil {
+			return
+		}
+	}
+}
+
+// etcdManifest is the usual name of etcd's manifest.
+var etcdManifest = path.Base(harness.ManifestPath)
+
+// boot reads the manifests and the data of a host that was just powered on. Nobody can have changed them while it was off.
+func (k *Kubelet) boot() {
+	dir := harness.DataDir + "/member/wal"
+	if found := declaredBy(manifestFiles(k.config.ManifestDir)).pod; found != nil {
+		dir, _ = found.logDir()
+	}
+	k.lastWAL, _ = dataset.ReadLog(dir)
+	k.booting = true
+	k.readManifests(true)
+	k.booting = false
+}
+
+// readManifests reads and applies the manifests. Unless settled, changed ones must be read twice with the same content,
+// because during `cat > etcd.yaml` half a manifest can be a valid one with fewer flags.
+func (k *Kubelet) readManifests(settled bool) {
+	defer func() {
+		if k.pending != nil {
+			k.tick.Reset(settlePoll)
+		} else {
+			k.tick.Reset(manifestPoll)
+		}
+	}()
+	if !settled && k.pending == nil && k.read.same() {
+		return
+	}
+	k.read = stampsOf(k.config.ManifestDir)
+	files := manifestFiles(k.config.ManifestDir)
+	switch {
+	case sameFiles(files, k.applied):
+		k.pending = nil
+		return
+	case len(files) > 0 && !settled && (k.pending == nil || !sameFiles(files, k.pending)):
+		k.pending = files
+		return
+	}
+	k.pending, k.applied = nil, files
+	k.apply(declaredBy(files))
+	k.reconcile()
+}
+
+func sameFiles(a, b []manifestFile) bool {
+	return slices.EqualFunc(a, b, func(a, b manifestFile) bool {
+		return a.name == b.name && bytes.Equal(a.text, b.text) && fmt.Sprint(a.err) == fmt.Sprint(b.err)
+	})
+}
+
+// apply makes the manifests' pod the wanted one. After an invalid manifest, etcd runs on until a kubelet would list the
+// directory again.
+func (k *Kubelet) apply(now declared) {
+	k.listing.Stop()
+	switch {
+	case now.pod != nil && (k.wanted == nil || k.wanted.identity != now.pod.identity):
+		k.wanted, k.failures, k.unasked = now.pod, 0, k.booting
+		k.forgetBackOff()
+	case now.pod == nil && now.invalid && k.wanted != nil:
+		k.listing.Reset(k.config.Listing)
+	case now.pod == nil:
+		k.wanted = nil
+	}
+	var event *harness.HostEvent
+	if now.problem != "" {
+		event = &harness.HostEvent{Kind: harness.ManifestBad, Text: k.config.ManifestDir + "/" + now.problem}
+	}
+	k.History.Record(func(st *harness.EtcdState) { st.Manifest, st.Problem = now.pod != nil || now.invalid, now.problem }, event)
+}
+
+// reconcile starts or stops etcd if the running pod is not the wanted one.
+func (k *Kubelet) reconcile() {
+	switch {
+	case k.wanted == nil && k.running == nil:
+		k.forgetBackOff()
+	case k.running != nil && (k.wanted == nil || k.wanted.identity != k.running.pod.identity):
+		if !k.stopping {
+			k.stopping = true
+			_ = k.running.Signal(syscall.SIGTERM) // it fails only if etcd has just exited
+			k.grace.Reset(k.config.Grace)
+		}
+	case k.running == nil && !k.backingOff:
+		k.start()
+	}
+}
+
+// delayStart delays the next start. n counts the failures in a row, from 2.
+func (k *Kubelet) delayStart(why string, n int) {
+	delay := k.config.BackOff.delay(n)
+	k.backingOff = true
+	k.backOff.Reset(delay)
+	k.History.Record(nil, &harness.HostEvent{Kind: harness.EtcdBackOff, Text: fmt.Sprintf("%s; the next start is in %v", why, delay)})
+}
+
+func (k *Kubelet) forgetBackOff() {
+	k.backingOff = false
+	k.backOff.Stop()
+}
+
+func (k *Kubelet) observePause() {
+	if k.running == nil {
+		return
+	}
+	if paused, ok := k.running.PauseChanged(); ok {
+		k.History.Record(func(st *harness.EtcdState) { st.Paused = paused }, nil)
+	}
+}

@@ -1,0 +1,139 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// manifestFile is one file in the directory of manifests.
+type manifestFile struct {
+	name string
+	text []byte
+	err  error // it cannot be read
+}
+
+// manifestFiles reads, as a kubelet does, every file whose name does not begin with a dot, in the order of their names
+// (kubernetes pkg/kubelet/config/file.go).
+func manifestFiles(dir string) (files []manifestFile) {
+	for _, name := range manifestNames(dir) {
+		text, err := readManifest(filepath.Join(dir, name))
+		if text != nil || err != nil {
+			files = append(files, manifestFile{name, text, err})
+		}
+	}
+	return files
+}
+
+func manifestNames(dir string) (names []string) {
+	entries, _ := os.ReadDir(dir) // a directory that cannot be read has no manifests
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") {
+			names = append(names, e.Name())
+		}
+	}
+	return names
+}
+
+// stamps are those of the directory of manifests and of each file in it, by their paths.
+type stamps map[string]stamp
+
+func stampsOf(dir string) stamps {
+	s := stamps{dir: stampOf(dir)}
+	for _, name := range manifestNames(dir) {
+		file := filepath.Join(dir, name)
+		s[file] = stampOf(file)
+	}
+	return s
+}
+
+// same reports whether no manifest has changed since. It does not list the directory, because that
+// costs more than a file's stamp in a container.
+func (s stamps) same() bool {
+	for file, before := range s {
+		if !before.reliable || stampOf(file) != before {
+			return false
+		}
+	}
+	return len(s) > 0
+}
+
+// declared is the result of reading all manifests.
+type declared struct {
+	pod     *pod   // nil: none can be run
+	problem string // why none can be run, or why a real kubelet may choose another
+	invalid bool   // there is a manifest of etcd's that no kubelet takes
+}
+
+// declaredBy finds the Pod that runs etcd. Of several the last by name counts, as when a kubelet
+// lists the directory. A kubelet that notices a single change takes that file instead, so the
+// result is also a problem.
+func declaredBy(files []manifestFile) (d declared) {
+	var running []string
+	for _, f := range files {
+		p, err := pod{}, f.err
+		if err == nil {
+			p, err = parseManifest(f.text)
+		}
+		switch {
+		case err == nil:
+			d.pod, running = &p, append(running, f.name)
+		case strings.Contains(f.name, "etcd") && (!errors.Is(err, errNoEtcd) || f.name == etcdManifest):
+			d.problem, d.invalid = fmt.Sprintf("%s: %v", f.name, err), true
+		}
+	}
+	const every = "a kubelet reads every file in the directory of manifests whose name does not begin with a dot"
+	switch {
+	case len(running) > 1:
+		d.problem = fmt.Sprintf("%s run etcd, and which of them counts is undefined: %s", strings.Join(running, " and "), every)
+	case len(running) == 1 && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(running[0])):
+		d.problem = fmt.Sprintf("%s runs etcd: %s", running[0], every)
+	}
+	if d.pod != nil && d.problem == "" {
+		if dir := d.pod.unmounted(); dir != "" {
+			d.problem = fmt.Sprintf("%s has no volume for %s, which lies in the container: etcd begins there without data, and loses them when it is restarted", running[0], dir)
+		}
+	}
+	return d
+}
+
+// prepare empties the container's own file system, and checks that the required host paths exist.
+func (p pod) prepare() error {
+	if err := os.RemoveAll(containerRoot); err != nil {
+		return err
+	}
+	for _, m := range p.mounts {
+		if info, err := os.Stat(m.onHost); m.mustExist && (err != nil || !info.IsDir()) {
+			return fmt.Errorf("its volume's hostPath %s is of type Directory, and there is no such directory on the host", m.onHost)
+		}
+	}
+	return nil
+}
+
+// maxManifest is the size in bytes up to which a manifest is read.
+const maxManifest = 1 << 20
+
+// readManifest returns nil if there is no file. A directory or a named pipe is an error, and
+// does not block it.
+func readManifest(path string) (text []byte, err error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+	case !info.Mode().IsRegular():
+		err = errors.New("it is not a file")
+	case info.Size() > maxManifest:
+		err = fmt.Errorf("it has %d bytes, and at most %d are read", info.Size(), maxManifest)
+	default:
+		text, err = os.ReadFile(path)
+	}
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return nil, nil
+	}
+	return text, err
+}

@@ -1,0 +1,107 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"syscall"
+)
+
+// BeginWrite announces a request that may write manifests. end returns when they are applied: etcd was started, or sent
+// SIGTERM. BeginWrite waits for the boot, because a manifest that is written earlier would count as found at boot.
+func (k *Kubelet) BeginWrite(ctx context.Context) (end func(), err error) {
+	select {
+	case <-k.booted:
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+	k.writers.Add(1)
+	return func() { k.sync(ctx, k.writers.Add(-1) == 0) }, nil
+}
+
+// sync returns when the current manifests are applied. settled says that nobody is writing them.
+func (k *Kubelet) sync(ctx context.Context, settled bool) {
+	request := syncRequest{settled: settled, done: make(chan struct{})}
+	select {
+	case k.syncs <- request:
+		<-request.done
+	case <-k.stopped:
+	case <-ctx.Done():
+	}
+}
+
+// Settle returns when the current manifests are applied, and an etcd that was sent SIGTERM has exited.
+func (k *Kubelet) Settle(ctx context.Context) {
+	k.sync(ctx, false)
+	for {
+		_, changed := k.History.Latest()
+		stopping := false
+		if k.call(ctx, func() error { stopping = k.running != nil && k.stopping; return nil }) != nil || !stopping {
+			return
+		}
+		select {
+		case <-changed:
+		case <-k.stopped:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// Signal sends etcd a signal. After SIGSTOP and SIGCONT it waits until the signal has taken effect.
+func (k *Kubelet) Signal(ctx context.Context, sig syscall.Signal) error {
+	var pid int
+	err := k.call(ctx, func() error {
+		if k.running == nil {
+			return errors.New("etcd is not running")
+		}
+		pid = k.running.PID
+		return k.running.Signal(sig)
+	})
+	if err != nil || (sig != syscall.SIGSTOP && sig != syscall.SIGCONT) {
+		return err
+	}
+	for {
+		status, changed := k.History.Latest()
+		if status.State.PID != pid {
+			return fmt.Errorf("etcd ended meanwhile: %s", status.State)
+		}
+		if status.State.Paused == (sig == syscall.SIGSTOP) {
+			return nil
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return fmt.Errorf("etcd is still %s: %w", status.State, ctx.Err())
+		}
+	}
+}
+
+// call calls do in the goroutine of Run, and returns its error.
+func (k *Kubelet) call(ctx context.Context, do func() error) error {
+	result := make(chan error, 1)
+	select {
+	case k.calls <- func() { result <- do() }:
+		return <-result
+	case <-k.stopped:
+		return errors.New("the agent is stopping")
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// StreamLog writes etcd's log, until ctx ends or a write fails.
+func (k *Kubelet) StreamLog(ctx context.Context, w io.Writer) {
+	for {
+		text, err := k.log.fetch(ctx)
+		if err == nil {
+			_, err = w.Write(text)
+		}
+		if err != nil {
+			return
+		}
+	}
+}

@@ -1,0 +1,53 @@
+//go:build linux
+
+package shell
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+	"mvdan.cc/sh/v3/interp"
+)
+
+// pidOf is pidof etcd. It prints etcd's process ID, or exits with 1 if etcd is not running. It asks the kubelet, because a
+// chroot need not have /proc.
+func (s *script) pidOf(_ context.Context, c call) error {
+	if len(c.args) != 1 || c.args[0] != "etcd" {
+		return usageError("only the process ID of etcd is known: pidof etcd")
+	}
+	pid := s.shell.EtcdPID()
+	if pid == 0 {
+		return interp.ExitStatus(1)
+	}
+	_, err := fmt.Fprintln(c.stdout, pid)
+	return err
+}
+
+// ourKill is the name of kill in the interpreter, which has a builtin of that name that always fails.
+const ourKill = "/bin/kill"
+
+func notBuiltin(_ context.Context, args []string) ([]string, error) {
+	if args[0] == "kill" {
+		return append([]string{ourKill}, args[1:]...), nil
+	}
+	return args, nil
+}
+
+// kill is kill [-SIGNAL] PID for etcd. The kubelet sends the signal, so that it knows whether etcd is paused.
+func (s *script) kill(ctx context.Context, c call) error {
+	sig, args := syscall.SIGTERM, c.args
+	if len(args) == 2 && strings.HasPrefix(args[0], "-") {
+		name := strings.ToUpper(args[0][1:])
+		number, _ := strconv.Atoi(name)
+		sig, args = max(syscall.Signal(number), unix.SignalNum("SIG"+strings.TrimPrefix(name, "SIG"))), args[1:]
+	}
+	pid := s.shell.EtcdPID()
+	if sig == 0 || len(args) != 1 || pid == 0 || args[0] != strconv.Itoa(pid) {
+		return usageError("only etcd can be signalled: kill -CONT $(pidof etcd)")
+	}
+	return s.shell.SignalEtcd(ctx, sig)
+}
