@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -49,10 +50,8 @@ const lookPatience = 5 * time.Second
 // lookAtInstallation tells what an operator finds, for people: the members that
 // did start serve, if they are a quorum.
 func (d *drill) lookAtInstallation(ctx context.Context) {
-	var struck, found []string
-	for _, h := range d.struckHosts() {
-		struck = append(struck, h.Name())
-	}
+	var found []string
+	struck := site.Names(d.struckHosts())
 	ctx, cancel := context.WithTimeout(ctx, lookPatience)
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -134,12 +135,9 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 			return plan{}, err
 		}
 	}
-	p.within = max(p.within, p.kind.within)
-	if o.Within > 0 {
-		p.within = o.Within
-	}
+	p.within = cmp.Or(o.Within, max(p.within, p.kind.within))
 	if o.Within < 0 || (len(p.steps) > 0 && p.within <= 0) {
-		return unsuited("a procedure of %d steps needs time: its deadline is %v", len(p.steps), min(o.Within, p.within))
+		return unsuited("a procedure of %d steps needs time: its deadline is %v", len(p.steps), p.within)
 	}
 	if o.PreloadKeys < 0 || o.ValueSize < 0 || o.Writers < 0 || o.Rate < 0 || o.Maintenance < 0 {
 		return unsuited("numbers of keys, bytes, writers and writes, and times between them, cannot be negative")
@@ -172,18 +170,10 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	if tls := s.Given.TLS; s.Given.Auth && (tls.ClientCert == "" || tls.ClientKey == "" || s.AtBirth) {
 		return unsuited("with authentication the operator's etcdctl needs a certificate of its own, and a cluster that is there before the strike")
 	}
-	if o.Writers > 0 {
-		p.traffic.Writers = o.Writers
-	}
-	if o.Rate > 0 {
-		p.traffic.Rate = o.Rate
-	}
-	if o.ValueSize > 0 {
-		p.traffic.ValueSize = o.ValueSize
-	}
-	if o.Maintenance > 0 {
-		p.traffic.Maintenance = o.Maintenance
-	}
+	p.traffic.Writers = cmp.Or(o.Writers, p.traffic.Writers)
+	p.traffic.Rate = cmp.Or(o.Rate, p.traffic.Rate)
+	p.traffic.ValueSize = cmp.Or(o.ValueSize, p.traffic.ValueSize)
+	p.traffic.Maintenance = cmp.Or(o.Maintenance, p.traffic.Maintenance)
 	if t := p.traffic; t.ValueSize < workload.MinValueSize {
 		return unsuited("values of %d bytes: they are unique only from %d", t.ValueSize, workload.MinValueSize)
 	} else if t.Writers < 1 || t.Rate < 1 || t.Leases < 0 {
@@ -207,9 +197,7 @@ func (p *plan) policy(o Options) error {
 		// A policy is tried at any moment of its interval, and not at the scenario's own.
 		p.scenario.Backups.Every, p.scenario.Backups.Age = o.BackupEvery, 0
 	}
-	if o.BackupKeep != (harness.Retention{}) {
-		p.scenario.Backups.Keep = o.BackupKeep
-	}
+	p.scenario.Backups.Keep = cmp.Or(o.BackupKeep, p.scenario.Backups.Keep)
 	p.scenario.Backups.Unverified = p.scenario.Backups.Unverified || o.BackupUnverified
 	for _, c := range o.Promises {
 		if c == nil {

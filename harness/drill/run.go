@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
@@ -57,7 +58,8 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	ctx, d.abort = context.WithCancelCause(ctx)
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
 	d.site = site.New(d.recorder, site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable}, p.scenario.Backups)
-	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed, From: o.PreloadFrom}}
+	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
+	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom}}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
 	kept := false
 	defer func() {

@@ -17,7 +17,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
-	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
 // Hosts are the hosts that the job takes snapshots on.
@@ -277,14 +276,11 @@ func (b *Backups) look(ctx context.Context, h harness.Host, one *harness.Backup)
 	return errors.Join(err, b.withdraw(ctx, one.Name))
 }
 
-// withdraw removes a backup from the store, even if the job was told to stop. Somebody else may have removed it.
+// withdraw removes a backup from the store, even if the job was told to stop.
 func (b *Backups) withdraw(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), removeDeadline)
 	defer cancel()
-	if err := b.Store.remove(ctx, name); err != nil && !errors.Is(err, store.ErrNotFound) {
-		return fmt.Errorf("remove backup %s: %w", name, err)
-	}
-	return nil
+	return b.Store.remove(ctx, name)
 }
 
 // status records what is in the snapshot on its host. If that is not known, the reason is

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // beforeStrike is how many backups a site that takes any must have before the strike: a
@@ -24,17 +26,7 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 	if b.Job.Dies > 0 {
 		want = min(want, b.Job.Dies)
 	}
-	return wait.Until(ctx, wait.Often, fmt.Sprintf("%d backups were taken", want), func(context.Context) (bool, string) {
-		kept := 0
-		last := "none was tried"
-		for _, one := range b.List() {
-			if one.Kept() {
-				kept++
-			}
-			last = one.Name + " " + one.Problem
-		}
-		return kept >= want, fmt.Sprintf("%d, the last: %s", kept, last)
-	})
+	return b.awaitKept(ctx, want, 0)
 }
 
 // AwaitAnother waits for a backup that is begun from now on.
@@ -43,19 +35,20 @@ func (b *Backups) AwaitAnother(ctx context.Context) error {
 		return errors.New("wait for a backup: this site takes none")
 	}
 	b.Release()
-	now := b.recorder.Now()
-	return wait.Until(ctx, wait.Often, "a backup was taken", func(context.Context) (bool, string) {
-		last := "none was begun"
-		for _, one := range b.List() {
-			if one.Begun < now {
-				continue
-			}
+	return b.awaitKept(ctx, 1, b.recorder.Now())
+}
+
+// awaitKept waits until this many backups are kept that were begun since an offset.
+func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) error {
+	return wait.Until(ctx, wait.Often, "the job has taken "+words.Count(want, "backup"), func(context.Context) (bool, string) {
+		kept, last := 0, "none was begun"
+		for _, one := range slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return one.Begun < since }) {
 			if one.Kept() {
-				return true, ""
+				kept++
 			}
 			last = one.Name + " " + one.Problem
 		}
-		return false, last
+		return kept >= want, fmt.Sprintf("%d, the last: %s", kept, last)
 	})
 }
 

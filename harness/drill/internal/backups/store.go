@@ -166,15 +166,15 @@ func (s *Store) silent(ctx context.Context, name string, err error) error {
 	return fmt.Errorf("%w: %w", ErrSilent, err)
 }
 
-// remove removes an object of ours from the store.
+// remove removes an object of ours from the store. It may never have been put, or be gone already.
 func (s *Store) remove(ctx context.Context, name string) error {
-	err := s.objects.Remove(ctx, s.prefix+name)
-	if err == nil || errors.Is(err, store.ErrNotFound) {
-		s.mu.Lock()
-		delete(s.puts, name)
-		s.mu.Unlock()
+	if err := s.objects.Remove(ctx, s.prefix+name); err != nil && !errors.Is(err, store.ErrNotFound) {
+		return fmt.Errorf("remove the drill's own %s: %w", name, err)
 	}
-	return err
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.puts, name)
+	return nil
 }
 
 // clear removes everything that the drill put into the user's store.
@@ -184,9 +184,7 @@ func (s *Store) clear(ctx context.Context) error {
 	s.mu.Unlock()
 	var errs []error
 	for _, name := range names {
-		if err := s.remove(ctx, name); err != nil && !errors.Is(err, store.ErrNotFound) { // never put, or gone already
-			errs = append(errs, fmt.Errorf("remove the drill's own %s: %w", name, err))
-		}
+		errs = append(errs, s.remove(ctx, name))
 	}
 	return hint.Add(errors.Join(errs...), "give the credentials the right to remove objects, or keep the backups (--keep-backups)")
 }

@@ -22,10 +22,8 @@ import (
 
 // Preload is what the cluster has before its clients come.
 type Preload struct {
-	Keys      int    // that are made up
-	ValueSize int    // bytes of each value
-	Seed      int64  // of the values
-	From      string // where a snapshot of the user's is, instead; "": none
+	Generated dataset.Spec // keys that are made up
+	From      string       // where a snapshot of the user's is, instead; "": none
 }
 
 // Preload gives every host that the cluster is created on the same snapshot, if the user asked for one.
@@ -93,7 +91,7 @@ func (c *Cluster) bornFile() string { return filepath.Join(c.Site.Recorder.Dir, 
 // room, it also fits so many bytes that clients write.
 func (c *Cluster) SetQuota(written int64) error {
 	const perKey = 64 // beside the value
-	bytes := int64(c.Plan.Keys) * int64(c.Plan.ValueSize+perKey)
+	bytes := int64(c.Plan.Generated.Keys) * int64(c.Plan.Generated.ValueSize+perKey)
 	if c.Plan.From != "" {
 		info, err := os.Stat(c.Plan.From)
 		if err != nil {
@@ -118,11 +116,11 @@ func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence().TrafficPrefix)
 		return c.Plan.From, info, err
 	}
-	if c.Plan.Keys == 0 {
+	if c.Plan.Generated.Keys == 0 {
 		return "", dataset.Info{}, nil
 	}
 	path := c.bornFile()
-	info, err := dataset.Write(ctx, path, dataset.Spec{Keys: c.Plan.Keys, ValueSize: c.Plan.ValueSize, Seed: c.Plan.Seed})
+	info, err := dataset.Write(ctx, path, c.Plan.Generated)
 	return path, info, err
 }
 
@@ -141,7 +139,7 @@ const (
 // cannot be there before it serves. If the cluster does not take them, that is a warning, and nothing was
 // preloaded.
 func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) error {
-	if c.Plan.Keys == 0 {
+	if c.Plan.Generated.Keys == 0 {
 		return nil
 	}
 	if err := observe.FreshServed(ctx, targets); err != nil {
@@ -154,8 +152,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 	}
 	defer to.Close()
 	loader := &loader{client: to, digest: observe.NewDigest()}
-	spec := dataset.Spec{Keys: c.Plan.Keys, ValueSize: c.Plan.ValueSize, Seed: c.Plan.Seed}
-	for key, value := range spec.Pairs() {
+	for key, value := range c.Plan.Generated.Pairs() {
 		if err = loader.add(ctx, key, value); err != nil {
 			break
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
 
@@ -24,14 +25,14 @@ func TestTheQuotaIsRaised(t *testing.T) {
 		want string
 	}{
 		"none":       {Preload{}, nil, ""},
-		"few keys":   {Preload{Keys: 1000}, []string{"x=1"}, "x=1"},
-		"many keys":  {Preload{Keys: 4 << 20}, []string{"x=1"}, "x=1 quota-backend-bytes=4831838208"},
+		"few keys":   {Preload{Generated: dataset.Spec{Keys: 1000}}, []string{"x=1"}, "x=1"},
+		"many keys":  {Preload{Generated: dataset.Spec{Keys: 4 << 20}}, []string{"x=1"}, "x=1 quota-backend-bytes=4831838208"},
 		"a file":     {Preload{From: large}, nil, "quota-backend-bytes=8589934592"},
 		"one's own":  {Preload{From: large}, []string{"quota-backend-bytes=7"}, "quota-backend-bytes=7"},
 		"not a file": {Preload{From: large + "r"}, nil, "error"},
 	} {
 		s := sitetest.Build(t, 0)
-		s.Cluster.Args, s.Said, c.plan.ValueSize = c.args, nil, 512
+		s.Cluster.Args, s.Said, c.plan.Generated.ValueSize = c.args, nil, 512
 		err := (&Cluster{Site: s.Site, Plan: c.plan}).SetQuota(0)
 		got := strings.Join(s.Cluster.Args, " ")
 		if err != nil {

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
@@ -24,16 +25,11 @@ func NewDirectory(out, scenario string, now time.Time) (id, dir string, err erro
 		out = runsDir
 	}
 	var random [4]byte
-	if _, err := rand.Read(random[:]); err != nil {
-		return "", "", fmt.Errorf("choose the drill's ID: %w", err)
-	}
+	_, _ = rand.Read(random[:]) // it never fails
 	id = hex.EncodeToString(random[:])
-	if err := os.MkdirAll(out, 0o700); err != nil {
-		return "", "", fmt.Errorf("make the run directory: %w\nhint: --out DIR puts evidence elsewhere", err)
-	}
 	name := now.Format("20060102-150405") + "-" + scenario + "-" + id
 	dir = filepath.Join(out, name)
-	if err := os.Mkdir(dir, 0o700); err != nil {
+	if err := cmp.Or(os.MkdirAll(out, 0o700), os.Mkdir(dir, 0o700)); err != nil {
 		return "", "", fmt.Errorf("make the run directory: %w\nhint: --out DIR puts evidence elsewhere", err)
 	}
 	if err := os.MkdirAll(filepath.Join(dir, BackupsDir), 0o700); err != nil {

@@ -23,6 +23,7 @@ type HostLog struct {
 	full  func()      // told that etcd found no space on the host
 
 	peering chan struct{} // closed when etcd was first seen to take its peers' requests
+	peered  sync.Once
 
 	mu   sync.Mutex
 	file *files.Record
@@ -72,12 +73,8 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	if extra := len(l.tail) - tailBytes; extra > 0 {
 		l.tail = append(l.tail[:0], l.tail[extra:]...)
 	}
-	select {
-	case <-l.peering:
-	default:
-		if bytes.Contains(l.tail, []byte(servesPeers)) {
-			close(l.peering)
-		}
+	if bytes.Contains(l.tail, []byte(servesPeers)) {
+		l.peered.Do(func() { close(l.peering) })
 	}
 	n, err := l.file.Write(p)
 	if err != nil {
@@ -126,11 +123,9 @@ func (l *HostLog) AwaitPeerPort(ctx context.Context, patience time.Duration) err
 	if l == nil {
 		return nil
 	}
-	late := time.NewTimer(patience)
-	defer late.Stop()
 	select {
 	case <-l.peering:
-	case <-late.C:
+	case <-time.After(patience):
 	case <-ctx.Done():
 		return ctx.Err()
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -145,13 +146,12 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 	if err := errors.Join(errs...); err != nil {
 		return outcome{}, err
 	}
-	cut := false
 	for _, o := range ended {
-		if cut = cut || o.cut; o != (outcome{}) && !o.cut {
+		if o != (outcome{}) && !o.cut {
 			return o, nil
 		}
 	}
-	if cut {
+	if slices.Contains(ended, outcome{cut: true}) {
 		return outcome{}, nil
 	}
 	if step.Cut > 0 {

@@ -108,10 +108,8 @@ func Beginning(ctx context.Context, h harness.Host, path string, most int) ([]by
 	if err == nil || len(f.got) == most {
 		return f.got, nil
 	}
-	for _, fatal := range []error{harness.ErrHostOff, harness.ErrHostGone, harness.ErrAgentLost} {
-		if errors.Is(err, fatal) {
-			return nil, err
-		}
+	if errors.Is(err, harness.ErrHostOff) || errors.Is(err, harness.ErrHostGone) || errors.Is(err, harness.ErrAgentLost) {
+		return nil, err
 	}
 	return nil, ctx.Err()
 }

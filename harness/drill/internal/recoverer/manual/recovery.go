@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,16 +38,13 @@ type Recovery struct {
 	told       []string       // where clients were last pointed because etcd was started there
 	following  sync.WaitGroup // clients are on their way
 
-	startedMu sync.Mutex
-	started   []string // hosts where somebody started etcd and did not stop it since, in order
-
 	beginning sync.Mutex // held while another history begins
-	began     bool       // it has, for all that is known
 
 	mu       sync.Mutex
 	working  bool            // somebody is at work
 	name     string          // of callers who do not give their name
 	number   int             // of the last step
+	started  []string        // hosts where somebody started etcd and did not stop it since, in order
 	taken    map[string]bool // spare hosts that were ordered
 	fetched  time.Duration   // when a backup was on a host; 0: not yet
 	restored time.Duration   // when an etcd was started with restored data; 0: not yet
@@ -126,7 +122,6 @@ func (r *Recovery) Replaced() {
 	if !r.recorder.Marked(harness.Struck) {
 		return
 	}
-	r.began = true
 	r.recorder.Mark(harness.HistoryReplaced)
 	r.site.NextGeneration()
 }
@@ -135,7 +130,7 @@ func (r *Recovery) Replaced() {
 func (r *Recovery) HasReplaced() bool {
 	r.beginning.Lock()
 	defer r.beginning.Unlock()
-	return r.began
+	return r.recorder.Marked(harness.HistoryReplaced)
 }
 
 // collected decides when the recovered cluster's history began. While the recovery went on, every
@@ -216,12 +211,12 @@ func (r *Recovery) starts(ctx context.Context, host string) error {
 	if !r.recorder.Marked(harness.Struck) {
 		return nil
 	}
-	r.startedMu.Lock()
+	r.mu.Lock()
 	if !slices.Contains(r.started, host) {
 		r.started = append(r.started, host)
 	}
 	started := slices.Clone(r.started)
-	r.startedMu.Unlock()
+	r.mu.Unlock()
 	if r.announced || slices.Equal(r.told, started) {
 		return nil
 	}
@@ -243,8 +238,8 @@ func (r *Recovery) announce(ctx context.Context, hosts []string) error {
 
 // stops is called when somebody stopped etcd on a host.
 func (r *Recovery) stops(host string) {
-	r.startedMu.Lock()
-	defer r.startedMu.Unlock()
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.started = slices.DeleteFunc(r.started, func(name string) bool { return name == host })
 }
 
@@ -261,11 +256,7 @@ func (r *Recovery) takes(name string) bool {
 
 // Unused returns the spare hosts that nobody ordered, or started etcd on.
 func (r *Recovery) Unused() []string {
-	r.startedMu.Lock()
-	used := slices.Clone(r.started)
-	r.startedMu.Unlock()
 	r.mu.Lock()
-	used = slices.AppendSeq(used, maps.Keys(r.taken))
-	r.mu.Unlock()
-	return slices.DeleteFunc(r.site.Hosts.Spares(), func(name string) bool { return slices.Contains(used, name) })
+	defer r.mu.Unlock()
+	return slices.DeleteFunc(r.site.Hosts.Spares(), func(name string) bool { return r.taken[name] || slices.Contains(r.started, name) })
 }

@@ -21,16 +21,11 @@ const (
 type printed struct {
 	recovery *Recovery
 	by       string
-	// all are the streams as the program writes to them. Secrets are removed there, before
-	// anything is cut off or kept.
-	all []io.WriteCloser
 
-	mu      sync.Mutex
+	mu      sync.Mutex // guards the rest, and the streams
 	streams []*lineStream
 	told    int
 	cut     bool // something was left out
-
-	writing sync.Mutex
 	over    bool // output of what the program left running is dropped
 }
 
@@ -41,8 +36,8 @@ type untilOver struct {
 }
 
 func (u untilOver) Write(p []byte) (int, error) {
-	u.of.writing.Lock()
-	defer u.of.writing.Unlock()
+	u.of.mu.Lock()
+	defer u.of.mu.Unlock()
 	if u.of.over {
 		return len(p), nil
 	}
@@ -52,23 +47,22 @@ func (u untilOver) Write(p []byte) (int, error) {
 func (l *printed) stream(keep *relay.Clip) io.Writer {
 	s := &lineStream{of: l, keep: keep}
 	l.streams = append(l.streams, s)
-	w := l.recovery.site.Backups.Store.Secrets.Writer(s)
-	l.all = append(l.all, w)
-	return untilOver{l, w}
+	s.redacted = l.recovery.site.Backups.Store.Secrets.Writer(s)
+	return untilOver{l, s.redacted}
 }
 
 // lineStream is one stream of a program.
 type lineStream struct {
-	of   *printed
-	keep *relay.Clip
-	part []byte // of a line that has not ended
-	cut  bool   // it is longer
+	of *printed
+	// redacted leads to this stream. It removes secrets before anything is cut off or kept.
+	redacted io.WriteCloser
+	keep     *relay.Clip
+	part     []byte // of a line that has not ended
+	cut      bool   // it is longer
 }
 
 func (s *lineStream) Write(p []byte) (int, error) {
 	n, err := s.keep.Write(p)
-	s.of.mu.Lock()
-	defer s.of.mu.Unlock()
 	for len(p) > 0 {
 		line, rest, whole := bytes.Cut(p, []byte{'\n'})
 		room := max(0, min(mostLine-len(s.part), len(line)))
@@ -107,15 +101,11 @@ func (l *printed) say(text string) {
 
 // end shows the last lines, which no newline ended.
 func (l *printed) end() {
-	l.writing.Lock()
-	defer l.writing.Unlock()
-	l.over = true
-	for _, w := range l.all {
-		_ = w.Close() // a stream takes everything
-	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.over = true
 	for _, s := range l.streams {
+		_ = s.redacted.Close() // a stream takes everything
 		if len(s.part) > 0 {
 			s.tell()
 		}

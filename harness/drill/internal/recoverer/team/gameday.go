@@ -52,7 +52,6 @@ type GameDay struct {
 	endWatching context.CancelFunc
 
 	closed bool
-	err    error // what went wrong when it was closed
 }
 
 // New returns the recovery by a team that the steps wait for.
@@ -234,7 +233,7 @@ func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 const leaving = 2 * time.Second
 
 // shut ends the team's part. Everybody who takes part hears why, and what is under way ends.
-func (g *GameDay) shut() error {
+func (g *GameDay) shut() (err error) {
 	if g.closed {
 		return nil
 	}
@@ -242,7 +241,7 @@ func (g *GameDay) shut() error {
 	g.state.finish("the drill was ended") // unless somebody ended it before
 	if g.server != nil {
 		g.state.awaitLeave(leaving)
-		g.err = errors.Join(g.server.Close(), <-g.served)
+		err = errors.Join(g.server.Close(), <-g.served)
 	}
 	g.ordered.Wait()
 	g.endWatching()
@@ -252,7 +251,7 @@ func (g *GameDay) shut() error {
 		g.recorder.Say(harness.DrillEvent, "", "%s: %s", g.plan.Scenario.Name, g.plan.Scenario.Summary)
 	}
 	g.recorder.SetGameDay(g.state.record())
-	return g.err
+	return err
 }
 
 // close ends the team's part, if it has not ended, and removes the desk.

@@ -48,11 +48,9 @@ func (e *state) awaitLeave(limit time.Duration) {
 		defer close(left)
 		e.inside.Wait()
 	}()
-	patience := time.NewTimer(limit)
-	defer patience.Stop()
 	select {
 	case <-left:
-	case <-patience.C: // closing the bastion ends them
+	case <-time.After(limit): // closing the bastion ends them
 	}
 }
 

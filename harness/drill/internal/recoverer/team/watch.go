@@ -128,7 +128,6 @@ func (e *state) show(hosts []gameday.Inside, unused []string) {
 }
 
 func (e *state) isServing() bool {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.service.Known && e.service.Serving
+	service := e.Service()
+	return service.Known && service.Serving
 }
