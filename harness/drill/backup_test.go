@@ -51,7 +51,7 @@ func TestAnUnreadableBackupIsNoFinding(t *testing.T) {
 
 // However long backups take and whenever the steady state was seen: the newest is
 // as old at the strike as the scenario says.
-func TestTheStrikeFindsABackupOfThatAge(t *testing.T) {
+func TestNewestBackupHasTheScenariosAgeAtTheStrike(t *testing.T) {
 	t.Parallel()
 	for _, age := range []time.Duration{time.Millisecond, 200 * time.Millisecond, 399 * time.Millisecond} {
 		t.Run(age.String(), func(t *testing.T) {

@@ -49,7 +49,7 @@ func bucketServed(t *testing.T) (*s3server.Server, drill.Options) {
 
 // A store that does not answer is not the procedure's failure: nobody knows what
 // it holds. What was to be done on the hosts after that is not done.
-func TestTheStoreFailsInTheMiddle(t *testing.T) {
+func TestStoreOutageDuringRecoveryIsAnError(t *testing.T) {
 	if !alone(t) {
 		return
 	}
@@ -90,7 +90,7 @@ func TestTheStoreFailsInTheMiddle(t *testing.T) {
 
 // The whole of a restore with backups and a bundle works against a server that others
 // wrote; what was kept in it stays, where it was asked for.
-func TestAServerOfOthers(t *testing.T) {
+func TestRestoreFromThirdPartyS3Server(t *testing.T) {
 	if !alone(t) {
 		return
 	}
@@ -120,7 +120,7 @@ func TestAServerOfOthers(t *testing.T) {
 }
 
 // A store that cannot be reached is known before anything is started.
-func TestTheStoreIsNotThere(t *testing.T) {
+func TestUnreachableStoreIsRefusedBeforeHostsStart(t *testing.T) {
 	r := newRig(t)
 	server, o := bucketServed(t)
 	server.Inject(s3server.Requests{}, 0, s3server.Busy{})
@@ -167,7 +167,7 @@ func rkeRestored() []harness.Step {
 
 // A bundle that is restored from gives certificates that clients trust, keys on
 // hosts are for their owner alone, and nothing that is kept of the drill has one.
-func TestTheBundle(t *testing.T) {
+func TestBundleGivesTrustedCertificatesAndLeaksNoKey(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	look := harness.Step{Name: "look", On: harness.Everyone, Do: harness.Script("ls -l /ssl")}
@@ -190,7 +190,7 @@ func TestTheBundle(t *testing.T) {
 
 // A bundle that leads out of its directory, or has no authority, is refused
 // before anything is made of it.
-func TestABundleIsRefused(t *testing.T) {
+func TestInvalidBundleIsRefused(t *testing.T) {
 	t.Parallel()
 	authority, err := pki.New("another", time.Now())
 	if err != nil {

@@ -14,9 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// breakage is why the harness broke off a drill in the middle of something
-// else: an agent is lost, etcd does not start at all, the disk is full. It is
-// the cause with which the drill's context ends.
+// breakage is why the harness ended a drill early: an agent is lost, etcd does not start at all, or the disk is full. It
+// is the cause with which the drill's context ends.
 type breakage struct {
 	host string // where; "" if it is no host's
 	err  error
@@ -39,9 +38,8 @@ func (d *drill) broke(b breakage) {
 // tell that the agent is lost, and where.
 const newsDelay = time.Second
 
-// blame says why a part of the drill did not come to its end: what was being
-// done, what broke, on which host with the last lines of its log, and what a
-// person can do about it.
+// blame returns the error of a part that did not finish. It names the part, the cause and the host, and adds the last
+// lines of the host's log and a hint.
 func (d *drill) blame(ctx context.Context, doing string, err error) error {
 	if errors.Is(err, harness.ErrAgentLost) {
 		_ = wait.For(ctx, newsDelay)
@@ -71,7 +69,7 @@ const (
 	diskHint  = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
 )
 
-// boot creates the cluster. If that takes too long, etcd's own words say why.
+// boot creates the cluster. If that takes too long, the error includes the end of etcd's logs.
 func (d *drill) boot(ctx context.Context) error {
 	err := d.bootstrap.Boot(ctx)
 	if err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
@@ -80,9 +78,9 @@ func (d *drill) boot(ctx context.Context) error {
 	return err
 }
 
-// outpaced returns why this machine was too busy to do something in time, or "" if err has another cause. Neither
-// firedrill nor etcd is at fault then, so the drill is judged, and the premise machine-kept-up fails.
-// The user's store is not on this machine, so a store that does not answer stays an error.
+// outpaced returns why this machine was too busy to meet a deadline, or "" if err has another cause. Neither firedrill nor
+// etcd is at fault then, so the drill is judged, and the premise machine-kept-up fails. A store of the user's that does
+// not answer stays an error, because it is not on this machine.
 func (d *drill) outpaced(ctx context.Context, err error) (why string) {
 	elsewhere := d.opts.Store != "" && errors.Is(err, store.ErrUnavailable)
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
@@ -110,8 +108,7 @@ func (d *drill) lastLines(hosts ...string) error {
 	return errors.Join(errs...)
 }
 
-// logLines is how many lines of a log an error holds: etcd's last words are one
-// or two lines, after the flags that it was given.
+// logLines is how many lines of a log an error includes. etcd explains its exit in one or two, after its flags.
 const logLines = 5
 
 // startsAllowed is how often an etcd may end by itself before the steady state
@@ -130,8 +127,8 @@ func (d *drill) watch(e harness.HostEvent) {
 	}
 }
 
-// badManifest: the agent cannot read the first manifests, which we wrote. A
-// step's manifest is the procedure's business.
+// badManifest ends the drill if an agent cannot read a manifest that the harness wrote. A bad manifest of a step is a
+// finding.
 func (d *drill) badManifest(e harness.HostEvent) {
 	if d.ours(e.Host) {
 		d.broke(breakage{host: e.Host, hint: "is there a --etcd-arg that YAML reads otherwise?", err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
@@ -149,7 +146,7 @@ func (d *drill) ours(host string) bool {
 	return !d.scenario.AtBirth || !d.recorder.Marked(harness.ProcedureBegan) && !struck
 }
 
-// ended counts an etcd that ended by itself while that is ours.
+// ended ends the drill if etcd keeps exiting on a host while that is the harness's fault.
 func (d *drill) ended(host string, exit harness.EtcdExit) {
 	if exit.Asked || !d.ours(host) {
 		return

@@ -16,7 +16,7 @@ import (
 )
 
 // An etcd that does not start before the steady state is not waited for.
-func TestEtcdThatDoesNotStart(t *testing.T) {
+func TestEtcdThatNeverStartsIsAnError(t *testing.T) {
 	t.Parallel()
 	for arg, word := range map[string]string{
 		"--listen-metrics-urls=bogus": `invalid value "bogus" for flag -listen-metrics-urls`,
@@ -41,7 +41,7 @@ func TestEtcdThatDoesNotStart(t *testing.T) {
 	}
 }
 
-func TestAnAgentIsKilled(t *testing.T) {
+func TestKilledAgentIsAnError(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ at, phase string }{
 		{"etcd started", "boot the cluster"},
@@ -71,7 +71,7 @@ func TestAnAgentIsKilled(t *testing.T) {
 var errEnough = errors.New("somebody had enough")
 
 // A drill that is cancelled says where it was, and leaves only its directory.
-func TestCancelled(t *testing.T) {
+func TestCancelledDrillLeavesOnlyItsDirectory(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ at, phase string }{
 		{"host is on", "provision hosts"},
@@ -117,7 +117,7 @@ type panicky struct{ check.NoAlarms }
 
 func (panicky) Needs() []harness.TrialSpec { panic("out of order") }
 
-func TestPanics(t *testing.T) {
+func TestPanicIsAnErrorAndTearsDown(t *testing.T) {
 	t.Parallel()
 	broken := func() (harness.Output, error) { panic("out of order") }
 	inCheck, inFault := crash(), crash()
@@ -139,7 +139,7 @@ func TestPanics(t *testing.T) {
 }
 
 // What watches a drill is called from its hosts' goroutines and its clients' too.
-func TestTheAudiencePanics(t *testing.T) {
+func TestPanicInProgressCallbackIsAnError(t *testing.T) {
 	t.Parallel()
 	for _, at := range []string{"host is on", "backup backup-002"} {
 		t.Run(at, func(t *testing.T) {
@@ -161,7 +161,7 @@ func TestTheAudiencePanics(t *testing.T) {
 }
 
 // A check that panics over evidence is named.
-func TestACheckPanics(t *testing.T) {
+func TestPanicInACheckNamesTheCheck(t *testing.T) {
 	stored, err := check.Store(harness.Promise, check.NothingLost{})
 	if err != nil {
 		t.Fatal(err)
@@ -174,7 +174,7 @@ func TestACheckPanics(t *testing.T) {
 	says(t, err.Error(), "check nothing-lost panicked: ")
 }
 
-func TestUnwritableOut(t *testing.T) {
+func TestUnwritableOutIsAnError(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	file := filepath.Join(t.TempDir(), "file")
@@ -227,7 +227,7 @@ func full(t *testing.T, size string) (dir string, fill func()) {
 	}
 }
 
-func TestTheDiskOfTheEvidenceIsFull(t *testing.T) {
+func TestFullEvidenceDiskIsAnError(t *testing.T) {
 	r := newRig(t)
 	dir, fill := full(t, "8m")
 	s := stopped()

@@ -37,7 +37,7 @@ func TestAProcedureRestartsTheComponents(t *testing.T) {
 
 // A component that cannot come up because etcd does not serve is the procedure's
 // failure.
-func TestComponentsThatDoNotComeUp(t *testing.T) {
+func TestFailedRestartOfComponentsFailsTheProcedure(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	s := stopped()

@@ -16,7 +16,7 @@ import (
 // settle waits until service is calm and redundancy is back, or until the cluster stops making progress. If they do not
 // come, the marks are missing and the checks say so.
 func (d *drill) settle(ctx context.Context) error {
-	whole := ctx
+	unshortened := ctx
 	ctx, cancel := d.settleContext(ctx)
 	defer cancel()
 	watch := d.watchStandstill(ctx, d.jobsEnded)
@@ -35,7 +35,7 @@ func (d *drill) settle(ctx context.Context) error {
 	calmErr := d.traffic.AwaitCalm(watch.service, ended, calm)
 	if calmErr != nil && d.recorder.Evidence().Procedure.Refused != "" && d.traffic.ServedSince(ended) {
 		// Service is there, and calm is waited for as it is after a procedure that completed.
-		calmErr = d.traffic.AwaitCalm(whole, ended, calm)
+		calmErr = d.traffic.AwaitCalm(unshortened, ended, calm)
 	}
 	if calmErr == nil {
 		d.recorder.Mark(harness.Settled)
@@ -62,9 +62,8 @@ func (d *drill) settleContext(ctx context.Context) (context.Context, context.Can
 	return context.WithTimeout(ctx, failedPatience)
 }
 
-// collect stops the traffic and looks at what came back. What etcd does not let
-// be looked at is left out of the evidence, and no check passes on it; what our
-// own disk does not let be kept is an error.
+// collect stops the traffic and records the recovered cluster. Data that etcd does not give are left out of the evidence,
+// so no check passes on them. A failure to write to this machine's disk is an error.
 func (d *drill) collect(ctx context.Context) error {
 	watcher, err := d.finishTraffic(ctx)
 	if err != nil {

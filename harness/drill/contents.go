@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// dumpFile is the dump's file, which remembers what kept it from being written: the
-// error of a read may be the member's, this one is ours.
+// dumpFile writes the dump and remembers its write error, because that is the harness's fault and a read error may be the
+// member's.
 type dumpFile struct {
 	out    *ledger.DumpWriter
 	err    error
@@ -84,7 +84,7 @@ func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []har
 	return targets, others
 }
 
-// replay asks for every change of the traffic's keys. What could not be read is a warning and not in the evidence.
+// replay reads every change of the traffic's keys. If etcd does not give them, it warns and returns nil.
 func (d *drill) replay(ctx context.Context, source observe.Target, newest int64) (*harness.ReplayRecord, error) {
 	ev := d.recorder.Evidence()
 	var ours error // of the ledger

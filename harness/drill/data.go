@@ -19,10 +19,8 @@ const (
 	saveDeadline = 60 * time.Second
 )
 
-// saveData keeps what the recovered members are made of, where the drill did not
-// end as promised: hosts/<name>/data.tar. It is for people and changes no
-// verdict, so what cannot be saved is merely told. What came from a user's own
-// snapshot is kept only if the user said so.
+// saveData saves the members' data directories as hosts/<name>/data.tar, unless the drill held. A failure is only a
+// warning, because the files change no verdict. Data from a user's own snapshot are saved only with --keep.
 func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	if verdict == harness.Held || (d.opts.PreloadFrom != "" && !d.opts.Keep) {
 		return
@@ -40,9 +38,8 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	})
 }
 
-// saveTree saves a directory of a host as a tar file that takes no more disk
-// than what etcd has written: most of a data directory is write-ahead log
-// reserved in advance.
+// saveTree saves a directory of a host as a sparse tar file, because most of a data directory is preallocated write-ahead
+// log.
 func saveTree(ctx context.Context, h harness.Host, dir, path string) error {
 	partial := path + ".part"
 	f, err := os.OpenFile(partial, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)

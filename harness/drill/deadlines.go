@@ -4,8 +4,8 @@ import (
 	"time"
 )
 
-// The drill's own deadlines; how long a recovery may take is decided in recoverykind.go. None of them decides a verdict: if one passes, the drill says what it
-// waited for, or the checks see less. They grow with what was preloaded: see record.Recorder.Slack.
+// The drill's own deadlines. None decides a verdict: if one passes, the error names the wait, or the checks see less. They
+// grow with the preloaded data: see record.Recorder.Slack. The recovery's deadline is in recoverykind.go.
 const (
 	archiveDeadline = 30 * time.Second // the store of backups opened, the bundle of certificates kept
 	hostsDeadline   = 5 * time.Minute  // hosts up; a Kubernetes cluster may make their disks and pull their image first

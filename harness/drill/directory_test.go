@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
-func TestSparseIsWhatWasWritten(t *testing.T) {
+func TestSparseFileKeepsItsContent(t *testing.T) {
 	var want []byte
 	for i, n := range []int{1, hole - 1, hole, 3, 10 * hole, 5, 2*hole + 7, 0, hole} {
 		part := make([]byte, n)

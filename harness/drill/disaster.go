@@ -18,8 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/workload"
 )
 
-// steady starts traffic and backups, waits until both are seen to work, and
-// records what the cluster is before anything happens to it.
+// steady starts the traffic and the backup job, waits until both work, and records the cluster before the strike.
 func (d *drill) steady(ctx context.Context) error {
 	if err := d.beginTraffic(ctx, d.site.Hosts.Targets()); err != nil {
 		return err
@@ -159,10 +158,9 @@ const detectPatience = 3 * time.Second
 // probePatience is how long a monitor's probe waits for its answer.
 const probePatience = time.Second
 
-// detect watches as a monitor would: until a fresh client's probe fails, and,
-// where the scenario says that quorum is lost, until that is seen. Meanwhile it
-// reads what the survivors hold, serializably. It ends early if the others mask a loss. That nothing was detected is not
-// an error; a premise may miss it.
+// detect watches as a monitor would: until a fresh client's probe fails and, if the scenario expects it, until quorum is
+// lost. Meanwhile it reads the survivors' revisions, serializably. It ends early if the other members mask the loss. An
+// undetected disaster is not an error: a premise reports it.
 func (d *drill) detect(ctx context.Context) error {
 	if len(d.plan.steps) == 0 || !d.recorder.Marked(harness.Struck) {
 		return nil // nobody waits for anything, or a game day was ended before the strike
@@ -245,8 +243,8 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 	return len(others) > 0 && !slices.ContainsFunc(d.site.Hosts.Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
 }
 
-// list asks for the member list beside the monitor's probe, and for as long: it costs no
-// time. What it returns waits for the answer.
+// list asks for the member list while the monitor's probe runs, so that it costs no time. The returned function waits for
+// the answer.
 func (d *drill) list(ctx context.Context) func() *harness.ListRecord {
 	record, targets := &harness.ListRecord{At: d.recorder.Now()}, d.site.Hosts.Targets()
 	var asked crew.Crew
@@ -261,7 +259,7 @@ func (d *drill) list(ctx context.Context) func() *harness.ListRecord {
 	return func() *harness.ListRecord { asked.Wait(); return record }
 }
 
-// listing says what came of it, behind other words.
+// listing describes the answer, as the end of a sentence.
 func listing(l *harness.ListRecord) string {
 	switch {
 	case l == nil:
@@ -309,7 +307,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	return leaderless
 }
 
-// recover has the cluster recovered. How that went is evidence; the error is the harness's.
+// recover runs the recovery. Its outcome is evidence, and an error means that the harness broke.
 func (d *drill) recover(ctx context.Context) error {
 	d.site.Backups.Stop()
 	if !d.recorder.Marked(harness.Struck) {
@@ -320,7 +318,7 @@ func (d *drill) recover(ctx context.Context) error {
 	}
 	d.recorder.SetStorageBefore(d.inspectStorage(ctx))
 	d.recorder.Mark(harness.ProcedureBegan)
-	defer d.watchWhole(ctx)()
+	defer d.watchAllServing(ctx)()
 	return d.recoverer.Recover(ctx)
 }
 

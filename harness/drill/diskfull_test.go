@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
 
-// A full disk is a finding once a recovery by hand has begun. Before that it is a fault of this machine.
+// A full disk is a finding once a manual recovery has begun. Before that it is a fault of this machine.
 func TestDiskFullDuringManualRecoveryIsAFinding(t *testing.T) {
 	for name, c := range map[string]struct {
 		manual bool
@@ -20,11 +20,11 @@ func TestDiskFullDuringManualRecoveryIsAFinding(t *testing.T) {
 		ends   bool
 		kept   int
 	}{
-		"before the strike":         {true, []harness.Mark{harness.SteadyStateSeen}, true, 0},
-		"before the recovery":       {true, []harness.Mark{harness.Struck}, true, 0},
-		"during a recovery by hand": {true, []harness.Mark{harness.Struck, harness.ProcedureBegan}, false, 2},
-		"after it":                  {true, []harness.Mark{harness.Struck, harness.ProcedureBegan, harness.Collected}, false, 0},
-		"during a documented one":   {false, []harness.Mark{harness.Struck, harness.ProcedureBegan}, true, 0},
+		"before the strike":        {true, []harness.Mark{harness.SteadyStateSeen}, true, 0},
+		"before the recovery":      {true, []harness.Mark{harness.Struck}, true, 0},
+		"during a manual recovery": {true, []harness.Mark{harness.Struck, harness.ProcedureBegan}, false, 2},
+		"after it":                 {true, []harness.Mark{harness.Struck, harness.ProcedureBegan, harness.Collected}, false, 0},
+		"during a documented one":  {false, []harness.Mark{harness.Struck, harness.ProcedureBegan}, true, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d, ctx := fillable(t, c.manual, c.marks...)

@@ -23,7 +23,7 @@ import (
 // What explain prints is what runs: the commands in a drill's evidence and
 // transcript are those that it renders, once what only a running drill can know
 // is put back to its placeholder.
-func TestExplainedIsWhatRuns(t *testing.T) {
+func TestExplainPrintsTheCommandsThatRun(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name    string

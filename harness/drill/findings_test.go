@@ -24,7 +24,7 @@ func onEveryone(name, script string) harness.Step {
 
 // What a procedure that refuses did to the hosts' disks is seen, though no etcd ran
 // that could have told of it; and where nothing was done, nothing is.
-func TestWhatARefusalLeavesOnDisk(t *testing.T) {
+func TestDiskChangesOfARefusingProcedureAreSeen(t *testing.T) {
 	t.Parallel()
 	refuses := onEveryone("check the site", "echo two are needed; exit 1")
 	refuses.Precondition = true
@@ -58,7 +58,7 @@ func TestWhatARefusalLeavesOnDisk(t *testing.T) {
 
 // What a step printed and how it ended is in the transcript and in the evidence, and the host's data are
 // saved. internal/recoverer/testdata has the other ways in which a procedure fails.
-func TestAStepFails(t *testing.T) {
+func TestFailedStepIsRecordedAndDataAreSaved(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	s := stopped(onEveryone("give up", "echo going down; echo and why >&2; exit 3"))
@@ -76,7 +76,7 @@ func TestAStepFails(t *testing.T) {
 
 // A host that is off is the procedure's to deal with, and its data directory
 // cannot be saved: that is told, and no more.
-func TestAStepOnAHostThatIsOff(t *testing.T) {
+func TestStepOnAHostThatIsOffIsAFinding(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	s := stopped()

@@ -170,7 +170,7 @@ func playsFrom(t *testing.T, s harness.Scenario, o drill.Options, before, team f
 	return p
 }
 
-// TestTeamRecovers: a team is struck at a moment that it is not told, notices, starts etcd
+// A team is struck at a moment that it is not told, notices, starts etcd
 // again by moving its manifest into place, and says that it is done.
 func TestTeamRecovers(t *testing.T) {
 	t.Parallel()
@@ -249,9 +249,9 @@ func environment(t *testing.T, line string) {
 		"HOME=/home/ann", "PATH="+kit.Bin+":/opt", "FIREDRILL_BY=ann", "FIREDRILL_HOSTS=m1", "FIREDRILL_BASTION=/", "ETCDCTL_ENDPOINTS=http://127.")
 }
 
-// TestWrongMove: whoever wipes the last copy is seen to, at that moment, whatever he
+// Whoever wipes the last copy is seen to, at that moment, whatever he
 // typed; and what is lost is lost.
-func TestWrongMove(t *testing.T) {
+func TestWipingTheLastCopyIsAWrongMove(t *testing.T) {
 	t.Parallel()
 	p := plays(t, stoppedByHand(), drill.Options{}, func(ctx context.Context, m mate) {
 		m.awaitAlarm(ctx)
@@ -289,9 +289,9 @@ func TestWrongMove(t *testing.T) {
 	}
 }
 
-// TestStopped: a game day that the facilitator stops is judged by what was done, and it did
+// A game day that the facilitator stops is judged by what was done, and it did
 // not complete. Before that he paused it: calls are refused, and the clock stands still.
-func TestStopped(t *testing.T) {
+func TestStoppedGameDayIsJudgedAsIncomplete(t *testing.T) {
 	t.Parallel()
 	p := plays(t, stoppedByHand(), drill.Options{Patience: time.Second}, func(ctx context.Context, m mate) {
 		m.awaitAlarm(ctx)
@@ -317,9 +317,9 @@ func TestStopped(t *testing.T) {
 	}
 }
 
-// TestLeftAsItIs: a team that leaves the cluster as it is refuses, as a procedure does.
+// A team that leaves the cluster as it is refuses, as a procedure does.
 // That is right where there is nothing to recover, and wrong where there is.
-func TestLeftAsItIs(t *testing.T) {
+func TestLeavingTheClusterCountsAsARefusal(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		breaks   harness.Fault
@@ -366,10 +366,10 @@ func TestLeftAsItIs(t *testing.T) {
 	}
 }
 
-// TestTheWallDoesNotTell: whatever breaks, and before the alarm as after it, the wall shows
+// Whatever breaks, and before the alarm as after it, the wall shows
 // who answers, and neither what was done to the others nor that clean hosts were made
 // ready in place of the lost. The facilitator sees it all.
-func TestTheWallDoesNotTell(t *testing.T) {
+func TestWallHidesFaultsAndSpareHosts(t *testing.T) {
 	t.Parallel()
 	s := stoppedByHand()
 	s.Name, s.Given.Members, s.Promises = "all-kinds", 5, []harness.Check{check.ProcedureRefused{}}
@@ -413,9 +413,9 @@ func TestTheWallDoesNotTell(t *testing.T) {
 	})
 }
 
-// TestLostForGood: a host that the strike left without power is lost, and not to be had back
+// A host that the strike left without power is lost, and not to be had back
 // by whoever recovers, unless the procedure brings it back itself.
-func TestLostForGood(t *testing.T) {
+func TestLostHostCannotBePoweredOn(t *testing.T) {
 	t.Parallel()
 	for name, returns := range map[string]bool{"lost": false, "it may return": true} {
 		t.Run(name, func(t *testing.T) {
@@ -443,9 +443,8 @@ func TestLostForGood(t *testing.T) {
 	}
 }
 
-// TestASurpriseIsOne for whoever looks into the run directory, too: what is written there
-// while it lasts does not name the scenario.
-func TestASurpriseIsOne(t *testing.T) {
+// No file in the run directory names the scenario while the game day lasts.
+func TestSurpriseIsNotNamedInTheRunDirectory(t *testing.T) {
 	t.Parallel()
 	s := stoppedByHand()
 	quiet := &drill.GameDay{Surprise: true, QuietLeast: time.Hour, QuietMost: time.Hour}
@@ -464,8 +463,8 @@ func TestASurpriseIsOne(t *testing.T) {
 	}
 }
 
-// TestTeamIsLate: the time is over, and what is under way ends.
-func TestTeamIsLate(t *testing.T) {
+// Commands that still run when the time is over are ended.
+func TestTeamsDeadlineEndsItsCommands(t *testing.T) {
 	t.Parallel()
 	slept := make(chan error, 1)
 	p := playsFrom(t, stoppedByHand(), drill.Options{Patience: time.Second, Within: 4 * time.Second}, func(ctx context.Context, m mate) {
@@ -489,8 +488,8 @@ func TestTeamIsLate(t *testing.T) {
 	}
 }
 
-// TestCalledOff: nothing was broken, so nothing is known.
-func TestCalledOff(t *testing.T) {
+// Nothing was broken, so nothing is known.
+func TestGameDayStoppedBeforeTheStrikeIsInconclusive(t *testing.T) {
 	t.Parallel()
 	quiet := &drill.GameDay{QuietLeast: time.Hour, QuietMost: time.Hour}
 	p := plays(t, stoppedByHand(), drill.Options{GameDay: quiet}, func(ctx context.Context, m mate) {
@@ -504,9 +503,9 @@ func TestCalledOff(t *testing.T) {
 	}
 }
 
-// TestFurtherFaults: what the facilitator breaks is recorded as his, refused where it
+// What the facilitator breaks is recorded as his, refused where it
 // cannot be, and nobody's wrong move.
-func TestFurtherFaults(t *testing.T) {
+func TestFacilitatorsFaultsAreRecordedAndNoWrongMove(t *testing.T) {
 	t.Parallel()
 	s := stoppedByHand()
 	s.Name, s.Given.Members = "further", 3
@@ -543,10 +542,9 @@ func TestFurtherFaults(t *testing.T) {
 	}
 }
 
-// TestFacilitatorWipes: the facilitator empties the disk of a lone etcd, which starts as it
-// was born. That is another history, of which clients have other keys; what was lost is
-// lost, and it was nobody of the team.
-func TestFacilitatorWipes(t *testing.T) {
+// A lone etcd with an empty disk starts as a new cluster. Clients move to other keys, and the lost writes are no wrong
+// move of the team.
+func TestFacilitatorsWipeBeginsANewHistory(t *testing.T) {
 	t.Parallel()
 	p := plays(t, stoppedByHand(), drill.Options{}, func(ctx context.Context, m mate) {
 		m.awaitAlarm(ctx)
@@ -575,9 +573,9 @@ func TestFacilitatorWipes(t *testing.T) {
 	}
 }
 
-// TestTheDrillBreaks: an agent that is lost, a panic, and whoever breaks it off end the game day as
+// An agent that is lost, a panic, and whoever breaks it off end the game day as
 // they end any drill, and whoever takes part hears it. The rig sees that nothing is left.
-func TestTheDrillBreaks(t *testing.T) {
+func TestHarnessFailureEndsTheGameDay(t *testing.T) {
 	t.Parallel()
 	for name, breaks := range map[string]func(*testing.T, rig, context.CancelCauseFunc){
 		"an agent is lost": func(t *testing.T, r rig, _ context.CancelCauseFunc) { r.killAgent(t, "m1") },
@@ -618,7 +616,7 @@ func TestTheDrillBreaks(t *testing.T) {
 }
 
 // What cannot be a game day is refused before anything is started.
-func TestUnsuitedGameDays(t *testing.T) {
+func TestInvalidGameDaysAreRefused(t *testing.T) {
 	open := func(context.Context, gameday.Exercise, string) error { return nil }
 	atBirth := stoppedByHand()
 	atBirth.AtBirth = true

@@ -14,14 +14,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// failPatience is how long the first installation is watched for the starts that
-// fail. An etcd that cannot start ends within a second; twice that often, and
-// more, where the machine is busy.
+// failPatience is how long the first installation is watched for failed starts. Each takes about a second, and longer on a
+// busy machine.
 const failPatience = 20 * time.Second
 
-// install starts etcd for the first time on hosts that were struck before, and
-// watches until the starts there have failed. That they do not is not an error: a
-// premise misses it.
+// install starts etcd for the first time on hosts that were struck before, and waits until the starts there have failed. A
+// start that succeeds is not an error: a premise reports it.
 func (d *drill) install(ctx context.Context) error {
 	if err := d.bootstrap.Start(ctx); err != nil {
 		return err
@@ -47,8 +45,7 @@ func (d *drill) install(ctx context.Context) error {
 // and some. Without a quorum they never do.
 const lookPatience = 5 * time.Second
 
-// lookAtInstallation tells what an operator finds, for people: the members that
-// did start serve, if they are a quorum.
+// lookAtInstallation reports which members serve. Those that started do, if they are a quorum.
 func (d *drill) lookAtInstallation(ctx context.Context) {
 	var found []string
 	struck := site.Names(d.struckHosts())
@@ -84,8 +81,8 @@ func (d *drill) struckHosts() []harness.Host {
 	})
 }
 
-// awaitCreated looks whether the procedure has created a cluster. That it has
-// not is not an error: clients come all the same, and the checks see what they get.
+// awaitCreated waits for the cluster that the procedure creates. A missing cluster is not an error: clients start anyway,
+// and the checks report their failures.
 func (d *drill) awaitCreated(ctx context.Context) error {
 	wait, cancel := d.settleContext(ctx)
 	defer cancel()
@@ -99,8 +96,7 @@ func (d *drill) awaitCreated(ctx context.Context) error {
 	return nil
 }
 
-// announced are the members that the procedure points clients at; all that are
-// there if it never did.
+// announced returns the members that the procedure points clients at, or all members if it names none.
 func (d *drill) announced() []observe.Target {
 	targets := d.site.Hosts.Targets()
 	if to := d.recorder.Evidence().Procedure.Announced; len(to) > 0 {
@@ -109,10 +105,8 @@ func (d *drill) announced() []observe.Target {
 	return targets
 }
 
-// openToClients begins the traffic on what the procedure has created, and waits
-// until it is steady. Unsteady traffic is not an error: the checks report the
-// missing writes. Where the procedure did not complete and
-// nobody is served, there is nothing to wait for.
+// openToClients starts the traffic on the new cluster, and waits until it is steady. Unsteady traffic is not an error: the
+// checks report the missing writes. It does not wait if the procedure failed and no member serves.
 func (d *drill) openToClients(ctx context.Context) error {
 	if err := d.beginTraffic(ctx, d.announced()); err != nil {
 		return err

@@ -32,7 +32,7 @@ var announce = harness.Step{Name: "announce", Do: harness.Announce{Hosts: []stri
 
 // What precedes the procedure in other drills follows it, and what did not occur
 // leaves nothing in the evidence.
-func TestStruckAtBirth(t *testing.T) {
+func TestStrikeDuringBootstrapPrecedesTraffic(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	report := r.held(t, unborn(repair, awaitServe, announce), drill.Options{PreloadKeys: 250})
@@ -77,7 +77,7 @@ func TestStruckAtBirth(t *testing.T) {
 }
 
 // Clients come whatever the procedure has made of it.
-func TestACreationThatFails(t *testing.T) {
+func TestClientsStartAfterAFailedBootstrap(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	report, err := r.run(t.Context(), t, unborn(onEveryone("give up", "exit 1")), drill.Options{PreloadKeys: 10, Patience: time.Second})
@@ -97,7 +97,7 @@ func TestACreationThatFails(t *testing.T) {
 }
 
 // A fault that lets every member start makes the drill mean nothing.
-func TestStruckInVain(t *testing.T) {
+func TestHarmlessFaultDuringBootstrapIsInconclusive(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	s := unborn(awaitServe, announce)

@@ -83,7 +83,7 @@ firedrill host exec m1 -- mkdir /root/second
 	}
 }
 
-func TestWhatCannotBeInterrupted(t *testing.T) {
+func TestImpossibleInterruptionsAreRefused(t *testing.T) {
 	s := crash()
 	for _, c := range []struct {
 		steps runbook

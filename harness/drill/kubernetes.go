@@ -19,8 +19,7 @@ const (
 	kubernetesSteps   = time.Minute     // more for a procedure, whose steps restart the control plane and wait for it
 )
 
-// judgeKubernetes adds what is judged if Kubernetes runs on the cluster: what the scenario promises of it, and the rest as
-// hazards.
+// judgeKubernetes adds the checks of Kubernetes: those that the scenario promises, and the rest as hazards.
 func judgeKubernetes(s *harness.Scenario) error {
 	if s.AtBirth {
 		return errors.New("the cluster is struck while it is first created, so no Kubernetes can run on it before")
@@ -53,7 +52,7 @@ func (d *drill) startKubernetes(ctx context.Context) error {
 	return nil
 }
 
-// changeObjects changes what runs on the cluster after its last backup before the strike.
+// changeObjects changes Kubernetes' objects between the last backup and the strike.
 func (d *drill) changeObjects(ctx context.Context) error {
 	if d.kubernetes == nil {
 		return nil
@@ -61,7 +60,7 @@ func (d *drill) changeObjects(ctx context.Context) error {
 	return wait.Within(ctx, kubernetesChanges+d.recorder.Slack(kubernetesChanges), d.kubernetes.Change)
 }
 
-// recordKubernetes waits for what the control plane makes of the recovery, and ends it.
+// recordKubernetes waits until the control plane has settled, records it, and stops it.
 func (d *drill) recordKubernetes(ctx context.Context) error {
 	if d.kubernetes == nil {
 		return nil

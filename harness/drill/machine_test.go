@@ -9,7 +9,7 @@ import (
 
 // What stalls while a dataset is made, or while what came back is read, spoils no
 // figure of the recovery.
-func TestFiguresAreFitWhereNothingStalled(t *testing.T) {
+func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 	at := func(s int) time.Duration { return time.Duration(s) * time.Second }
 	for name, c := range map[string]struct {
 		stall time.Duration

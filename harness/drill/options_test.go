@@ -78,7 +78,7 @@ type unheardOf struct{ check.NoAlarms }
 
 func (unheardOf) Name() string { return "unheard-of" }
 
-func TestPlannedWorksTheOptionsIn(t *testing.T) {
+func TestOptionsOverrideTheScenario(t *testing.T) {
 	p, err := planned(harness.Scenario{Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic},
 		Options{Members: 5, Writers: 2, Rate: 7, ValueSize: 19, EtcdArgs: []string{"--quota-backend-bytes=5", "auto-compaction-retention=1"}})
 	if err != nil {
@@ -99,7 +99,7 @@ func TestPlannedWorksTheOptionsIn(t *testing.T) {
 }
 
 // Steps that restart a control plane have more time, unless the user says how much.
-func TestPlannedOnKubernetes(t *testing.T) {
+func TestKubernetesExtendsTheDeadline(t *testing.T) {
 	s := harness.Scenario{Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic, Within: time.Second}
 	for o, want := range map[time.Duration]time.Duration{0: time.Second + kubernetesSteps, 5: 5} {
 		p, err := planned(s, Options{Kubernetes: true, Within: o})
@@ -111,7 +111,7 @@ func TestPlannedOnKubernetes(t *testing.T) {
 
 // What a policy says takes the place of what the scenario says, and its promises
 // come beside the scenario's, which may depend on the number of members.
-func TestPlannedWorksThePolicyIn(t *testing.T) {
+func TestPolicyOverridesTheScenario(t *testing.T) {
 	s := harness.Scenario{
 		Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic, Backups: harness.BackupJob{Every: time.Second, Age: time.Second / 2, Bucket: "b"},
 		Promises: []harness.Check{check.ClusterID{Kept: true}},
@@ -141,7 +141,7 @@ func TestPlannedWorksThePolicyIn(t *testing.T) {
 }
 
 // A cluster that is struck while it is created has its clients afterwards.
-func TestOrder(t *testing.T) {
+func TestOrderOfParts(t *testing.T) {
 	s := harness.Scenario{Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic}
 	for _, c := range []struct {
 		atBirth bool

@@ -54,7 +54,7 @@ func evidence(t *testing.T, report reports.Report) *harness.Evidence {
 // What a snapshot policy needs is measured, adds up, and is the same when it is
 // judged again. Evidence that older versions left has less of it and no other
 // verdict.
-func TestWhatAPolicyNeedsIsMeasured(t *testing.T) {
+func TestPolicyFiguresAreMeasured(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	const every = 2 * time.Second // which a busy machine keeps
@@ -255,7 +255,7 @@ func TestADamagedBackupIsKeptUnverified(t *testing.T) {
 
 // A job that stops without a word loses more than its interval explains, and a
 // policy's own promise tells.
-func TestTheBackupJobDies(t *testing.T) {
+func TestDeadBackupJobViolatesThePolicy(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	s := lost()

@@ -107,7 +107,7 @@ func TestAUsersSnapshotIsNotKept(t *testing.T) {
 	}
 }
 
-func TestASnapshotThatIsNone(t *testing.T) {
+func TestInvalidPreloadSnapshotIsAnError(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	path, _ := snapshot(t)
@@ -123,7 +123,7 @@ func TestASnapshotThatIsNone(t *testing.T) {
 
 // Kept is what was asked to be kept, once the drill came to its end: the hosts
 // run until Hold returns, then their disks stay until they are swept.
-func TestKeep(t *testing.T) {
+func TestKeepLeavesHostsRunningUntilHoldReturns(t *testing.T) {
 	t.Parallel()
 	path, _ := snapshot(t)
 	r := newRig(t)

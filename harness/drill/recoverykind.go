@@ -52,7 +52,8 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 	case d.plan.kind.gameDay:
 		least, most := g.quiet()
 		return team.New(ctx, steps, team.Plan{
-			Scenario: d.scenario, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, least, most), Book: g.Book, Open: g.Open, Paper: g.Paper,
+			Scenario: d.scenario, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, least, most),
+			StepNames: g.Book, Open: g.Open, WriteReport: g.Paper,
 		})
 	case d.plan.kind.manual:
 		return manual.NewRunbook(ctx, steps)

@@ -13,43 +13,43 @@ import (
 )
 
 const (
-	// wholeEvery is how often the drill looks during a recovery whether all members are back.
-	wholeEvery = 250 * time.Millisecond
+	// servingEvery is how often the drill checks during a recovery whether all members are back.
+	servingEvery = 250 * time.Millisecond
 	// hiccup is for how long members may answer late, as on a busy machine, and still count as there.
 	hiccup = 5 * time.Second
 )
 
-// whole is a cluster of which every member serves.
-type whole struct {
+// allServing is a period in which every member served.
+type allServing struct {
 	members []string      // their hosts
 	since   time.Duration // when it was first seen
 	asked   time.Duration // when the look began that saw it last
 }
 
-// watchWhole looks at the members while they are recovered, until the returned function is called. A recovery may go
+// watchAllServing looks at the members while they are recovered, until the returned function is called. A recovery may go
 // on for long after the last member is back: a runbook verifies, and a team talks.
-func (d *drill) watchWhole(ctx context.Context) (end func()) {
+func (d *drill) watchAllServing(ctx context.Context) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var watching crew.Crew
-	watching.Go(func() { wait.Repeat(ctx, wholeEvery, func(ctx context.Context) { d.lookWhole(ctx) }) })
+	watching.Go(func() { wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.allServe(ctx) }) })
 	return func() {
 		cancel()
 		watching.Wait()
 	}
 }
 
-// lookWhole looks once, and reports whether every member serves. A member that was started again counts from then on: it
+// allServe looks once, and reports whether every member serves. A member that was started again counts from then on: it
 // may have run with flags that would have destroyed the cluster at the next start.
-func (d *drill) lookWhole(ctx context.Context) bool {
+func (d *drill) allServe(ctx context.Context) bool {
 	asked, running := d.recorder.Now(), d.site.Hosts.Running(ctx, nil)
 	members := observe.Whole(ctx, slices.DeleteFunc(d.site.Hosts.Targets(), func(t observe.Target) bool { return !slices.Contains(running, t.Host) }))
 	if ctx.Err() != nil || len(members) == 0 {
 		return false
 	}
-	if !slices.Equal(members, d.whole.members) || asked-d.whole.asked > hiccup || d.lastStart(members) > d.whole.asked {
-		d.whole = whole{members: members, since: d.recorder.Now()}
+	if !slices.Equal(members, d.allServing.members) || asked-d.allServing.asked > hiccup || d.lastStart(members) > d.allServing.asked {
+		d.allServing = allServing{members: members, since: d.recorder.Now()}
 	}
-	d.whole.asked = asked
+	d.allServing.asked = asked
 	return true
 }
 
@@ -69,8 +69,8 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	ctx, cancel := context.WithTimeout(ctx, redundancyPatience+d.recorder.Slack(redundancyPatience))
 	defer cancel()
 	var targets []observe.Target
-	end := d.watchWhole(ctx) // hashes may take long
-	err := wait.UntilOr(ctx, wholeEvery, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string, error) {
+	end := d.watchAllServing(ctx) // hashes may take long
+	err := wait.UntilOr(ctx, servingEvery, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string, error) {
 		living := d.living(ctx)
 		targets = d.site.Hosts.TargetsOf(living)
 		ok, seen := d.redundant(ctx, living)
@@ -84,8 +84,8 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 		return err
 	}
 	since := d.recorder.Now()
-	if d.lookWhole(ctx) && slices.EqualFunc(d.whole.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
-		since = d.whole.since
+	if d.allServe(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
+		since = d.allServing.since
 	}
 	d.recorder.MarkAt(harness.Redundant, since)
 	d.recorder.Say(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())

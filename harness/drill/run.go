@@ -38,7 +38,7 @@ type drill struct {
 	traffic    *workload.Traffic // nil: not begun, or over
 	bootstrap  *bootstrap.Cluster
 	recoverer  recoverer.Hooks
-	whole      whole
+	allServing allServing
 	stuck      []string                // hosts whose members were seen not to serve while the drill settled
 	kubernetes *kubernetes.Kubernetes  // nil: none runs on the cluster
 	abort      context.CancelCauseFunc // ends the drill, see broke
@@ -152,8 +152,8 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	return nil
 }
 
-// close ends everything that there is, and returns why with what went wrong meanwhile. It has a deadline
-// of its own: the caller's context may have ended, which is when tearing down matters most.
+// close tears everything down, and returns why together with the errors of that. It has a deadline of its own, because the
+// caller's context may have ended.
 func (d *drill) close(kept bool, why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()

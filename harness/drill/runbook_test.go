@@ -45,9 +45,9 @@ func findingOf(t *testing.T, report reports.Report, check string) harness.Findin
 	return harness.Finding{}
 }
 
-// TestRunbookDesk: a runbook has what an on-call engineer has, and nothing that leads to
+// A runbook has what an on-call engineer has, and nothing that leads to
 // the answer sheet. What it prints is told as it comes.
-func TestRunbookDesk(t *testing.T) {
+func TestRunbookHasToolsAndBackupsButNoLedger(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	var told []string
@@ -85,10 +85,10 @@ setsid sleep 600 &
 	}
 }
 
-// TestRunbookUsesTools: what a runbook asks of etcd's tools at the desk is a step of the drill as
+// What a runbook asks of etcd's tools at the desk is a step of the drill as
 // what it asks of a host is, without the secrets in it, and is done as it would be anyway. Where
 // the drill is not found any more it is done all the same.
-func TestRunbookUsesTools(t *testing.T) {
+func TestRunbooksToolCallsAreRecorded(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	report, err := r.run(t.Context(), t, byHand(t, `
@@ -133,9 +133,9 @@ wait $!
 	}
 }
 
-// TestRunbookFeedsScripts: what a shell on a host is fed is written down as what it is asked for
+// What a shell on a host is fed is written down as what it is asked for
 // is, and where that is cut it says so.
-func TestRunbookFeedsScripts(t *testing.T) {
+func TestRunbooksInputToHostsIsRecorded(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	report, err := r.run(t.Context(), t, byHand(t, `
@@ -166,8 +166,8 @@ firedrill host exec m1 -- etcdctl --user root:sesame version
 	}
 }
 
-// TestRunbookEnds: how a runbook ends is a finding, with what it printed.
-func TestRunbookEnds(t *testing.T) {
+// How a runbook ends is a finding, with what it printed.
+func TestRunbooksExitIsAFinding(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		script string
@@ -197,8 +197,8 @@ func TestRunbookEnds(t *testing.T) {
 	}
 }
 
-// TestRunbookPrintsMuch: what is kept of it is bounded, and what is kept says so.
-func TestRunbookPrintsMuch(t *testing.T) {
+// What is kept of it is bounded, and what is kept says so.
+func TestRunbooksOutputIsBounded(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	lines := 0
@@ -222,10 +222,8 @@ func TestRunbookPrintsMuch(t *testing.T) {
 	}
 }
 
-// TestRunbookFillsAHostsDisk: so it went, and the drill goes on to its end; what came of it is
-// judged, and the report tells of the disk. The hosts' disk is the one that evidence is sorted
-// on, too.
-func TestRunbookFillsAHostsDisk(t *testing.T) {
+// The drill goes on to its verdict, and the report names the full disk. Evidence is sorted on the same disk.
+func TestRunbookThatFillsADiskIsJudged(t *testing.T) {
 	if !alone(t) {
 		return
 	}
@@ -267,7 +265,7 @@ echo "the order ended with $?"
 	says(t, read(t, r.latest(t), "transcript.txt"), "no space left on device", "restore.sh: the filling ended with ", "restore.sh: the order ended with ")
 }
 
-// TestRunbookFindsNoEvidence: as we are root, a runbook finds nothing where the evidence lies,
+// As we are root, a runbook finds nothing where the evidence lies,
 // from its own directory, by its HOME, and whatever it starts. It keeps its desk.
 func TestRunbookFindsNoEvidence(t *testing.T) {
 	t.Parallel()
@@ -311,9 +309,9 @@ test -d "${TMPDIR:-/tmp}" && : >"$FIREDRILL_BASTION.made" && rm "$FIREDRILL_BAST
 	}
 }
 
-// TestRunbookAltersEvidence: a runbook that finds the evidence all the same, as another process
+// A runbook that finds the evidence all the same, as another process
 // sees it, and alters it, does not get a verdict.
-func TestRunbookAltersEvidence(t *testing.T) {
+func TestAlteredEvidenceGetsNoVerdict(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ file, do string }{
 		"writes into the ledger": {"ledger.bin", `printf X | dd of="$1" bs=1 seek=1048576 conv=notrunc 2>/dev/null`},

@@ -89,7 +89,7 @@ func secretless(t *testing.T, dir string, report reports.Report, told []string, 
 }
 
 // Planted anywhere, what is looked for is found, or no test here says anything.
-func TestASecretIsFound(t *testing.T) {
+func TestSecretScanFindsAPlantedSecret(t *testing.T) {
 	t.Parallel()
 	const secret = "plantedPLANTEDplanted1234"
 	r := newRig(t)
@@ -145,7 +145,7 @@ exit %d
 
 // Credentials of the S3 server that the drill has of its own are in nothing that is
 // kept or shown: neither by its own doing, nor because a runbook prints what it has.
-func TestNoCredentialsOfItsOwnServer(t *testing.T) {
+func TestOwnS3CredentialsAreRedacted(t *testing.T) {
 	t.Parallel()
 	for _, ends := range []int{0, 1} {
 		t.Run(fmt.Sprintf("exit %d", ends), func(t *testing.T) {
@@ -183,7 +183,7 @@ func TestNoCredentialsOfItsOwnServer(t *testing.T) {
 
 // What is in our environment is the runbook's, whether or not the drill has use for it,
 // a token included that is longer than what is told of a line.
-func TestNoCredentialsOfTheEnvironment(t *testing.T) {
+func TestEnvironmentCredentialsAreRedacted(t *testing.T) {
 	if !alone(t) {
 		return
 	}
@@ -207,7 +207,7 @@ func TestNoCredentialsOfTheEnvironment(t *testing.T) {
 
 // Nor are they in calls that the team of a game day types, in what hosts answer, or in
 // what the wall shows.
-func TestNoCredentialsOfATeam(t *testing.T) {
+func TestCredentialsAreRedactedOnAGameDay(t *testing.T) {
 	if !alone(t) {
 		return
 	}

@@ -36,7 +36,7 @@ func (d *drill) try(ctx context.Context) error {
 		}
 		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, &ev)}
 		if tried.Reason == "" {
-			tried.Reason = d.awaitAsCollected(ctx)
+			tried.Reason = d.awaitUnchanged(ctx)
 		}
 		begun := d.recorder.Now()
 		if tried.Reason == "" {
@@ -83,12 +83,12 @@ func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evi
 	return strings.Join(broken, ", ") + " did not serve after the recovery"
 }
 
-// brokeIt reports whether a trial saw that a restart changed the members.
-func brokeIt(t harness.TrialRecord) bool {
+// changedMembers reports whether a trial saw that a restart changed the members.
+func changedMembers(t harness.TrialRecord) bool {
 	return len(t.Exits) > 0 || slices.ContainsFunc(t.Restarts, func(r harness.Restart) bool { return r.Differs != "" })
 }
 
-// carryOut carries out one trial. If a disk is full that a recovery by hand may have filled, the trial does not count:
+// carryOut carries out one trial. If a disk is full that a manual recovery may have filled, the trial does not count:
 // an etcd that ends because of that looks like one that was refused.
 func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
 	full := d.noSpaceErrors.Load()
@@ -102,7 +102,7 @@ func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.Tr
 	return tried, err
 }
 
-// trialsOf lists what a scenario's checks need, each once, in the order of try.
+// trialsOf returns the trials that a scenario's checks need, each once, in the order of try.
 func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 	for _, checks := range [][]harness.Check{s.Promises, s.Hazards} {
 		var theirs []harness.TrialSpec
@@ -116,14 +116,14 @@ func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 		slices.SortStableFunc(theirs, func(a, b harness.TrialSpec) int { return rank(a) - rank(b) })
 		specs = append(specs, theirs...)
 	}
-	others := slices.DeleteFunc(slices.Clone(specs), returns)
+	others := slices.DeleteFunc(slices.Clone(specs), isReturnOfDead)
 	if len(others) < len(specs) {
 		return append(others, trial.PowerOnTheDead{}.Spec())
 	}
 	return others
 }
 
-func returns(spec harness.TrialSpec) bool { return spec == trial.PowerOnTheDead{}.Spec() }
+func isReturnOfDead(spec harness.TrialSpec) bool { return spec == trial.PowerOnTheDead{}.Spec() }
 
 func rank(spec harness.TrialSpec) int {
 	if spec == (trial.KillOneMember{}.Spec()) {
@@ -132,18 +132,16 @@ func rank(spec harness.TrialSpec) int {
 	return 0
 }
 
-// asCollectedPatience is how long the cluster may take to be again what it was
-// before the last trial: a host that was off catches up.
-const asCollectedPatience = 15 * time.Second
+// unchangedPatience is how long the cluster may take to recover from the last trial: a host that was off catches up.
+const unchangedPatience = 15 * time.Second
 
-// awaitAsCollected waits until the cluster is what it was when the evidence was
-// collected, and says what is not, "" if all is. Of another cluster a trial
-// would tell nothing. If a trial has broken the cluster, it looks only once.
-func (d *drill) awaitAsCollected(ctx context.Context) (differs string) {
-	ctx, cancel := context.WithTimeout(ctx, asCollectedPatience+d.recorder.Slack(asCollectedPatience))
+// awaitUnchanged waits until the members are as they were at collection, because a trial on another cluster shows nothing.
+// It returns the difference, "" if there is none. If a trial has broken the cluster, it looks only once.
+func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
+	ctx, cancel := context.WithTimeout(ctx, unchangedPatience+d.recorder.Slack(unchangedPatience))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
-		cluster, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, brokeIt)
+		cluster, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)
 		if broken {
 			cluster.Stuck = d.recorder.Evidence().Hosts
 		}
@@ -156,7 +154,7 @@ func (d *drill) awaitAsCollected(ctx context.Context) (differs string) {
 	return differs
 }
 
-// changed says what one of the hosts that answered before tells otherwise now.
+// changed returns the first difference in the views of the hosts that answered before, "" if there is none.
 func changed(before, now []harness.MemberView) string {
 	for _, was := range before {
 		if was.Error != "" {

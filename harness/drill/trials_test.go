@@ -34,7 +34,7 @@ func TestTheDeadReturnLast(t *testing.T) {
 	}
 }
 
-func TestChanged(t *testing.T) {
+func TestChangedNamesTheMemberThatDiffers(t *testing.T) {
 	views := func() []harness.MemberView {
 		var list []harness.MemberView
 		for _, host := range []string{"m1", "m2", "m3"} {

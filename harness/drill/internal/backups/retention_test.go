@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-func TestExceeding(t *testing.T) {
+func TestRetentionChoosesOldBackups(t *testing.T) {
 	now := 100 * time.Second
 	taken := func(ages ...time.Duration) (list []harness.Backup) {
 		for _, age := range ages {

@@ -20,11 +20,11 @@ import (
 const (
 	// appUser is the user, and its role, of the client that logs in.
 	appUser = "app"
-	// lived is how many entries the log has before clients come: more than that of a restored cluster at the
+	// logEntries is how many entries the log has before clients come: more than that of a restored cluster at the
 	// end. A token carries the log's index, and in a real cluster that is in the millions.
-	lived = 100 * abreast
-	// abreast is how many of them are on their way at once.
-	abreast = 64
+	logEntries = 100 * inFlight
+	// inFlight is how many of them are on their way at once.
+	inFlight = 64
 )
 
 // app is the client that logs in by name and password.
@@ -53,7 +53,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 		return err
 	}
 	defer to.Close()
-	if err := age(ctx, to, prefix+"never"); err != nil {
+	if err := growLog(ctx, to, prefix+"never"); err != nil {
 		return fmt.Errorf("let the log grow: %w", err)
 	}
 	for _, do := range []func() error{
@@ -80,10 +80,10 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	return nil
 }
 
-// age makes the log longer by deleting a key that never was, which changes
+// growLog makes the log longer by deleting a key that never was, which changes
 // nothing else.
-func age(ctx context.Context, c *clientv3.Client, key string) error {
-	return errors.Join(parallel.Map(slices.Repeat([]int{lived / abreast}, abreast), func(deletes int) (err error) {
+func growLog(ctx context.Context, c *clientv3.Client, key string) error {
+	return errors.Join(parallel.Map(slices.Repeat([]int{logEntries / inFlight}, inFlight), func(deletes int) (err error) {
 		for ; deletes > 0 && err == nil; deletes-- {
 			_, err = c.Delete(ctx, key)
 		}
@@ -144,8 +144,8 @@ func (c *Cluster) Close() error {
 		_ = c.app.held.Close() // nobody asks any more
 		c.app.held = nil
 	}
-	if c.Site.Recorder.Dir == "" || c.Plan.From != c.bornFile() {
+	if c.Site.Recorder.Dir == "" || c.Plan.From != c.snapshotFile() {
 		return nil
 	}
-	return os.RemoveAll(c.bornFile())
+	return os.RemoveAll(c.snapshotFile())
 }

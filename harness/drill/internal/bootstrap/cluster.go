@@ -44,7 +44,7 @@ func (c *Cluster) Boot(ctx context.Context) error {
 	if err := c.Start(ctx); err != nil {
 		return err
 	}
-	if err := c.awaitBirth(ctx); err != nil {
+	if err := c.awaitServing(ctx); err != nil {
 		return err
 	}
 	c.Site.Recorder.Mark(harness.Booted)
@@ -55,7 +55,7 @@ func (c *Cluster) Boot(ctx context.Context) error {
 // Start starts etcd on the hosts that the cluster is created on. It leaves out a host that is off or gone because
 // it was struck before.
 func (c *Cluster) Start(ctx context.Context) error {
-	if err := c.placeFiles(ctx); err != nil {
+	if err := c.uploadFiles(ctx); err != nil {
 		return err
 	}
 	var last *record.HostLog
@@ -67,7 +67,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 		if c.Site.Hosts.Named(name) == nil {
 			continue
 		}
-		err := c.startBorn(ctx, name)
+		err := c.startFirst(ctx, name)
 		if errors.Is(err, harness.ErrHostOff) {
 			continue
 		}
@@ -81,8 +81,8 @@ func (c *Cluster) Start(ctx context.Context) error {
 	return nil
 }
 
-// awaitBirth adds the other members, and waits until all serve.
-func (c *Cluster) awaitBirth(ctx context.Context) error {
+// awaitServing adds the other members, and waits until all serve.
+func (c *Cluster) awaitServing(ctx context.Context) error {
 	for _, name := range c.Site.Cluster.Initial[len(c.founders()):] {
 		if err := c.grow(ctx, name); err != nil {
 			return err
@@ -99,8 +99,8 @@ func (c *Cluster) awaitBirth(ctx context.Context) error {
 	})
 }
 
-// startBorn starts etcd on a host for the first time.
-func (c *Cluster) startBorn(ctx context.Context, name string) error {
+// startFirst starts etcd on a host for the first time.
+func (c *Cluster) startFirst(ctx context.Context, name string) error {
 	flags, _ := c.Site.Hosts.Flags(name)
 	if c.Site.Cluster.Given.Grown {
 		// Only while the cluster grows: otherwise etcd waits 5 s after each member. Later starts of
@@ -129,7 +129,7 @@ func (c *Cluster) grow(ctx context.Context, name string) error {
 	}); err != nil {
 		return err
 	}
-	if err := c.startBorn(ctx, name); err != nil {
+	if err := c.startFirst(ctx, name); err != nil {
 		return err
 	}
 	return wait.Until(ctx, wait.Often, name+" is promoted", func(ctx context.Context) (bool, string) {
@@ -140,8 +140,8 @@ func (c *Cluster) grow(ctx context.Context, name string) error {
 
 var addedMember = regexp.MustCompile(`Member +([0-9a-f]+) added`)
 
-// placeFiles puts the scenario's own files on the hosts' disks.
-func (c *Cluster) placeFiles(ctx context.Context) error {
+// uploadFiles puts the scenario's own files on the hosts' disks.
+func (c *Cluster) uploadFiles(ctx context.Context) error {
 	for _, f := range c.Site.Cluster.Given.Files {
 		names, err := f.On.Select(c.Site.Cluster.Initial, "")
 		if err != nil {

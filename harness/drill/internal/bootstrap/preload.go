@@ -32,7 +32,7 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 	if err != nil || path == "" {
 		return err
 	}
-	if path == c.bornFile() {
+	if path == c.snapshotFile() {
 		defer func() { err = errors.Join(err, os.Remove(path)) }()
 	}
 	c.Site.Recorder.SetPreloaded(c.Kept(info.Dataset))
@@ -47,12 +47,12 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 			return err
 		}
 		defer f.Close()
-		if err := h.Upload(ctx, bornSnapshot, 0o600, f); err != nil {
+		if err := h.Upload(ctx, snapshotOnHost, 0o600, f); err != nil {
 			return err
 		}
-		text, err := c.Site.Hosts.Render("etcdutl snapshot restore "+bornSnapshot+" --data-dir "+harness.DataDir+
+		text, err := c.Site.Hosts.Render("etcdutl snapshot restore "+snapshotOnHost+" --data-dir "+harness.DataDir+
 			" --name {{name}} --initial-advertise-peer-urls {{peer name}} --initial-cluster-token {{token}} --initial-cluster {{cluster "+
-			quoted(founders)+"}} && rm "+bornSnapshot, h.Name())
+			quoted(founders)+"}} && rm "+snapshotOnHost, h.Name())
 		if err != nil {
 			return err
 		}
@@ -77,15 +77,15 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 	if c.Plan.From == "" {
 		return nil
 	}
-	c.Plan.From, err = snapshot.File(ctx, c.Plan.From, snapshot.Query{}, c.bornFile())
+	c.Plan.From, err = snapshot.File(ctx, c.Plan.From, snapshot.Query{}, c.snapshotFile())
 	if err != nil {
 		return fmt.Errorf("preload: %w", err)
 	}
 	return nil
 }
 
-// bornFile is the snapshot that the cluster begins with, if it is the drill's own file.
-func (c *Cluster) bornFile() string { return filepath.Join(c.Site.Recorder.Dir, "born.db") }
+// snapshotFile is the snapshot that the cluster begins with, if it is the drill's own file.
+func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.Dir, "born.db") }
 
 // SetQuota gives members a quota that what is preloaded fits into, unless the user has set one. If the scenario limits the
 // room, it also fits so many bytes that clients write.
@@ -109,7 +109,7 @@ func (c *Cluster) SetQuota(written int64) error {
 	return nil
 }
 
-const bornSnapshot = "/root/born.db"
+const snapshotOnHost = "/root/born.db"
 
 func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 	if c.Plan.From != "" {
@@ -119,7 +119,7 @@ func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 	if c.Plan.Generated.Keys == 0 {
 		return "", dataset.Info{}, nil
 	}
-	path := c.bornFile()
+	path := c.snapshotFile()
 	info, err := dataset.Write(ctx, path, c.Plan.Generated)
 	return path, info, err
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-func TestBegan(t *testing.T) {
+func TestBeganFindsTheStartOfANewHistory(t *testing.T) {
 	old := []harness.MemberView{{Host: "m1", ClusterID: 1, Term: 5}, {Host: "m2", ClusterID: 1, Term: 5}, {Host: "m3", ClusterID: 1, Term: 5}}
 	same := func(hosts ...string) (views []harness.MemberView) {
 		for _, h := range hosts {
@@ -51,7 +51,7 @@ func TestBegan(t *testing.T) {
 	}
 }
 
-func TestOtherHistory(t *testing.T) {
+func TestNewClusterIDOrLowerTermIsANewHistory(t *testing.T) {
 	view := func(cluster, term uint64) harness.MemberView {
 		return harness.MemberView{ClusterID: cluster, Term: term}
 	}

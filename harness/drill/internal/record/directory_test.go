@@ -56,7 +56,7 @@ func TestLatestIsNeverMissing(t *testing.T) {
 	}
 }
 
-func TestLatestThatIsSomebodysOwn(t *testing.T) {
+func TestUsersFileNamedLatestIsKept(t *testing.T) {
 	out := t.TempDir()
 	own := filepath.Join(out, "latest")
 	if err := os.WriteFile(own, []byte("mine"), 0o600); err != nil {

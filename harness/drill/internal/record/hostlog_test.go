@@ -10,7 +10,7 @@ import (
 )
 
 // What etcd says of its usage hides what it does not like.
-func TestLastLines(t *testing.T) {
+func TestLastLinesOmitUsage(t *testing.T) {
 	l, err := NewHostLog(t.TempDir(), "m1", func(error) {}, func() {})
 	if err != nil {
 		t.Fatal(err)
@@ -30,7 +30,7 @@ func TestLastLines(t *testing.T) {
 }
 
 // An etcd that finds no space on its disk is told of, once its last words are there.
-func TestAHostsDiskIsFull(t *testing.T) {
+func TestFullDiskInLogIsReported(t *testing.T) {
 	told := 0
 	var l *HostLog
 	l, err := NewHostLog(t.TempDir(), "m1", func(err error) { t.Error(err) }, func() {
@@ -50,7 +50,7 @@ func TestAHostsDiskIsFull(t *testing.T) {
 	}
 }
 
-// TestAwaitPeerPort: the line is seen wherever the stream was cut, and what never
+// The line is seen wherever the stream was cut, and what never
 // comes is not waited for when the drill ends.
 func TestAwaitPeerPort(t *testing.T) {
 	l, err := NewHostLog(t.TempDir(), "m1", func(error) {}, func() {})

@@ -19,7 +19,7 @@ type Transcript struct {
 	mu   sync.Mutex
 	file *files.Record
 	said bool // all that a runbook printed is there, as it came
-	kept int  // bytes of calls by hand that are kept whole
+	kept int  // bytes of typed commands that are kept whole
 	full bool // they are mostKept, and no further one is
 }
 
@@ -57,7 +57,7 @@ func (r *Recorder) SortSteps() {
 	})
 }
 
-// mostKept is how many bytes of calls by hand are kept in a drill: commands, input and output together. A script
+// mostKept is how many bytes of typed commands are kept in a drill: commands, input and output together. A script
 // that polls makes very many calls, and the ledger lies on the same disk.
 const mostKept = 64 << 20
 

@@ -11,7 +11,7 @@ import (
 
 // However many steps there are, what is held of them in memory is bounded, and the transcript
 // has them all. Those that are not in the evidence are counted; a procedure's own is always there.
-func TestManySteps(t *testing.T) {
+func TestStepsInEvidenceAreBounded(t *testing.T) {
 	dir := t.TempDir()
 	lines, err := NewTranscript(dir)
 	if err != nil {
@@ -45,9 +45,9 @@ func TestManySteps(t *testing.T) {
 	}
 }
 
-// TestMuchIsPrinted: what is kept of all calls by hand together is bounded, in the evidence and in
+// What is kept of all typed commands together is bounded, in the evidence and in
 // the transcript, which says so once. A procedure's own steps do not count.
-func TestMuchIsPrinted(t *testing.T) {
+func TestRecordedOutputIsBounded(t *testing.T) {
 	dir := t.TempDir()
 	lines, err := NewTranscript(dir)
 	if err != nil {

@@ -50,7 +50,7 @@ func inspect(t *testing.T, h harness.Host) []harness.HostDisk {
 	return found
 }
 
-func TestWhatLiesOnAHost(t *testing.T) {
+func TestDisksListsEtcdsFiles(t *testing.T) {
 	hash := strings.Repeat("a0", 32)
 	listed := hash + "  " + harness.ManifestPath + `
 1 /var/lib/etcd
@@ -98,7 +98,7 @@ func TestWhatLiesOnAHost(t *testing.T) {
 }
 
 // A write-ahead log that lies apart from the other data is looked at as well.
-func TestWhereEtcdsDataLie(t *testing.T) {
+func TestDataDirFollowsTheFlags(t *testing.T) {
 	s := &Hosts{templates: harness.Desk{Flags: map[string][]string{"m1": {"data-dir=/data", "wal-dir=/fast/wal"}}}}
 	at := s.DataDir("m1")
 	if want := (DataDir{Dir: "/data", DB: "/data/member/snap/db", WAL: "/fast/wal"}); at != want {

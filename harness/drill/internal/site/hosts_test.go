@@ -13,7 +13,7 @@ import (
 )
 
 // A deadline that passes while a new host is slow to come is not the recovery's failure.
-func TestNewHostsThatDoNotCome(t *testing.T) {
+func TestSlowNewHostIsNotTheRecoverysFailure(t *testing.T) {
 	for _, c := range []struct {
 		before time.Duration // of the deadline's minute, when the host is ordered
 		broke  bool

@@ -81,7 +81,7 @@ func (hs *Hosts) LeftBehind(ctx context.Context, h harness.Host, evenIfOn bool) 
 }
 
 // PrepareSpares orders as many clean hosts as were lost or are off, so that their addresses are
-// known before a recovery by hand needs them.
+// known before a manual recovery needs them.
 func (hs *Hosts) PrepareSpares(ctx context.Context) error {
 	missing := 0
 	for _, name := range hs.cluster.Initial {
@@ -121,7 +121,7 @@ func (hs *Hosts) ReleaseSpares() {
 	}
 }
 
-// OrderNew orders a clean host for a recovery by hand. It comes with certificates, as a machine
+// OrderNew orders a clean host for a manual recovery. It comes with certificates, as a machine
 // does that somebody installed, unless the site keeps a bundle to make them with.
 func (hs *Hosts) OrderNew(ctx context.Context, name string) error {
 	if err := hs.order(ctx, name); err != nil {

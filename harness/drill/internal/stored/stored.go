@@ -98,16 +98,16 @@ func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err err
 	if err != nil {
 		return nil, nil, fmt.Errorf("make room for judging: %w", err)
 	}
-	book, err := ledger.Open(dir, sorted)
+	opened, err := ledger.Open(dir, sorted)
 	if err != nil {
 		return nil, nil, errors.Join(err, os.RemoveAll(sorted))
 	}
-	if ev.DatasetAfter != nil && !book.HasFinal() {
+	if ev.DatasetAfter != nil && !opened.HasFinal() {
 		err := fmt.Errorf("%s: the evidence is damaged: what the cluster held at the end was read, and its file is missing", filepath.Join(dir, "final.bin"))
-		return nil, nil, errors.Join(err, book.Close(), os.RemoveAll(sorted))
+		return nil, nil, errors.Join(err, opened.Close(), os.RemoveAll(sorted))
 	}
-	ev.Ledger = book
-	return ev, func() error { return errors.Join(book.Close(), os.RemoveAll(sorted)) }, nil
+	ev.Ledger = opened
+	return ev, func() error { return errors.Join(opened.Close(), os.RemoveAll(sorted)) }, nil
 }
 
 // Judge runs the evidence's own checks over it.

@@ -7,7 +7,7 @@ import (
 )
 
 // The loss is by whoever found it first, the bound by whoever held it against one.
-func TestLossOf(t *testing.T) {
+func TestFirstLossGetsThePolicysBound(t *testing.T) {
 	a, b := harness.Loss{LostWrites: 1}, harness.Loss{LostWrites: 2, Bound: 5}
 	if got := lossOf(nil, nil); got != nil {
 		t.Errorf("%+v", got)

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 )
 
-func TestOnlyLooks(t *testing.T) {
+func TestReadOnlyCommandsAreRecognised(t *testing.T) {
 	for text, want := range map[string]bool{
 		"cat /etc/kubernetes/manifests/etcd.yaml": true,
 		"ls -l /var/lib/etcd":                     true,

@@ -29,7 +29,7 @@ type Detector struct {
 
 	told     sync.Mutex // guards the rest
 	known    map[string]lastRevision
-	underWay map[string][]doing // see suspects
+	underWay map[string][]suspect // see suspects
 }
 
 // GameDay is what the detector asks of a game day, and what it reports to it.
@@ -50,7 +50,7 @@ type Service struct {
 
 // New returns a detector for a game day whose scenario has these promises.
 func New(ctx context.Context, on *site.Site, gameDay GameDay, promises []harness.Check) *Detector {
-	return &Detector{site: on, gameDay: gameDay, promises: promises, ctx: ctx, copies: map[string]*dataCopy{}, known: map[string]lastRevision{}, underWay: map[string][]doing{}}
+	return &Detector{site: on, gameDay: gameDay, promises: promises, ctx: ctx, copies: map[string]*dataCopy{}, known: map[string]lastRevision{}, underWay: map[string][]suspect{}}
 }
 
 // dataCopy is the old history's data on one host, as they were last seen.

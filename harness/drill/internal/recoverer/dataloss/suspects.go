@@ -12,16 +12,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// doing is a call that may change what lies on its host's disk, and is not known to have
+// suspect is a call that may change what lies on its host's disk, and is not known to have
 // left etcd's data as they were.
-type doing struct {
+type suspect struct {
 	step int
 	by   string
 	over bool
 }
 
-// mostDoing is how many of a host are remembered.
-const mostDoing = 100
+// mostSuspects is how many of a host are remembered.
+const mostSuspects = 100
 
 // Before is called when a call begins. If several are under way, any of them may be the one that destroys data.
 func (m *Detector) Before(c bastion.Call, step harness.StepRecord) {
@@ -31,8 +31,8 @@ func (m *Detector) Before(c bastion.Call, step harness.StepRecord) {
 	m.told.Lock()
 	defer m.told.Unlock()
 	host := command.Host(c)
-	if len(m.underWay[host]) < mostDoing {
-		m.underWay[host] = append(m.underWay[host], doing{step: step.Number, by: step.By})
+	if len(m.underWay[host]) < mostSuspects {
+		m.underWay[host] = append(m.underWay[host], suspect{step: step.Number, by: step.By})
 	}
 }
 
@@ -49,14 +49,14 @@ func (m *Detector) ended(host string, step int) {
 func (m *Detector) acquit(host string) {
 	m.told.Lock()
 	defer m.told.Unlock()
-	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d doing) bool { return d.over })
+	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.over })
 }
 
 // forget forgets a call.
 func (m *Detector) forget(host string, step int) {
 	m.told.Lock()
 	defer m.told.Unlock()
-	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d doing) bool { return d.step == step })
+	m.underWay[host] = slices.DeleteFunc(m.underWay[host], func(d suspect) bool { return d.step == step })
 }
 
 // suspects returns who may have changed a host, once a call has ended there: the caller, and everybody with other

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
-// AddChecks adds to a scenario what is judged of a recovery by hand. Such a recovery can reach the backups,
+// AddChecks adds to a scenario what is judged of a manual recovery. Such a recovery can reach the backups,
 // write manifests of its own and leave programs running, and it gives reasons in its own words.
 func AddChecks(of *harness.Scenario) {
 	of.Promises = slices.Clone(of.Promises)

@@ -13,7 +13,7 @@ import (
 // is seen.
 const leftPatience = 30 * time.Second
 
-// NoteLeft records what the recovery left running, on hosts and, by these commands, at the desk.
+// NoteLeft records the jobs that still run on hosts, and those in atDesk.
 func (r *Recovery) NoteLeft(ctx context.Context, atDesk []string) {
 	var left []harness.LeftRunning
 	for _, command := range atDesk {
@@ -30,7 +30,7 @@ func (r *Recovery) NoteLeft(ctx context.Context, atDesk []string) {
 	r.recorder.SetLeftRunning(left)
 }
 
-// settle waits for what was left running to end. If it does not, the evidence says so.
+// settle waits for these jobs, and records when each has ended.
 func (r *Recovery) settle(ctx context.Context) {
 	left := slices.Clone(r.recorder.Evidence().Procedure.Left)
 	if len(left) == 0 {

@@ -19,8 +19,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// Recovery is a recovery by hand. A documented step says whether it replaces the cluster's
-// history, and where clients should go. Here both are concluded from what was done.
+// Recovery is a manual recovery. A documented step declares whether it replaces the cluster's history, and where clients
+// should go. Here both are inferred from the commands.
 type Recovery struct {
 	Observer Observer // nil: nobody
 
@@ -64,7 +64,7 @@ func (r *Recovery) Hooks() recoverer.Hooks {
 	return hooks
 }
 
-// Observer sees each command of a recovery by hand. A game day is one.
+// Observer sees each command of a manual recovery. A game day is one.
 type Observer interface {
 	StepBegins(bastion.Call, harness.StepRecord)
 	StepEnds(call bastion.Call, step harness.StepRecord, printed int64)
@@ -72,7 +72,7 @@ type Observer interface {
 	AwaitBegun(ctx context.Context) error
 }
 
-// Begin begins the record of what is typed. name is for those who do not say who they are.
+// Begin starts recording commands. name stands for callers who give none.
 func (r *Recovery) Begin(name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -114,8 +114,8 @@ func (r *Recovery) step(by, host, name, command string) harness.StepRecord {
 	return harness.StepRecord{Number: number, Name: name, Host: host, By: by, Command: command, At: r.recorder.Now(), Attempts: 1}
 }
 
-// Replaced marks the beginning of another history, the first time, and moves clients to new keys
-// before it can acknowledge anything. What a team tries before the strike begins none.
+// Replaced marks the beginning of a new history, and moves clients to new keys before it can acknowledge anything. It does
+// nothing before the strike.
 func (r *Recovery) Replaced() {
 	r.beginning.Lock()
 	defer r.beginning.Unlock()
@@ -126,7 +126,7 @@ func (r *Recovery) Replaced() {
 	r.site.NextGeneration()
 }
 
-// HasReplaced reports whether another history has begun, for all that is known.
+// HasReplaced reports whether a new history seems to have begun. It waits until clients have moved to their new keys.
 func (r *Recovery) HasReplaced() bool {
 	r.beginning.Lock()
 	defer r.beginning.Unlock()

@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
 
-// byHand is a recovery by hand that has begun, on a site with three hosts.
+// byHand is a manual recovery that has begun, on a site with three hosts.
 type byHand struct {
 	*Recovery
 	hosts map[string]*sitetest.Host

@@ -92,10 +92,10 @@ func (r *runbook) program(ctx context.Context, path string) (out harness.Output,
 	}()
 	cutOff := func() error { return errors.Join(server.Close(), <-served) }
 
-	told := &printed{recovery: r.recovery, by: by}
+	told := &outputLog{recovery: r.recovery, by: by}
 	var stdout, stderr relay.Clip
 	code, left, err := r.recovery.Desk().RunAndLeave(ctx, operator.Program{
-		Path: path, Unseen: r.hidden, Env: r.recovery.Desk().Environment(elsewhere(r.recorder.Dir, os.Environ()), r.known),
+		Path: path, Unseen: r.hidden, Env: r.recovery.Desk().Environment(withoutPathsTo(r.recorder.Dir, os.Environ()), r.known),
 		Streams: harness.Streams{Out: told.stream(&stdout), Err: told.stream(&stderr)},
 	})
 	if left == nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// hide shows the program an empty directory in place of the evidence. If the system does not let us, a warning
+// hide shows the program an empty directory in programDir of the evidence. If the system does not let us, a warning
 // before the strike names the variables and directories that lead there.
 func (r *runbook) hide(ctx context.Context) {
 	dir := resolvedDir(r.recorder.Dir)
@@ -20,7 +20,7 @@ func (r *runbook) hide(ctx context.Context) {
 		r.hidden = dir
 		return
 	}
-	if ways := r.ways(os.Environ()); len(ways) > 0 {
+	if ways := r.pathsToEvidence(os.Environ()); len(ways) > 0 {
 		r.recorder.Say(harness.WarningEvent, "", "the evidence cannot be hidden from the runbook here (%v), and this leads there: %s; --out DIR keeps it elsewhere",
 			why, strings.Join(ways, ", "))
 	}
@@ -28,16 +28,16 @@ func (r *runbook) hide(ctx context.Context) {
 
 // resolvedDir is where a directory really lies: it may be relative, or a link.
 func resolvedDir(dir string) string {
-	if whole, err := filepath.Abs(dir); err == nil {
-		dir = whole
+	if absolute, err := filepath.Abs(dir); err == nil {
+		dir = absolute
 	}
 	return resolved(dir)
 }
 
-// elsewhere leaves out the variables that name a directory in which the evidence lies, as
+// withoutPathsTo leaves out the variables that name a directory in which the evidence lies, as
 // CI_PROJECT_DIR and GITHUB_WORKSPACE do by default. HOME and TMPDIR lead everywhere, and programs need
 // them.
-func elsewhere(evidence string, env []string) []string {
+func withoutPathsTo(evidence string, env []string) []string {
 	evidence = resolvedDir(evidence)
 	return slices.DeleteFunc(slices.Clone(env), func(entry string) bool {
 		name, value, _ := strings.Cut(entry, "=")
@@ -45,8 +45,8 @@ func elsewhere(evidence string, env []string) []string {
 	})
 }
 
-// ways returns what still leads the program to the evidence: places that hold both, and variables.
-func (r *runbook) ways(env []string) (ways []string) {
+// pathsToEvidence returns the directories and variables that still lead the program to the evidence.
+func (r *runbook) pathsToEvidence(env []string) (ways []string) {
 	evidence := resolvedDir(r.recorder.Dir)
 	for _, step := range r.procedure.Steps {
 		own, ok := step.Do.(harness.Executable)
@@ -54,14 +54,14 @@ func (r *runbook) ways(env []string) (ways []string) {
 			continue
 		}
 		work, err := os.Getwd()
-		switch place := filepath.Dir(own.Path); {
-		case holds(place, evidence) || holds(filepath.Dir(resolved(own.Path)), evidence):
+		switch programDir := filepath.Dir(own.Path); {
+		case holds(programDir, evidence) || holds(filepath.Dir(resolved(own.Path)), evidence):
 			ways = append(ways, "the directory that it lies in")
 		case err == nil && holds(work, evidence) && holds(work, resolved(own.Path)):
 			ways = append(ways, "the directory that firedrill is run in, in which it lies as well")
 		}
 	}
-	for _, entry := range elsewhere(r.recorder.Dir, env) {
+	for _, entry := range withoutPathsTo(r.recorder.Dir, env) {
 		name, value, _ := strings.Cut(entry, "=")
 		if slices.ContainsFunc(filepath.SplitList(value), func(dir string) bool { return holds(dir, evidence) }) {
 			ways = append(ways, name)

@@ -16,7 +16,7 @@ import (
 
 // What leads a runbook to the evidence is not in its environment, whether the directory is
 // given in full or from where we work, as the default is.
-func TestElsewhere(t *testing.T) {
+func TestVariablesThatLeadToEvidenceAreRemoved(t *testing.T) {
 	project := t.TempDir()
 	t.Chdir(project)
 	link := filepath.Join(t.TempDir(), "link")
@@ -31,7 +31,7 @@ func TestElsewhere(t *testing.T) {
 		keep := []string{"HOME=" + project, "TMPDIR=" + project, "ROOT=/", "PATH=/bin:" + project, "NAME=firedrill-runs", "EMPTY=", "OTHER=" + project + "-2", "FILE=" + filepath.Join(project, "restore.sh")}
 		run := filepath.Join(project, "firedrill-runs", filepath.Base(evidence))
 		drop := []string{"CI_PROJECT_DIR=" + project, "GITHUB_WORKSPACE=" + project + "/", "LINKED=" + link, "RUNS=" + filepath.Dir(run), "RUN=" + run}
-		if got := elsewhere(evidence, append(drop, keep...)); !slices.Equal(got, keep) {
+		if got := withoutPathsTo(evidence, append(drop, keep...)); !slices.Equal(got, keep) {
 			t.Errorf("evidence in %s: %q", evidence, got)
 		}
 	}
@@ -44,7 +44,7 @@ func programRuns(program string, recorder *record.Recorder) *runbook {
 }
 
 // What leads there all the same is known.
-func TestWays(t *testing.T) {
+func TestRemainingPathsToEvidenceAreFound(t *testing.T) {
 	project := t.TempDir()
 	scripts := filepath.Join(project, "scripts")
 	runs := filepath.Join(project, "firedrill-runs")
@@ -77,7 +77,7 @@ func TestWays(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(c.work)
 			d := programRuns(c.runbook, &record.Recorder{Dir: c.out})
-			if got := d.ways([]string{c.env}); !slices.Equal(got, c.want) {
+			if got := d.pathsToEvidence([]string{c.env}); !slices.Equal(got, c.want) {
 				t.Errorf("%s", strings.Join(got, ", "))
 			}
 		})
@@ -86,7 +86,7 @@ func TestWays(t *testing.T) {
 
 // Where the evidence cannot be hidden, as a directory cannot that is not there, what leads to it
 // is told, and how to keep it elsewhere; where nothing does, nothing is.
-func TestWhatCannotBeHidden(t *testing.T) {
+func TestUnhiddenEvidenceIsAWarning(t *testing.T) {
 	project := t.TempDir()
 	t.Setenv("TMPDIR", t.TempDir()) // the usual one may lead to the project
 	for program, want := range map[string]string{project + "/restore.sh": "this leads there: the directory that it lies in; --out DIR keeps it elsewhere", "/bin/restore.sh": ""} {

@@ -17,8 +17,8 @@ const (
 	mostLine  = 200 // bytes
 )
 
-// printed puts what a program prints into the timeline, line by line.
-type printed struct {
+// outputLog writes a program's output to the timeline, line by line.
+type outputLog struct {
 	recovery *Recovery
 	by       string
 
@@ -31,7 +31,7 @@ type printed struct {
 
 // untilOver is a stream that drops what comes when the program has ended.
 type untilOver struct {
-	of *printed
+	of *outputLog
 	to io.Writer
 }
 
@@ -44,7 +44,7 @@ func (u untilOver) Write(p []byte) (int, error) {
 	return u.to.Write(p)
 }
 
-func (l *printed) stream(keep *relay.Clip) io.Writer {
+func (l *outputLog) stream(keep *relay.Clip) io.Writer {
 	s := &lineStream{of: l, keep: keep}
 	l.streams = append(l.streams, s)
 	s.redacted = l.recovery.site.Backups.Store.Secrets.Writer(s)
@@ -53,7 +53,7 @@ func (l *printed) stream(keep *relay.Clip) io.Writer {
 
 // lineStream is one stream of a program.
 type lineStream struct {
-	of *printed
+	of *outputLog
 	// redacted leads to this stream. It removes secrets before anything is cut off or kept.
 	redacted io.WriteCloser
 	keep     *relay.Clip
@@ -64,11 +64,11 @@ type lineStream struct {
 func (s *lineStream) Write(p []byte) (int, error) {
 	n, err := s.keep.Write(p)
 	for len(p) > 0 {
-		line, rest, whole := bytes.Cut(p, []byte{'\n'})
+		line, rest, ended := bytes.Cut(p, []byte{'\n'})
 		room := max(0, min(mostLine-len(s.part), len(line)))
 		s.part = append(s.part, line[:room]...)
 		s.cut = s.cut || room < len(line)
-		if p = rest; whole {
+		if p = rest; ended {
 			s.tell()
 		}
 	}
@@ -91,7 +91,7 @@ func (s *lineStream) tell() {
 	s.of.told++
 }
 
-func (l *printed) say(text string) {
+func (l *outputLog) say(text string) {
 	r := l.recovery
 	r.recorder.Say(harness.RunbookEvent, "", "%s", text)
 	if err := r.recorder.Transcript.Say(r.recorder.Now(), l.by, text); err != nil {
@@ -100,7 +100,7 @@ func (l *printed) say(text string) {
 }
 
 // end shows the last lines, which no newline ended.
-func (l *printed) end() {
+func (l *outputLog) end() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.over = true

@@ -40,7 +40,7 @@ type request struct {
 func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	by := cmp.Or(c.By, nobody)
 	if !completes(c) {
-		if err := unreserved(by); err != nil {
+		if err := checkName(by); err != nil {
 			return 0, &bastion.Refusal{Err: err}
 		}
 	}
@@ -59,8 +59,8 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 // nobody typed it: see manual.HostAPI.
 func completes(c bastion.Call) bool { return c.By == bastion.ByCompletion && c.Verb == bastion.List }
 
-// unreserved refuses names that others could take for the facilitator's, or a shell's.
-func unreserved(by string) error {
+// checkName refuses names that others could take for the facilitator's, or a shell's.
+func checkName(by string) error {
 	if reserved(by) {
 		return refused("nobody takes part as %q\nhint: give another name, by --name or --by", by)
 	}

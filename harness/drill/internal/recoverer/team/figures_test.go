@@ -14,7 +14,7 @@ func ended(at, took time.Duration, kind harness.OpKind, outcome harness.Outcome)
 	return harness.Operation{Kind: kind, Call: at - took, Return: at, Outcome: outcome}
 }
 
-func TestFigures(t *testing.T) {
+func TestFiguresCountEachSecond(t *testing.T) {
 	var f figures
 	if got := f.seconds(time.Minute); len(got) != 0 {
 		t.Errorf("%v", got)

@@ -23,14 +23,14 @@ import (
 
 // Plan is what a game day is about.
 type Plan struct {
-	Scenario harness.Scenario
-	Surprise bool          // the team does not know the scenario
-	Quiet    time.Duration // from the opening to the strike
-	Book     []string      // the steps of the documented procedure, for the facilitator
+	Scenario  harness.Scenario
+	Surprise  bool          // the team does not know the scenario
+	Quiet     time.Duration // from the opening to the strike
+	StepNames []string      // the steps of the documented procedure, for the facilitator
 	// Open tells people that they may come; see drill.GameDay.
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
-	// Paper writes the after-action report and returns its path; nil: no report is written.
-	Paper func(reports.Report) string
+	// WriteReport writes the after-action report and returns its path; nil: no report is written.
+	WriteReport func(reports.Report) string
 }
 
 // GameDay is a recovery by a team.
@@ -116,7 +116,7 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 		}
 		err := ready(ctx)
 		if err == nil {
-			err = wait.Within(ctx, wholePatience+g.recorder.Slack(wholePatience), g.awaitWhole)
+			err = wait.Within(ctx, restartPatience+g.recorder.Slack(restartPatience), g.awaitAllRunning)
 		}
 		if err != nil {
 			return err
@@ -129,13 +129,13 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 	}
 }
 
-// wholePatience is how long the team may take to restart what it stopped before the strike.
-const wholePatience = 60 * time.Second
+// restartPatience is how long the team may take to restart what it stopped before the strike.
+const restartPatience = 60 * time.Second
 
-// awaitWhole waits until etcd runs on every host that the strike may choose: the team may be about to
+// awaitAllRunning waits until etcd runs on every host that the strike may choose: the team may be about to
 // restart one. A strike on a cluster that is broken already would not be the scenario's. During a pause
 // the team can repair nothing, so nothing is waited for.
-func (g *GameDay) awaitWhole(ctx context.Context) error {
+func (g *GameDay) awaitAllRunning(ctx context.Context) error {
 	err := wait.Until(ctx, wait.Often, "etcd runs on every host, for the strike", func(ctx context.Context) (bool, string) {
 		if g.state.IsOver() || g.state.isPaused() {
 			return true, ""
@@ -229,10 +229,10 @@ func (g *GameDay) await(ctx context.Context) (out harness.Output, err error) {
 	return harness.Output{Stdout: why + "\n"}, nil
 }
 
-// leaving is how long those who take part may take to hear why it is over.
+// leaving is how long the shells may take to hear why the game day is over.
 const leaving = 2 * time.Second
 
-// shut ends the team's part. Everybody who takes part hears why, and what is under way ends.
+// shut ends the team's part: it tells the shells why, and stops their commands.
 func (g *GameDay) shut() (err error) {
 	if g.closed {
 		return nil
@@ -267,8 +267,8 @@ func (g *GameDay) judged(report *reports.Report) {
 		return
 	}
 	path := ""
-	if g.plan.Paper != nil {
-		path = g.plan.Paper(*report)
+	if g.plan.WriteReport != nil {
+		path = g.plan.WriteReport(*report)
 	}
 	g.state.concluded(report.Verdict.String(), path)
 }

@@ -81,7 +81,7 @@ func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order game
 		return false, refused("%v", err)
 	}
 	g.site.Hosts.ForgetGone(ctx)
-	g.state.another()
+	g.state.refresh()
 	if err != nil {
 		g.site.Hosts.NoteLost(h, err)
 		return len(hosts) > 0, fmt.Errorf("%s: %w", facilitator, err)

@@ -119,7 +119,7 @@ func (e *state) Changed() <-chan struct{} {
 // the same reply as a correct one. Otherwise a team could find the moment of the strike by reporting
 // repeatedly. It is recorded as a false alarm.
 func (e *state) Notice(by string) error {
-	if err := unreserved(by); err != nil {
+	if err := checkName(by); err != nil {
 		return err
 	}
 	return e.act(func() (string, error) {
@@ -154,7 +154,7 @@ func (e *state) Leave(by string) error {
 
 // endBy ends the game day because somebody of the team said so.
 func (e *state) endBy(by string, left bool, said string) error {
-	if err := unreserved(by); err != nil {
+	if err := checkName(by); err != nil {
 		return err
 	}
 	return e.act(func() (string, error) {

@@ -94,7 +94,7 @@ func TestChangesWaitForTheRecoveryToBegin(t *testing.T) {
 }
 
 // A facilitator who pauses it and closes the lid holds nobody for ever, whatever waits.
-func TestPausedAndGone(t *testing.T) {
+func TestForgottenPauseExpires(t *testing.T) {
 	for name, waits := range map[string]func(*rules) func(context.Context) error{
 		"before the strike": func(r *rules) func(context.Context) error {
 			r.planStrike(r.clock() + time.Second)
@@ -132,7 +132,7 @@ func TestPausedAndGone(t *testing.T) {
 }
 
 // Until the moment at which it strikes a pause holds it, and from then on there is none.
-func TestAPauseHoldsTheStrike(t *testing.T) {
+func TestPauseDelaysTheStrike(t *testing.T) {
 	r := newRules()
 	r.planStrike(31 * time.Second)
 	r.set(11 * time.Second)

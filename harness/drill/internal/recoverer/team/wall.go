@@ -83,7 +83,7 @@ func (e *state) wall() gameday.Wall {
 func (g *GameDay) Stage() gameday.Stage {
 	s := gameday.Stage{
 		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.recorder.Evidence().Seed,
-		Struck: append([]harness.FaultRecord{}, g.recorder.Evidence().Faults...), Book: append([]string{}, g.plan.Book...), Faults: g.breakable(),
+		Struck: append([]harness.FaultRecord{}, g.recorder.Evidence().Faults...), Book: append([]string{}, g.plan.StepNames...), Faults: g.breakable(),
 	}
 	s.Wall.Recovered = g.recovered()
 	g.state.mu.Lock()

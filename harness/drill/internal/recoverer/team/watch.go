@@ -28,7 +28,7 @@ const (
 // watch looks at service and hosts until the game day is closed.
 func (g *GameDay) watch() {
 	g.repeat(watchEvery, func(context.Context) { g.state.watchService() })
-	g.repeat(roundEvery, func(context.Context) { g.state.another() })
+	g.repeat(roundEvery, func(context.Context) { g.state.refresh() })
 	g.repeat(roundEvery, g.round)
 	g.repeat(backupsEvery, g.site.Backups.Look)
 }
@@ -113,8 +113,8 @@ func seen(h gameday.Inside, v harness.MemberView) gameday.Inside {
 	return h
 }
 
-// another is called when there is another second of traffic to show.
-func (e *state) another() {
+// refresh tells the pages that there is news, such as another second of traffic.
+func (e *state) refresh() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.change()

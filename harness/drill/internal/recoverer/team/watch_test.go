@@ -14,7 +14,7 @@ import (
 )
 
 // What a member tells is shown by names, as far as there are any.
-func TestSeen(t *testing.T) {
+func TestMembersAreShownByName(t *testing.T) {
 	host := gameday.Inside{Host: gameday.Host{Name: "m1", Answers: true, Members: []string{}}, Power: "on", Alarms: []string{}}
 	view := harness.MemberView{
 		Host: "m1", Leader: 2, Revision: 17, Alarms: []string{"NOSPACE of 2"},
@@ -42,7 +42,7 @@ func TestSeen(t *testing.T) {
 }
 
 // Empty disks make another history only where they are enough for a cluster.
-func TestBlankQuorum(t *testing.T) {
+func TestWipedQuorumIsANewHistory(t *testing.T) {
 	wiped := func(by string, hosts ...string) harness.FaultRecord {
 		return harness.FaultRecord{Fault: "wipe the data directory on " + strings.Join(hosts, ","), By: by, Hosts: hosts}
 	}
@@ -67,7 +67,7 @@ func TestBlankQuorum(t *testing.T) {
 }
 
 // Orders are refused before the scenario's own strike was looked at, and once it is over.
-func TestOrdersHaveTheirTime(t *testing.T) {
+func TestFaultsAreRefusedOutsideTheRecovery(t *testing.T) {
 	r := newRules()
 	g := &GameDay{state: r.state}
 	order := gameday.Order{Kind: "power-off", Host: "m1"}

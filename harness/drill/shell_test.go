@@ -24,10 +24,10 @@ func knows(t *testing.T, line string) map[string]string {
 	return kit.Set
 }
 
-// TestAShellThatWasOpenBefore: what a shell knows is of the moment when it was opened. It is told
+// What a shell knows is of the moment when it was opened. It is told
 // anew who is lost, which hosts stand ready, and where they are; and so again when it has
 // ordered some.
-func TestAShellThatWasOpenBefore(t *testing.T) {
+func TestOpenShellLearnsOfLostAndNewHosts(t *testing.T) {
 	t.Parallel()
 	s := stoppedByHand()
 	s.Name, s.Given.Members = "most-are-lost", 3

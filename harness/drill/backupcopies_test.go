@@ -27,7 +27,7 @@ if firedrill host backup "$newest" >got; then echo "given: $(wc -c <got)"; else 
 
 // Where backups are files whoever recovers has copies of them, and what becomes of a copy
 // becomes of the backup: the drill gives no other one, and says what was done.
-func TestBackupsOnTheDesk(t *testing.T) {
+func TestDamageToABackupsCopyCountsAsDamageToTheBackup(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, does string
@@ -62,7 +62,7 @@ func TestBackupsOnTheDesk(t *testing.T) {
 
 // The wall shows what `firedrill backups` lists, and goes by what lies there: until the team
 // has its desk that is the drill's own directory.
-func TestTheWallShowsBackupsAsTheyLie(t *testing.T) {
+func TestWallShowsTheCurrentStateOfBackups(t *testing.T) {
 	t.Parallel()
 	s := stoppedByHand()
 	s.Backups.Every = time.Second

@@ -11,9 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
-// TestALostHostRefuses: whatever a runbook asks of a host that is gone, or off, is refused and not
+// Whatever a runbook asks of a host that is gone, or off, is refused and not
 // waited for; it says why, and what can be done.
-func TestALostHostRefuses(t *testing.T) {
+func TestCommandsToALostHostAreRefused(t *testing.T) {
 	t.Parallel()
 	s := byHand(t, `
 ask() {
