@@ -131,7 +131,7 @@ func (d *drill) watch(e harness.HostEvent) {
 // finding.
 func (d *drill) badManifest(e harness.HostEvent) {
 	if d.ours(e.Host) {
-		d.broke(breakage{host: e.Host, hint: "is there a --etcd-arg that YAML reads otherwise?", err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
+		d.broke(breakage{host: e.Host, hint: "check --etcd-arg for characters that are special in YAML", err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
 	}
 }
 

@@ -91,7 +91,7 @@ func (d *drill) collect(ctx context.Context) error {
 			return err
 		}
 	} else {
-		d.recorder.Say(harness.WarningEvent, "", "no member serves, so what the cluster holds cannot be read")
+		d.recorder.Say(harness.WarningEvent, "", "no member serves, so the cluster's keys cannot be read")
 	}
 	// A member that is not there because our own agent is gone is not a finding.
 	if err := d.site.Hosts.Everywhere(ctx, agentThere); err != nil {

@@ -46,7 +46,7 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 		return got, errors.Join(err, out.Abort())
 	}
 	if err != nil {
-		d.recorder.Say(harness.WarningEvent, source.Host, "what the cluster holds could not be read: %v", err)
+		d.recorder.Say(harness.WarningEvent, source.Host, "the cluster's keys could not be read: %v", err)
 		return got, out.Abort()
 	}
 	if err := out.Close(); err != nil {
@@ -61,7 +61,7 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 		ids = append(ids, l.ID)
 	}
 	if got.Leases, err = observe.Leases(ctx, source, ids, ev.TrafficPrefix, d.recorder.Now); err != nil {
-		d.recorder.Say(harness.WarningEvent, source.Host, "what became of the leases could not be read: %v", err)
+		d.recorder.Say(harness.WarningEvent, source.Host, "the leases could not be read: %v", err)
 	}
 	return got, nil
 }

@@ -89,7 +89,7 @@ func (d *drill) awaitCreated(ctx context.Context) error {
 	watch := d.watchStandstill(wait, d.noJobs)
 	defer watch.end()
 	if err := d.awaitRedundancy(wait, watch); err != nil {
-		d.recorder.Say(harness.DrillEvent, "", "no whole cluster was created: %v", err)
+		d.recorder.Say(harness.DrillEvent, "", "the new cluster is incomplete: %v", err)
 		return nil
 	}
 	d.recorder.Mark(harness.Booted) // every member serves, and more

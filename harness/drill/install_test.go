@@ -93,7 +93,7 @@ func TestClientsStartAfterAFailedBootstrap(t *testing.T) {
 	if _, ran := ev.At(harness.TrafficBegan); !ran || ev.DatasetBefore != nil {
 		t.Errorf("traffic ran: %v, preloaded %+v", ran, ev.DatasetBefore)
 	}
-	says(t, read(t, r.latest(t), "timeline.jsonl"), "m1 does not answer", "no whole cluster was created", "nothing is preloaded", "no steady state")
+	says(t, read(t, r.latest(t), "timeline.jsonl"), "m1 does not answer", "the new cluster is incomplete", "nothing is preloaded", "no steady state")
 }
 
 // A fault that lets every member start makes the drill mean nothing.

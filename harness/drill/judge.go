@@ -60,7 +60,7 @@ func (d *drill) verifyFiles() error {
 		return err
 	}
 	if err := errors.Join(d.ledger.Intact(), d.recorder.Intact()); err != nil {
-		return fmt.Errorf("close the books of the drill: %w\nhint: while a drill runs nobody may write in its directory; run it again", err)
+		return fmt.Errorf("verify the drill's files: %w\nhint: do not write to a drill's directory while it runs; run it again", err)
 	}
 	return nil
 }

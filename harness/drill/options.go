@@ -143,13 +143,13 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("numbers of keys, bytes, writers and writes, and times between them, cannot be negative")
 	}
 	if o.PreloadFrom != "" && o.PreloadKeys > 0 {
-		return unsuited("it is born either from a snapshot or with preloaded keys, not both")
+		return unsuited("the cluster starts either from a snapshot or with preloaded keys, not both")
 	}
 	if s.AtBirth && o.PreloadFrom != "" {
-		return unsuited("the cluster is struck while it is first created, and its procedure installs an empty one: it cannot be born from a snapshot")
+		return unsuited("the cluster is struck while it is first created, and its procedure installs an empty one: it cannot start from a snapshot")
 	}
 	if s.AtBirth && (s.Backups.Every > 0 || s.Given.Grown) {
-		return unsuited("what is struck while it is first created has neither backups nor grown from one member")
+		return unsuited("a cluster that is struck while it is created cannot have backups, or grow from one member")
 	}
 	if o.Kubernetes {
 		if err := judgeKubernetes(&p.scenario); err != nil {
@@ -221,7 +221,7 @@ func (p *plan) policy(o Options) error {
 	case b.Age < 0 || b.Age > 0 && b.Age >= b.Every:
 		return fmt.Errorf("the newest backup cannot be %v old when one is begun every %v", b.Age, b.Every)
 	case b.Age > 0 && b.Dies > 0:
-		return errors.New("a backup job that dies leaves the moment of the strike to nobody else")
+		return errors.New("the age of the newest backup cannot be set if the backup job dies")
 	}
 	return nil
 }

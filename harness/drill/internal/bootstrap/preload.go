@@ -104,7 +104,7 @@ func (c *Cluster) SetQuota(written int64) error {
 	}
 	if flag := harness.RaisedQuota(c.Site.Cluster.Args, bytes); flag != "" {
 		c.Site.Cluster.Args = append(slices.Clone(c.Site.Cluster.Args), flag)
-		c.Site.Recorder.Say(harness.DrillEvent, "", "members are started with --%s: what is preloaded nearly fills etcd's default quota of 2 GiB, or is larger", flag)
+		c.Site.Recorder.Say(harness.DrillEvent, "", "members are started with --%s: the preloaded data nearly fill or exceed etcd's default quota of 2 GiB", flag)
 	}
 	return nil
 }
@@ -143,7 +143,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 		return nil
 	}
 	if err := observe.FreshServed(ctx, targets); err != nil {
-		c.Site.Recorder.Say(harness.WarningEvent, "", "nothing is preloaded, because nobody is served: %v", err)
+		c.Site.Recorder.Say(harness.WarningEvent, "", "nothing is preloaded, because no member serves: %v", err)
 		return ctx.Err()
 	}
 	to, err := client.New(site.Endpoints(targets), c.Site.Certificates.TLS)

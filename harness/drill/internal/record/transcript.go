@@ -75,7 +75,7 @@ func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
 	}
 	if !t.full {
 		t.full = true
-		return abridged(s), t.printf("%8.3fs  (as many bytes of calls are kept as are in a drill, %d: of each from here on what was typed, up to %d bytes, and how it ended)\n\n", s.At.Seconds(), mostKept, mostCommand)
+		return abridged(s), t.printf("%8.3fs  (the limit of %d bytes for commands is reached: from here on, only the first %d bytes of each and its exit status are kept)\n\n", s.At.Seconds(), mostKept, mostCommand)
 	}
 	return abridged(s), nil
 }

@@ -103,7 +103,7 @@ func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err err
 		return nil, nil, errors.Join(err, os.RemoveAll(sorted))
 	}
 	if ev.DatasetAfter != nil && !opened.HasFinal() {
-		err := fmt.Errorf("%s: the evidence is damaged: what the cluster held at the end was read, and its file is missing", filepath.Join(dir, "final.bin"))
+		err := fmt.Errorf("%s: the evidence is damaged: the dump of the cluster's keys is missing", filepath.Join(dir, "final.bin"))
 		return nil, nil, errors.Join(err, opened.Close(), os.RemoveAll(sorted))
 	}
 	ev.Ledger = opened

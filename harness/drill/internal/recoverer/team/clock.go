@@ -35,7 +35,7 @@ func (e *state) resume(by string) error {
 			return "", nil
 		}
 		e.goOn()
-		return by + " has it go on", nil
+		return "resumed by " + by, nil
 	})
 }
 
@@ -46,7 +46,7 @@ func (e *state) expire() {
 			return "", nil
 		}
 		e.goOn()
-		return fmt.Sprintf("it goes on by itself: it was paused for %v", e.longest), nil
+		return fmt.Sprintf("resumed automatically after a pause of %v", e.longest), nil
 	})
 }
 

@@ -162,7 +162,7 @@ func (e *state) endBy(by string, left bool, said string) error {
 		case e.struck == 0:
 			return "", refused("nothing has happened yet")
 		case e.paused():
-			return "", refused("the game day is paused, and has to go on first\nhint: firedrill gameday --resume has it go on")
+			return "", refused("the game day is paused\nhint: resume it with firedrill gameday --resume")
 		}
 		deed := harness.Deed{By: by, At: e.clock()}
 		e.kept.Noticed, e.kept.Ended, e.kept.Left = cmp.Or(e.kept.Noticed, deed), deed, left
