@@ -8,7 +8,7 @@ import (
 )
 
 // crashLoop is how many crashes for the same reason are called a crash loop.
-const crashLoop = 3
+const crashLoop = 2
 
 var (
 	crash  = regexp.MustCompile(`^etcd exited with status [1-9]`)
@@ -23,7 +23,7 @@ type briefFilter struct {
 	crashes  map[string]int // by host and reason
 }
 
-// keep reports whether an event is shown. It rewords the crash that stands for a crash loop.
+// keep reports whether an event is shown. It may reword the event.
 func (f briefFilter) keep(e *harness.Event) bool {
 	begins := func(prefix string) bool { return strings.HasPrefix(e.Text, prefix) }
 	switch e.Kind {
@@ -42,7 +42,9 @@ func (f briefFilter) keep(e *harness.Event) bool {
 	case harness.FaultEvent:
 		return !begins("in effect")
 	case harness.TrialEvent:
-		return begins("trial:") || begins("not tried:")
+		name, begun := strings.CutPrefix(e.Text, "trial: ") // the line has the kind already
+		e.Text = name
+		return begun || begins("not tried:")
 	case harness.RunbookEvent:
 		return !infoLog.MatchString(e.Text)
 	}
