@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 //go:embed comparison.schema.json
@@ -126,8 +127,8 @@ func Compare(team, book Report) (Comparison, error) {
 		why = fmt.Sprintf("the team's seed is %d, and the documented procedure's %d", team.Seed, book.Seed)
 	}
 	if why != "" {
-		return Comparison{}, fmt.Errorf("compare a game day with the documented procedure: %s\nhint: run the procedure by firedrill run %s --runtime %s --seed %d",
-			why, team.Scenario, team.Runtime, team.Seed)
+		return Comparison{}, hint.Add(fmt.Errorf("compare a game day with the documented procedure: %s", why),
+			"run the procedure by firedrill run %s --runtime %s --seed %d", team.Scenario, team.Runtime, team.Seed)
 	}
 	return Comparison{
 		Scenario: team.Scenario, Seed: team.Seed, Team: sideOf(team), Book: sideOf(book),

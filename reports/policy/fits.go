@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
@@ -38,7 +39,7 @@ func (r *Result) fit() {
 		}
 		if len(sizes) < MinSizes {
 			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s with %s and values of %d bytes: %d of the %d sizes that a line needs",
-				line.Procedure, counted(line.Members, "member"), line.ValueSize, len(sizes), MinSizes))
+				line.Procedure, words.Count(line.Members, "member"), line.ValueSize, len(sizes), MinSizes))
 			continue
 		}
 		for _, phase := range Phases() {

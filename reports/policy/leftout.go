@@ -1,6 +1,10 @@
 package policy
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
 
 // leftOut reports whether a run was made and its figures are not counted, because the
 // machine was too busy or the drill was inconclusive. Such a run proves nothing good, but a
@@ -59,7 +63,7 @@ func recoveriesOf(runs []Run) recoveries {
 
 // aside describes the runs that are left out.
 func (s recoveries) aside(out []Run) string {
-	text := fmt.Sprintf("%s left out, %s", counted(len(out), "run"), causes(out))
+	text := fmt.Sprintf("%s left out, %s", words.Count(len(out), "run"), causes(out))
 	if s.unseen > 0 {
 		text += fmt.Sprintf(", %d not seen to recover", s.unseen)
 	}

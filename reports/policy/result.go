@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -49,7 +50,7 @@ type Untried struct {
 }
 
 func (u Untried) String() string {
-	return fmt.Sprintf("%s with %s was not tried, because %s", u.Procedure, counted(u.Members, "member"), u.Reason)
+	return fmt.Sprintf("%s with %s was not tried, because %s", u.Procedure, words.Count(u.Members, "member"), u.Reason)
 }
 
 // Points are the combinations of the sweep that are tried, in its order.

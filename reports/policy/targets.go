@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // The names of targets.
@@ -82,14 +83,7 @@ func (r Result) missing(counts, has func(Run) bool) string {
 
 // Title is a point in words.
 func (p Point) Title() string {
-	return fmt.Sprintf("%s, %s of %d-byte values, %s", p.Procedure, p.Size, p.ValueSize, counted(p.Members, "member"))
-}
-
-func counted(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	return fmt.Sprintf("%s, %s of %d-byte values, %s", p.Procedure, p.Size, p.ValueSize, words.Count(p.Members, "member"))
 }
 
 func (r Result) judgeRTO(wanted int64) Verdict {
@@ -115,12 +109,12 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 			above++
 		}
 	}
-	v.Detail = fmt.Sprintf("from the strike to the first acknowledged write of the recovered cluster, %s seen", counted(seen, "time"))
+	v.Detail = fmt.Sprintf("from the strike to the first acknowledged write of the recovered cluster, %s seen", words.Count(seen, "time"))
 	if unseen > 0 {
-		v.Detail += fmt.Sprintf(", %s not", counted(unseen, "time"))
+		v.Detail += fmt.Sprintf(", %s not", words.Count(unseen, "time"))
 	}
 	if above > 0 {
-		v.Detail += fmt.Sprintf(", %s longer than promised", counted(above, "run"))
+		v.Detail += fmt.Sprintf(", %s longer than promised", words.Count(above, "run"))
 	}
 	out := leftOut(r.Runs)
 	aside := recoveriesOf(out)
@@ -164,11 +158,11 @@ func (r Result) judgeBound() Verdict {
 	}
 	if above > 0 {
 		v.Verdict = harness.Violated
-		v.Detail = fmt.Sprintf("%s lost more than interval, backup, strike and late timers explain: backups were not taken as the policy says; the worst run is shown", counted(above, "run"))
+		v.Detail = fmt.Sprintf("%s lost more than interval, backup, strike and late timers explain: backups were not taken as the policy says; the worst run is shown", words.Count(above, "run"))
 		return v
 	}
 	if undecided > 0 {
-		v.Detail = fmt.Sprintf("%s cannot be judged: taking a backup took longer than the interval, which is too short or compressed too far", counted(undecided, "run"))
+		v.Detail = fmt.Sprintf("%s cannot be judged: taking a backup took longer than the interval, which is too short or compressed too far", words.Count(undecided, "run"))
 		return v
 	}
 	if why := r.missing(Run.judged, func(run Run) bool { return run.Loss != nil }); why != "" {
@@ -227,7 +221,7 @@ func (r Result) judgeRPO(wanted int64, bound Verdict) Verdict {
 	case lost(late) > wanted:
 		v.Detail += fmt.Sprintf("; but in a run that is left out a backup took %s, and then more is lost than promised", plain(late))
 	case hidden > 0:
-		v.Detail += fmt.Sprintf("; but %s left out did not show how long a backup takes", counted(hidden, "run"))
+		v.Detail += fmt.Sprintf("; but %s left out did not show how long a backup takes", words.Count(hidden, "run"))
 	case why != "":
 		v.Detail += "; " + why + r.olderRuns()
 	default:
@@ -269,7 +263,7 @@ func (r Result) judgeDrills() Verdict {
 		v.Verdict = harness.Violated
 		v.Detail += fmt.Sprintf(", %d violated, %s", violated, first)
 	case held == r.Planned && held > 0 && len(r.Untried) > 0:
-		v.Detail += fmt.Sprintf(", and %s of procedure and members not tried: see the notes", counted(len(r.Untried), "pair"))
+		v.Detail += fmt.Sprintf(", and %s of procedure and members not tried: see the notes", words.Count(len(r.Untried), "pair"))
 	case held == r.Planned && held > 0:
 		v.Verdict = harness.Held
 	case other > 0:

@@ -12,10 +12,8 @@ import (
 
 const explainColumn = 11
 
-// Explain says what a scenario does before anything is broken: what it breaks,
-// each step of the runbook with the place in the document it comes from beside
-// the command that will be run, and what is promised. What only a running drill
-// can know stands as a placeholder, <ID of m2>.
+// Explain describes a scenario without running it: its faults, its promises, and each step with its command and its place
+// in the document. A value that only a running drill knows is a placeholder, such as <ID of m2>.
 func (s Style) Explain(sc harness.Scenario) (string, error) {
 	var b strings.Builder
 	b.WriteString(s.paint(bold, sc.Name) + "\n")
@@ -183,7 +181,7 @@ func notes(step harness.Step) []string {
 	return notes
 }
 
-// command is what a step runs, on the hosts where it reads the same.
+// command is the text of a step's command, with the hosts on which that text is the same.
 type command struct {
 	hosts []string
 	text  string

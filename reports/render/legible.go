@@ -14,7 +14,7 @@ func legible[T any](shown T) T {
 	return shown
 }
 
-// makeLegible changes v, and copies what v refers to before it changes that.
+// makeLegible changes v in place. It copies pointers, slices and maps, because the caller still owns them.
 func makeLegible(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:

@@ -20,7 +20,7 @@ const planColumn = 22
 // planUnits are the units of values that are plain numbers.
 var planUnits = map[string]string{"sweep.value_sizes": " bytes"}
 
-// SweepPlan is what a sweep would do: every value as it was read, and an estimate of the time.
+// SweepPlan returns the plan of a sweep: every value as it was read, and an estimate of the time.
 func (s Style) SweepPlan(f policy.Forecast) string {
 	var b strings.Builder
 	s.planTitle(&b, "policy "+plainLine(f.Policy.Name))
@@ -60,7 +60,7 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 	return b.String()
 }
 
-// DrillsPlan is what `run` would do.
+// DrillsPlan is the result of `run --dry-run`.
 type DrillsPlan struct {
 	Runtime string         `json:"runtime"`
 	Drills  []PlannedDrill `json:"drills"`
@@ -98,7 +98,7 @@ func (s Style) DrillsPlan(p DrillsPlan) string {
 	return b.String() + "\n" + s.section(t, 2)
 }
 
-// RehearsalPlan is what `rehearse` would do.
+// RehearsalPlan is the result of `rehearse --dry-run`.
 type RehearsalPlan struct {
 	Location   string    `json:"location"`
 	Snapshot   string    `json:"snapshot,omitempty"` // chosen below the location

@@ -15,10 +15,8 @@ func (s Style) ProgressHeading() string {
 	return s.paint(dim, fmt.Sprintf("%8s  %-4s  %-7s  %s", "seconds", "etcd", "what", "happened")) + "\n"
 }
 
-// Progress shows one event as a line: its offset in seconds, whether etcd is
-// serving just now (up, DOWN, or nothing while there is no traffic), what kind of
-// event it is, and what happened. A long text goes on under itself. It ends
-// with a line break.
+// Progress returns one event as a line: its offset in seconds, whether etcd is serving (up, DOWN, or nothing while there is
+// no traffic), its kind and its text. A long text is folded. The result ends with a line break.
 func (s Style) Progress(e harness.Event) string {
 	e = legible(e)
 	mark := "    "

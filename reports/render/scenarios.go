@@ -98,7 +98,7 @@ type ExplainedStep struct {
 	Skipped  bool           `json:"skipped,omitempty"` // it is not done
 }
 
-// HostsCommand is what runs on these hosts; on none: on the operator's machine.
+// HostsCommand is a command with its hosts. Without hosts it runs on the operator's machine.
 type HostsCommand struct {
 	Hosts   []string `json:"hosts"`
 	Command string   `json:"command"`

@@ -39,11 +39,9 @@ func Drill(o Outcome, id string, out Output) Result {
 		add(Section{Title: "Faults", List: faultsOf(r)}, c.timeline(id))
 	}
 	add(findingsOf(r.Findings, r.Strict, out)...)
-	switch {
-	case out <= Text:
-	case r.GameDay != nil:
+	if r.GameDay != nil && out > Text {
 		add(c.afterAction(o.Comparison, out)...)
-	case out == HTML:
+	} else if out == HTML {
 		add(stepsOf(r))
 	}
 	if out == HTML {
@@ -70,8 +68,9 @@ func drillHeader(r reports.Report) Result {
 	if r.Firedrill != "" {
 		result.Remarks = append(result.Remarks, "firedrill "+r.Firedrill)
 	}
-	if n := countFindings(r.Findings, harness.Hazard, harness.Violated); n > 0 {
-		result.Remarks = append(result.Remarks, words.Count(n, "hazard")+" present")
+	present := slices.DeleteFunc(slices.Clone(r.Findings), func(f harness.Finding) bool { return f.Kind != harness.Hazard || f.Verdict != harness.Violated })
+	if len(present) > 0 {
+		result.Remarks = append(result.Remarks, words.Count(len(present), "hazard")+" present")
 	}
 	return result
 }

@@ -17,7 +17,7 @@ import (
 type exercise struct {
 	ID        string // on the page
 	Kind      string
-	Subject   string // what was exercised
+	Subject   string // the scenario, snapshot or policy
 	Reference string // ID of the drill or rehearsal
 	Started   time.Time
 	Verdict   string
@@ -31,7 +31,7 @@ type exercise struct {
 	Evidence  string
 	Findings  []harness.Finding
 	Strict    bool     // hazards count as promises
-	Notes     []string // what else a reader of the figures must know
+	Notes     []string // caveats of the figures
 	Why       string   // the finding that decided
 	Repeated  string   // when the same exercise held later; "": it is open
 }
@@ -158,7 +158,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		Where: ranIn(r.Firedrill, r.Etcd(), r.Runtime, len(r.MembersBefore)), Evidence: r.Directory,
 	}
 	for _, why := range r.Unfit {
-		e.Notes = append(e.Notes, "times are not to be relied upon: "+why)
+		e.Notes = append(e.Notes, "the times are unreliable: "+why)
 	}
 	if r.Procedure.Within > 0 {
 		e.RTO.Wanted = notRecorded + "; the procedure had to end within " + span(time.Duration(r.Procedure.Within)*time.Millisecond)
@@ -229,7 +229,7 @@ func timeReached(r reports.Report) string {
 	case r.OutageUnmeasured != "":
 		return "not measured: " + r.OutageUnmeasured
 	case r.Phases.Recovered > 0 && len(r.Unfit) > 0:
-		return human(r.Phases.Recovered) + ", not to be relied upon"
+		return human(r.Phases.Recovered) + ", unreliable"
 	case r.Phases.Recovered > 0:
 		return human(r.Phases.Recovered)
 	case len(r.Gaps) > 0:

@@ -87,12 +87,3 @@ func findingWord(kind harness.FindingKind, v harness.Verdict) string {
 func promised(f harness.Finding, strict bool) bool {
 	return f.Kind == harness.Promise || f.Kind == harness.Hazard && strict
 }
-
-func countFindings(findings []harness.Finding, kind harness.FindingKind, v harness.Verdict) (n int) {
-	for _, f := range findings {
-		if f.Kind == kind && f.Verdict == v {
-			n++
-		}
-	}
-	return n
-}

@@ -1,6 +1,6 @@
 package sections
 
-// hazardWords is a hazard as people speak of it. Its check is named after what holds where the hazard is absent.
+// hazardWords describes a hazard, because its check is named after the good case.
 type hazardWords struct {
 	is   string // "present: leases start their time again"
 	todo string

@@ -11,7 +11,7 @@ import (
 // Output is where a result is shown. It decides how many sections the result has.
 type Output int
 
-// The outputs.
+// The outputs. Those up to Text are plain text, and the others are documents.
 const (
 	Screen   Output = iota // text that fits a terminal's screen
 	Text                   // all of the text
