@@ -92,7 +92,7 @@ func (a *app) command() *cobra.Command {
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.AddCommand(a.client().Commands()...)
-	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(&runOptions{}), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(&rehearsalOrder{}), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
+	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(&runOptions{}), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(&rehearseOptions{}), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
 		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.client().ShellCommand())
 }
 

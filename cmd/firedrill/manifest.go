@@ -60,7 +60,7 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 			"After -- come flags of `firedrill rehearse`:\n\n" +
 			"  firedrill manifest rehearse -- --max-age 26h --rto 15m >rehearse.yaml",
 		RunE: func(_ *cobra.Command, args []string) error {
-			var o rehearsalOrder
+			var o rehearseOptions
 			names, err := parsed(a.forParsing().rehearseCommand(&o), args)
 			if err != nil {
 				return err

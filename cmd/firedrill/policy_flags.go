@@ -1,9 +1,19 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/nearest"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -14,11 +24,16 @@ type planFlag struct {
 	value                  string
 }
 
-// planFlags are all keys of a policy file.
-func planFlags() []*planFlag {
+// planFlags are the sources of a policy: its file, and a flag for each key.
+type planFlags struct {
+	file string // may be ""
+	keys []*planFlag
+}
+
+func newPlanFlags() planFlags {
 	defaults := policy.Defaults()
 	say := func(key, text string) string { return fmt.Sprintf("%s (default: %s)", text, defaults.Get(key)) }
-	return []*planFlag{
+	return planFlags{keys: []*planFlag{
 		{key: "policy.name", flag: "name", kind: "name", usage: "name of the policy (default: the file's name)"},
 		{key: "policy.interval", flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, for example 30m"},
 		{key: "policy.retention.count", flag: "retention-count", kind: "n", usage: "keep this many snapshots (default: all)"},
@@ -38,7 +53,7 @@ func planFlags() []*planFlag {
 		{key: "sweep.within", flag: "within", kind: "duration", usage: "how long a procedure may take (default: the scenario's deadline or the RTO, and more for large databases)"},
 		{key: "sweep.writers", flag: "writers", kind: "n", usage: "number of writers (default: the scenario's own)"},
 		{key: "sweep.rate", flag: "rate", kind: "n", usage: "writes per second, all writers together (default: the scenario's own)"},
-	}
+	}}
 }
 
 func (f *planFlag) String() string { return f.value }
@@ -52,11 +67,10 @@ func (f *planFlag) Set(value string) error {
 		return errors.New("the value is empty")
 	}
 	scratch := policy.Defaults()
-	if err := scratch.Set(f.key, value); err != nil {
-		var problems policy.Problems
-		if errors.As(err, &problems) && len(problems) > 0 {
-			return errors.New(problems[0].Text)
-		}
+	var problems policy.Problems
+	if err := scratch.Set(f.key, value); errors.As(err, &problems) && len(problems) > 0 {
+		return errors.New(problems[0].Text)
+	} else if err != nil {
 		return err
 	}
 	if f.many && f.value != "" {
@@ -64,4 +78,72 @@ func (f *planFlag) Set(value string) error {
 	}
 	f.value = value
 	return nil
+}
+
+// read returns the plan of the file, or of the resumed sweep, changed by the flags. Both win over flags that the file of
+// defaults has set.
+func (pf planFlags) read(stored *policy.Result, flags *pflag.FlagSet) (policy.Plan, error) {
+	p := policy.Defaults()
+	set := func(given bool) error {
+		for _, f := range pf.keys {
+			if f.value != "" && config.Given(flags.Lookup(f.flag)) == given {
+				if err := p.Set(f.key, f.value); err != nil {
+					return pf.explain(err)
+				}
+			}
+		}
+		return nil
+	}
+	if err := set(false); err != nil {
+		return p, err
+	}
+	switch {
+	case pf.file != "":
+		text, err := os.ReadFile(pf.file)
+		if err != nil {
+			return p, hint.Add(fmt.Errorf("read the policy: %w", err), "name a YAML file with the sections policy and sweep, or give flags alone")
+		}
+		if err := p.Read(text); err != nil {
+			return p, pf.explain(err)
+		}
+		if p.Policy.Name == policy.Defaults().Policy.Name {
+			p.Policy.Name = strings.TrimSuffix(filepath.Base(pf.file), filepath.Ext(pf.file))
+		}
+	case stored != nil:
+		p = policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}
+	}
+	if err := set(true); err != nil {
+		return p, err
+	}
+	if err := p.Validate(); err != nil {
+		return p, pf.explain(err)
+	}
+	return p, nil
+}
+
+// explain lists the problems of a plan, each with its flag.
+func (pf planFlags) explain(err error) error {
+	from := cmp.Or(pf.file, "the flags")
+	var problems policy.Problems
+	if !errors.As(err, &problems) {
+		return hint.Add(fmt.Errorf("%s: %w", from, err), "firedrill policy --help lists its keys")
+	}
+	text := from + ": the policy has errors:"
+	for _, p := range problems {
+		text += "\n  "
+		if p.Line > 0 {
+			text += fmt.Sprintf("line %d: ", p.Line)
+		}
+		text += p.Key
+		if i := slices.IndexFunc(pf.keys, func(f *planFlag) bool { return f.key == p.Key }); i >= 0 {
+			text += " (--" + pf.keys[i].flag + ")"
+		}
+		text += ": " + p.Text
+		if near := nearest.Names(strings.ToLower(p.Key[strings.LastIndexByte(p.Key, '.')+1:]), p.Known); len(near) > 0 {
+			text += ", did you mean " + strings.Join(near, " or ") + "?"
+		} else if len(p.Known) > 0 {
+			text += ": the keys are " + strings.Join(p.Known, ", ")
+		}
+	}
+	return hint.Add(errors.New(text), "firedrill policy --help shows what each of them takes")
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
@@ -22,23 +23,16 @@ func TestCommittedPoliciesCanBeRun(t *testing.T) {
 	}
 	a := &app{scenarios: scenarios.All, validate: drill.Validate}
 	for _, file := range files {
-		s := policyRun{file: file, typed: map[string]*planFlag{}}
-		for _, f := range planFlags() {
-			s.typed[f.key] = f
-		}
-		plan, err := s.plan(nil, a.policyCommand().Flags())
+		flags := newPlanFlags()
+		flags.file = file
+		plan, err := flags.read(nil, a.policyCommand().Flags())
 		if err != nil {
 			t.Errorf("%s: %v", file, err)
 			continue
 		}
-		chosen, err := a.procedures(plan.Sweep.Procedures)
-		if err != nil {
-			t.Errorf("%s: %v", file, err)
-			continue
-		}
-		r := sweepDrills{app: a, plan: plan, scenarios: chosen}
-		if err := r.skipUnsuited(); err != nil || len(r.untried) > 0 {
-			t.Errorf("%s: %v, %v", file, r.untried, err)
+		s := sweeprun.Sweep{Plan: plan, Validate: drill.Validate}
+		if err := s.Choose(scenarios.All()); err != nil || len(s.Untried) > 0 {
+			t.Errorf("%s: %v, %v", file, s.Untried, err)
 		}
 		if strings.Contains(plan.Policy.Store, "production") {
 			t.Errorf("%s keeps synthetic backups in %s", file, plan.Policy.Store)

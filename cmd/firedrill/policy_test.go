@@ -189,7 +189,7 @@ func TestTheOptionsOfADrill(t *testing.T) {
 func TestEveryKeyIsAFlag(t *testing.T) {
 	var keys []string
 	taken := map[string]bool{}
-	for _, f := range planFlags() {
+	for _, f := range newPlanFlags().keys {
 		keys = append(keys, f.key)
 		if f.usage == "" || f.kind == "" || taken[f.flag] {
 			t.Errorf("%+v", f)

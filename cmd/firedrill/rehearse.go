@@ -17,13 +17,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/store"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// rehearsalOrder is what the user asked `rehearse` for.
-type rehearsalOrder struct {
+// rehearseOptions are the flags of rehearse.
+type rehearseOptions struct {
 	hosts      hostFlags
 	options    rehearse.Options
 	user       string
@@ -37,8 +39,8 @@ type rehearsalOrder struct {
 // passwordVariable may hold the password of --user, to keep it off the command line.
 const passwordVariable = "FIREDRILL_PASSWORD"
 
-func (a *app) rehearseCommand(o *rehearsalOrder) *cobra.Command {
-	*o = rehearsalOrder{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
+func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
+	*o = rehearseOptions{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
 	c := &cobra.Command{
 		Use:   "rehearse SNAPSHOT",
 		Short: "restore your own backup into a temporary cluster, and prove what comes back",
@@ -58,7 +60,7 @@ func (a *app) rehearseCommand(o *rehearsalOrder) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			o.options.Snapshot = args[0]
 			o.options.Version, o.options.EtcdArgs = version(), o.hosts.etcdArgs
-			return a.rehearsal(c.Context(), *o)
+			return a.runRehearsal(c.Context(), o)
 		},
 	}
 	f := c.Flags()
@@ -84,9 +86,9 @@ func (a *app) rehearseCommand(o *rehearsalOrder) *cobra.Command {
 	return c
 }
 
-// rehearsal runs a rehearsal, or refuses before anything is started. Metrics and test results
+// runRehearsal runs a rehearsal, or refuses before anything is started. Metrics and test results
 // are also written if it broke.
-func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
+func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) error {
 	if o.user != "" {
 		name, password, ok := strings.Cut(o.user, ":")
 		if !ok {
@@ -98,10 +100,13 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	if !o.options.Random && o.pick != "newest" {
 		return fmt.Errorf("--pick %s: it is newest or random", o.pick)
 	}
-	if o.dryRun {
-		return a.planRehearsal(ctx, o)
+	if err := errors.Join(o.options.Validate(), o.hosts.validate()); err != nil {
+		return err
 	}
-	if err := errors.Join(o.options.Validate(), o.hosts.validate(), o.report.Check(), o.junit.Check(), o.prometheus.Check()); err != nil {
+	if o.dryRun {
+		return a.forecastRehearsal(ctx, o)
+	}
+	if err := errors.Join(o.report.Check(), o.junit.Check(), o.prometheus.Check()); err != nil {
 		return err
 	}
 	before, err := o.prometheus.Read()
@@ -144,4 +149,35 @@ func (a *app) rehearsal(ctx context.Context, o rehearsalOrder) error {
 	}
 	a.console.Print("\n" + style.Rehearsal(report))
 	return written
+}
+
+// aboutRehearsal is how long a rehearsal takes on two cores, without a large database.
+const aboutRehearsal = 5 * time.Second
+
+// forecastRehearsal prints which snapshot would be taken.
+func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
+	where, err := o.hosts.planned(ctx)
+	if err != nil {
+		return err
+	}
+	source, err := snapshot.Locate(ctx, o.options.Snapshot, snapshot.Query{
+		Random: o.options.Random, S3: store.Options{Endpoint: o.options.S3Endpoint, Credentials: o.options.Credentials},
+	})
+	if snapshot.IsNone(err) { // as the rehearsal would end
+		a.console.Complain(err)
+		a.code = exitViolated
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	p := render.RehearsalPlan{
+		Location: o.options.Snapshot, Snapshot: source.Object, Taken: source.Taken, Bytes: max(source.Bytes, 0), PassedOver: source.PassedOver,
+		Members: o.options.Members, Runtime: where,
+	}
+	if !p.Taken.IsZero() {
+		p.Age = time.Since(p.Taken).Milliseconds()
+	}
+	p.Takes = aboutRehearsal.Milliseconds() + p.Bytes>>20*100 // 100 s for each GiB
+	return errors.Join(a.console.Result(a.console.Style.RehearsalPlan(p), p), source.Close())
 }

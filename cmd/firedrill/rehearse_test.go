@@ -18,8 +18,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 )
 
-// snapshot FILE KEYS writes a snapshot of so many keys.
-func snapshot(ts *testscript.TestScript, neg bool, args []string) {
+// writeSnapshot is `snapshot FILE KEYS`, which writes a snapshot of so many keys.
+func writeSnapshot(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 2 {
 		ts.Fatalf("usage: snapshot FILE KEYS")
 	}

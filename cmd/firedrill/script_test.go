@@ -59,7 +59,7 @@ func TestScripts(t *testing.T) {
 			"interrupt": interrupt,
 			"damage":    damage,
 			"nothing":   nothing,
-			"snapshot":  snapshot,
+			"snapshot":  writeSnapshot,
 			"canary":    canary,
 			"silent":    silent,
 		},

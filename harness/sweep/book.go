@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -79,10 +80,7 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 	if lines := differences(head, b.head); len(lines) > 0 {
 		return b, fmt.Errorf("%w:\n  %s\nhint: resume it as it was begun, or begin another with --out DIR", ErrOtherPlan, strings.Join(lines, "\n  "))
 	}
-	if err := b.mend(); err != nil {
-		return b, err
-	}
-	return b, nil
+	return b, b.mend()
 }
 
 // Read reads the sweep in a directory, even while it runs.
@@ -218,7 +216,7 @@ func differences(is, was policy.Result) []string {
 	lines := policy.Plan{Policy: is.Policy, Sweep: is.Sweep}.Differences(policy.Plan{Policy: was.Policy, Sweep: was.Sweep})
 	say := func(what, is, was string) {
 		if is != was {
-			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", what, orNone(is), orNone(was)))
+			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", what, cmp.Or(is, "none"), cmp.Or(was, "none")))
 		}
 	}
 	say("the runtime", is.Runtime, was.Runtime)
@@ -250,11 +248,4 @@ func gibibytes(n int64) string {
 		return ""
 	}
 	return fmt.Sprintf("%.2f GiB", float64(n)/(1<<30))
-}
-
-func orNone(text string) string {
-	if text == "" {
-		return "none"
-	}
-	return text
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -13,8 +14,7 @@ import (
 func outcome(r policy.Run) string {
 	took := seconds(r.Took)
 	if r.Broke != "" {
-		text, _, _ := strings.Cut(r.Broke, "\n")
-		return fmt.Sprintf("the harness broke after %s, and nothing was measured: %s", took, text)
+		return fmt.Sprintf("the harness broke after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
 	}
 	parts := []string{fmt.Sprintf("%s in %s", verdict(r.Verdict), took)}
 	if r.Recovered > 0 {
@@ -90,6 +90,4 @@ func known(r policy.Result) string {
 	return text
 }
 
-func seconds(ms int64) string {
-	return fmt.Sprintf("%.2f s", (time.Duration(ms) * time.Millisecond).Seconds())
-}
+func seconds(ms int64) string { return words.Seconds(time.Duration(ms) * time.Millisecond) }

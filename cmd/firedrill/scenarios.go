@@ -14,6 +14,65 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
+// everyScenario returns those of the catalogue, and those that only run if they are named.
+func (a *app) everyScenario() []harness.Scenario { return slices.Concat(a.scenarios(), a.upgrades) }
+
+func (a *app) named(name string) (harness.Scenario, error) {
+	all := a.everyScenario()
+	i := slices.IndexFunc(all, func(sc harness.Scenario) bool { return sc.Name == name })
+	if i < 0 {
+		return harness.Scenario{}, usage.Unknown("scenario", name, names(all), "firedrill list shows them all")
+	}
+	return all[i], nil
+}
+
+func (a *app) allNamed(names []string) (all []harness.Scenario, err error) {
+	all = make([]harness.Scenario, len(names))
+	for i, name := range names {
+		if all[i], err = a.named(name); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+// labelled returns the scenarios with a label, all of them for "".
+func labelled(all []harness.Scenario, label string) ([]harness.Scenario, error) {
+	if label == "" {
+		return all, nil
+	}
+	found := slices.DeleteFunc(slices.Clone(all), func(sc harness.Scenario) bool { return !slices.Contains(sc.Labels, label) })
+	if len(found) == 0 {
+		return nil, usage.Unknown("label", label, labels(all), fmt.Sprintf("the labels are %v", labels(all)))
+	}
+	return found, nil
+}
+
+func names(all []harness.Scenario) []string {
+	out := make([]string, len(all))
+	for i, sc := range all {
+		out[i] = sc.Name
+	}
+	return out
+}
+
+func labels(all []harness.Scenario) []string {
+	var out []string
+	for _, sc := range all {
+		out = append(out, sc.Labels...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out)
+}
+
+func (a *app) completeNames(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	var out []string
+	for _, sc := range a.everyScenario() {
+		out = append(out, cobra.CompletionWithDesc(sc.Name, sc.Summary))
+	}
+	return out, cobra.ShellCompDirectiveNoFileComp
+}
+
 // skipStepFlag adds the flag that leaves steps of the documented procedure out.
 func (a *app) skipStepFlag(c *cobra.Command, steps *[]string) {
 	c.Flags().StringArrayVar(steps, "skip-step", nil, "leave out a `step` of the document, by its name or number, to see what it protects from; may be repeated")

@@ -1,6 +1,7 @@
-package main
+package sweeprun
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -21,39 +22,35 @@ const (
 	backupsAtOnce = 4
 )
 
-// hasRoom returns an error if the largest drill does not fit on the disks: etcd does not
-// handle a full disk well.
-func (r *sweepDrills) hasRoom(hostsDir string) error {
+// checkDiskSpace returns an error if the largest drill does not fit on the disks, because etcd does not handle a full
+// disk well. hostsDir is "" if it is unknown.
+func (s *Sweep) checkDiskSpace(hostsDir string) error {
 	var largest policy.Size
 	var hosts, datasets int64
-	counted := map[database]bool{}
-	for _, p := range r.points() {
+	counted := map[dataKind]bool{}
+	for _, p := range s.points() {
 		largest = max(largest, p.Size)
 		// Each host has the snapshot and the database restored from it, one also the old database.
 		hosts = max(hosts, int64(p.Members)*(2*int64(p.Size)+walBytes)+int64(p.Size))
-		if of := (database{p.Size, p.ValueSize}); !counted[of] {
+		if of := (dataKind{p.Size, p.ValueSize}); !counted[of] {
 			counted[of] = true
 			datasets += int64(p.Size)
 		}
 	}
 	backups := backupsAtOnce * int64(largest)
-	if count := int64(r.plan.Policy.Retention.Count); count > 0 {
+	if count := int64(s.Plan.Policy.Retention.Count); count > 0 {
 		backups = min(backups, (count+1)*int64(largest))
 	}
 	disks := disks{}
-	disks.need(r.dir, datasets, "the datasets")
-	store := r.plan.Policy.Store
+	disks.need(s.Dir, datasets, "the datasets")
+	store := s.Plan.Policy.Store
 	if store != "" {
-		disks.need(r.dir, 2*int64(largest), "backups on their way")
+		disks.need(s.Dir, 2*int64(largest), "backups on their way")
 	}
 	if !harness.InS3(store) {
-		keptIn := r.dir
-		if store != "" {
-			keptIn = strings.TrimPrefix(store, "file://")
-		}
-		disks.need(keptIn, backups, "the backups of a drill")
+		disks.need(cmp.Or(strings.TrimPrefix(store, "file://"), s.Dir), backups, "the backups of a drill")
 	}
-	if r.runtime.Name() == "process" { // the engine decides where containers are
+	if hostsDir != "" {
 		disks.need(hostsDir, hosts, "the hosts of a drill")
 	}
 	return disks.short()
@@ -63,14 +60,14 @@ func (r *sweepDrills) hasRoom(hostsDir string) error {
 type disks map[uint64]*disk
 
 type disk struct {
-	place      string
+	dir        string
 	free, need int64
 	uses       []string
 }
 
-// need adds what is stored in a directory, which may not exist yet.
-func (all disks) need(place string, bytes int64, what string) {
-	at, err := filepath.Abs(place)
+// need adds bytes that will be stored in a directory, which may not exist yet.
+func (all disks) need(dir string, bytes int64, what string) {
+	at, err := filepath.Abs(dir)
 	var device unix.Stat_t
 	for err == nil && unix.Stat(at, &device) != nil && at != "/" {
 		at = filepath.Dir(at)
@@ -82,7 +79,7 @@ func (all disks) need(place string, bytes int64, what string) {
 	number := uint64(device.Dev) //nolint:unconvert // macOS has another type
 	d := all[number]
 	if d == nil {
-		d = &disk{place: at, free: int64(space.Bavail * uint64(space.Bsize))}
+		d = &disk{dir: at, free: int64(space.Bavail * uint64(space.Bsize))}
 		all[number] = d
 	}
 	d.need += bytes
@@ -94,11 +91,8 @@ func (all disks) short() error {
 	var errs []error
 	for _, d := range all {
 		if d.free < d.need {
-			errs = append(errs, fmt.Errorf("the disk of %s has %s left, and about %s are needed: %s", d.place, policy.Size(d.free), policy.Size(d.need), strings.Join(d.uses, ", ")))
+			errs = append(errs, fmt.Errorf("the disk of %s has %s left, and about %s are needed: %s", d.dir, policy.Size(d.free), policy.Size(d.need), strings.Join(d.uses, ", ")))
 		}
-	}
-	if len(errs) == 0 {
-		return nil
 	}
 	return hint.Add(errors.Join(errs...), "smaller --sizes, fewer --members or a smaller --retention-count; or other disks, by --out and TMPDIR")
 }

@@ -1,0 +1,26 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+)
+
+func (a *app) checkCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "check DIR",
+		Short: "judge the stored evidence of a drill again",
+		Args:  usage.OneArg,
+		RunE: func(_ *cobra.Command, args []string) error {
+			report, err := a.rejudge(args[0])
+			if err != nil {
+				return err
+			}
+			a.code = codeOf(report.Verdict)
+			return a.console.Result(a.console.Summary(report), report)
+		},
+	}
+	a.console.AddFormatFlags(c)
+	a.verboseFlag(c)
+	return c
+}

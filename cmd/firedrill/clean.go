@@ -1,0 +1,46 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/pods"
+)
+
+func (a *app) cleanCommand() *cobra.Command {
+	var where string
+	var cluster pods.Options
+	c := &cobra.Command{
+		Use:   "clean",
+		Short: "remove what killed drills left behind; running drills are not touched",
+		Args:  usage.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) (err error) {
+			var onCluster []string
+			switch {
+			case where == "kubernetes":
+				onCluster, err = pods.Sweep(c.Context(), cluster)
+			case where != "":
+				return hint.Add(fmt.Errorf("--runtime must be kubernetes here, got %q", where), "hosts on this machine are always looked for")
+			case c.Flags().NFlag() > 0:
+				return hint.Add(errors.New("--kubeconfig, --context and --namespace are for hosts that are pods"), "add --runtime kubernetes")
+			}
+			here, herr := a.clean(c.Context(), a.console.Err)
+			removed := slices.Concat(here, onCluster)
+			if err = errors.Join(err, herr); err == nil && len(removed) == 0 {
+				removed = []string{"nothing to clean"}
+			}
+			for _, line := range removed {
+				a.console.Print(line + "\n")
+			}
+			return err
+		},
+	}
+	c.Flags().StringVar(&where, "runtime", "", "with `kubernetes`, remove hosts that were kept on a Kubernetes cluster too")
+	c.Flags().AddFlagSet(clusterFlags(&cluster))
+	return c
+}

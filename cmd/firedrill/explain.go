@@ -1,0 +1,47 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+func (a *app) explainCommand() *cobra.Command {
+	var members int
+	var skipped []string
+	c := &cobra.Command{
+		Use:               "explain NAME",
+		Short:             "show what a scenario breaks, the steps of its recovery, and its promises",
+		Args:              usage.OneArg,
+		ValidArgsFunction: a.completeNames,
+		RunE: func(_ *cobra.Command, args []string) error {
+			sc, err := a.named(args[0])
+			if err != nil {
+				return err
+			}
+			if members != 0 {
+				if err := a.validate(sc, drill.Options{Members: members}); err != nil {
+					return hint.Add(err, "firedrill explain %s shows it for %d", sc.Name, sc.Given.Members)
+				}
+			}
+			if sc, _, err = a.skip(sc, members, skipped); err != nil {
+				return err
+			}
+			if a.console.JSON() {
+				return render.ExplainJSON(a.console.Out, sc.WithMembers(members))
+			}
+			text, err := a.console.Style.Explain(sc.WithMembers(members))
+			if err == nil {
+				a.console.Print(text)
+			}
+			return err
+		},
+	}
+	a.console.AddFormatFlags(c)
+	c.Flags().IntVar(&members, "members", 0, "show it for a cluster of `n` members (default: the scenario's own)")
+	a.skipStepFlag(c, &skipped)
+	return c
+}

@@ -1,0 +1,5 @@
+// Package sweeprun turns a snapshot policy into drills, and runs them: it chooses the scenarios, checks the disk space,
+// makes the datasets and prints the progress.
+//
+// harness/sweep, which knows no scenarios and no runtimes, orders the runs and stores their results.
+package sweeprun

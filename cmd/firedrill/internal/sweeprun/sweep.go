@@ -1,0 +1,106 @@
+package sweeprun
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/sweep"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+// Sweep is the drills of one policy. Call Choose first.
+type Sweep struct {
+	Plan        policy.Plan
+	Hosts       runtimes.Options
+	EtcdArgs    []string
+	KeepBackups bool   // in the policy's store
+	Version     string // of firedrill
+	Dir         string
+	Resume      bool // Dir has the sweep already
+
+	Console  *console.Console
+	Validate func(harness.Scenario, drill.Options) error
+	Drill    func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
+	Rerun    func(policy.Plan) string // returns the command that runs a plan on the same hosts
+
+	Untried   []policy.Untried // set by Choose
+	scenarios map[string]harness.Scenario
+	datasets  map[dataKind]string // paths of snapshots
+}
+
+// Run runs the missing drills. It returns the result so far with an error too, or nil if no drill was begun. The hint of
+// such an error names resume, the command that continues the sweep.
+func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *policy.Result, err error) {
+	hostsDir := "" // the engine decides where containers are
+	if rt.Name() == "process" {
+		hostsDir = os.TempDir()
+	}
+	open := sweep.Begin
+	if s.Resume {
+		open = sweep.Resume
+	}
+	book, err := open(s.Dir, policy.Result{
+		Firedrill: s.Version, Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
+		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.Plan.Sweep, Untried: s.Untried,
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(s.datasetsDir()), book.Close()) }()
+	if err := s.checkDiskSpace(hostsDir); err != nil {
+		return nil, err
+	}
+	if err := s.makeDatasets(ctx); err != nil {
+		return nil, hint.Add(err, "%s continues it", resume)
+	}
+	result, err := book.Run(ctx, func(ctx context.Context, p policy.Point, _ int, seed int64) (reports.Report, error) {
+		o := s.options(p, seed)
+		o.Rerun, o.Progress = s.Rerun(s.planOfOne(p, seed)), s.showStage()
+		return s.Drill(ctx, rt, s.scenarios[p.Procedure], o)
+	}, s.say)
+	s.replaceLine("")
+	return &result, hint.Add(err, "the results so far are kept: %s continues the sweep", resume)
+}
+
+// say prints a line of progress that stays.
+func (s *Sweep) say(line string) { s.replaceLine(harness.Printable(line) + "\n") }
+
+// replaceLine prints progress. On a terminal it replaces the line of showStage.
+func (s *Sweep) replaceLine(text string) {
+	if terminal.Is(s.Console.ProgressOut()) {
+		text = "\x1b[K" + text
+	}
+	if !s.Console.Quiet {
+		s.Console.Progress(text)
+	}
+}
+
+// stages are the first events of each stage of a drill, in order, and stageNames their names.
+var (
+	stages     = []harness.EventKind{harness.DrillEvent, harness.BackupEvent, harness.FaultEvent, harness.StepEvent, harness.TrialEvent}
+	stageNames = []string{"starting", "taking backups", "struck", "recovering", "checking"}
+)
+
+// showStage returns a function that shows the stage of one drill in the last line of a terminal.
+func (s *Sweep) showStage() func(harness.Event) {
+	at := -1
+	return func(e harness.Event) {
+		if stage := slices.Index(stages, e.Kind); stage > at && terminal.Is(s.Console.ProgressOut()) {
+			at = stage
+			// The cursor goes back, so that the next line replaces this one.
+			s.replaceLine(fmt.Sprintf("  %s, %.0f s into the drill\r", stageNames[at], e.At.Seconds()))
+		}
+	}
+}

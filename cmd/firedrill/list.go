@@ -1,0 +1,37 @@
+package main
+
+import (
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+func (a *app) listCommand() *cobra.Command {
+	var label string
+	c := &cobra.Command{
+		Use:   "list",
+		Short: "list the scenarios",
+		Args:  usage.NoArgs,
+		RunE: func(*cobra.Command, []string) error {
+			all, err := labelled(a.everyScenario(), label)
+			if err != nil {
+				return err
+			}
+			switch {
+			case a.console.JSON():
+				return render.ListJSON(a.console.Out, all)
+			case a.console.Format == console.Wide:
+				a.console.Print(a.console.Style.WideList(all))
+			default:
+				a.console.Print(a.console.Style.List(all))
+			}
+			return nil
+		},
+	}
+	a.console.AddFormatFlags(c, console.Wide)
+	c.Flags().StringVar(&label, "label", "", "list only scenarios with this label")
+	usage.Complete(c, "label", labels(a.scenarios())...)
+	return c
+}
