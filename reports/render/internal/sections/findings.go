@@ -18,13 +18,13 @@ var findingKinds = []struct {
 	{harness.Premise, "premise", "They must be met, or the drill proves nothing."},
 }
 
-// mostOffending is how many offending operations the short outputs list for a finding. These outputs only count the
-// findings that held.
-var mostOffending = map[Output]int{Screen: 3, Markdown: 5}
+// mostOffending is how many offending operations Markdown lists for a finding. A screen has room for one example.
+const mostOffending = 5
 
 // findingsOf returns a section for each kind of finding. Findings that did not hold come first.
+// A screen and Markdown only count those that held.
 func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
-	most, short := mostOffending[out]
+	short := out == Screen || out == Markdown
 	var sections []Section
 	var counts []string
 	for _, k := range findingKinds {
@@ -39,10 +39,8 @@ func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
 			case f.Verdict == harness.Held:
 				f.Offending = nil
 				held = append(held, findingOf(f, strict))
-			case short && len(f.Offending) > most:
-				f.Offending = append(f.Offending[:most:most], fmt.Sprintf("and %d more", len(f.Offending)-most))
-				fallthrough
 			default:
+				f.Offending = examples(f.Offending, out)
 				s.Findings = append(s.Findings, findingOf(f, strict))
 			}
 		}
@@ -58,6 +56,17 @@ func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
 		counts = append(counts, "see --verbose")
 	}
 	return append(sections, Section{Note: strings.Join(counts, "; ")})
+}
+
+// examples returns the offending operations for which an output has room.
+func examples(offending []string, out Output) []string {
+	switch more := len(offending) - mostOffending; {
+	case out == Screen:
+		return offending[:min(len(offending), 1)]
+	case out == Markdown && more > 0:
+		return append(offending[:mostOffending:mostOffending], fmt.Sprintf("and %d more", more))
+	}
+	return offending
 }
 
 func findingOf(f harness.Finding, strict bool) Finding {
