@@ -18,7 +18,7 @@ var findingKinds = []struct {
 	{harness.Premise, "premise", "They must be met, or the drill proves nothing."},
 }
 
-// mostOffending is how many offending operations Markdown lists for a finding. A screen has room for one example.
+// mostOffending is how many offending operations Markdown lists for a finding.
 const mostOffending = 5
 
 // findingsOf returns a section for each kind of finding. Findings that did not hold come first.
@@ -62,7 +62,7 @@ func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
 func examples(offending []string, out Output) []string {
 	switch more := len(offending) - mostOffending; {
 	case out == Screen:
-		return offending[:min(len(offending), 1)]
+		return nil
 	case out == Markdown && more > 0:
 		return append(offending[:mostOffending:mostOffending], fmt.Sprintf("and %d more", more))
 	}
