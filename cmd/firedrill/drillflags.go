@@ -83,7 +83,7 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 			return err
 		}
 	}
-	return nil
+	return o.hosts.validate()
 }
 
 // newRunner checks all that the drills need before anything is started, and returns their runner.

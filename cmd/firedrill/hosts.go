@@ -21,7 +21,7 @@ import (
 type hostFlags struct {
 	runtimes.Options
 	etcdArgs     []string
-	runtimeFlag  *pflag.Flag
+	flags        *pflag.FlagSet // all of the command's
 	cluster, pod *pflag.FlagSet // pod includes cluster
 }
 
@@ -31,7 +31,7 @@ var releasedVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
 func (h *hostFlags) add(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVar(&h.Runtime, "runtime", "auto", "`where` the hosts run: process, container, kubernetes or auto")
-	h.runtimeFlag = f.Lookup("runtime")
+	h.flags = f
 	usage.Complete(c, "runtime", runtimes.Names...)
 	f.StringVar(&h.Image, "image", "", "container runtime: take etcd from the image `ref`; kubernetes runtime: firedrill's own image")
 	f.Var(&h.EtcdBin, "etcd-bin", "process runtime: take etcd, etcdctl and etcdutl from `dir`; m2=dir is for m2 alone. A second dir is the version to upgrade to")
@@ -68,9 +68,12 @@ func podFlags(o *pods.Options) *pflag.FlagSet {
 	return f
 }
 
-// validate also refuses a flag for pods if the hosts are not pods.
+// validate also refuses flags without effect: a second --etcd-bin without an upgrade, and flags for pods on other hosts.
 func (h *hostFlags) validate() error {
 	err := h.Validate(h.etcdArgs)
+	if err == nil && !h.Upgrade && h.flags.Changed("etcd-bin") {
+		err = h.EtcdBin.Single()
+	}
 	h.pod.VisitAll(func(f *pflag.Flag) {
 		if err == nil && h.Runtime != "kubernetes" && config.Given(f) {
 			err = hint.Add(errors.New("--"+f.Name+" is for hosts that are pods"), "add --runtime kubernetes")

@@ -4,6 +4,7 @@ import (
 	"embed"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
@@ -103,9 +105,11 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if _, err := a.allNamed(names); err != nil {
+			chosen, err := a.allNamed(names)
+			if err != nil {
 				return err
 			}
+			o.hosts.Upgrade = slices.ContainsFunc(chosen, func(sc harness.Scenario) bool { return sc.TwoVersions })
 			if len(names) == 0 && !o.all && o.label == "" {
 				return hint.Add(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")
 			}
@@ -149,7 +153,7 @@ func (j *cronJob) add(hosts *hostFlags, args []string) error {
 	if wrong := validation.IsDNS1123Label(j.Name); len(wrong) > 0 || len(j.Name) > validation.DNS1123LabelMaxLength-11 {
 		return hint.Add(fmt.Errorf("--name must be a name of Kubernetes with at most 52 characters, got %q", j.Name), "nightly-west is one")
 	}
-	if !hosts.runtimeFlag.Changed {
+	if !hosts.flags.Changed("runtime") {
 		hosts.Runtime = "process"
 		j.Args = append(j.Args, "--runtime=process")
 	}

@@ -66,8 +66,17 @@ func (b EtcdBin) parts() (parts []hostDir) {
 	return parts
 }
 
-// options returns the settings of the process runtime. Unless a scenario upgrades etcd, the last directory for all hosts
-// counts, as the last value of any flag does.
+// Single returns an error if there is a second directory for all hosts.
+func (b EtcdBin) Single() error {
+	if o := b.options(true); o.UpgradeTo != "" {
+		return hint.Add(fmt.Errorf("--etcd-bin names two directories for all hosts, %s and %s, but nothing upgrades etcd", o.EtcdBin, o.UpgradeTo),
+			"give one of them; --etcd-bin m2=DIR gives one host another etcd")
+	}
+	return nil
+}
+
+// options returns the settings of the process runtime. Without an upgrade the last directory for all hosts counts, because
+// a sweep of an earlier version may have stored two.
 func (b EtcdBin) options(upgrade bool) process.Options {
 	on := map[string]string{}
 	o := process.Options{EtcdOn: &on}
