@@ -85,15 +85,20 @@ func (a *app) command() *cobra.Command {
 		Long: "firedrill starts a real etcd cluster, breaks it, recovers it, and proves what came back.\n\n" +
 			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.\n\n" +
 			config.Help,
+		Example: `  # Lose two of three members, and recover as kubeadm's documentation says
+  firedrill run kubeadm-force-new-cluster`,
 		Version:           version(),
 		PersistentPreRunE: a.defaults,
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
-	root.AddCommand(a.client().Commands()...)
-	return usage.Group(root, a.listCommand(), a.catalogueCommand(), a.explainCommand(), a.runCommand(&runOptions{}), a.runbookCommand(), a.policyCommand(), a.rehearseCommand(&rehearseOptions{}), a.gameDayCommand(), a.reportCommand(), a.manifestCommand(),
-		a.checkCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand(), a.client().ShellCommand())
+	root.SetHelpFunc(printHelp)
+	commandGroup(root, "Main commands", a.runCommand(&runOptions{}), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand())
+	commandGroup(root, "Commands that prepare a drill", a.listCommand(), a.explainCommand(), a.runbookCommand(), a.manifestCommand())
+	commandGroup(root, "Commands that read stored results", a.checkCommand(), a.reportCommand(), a.catalogueCommand())
+	commandGroup(root, "Commands that work only inside a runbook or a game day's shell", a.client().Commands()...)
+	return usage.Group(root, a.client().ShellCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand())
 }
 
 // client returns the client for calls to a running drill.
@@ -134,10 +139,10 @@ func codeOf(v harness.Verdict) int {
 
 // quietFlag adds --quiet to a command that shows its progress.
 func (a *app) quietFlag(c *cobra.Command) {
-	c.Flags().BoolVarP(&a.console.Quiet, "quiet", "q", false, "print no progress, only the result and errors")
+	c.Flags().BoolVarP(&a.console.Quiet, "quiet", "q", false, "print only the result and errors, and no progress")
 }
 
 // verboseFlag adds --verbose to a command that shows a drill.
 func (a *app) verboseFlag(c *cobra.Command) {
-	c.Flags().BoolVarP(&a.console.Verbose, "verbose", "v", false, "on a terminal, print every event and every finding, as in a file or a pipe")
+	c.Flags().BoolVarP(&a.console.Verbose, "verbose", "v", false, "print every event and every finding; without this flag a terminal shows only the main ones")
 }

@@ -15,9 +15,14 @@ var measuredOn = []string{"process", "container"}
 
 func (a *app) catalogueCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "catalogue FILE|DIR…",
-		Short: "print the scenarios as Markdown, with the figures of given reports",
-		Long:  "Print the scenarios as Markdown: their documents, their promises, and the outage, loss and hazards that were measured\nin the given reports.",
+		Use:   "catalogue LOCATION…",
+		Short: "print the scenarios as Markdown, with measured figures",
+		Long:  "Print the scenarios as Markdown: their documents, their promises, and the outage, loss and hazards in the given reports.",
+		Example: `  # Print the catalogue with the figures of all stored drills
+  firedrill catalogue firedrill-runs
+
+  # Update a page from the reports in a bucket
+  firedrill catalogue s3://results/nightly --write scenarios/README.md`,
 	}
 	return a.tableCommand(c, a.measured, func(drills []reports.Report) (table, error) {
 		section := render.Catalogue(a.scenarios(), measuredOn, drills)

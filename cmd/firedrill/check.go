@@ -10,7 +10,11 @@ func (a *app) checkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "check DIR",
 		Short: "judge the stored evidence of a drill again",
-		Args:  usage.OneArg,
+		Long: "Judge the evidence in a run directory again, and print the result. No cluster is started.\n\n" +
+			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.",
+		Example: `  # Show every finding of the latest drill
+  firedrill check firedrill-runs/latest --verbose`,
+		Args: usage.OneArg,
 		RunE: func(_ *cobra.Command, args []string) error {
 			report, err := a.rejudge(args[0])
 			if err != nil {

@@ -17,8 +17,14 @@ func (a *app) cleanCommand() *cobra.Command {
 	var cluster pods.Options
 	c := &cobra.Command{
 		Use:   "clean",
-		Short: "remove what killed drills left behind; running drills are not touched",
-		Args:  usage.NoArgs,
+		Short: "remove the leftovers of drills that were killed or kept",
+		Long:  "Remove the hosts and disks of drills that were killed, or kept with --keep. Running drills are not touched.",
+		Example: `  # Clean this machine
+  firedrill clean
+
+  # Clean a Kubernetes namespace too
+  firedrill clean --runtime kubernetes --namespace drills`,
+		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) (err error) {
 			var onCluster []string
 			switch {
@@ -40,7 +46,7 @@ func (a *app) cleanCommand() *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().StringVar(&where, "runtime", "", "with `kubernetes`, remove hosts that were kept on a Kubernetes cluster too")
+	c.Flags().StringVar(&where, "runtime", "", "with the value `kubernetes`, also remove hosts that were kept on a Kubernetes cluster")
 	c.Flags().AddFlagSet(clusterFlags(&cluster))
 	return c
 }

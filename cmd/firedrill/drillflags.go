@@ -41,20 +41,28 @@ var notRerun = []string{
 // maxSeed keeps seeds short enough to be read out over the telephone.
 const maxSeed = 1_000_000
 
-func (o *drillFlags) addCluster(f *pflag.FlagSet) {
-	f.IntVar(&o.drill.Members, "members", 0, "cluster of `n` members (default: the scenario's own)")
-	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give hosts disks that lose what was not synced when the power fails, and that a facilitator can break; needs FUSE")
-	f.BoolVar(&o.drill.Kubernetes, "kubernetes", false, "run a real Kubernetes control plane on the cluster, and report what it makes of the recovery")
-	f.StringVar(&o.drill.KubernetesBin, "kubernetes-bin", "", "its programs, of any version: a `dir` with kube-apiserver, kube-controller-manager and kube-scheduler "+
-		"(default: $"+programs.Variable+", or firedrill's own)")
-	f.StringArrayVar(&o.drill.ControllerManagerArgs, "kube-controller-manager-arg", nil, "a `flag` for its kube-controller-manager, --name=value; may be repeated")
+// addCluster begins the group of flags for the cluster, and returns the flags, so that a command can add its own.
+func (o *drillFlags) addCluster(c *cobra.Command) *pflag.FlagSet {
+	f := flagGroup(c, "The etcd cluster")
+	f.IntVar(&o.drill.Members, "members", 0, "start the cluster with `n` members (default: set by the scenario)")
+	f.BoolVar(&o.drill.Faultable.Disk, "faulty-disks", false, "give the hosts disks that can fail, and that lose unsynced writes in a power failure; needs FUSE")
+	return f
+}
+
+func (o *drillFlags) addKubernetes(c *cobra.Command) {
+	f := flagGroup(c, "Kubernetes on the etcd cluster")
+	f.BoolVar(&o.drill.Kubernetes, "kubernetes", false, "run a real Kubernetes control plane on the cluster, and report how the recovery affects it")
+	f.StringVar(&o.drill.KubernetesBin, "kubernetes-bin", "", "`directory` with the Kubernetes binaries for --kubernetes: kube-apiserver, kube-controller-manager and "+
+		"kube-scheduler, of any version (default: $"+programs.Variable+", or firedrill's own)")
+	f.StringArrayVar(&o.drill.ControllerManagerArgs, "kube-controller-manager-arg", nil, "pass this `flag` to the kube-controller-manager of --kubernetes, as --name=value; may be repeated")
 }
 
 func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
+	f := flagGroup(c, "Output")
+	f.StringVar(&o.drill.Out, "out", "firedrill-runs", "store each drill's evidence and report below this `directory`")
+	addDrillFiles(f, &o.files)
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
-	c.Flags().StringVar(&o.drill.Out, "out", "firedrill-runs", "write run directories into `dir`")
-	addDrillFiles(c.Flags(), &o.files)
 }
 
 // complete sets the options of a drill that no flag sets directly.
@@ -127,10 +135,10 @@ func (a *app) findKubernetes(ctx context.Context, o drill.Options) (string, erro
 type drillFiles = outfile.Set[[]render.Outcome]
 
 func addDrillFiles(f *pflag.FlagSet, files *drillFiles) {
-	files.Add(f, "report", "write the reports as -o json prints them into a `file`", writeReports)
-	files.Add(f, "junit", "write a JUnit `file`", render.JUnit)
-	files.Add(f, "html", "write an HTML page, one self-contained `file`", render.HTML)
-	files.AddText(f, "markdown", "write a Markdown `file` for a pull request or a CI job's summary", render.Markdown)
+	files.Add(f, "report", "write the reports as JSON to this `file`", writeReports)
+	files.Add(f, "junit", "write the results as JUnit XML to this `file`", render.JUnit)
+	files.Add(f, "html", "write the results as one HTML page to this `file`", render.HTML)
+	files.AddText(f, "markdown", "write the results as Markdown to this `file`, for a pull request or a CI job's summary", render.Markdown)
 }
 
 func writeReports(w io.Writer, outcomes []render.Outcome) error {

@@ -13,8 +13,14 @@ func (a *app) explainCommand() *cobra.Command {
 	var members int
 	var skipped []string
 	c := &cobra.Command{
-		Use:               "explain NAME",
-		Short:             "show what a scenario breaks, the steps of its recovery, and its promises",
+		Use:   "explain NAME",
+		Short: "show a scenario's fault, recovery steps and promises",
+		Long:  "Show a scenario's fault, its promises, and the document's steps beside the commands that a drill runs.",
+		Example: `  # Show how a snapshot is restored
+  firedrill explain etcd-snapshot-restore
+
+  # Show the same for five members
+  firedrill explain etcd-snapshot-restore --members 5`,
 		Args:              usage.OneArg,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -41,7 +47,7 @@ func (a *app) explainCommand() *cobra.Command {
 		},
 	}
 	a.console.AddFormatFlags(c)
-	c.Flags().IntVar(&members, "members", 0, "show it for a cluster of `n` members (default: the scenario's own)")
+	c.Flags().IntVar(&members, "members", 0, "show the scenario for a cluster of `n` members (default: set by the scenario)")
 	a.skipStepFlag(c, &skipped)
 	return c
 }

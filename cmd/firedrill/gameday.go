@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
@@ -43,26 +44,26 @@ func (a *app) gameDayCommand() *cobra.Command {
 	var o gameDayOptions
 	c := &cobra.Command{
 		Use:   "gameday SCENARIO | --surprise | --notice | --done | --leave-it | --resume | --stop REASON",
-		Short: "hold a game day: your team recovers a broken cluster by hand",
-		Long: "Hold a game day: your team recovers a broken cluster by hand.\n\n" +
-			"The cluster runs under traffic, and breaks at a random moment. Each member of the team types\n" +
-			"`firedrill shell --name NAME` in their own terminal. One page, the wall, is for everybody; another is for the\n" +
-			"facilitator. Afterwards the cluster is checked as after any drill, and the same scenario runs once more by its\n" +
-			"documented procedure, for comparison.\n\n" +
-			"With --surprise the seed chooses the scenario, and its name is shown at the end. " +
-			a.leftOut() +
-			"\n\n" +
-			"During a game day:\n" +
-			"  gameday --notice       we have seen that something is wrong\n" +
-			"  gameday --done         we have recovered the cluster\n" +
-			"  gameday --leave-it     we leave it as it is: there is nothing to recover, or it must not be touched\n" +
-			"  gameday --resume       continue after a pause, which ends by itself after half an hour\n" +
-			"  gameday --stop REASON  end it before the team is done\n\n" +
-			"The game day continues if this terminal closes. Ctrl-C, or SIGTERM, does what --stop does, but skips the\n" +
-			"comparison. A second Ctrl-C tears the cluster down at once, and there is no report.\n\n" +
-			"The report is after-action.html, and after-action.md, in the run directory.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated or the team did not complete, 2 inconclusive, 3 firedrill\n" +
-			"broke, was interrupted or was misused.",
+		Short: "let your team recover a broken cluster by hand",
+		Long: "Hold a game day, on which your team recovers a broken cluster by hand.\n\n" +
+			"The cluster runs under traffic, and breaks at a random moment. Each person types `firedrill shell --name NAME` in their\n" +
+			"own terminal. One web page, the wall, is for everybody, and another is for the facilitator. Afterwards the cluster is\n" +
+			"checked as after any drill. Then the scenario runs again with its documented procedure, for comparison. The report is\n" +
+			"after-action.html, and after-action.md, in the run directory.\n\n" +
+			a.leftOut() + "\n\n" +
+			"The game day continues if this terminal closes. Ctrl-C, or SIGTERM, does what --stop does, but skips the comparison.\n" +
+			"A second Ctrl-C tears the cluster down at once, without a report. A pause ends by itself after half an hour.\n\n" +
+			"Exit codes: 0 every promise held, 1 one was violated or the team did not finish, 2 inconclusive, 3 firedrill broke, was\n" +
+			"interrupted or was misused.",
+		Example: `  # Break the cluster in a way that nobody knows in advance
+  firedrill gameday --surprise
+
+  # Practise one scenario, with an hour for the recovery
+  firedrill gameday etcd-snapshot-restore --within 1h
+
+  # From another terminal: report that you have noticed a problem, and later that you have recovered the cluster
+  firedrill gameday --notice
+  firedrill gameday --done`,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.message.Given() {
@@ -73,20 +74,20 @@ func (a *app) gameDayCommand() *cobra.Command {
 			return a.holdGameDay(c.Context(), o, args)
 		},
 	}
-	f := c.Flags()
-	f.BoolVar(&o.surprise, "surprise", false, "let the seed choose the scenario, and show its name at the end")
-	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the plan of an earlier game day, by its seed `n`: the scenario of --surprise and the moment of the strike (default: random)")
-	o.hosts.add(c)
-	o.addCluster(f)
-	f.BoolVar(&o.drill.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
-	f.DurationVar(&o.drill.Within, "within", 0, "`time` that the team has after the strike, without pauses (default 30m)")
-	f.DurationVar(&o.game.QuietLeast, "quiet-least", drill.QuietLeast, "shortest `time` before the strike")
-	f.DurationVar(&o.game.QuietMost, "quiet-most", drill.QuietMost, "longest `time` before the strike")
-	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the pages at this `address` (:8080 means loopback); elsewhere than on loopback the wall asks for a token too")
+	f := flagGroup(c, "The exercise")
+	f.BoolVar(&o.surprise, "surprise", false, "choose the scenario at random, and show its name only at the end")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the game day that had seed `n`, with the same surprise at the same moment (default: random)")
+	f.DurationVar(&o.game.QuietLeast, "quiet-least", drill.QuietLeast, "wait at least this `time` before breaking the cluster")
+	f.DurationVar(&o.game.QuietMost, "quiet-most", drill.QuietMost, "wait at most this `time` before breaking the cluster")
+	f.DurationVar(&o.drill.Within, "within", 0, "give the team this much `time` after the fault, not counting pauses (default 30m)")
+	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the web pages at this `address`. :8080 means loopback; on other addresses the wall needs a token too")
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure afterwards")
+	o.runbook.expectations(f, "the team")
+	o.message.AddFlags(flagGroup(c, "Messages to a running game day"))
+	o.addCluster(c).BoolVar(&o.drill.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
+	o.addKubernetes(c)
+	o.hosts.add(c, true)
 	a.addOutputFlags(c, &o.drillFlags)
-	o.runbook.expectations(f, "")
-	o.message.AddFlags(f)
 	return c
 }
 
@@ -101,8 +102,9 @@ func (a *app) leftOut() string {
 			verbatim = append(verbatim, sc.Name)
 		}
 	}
-	return fmt.Sprintf("It never chooses\n%s,\nwhich breaks while the cluster is first created, or\n%s,\n"+
-		"which breaks in the same way as another scenario. It chooses power cuts and slow disks only with --faulty-disks.", strings.Join(atBirth, ", "), strings.Join(verbatim, ", "))
+	return fmt.Sprintf("--surprise chooses power cuts and slow disks only with --faulty-disks. It never chooses these scenarios:\n\n"+
+		"  %s, because the fault comes while the cluster is first created\n"+
+		"  %s, because another scenario has the same fault", words.And(atBirth), words.And(verbatim))
 }
 
 // isVerbatim reports a variant that differs from its scenario only in the procedure.

@@ -28,16 +28,19 @@ type hostFlags struct {
 // releasedVersion matches the versions for which there is an image.
 var releasedVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
 
-func (h *hostFlags) add(c *cobra.Command) {
-	f := c.Flags()
-	f.StringVar(&h.Runtime, "runtime", "auto", "`where` the hosts run: process, container, kubernetes or auto")
+// add adds the flags. upgrades says that the command has scenarios which take a second --etcd-bin.
+func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
+	f := flagGroup(c, "Hosts")
 	h.flags = f
+	f.StringVar(&h.Runtime, "runtime", "auto", "`kind` of hosts: process, container, kubernetes (pods) or auto, which uses containers if a Docker engine answers")
 	usage.Complete(c, "runtime", runtimes.Names...)
-	f.StringVar(&h.Image, "image", "", "container runtime: take etcd from the image `ref`; kubernetes runtime: firedrill's own image")
-	f.Var(&h.EtcdBin, "etcd-bin", "process runtime: take etcd, etcdctl and etcdutl from `dir`; m2=dir is for m2 alone. A second dir is the version to upgrade to")
-	if c.Name() != "gameday" {
-		f.StringArrayVar(&h.etcdArgs, "etcd-arg", nil, "a server `flag` for every member, --name=value; may be repeated")
+	f.StringVar(&h.Image, "image", "", "container `image` with the etcd to run; with --runtime kubernetes, the image of firedrill")
+	etcdBin := "`directory` with etcd, etcdctl and etcdutl for hosts that are processes; m2=DIR applies to m2 only"
+	if upgrades {
+		etcdBin += ". An upgrade scenario takes the flag twice, the old version first"
 	}
+	f.Var(&h.EtcdBin, "etcd-bin", etcdBin)
+	flagGroup(c, "Hosts as pods, with --runtime kubernetes")
 	h.cluster, h.pod = clusterFlags(&h.Pods), podFlags(&h.Pods)
 	h.pod.AddFlagSet(h.cluster)
 	f.AddFlagSet(h.pod)
@@ -46,24 +49,31 @@ func (h *hostFlags) add(c *cobra.Command) {
 	}
 }
 
+func (h *hostFlags) addEtcdArg(f *pflag.FlagSet) {
+	f.StringArrayVar(&h.etcdArgs, "etcd-arg", nil, "pass this `flag` to every etcd member, as --name=value; may be repeated")
+}
+
+// s3EndpointHelp describes --s3-endpoint.
+const s3EndpointHelp = "`URL` of the S3 server; credentials come from the AWS_* variables and files (default: Amazon S3)"
+
 // clusterFlags returns the flags that choose a Kubernetes cluster, which are those of kubectl.
 func clusterFlags(o *pods.Options) *pflag.FlagSet {
 	f := pflag.NewFlagSet("", pflag.ContinueOnError)
-	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubernetes runtime: the kubeconfig `file`; KUBECONFIG names it too")
-	f.StringVar(&o.Context, "context", "", "kubernetes runtime: the `context` of the kubeconfig")
-	f.StringVar(&o.Namespace, "namespace", "", "kubernetes runtime: the `namespace` for pods; default: that of the context")
+	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "kubeconfig `file` of the Kubernetes cluster that runs the pods (default: as for kubectl)")
+	f.StringVar(&o.Context, "context", "", "`name` of the kubeconfig context to use (default: the current context)")
+	f.StringVar(&o.Namespace, "namespace", "", "`name` of the namespace for the pods (default: the context's namespace)")
 	return f
 }
 
 // podFlags returns the other flags of hosts that are pods.
 func podFlags(o *pods.Options) *pflag.FlagSet {
 	f := pflag.NewFlagSet("", pflag.ContinueOnError)
-	f.StringVar(&o.PullPolicy, "image-pull-policy", "", "kubernetes runtime: `when` to pull the image: Always, IfNotPresent or Never")
-	f.StringVar(&o.PullSecret, "image-pull-secret", "", "kubernetes runtime: the `secret` with the login to the image's registry")
-	f.StringVar(&o.StorageClass, "storage-class", "", "kubernetes runtime: the storage `class` of the hosts' disks; default: the cluster's")
-	f.StringVar(&o.StorageSize, "storage-size", pods.DefaultStorageSize, "kubernetes runtime: the `size` of each host's disk")
-	f.StringToStringVar(&o.Requests, "requests", nil, "kubernetes runtime: the `resources` that each host requests, such as cpu=1,memory=2Gi")
-	f.StringToStringVar(&o.NodeSelector, "node-selector", nil, "kubernetes runtime: run hosts on nodes with these `labels`, such as disk=ssd")
+	f.StringVar(&o.PullPolicy, "image-pull-policy", "", "`policy` for pulling the pods' image: Always, IfNotPresent or Never")
+	f.StringVar(&o.PullSecret, "image-pull-secret", "", "`name` of the Secret with the credentials for the image's registry")
+	f.StringVar(&o.StorageClass, "storage-class", "", "storage `class` of the pods' volumes (default: the cluster's default class)")
+	f.StringVar(&o.StorageSize, "storage-size", pods.DefaultStorageSize, "`size` of each pod's volume")
+	f.StringToStringVar(&o.Requests, "requests", nil, "`resources` that each pod requests, such as cpu=1,memory=2Gi")
+	f.StringToStringVar(&o.NodeSelector, "node-selector", nil, "run the pods on nodes with these `labels`, such as disk=ssd")
 	f.Lookup("requests").DefValue, f.Lookup("node-selector").DefValue = pods.DefaultRequests, ""
 	return f
 }

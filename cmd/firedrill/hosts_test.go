@@ -10,7 +10,7 @@ import (
 // A sweep that is repeated or resumed gets the same disks.
 func TestPodsAreTypedAgain(t *testing.T) {
 	c, p := &cobra.Command{}, hostFlags{}
-	p.add(c)
+	p.add(c, false)
 	c.Flags().Int("runs", 1, "")
 	if err := c.ParseFlags([]string{"--runtime=kubernetes", "--runs=3", "--storage-class=fast", "--namespace=drills", "--image=x:1"}); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,13 @@ func (a *app) listCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "list the scenarios",
-		Args:  usage.NoArgs,
+		Long:  "List the scenarios. A scenario is one documented disaster with its recovery.",
+		Example: `  # List all scenarios
+  firedrill list
+
+  # Show their members, deadlines and labels too
+  firedrill list -o wide`,
+		Args: usage.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			all, err := labelled(a.everyScenario(), label)
 			if err != nil {
@@ -31,7 +37,7 @@ func (a *app) listCommand() *cobra.Command {
 		},
 	}
 	a.console.AddFormatFlags(c, console.Wide)
-	c.Flags().StringVar(&label, "label", "", "list only scenarios with this label")
+	c.Flags().StringVar(&label, "label", "", "list only the scenarios that have this `label`")
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	return c
 }

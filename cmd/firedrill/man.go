@@ -17,8 +17,11 @@ func (a *app) manCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "man DIR",
 		Short: "write the manual pages into a directory",
-		Long: "Write a manual page for each command into DIR, which is created if it is missing. `man -l DIR/firedrill.1` shows\n" +
-			"the first. Packages set SOURCE_DATE_EPOCH, which is the date of the pages.",
+		Long: "Write a manual page for each command into DIR, which is created if it is missing. SOURCE_DATE_EPOCH sets the date of the\n" +
+			"pages.",
+		Example: `  # Write the pages, and read the first
+  firedrill man pages
+  man -l pages/firedrill.1`,
 		Args: usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
 			root := c.Root()

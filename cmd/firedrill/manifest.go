@@ -38,18 +38,23 @@ type cronJob struct {
 func (a *app) manifestCommand() *cobra.Command {
 	return usage.Group(&cobra.Command{
 		Use:   "manifest",
-		Short: "print Kubernetes manifests that run drills and rehearsals in your cluster",
-		Long: "Print Kubernetes manifests that run drills and rehearsals in your cluster. Set the values of the Secret at the\n" +
-			"beginning, and apply the file with kubectl.",
+		Short: "print Kubernetes manifests that run drills and rehearsals on a schedule",
+		Long: "Print Kubernetes manifests that run drills and rehearsals in your cluster. Fill in the Secret at the top of the file,\n" +
+			"and apply the file with kubectl.",
+		Example: `  # Rehearse the newest backup every night
+  firedrill manifest rehearse >rehearse.yaml`,
 	}, a.manifestRehearseCommand(), a.manifestRunCommand(), a.manifestAccountCommand())
 }
 
 func (a *app) manifestAccountCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "service-account",
-		Short: "the service account for --runtime kubernetes, with the fewest rights",
-		Args:  usage.NoArgs,
-		RunE:  func(*cobra.Command, []string) error { return a.printManifest("serviceaccount.yaml", nil) },
+		Short: "print the service account for --runtime kubernetes",
+		Long:  "Print the service account for --runtime kubernetes, with the fewest permissions that drills need.",
+		Example: `  # Create the account
+  firedrill manifest service-account | kubectl apply -f -`,
+		Args: usage.NoArgs,
+		RunE: func(*cobra.Command, []string) error { return a.printManifest("serviceaccount.yaml", nil) },
 	}
 }
 
@@ -57,10 +62,11 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 	job := cronJob{Command: "rehearse", Pods: 1, Parallel: 1, Schedule: "17 2 * * *", Summary: "Every night the newest backup is restored into a temporary cluster."}
 	c := &cobra.Command{
 		Use:   "rehearse [-- FLAG…]",
-		Short: "a CronJob that rehearses the newest backup every night",
-		Long: "Print a CronJob that restores the newest backup every night, and puts a report and metrics into a bucket.\n\n" +
-			"After -- come flags of `firedrill rehearse`:\n\n" +
-			"  firedrill manifest rehearse -- --max-age 26h --rto 15m >rehearse.yaml",
+		Short: "print a CronJob that rehearses the newest backup every night",
+		Long: "Print a CronJob that restores the newest backup every night, and puts a report and metrics into a bucket. Flags after --\n" +
+			"are passed to `firedrill rehearse`.",
+		Example: `  # Fail if the backup is older than 26 hours, or if the restore takes longer than 15 minutes
+  firedrill manifest rehearse -- --max-age 26h --rto 15m >rehearse.yaml`,
 		RunE: func(_ *cobra.Command, args []string) error {
 			var o rehearseOptions
 			names, err := parsed(a.forParsing().rehearseCommand(&o), args)
@@ -85,16 +91,19 @@ func (a *app) manifestRunCommand() *cobra.Command {
 	job := cronJob{Command: "run", Schedule: "17 3 * * 0", Summary: "Drills run every Sunday."}
 	c := &cobra.Command{
 		Use:   "run [NAME…] [-- FLAG…]",
-		Short: "a CronJob that runs drills every week, in one pod or many",
-		Long: "Print a CronJob that runs drills every week, and puts their reports into a bucket. After -- come flags of\n" +
-			"`firedrill run`:\n\n" +
-			"  firedrill manifest run etcd-snapshot-restore >weekly.yaml\n" +
-			"  firedrill manifest run --pods 50 -- --all --repeat 5 >many.yaml\n\n" +
-			"Hosts are processes in the pod. With --runtime kubernetes they are pods too, and `firedrill manifest service-account`\n" +
-			"prints the account that this takes.\n\n" +
-			"With --pods the drills are shared out among the pods of an Indexed Job. Kubernetes runs as many at a time as its\n" +
-			"nodes have room for. Hosts that are pods need room beside them, so there it runs one at a time, or as many as\n" +
-			"--parallel says. `firedrill report merge s3://BUCKET/PATH/JOB` puts their results together.",
+		Short: "print a CronJob that runs drills every week",
+		Long: "Print a CronJob that runs drills every week, and puts their reports into a bucket. Flags after -- are passed to\n" +
+			"`firedrill run`.\n\n" +
+			"Hosts are processes in the job's pod. With --runtime kubernetes they are pods too, and the job needs the account that\n" +
+			"`firedrill manifest service-account` prints.\n\n" +
+			"--pods splits the drills among the pods of an Indexed Job, and Kubernetes runs as many pods as its nodes have room for.\n" +
+			"With --runtime kubernetes it runs one at a time, or as many as --parallel says, because the hosts need room too.\n" +
+			"`firedrill report merge s3://BUCKET/PATH/JOB` combines the results.",
+		Example: `  # Run one drill every week
+  firedrill manifest run etcd-snapshot-restore >weekly.yaml
+
+  # Run every scenario five times, in 50 pods
+  firedrill manifest run --pods 50 -- --all --repeat 5 >many.yaml`,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
 			if job.Pods < 1 {
@@ -133,8 +142,8 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			return a.printManifest("cronjob.yaml", job)
 		},
 	}
-	c.Flags().IntVar(&job.Parallel, "parallel", 0, "run `n` pods at a time (default all, or 1 with --runtime kubernetes)")
-	c.Flags().IntVar(&job.Pods, "pods", 1, "share the drills out among `n` pods")
+	c.Flags().IntVar(&job.Parallel, "parallel", 0, "run `n` pods at a time (default: all, or 1 with --runtime kubernetes)")
+	c.Flags().IntVar(&job.Pods, "pods", 1, "split the drills among `n` pods")
 	job.flags(c)
 	return c
 }
@@ -142,8 +151,8 @@ func (a *app) manifestRunCommand() *cobra.Command {
 const latestImage = "ghcr.io/etcd-firedrill/firedrill:latest"
 
 func (j *cronJob) flags(c *cobra.Command) {
-	c.Flags().StringVar(&j.Name, "name", "firedrill-"+j.Command, "`name` of the CronJob and its Secret, to have several in a namespace")
-	c.Flags().StringVar(&j.Image, "image", latestImage, "container image `ref` of firedrill")
+	c.Flags().StringVar(&j.Name, "name", "firedrill-"+j.Command, "`name` of the CronJob and its Secret, so that a namespace can have several")
+	c.Flags().StringVar(&j.Image, "image", latestImage, "container `image` of firedrill that the job runs")
 }
 
 // add adds the flags that choose the runtime, and then the user's arguments. It returns an error for hosts that the job's

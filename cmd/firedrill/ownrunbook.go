@@ -26,17 +26,17 @@ type ownRunbook struct {
 }
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
-	f.StringVar(&r.path, "runbook", "", "recover by your own executable `file` instead of the document's steps; `firedrill runbook new` writes a first version")
-	f.BoolVar(&r.unsafe, allowUnsafe, false, "run a runbook that calls ssh or systemctl, or changes this machine's etcd, and never calls firedrill")
-	r.expectations(f, "with --runbook: ")
+	f.StringVar(&r.path, "runbook", "", "recover with this executable `file` instead of the documented procedure")
+	f.BoolVar(&r.unsafe, allowUnsafe, false, "run the runbook even if it never calls firedrill and seems to act on real servers or on this machine, for example through ssh or systemctl")
+	r.expectations(f, "the runbook")
 }
 
 // expectations adds the flags that replace the promises of the documented procedure, where a
-// runbook or a team recovers in another way.
-func (r *ownRunbook) expectations(f *pflag.FlagSet, when string) {
-	f.StringVar(&r.members, "expect-members", "", when+"`hosts` that must be members at the end, as \"m1 m4 m5\" (default: the scenario's own)")
-	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", when+"`kept` or new (default: the scenario's own)")
-	f.StringVar(&r.expect.Loss, "expect-loss", "", when+"`what` may be lost: none, snapshot (everything after the newest snapshot), survivor=HOST (everything it did not have)")
+// runbook or a team recovers in another way. The descriptions name who recovers.
+func (r *ownRunbook) expectations(f *pflag.FlagSet, who string) {
+	f.StringVar(&r.members, "expect-members", "", "expect "+who+" to end with these `hosts` as members, such as \"m1 m4 m5\" (default: set by the scenario)")
+	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "expect "+who+" to end with this cluster `ID`: kept or new (default: set by the scenario)")
+	f.StringVar(&r.expect.Loss, "expect-loss", "", "let "+who+" lose these `writes`: none, snapshot (those after the newest snapshot) or survivor=HOST (those that HOST did not have)")
 }
 
 // expects reports whether an expectation was given.

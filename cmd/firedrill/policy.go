@@ -45,14 +45,21 @@ func (a *app) policyCommand() *cobra.Command {
 	o := policyOptions{plan: newPlanFlags()}
 	c := &cobra.Command{
 		Use:   "policy [FILE]",
-		Short: "measure a snapshot policy: how long a restore takes, and how much is lost",
-		Long: "Measure a snapshot policy by real drills: how long a restore takes, and how much is lost. Traffic goes on, snapshots\n" +
-			"are taken as often as the policy says, the cluster breaks at a random moment within the interval, and the newest\n" +
-			"valid snapshot is restored. The loss is compared with what the policy predicts.\n\n" +
-			"FILE is YAML with the sections policy and sweep. Each of its keys is a flag too, and the flag wins. --dry-run shows\n" +
-			"how it was read. --resume continues a sweep that was interrupted.\n\n" +
-			"Exit codes: 0 every target held, 1 one was violated, 2 inconclusive, or too few runs, 3 firedrill broke in a run or\n" +
-			"was misused.",
+		Short: "measure how long a restore takes, and how much a snapshot policy loses",
+		Long: "Measure a snapshot policy with real drills: how long a restore takes, and how much is lost. In each drill clients write\n" +
+			"while snapshots are taken at the policy's interval. The cluster breaks at a random moment, and the newest valid snapshot\n" +
+			"is restored. The loss is compared with the loss that the policy predicts. All these drills together are a sweep.\n\n" +
+			"FILE is YAML with the sections policy and sweep. Each of its keys is also a flag, and the flag wins.\n\n" +
+			"Exit codes: 0 every target held, 1 one was violated, 2 inconclusive, or too few runs, 3 firedrill broke in a run or was\n" +
+			"misused.",
+		Example: `  # Show how a policy is read, and how long its sweep would take
+  firedrill policy nightly.yaml --dry-run
+
+  # Measure hourly snapshots of two databases, 600 times faster than real time
+  firedrill policy --interval 1h --sizes 64MiB,256MiB --procedures etcd-snapshot-restore --time-scale 600 --out hourly
+
+  # Continue that sweep after an interruption
+  firedrill policy --resume hourly`,
 		Args: usage.Args(0, 1, "takes one argument at most"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
@@ -61,21 +68,23 @@ func (a *app) policyCommand() *cobra.Command {
 			return a.runPolicy(c.Context(), &o, c.Flags())
 		},
 	}
-	f := c.Flags()
-	for _, pf := range o.plan.keys {
-		f.Var(pf, pf.flag, pf.usage)
-	}
-	o.hosts.add(c)
-	f.StringVar(&o.out, "out", "", "keep the sweep in `dir` (default: firedrill-runs/TIME-policy-NAME)")
-	f.StringVar(&o.resume, "resume", "", "go on with the sweep in `dir`: only what is missing is run")
-	f.BoolVar(&o.keep, "keep-backups", false, "leave the drills' backups in the policy's store; without it each drill removes its own")
+	o.plan.add(flagGroup(c, "The policy"), "policy.")
+	o.plan.add(flagGroup(c, "The sweep"), "sweep.")
+	f := flagGroup(c, "Running the sweep")
+	f.StringVar(&o.resume, "resume", "", "continue the sweep in this `directory`, with the drills that are missing")
+	f.BoolVar(&o.keep, "keep-backups", false, "leave the drills' backups in the policy's store instead of removing them")
+	o.hosts.addEtcdArg(f)
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the policy as it was read, list the drills and estimate their duration, but start nothing")
+	o.hosts.add(c, false)
+
+	flagGroup(c, "Output")
+	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
+	o.files.AddText(f, "markdown", "write the result as Markdown to this `file`", render.SweepMarkdown)
+	o.files.Add(f, "html", "write the result as one HTML page to this `file`", sweepPage)
+	o.files.Add(f, "csv", "write every run as CSV to this `file`", render.SweepCSV)
+	o.files.Add(f, "prometheus", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter", render.SweepPrometheus)
 	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
-	f.BoolVar(&o.dryRun, "dry-run", false, "print every value as it was read, the drills and about how long they take; start and write nothing")
-	o.files.AddText(f, "markdown", "write the result as Markdown to a `file`", render.SweepMarkdown)
-	o.files.Add(f, "html", "write a page for people, one self-contained `file`", sweepPage)
-	o.files.Add(f, "csv", "write every run as CSV to a `file`", render.SweepCSV)
-	o.files.Add(f, "prometheus", "write the result to a `file` of a Prometheus textfile collector", render.SweepPrometheus)
 	return c
 }
 

@@ -35,25 +35,34 @@ func newPlanFlags() planFlags {
 	say := func(key, text string) string { return fmt.Sprintf("%s (default: %s)", text, defaults.Get(key)) }
 	return planFlags{keys: []*planFlag{
 		{key: "policy.name", flag: "name", kind: "name", usage: "name of the policy (default: the file's name)"},
-		{key: "policy.interval", flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, for example 30m"},
-		{key: "policy.retention.count", flag: "retention-count", kind: "n", usage: "keep this many snapshots (default: all)"},
-		{key: "policy.retention.age", flag: "retention-age", kind: "duration", usage: "delete snapshots that are older, for example 72h (default: never)"},
-		{key: "policy.store", flag: "store", kind: "where", usage: "keep snapshots in a directory or s3://bucket/prefix (default: each drill's own)"},
-		{key: "policy.s3_endpoint", flag: "s3-endpoint", kind: "url", usage: "URL of the S3 server (default: Amazon's); credentials come from AWS_* variables and files"},
-		{key: "policy.verify", flag: "verify", kind: "how", usage: say("policy.verify", "how a snapshot is verified when it is taken: trailer or none")},
-		{key: "policy.targets.rto", flag: "rto", kind: "duration", usage: "target: time from the strike to the first acknowledged write"},
-		{key: "policy.targets.rpo", flag: "rpo", kind: "duration", usage: "target: time span whose acknowledged writes may be lost"},
-		{key: "sweep.sizes", flag: "sizes", kind: "list", many: true, usage: "sizes of the database, for example 256MiB,1GiB,4GiB"},
-		{key: "sweep.value_sizes", flag: "value-sizes", kind: "list", many: true, usage: say("sweep.value_sizes", "bytes of each value")},
-		{key: "sweep.members", flag: "members", kind: "list", many: true, usage: say("sweep.members", "numbers of members, for example 1,3,5")},
-		{key: "sweep.procedures", flag: "procedures", kind: "list", many: true, usage: "scenarios that restore a snapshot"},
-		{key: "sweep.runs", flag: "runs", kind: "n", usage: say("sweep.runs", "drills for each combination of size, value size, members and procedure")},
-		{key: "sweep.seed", flag: "seed", kind: "n", usage: say("sweep.seed", "seed of the first run; each run takes the next")},
-		{key: "sweep.time_scale", flag: "time-scale", kind: "factor", usage: say("sweep.time_scale", "divide the interval and ages by this in the drills")},
-		{key: "sweep.within", flag: "within", kind: "duration", usage: "how long a procedure may take (default: the scenario's deadline or the RTO, and more for large databases)"},
-		{key: "sweep.writers", flag: "writers", kind: "n", usage: "number of writers (default: the scenario's own)"},
-		{key: "sweep.rate", flag: "rate", kind: "n", usage: "writes per second, all writers together (default: the scenario's own)"},
+		{key: "policy.interval", flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, such as 30m"},
+		{key: "policy.retention.count", flag: "retention-count", kind: "n", usage: "keep the newest n snapshots (default: all)"},
+		{key: "policy.retention.age", flag: "retention-age", kind: "duration", usage: "delete snapshots that are older than this, such as 72h (default: never)"},
+		{key: "policy.store", flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: with each drill's evidence)"},
+		{key: "policy.s3_endpoint", flag: "s3-endpoint", kind: "url", usage: s3EndpointHelp},
+		{key: "policy.verify", flag: "verify", kind: "method", usage: say("policy.verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
+		{key: "policy.targets.rto", flag: "rto", kind: "duration", usage: "recovery time objective: the longest time from the fault to the first acknowledged write"},
+		{key: "policy.targets.rpo", flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
+		{key: "sweep.sizes", flag: "sizes", kind: "list", many: true, usage: "database sizes to measure, such as 256MiB,1GiB,4GiB"},
+		{key: "sweep.value_sizes", flag: "value-sizes", kind: "list", many: true, usage: say("sweep.value_sizes", "value sizes to measure, in bytes")},
+		{key: "sweep.members", flag: "members", kind: "list", many: true, usage: say("sweep.members", "numbers of members to measure, such as 1,3,5")},
+		{key: "sweep.procedures", flag: "procedures", kind: "list", many: true, usage: "scenarios to measure; each must restore a snapshot"},
+		{key: "sweep.runs", flag: "runs", kind: "n", usage: say("sweep.runs", "run n drills for each combination of size, value size, members and procedure")},
+		{key: "sweep.seed", flag: "seed", kind: "n", usage: say("sweep.seed", "give the first drill seed n, and each later drill the next seed")},
+		{key: "sweep.time_scale", flag: "time-scale", kind: "factor", usage: say("sweep.time_scale", "speed the drills up: divide the snapshot interval and the retention age by this factor")},
+		{key: "sweep.within", flag: "within", kind: "duration", usage: "give each recovery this much time (default: the scenario's deadline or the RTO, and more for large databases)"},
+		{key: "sweep.writers", flag: "writers", kind: "n", usage: "run n clients that write (default: set by the scenario)"},
+		{key: "sweep.rate", flag: "rate", kind: "n", usage: "send n writes per second in total (default: set by the scenario)"},
 	}}
+}
+
+// add adds the flags for one section of the file.
+func (pf planFlags) add(flags *pflag.FlagSet, section string) {
+	for _, f := range pf.keys {
+		if strings.HasPrefix(f.key, section) {
+			flags.Var(f, f.flag, f.usage)
+		}
+	}
 }
 
 func (f *planFlag) String() string { return f.value }

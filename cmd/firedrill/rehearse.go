@@ -43,19 +43,27 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	*o = rehearseOptions{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
 	c := &cobra.Command{
 		Use:   "rehearse SNAPSHOT",
-		Short: "restore your own backup into a temporary cluster, and prove what comes back",
-		Long: "Restore your own backup into a temporary cluster, and prove what comes back.\n\n" +
-			"SNAPSHOT is a file, - for standard input, a directory or s3://BUCKET/PREFIX (the newest snapshot below it), or the\n" +
-			"beginning of names, 'PATH*' or 's3://BUCKET/PREFIX*'. Files that other tools keep beside snapshots are passed over, and\n" +
-			"gzip, zip and zstd are unpacked. The source is only read.\n\n" +
-			"The snapshot's checksum is verified, and the hosts' own etcdutl restores it on all of them. Then every member must\n" +
-			"serve, hold the same data, list the same members and raise no alarm, and the cluster must accept writes. It must also\n" +
-			"survive a restart of each host, a restart of all at once, and the loss of the leader. These do not count for --rto.\n\n" +
-			"--max-age goes by the time of the last change, and a copy of an old backup looks new. --expect-revision-at-least, with\n" +
-			"the revision of the last backup, finds that.\n\n" +
-			"Keys and values are never printed. Common key prefixes are, with counts and sizes, unless --no-keys is given.\n\n" +
-			"Exit codes: 0 everything held; 1 the backup is damaged or missing, or does not keep a bound; 2 something could not be\n" +
-			"seen; 3 the backup could not be reached, or firedrill broke or was misused.",
+		Short: "restore your own backup into a temporary cluster, and check it",
+		Long: "Restore your own backup into a temporary cluster, and prove what comes back. The backup is only read.\n\n" +
+			"SNAPSHOT is a file, or - for standard input. It can also be a directory, s3://BUCKET/PREFIX, or a prefix of names such\n" +
+			"as 'PATH*' or 's3://BUCKET/PREFIX*'; then the newest snapshot there is used. Files that other tools keep beside\n" +
+			"snapshots are skipped, and gzip, zip and zstd are unpacked.\n\n" +
+			"The snapshot's checksum is verified, and etcdutl restores it on every host. Then all members must serve, hold the same\n" +
+			"data, list the same members and raise no alarm, and the cluster must accept writes. It must also survive a restart of\n" +
+			"each host, a restart of all hosts at once, and the loss of the leader. These trials do not count for --rto.\n\n" +
+			"--max-age uses the file's modification time, so a copy of an old backup looks new. To detect that, give the revision of\n" +
+			"the previous backup to --expect-revision-at-least.\n\n" +
+			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you give --no-keys.\n\n" +
+			"Exit codes: 0 every check held, 1 the backup is damaged or missing, or fails a check, 2 inconclusive, 3 the backup could\n" +
+			"not be reached, or firedrill broke or was misused.",
+		Example: `  # Check one snapshot
+  firedrill rehearse snapshot.db
+
+  # Check that the newest backup in a bucket is recent, and restores within 15 minutes
+  firedrill rehearse s3://backups/etcd/ --max-age 26h --rto 15m
+
+  # Write metrics for the node exporter
+  firedrill rehearse /var/backups/etcd --prometheus firedrill.prom`,
 		Args: usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.options.Snapshot = args[0]
@@ -63,26 +71,35 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			return a.runRehearsal(c.Context(), o)
 		},
 	}
-	f := c.Flags()
-	o.hosts.add(c)
-	f.IntVar(&o.options.Members, "members", rehearse.DefaultMembers, "temporary cluster of `n` members")
-	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", "the S3 server's `url` (default: Amazon's); credentials come from AWS_* variables and files")
-	f.StringVar(&o.user, "user", "", "act as this user of a snapshot with authentication (`name[:password]`; default: root); without a password by certificate; the password may also be in "+passwordVariable)
-	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "take a database without a checksum: the member/snap/db of a data directory")
-	f.StringVar(&o.options.EncryptionConfig, "encryption-config", "", "fail if the Kubernetes encryption configuration in this `file` does not decrypt every encrypted value")
+	f := flagGroup(c, "The snapshot")
+	f.StringVar(&o.pick, "pick", "newest", "`which` of several snapshots to restore: newest or random")
+	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
+	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "accept a database without a checksum, such as member/snap/db from a data directory")
+	f.StringVar(&o.user, "user", "", "log in as this `user` if the snapshot has authentication, given as NAME or NAME:PASSWORD. The password may also be in "+
+		passwordVariable+"; without one, a certificate is used (default: root)")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the chosen snapshot and estimate the duration, but start nothing")
+
+	flagGroup(c, "Checks")
+	f.TextVar((*policy.Duration)(&o.options.MaxAge), "max-age", policy.Duration(0), "fail if the snapshot is older than this `duration`, such as 26h or 2d")
+	f.Lookup("max-age").DefValue = "" // no limit
+	f.DurationVar(&o.options.RTO, "rto", 0, "fail unless all members serve the same data within this `duration`")
+	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if the snapshot has fewer than `n` keys")
+	f.Int64Var(&o.options.Revision, "expect-revision-at-least", 0, "fail if the snapshot's revision is lower than `n`")
+	f.StringVar(&o.options.EncryptionConfig, "encryption-config", "", "fail unless the Kubernetes encryption configuration in this `file` decrypts every encrypted value")
 	f.StringVar(&o.options.Verify, "verify", "", "run this `program` against the restored cluster, with ETCDCTL_ENDPOINTS set, and fail unless it exits with 0")
-	f.StringVar(&o.pick, "pick", "newest", "which snapshot of several: newest or random")
-	f.BoolVar(&o.options.NoKeys, "no-keys", false, "do not print key prefixes")
-	f.TextVar((*policy.Duration)(&o.options.MaxAge), "max-age", policy.Duration(0), "fail if the snapshot is older than this `duration`, for example 26h or 2d, by its last modification")
-	f.DurationVar(&o.options.RTO, "rto", 0, "fail if it takes longer than this `duration` until every member serves the same data")
-	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if there are fewer than `n` keys")
-	f.Int64Var(&o.options.Revision, "expect-revision-at-least", 0, "fail if the snapshot's revision is lower than this `revision`")
+
+	flagGroup(c, "The etcd cluster")
+	f.IntVar(&o.options.Members, "members", rehearse.DefaultMembers, "restore into a cluster of `n` members")
+	o.hosts.addEtcdArg(f)
+	o.hosts.add(c, false)
+
+	flagGroup(c, "Output")
+	f.StringVar(&o.report.Path, "report", "", "write the report as JSON to this `file`")
+	f.StringVar(&o.junit.Path, "junit", "", "write the result as JUnit XML to this `file`")
+	f.StringVar(&o.prometheus.Path, "prometheus", "", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter")
+	f.BoolVar(&o.options.NoKeys, "no-keys", false, "leave key prefixes out of the report")
 	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
-	f.BoolVar(&o.dryRun, "dry-run", false, "print which snapshot would be taken and about how long it takes; start and write nothing")
-	f.StringVar(&o.report.Path, "report", "", "write the report as -o json prints it into a `file`")
-	f.StringVar(&o.junit.Path, "junit", "", "write a JUnit `file`")
-	f.StringVar(&o.prometheus.Path, "prometheus", "", "write a `file` for the textfile collector of Prometheus's node exporter")
 	return c
 }
 

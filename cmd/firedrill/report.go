@@ -20,23 +20,37 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/trend"
 )
 
+// locationHelp describes the arguments of a command that reads stored results.
+const locationHelp = "A LOCATION is a JSON file that firedrill wrote or printed, or - for standard input. It can also be a directory, which is\n" +
+	"searched for results, or s3://BUCKET/PATH, which stands for all JSON files there."
+
 // someResults accepts the arguments of a command that reads stored results.
 var someResults = usage.Args(1, math.MaxInt, "needs a file or a directory of reports")
 
 func (a *app) reportCommand() *cobra.Command {
-	return usage.Group(&cobra.Command{Use: "report", Short: "compare stored reports, and put them together"}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), a.interruptionsCommand(), a.versionsCommand())
+	return usage.Group(&cobra.Command{
+		Use:   "report",
+		Short: "merge, compare and summarize stored results",
+		Long:  "Merge, compare and summarize the stored results of drills, rehearsals and sweeps.",
+		Example: `  # Show all stored drills in one table
+  firedrill report merge firedrill-runs`,
+	}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), a.interruptionsCommand(), a.versionsCommand())
 }
 
 func (a *app) mergeCommand() *cobra.Command {
 	var out drillFiles
 	c := &cobra.Command{
-		Use:   "merge FILE|DIR…",
-		Short: "put the results of several runners together",
-		Long: "Put the results of several runners together, as if one had run all drills. FILE holds the output of `run --json`, or is\n" +
-			"the report.json of a run directory; DIR is a run directory, or holds some; - is standard input. s3://BUCKET/PATH stands\n" +
-			"for all JSON files there, as `run --report` writes them.\n\n" +
-			"Reports say which drills their command asked for. A drill without a report, and a shard without any, is an error.\n\n" +
-			"Exit codes: as of `run`. 3 also if a result is missing.",
+		Use:   "merge LOCATION…",
+		Short: "combine the results of several shards",
+		Long: "Combine the results of several shards, as if one machine had run all drills. Each report records which drills its\n" +
+			"command asked for, so a missing drill or a missing shard is an error.\n\n" +
+			locationHelp + "\n\n" +
+			"Exit codes are those of `firedrill run`. A missing result is 3.",
+		Example: `  # Combine two shards into one JUnit file
+  firedrill report merge shard-1.json shard-2.json --junit junit.xml
+
+  # Combine the results of a Kubernetes job
+  firedrill report merge s3://results/weekly`,
 		Args: someResults,
 		RunE: func(c *cobra.Command, args []string) error {
 			if err := out.Check(); err != nil {
@@ -84,13 +98,14 @@ func (a *app) showMerged(outcomes []render.Outcome) (err error) {
 func (a *app) recordCommand() *cobra.Command {
 	record := render.Record{Procedures: map[string]string{}}
 	c := &cobra.Command{
-		Use:   "record FILE|DIR…",
-		Short: "print one page for auditors on many exercises, as HTML",
-		Long: "Print one HTML page for auditors on many exercises: rehearsals, drills, game days and measured policies. It says who\n" +
-			"did what and when, which backup was fetched, how long it took, how much was lost, and what is open. What a report does\n" +
-			"not say is shown as \"not recorded\". The page is made to be printed.\n\n" +
-			"FILE is sweep.json or report.json, or holds the output of `run --json` or `rehearse --json`. DIR is a run directory, or\n" +
-			"holds some. s3://BUCKET/PATH stands for all JSON files there.",
+		Use:   "record LOCATION…",
+		Short: "print one HTML page of many exercises, for auditors",
+		Long: "Print one HTML page for auditors, with rehearsals, drills, game days and measured policies. It shows who did what and\n" +
+			"when, which backup was fetched, how long it took, how much was lost, and which findings are open. A fact that a report\n" +
+			"lacks is shown as \"not recorded\". The page is designed for printing.\n\n" +
+			locationHelp,
+		Example: `  # Record all stored exercises
+  firedrill report record firedrill-runs rehearsal.json --operator ann >record.html`,
 		Args: someResults,
 		RunE: func(c *cobra.Command, args []string) error {
 			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Sweep, results.Report)
@@ -106,22 +121,24 @@ func (a *app) recordCommand() *cobra.Command {
 			return render.RecordHTML(a.console.Out, record)
 		},
 	}
-	c.Flags().StringVar(&record.Operator, "operator", "", "`name` of who ran the exercises whose reports do not say it")
+	c.Flags().StringVar(&record.Operator, "operator", "", "show this `name` as the operator of each exercise whose report has none")
 	return c
 }
 
 func (a *app) trendCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "trend FILE FILE…",
-		Short: "say whether restoring takes longer than before",
-		Long: "Compare past reports, and say whether restoring takes longer in the last of them than in the first. FILE is\n" +
-			"sweep.json or report.json, its directory, or the output of `run --json` or `rehearse --json`. Of an unfinished sweep\n" +
-			"the runs so far are used.\n\n" +
-			"Rehearsals are compared with rehearsals of about the same size (within a power of two), and drills with drills of such\n" +
-			"a database. The result also says if the machine, etcd, its flags, the store, the verification or the traffic differ.\n\n" +
-			"Times are compared by the Mann-Whitney U test. Runs that did not recover have no time; whether there are more of them\n" +
-			"is decided by Fisher's exact test. If more runs failed, the result is never \"unchanged\" or \"faster\".\n\n" +
-			"Exit codes: 0 unchanged or better, 1 slower, or fewer runs recover, 2 too few runs to say, 3 a file cannot be read.",
+		Use:   "trend LOCATION LOCATION…",
+		Short: "show whether restoring takes longer than before",
+		Long: "Compare stored results, and show whether restoring takes longer at the last LOCATION than at the first. Of an unfinished\n" +
+			"sweep, the runs so far are used.\n\n" +
+			locationHelp + "\n\n" +
+			"Rehearsals are compared with rehearsals, and drills with drills, if their databases have about the same size (within a\n" +
+			"power of two). The result also shows differences in the machine, etcd, its flags, the store, verification and traffic.\n\n" +
+			"Times are compared by the Mann-Whitney U test. Runs that did not recover have no time, so their numbers are compared by\n" +
+			"Fisher's exact test. If more runs failed, the result is never \"unchanged\" or \"faster\".\n\n" +
+			"Exit codes: 0 unchanged or better, 1 slower, or fewer runs recover, 2 too few runs, 3 a result cannot be read.",
+		Example: `  # Compare two sweeps
+  firedrill report trend sweeps/march sweeps/april`,
 		Args: usage.Args(2, math.MaxInt, "needs two files or more"),
 		RunE: func(c *cobra.Command, args []string) error {
 			sources := make([]trend.Source, len(args))
@@ -158,16 +175,19 @@ func (a *app) trendCommand() *cobra.Command {
 
 func (a *app) interruptionsCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "interruptions FILE|DIR…",
-		Short: "say where a recovery must not be interrupted",
-		Long: "Put the drills of `run --interrupt` together, and say for each step what an interruption there does when the recovery\n" +
-			"is started again from the beginning:\n\n" +
+		Use:   "interruptions LOCATION…",
+		Short: "show where a recovery must not be interrupted",
+		Long: "Summarize the drills of `run --interrupt`. For each step, show the outcome if the recovery is interrupted there and then\n" +
+			"run again from the start. In Markdown, several procedures get one row each. The outcomes are:\n\n" +
 			"  converges         every promise holds\n" +
-			"  data still there  it has to be recovered in another way, and what the recovery started from is still there\n" +
-			"  no data yet       it has to be installed in another way, and there was no cluster that could lose anything\n" +
-			"  WRITES LOST       what it started from is still there, but the cluster serves without writes that it acknowledged\n" +
-			"  LOST              what it started from is gone\n" +
+			"  data still there  another recovery is needed, and the original data still exist\n" +
+			"  no data yet       another installation is needed, and there was no cluster that could lose data\n" +
+			"  WRITES LOST       the original data still exist, but the cluster serves without writes that it acknowledged\n" +
+			"  LOST              the original data are gone\n" +
 			"  not seen          the drill could not tell",
+		Example: `  # Interrupt every step, and summarize the drills
+  firedrill run etcd-snapshot-restore --interrupt every-step --out interrupted
+  firedrill report interruptions interrupted`,
 	}
 	a.console.AddFormatFlags(c, console.Markdown)
 	return a.tableCommand(c, func(reports.Report) error { return nil }, func(drills []reports.Report) (table, error) {
@@ -181,9 +201,13 @@ func (a *app) interruptionsCommand() *cobra.Command {
 
 func (a *app) versionsCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "versions FILE|DIR…",
-		Short: "say which scenarios held on which version of etcd",
-		Long:  "Put drills on several versions of etcd together: a row for each scenario, a column for each version that a cluster\nbegan with.",
+		Use:   "versions LOCATION…",
+		Short: "show which scenarios held on which version of etcd",
+		Long: "Summarize drills on several versions of etcd. Each scenario has a row, and each version that a cluster started with has\n" +
+			"a column. Markdown shows only the totals and the exceptions.",
+		Example: `  # Run every scenario on another etcd, and compare it with the stored drills
+  firedrill run --all --etcd-bin bin/etcd-3.6.17
+  firedrill report versions firedrill-runs`,
 	}
 	a.console.AddFormatFlags(c, console.Markdown)
 	return a.tableCommand(c, wholeProcedure, func(drills []reports.Report) (table, error) {

@@ -36,48 +36,65 @@ const everyStep = "every-step"
 func (a *app) runCommand(o *runOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run NAME… | --all | --label LABEL",
-		Short: "run drills: break a cluster, recover it, prove what came back",
-		Long: "Run drills: break a real cluster, recover it by the document's procedure, and prove what came back.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused. If several\n" +
-			"drills run, the worst decides, in the order 3, 1, 2, 0.\n\n" +
-			"--runtime auto uses containers if a Docker engine answers, otherwise processes, and says which. With --repeat, each\n" +
-			"repetition takes the next seed.\n\n" +
-			"--shard 2/5 runs every fifth drill, from the second on. Five machines, each with the same command and another shard,\n" +
-			"run all of them, and `firedrill report merge` puts their results together.",
+		Short: "break a cluster, recover it, and prove what came back",
+		Long: "Run drills. A drill starts a real etcd cluster, breaks it while clients write, recovers it, and proves what came back.\n" +
+			"The recovery follows the scenario's documented procedure, or your own runbook. `firedrill list` shows the scenarios.\n\n" +
+			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.\n" +
+			"If several drills run, the worst result decides, in the order 3, 1, 2, 0.",
+		Example: `  # Run one drill
+  firedrill run etcd-snapshot-restore
+
+  # Test your own runbook
+  firedrill run etcd-snapshot-restore --runbook ./restore.sh
+
+  # Find out where a recovery must not be interrupted
+  firedrill run etcd-snapshot-restore --interrupt every-step
+
+  # Run the second of five shards in CI
+  firedrill run --all --shard 2/5 --report shard-2.json --junit junit.xml`,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.complete(c.Flags())
 			return a.runDrills(c.Context(), o, args)
 		},
 	}
-	f := c.Flags()
+	f := flagGroup(c, "Choosing drills")
 	f.BoolVar(&o.all, "all", false, "run every scenario")
-	f.StringVar(&o.label, "label", "", "run the scenarios with this `label`")
-	o.hosts.add(c)
-	o.addCluster(f)
-	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
-	f.IntVar(&o.drill.ValueSize, "value-size", 0, "`bytes` of each value (default: the scenario's own)")
-	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from your snapshot: a `file`, or a directory with its newest")
-	f.StringVar(&o.drill.Store, "store", "", "keep backups in a directory or s3://bucket/prefix (`where`; default: with the evidence)")
-	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", "the S3 server's `url` (default: Amazon's); credentials come from AWS_* variables and files")
-	f.IntVar(&o.drill.Writers, "writers", 0, "`n` writers (default: the scenario's own)")
-	f.IntVar(&o.drill.Rate, "rate", 0, "`n` writes per second, all writers together (default: the scenario's own)")
-	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "compact etcd and defragment a member each `time`, for example 5s, while clients write")
-	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the plan of an earlier drill, by its seed `n`; the timing may differ (default: random)")
-	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times")
-	f.Var(&o.shard, "shard", "run only a part of the drills, `K/N`: the K-th of N")
+	f.StringVar(&o.label, "label", "", "run the scenarios that have this `label`")
+	usage.Complete(c, "label", labels(a.scenarios())...)
+	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the plan of the drill that had seed `n`; the timing may differ (default: random)")
+	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
-	f.DurationVar(&o.drill.Within, "within", 0, "`deadline` of the procedure, for example 90s (default: the scenario's own)")
-	f.BoolVar(&o.drill.Strict, "strict", false, "treat hazards as promises")
-	f.BoolVar(&o.drill.Keep, "keep", false, "keep the cluster running, and say how to enter its hosts; one drill only")
-	a.addOutputFlags(c, &o.drillFlags)
-	a.quietFlag(c)
-	f.BoolVar(&o.dryRun, "dry-run", false, "print the drills and about how long they take; start and write nothing")
+	f.Var(&o.shard, "shard", "split the drills among N machines, and run part K here; the command \"report merge\" combines the results")
+	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and estimate their duration, but start nothing")
+
+	flagGroup(c, "Recovery")
 	o.runbook.flags(f)
 	a.skipStepFlag(c, &o.skip)
-	f.StringVar(&o.interrupt, "interrupt", "", "stop the recovery once after a `step`, as 7, in the middle of it, as 7:600ms, or with a power failure, as 7:power, and start it again; "+everyStep+" tries all")
+	f.StringVar(&o.interrupt, "interrupt", "", "interrupt the recovery at this `step`, and run it again from the start. For example, 7 interrupts after step 7, "+
+		"7:600ms during that step, and 7:power with a power failure. "+everyStep+" runs one drill for each possibility")
 	usage.Complete(c, "interrupt", everyStep)
-	usage.Complete(c, "label", labels(a.scenarios())...)
+	f.DurationVar(&o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
+	f.BoolVar(&o.drill.Strict, "strict", false, "count a hazard that is present as a violated promise")
+
+	o.addCluster(c)
+	o.hosts.addEtcdArg(f)
+	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
+	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from your snapshot at this `path`, or from the newest one if the path is a directory")
+	f.StringVar(&o.drill.Store, "store", "", "keep the drill's backups at this `location`: a directory or s3://BUCKET/PREFIX (default: with the evidence)")
+	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
+	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to enter its hosts")
+
+	flagGroup(c, "Traffic")
+	f.IntVar(&o.drill.Writers, "writers", 0, "run `n` clients that write (default: set by the scenario)")
+	f.IntVar(&o.drill.Rate, "rate", 0, "send `n` writes per second in total (default: set by the scenario)")
+	f.IntVar(&o.drill.ValueSize, "value-size", 0, "write values of `n` bytes (default: set by the scenario)")
+	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "compact etcd and defragment one member at this `interval`, such as 5s, while clients write")
+
+	o.addKubernetes(c)
+	o.hosts.add(c, true)
+	a.addOutputFlags(c, &o.drillFlags)
+	a.quietFlag(c)
 	return c
 }
 

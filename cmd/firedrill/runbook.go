@@ -17,6 +17,10 @@ func (a *app) runbookCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "runbook",
 		Short: "write a first version of your runbook",
+		Long:  "Write a first version of your runbook. A runbook is your own program that recovers the cluster in a drill.",
+		Example: `  # Write a runbook, and test it
+  firedrill runbook new etcd-snapshot-restore restore.sh
+  firedrill run etcd-snapshot-restore --runbook ./restore.sh`,
 	}
 	return usage.Group(c, a.newRunbookCommand())
 }
@@ -24,10 +28,12 @@ func (a *app) runbookCommand() *cobra.Command {
 func (a *app) newRunbookCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "new SCENARIO [FILE]",
-		Short: "write a runbook from a scenario's own steps",
-		Long: "Write a runbook in POSIX sh that does what the scenario's procedure does. Each step names its place in the document.\n" +
-			"It is printed, or written to FILE and made executable; an existing FILE is not changed. Run it with\n\n" +
-			"  firedrill run SCENARIO --runbook ./FILE",
+		Short: "write a runbook from a scenario's steps",
+		Long: "Write a runbook in POSIX sh that follows the scenario's procedure. Each step names its place in the document. The\n" +
+			"runbook is printed, or written to FILE and made executable. An existing FILE is not changed.",
+		Example: `  # Write a runbook, and test it
+  firedrill runbook new etcd-snapshot-restore restore.sh
+  firedrill run etcd-snapshot-restore --runbook ./restore.sh`,
 		Args:              usage.Args(1, 2, "takes a scenario and maybe a file"),
 		ValidArgsFunction: a.completeNames,
 		RunE: func(_ *cobra.Command, args []string) error {

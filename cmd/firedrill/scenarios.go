@@ -75,7 +75,7 @@ func (a *app) completeNames(*cobra.Command, []string, string) ([]string, cobra.S
 
 // skipStepFlag adds the flag that leaves steps of the documented procedure out.
 func (a *app) skipStepFlag(c *cobra.Command, steps *[]string) {
-	c.Flags().StringArrayVar(steps, "skip-step", nil, "leave out a `step` of the document, by its name or number, to see what it protects from; may be repeated")
+	c.Flags().StringArrayVar(steps, "skip-step", nil, "skip this `step` of the documented procedure, given by name or number; may be repeated")
 	usage.CompleteFunc(c, "skip-step", func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		var names []string
 		if len(args) == 1 {

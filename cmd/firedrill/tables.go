@@ -19,16 +19,11 @@ type table struct {
 	value          any // for JSON
 }
 
-// tableHelp ends the description of each command that prints a table.
-const tableHelp = "\n\nFILE holds the output of `run --json`; DIR is a run directory, or holds some; - is standard input; s3://BUCKET/PATH\n" +
-	"stands for all JSON files there.\n\n" +
-	"With --write, replace the text between the lines " + render.CatalogueBegin + " and\n" + render.CatalogueEnd + " of a file."
-
 // tableCommand completes a command that sums up stored drills. accept returns why a report must not be counted.
 func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, sum func([]reports.Report) (table, error)) *cobra.Command {
 	page := outfile.File{Name: "--write"}
-	c.Flags().StringVar(&page.Path, "write", "", "replace the section between the markers of this `file`")
-	c.Long += tableHelp
+	c.Flags().StringVar(&page.Path, "write", "", "write the Markdown between the markers in this `file`, instead of printing it")
+	c.Long += "\n\n" + locationHelp + "\n\n--write replaces the text between the lines " + render.CatalogueBegin + " and " + render.CatalogueEnd + "."
 	c.Args = someResults
 	c.RunE = func(c *cobra.Command, args []string) error {
 		files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Report)

@@ -15,7 +15,10 @@ func (a *app) versionCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "version",
 		Short: "print the versions of firedrill and of its etcd",
-		Args:  usage.NoArgs,
+		Long:  "Print the versions of firedrill, of the etcd that it contains, and of Go.",
+		Example: `  # Print them as JSON
+  firedrill version -o json`,
+		Args: usage.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			platform := runtime.GOOS + "/" + runtime.GOARCH
 			text := fmt.Sprintf("firedrill %s\netcd %s\n%s %s\n", version(), embedded.Version, runtime.Version(), platform)

@@ -15,14 +15,14 @@ import (
 )
 
 // Help says where the defaults of flags come from.
-const Help = "A variable sets a flag that is not typed: FIREDRILL_ETCD_BIN is --etcd-bin. So does the file\n" +
-	"firedrill/config.yaml in XDG_CONFIG_HOME (~/.config), or the one that FIREDRILL_CONFIG names. It has names of flags,\n" +
-	"and sections with the names of commands:\n\n" +
+const Help = "A flag that is not typed is read from a variable, such as FIREDRILL_ETCD_BIN for --etcd-bin, or else from the\n" +
+	"configuration file. That is firedrill/config.yaml in XDG_CONFIG_HOME (~/.config), or the file that FIREDRILL_CONFIG\n" +
+	"names. Its keys are flags, and its sections are commands:\n\n" +
 	"  runtime: process\n" +
 	"  policy:\n" +
 	"    runs: 10\n\n" +
-	"A typed flag wins, then the variable, then the file. Flags that choose the drills (--all, --label, --shard, --surprise)\n" +
-	"or are for one time (--dry-run, --keep, --resume, --skip-step, --interrupt, --allow-unsafe-runbook) must be typed."
+	"These flags must be typed: --all, --label, --shard, --surprise, --dry-run, --keep, --resume, --skip-step, --interrupt,\n" +
+	"--allow-unsafe-runbook, --notice, --done, --leave-it and --stop."
 
 // FileVariable may name the configuration file.
 const FileVariable = "FIREDRILL_CONFIG"

@@ -50,7 +50,7 @@ func (c *Console) AddFormatFlags(cmd *cobra.Command, more ...string) {
 		if !slices.Contains(formats, format) {
 			continue
 		}
-		f.BoolFunc(format, "the same as -o "+format, func(is string) error {
+		f.BoolFunc(format, "print the result as "+format+", like -o "+format, func(is string) error {
 			wanted, err := strconv.ParseBool(is)
 			switch {
 			case err != nil || !wanted:

@@ -1,0 +1,102 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+)
+
+// Help lists commands in the order in which they were added, so that the most used come first.
+func init() { cobra.EnableCommandSorting = false }
+
+// helpWidth is the width to which the descriptions of commands are wrapped in the source.
+const helpWidth = 120
+
+// commandGroup adds commands to root, under a heading of its help.
+func commandGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, c := range commands {
+		c.GroupID = title
+		root.AddCommand(c)
+	}
+}
+
+// flagGroup begins a heading in the help of c, and returns its flags. The flags that are defined next are listed under it.
+func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
+	defined := 0
+	c.Flags().VisitAll(func(*pflag.Flag) { defined++ })
+	if c.Annotations == nil {
+		c.Annotations = map[string]string{}
+	}
+	c.Annotations[groupAt(defined)] = title
+	return c.Flags()
+}
+
+// groupAt returns the annotation with the heading that stands before the n-th flag of a command.
+func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
+
+// printHelp prints the help of a command in kubectl's order: description, examples, commands, flags and usage.
+func printHelp(c *cobra.Command, _ []string) {
+	w := c.OutOrStdout()
+	section := func(title, body string) {
+		if body != "" {
+			fmt.Fprintf(w, "\n%s:\n%s\n", title, strings.TrimRight(body, "\n"))
+		}
+	}
+	description, notes := cmp.Or(c.Long, c.Short), ""
+	if !c.HasParent() { // the commands belong on the first screen
+		description, notes, _ = strings.Cut(description, "\n\n")
+	}
+	fmt.Fprintln(w, strings.TrimRight(description, "\n"))
+	section("Examples", c.Example)
+	ungrouped := "Commands"
+	for _, g := range c.Groups() {
+		section(g.Title, listCommands(c, g.ID))
+		ungrouped = "Other commands"
+	}
+	section(ungrouped, listCommands(c, ""))
+	width := min(cmp.Or(terminal.Style(w).Width, helpWidth), helpWidth)
+	for _, group := range flagGroups(c) {
+		section(group.Name(), group.FlagUsagesWrapped(width))
+	}
+	use := c.UseLine()
+	if c.HasSubCommands() {
+		use = fmt.Sprintf("%s COMMAND [flags]\n\n%[1]s COMMAND --help describes a command.", c.CommandPath())
+	}
+	section("Usage", "  "+use)
+	if notes != "" {
+		fmt.Fprintf(w, "\n%s\n", notes)
+	}
+}
+
+func listCommands(c *cobra.Command, group string) string {
+	var list strings.Builder
+	for _, sub := range c.Commands() {
+		if sub.GroupID == group && sub.IsAvailableCommand() {
+			fmt.Fprintf(&list, "  %-*s  %s\n", sub.NamePadding(), sub.Name(), sub.Short)
+		}
+	}
+	return list.String()
+}
+
+// flagGroups returns the flags of c in the order of their definition, in sets that are named by their headings.
+func flagGroups(c *cobra.Command) (groups []*pflag.FlagSet) {
+	n := 0
+	c.Flags().SortFlags = false
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if title := c.Annotations[groupAt(n)]; title != "" || n == 0 {
+			group := pflag.NewFlagSet(cmp.Or(title, "Flags"), pflag.ContinueOnError)
+			group.SortFlags = false
+			groups = append(groups, group)
+		}
+		if n++; f.Name != "help" {
+			groups[len(groups)-1].AddFlag(f)
+		}
+	})
+	return groups
+}
