@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -79,9 +79,9 @@ func (d *drill) collect(ctx context.Context) error {
 	living := d.living(ctx)
 	d.recorder.SetStorageAfter(d.inspectStorage(ctx)) // before the members are asked, who may take long to answer
 	views := d.finalViews(ctx, living)
-	d.recorder.SetRecovered(site.Names(living), views, d.site.Hosts.Evidence(ctx))
+	d.recorder.SetRecovered(cluster.Names(living), views, d.site.Hosts.Evidence(ctx))
 	d.recoverer.Collected()
-	if source, ok := serving(views, d.site.Hosts.TargetsOf(living)); ok {
+	if source, ok := serving(views, d.site.Hosts.Client().Targets(living...)); ok {
 		contents, err := d.readContents(ctx, source, living, views)
 		d.recorder.SetContents(contents)
 		if err != nil {
@@ -133,13 +133,13 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 
 // finalViews asks the members of these hosts. If one does not answer because its etcd is down, its view says why.
 func (d *drill) finalViews(ctx context.Context, hosts []harness.Host) []harness.MemberView {
-	views := d.site.Hosts.Views(ctx, hosts, d.stuck)
+	views := d.site.Hosts.Client().Views(ctx, hosts, d.stuck)
 	for i, view := range views {
 		if view.Error == "" {
 			continue
 		}
 		if state, err := hosts[i].Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1) {
-			views[i].Error = site.Silence(state)
+			views[i].Error = cluster.Silence(state)
 		}
 	}
 	return views

@@ -8,7 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -69,10 +69,10 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 // hashable returns the members that are asked for their hash. The others are down, or are stuck without a leader
 // before the source's revision: their records say so.
 func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (targets []observe.Target, others []harness.MemberHash) {
-	revision := views[slices.Index(site.Names(hosts), source.Host)].Revision
-	for i, t := range d.site.Hosts.TargetsOf(hosts) {
+	revision := views[slices.Index(cluster.Names(hosts), source.Host)].Revision
+	for i, t := range d.site.Hosts.Client().Targets(hosts...) {
 		switch view := views[i]; {
-		case view.Error != "" && d.site.Hosts.Down(ctx, hosts[i]) != "":
+		case view.Error != "" && d.site.Hosts.Client().Down(ctx, hosts[i]) != "":
 			others = append(others, harness.MemberHash{Host: t.Host, Error: view.Error})
 		case view.Error == "" && view.Leader == 0 && view.Revision < revision && slices.Contains(d.stuck, t.Host):
 			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)

@@ -240,7 +240,7 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 		return false
 	}
 	others := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return slices.Contains(struck, h) })
-	return len(others) > 0 && !slices.ContainsFunc(d.site.Hosts.Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
+	return len(others) > 0 && !slices.ContainsFunc(d.site.Hosts.Client().Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
 }
 
 // list asks for the member list while the monitor's probe runs, so that it costs no time. The returned function waits for
@@ -277,7 +277,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	reads := make([]*harness.SurvivorRead, len(hosts))
 	silent := make([]bool, len(hosts))
 	var wg crew.Crew
-	for i, t := range d.site.Hosts.TargetsOf(hosts) {
+	for i, t := range d.site.Hosts.Client().Targets(hosts...) {
 		was, err := hosts[i].Etcd(ctx)
 		if err != nil || was.PID == 0 {
 			d.site.Hosts.NoteLost(hosts[i], err)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -48,11 +48,11 @@ const lookPatience = 5 * time.Second
 // lookAtInstallation reports which members serve. Those that started do, if they are a quorum.
 func (d *drill) lookAtInstallation(ctx context.Context) {
 	var found []string
-	struck := site.Names(d.struckHosts())
+	struck := cluster.Names(d.struckHosts())
 	ctx, cancel := context.WithTimeout(ctx, lookPatience)
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {
-		views := d.site.Hosts.Look(ctx, d.site.Hosts.Present())
+		views := d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present())
 		if ctx.Err() != nil && found != nil {
 			return false, "" // what was cut short says less than the look before
 		}
@@ -129,7 +129,7 @@ func (d *drill) openToClients(ctx context.Context) error {
 	}
 	var version string
 	var leases []harness.LeaseView
-	views := d.site.Hosts.Look(ctx, d.site.Hosts.Present())
+	views := d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present())
 	for _, v := range views {
 		if v.Error == "" {
 			version = v.Version

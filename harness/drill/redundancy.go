@@ -72,7 +72,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	end := d.watchAllServing(ctx) // hashes may take long
 	err := wait.UntilOr(ctx, servingEvery, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string, error) {
 		living := d.living(ctx)
-		targets = d.site.Hosts.TargetsOf(living)
+		targets = d.site.Hosts.Client().Targets(living...)
 		ok, seen := d.redundant(ctx, living)
 		if standstill := watch.err(); !ok && standstill != nil {
 			return false, seen, fmt.Errorf("redundancy cannot come: %w; last seen: %s", standstill, seen)
@@ -95,9 +95,9 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 // redundant looks once whether these hosts are a redundant cluster. If not, lacks says why.
 func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, lacks string) {
 	for _, h := range hosts {
-		if down := d.site.Hosts.Down(ctx, h); down != "" {
+		if down := d.site.Hosts.Client().Down(ctx, h); down != "" {
 			return false, h.Name() + ": " + down
 		}
 	}
-	return observe.Redundant(ctx, d.site.Hosts.TargetsOf(hosts), len(hosts))
+	return observe.Redundant(ctx, d.site.Hosts.Client().Targets(hosts...), len(hosts))
 }

@@ -94,7 +94,7 @@ func (d *drill) lookAtMembers(ctx context.Context) []standstill.Member {
 	members := make([]standstill.Member, len(hosts))
 	asking, cancel := context.WithTimeout(ctx, probePatience)
 	defer cancel()
-	for i, view := range d.site.Hosts.Look(asking, hosts) {
+	for i, view := range d.site.Hosts.Client().Look(asking, hosts) {
 		m := standstill.Member{View: view}
 		m.Process, m.Err = hosts[i].Etcd(ctx)
 		if log, err := d.recorder.Log(view.Host); err == nil {

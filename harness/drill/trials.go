@@ -11,7 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/trialsite"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
@@ -58,7 +58,14 @@ func (d *drill) try(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (d *drill) recovered() trialsite.Cluster { return trialsite.Cluster{Site: d.site, Stuck: d.stuck} }
+// recovered returns the recovered cluster for a trial.
+func (d *drill) recovered() cluster.Recovered {
+	hosts := d.site.Hosts
+	return cluster.Recovered{
+		Client: hosts.Client(), Hosts: hosts.Present(), Evidence: d.recorder.Evidence(), Stuck: d.stuck,
+		IsDead: func(ctx context.Context, h harness.Host) bool { return hosts.LeftBehind(ctx, h, false) },
+	}
+}
 
 // brokenFor returns why the cluster is too broken for a trial, "" if it is not. It does so only if the promise
 // every-member-serves is violated, so that no verdict depends on the trial. The loss of a member is still tried
@@ -141,11 +148,11 @@ func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, unchangedPatience+d.recorder.Slack(unchangedPatience))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
-		cluster, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)
+		recovered, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)
 		if broken {
-			cluster.Stuck = d.recorder.Evidence().Hosts
+			recovered.Stuck = d.recorder.Evidence().Hosts
 		}
-		now := cluster.Members(ctx)
+		now := recovered.Members(ctx)
 		if ctx.Err() == nil || differs == "" {
 			differs = changed(d.recorder.Evidence().After, now)
 		}

@@ -33,7 +33,7 @@ func (p *Procedure) AwaitRebooted(ctx context.Context) {
 				state, err := h.Etcd(ctx)
 				return err != nil || !state.Manifest
 			})
-			return !slices.ContainsFunc(observe.Members(ctx, p.Site.Hosts.TargetsOf(hosts)), func(v harness.MemberView) bool { return !v.Serves }), ""
+			return !slices.ContainsFunc(observe.Members(ctx, p.Site.Hosts.Client().Targets(hosts...)), func(v harness.MemberView) bool { return !v.Serves }), ""
 		})
 	}
 	p.Interruption.Again = p.Recorder.Now()

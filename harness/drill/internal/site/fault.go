@@ -41,5 +41,5 @@ func (s strike) Select(ctx context.Context, who harness.Selector) ([]harness.Hos
 	hosts := slices.DeleteFunc(s.site.Hosts.Present(), func(h harness.Host) bool {
 		return s.initialOnly && !slices.Contains(s.site.Cluster.Initial, h.Name())
 	})
-	return s.site.Hosts.SelectAmong(ctx, hosts, who)
+	return s.site.Hosts.Client().Select(ctx, hosts, who)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -182,53 +183,18 @@ func (hs *Hosts) Running(ctx context.Context, but []string) (names []string) {
 	return names
 }
 
-// Names returns the names of hosts.
-func Names(hosts []harness.Host) []string {
-	names := make([]string, 0, len(hosts))
-	for _, h := range hosts {
-		names = append(names, h.Name())
-	}
-	return names
+// Client returns the client by which the drill reaches the members.
+func (hs *Hosts) Client() cluster.Client {
+	return cluster.Client{TLS: hs.certificates.TLS, AgentLost: hs.recorder.Broke}
 }
 
 // Select returns those of the present hosts that a selector means.
 func (hs *Hosts) Select(ctx context.Context, who harness.Selector) ([]harness.Host, error) {
-	return hs.SelectAmong(ctx, hs.Present(), who)
-}
-
-// SelectAmong returns those of these hosts that a selector means. The leader is the member
-// that says so of itself.
-func (hs *Hosts) SelectAmong(ctx context.Context, hosts []harness.Host, who harness.Selector) ([]harness.Host, error) {
-	leader := ""
-	if who.NeedsLeader() {
-		for _, v := range hs.Look(ctx, hosts) {
-			if v.Error == "" && v.Leader != 0 && v.Leader == v.MemberID {
-				leader = v.Host
-			}
-		}
-	}
-	selected, err := who.Select(Names(hosts), leader)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]harness.Host, 0, len(selected))
-	for _, name := range selected {
-		out = append(out, hosts[slices.IndexFunc(hosts, func(h harness.Host) bool { return h.Name() == name })])
-	}
-	return out, nil
+	return hs.Client().Select(ctx, hs.Present(), who)
 }
 
 // Targets are the members of all present hosts, as we reach them.
-func (hs *Hosts) Targets() []observe.Target { return hs.TargetsOf(hs.Present()) }
-
-// TargetsOf are the members of these hosts, as we reach them.
-func (hs *Hosts) TargetsOf(hosts []harness.Host) []observe.Target {
-	targets := make([]observe.Target, 0, len(hosts))
-	for _, h := range hosts {
-		targets = append(targets, observe.Target{Host: h.Name(), Endpoint: h.ClientAddress(), TLS: hs.certificates.TLS})
-	}
-	return targets
-}
+func (hs *Hosts) Targets() []observe.Target { return hs.Client().Targets(hs.Present()...) }
 
 // Endpoints returns the addresses of targets.
 func Endpoints(targets []observe.Target) (endpoints []string) {

@@ -68,7 +68,7 @@ func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order game
 		return false, refused("%v", err)
 	case k.needs == etcdRuns && (state.PID == 0 || state.Paused):
 		return false, refused("etcd on %s: %s", order.Host, state)
-	case k.needs == etcdServes && observe.FreshServed(ctx, g.site.Hosts.TargetsOf([]harness.Host{h})) != nil:
+	case k.needs == etcdServes && observe.FreshServed(ctx, g.site.Hosts.Client().Targets(h)) != nil:
 		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
 	}
 	if blanks(k.fault.String()) && g.blankQuorum(order.Host) {

@@ -59,7 +59,7 @@ func (g *GameDay) round(ctx context.Context) {
 				is.Etcd, is.Error = told.Etcd.Text, "it does not run"
 			default:
 				is.Etcd = told.Etcd.Text
-				targets = append(targets, g.site.Hosts.TargetsOf([]harness.Host{h})...)
+				targets = append(targets, g.site.Hosts.Client().Targets(h)...)
 			}
 		}
 		hosts = append(hosts, is)
