@@ -36,7 +36,7 @@ const (
 	exitBroke        = 3
 )
 
-// app is the command and all that it is wired to.
+// app holds the dependencies of the commands. Tests replace them.
 type app struct {
 	in      io.Reader // for commands on hosts; nil: none
 	console console.Console

@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 )
 
@@ -21,7 +22,7 @@ func (a *app) checkCommand() *cobra.Command {
 				return err
 			}
 			a.code = codeOf(report.Verdict)
-			return a.console.Result(a.console.Summary(report), report)
+			return a.console.Result(a.console.Summary(report), console.Line(report))
 		},
 	}
 	a.console.AddFormatFlags(c)

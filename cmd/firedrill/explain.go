@@ -1,6 +1,8 @@
 package main
 
 import (
+	"io"
+
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
@@ -36,14 +38,12 @@ func (a *app) explainCommand() *cobra.Command {
 			if sc, _, err = a.skip(sc, members, skipped); err != nil {
 				return err
 			}
-			if a.console.JSON() {
-				return render.ExplainJSON(a.console.Out, sc.WithMembers(members))
+			sc = sc.WithMembers(members)
+			text, err := a.console.Style.Explain(sc)
+			if err != nil {
+				return err
 			}
-			text, err := a.console.Style.Explain(sc.WithMembers(members))
-			if err == nil {
-				a.console.Print(text)
-			}
-			return err
+			return a.console.Result(text, func(w io.Writer) error { return render.ExplainJSON(w, sc) })
 		},
 	}
 	a.console.AddFormatFlags(c)

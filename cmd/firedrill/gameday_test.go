@@ -78,7 +78,7 @@ func TestSurprise(t *testing.T) {
 }
 
 // What the team's flags say is not for the documented procedure.
-func TestTheTwoDrills(t *testing.T) {
+func TestTeamFlagsDoNotReachTheComparison(t *testing.T) {
 	a := &app{scenarios: scenarios.All}
 	c := a.gameDayCommand()
 	if err := c.ParseFlags([]string{"--members", "5", "--within", "1h", "--quiet-least", "1s", "--quiet-most", "2s", "--no-comparison", "--expect-members", "m1 m9"}); err != nil {
@@ -238,7 +238,7 @@ func fileText(t *testing.T, path string) string {
 }
 
 // Where the pages cannot be served, nothing is started.
-func TestNoPlaceForThePages(t *testing.T) {
+func TestUnusableListenAddressStartsNothing(t *testing.T) {
 	var errs strings.Builder
 	a := &app{
 		console: console.Console{Out: io.Discard, Err: &errs}, scenarios: scenarios.All, validate: drill.Validate,

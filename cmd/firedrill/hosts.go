@@ -109,19 +109,13 @@ func (h *hostFlags) cleanCommand() string {
 }
 
 // planned returns the runtime of a dry run, and why it would be chosen.
-func (h *hostFlags) planned(ctx context.Context) (string, error) {
-	if err := h.validate(); err != nil {
-		return "", err
-	}
+func (h *hostFlags) planned(ctx context.Context) string {
 	name, why := h.Choose(ctx)
-	return strings.TrimSuffix(name+", "+why, ", "), nil
+	return strings.TrimSuffix(name+", "+why, ", ")
 }
 
-// newRuntime returns the runtime. It says why it was chosen, and which flags were not typed.
+// newRuntime returns the runtime of flags that were validated. It says why it was chosen, and which flags were not typed.
 func (a *app) newRuntime(ctx context.Context, h *hostFlags) (harness.Runtime, error) {
-	if err := h.validate(); err != nil {
-		return nil, err
-	}
 	rt, why, err := a.runtime(ctx, h.Options)
 	if err == nil && why != "" && !a.console.Quiet {
 		a.console.Say("runtime %s: %s", rt.Name(), why)

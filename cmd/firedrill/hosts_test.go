@@ -8,7 +8,7 @@ import (
 )
 
 // A sweep that is repeated or resumed gets the same disks.
-func TestPodsAreTypedAgain(t *testing.T) {
+func TestFlagsOfPodsAreRepeatedInLaterCommands(t *testing.T) {
 	c, p := &cobra.Command{}, hostFlags{}
 	p.add(c, false)
 	c.Flags().Int("runs", 1, "")

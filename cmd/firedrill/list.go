@@ -1,6 +1,8 @@
 package main
 
 import (
+	"io"
+
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
@@ -25,15 +27,11 @@ func (a *app) listCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			switch {
-			case a.console.JSON():
-				return render.ListJSON(a.console.Out, all)
-			case a.console.Format == console.Wide:
-				a.console.Print(a.console.Style.WideList(all))
-			default:
-				a.console.Print(a.console.Style.List(all))
+			text := a.console.Style.List(all)
+			if a.console.Format == console.Wide {
+				text = a.console.Style.WideList(all)
 			}
-			return nil
+			return a.console.Result(text, func(w io.Writer) error { return render.ListJSON(w, all) })
 		},
 	}
 	a.console.AddFormatFlags(c, console.Wide)

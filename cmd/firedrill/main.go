@@ -27,7 +27,7 @@ func main() {
 	if dispatched(os.Args) {
 		return
 	}
-	klog.SetLogger(logr.Discard()) // client-go says there what it tries again
+	klog.SetLogger(logr.Discard()) // client-go logs its retries there
 	os.Exit(firedrill(os.Args[1:]))
 }
 

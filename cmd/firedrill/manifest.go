@@ -22,7 +22,7 @@ import (
 //go:embed manifests/*.yaml
 var manifests embed.FS
 
-// cronJob is what the CronJob of a command needs.
+// cronJob holds the values of the template cronjob.yaml.
 type cronJob struct {
 	Command  string // of firedrill: run or rehearse
 	Name     string // of the CronJob and its Secret
@@ -185,7 +185,7 @@ func (j *cronJob) add(hosts *hostFlags, args []string) error {
 // forParsing returns an app for commands whose flags are only checked, so that their -o does not change our output.
 func (a *app) forParsing() *app { return &app{scenarios: a.scenarios} }
 
-// parsed returns the arguments that are not flags, or what is wrong with a flag. It does not run the command.
+// parsed parses the flags of a command without running it, and returns the other arguments.
 func parsed(c *cobra.Command, args []string) ([]string, error) {
 	if err := c.ParseFlags(args); err != nil {
 		return nil, usage.FlagError(c, err)

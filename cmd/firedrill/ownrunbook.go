@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// ownRunbook is a runbook of the user's, and the result that is expected of it.
+// ownRunbook is the user's runbook and its expected result.
 type ownRunbook struct {
 	path    string
 	unsafe  bool // run it although it acts outside the drill

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
@@ -106,16 +107,13 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 		Plan: plan, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
 		Dir: cmp.Or(o.resume, o.out, newDir), Resume: stored != nil, Console: &a.console, Validate: a.validate, Drill: a.run,
 	}
-	if err := s.Choose(a.scenarios()); err != nil {
+	if err := cmp.Or(s.Choose(a.scenarios()), o.hosts.validate()); err != nil {
 		return err
 	}
 	if o.dryRun {
 		forecast := plan.Forecast(s.Untried)
-		forecast.EtcdArgs = o.hosts.etcdArgs
-		if forecast.Runtime, err = o.hosts.planned(ctx); err != nil {
-			return err
-		}
-		return a.console.Result(a.console.Style.SweepPlan(forecast), forecast)
+		forecast.EtcdArgs, forecast.Runtime = o.hosts.etcdArgs, o.hosts.planned(ctx)
+		return a.console.Result(a.console.Style.SweepPlan(forecast), console.Line(forecast))
 	}
 	if err := o.files.Check(); err != nil {
 		return err
@@ -199,12 +197,7 @@ func (a *app) showSweep(o *policyOptions, r policy.Result) error {
 	if slices.ContainsFunc(r.Runs, func(run policy.Run) bool { return run.Broke != "" }) {
 		a.code = exitBroke
 	}
-	err := o.files.Write(r)
-	if a.console.JSON() {
-		return errors.Join(err, r.Encode(a.console.Out))
-	}
-	a.console.Print("\n" + a.console.Style.Sweep(r))
-	return err
+	return errors.Join(o.files.Write(r), a.console.Result("\n"+a.console.Style.Sweep(r), r.Encode))
 }
 
 // sweepPage writes the page of a sweep, with the timeline of the run that took longest to recover,

@@ -76,10 +76,11 @@ func (f *planFlag) Set(value string) error {
 		return errors.New("the value is empty")
 	}
 	scratch := policy.Defaults()
-	var problems policy.Problems
-	if err := scratch.Set(f.key, value); errors.As(err, &problems) && len(problems) > 0 {
-		return errors.New(problems[0].Text)
-	} else if err != nil {
+	if err := scratch.Set(f.key, value); err != nil {
+		var problems policy.Problems
+		if errors.As(err, &problems) && len(problems) > 0 {
+			return errors.New(problems[0].Text)
+		}
 		return err
 	}
 	if f.many && f.value != "" {

@@ -390,3 +390,16 @@ func TestTrendCommand(t *testing.T) {
 		t.Errorf("exit %d, %s", code, th.stderr.String())
 	}
 }
+
+// Earlier versions accepted a second --etcd-bin, and stored both.
+func TestSweepThatStoredTwoEtcdBinsIsResumed(t *testing.T) {
+	th := newPolicyApp(t)
+	th.write(t, "small.yaml", small)
+	th.report = func(int, *reports.Report) error { return errors.New("boot m1: no") }
+	th.policy(t, "small.yaml", "--sizes", "1MiB", "--procedures", "restore-here", "--runs", "4", "--etcd-bin", "last", "--out", "s")
+	th.write(t, "s/sweep.json", strings.Replace(fileText(t, "s/sweep.json"), `"last"`, `"first,last"`, 1))
+	th.report = nil
+	if code := th.policy(t, "--resume", "s"); code != exitHeld || stored(t, "s").EtcdBin != "first,last" {
+		t.Errorf("exit %d, %s", code, th.stderr.String())
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
@@ -161,11 +162,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) error {
 		return errors.Join(err, written)
 	}
 	a.code = codeOf(report.Verdict)
-	if a.console.JSON() {
-		return errors.Join(written, report.Encode(a.console.Out))
-	}
-	a.console.Print("\n" + style.Rehearsal(report))
-	return written
+	return errors.Join(written, a.console.Result("\n"+style.Rehearsal(report), report.Encode))
 }
 
 // aboutRehearsal is how long a rehearsal takes on two cores, without a large database.
@@ -173,10 +170,6 @@ const aboutRehearsal = 5 * time.Second
 
 // forecastRehearsal prints which snapshot would be taken.
 func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
-	where, err := o.hosts.planned(ctx)
-	if err != nil {
-		return err
-	}
 	source, err := snapshot.Locate(ctx, o.options.Snapshot, snapshot.Query{
 		Random: o.options.Random, S3: store.Options{Endpoint: o.options.S3Endpoint, Credentials: o.options.Credentials},
 	})
@@ -190,11 +183,11 @@ func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
 	}
 	p := render.RehearsalPlan{
 		Location: o.options.Snapshot, Snapshot: source.Object, Taken: source.Taken, Bytes: max(source.Bytes, 0), PassedOver: source.PassedOver,
-		Members: o.options.Members, Runtime: where,
+		Members: o.options.Members, Runtime: o.hosts.planned(ctx),
 	}
 	if !p.Taken.IsZero() {
 		p.Age = time.Since(p.Taken).Milliseconds()
 	}
 	p.Takes = aboutRehearsal.Milliseconds() + p.Bytes>>20*100 // 100 s for each GiB
-	return errors.Join(a.console.Result(a.console.Style.RehearsalPlan(p), p), source.Close())
+	return errors.Join(a.console.Result(a.console.Style.RehearsalPlan(p), console.Line(p)), source.Close())
 }

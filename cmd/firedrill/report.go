@@ -158,15 +158,11 @@ func (a *app) trendCommand() *cobra.Command {
 			case t.Change == trend.TooFew:
 				a.code = exitInconclusive
 			}
-			switch {
-			case a.console.JSON():
-				return t.Encode(a.console.Out)
-			case a.console.Format == console.Markdown:
-				a.console.Print(render.TrendMarkdown(t))
-			default:
-				a.console.Print(a.console.Style.Trend(t))
+			text := a.console.Style.Trend(t)
+			if a.console.Format == console.Markdown {
+				text = render.TrendMarkdown(t)
 			}
-			return nil
+			return a.console.Result(text, t.Encode)
 		},
 	}
 	a.console.AddFormatFlags(c, console.Markdown)

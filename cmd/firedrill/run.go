@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -214,7 +215,7 @@ func (a *app) ableToRun(ctx context.Context, chosen []harness.Scenario, o *runOp
 }
 
 // forecastDrills prints the drills of a dry run.
-func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Job) (err error) {
+func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Job) error {
 	if o.interrupt == everyStep {
 		jobs = append(jobs, batch.Foreseen(jobs)...)
 	}
@@ -222,9 +223,6 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		return err
 	}
 	plan := batch.Forecast(jobs, o.parallel)
-	plan.Skipped = o.skip
-	if plan.Runtime, err = o.hosts.planned(ctx); err != nil {
-		return err
-	}
-	return a.console.Result(a.console.Style.DrillsPlan(plan), plan)
+	plan.Skipped, plan.Runtime = o.skip, o.hosts.planned(ctx)
+	return a.console.Result(a.console.Style.DrillsPlan(plan), console.Line(plan))
 }

@@ -197,7 +197,7 @@ func TestTheRerunCommandHasTheFlagsOfPods(t *testing.T) {
 	}
 }
 
-func TestSoManyAtATime(t *testing.T) {
+func TestParallelLimitsTheRunningDrills(t *testing.T) {
 	s := newTestApp(t)
 	arrived := make(chan struct{}, 8)
 	var together sync.WaitGroup
@@ -278,7 +278,7 @@ func TestJSONIsAloneOnStandardOutput(t *testing.T) {
 }
 
 // One page holds all drills, those of a harness that broke too.
-func TestPapersOfSeveral(t *testing.T) {
+func TestOutputFilesHoldAllDrills(t *testing.T) {
 	s := newTestApp(t)
 	dir := t.TempDir()
 	page, summary := filepath.Join(dir, "page.html"), filepath.Join(dir, "summary.md")

@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// everyScenario returns those of the catalogue, and those that only run if they are named.
+// everyScenario returns the catalogue and the upgrades, which run only if they are named.
 func (a *app) everyScenario() []harness.Scenario { return slices.Concat(a.scenarios(), a.upgrades) }
 
 func (a *app) named(name string) (harness.Scenario, error) {

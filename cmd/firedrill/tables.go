@@ -43,7 +43,7 @@ func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, 
 		case a.console.Format == console.Markdown:
 			t.text = t.markdown
 		}
-		return a.console.Result(t.text, t.value)
+		return a.console.Result(t.text, console.Line(t.value))
 	}
 	return c
 }

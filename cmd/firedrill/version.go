@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 )
@@ -22,7 +23,7 @@ func (a *app) versionCommand() *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			platform := runtime.GOOS + "/" + runtime.GOARCH
 			text := fmt.Sprintf("firedrill %s\netcd %s\n%s %s\n", version(), embedded.Version, runtime.Version(), platform)
-			return a.console.Result(text, map[string]string{"firedrill": version(), "etcd": embedded.Version, "go": runtime.Version(), "platform": platform})
+			return a.console.Result(text, console.Line(map[string]string{"firedrill": version(), "etcd": embedded.Version, "go": runtime.Version(), "platform": platform}))
 		},
 	}
 	a.console.AddFormatFlags(c)

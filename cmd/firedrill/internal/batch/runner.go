@@ -97,7 +97,7 @@ func (r Runner) progress(j Job) func(harness.Event) {
 }
 
 func (r Runner) show(report reports.Report) {
-	if err := r.Console.Result("\n"+r.Console.Summary(report), report); err != nil {
+	if err := r.Console.Result("\n"+r.Console.Summary(report), console.Line(report)); err != nil {
 		r.Console.Complain(err)
 	}
 }

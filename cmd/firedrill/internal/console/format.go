@@ -25,17 +25,22 @@ const (
 // JSON reports whether the command must print its result as JSON. It does so for YAML too, because Out converts it.
 func (c *Console) JSON() bool { return c.Format == JSON || c.Format == YAML }
 
-// Result prints the text of a result, or its value if the format is JSON.
-func (c *Console) Result(text string, value any) error {
+// Result prints the text of a result, or calls encode if the format is JSON.
+func (c *Console) Result(text string, encode func(io.Writer) error) error {
 	if c.JSON() {
-		var line strings.Builder
-		if err := reports.NewEncoder(&line).Encode(value); err != nil {
-			return fmt.Errorf("encode the result: %w", err)
+		var encoded strings.Builder
+		if err := encode(&encoded); err != nil {
+			return err
 		}
-		text = line.String()
+		text = encoded.String()
 	}
 	c.Print(text)
 	return nil
+}
+
+// Line returns an encoder for Result that writes a value as one line of JSON.
+func Line(value any) func(io.Writer) error {
+	return func(w io.Writer) error { return reports.NewEncoder(w).Encode(value) }
 }
 
 // AddFormatFlags adds -o, which takes text, json, yaml and the given formats. --json and --markdown are aliases.
