@@ -11,9 +11,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 )
 
-// Help lists commands in the order in which they were added, so that the most used come first.
-func init() { cobra.EnableCommandSorting = false }
-
 // helpWidth is the width to which the descriptions of commands are wrapped in the source.
 const helpWidth = 120
 

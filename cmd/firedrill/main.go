@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/go-logr/logr"
+	"github.com/spf13/cobra"
 	_ "golang.org/x/crypto/x509roots/fallback" // for S3 where there are no certificates, as in our image
 	"k8s.io/klog/v2"
 
@@ -40,6 +41,7 @@ func dispatched(args []string) bool {
 
 // firedrill runs the command line and returns its exit code.
 func firedrill(args []string) int {
+	cobra.EnableCommandSorting = false // the help lists the most used commands first
 	signals, stop := console.CatchInterrupts(context.Background(), os.Stderr)
 	defer stop()
 	a := &app{
