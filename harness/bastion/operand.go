@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // kind is where an operand of a copy is.
@@ -40,15 +41,15 @@ func (c Copy) operands() (from, to operand, tree bool, err error) {
 	}
 	if to.kind == backup {
 		if harness.InS3(c.Backups) {
-			return from, to, false, errors.New("backups cannot be written to\nhint: copy it to a host, or to a local file")
+			return from, to, false, hint.Add(errors.New("backups cannot be written to"), "copy it to a host, or to a local file")
 		}
 		to = operand{kind: here, path: c.To, into: strings.HasSuffix(c.To, "/")}
 	}
 	switch {
 	case from.kind == onHost && to.kind == onHost:
-		return from, to, false, errors.New("both are on hosts\nhint: firedrill host cp NAME:PATH - | firedrill host cp - NAME:PATH")
+		return from, to, false, hint.Add(errors.New("both are on hosts"), "firedrill host cp NAME:PATH - | firedrill host cp - NAME:PATH")
 	case from.kind != onHost && from.kind != backup && to.kind != onHost:
-		return from, to, false, errors.New("neither is on a host, and the first is not a backup\nhint: a path on a host is NAME:PATH")
+		return from, to, false, hint.Add(errors.New("neither is on a host, and the first is not a backup"), "a path on a host is NAME:PATH")
 	}
 	name, tree, err := c.source(&from)
 	if err != nil {
@@ -70,7 +71,7 @@ func (c Copy) source(from *operand) (name string, tree bool, err error) {
 	}
 	info, err := os.Stat(from.path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", false, fmt.Errorf("%w\nhint: a backup is \"$%s\"/NAME, and `firedrill backups` lists them", err, BackupsVariable)
+		return "", false, hint.Add(err, "a backup is \"$%s\"/NAME, and `firedrill backups` lists them", BackupsVariable)
 	}
 	if err != nil {
 		return "", false, err
@@ -89,7 +90,7 @@ func (o *operand) lead(name string, tree bool) error {
 		return nil
 	}
 	if name == "" && !tree {
-		return errors.New("the standard input has no name for a file in a directory\nhint: name the file")
+		return hint.Add(errors.New("the standard input has no name for a file in a directory"), "name the file")
 	}
 	if o.kind == here {
 		o.path = filepath.Join(o.path, name)
@@ -108,16 +109,16 @@ func (c Copy) parse(text string) (operand, error) {
 		return operand{kind: stream}, nil
 	}
 	if harness.InS3(text) {
-		return c.kept(text, fmt.Errorf("%s is not where this drill keeps its backups\nhint: they are at \"$%s\"/NAME", text, BackupsVariable))
+		return c.kept(text, hint.Add(fmt.Errorf("%s is not where this drill keeps its backups", text), "they are at \"$%s\"/NAME", BackupsVariable))
 	}
 	host, rest, colon := strings.Cut(text, ":")
 	switch {
 	case !colon || strings.Contains(host, "/"):
 		return c.kept(text, nil)
 	case !harness.ValidHostName(host):
-		return operand{}, fmt.Errorf("%q is not a host name: use lower-case letters, digits and -\nhint: write a local file with a colon in its name as ./%s", host, text)
+		return operand{}, hint.Add(fmt.Errorf("%q is not a host name: use lower-case letters, digits and -", host), "write a local file with a colon in its name as ./%s", text)
 	case rest == "":
-		return operand{}, fmt.Errorf("the path on %s is empty\nhint: a path on a host is NAME:PATH", host)
+		return operand{}, hint.Add(fmt.Errorf("the path on %s is empty", host), "a path on a host is NAME:PATH")
 	}
 	return operand{kind: onHost, host: host, path: rest, into: strings.HasSuffix(rest, "/")}, nil
 }
@@ -130,7 +131,7 @@ func (c Copy) kept(text string, otherwise error) (operand, error) {
 	}
 	switch {
 	case ok && name == ".":
-		return operand{}, fmt.Errorf("%s holds every backup\nhint: name one; `firedrill backups` lists them", text)
+		return operand{}, hint.Add(fmt.Errorf("%s holds every backup", text), "name one; `firedrill backups` lists them")
 	case ok:
 		return operand{kind: backup, path: name}, nil
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -82,7 +83,7 @@ func listen(path string) (*Server, error) {
 		return nil, fmt.Errorf("open the bastion in %s: %w", dir, err)
 	}
 	if len(path) > MostPath {
-		return nil, fmt.Errorf("open the bastion at %s: the path of a Unix socket has at most %d bytes, and this one has %d\nhint: set TMPDIR to a directory with a shorter path", path, MostPath, len(path))
+		return nil, hint.Add(fmt.Errorf("open the bastion at %s: the path of a Unix socket has at most %d bytes, and this one has %d", path, MostPath, len(path)), "set TMPDIR to a directory with a shorter path")
 	}
 	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: path, Net: "unix"})
 	if err != nil {
@@ -173,7 +174,7 @@ func (s *Server) do(ctx context.Context, e Estate, call Call, streams harness.St
 			s.crash = fmt.Errorf("%s %s: the drill itself panicked: %w", call.Verb, call.Args, crash)
 		}
 		s.mu.Unlock()
-		return CodeBroke, fmt.Errorf("firedrill itself panicked: %w\nhint: please report this", crash)
+		return CodeBroke, hint.Add(fmt.Errorf("firedrill itself panicked: %w", crash), "please report this")
 	case err == nil:
 		return code, nil
 	case s.ctx.Err() != nil:

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // protocol is sent with every call, to recognise other JSON.
@@ -33,14 +35,14 @@ func writeCall(w io.Writer, c Call) error {
 		return err
 	}
 	if len(text) >= mostLine {
-		return fmt.Errorf("the command has %d bytes, and must have less than %d\nhint: put long texts into a file or standard input", len(text), mostLine)
+		return hint.Add(fmt.Errorf("the command has %d bytes, and must have less than %d", len(text), mostLine), "put long texts into a file or standard input")
 	}
 	_, err = w.Write(append(text, '\n'))
 	return err
 }
 
 // errNoCall is the answer to anything else that comes over a connection.
-var errNoCall = errors.New("this is not a call by this version of firedrill\nhint: use the `firedrill` in the PATH of the runbook or shell")
+var errNoCall = hint.Add(errors.New("this is not a call by this version of firedrill"), "use the `firedrill` in the PATH of the runbook or shell")
 
 // readCall reads a call's line, which must fit into r's buffer. The error is errNoCall if
 // something else came, or that of reading if nothing came.

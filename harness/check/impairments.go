@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // WritesSuffered is the premise of a fault that ends no process: clients must have felt it.
@@ -66,5 +67,5 @@ func (FaultsHealed) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("a fault is still in force on %s: %s", host, h.Impairments))
 		}
 	}
-	return conclude(wrong, missing, "no fault is in force on %s", enumerate(ev.Hosts))
+	return conclude(wrong, missing, "no fault is in force on %s", words.And(ev.Hosts))
 }

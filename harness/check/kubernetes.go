@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // OfKubernetes lists the checks of a drill with a Kubernetes control plane on its cluster.
@@ -59,13 +60,13 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 		for _, c := range controllers {
 			by = append(by, fmt.Sprintf("%s (%s)", firstOf(pods[c], len(pods[c])), c))
 		}
-		return violated(wrong, "Kubernetes deleted %s: %s", count(len(k.Disturbed), "healthy pod"), strings.Join(by, "; "))
+		return violated(wrong, "Kubernetes deleted %s: %s", words.Count(len(k.Disturbed), "healthy pod"), strings.Join(by, "; "))
 	case k.ReadyPods == 0:
 		return notSeen("no pod was ready when disaster struck")
 	case k.ControllersBack == 0:
 		return notSeen("no controller was seen to act on the recovered cluster, so none could delete a pod")
 	}
-	return held("%s before the disaster, and no controller deleted one", count(k.ReadyPods, "healthy pod"))
+	return held("%s before the disaster, and no controller deleted one", words.Count(k.ReadyPods, "healthy pod"))
 }
 
 // InformersCurrent holds when every informer came to hold what etcd holds, also of clients that were never restarted.
@@ -102,7 +103,7 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 			unseen = append(unseen, fmt.Sprintf("%s: no comparison with etcd after %s", whose, moment))
 		case !i.Equal:
 			stale = append(stale, fmt.Sprintf("%.1f s after %s %s differs from etcd in %s: %s",
-				(i.Compared-since).Seconds(), moment, whose, count(i.Differ, "object"), firstOf(i.Differing, i.Differ)))
+				(i.Compared-since).Seconds(), moment, whose, words.Count(i.Differ, "object"), firstOf(i.Differing, i.Differ)))
 			for _, object := range i.Differing {
 				wrong = append(wrong, whose+" has a stale cache entry for "+object)
 			}
@@ -143,19 +144,11 @@ func (ObjectsKept) Judge(ev *harness.Evidence) harness.Result {
 		for _, kind := range slices.Sorted(maps.Keys(kinds)) {
 			counts = append(counts, fmt.Sprintf("%d %s", kinds[kind], kind.Words()))
 		}
-		return violated(wrong, "of %s that clients had changed: %s", count(k.Changed, "object"), strings.Join(counts, ", "))
+		return violated(wrong, "of %s that clients had changed: %s", words.Count(k.Changed, "object"), strings.Join(counts, ", "))
 	case k.Changed == 0:
 		return notSeen("clients had changed no object before the disaster")
 	}
-	return held("clients had changed %s, and every change is kept", count(k.Changed, "object"))
-}
-
-// count returns a number with its noun.
-func count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
+	return held("clients had changed %s, and every change is kept", words.Count(k.Changed, "object"))
 }
 
 // firstOf returns the first few names, and says that there are more.

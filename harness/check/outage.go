@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/outage"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // NoOutageBeyondElection holds when clients never waited for longer than it takes to elect a leader. While a quorum is
@@ -72,7 +73,7 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 	case len(seen.Probes.Gaps) == 0:
 		return held("no gap of more than %v among %d acknowledged probes", harness.GapThreshold, seen.Probes.Since)
 	}
-	return held("%d gaps of more than %v, the longest of %s", len(seen.Probes.Gaps), harness.GapThreshold, seconds(longest(seen.Probes.Gaps).Length()))
+	return held("%d gaps of more than %v, the longest of %s", len(seen.Probes.Gaps), harness.GapThreshold, words.Seconds(longest(seen.Probes.Gaps).Length()))
 }
 
 // exceeded returns the result if a gap is longer than the bound, else nil.
@@ -81,7 +82,7 @@ func exceeded(ev *harness.Evidence, probes outage.Service) *harness.Result {
 	if worst.Length() <= bound {
 		return nil
 	}
-	said := fmt.Sprintf("no probe was acknowledged for %s, and an election takes %s at most", seconds(worst.Length()), seconds(bound))
+	said := fmt.Sprintf("no probe was acknowledged for %s, and an election takes %s at most", words.Seconds(worst.Length()), words.Seconds(bound))
 	sent, err := sentIn(ev, worst)
 	var result harness.Result
 	switch {
@@ -123,7 +124,7 @@ func tooLong(gaps []outage.Silence, bound time.Duration) (list []string) {
 		if g.Length() <= bound {
 			continue
 		}
-		text := fmt.Sprintf("from %s to %s: %s without an acknowledged probe", seconds(g.From), seconds(g.To), seconds(g.Length()))
+		text := fmt.Sprintf("from %s to %s: %s without an acknowledged probe", words.Seconds(g.From), words.Seconds(g.To), words.Seconds(g.Length()))
 		if g.Open {
 			text += ", and none after it"
 		}
@@ -151,5 +152,3 @@ func sentIn(ev *harness.Evidence, g outage.Silence) (n int, err error) {
 	}
 	return n, nil
 }
-
-func seconds(d time.Duration) string { return fmt.Sprintf("%.2f s", d.Seconds()) }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Recovered says in sentences what promises demand of a recovered cluster, for the team that is to recover it: who is a
@@ -17,7 +18,7 @@ func Recovered(promises []harness.Check, born []string) []string {
 	for _, p := range promises {
 		switch c := p.(type) {
 		case NothingChanged:
-			members = enumerate(born) + " are the members, each with the ID that it had."
+			members = words.And(born) + " are the members, each with the ID that it had."
 			id, loss = "The cluster ID is the same as before.", "No acknowledged write is lost."
 		case MembersAre:
 			members = soleMembers(c.Who, born)
@@ -65,7 +66,7 @@ func Recovered(promises []harness.Check, born []string) []string {
 	}
 	all := []string{members, replaced, id, loss}
 	if len(works) > 0 {
-		text := enumerate(works)
+		text := words.And(works)
 		all = append(all, strings.ToUpper(text[:1])+text[1:]+".")
 	}
 	all = append(append(all, more...), "If there is nothing to recover, or nothing may be touched, leave the cluster as it is, and say so.")
@@ -80,14 +81,5 @@ func soleMembers(who harness.Selector, born []string) string {
 	if len(names) == 1 {
 		return names[0] + " is the only member."
 	}
-	return enumerate(names) + " are the members, all of them voters, and there are no others."
-}
-
-// enumerate joins words as in "m1, m4 and m5".
-func enumerate(words []string) string {
-	if len(words) < 2 {
-		return strings.Join(words, "")
-	}
-	last := len(words) - 1
-	return strings.Join(words[:last], ", ") + " and " + words[last]
+	return words.And(names) + " are the members, all of them voters, and there are no others."
 }

@@ -17,9 +17,9 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Sweep removes the containers, networks and volumes of drills whose owners are
@@ -188,7 +188,7 @@ func (r *remains) String() string {
 		n    int
 	}{{"container", len(r.containers)}, {"network", len(r.networks)}, {"volume", len(r.volumes)}} {
 		if p.n > 0 {
-			parts = append(parts, text.Count(p.n, p.noun))
+			parts = append(parts, words.Count(p.n, p.noun))
 		}
 	}
 	return strings.Join(parts, ", ")

@@ -12,9 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
 )
 
@@ -44,7 +44,7 @@ func (d *drill) steady(ctx context.Context) error {
 		return err
 	}
 	d.recorder.Mark(harness.SteadyStateSeen)
-	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", text.Count(len(members), "member"))
+	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", words.Count(len(members), "member"))
 	return nil
 }
 

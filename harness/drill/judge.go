@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -60,7 +61,7 @@ func (d *drill) verifyFiles() error {
 		return err
 	}
 	if err := errors.Join(d.ledger.Intact(), d.recorder.Intact()); err != nil {
-		return fmt.Errorf("verify the drill's files: %w\nhint: do not write to a drill's directory while it runs; run it again", err)
+		return hint.Add(fmt.Errorf("verify the drill's files: %w", err), "do not write to a drill's directory while it runs; run it again")
 	}
 	return nil
 }

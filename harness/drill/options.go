@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -191,7 +192,7 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 func (p *plan) policy(o Options) error {
 	asked := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified || len(o.Promises) > 0
 	if asked && p.scenario.Backups.Every == 0 {
-		return errors.New("it takes no backups, so no interval, no retention and no promise of a snapshot policy applies to it\nhint: choose a scenario that restores a snapshot, such as etcd-snapshot-restore")
+		return hint.Add(errors.New("it takes no backups, so no interval, no retention and no promise of a snapshot policy applies to it"), "choose a scenario that restores a snapshot, such as etcd-snapshot-restore")
 	}
 	if o.BackupEvery != 0 {
 		// A policy is tried at any moment of its interval, and not at the scenario's own.

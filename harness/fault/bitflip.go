@@ -6,12 +6,12 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"io/fs"
 	"strings"
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -28,7 +28,7 @@ func (f FlipBitInSnapshot) Inject(ctx context.Context, s harness.Strike) ([]stri
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		file, err := newest(ctx, h, harness.DataDir+"/member/snap/*.snap")
 		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("%w\nhint: etcd writes its first snapshot after as many entries as --snapshot-count says", err)
+			return hint.Add(err, "etcd writes its first snapshot after as many entries as --snapshot-count says")
 		}
 		if err != nil {
 			return err

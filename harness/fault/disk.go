@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // onDisk is embedded by faults of the disk.
@@ -84,7 +85,7 @@ func (f CutPower) String() string {
 func (f CutPower) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
 		if host, ok := h.(harness.Impairable); !ok || !host.Faultable().Disk {
-			return errors.New("it was not built for this fault, and would keep unsynced writes\nhint: set HostSpec.Faultable.Disk, or use PowerOff")
+			return hint.Add(errors.New("it was not built for this fault, and would keep unsynced writes"), "set HostSpec.Faultable.Disk, or use PowerOff")
 		}
 		return h.PowerOff(ctx)
 	})

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // firstProcess is the number that a guard has in a PID namespace of its own, and that
@@ -74,7 +75,7 @@ func (w *watched) gone() error {
 		p.Close()
 	}
 	if err != nil {
-		return fmt.Errorf("%w\nhint: it waits for what this lists: pgrep -a . --nslist pid --ns %d", err, pid)
+		return hint.Add(err, "it waits for what this lists: pgrep -a . --nslist pid --ns %d", pid)
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
@@ -53,7 +54,7 @@ func CheckTemp(drill string) error {
 
 func checkLength(base, drill string) error {
 	if n := len(filepath.Join(base, drill, deskDir)) + len("/") + socketName; n > mostSocket {
-		return fmt.Errorf("the path %s is too long: a Unix socket below it would have one of %d bytes, and %d are possible\nhint: set TMPDIR to a directory with a shorter path", base, n, mostSocket)
+		return hint.Add(fmt.Errorf("the path %s is too long: a Unix socket below it would have one of %d bytes, and %d are possible", base, n, mostSocket), "set TMPDIR to a directory with a shorter path")
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // mark identifies the descendants of a program: a number in the place
@@ -47,7 +48,7 @@ func (m mark) put() error {
 		return fmt.Errorf("look at the limit on file locks: %w", err)
 	}
 	if limit.Max < uint64(m) {
-		return fmt.Errorf("mark the program by its limit on file locks: the hard limit is %d here\nhint: ulimit -Hx must be unlimited; the process that started firedrill has lowered it", limit.Max)
+		return hint.Add(fmt.Errorf("mark the program by its limit on file locks: the hard limit is %d here", limit.Max), "ulimit -Hx must be unlimited; the process that started firedrill has lowered it")
 	}
 	limit.Cur = uint64(m)
 	if err := unix.Prlimit(0, unix.RLIMIT_LOCKS, &limit, nil); err != nil {

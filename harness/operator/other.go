@@ -6,10 +6,11 @@ import (
 	"context"
 	"errors"
 	"runtime"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-var errSystem = errors.New("programs of one's own are run on Linux alone, where nothing that they start can escape, and this is " + runtime.GOOS +
-	"\nhint: use a Linux machine, a virtual one included")
+var errSystem = hint.Add(errors.New("runbooks need Linux, where all their processes can be ended, and this is "+runtime.GOOS), "use a Linux machine or virtual machine")
 
 func supported() error { return errSystem }
 

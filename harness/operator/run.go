@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 const (
@@ -116,7 +117,7 @@ type watched struct {
 }
 
 // errNoMain ends a program that was started as a guard and went on as itself: it would start guards without end.
-var errNoMain = errors.New("this program does not call operator.Main first\nhint: begin main with: if operator.Main(os.Args) { return }")
+var errNoMain = hint.Add(errors.New("this program does not call operator.Main first"), "begin main with: if operator.Main(os.Args) { return }")
 
 // start starts the guard, which starts the program.
 func (w *watched) start(p Program, dir, mode string) (err error) {
@@ -266,7 +267,7 @@ func (w *watched) avenge(ctx context.Context) error {
 	}
 	if w.apart {
 		_ = w.guard.Process.Kill() // should its report be all that ended
-		return fmt.Errorf("%w (process %d); the kernel ended all that it had started\nhint: either the program had it crash, or somebody killed it, or the system did for want of memory (dmesg)", why, w.guard.Process.Pid)
+		return hint.Add(fmt.Errorf("%w (process %d); the kernel ended all that it had started", why, w.guard.Process.Pid), "the program crashed it, somebody killed it, or memory ran out (see dmesg)")
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), endLimit)
 	defer cancel()
@@ -275,7 +276,7 @@ func (w *watched) avenge(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w, but not all: %w", told, err)
 	}
-	return fmt.Errorf("%w\nhint: either the program killed its parent, or the system did for want of memory (dmesg)", told)
+	return hint.Add(told, "the program killed its parent, or memory ran out (see dmesg)")
 }
 
 func (w *watched) judge(ctx context.Context, r report, waited error) (code int, err error) {

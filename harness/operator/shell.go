@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Run starts the shell as a process group of its own and returns when it has ended.
@@ -38,7 +40,7 @@ func (s Shell) Run(ctx context.Context) (code int, err error) {
 	}
 	process, err := os.StartProcess(s.Path, append([]string{s.Path}, s.Args...), &os.ProcAttr{Env: s.Env, Files: []*os.File{s.In, s.Out, s.Err}, Sys: attr})
 	if err != nil {
-		return -1, fmt.Errorf("start %s: %w\nhint: SHELL names the shell that is started", s.Path, err)
+		return -1, hint.Add(fmt.Errorf("start %s: %w", s.Path, err), "SHELL names the shell that is started")
 	}
 	// Taking the terminal back from the background would stop us. Only now, because a program
 	// inherits which signals are ignored.
@@ -91,7 +93,7 @@ func terminalOf(f *os.File) (*terminal, error) {
 		return nil, fmt.Errorf("look at the terminal: %w", err)
 	}
 	if holder != unix.Getpgrp() {
-		return nil, errors.New("it is to have the terminal, and this runs in the background\nhint: type it without &")
+		return nil, hint.Add(errors.New("it needs the terminal, and this runs in the background"), "type it without &")
 	}
 	return &terminal{fd: fd, group: holder, modes: modes}, nil
 }

@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -47,10 +48,10 @@ type Book struct {
 // that has one is refused.
 func Begin(dir string, head policy.Result) (b *Book, err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("begin a sweep: %w\nhint: --out DIR puts it elsewhere", err)
+		return nil, hint.Add(fmt.Errorf("begin a sweep: %w", err), "--out DIR puts it elsewhere")
 	}
 	if _, err := os.Stat(filepath.Join(dir, ResultFile)); err == nil {
-		return nil, fmt.Errorf("begin a sweep in %s: there is one already\nhint: --resume %s goes on with it", dir, dir)
+		return nil, hint.Add(fmt.Errorf("begin a sweep in %s: there is one already", dir), "--resume %s continues it", dir)
 	}
 	if b, err = open(dir, os.O_CREATE); err != nil {
 		return nil, fmt.Errorf("begin a sweep in %s: %w", dir, err)
@@ -78,7 +79,7 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 		return b, err
 	}
 	if lines := differences(head, b.head); len(lines) > 0 {
-		return b, fmt.Errorf("%w:\n  %s\nhint: resume it as it was begun, or begin another with --out DIR", ErrOtherPlan, strings.Join(lines, "\n  "))
+		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")), "resume it as it was begun, or begin another with --out DIR")
 	}
 	return b, b.mend()
 }
@@ -103,7 +104,7 @@ func Read(dir string) (policy.Result, error) {
 func readResult(dir string) (policy.Result, error) {
 	text, err := os.ReadFile(filepath.Join(dir, ResultFile))
 	if errors.Is(err, fs.ErrNotExist) {
-		return policy.Result{}, fmt.Errorf("there is no sweep: %w\nhint: give the directory that firedrill policy --out named", err)
+		return policy.Result{}, hint.Add(fmt.Errorf("there is no sweep: %w", err), "give the directory that firedrill policy --out named")
 	}
 	if err != nil {
 		return policy.Result{}, err
@@ -120,14 +121,14 @@ func readResult(dir string) (policy.Result, error) {
 func open(dir string, flags int) (*Book, error) {
 	log, err := os.OpenFile(filepath.Join(dir, RunsFile), os.O_RDWR|os.O_APPEND|flags, 0o600)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("there is no sweep: %w\nhint: give the directory that firedrill policy --out named", err)
+		return nil, hint.Add(fmt.Errorf("there is no sweep: %w", err), "give the directory that firedrill policy --out named")
 	}
 	if err != nil {
 		return nil, err
 	}
 	err = syscall.Flock(int(log.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		err = fmt.Errorf("%w\nhint: wait for it, or end it first", ErrBusy)
+		err = hint.Add(ErrBusy, "wait for it, or end it first")
 	}
 	if err != nil {
 		return nil, errors.Join(err, log.Close())

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -91,7 +92,7 @@ func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error)
 		b.head.Etcd = report.EtcdVersion
 	}
 	if is := report.EtcdVersion; is != "" && is != b.head.Etcd {
-		return policy.Run{}, fmt.Errorf("%w:\n  etcd is %s, and was %s: figures of both would be counted as one\nhint: give it the etcd that it was begun with, or begin another sweep with --out DIR", ErrOtherPlan, is, b.head.Etcd)
+		return policy.Run{}, hint.Add(fmt.Errorf("%w:\n  etcd is %s, and was %s: figures of both would be counted as one", ErrOtherPlan, is, b.head.Etcd), "give it the etcd that it was begun with, or begin another sweep with --out DIR")
 	}
 	r := policy.Plan{Policy: b.head.Policy, Sweep: b.head.Sweep}.NewRun(t.Point, t.number, report, took)
 	r.Seed = t.seed

@@ -16,8 +16,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // inventory is the state of the backups, as far as somebody has looked: the job's own record
@@ -140,7 +140,7 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	case isGone(err):
 		return state{gone: true}
 	case err != nil:
-		return state{Unseen: text.FirstLine(err.Error())}
+		return state{Unseen: words.FirstLine(err.Error())}
 	case is.Bytes != one.Bytes:
 		return state{Changed: fmt.Sprintf("it has %d bytes, and had %d", is.Bytes, one.Bytes)}
 	case desk == "" && is.SHA256 == "":
@@ -153,7 +153,7 @@ func (b *Backups) stateOf(ctx context.Context, one harness.Backup) state {
 	case isGone(err):
 		return state{gone: true}
 	case err != nil:
-		return state{Unseen: text.FirstLine(err.Error())}
+		return state{Unseen: words.FirstLine(err.Error())}
 	case other:
 		return state{Changed: "it was written again, with another content"}
 	}
@@ -231,7 +231,7 @@ func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup 
 	case isGone(err):
 		is = harness.KeptBackup{Backup: name, At: is.At, Desk: is.Desk, Missing: true}
 	case err != nil:
-		is = harness.KeptBackup{Backup: name, At: is.At, Desk: is.Desk, Error: text.FirstLine(err.Error())}
+		is = harness.KeptBackup{Backup: name, At: is.At, Desk: is.Desk, Error: words.FirstLine(err.Error())}
 	}
 	return is
 }
@@ -289,7 +289,7 @@ func (b *Backups) damage(ctx context.Context, desk, name string) (string, error)
 	sum, err := b.sum(ctx, desk, name)
 	switch {
 	case errors.Is(err, store.ErrDamaged), errors.Is(err, store.ErrUnchecked):
-		return text.FirstLine(err.Error()), nil
+		return words.FirstLine(err.Error()), nil
 	case err == nil && sum != kept[at].SHA256:
 		return fmt.Sprintf("its SHA-256 is %s, and was %s", sum, kept[at].SHA256), nil
 	}

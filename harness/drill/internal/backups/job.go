@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Hosts are the hosts that the job takes snapshots on.
@@ -150,7 +150,7 @@ func (b *Backups) tell(one harness.Backup) {
 	if one.Unverified {
 		how = ", not verified"
 	}
-	b.recorder.Say(harness.BackupEvent, one.Host, "backup %s: revision %d, %s, %d bytes%s", one.Name, one.Revision, text.Count(int(one.Keys), "key"), one.Bytes, how)
+	b.recorder.Say(harness.BackupEvent, one.Host, "backup %s: revision %d, %s, %d bytes%s", one.Name, one.Revision, words.Count(int(one.Keys), "key"), one.Bytes, how)
 }
 
 // takeDeadline bounds the taking of one backup, from whichever host.
@@ -196,7 +196,7 @@ func (b *Backups) take(ctx context.Context, n int, begun time.Duration) (one har
 			return one, ignoreEnd(ctx, err)
 		}
 		if out.ExitCode != 0 {
-			one.Problem = text.LastLine(out.Stderr)
+			one.Problem = words.LastLine(out.Stderr)
 			continue
 		}
 		err = b.pull(ctx, h, &one)
@@ -292,7 +292,7 @@ func status(ctx context.Context, h harness.Host, one *harness.Backup) (known boo
 		one.Problem = err.Error()
 		return false, fmt.Errorf("ask what is in backup %s: %w", one.Name, err)
 	case out.ExitCode != 0:
-		one.Problem = text.LastLine(out.Stderr)
+		one.Problem = words.LastLine(out.Stderr)
 		return false, nil
 	}
 	var told struct {

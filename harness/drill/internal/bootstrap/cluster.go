@@ -11,9 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Cluster creates the cluster on the hosts of a site.
@@ -48,7 +48,7 @@ func (c *Cluster) Boot(ctx context.Context) error {
 		return err
 	}
 	c.Site.Recorder.Mark(harness.Booted)
-	c.Site.Recorder.Say(harness.DrillEvent, "", "%s serving after %d ms", text.Count(len(c.Site.Cluster.Initial), "member"), (c.Site.Recorder.Now() - begun).Milliseconds())
+	c.Site.Recorder.Say(harness.DrillEvent, "", "%s serving after %d ms", words.Count(len(c.Site.Cluster.Initial), "member"), (c.Site.Recorder.Now() - begun).Milliseconds())
 	return c.authenticate(ctx)
 }
 

@@ -15,9 +15,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Preload is what the cluster has before its clients come.
@@ -36,7 +36,7 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 		defer func() { err = errors.Join(err, os.Remove(path)) }()
 	}
 	c.Site.Recorder.SetPreloaded(c.Kept(info.Dataset))
-	c.Site.Recorder.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", text.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
+	c.Site.Recorder.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", words.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
 	founders := c.founders()
 	return c.Site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		if !slices.Contains(founders, h.Name()) {
@@ -166,7 +166,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 	}
 	loaded := loader.digest.Sum()
 	c.Site.Recorder.SetPreloaded(&loaded)
-	c.Site.Recorder.Say(harness.DrillEvent, "", "preloaded %s (%d bytes)", text.Count(int(loaded.Keys), "key"), loaded.Bytes)
+	c.Site.Recorder.Say(harness.DrillEvent, "", "preloaded %s (%d bytes)", words.Count(int(loaded.Keys), "key"), loaded.Bytes)
 	return nil
 }
 

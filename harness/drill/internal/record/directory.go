@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // BackupsDir is where backups lie in a run directory, if they are kept there.
@@ -30,7 +32,7 @@ func NewDirectory(out, scenario string, now time.Time) (id, dir string, err erro
 	name := now.Format("20060102-150405") + "-" + scenario + "-" + id
 	dir = filepath.Join(out, name)
 	if err := cmp.Or(os.MkdirAll(out, 0o700), os.Mkdir(dir, 0o700)); err != nil {
-		return "", "", fmt.Errorf("make the run directory: %w\nhint: --out DIR puts evidence elsewhere", err)
+		return "", "", hint.Add(fmt.Errorf("make the run directory: %w", err), "--out DIR puts evidence elsewhere")
 	}
 	if err := os.MkdirAll(filepath.Join(dir, BackupsDir), 0o700); err != nil {
 		return "", "", fmt.Errorf("make the directory of backups: %w", err)

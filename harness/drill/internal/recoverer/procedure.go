@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Procedure is a recovery by documented steps. The other recoverers are built on it: to run a
@@ -33,7 +33,7 @@ type Procedure struct {
 // Recover runs the steps within their deadline.
 func (p *Procedure) Recover(ctx context.Context) error {
 	if len(p.Steps) > 0 {
-		p.Recorder.Say(harness.DrillEvent, "", "the procedure begins: %s", text.Count(len(p.Steps), "step"))
+		p.Recorder.Say(harness.DrillEvent, "", "the procedure begins: %s", words.Count(len(p.Steps), "step"))
 	}
 	within, cancel := context.WithTimeout(ctx, p.Within)
 	defer cancel()
@@ -201,13 +201,13 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	case errors.Is(runErr, harness.ErrAgentLost), errors.Is(runErr, backups.ErrSilent):
 		return outcome{}, runErr
 	case runErr != nil && ctx.Err() != nil:
-		return outcome{failed: fmt.Sprintf("%s was not done when the time limit of %v passed, after %s; at last it printed: %s", which, p.Within, text.Count(record.Attempts, "attempt"), said), timedOut: true}, nil
+		return outcome{failed: fmt.Sprintf("%s was not done when the time limit of %v passed, after %s; at last it printed: %s", which, p.Within, words.Count(record.Attempts, "attempt"), said), timedOut: true}, nil
 	case errors.Is(runErr, harness.ErrHostOff), errors.Is(runErr, harness.ErrHostGone), errors.Is(runErr, site.ErrMistake):
 		return outcome{failed: which + ": " + runErr.Error()}, nil
 	case runErr != nil:
 		return outcome{}, runErr
 	case step.Refuses(record.Output.ExitCode):
-		if reason := text.LastLine(record.Output.Stdout); reason != "" {
+		if reason := words.LastLine(record.Output.Stdout); reason != "" {
 			said = reason // the lines before it are in the transcript
 		}
 		return outcome{refused: which + ": " + said}, nil

@@ -12,7 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // whereDataMayLie are the directories in which a recovery may have put data.
@@ -79,7 +79,7 @@ var revisionPattern = regexp.MustCompile(`"revision":(\d+)`)
 
 // revisionOf returns the revision of a database, 0 if it is damaged.
 func revisionOf(ctx context.Context, h harness.Host, file string) (int64, error) {
-	out, err := h.Run(ctx, "etcdutl snapshot status "+text.Quote(file)+" --write-out=json")
+	out, err := h.Run(ctx, "etcdutl snapshot status "+words.Quote(file)+" --write-out=json")
 	if err != nil {
 		return 0, err
 	}

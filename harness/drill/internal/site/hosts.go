@@ -15,9 +15,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Hosts is every host that a site has, or had.
@@ -66,7 +67,7 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 		return err
 	}
 	hs.recorder.Mark(harness.Provisioned)
-	hs.recorder.Say(harness.DrillEvent, "", "%s up on the %s runtime", text.Count(len(hs.cluster.Initial), "host"), rt.Name())
+	hs.recorder.Say(harness.DrillEvent, "", "%s up on the %s runtime", words.Count(len(hs.cluster.Initial), "host"), rt.Name())
 	return nil
 }
 
@@ -91,7 +92,7 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 	ordered := time.Now()
 	if err := hs.provision(ctx, name); err != nil {
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) && time.Since(ordered) > slowHost {
-			hs.recorder.Broke("", fmt.Errorf("the new host %s was not there after %s: %w\nhint: --within gives the recovery more time", name, time.Since(ordered).Round(time.Second), err))
+			hs.recorder.Broke("", hint.Add(fmt.Errorf("the new host %s was not there after %s: %w", name, time.Since(ordered).Round(time.Second), err), "--within gives the recovery more time"))
 		}
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // LoseForGood records which of the hosts that were struck are off. The documents call them
@@ -63,7 +64,7 @@ func (hs *Hosts) MayPowerOn(h harness.Host) error {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	if hs.forGood[h] {
-		return fmt.Errorf("%w: %s is lost for good in this drill: no power brings it back\nhint: firedrill host new NAME orders a new, clean one", ErrMistake, h.Name())
+		return hint.Add(fmt.Errorf("%w: %s is lost for good in this drill: no power brings it back", ErrMistake, h.Name()), "firedrill host new NAME orders a new, clean one")
 	}
 	return nil
 }

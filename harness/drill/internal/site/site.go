@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/internal/text"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Site is what an on-call engineer has. The steps of a procedure get it as a harness.Site. Nothing in it leads to the
@@ -100,7 +100,7 @@ func (s *Site) FetchBundle(ctx context.Context, on harness.Host, path string) (s
 	if err := s.upload(ctx, on, path, file); err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%s: %s", s.Backups.Job.Bundle, text.Count(len(files), "file")), nil
+	return fmt.Sprintf("%s: %s", s.Backups.Job.Bundle, words.Count(len(files), "file")), nil
 }
 
 // Certify gives a host certificates of the authority in a bundle that lies on it.

@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -127,7 +128,7 @@ func read(dir string) (*harness.Evidence, error) {
 	path := filepath.Join(dir, evidenceFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("read the evidence: %w\nhint: give the directory of one drill, such as firedrill-runs/latest", err)
+		return nil, hint.Add(fmt.Errorf("read the evidence: %w", err), "give the directory of one drill, such as firedrill-runs/latest")
 	}
 	ev := &harness.Evidence{}
 	if err := json.Unmarshal(text, ev); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // calls is the host API as the team of a game day gets it.
@@ -62,7 +63,7 @@ func completes(c bastion.Call) bool { return c.By == bastion.ByCompletion && c.V
 // checkName refuses names that others could take for the facilitator's, or a shell's.
 func checkName(by string) error {
 	if reserved(by) {
-		return refused("nobody takes part as %q\nhint: give another name, by --name or --by", by)
+		return hint.Add(refused("nobody takes part as %q", by), "give another name, by --name or --by")
 	}
 	return nil
 }
@@ -90,7 +91,7 @@ func (e *state) admit(ctx context.Context, c bastion.Call) error {
 			return bastion.Refuse("the game day is over: %s", e.why())
 		case e.paused():
 			e.mu.Unlock()
-			return bastion.Refuse("the game day is paused by %s\nhint: the wall shows when it goes on; the team's clock stands still until then", facilitator)
+			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator), "the wall shows when it goes on; the team's clock stands still until then")
 		}
 		if typed {
 			e.signs(c, change)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Pause stops the team's clock.
@@ -18,7 +19,7 @@ func (e *state) Pause() error {
 		case len(e.kept.Pauses) >= mostPauses:
 			return "", refused("it was paused %d times by now", mostPauses)
 		case e.armed && e.struck == 0:
-			return "", refused("it strikes at this moment\nhint: pause it once it has")
+			return "", hint.Add(refused("it strikes at this moment"), "pause it after the strike")
 		}
 		e.kept.Pauses = append(e.kept.Pauses, harness.PauseRecord{From: e.clock()})
 		e.turn()

@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -154,7 +155,7 @@ func (g *GameDay) awaitAllRunning(ctx context.Context) error {
 		return true, ""
 	})
 	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("%w\nhint: before the strike the team left the cluster in another state than the scenario's; the transcript shows what it did", err)
+		return hint.Add(err, "before the strike the team left the cluster in another state than the scenario's; the transcript shows what it did")
 	}
 	return err
 }

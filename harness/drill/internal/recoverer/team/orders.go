@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -34,7 +35,7 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 func (g *GameDay) orders() error {
 	return g.state.act(func() (string, error) {
 		if !g.state.hasBegun() {
-			return "", refused("the scenario's own strike comes first, and is looked at\nhint: try again once the recovery has begun")
+			return "", hint.Add(refused("the scenario's own strike comes first, and is looked at"), "try again once the recovery has begun")
 		}
 		g.ordered.Add(1)
 		return "", nil

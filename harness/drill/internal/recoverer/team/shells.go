@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // enter lets somebody take part by a name, until leave is called.
@@ -20,9 +21,9 @@ func (e *state) enter(name string) (leave func(), err error) {
 	case e.isOverLocked():
 		return nil, refused("the game day is over: %s", e.ended)
 	case reserved(name):
-		return nil, refused("nobody takes part as %q\nhint: give another name, by --name", name)
+		return nil, hint.Add(refused("nobody takes part as %q", name), "give another name, by --name")
 	case taken:
-		return nil, refused("somebody takes part as %s already\nhint: give another name, by --name", name)
+		return nil, hint.Add(refused("somebody takes part as %s already", name), "give another name, by --name")
 	case len(e.kept.Shells) >= mostShells:
 		return nil, refused("%d shells were opened by now, and no more are kept account of", mostShells)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/dataloss"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // facilitator is who breaks and stops things, in records; no shell has the name.
@@ -162,7 +163,7 @@ func (e *state) endBy(by string, left bool, said string) error {
 		case e.struck == 0:
 			return "", refused("nothing has happened yet")
 		case e.paused():
-			return "", refused("the game day is paused\nhint: resume it with firedrill gameday --resume")
+			return "", hint.Add(refused("the game day is paused"), "resume it with firedrill gameday --resume")
 		}
 		deed := harness.Deed{By: by, At: e.clock()}
 		e.kept.Noticed, e.kept.Ended, e.kept.Left = cmp.Or(e.kept.Noticed, deed), deed, left

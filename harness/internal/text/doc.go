@@ -1,3 +1,0 @@
-// Package text holds the small forms that people read everywhere: counts, single lines and
-// quoted words.
-package text
