@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // causeSlack is how long after the last acknowledgement the cause of a gap may
@@ -123,9 +124,5 @@ func join(acts []act) string {
 		}
 		merged[i].hosts = append(merged[i].hosts, a.hosts...)
 	}
-	names := make([]string, len(merged))
-	for i, m := range merged {
-		names[i] = m.String()
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(lists.Map(merged, act.String), ", ")
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 //go:embed comparison.schema.json
@@ -151,12 +152,7 @@ func caveatsOf(team, book Report) []string {
 	differ("another runtime", team.Runtime, book.Runtime)
 	differ("another version of etcd", team.EtcdVersion, book.EtcdVersion)
 	differ("another number of CPUs", fmt.Sprint(team.CPUs), fmt.Sprint(book.CPUs))
-	more := 0
-	for _, s := range team.Strikes {
-		if s.By != "" {
-			more++
-		}
-	}
+	more := lists.Count(team.Strikes, func(s Strike) bool { return s.By != "" })
 	if more == 1 {
 		say("the facilitator broke one more thing while the team recovered, and nothing more for the documented procedure")
 	} else if more > 1 {
@@ -166,10 +162,8 @@ func caveatsOf(team, book Report) []string {
 		whose string
 		r     Report
 	}{{"the team's", team}, {"the documented procedure's", book}} {
-		for _, f := range side.r.Findings {
-			if f.Kind == harness.Premise && f.Verdict != harness.Held {
-				say("a premise of %s run was not met (%s): it recovered from another disaster", side.whose, f.Check)
-			}
+		for _, f := range lists.Filter(side.r.Findings, unmetPremise) {
+			say("a premise of %s run was not met (%s): it recovered from another disaster", side.whose, f.Check)
 		}
 		for _, why := range side.r.Unfit {
 			say("%s figures are not to be relied upon: %s", side.whose, why)

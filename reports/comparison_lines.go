@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // linesOf are the figures of both, in the order in which they come about.
@@ -49,11 +50,9 @@ func lineOf(figure Figure, unit Unit, team, book Value) Line {
 	if !ok || !ok2 || book.AtLeast {
 		return l
 	}
-	difference := a - b
-	l.Difference = &difference
+	l.Difference = new(a - b)
 	if b > 0 {
-		ratio := math.Round(float64(a)/float64(b)*100) / 100
-		l.Ratio = &ratio
+		l.Ratio = new(math.Round(float64(a)/float64(b)*100) / 100)
 	}
 	return l
 }
@@ -94,8 +93,7 @@ func (c compared) pausesOf(v *Value, stretches ...Gap) {
 		paused += c.GameDay.Paused(s.From, s.To)
 	}
 	if paused > 0 {
-		less := max(*v.Is-paused, 0)
-		v.LessPauses = &less
+		v.LessPauses = new(max(*v.Is-paused, 0))
 	}
 }
 
@@ -165,12 +163,7 @@ func (c compared) commands() Value {
 	if c.GameDay == nil && c.Procedure.Outcome == "none" {
 		return Value{Absent: "nobody did anything"}
 	}
-	n := int64(0)
 	struck := c.Moments[string(harness.Struck)]
-	for _, s := range c.Steps {
-		if c.GameDay == nil || s.By != "" && s.At >= struck {
-			n++
-		}
-	}
-	return Value{Is: &n}
+	n := lists.Count(c.Steps, func(s Step) bool { return c.GameDay == nil || s.By != "" && s.At >= struck })
+	return Value{Is: new(int64(n))}
 }

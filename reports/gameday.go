@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // GameDay is what people did in a drill that they recovered themselves. Their commands are
@@ -120,8 +121,7 @@ func gameDayOf(ev *harness.Evidence, t Timings) *GameDay {
 	for _, p := range is.Pauses {
 		pause := Span{From: p.From.Milliseconds()}
 		if p.To > 0 {
-			to := p.To.Milliseconds()
-			pause.To = &to
+			pause.To = new(p.To.Milliseconds())
 		}
 		g.Pauses = append(g.Pauses, pause)
 	}
@@ -144,10 +144,7 @@ func gameDayOf(ev *harness.Evidence, t Timings) *GameDay {
 func wrongMoveOf(ev *harness.Evidence, w harness.WrongMove) WrongMove {
 	is := WrongMove{At: w.At.Milliseconds(), Step: w.Step, By: w.By, Host: w.Host, Command: typedAt(ev, w.Step), Text: w.Text, During: w.During}
 	if len(w.During) > 0 {
-		commands := make([]string, 0, len(w.During))
-		for _, number := range w.During {
-			commands = append(commands, typedAt(ev, number))
-		}
+		commands := lists.Map(w.During, func(number int) string { return typedAt(ev, number) })
 		is.Command = boundedCommand(strings.Join(commands, "; beside it: "))
 	}
 	return is
@@ -159,8 +156,7 @@ func (g *GameDay) time(ev *harness.Evidence, t Timings) {
 		clock := max(to-from, 0)
 		is := &Time{Clock: wholeMS(clock)}
 		if paused := ev.GameDay.Paused(from, to); paused > 0 {
-			less := wholeMS(clock - paused)
-			is.LessPauses = &less
+			is.LessPauses = new(wholeMS(clock - paused))
 		}
 		return is
 	}
@@ -220,12 +216,7 @@ func (g *GameDay) Paused(from, to int64) (total int64) {
 
 // Typed are the steps that people typed, by their numbers.
 func (r Report) Typed() []Step {
-	var typed []Step
-	for _, s := range r.Steps {
-		if s.By != "" {
-			typed = append(typed, s)
-		}
-	}
+	typed := lists.Filter(r.Steps, func(s Step) bool { return s.By != "" })
 	slices.SortStableFunc(typed, func(a, b Step) int { return cmp.Compare(a.Number, b.Number) })
 	return typed
 }

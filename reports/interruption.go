@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Interruption is how a recovery was stopped once and started again from the beginning, and what came of it.
@@ -45,9 +47,8 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 		return nil
 	}
 	i := &Interruption{Step: was.Step, Name: was.Name, After: wholeMS(was.After), Power: was.Power, At: wholeMS(was.At), Outcome: NotSeen}
-	premise := func(f harness.Finding) bool { return f.Kind == harness.Premise && f.Verdict != harness.Held }
-	if at := slices.IndexFunc(r.Findings, premise); at >= 0 {
-		i.Detail = r.Findings[at].Detail
+	if f := lists.Find(r.Findings, unmetPremise); f != nil {
+		i.Detail = f.Detail
 		return i
 	}
 	switch {
@@ -80,7 +81,7 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 	if r.Verdict == harness.Inconclusive { // it may have converged
 		i.Outcome = NotSeen
 	}
-	i.Detail, _, _ = strings.Cut(cmp.Or(secondRun(r.Procedure.Detail, was.Step), why), "\n") // the lines behind say what came before
+	i.Detail = words.FirstLine(cmp.Or(secondRun(r.Procedure.Detail, was.Step), why)) // the lines behind say what came before
 	i.Detail = logged.ReplaceAllString(i.Detail, "$1")
 	return i
 }

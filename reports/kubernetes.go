@@ -95,8 +95,7 @@ func kubernetesOf(ev *harness.Evidence) *Kubernetes {
 	for _, g := range k.Gaps {
 		is := Span{From: g.From.Milliseconds()}
 		if g.Until > 0 {
-			to := g.Until.Milliseconds()
-			is.To = &to
+			is.To = new(g.Until.Milliseconds())
 		} else {
 			out.APIOutageOpen = true
 			g.Until = max(g.From, ev.Marks[harness.TrafficEnded])
@@ -112,8 +111,7 @@ func kubernetesOf(ev *harness.Evidence) *Kubernetes {
 			is.ComparedAfter = wholeMS(i.Compared - since)
 			is.Differ, is.Differing = i.Differ, slices.Clone(i.Differing)
 			if i.Equal {
-				after := wholeMS(max(0, i.EqualSince-since))
-				is.EqualAfter = &after
+				is.EqualAfter = new(wholeMS(max(0, i.EqualSince-since)))
 			}
 		}
 		out.Informers = append(out.Informers, is)

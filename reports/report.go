@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // SchemaVersion is the value of Report.Schema. It is raised when a reader of
@@ -240,7 +241,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		EtcdArgs:    slices.Clone(ev.EtcdArgs),
 		Keeping:     ev.Keeping,
 		Verdict:     harness.Judge(findings, ev.Strict),
-		Faults:      make([]string, 0, len(ev.Faults)),
+		Faults:      lists.Map(ev.Faults, func(f harness.FaultRecord) string { return f.Fault }),
 		Procedure:   procedureOf(ev.Procedure),
 		Steps:       make([]Step, 0, len(ev.Steps)),
 		Skipped:     slices.Clone(ev.Procedure.Skipped),
@@ -268,9 +269,6 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	r.MembersBefore, r.MemberIDsBefore, r.ClusterIDBefore = membership(ev.Before)
 	r.MembersAfter, r.MemberIDsAfter, r.ClusterIDAfter = membership(ev.After)
 	r.versions(ev.Before, ev.After)
-	for _, f := range ev.Faults {
-		r.Faults = append(r.Faults, f.Fault)
-	}
 	for _, s := range ev.Steps {
 		is := Step{
 			Number: s.Number, Name: s.Name, Host: s.Host, By: s.By, Attempts: s.Attempts, ExitCode: s.Output.ExitCode,

@@ -78,7 +78,7 @@ func Count(drills []Report) Tally {
 	var losses []Loss
 	var kubernetes kubernetesFigures
 	for _, r := range drills {
-		unmet := slices.ContainsFunc(r.Findings, func(f harness.Finding) bool { return f.Kind == harness.Premise && f.Verdict != harness.Held })
+		unmet := slices.ContainsFunc(r.Findings, unmetPremise)
 		t.hazardsOf(r, unmet)
 		verdict := r.Verdict
 		if r.Strict {
@@ -119,6 +119,10 @@ func Count(drills []Report) Tally {
 		t.Loss.Loss, t.Loss.Most = losses[len(losses)/2], losses[len(losses)-1].LostWrites
 	}
 	return t
+}
+
+func unmetPremise(f harness.Finding) bool {
+	return f.Kind == harness.Premise && f.Verdict != harness.Held
 }
 
 // kubernetesFigures are those of several drills.

@@ -21,7 +21,6 @@ func tracksOf(ev *harness.Evidence) []Track {
 	if ev.Starts == nil {
 		return nil
 	}
-	yes, no := true, false
 	hosts := map[string][]event{}
 	for _, name := range slices.Concat(ev.BornHosts, ev.Hosts) {
 		hosts[name] = nil
@@ -31,13 +30,13 @@ func tracksOf(ev *harness.Evidence) []Track {
 		add(p.Host, event{at: p.At, power: &p.On})
 	}
 	for host, at := range ev.Gone {
-		add(host, event{at: at, power: &no})
+		add(host, event{at: at, power: new(false)})
 	}
 	for _, s := range ev.Starts {
-		add(s.Host, event{at: s.At, etcd: &yes})
+		add(s.Host, event{at: s.At, etcd: new(true)})
 	}
 	for _, e := range ev.Exits {
-		add(e.Host, event{at: e.At, etcd: &no})
+		add(e.Host, event{at: e.At, etcd: new(false)})
 	}
 	tracks := make([]Track, 0, len(hosts))
 	for name, events := range hosts {
@@ -76,8 +75,7 @@ func begun(spans []Span, at time.Duration) []Span {
 // ended ends the last span, if that has not ended.
 func ended(spans []Span, at time.Duration) []Span {
 	if n := len(spans); n > 0 && spans[n-1].To == nil {
-		to := at.Milliseconds()
-		spans[n-1].To = &to
+		spans[n-1].To = new(at.Milliseconds())
 	}
 	return spans
 }

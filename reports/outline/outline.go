@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Runbook is the procedure of a scenario, for a cluster born on these hosts, as a
@@ -179,7 +180,7 @@ func (o *writer) body(step harness.Step, at string) (string, error) {
 		o.needs["until_ok"] = true
 		words = append([]string{"until_ok"}, words...)
 	}
-	learns := slices.DeleteFunc(slices.Clone(step.Learns), func(f harness.Fact) bool { return !o.used[f.Name] })
+	learns := lists.Filter(step.Learns, func(f harness.Fact) bool { return o.used[f.Name] })
 	_, fetches := step.Do.(harness.FetchBackup)
 	switch {
 	case len(learns) > 0 && (at == anyHost || at == ""):

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Between these, which no text has, stands an expansion of the shell's.
@@ -17,13 +19,7 @@ var expansion = regexp.MustCompile(open + "[^" + shut + "]*" + shut)
 func inner(found string) string { return strings.TrimSuffix(strings.TrimPrefix(found, open), shut) }
 
 // words quotes each text as one word.
-func words(texts ...string) []string {
-	quoted := make([]string, len(texts))
-	for i, text := range texts {
-		quoted[i] = word(text)
-	}
-	return quoted
-}
+func words(texts ...string) []string { return lists.Map(texts, word) }
 
 // assigned is the name of an option whose value follows, which needs no quotes.
 var assigned = regexp.MustCompile(`^--[a-z-]+=`)

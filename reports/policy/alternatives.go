@@ -3,6 +3,8 @@ package policy
 import (
 	"fmt"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 const day = Duration(24 * time.Hour)
@@ -12,10 +14,8 @@ const day = Duration(24 * time.Hour)
 // measured. None without such figures.
 func (r Result) alternatives() []Alternative {
 	var largest Size
-	for _, run := range r.Runs {
-		if run.measured() {
-			largest = max(largest, run.Size)
-		}
+	for _, run := range lists.Filter(r.Runs, Run.measured) {
+		largest = max(largest, run.Size)
 	}
 	var bytes, backup, late int64
 	for _, run := range r.Runs {
@@ -56,8 +56,7 @@ func (r Result) alternative(name string, interval Duration, bytes, backup, late 
 	}
 	a.Bytes = int64(a.Count) * bytes
 	if rpo := r.Policy.Targets.RPO; rpo > 0 {
-		meets := possible && a.LossMS <= milliseconds(rpo)
-		a.MeetsRPO = &meets
+		a.MeetsRPO = new(possible && a.LossMS <= milliseconds(rpo))
 	}
 	switch {
 	case !possible:

@@ -1,8 +1,10 @@
 package policy
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
@@ -19,13 +21,7 @@ func (r Result) Assemble(runs []Run) Result {
 	points := r.Points()
 	r.Planned = len(points) * r.Sweep.Runs
 	r.Runs = latest(points, runs)
-	made := 0
-	for _, run := range r.Runs {
-		if run.Broke == "" {
-			made++
-		}
-	}
-	r.Finished = made == r.Planned
+	r.Finished = lists.Count(r.Runs, Run.made) == r.Planned
 	r.Summaries, r.Fits, r.Unfitted = []Summary{}, []Fit{}, nil
 	for _, p := range points {
 		if of := ofPoint(r.Runs, p); len(of) > 0 {
@@ -54,34 +50,22 @@ func latest(points []Point, runs []Run) []Run {
 		}
 	}
 	slices.SortStableFunc(kept, func(a, b Run) int {
-		if by := slices.Index(points, a.Point) - slices.Index(points, b.Point); by != 0 {
-			return by
-		}
-		return a.Number - b.Number
+		return cmp.Or(slices.Index(points, a.Point)-slices.Index(points, b.Point), a.Number-b.Number)
 	})
 	return kept
 }
 
 func ofPoint(runs []Run, p Point) []Run {
-	var of []Run
-	for _, run := range runs {
-		if run.Point == p {
-			of = append(of, run)
-		}
-	}
-	return of
+	return lists.Filter(runs, func(run Run) bool { return run.Point == p })
 }
 
 func summarise(p Point, runs []Run) Summary {
-	s := Summary{Point: p, Runs: len(runs), Phases: map[Phase]Spread{}}
-	out := leftOut(runs)
+	s := Summary{Point: p, Runs: len(runs), Held: lists.Count(runs, Run.held), Phases: map[Phase]Spread{}}
+	out := lists.Filter(runs, Run.leftOut)
 	s.LeftOut, s.LeftOutMS = len(out), recoveriesOf(out).longest
 	var recovered, lost, writes, bound []int64
 	phases := map[Phase][]int64{}
 	for _, run := range runs {
-		if run.held() {
-			s.Held++
-		}
 		if run.Loss != nil && run.Loss.Exceeded() {
 			s.Exceeded++
 		}
@@ -114,18 +98,13 @@ func SpreadOf(figures []int64) Spread {
 	if s.Of == 0 {
 		return s
 	}
-	values := make([]float64, len(figures))
-	for i, n := range figures {
-		values[i] = float64(n)
-	}
+	values := lists.Map(figures, func(n int64) float64 { return float64(n) })
 	s.P50, s.Worst = int64(statistics.Median(values)), slices.Max(figures)
 	if p95, ok := statistics.P95(values); ok {
-		whole := int64(p95)
-		s.P95 = &whole
+		s.P95 = new(int64(p95))
 	}
 	if i, ok := statistics.MedianInterval(values, statistics.Level); ok {
-		low, high := int64(i.Low), int64(i.High)
-		s.Low, s.High, s.Confidence = &low, &high, i.Confidence
+		s.Low, s.High, s.Confidence = new(int64(i.Low)), new(int64(i.High)), i.Confidence
 	}
 	return s
 }

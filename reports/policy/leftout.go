@@ -4,31 +4,18 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // leftOut reports whether a run was made and its figures are not counted, because the
 // machine was too busy or the drill was inconclusive. Such a run proves nothing good, but a
 // target that it missed, or was not seen to keep, is not held.
-func (r Run) leftOut() bool { return r.Broke == "" && !r.Counts() }
-
-func leftOut(runs []Run) (out []Run) {
-	for _, run := range runs {
-		if run.leftOut() {
-			out = append(out, run)
-		}
-	}
-	return out
-}
+func (r Run) leftOut() bool { return r.made() && !r.Counts() }
 
 // causes says why runs are left out: one cause of all, or how many have each.
 func causes(out []Run) string {
 	const busy, inconclusive = "because the machine was too busy", "because the drill was inconclusive"
-	n := 0
-	for _, run := range out {
-		if len(run.Unfit) > 0 {
-			n++
-		}
-	}
+	n := lists.Count(out, func(run Run) bool { return len(run.Unfit) > 0 })
 	switch n {
 	case len(out):
 		return busy

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Notes say what a reader of the figures must know: what was not tried, what was not counted,
@@ -18,7 +20,7 @@ func (r Result) Notes() []string {
 		notes = append(notes, note)
 	}
 	for _, s := range r.Summaries {
-		if out := leftOut(ofPoint(r.Runs, s.Point)); len(out) > 0 {
+		if out := lists.Filter(ofPoint(r.Runs, s.Point), Run.leftOut); len(out) > 0 {
 			notes = append(notes, s.Title()+": "+recoveriesOf(out).aside(out))
 		}
 	}

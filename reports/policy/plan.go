@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Plan is what a policy file holds: a policy, and over what it is tried.
@@ -51,13 +52,7 @@ func (p Problem) Error() string {
 // Problems are all that is wrong with a plan.
 type Problems []Problem
 
-func (p Problems) Error() string {
-	lines := make([]string, len(p))
-	for i, problem := range p {
-		lines[i] = problem.Error()
-	}
-	return strings.Join(lines, "\n")
-}
+func (p Problems) Error() string { return strings.Join(lists.Map(p, Problem.Error), "\n") }
 
 func (p *Problems) say(key, format string, args ...any) { p.at(0, key, format, args...) }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // The names of targets.
@@ -34,10 +35,13 @@ func (r Result) Verdict() harness.Verdict {
 	return verdict
 }
 
-func (r Run) held() bool { return r.Broke == "" && r.Verdict == harness.Held }
+// made reports whether a run came to its end. One that the harness broke is made again.
+func (r Run) made() bool { return r.Broke == "" }
+
+func (r Run) held() bool { return r.made() && r.Verdict == harness.Held }
 
 // judged reports whether a run's loss counts. A busy machine does not change what is lost.
-func (r Run) judged() bool { return r.Broke == "" && r.Verdict != harness.Inconclusive }
+func (r Run) judged() bool { return r.made() && r.Verdict != harness.Inconclusive }
 
 func (r Result) judge() []Verdict {
 	var verdicts []Verdict
@@ -55,27 +59,17 @@ func (r Result) judge() []Verdict {
 // Every run that counts must have the figure.
 func (r Result) missing(counts, has func(Run) bool) string {
 	if !r.Finished {
-		made := 0
-		for _, run := range r.Runs {
-			if run.Broke == "" {
-				made++
-			}
-		}
-		return fmt.Sprintf("%d of %d runs were made", made, r.Planned)
+		return fmt.Sprintf("%d of %d runs were made", lists.Count(r.Runs, Run.made), r.Planned)
 	}
 	for _, p := range r.Points() {
-		counted := 0
-		for _, run := range ofPoint(r.Runs, p) {
-			if !counts(run) {
-				continue
-			}
+		counted := lists.Filter(ofPoint(r.Runs, p), counts)
+		for _, run := range counted {
 			if !has(run) {
 				return fmt.Sprintf("run %d of %s shows none", run.Number, p.Title())
 			}
-			counted++
 		}
-		if counted < MinRuns {
-			return fmt.Sprintf("too few runs: of %s %d count, and %d are needed", p.Title(), counted, MinRuns)
+		if len(counted) < MinRuns {
+			return fmt.Sprintf("too few runs: of %s %d count, and %d are needed", p.Title(), len(counted), MinRuns)
 		}
 	}
 	return ""
@@ -116,7 +110,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	if above > 0 {
 		v.Detail += fmt.Sprintf(", %s longer than promised", words.Count(above, "run"))
 	}
-	out := leftOut(r.Runs)
+	out := lists.Filter(r.Runs, Run.leftOut)
 	aside := recoveriesOf(out)
 	if len(out) > 0 {
 		v.Detail += "; " + aside.aside(out)
@@ -242,26 +236,14 @@ func (r Result) olderRuns() string {
 
 func (r Result) judgeDrills() Verdict {
 	v := Verdict{Target: TargetHeld}
-	held, violated, other := 0, 0, 0
-	first := ""
-	for _, run := range r.Runs {
-		switch {
-		case run.held():
-			held++
-			continue
-		case run.Broke == "" && run.Verdict == harness.Violated:
-			if violated++; violated == 1 {
-				first = fmt.Sprintf("first run %d of %s", run.Number, run.Title())
-			}
-		default:
-			other++
-		}
-	}
+	held := lists.Count(r.Runs, Run.held)
+	violated := lists.Filter(r.Runs, func(run Run) bool { return run.made() && run.Verdict == harness.Violated })
+	other := len(r.Runs) - held - len(violated)
 	v.Detail = fmt.Sprintf("%d of %d", held, r.Planned)
 	switch {
-	case violated > 0:
+	case len(violated) > 0:
 		v.Verdict = harness.Violated
-		v.Detail += fmt.Sprintf(", %d violated, %s", violated, first)
+		v.Detail += fmt.Sprintf(", %d violated, first run %d of %s", len(violated), violated[0].Number, violated[0].Title())
 	case held == r.Planned && held > 0 && len(r.Untried) > 0:
 		v.Detail += fmt.Sprintf(", and %s of procedure and members not tried: see the notes", words.Count(len(r.Untried), "pair"))
 	case held == r.Planned && held > 0:

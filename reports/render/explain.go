@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
@@ -40,7 +41,7 @@ func (s Style) Explain(sc harness.Scenario) (string, error) {
 		}
 		field("backups", text)
 	}
-	field("break", faultsOf(sc)...)
+	field("break", lists.Map(sc.Break, harness.Fault.String)...)
 	if sc.AtBirth {
 		field("when", "while the cluster is first created; preload, traffic and steady state come after the procedure")
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
@@ -76,7 +77,7 @@ func (m markdownWriter) section(section sections.Section, level int) string {
 	if section.Empty() {
 		return ""
 	}
-	var blocks, list, facts []string
+	var blocks, facts []string
 	if section.Title != "" {
 		blocks = []string{m.heading(level, section.Title+prefixed(": ", section.Tag)), m.paragraph(section.About)}
 		level++
@@ -84,9 +85,7 @@ func (m markdownWriter) section(section sections.Section, level int) string {
 	for _, text := range section.Paragraphs {
 		blocks = append(blocks, Style{}.paragraph(0, m.text(text, longestSentence)))
 	}
-	for _, f := range section.Findings {
-		list = append(list, m.finding(f))
-	}
+	list := lists.Map(section.Findings, m.finding)
 	for _, item := range section.List {
 		list = append(list, "- "+m.text(item, longestSentence)+"\n")
 	}

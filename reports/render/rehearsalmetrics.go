@@ -69,7 +69,7 @@ func BrokenRehearsalMetrics(w io.Writer, source string, began time.Time, before 
 // readable is text as a label's value must be, valid UTF-8.
 func readable(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
 
-func unixSeconds(t time.Time) float64 { return float64(t.UnixMilli()) / 1000 }
+func unixSeconds(t time.Time) float64 { return inSeconds(t.UnixMilli()) }
 
 // lastRun sets whether the rehearsal held, and when one last did.
 func (p *exposition) lastRun(began time.Time, held bool, before []byte) {

@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/document"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 	"github.com/etcd-firedrill/firedrill/reports/trend"
@@ -75,11 +76,8 @@ func drillsOf(drills []Outcome, out sections.Output) sections.Result {
 	return sections.Drills(legibleOutcomes(drills), out)
 }
 
-func legibleOutcomes(drills []Outcome) (all []sections.Outcome) {
-	for _, o := range drills {
-		all = append(all, sections.Outcome(legible(o)))
-	}
-	return all
+func legibleOutcomes(drills []Outcome) []sections.Outcome {
+	return lists.Map(legible(drills), func(o Outcome) sections.Outcome { return sections.Outcome(o) })
 }
 
 // Comparison returns a table that compares a game day with the documented procedure.

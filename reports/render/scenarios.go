@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
@@ -63,25 +64,15 @@ type Entry struct {
 
 // ListJSON writes the catalogue as a JSON array of Entry.
 func ListJSON(w io.Writer, all []harness.Scenario) error {
-	entries := make([]Entry, len(all))
-	for i, sc := range all {
-		entries[i] = entryOf(sc)
-	}
 	e := reports.NewEncoder(w)
 	e.SetIndent("", "  ")
-	if err := e.Encode(entries); err != nil {
+	if err := e.Encode(lists.Map(all, entryOf)); err != nil {
 		return fmt.Errorf("write the catalogue: %w", err)
 	}
 	return nil
 }
 
-func checkNames(checks []harness.Check) []string {
-	names := make([]string, len(checks))
-	for i, c := range checks {
-		names[i] = c.Name()
-	}
-	return names
-}
+func checkNames(checks []harness.Check) []string { return lists.Map(checks, harness.Check.Name) }
 
 // Explained is a scenario as `explain -o json` prints it.
 type Explained struct {
@@ -106,7 +97,7 @@ type HostsCommand struct {
 
 // ExplainJSON writes a scenario with the steps of its recovery as a line of JSON.
 func ExplainJSON(w io.Writer, sc harness.Scenario) error {
-	e := Explained{Entry: entryOf(sc), Break: faultsOf(sc), Steps: []ExplainedStep{}}
+	e := Explained{Entry: entryOf(sc), Break: lists.Map(sc.Break, harness.Fault.String), Steps: []ExplainedStep{}}
 	err := eachStep(sc, func(step harness.Step, hosts []string) error {
 		all, err := commands(step, hosts, sc.Given.TLS)
 		shown := ExplainedStep{Name: step.Name, From: step.From, Commands: []HostsCommand{}, Skipped: step.Skipped}
@@ -145,12 +136,4 @@ func entryOf(sc harness.Scenario) Entry {
 		VariantOf: sc.VariantOf, Members: sc.Given.Members, FixedBecause: sc.Given.OnlyBecause, WithinMS: sc.Within.Milliseconds(),
 		Premises: checkNames(sc.Premises), Promises: checkNames(sc.Promises), Hazards: checkNames(sc.Hazards),
 	}
-}
-
-func faultsOf(sc harness.Scenario) []string {
-	faults := make([]string, len(sc.Break))
-	for i, f := range sc.Break {
-		faults[i] = f.String()
-	}
-	return faults
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
@@ -107,11 +108,9 @@ func (s Style) facts(section sections.Section, indent int) (text string) {
 }
 
 // foldedFacts returns the figures, warnings and facts of a section, which text and Markdown show alike.
-func foldedFacts(section sections.Section) (facts []sections.Fact) {
-	for _, f := range section.Figures {
-		facts = append(facts, sections.Fact{Name: lowered(f.Name), Value: f.Line()})
-	}
-	return slices.Concat(facts, section.Warnings, section.Facts)
+func foldedFacts(section sections.Section) []sections.Fact {
+	figures := lists.Map(section.Figures, func(f sections.Figure) sections.Fact { return sections.Fact{Name: lowered(f.Name), Value: f.Line()} })
+	return slices.Concat(figures, section.Warnings, section.Facts)
 }
 
 // lowered returns a name with its first letter in lower case. "API outage" stays as it is.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -120,10 +121,7 @@ func flags(args []string) string {
 	if len(args) == 0 {
 		return "none"
 	}
-	typed := make([]string, len(args))
-	for i, arg := range args {
-		typed[i] = "--" + strings.TrimLeft(arg, "-")
-	}
+	typed := lists.Map(args, func(arg string) string { return "--" + strings.TrimLeft(arg, "-") })
 	return strings.Join(typed, " ")
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/bits"
 
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -82,10 +83,7 @@ func drilled(r reports.Report) Subject {
 
 // String is a subject in words.
 func (s Subject) String() string {
-	members := fmt.Sprintf("%d members", s.Members)
-	if s.Members == 1 {
-		members = "1 member"
-	}
+	members := words.Count(s.Members, "member")
 	if s.Kind == Rehearsals {
 		text := fmt.Sprintf("rehearsals on %s, %s", s.Runtime, members)
 		if s.Size > 0 {

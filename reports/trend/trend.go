@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
@@ -110,10 +111,7 @@ func rowOf(sources []Source, subject Subject, phase policy.Phase) (r Row, seen b
 	r = Row{Subject: subject, Phase: phase, Figures: []policy.Spread{}, Change: TooFew, P: 1, Adjusted: 1, least: 1}
 	for _, s := range sources {
 		figures := s.figures[subject][phase]
-		whole := make([]int64, len(figures))
-		for i, ms := range figures {
-			whole[i] = int64(ms)
-		}
+		whole := lists.Map(figures, func(ms float64) int64 { return int64(ms) })
 		r.Figures = append(r.Figures, policy.SpreadOf(whole))
 		seen = seen || len(figures) > 0
 	}

@@ -3,6 +3,7 @@ package chart
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 )
 
@@ -51,10 +52,7 @@ func Fitting(values ...float64) Scale {
 
 // between is an even scale of a stretch of time.
 func between(from, to int64) Scale {
-	if to <= from {
-		to = from + 1
-	}
-	return Scale{lo: float64(from), hi: float64(to)}
+	return Scale{lo: float64(from), hi: float64(max(to, from+1))}
 }
 
 // Logarithmic reports whether the scale is logarithmic, which a picture must say.
@@ -90,15 +88,9 @@ func (s Scale) ticks(n int) []float64 {
 	if s.log {
 		return s.decades(n)
 	}
-	step := math.Inf(1)
-	for _, candidate := range steps {
-		if (s.hi-s.lo)/candidate <= float64(n) {
-			step = candidate
-			break
-		}
-	}
-	if math.IsInf(step, 1) {
-		step = day * roundUp((s.hi-s.lo)/day/float64(n))
+	step := day * roundUp((s.hi-s.lo)/day/float64(n))
+	if i := slices.IndexFunc(steps, func(step float64) bool { return (s.hi-s.lo)/step <= float64(n) }); i >= 0 {
+		step = steps[i]
 	}
 	var out []float64
 	for i := math.Ceil(s.lo / step); i*step <= s.hi; i++ {

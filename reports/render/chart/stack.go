@@ -1,5 +1,7 @@
 package chart
 
+import ()
+
 // Stack shows wholes made of parts, a bar for each, one below the other.
 type Stack struct {
 	Heading
@@ -50,16 +52,8 @@ func (k Stack) SVG() string {
 	for i, whole := range k.Rows {
 		y := float64(i*row) + (row-bar)/2 + 2
 		c.name(y+bar/2+4, whole.Name)
-		begins := 0.0
-		for _, p := range whole.Parts {
-			if p.MS <= 0 {
-				continue
-			}
-			x := k.Scale.at(begins)
-			begins += p.MS
-			c.rect("bar "+string(p.Paint), x, y, k.Scale.at(begins)-x, bar, p.Title)
-		}
-		end := k.Scale.at(begins)
+		c.parts(k.Scale, whole.Parts, y, bar)
+		end := k.Scale.at(whole.total())
 		if whole.Worst > 0 {
 			at := k.Scale.at(whole.Worst)
 			c.line("whisker", end, y+bar/2, at, y+bar/2, "")
@@ -69,4 +63,17 @@ func (k Stack) SVG() string {
 		c.beside("note start", end, y+bar/2+4, 7, whole.Note)
 	}
 	return c.close()
+}
+
+// parts draws the parts of a bar one after the other.
+func (c *canvas) parts(s Scale, parts []Part, y, height float64) {
+	begins := 0.0
+	for _, p := range parts {
+		if p.MS <= 0 {
+			continue
+		}
+		x := s.at(begins)
+		begins += p.MS
+		c.rect("bar "+string(p.Paint), x, y, s.at(begins)-x, height, p.Title)
+	}
 }

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"math"
 	"slices"
 )
@@ -110,16 +111,7 @@ func (k Strip) limit(c *canvas, l Limit, bottom float64) {
 // dots draws figures, those that would hide each other above and below.
 func (k Strip) dots(c *canvas, dots []Dot, middle float64) {
 	const near = 1.6 // per cent
-	sorted := slices.Clone(dots)
-	slices.SortStableFunc(sorted, func(a, b Dot) int {
-		switch {
-		case a.MS < b.MS:
-			return -1
-		case a.MS > b.MS:
-			return 1
-		}
-		return 0
-	})
+	sorted := slices.SortedStableFunc(slices.Values(dots), func(a, b Dot) int { return cmp.Compare(a.MS, b.MS) })
 	last, together := math.Inf(-1), 0
 	for _, d := range sorted {
 		x := k.Scale.at(d.MS)

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	_ "embed"
 	"html"
 	"math"
@@ -177,15 +178,14 @@ var shapes = map[Paint]string{
 	Deleted: cross, Started: onward, Ended: square,
 }
 
-// mark is a small shape at a place; paints without one of their own are circles.
+// shape is a circle for paints without one of their own.
+func (p Paint) shape() string { return cmp.Or(shapes[p], circle) }
+
+// mark is a small shape at a place.
 func (c *canvas) mark(p Paint, x, y float64, title string) {
-	shape, ok := shapes[p]
-	if !ok {
-		shape = circle
-	}
 	// An inner picture of no size moves by per cent, which a path cannot.
 	c.b.WriteString(`<svg class="mark" x="` + percent(x) + `" y="` + number(y) + `"><path class="` +
-		html.EscapeString(string(p)) + `" d="` + shape + `"`)
+		html.EscapeString(string(p)) + `" d="` + p.shape() + `"`)
 	c.titled("path", title)
 	c.b.WriteString("</svg>\n")
 }

@@ -30,15 +30,11 @@ func Swatch(form Form, p Paint) string {
 	case AsLine:
 		inner = fmt.Sprintf(`<line class="%s" x1="11" y1="0" x2="11" y2="14"/>`, class)
 	case AsMark:
-		shape, ok := shapes[p]
-		if !ok {
-			shape = circle
-		}
 		x, y := 11, 7
 		if p == Strike {
 			x, y = 6, 2 // a flag flies from its pole
 		}
-		inner = fmt.Sprintf(`<path class="%s" transform="translate(%d %d)" d="%s"/>`, class, x, y, shape)
+		inner = fmt.Sprintf(`<path class="%s" transform="translate(%d %d)" d="%s"/>`, class, x, y, p.shape())
 	case AsFit:
 		inner = fmt.Sprintf(`<line class="fit %s" x1="0" y1="7" x2="22" y2="7"/>`, class)
 	case AsHost:

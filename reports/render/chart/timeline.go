@@ -2,6 +2,7 @@ package chart
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -97,17 +98,8 @@ func (t Timeline) SVG() string {
 
 const momentsHeight = 30
 
-func (l Lane) keyed() bool {
-	for _, b := range l.Bars {
-		if b.Key != "" {
-			return true
-		}
-	}
-	return false
-}
-
 func (l Lane) height() float64 {
-	if l.keyed() {
+	if slices.ContainsFunc(l.Bars, func(b Bar) bool { return b.Key != "" }) {
 		return laneHeight + keysHeight
 	}
 	return laneHeight

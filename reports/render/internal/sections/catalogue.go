@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards, promises and checks.
@@ -44,19 +45,12 @@ func (c catalogue) tally(sc harness.Scenario, runtime string) reports.Tally {
 
 // each returns one cell for each runtime.
 func (c catalogue) each(sc harness.Scenario, cell func(reports.Tally) string) []string {
-	cells := make([]string, len(c.runtimes))
-	for i, rt := range c.runtimes {
-		cells[i] = cell(c.tally(sc, rt))
-	}
-	return cells
+	return lists.Map(c.runtimes, func(rt string) string { return cell(c.tally(sc, rt)) })
 }
 
 // columns returns the columns of a figure, one for each runtime.
-func (c catalogue) columns(figure string) (columns []Column) {
-	for _, rt := range c.runtimes {
-		columns = append(columns, Column{figure + ", " + rt, NumberCell})
-	}
-	return columns
+func (c catalogue) columns(figure string) []Column {
+	return lists.Map(c.runtimes, func(rt string) Column { return Column{figure + ", " + rt, NumberCell} })
 }
 
 // provenance says where the figures come from, and how to read them.
@@ -79,17 +73,14 @@ func (c catalogue) provenance() (s Section) {
 }
 
 // measuredOnce returns the number of scenarios that have figures, but on no runtime from more than one drill.
-func (c catalogue) measuredOnce() (n int) {
-	for _, sc := range c.all {
+func (c catalogue) measuredOnce() int {
+	return lists.Count(c.all, func(sc harness.Scenario) bool {
 		most := 0
 		for _, rt := range c.runtimes {
 			most = max(most, c.tally(sc, rt).Timed)
 		}
-		if most == 1 {
-			n++
-		}
-	}
-	return n
+		return most == 1
+	})
 }
 
 // verdicts says how many drills ran, and how many of them held.
@@ -177,18 +168,10 @@ func (c catalogue) backups() string {
 func (c catalogue) figures() Section {
 	s := Section{Columns: slices.Concat([]Column{{"scenario", HeadingCell}}, c.columns("outage"), c.columns("loss"),
 		[]Column{{"disaster and recovery", TextCell}, {"section of the document", TextCell}})}
-	var documents []string
-	scenarios := map[string][]harness.Scenario{}
-	for _, sc := range c.all {
-		name := cmp.Or(sc.Source.Document, "without a document")
-		if scenarios[name] == nil {
-			documents = append(documents, name)
-		}
-		scenarios[name] = append(scenarios[name], sc)
-	}
-	for _, document := range documents {
+	documentOf := func(sc harness.Scenario) string { return cmp.Or(sc.Source.Document, "without a document") }
+	for _, document := range lists.Distinct(c.all, documentOf) {
 		s.AddRow(append([]string{"**" + Escape(document) + "**"}, make([]string, len(s.Columns)-1)...)...)
-		for _, sc := range scenarios[document] {
+		for _, sc := range lists.Filter(c.all, func(sc harness.Scenario) bool { return documentOf(sc) == document }) {
 			described := []string{Escape(sc.Summary), cmp.Or(Escape(sc.Source.Section), "none")}
 			s.AddRow(slices.Concat([]string{code(sc.Name)}, c.each(sc, outageFigure), c.each(sc, lossFigure), described)...)
 		}
@@ -200,7 +183,7 @@ func (c catalogue) figures() Section {
 func (c catalogue) variants() Section {
 	s := Section{Title: "Variants", Columns: slices.Concat([]Column{{"scenario", HeadingCell}}, c.columns("gaps"), c.columns("redundancy"))}
 	for _, base := range c.all {
-		variants := slices.DeleteFunc(slices.Clone(c.all), func(sc harness.Scenario) bool { return sc.VariantOf != base.Name })
+		variants := lists.Filter(c.all, func(sc harness.Scenario) bool { return sc.VariantOf == base.Name })
 		if len(variants) == 0 {
 			continue
 		}
@@ -228,13 +211,11 @@ func outageFigure(t reports.Tally) string {
 		text = median(t.Outage, human)
 		notes = append(notes, fmt.Sprint(t.Timed))
 	}
-	for _, left := range []struct {
-		n    int
-		what string
-	}{{t.Unfit, "unfit"}, {t.Unmet, "without its premises"}} {
-		if left.n > 0 {
-			notes = append(notes, fmt.Sprintf("%d of %d %s", left.n, t.Drills, left.what))
-		}
+	if t.Unfit > 0 {
+		notes = append(notes, fmt.Sprintf("%d of %d unfit", t.Unfit, t.Drills))
+	}
+	if t.Unmet > 0 {
+		notes = append(notes, fmt.Sprintf("%d of %d without its premises", t.Unmet, t.Drills))
 	}
 	if t.Held < t.Drills {
 		notes = append(notes, fmt.Sprintf("**%d of %d held**", t.Held, t.Drills))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // hazards returns the table of hazards, with one row for each scenario.
@@ -32,7 +33,7 @@ func (c catalogue) hazards(v vocabulary) Section {
 
 // hazardRow returns the row of a scenario. A drill without a finding for a hazard counts as "not judged".
 func (c catalogue) hazardRow(sc harness.Scenario, v vocabulary) []string {
-	tally := reports.Count(slices.DeleteFunc(slices.Clone(c.drills), func(r reports.Report) bool { return r.Scenario != sc.Name }))
+	tally := reports.Count(lists.Filter(c.drills, func(r reports.Report) bool { return r.Scenario == sc.Name }))
 	var present, absent, unjudged []string
 	for _, hazard := range sc.Hazards {
 		h := tally.Hazard(hazard.Name())
@@ -64,9 +65,7 @@ func outcomes(h reports.HazardTally) []string {
 	names := slices.SortedFunc(maps.Keys(h.Outcomes), func(a, b string) int {
 		return cmp.Or(cmp.Compare(h.Outcomes[b], h.Outcomes[a]), cmp.Compare(a, b))
 	})
-	parts := make([]string, len(names))
-	for i, name := range names {
-		parts[i] = fmt.Sprintf("%s in %d", Escape(strings.ReplaceAll(name, "-", " ")), h.Outcomes[name])
-	}
-	return parts
+	return lists.Map(names, func(name string) string {
+		return fmt.Sprintf("%s in %d", Escape(strings.ReplaceAll(name, "-", " ")), h.Outcomes[name])
+	})
 }

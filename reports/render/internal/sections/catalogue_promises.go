@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // promises says how each scenario's promises differ from the usual ones. A full list for each would hide the differences.
@@ -15,7 +16,7 @@ func (c catalogue) promises(v vocabulary) Section {
 		s.Paragraphs = []string{"Most scenarios make these usual promises: " + strings.Join(usual, ", ") + "."}
 	}
 	for _, sc := range c.all {
-		s.AddRow(code(sc.Name), against(usual, v.promises(sc)))
+		s.AddRow(code(sc.Name), against(usual, lists.Map(sc.Promises, v.say)))
 	}
 	return s
 }
@@ -39,24 +40,20 @@ type vocabulary struct {
 func (c catalogue) vocabulary() vocabulary {
 	v := vocabulary{usual: map[string]string{}}
 	uses := map[string]map[string]int{}
-	for _, hazards := range []bool{false, true} {
-		for _, sc := range c.all {
-			checks := sc.Promises
-			if hazards {
-				checks = sc.Hazards
-			}
-			for _, check := range checks {
-				name, claim := check.Name(), check.Claim()
-				if uses[name] == nil {
-					uses[name] = map[string]int{}
-					v.names = append(v.names, name)
-				}
-				uses[name][claim]++
-				// Of two that are as frequent, the first to become so stays.
-				if uses[name][claim] > uses[name][v.usual[name]] {
-					v.usual[name] = claim
-				}
-			}
+	var promises, hazards []harness.Check
+	for _, sc := range c.all {
+		promises, hazards = append(promises, sc.Promises...), append(hazards, sc.Hazards...)
+	}
+	for _, check := range slices.Concat(promises, hazards) {
+		name, claim := check.Name(), check.Claim()
+		if uses[name] == nil {
+			uses[name] = map[string]int{}
+			v.names = append(v.names, name)
+		}
+		uses[name][claim]++
+		// Of two that are as frequent, the first to become so stays.
+		if uses[name][claim] > uses[name][v.usual[name]] {
+			v.usual[name] = claim
 		}
 	}
 	return v
@@ -70,29 +67,15 @@ func (v vocabulary) say(check harness.Check) string {
 	return code(check.Name())
 }
 
-func (v vocabulary) promises(sc harness.Scenario) []string {
-	out := make([]string, len(sc.Promises))
-	for i, check := range sc.Promises {
-		out[i] = v.say(check)
-	}
-	return out
-}
-
 // usual are the promises that more than half of the scenarios make.
 func (c catalogue) usual(v vocabulary) []string {
 	makes := map[string]int{}
 	for _, sc := range c.all {
-		for _, p := range v.promises(sc) {
+		for _, p := range lists.Map(sc.Promises, v.say) {
 			makes[p]++
 		}
 	}
-	var out []string
-	for _, name := range v.names {
-		if 2*makes[code(name)] > len(c.all) {
-			out = append(out, code(name))
-		}
-	}
-	return out
+	return lists.Filter(lists.Map(v.names, code), func(p string) bool { return 2*makes[p] > len(c.all) })
 }
 
 // against says how a list differs from the usual one, or shows it in full if that is shorter.

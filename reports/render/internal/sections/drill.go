@@ -7,6 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Drill returns the sections of a drill or a game day. id must be unique on its page.
@@ -68,9 +69,8 @@ func drillHeader(r reports.Report) Result {
 	if r.Firedrill != "" {
 		result.Remarks = append(result.Remarks, "firedrill "+r.Firedrill)
 	}
-	present := slices.DeleteFunc(slices.Clone(r.Findings), func(f harness.Finding) bool { return f.Kind != harness.Hazard || f.Verdict != harness.Violated })
-	if len(present) > 0 {
-		result.Remarks = append(result.Remarks, words.Count(len(present), "hazard")+" present")
+	if n := lists.Count(r.Findings, func(f harness.Finding) bool { return f.Kind == harness.Hazard && f.Verdict == harness.Violated }); n > 0 {
+		result.Remarks = append(result.Remarks, words.Count(n, "hazard")+" present")
 	}
 	return result
 }

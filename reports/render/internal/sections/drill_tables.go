@@ -3,10 +3,10 @@ package sections
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 func gapsOf(r reports.Report) Section {
@@ -16,12 +16,9 @@ func gapsOf(r reports.Report) Section {
 		t.AddRow(secondsAt(g.From), bound(g.Open)+human(g.MS), g.Cause)
 	}
 	if len(short) > 0 {
-		longest, total := short[0], int64(0)
+		longest, total := slices.MaxFunc(short, func(a, b reports.Gap) int { return cmp.Compare(a.MS, b.MS) }), int64(0)
 		for _, g := range short {
 			total += g.MS
-			if g.MS > longest.MS {
-				longest = g
-			}
 		}
 		t.AddRow(secondsAt(short[0].From), human(total), fmt.Sprintf("%d short gaps together; the longest took %s, at %s", len(short), human(longest.MS), secondsAt(longest.From)))
 	}
@@ -52,11 +49,9 @@ func byLength(gaps []reports.Gap) (long, short []reports.Gap) {
 // digits of their IDs show whether a member of the same name is the same member.
 func membersOf(r reports.Report) Section {
 	t := Section{Title: "Members", Columns: []Column{{"name", HeadingCell}, {"before", WordCell}, {"after", WordCell}, {"", TextCell}}}
-	names := map[string]bool{}
-	for _, name := range slices.Concat(r.MembersBefore, r.MembersAfter) {
-		names[name] = true
-	}
-	for _, name := range slices.Sorted(maps.Keys(names)) {
+	names := slices.Concat(r.MembersBefore, r.MembersAfter)
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
 		before, after := slices.Contains(r.MembersBefore, name), slices.Contains(r.MembersAfter, name)
 		note := "new, of the same name"
 		switch {
@@ -143,11 +138,7 @@ func faultsOf(r reports.Report) []string {
 	if r.GameDay == nil || len(r.Strikes) == 0 {
 		return r.Faults
 	}
-	var faults []string
-	for _, s := range r.Strikes {
-		faults = append(faults, strikeWords(s))
-	}
-	return faults
+	return lists.Map(r.Strikes, strikeWords)
 }
 
 func strikeWords(s reports.Strike) string {

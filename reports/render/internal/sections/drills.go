@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Outcome is a drill's report, or the error that left it without one. It has the fields of render.Outcome.
@@ -80,14 +81,10 @@ func drillID(i int) string { return fmt.Sprintf("drill-%d", i+1) }
 
 // countsOf counts the drills by verdict.
 func countsOf(drills []Outcome) string {
-	counts := map[string]int{}
-	for _, o := range drills {
-		counts[o.verdict()]++
-	}
 	var parts []string
 	for _, word := range []string{"held", "violated", "inconclusive", Broke} {
-		if counts[word] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", counts[word], word))
+		if n := lists.Count(drills, func(o Outcome) bool { return o.verdict() == word }); n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, word))
 		}
 	}
 	return cmp.Or(strings.Join(parts, ", "), "no drill was run")

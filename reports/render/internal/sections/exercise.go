@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -171,10 +173,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		if written != "" {
 			e.Followed += "; the scenario is that of " + written
 		}
-		var names []string
-		for _, s := range g.Shells {
-			names = append(names, s.Name)
-		}
+		names := lists.Map(g.Shells, func(s reports.Shell) string { return s.Name })
 		slices.Sort(names)
 		e.Operator = strings.Join(slices.Compact(names), ", ")
 		if g.Recovery != nil && g.Recovery.LessPauses != nil {
@@ -182,11 +181,8 @@ func drillExercise(r reports.Report, written string) exercise {
 		}
 		return e
 	}
-	for _, s := range r.Steps {
-		if s.By != "" {
-			e.Followed = "runbook " + s.By
-			break
-		}
+	if s := lists.Find(r.Steps, func(s reports.Step) bool { return s.By != "" }); s != nil {
+		e.Followed = "runbook " + s.By
 	}
 	if len(r.Skipped) > 0 { // another exercise than that of the whole procedure: see settledBy
 		e.Followed = cmp.Or(written, "the document") + ", without: " + strings.Join(r.Skipped, "; ")
@@ -207,11 +203,10 @@ func drilledBackup(r reports.Report) fetchedBackup {
 	}
 	last := r.Fetches[len(r.Fetches)-1]
 	b := fetchedBackup{Name: last.Backup, Content: sizeCell(last.Bytes)}
-	at := slices.IndexFunc(r.Backups, func(b reports.Backup) bool { return b.Name == last.Backup })
-	if at < 0 {
+	taken := lists.Find(r.Backups, func(b reports.Backup) bool { return b.Name == last.Backup })
+	if taken == nil {
 		return b
 	}
-	taken := r.Backups[at]
 	if taken.Revision > 0 {
 		b.Revision = fmt.Sprint(taken.Revision)
 	}
@@ -261,12 +256,7 @@ func sweepExercise(r policy.Result) exercise {
 		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
 	}
-	held := 0
-	for _, run := range r.Runs {
-		if run.Broke == "" && run.Verdict == harness.Held {
-			held++
-		}
-	}
+	held := lists.Count(r.Runs, func(run policy.Run) bool { return run.Broke == "" && run.Verdict == harness.Held })
 	e.Checks = fmt.Sprintf("%d of %d drills held", held, r.Planned)
 	for _, t := range r.Targets {
 		worst, computed := "not seen", ""
@@ -289,24 +279,17 @@ func sweepExercise(r policy.Result) exercise {
 func ranIn(version, etcd, runtime string, members ...int) string {
 	sizes := notRecorded
 	if members[0] > 0 {
-		sizes = strings.Trim(strings.Join(strings.Fields(fmt.Sprint(members)), ", "), "[]")
+		sizes = strings.Join(lists.Map(members, strconv.Itoa), ", ")
 	}
 	return fmt.Sprintf("etcd %s; members: %s; runtime: %s; firedrill %s", cmp.Or(etcd, notRecorded), sizes, cmp.Or(runtime, notRecorded), cmp.Or(version, notRecorded))
 }
 
 // checksHeld counts the promises that held.
 func checksHeld(findings []harness.Finding, strict bool) string {
-	all, held := 0, 0
-	for _, f := range findings {
-		if promised(f, strict) {
-			all++
-			if f.Verdict == harness.Held {
-				held++
-			}
-		}
-	}
-	if all == 0 {
+	promises := lists.Filter(findings, func(f harness.Finding) bool { return promised(f, strict) })
+	if len(promises) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%d of %d held", held, all)
+	held := lists.Count(promises, func(f harness.Finding) bool { return f.Verdict == harness.Held })
+	return fmt.Sprintf("%d of %d held", held, len(promises))
 }

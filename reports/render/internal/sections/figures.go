@@ -44,11 +44,7 @@ func outageOf(r reports.Report) Figure {
 		f.Class, f.Notes = "bad", append(f.Notes, "service did not come back")
 	}
 	if r.StockOutage > 0 {
-		text := "a client with default settings: "
-		if r.StockOutageOpen {
-			text += "≥ "
-		}
-		f.Notes = append(f.Notes, text+human(r.StockOutage))
+		f.Notes = append(f.Notes, "a client with default settings: "+bound(r.StockOutageOpen)+human(r.StockOutage))
 	}
 	return f
 }

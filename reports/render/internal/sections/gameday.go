@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // noWrongMove names the limits of the search for wrong moves.
@@ -48,15 +49,12 @@ type person struct {
 // everybody else who typed anything.
 func crewOf(r reports.Report) []person {
 	var crew []person
-	at := map[string]int{}
 	find := func(name string) *person {
-		i, ok := at[name]
-		if !ok {
-			i = len(crew)
-			at[name] = i
-			crew = append(crew, person{Name: name})
+		if p := lists.Find(crew, func(p person) bool { return p.Name == name }); p != nil {
+			return p
 		}
-		return &crew[i]
+		crew = append(crew, person{Name: name})
+		return &crew[len(crew)-1]
 	}
 	for i, s := range r.GameDay.Shells {
 		find(s.Name).Shell = &r.GameDay.Shells[i]
@@ -161,19 +159,14 @@ func (c course) crew() Section {
 		{"shell", NameCell}, {"opened", NumberCell}, {"closed", NumberCell}, {"commands", NumberCell}, {"failed", NumberCell}, {"wrong moves", NumberCell},
 	}}
 	for _, p := range crewOf(c.Report) {
-		opened, closed, failed := "–", "–", 0
+		opened, closed := "–", "–"
 		if p.Shell != nil {
 			opened, closed = secondsAt(p.Shell.Opened), "at the end"
 			if p.Shell.Closed > 0 {
 				closed = secondsAt(p.Shell.Closed)
 			}
 		}
-		for _, s := range p.Steps {
-			if wentWrong(s) {
-				failed++
-			}
-		}
-		t.AddRow(shortName(p.Name), opened, closed, fmt.Sprint(len(p.Steps)), fmt.Sprint(failed), fmt.Sprint(len(p.Wrong)))
+		t.AddRow(shortName(p.Name), opened, closed, fmt.Sprint(len(p.Steps)), fmt.Sprint(lists.Count(p.Steps, wentWrong)), fmt.Sprint(len(p.Wrong)))
 	}
 	if len(t.Rows) == 0 {
 		t.Note = "Nobody opened a shell. " + t.Note

@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // headline sums up a drill for somebody who does not know etcd.
@@ -67,11 +68,7 @@ func recoveryWord(r reports.Report) string {
 }
 
 func finding(r reports.Report, check string) *harness.Finding {
-	at := slices.IndexFunc(r.Findings, func(f harness.Finding) bool { return f.Check == check })
-	if at < 0 {
-		return nil
-	}
-	return &r.Findings[at]
+	return lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == check })
 }
 
 // causes are the checks whose failure explains other failures, the most basic first. All other checks rank after them,

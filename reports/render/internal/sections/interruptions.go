@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // outcomeOf returns the outcome of an interruption in words.
@@ -19,14 +20,11 @@ func outcomeOf(o reports.InterruptionOutcome) string {
 }
 
 // Interruptions returns a section for each procedure. In Markdown, several procedures get one row each instead.
-func Interruptions(all []reports.Interrupted, out Output) (result Result) {
+func Interruptions(all []reports.Interrupted, out Output) Result {
 	if out == Markdown && len(all) != 1 {
 		return Result{Sections: []Section{interruptedProcedures(all)}}
 	}
-	for _, p := range all {
-		result.Sections = append(result.Sections, interruptedSteps(p))
-	}
-	return result
+	return Result{Sections: lists.Map(all, interruptedSteps)}
 }
 
 func interruptedProcedures(all []reports.Interrupted) Section {
@@ -93,10 +91,7 @@ func interruptedSteps(p reports.Interrupted) Section {
 		{"in the middle", WordCell}, {"in the middle, power", WordCell}, {"why", WordCell},
 	}}
 	for _, step := range p.Steps {
-		cells := []string{fmt.Sprint(step.Step), step.Name}
-		for _, o := range step.Outcomes() {
-			cells = append(cells, outcomeOf(o))
-		}
+		cells := append([]string{fmt.Sprint(step.Step), step.Name}, lists.Map(step.Outcomes(), outcomeOf)...)
 		var notes []string
 		for _, why := range step.Why {
 			if !slices.Contains(reasons, why) {

@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
@@ -198,20 +199,17 @@ func kubernetesTable(drills []Outcome) Section {
 		{"drills", NumberCell}, {"API outage", NumberCell}, {"informers equal etcd after", NumberCell}, {"healthy pods deleted", NumberCell},
 		{"objects wrong", NumberCell}, {"command", CommandCell},
 	}}
-	var commands []string
-	of := map[string][]reports.Report{}
+	var all []reports.Report
 	for _, o := range drills {
-		if o.Err != nil || o.Report.Kubernetes == nil {
-			continue
+		if o.Err == nil && o.Report.Kubernetes != nil {
+			all = append(all, o.Report)
 		}
-		command := strings.Replace(o.Report.Rerun, fmt.Sprintf(" --seed %d", o.Report.Seed), "", 1)
-		if of[command] == nil {
-			commands = append(commands, command)
-		}
-		of[command] = append(of[command], o.Report)
 	}
-	for _, command := range commands {
-		k := reports.Count(of[command]).Kubernetes
+	unseeded := func(r reports.Report) string {
+		return strings.Replace(r.Rerun, fmt.Sprintf(" --seed %d", r.Seed), "", 1)
+	}
+	for _, command := range lists.Distinct(all, unseeded) {
+		k := reports.Count(lists.Filter(all, func(r reports.Report) bool { return unseeded(r) == command })).Kubernetes
 		t.AddRow(fmt.Sprint(k.Drills), median(k.Outage, human), median(k.Informers, human), deletedPods(k), median(k.Wrong, words.Number), command)
 	}
 	return t

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
@@ -61,19 +62,12 @@ func (k stacks) chart(groups []group) Section {
 	for _, p := range k.parts {
 		v.Legend = append(v.Legend, LegendEntry{chart.AsBar, p.paint, p.text})
 	}
-	rows := make([][]chart.Whole, len(groups))
-	some := false
-	for i, g := range groups {
-		for _, p := range g.points {
-			bar := k.bar(p)
-			some = some || len(bar.Parts) > 0
-			rows[i] = append(rows[i], bar)
-		}
-	}
-	if !some {
+	rows := lists.Map(groups, func(g group) []chart.Whole { return lists.Map(g.points, k.bar) })
+	all := slices.Concat(rows...)
+	if !slices.ContainsFunc(all, func(bar chart.Whole) bool { return len(bar.Parts) > 0 }) {
 		return v
 	}
-	scale := chart.StackScale(slices.Concat(rows...))
+	scale := chart.StackScale(all)
 	for i, g := range groups {
 		var said []string
 		for _, bar := range rows[i] {
@@ -167,22 +161,15 @@ func (k spreadOf) chart(groups []group) Section {
 	}
 	var limits []chart.Limit
 	if k.target > 0 {
-		limits = []chart.Limit{{MS: float64(time.Duration(k.target).Milliseconds()), Name: "target " + spanOf(k.target)}}
+		limits = []chart.Limit{{MS: float64(time.Duration(k.target).Milliseconds()), Name: "target " + k.target.Words()}}
 		v.Legend = append(v.Legend, LegendEntry{chart.AsLine, chart.Target, "the target"})
 	}
-	rows := make([][]chart.Row, len(groups))
-	some := false
-	for i, g := range groups {
-		for _, p := range g.points {
-			row := k.row(p)
-			some = some || len(row.Dots) > 0
-			rows[i] = append(rows[i], row)
-		}
-	}
-	if !some {
+	rows := lists.Map(groups, func(g group) []chart.Row { return lists.Map(g.points, k.row) })
+	all := slices.Concat(rows...)
+	if !slices.ContainsFunc(all, func(row chart.Row) bool { return len(row.Dots) > 0 }) {
 		return v
 	}
-	scale := chart.StripScale(slices.Concat(rows...), limits)
+	scale := chart.StripScale(all, limits)
 	for i, g := range groups {
 		var said []string
 		for _, row := range rows[i] {
@@ -222,8 +209,7 @@ func (k spreadOf) row(p measuredPoint) chart.Row {
 	}
 	if p.summary != nil {
 		if s := k.median(*p.summary); s.Of > 0 {
-			half := float64(s.P50)
-			row.Median = &half
+			row.Median = new(float64(s.P50))
 		}
 	}
 	return row
@@ -264,7 +250,7 @@ func fitPicture(result policy.Result, groups []group, phase policy.Phase) Pictur
 				}
 			}
 		}
-		if f, ok := g.fit(result.Fits, phase); ok {
+		if f := g.fit(result.Fits, phase); f != nil {
 			at := func(bytes int64) float64 { return f.Fixed + f.PerGiB*float64(bytes)/gib }
 			line := fmt.Sprintf("%s: %s + %s for each GiB", g.title(), signed(f.Fixed), signed(f.PerGiB))
 			cloud.Lines = []chart.Segment{{FromX: float64(f.From), FromY: at(f.From), ToX: float64(f.To), ToY: at(f.To), Title: "computed: " + line}}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -23,7 +24,8 @@ func joined(facts ...Fact) string {
 
 // sweepHead returns the policy and the conditions of the sweep.
 func sweepHead(r policy.Result) []Fact {
-	runs := fmt.Sprintf("%d of %d drills, %s each of %s", made(r), r.Planned, words.Count(r.Sweep.Runs, "run"), words.Count(len(r.Points()), "point"))
+	made := lists.Count(r.Runs, func(run policy.Run) bool { return run.Broke == "" }) // one that the harness broke is made again
+	runs := fmt.Sprintf("%d of %d drills, %s each of %s", made, r.Planned, words.Count(r.Sweep.Runs, "run"), words.Count(len(r.Points()), "point"))
 	if !r.Finished {
 		runs += "; NOT FINISHED"
 	}
@@ -51,11 +53,11 @@ func policyWords(p policy.Policy) string {
 	kept := "everything"
 	switch count, age := p.Retention.Count, p.Retention.Age; {
 	case count > 0 && age > 0:
-		kept = fmt.Sprintf("%s, none older than %s", words.Count(count, "snapshot"), spanOf(age))
+		kept = fmt.Sprintf("%s, none older than %s", words.Count(count, "snapshot"), age.Words())
 	case count > 0:
 		kept = words.Count(count, "snapshot")
 	case age > 0:
-		kept = "snapshots not older than " + spanOf(age)
+		kept = "snapshots not older than " + age.Words()
 	}
 	store := cmp.Or(p.Store, "a directory of each drill's own")
 	if p.Endpoint != "" {
@@ -65,12 +67,12 @@ func policyWords(p policy.Policy) string {
 	if p.Verify == policy.VerifyNone {
 		verified = "not verified when taken"
 	}
-	text := joined(Fact{"a snapshot every", spanOf(p.Interval)}, Fact{"kept", kept}, Fact{"stored in", store}) + "; " + verified
+	text := joined(Fact{"a snapshot every", p.Interval.Words()}, Fact{"kept", kept}, Fact{"stored in", store}) + "; " + verified
 	if d := p.Targets.RTO; d > 0 {
-		text += "; RTO " + spanOf(d)
+		text += "; RTO " + d.Words()
 	}
 	if d := p.Targets.RPO; d > 0 {
-		text += "; RPO " + spanOf(d)
+		text += "; RPO " + d.Words()
 	}
 	return text
 }
@@ -91,25 +93,13 @@ func ranOn(r policy.Result) string {
 	)
 }
 
-// made is how many drills were run: one that the harness broke was not, and is made
-// again.
-func made(r policy.Result) int {
-	n := 0
-	for _, run := range r.Runs {
-		if run.Broke == "" {
-			n++
-		}
-	}
-	return n
-}
-
 // scaleWords is in every output, because a compressed figure does not hold for production.
 func scaleWords(r policy.Result) string {
 	if r.Sweep.TimeScale <= 1 {
 		return "the interval in the drills was that of the policy"
 	}
 	return fmt.Sprintf("in the drills the interval of %s was %s, and ages as much shorter; losses and their bounds are in this compressed time; what etcd, the disk and the network need is not compressed",
-		spanOf(r.Policy.Interval), span(r.Sweep.Scaled(r.Policy.Interval).Round(time.Millisecond)))
+		r.Policy.Interval.Words(), span(r.Sweep.Scaled(r.Policy.Interval).Round(time.Millisecond)))
 }
 
 // targetFigures returns a target and the figure that it is compared with, marked if that is computed.
@@ -144,8 +134,6 @@ func lasting(ms int64) string {
 
 // span is a chosen time as people say it.
 func span(d time.Duration) string { return policy.Duration(d).Words() }
-
-func spanOf(d policy.Duration) string { return span(time.Duration(d)) }
 
 // Unseen reports whether there is no figure for a target. For the bound of a loss, 0 is a
 // figure: nothing was lost.

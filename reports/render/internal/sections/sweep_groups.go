@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -25,16 +26,10 @@ type measuredPoint struct {
 func groupsOf(result policy.Result) []group {
 	var groups []group
 	for _, p := range result.Points() {
-		of := measuredPoint{Point: p}
-		for i := range result.Summaries {
-			if result.Summaries[i].Point == p {
-				of.summary = &result.Summaries[i]
-			}
-		}
-		for _, r := range result.Runs {
-			if r.Point == p {
-				of.runs = append(of.runs, r)
-			}
+		of := measuredPoint{
+			Point:   p,
+			summary: lists.Find(result.Summaries, func(s policy.Summary) bool { return s.Point == p }),
+			runs:    lists.Filter(result.Runs, func(r policy.Run) bool { return r.Point == p }),
 		}
 		if len(of.runs) == 0 {
 			continue
@@ -60,13 +55,9 @@ func (g group) title() string {
 	return fmt.Sprintf("%s, %s, values of %d bytes", g.Procedure, words.Count(g.Members, "member"), g.ValueSize)
 }
 
-// fit is the line through a phase of a group.
-func (g group) fit(fits []policy.Fit, phase policy.Phase) (policy.Fit, bool) {
-	i := slices.IndexFunc(fits, func(f policy.Fit) bool {
+// fit is the line through a phase of a group, or nil.
+func (g group) fit(fits []policy.Fit, phase policy.Phase) *policy.Fit {
+	return lists.Find(fits, func(f policy.Fit) bool {
 		return f.Phase == phase && f.Procedure == g.Procedure && f.Members == g.Members && f.ValueSize == g.ValueSize
 	})
-	if i < 0 {
-		return policy.Fit{}, false
-	}
-	return fits[i], true
 }

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -95,7 +95,7 @@ func phaseName(p policy.Phase) string { return cmp.Or(phaseNames[p], string(p)) 
 func (g group) fits(r policy.Result) Section {
 	t := NumberTable("Lines of "+g.title(), "phase", "fixed", "per GiB", "R²", "residual", "worst off", "of", "between")
 	for _, phase := range phasesOf(r.Fits) {
-		if f, ok := g.fit(r.Fits, phase); ok {
+		if f := g.fit(r.Fits, phase); f != nil {
 			t.AddRow(phaseName(f.Phase), signed(f.Fixed), signed(f.PerGiB), fmt.Sprintf("%.3f", f.R2), signed(f.Residual), signed(f.Worst), fmt.Sprint(f.Figures), sizeCell(f.From)+" – "+sizeCell(f.To))
 		}
 	}
@@ -104,13 +104,7 @@ func (g group) fits(r policy.Result) Section {
 
 // phasesOf lists the phases of fits.
 func phasesOf(fits []policy.Fit) []policy.Phase {
-	var phases []policy.Phase
-	for _, f := range fits {
-		if !slices.Contains(phases, f.Phase) {
-			phases = append(phases, f.Phase)
-		}
-	}
-	return phases
+	return lists.Distinct(fits, func(f policy.Fit) policy.Phase { return f.Phase })
 }
 
 // signed shows milliseconds that may be below 0, as a line's may.
@@ -138,7 +132,7 @@ func alternatives(r policy.Result) Section {
 		if a.MeetsRPO != nil {
 			meets = map[bool]string{true: "yes", false: "NO"}[*a.MeetsRPO]
 		}
-		t.AddRow(a.Name, spanOf(a.Interval), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), lasting(a.LossMS), meets, a.Detail)
+		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), lasting(a.LossMS), meets, a.Detail)
 	}
 	return t
 }

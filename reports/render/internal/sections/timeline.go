@@ -3,9 +3,9 @@ package sections
 import (
 	"fmt"
 	"html/template"
-	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
@@ -70,10 +70,7 @@ func (c course) chart(id, title string, from, to int64) chart.Timeline {
 
 // description tells the picture in words for people who cannot see it.
 func (c course) description() string {
-	var said []string
-	for _, event := range c.events(true).Rows {
-		said = append(said, event.Cells[0]+": "+event.Cells[3])
-	}
+	said := lists.Map(c.events(true).Rows, func(event Row) string { return event.Cells[0] + ": " + event.Cells[3] })
 	return strings.Join(said, "; ")
 }
 
@@ -102,7 +99,7 @@ var legend = []LegendEntry{
 
 // legendOf returns the entries for the paints that a picture uses.
 func legendOf(svg template.HTML) []LegendEntry {
-	return slices.DeleteFunc(slices.Clone(legend), func(e LegendEntry) bool {
-		return !strings.Contains(string(svg), `class="`+string(e.Paint)+`"`) && !strings.Contains(string(svg), `class="bar `+string(e.Paint)+`"`)
+	return lists.Filter(legend, func(e LegendEntry) bool {
+		return strings.Contains(string(svg), `class="`+string(e.Paint)+`"`) || strings.Contains(string(svg), `class="bar `+string(e.Paint)+`"`)
 	})
 }

@@ -48,14 +48,20 @@ func courseOf(r reports.Report) course {
 	} else if len(r.Strikes) > 0 {
 		c.struck = r.Strikes[0].At
 	}
-	for _, s := range r.Steps {
-		c.end = max(c.end, s.At+s.Took)
-	}
-	for _, g := range r.Gaps {
-		c.end = max(c.end, g.To)
-	}
-	c.end = max(c.end, lastOf(r.Kubernetes))
+	c.end = max(c.end, c.lastActivity())
 	return c
+}
+
+// lastActivity returns when the last step, gap or effect on Kubernetes ended.
+func (c course) lastActivity() int64 {
+	last := lastOf(c.Kubernetes)
+	for _, s := range c.Steps {
+		last = max(last, s.At+s.Took)
+	}
+	for _, g := range c.Gaps {
+		last = max(last, g.To)
+	}
+	return last
 }
 
 // letter is a to z, and then aa.
@@ -77,19 +83,12 @@ func (c course) closeUp() (from, to int64, ok bool) {
 	if c.struck < 0 {
 		return 0, 0, false
 	}
-	to = c.struck
+	to = max(c.struck, c.lastActivity())
 	for _, m := range []harness.Mark{harness.TookEffect, harness.Detected, harness.ProcedureEnded, harness.Redundant} {
 		if at, ok := c.at(m); ok {
 			to = max(to, at)
 		}
 	}
-	for _, s := range c.Steps {
-		to = max(to, s.At+s.Took)
-	}
-	for _, g := range c.Gaps {
-		to = max(to, g.To)
-	}
-	to = max(to, lastOf(c.Kubernetes))
 	margin := max((to-c.struck)/20, 250)
 	from, to = max(c.struck-margin, 0), min(to+margin, c.end)
 	return from, to, float64(to-from) < 0.6*float64(c.end)

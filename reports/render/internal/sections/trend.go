@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 	"github.com/etcd-firedrill/firedrill/reports/trend"
 )
@@ -137,12 +138,7 @@ func changeWords(c trend.Change) string {
 }
 
 func trendMethod(t trend.Trend) string {
-	var names []string
-	for _, r := range t.Rows {
-		if name := string(r.Phase); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+	names := lists.Distinct(t.Rows, func(r trend.Row) string { return string(r.Phase) })
 	text := fmt.Sprintf("The last file is compared with the first by the two-sided Mann-Whitney U test. p is adjusted for the number of rows (Benjamini and Hochberg; slower and faster apart); below %g it counts as a change. The ratio is that of the medians, and n the number of figures. Phases: %s.",
 		statistics.Alpha, strings.Join(names, ", "))
 	if slices.ContainsFunc(t.Recoveries, func(r trend.Recovery) bool { return slices.Max(r.Unrecovered) > 0 }) {

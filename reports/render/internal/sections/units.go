@@ -19,7 +19,7 @@ func human(ms int64) string {
 	case d < time.Second:
 		return fmt.Sprintf("%d ms", ms)
 	case d < 100*time.Second:
-		return fmt.Sprintf("%.2f s", d.Seconds())
+		return words.Seconds(d)
 	}
 	d = d.Round(time.Second)
 	return fmt.Sprintf("%d min %02d s", d/time.Minute, d%time.Minute/time.Second)
@@ -84,10 +84,7 @@ func median(m reports.Median, show func(int64) string) string {
 	case m.Most > 0:
 		text += ", at most " + show(m.Most)
 	}
-	if m.AtLeast {
-		text = "≥ " + text
-	}
-	return text
+	return bound(m.AtLeast) + text
 }
 
 // onHosts says where something happened, if it is known.
