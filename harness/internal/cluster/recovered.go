@@ -111,19 +111,29 @@ func (r Recovered) Lead(ctx context.Context, host string) error {
 
 // Write puts n new keys below the traffic's prefix. They are in no ledger, because the data were read before.
 func (r Recovered) Write(ctx context.Context, below string, n int, hosts []string) (acked int, err error) {
-	err = r.retry(ctx, fmt.Sprintf("%d keys are written", n), hosts, func(ctx context.Context, c *clientv3.Client) error {
-		for ; acked < n; acked++ {
-			key := r.prefix(below) + strconv.Itoa(acked)
-			if _, err := c.Put(ctx, key, key); err != nil {
-				return err
-			}
-			if r.Acked != nil {
-				r.Acked()
-			}
-		}
-		return nil
+	err = r.retry(ctx, fmt.Sprintf("%d keys are written", n), hosts, func(_ context.Context, c *clientv3.Client) (err error) {
+		acked, err = r.putKeys(ctx, c, below, acked, n)
+		return err
 	})
 	return acked, err
+}
+
+// putKeys goes on writing until n keys are acknowledged. Each write has its own time limit, because one limit for all would
+// cut off writes to a slow disk.
+func (r Recovered) putKeys(ctx context.Context, kv clientv3.KV, below string, acked, n int) (int, error) {
+	for ; acked < n; acked++ {
+		key := r.prefix(below) + strconv.Itoa(acked)
+		request, cancel := context.WithTimeout(ctx, requestTimeout)
+		_, err := kv.Put(request, key, key)
+		cancel()
+		if err != nil {
+			return acked, err
+		}
+		if r.Acked != nil {
+			r.Acked()
+		}
+	}
+	return acked, nil
 }
 
 // Read counts the keys that Write put.
