@@ -191,10 +191,8 @@ func deedOf(d harness.Deed) *Deed {
 
 // typedAt is what was typed as this step; "" if it is not known.
 func typedAt(ev *harness.Evidence, number int) string {
-	for _, s := range ev.Steps {
-		if s.Number == number && s.By != "" {
-			return boundedCommand(s.Command)
-		}
+	if s := lists.Find(ev.Steps, func(s harness.StepRecord) bool { return s.Number == number && s.By != "" }); s != nil {
+		return boundedCommand(s.Command)
 	}
 	return ""
 }

@@ -203,10 +203,8 @@ var incidental = regexp.MustCompile(`, after \d+ attempts?|(wget: )Get "[^"]*": 
 // NoReturn says in words where the point of no return lies.
 func (all Interrupted) NoReturn() string {
 	first := func(o InterruptionOutcome) string {
-		for _, s := range all.Steps {
-			if slices.Contains(s.Outcomes(), o) {
-				return s.named()
-			}
+		if s := lists.Find(all.Steps, func(s InterruptedStep) bool { return slices.Contains(s.Outcomes(), o) }); s != nil {
+			return s.named()
 		}
 		return ""
 	}

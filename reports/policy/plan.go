@@ -156,12 +156,9 @@ func each[T comparable](wrong *Problems, key string, values []T, what string, go
 // Differences lists the keys that differ between two plans, with both values.
 func (p Plan) Differences(from Plan) []string {
 	var lines []string
-	for _, f := range fieldsOf(&p) {
-		is := f.text()
-		for _, other := range fieldsOf(&from) {
-			if was := other.text(); other.key == f.key && was != is {
-				lines = append(lines, fmt.Sprintf("%s is %s, and was %s", f.key, is, was))
-			}
+	for _, key := range Keys() {
+		if is, was := p.Get(key), from.Get(key); is != was {
+			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", key, is, was))
 		}
 	}
 	return lines

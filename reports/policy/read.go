@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // ReadPlan reads a policy file: one YAML document with the sections policy and
@@ -182,34 +184,33 @@ func fieldsOf(p *Plan) []field {
 
 // Keys lists the keys of a plan, as "sweep.sizes", in order.
 func Keys() []string {
-	var keys []string
-	for _, f := range fieldsOf(&Plan{}) {
-		keys = append(keys, f.key)
-	}
-	return keys
+	return lists.Map(fieldsOf(&Plan{}), func(f field) string { return f.key })
+}
+
+// fieldOf returns the value of a key, or nil if there is no such key.
+func fieldOf(p *Plan, key string) *field {
+	return lists.Find(fieldsOf(p), func(f field) bool { return f.key == key })
 }
 
 // Set changes the value of a key of Keys, written as a person types it. The values
 // of a list are separated by commas.
 func (p *Plan) Set(key, value string) error {
-	for _, f := range fieldsOf(p) {
-		if f.key != key {
-			continue
-		}
-		var wrong Problems
-		if f.value.Kind() != reflect.Slice {
-			readWord(&wrong, 0, key, value, f.value)
-			return wrong.orNil()
-		}
-		items := strings.Split(value, ",")
-		values := reflect.MakeSlice(f.value.Type(), len(items), len(items))
-		for i, item := range items {
-			readWord(&wrong, 0, key, strings.TrimSpace(item), values.Index(i))
-		}
-		f.value.Set(values)
+	f := fieldOf(p, key)
+	if f == nil {
+		return Problem{Key: key, Text: "there is no such key", Known: Keys()}
+	}
+	var wrong Problems
+	if f.value.Kind() != reflect.Slice {
+		readWord(&wrong, 0, key, value, f.value)
 		return wrong.orNil()
 	}
-	return Problem{Key: key, Text: "there is no such key", Known: Keys()}
+	items := strings.Split(value, ",")
+	values := reflect.MakeSlice(f.value.Type(), len(items), len(items))
+	for i, item := range items {
+		readWord(&wrong, 0, key, strings.TrimSpace(item), values.Index(i))
+	}
+	f.value.Set(values)
+	return wrong.orNil()
 }
 
 // typed is a typed word as JSON: the number that is wanted, or the text.
@@ -228,10 +229,8 @@ func typed(word string, t reflect.Type) json.RawMessage {
 // Get returns the value of a key of Keys as Set takes it; "" for a key that there
 // is not.
 func (p Plan) Get(key string) string {
-	for _, f := range fieldsOf(&p) {
-		if f.key == key {
-			return f.text()
-		}
+	if f := fieldOf(&p, key); f != nil {
+		return f.text()
 	}
 	return ""
 }

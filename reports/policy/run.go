@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Phase is a part of backing up or recovering that is timed.
@@ -98,7 +99,7 @@ func (l Loss) Undecided() bool { return l.Verdict != nil && *l.Verdict == harnes
 
 // Counts reports whether a run's figures are to be counted.
 func (r Run) Counts() bool {
-	return r.Broke == "" && len(r.Unfit) == 0 && r.Verdict != harness.Inconclusive
+	return r.made() && len(r.Unfit) == 0 && r.Verdict != harness.Inconclusive
 }
 
 // NewRun reduces a drill's report to what a sweep counts. It took so long, from the
@@ -110,11 +111,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		Took: took.Milliseconds(), Verdict: r.Verdict, Unfit: slices.Clone(r.Unfit), Phases: map[Phase]int64{},
 		Recovered: r.Phases.Recovered, EtcdArgs: slices.Clone(r.EtcdArgs), Backups: backupsOf(r), Hosts: hostsOf(r),
 	}
-	for _, b := range r.Backups {
-		if b.Removed > 0 {
-			run.Removed++
-		}
-	}
+	run.Removed = lists.Count(r.Backups, func(b reports.Backup) bool { return b.Removed > 0 })
 	for _, f := range r.Findings {
 		if f.Verdict != harness.Held && f.Kind != harness.Hazard {
 			run.Failed = append(run.Failed, f.Check)
@@ -134,8 +131,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	case run.Recovered == 0:
 		run.Unrecovered = r.Phases.Outage
 	}
-	if i := slices.IndexFunc(run.Backups, func(b Backup) bool { return b.Restored }); i >= 0 {
-		restored := run.Backups[i]
+	if restored := lists.Find(run.Backups, func(b Backup) bool { return b.Restored }); restored != nil {
 		run.note(Snapshot, restored.Snapshot)
 		run.note(VerifyTaken, restored.Verify)
 		run.note(Upload, restored.Upload)
@@ -147,8 +143,8 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		if run.Loss.BoundMS = r.Loss.Bound; run.Loss.BoundMS == 0 { // no check judged it
 			run.Loss.BoundMS = p.Sweep.Scaled(p.Policy.Interval).Milliseconds() + slowest(r.Backups)
 		}
-		if i := slices.IndexFunc(r.Findings, func(f harness.Finding) bool { return f.Check == bounding }); i >= 0 {
-			run.Loss.Verdict = &r.Findings[i].Verdict
+		if f := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == bounding }); f != nil {
+			run.Loss.Verdict = &f.Verdict
 		}
 	}
 	return run

@@ -2,7 +2,6 @@ package render
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -206,8 +205,8 @@ func commands(step harness.Step, hosts []string, tls harness.TLSFiles) ([]comman
 		if err != nil {
 			return nil, err
 		}
-		if i := slices.IndexFunc(all, func(c command) bool { return c.text == text }); i >= 0 {
-			all[i].hosts = append(all[i].hosts, host)
+		if same := lists.Find(all, func(c command) bool { return c.text == text }); same != nil {
+			same.hosts = append(same.hosts, host)
 			continue
 		}
 		all = append(all, command{hosts: []string{host}, text: text})

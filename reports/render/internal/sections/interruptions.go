@@ -57,19 +57,19 @@ func convergingSteps(p reports.Interrupted) string {
 
 // dataAtRisk returns the first step with each kind of loss, and the first step whose outcome was not seen.
 func dataAtRisk(p reports.Interrupted) string {
-	first := func(o reports.InterruptionOutcome) int {
-		return slices.IndexFunc(p.Steps, func(s reports.InterruptedStep) bool { return slices.Contains(s.Outcomes(), o) })
+	first := func(o reports.InterruptionOutcome) *reports.InterruptedStep {
+		return lists.Find(p.Steps, func(s reports.InterruptedStep) bool { return slices.Contains(s.Outcomes(), o) })
 	}
 	var risks []string
 	for _, risk := range []struct {
 		outcome reports.InterruptionOutcome
 		text    string
 	}{{reports.DataLost, "data LOST, first at"}, {reports.WritesLost, "WRITES LOST, first at"}, {reports.NotSeen, "outcome not seen at"}} {
-		if i := first(risk.outcome); i >= 0 {
-			risks = append(risks, fmt.Sprintf("%s step %d (%s)", risk.text, p.Steps[i].Step, p.Steps[i].Name))
+		if s := first(risk.outcome); s != nil {
+			risks = append(risks, fmt.Sprintf("%s step %d (%s)", risk.text, s.Step, s.Name))
 		}
 	}
-	if len(risks) == 0 && first(reports.NoDataYet) >= 0 {
+	if len(risks) == 0 && first(reports.NoDataYet) != nil {
 		return "no data yet"
 	}
 	return cmp.Or(strings.Join(risks, "; "), "no loss found")

@@ -170,10 +170,7 @@ func (c course) kubernetesEvents(brief bool) []event {
 	if c.Kubernetes == nil {
 		return nil
 	}
-	var all []event
-	for _, d := range c.Kubernetes.DisturbedPods {
-		all = append(all, event{at: d.At, text: podWords(d)})
-	}
+	all := lists.Map(c.Kubernetes.DisturbedPods, func(d reports.DisturbedPod) event { return event{at: d.At, text: podWords(d)} })
 	if brief {
 		return all
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -32,9 +33,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	if len(groups) == 0 {
 		measured.Note = "Nothing was measured yet."
 	}
-	for _, why := range r.Unfitted {
-		lines.Warnings = append(lines.Warnings, Fact{"no line", why})
-	}
+	lines.Warnings = lists.Map(r.Unfitted, func(why string) Fact { return Fact{"no line", why} })
 	others := alternatives(r)
 	others.Tag, others.Class = computed, "computed"
 

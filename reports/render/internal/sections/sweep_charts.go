@@ -59,9 +59,7 @@ var backupStacks = stacks{
 
 func (k stacks) chart(groups []group) Section {
 	v := Section{Title: k.title, About: k.text}
-	for _, p := range k.parts {
-		v.Legend = append(v.Legend, LegendEntry{chart.AsBar, p.paint, p.text})
-	}
+	v.Legend = lists.Map(k.parts, func(p part) LegendEntry { return LegendEntry{chart.AsBar, p.paint, p.text} })
 	rows := lists.Map(groups, func(g group) []chart.Whole { return lists.Map(g.points, k.bar) })
 	all := slices.Concat(rows...)
 	if !slices.ContainsFunc(all, func(bar chart.Whole) bool { return len(bar.Parts) > 0 }) {
@@ -234,9 +232,7 @@ func fitPicture(result policy.Result, groups []group, phase policy.Phase) Pictur
 		Heading: chart.Heading{ID: "fit-" + string(phase), Title: phaseName(phase) + " over the size of the database"},
 		Name:    func(v float64) string { return policy.Size(v).String() },
 	}
-	for _, size := range result.Sweep.Sizes {
-		k.Ticks = append(k.Ticks, float64(size))
-	}
+	k.Ticks = lists.Map(result.Sweep.Sizes, func(size policy.Size) float64 { return float64(size) })
 	slices.Sort(k.Ticks)
 	sizes := slices.Clone(k.Ticks)
 	said := []string{"points are measured, dashed lines computed"}

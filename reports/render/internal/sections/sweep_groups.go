@@ -2,7 +2,6 @@ package sections
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
@@ -34,12 +33,11 @@ func groupsOf(result policy.Result) []group {
 		if len(of.runs) == 0 {
 			continue
 		}
-		at := slices.IndexFunc(groups, func(g group) bool { return curve(g.Point) == curve(p) })
-		if at < 0 {
-			groups = append(groups, group{Point: p})
-			at = len(groups) - 1
+		if g := lists.Find(groups, func(g group) bool { return curve(g.Point) == curve(p) }); g != nil {
+			g.points = append(g.points, of)
+		} else {
+			groups = append(groups, group{p, []measuredPoint{of}})
 		}
-		groups[at].points = append(groups[at].points, of)
 	}
 	return groups
 }

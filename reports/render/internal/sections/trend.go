@@ -93,10 +93,7 @@ func trendRows(t trend.Trend, of trend.Recovery) Section {
 		rows.Columns = append(rows.Columns, Column{file + " p50", NumberCell}, Column{"worst", NumberCell}, Column{"n", NumberCell})
 	}
 	rows.Columns = append(rows.Columns, Column{"ratio", NumberCell}, Column{"p", NumberCell}, Column{"change", WordCell})
-	for _, r := range t.Rows {
-		if r.Subject != of.Subject {
-			continue
-		}
+	for _, r := range lists.Filter(t.Rows, func(r trend.Row) bool { return r.Subject == of.Subject }) {
 		cells := []string{string(r.Phase)}
 		for _, i := range shown {
 			f := r.Figures[i]

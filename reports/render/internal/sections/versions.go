@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Versions returns the verdicts by scenario and version of etcd. Markdown lists only the exceptions.
@@ -21,11 +22,8 @@ func Versions(all []reports.VersionTally, out Output) Result {
 		s.Columns = append(s.Columns, Column{"etcd " + v, WordCell})
 	}
 	for _, name := range m.scenarios {
-		row := []string{name}
-		for _, v := range m.versions {
-			row = append(row, versionCell(m.cells[[2]string{name, v}]))
-		}
-		s.AddRow(row...)
+		cells := lists.Map(m.versions, func(v string) string { return versionCell(m.cells[[2]string{name, v}]) })
+		s.AddRow(append([]string{name}, cells...)...)
 	}
 	return Result{Sections: []Section{s}}
 }
