@@ -86,11 +86,9 @@ func (t tool) run() (code int, ran bool) {
 	}
 	_, _ = fmt.Fprintln(tell, code)
 	_ = tell.Close()
-	patience := time.NewTimer(tellLimit)
-	defer patience.Stop()
 	select {
 	case <-over:
-	case <-patience.C:
+	case <-time.After(tellLimit):
 	}
 	if status.Signaled() {
 		endBy(status.Signal())

@@ -123,14 +123,12 @@ func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 		slices.SortStableFunc(theirs, func(a, b harness.TrialSpec) int { return rank(a) - rank(b) })
 		specs = append(specs, theirs...)
 	}
-	others := slices.DeleteFunc(slices.Clone(specs), isReturnOfDead)
-	if len(others) < len(specs) {
-		return append(others, trial.PowerOnTheDead{}.Spec())
+	last := trial.PowerOnTheDead{}.Spec()
+	if i := slices.Index(specs, last); i >= 0 {
+		specs = append(slices.Delete(specs, i, i+1), last)
 	}
-	return others
+	return specs
 }
-
-func isReturnOfDead(spec harness.TrialSpec) bool { return spec == trial.PowerOnTheDead{}.Spec() }
 
 func rank(spec harness.TrialSpec) int {
 	if spec == (trial.KillOneMember{}.Spec()) {

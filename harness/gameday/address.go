@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -32,9 +33,7 @@ func listenAt(ctx context.Context, address string) (l net.Listener, host string,
 			return nil, "", hint.Add(fmt.Errorf("open the game day's pages at %q: %w", address, err), "an address is host:port, for example 127.0.0.1:8080, or :8080 for that port on loopback")
 		}
 	}
-	if host == "" {
-		host = localhost
-	}
+	host = cmp.Or(host, localhost)
 	l, err = new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, port))
 	if err != nil {
 		return nil, "", hint.Add(fmt.Errorf("open the game day's pages at %s: %w", address, err), "name another address; port 0 is any that is free")

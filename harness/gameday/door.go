@@ -5,23 +5,21 @@ import (
 	"crypto/subtle"
 	"net/http"
 	"net/url"
+	"slices"
 )
-
-// secret returns 130 random bits.
-func secret() string { return rand.Text() }
 
 // door admits browsers that have its token. The token is in the printed URL and becomes a
 // cookie on the first visit: address bars are seen by everybody, and URLs are copied.
 type door struct {
 	page   string // path of the page that it leads to
-	token  string
+	token  string // 130 random bits
 	cookie string // its name, with the port: browsers send cookies to all ports of a host
 	under  string // paths that it is sent to
 	open   bool   // no token is needed
 }
 
 func newDoor(name, under string, n hostNames, open bool) *door {
-	return &door{page: "/" + name, token: secret(), cookie: "firedrill-" + name + "-" + n.port, under: under, open: open}
+	return &door{page: "/" + name, token: rand.Text(), cookie: "firedrill-" + name + "-" + n.port, under: under, open: open}
 }
 
 func (d *door) url(n hostNames) string {
@@ -34,15 +32,7 @@ func (d *door) url(n hostNames) string {
 
 // admits reports whether a request has the cookie.
 func (d *door) admits(r *http.Request) bool {
-	if d.open {
-		return true
-	}
-	for _, c := range r.CookiesNamed(d.cookie) {
-		if d.fits(c.Value) {
-			return true
-		}
-	}
-	return false
+	return d.open || slices.ContainsFunc(r.CookiesNamed(d.cookie), func(c *http.Cookie) bool { return d.fits(c.Value) })
 }
 
 func (d *door) fits(token string) bool {

@@ -2,6 +2,7 @@ package gameday
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -61,7 +62,7 @@ func Listen(ctx context.Context, address string, e Exercise) (*Server, error) {
 // newServer returns a server that does not listen yet.
 func newServer(ctx context.Context, names hostNames, e Exercise) *Server {
 	s := &Server{
-		exercise: e, names: names, nonce: secret(),
+		exercise: e, names: names, nonce: rand.Text(),
 		wall:        newDoor("wall", "/", names, names.loopback),
 		facilitator: newDoor("facilitator", "/facilitator", names, false),
 	}

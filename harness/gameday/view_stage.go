@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -111,11 +112,7 @@ func insideTable(hosts []Inside) table {
 func struckTable(struck []harness.FaultRecord) table {
 	t := table{None: "nothing yet"}
 	for _, f := range struck {
-		by := "the scenario"
-		if f.By != "" {
-			by = f.By
-		}
-		took := fmt.Sprintf("by %s, at %s, took %s", by, digits(f.At), short(f.Took))
+		took := fmt.Sprintf("by %s, at %s, took %s", cmp.Or(f.By, "the scenario"), digits(f.At), short(f.Took))
 		t.Rows = append(t.Rows, row{Cells: []cell{{Text: f.Fault}, {Text: list(f.Hosts, "no host")}, {Text: took, Tone: "muted"}}})
 	}
 	return t

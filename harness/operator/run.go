@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"sync"
 	"syscall"
 	"time"
 
@@ -194,15 +195,13 @@ func input(guard *exec.Cmd, s harness.Streams) (feed func(), err error) {
 
 // await waits for the guard's report and says what came of the program.
 func (w *watched) await(ctx context.Context) (code int, left *Left, err error) {
-	over, watching := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(watching)
-		w.watch(ctx, over)
-	}()
+	over := make(chan struct{})
+	var watching sync.WaitGroup
+	watching.Go(func() { w.watch(ctx, over) })
 	var r report
 	err = w.reports.Decode(&r)
 	close(over)
-	<-watching
+	watching.Wait()
 	if err != nil {
 		err = w.avenge(ctx)
 	}
@@ -250,11 +249,9 @@ func (w *watched) watch(ctx context.Context, over <-chan struct{}) {
 	case <-ctx.Done():
 	}
 	_ = w.lifeline.Close()
-	overdue := time.NewTimer(w.patience)
-	defer overdue.Stop()
 	select {
 	case <-over:
-	case <-overdue.C:
+	case <-time.After(w.patience):
 		_ = w.guard.Process.Kill() // it is stopped, or stuck: see avenge
 	}
 }

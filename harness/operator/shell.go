@@ -48,17 +48,12 @@ func (s Shell) Run(ctx context.Context) (code int, err error) {
 	defer signal.Reset(syscall.SIGTTOU)
 	r := running{pid: process.Pid, terminal: has, ended: make(chan struct{})}
 	_ = process.Release() // it is waited for here, its suspensions included
-	waited := make(chan struct{})
-	go func() {
-		defer close(waited)
-		r.wait()
-	}()
+	go r.wait()
 	select {
 	case <-r.ended:
 	case <-ctx.Done():
 		r.hangUp()
 	}
-	<-waited
 	has.restore()
 	if r.err != nil {
 		return -1, fmt.Errorf("wait for %s: %w", s.Path, r.err)
@@ -180,11 +175,9 @@ func (r *running) hangUp() {
 	r.hungUp = true
 	r.signal(syscall.SIGHUP)
 	r.signal(syscall.SIGCONT) // what is stopped hears nothing
-	patience := time.NewTimer(grace)
-	defer patience.Stop()
 	select {
 	case <-r.ended:
-	case <-patience.C:
+	case <-time.After(grace):
 		r.signal(syscall.SIGKILL)
 		<-r.ended
 	}

@@ -23,9 +23,7 @@ const runsDir = "firedrill-runs"
 // NewDirectory makes <out>/<time>-<scenario>-<ID>, mode 0700, and points
 // <out>/latest at it.
 func NewDirectory(out, scenario string, now time.Time) (id, dir string, err error) {
-	if out == "" {
-		out = runsDir
-	}
+	out = cmp.Or(out, runsDir)
 	var random [4]byte
 	_, _ = rand.Read(random[:]) // it never fails
 	id = hex.EncodeToString(random[:])

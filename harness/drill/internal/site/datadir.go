@@ -2,6 +2,7 @@ package site
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -33,10 +34,7 @@ func (hs *Hosts) DataDir(host string) DataDir {
 			wal = value
 		}
 	}
-	if wal == "" {
-		wal = dir + "/member/wal"
-	}
-	return DataDir{Dir: dir, DB: dir + "/member/snap/db", WAL: wal}
+	return DataDir{Dir: dir, DB: dir + "/member/snap/db", WAL: cmp.Or(wal, dir+"/member/wal")}
 }
 
 // How much of a file tells whose it is. The two first pages of a database change with every

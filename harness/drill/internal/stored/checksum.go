@@ -6,7 +6,7 @@ import (
 	"hash/crc32"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 )
 
 // checksumFile holds a checksum for each line of evidence.json, in its order. Most
@@ -33,27 +33,18 @@ func verify(dir string, text []byte) error {
 	if err != nil {
 		return fmt.Errorf("read the evidence's checksums: %w", err)
 	}
-	found, want := lines(checksums(text)), lines(stored)
+	// Line ends are included, so that a text that was cut off within a line differs.
+	found, want := slices.Collect(bytes.Lines(checksums(text))), slices.Collect(bytes.Lines(stored))
 	for i := range max(len(found), len(want)) {
 		switch {
 		case i >= len(found):
 			return fmt.Errorf("%s:%d: the evidence is damaged: it ends here, and %s has %d lines", filepath.Join(dir, evidenceFile), len(found), path, len(want))
 		case i >= len(want):
 			return fmt.Errorf("%s:%d: the evidence is damaged: its checksums end here, and %s has %d lines", path, len(want), evidenceFile, len(found))
-		case found[i] != want[i]:
+		case !bytes.Equal(found[i], want[i]):
 			return fmt.Errorf("%s:%d: the evidence is damaged: this line is not what the drill wrote (line %d of %s is %.40q, not %q)",
 				filepath.Join(dir, evidenceFile), i+1, i+1, checksumFile, want[i], found[i])
 		}
 	}
 	return nil
-}
-
-// lines are the lines of a text, line ends included, so that a text that was
-// cut off within one differs.
-func lines(text []byte) []string {
-	var out []string
-	for line := range strings.Lines(string(text)) {
-		out = append(out, line)
-	}
-	return out
 }

@@ -166,9 +166,9 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		result, err := judged(c, ev)
-		if err != nil {
-			return nil, nil, err
+		var result harness.Result
+		if crash := crew.Caught(func() { result = c.Judge(ev) }); crash != nil {
+			return nil, nil, fmt.Errorf("check %s panicked: %w", c.Name(), crash)
 		}
 		loss = lossOf(loss, result.Loss)
 		all = append(all, harness.Finding{
@@ -187,14 +187,4 @@ func lossOf(found, by *harness.Loss) *harness.Loss {
 		found.Bound = by.Bound
 	}
 	return found
-}
-
-// judged runs one check. A check that panics is an error that names it.
-func judged(c harness.Check, ev *harness.Evidence) (result harness.Result, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("check %s panicked: %w", c.Name(), crew.Crashed(p))
-		}
-	}()
-	return c.Judge(ev), nil
 }

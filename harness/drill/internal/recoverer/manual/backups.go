@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
@@ -41,27 +42,25 @@ func fetchBackup(ctx context.Context, r *request) error {
 	if err != nil {
 		return err
 	}
-	for _, b := range kept {
-		if b.Name != name {
-			continue
-		}
-		fetch := harness.FetchRecord{Backup: name, At: r.recorder.Now()}
-		if harm := r.site.Backups.Harmed(ctx, name); harm != "" {
-			fetch.Problem = harm
-			r.recorder.AddFetch(fetch)
-			return hint.Add(fmt.Errorf("%w: %s %s", harness.ErrNoBackup, name, harm), "it was intact when the recovery began, and later changes are not undone")
-		}
-		path, done, err := r.site.Backups.File(ctx, b, &fetch)
-		if errors.Is(err, backups.ErrUnfit) {
-			r.recorder.AddFetch(fetch) // it was looked at, and passed over
-		}
-		if err != nil {
-			return blameHarness(ctx, err)
-		}
-		defer done()
-		return copyFile(r.out, path)
+	at := slices.IndexFunc(kept, func(b harness.Backup) bool { return b.Name == name })
+	if at < 0 {
+		return hint.Add(fmt.Errorf("%w of the name %s", harness.ErrNoBackup, name), "firedrill backups lists them")
 	}
-	return hint.Add(fmt.Errorf("%w of the name %s", harness.ErrNoBackup, name), "firedrill backups lists them")
+	fetch := harness.FetchRecord{Backup: name, At: r.recorder.Now()}
+	if harm := r.site.Backups.Harmed(ctx, name); harm != "" {
+		fetch.Problem = harm
+		r.recorder.AddFetch(fetch)
+		return hint.Add(fmt.Errorf("%w: %s %s", harness.ErrNoBackup, name, harm), "it was intact when the recovery began, and later changes are not undone")
+	}
+	path, done, err := r.site.Backups.File(ctx, kept[at], &fetch)
+	if errors.Is(err, backups.ErrUnfit) {
+		r.recorder.AddFetch(fetch) // it was looked at, and passed over
+	}
+	if err != nil {
+		return blameHarness(ctx, err)
+	}
+	defer done()
+	return copyFile(r.out, path)
 }
 
 // fetchBundle prints the bundle of certificates.

@@ -176,9 +176,7 @@ func (e *state) endBy(by string, left bool, said string) error {
 func (e *state) Stop(why string) error { return e.stop(facilitator, why) }
 
 func (e *state) stop(by, why string) error {
-	if why = strings.TrimSpace(why); why == "" {
-		why = "no reason was given"
-	}
+	why = cmp.Or(strings.TrimSpace(why), "no reason was given")
 	if n := utf8.RuneCountInString(why); n > mostText {
 		return refused("the reason has %d characters, and %d at most are kept", n, mostText)
 	}

@@ -1,6 +1,7 @@
 package team
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -94,10 +95,7 @@ func seen(h gameday.Inside, v harness.MemberView) gameday.Inside {
 	h.EtcdAnswers = true
 	h.Revision, h.Alarms = v.Revision, append(h.Alarms, v.Alarms...)
 	for _, m := range v.Members {
-		name := m.Name
-		if name == "" {
-			name = fmt.Sprintf("%x (never started)", m.ID)
-		}
+		name := cmp.Or(m.Name, fmt.Sprintf("%x (never started)", m.ID))
 		if m.Learner {
 			name += " (learner)"
 		}

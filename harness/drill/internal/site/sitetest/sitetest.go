@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -99,10 +100,8 @@ func (r rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Hos
 		return nil, fmt.Errorf("there is no %s", spec.Name)
 	}
 	if h.Takes > 0 {
-		select {
-		case <-time.After(h.Takes):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := wait.For(ctx, h.Takes); err != nil {
+			return nil, err
 		}
 	}
 	h.Event = spec.Event
