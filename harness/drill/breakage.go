@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -142,7 +141,7 @@ func (d *drill) ours(host string) bool {
 	if d.recorder.Marked(harness.SteadyStateSeen) {
 		return false
 	}
-	struck := slices.ContainsFunc(d.recorder.Evidence().Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, host) })
+	struck := d.wasStruck(host)
 	return !d.scenario.AtBirth || !d.recorder.Marked(harness.ProcedureBegan) && !struck
 }
 

@@ -165,7 +165,7 @@ func (d *drill) detect(ctx context.Context) error {
 	if len(d.plan.steps) == 0 || !d.recorder.Marked(harness.Struck) {
 		return nil // nobody waits for anything, or a game day was ended before the strike
 	}
-	wantsQuorumLoss := slices.ContainsFunc(d.scenario.Premises, func(c harness.Check) bool { return c.Name() == check.QuorumWasLost{}.Name() })
+	wantsQuorumLoss := hasCheck(d.scenario.Premises, check.QuorumWasLost{})
 	patience := detectPatience
 	if wantsQuorumLoss {
 		patience = detectDeadline - time.Second
@@ -324,7 +324,9 @@ func (d *drill) recover(ctx context.Context) error {
 
 // judges reports whether the scenario has this check.
 func (d *drill) judges(c harness.Check) bool {
-	return slices.ContainsFunc(slices.Concat(d.scenario.Premises, d.scenario.Promises, d.scenario.Hazards), func(one harness.Check) bool {
-		return one.Name() == c.Name()
-	})
+	return hasCheck(slices.Concat(d.scenario.Premises, d.scenario.Promises, d.scenario.Hazards), c)
+}
+
+func hasCheck(checks []harness.Check, c harness.Check) bool {
+	return slices.ContainsFunc(checks, func(one harness.Check) bool { return one.Name() == c.Name() })
 }

@@ -76,9 +76,11 @@ func (d *drill) lookAtInstallation(ctx context.Context) {
 
 // struckHosts are the hosts that faults have struck and that are still there.
 func (d *drill) struckHosts() []harness.Host {
-	return slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool {
-		return !slices.ContainsFunc(d.recorder.Evidence().Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, h.Name()) })
-	})
+	return slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !d.wasStruck(h.Name()) })
+}
+
+func (d *drill) wasStruck(host string) bool {
+	return slices.ContainsFunc(d.recorder.Evidence().Faults, func(f harness.FaultRecord) bool { return slices.Contains(f.Hosts, host) })
 }
 
 // awaitCreated waits for the cluster that the procedure creates. A missing cluster is not an error: clients start anyway,

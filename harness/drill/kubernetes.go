@@ -26,7 +26,7 @@ func judgeKubernetes(s *harness.Scenario) error {
 	}
 	s.Promises = slices.Concat(s.Promises, s.OnKubernetes)
 	for _, c := range check.OfKubernetes() {
-		if !slices.ContainsFunc(s.OnKubernetes, func(promised harness.Check) bool { return promised.Name() == c.Name() }) {
+		if !hasCheck(s.OnKubernetes, c) {
 			s.Hazards = append(slices.Clone(s.Hazards), c)
 		}
 	}

@@ -72,7 +72,7 @@ func (d *drill) recovered() cluster.Recovered {
 // if one serves, because that shows the cost of the missing one.
 func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evidence) string {
 	promise := check.EveryMemberServes{}
-	if !slices.ContainsFunc(promises, func(c harness.Check) bool { return c.Name() == promise.Name() }) || promise.Judge(ev).Verdict != harness.Violated {
+	if !hasCheck(promises, promise) || promise.Judge(ev).Verdict != harness.Violated {
 		return ""
 	}
 	var broken []string

@@ -177,14 +177,14 @@ func (m *Detector) After(c bastion.Call, step harness.StepRecord, printed int64)
 	is, err := m.look(ctx, h)
 	m.site.Hosts.NoteLost(h, err)
 	switch {
-	case err != nil: // it is off, and has what it had
+	case err != nil:
+		return // it is off, and has what it had
 	case had.data.same(is):
 		had.data = is
-		m.acquit(host)
 	default:
 		m.gone(ctx, h, had, step)
-		m.acquit(host)
 	}
+	m.acquit(host)
 }
 
 // gone is called when a host no longer has its data after a call. m.mu is held.
