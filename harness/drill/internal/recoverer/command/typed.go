@@ -17,6 +17,9 @@ func Host(c bastion.Call) string {
 	return c.Args[0]
 }
 
+// Completes reports whether a shell asks by itself, to complete a word. No other call may claim that nobody typed it.
+func Completes(c bastion.Call) bool { return c.By == bastion.ByCompletion && c.Verb == bastion.List }
+
 // Typed returns a call as a command line.
 func Typed(c bastion.Call) string {
 	op := operation.Of(c.Verb)

@@ -35,7 +35,7 @@ func (r *Recovery) API(socket string) HostAPI {
 
 // Do carries out one call and records it.
 func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
-	if c.By == bastion.ByCompletion && c.Verb == bastion.List { // a shell completes a name, and nobody typed this
+	if command.Completes(c) { // nobody typed this
 		code, err = a.handle(ctx, c, s)
 		return code, a.classify(ctx, command.Host(c), err)
 	}

@@ -39,15 +39,19 @@ type request struct {
 
 // Do carries out one call of the team, if the rules allow it.
 func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
+	if command.Completes(c) {
+		return t.api.Do(ctx, c, s)
+	}
 	by := cmp.Or(c.By, nobody)
-	if !completes(c) {
-		if err := checkName(by); err != nil {
-			return 0, &bastion.Refusal{Err: err}
-		}
+	if err := checkName(by); err != nil {
+		return 0, &bastion.Refusal{Err: err}
 	}
 	handle := handlers[c.Verb]
 	if handle == nil {
-		return t.play(ctx, c, s)
+		if err := t.state.admit(ctx, c); err != nil {
+			return 0, err
+		}
+		return t.api.Do(ctx, c, s)
 	}
 	err = handle(ctx, request{calls: t, by: by, args: c.Args, streams: s})
 	if errors.Is(err, gameday.ErrRefused) {
@@ -56,26 +60,12 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	return 0, err
 }
 
-// completes reports whether a shell asks by itself, to complete a word. No other call may claim that
-// nobody typed it: see manual.HostAPI.
-func completes(c bastion.Call) bool { return c.By == bastion.ByCompletion && c.Verb == bastion.List }
-
 // checkName refuses names that others could take for the facilitator's, or a shell's.
 func checkName(by string) error {
 	if reserved(by) {
 		return hint.Add(refused("nobody takes part as %q", by), "give another name, by --name or --by")
 	}
 	return nil
-}
-
-// play carries out a call that somebody typed.
-func (t calls) play(ctx context.Context, c bastion.Call, s harness.Streams) (int, error) {
-	if !completes(c) {
-		if err := t.state.admit(ctx, c); err != nil {
-			return 0, err
-		}
-	}
-	return t.api.Do(ctx, c, s)
 }
 
 // admit lets a call of the team through, and records what it is a sign of. Between the strike and the
