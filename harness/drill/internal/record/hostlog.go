@@ -42,9 +42,9 @@ const startsElection = "is starting a new election"
 
 const tailBytes = 4096
 
-// NewHostLog begins the log of a host in a run directory. broke is called if it cannot be
+// newHostLog begins the log of a host in a run directory. broke is called if it cannot be
 // kept, and full if etcd finds no space on the host.
-func NewHostLog(dir, host string, broke func(error), full func()) (*HostLog, error) {
+func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, error) {
 	parent := filepath.Join(dir, "hosts", host)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return nil, fmt.Errorf("make the directory for %s's log: %w", host, err)

@@ -38,7 +38,7 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 		return fmt.Errorf("start the timeline: %w", err)
 	}
 	r.timeline.start, r.timeline.progress = time.Now(), progress
-	r.Transcript, err = NewTranscript(r.Dir)
+	r.Transcript, err = newTranscript(r.Dir)
 	return err
 }
 
@@ -49,7 +49,7 @@ func (r *Recorder) Log(host string) (*HostLog, error) {
 	if l, ok := r.logs[host]; ok {
 		return l, nil
 	}
-	l, err := NewHostLog(r.Dir, host, func(err error) { r.Broke(host, err) }, func() { r.NoSpace(host) })
+	l, err := newHostLog(r.Dir, host, func(err error) { r.Broke(host, err) }, func() { r.NoSpace(host) })
 	if err != nil {
 		return nil, err
 	}

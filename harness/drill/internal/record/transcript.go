@@ -80,8 +80,8 @@ func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
 	return abridged(s), nil
 }
 
-// NewTranscript begins transcript.txt in a run directory.
-func NewTranscript(dir string) (*Transcript, error) {
+// newTranscript begins transcript.txt in a run directory.
+func newTranscript(dir string) (*Transcript, error) {
 	f, err := files.Begin(filepath.Join(dir, "transcript.txt"))
 	if err != nil {
 		return nil, fmt.Errorf("start the transcript: %w", err)

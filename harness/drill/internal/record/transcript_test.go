@@ -13,7 +13,7 @@ import (
 // has them all. Those that are not in the evidence are counted; a procedure's own is always there.
 func TestStepsInEvidenceAreBounded(t *testing.T) {
 	dir := t.TempDir()
-	lines, err := NewTranscript(dir)
+	lines, err := newTranscript(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func TestStepsInEvidenceAreBounded(t *testing.T) {
 // the transcript, which says so once. A procedure's own steps do not count.
 func TestRecordedOutputIsBounded(t *testing.T) {
 	dir := t.TempDir()
-	lines, err := NewTranscript(dir)
+	lines, err := newTranscript(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

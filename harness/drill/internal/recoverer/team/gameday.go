@@ -192,16 +192,15 @@ func (g *GameDay) recover(ctx context.Context) error {
 // deadline bounds a context by the team's clock: the time since the strike, without pauses.
 func (g *GameDay) deadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	waited := make(chan struct{})
-	go func() {
-		defer close(waited)
+	var waiting sync.WaitGroup
+	waiting.Go(func() {
 		if g.state.passSinceStrike(ctx, g.procedure.Within) == nil {
 			cancel(fmt.Errorf("the team's time of %v is over: %w", g.procedure.Within, context.DeadlineExceeded))
 		}
-	}()
+	})
 	return ctx, func() {
 		cancel(nil)
-		<-waited
+		waiting.Wait()
 	}
 }
 
