@@ -102,7 +102,7 @@ func (s *script) runCommand(ctx context.Context, run command, args []string) err
 		return exitOf(ctx, err, args[0], hc.Stderr)
 	case <-ctx.Done():
 		select {
-		case <-done:
+		case <-done: //nolint:errcheck // the cancellation is the error
 		case <-time.After(cancelLinger):
 		}
 		return ctx.Err()
