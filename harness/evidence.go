@@ -50,7 +50,7 @@ type Evidence struct {
 	Hosts         []string  `json:"hosts"`   // hosts of the recovered cluster's site that are neither lost nor dead, in order
 	BornHosts     []string  `json:"born_hosts"`
 	EtcdArgs      []string  `json:"etcd_args,omitempty"` // server flags of every member beyond those that make it one, without dashes
-	Rerun         string    `json:"rerun,omitempty"`     // the command that runs this drill again, where it is no firedrill run
+	Rerun         string    `json:"rerun,omitempty"`     // the command that runs this drill again; "": scenario, runtime and seed say all
 	Batch         *Batch    `json:"batch,omitempty"`     // nil: the command asked for this drill alone, or the evidence is of an older version
 	TrafficPrefix string    `json:"traffic_prefix"`
 	Writers       int       `json:"writers"`

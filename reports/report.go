@@ -224,8 +224,7 @@ type Step struct {
 }
 
 // New writes the report of a drill. loss is nil when no cut was found. The
-// caller fills in Directory, which the evidence cannot know, and a Rerun with
-// more flags than scenario, runtime and seed if there were more.
+// caller fills in Directory, which the evidence cannot know.
 func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t Timings) Report {
 	r := Report{
 		Schema:      SchemaVersion,

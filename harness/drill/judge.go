@@ -3,7 +3,6 @@ package drill
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -43,9 +42,6 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	report, err := stored.Rejudge(d.recorder.Dir, d.scratch())
 	if err != nil {
 		return reports.Report{}, err
-	}
-	if len(d.opts.Flags) > 0 && d.opts.Rerun == "" {
-		report.Rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")
 	}
 	if report.Picture, err = stored.Draw(d.recorder.Dir, d.scratch(), report); err != nil {
 		return reports.Report{}, err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -141,10 +142,14 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
 		return err
 	}
+	rerun := d.opts.Rerun
+	if rerun == "" && len(d.opts.Flags) > 0 {
+		rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")
+	}
 	cluster, traffic := d.site.Cluster, d.plan.traffic
 	d.recorder.Begin(harness.Evidence{
 		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
-		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: d.opts.Rerun, Batch: d.opts.Batch,
+		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: rerun, Batch: d.opts.Batch,
 		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: harness.ElectionTimeoutOf(cluster.Args),
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
