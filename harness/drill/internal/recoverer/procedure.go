@@ -65,7 +65,9 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if err != nil {
+		if err != nil { // a drill that a busy machine breaks off is still judged
+			record.Completed = false
+			p.Recorder.SetOutcome(record, p.Interruption)
 			return fmt.Errorf("step %d (%s): %w", i+1, step.Name, err)
 		}
 		if ended != (outcome{}) {
