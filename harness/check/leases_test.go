@@ -112,6 +112,7 @@ var leaseCases = []judged{
 
 	{leases, "is gone and its key stays", lease(func(l *harness.LeaseView) { l.Granted, l.Remaining, l.Keys = 0, -time.Second, nil }), harness.Violated},
 	{leases, "does not know its key", lease(func(l *harness.LeaseView) { l.Keys = nil }), harness.Violated},
+	{leases, "knows another key than it has", lease(func(l *harness.LeaseView) { l.Keys = []string{"lease/l0/other"} }), harness.Violated},
 	{leases, "knows a key that is not there", lease(func(l *harness.LeaseView) { l.Found = nil }), harness.Violated},
 	{leases, "a second lease of which nobody knew", func(ev *harness.Evidence, _ *book) {
 		ev.LeasesAfter = append(ev.LeasesAfter, harness.LeaseView{ID: 8, Remaining: -time.Second, Found: []string{"x"}})
