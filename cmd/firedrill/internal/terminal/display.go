@@ -23,13 +23,13 @@ func NewDisplay(w io.Writer, verbose bool) Display {
 func (d Display) Result(r reports.Report) string { return d.style.Summary(r) }
 
 // Progress returns a function that writes the events of one drill, each line after a prefix. Calls of it must not overlap.
-func (d Display) Progress(scenario, prefix string, write func(string)) func(harness.Event) {
+func (d Display) Progress(prefix string, write func(string)) func(harness.Event) {
 	style := d.style
 	if style.Width > 0 {
 		style.Width = max(style.Width-len(prefix), 1)
 	}
 	heading := style.ProgressHeading()
-	filter := briefFilter{scenario: scenario, crashes: map[string]int{}}
+	filter := briefFilter{crashes: map[string]int{}}
 	return func(e harness.Event) {
 		if style.Brief && !filter.keep(&e) {
 			return

@@ -34,6 +34,8 @@ var timeline = []struct {
 	{harness.RunbookEvent, "", "Error: no such file", "Error: no such file"},
 	{harness.HostLine, "m2", "etcd exited with status 1: bad flag", ""},
 	{harness.HostLine, "m2", "etcd exited with status 1: bad flag", "m2: crash loop: etcd exited with status 1: bad flag"},
+	{harness.DrillEvent, "", "3 members serving after 812 ms", ""},
+	{harness.DrillEvent, "", "not settled: m3 does not serve", "not settled: m3 does not serve"},
 	{harness.DrillEvent, "", "the procedure did not complete", "the procedure did not complete"},
 	{harness.WarningEvent, "", "no member serves", "no member serves"},
 	{harness.TrialEvent, "", "trial: restart m1", "restart m1"},
@@ -44,7 +46,7 @@ var timeline = []struct {
 func shown(d Display) (texts []string) {
 	const textColumn = 25
 	var b strings.Builder
-	progress := d.Progress("restore", "", func(text string) { b.WriteString(text) })
+	progress := d.Progress("", func(text string) { b.WriteString(text) })
 	for _, e := range timeline {
 		progress(harness.Event{Kind: e.kind, Host: e.host, Text: e.text})
 	}
