@@ -83,7 +83,7 @@ func (a *app) command() *cobra.Command {
 		Use:   "firedrill",
 		Short: "fire drills for etcd",
 		Long: "firedrill starts a real etcd cluster, breaks it, recovers it, and proves what came back.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.\n\n" +
+			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.\n\n" +
 			config.Help,
 		Example: `  # Lose two of three members, and recover as kubeadm's documentation says
   firedrill run kubeadm-force-new-cluster`,

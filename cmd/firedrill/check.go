@@ -12,7 +12,7 @@ func (a *app) checkCommand() *cobra.Command {
 		Use:   "check DIR",
 		Short: "judge the stored evidence of a drill again",
 		Long: "Judge the evidence in a run directory again, and print the result. No cluster is started.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.",
+			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.",
 		Example: `  # Show every finding of the latest drill
   firedrill check firedrill-runs/latest --verbose`,
 		Args: usage.OneArg,

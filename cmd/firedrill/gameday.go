@@ -53,8 +53,8 @@ func (a *app) gameDayCommand() *cobra.Command {
 			a.leftOut() + "\n\n" +
 			"The game day continues if this terminal closes. Ctrl-C, or SIGTERM, does what --stop does, but skips the comparison.\n" +
 			"A second Ctrl-C tears the cluster down at once, without a report. A pause ends by itself after half an hour.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated or the team did not finish, 2 inconclusive, 3 firedrill broke, was\n" +
-			"interrupted or was misused.",
+			"Exit codes: 0 every promise held, 1 one was violated or the team did not finish, 2 inconclusive, 3 firedrill failed or was\n" +
+			"interrupted, or the command was wrong.",
 		Example: `  # Break the cluster in a way that nobody knows in advance
   firedrill gameday --surprise
 

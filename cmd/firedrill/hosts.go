@@ -34,7 +34,7 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 	h.flags = f
 	f.StringVar(&h.Runtime, "runtime", "auto", "`kind` of hosts: process, container, kubernetes (pods) or auto, which uses containers if a Docker engine answers")
 	usage.Complete(c, "runtime", runtimes.Names...)
-	f.StringVar(&h.Image, "image", "", "container `image` with the etcd to run; with --runtime kubernetes, the image of firedrill")
+	f.StringVar(&h.Image, "image", "", "`image` of etcd for hosts that are containers, or of firedrill for hosts that are pods")
 	etcdBin := "`directory` with etcd, etcdctl and etcdutl for hosts that are processes; m2=DIR applies to m2 only"
 	if upgrades {
 		etcdBin += ". An upgrade scenario takes the flag twice, the old version first"

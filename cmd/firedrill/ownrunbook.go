@@ -27,7 +27,7 @@ type ownRunbook struct {
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
 	f.StringVar(&r.path, "runbook", "", "recover with this executable `file` instead of the documented procedure")
-	f.BoolVar(&r.unsafe, allowUnsafe, false, "run the runbook even if it never calls firedrill and seems to act on real servers or on this machine, for example through ssh or systemctl")
+	f.BoolVar(&r.unsafe, allowUnsafe, false, "run a runbook that seems to act on real servers or on this machine (ssh, systemctl) instead of calling firedrill")
 	r.expectations(f, "the runbook")
 }
 
@@ -35,8 +35,8 @@ func (r *ownRunbook) flags(f *pflag.FlagSet) {
 // runbook or a team recovers in another way. The descriptions name who recovers.
 func (r *ownRunbook) expectations(f *pflag.FlagSet, who string) {
 	f.StringVar(&r.members, "expect-members", "", "expect "+who+" to end with these `hosts` as members, such as \"m1 m4 m5\" (default: set by the scenario)")
-	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "expect "+who+" to end with this cluster `ID`: kept or new (default: set by the scenario)")
-	f.StringVar(&r.expect.Loss, "expect-loss", "", "let "+who+" lose these `writes`: none, snapshot (those after the newest snapshot) or survivor=HOST (those that HOST did not have)")
+	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "whether "+who+" must keep the cluster ID: `kept|new` (default: set by the scenario)")
+	f.StringVar(&r.expect.Loss, "expect-loss", "", "which `writes` "+who+" may lose: none, snapshot (those after the newest snapshot) or survivor=HOST (those that HOST did not have)")
 }
 
 // expects reports whether an expectation was given.

@@ -56,7 +56,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			"the previous backup to --expect-revision-at-least.\n\n" +
 			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you give --no-keys.\n\n" +
 			"Exit codes: 0 every check held, 1 the backup is damaged or missing, or fails a check, 2 inconclusive, 3 the backup could\n" +
-			"not be reached, or firedrill broke or was misused.",
+			"not be reached, or firedrill failed or the command was wrong.",
 		Example: `  # Check one snapshot
   firedrill rehearse snapshot.db
 

@@ -38,10 +38,10 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "run NAME… | --all | --label LABEL",
 		Short: "break a cluster, recover it, and prove what came back",
-		Long: "Run drills. A drill starts a real etcd cluster, breaks it while clients write, recovers it, and proves what came back.\n" +
+		Long: "Run drills. A drill starts a real etcd cluster, breaks it while clients write, recovers it, and checks which data and members came back.\n" +
 			"The recovery follows the scenario's documented procedure, or your own runbook. `firedrill list` shows the scenarios.\n\n" +
-			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill broke or was misused.\n" +
-			"If several drills run, the worst result decides, in the order 3, 1, 2, 0.",
+			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.\n" +
+			"If several drills run, the exit code is the worst one. From worst to best: 3, 1, 2, 0.",
 		Example: `  # Run one drill
   firedrill run etcd-snapshot-restore
 
@@ -63,7 +63,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringVar(&o.label, "label", "", "run the scenarios that have this `label`")
 	usage.Complete(c, "label", labels(a.scenarios())...)
-	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the plan of the drill that had seed `n`; the timing may differ (default: random)")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
 	f.Var(&o.shard, "shard", "split the drills among N machines, and run part K here; the command \"report merge\" combines the results")
@@ -72,25 +72,27 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	flagGroup(c, "Recovery")
 	o.runbook.flags(f)
 	a.skipStepFlag(c, &o.skip)
-	f.StringVar(&o.interrupt, "interrupt", "", "interrupt the recovery at this `step`, and run it again from the start. For example, 7 interrupts after step 7, "+
-		"7:600ms during that step, and 7:power with a power failure. "+everyStep+" runs one drill for each possibility")
+	f.StringVar(&o.interrupt, "interrupt", "", "interrupt the recovery at this `step`, and run it again from the start. Examples: 7 (after step 7), "+
+		"7:600ms (600 ms into it), 7:power (with a power failure), "+everyStep+" (one drill for each possibility)")
 	usage.Complete(c, "interrupt", everyStep)
 	f.DurationVar(&o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
-	f.BoolVar(&o.drill.Strict, "strict", false, "count a hazard that is present as a violated promise")
+	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present")
 
 	o.addCluster(c)
 	o.hosts.addEtcdArg(f)
 	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
-	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from your snapshot at this `path`, or from the newest one if the path is a directory")
+	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from this snapshot `file`, or from the newest one in this directory")
+	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to enter its hosts")
+
+	flagGroup(c, "Backups")
 	f.StringVar(&o.drill.Store, "store", "", "keep the drill's backups at this `location`: a directory or s3://BUCKET/PREFIX (default: with the evidence)")
 	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
-	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to enter its hosts")
 
 	flagGroup(c, "Traffic")
 	f.IntVar(&o.drill.Writers, "writers", 0, "run `n` clients that write (default: set by the scenario)")
 	f.IntVar(&o.drill.Rate, "rate", 0, "send `n` writes per second in total (default: set by the scenario)")
 	f.IntVar(&o.drill.ValueSize, "value-size", 0, "write values of `n` bytes (default: set by the scenario)")
-	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "compact etcd and defragment one member at this `interval`, such as 5s, while clients write")
+	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "at this `interval`, such as 5s, compact etcd and defragment one member")
 
 	o.addKubernetes(c)
 	o.hosts.add(c, true)

@@ -21,7 +21,7 @@ import (
 
 // footer ends the help of each command.
 const footer = "\n\nThis command works only in a runbook or a game day's shell. The exit code is 1 if the drill refuses the request,\n" +
-	"and 3 if there is no drill, firedrill broke, or the command was misused."
+	"and 3 if there is no drill, firedrill failed, or the command was wrong."
 
 // Commands returns `firedrill host` and the other commands that work only in a runbook or a game day's shell.
 func (cl Client) Commands() []*cobra.Command {

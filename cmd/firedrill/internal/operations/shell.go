@@ -31,7 +31,7 @@ func (cl Client) ShellCommand() *cobra.Command {
 			"and the backups. `eval \"$(firedrill env)\"` updates them. `firedrill host` reaches the hosts. Calls of these three\n" +
 			"programs are recorded under NAME; other commands are not.\n\n" +
 			"The shell ends when you leave it, or when the game day is over. Exit codes: the shell's own; 0 if the game day\n" +
-			"ended it; 1 if NAME is taken; 3 if there is no game day, it broke, or the command was misused.",
+			"ended it; 1 if NAME is taken; 3 if there is no game day, it failed, or the command was wrong.",
 		Example: indent("# Join the game day that runs on this machine\nfiredrill shell --name ann"),
 		Args:    usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
