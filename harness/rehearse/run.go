@@ -1,27 +1,21 @@
 package rehearse
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
-	"github.com/etcd-firedrill/firedrill/harness/snapshot"
-	"github.com/etcd-firedrill/firedrill/harness/store"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -166,108 +160,6 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	return r.runTrials(ctx)
 }
 
-// fetch makes a copy of the snapshot and verifies it.
-func (r *rehearsal) fetch(ctx context.Context) (err error) {
-	r.say(harness.StepEvent, "", "fetching %s", r.o.Snapshot)
-	source, err := snapshot.Locate(ctx, r.o.Snapshot, snapshot.Query{Random: r.o.Random, S3: store.Options{Endpoint: r.o.S3Endpoint, Credentials: r.o.Credentials}})
-	if snapshot.IsNone(err) {
-		r.seen.none, r.seen.unfit = true, r.noteHint(err)
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, source.Close()) }()
-	r.report.Source.Object = escaped(source.Object)
-	if source.Object != "" {
-		which := "the newest"
-		if r.o.Random {
-			which = "a random one"
-		}
-		r.say(harness.StepEvent, "", "%s of %s is %s, last modified at %s", which, words.Count(source.Among, "file"), r.report.Source.Object, source.Taken.UTC().Format(time.RFC3339))
-	}
-	if len(source.PassedOver) > 0 && !r.o.Random {
-		r.note("newer files that are not snapshots: %s", escaped(snapshot.Names(source.PassedOver)))
-	}
-	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck})
-	r.scratch = copied.File
-	if err != nil && !snapshot.IsUnfit(err) {
-		return err
-	}
-	if !copied.Taken.IsZero() {
-		taken, age := copied.Taken.UTC(), int64(r.start.Sub(copied.Taken)/time.Second)
-		r.report.Source.Taken, r.report.Source.Age = &taken, &age
-	}
-	r.report.Source.Bytes, r.report.Source.SHA256, r.report.Source.Packed = copied.Bytes, copied.SHA256, copied.Packed
-	if err != nil {
-		r.seen.unfit = r.noteHint(err)
-		return nil
-	}
-	r.seen.fetched = time.Since(r.start)
-	r.report.Phases.Fetch, r.report.Phases.Verify = milliseconds(r.seen.fetched-copied.Verify), milliseconds(copied.Verify)
-	r.say(harness.StepEvent, "", "fetched and verified %s", mebibytes(copied.Bytes))
-	return nil
-}
-
-// noteHint adds an error's hint to the notes, and returns the rest of its text.
-func (r *rehearsal) noteHint(err error) string {
-	problem, advice := hint.Cut(err.Error())
-	if advice != "" {
-		r.note("hint: %s", strings.ReplaceAll(advice, "\n", " "))
-	}
-	return problem
-}
-
-func (r *rehearsal) note(format string, args ...any) {
-	r.report.Notes = append(r.report.Notes, fmt.Sprintf(format, args...))
-}
-
-// examine reads the snapshot's own records: revision, versions, authentication.
-func (r *rehearsal) examine() error {
-	f, err := dataset.ExamineFile(r.scratch)
-	if errors.Is(err, dataset.ErrDamaged) {
-		r.seen.unfit = r.noteHint(err)
-		return nil
-	}
-	if err != nil {
-		return fmt.Errorf("read the snapshot's own records: %w", err)
-	}
-	r.report.Snapshot = &reports.RehearsedFile{
-		Revision: f.Revision, Compacted: f.Compacted, StorageVersion: f.StorageVersion, ClusterVersion: f.ClusterVersion,
-		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members,
-	}
-	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
-	if f.Leases > 0 {
-		r.note("the snapshot has %s; leased keys may expire during the rehearsal, so keys are counted and hashed at the snapshot's revision", words.Count(f.Leases, "lease"))
-	}
-	return nil
-}
-
-// newer reports whether one version is of a later minor version than another; known
-// is false if one of them cannot be parsed.
-func newer(version, than string) (is, known bool) {
-	var a, b [2]int
-	if _, err := fmt.Sscanf(version, "%d.%d", &a[0], &a[1]); err != nil {
-		return false, false
-	}
-	if _, err := fmt.Sscanf(than, "%d.%d", &b[0], &b[1]); err != nil {
-		return false, false
-	}
-	return a[0] > b[0] || a[0] == b[0] && a[1] > b[1], true
-}
-
-// above reports whether a version is known to be newer than another.
-func above(version, than string) bool {
-	is, _ := newer(version, than)
-	return is
-}
-
-// minor returns a version without its patch.
-func minor(version string) string {
-	parts := strings.SplitN(version, ".", 3)
-	return strings.Join(parts[:min(2, len(parts))], ".")
-}
-
 // close stops and removes everything, and returns why, joined with its own errors.
 // It has a deadline of its own, because the caller's context may have ended.
 func (r *rehearsal) close(why error) error {
@@ -304,6 +196,10 @@ func (r *rehearsal) scaled(limit time.Duration) time.Duration {
 // within sets a time limit, which errors name once it has passed.
 func within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v passed: %w", limit, context.DeadlineExceeded))
+}
+
+func (r *rehearsal) note(format string, args ...any) {
+	r.report.Notes = append(r.report.Notes, fmt.Sprintf(format, args...))
 }
 
 func (r *rehearsal) say(kind harness.EventKind, host, format string, args ...any) {

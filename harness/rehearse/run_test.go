@@ -21,7 +21,7 @@ import (
 const held, violated, inconclusive = harness.Held, harness.Violated, harness.Inconclusive
 
 // A good backup holds, on every runtime; what is told of it is what is in it.
-func TestAGoodBackupHolds(t *testing.T) {
+func TestGoodBackupHolds(t *testing.T) {
 	for name, on := range map[string]func(testing.TB) harness.Runtime{"process": onProcess, "container": onContainers} {
 		t.Run(name, func(t *testing.T) {
 			rt := on(t)
@@ -77,7 +77,7 @@ func tellsNoKey(t *testing.T, r reports.Rehearsal) {
 }
 
 // One and two members serve, and cannot lose one: that is said and not promised.
-func TestFewMembers(t *testing.T) {
+func TestSmallClustersRestartAndLoseNoMember(t *testing.T) {
 	for members := 1; members <= 2; members++ {
 		r := rehearsed(t, onProcess(t), Options{Snapshot: aFile(t, 10), Members: members, NoKeys: true, MinKeys: 10})
 		expect(t, r, held, map[string]harness.Verdict{"takes-writes": held, "restart-keeps-members": held, "hashes-equal": held, "enough-keys": held})
@@ -91,7 +91,7 @@ func TestFewMembers(t *testing.T) {
 }
 
 // Each bound is seen to be broken, and nothing but it.
-func TestBoundsAreSeenBroken(t *testing.T) {
+func TestExceededBoundsAreViolations(t *testing.T) {
 	path := aFile(t, 10)
 	old := time.Now().Add(-48 * time.Hour)
 	if err := os.Chtimes(path, old, old); err != nil {

@@ -189,7 +189,7 @@ func TestADamagedObject(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoSource(t *testing.T) {
+func TestInvalidOptionsAreRefused(t *testing.T) {
 	for what, o := range map[string]Options{
 		"the age of standard input": {Snapshot: "-", MaxAge: time.Hour}, "no snapshot": {}, "a web address": {Snapshot: "https://user:hunter2@host/x"}, "an endpoint for a file": {Snapshot: "x", S3Endpoint: "http://x"},
 		"ten members": {Snapshot: "x", Members: 10}, "a negative age": {Snapshot: "x", MaxAge: -1}, "our own flag": {Snapshot: "x", EtcdArgs: []string{"--name=x"}},

@@ -124,7 +124,7 @@ func TestASnapshotWithAnAlarm(t *testing.T) {
 
 // Leases, compacted history and deletions: what counts is what there is at the
 // snapshot's revision, whatever expires meanwhile.
-func TestASnapshotWithAPast(t *testing.T) {
+func TestSnapshotWithLeasesAndCompactionHolds(t *testing.T) {
 	var last int64
 	path := taken(t, func(ctx context.Context, c *clientv3.Client) error {
 		lease, err := c.Grant(ctx, 5)
@@ -164,7 +164,7 @@ func TestASnapshotWithAPast(t *testing.T) {
 }
 
 // What is wrong with a flag is not the backup's fault.
-func TestAFlagThatEtcdDoesNotTake(t *testing.T) {
+func TestUnknownEtcdFlagIsAnError(t *testing.T) {
 	_, err := Run(t.Context(), onProcess(t), Options{Snapshot: aFile(t, 10), Members: 1, EtcdArgs: []string{"--no-such-flag=1"}})
 	if err == nil || !strings.Contains(err.Error(), "does not start") || !strings.Contains(err.Error(), "\nhint: ") {
 		t.Errorf("%v", err)

@@ -24,7 +24,7 @@ import (
 
 // Every kind of file that is no good is found out, in one sentence and with a hint,
 // and what depends on it is not called good.
-func TestFilesThatAreNoGood(t *testing.T) {
+func TestDamagedFilesAreViolations(t *testing.T) {
 	rt := onProcess(t)
 	whole := good(t)
 	flipped := bytes.Clone(whole)
@@ -145,7 +145,7 @@ func TestAnEmptyStore(t *testing.T) {
 }
 
 // What Kubernetes encrypted is worthless without its configuration, and the user's own program has the last word.
-func TestWhatTheUserKnows(t *testing.T) {
+func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 	rt, dir := onProcess(t), t.TempDir()
 	secret := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 32)))
 	config := "kind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: key1, secret: " + secret + "}]}}]}]\n"
