@@ -1,7 +1,5 @@
 package chart
 
-import ()
-
 // Pair is two bars on one scale, one above the other: a cell of a table, whose other
 // cells tell the same in figures. It has no axis and no words.
 type Pair struct {

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -28,10 +29,7 @@ func Linear(values ...float64) Scale {
 			hi = math.Max(hi, v)
 		}
 	}
-	if hi == 0 {
-		hi = 1
-	}
-	return Scale{hi: hi * 1.08}
+	return Scale{hi: cmp.Or(hi, 1) * 1.08}
 }
 
 // Fitting is an even scale from 0, or a logarithmic one where the numbers are too
@@ -144,11 +142,8 @@ func Time(ms float64) string {
 	return fmt.Sprintf("%s ms", strconv.FormatFloat(figures(ms), 'f', -1, 64))
 }
 
-// figures keeps the first three figures of a number.
+// figures keeps the first three figures of a number other than 0.
 func figures(v float64) float64 {
-	if v == 0 {
-		return 0
-	}
 	unit := math.Pow(10, 2-math.Floor(math.Log10(math.Abs(v))))
 	return math.Round(v*unit) / unit
 }

@@ -1,7 +1,5 @@
 package chart
 
-import ()
-
 // Stack shows wholes made of parts, a bar for each, one below the other.
 type Stack struct {
 	Heading

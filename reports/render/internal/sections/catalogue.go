@@ -17,14 +17,7 @@ import (
 
 // Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards, promises and checks.
 func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) Result {
-	c := catalogue{all: all, runtimes: runtimes, drills: drills, tallies: map[cellOf]reports.Tally{}}
-	of := map[cellOf][]reports.Report{}
-	for _, r := range c.drills {
-		of[cellOf{r.Scenario, r.Runtime}] = append(of[cellOf{r.Scenario, r.Runtime}], r)
-	}
-	for cell, some := range of {
-		c.tallies[cell] = reports.Count(some)
-	}
+	c := catalogue{all: all, runtimes: runtimes, drills: drills}
 	v := c.vocabulary()
 	return Result{Markup: true, Sections: []Section{c.provenance(), c.figures(), c.variants(), c.hazards(v), c.promises(v), v.checks()}}
 }
@@ -33,14 +26,10 @@ type catalogue struct {
 	all      []harness.Scenario
 	runtimes []string
 	drills   []reports.Report
-	tallies  map[cellOf]reports.Tally
 }
 
-// cellOf is the key of a tally.
-type cellOf struct{ scenario, runtime string }
-
 func (c catalogue) tally(sc harness.Scenario, runtime string) reports.Tally {
-	return c.tallies[cellOf{sc.Name, runtime}]
+	return reports.Count(lists.Filter(c.drills, func(r reports.Report) bool { return r.Scenario == sc.Name && r.Runtime == runtime }))
 }
 
 // each returns one cell for each runtime.
@@ -88,13 +77,9 @@ func (c catalogue) verdicts() string {
 	parts := make([]string, len(c.runtimes))
 	held, unfit, unmet := 0, 0, 0
 	for i, rt := range c.runtimes {
-		n := 0
-		for cell, t := range c.tallies {
-			if cell.runtime == rt {
-				n, held, unfit, unmet = n+t.Drills, held+t.Held, unfit+t.Unfit, unmet+t.Unmet
-			}
-		}
-		parts[i] = fmt.Sprintf("%d on the %s runtime", n, rt)
+		t := reports.Count(lists.Filter(c.drills, func(r reports.Report) bool { return r.Runtime == rt }))
+		held, unfit, unmet = held+t.Held, unfit+t.Unfit, unmet+t.Unmet
+		parts[i] = fmt.Sprintf("%d on the %s runtime", t.Drills, rt)
 	}
 	text := fmt.Sprintf("The tables come from %s: %s. Of these, %d held.", words.Count(len(c.drills), "drill"), words.And(parts), held)
 	if unfit > 0 {
@@ -205,10 +190,8 @@ func outageFigure(t reports.Tally) string {
 	if t.Drills == 0 {
 		return notMeasured
 	}
-	text := "no figure"
-	notes := []string{}
+	var notes []string
 	if t.Timed > 0 {
-		text = median(t.Outage, human)
 		notes = append(notes, fmt.Sprint(t.Timed))
 	}
 	if t.Unfit > 0 {
@@ -220,7 +203,7 @@ func outageFigure(t reports.Tally) string {
 	if t.Held < t.Drills {
 		notes = append(notes, fmt.Sprintf("**%d of %d held**", t.Held, t.Drills))
 	}
-	return text + " (" + strings.Join(notes, "; ") + ")"
+	return measured(t, median(t.Outage, human)) + " (" + strings.Join(notes, "; ") + ")"
 }
 
 // measured returns the text of a figure, or the reason why there is none.
