@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 
@@ -229,9 +228,7 @@ func differences(is, was policy.Result) []string {
 		say("memory", gibibytes(a), gibibytes(b))
 	}
 	say("the file system that hosts lie on, which TMPDIR chooses,", is.Machine.Disk, was.Machine.Disk)
-	if !slices.Equal(is.EtcdArgs, was.EtcdArgs) {
-		say("the list of etcd flags", strings.Join(is.EtcdArgs, " "), strings.Join(was.EtcdArgs, " "))
-	}
+	say("the list of etcd flags", strings.Join(is.EtcdArgs, " "), strings.Join(was.EtcdArgs, " "))
 	return lines
 }
 

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -34,21 +35,7 @@ func tasks(r policy.Result) []task {
 // missing are the tasks that no run has answered yet. What the harness broke is run
 // again.
 func missing(all []task, runs []policy.Run) []task {
-	type key struct {
-		policy.Point
-		number int
-	}
-	done := map[key]bool{}
-	for _, r := range runs {
-		if r.Broke == "" {
-			done[key{r.Point, r.Number}] = true
-		}
-	}
-	var left []task
-	for _, t := range all {
-		if !done[key{t.Point, t.number}] {
-			left = append(left, t)
-		}
-	}
-	return left
+	return slices.DeleteFunc(slices.Clone(all), func(t task) bool {
+		return slices.ContainsFunc(runs, func(r policy.Run) bool { return r.Point == t.Point && r.Number == t.number && r.Broke == "" })
+	})
 }
