@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os/exec"
@@ -63,10 +64,7 @@ type plan struct {
 }
 
 func planned(o Options) (plan, error) {
-	members := o.Members
-	if members == 0 {
-		members = DefaultMembers
-	}
+	members := cmp.Or(o.Members, DefaultMembers)
 	switch {
 	case o.Snapshot == "":
 		return plan{}, hint.Add(errors.New("rehearse: no snapshot was given"), "name a file, a directory of them, or s3://BUCKET/PREFIX")

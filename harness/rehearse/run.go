@@ -80,11 +80,9 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 			err = fmt.Errorf("the rehearsal panicked: %w", crew.Crashed(p))
 		}
 		r.abort(nil)
-		if err = r.close(err); err == nil {
-			report = r.report
-			return
+		if err = r.close(err); err != nil {
+			report = reports.Rehearsal{}
 		}
-		report = reports.Rehearsal{}
 		if errors.Is(err, syscall.ENOSPC) {
 			err = hint.Default(err, "free some space, or set TMPDIR to move the snapshot's copy and the process runtime's hosts")
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -26,9 +27,7 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 	for i, m := range r.members {
 		if i > 0 {
 			// Members that start together can lose 1–2 s to each other's half-open listeners.
-			select {
-			case <-time.After(30 * time.Millisecond):
-			case <-ctx.Done():
+			if wait.For(ctx, 30*time.Millisecond) != nil {
 				return context.Cause(ctx)
 			}
 		}

@@ -2,11 +2,12 @@ package encryption
 
 import (
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"os"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // Config has the keys of an EncryptionConfiguration.
@@ -32,14 +33,14 @@ type file struct {
 
 // Read reads an EncryptionConfiguration. Its errors never quote the file.
 func Read(path string) (*Config, error) {
-	const hint = "\nhint: give the file that the API server's --encryption-provider-config names"
+	const advice = "give the file that the API server's --encryption-provider-config names"
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("read the encryption configuration: %w%s", err, hint)
+		return nil, hint.Add(fmt.Errorf("read the encryption configuration: %w", err), advice)
 	}
 	var f file
 	if yaml.Unmarshal(text, &f) != nil || f.Kind != "EncryptionConfiguration" && f.Kind != "EncryptionConfig" {
-		return nil, errors.New("read the encryption configuration: " + path + " is not an EncryptionConfiguration" + hint)
+		return nil, hint.Add(fmt.Errorf("read the encryption configuration: %s is not an EncryptionConfiguration", path), advice)
 	}
 	c := &Config{keys: map[name][]byte{}}
 	for _, r := range f.Resources {
@@ -48,7 +49,7 @@ func Read(path string) (*Config, error) {
 				for _, key := range of.Keys {
 					secret, err := base64.StdEncoding.DecodeString(key.Secret)
 					if err != nil {
-						return nil, fmt.Errorf("read the encryption configuration: in %s the secret of the %s key %s is not base64%s", path, kind, key.Name, hint)
+						return nil, hint.Add(fmt.Errorf("read the encryption configuration: in %s the secret of the %s key %s is not base64", path, kind, key.Name), advice)
 					}
 					c.keys[name{kind, key.Name}] = secret
 				}
