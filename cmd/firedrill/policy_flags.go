@@ -20,7 +20,6 @@ import (
 // planFlag is a key of a policy file as a flag, which wins over the file.
 type planFlag struct {
 	key, flag, kind, usage string
-	many                   bool // a list, which may be typed in parts
 	value                  string
 }
 
@@ -43,10 +42,10 @@ func newPlanFlags() planFlags {
 		{key: "policy.verify", flag: "verify", kind: "method", usage: say("policy.verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
 		{key: "policy.targets.rto", flag: "rto", kind: "duration", usage: "recovery time objective: the longest time from the fault to the first acknowledged write"},
 		{key: "policy.targets.rpo", flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
-		{key: "sweep.sizes", flag: "sizes", kind: "list", many: true, usage: "database sizes to measure, such as 256MiB,1GiB,4GiB"},
-		{key: "sweep.value_sizes", flag: "value-sizes", kind: "list", many: true, usage: say("sweep.value_sizes", "value sizes to measure, in bytes")},
-		{key: "sweep.members", flag: "members", kind: "list", many: true, usage: say("sweep.members", "numbers of members to measure, such as 1,3,5")},
-		{key: "sweep.procedures", flag: "procedures", kind: "list", many: true, usage: "scenarios to measure; each must restore a snapshot"},
+		{key: "sweep.sizes", flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB"},
+		{key: "sweep.value_sizes", flag: "value-sizes", kind: "list", usage: say("sweep.value_sizes", "value sizes to measure, in bytes")},
+		{key: "sweep.members", flag: "members", kind: "list", usage: say("sweep.members", "numbers of members to measure, such as 1,3,5")},
+		{key: "sweep.procedures", flag: "procedures", kind: "list", usage: "scenarios to measure; each must restore a snapshot"},
 		{key: "sweep.runs", flag: "runs", kind: "n", usage: say("sweep.runs", "run n drills for each combination of size, value size, members and procedure")},
 		{key: "sweep.seed", flag: "seed", kind: "n", usage: say("sweep.seed", "give the first drill seed n, and each later drill the next seed")},
 		{key: "sweep.time_scale", flag: "time-scale", kind: "factor", usage: say("sweep.time_scale", "speed the drills up: divide the snapshot interval and the retention age by this factor")},
@@ -83,7 +82,7 @@ func (f *planFlag) Set(value string) error {
 		}
 		return err
 	}
-	if f.many && f.value != "" {
+	if f.kind == "list" && f.value != "" { // a list may be typed in parts
 		value = f.value + "," + value
 	}
 	f.value = value

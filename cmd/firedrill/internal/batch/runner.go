@@ -88,7 +88,7 @@ func (r Runner) progress(j Job) func(harness.Event) {
 	if r.Parallel > 1 {
 		prefix = fmt.Sprintf("%s %d | ", j.Scenario.Name, j.Options.Seed)
 	}
-	show := terminal.NewDisplay(r.Console.ProgressOut(), r.Console.Verbose).Progress(prefix, r.Console.Progress)
+	show := terminal.Progress(terminal.DrillStyle(r.Console.ProgressOut(), r.Console.Verbose), prefix, r.Console.Progress)
 	return func(e harness.Event) {
 		if !r.Console.Quiet && (j.Shows == nil || j.Shows(e)) {
 			show(e)

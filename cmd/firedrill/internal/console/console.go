@@ -43,7 +43,7 @@ func (c *Console) ProgressOut() io.Writer {
 
 // Summary returns the result of a drill, as text for standard output.
 func (c *Console) Summary(r reports.Report) string {
-	return terminal.NewDisplay(c.Out, c.Verbose).Result(r)
+	return terminal.DrillStyle(c.Out, c.Verbose).Summary(r)
 }
 
 // Say writes a line to standard error.

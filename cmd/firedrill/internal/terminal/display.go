@@ -5,26 +5,18 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// Display formats drills for one output.
-type Display struct{ style render.Style }
-
-// NewDisplay returns the display for a writer. It shows everything if verbose is set or the writer is not a terminal.
-func NewDisplay(w io.Writer, verbose bool) Display {
+// DrillStyle returns the style of a drill for a writer. It shows everything if verbose is set or the writer is not a terminal.
+func DrillStyle(w io.Writer, verbose bool) render.Style {
 	style := Style(w)
 	style.Brief = Is(w) && !verbose
-	return Display{style}
+	return style
 }
 
-// Result returns the result of a drill as text.
-func (d Display) Result(r reports.Report) string { return d.style.Summary(r) }
-
 // Progress returns a function that writes the events of one drill, each line after a prefix. Calls of it must not overlap.
-func (d Display) Progress(prefix string, write func(string)) func(harness.Event) {
-	style := d.style
+func Progress(style render.Style, prefix string, write func(string)) func(harness.Event) {
 	if style.Width > 0 {
 		style.Width = max(style.Width-len(prefix), 1)
 	}

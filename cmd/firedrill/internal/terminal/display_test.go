@@ -42,11 +42,11 @@ var timeline = []struct {
 	{harness.TrialEvent, "", "20 of 20 writes acknowledged after it", ""},
 }
 
-// shown returns the texts that a display writes for the timeline.
-func shown(d Display) (texts []string) {
+// shown returns the texts that Progress writes for the timeline.
+func shown(style render.Style) (texts []string) {
 	const textColumn = 25
 	var b strings.Builder
-	progress := d.Progress("", func(text string) { b.WriteString(text) })
+	progress := Progress(style, "", func(text string) { b.WriteString(text) })
 	for _, e := range timeline {
 		progress(harness.Event{Kind: e.kind, Host: e.host, Text: e.text})
 	}
@@ -63,13 +63,13 @@ func TestTerminalShowsStepsServiceAndEachCrashLoopOnce(t *testing.T) {
 			want = append(want, e.line)
 		}
 	}
-	if diff := cmp.Diff(want, shown(Display{render.Style{Brief: true}})); diff != "" {
+	if diff := cmp.Diff(want, shown(render.Style{Brief: true})); diff != "" {
 		t.Error(diff)
 	}
 }
 
 func TestPipeGetsEveryEvent(t *testing.T) {
-	if got := shown(NewDisplay(io.Discard, false)); len(got) != len(timeline) {
+	if got := shown(DrillStyle(io.Discard, false)); len(got) != len(timeline) {
 		t.Errorf("%d of %d events are shown: %q", len(got), len(timeline), got)
 	}
 }
