@@ -3,6 +3,8 @@ package site
 import (
 	"cmp"
 	"context"
+	"errors"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -15,7 +17,8 @@ func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []
 	s.Recorder.Say(harness.FaultEvent, "", "%s: %s", cmp.Or(by, "strike"), f)
 	hosts, err = f.Inject(ctx, strike{site: s, initialOnly: by == ""})
 	took := s.Recorder.Now() - begun
-	if err == nil || len(hosts) > 0 { // a fault that failed halfway has done damage too
+	// A fault that failed halfway has done damage too, unless it found no file to damage.
+	if err == nil || len(hosts) > 0 && !errors.Is(err, fs.ErrNotExist) {
 		s.Recorder.AddFault(harness.FaultRecord{Fault: f.String(), By: by, At: begun, Hosts: hosts, Took: took})
 	}
 	if err == nil {
