@@ -44,7 +44,7 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format text.
-var shared = []string{"ours/harness/hint", "ours/harness/words", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/hint", "ours/harness/words", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 var borders = []border{
 	{

@@ -58,7 +58,7 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 		}
 		var by []string
 		for _, c := range controllers {
-			by = append(by, fmt.Sprintf("%s (%s)", firstOf(pods[c], len(pods[c])), c))
+			by = append(by, fmt.Sprintf("%s (%s)", words.Few(pods[c], most, len(pods[c])), c))
 		}
 		return violated(wrong, "Kubernetes deleted %s: %s", words.Count(len(k.Disturbed), "healthy pod"), strings.Join(by, "; "))
 	case k.ReadyPods == 0:
@@ -103,7 +103,7 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 			unseen = append(unseen, fmt.Sprintf("%s: no comparison with etcd after %s", whose, moment))
 		case !i.Equal:
 			stale = append(stale, fmt.Sprintf("%.1f s after %s %s differs from etcd in %s: %s",
-				(i.Compared-since).Seconds(), moment, whose, words.Count(i.Differ, "object"), firstOf(i.Differing, i.Differ)))
+				(i.Compared-since).Seconds(), moment, whose, words.Count(i.Differ, "object"), words.Few(i.Differing, most, i.Differ)))
 			for _, object := range i.Differing {
 				wrong = append(wrong, whose+" has a stale cache entry for "+object)
 			}
@@ -149,13 +149,4 @@ func (ObjectsKept) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("clients had changed no object before the disaster")
 	}
 	return held("clients had changed %s, and every change is kept", words.Count(k.Changed, "object"))
-}
-
-// firstOf returns the first few names, and says that there are more.
-func firstOf(names []string, of int) string {
-	text := strings.Join(names[:min(most, len(names))], ", ")
-	if more := of - min(most, len(names)); more > 0 && text != "" {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
 }

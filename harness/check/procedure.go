@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // ProcedureCompleted holds when every step of the procedure was done in time.
@@ -53,10 +54,7 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 			return violated(nil, "step %d (%s) exited with status %d", step.Number, step.Name, step.Output.ExitCode)
 		}
 	}
-	if len(ev.Steps) == 1 {
-		return held("1 command in %.2f s", took.Seconds())
-	}
-	return held("%d commands in %.2f s", len(ev.Steps)+ev.StepsMore, took.Seconds())
+	return held("%s in %s", words.Count(len(ev.Steps)+ev.StepsMore, "command"), words.Seconds(took))
 }
 
 // ServiceRestored holds when, after the procedure, every writer was

@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -66,8 +65,7 @@ func Recovered(promises []harness.Check, born []string) []string {
 	}
 	all := []string{members, replaced, id, loss}
 	if len(works) > 0 {
-		text := words.And(works)
-		all = append(all, strings.ToUpper(text[:1])+text[1:]+".")
+		all = append(all, words.Capital(words.And(works))+".")
 	}
 	all = append(append(all, more...), "If there is nothing to recover, or nothing may be touched, leave the cluster as it is, and say so.")
 	return slices.DeleteFunc(all, func(text string) bool { return text == "" })

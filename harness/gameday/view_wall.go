@@ -187,7 +187,7 @@ func backupsTable(backups []Backup) table {
 		case b.Unseen:
 			state = cell{Text: "cannot be read now", Tone: "open"}
 		}
-		t.Rows = append(t.Rows, row{Cells: []cell{{Text: b.Name}, {Count: countAgo, At: b.Begun}, {Text: size(b.Bytes)}, {Text: fmt.Sprint(b.Revision)}, state}})
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: b.Name}, {Count: countAgo, At: b.Begun}, {Text: words.Bytes(b.Bytes)}, {Text: fmt.Sprint(b.Revision)}, state}})
 	}
 	return t
 }

@@ -76,22 +76,6 @@ func short(d time.Duration) string {
 	}
 }
 
-// size writes a number of bytes.
-func size(n int64) string {
-	const units = "KMGT"
-	if n < 1024 {
-		return fmt.Sprintf("%d B", n)
-	}
-	v, unit := float64(n)/1024, 0
-	for v >= 999.5 && unit < len(units)-1 {
-		v, unit = v/1024, unit+1
-	}
-	if v < 9.95 {
-		return fmt.Sprintf("%.1f %ciB", v, units[unit])
-	}
-	return fmt.Sprintf("%.0f %ciB", v, units[unit])
-}
-
 // percent writes a share. Only none is "0 %", and only all is "100 %".
 func percent(part, whole int64) string {
 	switch share := 100 * float64(part) / float64(whole); {

@@ -28,7 +28,6 @@ func TestRunning(t *testing.T) {
 func TestFigures(t *testing.T) {
 	for got, want := range map[string]string{
 		short(1840 * time.Microsecond): "1.8 ms", short(9960 * time.Microsecond): "10 ms", short(310 * time.Millisecond): "310 ms", short(2440 * time.Millisecond): "2.4 s", short(31 * time.Second): "31 s", short(0): "0.0 ms",
-		size(0): "0 B", size(1023): "1023 B", size(1024): "1.0 KiB", size(12_900_000): "12 MiB", size(8 << 30): "8.0 GiB", size(1 << 20): "1.0 MiB", size(1<<50 + 1): "1024 TiB",
 		percent(0, 7): "0 %", percent(1, 100_000): "< 0.1 %", percent(1, 200): "0.5 %", percent(999, 1000): "99 %", percent(7, 7): "100 %",
 		list(nil, "none"): "none", list([]string{"a", "b"}, ""): "a, b",
 	} {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // candidate is a file or an object that may be a snapshot.
@@ -206,13 +207,7 @@ func noneIn(what string, passedOver []string, more string) error {
 }
 
 // Names lists some of the names.
-func Names(all []string) string {
-	const most = 5
-	if extra := len(all) - most; extra > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(all[:most], ", "), extra)
-	}
-	return strings.Join(all, ", ")
-}
+func Names(all []string) string { return words.Few(all, 5, len(all)) }
 
 // IsNone reports whether there is no snapshot at a place that could be looked into.
 func IsNone(err error) bool {

@@ -7,17 +7,15 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/dustin/go-humanize"
 	"mvdan.cc/sh/v3/syntax"
 )
 
 // Number returns a number with commas between the thousands.
-func Number[N int | int64](n N) string {
-	text := strconv.FormatInt(int64(n), 10)
-	for i := len(text) - 3; i > 0 && text[i-1] != '-'; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
+func Number[N int | int64](n N) string { return humanize.Comma(int64(n)) }
+
+// Bytes returns a size as in "1.5 MiB".
+func Bytes(n int64) string { return humanize.IBytes(uint64(max(n, 0))) }
 
 // Count returns a number with its noun: "1 key", "2,000 keys".
 func Count[N int | int64](n N, noun string) string {
@@ -39,6 +37,15 @@ func And(names []string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
+// Few joins the first names of a list of total names, as in "m1, m2 and 3 more".
+func Few(names []string, limit, total int) string {
+	shown := names[:min(limit, len(names))]
+	if len(shown) > 0 && total > len(shown) {
+		return fmt.Sprintf("%s and %d more", strings.Join(shown, ", "), total-len(shown))
+	}
+	return strings.Join(shown, ", ")
+}
+
 // Capital returns a text with its first letter in upper case.
 func Capital(text string) string {
 	_, first := utf8.DecodeRuneInString(text)
@@ -47,7 +54,7 @@ func Capital(text string) string {
 
 // Clip cuts a text to at most limit characters, of which the last is "…" if something was cut.
 func Clip(text string, limit int) string {
-	if letters := []rune(text); len(letters) > limit {
+	if letters := []rune(text[:min(len(text), utf8.UTFMax*(limit+1))]); len(letters) > limit {
 		return string(letters[:limit-1]) + "…"
 	}
 	return text

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -98,7 +98,7 @@ func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 		return
 	}
 	if err := json.Unmarshal(typed(word, into.Type()), into.Addr().Interface()); err != nil {
-		wrong.at(line, key, "%s is not a %s", brief(word), kindOf(into.Type()))
+		wrong.at(line, key, "%q is not a %s", words.Clip(word, 41), kindOf(into.Type()))
 		return
 	}
 	if size, is := into.Interface().(Size); is && size < emptyDatabase {
@@ -127,13 +127,6 @@ func kindOf(t reflect.Type) string {
 		return "number"
 	}
 	return "whole number"
-}
-
-func brief(word string) string {
-	if text := []rune(word); len(text) > 40 {
-		word = string(text[:40]) + "…"
-	}
-	return strconv.Quote(word)
 }
 
 // field is a value of a plan by its key.

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Duration is a time as people write it, "30m" or "12h".
@@ -98,7 +100,7 @@ func notADuration(text []byte) error {
 // JSON as a number.
 type Size int64
 
-func (s Size) String() string { return humanize.IBytes(uint64(max(s, 0))) }
+func (s Size) String() string { return words.Bytes(int64(s)) }
 
 // ParseSize reads "256MiB", "4 GiB" or "1048576".
 func ParseSize(text string) (Size, error) {

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -122,7 +120,7 @@ func (s Style) RehearsalPlan(p RehearsalPlan) string {
 		planLine(&b, "age", fmt.Sprintf("%s, by its last change at %s", policy.Duration(p.Age*1e6).Roughly(), p.Taken.UTC().Format(time.RFC3339)))
 	}
 	if p.Bytes > 0 {
-		planLine(&b, "size", humanize.IBytes(uint64(p.Bytes)))
+		planLine(&b, "size", words.Bytes(p.Bytes))
 	}
 	for _, name := range p.PassedOver {
 		planLine(&b, "passed over", name)

@@ -13,6 +13,8 @@ import (
 
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Result is what was found in a runbook.
@@ -119,8 +121,7 @@ func (s *scanner) program(file *script) {
 
 // interpreter returns the name of the program that a #! line starts.
 func interpreter(text string) string {
-	line, _, _ := strings.Cut(text, "\n")
-	line, ok := strings.CutPrefix(line, "#!")
+	line, ok := strings.CutPrefix(words.FirstLine(text), "#!")
 	for argv := strings.Fields(line); ok && len(argv) > 0; {
 		name := filepath.Base(argv[0])
 		w, wraps := wrappers[name]

@@ -6,8 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -61,7 +59,7 @@ func sizeCell(bytes int64) string {
 	if bytes <= 0 {
 		return "–"
 	}
-	return humanize.IBytes(uint64(bytes))
+	return words.Bytes(bytes)
 }
 
 // bound returns the prefix of a lower bound.

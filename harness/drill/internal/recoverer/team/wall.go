@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // stepsShown is how many of the team's calls the facilitator sees, of very many the
@@ -110,7 +111,7 @@ func (g *GameDay) StepBegins(c bastion.Call, r harness.StepRecord) {
 	g.losses.Before(c, r)
 	g.state.mu.Lock()
 	defer g.state.mu.Unlock()
-	g.state.steps = append(g.state.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: clipped(r.Command), Running: true})
+	g.state.steps = append(g.state.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: words.Clip(r.Command, mostText), Running: true})
 	if extra := len(g.state.steps) - stepsShown; extra > 0 {
 		g.state.steps = slices.Delete(g.state.steps, 0, extra)
 	}
@@ -127,16 +128,8 @@ func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) 
 		return
 	}
 	s := &g.state.steps[i]
-	s.Running, s.ExitCode, s.Error = false, r.Output.ExitCode, clipped(r.Error)
+	s.Running, s.ExitCode, s.Error = false, r.Output.ExitCode, words.Clip(r.Error, mostText)
 	g.state.change()
-}
-
-// clipped returns a text as it is shown: a command may be a script of megabytes.
-func clipped(text string) string {
-	if runes := []rune(text[:min(len(text), 4*mostText)]); len(runes) > mostText {
-		return string(runes[:mostText]) + "…"
-	}
-	return text
 }
 
 // exercise is the game day as its pages use it.
