@@ -72,7 +72,7 @@ func (h *Host) PeerAddress() string { return h.power.PeerAddress() }
 // ClientAddress is host:port by which the harness reaches this host's etcd.
 func (h *Host) ClientAddress() string { return h.power.ClientAddress() }
 
-// session returns the link to the agent, or the reason why there is none.
+// session returns the link to the agent, or an error if it is not connected.
 func (h *Host) session() (*link, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

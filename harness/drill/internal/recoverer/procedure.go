@@ -26,7 +26,7 @@ type Procedure struct {
 	Steps    []harness.Step
 	Within   time.Duration // the deadline of all steps together
 	Silent   bool          // steps are not in the timeline: it shows what people type instead
-	// Interruption is filled in while the steps run. Step 0: there is none.
+	// Interruption is filled in while the steps run. Its Step is 0 without an interruption.
 	Interruption harness.InterruptionRecord
 }
 

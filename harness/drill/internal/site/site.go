@@ -26,8 +26,8 @@ type Site struct {
 	Backups      *backups.Backups
 	Recorder     *record.Recorder
 
-	Runbook func(ctx context.Context, path string) (harness.Output, error) // runs the user's program; nil: there is none
-	Team    func(ctx context.Context) (harness.Output, error)              // waits for the team; nil: there is none
+	Runbook func(ctx context.Context, path string) (harness.Output, error) // runs the user's program; nil without a runbook
+	Team    func(ctx context.Context) (harness.Output, error)              // waits for the team; nil outside a game day
 
 	controllersStopped atomic.Bool // by the recovery
 
