@@ -48,6 +48,7 @@ type Rehearsal struct {
 	Census   *Census         `json:"census,omitempty"`     // absent if it was not wanted or could not be taken
 	// Encryption are the keys that values need which a Kubernetes API server encrypted.
 	Encryption []RehearsedEncryption `json:"encryption,omitempty"`
+	Kubernetes *RehearsedKubernetes  `json:"kubernetes,omitempty"` // absent unless an API server was asked
 	Findings   []harness.Finding     `json:"findings"`
 	// Notes say what was done differently than on a plain cluster, and why.
 	Notes   []string `json:"notes,omitempty"`
@@ -63,9 +64,10 @@ type RehearsedSource struct {
 	Object   string     `json:"object,omitempty"` // the file or object that was chosen, where a directory or prefix was given
 	Bytes    int64      `json:"bytes,omitempty"`
 	SHA256   string     `json:"sha256,omitempty"` // of the whole file, in hex
-	Packed   string     `json:"packed,omitempty"` // gzip, zip or zstd, if the file is compressed; Bytes are of what it holds
+	Packed   string     `json:"packed,omitempty"` // its wrappings from the outside in, as in "gzip, tar"; Bytes are of what they hold
 	Taken    *time.Time `json:"taken,omitempty"`  // when it was last modified, which a copy or a touch renews
 	Age      *int64     `json:"age_s,omitempty"`  // at the start; negative: it is of the future
+	Deltas   int        `json:"deltas,omitempty"` // Gardener's deltas that follow the snapshot; they are not applied
 }
 
 // RehearsedFile is what the snapshot says of itself.
@@ -78,6 +80,8 @@ type RehearsedFile struct {
 	Leases         int      `json:"leases,omitempty"`
 	Alarms         []string `json:"alarms,omitempty"`
 	TakenOf        []string `json:"taken_of,omitempty"` // names of the members of the cluster that it was taken of
+	// Renewed is the latest time at which a Lease of Kubernetes was renewed, which tells the age of the content.
+	Renewed *time.Time `json:"renewed,omitempty"`
 }
 
 // RehearsedEncryption is a key of a Kubernetes API server's encryption configuration, and the values that it encrypted.
@@ -87,6 +91,21 @@ type RehearsedEncryption struct {
 	Values   int64  `json:"values"`
 	Readable int64  `json:"readable"` // with the given configuration
 	Problem  string `json:"problem,omitempty"`
+}
+
+// RehearsedKubernetes is what a kube-apiserver could read of the restored cluster.
+type RehearsedKubernetes struct {
+	Version   string              `json:"version"` // of the API server
+	Resources []RehearsedResource `json:"resources"`
+}
+
+// RehearsedResource counts the objects of one resource, by their keys in etcd.
+type RehearsedResource struct {
+	Resource   string `json:"resource"` // with its group, as in deployments.apps
+	Readable   int64  `json:"readable"`
+	Unreadable int64  `json:"unreadable,omitempty"`
+	NotTried   int64  `json:"not_tried,omitempty"`
+	Reason     string `json:"reason,omitempty"` // why objects are unreadable or were not tried
 }
 
 // RehearsalPhases are how long parts took, in milliseconds. 0 stands for a part

@@ -19,7 +19,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
-	"github.com/etcd-firedrill/firedrill/harness/store"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -27,14 +26,16 @@ import (
 
 // rehearseOptions are the flags of rehearse.
 type rehearseOptions struct {
-	hosts      hostFlags
-	options    rehearse.Options
-	user       string
-	pick       string // newest or random
-	dryRun     bool
-	report     outfile.File
-	junit      outfile.File
-	prometheus outfile.File
+	hosts       hostFlags
+	options     rehearse.Options
+	user        string
+	pick        string // newest or random
+	maxUnpacked string
+	encryption  []string // the files of --encryption-config
+	dryRun      bool
+	report      outfile.File
+	junit       outfile.File
+	prometheus  outfile.File
 }
 
 // passwordVariable may hold the password of --user, to keep it off the command line.
@@ -75,6 +76,10 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f := flagGroup(c, "The snapshot")
 	f.StringVar(&o.pick, "pick", "newest", "`which` of several snapshots to restore: newest or random")
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
+	f.StringVar(&o.options.Member, "expect-member", "", "take a backup of the cluster that has a member of this `name`, and fail if there is none")
+	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt a backup that age encrypted, with the keys in this `file`")
+	f.StringVar(&o.options.Unpacking.DecryptCommand, "decrypt-command", "", "decrypt other backups with this shell `command`, from standard input to standard output, such as 'gpg --decrypt'")
+	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(snapshot.DefaultMaxBytes).String(), "refuse a backup that unpacks to more than this `size`")
 	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "accept a database without a checksum, such as member/snap/db from a data directory")
 	f.StringVar(&o.user, "user", "", "log in as this `user` if the snapshot has authentication, given as NAME or NAME:PASSWORD. The password may also be in "+
 		passwordVariable+"; without one, a certificate is used (default: root)")
@@ -86,7 +91,11 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.DurationVar(&o.options.RTO, "rto", 0, "fail unless all members serve the same data within this `duration`")
 	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if the snapshot has fewer than `n` keys")
 	f.Int64Var(&o.options.Revision, "expect-revision-at-least", 0, "fail if the snapshot's revision is lower than `n`")
-	f.StringVar(&o.options.EncryptionConfig, "encryption-config", "", "fail unless the Kubernetes encryption configuration in this `file` decrypts every encrypted value")
+	f.StringArrayVar(&o.options.Prefixes, "expect-key", nil, "fail unless a key begins with this `prefix`; may be repeated")
+	f.StringArrayVar(&o.encryption, "encryption-config", nil, "fail unless an API server with the encryption configuration in this `file` can read every value; may be repeated")
+	f.StringVar(&o.options.TokenFile, "token-file", "", "fail unless the server token of K3s or RKE2 in this `file` decrypts the bootstrap data")
+	f.BoolVar(&o.options.Kubernetes, "kubernetes", false, "start an isolated kube-apiserver on the restored cluster, and fail unless it can read every object")
+	f.StringVar(&o.options.KubernetesBin, "kubernetes-bin", "", "`directory` with the kube-apiserver for --kubernetes")
 	f.StringVar(&o.options.Verify, "verify", "", "run this `program` against the restored cluster, with ETCDCTL_ENDPOINTS set, and fail unless it exits with 0")
 
 	flagGroup(c, "The etcd cluster")
@@ -118,6 +127,14 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) error {
 	o.options.Random = o.pick == "random"
 	if !o.options.Random && o.pick != "newest" {
 		return fmt.Errorf("--pick %s: it is newest or random", o.pick)
+	}
+	limit, err := policy.ParseSize(o.maxUnpacked)
+	if err != nil {
+		return fmt.Errorf("--max-unpacked: %w", err)
+	}
+	o.options.Unpacking.MaxBytes = int64(limit)
+	if len(o.encryption) > 0 {
+		o.options.EncryptionConfig, o.options.MoreEncryptionConfigs = o.encryption[0], o.encryption[1:]
 	}
 	if err := errors.Join(o.options.Validate(), o.hosts.validate()); err != nil {
 		return err
@@ -171,9 +188,7 @@ const aboutRehearsal = 5 * time.Second
 
 // forecastRehearsal prints which snapshot would be taken.
 func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
-	source, err := snapshot.Locate(ctx, o.options.Snapshot, snapshot.Query{
-		Random: o.options.Random, S3: store.Options{Endpoint: o.options.S3Endpoint, Credentials: o.options.Credentials},
-	})
+	source, err := snapshot.Locate(ctx, o.options.Snapshot, o.options.Query())
 	if snapshot.IsNone(err) { // as the rehearsal would end
 		a.console.Complain(err)
 		a.code = exitViolated

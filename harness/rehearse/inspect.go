@@ -73,7 +73,7 @@ func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, erro
 // recordEncryption records the encryption keys that the values of Kubernetes need. Only K3s keeps them in the
 // snapshot, encrypted with its server's token.
 func (r *rehearsal) recordEncryption(uses []encryption.Use) {
-	r.seen.decrypted = true
+	r.seen.content.decrypted = true
 	for _, u := range uses {
 		r.report.Encryption = append(r.report.Encryption, reports.RehearsedEncryption(u))
 		if r.plan.encryption == nil {

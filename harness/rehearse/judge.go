@@ -9,7 +9,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -24,11 +23,17 @@ type seen struct {
 	serving   bool          // every member started and served a read
 	unasked   string        // why a member could not be asked
 	uncounted string        // why the keys were not counted
-	decrypted bool          // the encryption of every value was checked
+
+	choice    choiceSeen
+	content   contentSeen
+	apiServer apiServerSeen
 
 	write, verified harness.Result   // of the first write, and of the program of --verify
 	evidence        harness.Evidence // for the drills' checks
 }
+
+// promiseFunc adds a finding. It calls judge unless untried gives a reason why the promise was not tried.
+type promiseFunc func(name, claim, untried string, judge func() harness.Result)
 
 // judge returns the findings. A promise that was not observed is never held.
 func (r *rehearsal) judge() (findings []harness.Finding) {
@@ -52,9 +57,8 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	promise("hashes-equal", "Every member has the same data at the snapshot's revision, by HashKV.", unrestored, by(check.ReplicasAgree{}))
 	promise("no-alarm", "No member raises an alarm.", unrestored, r.noAlarm)
 	promise("takes-writes", "The cluster accepts a write and its deletion, and every member applies both.", unserved, func() harness.Result { return r.seen.write })
-	if o.EncryptionConfig != "" {
-		promise("secrets-readable", "The given encryption configuration decrypts every value that Kubernetes encrypted.", unserved, r.secretsReadable)
-	}
+	r.contentPromises(promise)
+	r.kubernetesPromises(promise)
 	if o.Verify != "" {
 		promise("verified-by-program", "The program of --verify exits with 0 on the restored cluster.", unserved, func() harness.Result { return r.seen.verified })
 	}
@@ -62,9 +66,7 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	if r.report.Members >= minFaultTolerant {
 		promise("survives-member-loss", "Writes continue while the leader's host is powered off.", unserved, by(check.SurvivesOneMemberLoss{}))
 	}
-	if o.MaxAge > 0 {
-		promise("young-enough", "The snapshot was last modified within --max-age; the file does not say when it was taken.", "", r.youngEnough)
-	}
+	r.choicePromises(promise)
 	if o.RTO > 0 {
 		promise("within-rto", "Every member serves the same data within --rto after the fetch began; the start of the hosts does not count.", unreadable, r.withinRTO)
 	}
@@ -196,44 +198,6 @@ func (r *rehearsal) survivesRestarts() harness.Result {
 		found.Detail += "; this took " + words.Seconds(record.Took) + ", which is not part of the recovery time"
 	}
 	return found
-}
-
-func (r *rehearsal) secretsReadable() harness.Result {
-	var values, byKMS int64
-	var unreadable []string
-	for _, u := range r.report.Encryption {
-		values += u.Values
-		switch {
-		case u.Problem == encryption.ByKMS:
-			byKMS += u.Values
-		case u.Readable < u.Values:
-			unreadable = append(unreadable, fmt.Sprintf("%d of %d values by %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, escaped(u.Key), u.Problem))
-		}
-	}
-	switch {
-	case !r.seen.decrypted:
-		return result(harness.Inconclusive, "the values were not read")
-	case len(unreadable) > 0:
-		return harness.Result{Verdict: harness.Violated, Detail: "the configuration does not decrypt every value", Offending: unreadable}
-	case byKMS > 0:
-		return result(harness.Inconclusive, "a KMS plugin encrypted %s, and only the API server can ask it", words.Count(byKMS, "value"))
-	}
-	return result(harness.Held, "the configuration decrypts %s", words.Count(values, "encrypted value"))
-}
-
-// clockSkew is how far in the future a file's time may be.
-const clockSkew = 5 * time.Minute
-
-func (r *rehearsal) youngEnough() harness.Result {
-	age, known := r.report.Age()
-	if !known {
-		return result(harness.Inconclusive, "the file's modification time is not known")
-	}
-	modified := r.report.Source.Taken.Format(time.RFC3339)
-	if age < -clockSkew {
-		return result(harness.Inconclusive, "the file was last modified at %s, which is in the future: the clocks differ", modified)
-	}
-	return result(heldIf(age <= r.o.MaxAge), "the file was last modified %s ago, at %s; the limit is %s", max(age, 0).Round(time.Second), modified, r.o.MaxAge)
 }
 
 func (r *rehearsal) withinRTO() harness.Result {

@@ -29,6 +29,20 @@ type Options struct {
 	SkipHashCheck bool
 	// EncryptionConfig is the file of a Kubernetes API server's encryption configuration, to be tried; "": none.
 	EncryptionConfig string
+	// MoreEncryptionConfigs are the files of further API servers. Each is tried by itself.
+	MoreEncryptionConfigs []string
+	// TokenFile has the server token of K3s or RKE2, to be tried; "": none.
+	TokenFile string
+	// Kubernetes starts an API server on the restored cluster, and reads every object through it.
+	Kubernetes bool
+	// KubernetesBin is the directory that has kube-apiserver; see programs.Find.
+	KubernetesBin string
+	// Unpacking has the keys for an encrypted backup, and the limit of its size.
+	Unpacking snapshot.Unpacking
+	// Member is the name of a member of the cluster whose backup is wanted; "": any cluster.
+	Member string
+	// Prefixes must each begin at least one key.
+	Prefixes []string
 	// Verify is a program that is run with the restored cluster as ETCDCTL_ENDPOINTS; "": none.
 	Verify string
 	// Random takes any of the snapshots at a location, and not the newest.
@@ -36,7 +50,7 @@ type Options struct {
 	NoKeys  bool   // report the number of keys, but not their prefixes
 	Version string // of firedrill
 
-	MaxAge   time.Duration // since the snapshot was last modified
+	MaxAge   time.Duration // of the newest backup, and of its content
 	RTO      time.Duration // from the beginning of the fetch until every member serves the same data
 	MinKeys  int64         // the least number of keys
 	Revision int64         // the least revision
@@ -100,4 +114,9 @@ func planned(o Options) (plan, error) {
 		}
 	}
 	return p, nil
+}
+
+// Query returns how the snapshot is found.
+func (o Options) Query() snapshot.Query {
+	return snapshot.Query{Random: o.Random, Member: o.Member, Unpacking: o.Unpacking, S3: store.Options{Endpoint: o.S3Endpoint, Credentials: o.Credentials}}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
-	"github.com/etcd-firedrill/firedrill/harness/store"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -20,7 +19,7 @@ import (
 // fetch makes a copy of the snapshot and verifies it.
 func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	r.say(harness.StepEvent, "", "fetching %s", r.o.Snapshot)
-	source, err := snapshot.Locate(ctx, r.o.Snapshot, snapshot.Query{Random: r.o.Random, S3: store.Options{Endpoint: r.o.S3Endpoint, Credentials: r.o.Credentials}})
+	source, err := snapshot.Locate(ctx, r.o.Snapshot, r.o.Query())
 	if snapshot.IsNone(err) {
 		r.seen.none, r.seen.unfit = true, r.noteHint(err)
 		return nil
@@ -40,7 +39,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	if len(source.PassedOver) > 0 && !r.o.Random {
 		r.note("newer files that are not snapshots: %s", escaped(snapshot.Names(source.PassedOver)))
 	}
-	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck})
+	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck, Unpacking: r.o.Unpacking})
 	r.scratch = copied.File
 	if err != nil && !snapshot.IsUnfit(err) {
 		return err

@@ -36,7 +36,18 @@ type Copy struct {
 type Options struct {
 	// SkipHashCheck takes a database without a checksum, as a copy of a data directory has none.
 	SkipHashCheck bool
+	Unpacking     Unpacking
 }
+
+// Unpacking says how a backup is decrypted, and how large it may become.
+type Unpacking struct {
+	AgeIdentity    string // a file with keys of age; "": none
+	DecryptCommand string // a shell command that turns its standard input into the plain backup; "": none
+	MaxBytes       int64  // after unpacking; 0: DefaultMaxBytes
+}
+
+// DefaultMaxBytes is four times the largest quota that etcd recommends.
+const DefaultMaxBytes = 32 << 30
 
 // IsUnfit reports whether an error says that the file is not a whole snapshot. Any other error says nothing about it.
 func IsUnfit(err error) bool {

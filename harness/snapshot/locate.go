@@ -40,8 +40,10 @@ func (s *Source) Close() error { return s.close() }
 
 // Query says which snapshot is wanted of several, and how to reach them.
 type Query struct {
-	S3     store.Options
-	Random bool // any of them; false: the newest
+	S3        store.Options
+	Random    bool   // any of them; false: the newest
+	Member    string // the name of a member of the wanted cluster; "": any cluster
+	Unpacking Unpacking
 }
 
 // Locate finds a snapshot: a file, standard input, or one of a folder, a bucket, or a pattern, which ends in a star. The
