@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -42,15 +43,9 @@ func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, 
 		return nil, fmt.Errorf("find the snapshot: %w", err)
 	}
 	folder := prefix[:strings.LastIndex(prefix, "/")+1]
-	found := candidates(b, all, folder)
-	newest, passedOver, err := choose(ctx, found, q.Random)
-	if err != nil {
-		return nil, fmt.Errorf("look for the newest snapshot under %s: %w", b.At(prefix), err)
-	}
-	if newest != nil {
-		s := objectOf(b, folder+newest.name, newest.modified, newest.bytes)
-		s.Object, s.Among, s.PassedOver = newest.name, len(found), passedOver
-		return s, nil
+	s, none := chooseFrom(ctx, b.At(prefix), candidates(b, all, folder), q)
+	if !IsNone(none) {
+		return s, none
 	}
 	others := 0 // that begin so
 	if !begins && key != "" && !strings.HasSuffix(key, "/") {
@@ -66,21 +61,23 @@ func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, 
 			}
 		}
 	}
-	return nil, noneIn("no backup under "+b.At(prefix), passedOver, hintOthers(b.At(key), others))
+	return nil, fmt.Errorf("%w%s", none, hintOthers(b.At(key), others))
 }
 
 func candidates(b *store.Bucket, all []store.Object, folder string) (found []candidate) {
 	for _, o := range all {
 		name := strings.TrimPrefix(o.Name, folder)
-		if aside(name) || o.Bytes == 0 && strings.HasSuffix(o.Name, "/") { // which stands for a folder
+		if o.Bytes == 0 && strings.HasSuffix(o.Name, "/") { // which stands for a folder
 			continue
 		}
-		found = append(found, candidate{name: name, modified: o.Modified, bytes: o.Bytes, head: func(ctx context.Context) ([]byte, error) {
-			if o.Bytes == 0 {
-				return nil, nil
-			}
-			return b.Head(ctx, o.Name, dataset.SniffBytes)
-		}})
+		found = append(found, candidate{
+			name: name, modified: o.Modified, bytes: o.Bytes,
+			open: func(ctx context.Context) (io.ReadCloser, error) {
+				head, err := b.Head(ctx, o.Name, dataset.SniffBytes)
+				return io.NopCloser(bytes.NewReader(head)), err
+			},
+			source: func() (*Source, error) { return objectOf(b, o.Name, o.Modified, o.Bytes), nil },
+		})
 	}
 	return found
 }

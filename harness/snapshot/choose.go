@@ -28,7 +28,44 @@ type candidate struct {
 	name     string // below the folder
 	modified time.Time
 	bytes    int64
-	head     func(context.Context) ([]byte, error) // its first bytes, dataset.SniffBytes at most
+	archived string // why it cannot be read before it is restored, such as its storage class; "": it can
+
+	open   func(context.Context) (io.ReadCloser, error) // its content as a stream, which may be closed early
+	source func() (*Source, error)
+}
+
+// chooseFrom returns the backup that the query asks for. The error is a None if there is no backup. place names the
+// folder in errors.
+func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
+	all = slices.DeleteFunc(all, func(c candidate) bool { return aside(c.name) })
+	newest, passedOver, err := choose(ctx, all, q.Random)
+	if err != nil {
+		return nil, fmt.Errorf("look for the newest snapshot in %s: %w", place, err)
+	}
+	if newest == nil {
+		return nil, noneIn(place, passedOver)
+	}
+	s, err := newest.source()
+	if err != nil {
+		return nil, err
+	}
+	s.Object, s.Among, s.PassedOver = newest.name, len(all), passedOver
+	return s, nil
+}
+
+func (c candidate) head(ctx context.Context) ([]byte, error) {
+	if c.archived != "" {
+		return nil, fmt.Errorf("it is archived: %s", c.archived)
+	}
+	if c.bytes == 0 {
+		return nil, nil
+	}
+	r, err := c.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return io.ReadAll(io.LimitReader(r, dataset.SniffBytes))
 }
 
 // mostRead is how many files are looked into before a folder is refused.
@@ -199,11 +236,15 @@ type None struct{ hinted error }
 func (n *None) Error() string { return n.hinted.Error() }
 func (n *None) Unwrap() error { return n.hinted }
 
-func noneIn(what string, passedOver []string, more string) error {
+func noneIn(place string, passedOver []string) error {
+	what := "no backup in " + place
+	if strings.Contains(place, "://") {
+		what = "no backup under " + place
+	}
 	if len(passedOver) > 0 {
 		what += "; files that are not snapshots: " + Names(passedOver)
 	}
-	return &None{hint.Add(errors.New(what), "see whether the backup job runs, and where it writes%s", more)}
+	return &None{hint.Add(errors.New(what), "see whether the backup job runs, and where it writes")}
 }
 
 // Names lists some of the names.

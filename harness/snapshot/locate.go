@@ -57,6 +57,9 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	if harness.InS3(location) {
 		return locateObject(ctx, location, q)
 	}
+	if strings.HasPrefix(location, "rclone:") {
+		return locateRemote(ctx, location, q)
+	}
 	info, err := os.Stat(location)
 	if begins, is := strings.CutSuffix(location, "*"); is && errors.Is(err, fs.ErrNotExist) {
 		dir := begins[:strings.LastIndex(begins, "/")+1]
@@ -68,7 +71,7 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	if info.IsDir() {
 		return fileBelow(ctx, location, "", q)
 	}
-	return openFile(location, "")
+	return openFile(location)
 }
 
 // mostFiles is how many files a folder may have. People keep far fewer backups.
@@ -95,25 +98,17 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 		if len(all) == mostFiles {
 			return hint.Add(fmt.Errorf("there are more than %d files", mostFiles), "name the directory that holds the backups")
 		}
-		all = append(all, candidate{name: below, modified: info.ModTime(), bytes: info.Size(), head: func(context.Context) ([]byte, error) { return headOf(path) }})
+		all = append(all, candidate{
+			name: below, modified: info.ModTime(), bytes: info.Size(),
+			open:   func(context.Context) (io.ReadCloser, error) { return os.Open(path) },
+			source: func() (*Source, error) { return openFile(path) },
+		})
 		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("look for the newest snapshot in %s: %w", dir, err)
 	}
-	newest, passedOver, err := choose(ctx, all, q.Random)
-	if err != nil {
-		return nil, fmt.Errorf("look for the newest snapshot in %s: %w", dir, err)
-	}
-	if newest == nil {
-		return nil, noneIn("no backup in "+filepath.Join(dir, begins), passedOver, "")
-	}
-	s, err := openFile(filepath.Join(dir, newest.name), newest.name)
-	if err != nil {
-		return nil, err
-	}
-	s.Among, s.PassedOver = len(all), passedOver
-	return s, nil
+	return chooseFrom(ctx, filepath.Join(dir, begins), all, q)
 }
 
 func headOf(path string) ([]byte, error) {
@@ -135,7 +130,7 @@ func aside(below string) bool {
 	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".sha256") || strings.HasSuffix(name, ".part")
 }
 
-func openFile(path, object string) (*Source, error) {
+func openFile(path string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err == nil && !info.Mode().IsRegular() {
 		err = fmt.Errorf("%s is not a regular file", path) // opening one may wait for ever
@@ -151,7 +146,7 @@ func openFile(path, object string) (*Source, error) {
 		return nil, errors.Join(fmt.Errorf("open the snapshot to read: %w", err), f.Close())
 	}
 	return &Source{
-		Object: object, Taken: info.ModTime(), Bytes: info.Size(), close: f.Close,
+		Taken: info.ModTime(), Bytes: info.Size(), close: f.Close,
 		send:     func(ctx context.Context, w io.Writer) (time.Time, error) { return sendFile(ctx, f, info, w) },
 		complete: func(ctx context.Context) error { return complete(ctx, f, info) },
 	}, nil
