@@ -148,7 +148,7 @@ func TestAnEmptyStore(t *testing.T) {
 func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 	rt, dir := onProcess(t), t.TempDir()
 	secret := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 32)))
-	config := "kind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: key1, secret: " + secret + "}]}}]}]\n"
+	config := "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: key1, secret: " + secret + "}]}}]}]\n"
 	value := "k8s:enc:aescbc:v1:%s:" + string(aescbc(t, strings.Repeat("k", 32), "k8s\x00a secret"))
 	program := filepath.Join(dir, "verify.sh")
 	if err := errors.Join(os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(config), 0o600),
@@ -162,7 +162,7 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 			if err := proto.Unmarshal(text, &kv); err != nil {
 				return err
 			}
-			kv.Value = []byte(fmt.Sprintf(value, key))
+			kv.Key, kv.Value = []byte("/registry/secrets/default/db"), []byte(fmt.Sprintf(value, key))
 			text, err := proto.Marshal(&kv)
 			if err != nil {
 				return err

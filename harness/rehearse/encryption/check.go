@@ -5,110 +5,164 @@ import (
 	"cmp"
 	"crypto/aes"
 	"crypto/cipher"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/crypto/nacl/secretbox"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 )
 
 // Use is one key, and the values that it encrypted.
 type Use struct {
-	Provider string // aescbc, aesgcm, secretbox or kms
+	Provider string // aescbc, aesgcm, secretbox or kms; identity for plain values that cannot be read
 	Key      string // its name in the configuration, or the KMS plugin's
 	Values   int64
 	Readable int64  // of these; 0 without a configuration
 	Problem  string // why the others are not; "": nothing tells, or all are
 }
 
+// The problems of values that were not tried.
+const (
+	ByKMS         = "only the KMS plugin can decrypt them"
+	ByOtherServer = "the configuration of their API server was not given"
+)
+
 // Check counts encrypted values, and tries to read them.
 type Check struct {
-	Config *Config // nil: they are only counted
-	uses   map[name]*Use
+	Config *Config   // nil: they are only counted
+	More   []*Config // of further API servers; each is tried by itself
+	uses   map[name]Use
 }
 
-// prefix begins what the API server writes for an encrypted value: k8s:enc:PROVIDER:VERSION:KEY:
-var prefix = []byte("k8s:enc:")
+type name struct{ provider, key, server string }
+
+// header begins an encrypted value. A key's name may have colons, so without a configuration its end is known only
+// for K3s's names, which end in a time.
+var header = regexp.MustCompile(`^k8s:enc:(\w*)(?::v\d:([^:]*T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d)|[^:]*):)?`)
+
+// openShift has the prefixes in etcd of the groups that OpenShift's other API servers encrypt, each with its own file.
+var openShift = map[string]string{"route.openshift.io": "/openshift.io/routes/", "oauth.openshift.io": "/openshift.io/oauth/"}
 
 // Add looks at the value of a key in etcd.
-func (c *Check) Add(key, value []byte) {
-	rest, encrypted := bytes.CutPrefix(value, prefix)
-	if !encrypted {
-		return
+func (c *Check) Add(key, value []byte) { c.Open(key, value) }
+
+// Open is Add, and returns the value, decrypted if a configuration reads it.
+func (c *Check) Open(key, value []byte) []byte {
+	by := name{provider: "identity"}
+	if m := header.FindSubmatch(value[:min(len(value), 256)]); m != nil {
+		by = name{provider: string(m[1]), key: string(m[2])}
 	}
-	parts := bytes.SplitN(rest, []byte(":"), 4)
-	for len(parts) < 4 { // it is cut off, and no key reads it
-		parts = append(parts, nil)
-	}
-	by := name{string(parts[0]), string(parts[2])}
-	use := c.uses[by]
-	if use == nil {
-		if c.uses == nil {
-			c.uses = map[name]*Use{}
+	for group, prefix := range openShift {
+		if bytes.HasPrefix(key, []byte(prefix)) {
+			by.server = group
 		}
-		use = &Use{Provider: by.provider, Key: by.key}
-		c.uses[by] = use
 	}
-	use.Values++
+	plain, problem := c.read(&by, key, value)
+	if by.provider == "identity" && (problem == "" || problem == ByOtherServer) {
+		return value
+	}
+	if c.uses == nil {
+		c.uses = map[name]Use{}
+	}
+	use := c.uses[by]
+	use.Provider, use.Key, use.Values, use.Problem = by.provider, by.key, use.Values+1, cmp.Or(use.Problem, problem)
+	if problem == "" && c.Config != nil {
+		use.Readable++
+	}
+	c.uses[by] = use
+	return plain
+}
+
+// read tries every configuration of the value's API server. With several, a problem names the files that have it.
+func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string) {
 	if c.Config == nil {
-		return
+		return nil, ""
 	}
-	if problem := c.Config.decrypt(by, key, parts[3]); problem != "" {
-		use.Problem = problem
-		return
+	var problems []string
+	untried := ByOtherServer
+	for _, config := range append([]*Config{c.Config}, c.More...) {
+		if config.server != by.server {
+			continue
+		}
+		switch opened, problem := config.read(by, key, value); {
+		case problem == "":
+			plain, untried = opened, ""
+		case problem == ByKMS:
+			untried = ByKMS
+		case len(c.More) > 0:
+			problems = append(problems, "with "+config.path+", "+problem)
+		default:
+			return nil, problem
+		}
 	}
-	use.Readable++
+	return plain, cmp.Or(strings.Join(problems, "; "), untried)
 }
 
 // Uses returns what was found, by provider and key.
 func (c *Check) Uses() []Use {
-	uses := make([]Use, 0, len(c.uses))
-	for _, use := range c.uses {
-		uses = append(uses, *use)
-	}
-	slices.SortFunc(uses, func(a, b Use) int {
-		return cmp.Or(strings.Compare(a.Provider, b.Provider), strings.Compare(a.Key, b.Key))
+	return slices.SortedFunc(maps.Values(c.uses), func(a, b Use) int {
+		return cmp.Or(strings.Compare(a.Provider, b.Provider), strings.Compare(a.Key, b.Key), cmp.Compare(a.Values, b.Values))
 	})
-	return uses
 }
 
-// ByKMS is the problem of values whose key is in a key management service.
-const ByKMS = "only the KMS plugin can decrypt them"
-
-// decrypt returns why a value cannot be read, "" if it can.
-func (c *Config) decrypt(by name, at, data []byte) (problem string) {
-	if by.provider == "kms" {
-		return ByKMS
+// read returns the object in a value, or why the API server cannot read it (pkg/storage/value/transformer.go). It tries
+// the keys of all resources, because only the object tells its resource. It completes the key's name in by.
+func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string) {
+	if by.provider == "identity" {
+		if r, ok := object.Resource(string(at), value); ok {
+			if listed, ok := c.listed(r); ok && !c.identity[listed] {
+				return nil, "the configuration has no identity provider for their resource, such as " + r.String()
+			}
+		}
+		return value, ""
 	}
-	secret, known := c.keys[by]
-	if !known {
-		return "the configuration has no such key"
+	var garbled []schema.GroupResource // CBC has no checksum: the API server stops at a wrong key if the padding fits
+	for _, k := range c.keys {
+		data, fits := bytes.CutPrefix(value, []byte("k8s:enc:"+k.provider+":"+k.version+":"+k.name+":"))
+		if !fits {
+			continue
+		}
+		if by.key = k.name; k.provider == "kms" {
+			return nil, ByKMS
+		}
+		plain := ciphers[k.provider](k.secret, data, at)
+		r, ok := object.Resource(string(at), plain)
+		switch listed, _ := c.listed(r); {
+		case !ok:
+			problem = cmp.Or(problem, "this key does not decrypt them")
+			if plain != nil {
+				garbled = append(garbled, k.resources...)
+			}
+		case slices.Contains(garbled, listed):
+			return nil, "the API server takes an earlier key of the same name, which does not decrypt them"
+		case slices.Contains(k.resources, listed):
+			return plain, ""
+		default:
+			problem = "the configuration does not list this key for their resource, such as " + r.String()
+		}
 	}
-	var plain []byte
-	switch by.provider {
-	case "aescbc":
-		plain = openCBC(secret, data)
-	case "aesgcm":
-		plain = openGCM(secret, data, at)
-	case "secretbox":
-		plain = openBox(secret, data)
-	default:
-		return "this provider is not known here"
-	}
-	// CBC has no checksum. What the API server stores begins like this.
-	if !bytes.HasPrefix(plain, []byte("k8s\x00")) && !bytes.HasPrefix(plain, []byte("{")) {
-		return "this key does not decrypt them"
-	}
-	return ""
+	return nil, cmp.Or(problem, "the configuration has no such key")
 }
 
-func openCBC(secret, data []byte) []byte {
+// ciphers decrypt by provider, and return nil if they cannot.
+var ciphers = map[string]func(secret, data, at []byte) []byte{"aescbc": openCBC, "aesgcm": openGCM, "secretbox": openBox}
+
+func openCBC(secret, data, _ []byte) []byte {
 	block, err := aes.NewCipher(secret)
 	if err != nil || len(data) < 2*aes.BlockSize || len(data)%aes.BlockSize != 0 {
 		return nil
 	}
 	plain := make([]byte, len(data)-aes.BlockSize)
 	cipher.NewCBCDecrypter(block, data[:aes.BlockSize]).CryptBlocks(plain, data[aes.BlockSize:])
-	return plain
+	padding := int(plain[len(plain)-1])
+	if padding == 0 || !bytes.HasSuffix(plain, bytes.Repeat(plain[len(plain)-1:], padding)) {
+		return nil
+	}
+	return plain[:len(plain)-padding]
 }
 
 // openGCM authenticates the key in etcd as well: a value that was copied to another key cannot be read.
@@ -125,9 +179,9 @@ func openGCM(secret, data, at []byte) []byte {
 	return plain
 }
 
-func openBox(secret, data []byte) []byte {
+func openBox(secret, data, _ []byte) []byte {
 	const nonce = 24
-	if len(secret) != 32 || len(data) < nonce {
+	if len(data) < nonce {
 		return nil
 	}
 	plain, _ := secretbox.Open(nil, data[nonce:], (*[nonce]byte)(data), (*[32]byte)(secret))

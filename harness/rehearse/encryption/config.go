@@ -1,10 +1,19 @@
 package encryption
 
 import (
+	"cmp"
 	"encoding/base64"
+	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"regexp"
+	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -12,49 +21,126 @@ import (
 
 // Config has the keys of an EncryptionConfiguration.
 type Config struct {
-	keys map[name][]byte
+	path     string
+	server   string                        // a key of openShift; "": kube-apiserver
+	keys     []key                         // in the order in which the API server tries them
+	identity map[schema.GroupResource]bool // by listed resource or wildcard: whether it may have plain values
 }
 
-// name is how a value says what encrypted it.
-type name struct{ provider, key string }
+// key is an encryption key, or a KMS plugin.
+type key struct {
+	provider, version, name string
+	secret                  []byte
+	resources               []schema.GroupResource // that it is listed for
+}
 
-// file is an EncryptionConfiguration of apiserver.config.k8s.io/v1, as far as it matters here.
+// file is an EncryptionConfiguration.
 type file struct {
-	Kind      string `json:"kind"`
+	runtime.TypeMeta
 	Resources []struct {
-		Providers []map[string]struct {
-			Keys []struct {
-				Name   string `json:"name"`
-				Secret string `json:"secret"`
-			} `json:"keys"`
-		} `json:"providers"`
+		Resources []string               `json:"resources"`
+		Providers []map[string]*provider `json:"providers"`
 	} `json:"resources"`
 }
 
-// Read reads an EncryptionConfiguration. Its errors never quote the file.
+// provider has the fields of all providers.
+type provider struct {
+	Keys       []map[string]string `json:"keys"`
+	APIVersion string              `json:"apiVersion"`
+	Name       string              `json:"name"`
+	Endpoint   string              `json:"endpoint"`
+	Timeout    string              `json:"timeout"`
+	CacheSize  int                 `json:"cachesize"`
+}
+
+// Read reads an EncryptionConfiguration, and refuses one that the API server would refuse. Its errors never quote a secret.
 func Read(path string) (*Config, error) {
 	const advice = "give the file that the API server's --encryption-provider-config names"
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("read the encryption configuration: %w", err), advice)
 	}
-	var f file
-	if yaml.Unmarshal(text, &f) != nil || f.Kind != "EncryptionConfiguration" && f.Kind != "EncryptionConfig" {
-		return nil, hint.Add(fmt.Errorf("read the encryption configuration: %s is not an EncryptionConfiguration", path), advice)
+	c := &Config{path: path, identity: map[schema.GroupResource]bool{}}
+	if err := c.parse(text); err != nil {
+		return nil, hint.Add(fmt.Errorf("read the encryption configuration: an API server would refuse %s: %w", path, err), advice)
 	}
-	c := &Config{keys: map[name][]byte{}}
-	for _, r := range f.Resources {
-		for _, provider := range r.Providers {
-			for kind, of := range provider {
-				for _, key := range of.Keys {
-					secret, err := base64.StdEncoding.DecodeString(key.Secret)
-					if err != nil {
-						return nil, hint.Add(fmt.Errorf("read the encryption configuration: in %s the secret of the %s key %s is not base64", path, kind, key.Name), advice)
-					}
-					c.keys[name{kind, key.Name}] = secret
-				}
+	return c, nil
+}
+
+// parse follows pkg/apis/apiserver/validation/validation_encryption.go. It drops the parsers' errors, because they quote the file.
+func (c *Config) parse(text []byte) error {
+	var f file
+	text, _ = yaml.YAMLToJSONStrict(text)
+	unknown, err := json.UnmarshalStrict(text, &f)
+	switch kind := f.APIVersion + " " + f.Kind; {
+	case kind != "apiserver.config.k8s.io/v1 EncryptionConfiguration" && kind != "v1 EncryptionConfig":
+		return errors.New("it is not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
+	case err != nil || len(unknown) > 0 || len(f.Resources) == 0:
+		return errors.New("it has an unknown field, a value of the wrong type, or no resources")
+	}
+	for i, entry := range f.Resources {
+		if len(entry.Resources) == 0 || len(entry.Providers) == 0 {
+			return fmt.Errorf("entry %d lacks resources or providers", i+1)
+		}
+		var resources []schema.GroupResource
+		for _, name := range entry.Resources {
+			r := schema.ParseGroupResource(name)
+			if invalidResource.MatchString(name) || slices.ContainsFunc(resources, func(o schema.GroupResource) bool { return covers(r, o) }) ||
+				slices.ContainsFunc(slices.Collect(maps.Keys(c.identity)), func(o schema.GroupResource) bool { return o.Resource == "*" && covers(o, r) }) {
+				return fmt.Errorf("in entry %d the resource %q cannot be encrypted, is repeated, or overlaps with a wildcard", i+1, name)
+			}
+			if openShift[r.Group] != "" {
+				c.server = r.Group
+			}
+			resources = append(resources, r)
+			c.identity[r] = c.identity[r] || slices.ContainsFunc(entry.Providers, func(p map[string]*provider) bool { return p["identity"] != nil })
+		}
+		for j, element := range entry.Providers {
+			if err := c.addKeys(element, resources); err != nil {
+				return fmt.Errorf("provider %d of entry %d: %w", j+1, i+1, err)
 			}
 		}
 	}
-	return c, nil
+	return nil
+}
+
+var invalidResource = regexp.MustCompile(`[A-Z]|^\*$|^[^*.]+\.\*$|^[^.]*\.(extensions|events\.k8s\.io)$|^(apiserveripinfo|service(ip|nodeport)allocations)$`)
+
+// covers reports whether a listed resource or wildcard stands for a resource.
+func covers(listed, r schema.GroupResource) bool {
+	return listed == r || listed.Resource == "*" && (listed.Group == "*" || listed.Group == r.Group)
+}
+
+func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupResource) error {
+	maps.DeleteFunc(element, func(_ string, p *provider) bool { return p == nil })
+	kind := strings.Join(slices.Collect(maps.Keys(element)), " and ")
+	p := element[kind]
+	switch {
+	case kind == "identity":
+		return nil
+	case kind == "kms" && p.Name != "" && strings.HasPrefix(p.Endpoint, "unix:"):
+		c.keys = append(c.keys, key{provider: kind, version: cmp.Or(p.APIVersion, "v1"), name: p.Name})
+		return nil
+	case ciphers[kind] == nil || len(p.Keys) == 0:
+		return errors.New("it must be exactly one of identity: {}, kms with a name and a unix: endpoint, and aescbc, aesgcm or secretbox with keys")
+	}
+	for i, k := range p.Keys {
+		secret, err := base64.StdEncoding.DecodeString(k["secret"])
+		if n := len(secret); err != nil || len(k) != 2 || k["name"] == "" || n != 32 && (kind == "secretbox" || n != 16 && n != 24) {
+			return fmt.Errorf("key %d must have a name, and a secret of 32 bytes in base64 (for AES also 16 or 24)", i+1)
+		}
+		c.keys = append(c.keys, key{kind, "v1", k["name"], secret, resources})
+	}
+	return nil
+}
+
+// listed returns the resource or wildcard whose providers a resource has, and false if there is none
+// (pkg/server/options/encryptionconfig, transformerFromOverrides).
+func (c *Config) listed(r schema.GroupResource) (schema.GroupResource, bool) {
+	for _, listed := range []schema.GroupResource{r, {Group: r.Group, Resource: "*"}, {Group: "*", Resource: "*"}} {
+		if _, ok := c.identity[listed]; ok {
+			return listed, true
+		}
+	}
+	return r, false
 }

@@ -75,7 +75,7 @@ func TestValuesAreReadWithTheirKeyAlone(t *testing.T) {
 
 // Only the API server's KMS plugin has the key: nothing is known about these values.
 func TestKMS(t *testing.T) {
-	check := Check{Config: configured(t, configuration("k"))}
+	check := Check{Config: configured(t, head+entry("secrets", vault))}
 	check.Add([]byte(at), []byte("k8s:enc:kms:v2:vault:sealed"))
 	if diff := cmp.Diff([]Use{{Provider: "kms", Key: "vault", Values: 1, Problem: ByKMS}}, check.Uses()); diff != "" {
 		t.Error(diff)

@@ -1,0 +1,43 @@
+// Package object tells the resource of a value that a Kubernetes API server stored in etcd.
+package object
+
+import (
+	"bytes"
+	"encoding/json"
+	"path"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
+)
+
+// Resource returns the resource of an unencrypted value, and false if the value is not an object of the API.
+//
+// It reads the value's type, because a key has any --etcd-prefix, and has neither the group of a built-in resource nor
+// always its name: nodes are below minions/.
+func Resource(key string, value []byte) (schema.GroupResource, bool) {
+	var envelope runtime.Unknown
+	if rest, ok := bytes.CutPrefix(value, []byte("k8s\x00")); ok {
+		if envelope.Unmarshal(rest) != nil || envelope.Kind == "" { // as in /registry/secrets/default/db
+			return schema.GroupResource{Resource: path.Base(path.Dir(path.Dir(key)))}, true
+		}
+	} else if fields := map[string]any{}; bytes.HasPrefix(value, []byte("\xd9\xd9\xf7")) && direct.Unmarshal(value, &fields) == nil {
+		envelope.APIVersion, _ = fields["apiVersion"].(string)
+		envelope.Kind, _ = fields["kind"].(string)
+	} else if json.Unmarshal(value, &envelope.TypeMeta) != nil {
+		return schema.GroupResource{}, false
+	}
+	kind := envelope.GroupVersionKind()
+	// A custom resource has any plural, and its key has it after the group.
+	if _, rest, ok := strings.Cut(key, "/"+kind.Group+"/"); ok && strings.Contains(kind.Group, ".") {
+		plural, _, _ := strings.Cut(rest, "/")
+		return schema.GroupResource{Group: kind.Group, Resource: plural}, true
+	}
+	// The API server never encrypts its own records (Kubernetes: pkg/controlplane/instance.go, pkg/registry/core/rest).
+	folder := path.Base(path.Dir(key))
+	own := kind.Kind == "RangeAllocation" || kind.Kind == "Endpoints" && (folder == "masterleases" || folder == "peerserverleases")
+	plural, _ := meta.UnsafeGuessKindToResource(kind) // right for every built-in kind
+	return plural.GroupResource(), kind.Kind != "" && kind.Version != "" && !own
+}
