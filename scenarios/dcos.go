@@ -169,3 +169,68 @@ func dcosStandIns() []string {
 		"the package's scheduler, which gives the tasks new agents: new hosts under the old names",
 	}
 }
+
+// carelessDcos are mistakes in restoring a DC/OS package's backup.
+func carelessDcos() []Control {
+	return []Control{
+		{Name: "different-backup-on-one-task", Summary: "m3 is restored from an older backup than the others",
+			Catches: "replicas-agree",
+			Scenario: withMistakes(dcosQuorumLoss(),
+				after("fetch the backup to every host", harness.Step{Name: "fetch another backup to m3", On: harness.Hosts("m3"),
+					Do: harness.FetchBackup{To: "/root/snapshot.db", Back: 1}}))},
+		{Name: "older-backup", Summary: "every task is restored from the backup before the previous one",
+			Catches: "cut-at-snapshot", Containers: true,
+			Scenario: withMistakes(dcosQuorumLoss(),
+				instead("fetch the backup to every host", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
+		{Name: "survivor-not-wiped", Summary: "the old data of m1 is in the way of the restore",
+			Catches: "procedure-completed", Says: "(restore the backup on every host)",
+			Scenario: withMistakes(dcosQuorumLoss(), skip("wipe the old cluster's data"))},
+		{Name: "older-backup-of-one", Summary: "the single task is restored from the backup before the newest",
+			Catches: "cut-at-snapshot",
+			Scenario: withMistakes(dcosAgentLoss(),
+				instead("fetch the backup to every host", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
+		{Name: "started-on-an-empty-disk", Summary: "the single task is started anew and the backup is not restored",
+			Catches:  "cut-at-snapshot",
+			Scenario: withMistakes(dcosAgentLoss(), instead("restore the backup on every host", harness.Script("ls -l /root/snapshot.db")))},
+		{Name: "relaunched-and-not-started", Summary: "the backup is restored and etcd is not started",
+			Catches: "service-restored",
+			Scenario: withMistakes(dcosAgentLoss(), skip("start etcd on every host"),
+				inVain("wait until every member is healthy"))},
+		{Name: "scaled-up-from-an-older-backup", Summary: "the backup before the newest is restored before scaling up again",
+			Catches:  "cut-at-snapshot",
+			Scenario: withMistakes(dcosScaleUpCrash(), instead("fetch the backup", harness.FetchBackup{To: "/root/snapshot.db", Back: 1}))},
+		{Name: "scale-up-not-wiped", Summary: "the old data is in the way of the restore",
+			Catches: "procedure-completed", Says: "(restore the backup to a new cluster)",
+			Scenario: withMistakes(dcosScaleUpCrash(), skip("wipe the old cluster's data"))},
+		{Name: "scale-up-not-started", Summary: "m3 is added and never started",
+			Catches: "members-are",
+			Scenario: withMistakes(dcosScaleUpCrash(), skip("start etcd on m3"),
+				inVain("verify that m3 has joined"))},
+	}
+}
+
+// carelessInstall are mistakes in reinstalling a DC/OS package. Data that are not wiped do no harm: names, URLs and
+// token are the same, so m3 belongs to the same cluster as before. But the agents' check finds them.
+func carelessInstall() []Control {
+	return []Control{
+		{Name: "agent-not-repaired", Summary: "the disk of m3 is not repaired, and the check of the agents finds it",
+			Catches: "procedure-completed", Says: "(check that each agent is healthy)",
+			Scenario: withMistakes(dcosInstallFailure(), skip("repair the disk of m3"))},
+		{Name: "install-not-wiped", Summary: "the data of the first installation are left, and the check of the agents finds them",
+			Catches: "procedure-completed", Says: "(check that each agent is healthy)",
+			Scenario: withMistakes(dcosInstallFailure(), skip("wipe the old cluster's data"))},
+		{Name: "installed-on-a-sick-agent", Summary: "m3 is neither repaired nor checked, and nobody waits for its member",
+			Catches: "every-member-serves",
+			Scenario: withMistakes(dcosInstallFailure(), skip("repair the disk of m3"), skip("check that each agent is healthy"),
+				rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1" "m2"`))},
+		{Name: "task-not-launched", Summary: "etcd on m3 is not started again, and nobody waits for it: two of three voters are there",
+			Catches: "survives-one-member-loss",
+			Scenario: withMistakes(dcosInstallFailure(), on("install etcd on every host", harness.AllBut("m3")),
+				rewrite("wait until every member is healthy", `"m1" "m2" "m3"`, `"m1" "m2"`))},
+		{Name: "installed-as-two-clusters", Summary: "m3 is installed with itself as the only member it knows",
+			Catches: "members-are",
+			Scenario: withMistakes(dcosInstallFailure(), on("install etcd on every host", harness.AllBut("m3")),
+				after("install etcd on every host", harness.Step{Name: "install etcd on m3", On: harness.Hosts("m3"), Do: harness.Script(
+					"cat > /root/etcd.yaml <<'EOF'\n{{manifest name (print `initial-cluster=` (cluster `m3`))}}EOF\nmv /root/etcd.yaml " + harness.ManifestPath)}))},
+	}
+}

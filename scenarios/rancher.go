@@ -110,3 +110,51 @@ func rancherStandIns() []string {
 		"the scripts disaster and delete of Rancher's image: the commands they ran",
 	}
 }
+
+// carelessRancher are mistakes in Rancher's procedure.
+func carelessRancher() []Control {
+	stop := harness.Step{Name: "run disaster without asking", On: harness.Hosts("m1"), Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml")}
+	return []Control{
+		{Name: "disaster-in-a-healthy-cluster", Summary: "nobody asks whether the cluster is healthy, and disaster is run on m1",
+			Catches:  "procedure-refused",
+			Scenario: hurried(withMistakes(rancherHealthyStop(), skip("check that the cluster is unhealthy")), 8*time.Second)},
+		{Name: "stopped-before-asking", Summary: "etcd on m1 is stopped before anybody asks whether the cluster is healthy",
+			Catches: "nothing-changed", Says: "etcd on m1",
+			Scenario: withMistakes(rancherHealthyStop(), first(stop),
+				instead("check that the cluster is unhealthy", harness.Script(`echo "cluster is healthy: there is no disaster, stop immediately"; exit 1`)))},
+		{Name: "both-old-hosts-at-once", Summary: "both old hosts come back with their old data, and are not cleaned: the old quorum pulls the survivor back into the old cluster",
+			// What the survivor acknowledged as a cluster of one is gone. Whether it
+			// still answers, so that hashes could be compared, differs by the run.
+			Catches:  "cut-at-survivor",
+			Scenario: hurried(withMistakes(rancherDirtyHosts(), bothAtOnce), 30*time.Second)},
+		{Name: "delete-on-the-sole-survivor", Summary: "delete is run on the survivor instead of on m2",
+			Catches: "procedure-completed", Says: "(add m2 to the members)",
+			Scenario: withMistakes(rancherDirtyHosts(),
+				on("stop etcd on m2", harness.Hosts("m1")), on("wait until etcd has stopped on m2", harness.Hosts("m1")), on("remove the old data of m2", harness.Hosts("m1")),
+				inVain("add m2 to the members"))},
+		{Name: "old-host-not-cleaned", Summary: "m2 comes back with its old data and delete is not run on it",
+			Catches: "procedure-completed", Says: "(verify that m2 has joined)",
+			Scenario: hurried(withMistakes(rancherDirtyHosts(), skip("remove the old data of m2")), 30*time.Second)},
+		{Name: "the-dead-return", Summary: "the old hosts are powered on again, and nobody has fenced them: the old majority serves, and pulls the survivor back into the old cluster",
+			Catches: "dead-stay-out", Containers: true,
+			Scenario: strictly(rancherSoleSurvivor())},
+		{Name: "new-host-not-started", Summary: "m5 is added to the members and never started",
+			Catches: "members-are",
+			Scenario: withMistakes(rancherSoleSurvivor(), skip("start etcd on m5"),
+				inVain("verify that m5 has joined"))},
+	}
+}
+
+// bothAtOnce brings the old hosts back and does nothing else to them.
+func bothAtOnce(steps []harness.Step) ([]harness.Step, error) {
+	at, err := find(steps, "bring old host m2 back")
+	if err != nil {
+		return nil, err
+	}
+	both := steps[at]
+	both.Name, both.On, both.AtOnce = "bring both old hosts back", harness.Hosts("m2", "m3"), true
+	return append(steps[:at:at], both, harness.Step{
+		Name: "look at all members", On: harness.Hosts("m1"), Await: true,
+		Do: harness.Script(`{{etcdctl "m2" "m3"}} endpoint health`),
+	}), nil
+}

@@ -81,3 +81,33 @@ var rkeTLS = harness.TLSFiles{
 	Cert: "/etc/kubernetes/ssl/kube-etcd.pem", Key: "/etc/kubernetes/ssl/kube-etcd-key.pem",
 	PeerCert: "/etc/kubernetes/ssl/kube-etcd.pem", PeerKey: "/etc/kubernetes/ssl/kube-etcd-key.pem",
 }
+
+// carelessRke are mistakes in RKE's procedure.
+func carelessRke() []Control {
+	return []Control{
+		{Name: "rke-different-snapshot", Summary: "m6 is restored from an older snapshot than the others, and nobody compares",
+			Catches: "replicas-agree",
+			Scenario: withMistakes(rkeRestoreNewNodes(),
+				after("pull the snapshot to every node", harness.Step{Name: "pull another snapshot to m6", On: harness.Hosts("m6"),
+					Do: harness.FetchBackup{To: "/opt/rke/etcd-snapshots/snapshot.db", Back: 1}}),
+				skip("compare the checksums on every node"))},
+		{Name: "rke-compared-in-time", Summary: "m6 gets an older snapshot, and the procedure stops when it compares the checksums",
+			Catches: "procedure-completed", Says: "(compare the checksums on every node)",
+			Scenario: withMistakes(rkeRestoreNewNodes(),
+				after("pull the snapshot to every node", harness.Step{Name: "pull another snapshot to m6", On: harness.Hosts("m6"),
+					Do: harness.FetchBackup{To: "/opt/rke/etcd-snapshots/snapshot.db", Back: 1}}))},
+		{Name: "rke-components-not-restarted", Summary: "step 7 is left out: the components go on from the revision that they saw last",
+			Catches:  "caches-fresh",
+			Scenario: withMistakes(rkeRestoreCleanedNodes(), skip("restart the components"))},
+		{Name: "rke-node-not-cleaned", Summary: "m3 is not cleaned, and the old data is in the way of the restore",
+			Catches: "procedure-completed", Says: "(restore the snapshot on every node)",
+			Scenario: withMistakes(rkeRestoreCleanedNodes(), on("clean the nodes", harness.AllBut("m3")))},
+		{Name: "rke-without-certificates", Summary: "the bundle is not extracted on m6, whose etcd finds no certificates",
+			Catches: "procedure-completed", Says: "(wait until every member is healthy)",
+			Scenario: withMistakes(rkeRestoreNewNodes(), on("make the nodes' certificates with the bundle's authority", harness.Hosts("m4", "m5")),
+				inVain("wait until every member is healthy", crashLoop("m6")))},
+		{Name: "rke-older-snapshot", Summary: "every node is restored from the snapshot before the latest",
+			Catches:  "cut-at-snapshot",
+			Scenario: withMistakes(rkeRestoreCleanedNodes(), instead("pull the snapshot to every node", harness.FetchBackup{To: "/opt/rke/etcd-snapshots/snapshot.db", Back: 1}))},
+	}
+}

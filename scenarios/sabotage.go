@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
 // careless is a procedure with mistakes in it.
@@ -181,4 +184,41 @@ func forceNewCluster(host string) harness.Step {
 	return harness.Step{Name: "force a new cluster", On: harness.Hosts(host), Replaces: true, Do: harness.Script(
 		"cat > /root/etcd.yaml <<'EOF'\n{{manifest name `force-new-cluster=true`}}EOF\nmv /root/etcd.yaml " + harness.ManifestPath +
 			"\nuntil {{etcdctl name}} endpoint health; do sleep 0.2; done")}
+}
+
+// withMistakes returns the scenario with these mistakes in its procedure.
+func withMistakes(s harness.Scenario, mistakes ...mistake) harness.Scenario {
+	s.Recover = careless{of: s.Recover, mistakes: mistakes}
+	return s
+}
+
+// hurried shortens the deadline of a procedure that cannot succeed.
+func hurried(s harness.Scenario, within time.Duration) harness.Scenario {
+	s.Within = within
+	return s
+}
+
+// died stops the backup job after so many backups, long before the strike. The policy is the scenario's own interval.
+func died(s harness.Scenario, after int) harness.Scenario {
+	s.Backups.Dies, s.Backups.Age = after, 0
+	return withinPolicy(s)
+}
+
+// withinPolicy promises that no more is lost than the backup job's interval explains.
+func withinPolicy(s harness.Scenario) harness.Scenario {
+	s.Promises = append(slices.Clone(s.Promises), check.LossWithinPolicy{Interval: s.Backups.Every})
+	return s
+}
+
+// alarmed raises an alarm that is backed up before anything else breaks.
+func alarmed(s harness.Scenario) harness.Scenario {
+	s.Break = append([]harness.Fault{fault.RaiseAlarm{Who: harness.Hosts("m1"), BackedUp: true}}, s.Break...)
+	return s
+}
+
+// strictly makes every hazard a promise, as --strict does.
+func strictly(s harness.Scenario) harness.Scenario {
+	s.Promises = append(append([]harness.Check{}, s.Promises...), s.Hazards...)
+	s.Hazards = nil
+	return s
 }

@@ -1,6 +1,8 @@
 package scenarios
 
-import "github.com/etcd-firedrill/firedrill/harness"
+import (
+	"github.com/etcd-firedrill/firedrill/harness"
+)
 
 // carelessSettings are recoveries that bring all data back, and leave the cluster less safe.
 func carelessSettings() []Control {
@@ -33,5 +35,22 @@ func carelessSettings() []Control {
 			Catches: catches, Says: "user:rescue was absent and is root",
 			Scenario: withMistakes(etcdSnapshotRestoreAuth(), after("wait until every member is healthy", harness.Step{Name: "add a rescue user", On: harness.Hosts("m1"),
 				Do: harness.Script("{{etcdctl name}} user add rescue:rescue && {{etcdctl name}} user grant-role rescue root")}))},
+	}
+}
+
+// carelessAccess are recoveries that bring all data back, and let strangers in or lock the backup job out.
+func carelessAccess() []Control {
+	opened := func(name, summary, says, flags string) Control {
+		return Control{Name: name, Summary: summary, Catches: "credentials-required", Says: says,
+			Scenario: withMistakes(rkeRestoreCleanedNodes(), rewrite("start etcd on every node", "}}EOF", " "+flags+"}}EOF"))}
+	}
+	return []Control{
+		opened("client-certificates-off", "clients need no certificate any more", "a client without credentials at https:", "`client-cert-auth=false` `trusted-ca-file=`"),
+		opened("port-without-tls", "a port without TLS is added for the night", "at http:", "(printf `listen-client-urls=%s,http://%s0` (client name) (slice (client name) 8))"),
+		opened("peer-certificates-off", "peers make their own certificates, and accept any", "a peer without credentials",
+			"`peer-auto-tls=true` `peer-client-cert-auth=false` `peer-trusted-ca-file=` `peer-cert-file=` `peer-key-file=`"),
+		{Name: "backup-key-removed", Summary: "the client key with which the backup job logs in is removed", Catches: "backup-job-works", Says: "root.key",
+			Scenario: withMistakes(etcdSnapshotRestoreAuth(), after("wait until every member is healthy",
+				harness.Step{Name: "tidy up", On: harness.Everyone, Do: harness.Script("rm " + etcdTLS.ClientKey)}))},
 	}
 }
