@@ -16,6 +16,9 @@ func TestTheNameOfWhatWasRehearsed(t *testing.T) {
 		"s3://b/etcd/etcd-2.db":  {Location: "s3://b/etcd/etcd-*", Object: "etcd-2.db"},
 		"s3://b/etcd-2.db":       {Location: "s3://b/etcd-*", Object: "etcd-2.db"},
 		"s3://b/nightly/star*":   {Location: "s3://b/nightly/star*"}, // nothing was chosen
+		"/var/backups/prod-1.db": {Location: "/var/backups/prod-*", Object: "prod-1.db"},
+		"rclone:azure:a.db":      {Location: "rclone:azure:", Object: "a.db"},
+		"rclone:azure:etcd-1.db": {Location: "rclone:azure:etcd-*", Object: "etcd-1.db"},
 		"backups-*/newest.db":    {Location: "backups-*", Object: "newest.db"},
 		"/var/backups/etcd-2.db": {Location: "/var/backups/etcd-2.db"},
 		"/var/backups/etcd/b.db": {Location: "/var/backups/etcd", Object: "b.db"},

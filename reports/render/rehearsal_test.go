@@ -63,6 +63,22 @@ func TestRehearsalText(t *testing.T) {
 	golden(t, "rehearsal-startless.txt", render.Style{}.Rehearsal(broken), render.Width)
 }
 
+func TestRehearsalOfKubernetesShowsTheContentsAgeAndTheUnreadObjects(t *testing.T) {
+	r := goodRehearsal()
+	renewed := r.Started.Add(-21 * 24 * time.Hour)
+	r.Snapshot.Renewed, r.Source.Packed = &renewed, "age, gzip, tar"
+	r.Kubernetes = &reports.RehearsedKubernetes{Version: "v1.36.0", Resources: []reports.RehearsedResource{
+		{Resource: "pods", Readable: 770},
+		{Resource: "secrets", Readable: 40, Unreadable: 3, Reason: "they cannot be decrypted"},
+		{Resource: "widgets.example.com", NotTried: 12, Reason: "they need a conversion webhook"},
+	}}
+	golden(t, "rehearsal-kubernetes.txt", render.Style{}.Rehearsal(r), render.Width)
+	var b bytes.Buffer
+	if err := render.RehearsalMetrics(&b, r, nil); err != nil || !strings.Contains(b.String(), "firedrill_rehearsal_content_timestamp_seconds{") {
+		t.Errorf("the metrics lack the time of the content: %v\n%s", err, &b)
+	}
+}
+
 func TestRehearsalJUnit(t *testing.T) {
 	var b bytes.Buffer
 	if err := render.RehearsalJUnit(&b, badRehearsal(), 20*time.Millisecond, nil); err != nil {

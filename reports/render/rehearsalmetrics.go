@@ -35,6 +35,9 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 	}
 	if r.Snapshot != nil {
 		m.set("snapshot_revision", "Revision of the snapshot.", float64(r.Snapshot.Revision))
+		if r.Snapshot.Renewed != nil {
+			m.set("content_timestamp_seconds", "When Kubernetes last renewed a Lease that is in the snapshot.", unixSeconds(*r.Snapshot.Renewed))
+		}
 	}
 	if r.Keys != nil {
 		m.set("snapshot_keys", "Keys in the snapshot.", float64(*r.Keys))

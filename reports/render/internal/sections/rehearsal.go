@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -18,6 +17,7 @@ func Rehearsal(r reports.Rehearsal) Result {
 	facts.addFact("file", snapshotFile(r))
 	facts.addFact("sha256", r.Source.SHA256)
 	facts.addFact("holds", snapshotContent(r))
+	facts.addFact("content", contentAge(r))
 	facts.addFact("recovered", recoveredAfter(r.Phases.Recovered))
 	facts.addFact("times", rehearsedTimes(r.Phases))
 	for _, note := range r.Notes {
@@ -26,7 +26,7 @@ func Rehearsal(r reports.Rehearsal) Result {
 	return Result{
 		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
 		Setting:  fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
-		Sections: slices.Concat([]Section{facts, rehearsedHosts(r), censusTable(r.Census)}, findingsOf(r.Findings, false, Text), []Section{notes}),
+		Sections: slices.Concat([]Section{facts, rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}, findingsOf(r.Findings, false, Text), []Section{notes}),
 	}
 }
 
@@ -36,8 +36,9 @@ func snapshotName(r reports.Rehearsal) string {
 	if r.Source.Object == "" {
 		return where
 	}
-	if harness.InS3(where) && strings.HasSuffix(where, "*") { // a prefix of keys
-		where = where[:strings.LastIndex(where, "/")]
+	folder := where[:strings.LastIndexAny(where, "/:")+1] // the root of a remote of rclone ends in a colon
+	if prefix, isPattern := strings.CutSuffix(where[len(folder):], "*"); isPattern && strings.HasPrefix(r.Source.Object, prefix) || strings.HasSuffix(where, ":") {
+		return folder + r.Source.Object
 	}
 	return strings.TrimRight(where, "/") + "/" + r.Source.Object
 }
@@ -46,6 +47,9 @@ func snapshotFile(r reports.Rehearsal) string {
 	var parts []string
 	if r.Source.Bytes > 0 {
 		parts = append(parts, sizeCell(r.Source.Bytes))
+	}
+	if r.Source.Packed != "" {
+		parts = append(parts, "unpacked from "+words.And(strings.Split(r.Source.Packed, ", ")))
 	}
 	if r.Source.Taken != nil {
 		parts = append(parts, "last modified "+agedBy(int64(r.Started.Sub(*r.Source.Taken)/time.Second))+", at "+r.Source.Taken.Format("2006-01-02 15:04:05 MST"))
@@ -78,6 +82,15 @@ func snapshotContent(r reports.Rehearsal) string {
 		text += "; taken of a cluster of " + strings.Join(f.TakenOf, ", ")
 	}
 	return text
+}
+
+// contentAge returns "" unless the snapshot has Leases of Kubernetes.
+func contentAge(r reports.Rehearsal) string {
+	if r.Snapshot == nil || r.Snapshot.Renewed == nil {
+		return ""
+	}
+	renewed := *r.Snapshot.Renewed
+	return "Kubernetes last renewed a Lease " + agedBy(int64(r.Started.Sub(renewed)/time.Second)) + ", at " + renewed.Format("2006-01-02 15:04:05 MST")
 }
 
 // agedBy formats an age. Up to three days it counts hours, because a usual limit is 26h.
@@ -138,5 +151,19 @@ func censusTable(census *reports.Census) Section {
 		t.AddRow(words.Number(r.Keys), sizeCell(r.Bytes), prefix)
 	}
 	t.AddRow(words.Number(census.Keys), sizeCell(census.Bytes), "in all")
+	return t
+}
+
+// objectsNotRead lists the resources of which the API server did not return every object.
+func objectsNotRead(k *reports.RehearsedKubernetes) Section {
+	t := Section{Title: "Objects that were not read", Columns: []Column{{"resource", HeadingCell}, {"readable", NumberCell}, {"unreadable", NumberCell}, {"not tried", NumberCell}, {"reason", TextCell}}}
+	if k == nil {
+		return t
+	}
+	for _, r := range k.Resources {
+		if r.Unreadable+r.NotTried > 0 {
+			t.AddRow(r.Resource, words.Number(r.Readable), words.Number(r.Unreadable), words.Number(r.NotTried), r.Reason)
+		}
+	}
 	return t
 }
