@@ -1,24 +1,23 @@
 package snapshot
 
 import (
-	"archive/zip"
-	"compress/gzip"
+	"bufio"
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"hash"
 	"io"
-	"io/fs"
 	"os"
+	"strings"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
-
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/scratch"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/unwrap"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -28,8 +27,8 @@ type Copy struct {
 	Bytes  int64         // of the snapshot, unpacked
 	SHA256 string        // of the file at its source
 	Taken  time.Time     // when that was last modified; zero: nothing tells
-	Packed string        // how it is compressed there: "gzip", "zip", "zstd" or ""
-	Verify time.Duration // what unpacking it and its checksum took
+	Packed string        // its wrappings there, from the outside in, such as "gzip, tar"
+	Verify time.Duration // what unpacking and verifying still took after the last byte had arrived
 }
 
 // Options say what is accepted.
@@ -47,52 +46,53 @@ type Unpacking struct {
 }
 
 // DefaultMaxBytes is four times the largest quota that etcd recommends.
-const DefaultMaxBytes = 32 << 30
+const DefaultMaxBytes = unwrap.DefaultMaxBytes
 
 // IsUnfit reports whether an error says that the file is not a whole snapshot. Any other error says nothing about it.
 func IsUnfit(err error) bool {
 	return errors.Is(err, dataset.ErrDamaged) || errors.Is(err, store.ErrDamaged)
 }
 
-// Fetch copies a snapshot, unpacks it, and compares it with its checksum. If it is unfit, the copy has no file.
-func (s *Source) Fetch(ctx context.Context, o Options) (c Copy, err error) {
-	c = Copy{Taken: s.Taken, Bytes: max(s.Bytes, 0)}
-	raw, err := newIntake(s.Bytes, o)
+// HasRoom refuses early what would not fit: etcd does not take a full disk well.
+func HasRoom(f *os.File, need int64) error { return scratch.HasRoom(f, need) }
+
+// Fetch copies a snapshot, unpacks it meanwhile, and compares it with its checksum. If it is unfit, the copy has no file.
+func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
+	c := Copy{Taken: s.Taken, Bytes: max(s.Bytes, 0)}
+	file, err := scratch.New()
 	if err != nil {
 		return c, err
 	}
-	taken, err := s.send(ctx, raw)
-	if !taken.IsZero() {
-		c.Taken = taken
-	}
-	if raw.size > 0 && raw.bad == nil && (err == nil || IsUnfit(err)) {
-		c.Bytes, c.SHA256 = raw.size, raw.sum()
-	}
-	begun, in := time.Now(), raw
-	if err == nil && raw.packing != "" {
-		c.Packed = string(raw.packing)
-		in, err = raw.unpack(ctx, o)
-		c.Bytes = in.size
-	}
+	sending, stop := context.WithCancel(ctx)
+	defer stop()
+	from, to := io.Pipe()
+	var sender crew.Crew
+	var taken, arrived time.Time
+	sender.Go(func() {
+		err := io.ErrClosedPipe // in case of a panic
+		defer func() { to.CloseWithError(err) }()
+		taken, err = s.send(sending, to)
+		arrived = time.Now()
+	})
+	err = (&intake{file: file, Options: o}).receive(ctx, from, s.Bytes, &c)
+	stop()
+	from.CloseWithError(context.Canceled)
+	sender.Wait()
+	c.Taken = cmp.Or(taken, c.Taken)
 	if err == nil {
-		err = in.verify()
-	}
-	if err == nil {
-		c.File, c.Verify = in.file, time.Since(begun)
+		c.File, c.Verify = file.File, time.Since(arrived)
 		return c, nil
 	}
 	if IsUnfit(err) && s.complete != nil {
-		if changes := s.complete(ctx); changes != nil {
-			err = changes
-		}
+		err = cmp.Or(s.complete(ctx), err)
 	}
-	return c, errors.Join(err, in.file.Close())
+	return c, errors.Join(err, file.File.Close())
 }
 
 // File returns the path of a snapshot as a plain file: the user's own, if it is one, or else a copy at path, which the
 // caller removes.
 func File(ctx context.Context, location string, q Query, path string) (_ string, err error) {
-	if head, err := headOf(location); err == nil && packedBy(head) == "" {
+	if isPlain(ctx, location) {
 		return location, nil
 	}
 	source, err := Locate(ctx, location, q)
@@ -100,7 +100,7 @@ func File(ctx context.Context, location string, q Query, path string) (_ string,
 		return "", err
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
-	c, err := source.Fetch(ctx, Options{})
+	c, err := source.Fetch(ctx, Options{Unpacking: q.Unpacking})
 	if err != nil {
 		return "", err
 	}
@@ -113,162 +113,86 @@ func File(ctx context.Context, location string, q Query, path string) (_ string,
 	return path, errors.Join(err, to.Close())
 }
 
-// intake keeps a copy of a snapshot while it is read, and computes its checksums.
+// isPlain reports whether a path is a file without a wrapping.
+func isPlain(ctx context.Context, path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	id, err := unwrap.Identify(ctx, f, unwrap.Options{})
+	return err == nil && id.Layers == nil && id.Kind != unwrap.Locked
+}
+
+// chunk is how much is unpacked, hashed and written at a time.
+const chunk = 1 << 20
+
+// intake keeps a copy of a snapshot while it is read, and computes its checksum.
 type intake struct {
-	file   *os.File
-	expect int64 // bytes, as the source lists them; negative: not known
+	file scratch.File
 	Options
 
-	head    []byte // the first dataset.SniffBytes
-	packing packing
-	bad     error // what the file is instead of a snapshot
-	size    int64
-	hash    hash.Hash // of all but the last bytes
-	last    []byte    // sha256.Size bytes at most: a snapshot ends with its checksum
+	head []byte // the first dataset.SniffBytes
+	size int64
+	sum  *dataset.Checksum
 }
 
-func newIntake(expect int64, o Options) (*intake, error) {
-	file, err := scratchFile()
-	if err != nil {
-		return nil, err
+// receive unpacks and verifies a file, and describes it in c.
+func (in *intake) receive(ctx context.Context, from io.Reader, size int64, c *Copy) error {
+	var source io.Reader
+	sum := sha256.New()
+	peeked := bufio.NewReaderSize(from, dataset.SniffBytes)
+	head, _ := peeked.Peek(dataset.SniffBytes) // a pipe returns its error again
+	plain := dataset.Sniff(head, -1) == nil
+	if source = peeked; !plain { // a plain snapshot is hashed only once
+		source = io.TeeReader(peeked, sum)
 	}
-	if err := HasRoom(file, expect); err != nil {
-		return nil, errors.Join(fmt.Errorf("%w (in %s)", err, os.TempDir()), file.Close())
+	layers, err := unwrap.Extract(ctx, source, size, unwrap.Options(in.Unpacking), in.take)
+	c.Packed, c.Bytes = strings.Join(layers, ", "), cmp.Or(in.size, c.Bytes)
+	if err == nil {
+		err = in.verify()
 	}
-	return &intake{file: file, expect: expect, Options: o, hash: sha256.New()}, nil
-}
-
-// Write returns a dataset.ErrDamaged for a file that does not begin as a snapshot.
-func (in *intake) Write(p []byte) (int, error) {
-	if missing := dataset.SniffBytes - len(in.head); missing > 0 && len(p) > 0 {
-		in.head = append(in.head, p[:min(len(p), missing)]...)
-		in.packing = packedBy(in.head)
-		if len(in.head) == dataset.SniffBytes && in.packing == "" {
-			if in.bad = in.sniff(in.expect); in.bad != nil {
-				return 0, in.bad
-			}
-		}
-	}
-	in.last = append(in.last, p...)
-	if extra := len(in.last) - sha256.Size; extra > 0 {
-		_, _ = in.hash.Write(in.last[:extra]) // never fails
-		in.last = append(in.last[:0], in.last[extra:]...)
-	}
-	n, err := in.file.Write(p)
-	in.size += int64(n)
-	if err != nil {
-		err = hint.Add(fmt.Errorf("keep a copy of the snapshot: %w", err), "set TMPDIR to another directory")
-	}
-	return n, err
-}
-
-// bare reports whether this is a database without a checksum, and may be.
-func (in *intake) bare(size int64) bool { return in.SkipHashCheck && size%512 == 0 }
-
-func (in *intake) sniff(size int64) error {
-	if size > 0 && in.bare(size) {
-		size += sha256.Size
-	}
-	return dataset.Sniff(in.head, size)
-}
-
-// verify returns a dataset.ErrDamaged if the file is not a whole snapshot.
-func (in *intake) verify() error {
-	if err := in.sniff(in.size); err != nil || in.bare(in.size) {
+	if err != nil && !IsUnfit(err) || len(head) == 0 {
 		return err
 	}
-	if string(in.hash.Sum(nil)) != string(in.last) {
-		return hint.Add(dataset.Damage("it is damaged: the checksum at its end is not that of its content"), "take an older backup, and check the disk or the network that this one passed through")
+	// An unfit file has a sum too, unless much of it is still unread.
+	if _, end := io.CopyN(io.Discard, source, chunk); errors.Is(end, io.EOF) || IsUnfit(end) {
+		if c.SHA256 = hex.EncodeToString(sum.Sum(nil)); plain {
+			c.SHA256 = hex.EncodeToString(in.sum.Sum())
+		}
+	}
+	return err
+}
+
+// take replaces the copy. One chunk is hashed and written while the next is unpacked.
+func (in *intake) take(r io.Reader, head []byte, least int64) error {
+	in.head, in.size, in.sum = head, 0, dataset.NewChecksum()
+	_, err := in.file.File.Seek(0, io.SeekStart)
+	if err = errors.Join(err, in.file.File.Truncate(0), HasRoom(in.file.File, least)); err != nil {
+		return fmt.Errorf("keep a copy in %s: %w", os.TempDir(), err)
+	}
+	var busy crew.Crew
+	for next, previous := new(bytes.Buffer), new(bytes.Buffer); ; next, previous = previous, next {
+		next.Reset()
+		n, unread := next.ReadFrom(io.LimitReader(r, chunk))
+		busy.Wait()
+		if err != nil || n == 0 {
+			return cmp.Or(err, unread)
+		}
+		in.size += n
+		p := next.Bytes()
+		busy.Go(func() { _, _ = in.sum.Write(p) })
+		busy.Go(func() { _, err = in.file.Write(p) })
+	}
+}
+
+// verify returns a dataset.ErrDamaged if the copy is not a whole snapshot.
+func (in *intake) verify() error {
+	if in.SkipHashCheck && in.size%512 == 0 {
+		return dataset.Sniff(in.head, in.size+sha256.Size)
+	}
+	if err := cmp.Or(dataset.Sniff(in.head, in.size), in.sum.Check()); err != nil {
+		return cmp.Or(dataset.Altered(in.head, in.sum.Tail, in.size), err)
 	}
 	return nil
-}
-
-// sum returns the SHA-256 of the whole file.
-func (in *intake) sum() string {
-	whole, err := in.hash.(hash.Cloner).Clone()
-	if err != nil {
-		return ""
-	}
-	_, _ = whole.Write(in.last)
-	return hex.EncodeToString(whole.Sum(nil))
-}
-
-// unpack returns the intake of what a compressed file holds, in place of that file.
-func (in *intake) unpack(ctx context.Context, o Options) (*intake, error) {
-	packed, bytes, err := in.open()
-	if err != nil {
-		return in, err
-	}
-	defer packed.Close()
-	inside, err := newIntake(bytes, o)
-	if err != nil {
-		return in, err
-	}
-	if err = pour(ctx, inside, decoder{packed}); errors.Is(err, errCorrupt) {
-		err = hint.Add(dataset.Damage(fmt.Sprintf("it is damaged: as a %s file it cannot be unpacked to its end", in.packing)), "was it copied while it was still being written? take an older backup")
-	}
-	return inside, errors.Join(err, in.file.Close())
-}
-
-// errCorrupt is the error of a compressed file that cannot be unpacked.
-var errCorrupt = errors.New("corrupt")
-
-// decoder marks what is wrong with a compressed file. Its other errors are of reading our own copy of it.
-type decoder struct{ io.Reader }
-
-func (d decoder) Read(p []byte) (int, error) {
-	n, err := d.Reader.Read(p)
-	if disk := (*fs.PathError)(nil); err != nil && !errors.Is(err, io.EOF) && !errors.As(err, &disk) {
-		err = fmt.Errorf("%w: %w", errCorrupt, err)
-	}
-	return n, err
-}
-
-// open returns what a compressed file holds, and how many bytes that has, as far as the file says.
-func (in *intake) open() (io.ReadCloser, int64, error) {
-	whole := io.NewSectionReader(in.file, 0, in.size)
-	switch in.packing {
-	case gzipped:
-		var last [4]byte // the size modulo 4 GiB
-		if _, err := in.file.ReadAt(last[:], max(0, in.size-4)); err != nil {
-			return nil, 0, err
-		}
-		r, err := gzip.NewReader(whole)
-		if err != nil {
-			return nil, 0, hint.Add(dataset.Damage("it is damaged: it begins as a gzip file, but is not a valid one"), "take an older backup")
-		}
-		return r, int64(binary.LittleEndian.Uint32(last[:])), nil
-	case zstandard:
-		r, err := zstd.NewReader(whole)
-		if err != nil {
-			return nil, 0, err
-		}
-		return r.IOReadCloser(), -1, nil
-	}
-	all, err := zip.NewReader(in.file, in.size)
-	if err != nil {
-		return nil, 0, hint.Add(dataset.Damage("it is damaged or truncated: it begins as a zip archive, but its end is missing"), "was it copied while it was still being written? take an older backup")
-	}
-	return snapshotIn(all.File)
-}
-
-// snapshotIn opens the only file of a zip archive, or the one that is a snapshot: RKE adds the cluster's state file.
-func snapshotIn(all []*zip.File) (io.ReadCloser, int64, error) {
-	for _, f := range all {
-		r, err := f.Open()
-		if err != nil {
-			return nil, 0, hint.Add(dataset.Damage(fmt.Sprintf("it is a zip archive that cannot be unpacked: %v", err)), "unpack it first, and rehearse the snapshot in it")
-		}
-		if len(all) > 1 {
-			head, _ := io.ReadAll(io.LimitReader(r, dataset.SniffBytes)) // an error comes again when it is unpacked
-			if err := r.Close(); err != nil || !isSnapshot(head) {
-				continue
-			}
-			if r, err = f.Open(); err != nil {
-				return nil, 0, err
-			}
-		}
-		return r, int64(f.UncompressedSize64), nil
-	}
-	return nil, 0, hint.Add(dataset.Damage(fmt.Sprintf("it is a zip archive of %d files, and none of them is an etcd snapshot", len(all))), "see what the backup job puts into it")
 }

@@ -1,4 +1,5 @@
-package snapshot
+// Package scratch makes files without a name, and writes to them without filling the disk.
+package scratch
 
 import (
 	"errors"
@@ -10,14 +11,32 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// scratchFile is a file for a copy of the snapshot, on the disk that the process runtime's
+// File is a file for a copy of the snapshot, on the disk that the process runtime's
 // hosts lie on. Nothing of it is left behind, not even after SIGKILL.
-func scratchFile() (*os.File, error) {
+type File struct{ File *os.File }
+
+// New returns an empty File.
+func New() (File, error) {
 	f, err := nameless(os.TempDir())
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
+		return File{}, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
 	}
-	return f, nil
+	return File{f}, nil
+}
+
+// spare is the room that Write leaves to others.
+const spare = 16 << 20
+
+// Write appends p, if the disk has room for it.
+func (f File) Write(p []byte) (int, error) {
+	if err := HasRoom(f.File, int64(len(p))+spare); err != nil {
+		return 0, err
+	}
+	n, err := f.File.Write(p)
+	if err != nil {
+		err = hint.Add(fmt.Errorf("keep a copy of the snapshot: %w", err), "set TMPDIR to another directory")
+	}
+	return n, err
 }
 
 // unnamed is a file that has lost its name.
