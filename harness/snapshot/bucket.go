@@ -1,15 +1,15 @@
 package snapshot
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -38,53 +38,67 @@ func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, 
 			prefix += "/"
 		}
 	}
+	whole := !begins && key != "" && !strings.HasSuffix(key, "/")
 	all, err := b.Below(ctx, prefix)
-	if err != nil {
-		return nil, fmt.Errorf("find the snapshot: %w", err)
-	}
-	folder := prefix[:strings.LastIndex(prefix, "/")+1]
-	s, none := chooseFrom(ctx, b.At(prefix), candidates(b, all, folder), q)
-	if !IsNone(none) {
-		return s, none
-	}
-	others := 0 // that begin so
-	if !begins && key != "" && !strings.HasSuffix(key, "/") {
-		if all, err = b.Below(ctx, key); err != nil {
-			return nil, fmt.Errorf("find the snapshot: %w", err)
-		}
+	if err == nil {
+		var found []candidate
 		for _, o := range all {
-			if o.Name == key {
-				return objectOf(b, key, o.Modified, o.Bytes), nil
-			}
-			if !strings.HasPrefix(o.Name, prefix) {
-				others++
+			if o.Bytes > 0 || !strings.HasSuffix(o.Name, "/") { // or it stands for a folder
+				found = append(found, candidateOf(o.Name[strings.LastIndex(prefix, "/")+1:], o.Tier, objectOf(b, o)))
 			}
 		}
-	}
-	return nil, fmt.Errorf("%w%s", none, hintOthers(b.At(key), others))
-}
-
-func candidates(b *store.Bucket, all []store.Object, folder string) (found []candidate) {
-	for _, o := range all {
-		name := strings.TrimPrefix(o.Name, folder)
-		if o.Bytes == 0 && strings.HasSuffix(o.Name, "/") { // which stands for a folder
-			continue
+		s, none := chooseFrom(ctx, b.At(prefix), found, q)
+		if !IsNone(none) || !whole {
+			return s, none
 		}
-		found = append(found, candidate{
-			name: name, modified: o.Modified, bytes: o.Bytes,
-			open: func(ctx context.Context) (io.ReadCloser, error) {
-				head, err := b.Head(ctx, o.Name, dataset.SniffBytes)
-				return io.NopCloser(bytes.NewReader(head)), err
-			},
-			source: func() (*Source, error) { return objectOf(b, o.Name, o.Modified, o.Bytes), nil },
-		})
+		below := len(all)
+		if all, err = b.Below(ctx, key); err == nil && (len(all) == 0 || all[0].Name != key) {
+			return nil, fmt.Errorf("%w%s", none, hintOthers(b.At(key), len(all)-below))
+		}
 	}
-	return found
+	if whole && (err == nil || errors.Is(err, fs.ErrPermission)) {
+		var o store.Object
+		if o, err = b.Look(ctx, key); err == nil {
+			return objectOf(b, o), nil
+		}
+	}
+	return nil, fmt.Errorf("find the snapshot: %w", err)
 }
 
-func objectOf(b *store.Bucket, key string, modified time.Time, bytes int64) *Source {
-	return &Source{Taken: modified, Bytes: bytes, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
-		got, err := b.Get(ctx, key, w)
+// candidateOf returns an object as a candidate. Azure calls its offline tier Archive. Google's ARCHIVE and Amazon's
+// GLACIER_IR can be read at once.
+func candidateOf(name, tier string, s *Source) candidate {
+	c := candidate{name: name, modified: s.Taken, bytes: s.Bytes, source: func() (*Source, error) { return s, nil }}
+	if tier == "GLACIER" || tier == "DEEP_ARCHIVE" || tier == "Archive" {
+		c.archived = tier
+	}
+	c.open = func(ctx context.Context) (io.ReadCloser, error) {
+		if s.Bytes == 0 { // a store refuses to get an empty object
+			return io.NopCloser(strings.NewReader("")), nil
+		}
+		ctx, cancel := context.WithCancel(ctx)
+		r, w := io.Pipe()
+		go func() { w.CloseWithError(crew.Surely(func() error { _, err := s.send(ctx, w); return err })) }()
+		return transfer{r, cancel}, nil
+	}
+	return c
+}
+
+type transfer struct {
+	io.Reader
+	cancel func()
+}
+
+// Close ends the transfer, and waits until the sender has closed the pipe.
+func (t transfer) Close() error {
+	t.cancel()
+	_, _ = io.Copy(io.Discard, t.Reader)
+	return nil
+}
+
+func objectOf(b *store.Bucket, o store.Object) *Source {
+	return &Source{Taken: o.Modified, Bytes: o.Bytes, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
+		got, err := b.Get(ctx, o.Name, w)
 		return got.Modified, err
 	}}
 }

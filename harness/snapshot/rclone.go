@@ -1,11 +1,138 @@
 package snapshot
 
 import (
+	"bufio"
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"regexp"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
+// remote is a remote of the user's rclone. Its parameters, such as ",host=a,pass=b", may hold passwords.
+type remote struct{ name, parameters string }
+
+var (
+	// See "Connection strings" in rclone's manual. Two slashes after the colon are the rest of a URL that lacks its quotes.
+	remotePath = regexp.MustCompile(`(?s)^rclone:(:?[^,:/=]+)((?:,\w+(?:=(?:(?:'[^']*')+|(?:"[^"]*")+|[^'",:][^,:]*)?)?)*):(/?|/?[^/].*)$`)
+	longValue  = regexp.MustCompile(`=['"]?([^,'"]{8,})`)
+	quoted     = regexp.MustCompile(`"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error
+)
+
+// Redacted returns a location without the parameters of rclone's connection string, so that it can be shown.
+func Redacted(location string) string {
+	if strings.HasPrefix(location, "rclone:") && !remotePath.MatchString(location) {
+		return "rclone:…"
+	}
+	return remotePath.ReplaceAllString(location, "rclone:$1:$3")
+}
+
+// remoteFile is an item that `rclone lsjson` prints.
+type remoteFile struct {
+	Path, Tier string
+	Size       int64 // -1: not known
+	ModTime    time.Time
+	IsDir      bool
+}
+
 // locateRemote finds the file that rclone:REMOTE:PATH means.
-func locateRemote(context.Context, string, Query) (*Source, error) {
-	return nil, errors.New("find the snapshot: rclone is not supported")
+func locateRemote(ctx context.Context, location string, q Query) (*Source, error) {
+	part := remotePath.FindStringSubmatch(location)
+	if part == nil {
+		return nil, hint.Add(errors.New("find the snapshot: the location is not rclone:REMOTE:PATH"), "in a connection string, put quotes around values that have a colon or a comma")
+	}
+	r, folder, begins := remote{part[1], part[2]}, part[3], ""
+	if prefix, is := strings.CutSuffix(folder, "*"); is {
+		at := strings.LastIndex(prefix, "/") + 1
+		folder, begins = prefix[:at], prefix[at:]
+	} else if folder != "" && !strings.HasSuffix(folder, "/") {
+		var f remoteFile
+		var stat bytes.Buffer
+		if err := r.run(ctx, "lsjson", folder, func(out io.Reader) error { return pour(ctx, &stat, out) }, "--stat"); err != nil {
+			return nil, err
+		}
+		if json.Unmarshal(stat.Bytes(), &f) == nil && !f.IsDir {
+			return r.source(folder, f), nil
+		}
+		folder += "/"
+	}
+	all, err := r.list(ctx, folder, begins)
+	if err != nil {
+		return nil, err
+	}
+	return chooseFrom(ctx, Redacted(location), all, q)
+}
+
+// list returns the files below a folder whose paths begin like this. rclone prints one to a line.
+func (r remote) list(ctx context.Context, folder, begins string) (all []candidate, err error) {
+	glob := "--filter=+ /" + regexp.QuoteMeta(begins) + "*"
+	err = r.run(ctx, "lsjson", folder, func(out io.Reader) error {
+		lines := bufio.NewScanner(out)
+		for lines.Scan() {
+			var f remoteFile
+			if line := bytes.Trim(lines.Bytes(), "[],"); len(line) == 0 {
+				continue
+			} else if err := json.Unmarshal(line, &f); err != nil {
+				return fmt.Errorf("read the output of rclone lsjson: %w", err)
+			}
+			if len(all) == mostFiles {
+				return hint.Add(fmt.Errorf("rclone lists more than %d files", mostFiles), "name the directory that holds the backups")
+			}
+			all = append(all, candidateOf(f.Path, f.Tier, r.source(folder+f.Path, f)))
+		}
+		return lines.Err()
+	}, "--recursive", "--files-only", "--no-mimetype", "--filter=- lost+found/**", glob, glob+"/**", "--filter=- **")
+	return all, err
+}
+
+// source compares the size too, because `rclone cat` prints nothing and succeeds if an object has left its bucket.
+func (r remote) source(path string, f remoteFile) *Source {
+	return &Source{Taken: f.ModTime, Bytes: f.Size, close: func() error { return nil }, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
+		var n int64
+		err := r.run(ctx, "cat", path, func(out io.Reader) (err error) {
+			n, err = io.Copy(w, out)
+			return err
+		})
+		if err == nil && f.Size >= 0 && n != f.Size {
+			err = hint.Add(fmt.Errorf("rclone cat %q gave %d of %d bytes: %w", r.name+":"+path, n, f.Size, ErrChanged), "try again when the backup is complete")
+		}
+		return f.ModTime, err
+	}}
+}
+
+// run runs a command of rclone on a path, and ends it if read fails. It has no terminal on which it could ask for a password.
+func (r remote) run(ctx context.Context, verb, path string, read func(io.Reader) error, flags ...string) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	args := append([]string{verb, "--ask-password=false", "--progress=false", "--log-file=", "--no-traverse"}, flags...)
+	cmd := exec.CommandContext(ctx, "rclone", append(args, "--", r.name+r.parameters+":"+path)...)
+	var log strings.Builder
+	cmd.Stderr, cmd.SysProcAttr, cmd.WaitDelay = &log, &syscall.SysProcAttr{Setsid: true}, time.Second
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // it may be a script with children
+	out, err := cmd.StdoutPipe()
+	if err = cmp.Or(err, cmd.Start()); err == nil {
+		if err := read(out); err != nil {
+			stop(err)
+		}
+		err = cmd.Wait()
+	}
+	if ctx.Err() != nil || cmd.ProcessState != nil && cmd.ProcessState.Success() {
+		return context.Cause(ctx)
+	}
+	reason := quoted.ReplaceAllString(log.String()[max(0, strings.LastIndex(log.String(), "Failed to ")):], "…")
+	for _, value := range longValue.FindAllStringSubmatch(r.parameters, -1) {
+		reason = strings.ReplaceAll(reason, value[1], "…")
+	}
+	err = fmt.Errorf("rclone %s %q: %w. %s", verb, r.name+":"+path, err, words.Clip(strings.Join(strings.Fields(reason), " "), 500))
+	return hint.Add(err, "check that rclone is installed, that `rclone listremotes` shows the remote, and that this user can read the path")
 }

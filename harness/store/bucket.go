@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
@@ -55,10 +56,10 @@ func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 	if prefix != "" {
 		b.prefix = prefix + "/"
 	}
-	if err := b.connect(ctx, o); err != nil {
-		return nil, err
-	}
 	open := attempt{"open store", b.String()}
+	if err := b.connect(ctx, o); err != nil {
+		return nil, open.failed(err)
+	}
 	for found := range b.client.ListObjectsIter(ctx, name, minio.ListObjectsOptions{Prefix: b.prefix, Recursive: true, MaxKeys: 1}) {
 		if found.Err != nil {
 			return nil, errors.Join(b.failed(ctx, open, found.Err), b.Close())
@@ -75,38 +76,47 @@ func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 // password may stand before an @.
 var errNoLocation = hint.Add(errors.New("open store: an S3 location is s3://BUCKET or s3://BUCKET/PREFIX"), "credentials are taken from the environment or the AWS files, the server's address from the S3 endpoint")
 
-// connect finds the server's address and the credentials, and sends no request.
+// connect finds the server's address and the credentials, and sends no request to S3.
 func (b *bucket) connect(ctx context.Context, o Options) error {
-	open := attempt{"open store", b.String()}
-	host, secure, err := endpoint(o.Endpoint)
+	p, err := readProfile()
+	if o.Credentials != (Credentials{}) {
+		p = profile{} // a drill's own server is not the profile's
+	} else if err != nil {
+		return err
+	}
+	server := cmp.Or(o.Endpoint, p.server("s3"))
+	host, secure, err := endpoint(cmp.Or(server, "s3.amazonaws.com"))
 	if err != nil {
-		return open.failed(err)
+		return err
 	}
-	if b.transport, err = minio.DefaultTransport(secure); err != nil {
-		return open.failed(err)
+	if b.transport, err = minio.DefaultTransport(true); err != nil { // STS may need TLS where S3 does not
+		return err
 	}
-	if b.known, err = o.Credentials.find(ctx, &http.Client{Transport: b.transport}); err != nil {
-		return open.failed(err)
+	if path := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")); path != "" {
+		b.transport.TLSClientConfig.RootCAs = x509.NewCertPool()
+		if bundle, err := os.ReadFile(path); !b.transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(bundle) {
+			return hint.Add(fmt.Errorf("read the CA bundle %s: %w", path, cmp.Or(err, errors.New("it has no PEM certificate"))), hintAuthority)
+		}
 	}
-	region := os.Getenv("AWS_REGION")
-	if region == "" {
-		region = os.Getenv("AWS_DEFAULT_REGION")
+	b.known = &known{}
+	if err := b.known.find(o.Credentials, p, server); err != nil {
+		return err
 	}
-	client, err := minio.New(host, &minio.Options{
-		Creds: credentials.New(b.known), Secure: secure, Transport: b.transport, Region: region, MaxRetries: attempts,
-	})
-	if err != nil {
-		return b.failed(ctx, open, err)
+	options := minio.Options{Creds: credentials.New(b.known), Secure: secure, Transport: b.transport, MaxRetries: attempts}
+	options.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
+	// Amazon tells a bucket's region, which need not be the profile's. Its other partitions have their own servers.
+	if region := p.get("region"); server != "" || strings.HasPrefix(region, "cn-") || strings.HasPrefix(region, "us-gov-") {
+		options.Region = cmp.Or(options.Region, region)
 	}
-	b.client = minio.Core{Client: client}
-	return nil
+	options.BucketLookup = map[string]minio.BucketLookupType{"virtual": minio.BucketLookupDNS, "path": minio.BucketLookupPath}[p.get("s3.addressing_style")]
+	if b.client.Client, err = minio.New(host, &options); err != nil {
+		return err
+	}
+	return b.known.read(ctx, &http.Client{Transport: b.transport}, p)
 }
 
 // endpoint splits the URL of a server.
 func endpoint(given string) (host string, secure bool, err error) {
-	if given == "" {
-		given = cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), "https://s3.amazonaws.com")
-	}
 	if !strings.Contains(given, "://") {
 		given = "https://" + given
 	}
@@ -259,6 +269,10 @@ func (b *bucket) Look(ctx context.Context, name string) (Object, error) {
 	if err != nil {
 		return Object{}, err
 	}
+	return b.look(ctx, a, name)
+}
+
+func (b *bucket) look(ctx context.Context, a attempt, name string) (Object, error) {
 	info, err := b.client.StatObject(ctx, b.name, b.prefix+name, minio.StatObjectOptions{})
 	if err != nil {
 		return Object{}, b.failed(ctx, a, err)
@@ -272,24 +286,23 @@ func (b *bucket) List(ctx context.Context) ([]Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	var own []Object
-	for _, o := range all {
-		o.Name = strings.TrimPrefix(o.Name, b.prefix)
-		if checkName(o.Name) == nil {
-			own = append(own, o)
-		}
+	for i := range all {
+		all[i].Name = strings.TrimPrefix(all[i].Name, b.prefix)
 	}
-	return own, nil
+	return slices.DeleteFunc(all, func(o Object) bool { return checkName(o.Name) != nil }), nil
 }
 
 // below lists the objects whose keys begin with a prefix, by key.
 func (b *bucket) below(ctx context.Context, a attempt, prefix string) ([]Object, error) {
 	var all []Object
-	for found := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
+	for found := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true, WithRestoreStatus: true}) {
 		if found.Err != nil {
 			return nil, b.failed(ctx, a, found.Err)
 		}
-		all = append(all, Object{Name: found.Key, Bytes: found.Size, Modified: found.LastModified})
+		if found.Restore != nil && !found.Restore.OngoingRestore {
+			found.StorageClass = ""
+		}
+		all = append(all, Object{Name: found.Key, Bytes: found.Size, Modified: found.LastModified, Tier: found.StorageClass})
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, b.failed(ctx, a, err)
@@ -305,11 +318,9 @@ func (b *bucket) Remove(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	info, err := b.client.StatObject(ctx, b.name, b.prefix+name, minio.StatObjectOptions{})
-	if err != nil {
-		return b.failed(ctx, a, err)
-	}
-	if info.UserMetadata[metaSum] == "" {
+	if o, err := b.look(ctx, a, name); err != nil {
+		return err
+	} else if !o.Checked {
 		return a.foreign()
 	}
 	if err := b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}); err != nil {

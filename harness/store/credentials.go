@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -30,6 +31,7 @@ func (Credentials) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redact
 func (Credentials) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
 const hintCredentials = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile in ~/.aws/credentials"
+const hintAuthority = "set AWS_CA_BUNDLE, or the profile's ca_bundle, to the PEM certificate of the CA that signed the server's"
 
 // known provides credentials and remembers all that it ever returned, because minio-go
 // may read them again later.
@@ -40,7 +42,10 @@ type known struct {
 }
 
 func (k *known) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
-	value, err := k.Provider.RetrieveWithCredContext(c)
+	return k.remember(k.Provider.RetrieveWithCredContext(c))
+}
+
+func (k *known) remember(value credentials.Value, err error) (credentials.Value, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, part := range []string{value.SecretAccessKey, value.SessionToken, value.AccessKeyID} {
@@ -57,59 +62,96 @@ func (k *known) parts() []string {
 	return slices.Clone(k.got)
 }
 
-// find finds credentials and reads them once, so that missing ones show before the first
-// request. It hides the errors of the libraries that read the files, because they quote
-// lines.
-func (c Credentials) find(ctx context.Context, client *http.Client) (*known, error) {
-	if c != (Credentials{}) {
-		if c.AccessKey == "" || c.SecretKey == "" {
-			return nil, errors.New("the credentials lack one of their two parts")
-		}
-		return &known{Provider: &credentials.Static{Value: credentials.Value{
-			AccessKeyID: c.AccessKey, SecretAccessKey: c.SecretKey, SignerType: credentials.SignatureV4,
-		}}}, nil
-	}
+// find chooses the credentials for the S3 server s3, and sends no request. The address of a machine's own metadata is
+// never asked.
+func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	id := os.Getenv("AWS_ACCESS_KEY_ID") + os.Getenv("AWS_ACCESS_KEY")
 	secret := os.Getenv("AWS_SECRET_ACCESS_KEY") + os.Getenv("AWS_SECRET_KEY")
+	task := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") + os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
 	switch {
+	case given.AccessKey != "" && given.SecretKey != "":
+		k.Provider = &credentials.Static{Value: credentials.Value{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}}
+		return nil
+	case given != Credentials{}:
+		return errors.New("the credentials lack one of their two parts")
 	case id != "" && secret != "":
-		return &known{Provider: &credentials.EnvAWS{}}, nil
+		k.Provider = &credentials.EnvAWS{}
 	case id != "":
-		return nil, hint.Add(errors.New("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"), hintCredentials)
+		return hint.Add(errors.New("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"), hintCredentials)
 	case secret != "":
-		return nil, hint.Add(errors.New("AWS_SECRET_ACCESS_KEY is set, but AWS_ACCESS_KEY_ID is not"), hintCredentials)
+		return hint.Add(errors.New("AWS_SECRET_ACCESS_KEY is set, but AWS_ACCESS_KEY_ID is not"), hintCredentials)
+	case os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
+		k.Provider = &credentials.IAM{Endpoint: p.server("sts")}
+	case task != "" && p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file") == "":
+		k.Provider = &credentials.IAM{}
 	}
-	if ofTheTask() {
-		role := &credentials.IAM{}
-		if os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "" { // see "Service-specific endpoints" in the AWS SDKs and Tools Reference Guide
-			role.Endpoint = cmp.Or(os.Getenv("AWS_ENDPOINT_URL_STS"), os.Getenv("AWS_ENDPOINT_URL"))
-		}
-		task := &known{Provider: role}
-		if _, err := task.RetrieveWithCredContext(&credentials.CredContext{Client: client, Context: ctx}); err != nil {
-			return nil, hint.Add(errors.New("the environment names a web identity or a task's credentials, and they could not be had"), "check that the role allows it, and that its endpoint is reachable")
-		}
-		return task, nil
+	if k.Provider == nil || p.get("credential_source") != "" && p.get("role_arn") != "" {
+		k.Provider, err = k.ofProfile(p, s3, nil)
 	}
-	profile := os.Getenv("AWS_PROFILE")
-	if profile == "" {
-		profile = "default"
-	}
-	files := &known{Provider: &credentials.FileAWSCredentials{Profile: profile}}
-	value, err := files.RetrieveWithCredContext(&credentials.CredContext{Client: client})
-	if end := ctx.Err(); end != nil {
-		return nil, end
-	}
-	if err != nil || value.AccessKeyID == "" || value.SecretAccessKey == "" {
-		return nil, hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", profile), hintCredentials)
-	}
-	return files, nil
+	return err
 }
 
-// ofTheTask reports whether the environment leads to credentials of a pod or a task. The address of a machine's own
-// metadata is never asked.
-func ofTheTask() bool {
-	return slices.ContainsFunc([]string{"AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI"},
-		func(name string) bool { return os.Getenv(name) != "" })
+// read reads the credentials once, so that missing ones show before the first request. It hides the errors of the
+// libraries that read the files, because they quote lines.
+func (k *known) read(ctx context.Context, client *http.Client, p profile) error {
+	value, err := k.RetrieveWithCredContext(&credentials.CredContext{Client: client, Context: ctx})
+	_, ofTask := k.Provider.(*credentials.IAM)
+	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case errors.As(err, new(credentials.ErrorResponse)), errors.As(err, new(*url.Error)), err != nil && ofTask:
+		return hint.Add(fmt.Errorf("get a role's or a task's credentials: %s", scrub(err.Error(), k.parts())), "check that the role allows it, and that its endpoint is reachable. A private CA needs AWS_CA_BUNDLE")
+	case err != nil || value.AccessKeyID == "" || value.SecretAccessKey == "":
+		return hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", p.name), hintCredentials)
+	}
+	return nil
+}
+
+// ofProfile follows "Assume role credential provider" in the guide. chain lists the profiles that p is the source of.
+func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.Provider, err error) {
+	if p.get("role_arn") == "" || len(chain) > 0 && p.get("aws_access_key_id") != "" {
+		return &credentials.FileAWSCredentials{Profile: p.name}, nil
+	}
+	chain = append(chain, p)
+	amazon := regexp.MustCompile(`^$|\.amazonaws\.com(\.cn)?(:443)?/?$`)
+	source, sts := profile{p.get("source_profile"), p.settings}, chain[0].server("sts")
+	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), chain[0].get("region"), "us-east-1")
+	r := &role{known: k, source: k.Provider}
+	r.Options = credentials.STSAssumeRoleOptions{RoleARN: p.get("role_arn"), RoleSessionName: cmp.Or(p.get("role_session_name"), "firedrill"), ExternalID: p.get("external_id"), Location: region}
+	if r.STSEndpoint = cmp.Or(sts, "https://sts."+region+".amazonaws.com"); sts == "" && strings.HasPrefix(region, "cn-") {
+		r.STSEndpoint += ".cn"
+	}
+	switch token := p.get("web_identity_token_file"); {
+	case sts == "" && (!amazon.MatchString(s3) || !amazon.MatchString(source.server("s3"))):
+		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but no STS endpoint, and the S3 server is not Amazon's", p.name), "set AWS_ENDPOINT_URL_STS, or endpoint_url in the profile %q", chain[0].name)
+	case p.get("mfa_serial") != "", p.get("credential_source") == "Ec2InstanceMetadata":
+		return nil, hint.Add(fmt.Errorf("the profile %q needs mfa_serial or Ec2InstanceMetadata, which are not supported", p.name), "unset AWS_PROFILE, and set the variables that `aws configure export-credentials --format env` printed for it")
+	case token != "":
+		web := &credentials.IAM{Endpoint: r.STSEndpoint}
+		web.EKSIdentity.TokenFile, web.EKSIdentity.RoleARN, web.EKSIdentity.RoleSessionName = token, r.Options.RoleARN, r.Options.RoleSessionName
+		return web, nil
+	case source.name != "" && len(chain) < 10:
+		r.source, err = k.ofProfile(source, s3, chain)
+	case r.source == nil:
+		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but its source_profile or credential_source leads to no credentials", p.name), hintCredentials)
+	}
+	return r, err
+}
+
+// role assumes a role with the credentials of its source, which may have to be renewed too.
+type role struct {
+	credentials.STSAssumeRole
+	source credentials.Provider
+	known  *known
+}
+
+func (r *role) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
+	source, err := r.known.remember(r.source.RetrieveWithCredContext(c))
+	if err != nil || source.AccessKeyID == "" {
+		return credentials.Value{}, err
+	}
+	r.Options.AccessKey, r.Options.SecretKey, r.Options.SessionToken = source.AccessKeyID, source.SecretAccessKey, source.SessionToken
+	return r.STSAssumeRole.RetrieveWithCredContext(c)
 }
 
 var signatures = regexp.MustCompile(`Signature=[0-9a-f]+`)

@@ -6,9 +6,11 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 
 	"github.com/minio/minio-go/v7"
 
@@ -32,14 +34,8 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 		return err
 	}
 	text, advice, kinds := err.Error(), "", []error(nil)
-	var (
-		told      minio.ErrorResponse
-		network   net.Error
-		address   *url.Error
-		authority x509.UnknownAuthorityError
-		host      x509.HostnameError
-		handshake tls.RecordHeaderError
-	)
+	var told minio.ErrorResponse
+	var address *url.Error
 	switch end := ctx.Err(); {
 	case errors.Is(end, context.DeadlineExceeded):
 		kinds, advice = []error{ErrUnavailable, end}, "the server did not answer in time: check that it is reachable and not overloaded"
@@ -48,11 +44,13 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	case errors.As(err, &told):
 		text = told.Code + ": " + told.Error()
 		kinds, advice = meaning(told)
-	case errors.As(err, &authority), errors.As(err, &host):
-		advice = "set SSL_CERT_FILE to the certificate of the CA that signed the server's"
-	case errors.As(err, &handshake), errors.As(err, &address) && address.Err.Error() == "http: server gave HTTP response to HTTPS client":
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		advice = hintAuthority
+	case errors.As(err, new(x509.HostnameError)):
+		advice = "give the S3 endpoint a host name that the server's certificate has"
+	case errors.As(err, new(tls.RecordHeaderError)), errors.As(err, &address) && address.Err.Error() == "http: server gave HTTP response to HTTPS client":
 		advice = "the server does not speak TLS: give the S3 endpoint as http://HOST:PORT"
-	case errors.As(err, &network), address != nil, errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
+	case errors.As(err, new(net.Error)), address != nil, errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
 		kinds, advice = []error{ErrUnavailable}, "check that the server runs and is reachable, then try again"
 	}
 	for _, kind := range kinds {
@@ -73,13 +71,17 @@ func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
 	case "SignatureDoesNotMatch", "InvalidAccessKeyId", "InvalidTokenId", "ExpiredToken", "XAdminUserNotFound": // the last is versitygw's
 		return nil, "the server does not know these credentials: see AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or AWS_PROFILE"
 	case "AccessDenied":
-		return nil, "the server does not allow this: the credentials need list and get below the prefix, put to take backups, and delete to remove old ones"
+		return []error{fs.ErrPermission}, "the server does not allow this: the credentials need list and get below the prefix, put to take backups, and delete to remove old ones. To rehearse, get is enough if you name the whole key of an existing object"
+	case "InvalidObjectState":
+		return nil, "the object is archived: restore it with `aws s3api restore-object`, or name another"
 	case "RequestTimeTooSkewed":
 		return nil, "set the clock of this machine"
-	case "AuthorizationHeaderMalformed", "InvalidRegion", "PermanentRedirect":
+	case "AuthorizationHeaderMalformed", "InvalidRegion", "PermanentRedirect", "IllegalLocationConstraintException":
 		return nil, "set AWS_REGION to the bucket's region"
 	}
 	switch {
+	case strings.Contains(strings.ToLower(told.Message), "virtual"): // each vendor has a code of its own
+		return nil, "the server wants the bucket in the host name: run `aws configure set s3.addressing_style virtual`"
 	case told.StatusCode >= http.StatusInternalServerError, told.StatusCode == http.StatusTooManyRequests, told.StatusCode == http.StatusRequestTimeout:
 		return []error{ErrUnavailable}, "the server is unavailable: try again later"
 	}

@@ -25,7 +25,7 @@ func OpenBucket(ctx context.Context, location string, o Options) (b *Bucket, key
 	}
 	b = &Bucket{bucket{name: name}}
 	if err := b.bucket.connect(ctx, o); err != nil {
-		return nil, "", err
+		return nil, "", attempt{"open store", b.bucket.String()}.failed(err)
 	}
 	return b, key, nil
 }
@@ -40,6 +40,11 @@ func (b *Bucket) Below(ctx context.Context, prefix string) ([]Object, error) {
 // without a SHA-256 of ours; see Object.Checked.
 func (b *Bucket) Get(ctx context.Context, key string, w io.Writer) (Object, error) {
 	return b.bucket.get(ctx, attempt{"get", b.At(key)}, key, true, w)
+}
+
+// Look describes the object with exactly this key. It needs only the right to get that object.
+func (b *Bucket) Look(ctx context.Context, key string) (Object, error) {
+	return b.bucket.look(ctx, attempt{"look at", b.At(key)}, key)
 }
 
 // At returns an object's location in a form that can be printed.

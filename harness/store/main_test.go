@@ -5,8 +5,11 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"net"
+	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -22,12 +25,12 @@ import (
 func TestMain(m *testing.M) {
 	s3gateway.Main()
 	// No test may see the credentials of whoever runs it.
-	for _, name := range []string{
-		"AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY", "AWS_SESSION_TOKEN",
-		"AWS_PROFILE", "AWS_REGION", "AWS_DEFAULT_REGION",
-	} {
-		_ = os.Unsetenv(name)
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") {
+			_ = os.Unsetenv(name)
+		}
 	}
+	keepToLoopback()
 	for _, name := range []string{"AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"} {
 		_ = os.Setenv(name, os.DevNull)
 	}
@@ -40,6 +43,26 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(code)
 	}))
+}
+
+// keepToLoopback lets stores connect to 127.0.0.1 only, and leads the names below s3.test there without DNS.
+func keepToLoopback() {
+	usual := minio.DefaultTransport
+	minio.DefaultTransport = func(secure bool) (*http.Transport, error) {
+		transport, err := usual(secure)
+		if err != nil {
+			return nil, err
+		}
+		transport.Proxy = nil
+		transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			host, port, _ := net.SplitHostPort(address)
+			if host != "127.0.0.1" && !strings.HasSuffix("."+host, ".s3.test") {
+				return nil, fmt.Errorf("a test may not connect to %s", address)
+			}
+			return new(net.Dialer).DialContext(ctx, network, "127.0.0.1:"+port)
+		}
+		return transport, nil
+	}
 }
 
 // place is where a store is, for the tests that every kind of store passes.

@@ -68,6 +68,7 @@ type Object struct {
 	// Checked reports whether the SHA-256 was stored with the object. It is false in
 	// lists, and for objects that a Bucket returned without one.
 	Checked bool
+	Tier    string // in lists of S3: the storage class, or "" if an archived object has a restored copy
 }
 
 func byName(a, b Object) int { return strings.Compare(a.Name, b.Name) }
@@ -88,13 +89,10 @@ var (
 // Options complete a location.
 type Options struct {
 	// Endpoint is the URL of an S3 server, such as http://127.0.0.1:7070; without
-	// a scheme it is https. Empty: that of AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, or Amazon's.
+	// a scheme it is https. Empty: that of the AWS variables or the profile, or Amazon's.
 	Endpoint string
-	// Credentials for the S3 server. If they are zero, they come from
-	// AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or from the
-	// profile AWS_PROFILE ("default") in AWS_SHARED_CREDENTIALS_FILE and
-	// AWS_CONFIG_FILE (those in ~/.aws). A pod's web identity and a task's credentials are
-	// asked for if the environment names them. A machine's own metadata never is.
+	// Credentials for the S3 server. If they are zero, they come from the AWS variables or
+	// the profile, in the order of README.md. If they are given, the profile is not used at all.
 	Credentials Credentials
 }
 
@@ -105,8 +103,7 @@ const DrillPrefix = "firedrill-drill-"
 
 // Open opens the store at a location: s3://BUCKET[/PREFIX], a directory's path,
 // or file:///PATH. It makes the directory if its parent exists. A bucket must exist, and is
-// listed, so that wrong credentials show at once. The region is that of AWS_REGION,
-// AWS_DEFAULT_REGION, or the server's.
+// listed, so that wrong credentials show at once.
 func Open(ctx context.Context, location string, o Options) (Store, error) {
 	scheme, rest, ok := strings.Cut(location, "://")
 	switch {
