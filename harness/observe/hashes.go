@@ -106,10 +106,10 @@ func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision i
 		says, err := c.Status(asked, t.Endpoint)
 		cancel()
 		switch {
-		case err != nil && (last || !answered || !timedOut(err)):
+		case err != nil && (last || !timedOut(err) || !answered && refuses(ctx, t)):
 			return 0, fmt.Errorf("ask etcd on %s how far it is: %w", t.Host, err)
 		case err != nil:
-			// It answered before and is slow: it is asked again.
+			// It is slow, or listens and is still starting: it is asked again.
 		case says.Header.Revision >= revision:
 			return 0, nil
 		default:
