@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/scratch"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/unwrap"
 	"github.com/etcd-firedrill/firedrill/harness/store"
@@ -64,7 +65,6 @@ func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
 		return c, err
 	}
 	sending, stop := context.WithCancel(ctx)
-	defer stop()
 	from, to := io.Pipe()
 	var sender crew.Crew
 	var taken, arrived time.Time
@@ -74,26 +74,29 @@ func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
 		taken, err = s.send(sending, to)
 		arrived = time.Now()
 	})
-	err = (&intake{file: file, Options: o}).receive(ctx, from, s.Bytes, &c)
+	err = (&intake{file: file, Options: o}).receive(ctx, bufio.NewReaderSize(from, dataset.SniffBytes), &c)
 	stop()
 	from.CloseWithError(context.Canceled)
 	sender.Wait()
 	c.Taken = cmp.Or(taken, c.Taken)
 	if err == nil {
-		c.File, c.Verify = file.File, time.Since(arrived)
+		c.File, c.Verify = file, time.Since(arrived)
 		return c, nil
 	}
 	if IsUnfit(err) && s.complete != nil {
 		err = cmp.Or(s.complete(ctx), err)
 	}
-	return c, errors.Join(err, file.File.Close())
+	return c, errors.Join(err, file.Close())
 }
 
 // File returns the path of a snapshot as a plain file: the user's own, if it is one, or else a copy at path, which the
 // caller removes.
 func File(ctx context.Context, location string, q Query, path string) (_ string, err error) {
-	if isPlain(ctx, location) {
-		return location, nil
+	if f, err := os.Open(location); err == nil {
+		defer f.Close()
+		if head, _ := io.ReadAll(io.LimitReader(f, dataset.SniffBytes)); dataset.Sniff(head, -1) == nil { // Locate reports errors
+			return location, nil
+		}
 	}
 	source, err := Locate(ctx, location, q)
 	if err != nil {
@@ -113,23 +116,9 @@ func File(ctx context.Context, location string, q Query, path string) (_ string,
 	return path, errors.Join(err, to.Close())
 }
 
-// isPlain reports whether a path is a file without a wrapping.
-func isPlain(ctx context.Context, path string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	id, err := unwrap.Identify(ctx, f, unwrap.Options{})
-	return err == nil && id.Layers == nil && id.Kind != unwrap.Locked
-}
-
-// chunk is how much is unpacked, hashed and written at a time.
-const chunk = 1 << 20
-
 // intake keeps a copy of a snapshot while it is read, and computes its checksum.
 type intake struct {
-	file scratch.File
+	file *os.File
 	Options
 
 	head []byte // the first dataset.SniffBytes
@@ -138,17 +127,16 @@ type intake struct {
 }
 
 // receive unpacks and verifies a file, and describes it in c.
-func (in *intake) receive(ctx context.Context, from io.Reader, size int64, c *Copy) error {
-	var source io.Reader
-	sum := sha256.New()
-	peeked := bufio.NewReaderSize(from, dataset.SniffBytes)
-	head, _ := peeked.Peek(dataset.SniffBytes) // a pipe returns its error again
-	plain := dataset.Sniff(head, -1) == nil
-	if source = peeked; !plain { // a plain snapshot is hashed only once
-		source = io.TeeReader(peeked, sum)
+func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) error {
+	head, _ := from.Peek(from.Size()) // a pipe returns its error again
+	plain, sum := dataset.Sniff(head, -1) == nil, sha256.New()
+	source := io.TeeReader(from, sum)
+	if plain { // it is hashed only once
+		source = from
 	}
-	layers, err := unwrap.Extract(ctx, source, size, unwrap.Options(in.Unpacking), in.take)
-	c.Packed, c.Bytes = strings.Join(layers, ", "), cmp.Or(in.size, c.Bytes)
+	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.take)
+	c.Packed, c.Bytes = strings.Join(id.Layers, ", "), cmp.Or(in.size, c.Bytes)
+	err := id.Problem
 	if err == nil {
 		err = in.verify()
 	}
@@ -156,7 +144,7 @@ func (in *intake) receive(ctx context.Context, from io.Reader, size int64, c *Co
 		return err
 	}
 	// An unfit file has a sum too, unless much of it is still unread.
-	if _, end := io.CopyN(io.Discard, source, chunk); errors.Is(end, io.EOF) || IsUnfit(end) {
+	if _, end := io.CopyN(io.Discard, source, 1<<20); errors.Is(end, io.EOF) || IsUnfit(end) {
 		if c.SHA256 = hex.EncodeToString(sum.Sum(nil)); plain {
 			c.SHA256 = hex.EncodeToString(in.sum.Sum())
 		}
@@ -164,25 +152,24 @@ func (in *intake) receive(ctx context.Context, from io.Reader, size int64, c *Co
 	return err
 }
 
-// take replaces the copy. One chunk is hashed and written while the next is unpacked.
-func (in *intake) take(r io.Reader, head []byte, least int64) error {
+// take replaces the copy. One MiB is hashed and written while the next is unpacked.
+func (in *intake) take(r io.Reader, head []byte) error {
 	in.head, in.size, in.sum = head, 0, dataset.NewChecksum()
-	_, err := in.file.File.Seek(0, io.SeekStart)
-	if err = errors.Join(err, in.file.File.Truncate(0), HasRoom(in.file.File, least)); err != nil {
-		return fmt.Errorf("keep a copy in %s: %w", os.TempDir(), err)
-	}
+	_, err := in.file.Seek(0, io.SeekStart)
+	err = errors.Join(err, in.file.Truncate(0), HasRoom(in.file, dataset.DatabaseBytes(head)))
 	var busy crew.Crew
 	for next, previous := new(bytes.Buffer), new(bytes.Buffer); ; next, previous = previous, next {
 		next.Reset()
-		n, unread := next.ReadFrom(io.LimitReader(r, chunk))
-		busy.Wait()
-		if err != nil || n == 0 {
-			return cmp.Or(err, unread)
+		n, unread := next.ReadFrom(io.LimitReader(r, 1<<20))
+		if busy.Wait(); err != nil {
+			return fmt.Errorf("keep a copy of the snapshot in %s: %w", os.TempDir(), err)
+		} else if n == 0 {
+			return unread
 		}
 		in.size += n
 		p := next.Bytes()
 		busy.Go(func() { _, _ = in.sum.Write(p) })
-		busy.Go(func() { _, err = in.file.Write(p) })
+		busy.Go(func() { _, err = scratch.Writer{File: in.file}.Write(p) })
 	}
 }
 
@@ -191,7 +178,8 @@ func (in *intake) verify() error {
 	if in.SkipHashCheck && in.size%512 == 0 {
 		return dataset.Sniff(in.head, in.size+sha256.Size)
 	}
-	if err := cmp.Or(dataset.Sniff(in.head, in.size), in.sum.Check()); err != nil {
+	sum := hint.Add(in.sum.Check(), "take an older backup, and check the disk or the network that this one passed through")
+	if err := cmp.Or(dataset.Sniff(in.head, in.size), sum); err != nil {
 		return cmp.Or(dataset.Altered(in.head, in.sum.Tail, in.size), err)
 	}
 	return nil

@@ -11,32 +11,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// File is a file for a copy of the snapshot, on the disk that the process runtime's
+// New returns a file for a copy of the snapshot, on the disk that the process runtime's
 // hosts lie on. Nothing of it is left behind, not even after SIGKILL.
-type File struct{ File *os.File }
-
-// New returns an empty File.
-func New() (File, error) {
+func New() (*os.File, error) {
 	f, err := nameless(os.TempDir())
 	if err != nil {
-		return File{}, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
+		return nil, hint.Add(fmt.Errorf("make a file for a copy of the snapshot: %w", err), "set TMPDIR to another directory")
 	}
-	return File{f}, nil
+	return f, nil
 }
 
-// spare is the room that Write leaves to others.
-const spare = 16 << 20
+// Writer writes to a file as long as that leaves 16 MiB of the disk free.
+type Writer struct{ File *os.File }
 
-// Write appends p, if the disk has room for it.
-func (f File) Write(p []byte) (int, error) {
-	if err := HasRoom(f.File, int64(len(p))+spare); err != nil {
+func (w Writer) Write(p []byte) (int, error) {
+	if err := HasRoom(w.File, int64(len(p))+16<<20); err != nil {
 		return 0, err
 	}
-	n, err := f.File.Write(p)
-	if err != nil {
-		err = hint.Add(fmt.Errorf("keep a copy of the snapshot: %w", err), "set TMPDIR to another directory")
-	}
-	return n, err
+	n, err := w.File.Write(p)
+	return n, hint.Add(err, "set TMPDIR to another directory")
 }
 
 // unnamed is a file that has lost its name.

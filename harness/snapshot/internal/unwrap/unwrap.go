@@ -1,12 +1,13 @@
 // Package unwrap finds the snapshot in a compressed, archived or encrypted file, as a stream in constant memory.
-// It knows wrappings by their content. ../../formats.md lists them.
 package unwrap
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 
@@ -14,16 +15,21 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Options say how a backup is decrypted, and how large it may become. snapshot.Unpacking describes them.
+// Options are those of snapshot.Unpacking.
 type Options struct {
 	AgeIdentity, DecryptCommand string
 	MaxBytes                    int64
 }
 
-// DefaultMaxBytes applies if Options.MaxBytes is 0.
-const DefaultMaxBytes = 32 << 30
+// Limits.
+const (
+	DefaultMaxBytes = 32 << 30
+	maxLayers       = 8
+	maxWindow       = 128 << 20 // of a decoder: `zstd --long` needs as much, and `xz -9` half of it
+)
 
 // Kind is what a file holds.
 type Kind int
@@ -43,114 +49,114 @@ type Identity struct {
 	Kind    Kind
 	Layers  []string // its wrappings, from the outside in
 	Head    []byte   // the first bytes of the innermost content, dataset.SniffBytes at most
-	Problem error    // why it is not a snapshot or a delta
+	Problem error    // why it is not a snapshot
 }
 
 // Identify reads as much of a file as is needed to tell what it is. An error says nothing about the file.
 func Identify(ctx context.Context, r io.Reader, o Options) (Identity, error) {
-	id := (&walk{ctx: ctx, Options: o}).run(r, -1)
-	if id.Problem != nil && id.Kind != Locked && !errors.Is(id.Problem, dataset.ErrDamaged) {
+	id := Extract(ctx, r, o, Snapshot, nil)
+	if id.Problem != nil && !errors.Is(id.Problem, dataset.ErrDamaged) {
 		return Identity{}, id.Problem
 	}
 	return id, nil
 }
 
-// Extract gives the database in a file to take, and reads every wrapping to its end. size is the file's, and least is
-// what the database is declared to have; both may be unknown, and then negative or 0. take is called again if a
-// snapshot follows the database of a data directory. The error is a dataset.ErrDamaged if the file is at fault.
-func Extract(ctx context.Context, r io.Reader, size int64, o Options, take func(r io.Reader, head []byte, least int64) error) (layers []string, err error) {
-	id := (&walk{ctx: ctx, Options: o, want: Snapshot, take: take}).run(r, size)
-	return id.Layers, id.Problem
-}
-
 // VerifyDelta returns a dataset.ErrDamaged unless a file is a whole delta: JSON, and then its SHA-256 (Gardener's
 // etcd-backup-restore: pkg/snapshot/restorer, readSnapshotContentsFromReadCloser).
 func VerifyDelta(ctx context.Context, r io.Reader, o Options) error {
-	return (&walk{ctx: ctx, Options: o, want: Delta, take: func(r io.Reader, _ []byte, _ int64) error {
+	return Extract(ctx, r, o, Delta, func(r io.Reader, _ []byte) error {
 		sum := dataset.NewChecksum()
-		if _, err := io.Copy(sum, r); err != nil {
-			return err
-		}
-		return sum.Check()
-	}}).run(r, -1).Problem
+		_, err := io.Copy(sum, r)
+		return cmp.Or(err, sum.Check())
+	}).Problem
 }
 
-func isDelta(head []byte) bool { return bytes.HasPrefix(head, []byte(`[{"etcdEvent"`)) }
-
-// maxLayers is how deeply wrappings may be nested.
-const maxLayers = 8
+// Extract gives the wanted content to take, and reads every wrapping to its end. take is called again if a snapshot
+// follows the database of a data directory. The Problem is a dataset.ErrDamaged only if the file is at fault.
+func Extract(ctx context.Context, r io.Reader, o Options, want Kind, take func(r io.Reader, head []byte) error) Identity {
+	o.MaxBytes = cmp.Or(o.MaxBytes, DefaultMaxBytes)
+	keys, err := readKeys(o.AgeIdentity)
+	if err != nil {
+		return Identity{Problem: err}
+	}
+	return (&layer{walk: &walk{Options: o, ctx: ctx, keys: keys, want: want, take: take}, r: r}).open()
+}
 
 // walk is one pass through a file.
 type walk struct {
-	ctx context.Context
 	Options
-	want Kind                                 // what take gets
-	take func(io.Reader, []byte, int64) error // nil: the walk ends as soon as the kind is known
-
+	ctx   context.Context
 	keys  []age.Identity
+	want  Kind
+	take  func(io.Reader, []byte) error // nil: the walk ends as soon as the kind is known
+	taken *layer
 	bytes [maxLayers + 1]int64 // read so far, at each depth
-	taken *stream
 }
 
-func (w *walk) run(r io.Reader, size int64) Identity {
-	w.MaxBytes = cmp.Or(w.MaxBytes, DefaultMaxBytes)
-	if err := w.readKeys(); err != nil {
-		return Identity{Problem: err}
-	}
-	return w.open(w.newStream(&layer{r: r, size: size}))
+// layer is the file, or the content of a wrapping.
+type layer struct {
+	*walk
+	r     io.Reader
+	outer *layer   // nil: this is the file
+	names []string // of the wrappings around it
+	entry string   // its name in an archive; "": it is in none
+	ended bool
+	err   error // that ended it early
 }
 
-// open returns the identity of a stream. Its Problem may be any error.
-func (w *walk) open(in *stream) Identity {
-	head, _ := in.Peek(in.Size()) // the error stays in the layer
-	id := Identity{Kind: Other, Layers: in.names, Head: bytes.Clone(head), Problem: dataset.Sniff(head, -1)}
-	switch {
+func (l *layer) open() Identity {
+	in := bufio.NewReaderSize(l, dataset.SniffBytes)
+	head, _ := in.Peek(dataset.SniffBytes) // l keeps the error
+	id := Identity{Kind: Other, Layers: l.names, Head: bytes.Clone(head), Problem: dataset.Sniff(head, -1)}
+	switch format := l.wrapping(head); {
 	case id.Problem == nil:
-		id.Kind, id.Problem = Snapshot, w.offer(Snapshot, in, id.Head)
-		return id
-	case isDelta(head) && in.entry == "":
-		id.Kind, id.Problem = Delta, w.offer(Delta, in, id.Head)
-		return id
-	}
-	format := w.wrapping(in, head)
-	switch {
-	case format == "plain" && in.failure() != nil:
-		return in.failed(in.failure())
-	case format == "plain":
-		return id
+		id.Kind = Snapshot
+	case format == "delta":
+		id.Kind = Delta
 	case format == "encrypted":
 		id.Kind = Locked
-		return id
-	case len(in.names) == maxLayers:
-		return in.failed(hint.Add(errors.New("unpack the backup: it has more than 8 wrappings"), "unpack it first, and rehearse what comes out"))
-	}
-	out := &layer{outer: in.layer, names: append(slices.Clip(in.names), format), entry: in.entry}
-	id = w.unpack(format, in, out)
-	// A wrapping's checksum is at its end.
-	if id.Kind == Bundle || id.Problem == nil && w.take != nil {
-		if _, err := io.Copy(io.Discard, in); err != nil {
-			id.Kind, id.Problem = in.failed(err).Kind, err
+	case format == "plain" && l.err != nil:
+		return l.failed(l.err)
+	case format == "plain":
+	case len(l.names) == maxLayers:
+		return l.failed(hint.Add(fmt.Errorf("unpack the backup: it has more than %d wrappings", maxLayers), hintUnpack))
+	default:
+		inner := &layer{walk: l.walk, outer: l, names: append(slices.Clip(l.names), format), entry: l.entry}
+		if id = inner.unpack(format, in); id.Kind == Bundle || id.Problem == nil && l.take != nil {
+			if _, err := io.Copy(io.Discard, in); err != nil { // a checksum is at the end
+				return l.failed(err)
+			}
 		}
+		return id
+	}
+	if id.Kind == l.want && l.take != nil {
+		id.Problem = l.offer(in, id.Head)
 	}
 	return id
 }
 
-// offer gives content to take, if it is wanted.
-func (w *walk) offer(kind Kind, in *stream, head []byte) error {
-	switch {
-	case w.take == nil:
-		return nil
-	case kind != w.want:
-		return hint.Add(dataset.Damage(map[Kind]string{Delta: "it is a delta of Gardener, not a full snapshot", Snapshot: "it is a snapshot, not a delta"}[kind]), "name the folder of the backups")
-	case w.taken != nil && ofDataDirectory(in.entry) && !ofDataDirectory(w.taken.entry):
-		return nil
-	case w.taken != nil && ofDataDirectory(in.entry) == ofDataDirectory(w.taken.entry):
-		return errSeveral(w.taken.entry, in.entry)
+// Read counts bytes against the limit, and returns the cause of an error.
+func (l *layer) Read(p []byte) (int, error) {
+	if l.err = cmp.Or(l.err, context.Cause(l.ctx)); l.err != nil || l.ended {
+		return 0, cmp.Or(l.err, io.EOF)
 	}
-	least := max(in.size, dataset.DatabaseBytes(head))
-	if least > w.MaxBytes {
-		return w.tooLarge(least)
+	n, err := l.r.Read(p)
+	l.ended = err == io.EOF //nolint:errorlint // an error that wraps io.EOF is not the end
+	if err != nil && !l.ended {
+		l.err = l.blame(err)
 	}
-	w.taken = in
-	return w.take(in, head, least)
+	l.bytes[len(l.names)] += int64(n)
+	l.err = cmp.Or(l.err, l.limit(l.bytes[len(l.names)]))
+	return n, cmp.Or(l.err, err)
+}
+
+func (l *layer) failed(err error) Identity {
+	return Identity{Kind: Damaged, Layers: l.names, Problem: err}
+}
+
+func (w *walk) limit(size int64) error {
+	if size <= w.MaxBytes {
+		return nil
+	}
+	return hint.Add(fmt.Errorf("unpack the backup: it has %s or more, and the limit is %s", words.Bytes(size), words.Bytes(w.MaxBytes)), "raise --max-unpacked if that size is right")
 }

@@ -1,0 +1,177 @@
+package unwrap
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"compress/bzip2"
+	"compress/lzw"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"filippo.io/age"
+	"filippo.io/age/armor"
+	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/zlib"
+	"github.com/klauspost/compress/zstd"
+	"github.com/mikelolasagasti/xz"
+	"github.com/pierrec/lz4/v4"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const hintUnpack = "unpack it first, and rehearse what comes out"
+
+// wrapping returns dataset.Format, or "command" if the user's command is to open the layer.
+func (l *layer) wrapping(head []byte) string {
+	format := dataset.Format(head)
+	switch locked := format == "encrypted" || format == "age" && l.keys == nil; {
+	case (locked || format == "") && l.DecryptCommand != "" && !slices.Contains(l.names, "command") && (l.entry == "" || namedAsBackup.MatchString(l.entry)):
+		return "command"
+	case locked:
+		return "encrypted"
+	}
+	return cmp.Or(format, "plain")
+}
+
+// unpack opens l as the content of in.
+func (l *layer) unpack(format string, in *bufio.Reader) Identity {
+	var err error
+	switch format {
+	case "tar":
+		return l.openTar(in)
+	case "zip":
+		return l.openZip(in)
+	case "command":
+		return l.openByCommand(in)
+	case "age":
+		if l.r, err = decrypt(in, l.keys); errors.As(err, new(*age.NoIdentityMatchError)) {
+			wrong := dataset.Damage("it is encrypted by age, and not for any of the given keys")
+			return Identity{Kind: Locked, Layers: l.names, Problem: hint.Add(wrong, "find the key that the backup job encrypts for: a real restore needs it, too")}
+		}
+	case "gzip":
+		l.r, err = gunzip(in)
+	case "zstd": // without concurrency it has no goroutine, and needs no Close
+		l.r, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
+	case "xz":
+		l.r, err = xz.NewReader(in, maxWindow)
+	case "bzip2":
+		l.r = bzip2.NewReader(in)
+	case "lz4":
+		l.r = lz4.NewReader(in)
+	case "zlib":
+		l.r, err = zlib.NewReader(in)
+	case "lzw":
+		l.r = lzw.NewReader(in, lzw.LSB, 8)
+	}
+	if err != nil {
+		return l.failed(l.blame(err))
+	}
+	return l.open()
+}
+
+// blame returns the cause of a decoder's error. It is damage only if nothing else explains it.
+func (l *layer) blame(err error) error {
+	switch {
+	case l.outer != nil && l.outer.err != nil:
+		return l.outer.err
+	case l.outer == nil, errors.As(err, new(*hint.Error)), errors.As(err, new(*fs.PathError)):
+		return err
+	case errors.Is(err, xz.ErrMemlimit), errors.Is(err, zstd.ErrWindowSizeExceeded), errors.Is(err, zstd.ErrDecoderSizeExceeded):
+		return hint.Add(fmt.Errorf("unpack the backup: it was compressed with a window of more than %d MiB", maxWindow>>20), hintUnpack)
+	}
+	what := fmt.Sprintf("it is damaged or truncated: its %s wrapping cannot be unpacked to its end (%v)", l.names[len(l.names)-1], err)
+	return hint.Add(dataset.Damage(what), "was it copied while it was still being written? take an older backup")
+}
+
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(p []byte) (int, error) { return f(p) }
+
+// gunzip reads all members of a gzip file. Like gzip itself it ignores zeros behind them, with which tar fills a block.
+func gunzip(in *bufio.Reader) (io.Reader, error) {
+	z, err := gzip.NewReader(in)
+	return readerFunc(func(p []byte) (int, error) {
+		z.Multistream(false)
+		n, err := z.Read(p)
+		if err != io.EOF { //nolint:errorlint // an error that wraps io.EOF is not the end
+			return n, err
+		}
+		for next := byte(0); next == 0; {
+			if next, err = in.ReadByte(); err != nil {
+				return n, err
+			}
+		}
+		if errors.Join(in.UnreadByte(), z.Reset(in)) != nil {
+			return n, errors.New("something else follows it, such as a log line")
+		}
+		return n, nil
+	}), err
+}
+
+func readKeys(path string) ([]age.Identity, error) {
+	if path == "" {
+		return nil, nil
+	}
+	text, unread := os.ReadFile(path)
+	keys, err := age.ParseIdentities(bytes.NewReader(text))
+	if err != nil { // its text may quote a key
+		err = fmt.Errorf("read the keys of age: %w", cmp.Or(unread, fmt.Errorf("%s is not a file of secret keys", path)))
+	}
+	return keys, hint.Add(err, "name the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'")
+}
+
+func decrypt(in *bufio.Reader, keys []age.Identity) (io.Reader, error) {
+	if head, _ := in.Peek(len(armor.Header)); string(head) == armor.Header {
+		return age.Decrypt(armor.NewReader(in), keys...)
+	}
+	return age.Decrypt(in, keys...)
+}
+
+// openByCommand opens the output of the user's command. Its failure is not damage, because a key server that is down
+// and a damaged file look the same from here.
+func (l *layer) openByCommand(in io.Reader) Identity {
+	ctx, cancel := context.WithCancel(l.ctx)
+	defer cancel()
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, "sh", "-c", l.DecryptCommand)
+	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = in, &stderr, time.Second
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // without a terminal, a prompt fails and does not wait
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	stdout, err := cmd.StdoutPipe()
+	if err = cmp.Or(err, cmd.Start()); err != nil {
+		return l.failed(fmt.Errorf("run --decrypt-command: %w", err))
+	}
+	wait := sync.OnceValue(func() error {
+		_, _ = cmd.Wait(), cmd.Cancel() // ProcessState and the outer layer keep the errors; Cancel ends its children
+		if cmd.ProcessState.Success() {
+			return cmp.Or(l.outer.err, io.EOF)
+		}
+		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(stderr.String()), 300))
+		return hint.Add(cmp.Or(context.Cause(ctx), err), "try it by hand, with the backup as its standard input: the key may be wrong, or the backup damaged")
+	})
+	defer func() { cancel(); _ = wait() }()
+	l.r = readerFunc(func(p []byte) (int, error) {
+		if n, err := stdout.Read(p); err == nil {
+			return n, nil
+		}
+		return 0, wait()
+	})
+	id := l.open()
+	if l.take != nil && errors.Is(id.Problem, dataset.ErrDamaged) { // with a wrong key, openssl writes noise before it fails
+		_, err = io.Copy(io.Discard, l)
+		id.Problem = cmp.Or(err, id.Problem)
+	}
+	return id
+}
