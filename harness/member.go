@@ -25,8 +25,9 @@ type MemberView struct {
 	// evidence, and absent in that of older versions.
 	TimedOut bool `json:"timed_out,omitempty"`
 
-	DBSize int64 `json:"db_size,omitempty"` // bytes of the database file
-	Quota  int64 `json:"quota,omitempty"`   // for that file; etcd 3.5 does not report it
+	DBSize  int64 `json:"db_size,omitempty"`   // bytes of the database file
+	DBInUse int64 `json:"db_in_use,omitempty"` // of these, without free pages
+	Quota   int64 `json:"quota,omitempty"`     // for that file; etcd 3.5 does not report it
 }
 
 // Membership prints the members and the cluster ID that the host reports, in order.

@@ -99,7 +99,7 @@ func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.Membe
 	view.ClusterID, view.MemberID = says.Header.ClusterId, says.Header.MemberId
 	view.Leader, view.Term = says.Leader, says.RaftTerm
 	view.Revision, view.Version = says.Header.Revision, says.Version
-	view.DBSize, view.Quota = says.DbSize, says.DbSizeQuota
+	view.DBSize, view.DBInUse, view.Quota = says.DbSize, says.DbSizeInUse, says.DbSizeQuota
 	view.Alarms = alarms(says.Errors)
 	view.Members = make([]harness.Member, 0, len(list.Members))
 	for _, m := range list.Members {
