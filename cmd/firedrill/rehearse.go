@@ -172,7 +172,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) error {
 		o.junit.Write(func(w io.Writer) error { return render.RehearsalJUnit(w, report, took, err) }),
 		o.prometheus.Write(func(w io.Writer) error {
 			if err != nil {
-				return render.BrokenRehearsalMetrics(w, o.options.Snapshot, began, before)
+				return render.BrokenRehearsalMetrics(w, snapshot.Redacted(o.options.Snapshot), began, before)
 			}
 			return render.RehearsalMetrics(w, report, before)
 		}))
@@ -198,7 +198,7 @@ func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
 		return err
 	}
 	p := render.RehearsalPlan{
-		Location: o.options.Snapshot, Snapshot: source.Object, Taken: source.Taken, Bytes: max(source.Bytes, 0), PassedOver: source.PassedOver,
+		Location: snapshot.Redacted(o.options.Snapshot), Snapshot: source.Object, Taken: source.Taken, Bytes: max(source.Bytes, 0), PassedOver: source.PassedOver,
 		Members: o.options.Members, Runtime: o.hosts.planned(ctx),
 	}
 	if !p.Taken.IsZero() {
