@@ -26,7 +26,7 @@ var (
 	// See "Connection strings" in rclone's manual. Two slashes after the colon are the rest of a URL that lacks its quotes.
 	remotePath = regexp.MustCompile(`(?s)^rclone:(:?[^,:/=]+)((?:,\w+(?:=(?:(?:'[^']*')+|(?:"[^"]*")+|[^'",:][^,:]*)?)?)*):(/?|/?[^/].*)$`)
 	longValue  = regexp.MustCompile(`=['"]?([^,'"]{8,})`)
-	quoted     = regexp.MustCompile(`"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error
+	quoted     = regexp.MustCompile(`\B"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error
 )
 
 // Redacted returns a location without the parameters of rclone's connection string, so that it can be shown.

@@ -117,7 +117,7 @@ func fakeRclone(t *testing.T, tier, cat string) {
 
 func TestFailureOfRcloneIsNotADamagedBackup(t *testing.T) {
 	for cat, want := range map[string]string{
-		`head -c 9000 $SNAPSHOT; echo 'Failed to cat: Get "https://a?sig=hunter2": reset' >&2; exit 5`: "reset",
+		`head -c 9000 $SNAPSHOT; echo 'Failed to cat: key="a", url="https://a?sig=hunter2": reset' >&2; exit 5`: "reset",
 		`head -c 9000 $SNAPSHOT; kill -9 $$`: "killed",
 		`head -c 9000 $SNAPSHOT`:             "gave 9000 of",
 		`true`:                               "gave 0 of",
