@@ -1,44 +1,119 @@
 package rehearse
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // contentSeen holds the observations on the keys and values.
 type contentSeen struct {
-	decrypted bool // the encryption of every value was checked
+	encrypted            encryption.Check
+	missing              []string // prefixes of --expect-key that no key has
+	bootstrap, tokenFits bool
+	expired              map[string]int // values with an expired certificate, by resource
+	firstExpiry          time.Time
+}
+
+// lookAt examines one key of the snapshot.
+func (r *rehearsal) lookAt(key, value []byte) {
+	c, holder := &r.seen.content, "other keys"
+	c.missing = slices.DeleteFunc(c.missing, func(prefix string) bool { return bytes.HasPrefix(key, []byte(prefix)) })
+	if value = c.encrypted.Open(key, value); bootstrapKey.Match(key) {
+		value, holder = openBootstrap(r.plan.password, key, value), "bootstrap data"
+		c.bootstrap, c.tokenFits = true, c.tokenFits || value != nil
+	}
+	if object.FirstExpiry(r.start, value).Before(r.start) {
+		if resource, ok := object.Resource(string(key), value); ok {
+			holder = resource.String()
+		}
+		c.expired[holder]++
+		c.firstExpiry = object.FirstExpiry(c.firstExpiry, value)
+	}
+}
+
+// recordContent reports the keys, tokens and certificates that a restored cluster needs.
+func (r *rehearsal) recordContent() {
+	c := &r.seen.content
+	for _, u := range c.encrypted.Uses() {
+		r.report.Encryption = append(r.report.Encryption, reports.RehearsedEncryption(u))
+		if c.encrypted.Config == nil {
+			r.note("%s encrypted by Kubernetes with %s, key %s: keep the API server's encryption configuration with your backups, and check it with --encryption-config",
+				words.Count(u.Values, "value"), u.Provider, escaped(u.Key))
+		}
+	}
+	if c.bootstrap && !c.tokenFits {
+		r.note("the restore needs the server token of K3s or RKE2, which decrypts the cluster's authorities and encryption keys: keep /var/lib/rancher/*/server/token with your backups, and check it with --token-file")
+	}
+	var counts []string
+	for _, holder := range slices.Sorted(maps.Keys(c.expired)) {
+		counts = append(counts, words.Count(c.expired[holder], "value")+" of "+escaped(holder))
+	}
+	if counts != nil {
+		r.note("certificates have expired in %s, the earliest on %s: renew those that are in use", words.And(counts), c.firstExpiry.Format(time.DateOnly))
+	}
 }
 
 func (r *rehearsal) contentPromises(promise promiseFunc) {
-	_, _, _, unserved := r.obstacles()
+	_, _, _, unread := r.obstacles()
+	if r.report.Keys == nil {
+		unread = cmp.Or(unread, "the keys were not read: "+r.seen.uncounted)
+	}
 	if r.o.EncryptionConfig != "" {
-		promise("secrets-readable", "The given encryption configuration decrypts every value that Kubernetes encrypted.", unserved, r.secretsReadable)
+		promise("secrets-readable", "An API server with each given encryption configuration can read its values.", unread, r.secretsReadable)
+	}
+	if r.o.TokenFile != "" {
+		promise("token-fits", "The given server token decrypts the bootstrap data of K3s or RKE2.", unread, r.tokenFits)
+	}
+	if len(r.o.Prefixes) > 0 {
+		promise("keys-expected", "Each prefix of --expect-key begins a key.", unread, r.keysExpected)
 	}
 }
 
 func (r *rehearsal) secretsReadable() harness.Result {
-	var values, byKMS int64
-	var unreadable []string
+	var values int64
+	var unreadable, untried []string
 	for _, u := range r.report.Encryption {
 		values += u.Values
+		line := escaped(fmt.Sprintf("%d of %d values by %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, cmp.Or(u.Key, "none"), u.Problem))
 		switch {
-		case u.Problem == encryption.ByKMS:
-			byKMS += u.Values
+		case u.Problem == encryption.ByKMS || u.Problem == encryption.ByOtherServer:
+			untried = append(untried, line)
 		case u.Readable < u.Values:
-			unreadable = append(unreadable, fmt.Sprintf("%d of %d values by %s, key %s: %s", u.Values-u.Readable, u.Values, u.Provider, escaped(u.Key), u.Problem))
+			unreadable = append(unreadable, line)
 		}
 	}
 	switch {
-	case !r.seen.content.decrypted:
-		return result(harness.Inconclusive, "the values were not read")
 	case len(unreadable) > 0:
-		return harness.Result{Verdict: harness.Violated, Detail: "the configuration does not decrypt every value", Offending: unreadable}
-	case byKMS > 0:
-		return result(harness.Inconclusive, "a KMS plugin encrypted %s, and only the API server can ask it", words.Count(byKMS, "value"))
+		return harness.Result{Verdict: harness.Violated, Detail: "an API server cannot read every value", Offending: unreadable}
+	case len(untried) > 0:
+		return result(harness.Inconclusive, "not tried: %s", words.And(untried))
 	}
 	return result(harness.Held, "the configuration decrypts %s", words.Count(values, "encrypted value"))
+}
+
+func (r *rehearsal) tokenFits() harness.Result {
+	switch c := r.seen.content; {
+	case !c.bootstrap:
+		return result(harness.Violated, "the snapshot has no bootstrap data, so it is not one of K3s or RKE2")
+	case !c.tokenFits:
+		return result(harness.Violated, "the token in %s does not decrypt the bootstrap data; a snapshot needs the token from the time when it was taken", escaped(r.o.TokenFile))
+	}
+	return result(harness.Held, "the token decrypts the bootstrap data")
+}
+
+func (r *rehearsal) keysExpected() harness.Result {
+	if missing := r.seen.content.missing; len(missing) > 0 {
+		return result(harness.Violated, "no key begins with any of %q", missing)
+	}
+	return result(harness.Held, "keys begin with each of %q", r.o.Prefixes)
 }

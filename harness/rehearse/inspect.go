@@ -1,22 +1,23 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/words"
-	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // inspect asks the members for their views, and counts the keys. A missing answer is not an error: it makes findings
 // inconclusive.
-func (r *rehearsal) inspect(ctx context.Context) (err error) {
+func (r *rehearsal) inspect(ctx context.Context) error {
 	ctx, cancel := within(ctx, r.scaled(inspectDeadline))
 	defer cancel()
 	ev := &r.seen.evidence
@@ -29,15 +30,11 @@ func (r *rehearsal) inspect(ctx context.Context) (err error) {
 		host := &r.members[i].report
 		host.Version, host.MemberID, host.DBBytes = v.Version, strconv.FormatUint(v.MemberID, 16), v.DBSize
 	}
+	r.noteQuota(ev.After[0])
 	if ids := ev.Clusters(); len(ids) == 1 && !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Error != "" }) {
 		r.report.Cluster = strconv.FormatUint(ids[0], 16)
 	}
-	var keys int64
-	if first := r.client.Targets(r.members[0])[0]; r.o.NoKeys && r.plan.encryption == nil {
-		keys, err = observe.Count(ctx, first, r.report.Snapshot.Revision)
-	} else {
-		keys, err = r.readKeys(ctx, first)
-	}
+	keys, err := r.readKeys(ctx, r.client.Targets(r.members[0])[0])
 	switch {
 	case err == nil:
 		r.report.Keys = &keys
@@ -50,17 +47,18 @@ func (r *rehearsal) inspect(ctx context.Context) (err error) {
 	return nil
 }
 
-// readKeys reads all keys for the census and for the check of their encryption, and returns their number.
+// readKeys reads all keys for the census and for the checks of their content, and returns their number.
 func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, error) {
 	r.say(harness.StepEvent, "", "counting the keys")
 	begun := time.Now()
-	c, encrypted := newCensus(), encryption.Check{Config: r.plan.encryption}
+	c := newCensus()
+	r.seen.content = contentSeen{encrypted: r.plan.encryption, missing: slices.Clone(r.o.Prefixes), expired: map[string]int{}, firstExpiry: r.start}
 	err := observe.KeyValues(ctx, t, r.report.Snapshot.Revision, func(key, value []byte) error {
-		encrypted.Add(key, value)
+		r.lookAt(key, value)
 		return c.add(key, len(value))
 	})
 	if err == nil {
-		r.recordEncryption(encrypted.Uses())
+		r.recordContent()
 		if !r.o.NoKeys {
 			r.report.Census = c.sum()
 		}
@@ -70,16 +68,15 @@ func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, erro
 	return c.keys, err
 }
 
-// recordEncryption records the encryption keys that the values of Kubernetes need. Only K3s keeps them in the
-// snapshot, encrypted with its server's token.
-func (r *rehearsal) recordEncryption(uses []encryption.Use) {
-	r.seen.content.decrypted = true
-	for _, u := range uses {
-		r.report.Encryption = append(r.report.Encryption, reports.RehearsedEncryption(u))
-		if r.plan.encryption == nil {
-			r.note("%s encrypted by Kubernetes with %s, key %s: keep the API server's encryption configuration with your backups, and check it with --encryption-config; "+
-				"K3s has it in the snapshot, and needs the server's token to decrypt it",
-				words.Count(u.Values, "value"), u.Provider, escaped(u.Key))
-		}
+// noteQuota notes a database that nearly fills its quota. A member counts the free pages, because a snapshot lists none.
+func (r *rehearsal) noteQuota(v harness.MemberView) {
+	var quota int64 // 0: the default; negative: none
+	for _, arg := range r.o.EtcdArgs {
+		_, _ = fmt.Sscanf(strings.TrimLeft(arg, "-"), "quota-backend-bytes=%v", &quota) // other flags do not match
+	}
+	quota = cmp.Or(quota, harness.QuotaDefault)
+	if v.DBInUse > 0 && quota > 0 && (v.DBSize >= quota/10*9 || slices.Contains(r.report.Snapshot.Alarms, "NOSPACE")) {
+		r.note("the database nearly fills or has filled its quota (%s, unless your members set another): it has %s, of which %s are free pages; defragment, and if that is not enough, compact, delete keys or raise the quota",
+			words.Bytes(quota), words.Bytes(v.DBSize), words.Bytes(v.DBSize-v.DBInUse))
 	}
 }

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
@@ -72,7 +74,8 @@ func (o Options) Validate() error {
 
 // plan is the options worked out.
 type plan struct {
-	encryption *encryption.Config // nil: it is not checked
+	encryption encryption.Check
+	password   string // of the server token
 	hosts      []string
 	args       []string // server flags without dashes
 }
@@ -81,12 +84,12 @@ func planned(o Options) (plan, error) {
 	members := cmp.Or(o.Members, DefaultMembers)
 	switch {
 	case o.Snapshot == "":
-		return plan{}, hint.Add(errors.New("rehearse: no snapshot was given"), "name a file, a directory of them, or s3://BUCKET/PREFIX")
+		return plan{}, hint.Add(errors.New("rehearse: no snapshot was given"), "name a file, a directory of them, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
 	case o.Snapshot == snapshot.StandardInput && o.MaxAge != 0:
 		return plan{}, hint.Add(errors.New("rehearse: standard input has no age, so --max-age cannot be checked"), "leave --max-age out, or name the file")
-	case strings.Contains(o.Snapshot, "://") && !harness.InS3(o.Snapshot):
+	case strings.Contains(o.Snapshot, "://") && !harness.InS3(o.Snapshot) && !strings.HasPrefix(o.Snapshot, "rclone:"):
 		// The location is not repeated, because it may hold a password.
-		return plan{}, hint.Add(errors.New("rehearse: the snapshot is neither a path nor an s3:// URL"), "name a file, a directory of them, or s3://BUCKET/PREFIX")
+		return plan{}, hint.Add(errors.New("rehearse: the snapshot is neither a path nor an s3:// URL"), "name a file, a directory of them, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
 	case o.S3Endpoint != "" && !harness.InS3(o.Snapshot):
 		return plan{}, hint.Add(errors.New("rehearse: an S3 endpoint was given, but the snapshot is a path"), "give s3://BUCKET/PREFIX, or leave the endpoint out")
 	case members < 1 || members > maxMembers:
@@ -95,6 +98,8 @@ func planned(o Options) (plan, error) {
 		return plan{}, hint.Add(errors.New("rehearse: a time limit is negative"), "give it as 90s, 15m or 26h")
 	case o.MinKeys < 0 || o.Revision < 0:
 		return plan{}, hint.Add(errors.New("rehearse: the numbers of keys and revisions cannot be negative"), "give a positive number, or leave the flag out")
+	case slices.Contains(o.Prefixes, ""):
+		return plan{}, hint.Add(errors.New("rehearse: a prefix of --expect-key is empty"), "give the beginning of a key, such as /registry/secrets/")
 	case o.As.Name == "" && o.As.Password != "":
 		return plan{}, hint.Add(errors.New("rehearse: a password was given without a user"), "give --user NAME:PASSWORD")
 	}
@@ -103,10 +108,25 @@ func planned(o Options) (plan, error) {
 		return plan{}, fmt.Errorf("rehearse: %w", err)
 	}
 	p := plan{args: args, hosts: harness.HostNames(1, members)}
-	if o.EncryptionConfig != "" {
-		if p.encryption, err = encryption.Read(o.EncryptionConfig); err != nil {
-			return plan{}, fmt.Errorf("rehearse: %w", err)
+	if o.EncryptionConfig != "" || len(o.MoreEncryptionConfigs) > 0 {
+		var configs []*encryption.Config
+		for _, path := range append([]string{o.EncryptionConfig}, o.MoreEncryptionConfigs...) {
+			config, err := encryption.Read(path)
+			if err != nil {
+				return plan{}, fmt.Errorf("rehearse: %w", err)
+			}
+			configs = append(configs, config)
 		}
+		p.encryption = encryption.Check{Config: configs[0], More: configs[1:]}
+	}
+	if o.TokenFile != "" {
+		text, err := os.ReadFile(o.TokenFile)
+		parts := serverToken.FindSubmatch(text)
+		if err != nil || parts == nil {
+			err = cmp.Or(err, fmt.Errorf("%s does not have exactly one line", o.TokenFile))
+			return plan{}, hint.Add(fmt.Errorf("rehearse: read the server token: %w", err), "give a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
+		}
+		p.password = string(parts[1])
 	}
 	if o.Verify != "" {
 		if _, err := exec.LookPath(o.Verify); err != nil {

@@ -44,8 +44,8 @@ type name struct{ provider, key, server string }
 // for K3s's names, which end in a time.
 var header = regexp.MustCompile(`^k8s:enc:(\w*)(?::v\d:([^:]*T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d)|[^:]*):)?`)
 
-// openShift has the prefixes in etcd of the groups that OpenShift's other API servers encrypt, each with its own file.
-var openShift = map[string]string{"route.openshift.io": "/openshift.io/routes/", "oauth.openshift.io": "/openshift.io/oauth/"}
+// otherServer matches the keys that OpenShift's other API servers encrypt, each with its own configuration.
+var otherServer = regexp.MustCompile(`^/openshift\.io/(route|oauth)s?/`)
 
 // Add looks at the value of a key in etcd.
 func (c *Check) Add(key, value []byte) { c.Open(key, value) }
@@ -56,10 +56,8 @@ func (c *Check) Open(key, value []byte) []byte {
 	if m := header.FindSubmatch(value[:min(len(value), 256)]); m != nil {
 		by = name{provider: string(m[1]), key: string(m[2])}
 	}
-	for group, prefix := range openShift {
-		if bytes.HasPrefix(key, []byte(prefix)) {
-			by.server = group
-		}
+	if m := otherServer.FindSubmatch(key); m != nil {
+		by.server = string(m[1]) + ".openshift.io"
 	}
 	plain, problem := c.read(&by, key, value)
 	if by.provider == "identity" && (problem == "" || problem == ByOtherServer) {
@@ -69,37 +67,28 @@ func (c *Check) Open(key, value []byte) []byte {
 		c.uses = map[name]Use{}
 	}
 	use := c.uses[by]
-	use.Provider, use.Key, use.Values, use.Problem = by.provider, by.key, use.Values+1, cmp.Or(use.Problem, problem)
-	if problem == "" && c.Config != nil {
+	use.Provider, use.Key, use.Values = by.provider, by.key, use.Values+1
+	if problem == "" {
 		use.Readable++
+	} else if c.Config != nil {
+		use.Problem = problem
 	}
 	c.uses[by] = use
 	return plain
 }
 
-// read tries every configuration of the value's API server. With several, a problem names the files that have it.
+// read tries every configuration of the value's API server. With several, a problem names the first file that has it.
 func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string) {
-	if c.Config == nil {
-		return nil, ""
-	}
-	var problems []string
-	untried := ByOtherServer
+	problem = ByOtherServer
 	for _, config := range append([]*Config{c.Config}, c.More...) {
-		if config.server != by.server {
+		if config == nil || !config.servers[by.server] {
 			continue
 		}
-		switch opened, problem := config.read(by, key, value); {
-		case problem == "":
-			plain, untried = opened, ""
-		case problem == ByKMS:
-			untried = ByKMS
-		case len(c.More) > 0:
-			problems = append(problems, "with "+config.path+", "+problem)
-		default:
-			return nil, problem
+		if plain, problem = config.read(by, key, value); problem != "" && problem != ByKMS && len(c.More) > 0 {
+			return nil, "with " + config.path + ", " + problem
 		}
 	}
-	return plain, cmp.Or(strings.Join(problems, "; "), untried)
+	return plain, problem
 }
 
 // Uses returns what was found, by provider and key.
@@ -113,10 +102,9 @@ func (c *Check) Uses() []Use {
 // the keys of all resources, because only the object tells its resource. It completes the key's name in by.
 func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string) {
 	if by.provider == "identity" {
-		if r, ok := object.Resource(string(at), value); ok {
-			if listed, ok := c.listed(r); ok && !c.identity[listed] {
-				return nil, "the configuration has no identity provider for their resource, such as " + r.String()
-			}
+		r, ok := object.Resource(string(at), value)
+		if identity, listed := c.identity[c.listed(r)]; ok && listed && !identity {
+			return nil, "the configuration has no identity provider for their resource, such as " + r.String()
 		}
 		return value, ""
 	}
@@ -129,17 +117,14 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 		if by.key = k.name; k.provider == "kms" {
 			return nil, ByKMS
 		}
-		plain := ciphers[k.provider](k.secret, data, at)
-		r, ok := object.Resource(string(at), plain)
-		switch listed, _ := c.listed(r); {
+		plain, problem = ciphers[k.provider](k.secret, data, at), cmp.Or(problem, "this key does not decrypt them")
+		switch r, ok := object.Resource(string(at), plain); {
+		case plain == nil:
 		case !ok:
-			problem = cmp.Or(problem, "this key does not decrypt them")
-			if plain != nil {
-				garbled = append(garbled, k.resources...)
-			}
-		case slices.Contains(garbled, listed):
+			garbled = append(garbled, k.resources...)
+		case slices.Contains(garbled, c.listed(r)):
 			return nil, "the API server takes an earlier key of the same name, which does not decrypt them"
-		case slices.Contains(k.resources, listed):
+		case slices.Contains(k.resources, c.listed(r)):
 			return plain, ""
 		default:
 			problem = "the configuration does not list this key for their resource, such as " + r.String()
@@ -148,12 +133,12 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 	return nil, cmp.Or(problem, "the configuration has no such key")
 }
 
-// ciphers decrypt by provider, and return nil if they cannot.
+// ciphers decrypt by provider, and return nil if they cannot. Read has checked the length of the secret.
 var ciphers = map[string]func(secret, data, at []byte) []byte{"aescbc": openCBC, "aesgcm": openGCM, "secretbox": openBox}
 
 func openCBC(secret, data, _ []byte) []byte {
-	block, err := aes.NewCipher(secret)
-	if err != nil || len(data) < 2*aes.BlockSize || len(data)%aes.BlockSize != 0 {
+	block, _ := aes.NewCipher(secret)
+	if len(data) < 2*aes.BlockSize || len(data)%aes.BlockSize != 0 {
 		return nil
 	}
 	plain := make([]byte, len(data)-aes.BlockSize)
@@ -167,15 +152,9 @@ func openCBC(secret, data, _ []byte) []byte {
 
 // openGCM authenticates the key in etcd as well: a value that was copied to another key cannot be read.
 func openGCM(secret, data, at []byte) []byte {
-	block, err := aes.NewCipher(secret)
-	if err != nil {
-		return nil
-	}
-	gcm, err := cipher.NewGCM(block)
-	if err != nil || len(data) < gcm.NonceSize() {
-		return nil
-	}
-	plain, _ := gcm.Open(nil, data[:gcm.NonceSize()], data[gcm.NonceSize():], at)
+	block, _ := aes.NewCipher(secret)
+	gcm, _ := cipher.NewGCMWithRandomNonce(block)
+	plain, _ := gcm.Open(nil, nil, data, at)
 	return plain
 }
 

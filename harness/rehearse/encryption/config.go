@@ -22,7 +22,7 @@ import (
 // Config has the keys of an EncryptionConfiguration.
 type Config struct {
 	path     string
-	server   string                        // a key of openShift; "": kube-apiserver
+	servers  map[string]bool               // whose file it is: "" for kube-apiserver, else the group of an API server of OpenShift
 	keys     []key                         // in the order in which the API server tries them
 	identity map[schema.GroupResource]bool // by listed resource or wildcard: whether it may have plain values
 }
@@ -32,15 +32,6 @@ type key struct {
 	provider, version, name string
 	secret                  []byte
 	resources               []schema.GroupResource // that it is listed for
-}
-
-// file is an EncryptionConfiguration.
-type file struct {
-	runtime.TypeMeta
-	Resources []struct {
-		Resources []string               `json:"resources"`
-		Providers []map[string]*provider `json:"providers"`
-	} `json:"resources"`
 }
 
 // provider has the fields of all providers.
@@ -55,21 +46,23 @@ type provider struct {
 
 // Read reads an EncryptionConfiguration, and refuses one that the API server would refuse. Its errors never quote a secret.
 func Read(path string) (*Config, error) {
-	const advice = "give the file that the API server's --encryption-provider-config names"
+	c := &Config{path: path, servers: map[string]bool{}, identity: map[schema.GroupResource]bool{}}
 	text, err := os.ReadFile(path)
-	if err != nil {
-		return nil, hint.Add(fmt.Errorf("read the encryption configuration: %w", err), advice)
-	}
-	c := &Config{path: path, identity: map[schema.GroupResource]bool{}}
-	if err := c.parse(text); err != nil {
-		return nil, hint.Add(fmt.Errorf("read the encryption configuration: an API server would refuse %s: %w", path, err), advice)
+	if err = cmp.Or(err, c.parse(text)); err != nil {
+		return nil, hint.Add(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "give the file that the API server's --encryption-provider-config names")
 	}
 	return c, nil
 }
 
 // parse follows pkg/apis/apiserver/validation/validation_encryption.go. It drops the parsers' errors, because they quote the file.
 func (c *Config) parse(text []byte) error {
-	var f file
+	var f struct {
+		runtime.TypeMeta
+		Resources []struct {
+			Resources []string               `json:"resources"`
+			Providers []map[string]*provider `json:"providers"`
+		} `json:"resources"`
+	}
 	text, _ = yaml.YAMLToJSONStrict(text)
 	unknown, err := json.UnmarshalStrict(text, &f)
 	switch kind := f.APIVersion + " " + f.Kind; {
@@ -85,13 +78,13 @@ func (c *Config) parse(text []byte) error {
 		var resources []schema.GroupResource
 		for _, name := range entry.Resources {
 			r := schema.ParseGroupResource(name)
-			if invalidResource.MatchString(name) || slices.ContainsFunc(resources, func(o schema.GroupResource) bool { return covers(r, o) }) ||
-				slices.ContainsFunc(slices.Collect(maps.Keys(c.identity)), func(o schema.GroupResource) bool { return o.Resource == "*" && covers(o, r) }) {
+			overlaps := func(o schema.GroupResource) bool {
+				return o == r || r.Resource == "*" && (r.Group == "*" || r.Group == o.Group)
+			}
+			if invalidResource.MatchString(name) || c.listed(r).Resource == "*" || slices.ContainsFunc(resources, overlaps) {
 				return fmt.Errorf("in entry %d the resource %q cannot be encrypted, is repeated, or overlaps with a wildcard", i+1, name)
 			}
-			if openShift[r.Group] != "" {
-				c.server = r.Group
-			}
+			c.servers[openShiftGroup.FindString(r.Group)] = true
 			resources = append(resources, r)
 			c.identity[r] = c.identity[r] || slices.ContainsFunc(entry.Providers, func(p map[string]*provider) bool { return p["identity"] != nil })
 		}
@@ -104,12 +97,8 @@ func (c *Config) parse(text []byte) error {
 	return nil
 }
 
+var openShiftGroup = regexp.MustCompile(`^(route|oauth)\.openshift\.io$`)
 var invalidResource = regexp.MustCompile(`[A-Z]|^\*$|^[^*.]+\.\*$|^[^.]*\.(extensions|events\.k8s\.io)$|^(apiserveripinfo|service(ip|nodeport)allocations)$`)
-
-// covers reports whether a listed resource or wildcard stands for a resource.
-func covers(listed, r schema.GroupResource) bool {
-	return listed == r || listed.Resource == "*" && (listed.Group == "*" || listed.Group == r.Group)
-}
 
 func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupResource) error {
 	maps.DeleteFunc(element, func(_ string, p *provider) bool { return p == nil })
@@ -134,13 +123,12 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 	return nil
 }
 
-// listed returns the resource or wildcard whose providers a resource has, and false if there is none
-// (pkg/server/options/encryptionconfig, transformerFromOverrides).
-func (c *Config) listed(r schema.GroupResource) (schema.GroupResource, bool) {
+// listed returns the resource or wildcard whose providers a resource has, or zero (encryptionconfig.transformerFromOverrides).
+func (c *Config) listed(r schema.GroupResource) schema.GroupResource {
 	for _, listed := range []schema.GroupResource{r, {Group: r.Group, Resource: "*"}, {Group: "*", Resource: "*"}} {
 		if _, ok := c.identity[listed]; ok {
-			return listed, true
+			return listed
 		}
 	}
-	return r, false
+	return schema.GroupResource{}
 }

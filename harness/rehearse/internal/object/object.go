@@ -1,11 +1,14 @@
-// Package object tells the resource of a value that a Kubernetes API server stored in etcd.
+// Package object finds the resource and the certificates of a value that a Kubernetes API server stored in etcd.
 package object
 
 import (
 	"bytes"
+	"crypto/x509"
+	"encoding/base64"
 	"encoding/json"
 	"path"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -40,4 +43,26 @@ func Resource(key string, value []byte) (schema.GroupResource, bool) {
 	own := kind.Kind == "RangeAllocation" || kind.Kind == "Endpoints" && (folder == "masterleases" || folder == "peerserverleases")
 	plural, _ := meta.UnsafeGuessKindToResource(kind) // right for every built-in kind
 	return plural.GroupResource(), kind.Kind != "" && kind.Version != "" && !own
+}
+
+var (
+	pemBegin    = []byte("-----BEGIN CERTIFICATE-----")
+	base64Begin = base64.StdEncoding.AppendEncode(nil, pemBegin) // JSON has bytes in base64, as in a caBundle
+)
+
+// FirstExpiry returns the earliest of a time and the ends of the certificates in a value. It does not use encoding/pem,
+// because a field of protobuf does not begin a line, and JSON escapes line breaks.
+func FirstExpiry(first time.Time, value []byte) time.Time {
+	for _, text := range bytes.Split(value, base64Begin)[1:] {
+		decoded, _ := base64.StdEncoding.AppendDecode(bytes.Clone(pemBegin), text) // up to the end of the string
+		first = FirstExpiry(first, decoded)
+	}
+	for _, text := range bytes.Split(value, pemBegin)[1:] {
+		text, _, _ = bytes.Cut(text, []byte("-"))
+		der, _ := base64.StdEncoding.AppendDecode(nil, bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`\n`), nil), []byte(" "), nil))
+		if certificate, err := x509.ParseCertificate(der); err == nil && certificate.NotAfter.Before(first) {
+			first = certificate.NotAfter
+		}
+	}
+	return first
 }
