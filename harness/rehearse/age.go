@@ -1,31 +1,85 @@
 package rehearse
 
 import (
+	"context"
+	"slices"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // choiceSeen holds the observations on the choice of the backup.
-type choiceSeen struct{}
+type choiceSeen struct {
+	others []string         // backups of other clusters at the location
+	deltas []string         // damaged deltas, and gaps between them
+	newest *snapshot.Newest // nil: it is the one that is restored
+}
+
+// checkChoice reads the files beside the snapshot that promises are about.
+func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (err error) {
+	for _, note := range source.Notes {
+		r.note("%s", escaped(note))
+	}
+	r.seen.choice.others, r.seen.choice.newest = source.OtherClusters, source.Newest
+	if r.report.Source.Deltas = source.Deltas; source.Deltas > 0 {
+		r.note("the snapshot is followed by %s of Gardener; deltas are checked for damage, but not applied, and do not count for --max-age", words.Count(source.Deltas, "delta"))
+	}
+	r.seen.choice.deltas, err = source.VerifyDeltas(ctx)
+	return err
+}
 
 func (r *rehearsal) choicePromises(promise promiseFunc) {
+	unread, _, _, _ := r.obstacles()
+	if r.o.Member != "" || len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0 {
+		promise("right-cluster", "The snapshot is of the cluster that was meant.", unread, r.rightCluster)
+	}
+	if r.report.Source.Deltas > 0 {
+		promise("deltas-whole", "Gardener's deltas after the snapshot are intact, and leave out no revision.", "", r.deltasWhole)
+	}
 	if r.o.MaxAge > 0 {
-		promise("young-enough", "The snapshot was last modified within --max-age; the file does not say when it was taken.", "", r.youngEnough)
+		promise("young-enough", "The newest backup was modified within --max-age, and so was its content if Leases of Kubernetes tell that.", "", r.youngEnough)
 	}
 }
 
-// clockSkew is how far in the future a file's time may be.
-const clockSkew = 5 * time.Minute
+func (r *rehearsal) rightCluster() harness.Result {
+	members := r.report.Snapshot.TakenOf
+	if r.o.Member == "" {
+		return result(harness.Inconclusive, "several clusters may have backups here, also %s: name one by its folder or prefix, --expect-member or --expect-key", escaped(snapshot.Names(r.seen.choice.others)))
+	}
+	return result(heldIf(slices.Contains(members, r.o.Member)), "its members are [%s], and %s is expected", escaped(words.And(members)), escaped(r.o.Member))
+}
+
+func (r *rehearsal) deltasWhole() harness.Result {
+	problems, deltas := r.seen.choice.deltas, words.Count(r.report.Source.Deltas, "delta")
+	if len(problems) > 0 {
+		return result(harness.Violated, "a restore cannot apply the %s: %s", deltas, escaped(snapshot.Names(problems)))
+	}
+	return result(harness.Held, "%s without damage or gap; deltas were not applied", deltas)
+}
 
 func (r *rehearsal) youngEnough() harness.Result {
-	age, known := r.report.Age()
-	if !known {
+	file, taken, renewed := "the file", r.report.Source.Taken, (*time.Time)(nil)
+	if newest := r.seen.choice.newest; newest != nil {
+		file, taken, renewed = "the newest backup", newest.Taken, newest.Renewed
+	} else if r.report.Snapshot != nil {
+		renewed = r.report.Snapshot.Renewed
+	}
+	if taken == nil {
 		return result(harness.Inconclusive, "the file's modification time is not known")
 	}
-	modified := r.report.Source.Taken.Format(time.RFC3339)
-	if age < -clockSkew {
-		return result(harness.Inconclusive, "the file was last modified at %s, which is in the future: the clocks differ", modified)
+	if found := r.withinMaxAge(file+" was last modified", *taken); renewed == nil || found.Verdict != harness.Held {
+		return found
 	}
-	return result(heldIf(age <= r.o.MaxAge), "the file was last modified %s ago, at %s; the limit is %s", max(age, 0).Round(time.Second), modified, r.o.MaxAge)
+	return r.withinMaxAge("the Leases of Kubernetes in "+file+" were last renewed", *renewed)
+}
+
+func (r *rehearsal) withinMaxAge(event string, at time.Time) harness.Result {
+	age, stamp := r.report.Started.Sub(at), at.UTC().Format(time.RFC3339)
+	if age < -dataset.ClockSkew {
+		return result(harness.Inconclusive, "%s at %s, which is in the future: the clocks differ", event, stamp)
+	}
+	return result(heldIf(age <= r.o.MaxAge), "%s %s ago, at %s; the limit is %s", event, max(age, 0).Round(time.Second), stamp, r.o.MaxAge)
 }

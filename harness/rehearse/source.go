@@ -39,6 +39,10 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	if len(source.PassedOver) > 0 && !r.o.Random {
 		r.note("newer files that are not snapshots: %s", escaped(snapshot.Names(source.PassedOver)))
 	}
+	if err := r.checkChoice(ctx, source); err != nil {
+		return err
+	}
+	begun := time.Now() // a real restore reads no other backups
 	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck, Unpacking: r.o.Unpacking})
 	r.scratch = copied.File
 	if err != nil && !snapshot.IsUnfit(err) {
@@ -53,7 +57,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 		r.seen.unfit = r.noteHint(err)
 		return nil
 	}
-	r.seen.fetched = time.Since(r.start)
+	r.seen.fetched = time.Since(begun)
 	r.report.Phases.Fetch, r.report.Phases.Verify = milliseconds(r.seen.fetched-copied.Verify), milliseconds(copied.Verify)
 	r.say(harness.StepEvent, "", "fetched and verified %s", mebibytes(copied.Bytes))
 	return nil
@@ -80,9 +84,12 @@ func (r *rehearsal) examine() error {
 	}
 	r.report.Snapshot = &reports.RehearsedFile{
 		Revision: f.Revision, Compacted: f.Compacted, StorageVersion: f.StorageVersion, ClusterVersion: f.ClusterVersion,
-		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members,
+		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members, Renewed: f.Renewed,
 	}
 	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
+	if taken := r.report.Source.Taken; taken != nil && f.Renewed != nil && taken.Sub(*f.Renewed) > time.Hour {
+		r.note("the content is %s older than the file, by the Leases of Kubernetes: it was copied, or the job stores an old snapshot, or asks a stale member", taken.Sub(*f.Renewed).Round(time.Minute))
+	}
 	if f.Leases > 0 {
 		r.note("the snapshot has %s; leased keys may expire during the rehearsal, so keys are counted and hashed at the snapshot's revision", words.Count(f.Leases, "lease"))
 	}

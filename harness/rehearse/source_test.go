@@ -67,7 +67,7 @@ func put(t *testing.T, o Options, prefix, name string, content []byte) {
 func TestObjects(t *testing.T) {
 	rt := onProcess(t)
 	_, o := served(t)
-	put(t, o, "etcd", "old.db", []byte("not this one"))
+	put(t, o, "etcd", "old.db", good(t))
 	awaitNextSecond(t) // S3 knows whole seconds
 	put(t, o, "etcd", "nightly/new.db", good(t))
 	put(t, o, "etcd-of-another-cluster", "newer.db", []byte("not this one"))

@@ -1,233 +1,162 @@
 package snapshot
 
 import (
-	"bytes"
-	"compress/flate"
-	"compress/gzip"
+	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
-
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// candidate is a file or an object that may be a snapshot.
-type candidate struct {
-	name     string // below the folder
-	modified time.Time
-	bytes    int64
-	archived string // why it cannot be read before it is restored, such as its storage class; "": it can
+const (
+	mostRivals = 32          // files that are read to find the newest of a copy
+	oneCopy    = time.Minute // files that were modified within it may be of one copy, in any order
+	cheap      = 64 << 20    // bytes of a file that is read only for a note
+	day        = 24 * time.Hour
+	zones      = 14 * time.Hour // the furthest from UTC
+)
 
-	open   func(context.Context) (io.ReadCloser, error) // its content as a stream, which may be closed early
-	source func() (*Source, error)
-}
-
-// chooseFrom returns the backup that the query asks for. The error is a None if there is no backup. place names the
-// folder in errors.
+// chooseFrom returns the backup that the query asks for, by the table in README.md. The error is a None if there is no
+// backup. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
-	all = slices.DeleteFunc(all, func(c candidate) bool { return aside(c.name) })
-	newest, passedOver, err := choose(ctx, all, q.Random)
-	if err != nil {
-		return nil, fmt.Errorf("look for the newest snapshot in %s: %w", place, err)
+	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
+	files, deltas := sorted(all, q.Unpacking)
+	if q.Member != "" {
+		files, place = ofMember(ctx, files, q.Member), place+" has the member "+q.Member
 	}
-	if newest == nil {
+	last, passedOver := firstBackup(ctx, files)
+	if last == nil {
 		return nil, noneIn(place, passedOver)
 	}
-	s, err := newest.source()
+	newest, notes := newestOf(ctx, last, files)
+	taken := newest
+	if q.Random && newest.read(ctx) {
+		online := where(files, func(b *backup) bool { return b.archived == "" })
+		if n := len(files) - len(online); n > 0 {
+			notes = append(notes, "the random pick passed over "+words.Count(n, "archived file"))
+		}
+		rand.Shuffle(len(online), func(i, j int) { online[i], online[j] = online[j], online[i] })
+		taken, _ = firstBackup(ctx, online)
+	}
+	others := otherClusters(ctx, newest, files)
+	if len(others) > 0 {
+		notes = append(notes, "other clusters may have backups here, which are not tried: "+Names(others))
+	}
+	if taken.unreached() || ctx.Err() != nil {
+		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
+	}
+	s, err := taken.source()
 	if err != nil {
 		return nil, err
 	}
-	s.Object, s.Among, s.PassedOver = newest.name, len(all), passedOver
+	s.Object, s.Among, s.PassedOver, s.OtherClusters, s.Notes = taken.name, len(all), passedOver, others, notes
+	if taken == newest {
+		s.deltas = deltasAfter(newest, deltas)
+	} else {
+		s.Newest = &Newest{Taken: &newest.modified, Renewed: newest.facts.Renewed}
+	}
+	s.Deltas = len(s.deltas)
 	return s, nil
 }
 
-func (c candidate) head(ctx context.Context) ([]byte, error) {
-	if c.archived != "" {
-		return nil, fmt.Errorf("it is archived: %s", c.archived)
-	}
-	if c.bytes == 0 {
-		return nil, nil
-	}
-	r, err := c.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	return io.ReadAll(io.LimitReader(r, dataset.SniffBytes))
-}
-
-// mostRead is how many files are looked into before a folder is refused.
-const mostRead = 1000
+const hintUnreadable = "a backup there may be the newest: let this user read it, or name the backups by a prefix: 'PATH*'"
 
 // dataDirectory matches files of a member's data directory, and the folder that it is in. Kubespray copies one to each
 // snapshot, and where no snapshot was taken, the database in it may be all that there is.
 var dataDirectory = regexp.MustCompile(`^(.*/)?member/(snap|wal)/`)
 
-// choose returns the newest snapshot, and the names of newer files that are something else. Of files with the same
-// time it takes the last by name. With random it returns any of the snapshots. It returns nil if there is none.
-func choose(ctx context.Context, all []candidate, random bool) (newest *candidate, passedOver []string, err error) {
-	slices.SortFunc(all, func(a, b candidate) int {
-		if n := b.modified.Compare(a.modified); n != 0 {
-			return n
-		}
-		return strings.Compare(b.name, a.name)
-	})
-	if random {
-		rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	}
-	copiesLast(all)
-	for i := range all {
-		if i == mostRead {
-			return nil, nil, hint.Add(fmt.Errorf("the %d newest files are not etcd snapshots", mostRead), "name the file, or the beginning of its name: 'PATH*'")
-		}
-		head, err := all[i].head(ctx)
-		if err != nil {
-			return nil, nil, fmt.Errorf("look into %s: %w", all[i].name, err)
-		}
-		switch {
-		case isSnapshot(head):
-			// A newer file with such a name is a backup that went wrong.
-			for j := range passedOver {
-				if !random && alike(passedOver[j], all[i].name) {
-					return &all[j], passedOver[:j], nil
-				}
-			}
-			return &all[i], passedOver, nil
-		case !isOther(all[i].name, head):
-			return &all[i], passedOver, nil
-		}
-		passedOver = append(passedOver, all[i].name)
-	}
-	return nil, passedOver, nil
-}
-
-// copiesLast moves data directories behind everything else if other files lie beside them. One that is alone stays where
-// it is, because the snapshot that belongs to it may have failed.
-func copiesLast(all []candidate) {
+// sorted returns the files that may be backups, the last modified first, and Gardener's deltas.
+func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
 	accompanied := map[string]bool{} // folders
 	for _, c := range all {
-		if !dataDirectory.MatchString(c.name) {
+		if !dataDirectory.MatchString(c.name) && !companion.MatchString(c.name) {
 			accompanied[c.name[:strings.LastIndex(c.name, "/")+1]] = true
 		}
 	}
-	last := func(c candidate) int {
-		if in := dataDirectory.FindStringSubmatch(c.name); in != nil && accompanied[in[1]] {
-			return 1
+	for _, c := range all {
+		b := &backup{candidate: c, unpacking: u}
+		if c.archived != "" {
+			b.problem = hint.Add(fmt.Errorf("it is archived: %s", c.archived), "restore it from the archive, and keep the newest backup out of it")
 		}
-		return 0
+		if b.readName(); b.delta {
+			deltas = append(deltas, b)
+		} else if in := dataDirectory.FindStringSubmatch(c.name); in == nil || !accompanied[in[1]] && strings.HasSuffix(c.name, "/db") {
+			files = append(files, b)
+		}
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return last(a) - last(b) })
+	slices.SortFunc(files, func(a, b *backup) int {
+		return cmp.Or(b.modified.Compare(a.modified), b.dated.Compare(a.dated), strings.Compare(b.name, a.name))
+	})
+	return files, deltas
 }
 
-func isSnapshot(head []byte) bool { return dataset.Sniff(unpackedHead(head), -1) == nil }
-
-// unpackedHead returns the beginning of what a compressed file holds, and any other as it is.
-func unpackedHead(head []byte) []byte {
-	var r io.Reader
-	switch packedBy(head) {
-	case gzipped:
-		unzip, err := gzip.NewReader(bytes.NewReader(head))
-		if err != nil {
-			return head
+// firstBackup returns the first file that is a backup or one that went wrong, or nil, and the names of those before it.
+func firstBackup(ctx context.Context, files []*backup) (first *backup, passedOver []string) {
+	i := slices.IndexFunc(files, func(b *backup) bool { return b.role(ctx) == isBackup })
+	for j, b := range files {
+		if j == i || j < i && b.known == isUnclear && b.series == files[i].series {
+			return b, passedOver
 		}
-		r = unzip
-	case zipped:
-		const fixed = 30 // bytes of a local file header before the name and the extra field
-		if len(head) < fixed {
-			return head
-		}
-		begins := fixed + int(binary.LittleEndian.Uint16(head[26:])) + int(binary.LittleEndian.Uint16(head[28:]))
-		r = bytes.NewReader(head[min(begins, len(head)):])
-		if binary.LittleEndian.Uint16(head[8:]) == 8 { // deflated
-			r = flate.NewReader(r)
-		}
-	case zstandard:
-		unzip, err := zstd.NewReader(bytes.NewReader(head), zstd.WithDecoderConcurrency(1))
-		if err != nil {
-			return head
-		}
-		defer unzip.Close()
-		r = unzip
-	default:
-		return head
+		passedOver = append(passedOver, b.name)
 	}
-	inside, _ := io.ReadAll(io.LimitReader(r, dataset.SniffBytes)) // the head ends in the middle
-	return inside
+	return nil, passedOver
 }
 
-// isOther reports whether a file is known to be something else than a backup. A message of a backup job that failed
-// may be in the place of a backup, so text counts as something else only by its name, and so does a JSON object beside
-// backups that have no ending.
-func isOther(name string, head []byte) bool {
-	inside, hidden := unpackedHead(head), strings.Contains("/"+name, "/.")
-	if dataDirectory.MatchString(name) {
-		return path.Base(name) != "db"
+// newestOf compares the backup that was modified last with those that may be of the same copy and have no date in their
+// names, and with the one that has the latest date. The notes say where names, times and revisions disagree.
+func newestOf(ctx context.Context, last *backup, files []*backup) (newest *backup, notes []string) {
+	rivals := where(files, func(b *backup) bool { return b != last && b.dated.IsZero() && b.apart(last) < oneCopy })
+	later := where(files, func(b *backup) bool { return b.dated.After(last.dated.Add(oneCopy)) })
+	slices.SortStableFunc(later, func(a, b *backup) int { return b.dated.Compare(a.dated) })
+	latest, _ := firstBackup(ctx, later)
+	newest = last
+	for _, b := range append(rivals[:min(mostRivals, len(rivals))], latest) {
+		if b != nil && (b == latest || b.role(ctx) == isBackup) && newer(ctx, b, newest) {
+			newest = b
+		}
 	}
-	return beside[path.Ext(name)] || beside[path.Base(name)] || isTar(inside) || isJSON(inside) && (path.Ext(name) != "" || hidden || bytes.HasPrefix(inside, []byte("["))) || checksums.Match(inside)
-}
-
-// beside are endings and names of files that tools and people keep beside backups.
-var beside = map[string]bool{
-	".md5": true, ".sha1": true, ".sha256": true, ".sha512": true, ".sum": true, ".asc": true, ".sig": true,
-	".json": true, ".yaml": true, ".yml": true, ".meta": true, ".log": true, ".txt": true, ".md": true, ".sh": true,
-	"etcd-cluster-created": true, "etcd-cluster-spec": true, // of kOps, in control/
-}
-
-var checksums = regexp.MustCompile(`^(SHA\d+ \(|[0-9a-f]{8,128}[ \r\n])`)
-
-func isTar(head []byte) bool { return len(head) > 262 && string(head[257:262]) == "ustar" }
-
-func isJSON(head []byte) bool {
-	head = bytes.TrimLeft(head, " \t\r\n")
-	return len(head) > 1 && (head[0] == '{' || head[0] == '[') && bytes.IndexByte(head, '"') > 0
-}
-
-var (
-	digits      = regexp.MustCompile(`[0-9]+`)
-	compression = regexp.MustCompile(`\.(gz|zip|zst)$`)
-)
-
-// alike reports whether two names are of the same kind of file: they have the same ending, or differ only in
-// numbers.
-func alike(a, b string) bool {
-	a, b = compression.ReplaceAllString(a, ""), compression.ReplaceAllString(b, "")
-	if ext := path.Ext(a); ext != "" && !digits.MatchString(ext) && ext == path.Ext(b) {
-		return true
+	if newest != last {
+		notes = append(notes, fmt.Sprintf("names, times and content disagree: %s was modified last, but %s is newer", last.name, newest.name))
+	} else if latest != nil && !last.dated.IsZero() {
+		notes = append(notes, fmt.Sprintf("names, times and content disagree: %s has the latest date in its name, but %s is newer", latest.name, newest.name))
 	}
-	return digits.ReplaceAllString(a, "#") == digits.ReplaceAllString(b, "#")
+	if late := newest.modified.Sub(newest.when()); late > day+zones || late < -zones {
+		notes = append(notes, fmt.Sprintf("the date in the name %s is not that of its last change, %s", newest.name, newest.modified.UTC().Format(time.DateOnly)))
+	}
+	earlier := where(files, func(b *backup) bool { return b.series == newest.series && b.when().Before(newest.when()) })
+	if len(earlier) > 0 && max(earlier[0].bytes, newest.bytes) <= cheap && newest.read(ctx) && earlier[0].read(ctx) && earlier[0].facts.Revision > newest.facts.Revision {
+		notes = append(notes, fmt.Sprintf("revisions and dates disagree: %s has revision %d, and the earlier %s has %d; the cluster was restored, or the job asked a stale member",
+			newest.name, newest.facts.Revision, earlier[0].name, earlier[0].facts.Revision))
+	}
+	return newest, notes
 }
 
-// packing is how a file is compressed.
-type packing string
-
-const (
-	gzipped   packing = "gzip"
-	zipped    packing = "zip"
-	zstandard packing = "zstd"
-)
-
-func packedBy(head []byte) packing {
+// newer reports whether a rival is newer than a backup that was modified after it. Leases come before revisions, because
+// a restored cluster can have a lower revision.
+func newer(ctx context.Context, rival, b *backup) bool {
+	byDate := rival.when().Compare(b.when())
 	switch {
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return gzipped
-	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return zipped
-	case bytes.HasPrefix(head, []byte("\x28\xb5\x2f\xfd")):
-		return zstandard
+	case !b.read(ctx):
+		return byDate > 0 && rival.apart(b) < oneCopy
+	case !rival.read(ctx):
+		return byDate >= 0
+	case rival.leased() && b.leased() && !rival.facts.Renewed.Equal(*b.facts.Renewed):
+		return rival.facts.Renewed.After(*b.facts.Renewed)
+	case sameCluster(rival, b) && rival.facts.Revision != b.facts.Revision:
+		return rival.facts.Revision > b.facts.Revision
 	}
-	return ""
+	return byDate > 0
+}
+
+func where(files []*backup, keep func(*backup) bool) []*backup {
+	return slices.DeleteFunc(slices.Clone(files), func(b *backup) bool { return !keep(b) })
 }
 
 // None is returned by Locate for a place that holds no snapshot. A backup job that died leaves that.

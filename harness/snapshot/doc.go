@@ -1,13 +1,14 @@
 // Package snapshot finds the newest snapshot where people keep their backups, and fetches it.
 //
-// The newest file in a folder of backups is often not a backup: tools write checksums, logs and metadata beside it.
-// So files are told apart by their content. A file that should be a backup and is not one is never passed over for
-// an older one: an empty, truncated or damaged newest backup has to be found.
+// README.md has the rule for choosing: a newer file that may be a backup is never passed over for an older one.
 //
 //	locate.go   folders, patterns, buckets, standard input
-//	choose.go   the newest snapshot among the files of a folder
+//	choose.go   the rule for choosing
+//	backup.go   what a file is, by its content and its name
+//	clusters.go several clusters in one place
+//	deltas.go   Gardener's deltas
 //	fetch.go    a copy of our own, unpacked and verified
-//	scratch.go  the file for it
+//	internal/   unpacking, and the file for the copy
 //
 // The source is only read. The copy has no name, so it is gone with this process however that ends.
 package snapshot

@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,10 +9,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/store"
@@ -28,6 +29,12 @@ type Source struct {
 	Bytes      int64     // -1: nothing tells
 	PassedOver []string  // newer files below the location that are something else
 
+	OtherClusters []string // backups below the location that are of another cluster, or may be
+	Notes         []string // on the choice, for the user; names of files in them are not escaped
+	Newest        *Newest  // nil unless a random pick took another backup
+	Deltas        int      // how many of Gardener's deltas follow the snapshot
+
+	deltas []*backup
 	// send writes all of it to w, and returns when it was last modified.
 	send func(ctx context.Context, w io.Writer) (taken time.Time, err error)
 	// complete returns an error if the file is still being written; nil: nothing tells.
@@ -37,6 +44,9 @@ type Source struct {
 
 // Close gives the source back.
 func (s *Source) Close() error { return s.close() }
+
+// Newest has the times of the newest backup: see Source and dataset.Facts.
+type Newest struct{ Taken, Renewed *time.Time }
 
 // Query says which snapshot is wanted of several, and how to reach them.
 type Query struct {
@@ -81,11 +91,12 @@ const mostFiles = 100_000
 func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error) {
 	var all []candidate
 	err := filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
-		if err == nil {
-			err = ctx.Err()
-		}
 		below, _ := filepath.Rel(dir, path)
-		if err != nil || e.IsDir() || aside(below) || !strings.HasPrefix(below, begins) {
+		if below != "." && e.IsDir() && (unwanted.MatchString(below+"/") || !strings.HasPrefix(below, begins)) {
+			return fs.SkipDir
+		}
+		err = cmp.Or(hint.Add(err, hintUnreadable), ctx.Err())
+		if err != nil || e.IsDir() || unwanted.MatchString(below) || !strings.HasPrefix(below, begins) {
 			return err
 		}
 		info, err := os.Stat(path) // of what a symbolic link leads to
@@ -111,24 +122,9 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 	return chooseFrom(ctx, filepath.Join(dir, begins), all, q)
 }
 
-func headOf(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, dataset.SniffBytes))
-}
-
-// aside reports whether a file is never a complete backup of a cluster, by its path below the location: it is hidden,
-// a checksum, an upload that goes on, or what a drill keeps there.
-func aside(below string) bool {
-	name := below[strings.LastIndex(below, "/")+1:]
-	if strings.HasPrefix(below, store.DrillPrefix) || strings.Contains(below, "/"+store.DrillPrefix) {
-		return true
-	}
-	return strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".sha256") || strings.HasSuffix(name, ".part")
-}
+// unwanted matches paths that are never a complete backup of a cluster: a hidden file, a checksum, an upload that goes
+// on, a chunk of an upload by Gardener, and what a drill or fsck keeps.
+var unwanted = regexp.MustCompile(`(^|/)(\.[^/]*$|` + store.DrillPrefix + `|lost\+found/|(Full|Incr)-\d+-\d+-\d+[^/]*/)|\.(sha256|part)$`)
 
 func openFile(path string) (*Source, error) {
 	info, err := os.Stat(path)

@@ -1,0 +1,263 @@
+package rehearse
+
+import (
+	"archive/tar"
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/protobuf/proto"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+)
+
+const (
+	oneDay     = 24 * time.Hour
+	threeWeeks = 21 * oneDay
+)
+
+// leaseOf returns a Lease that was renewed so long ago, as an API server stores it.
+func leaseOf(t *testing.T, ago time.Duration) []byte {
+	t.Helper()
+	raw, e1 := (&coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: time.Now().Add(-ago)}}}).Marshal()
+	envelope, e2 := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}, Raw: raw}).Marshal()
+	if err := errors.Join(e1, e2); err != nil {
+		t.Fatal(err)
+	}
+	return append([]byte("k8s\x00"), envelope...)
+}
+
+// snapshotWith returns a snapshot of a cluster with one member, "NAME" or "NAME#ID", whose last writes are these Leases.
+func snapshotWith(t *testing.T, member string, revision int, leases ...[]byte) []byte {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "db")
+	db, err := bolt.Open(path, 0o600, &bolt.Options{NoSync: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = db.Update(func(tx *bolt.Tx) error {
+		keys, e1 := tx.CreateBucket([]byte("key"))
+		members, e2 := tx.CreateBucket([]byte("members"))
+		name, _, _ := strings.Cut(member, "#")
+		err := errors.Join(e1, e2, members.Put([]byte(member), fmt.Appendf(nil, `{"name":%q}`, name)))
+		for i, lease := range append(leases, []byte("not a Lease")) {
+			record, e := proto.Marshal(&mvccpb.KeyValue{Key: fmt.Appendf(nil, "/kubernetes.io/leases/kube-node-lease/node-%d", i), Value: lease})
+			at := binary.BigEndian.AppendUint64(nil, uint64(revision-len(leases)+i))
+			err = errors.Join(err, e, keys.Put(append(at, "_\x00\x00\x00\x00\x00\x00\x00\x00"...), record))
+		}
+		return err
+	})
+	content, e := os.ReadFile(path)
+	if err = errors.Join(err, e, db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return withChecksum(content)
+}
+
+func withChecksum(content []byte) []byte {
+	sum := sha256.Sum256(content)
+	return append(content, sum[:]...)
+}
+
+// bundleOf returns a tar.gz of one file.
+func bundleOf(t *testing.T, name string, content []byte) []byte {
+	t.Helper()
+	var out bytes.Buffer
+	zipped := gzip.NewWriter(&out)
+	archive := tar.NewWriter(zipped)
+	e1 := archive.WriteHeader(&tar.Header{Name: name, Size: int64(len(content))})
+	_, e2 := archive.Write(content)
+	if err := errors.Join(e1, e2, archive.Close(), zipped.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return out.Bytes()
+}
+
+// stored is a file that was last modified so long ago.
+type stored struct {
+	name    string
+	ago     time.Duration
+	content []byte
+}
+
+func folderOf(t *testing.T, files []stored) string {
+	t.Helper()
+	dir, now := t.TempDir(), time.Now()
+	for _, f := range files {
+		path, at := filepath.Join(dir, f.name), now.Add(-f.ago)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, f.content, 0o600), os.Chtimes(path, at, at)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+// chosen runs a rehearsal up to the start of the hosts, and judges it.
+func chosen(t *testing.T, o Options) (*rehearsal, error) {
+	t.Helper()
+	r := &rehearsal{o: o, start: time.Now()}
+	r.report.Started = r.start
+	defer r.discard()
+	err := r.fetch(t.Context())
+	if err == nil && r.seen.unfit == "" {
+		err = r.examine()
+	}
+	r.report.Findings = r.judge()
+	return r, err
+}
+
+// A folder of backups is judged by the right file, and by the age of its content.
+func TestTheRightBackupIsJudged(t *testing.T) {
+	const recent = 10 * time.Minute
+	dated := func(format string, ago time.Duration) string {
+		return fmt.Sprintf(format, time.Now().UTC().Add(-ago).Format(time.DateOnly))
+	}
+	today, yesterday, long := dated("etcd-%s.db", 0), dated("etcd-%s.db", oneDay), dated("etcd-%s.db", threeWeeks)
+	fresh, old := snapshotWith(t, "cp-1", 50, leaseOf(t, recent)), snapshotWith(t, "cp-1", 20, leaseOf(t, threeWeeks))
+	restored, events := snapshotWith(t, "cp-1#2", 10, leaseOf(t, recent)), snapshotWith(t, "events-1", 900)
+	idle, idleBefore := snapshotWith(t, "cp-1", 50), snapshotWith(t, "cp-1", 20)
+	one := func(content []byte) []stored { return []stored{{"etcd.db", recent, content}} }
+	beside := func(name, content string) []stored {
+		return append(one(fresh), stored{name, recent / 2, []byte(content)})
+	}
+	kops := func(main, events []byte) []stored {
+		return []stored{
+			{dated("main/%sT00:00:00Z-000007/etcd.backup.gz", 0), recent + 10*time.Second, main}, {dated("main/%sT00:00:00Z-000006/etcd.backup.gz", oneDay), oneDay, old},
+			{dated("events/%sT00:00:00Z-000007/etcd.backup.gz", 0), recent, events},
+		}
+	}
+	full := fmt.Sprintf("v2/Full-00000000-00000050-%d", time.Now().Unix())
+	gardener := func(deltas int, change func(files []stored) []stored) []stored {
+		files := []stored{{full, time.Hour, fresh}, {"v2/Incr-00000049-00000050-1766102400", 2 * time.Hour, nil}}
+		for n := 51; n < 51+deltas; n++ {
+			files = append(files, stored{fmt.Sprintf("v2/Incr-%08d-%08[1]d-1766102400", n), recent, withChecksum([]byte(`[{"etcdEvent":{"kv":{}}}]`))})
+		}
+		return change(files)
+	}
+	for name, c := range map[string]struct {
+		files   []stored
+		options Options
+		take    string // the end of the chosen file's name
+		fails   string // "CHECK VERDICT", of the findings about the choice; "": all hold
+		says    string // in a finding or a note; "": nothing disagrees
+	}{
+		"the same snapshot every night": {files: []stored{{today, recent, old}, {yesterday, oneDay, old}}, take: today, fails: "young-enough violated", says: "503h50m0s older than the file"},
+		"an idle etcd":                  {files: []stored{{today, recent, idle}, {yesterday, oneDay, idle}}, take: today},
+		"a stale member without Leases": {files: []stored{{today, recent, idleBefore}, {yesterday, oneDay, idle}}, take: today, says: "revisions and dates disagree"},
+		"a Lease in JSON":               {files: one(snapshotWith(t, "cp-1", 9, []byte(`{"kind":"Lease","spec":{"renewTime":"2020-01-02T03:04:05.000000Z"}}`))), fails: "young-enough violated", says: "2020-01-02T03:04:05Z"},
+		"an encrypted Lease":            {files: one(snapshotWith(t, "cp-1", 9, []byte("k8s:enc:aescbc:v1:key1:x")))},
+		"the Lease of a dead node":      {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, recent), leaseOf(t, threeWeeks)))},
+		"one Lease from the future":     {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), leaseOf(t, -oneDay))), fails: "young-enough violated", says: "last renewed 504h"},
+		"all Leases from the future":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, -oneDay))), fails: "young-enough inconclusive", says: "clocks differ"},
+
+		"copied":                    {files: []stored{{today, recent + 2*time.Second, fresh}, {long, recent, old}}, take: today, says: "disagree"},
+		"copied slowly, no Leases":  {files: []stored{{today, time.Hour, idle}, {long, recent, idleBefore}}, take: today, says: "disagree"},
+		"copied after a restore":    {files: []stored{{today, time.Hour, restored}, {long, recent, old}}, take: today, says: "disagree"},
+		"copied with an old ruin":   {files: []stored{{today, recent + time.Second, fresh}, {long, recent, old[:9000]}}, take: today, says: "disagree"},
+		"copied with a new ruin":    {files: []stored{{today, time.Hour, fresh[:9000]}, {long, recent, old}}, take: today, fails: "snapshot-whole violated", says: "disagree"},
+		"copied, by weekdays":       {files: []stored{{"etcd-monday", recent, fresh}, {"etcd-tuesday", recent, old}}, take: "monday", says: "disagree"},
+		"all with one time":         {files: []stored{{"z/" + long, recent, old}, {"a/" + today, recent, fresh}}, take: today},
+		"a name from the future":    {files: []stored{{today, recent, fresh}, {"etcd-2099-01-01.db", threeWeeks, old}}, take: today, says: "disagree"},
+		"an old name on a new file": {files: []stored{{long, recent, idle}}, says: "is not that of its last change"},
+
+		"a truncated bundle":          {files: []stored{{"k0s_backup.tar.gz", recent, bundleOf(t, "etcd-snapshot.db", fresh)[:200]}, {"before-upgrade.db", time.Hour, fresh}}, take: ".gz", fails: "snapshot-whole violated"},
+		"a bundle without a snapshot": {files: []stored{{"k0s-2.tar.gz", recent, bundleOf(t, "ca.crt", nil)}, {"k0s-1.tar.gz", time.Hour, bundleOf(t, "etcd.db", fresh)}}, take: "2.tar.gz", fails: "snapshot-whole violated"},
+		"armored by gpg":              {files: beside("etcd.db.asc", "-----BEGIN PGP MESSAGE-----\n\nAAAA\n"), take: ".asc", fails: "snapshot-whole violated"},
+		"encrypted without a header":  {files: beside("nightly.bin", strings.Repeat("\x00\x9f\x17", 2000)), take: ".bin", fails: "snapshot-whole violated"},
+		"a signature":                 {files: beside("etcd.db.asc", "-----BEGIN PGP SIGNATURE-----\n\nAAAA\n"), take: "etcd.db"},
+		"a certificate":               {files: beside("pki/ca", "-----BEGIN CERTIFICATE-----\nAAAA\n"), take: "etcd.db"},
+		"a certificate in DER":        {files: beside("pki/ca.cer", "\x30\x82\x03\x00\x30\x82"), take: "etcd.db"},
+		"a lock":                      {files: beside("backup.lock", ""), take: "etcd.db"},
+		"a marker":                    {files: beside("etcd.db.uploaded", ""), take: "etcd.db"},
+		"a marker, and a command":     {files: beside("LATEST", "etcd.db\n"), options: Options{Unpacking: snapshot.Unpacking{DecryptCommand: "false"}}, take: "etcd.db"},
+
+		"two clusters":                  {files: kops(fresh[:9000], events), take: "etcd.backup.gz", fails: "right-cluster inconclusive", says: "members: cp-1"},
+		"two clusters, named alike":     {files: []stored{{"a-" + today, recent, fresh}, {"b-" + today, time.Hour, restored}}, fails: "right-cluster inconclusive", says: "b-etcd"},
+		"another that cannot be read":   {files: []stored{{"a/" + today, recent, fresh}, {"b/" + long, threeWeeks, nil}}, fails: "right-cluster inconclusive", says: "cannot be read"},
+		"two servers of one cluster":    {files: []stored{{"server-1-" + today, recent, fresh}, {"server-2-" + today, recent + time.Second, fresh}}},
+		"one from before a restore":     {files: []stored{{today, recent, restored}, {"before-upgrade.db", threeWeeks, old}}, take: today},
+		"the expected member":           {files: kops(fresh, events[:9000]), options: Options{Member: "cp-1"}, says: "members are [cp-1]"},
+		"its newest is truncated":       {files: kops(fresh[:9000], events), options: Options{Member: "cp-1"}, fails: "snapshot-whole violated"},
+		"its only one is truncated":     {files: []stored{{"a/etcd.db", time.Hour, fresh[:9000]}, {"b/etcd.db", recent, events}}, options: Options{Member: "cp-1"}, take: "a/etcd.db", fails: "snapshot-whole violated"},
+		"no backup has the member":      {files: kops(fresh, events), options: Options{Member: "cp-9"}, fails: "snapshot-whole violated", says: "has the member cp-9"},
+		"a named file lacks the member": {files: one(events), options: Options{Snapshot: "etcd.db", Member: "cp-1"}, fails: "right-cluster violated"},
+
+		"many deltas": {files: gardener(1200, func(f []stored) []stored { return f }), take: full, says: "1,200 deltas without damage or gap; deltas were not applied"},
+		"a truncated delta": {files: gardener(3, func(f []stored) []stored {
+			f[3].content = f[3].content[:40]
+			return f
+		}), take: full, fails: "deltas-whole violated", says: "Incr-00000052"},
+		"a missing delta": {files: gardener(3, func(f []stored) []stored { return append(f[:2], f[3:]...) }), take: full, fails: "deltas-whole violated", says: "revisions 51 to 51"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := c.options
+			o.Snapshot, o.MaxAge = filepath.Join(folderOf(t, c.files), o.Snapshot), 26*time.Hour
+			r, err := chosen(t, o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			said, fails := strings.Join(r.report.Notes, "\n"), ""
+			for _, check := range []string{"snapshot-whole", "right-cluster", "deltas-whole", "young-enough"} {
+				if f, ok := verdicts(r.report)[check]; ok {
+					if said += "\n" + f.Detail; f.Verdict != held {
+						fails = cmp.Or(fails, fmt.Sprint(check, " ", f.Verdict))
+					}
+				}
+			}
+			if !strings.HasSuffix(r.report.Source.Object, c.take) || !strings.EqualFold(fails, c.fails) || !strings.Contains(said, c.says) || c.says == "" && strings.Contains(said, "disagree") {
+				t.Errorf("took %q with %q, want %q with %q and %q:\n%s", r.report.Source.Object, fails, c.take, c.fails, c.says, said)
+			}
+		})
+	}
+}
+
+func TestMaxAgeIsAboutTheNewestWithARandomPick(t *testing.T) {
+	old := snapshotWith(t, "cp-1", 20, leaseOf(t, threeWeeks))
+	for want, newest := range map[harness.Verdict][]byte{held: snapshotWith(t, "cp-1", 50, leaseOf(t, time.Hour)), violated: old} {
+		dir := folderOf(t, []stored{{"etcd-3.db", time.Hour, newest}, {"etcd-2.db", threeWeeks, old}, {"etcd-1.db", threeWeeks, old}})
+		for taken := map[string]bool{}; len(taken) < 3; {
+			r, err := chosen(t, Options{Snapshot: dir, Random: true, MaxAge: oneDay})
+			if f := verdicts(r.report)["young-enough"]; err != nil || f.Verdict != want {
+				t.Fatalf("%s is %s, want %s: %s, %v", r.report.Source.Object, f.Verdict, want, f.Detail, err)
+			}
+			taken[r.report.Source.Object] = true
+		}
+	}
+}
+
+// What cannot be read ends a rehearsal without a verdict, unless it cannot be a backup or hold one.
+func TestUnreadableFilesAreNotPassedOver(t *testing.T) {
+	if os.Geteuid() == 0 {
+		t.Skip("root can read every file")
+	}
+	content := snapshotWith(t, "cp-1", 20)
+	for name, ends := range map[string]bool{"lost+found": false, "ca.key": false, "new": true, "etcd-2.db": true} {
+		dir := folderOf(t, []stored{{"etcd-1.db", time.Hour, content}, {"etcd-2.db", time.Minute, content}, {"ca.key", 0, content[:9]}, {"lost+found/#12", 0, content}, {"new/x", 0, nil}})
+		path := filepath.Join(dir, name)
+		if err := os.Chmod(path, 0); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := chosen(t, Options{Snapshot: dir}); errors.Is(err, fs.ErrPermission) != ends || !ends && err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		if err := os.Chmod(path, 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

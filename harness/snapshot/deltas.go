@@ -1,0 +1,62 @@
+package snapshot
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/unwrap"
+)
+
+// deltasAfter returns the deltas that a restore applies to a full snapshot, by their revisions. A delta begins with the
+// revision after the last of the file before it, so one that begins later has a gap as its problem.
+func deltasAfter(full *backup, deltas []*backup) (following []*backup) {
+	slices.SortFunc(deltas, func(a, b *backup) int { return cmp.Compare(a.first, b.first) })
+	revision := full.last
+	for _, b := range deltas {
+		if b.last <= full.last || path.Dir(b.name) != path.Dir(full.name) {
+			continue
+		}
+		if revision > 0 && b.first > revision+1 {
+			b.problem = dataset.Damage(fmt.Sprintf("the revisions %d to %d before it are missing", revision+1, b.first-1))
+		}
+		following, revision = append(following, b), max(revision, b.last)
+	}
+	return following
+}
+
+// VerifyDeltas reads Gardener's deltas that follow the snapshot, a few at a time, and returns what is wrong with them.
+func (s *Source) VerifyDeltas(ctx context.Context) (problems []string, err error) {
+	for some := range slices.Chunk(s.deltas, 8) {
+		var readers crew.Crew
+		for _, b := range some {
+			readers.Go(func() {
+				b.stream(ctx, func(r io.Reader) error {
+					peeked := bufio.NewReader(r)
+					if head, _ := peeked.Peek(sha256.Size); len(head) < sha256.Size && json.Valid(head) {
+						return nil // a whole list that is too short to hold a change
+					}
+					return unwrap.VerifyDelta(ctx, peeked, unwrap.Options(b.unpacking))
+				})
+			})
+		}
+		readers.Wait()
+		for _, b := range where(some, func(b *backup) bool { return b.problem != nil }) {
+			if b.unreached() {
+				return nil, fmt.Errorf("read the delta %s: %w", b.name, b.problem)
+			}
+			problem, _ := hint.Cut(b.problem.Error())
+			problems = append(problems, b.name+": "+problem)
+		}
+	}
+	return problems, nil
+}
