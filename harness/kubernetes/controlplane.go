@@ -4,11 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/apiserverconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -71,26 +71,18 @@ func newControlPlane(c Config) (*controlPlane, error) {
 	}
 	p := &controlPlane{Config: c, port: reserved, token: rand.Text(), parent: agent.NewParent()}
 	p.apiServer = p.component(programs.APIServer, p.apiServerFlags)
+	managerFlags := []string{
+		"--kubeconfig=kubeconfig", "--secure-port=0", "--service-account-private-key-file=serviceaccounts.key", "--use-service-account-credentials",
+		"--leader-elect=false", // it runs on while the API server is away, as it does for 10 s with leader election
+	}
+	for _, flag := range c.ControllerManagerArgs {
+		managerFlags = append(managerFlags, "--"+strings.TrimLeft(flag, "-")) // people also leave the dashes out
+	}
 	p.controllers = []*component{
-		p.component(programs.ControllerManager, func() []string {
-			return append([]string{
-				"--kubeconfig=kubeconfig", "--secure-port=0", "--service-account-private-key-file=serviceaccounts.key", "--use-service-account-credentials",
-				// It runs on while the API server is away, as it does for 10 s with leader election.
-				"--leader-elect=false",
-			}, dashed(c.ControllerManagerArgs)...)
-		}),
+		p.component(programs.ControllerManager, func() []string { return managerFlags }),
 		p.component(programs.Scheduler, func() []string { return []string{"--kubeconfig=kubeconfig", "--secure-port=0"} }),
 	}
 	return p, nil
-}
-
-// dashed returns flags as programs take them; people also leave the dashes out.
-func dashed(flags []string) []string {
-	list := make([]string, len(flags))
-	for i, flag := range flags {
-		list[i] = "--" + strings.TrimLeft(flag, "-")
-	}
-	return list
 }
 
 func (p *controlPlane) component(name string, flags func() []string) *component {
@@ -101,14 +93,12 @@ func (p *controlPlane) component(name string, flags func() []string) *component 
 var secrets = []string{"tokens.csv", "kubeconfig", "serviceaccounts.key", "etcd.key", "certificates"}
 
 func (p *controlPlane) writeFiles() error {
-	key, err := serviceAccountKey()
+	files, err := apiserverconfig.Files(p.token)
 	if err != nil {
 		return err
 	}
-	for name, content := range map[string][]byte{
-		"tokens.csv": []byte(p.token + ",admin,admin,system:masters\n"), "kubeconfig": p.Kubeconfig(), "serviceaccounts.key": key,
-		"audit.yaml": []byte(auditPolicy), "etcd-ca.crt": p.CA, "etcd.crt": p.Cert, "etcd.key": p.Key,
-	} {
+	maps.Copy(files, map[string][]byte{"kubeconfig": p.Kubeconfig(), "audit.yaml": []byte(auditPolicy), "etcd-ca.crt": p.CA, "etcd.crt": p.Cert, "etcd.key": p.Key})
+	for name, content := range files {
 		if len(content) == 0 {
 			continue
 		}
@@ -120,34 +110,14 @@ func (p *controlPlane) writeFiles() error {
 }
 
 // Kubeconfig returns an administrator's kubeconfig.
-func (p *controlPlane) Kubeconfig() []byte {
-	return fmt.Appendf(nil, `apiVersion: v1
-kind: Config
-clusters: [{name: drill, cluster: {server: "https://127.0.0.1:%d", insecure-skip-tls-verify: true}}]
-users: [{name: admin, user: {token: %s}}]
-contexts: [{name: drill, context: {cluster: drill, user: admin}}]
-current-context: drill
-`, p.port.Number, p.token)
-}
+func (p *controlPlane) Kubeconfig() []byte { return apiserverconfig.Kubeconfig(p.port.Number, p.token) }
 
 // apiServerFlags are the flags of kube-apiserver. Paths are relative to the directory that it runs in.
 func (p *controlPlane) apiServerFlags() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	scheme := "http://"
-	var tls []string
-	if len(p.CA) > 0 {
-		scheme, tls = "https://", []string{"--etcd-cafile=etcd-ca.crt", "--etcd-certfile=etcd.crt", "--etcd-keyfile=etcd.key"}
-	}
-	return append(tls,
-		"--etcd-servers="+scheme+strings.Join(p.Endpoints, ","+scheme), "--etcd-prefix="+harness.KubernetesPrefix,
-		"--bind-address=127.0.0.1", "--secure-port="+strconv.Itoa(p.port.Number), "--cert-dir=certificates",
-		"--token-auth-file=tokens.csv", "--authorization-mode=RBAC",
-		"--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=https://kubernetes.default.svc",
-		"--service-account-signing-key-file=serviceaccounts.key", "--service-account-key-file=serviceaccounts.key",
-		"--audit-policy-file=audit.yaml", "--audit-log-path=audit.log",
-		// Nobody is to be reached but etcd: no other API server, no kubelet, no DNS server.
-		"--endpoint-reconciler-type=none", "--advertise-address=127.0.0.1", "--kubelet-preferred-address-types=InternalIP",
+	return append(apiserverconfig.Flags(p.port.Number, p.Endpoints, len(p.CA) > 0),
+		"--etcd-prefix="+harness.KubernetesPrefix, "--audit-policy-file=audit.yaml", "--audit-log-path=audit.log",
 		// Pods have no use for an account, and would wait until theirs is there.
 		"--disable-admission-plugins=ServiceAccount")
 }
@@ -159,30 +129,6 @@ func (p *controlPlane) config(agent string) *rest.Config {
 		TLSClientConfig: rest.TLSClientConfig{Insecure: true}, QPS: -1,
 		Dial: (&net.Dialer{Timeout: time.Second, KeepAlive: 30 * time.Second}).DialContext,
 	}
-}
-
-// askVersion asks the API server for its version.
-func (p *controlPlane) askVersion(ctx context.Context) (string, error) {
-	config := p.config("firedrill")
-	client, err := rest.HTTPClientFor(config)
-	if err != nil {
-		return "", err
-	}
-	defer client.CloseIdleConnections()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, config.Host+"/version", nil)
-	if err != nil {
-		return "", err
-	}
-	resp, err := client.Do(request)
-	if err != nil {
-		return "", err
-	}
-	defer resp.Body.Close()
-	var is struct{ GitVersion string }
-	if err := json.NewDecoder(resp.Body).Decode(&is); err != nil {
-		return "", fmt.Errorf("ask the API server for its version: %w", err)
-	}
-	return is.GitVersion, nil
 }
 
 // endsAllowed is after how many ends by itself a program counts as one that does not start.

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -70,9 +72,9 @@ func (k *Kubernetes) begin(ctx context.Context) error {
 	if err := k.start(ctx, k.answers); err != nil {
 		return err
 	}
-	var err error
-	if k.version, err = k.askVersion(ctx); err != nil {
-		return err
+	version, err := exec.CommandContext(ctx, filepath.Join(k.Programs, programs.APIServer), "--version").Output()
+	if k.version = strings.TrimPrefix(strings.TrimSpace(string(version)), "Kubernetes "); err != nil {
+		return fmt.Errorf("ask %s for its version: %w", programs.APIServer, err)
 	}
 	if err := k.populate(ctx); err != nil {
 		return err

@@ -39,6 +39,9 @@ func TestMain(m *testing.M) {
 func serve() {
 	port := ""
 	for _, arg := range os.Args {
+		if arg == "--version" {
+			os.Exit(0)
+		}
 		if value, is := strings.CutPrefix(arg, "--secure-port="); is {
 			port = value
 		}
