@@ -35,7 +35,7 @@ func (r *rehearsal) chooseLogin() (err error) {
 	if r.byPassword() {
 		r.client.As = r.o.As
 	}
-	if !r.report.Snapshot.Auth || r.byPassword() {
+	if !r.report.Snapshot.Auth || r.byPassword() && !r.o.Kubernetes { // an API server cannot use a password
 		return nil
 	}
 	user, now := cmp.Or(r.o.As.Name, rootUser), time.Now()
@@ -52,7 +52,9 @@ func (r *rehearsal) chooseLogin() (err error) {
 		m.clientURL = strings.Replace(m.clientURL, "http://", "https://", 1)
 	}
 	r.plan.args = append([]string{"client-cert-auth=true", "trusted-ca-file=" + caPath, "cert-file=" + certPath, "key-file=" + keyPath}, r.plan.args...)
-	r.note("the snapshot has authentication: the rehearsal acts as its user %s by a client certificate, and no password was tried", escaped(user))
+	if !r.byPassword() {
+		r.note("the snapshot has authentication: the rehearsal acts as its user %s by a client certificate, and no password was tried", escaped(user))
+	}
 	return nil
 }
 
@@ -65,7 +67,7 @@ func (r *rehearsal) installCertificate(ctx context.Context, h harness.Host) erro
 	if err != nil {
 		return fmt.Errorf("issue a certificate to %s: %w", h.Name(), err)
 	}
-	own, err := r.authority.Issue(h.Name(), time.Now(), h.PeerAddress(), reached)
+	own, err := r.authority.Issue(h.Name(), time.Now(), h.PeerAddress(), reached, "127.0.0.1")
 	if err != nil {
 		return err
 	}
@@ -80,10 +82,10 @@ func (r *rehearsal) installCertificate(ctx context.Context, h harness.Host) erro
 // etcdctlLogin returns the environment by which etcdctl acts as the same user as the rehearsal. Files are written to dir.
 func (r *rehearsal) etcdctlLogin(dir string) (env []string, err error) {
 	if r.byPassword() {
-		return []string{"ETCDCTL_USER=" + r.o.As.Name + ":" + r.o.As.Password}, nil
+		env = []string{"ETCDCTL_USER=" + r.o.As.Name + ":" + r.o.As.Password}
 	}
 	if r.authority == nil {
-		return nil, nil
+		return env, nil
 	}
 	for name, content := range map[string][]byte{"CACERT": r.authority.CertPEM(), "CERT": r.certificate.CertPEM(), "KEY": r.certificate.KeyPEM()} {
 		path := filepath.Join(dir, strings.ToLower(name)+".pem")

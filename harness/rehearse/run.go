@@ -119,6 +119,9 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 
 // run is the order of a rehearsal.
 func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
+	if err := r.prepareAPIServer(ctx); err != nil {
+		return err
+	}
 	if err := r.fetch(ctx); err != nil {
 		return err
 	}
@@ -150,10 +153,8 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	if err := r.inspect(ctx); err != nil {
 		return err
 	}
-	if r.o.Verify != "" {
-		if err := r.verify(ctx); err != nil {
-			return err
-		}
+	if err := r.withAPIServer(ctx, r.verify); err != nil {
+		return err
 	}
 	return r.runTrials(ctx)
 }

@@ -21,6 +21,9 @@ const verifyDeadline = 10 * time.Minute
 // verify runs the user's program with the restored cluster in its environment, as etcdctl reads it. Its exit code is
 // the verdict.
 func (r *rehearsal) verify(ctx context.Context) error {
+	if r.o.Verify == "" {
+		return nil
+	}
 	limited, cancel := within(ctx, r.scaled(verifyDeadline))
 	defer cancel()
 	var endpoints []string
@@ -40,6 +43,13 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	}
 	program.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") }) // of another cluster
 	program.Env = append(append(program.Env, "ETCDCTL_ENDPOINTS="+strings.Join(endpoints, ",")), login...)
+	if server := r.seen.apiServer.server; server != nil {
+		program.Env = slices.DeleteFunc(program.Env, func(v string) bool { return strings.HasPrefix(v, "KUBERNETES_") || strings.HasPrefix(v, "HELM_KUBE") })
+		program.Env = append(program.Env, "KUBECONFIG="+dir+"/kubeconfig", "KUBECACHEDIR="+dir) // the last value counts
+		if err := os.WriteFile(dir+"/kubeconfig", server.Kubeconfig, 0o600); err != nil {
+			return err
+		}
+	}
 	program.Stdout, program.Stderr, program.WaitDelay = &out, &out, time.Second
 	r.say(harness.StepEvent, "", "running %s", r.o.Verify)
 	err = program.Run()
