@@ -2,13 +2,12 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -24,9 +23,10 @@ func Auth(ctx context.Context, t Target) (auth []string, err error) {
 		auth = append(auth, name+"="+strings.Join(values, ","))
 	}
 	err = with([]Target{t}, func(c *clientv3.Client) error {
-		if state, err := c.AuthStatus(ctx); err == nil && state.Enabled {
+		// etcd 3.4 has no AuthStatus, but every version says why it refuses a login (CheckPassword in server/auth/store.go).
+		if _, err := c.Authenticate(ctx, "firedrill-no-such-user", ""); errors.Is(err, rpctypes.ErrAuthFailed) {
 			auth = append(auth, "auth=true")
-		} else if err != nil && status.Code(err) != codes.Unimplemented { // etcd 3.4 does not tell
+		} else if !errors.Is(err, rpctypes.ErrAuthNotEnabled) {
 			return err
 		}
 		users, err := c.UserList(ctx)
