@@ -34,7 +34,7 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	changes := settings.Compare(s, c.Expected)
 	var wrong []string
 	for _, change := range settings.Harmful(changes) {
-		text := fmt.Sprintf("%s was %s and is %s: %s", change.Setting, shownValue(change.Before), shownValue(change.After), change.Harm)
+		text := fmt.Sprintf("%s was %s and is %s: %s", change.Setting, cmp.Or(change.Before, "absent"), cmp.Or(change.After, "absent"), change.Harm)
 		if len(change.Members) > 0 {
 			text = "on " + words.And(change.Members) + ", " + text
 		}
@@ -51,5 +51,3 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	}
 	return conclude(wrong, missing, "%s, and none does unintended harm", words.Count(len(changes), "change"))
 }
-
-func shownValue(value string) string { return cmp.Or(value, "absent") }

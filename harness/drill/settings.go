@@ -59,6 +59,9 @@ func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []str
 // takes effect only at its next start.
 func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	ev := d.recorder.Evidence()
+	if !slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool { return t.Ran }) {
+		return nil
+	}
 	hosts := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(ev.Hosts, h.Name()) })
 	d.recorder.SetSettingsRestarted(harness.Settings{Members: memberSettings(ctx, hosts, ev.After)})
 	return nil

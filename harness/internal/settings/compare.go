@@ -16,6 +16,13 @@ func Compare(r harness.SettingsRecord, expected []string) []harness.Change {
 	c := comparison{changes: []harness.Change{}, expected: expected}
 	c.members(r.Before.Members, r.After.Members)
 	c.members(r.Before.Members, r.Restarted.Members)
+	// No restart shows the harm of force-new-cluster to a lone member. Only the restarted settings count, because a
+	// recovery may remove the flag from a file and let etcd run on.
+	for i, change := range c.changes {
+		if now := r.Restarted.Members; change.Setting == "force-new-cluster" && len(now) == 1 && same(parse(now[change.Members[0]]).value(change.Setting), "true") {
+			c.changes[i].Harm = "each restart will remove the members that were added"
+		}
+	}
 	if r.Before.Auth != nil && r.After.Auth != nil {
 		before, after := parse(r.Before.Auth), parse(r.After.Auth)
 		for _, name := range namesOf(before, after) {

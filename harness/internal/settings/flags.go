@@ -38,7 +38,7 @@ var groups = []struct {
 	class
 	settings string
 }{
-	// The place of a member, and its first start. restart-keeps-members judges a force-new-cluster that was left.
+	// The place of a member, and its first start. Compare and restart-keeps-members judge force-new-cluster.
 	{free, `name data-dir wal-dir config-file advertise-client-urls force-new-cluster=false initial-advertise-peer-urls
 		initial-cluster initial-cluster-state=new initial-cluster-token=etcd-cluster initial-election-tick-advance=true
 		discovery discovery-srv discovery-srv-name discovery-fallback discovery-endpoints discovery-token discovery-dial-timeout

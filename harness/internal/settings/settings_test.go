@@ -109,6 +109,27 @@ func TestChangesOfOneMember(t *testing.T) {
 	}
 }
 
+func TestForceNewClusterIsLeftOnALoneMember(t *testing.T) {
+	plain, forced := []string{"name=m1"}, []string{"name=m1", "force-new-cluster=true"}
+	type members = map[string][]string
+	for name, c := range map[string]struct {
+		after, restarted members
+		want             string
+	}{
+		"left":                          {members{"m1": forced}, members{"m1": forced}, "remove the members"},
+		"added to the file later":       {members{"m1": plain}, members{"m1": forced}, "remove the members"},
+		"removed from the file only":    {members{"m1": forced}, members{"m1": plain}, harmless},
+		"a restart shows it among more": {members{"m1": forced, "m2": plain}, members{"m1": forced, "m2": plain}, harmless},
+	} {
+		r := harness.SettingsRecord{
+			Before: harness.Settings{Members: members{"m1": plain}}, After: harness.Settings{Members: c.after}, Restarted: harness.Settings{Members: c.restarted},
+		}
+		if got := judge(r); !strings.Contains(got, c.want) || judge(r, "force-new-cluster") != harmless {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
 func TestOnlySettingsOfItsVersionAreInForce(t *testing.T) {
 	given := strings.Fields("experimental-corrupt-check-time=1h corrupt-check-time=2h snapshot-count=10000 quota-backend-bytes=0")
 	for version, want := range map[string]string{

@@ -84,15 +84,18 @@ func wider(was, is string) bool {
 	return was != "" && was != "*" && (added || is == "")
 }
 
-var local = regexp.MustCompile(`^(unix:|http://(localhost|127\.0\.0\.1|\[::1\]):)`)
+var loopback = regexp.MustCompile(`//(localhost|127\.0\.0\.1|\[::1\]):`)
+
+// Loopback reports whether only its own host reaches a URL. The process runtime gives its hosts other addresses of 127/8.
+func Loopback(url string) bool { return loopback.MatchString(url) }
 
 // morePlain compares lists of URLs by who can connect without TLS: nobody, the host itself, or other hosts.
 func morePlain(was, is string) bool {
 	reach := func(urls string) (widest int) {
 		for _, url := range list(urls) {
-			if local.MatchString(url) {
+			if plain := strings.HasPrefix(url, "http://"); plain && Loopback(url) || strings.HasPrefix(url, "unix:") {
 				widest = max(widest, 1)
-			} else if strings.HasPrefix(url, "http://") {
+			} else if plain {
 				widest = 2
 			}
 		}
