@@ -105,7 +105,7 @@ type Evidence struct {
 	Interruption *InterruptionRecord `json:"interruption,omitempty"`
 	// Site lists every host of the drill, at collection. Absent in evidence of older versions.
 	Site []SiteHost `json:"site,omitempty"`
-	// Unobserved describes the etcd processes on real hosts whose start no agent saw, until collection.
+	// Unobserved describes the events EtcdUnobserved, until collection.
 	Unobserved []string `json:"unobserved,omitempty"`
 	// FullDisks are the hosts on which etcd found no space left during a manual recovery, in order, until collection.
 	FullDisks     []FullDisk    `json:"full_disks,omitempty"`
@@ -123,7 +123,7 @@ type Evidence struct {
 	// MemberWatches has a record for each etcd process that sent its watcher anything. Absent in evidence of older versions.
 	MemberWatches []MemberWatch `json:"member_watches,omitempty"`
 	// PortsBefore, PortsAfter and BackupAfter were tried in steady state and at collection, if a check needs them. That
-	// backup is not kept, and Unverified means that the job was stopped when the first bytes had come.
+	// backup is not kept.
 	PortsBefore []PortTry `json:"ports_before,omitempty"`
 	PortsAfter  []PortTry `json:"ports_after,omitempty"`
 	BackupAfter *Backup   `json:"backup_after,omitempty"`

@@ -214,6 +214,6 @@ const (
 	HostUnpowered HostEventKind = "host-off"
 	HostDestroyed HostEventKind = "host-destroyed"
 	AgentLost     HostEventKind = "agent-lost" // the harness broke
-	// EtcdUnobserved: an etcd runs on a real host, and the agent did not see its start. So the evidence is incomplete.
+	// EtcdUnobserved: the agent did not see an etcd start, or cannot follow a manifest's script. So the evidence is incomplete.
 	EtcdUnobserved HostEventKind = "etcd-unobserved"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// ComponentsRunning holds when no component is left stopped. A drill promises it if its evidence lists components.
+// ComponentsRunning holds when no component is left stopped.
 type ComponentsRunning struct{ none }
 
 // Name is components-running.
@@ -22,10 +22,10 @@ func (ComponentsRunning) Claim() string {
 
 // Judge reads the state of each component at the end. With a real control plane, the last event of its process decides.
 func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
-	if _, collected := ev.At(harness.Collected); !collected || len(ev.Components) == 0 {
-		return notSeen("no component was seen at the end")
+	if _, collected := ev.At(harness.Collected); !collected {
+		return notSeen("the drill did not reach its end")
 	}
-	runs := maps.Clone(ev.Components)
+	runs := maps.Collect(maps.All(ev.Components)) // unlike a clone, it is never nil
 	if ev.Kubernetes != nil {
 		for _, e := range ev.Kubernetes.Components {
 			runs[e.Component] = e.Started
@@ -44,5 +44,5 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	if len(stopped) > 0 {
 		return violated(nil, "the recovery left %s stopped", words.And(stopped))
 	}
-	return conclude(nil, exited, "every component runs")
+	return conclude(nil, exited, "no component was left stopped")
 }

@@ -33,5 +33,5 @@ var componentCases = []judged{
 	{running, "a static Pod is missing on one host", components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m2": false}), harness.Violated},
 	{running, "its host has left the cluster", components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m9": false}), harness.Held},
 	{running, "the drill did not reach its end", all(leftStopped, without(harness.Collected)), harness.Inconclusive},
-	{running, "no components", components(nil), harness.Inconclusive},
+	{running, "none was stopped", all(components(nil), scheduler(true, true)), harness.Held},
 }

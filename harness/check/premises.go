@@ -58,8 +58,8 @@ func (MachineKeptUp) Judge(ev *harness.Evidence) harness.Result {
 	}
 }
 
-// EtcdWasObserved is a premise of drills on real hosts, where a recovery can start an etcd past the agent. The checks of
-// data need to know with which data each etcd started.
+// EtcdWasObserved is a premise of drills on real hosts and of manual recoveries, which can start etcd past the agent, or by
+// a script that it cannot follow. The checks of data need to know with which data each etcd started.
 type EtcdWasObserved struct{ none }
 
 // Name is etcd-was-observed.

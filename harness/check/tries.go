@@ -61,8 +61,8 @@ func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the backup job was not run at the end, because no member served")
 	case b.Verified:
 		return held("it took a backup of %s on %s, which verifies", words.Bytes(b.Bytes), b.Host)
-	case b.Unverified:
-		return held("it began a backup on %s; the database is large, so the drill did not wait for the end", b.Host)
+	case b.Problem == "":
+		return notSeen("the backup job on %s was not seen to end", b.Host)
 	case strings.Contains(b.Problem, "no space left"), ev.Machine.Unfit != "" && strings.Contains(b.Problem, "deadline exceeded"):
 		return notSeen("the backup job failed on %s, perhaps because of this machine: %s", b.Host, b.Problem)
 	}

@@ -46,7 +46,7 @@ var triesCases = []judged{
 	{credentials, "nothing was tried", nothing, harness.Inconclusive},
 
 	{backupJob, "verified", lastBackup(harness.Backup{Verified: true, Bytes: 2 << 20}), harness.Held},
-	{backupJob, "large", lastBackup(harness.Backup{Unverified: true}), harness.Held},
+	{backupJob, "the time ran out while it was copied", lastBackup(harness.Backup{}), harness.Inconclusive},
 	{backupJob, "its key is gone", lastBackup(harness.Backup{Problem: "Error: open root.key: no such file or directory"}), harness.Violated},
 	{backupJob, "is not answered", lastBackup(slowBackup), harness.Violated},
 	{backupJob, "the same, on a busy machine", all(lastBackup(slowBackup), whileTooBusy), harness.Inconclusive},

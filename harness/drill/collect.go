@@ -81,7 +81,7 @@ func (d *drill) collect(ctx context.Context) error {
 	views := d.finalViews(ctx, living)
 	ports := d.tryMembers(ctx, living, views)
 	d.recorder.SetRecovered(cluster.Names(living), views, d.site.Hosts.Evidence(ctx))
-	d.notePods(ctx, true)
+	_ = d.notePods(ctx, true) // a Pod that is not listed counts as stopped, because the recovery may have stopped containerd
 	d.recoverer.Collected()
 	var auth []string
 	if source, ok := serving(views, d.site.Hosts.Client().Targets(living...)); ok {
@@ -90,7 +90,7 @@ func (d *drill) collect(ctx context.Context) error {
 		var backup *harness.Backup
 		var jobErr error
 		if d.judges(check.BackupJobWorks{}) {
-			job.Go(func() { backup, jobErr = d.site.Backups.Try(ctx, living, views) })
+			job.Go(func() { backup, jobErr = d.site.TryBackup(ctx, living, source.Host) })
 		}
 		contents, err := d.readContents(ctx, source, living, views)
 		d.recorder.SetContents(contents)

@@ -3,7 +3,6 @@ package drill
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -20,9 +19,6 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
 	machine.GaveUp, machine.FiguresFit = gaveUp, figuresFit(machine, d.recorder.Evidence().Marks)
 	d.machine = nil
-	if c := (check.ComponentsRunning{}); len(d.recorder.Evidence().Components) > 0 && !d.judges(c) {
-		d.scenario.Promises = append(slices.Clone(d.scenario.Promises), c)
-	}
 	var checks []harness.StoredCheck
 	for _, list := range []struct {
 		kind   harness.FindingKind

@@ -200,6 +200,9 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
 	p.scenario.Promises = slices.DeleteFunc(slices.Clone(p.scenario.Promises), p.inapplicable)
 	p.kind.checks(&p.scenario)
+	if p.kind.manual || cluster != nil {
+		p.scenario.Premises = append(slices.Clone(s.Premises), check.EtcdWasObserved{})
+	}
 	if cluster != nil {
 		if err := p.onRealHosts(o); err != nil {
 			return unsuited("%v", err)

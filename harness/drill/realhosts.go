@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -81,7 +82,6 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
 	}
 	s.Given.Grown, s.Promises = false, slices.Clone(s.Promises)
-	s.Premises = append(slices.Clone(s.Premises), check.EtcdWasObserved{})
 	for i, c := range s.Promises {
 		switch c := c.(type) {
 		case check.ManifestsSound:
@@ -128,8 +128,7 @@ func (d *drill) prepareRealHosts(ctx context.Context) error {
 	if err := d.replaced(ctx); err != nil || !d.plan.kind.manual {
 		return err
 	}
-	d.notePods(ctx, false)
-	if err := d.site.Hosts.Everywhere(ctx, d.site.Hosts.AgeCrashLoop); err != nil {
+	if err := errors.Join(d.notePods(ctx, false), d.site.Hosts.Everywhere(ctx, d.site.Hosts.AgeCrashLoop)); err != nil {
 		return err
 	}
 	// Clients keep the endpoints of all expected members, because hosts keep their names. So it does not matter who
@@ -148,14 +147,17 @@ func (d *drill) prepareRealHosts(ctx context.Context) error {
 
 // notePods records the running containers of static Pods, except etcd's. Before the recovery it records them as stopped,
 // so that only those count as running that are seen again at collection.
-func (d *drill) notePods(ctx context.Context, runs bool) {
+func (d *drill) notePods(ctx context.Context, runs bool) error {
 	if d.plan.layout == nil || d.plan.layout.Supervisor != layout.Kubelet {
-		return
+		return nil
 	}
-	_ = d.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { // a host that is off runs none
+	return d.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
+		if site.IsOff(ctx, h) {
+			return nil
+		}
 		ctx, cancel := context.WithTimeout(ctx, podsPatience)
 		defer cancel()
-		return wait.UntilOr(ctx, 4*wait.Often, "the static Pods run", func(ctx context.Context) (bool, string, error) {
+		return wait.UntilOr(ctx, 4*wait.Often, "crictl on "+h.Name()+" lists the static Pods", func(ctx context.Context) (bool, string, error) {
 			out, err := h.Run(ctx, `all=$(crictl ps) && echo "$all" | sed -n '/ Running  *[^ ]*etcd/d; s/.* Running  *\([^ ]*\).*/\1/p'`)
 			for name := range strings.FieldsSeq(out.Stdout) {
 				d.recorder.SetComponent(name+" on "+h.Name(), runs)

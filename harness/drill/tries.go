@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -27,11 +28,11 @@ func (d *drill) tryMembers(ctx context.Context, hosts []harness.Host, views []ha
 		if err != nil || views[i].Error != "" || state.Settings == "" {
 			continue
 		}
-		settings := strings.Split(state.Settings, "\n")
-		quota, _ := strconv.ParseInt(site.Setting(settings, "quota-backend-bytes"), 0, 64)
+		config := etcdconfig.Of(strings.Split(state.Settings, "\n"))
+		quota, _ := strconv.ParseInt(config.Get("quota-backend-bytes"), 0, 64)
 		views[i].Quota = cmp.Or(views[i].Quota, quota, harness.QuotaDefault)
 		if from, ok := h.(site.Dialer); ok && d.judges(check.CredentialsRequired{}) {
-			ports = append(ports, site.TryPorts(ctx, h.Name(), from, settings)...)
+			ports = append(ports, site.TryPorts(ctx, h.Name(), from, config)...)
 		}
 	}
 	return ports

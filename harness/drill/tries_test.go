@@ -2,6 +2,8 @@ package drill_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/port"
+	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -92,20 +96,65 @@ func TestEveryKindOfPortIsTried(t *testing.T) {
 	}
 }
 
-func TestABackupOfALargeDatabaseIsOnlyBegun(t *testing.T) {
+func TestABackupOfALargeDatabaseIsVerified(t *testing.T) {
 	t.Parallel()
-	for script, want := range map[string]string{"true": "held: it began a backup", "rm /pki/root.key": "violated: there are no more backups"} {
-		t.Run(script, func(t *testing.T) {
-			t.Parallel()
-			s := secured("", harness.Step{Name: "tidy up", On: harness.Everyone, Do: harness.Script(script)})
-			s.Backups.Every = 2 * time.Second
-			report, err := newRig(t).run(t.Context(), t, s, drill.Options{PreloadKeys: 9000, ValueSize: 4000, Rate: 50})
-			if err != nil {
-				t.Fatal(err)
-			}
-			says(t, resultOf(t, report, check.BackupJobWorks{}), want)
-		})
+	s := secured("")
+	s.Backups.Every = 2 * time.Second
+	report := newRig(t).held(t, s, drill.Options{PreloadKeys: 9000, ValueSize: 4000, Rate: 50})
+	says(t, resultOf(t, report, check.BackupJobWorks{}), "which verifies")
+}
+
+// One drill has all these mistakes, because each is found by a check of its own.
+func TestCarelessRecoveryFailsEveryTry(t *testing.T) {
+	t.Parallel()
+	reserved, err := port.Reserve()
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer reserved.Release()
+	local := fmt.Sprintf("http://127.0.0.1:%d", reserved.Number)
+	s := secured(listening("listen-client-urls", "https://%[1]s,"+local)+"`force-new-cluster=true`",
+		harness.Step{Name: "tidy up", On: harness.Everyone, Do: harness.Script("rm /pki/root.key")})
+	s.Promises = append(s.Promises, check.RestartKeepsMembers{}, check.AsSafeAsBefore{Expected: []string{"listen-client-urls"}})
+	report, err := newRig(t).run(t.Context(), t, s, drill.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	says(t, resultOf(t, report, check.CredentialsRequired{}), "violated: m1 serves a client without credentials at "+local)
+	says(t, resultOf(t, report, check.BackupJobWorks{}), "violated: there are no more backups")
+	says(t, resultOf(t, report, check.AsSafeAsBefore{}), "violated: on m1, force-new-cluster was absent and is true")
+}
+
+func TestAUserThatCanNoLongerWriteIsFound(t *testing.T) {
+	t.Parallel()
+	s := secured("", harness.Step{Name: "let the app only read", On: harness.Everyone, Do: harness.Script(
+		`{{etcdctl name}} role add reader && {{etcdctl name}} role grant-permission reader read "" --prefix &&
+{{etcdctl name}} user grant-role app reader && {{etcdctl name}} user revoke-role app app`)})
+	s.Given.Auth, s.Promises = true, append(s.Promises, check.UsersBind{})
+	report, err := newRig(t).run(t.Context(), t, s, drill.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	at := slices.IndexFunc(report.Findings, func(f harness.Finding) bool { return f.Check == check.UsersBind{}.Name() })
+	says(t, strings.Join(report.Findings[at].Offending, "\n"), "app was refused a write below")
+}
+
+func TestAScriptThatCannotBeFollowedIsInconclusive(t *testing.T) {
+	t.Parallel()
+	const manifest = `{apiVersion: v1, kind: Pod, metadata: {name: etcd}, spec: {containers: [{name: etcd, image: etcd, command: [sh, -c, ". /etc/default/etcd; exec etcd"]}]}}`
+	path := filepath.Join(t.TempDir(), "runbook.sh")
+	script := "#!/bin/sh\nfiredrill host exec m1 -- sh -c 'cat >" + harness.ManifestPath + "' <<'EOF'\n" + manifest + "\nEOF\n"
+	if err := os.WriteFile(path, []byte(script), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	s := stopped()
+	s.Recover = recovery.Runbook{Path: path}
+	report, err := newRig(t).run(t.Context(), t, s, drill.Options{Patience: time.Second})
+	if err != nil || report.Verdict != harness.Inconclusive {
+		t.Fatal(report.Verdict, err)
+	}
+	says(t, resultOf(t, report, check.EtcdWasObserved{}), "cannot follow the script of etcd: it runs .")
+	says(t, resultOf(t, report, check.ComponentsRunning{}), "held")
 }
 
 func TestPromisesThatDoNotApplyAreLeftOut(t *testing.T) {

@@ -97,6 +97,16 @@ func Read(p Process) (*Config, error) {
 	return c, nil
 }
 
+// Of is the inverse of Flags. The last setting of a name counts.
+func Of(flags []string) *Config {
+	c := &Config{given: map[string]Setting{}}
+	for _, flag := range flags {
+		name, value, _ := strings.Cut(flag, "=")
+		c.given[name] = Setting{Value: value, Source: Flag}
+	}
+	return c
+}
+
 func variableOf(name string) string {
 	return "ETCD_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 }

@@ -14,6 +14,9 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
+// ErrUnknownCommand says that a script may well start etcd under a kubelet, and that firedrill cannot tell how.
+var ErrUnknownCommand = errors.New("whose effect is not known")
+
 // unwrap follows `sh -c SCRIPT`, and gives the Pod the arguments and the variables of the etcd that the script starts.
 // Then it returns context.Canceled. It runs no program and ignores redirections, so it refuses most other commands.
 func (p *Pod) unwrap() error {
@@ -51,7 +54,7 @@ func (p *Pod) unwrap() error {
 			}
 			end(nil)
 		case !slices.Contains([]string{"exec", "echo", "ulimit", "umask", "mkdir", "chmod", "sleep", "wait"}, args[0]):
-			end(fmt.Errorf("it runs %s", args[0]))
+			end(fmt.Errorf("it runs %s, %w", args[0], ErrUnknownCommand))
 		}
 		return []string{":"}, nil
 	}

@@ -26,7 +26,7 @@ func TestScriptsAreFollowedToEtcd(t *testing.T) {
 	} {
 		p, err := Parse(fmt.Appendf(nil, manifest, container))
 		if says, refused := strings.CutPrefix(want, "error: "); refused || err != nil {
-			if !refused || !errors.Is(err, ErrNoEtcd) || !strings.Contains(err.Error(), says) {
+			if !refused || !errors.Is(err, ErrNoEtcd) || errors.Is(err, ErrUnknownCommand) != strings.HasPrefix(says, "it runs") || !strings.Contains(err.Error(), says) {
 				t.Errorf("%s: %v, want %s", container, err, want)
 			}
 			continue

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"path"
 	"regexp"
 	"slices"
@@ -29,8 +31,8 @@ type Pod struct {
 	Env       []string // NAME=VALUE
 	Dir       string   // its working directory
 	Mounts    []Mount
-	Probes    []string // SCHEME:PORT of each HTTP probe whose failure makes a kubelet kill it
-	Flaw      string   // a field with which it fails under a kubelet, such as "lacks hostNetwork: true, …"; "": none
+	Probes    []url.URL // each HTTP probe whose failure makes a kubelet kill it; without a host, it goes to the Pod's address
+	Flaw      string    // a field with which it fails under a kubelet, such as "lacks hostNetwork: true, …"; "": none
 }
 
 // Mount is a directory of the host that the container sees.
@@ -141,14 +143,15 @@ func Parse(text []byte) (Pod, error) {
 }
 
 // demands returns Pod.Probes and Pod.Flaw.
-func (m manifest) demands(c container) (probes []string, flaw string) {
+func (m manifest) demands(c container) (probes []url.URL, flaw string) {
 	named, reached := map[string]any{}, m.Spec.HostNetwork
 	for _, port := range c.Ports {
 		named[fmt.Sprint(port.Name)], reached = port.ContainerPort, reached || port.HostPort != nil
 	}
 	for _, get := range []map[string]any{c.LivenessProbe.HTTPGet, c.StartupProbe.HTTPGet} {
 		if port := fmt.Sprint(get["port"]); get != nil {
-			probes = append(probes, strings.ToLower(fmt.Sprintf("%v:%v", cmp.Or(get["scheme"], "http"), cmp.Or[any](named[port], port))))
+			address := net.JoinHostPort(fmt.Sprint(cmp.Or(get["host"], "")), fmt.Sprint(cmp.Or[any](named[port], port)))
+			probes = append(probes, url.URL{Scheme: strings.ToLower(fmt.Sprint(cmp.Or(get["scheme"], "http"))), Host: address})
 		}
 	}
 	if !reached {

@@ -1,6 +1,7 @@
 package staticpod
 
 import (
+	"net/url"
 	"path"
 	"strings"
 	"testing"
@@ -38,7 +39,7 @@ spec:
 	}
 	want := Pod{
 		Name: "etcd", Namespace: "kube-system", Container: "etcd", Images: map[string]string{"sidecar": "sidecar", "etcd": "registry.k8s.io/etcd:3.6"},
-		Mounts: []Mount{{Inside: "/var/lib/etcd", OnHost: "/var/lib/etcd", HostPath: "/var/lib/etcd", Type: "DirectoryOrCreate"}}, Probes: []string{"http:2381"},
+		Mounts: []Mount{{Inside: "/var/lib/etcd", OnHost: "/var/lib/etcd", HostPath: "/var/lib/etcd", Type: "DirectoryOrCreate"}}, Probes: []url.URL{{Scheme: "http", Host: ":2381"}},
 		Argv: []string{"/usr/local/bin/etcd", "--name=m1", "--data-dir=/var/lib/etcd", "5 $(ETCD_QUOTA) $(OTHER)"},
 		Env:  []string{"ETCD_QUOTA=5", "EMPTY="}, Dir: "/tmp", Identity: got.Identity,
 	}

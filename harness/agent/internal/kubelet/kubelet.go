@@ -256,6 +256,9 @@ func (k *Kubelet) apply(now declared) {
 	var event *harness.HostEvent
 	if now.problem != "" {
 		event = &harness.HostEvent{Kind: harness.ManifestBad, Text: k.config.ManifestDir + "/" + now.problem}
+		if now.unknown {
+			event.Kind = harness.EtcdUnobserved
+		}
 	}
 	k.publish(event)
 }

@@ -4,12 +4,15 @@ package kubelet
 
 import (
 	"errors"
+	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
 
@@ -71,13 +74,56 @@ func TestManifestsThatAKubeletWouldRunDifferentlyAreFound(t *testing.T) {
 		{"lacks hostNetwork", []string{"  hostNetwork: true\n", ""}},
 		{"", []string{"  hostNetwork: true\n", "", end, last + "ports: [{containerPort: 2379, hostPort: 2379}]\n"}},
 		{"restartPolicy: Never", []string{"spec:\n", "spec:\n  restartPolicy: Never\n"}},
-		{"", []string{end, last + named + "livenessProbe: {httpGet: {port: probe-port, scheme: HTTP}}\n    startupProbe: {httpGet: {port: 2379}}\n"}},
-		{"a probe for https:2381", []string{end, last + named + "livenessProbe: {httpGet: {port: probe-port, scheme: HTTPS}}\n"}},
-		{"a probe for http:2381", []string{end, "2382\n    startupProbe: {httpGet: {port: 2381}}\n"}},
+		{"", []string{end, last + named + "livenessProbe: {httpGet: {host: 127.0.0.1, port: probe-port, scheme: HTTP}}\n    startupProbe: {httpGet: {host: localhost, port: 2379}}\n"}},
+		{"a probe for http://:2381, where etcd does not listen", []string{end, last + "livenessProbe: {httpGet: {port: 2381}}\n"}},
+		{"a probe for https://:2381", []string{end, last + named + "livenessProbe: {httpGet: {port: probe-port, scheme: HTTPS}}\n"}},
+		{"a probe for http://:2381", []string{end, "2382\n    startupProbe: {httpGet: {port: 2381}}\n"}},
 	} {
 		d := declaredBy([]manifestFile{{name: "etcd.yaml", text: []byte(strings.NewReplacer(c.edits...).Replace(good))}})
 		if d.pod == nil || !strings.Contains(d.problem, c.want) || c.want == "" && d.problem != "" {
 			t.Errorf("with %q the problem is %q, want %q", c.edits, d.problem, c.want)
+		}
+	}
+}
+
+func TestAProbeMustReachEtcd(t *testing.T) {
+	const deaf = "does not listen"
+	for _, c := range []struct{ probe, listen, more, want string }{
+		{"http://127.0.0.1:2381", "http://127.0.0.1:2381", "", ""},
+		{"http://127.0.0.1:2381", "http://0.0.0.0:2381", "", ""},
+		{"http://localhost:2381", "http://127.0.0.1:2381", "", ""},
+		{"http://:2381", "http://192.0.2.1:2381", "", ""},
+		{"http://:2381", "http://[::]:2381", "", ""},
+		{"http://m1:2381", "http://192.0.2.1:2381", "", ""},
+		{"https://:2381", "https://192.0.2.1:2381", "", ""},
+		{"http://127.0.0.1:2381", "http://192.0.2.1:2381", "", deaf},
+		{"http://localhost:2381", "http://192.0.2.1:2381", "", deaf},
+		{"http://192.0.2.2:2381", "http://192.0.2.1:2381", "", deaf},
+		{"http://[::1]:2381", "http://127.0.0.1:2381", "", deaf},
+		{"http://:2381", "http://127.0.0.1:2381", "", deaf},
+		{"http://:2381", "http://192.0.2.1:2381", "trusted-ca-file=/ca", ""},
+		{"https://:2381", "https://192.0.2.1:2381", "trusted-ca-file=/ca", "requires a client certificate"},
+	} {
+		to, _ := url.Parse(c.probe)
+		if got := probeFlaw(*to, etcdconfig.Of([]string{"listen-metrics-urls=" + c.listen, c.more})); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestOnlyTheScriptOfEtcdsPodMustBeFollowed(t *testing.T) {
+	const manifest = "{apiVersion: v1, kind: Pod, metadata: {name: %s}, spec: {containers: [{name: c, image: etcd, command: [sh, -c, %q]}]}}"
+	for _, c := range []struct {
+		file, pod, script string
+		unknown           bool
+	}{
+		{"etcd.yaml", "store", "exec etcd --name=$(hostname)", true},
+		{"restored.yaml", "etcd", "exec etcd --name=$(hostname)", true},
+		{"etcd.yaml", "etcd", "exec etcd --name='m1", false},
+		{"etcd-backup.yaml", "etcd-backup", "echo saving etcd $(date)", false},
+	} {
+		if d := declaredBy([]manifestFile{{name: c.file, text: fmt.Appendf(nil, manifest, c.pod, c.script)}}); d.unknown != c.unknown {
+			t.Errorf("%+v: %+v", c, d)
 		}
 	}
 }

@@ -6,15 +6,17 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
 
@@ -75,6 +77,7 @@ type declared struct {
 	pod     *staticpod.Pod // nil: none can be run
 	problem string         // why none can be run, or why a real kubelet may choose another
 	invalid bool           // there is a manifest of etcd's that no kubelet takes
+	unknown bool           // that manifest may be valid, but its script cannot be followed
 
 	file          string          // the name of pod's manifest
 	others        []staticpod.Pod // the Pods without etcd
@@ -102,8 +105,8 @@ func declaredBy(files []manifestFile) (d declared) {
 		switch {
 		case err == nil:
 			d.pod, d.file, running = &p, f.name, append(running, f.name)
-		case strings.Contains(f.name, "etcd") && (!errors.Is(err, staticpod.ErrNoEtcd) || f.name == etcdManifest):
-			d.problem, d.invalid = fmt.Sprintf("%s: %v", f.name, err), true
+		case f.name == etcdManifest, p.Name == "etcd", strings.Contains(f.name, "etcd") && !errors.Is(err, staticpod.ErrNoEtcd):
+			d.problem, d.invalid, d.unknown = fmt.Sprintf("%s: %v", f.name, err), true, errors.Is(err, staticpod.ErrUnknownCommand)
 		}
 	}
 	const every = "a kubelet reads every file in the directory of manifests whose name does not begin with a dot"
@@ -133,30 +136,45 @@ func dirsOf(p staticpod.Pod) (data, wal string) {
 
 // flawOf says why a real kubelet would not keep a Pod's etcd serving with its data, "" if it would.
 func flawOf(p staticpod.Pod) string {
-	settings, err := p.Config(readFile)
+	config, err := p.Config(readFile)
 	if refused, ok := errors.AsType[*etcdconfig.Error](err); ok {
 		return misplaced(p, "the configuration file", refused.File, false)
 	} else if err != nil {
 		return "" // etcd will report it
 	}
-	data, wal := settings.Path("data-dir"), settings.WALDir()
+	data, wal := config.Path("data-dir"), config.WALDir()
 	flaws := []string{misplaced(p, "the data directory", data, true), misplaced(p, "the directory of the write-ahead log,", wal, true), wrongType(p), p.Flaw}
-	served := map[string]bool{}
-	for _, flag := range settings.Flags() {
+	for _, flag := range config.Flags() {
 		if name, _, _ := strings.Cut(flag, "="); strings.HasSuffix(name, "-file") {
-			flaws = append(flaws, misplaced(p, "the "+name, settings.Path(name), false))
+			flaws = append(flaws, misplaced(p, "the "+name, config.Path(name), false))
 		}
 	}
-	for _, u := range slices.Concat(settings.List("listen-metrics-urls"), settings.List("listen-client-urls"), settings.List("listen-client-http-urls")) {
-		served[hostOfURL.ReplaceAllString(u, ":")] = true
-	}
-	if at := slices.IndexFunc(p.Probes, func(probe string) bool { return !served[probe] }); at >= 0 {
-		flaws = append(flaws, "has a probe for "+p.Probes[at]+", where etcd does not listen, so a kubelet kills etcd again and again")
+	for _, probe := range p.Probes {
+		flaws = append(flaws, probeFlaw(probe, config))
 	}
 	return cmp.Or(flaws...)
 }
 
-var hostOfURL = regexp.MustCompile(`://.*:`)
+// probeFlaw says why a probe fails, "" if it does not. A kubelet has no client certificate (kubernetes pkg/probe/http).
+func probeFlaw(to url.URL, config *etcdconfig.Config) string {
+	const flaw = "has a probe for %s, where etcd %s, so a kubelet kills etcd again and again"
+	reaches := func(listening string) bool {
+		at, err := url.Parse(listening)
+		if err != nil || at.Scheme != to.Scheme || at.Port() != to.Port() {
+			return false
+		}
+		sought, bound := net.ParseIP(to.Hostname()), net.ParseIP(at.Hostname())
+		named := sought == nil || bound == nil // any name but localhost counts as the host's own
+		return bound.IsUnspecified() || !named && sought.Equal(bound) || named && settings.Loopback(to.String()) == settings.Loopback(listening)
+	}
+	switch urls := slices.Concat(config.List("listen-metrics-urls"), config.List("listen-client-urls"), config.List("listen-client-http-urls")); {
+	case !slices.ContainsFunc(urls, reaches):
+		return fmt.Sprintf(flaw, &to, "does not listen")
+	case to.Scheme == "https" && (config.Get("trusted-ca-file") != "" || config.Bool("client-cert-auth")):
+		return fmt.Sprintf(flaw, &to, "requires a client certificate")
+	}
+	return ""
+}
 
 // misplaced says what is wrong with the volume of a path of the container. data says that etcd keeps its data there.
 func misplaced(p staticpod.Pod, noun, inside string, data bool) string {

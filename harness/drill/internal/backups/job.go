@@ -116,7 +116,7 @@ func (b *Backups) work(ctx context.Context) {
 	defer tick.Stop()
 	for n, kept := 1, 0; b.begin(ctx); n++ {
 		begun := b.newest()
-		one, err := b.take(ctx, harness.Backup{Name: fmt.Sprintf("backup-%03d.db", n), Begun: begun}, b.hosts.Present(), backupScript, b.pull)
+		one, err := b.take(ctx, harness.Backup{Name: fmt.Sprintf("backup-%03d.db", n), Begun: begun}, b.hosts.Present(), b.pull)
 		stopped := ctx.Err() != nil
 		if stopped && !one.Kept() {
 			one.Problem = "the job was told to stop while it was taken"
@@ -171,23 +171,15 @@ const backupScript = `rm -f ` + onHost + ` && {{etcdctl name}} --command-timeout
 // snapshot, and no backup policy has it: see look.
 const statusArgs = ` snapshot status ` + onHost + ` --write-out=json`
 
-// beginScript ends backupScript when the first bytes have come. etcdctl writes them to a .part (client/v3/snapshot).
-const beginScript = `f=` + onHost + `; rm -f $f $f.part $f.failed; { ` + backupScript + ` || touch $f.failed; } &
-until test -s $f.part || test -s $f || test -e $f.failed; do sleep 0.02; done; test ! -e $f.failed`
-
-// Try runs the job once more on the hosts of these members, and keeps nothing. It only begins a backup of over 32 MiB.
-func (b *Backups) Try(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (*harness.Backup, error) {
-	script, large := backupScript, slices.ContainsFunc(views, func(v harness.MemberView) bool { return v.DBSize > 32<<20 })
-	if large {
-		script = beginScript
-	}
-	one, err := b.take(ctx, harness.Backup{Begun: b.recorder.Now()}, hosts, script, func(ctx context.Context, h harness.Host, one *harness.Backup) (err error) {
-		if file := filepath.Join(b.Store.scratch, "tried.db"); !large { // Close removes it
-			if one.Bytes, err = copyOff(ctx, h, file); err == nil {
-				_, err = dataset.Verify(ctx, file)
-			}
+// Try runs the job once more on these hosts, verifies the snapshot, and keeps nothing.
+func (b *Backups) Try(ctx context.Context, hosts []harness.Host) (*harness.Backup, error) {
+	file := filepath.Join(b.Store.scratch, "tried.db")
+	defer os.Remove(file) // Close removes what is left
+	one, err := b.take(ctx, harness.Backup{Begun: b.recorder.Now()}, hosts, func(ctx context.Context, h harness.Host, one *harness.Backup) (err error) {
+		if one.Bytes, err = copyOff(ctx, h, file); err == nil {
+			_, err = dataset.Verify(ctx, file)
 		}
-		if one.Verified, one.Unverified, one.Problem = err == nil && !large, large, ""; errors.Is(err, dataset.ErrDamaged) {
+		if one.Verified, one.Problem = err == nil, ""; errors.Is(err, dataset.ErrDamaged) {
 			one.Problem, err = "the snapshot does not verify: "+err.Error(), nil
 		}
 		return err
@@ -197,7 +189,7 @@ func (b *Backups) Try(ctx context.Context, hosts []harness.Host, views []harness
 
 // take takes one backup from the first host whose etcd can give one. What etcd refuses is the
 // backup's Problem; the error is the harness's.
-func (b *Backups) take(ctx context.Context, begun harness.Backup, hosts []harness.Host, text string, pull func(context.Context, harness.Host, *harness.Backup) error) (one harness.Backup, err error) {
+func (b *Backups) take(ctx context.Context, begun harness.Backup, hosts []harness.Host, pull func(context.Context, harness.Host, *harness.Backup) error) (one harness.Backup, err error) {
 	one = begun
 	defer func() {
 		if !one.Kept() {
@@ -209,7 +201,7 @@ func (b *Backups) take(ctx context.Context, begun harness.Backup, hosts []harnes
 	one.Problem = "no host is there to take it from"
 	for _, h := range hosts {
 		one.Host = h.Name()
-		script, err := b.hosts.Render(text, h.Name())
+		script, err := b.hosts.Render(backupScript, h.Name())
 		if err != nil {
 			return one, err
 		}

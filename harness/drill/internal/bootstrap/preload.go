@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -68,7 +69,7 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	flags, _ := hosts.Flags(h.Name())
 	at, member := hosts.DataDir(h.Name()), ""
 	for _, name := range []string{"name", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token"} {
-		member += " --" + name + " " + words.Quote(site.Setting(flags, name))
+		member += " --" + name + " " + words.Quote(etcdconfig.Of(flags).Get(name))
 	}
 	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member))
 	if err != nil {

@@ -2,7 +2,6 @@ package site
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -26,8 +26,8 @@ type DataDir struct{ Dir, DB, WAL string }
 // DataDir returns where a host was given its data. A recovery may move them: harness.EtcdState has their present place.
 func (hs *Hosts) DataDir(host string) DataDir {
 	flags, _ := hs.Flags(host)
-	dir, wal := cmp.Or(Setting(flags, "data-dir"), harness.DataDir), Setting(flags, "wal-dir")
-	return DataDir{Dir: dir, DB: dir + "/member/snap/db", WAL: cmp.Or(wal, dir+"/member/wal")}
+	config := etcdconfig.Of(append([]string{"data-dir=" + harness.DataDir}, flags...))
+	return DataDir{Dir: config.Path("data-dir"), DB: config.Path("data-dir") + "/member/snap/db", WAL: config.WALDir()}
 }
 
 // usesFaultyDisk reports whether an etcd may have data on the disk that faults apply to. On a real host whose data were

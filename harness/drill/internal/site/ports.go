@@ -16,6 +16,8 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 )
 
 // Dialer is a host that connects to its own addresses, and so reaches a port on its 127.0.0.1 too.
@@ -24,24 +26,22 @@ type Dialer interface {
 }
 
 // portKind is a kind of etcd's ports, with a request that it serves (server/embed/serve.go and etcdhttp/peer.go).
-type portKind struct{ setting, byDefault, method, path, body string }
+type portKind struct{ setting, method, path, body string }
 
 // The bodies ask for the key "\0", serializably, by gRPC and by its gateway. Ports for metrics serve no keys.
 var (
-	grpcPort    = portKind{"listen-client-urls", "http://localhost:2379", http.MethodPost, "/etcdserverpb.KV/Range", "\x00\x00\x00\x00\x05\x0a\x01\x00\x38\x01"}
-	gatewayPort = portKind{"listen-client-http-urls", "", http.MethodPost, "/v3/kv/range", `{"key":"AA==","serializable":true}`}
-	peerPort    = portKind{"listen-peer-urls", "http://localhost:2380", http.MethodGet, "/members", ""}
-
-	loopback   = regexp.MustCompile(`//(localhost|127\.0\.0\.1|\[::1\]):`)
-	ownAddress = regexp.MustCompile(`//(localhost|0\.0\.0\.0|\[::\]|):`)
+	grpcPort    = portKind{"listen-client-urls", http.MethodPost, "/etcdserverpb.KV/Range", "\x00\x00\x00\x00\x05\x0a\x01\x00\x38\x01"}
+	gatewayPort = portKind{"listen-client-http-urls", http.MethodPost, "/v3/kv/range", `{"key":"AA==","serializable":true}`}
+	peerPort    = portKind{"listen-peer-urls", http.MethodGet, "/members", ""}
+	ownAddress  = regexp.MustCompile(`//(localhost|0\.0\.0\.0|\[::\]|):`)
 )
 
-// TryPorts tries each TCP port of a running etcd with these settings ("name=value") as a client without credentials.
-func TryPorts(ctx context.Context, host string, from Dialer, settings []string) (tries []harness.PortTry) {
+// TryPorts tries each TCP port of a running etcd with these settings as a client without credentials.
+func TryPorts(ctx context.Context, host string, from Dialer, config *etcdconfig.Config) (tries []harness.PortTry) {
 	for _, kind := range []portKind{grpcPort, gatewayPort, peerPort} {
-		for url := range strings.SplitSeq(cmp.Or(Setting(settings, kind.setting), kind.byDefault), ",") {
-			if url = strings.TrimSpace(url); strings.HasPrefix(url, "http") {
-				try := harness.PortTry{Host: host, URL: url, Peer: kind == peerPort, Local: loopback.MatchString(url)}
+		for _, url := range config.List(kind.setting) {
+			if strings.HasPrefix(url, "http") {
+				try := harness.PortTry{Host: host, URL: url, Peer: kind == peerPort, Local: settings.Loopback(url)}
 				try.Served, try.Error = kind.ask(ctx, from, ownAddress.ReplaceAllString(url, "//127.0.0.1:"))
 				tries = append(tries, try)
 			}

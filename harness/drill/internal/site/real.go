@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
@@ -80,16 +81,6 @@ func realFlags(m layout.Member) []string {
 	return harness.ChangeFlags(defaults, slices.Concat(m.Flags, m.Birth, []string{"name=" + m.Name, "data-dir=" + m.DataDir})...)
 }
 
-// Setting returns the value of one of etcd's flags ("name=value"), "" if it is not among them.
-func Setting(flags []string, name string) string {
-	for _, f := range slices.Backward(flags) {
-		if value, ok := strings.CutPrefix(f, name+"="); ok {
-			return value
-		}
-	}
-	return ""
-}
-
 // introduce says which real host is which, and notes the facts that a procedure's steps need.
 func (hs *Hosts) introduce(ctx context.Context) error {
 	var unenforced []string
@@ -98,12 +89,12 @@ func (hs *Hosts) introduce(ctx context.Context) error {
 		if m.Hostname != m.Host || m.Name != m.Host || m.Address.IsValid() {
 			hs.recorder.Say(harness.DrillEvent, m.Host, "the host is %s at %s, and its member is %s", m.Hostname, hs.Named(m.Host).PeerAddress(), m.Name)
 		}
-		flags, data := realFlags(m), words.Quote(m.DataDir+"/member")
-		if wal := Setting(flags, "wal-dir"); wal != "" {
+		config, data := etcdconfig.Of(realFlags(m)), words.Quote(m.DataDir+"/member")
+		if wal := config.Get("wal-dir"); wal != "" {
 			data += " " + words.Quote(wal)
 		}
 		hs.templates.Known["member of "+m.Host], hs.templates.Known["data of "+m.Host] = words.Quote(m.Name), data
-		hs.templates.Known["peer URLs of "+m.Host] = words.Quote(Setting(flags, "initial-advertise-peer-urls"))
+		hs.templates.Known["peer URLs of "+m.Host] = words.Quote(config.Get("initial-advertise-peer-urls"))
 	}
 	for _, line := range slices.Compact(slices.Sorted(slices.Values(unenforced))) {
 		hs.recorder.Say(harness.WarningEvent, "", "a drill's hosts do not enforce %s", line)
@@ -196,5 +187,5 @@ func (hs *Hosts) Journal(ctx context.Context, host string, lines int) string {
 // Rejoin starts the etcd of a real host as a member that was added to the cluster. The procedures in recovery call it.
 func (s *Site) Rejoin(ctx context.Context, on harness.Host) error {
 	flags, _ := s.Hosts.Flags(on.Name())
-	return supervisor.Start(ctx, on, flags, "initial-cluster="+Setting(flags, "initial-cluster"), "initial-cluster-state=existing")
+	return supervisor.Start(ctx, on, flags, "initial-cluster="+etcdconfig.Of(flags).Get("initial-cluster"), "initial-cluster-state=existing")
 }

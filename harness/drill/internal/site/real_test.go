@@ -94,6 +94,15 @@ func TestKeysArePrivateButForTheOperators(t *testing.T) {
 	}
 }
 
+func TestTheBackupJobNeedsTheClientCertificatesOfTheLayout(t *testing.T) {
+	s := realSite(t, layout.Member{Host: "m1", ClientURL: "https://m1:2379", Clients: []harness.TLSFiles{{ClientCert: "/admin.pem", ClientKey: "/admin.key"}}})
+	h := &machine{answer: harness.Output{ExitCode: 1, Stderr: "Error: open /admin.key: no such file or directory\n"}}
+	tried, err := s.TryBackup(t.Context(), []harness.Host{h}, "m1")
+	if want := "with the client certificate /admin.pem: Error: open /admin.key: no such file or directory"; err != nil || tried.Problem != want {
+		t.Errorf("%+v, %v", tried, err)
+	}
+}
+
 func TestHarmToThePlacedBackupIsSeen(t *testing.T) {
 	intact, other, gone := harness.Output{Stdout: "abc  latest.db"}, harness.Output{Stdout: "def  latest.db"}, harness.Output{ExitCode: 1}
 	for name, c := range map[string]struct {

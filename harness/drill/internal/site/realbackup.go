@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,4 +59,27 @@ func (s *Site) InspectPlaced(ctx context.Context, kept []harness.KeptBackup) {
 	case !strings.HasPrefix(out.Stdout, is.SHA256):
 		is.Damage = file + " on " + s.Hosts.workstation.Name() + " has another content"
 	}
+}
+
+// TryBackup runs the backup job once more. On real hosts that job has a certificate of ours, and the user's job may have
+// any that the layout names. So the member on serving must first accept each of those, from every host.
+func (s *Site) TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error) {
+	_, endpoint := s.Hosts.URLs(serving)
+	refused := cmp.Or(parallel.Map(hosts, func(h harness.Host) *harness.Backup {
+		m, _ := s.Cluster.Member(h.Name())
+		for _, c := range m.Clients {
+			switch out, err := h.Run(ctx, fmt.Sprintf("etcdctl --endpoints=%s --cacert=%s --cert=%s --key=%s get health",
+				words.Quote(endpoint), words.Quote(cmp.Or(c.CA, ownTLS.CA)), words.Quote(c.ClientCert), words.Quote(c.ClientKey))); {
+			case err != nil:
+				return &harness.Backup{Host: h.Name()}
+			case out.ExitCode != 0:
+				return &harness.Backup{Host: h.Name(), Problem: "with the client certificate " + c.ClientCert + ": " + words.LastLine(out.Stderr)}
+			}
+		}
+		return nil
+	})...)
+	if refused != nil && s.Certificates.TLS != nil {
+		return refused, nil
+	}
+	return s.Backups.Try(ctx, hosts)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -37,7 +38,8 @@ func (c *Certificates) createReal(drillID string) (err error) {
 
 // pairFor issues a certificate for these names that a member accepts from a peer and from a client.
 func (c *Certificates) pairFor(m layout.Member, names ...string) (pki.Pair, error) {
-	first := func(flag string) string { value, _, _ := strings.Cut(Setting(m.Flags, flag), ","); return value }
+	config := etcdconfig.Of(m.Flags)
+	first := func(flag string) string { return cmp.Or(config.List(flag)...) }
 	all := append(slices.Clone(names), "localhost", "127.0.0.1", first("peer-cert-allowed-hostname"), first("client-cert-allowed-hostname"))
 	return c.authority.IssueAs(cmp.Or(first("peer-cert-allowed-cn"), names[0]), time.Now(), slices.DeleteFunc(all, func(name string) bool { return name == "" })...)
 }
@@ -46,7 +48,7 @@ func (c *Certificates) pairFor(m layout.Member, names ...string) (pki.Pair, erro
 func (c *Certificates) issueToReal(ctx context.Context, m layout.Member, h harness.Host) ([]string, error) {
 	places := append(slices.Clone(m.Clients), m.TLS, c.cluster.Layout.Operator)
 	for _, side := range []string{"", "peer-"} {
-		of := func(flag string) string { return Setting(m.Flags, side+flag) }
+		of := func(flag string) string { return etcdconfig.Of(m.Flags).Get(side + flag) }
 		places = append(places, harness.TLSFiles{
 			CA: of("trusted-ca-file"), Cert: of("cert-file"), Key: of("key-file"), ClientCert: of("client-cert-file"), ClientKey: of("client-key-file"),
 		})

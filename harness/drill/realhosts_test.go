@@ -1,0 +1,30 @@
+package drill
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+func TestPodsThatCannotBeListedBeforeTheRecoveryAreAnError(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	on, off := sitetest.New("m1"), sitetest.New("m2")
+	s := sitetest.Build(t, 0, on, off)
+	d := &drill{site: s.Site, recorder: s.Recorder, plan: plan{layout: &layout.Cluster{Supervisor: layout.Kubelet}}}
+	off.Off = true
+	if err := d.notePods(ctx, false); err != nil {
+		t.Errorf("a host that is off: %v", err)
+	}
+	on.Answers = func(string) (harness.Output, error) {
+		cancel()
+		return harness.Output{ExitCode: 1, Stderr: "connection refused"}, nil
+	}
+	if err := d.notePods(ctx, false); err == nil || !strings.Contains(err.Error(), "crictl on m1") || !strings.Contains(err.Error(), "connection refused") {
+		t.Errorf("crictl fails: %v", err)
+	}
+}
