@@ -86,7 +86,7 @@ type RehearsedFile struct {
 
 // RehearsedEncryption is a key of a Kubernetes API server's encryption configuration, and the values that it encrypted.
 type RehearsedEncryption struct {
-	Provider string `json:"provider"` // aescbc, aesgcm, secretbox or kms
+	Provider string `json:"provider"` // aescbc, aesgcm, secretbox or kms; identity: plain values that cannot be read
 	Key      string `json:"key"`      // its name, or the KMS plugin's
 	Values   int64  `json:"values"`
 	Readable int64  `json:"readable"` // with the given configuration

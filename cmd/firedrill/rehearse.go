@@ -47,14 +47,14 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 		Use:   "rehearse SNAPSHOT",
 		Short: "restore your own backup into a temporary cluster, and check it",
 		Long: "Restore your own backup into a temporary cluster, and prove what comes back. The backup is only read.\n\n" +
-			"SNAPSHOT is a file, or - for standard input. It can also be a directory, s3://BUCKET/PREFIX, or a prefix of names such\n" +
-			"as 'PATH*' or 's3://BUCKET/PREFIX*'; then the newest snapshot there is used. Files that other tools keep beside\n" +
-			"snapshots are skipped, and gzip, zip and zstd are unpacked.\n\n" +
+			"SNAPSHOT is a file, or - for standard input. It can also be a directory, s3://BUCKET/PREFIX, rclone:REMOTE:PATH, or a\n" +
+			"prefix of names such as 'PATH*'; then the newest backup there is used, and files that cannot be one are skipped. gzip,\n" +
+			"zstd, xz, bzip2, lz4, zlib, tar and zip are unpacked, also inside each other.\n\n" +
 			"The snapshot's checksum is verified, and etcdutl restores it on every host. Then all members must serve, hold the same\n" +
 			"data, list the same members and raise no alarm, and the cluster must accept writes. It must also survive a restart of\n" +
 			"each host, a restart of all hosts at once, and the loss of the leader. These trials do not count for --rto.\n\n" +
-			"--max-age uses the file's modification time, so a copy of an old backup looks new. To detect that, give the revision of\n" +
-			"the previous backup to --expect-revision-at-least.\n\n" +
+			"--max-age counts from the file's last change, and from the last renewal of a Kubernetes Lease in it. Without such Leases,\n" +
+			"a copy of an old backup looks new.\n\n" +
 			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you give --no-keys.\n\n" +
 			"Exit codes: 0 every check held, 1 the backup is damaged or missing, or fails a check, 2 inconclusive, 3 the backup could\n" +
 			"not be reached, or firedrill failed or the command was wrong.",
@@ -63,6 +63,9 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 
   # Check that the newest backup in a bucket is recent, and restores within 15 minutes
   firedrill rehearse s3://backups/etcd/ --max-age 26h --rto 15m
+
+  # Check that Kubernetes can read every object of an encrypted backup in Azure Blob
+  firedrill rehearse rclone:azure:etcd --age-identity key.txt --kubernetes --encryption-config encryption.yaml
 
   # Write metrics for the node exporter
   firedrill rehearse /var/backups/etcd --prometheus firedrill.prom`,
@@ -86,7 +89,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the chosen snapshot and estimate the duration, but start nothing")
 
 	flagGroup(c, "Checks")
-	f.TextVar((*policy.Duration)(&o.options.MaxAge), "max-age", policy.Duration(0), "fail if the snapshot is older than this `duration`, such as 26h or 2d")
+	f.TextVar((*policy.Duration)(&o.options.MaxAge), "max-age", policy.Duration(0), "fail if the newest backup or its content is older than this `duration`, such as 26h or 2d")
 	f.Lookup("max-age").DefValue = "" // no limit
 	f.DurationVar(&o.options.RTO, "rto", 0, "fail unless all members serve the same data within this `duration`")
 	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if the snapshot has fewer than `n` keys")
@@ -199,7 +202,7 @@ func (a *app) forecastRehearsal(ctx context.Context, o *rehearseOptions) error {
 	}
 	p := render.RehearsalPlan{
 		Location: snapshot.Redacted(o.options.Snapshot), Snapshot: source.Object, Taken: source.Taken, Bytes: max(source.Bytes, 0), PassedOver: source.PassedOver,
-		Members: o.options.Members, Runtime: o.hosts.planned(ctx),
+		Deltas: source.Deltas, Notes: source.Notes, Members: o.options.Members, Runtime: o.hosts.planned(ctx),
 	}
 	if !p.Taken.IsZero() {
 		p.Age = time.Since(p.Taken).Milliseconds()

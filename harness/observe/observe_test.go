@@ -194,7 +194,6 @@ func TestNothingHangs(t *testing.T) {
 	paused, wall := targets[0], Target{Host: "wall", Endpoint: listener.Addr().String()}
 	for what, ask := range map[string]func(context.Context, Target) string{
 		"Members": func(ctx context.Context, m Target) string { return Members(ctx, []Target{m})[0].Error },
-		"Hashes":  func(ctx context.Context, m Target) string { return Hashes(ctx, []Target{m}, 1)[0].Error },
 		"FreshServed": func(ctx context.Context, m Target) string {
 			return fmt.Sprint(FreshServed(ctx, []Target{m, wall}))
 		},

@@ -18,7 +18,7 @@ import (
 
 // fetch makes a copy of the snapshot and verifies it.
 func (r *rehearsal) fetch(ctx context.Context) (err error) {
-	r.say(harness.StepEvent, "", "fetching %s", r.o.Snapshot)
+	r.say(harness.StepEvent, "", "fetching %s", snapshot.Redacted(r.o.Snapshot))
 	source, err := snapshot.Locate(ctx, r.o.Snapshot, r.o.Query())
 	if snapshot.IsNone(err) {
 		r.seen.none, r.seen.unfit = true, r.noteHint(err)
@@ -89,6 +89,9 @@ func (r *rehearsal) examine() error {
 	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
 	if taken := r.report.Source.Taken; taken != nil && f.Renewed != nil && taken.Sub(*f.Renewed) > time.Hour {
 		r.note("the content is %s older than the file, by the Leases of Kubernetes: it was copied, or the job stores an old snapshot, or asks a stale member", taken.Sub(*f.Renewed).Round(time.Minute))
+	}
+	if f.Revision == 1 {
+		r.note("the snapshot has no keys; if the cluster has only v2 data, these are in no snapshot, and no restore brings them back")
 	}
 	if f.Leases > 0 {
 		r.note("the snapshot has %s; leased keys may expire during the rehearsal, so keys are counted and hashed at the snapshot's revision", words.Count(f.Leases, "lease"))

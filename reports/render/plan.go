@@ -117,6 +117,8 @@ type RehearsalPlan struct {
 	Age        int64     `json:"age_ms,omitempty"`
 	Bytes      int64     `json:"bytes,omitempty"`
 	PassedOver []string  `json:"passed_over,omitempty"` // newer files that are not snapshots
+	Deltas     int       `json:"deltas,omitempty"`      // of Gardener, which follow the snapshot
+	Notes      []string  `json:"notes,omitempty"`       // on the choice
 	Members    int       `json:"members"`
 	Runtime    string    `json:"runtime"`
 	Takes      int64     `json:"takes_ms"` // about
@@ -137,6 +139,12 @@ func (s Style) RehearsalPlan(p RehearsalPlan) string {
 	}
 	for _, name := range p.PassedOver {
 		planLine(&b, "passed over", name)
+	}
+	if p.Deltas > 0 {
+		planLine(&b, "deltas", words.Number(p.Deltas)+", which are checked and not applied")
+	}
+	for _, note := range p.Notes {
+		planLine(&b, "note", note)
 	}
 	planLine(&b, "restored on", words.Count(p.Members, "member")+", runtime "+p.Runtime)
 	planLine(&b, "time", "about "+policy.Duration(p.Takes*1e6).Roughly()+", as seen on two cores")

@@ -154,9 +154,10 @@ func (l *layer) failed(err error) Identity {
 	return Identity{Kind: Damaged, Layers: l.names, Problem: err}
 }
 
-func (w *walk) limit(size int64) error {
-	if size <= w.MaxBytes {
+// limit refuses a size that unpacking must not reach. The file itself may have any size.
+func (l *layer) limit(size int64) error {
+	if size <= l.MaxBytes || l.outer == nil {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("unpack the backup: it has %s or more, and the limit is %s", words.Bytes(size), words.Bytes(w.MaxBytes)), "raise --max-unpacked if that size is right")
+	return hint.Add(fmt.Errorf("unpack the backup: it has %s or more, and the limit is %s", words.Bytes(size), words.Bytes(l.MaxBytes)), "raise --max-unpacked if that size is right")
 }
