@@ -15,7 +15,9 @@ REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HO
 NEED_NODE := TestPod TestPods TestManifestsOnKubernetes
 # Go tests that only test-all runs, because they are slow or compile etcd 3.5 or versitygw. The name with a wildcard
 # and a slash stays last, because `go test` stops at the first name that matches in part.
-SLOW := TestABackupOfALargeDatabaseIsOnlyBegun TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
+SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFound TestAScriptThatCannotBeFollowedIsInconclusive \
+	TestCarelessRecoveryFailsEveryTry TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes \
+	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
 
 # $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.
 space := $() $()

@@ -60,6 +60,7 @@ func etcdSnapshotRestoreControllersStopped() harness.Scenario {
 	s.Labels = append(s.Labels, "kubernetes")
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", StopControllers: true}
 	s.Sized = smaller("as etcd-snapshot-restore-controllers-stopped, with its only host lost", recovery.EtcdSnapshotRestore{StopControllers: true})
+	s.Promises = append(s.Promises, check.ComponentsRunning{})
 	s.OnKubernetes = []harness.Check{check.PodsUndisturbed{}, check.InformersCurrent{}}
 	return s
 }
@@ -71,6 +72,7 @@ func etcdSnapshotRestoreAPIServersStopped() harness.Scenario {
 	s.Summary = "as etcd-snapshot-restore, in Kubernetes' order: stop the API servers, restore, start them, restart the controllers"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", StopAPIServers: true}
 	s.Sized = smaller("as etcd-snapshot-restore-api-servers-stopped, with its only host lost", recovery.EtcdSnapshotRestore{StopAPIServers: true})
+	s.Promises = append(s.Promises, check.ComponentsRunning{})
 	s.LeftOut = []string{"the restart of the kubelets, which Kubernetes also recommends: the drill's nodes keep their caches"}
 	return s
 }

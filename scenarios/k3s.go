@@ -23,7 +23,7 @@ func k3sClusterReset() harness.Scenario {
 		Break:    []harness.Fault{fault.RuinData{Who: harness.AllBut("m1")}},
 		Premises: []harness.Check{check.QuorumWasLost{}, check.WritesWereAcknowledged{}},
 		Recover:  recovery.K3sClusterReset{},
-		Promises: recovered(everyone, false, check.CutAtSnapshot{}),
+		Promises: append(recovered(everyone, false, check.CutAtSnapshot{}), check.ComponentsRunning{}),
 		Hazards:  historyHazards(),
 		StandIns: []string{"the etcd within the k3s process, and systemctl: an etcd of its own with default timings, and its manifest"},
 		LeftOut: []string{

@@ -62,6 +62,8 @@ var realDrills = []realDrill{
 	{name: "forgotten enable", scenario: "quorum-lost", cluster: "systemd", runbook: "forgotten-enable.sh", flags: "--on each", catches: "manifests-sound", says: "not enabled"},
 	{name: "stopped kubelet", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-stops-kubelet.sh", catches: "every-member-serves"},
 	{name: "parked controllers", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-parks-controllers.sh", catches: "components-running", says: "kube-scheduler on m3 stopped"},
+	{name: "client key removed", scenario: "quorum-lost", cluster: "kubeadm-tls", runbook: "../../runbooks/real/removes-client-key.sh", flags: "--on each",
+		catches: "backup-job-works", says: "healthcheck-client.key: no such file"},
 	{name: "only a restart", scenario: "member-corrupt", cluster: "systemd", runbook: "restart-m3.sh", catches: "replicas-agree", says: "m3 has"},
 	{name: "lost member ignored", scenario: "member-lost", cluster: "systemd", runbook: "do-nothing.sh", catches: "every-member-serves", says: "m3"},
 	{name: "lost quorum ignored", scenario: "quorum-lost", cluster: "kubeadm", runbook: "do-nothing.sh", catches: "every-member-serves", says: "no quorum"},
