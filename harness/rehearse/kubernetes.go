@@ -56,6 +56,8 @@ func (r *rehearsal) withAPIServer(ctx context.Context, next func(context.Context
 	return cmp.Or(err, context.Cause(ctx))
 }
 
+var plurals = strings.NewReplacer("sss", "sses", "tss", "ts", "cys", "cies") // Ingresses, Endpoints, NetworkPolicies
+
 // judgeObjects returns the report's rows and the finding. An object that was not tried leaves that inconclusive.
 func judgeObjects(resources map[string]*apiserver.Resource) ([]reports.RehearsedResource, harness.Result) {
 	rows, found := []reports.RehearsedResource{}, harness.Result{Verdict: heldIf(len(resources) > 0)}
@@ -66,9 +68,8 @@ func judgeObjects(resources map[string]*apiserver.Resource) ([]reports.Rehearsed
 		delete(r.Outcomes, apiserver.Readable)
 		reasons := slices.Sorted(maps.Keys(r.Outcomes))
 		for _, why := range reasons {
-			found.Offending = append(found.Offending, row.Resource+": "+words.Count(r.Outcomes[why], "object")+": "+why)
 			if why == apiserver.Unreadable {
-				unreadable = append(unreadable, words.Count(row.Unreadable, r.Kind))
+				unreadable = append(unreadable, plurals.Replace(words.Count(row.Unreadable, r.Kind)))
 			} else {
 				row.NotTried += r.Outcomes[why]
 			}
