@@ -11,8 +11,8 @@ HOSTS := ./harness/drill ./harness/container ./cmd/firedrill ./harness/process .
 LONG  := ./harness/observe ./harness/workload ./harness/gameday ./reports/render ./harness/agent
 REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HOSTS) $(LONG)))
 
-# Go tests that need a Kubernetes node.
-NEED_NODE := TestPod TestPods TestManifestsOnKubernetes
+# Go tests that need Kubernetes' programs, most of them a node too.
+NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKubernetes.*
 # Go tests that only test-all runs, because they are slow or compile etcd 3.5 or versitygw. The name with a wildcard
 # and a slash stays last, because `go test` stops at the first name that matches in part.
 SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFound TestAScriptThatCannotBeFollowedIsInconclusive \
@@ -64,7 +64,7 @@ test-scenarios: compile-tests
 
 test-kubernetes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
 test-kubernetes: kubernetes compile-tests
-	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./cmd/firedrill
+	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
 	$(GINKGO) --procs=$(CORES) --label-filter=control-plane --junit-report=kubernetes.junit.xml $(SUITE)
 
 # One slice of the specs that `make test` leaves out. The commit's hash chooses it, unless SLICE does.

@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -65,7 +66,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	r := &rehearsal{o: o, plan: p, start: time.Now()}
 	r.report = reports.Rehearsal{
 		Schema: reports.RehearsalSchemaVersion, Kind: reports.RehearsalKind, ID: fmt.Sprintf("%08x", rand.Uint32()), Started: r.start, Firedrill: o.Version,
-		Runtime: rt.Name(), Members: len(p.hosts), Source: reports.RehearsedSource{Location: o.Snapshot}, Hosts: []reports.RehearsedHost{},
+		Runtime: rt.Name(), Members: len(p.hosts), Source: reports.RehearsedSource{Location: snapshot.Redacted(o.Snapshot)}, Hosts: []reports.RehearsedHost{},
 	}
 	r.seen.evidence = harness.Evidence{
 		Hosts: p.hosts, BornHosts: p.hosts, ElectionTimeout: harness.ElectionTimeoutOf(p.args),
@@ -90,7 +91,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	err = r.run(ctx, rt)
 	// Observations after the end of the context cannot be trusted.
 	if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
-		err = fmt.Errorf("rehearse %s: %w", o.Snapshot, cause)
+		err = fmt.Errorf("rehearse %s: %w", snapshot.Redacted(o.Snapshot), cause)
 	}
 	if err != nil {
 		return reports.Rehearsal{}, err
