@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -78,13 +79,14 @@ var errNoLocation = hint.Add(errors.New("open store: an S3 location is s3://BUCK
 
 // connect finds the server's address and the credentials, and sends no request to S3.
 func (b *bucket) connect(ctx context.Context, o Options) error {
-	p, err := readProfile()
-	if o.Credentials != (Credentials{}) {
-		p = profile{} // a drill's own server is not the profile's
-	} else if err != nil {
-		return err
+	var p profile // none for a drill's own server
+	if o.Credentials == (Credentials{}) {
+		p = readProfile()
 	}
-	server := cmp.Or(o.Endpoint, p.server("s3"))
+	server, outsideProfile := cmp.Or(o.Endpoint, p.server("s3")), cmp.Or(o.Endpoint, profile{}.server("s3")) != ""
+	if p.invalid != nil && !outsideProfile { // the profile may name a server, and then no request may go to Amazon
+		return p.invalid
+	}
 	host, secure, err := endpoint(cmp.Or(server, "s3.amazonaws.com"))
 	if err != nil {
 		return err
@@ -92,9 +94,10 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	if b.transport, err = minio.DefaultTransport(true); err != nil { // STS may need TLS where S3 does not
 		return err
 	}
-	if path := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")); path != "" {
-		b.transport.TLSClientConfig.RootCAs = x509.NewCertPool()
-		if bundle, err := os.ReadFile(path); !b.transport.TLSClientConfig.RootCAs.AppendCertsFromPEM(bundle) {
+	if path, tls := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")), b.transport.TLSClientConfig; path != "" {
+		system, _ := x509.SystemCertPool() // they stay trusted, because the bundle may be meant for another server
+		tls.RootCAs = cmp.Or(tls.RootCAs, system, x509.NewCertPool())
+		if bundle, err := os.ReadFile(path); !tls.RootCAs.AppendCertsFromPEM(bundle) && secure {
 			return hint.Add(fmt.Errorf("read the CA bundle %s: %w", path, cmp.Or(err, errors.New("it has no PEM certificate"))), hintAuthority)
 		}
 	}
@@ -104,11 +107,15 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	}
 	options := minio.Options{Creds: credentials.New(b.known), Secure: secure, Transport: b.transport, MaxRetries: attempts}
 	options.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
-	// Amazon tells a bucket's region, which need not be the profile's. Its other partitions have their own servers.
-	if region := p.get("region"); server != "" || strings.HasPrefix(region, "cn-") || strings.HasPrefix(region, "us-gov-") {
+	// The profile's region is for the profile's server, or chooses a partition of Amazon. Other servers tell a bucket's region.
+	region := p.get("region")
+	otherPartition := strings.HasPrefix(region, "cn-") || strings.HasPrefix(region, "us-gov-")
+	if !outsideProfile && (server != "" || otherPartition) {
 		options.Region = cmp.Or(options.Region, region)
 	}
-	options.BucketLookup = map[string]minio.BucketLookupType{"virtual": minio.BucketLookupDNS, "path": minio.BucketLookupPath}[p.get("s3.addressing_style")]
+	if net.ParseIP((&url.URL{Host: host}).Hostname()) == nil { // an IP address has no room for a bucket's name
+		options.BucketLookup = map[string]minio.BucketLookupType{"virtual": minio.BucketLookupDNS, "path": minio.BucketLookupPath}[p.get("s3.addressing_style")]
+	}
 	if b.client.Client, err = minio.New(host, &options); err != nil {
 		return err
 	}

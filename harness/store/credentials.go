@@ -31,7 +31,7 @@ func (Credentials) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, redact
 func (Credentials) MarshalText() ([]byte, error) { return []byte(redacted), nil }
 
 const hintCredentials = "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE to a profile in ~/.aws/credentials"
-const hintAuthority = "set AWS_CA_BUNDLE, or the profile's ca_bundle, to the PEM certificate of the CA that signed the server's"
+const hintAuthority = "set AWS_CA_BUNDLE, or the profile's ca_bundle, to a PEM file with the server's CA"
 
 // known provides credentials and remembers all that it ever returned, because minio-go
 // may read them again later.
@@ -62,12 +62,13 @@ func (k *known) parts() []string {
 	return slices.Clone(k.got)
 }
 
-// find chooses the credentials for the S3 server s3, and sends no request. The address of a machine's own metadata is
-// never asked.
+// find chooses the credentials for the S3 server s3, and sends no request. It never chooses a machine's metadata service.
 func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	id := os.Getenv("AWS_ACCESS_KEY_ID") + os.Getenv("AWS_ACCESS_KEY")
 	secret := os.Getenv("AWS_SECRET_ACCESS_KEY") + os.Getenv("AWS_SECRET_KEY")
 	task := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") + os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
+	profileHasSource := p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file") != ""
+	var source string // the credential_source that means the chosen provider
 	switch {
 	case given.AccessKey != "" && given.SecretKey != "":
 		k.Provider = &credentials.Static{Value: credentials.Value{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}}
@@ -75,18 +76,21 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	case given != Credentials{}:
 		return errors.New("the credentials lack one of their two parts")
 	case id != "" && secret != "":
-		k.Provider = &credentials.EnvAWS{}
+		k.Provider, source = &credentials.EnvAWS{}, "Environment"
 	case id != "":
 		return hint.Add(errors.New("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"), hintCredentials)
 	case secret != "":
 		return hint.Add(errors.New("AWS_SECRET_ACCESS_KEY is set, but AWS_ACCESS_KEY_ID is not"), hintCredentials)
 	case os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
 		k.Provider = &credentials.IAM{Endpoint: p.server("sts")}
-	case task != "" && p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file") == "":
-		k.Provider = &credentials.IAM{}
+	case task != "" && !profileHasSource:
+		k.Provider, source = &credentials.IAM{}, "EcsContainer"
 	}
-	if k.Provider == nil || p.get("credential_source") != "" && p.get("role_arn") != "" {
+	if isRoleSource := source != "" && p.get("credential_source") == source && p.get("role_arn") != ""; k.Provider == nil || isRoleSource {
 		k.Provider, err = k.ofProfile(p, s3, nil)
+	}
+	if err != nil && p.get("aws_access_key_id") != "" {
+		k.Provider, err = &credentials.FileAWSCredentials{Profile: p.name}, nil // a login tool has assumed the role, and stored its keys
 	}
 	return err
 }
@@ -96,25 +100,29 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 func (k *known) read(ctx context.Context, client *http.Client, p profile) error {
 	value, err := k.RetrieveWithCredContext(&credentials.CredContext{Client: client, Context: ctx})
 	_, ofTask := k.Provider.(*credentials.IAM)
+	missing := err != nil || value.AccessKeyID == "" || value.SecretAccessKey == ""
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case errors.As(err, new(credentials.ErrorResponse)), errors.As(err, new(*url.Error)), err != nil && ofTask:
 		return hint.Add(fmt.Errorf("get a role's or a task's credentials: %s", scrub(err.Error(), k.parts())), "check that the role allows it, and that its endpoint is reachable. A private CA needs AWS_CA_BUNDLE")
-	case err != nil || value.AccessKeyID == "" || value.SecretAccessKey == "":
-		return hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", p.name), hintCredentials)
+	case missing && p.get("sso_role_name")+p.get("credential_process") != "":
+		return hint.Add(fmt.Errorf("the SSO session or the credential_process of the profile %q gives no credentials", p.name), "run `aws sso login`, or check the profile with `aws configure list`")
+	case missing:
+		return cmp.Or(p.invalid, hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", p.name), hintCredentials))
 	}
 	return nil
 }
 
-// ofProfile follows "Assume role credential provider" in the guide. chain lists the profiles that p is the source of.
+// ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that need them.
 func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.Provider, err error) {
 	if p.get("role_arn") == "" || len(chain) > 0 && p.get("aws_access_key_id") != "" {
 		return &credentials.FileAWSCredentials{Profile: p.name}, nil
 	}
 	chain = append(chain, p)
 	amazon := regexp.MustCompile(`^$|\.amazonaws\.com(\.cn)?(:443)?/?$`)
-	source, sts := profile{p.get("source_profile"), p.settings}, chain[0].server("sts")
+	source, sts := profile{name: p.get("source_profile"), settings: p.settings}, chain[0].server("sts")
+	keyIsAmazons := amazon.MatchString(s3) && amazon.MatchString(source.server("s3"))
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), chain[0].get("region"), "us-east-1")
 	r := &role{known: k, source: k.Provider}
 	r.Options = credentials.STSAssumeRoleOptions{RoleARN: p.get("role_arn"), RoleSessionName: cmp.Or(p.get("role_session_name"), "firedrill"), ExternalID: p.get("external_id"), Location: region}
@@ -122,10 +130,10 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 		r.STSEndpoint += ".cn"
 	}
 	switch token := p.get("web_identity_token_file"); {
-	case sts == "" && (!amazon.MatchString(s3) || !amazon.MatchString(source.server("s3"))):
+	case sts == "" && !keyIsAmazons:
 		return nil, hint.Add(fmt.Errorf("the profile %q has a role, but no STS endpoint, and the S3 server is not Amazon's", p.name), "set AWS_ENDPOINT_URL_STS, or endpoint_url in the profile %q", chain[0].name)
 	case p.get("mfa_serial") != "", p.get("credential_source") == "Ec2InstanceMetadata":
-		return nil, hint.Add(fmt.Errorf("the profile %q needs mfa_serial or Ec2InstanceMetadata, which are not supported", p.name), "unset AWS_PROFILE, and set the variables that `aws configure export-credentials --format env` printed for it")
+		return nil, hint.Add(fmt.Errorf("the profile %q needs mfa_serial or Ec2InstanceMetadata, which are not supported", p.name), "set the variables that `aws configure export-credentials --format env` prints")
 	case token != "":
 		web := &credentials.IAM{Endpoint: r.STSEndpoint}
 		web.EKSIdentity.TokenFile, web.EKSIdentity.RoleARN, web.EKSIdentity.RoleSessionName = token, r.Options.RoleARN, r.Options.RoleSessionName

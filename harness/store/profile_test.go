@@ -1,6 +1,7 @@
 package store
 
 import (
+	"crypto/x509"
 	"encoding/pem"
 	"fmt"
 	"io"
@@ -17,6 +18,8 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 )
 
 func written(t *testing.T, text string) string {
@@ -88,6 +91,7 @@ const userKeys = "aws_access_key_id = key-of-user\naws_secret_access_key = hunte
 func TestProfileNamesServerRegionAndRole(t *testing.T) {
 	const user = "[profile user]\n" + userKeys
 	environment := []string{"AWS_ACCESS_KEY_ID=key-of-env", "AWS_SECRET_ACCESS_KEY=hunter2hunter2"}
+	everything := slices.Concat(environment, []string{"AWS_ENDPOINT_URL=$URL"})
 	for _, c := range []struct {
 		name, config string // $URL is the server, and $WRONG another
 		env          []string
@@ -101,7 +105,13 @@ func TestProfileNamesServerRegionAndRole(t *testing.T) {
 		{name: "keys of variables with the profile's server", config: "endpoint_url = $URL\n", env: environment, want: "list by key-of-env in told"},
 		{name: "keys of the profile before a task's", config: "endpoint_url = $URL\n" + userKeys, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=$WRONG"}, want: "list by key-of-user in told"},
 		{name: "missing services", config: "endpoint_url = $WRONG\nservices = typo\n" + userKeys, err: "add [services typo]"},
-		{name: "broken file", config: "hunter2hunter2\n", env: append(environment, "AWS_ENDPOINT_URL=$WRONG"), err: "is not an INI file"},
+		{name: "broken file that may name the server", config: "hunter2hunter2\n", env: environment, err: "is not an INI file"},
+		{name: "broken file that may have the keys", config: "hunter2hunter2\n", env: []string{"AWS_ENDPOINT_URL=$WRONG"}, err: "is not an INI file"},
+		{name: "broken file that is not needed", config: "hunter2hunter2\n", env: everything, want: "list by key-of-env in told"},
+		{name: "settings for another server", config: "region = mine\nca_bundle = /gone\ns3 =\n  addressing_style = virtual\n", env: everything, want: "list by key-of-env in told"},
+		{name: "keys of variables before a machine's role", config: "role_arn = a\ncredential_source = Ec2InstanceMetadata\n", env: everything, want: "list by key-of-env in told"},
+		{name: "stored keys of a role", config: "endpoint_url = $URL\nrole_arn = a\nmfa_serial = device\n" + userKeys, want: "list by key-of-user in told"},
+		{name: "failing process", config: "endpoint_url = $URL\ncredential_process = false hunter2\n", err: "credential_process"},
 		{
 			name: "source_profile", config: "endpoint_url = $URL\nregion = mine\nrole_arn = a\nsource_profile = user\nexternal_id = outside\nrole_session_name = night\n" + user,
 			want: "AssumeRole a outside night by key-of-user in mine; list by key-of-a in mine",
@@ -169,16 +179,39 @@ func TestRoleChoosesItsSTSOrIsRefused(t *testing.T) {
 		{config: "role_arn = a\ncredential_source = EcsContainer\n", err: "leads to no credentials"},
 	} {
 		t.Setenv("AWS_CONFIG_FILE", written(t, "[default]\n"+c.config+"[profile user]\n"+userKeys+c.source))
-		p, err := readProfile()
-		if err != nil {
-			t.Fatal(err)
-		}
+		p := readProfile()
 		var k known
 		if err := k.find(Credentials{}, p, c.s3); c.err != "" {
 			refused(t, err, nil, c.err)
 		} else if got := stsOf(k.Provider); err != nil || got != c.want {
 			t.Errorf("%q: STS is %q, want %q: %v", c.config, got, c.want, err)
 		}
+	}
+}
+
+func TestConfiguredServersCanBeIgnored(t *testing.T) {
+	t.Setenv("AWS_CONFIG_FILE", written(t, "[default]\nendpoint_url = http://profile.s3.test\nignore_configured_endpoint_urls = true\n"))
+	t.Setenv("AWS_ENDPOINT_URL_STS", "http://variable.s3.test")
+	for variable, want := range map[string]string{"": " ", "TRUE": " ", "false": "http://profile.s3.test http://variable.s3.test"} {
+		t.Setenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", variable)
+		if p := readProfile(); p.server("s3")+" "+p.server("sts") != want {
+			t.Errorf("with %q the servers are %q and %q, want %q", variable, p.server("s3"), p.server("sts"), want)
+		}
+	}
+}
+
+func TestCABundleAddsToTheTrustedCAs(t *testing.T) {
+	server := newMockAWS(t, (*httptest.Server).StartTLS)
+	other, err := pki.New("other", time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _ = x509.SystemCertPool() // it is loaded once, and other tests must not trust the server
+	t.Setenv("SSL_CERT_FILE", written(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))))
+	t.Setenv("AWS_CA_BUNDLE", written(t, string(other.CertPEM())))
+	profiles(t, "[default]\n"+userKeys)
+	if s, err := Open(t.Context(), "s3://backups", Options{Endpoint: server.URL}); err != nil || s.Close() != nil {
+		t.Error(err)
 	}
 }
 
@@ -234,6 +267,7 @@ func TestServerWithoutPathStyle(t *testing.T) {
 }
 
 func TestGivenCredentialsIgnoreTheProfile(t *testing.T) {
+	t.Setenv("AWS_CA_BUNDLE", "/gone")
 	for _, config := range []string{"[default]\nca_bundle = /gone\ns3 =\n  addressing_style = virtual\n", "[broken"} {
 		t.Setenv("AWS_CONFIG_FILE", written(t, config))
 		onOurServer(t).open(t)
