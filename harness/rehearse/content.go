@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -20,6 +21,7 @@ type contentSeen struct {
 	encrypted            encryption.Check
 	missing              []string // prefixes of --expect-key that no key has
 	bootstrap, tokenFits bool
+	certificates         object.Certificates
 	expired              map[string]int // values with an expired certificate, by resource
 	firstExpiry          time.Time
 }
@@ -32,12 +34,14 @@ func (r *rehearsal) lookAt(key, value []byte) {
 		value, holder = openBootstrap(r.plan.password, key, value), "bootstrap data"
 		c.bootstrap, c.tokenFits = true, c.tokenFits || value != nil
 	}
-	if object.FirstExpiry(r.start, value).Before(r.start) {
-		if resource, ok := object.Resource(string(key), value); ok {
+	if c.certificates.FirstExpiry(r.start, value).Before(r.start) {
+		if r.o.NoKeys { // a resource's name is a part of its keys
+			holder = "the snapshot"
+		} else if resource, ok := object.Resource(string(key), value); ok {
 			holder = resource.String()
 		}
 		c.expired[holder]++
-		c.firstExpiry = object.FirstExpiry(c.firstExpiry, value)
+		c.firstExpiry = c.certificates.FirstExpiry(c.firstExpiry, value)
 	}
 }
 
@@ -45,13 +49,16 @@ func (r *rehearsal) lookAt(key, value []byte) {
 func (r *rehearsal) recordContent() {
 	c := &r.seen.content
 	for _, u := range c.encrypted.Uses() {
+		if r.o.NoKeys {
+			u.Problem, _, _ = strings.Cut(u.Problem, ", such as ") // a resource
+		}
 		r.report.Encryption = append(r.report.Encryption, reports.RehearsedEncryption(u))
 		if c.encrypted.Config == nil {
 			r.note("%s encrypted by Kubernetes with %s, key %s: keep the API server's encryption configuration with your backups, and check it with --encryption-config",
 				words.Count(u.Values, "value"), u.Provider, escaped(u.Key))
 		}
 	}
-	if c.bootstrap && !c.tokenFits {
+	if c.bootstrap && r.o.TokenFile == "" {
 		r.note("the restore needs the server token of K3s or RKE2, which decrypts the cluster's authorities and encryption keys: keep /var/lib/rancher/*/server/token with your backups, and check it with --token-file")
 	}
 	var counts []string
@@ -112,8 +119,10 @@ func (r *rehearsal) tokenFits() harness.Result {
 }
 
 func (r *rehearsal) keysExpected() harness.Result {
-	if missing := r.seen.content.missing; len(missing) > 0 {
+	if missing := r.seen.content.missing; len(missing) > 0 && r.o.NoKeys {
+		return result(harness.Violated, "no key begins with %d of the given prefixes", len(missing))
+	} else if len(missing) > 0 {
 		return result(harness.Violated, "no key begins with any of %q", missing)
 	}
-	return result(harness.Held, "keys begin with each of %q", r.o.Prefixes)
+	return result(harness.Held, "each given prefix begins a key")
 }

@@ -20,6 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -33,7 +34,7 @@ func contentOf(t *testing.T, o Options, values map[string]string) reports.Rehear
 	}
 	r := &rehearsal{o: o, plan: p, start: time.Now()}
 	_, r.report, r.seen = allSeen()
-	r.seen.content = contentSeen{encrypted: p.encryption, missing: o.Prefixes, expired: map[string]int{}, firstExpiry: r.start}
+	r.seen.content = contentSeen{encrypted: p.encryption, missing: o.Prefixes, certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
 	for key, value := range values {
 		r.lookAt([]byte(key), []byte(value))
 	}
@@ -139,6 +140,7 @@ func TestBadInputForTheContentIsRefusedBeforeTheFetch(t *testing.T) {
 	for name, o := range map[string]Options{
 		"an empty prefix":          {Prefixes: []string{""}},
 		"no token file":            {TokenFile: t.TempDir() + "/token"},
+		"a token as the path":      {TokenFile: "K10::server:hunter2"},
 		"an empty token":           {TokenFile: written(t, []byte("\n"))},
 		"a token of several lines": {TokenFile: written(t, []byte("token: hunter2\ndebug: true\n"))},
 		"a bad second file":        {EncryptionConfig: encryptionFile(t, "secrets", "a"), MoreEncryptionConfigs: []string{written(t, []byte("hunter2"))}},
@@ -151,6 +153,36 @@ func TestBadInputForTheContentIsRefusedBeforeTheFetch(t *testing.T) {
 	if err := (Options{Snapshot: "rclone::webdav,url='https://nas':etcd"}).Validate(); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestSecretsComeThroughPipes(t *testing.T) {
+	piped := func(text []byte) string {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { r.Close() })
+		defer w.Close()
+		fmt.Fprintf(w, "%s", text)
+		return fmt.Sprint("/dev/fd/", r.Fd())
+	}
+	config, _ := os.ReadFile(encryptionFile(t, "secrets", "a"))
+	o := Options{Snapshot: "backup.db", TokenFile: piped([]byte("hunter2:x")), EncryptionConfig: piped(config)}
+	if err := o.Validate(); err != nil {
+		t.Fatal(err)
+	}
+	r := contentOf(t, o, map[string]string{bootstrapAt: bootstrapData, "/registry/secrets/default/s": byKey1(t, "a", protobufOf("v1", "Secret", ""))})
+	expectFinding(t, r, "token-fits", held, "")
+	expectFinding(t, r, "secrets-readable", held, "1 encrypted value")
+}
+
+func TestNoKeysHidesResourcesAndExpectedPrefixes(t *testing.T) {
+	issuer, _ := json.Marshal(map[string]any{"apiVersion": "hunter2.com/v1", "kind": "Issuer", "ca": certificateUntil(t, 2020)})
+	values := map[string]string{"/registry/hunter2.com/issuers/a": string(issuer)}
+	r := contentOf(t, Options{NoKeys: true, Prefixes: []string{"/hunter2/"}, EncryptionConfig: encryptionFile(t, "'*.*'", "a")}, values)
+	expectFinding(t, r, "keys-expected", violated, "1 of the given prefixes")
+	expectFinding(t, r, "secrets-readable", violated, "no identity provider")
+	expectNote(t, contentOf(t, Options{NoKeys: true}, values), "expired in 1 value of the snapshot")
 }
 
 func certificateUntil(t testing.TB, year int) string {
@@ -231,7 +263,7 @@ func TestContentOfARestoredClusterWithoutKeysInTheReport(t *testing.T) {
 		EtcdArgs: []string{fmt.Sprint("--quota-backend-bytes=", info.Size()/20*21)},
 	})
 	expect(t, r, violated, map[string]harness.Verdict{"token-fits": held, "takes-writes": held})
-	expectFinding(t, r, "keys-expected", violated, `["/gone/"]`)
+	expectFinding(t, r, "keys-expected", violated, "1 of the given prefixes")
 	expectNote(t, r, "certificates have expired")
 	expectNote(t, r, " MiB are free pages")
 }
@@ -244,6 +276,7 @@ func BenchmarkLookAt(b *testing.B) {
 	} {
 		b.Run(name, func(b *testing.B) {
 			r, key, value := rehearsal{start: time.Now()}, []byte("/registry/configmaps/default/c"), []byte(value)
+			r.seen.content.certificates = object.Certificates{}
 			b.SetBytes(int64(len(value)))
 			for b.Loop() {
 				r.lookAt(key, value)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -52,7 +53,7 @@ func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, erro
 	r.say(harness.StepEvent, "", "counting the keys")
 	begun := time.Now()
 	c := newCensus()
-	r.seen.content = contentSeen{encrypted: r.plan.encryption, missing: slices.Clone(r.o.Prefixes), expired: map[string]int{}, firstExpiry: r.start}
+	r.seen.content = contentSeen{encrypted: r.plan.encryption, missing: slices.Clone(r.o.Prefixes), certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
 	err := observe.KeyValues(ctx, t, r.report.Snapshot.Revision, func(key, value []byte) error {
 		r.lookAt(key, value)
 		return c.add(key, len(value))
@@ -76,7 +77,7 @@ func (r *rehearsal) noteQuota(v harness.MemberView) {
 	}
 	quota = cmp.Or(quota, harness.QuotaDefault)
 	if v.DBInUse > 0 && quota > 0 && (v.DBSize >= quota/10*9 || slices.Contains(r.report.Snapshot.Alarms, "NOSPACE")) {
-		r.note("the database nearly fills or has filled its quota (%s, unless your members set another): it has %s, of which %s are free pages; defragment, and if that is not enough, compact, delete keys or raise the quota",
+		r.note("the database is near its quota or has reached it (%s, unless your members set another): it has %s, of which %s are free pages; defragment, and if that is not enough, compact, delete keys or raise the quota",
 			words.Bytes(quota), words.Bytes(v.DBSize), words.Bytes(v.DBSize-v.DBInUse))
 	}
 }

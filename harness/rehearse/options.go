@@ -66,8 +66,15 @@ const DefaultMembers = 3
 // maxMembers is the size of the largest cluster. etcd advises seven at most.
 const maxMembers = 9
 
-// Validate reports what is wrong with the options. It starts and reads nothing.
+// Validate reports what is wrong with the options. If one of their files is a pipe, which can be read only once, Run checks them.
 func (o Options) Validate() error {
+	isPipe := func(path string) bool {
+		info, err := os.Stat(path)
+		return err == nil && !info.Mode().IsRegular() && !info.IsDir()
+	}
+	if files := append([]string{o.TokenFile, o.EncryptionConfig}, o.MoreEncryptionConfigs...); slices.ContainsFunc(files, isPipe) {
+		o.TokenFile, o.EncryptionConfig, o.MoreEncryptionConfigs = "", "", nil
+	}
 	_, err := planned(o)
 	return err
 }
@@ -123,8 +130,8 @@ func planned(o Options) (plan, error) {
 		text, err := os.ReadFile(o.TokenFile)
 		parts := serverToken.FindSubmatch(text)
 		if err != nil || parts == nil {
-			err = cmp.Or(err, fmt.Errorf("%s does not have exactly one line", o.TokenFile))
-			return plan{}, hint.Add(fmt.Errorf("rehearse: read the server token: %w", err), "give a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
+			err = cmp.Or(errors.Unwrap(err), fmt.Errorf("%s does not have exactly one line", o.TokenFile)) // a wrong path is left out: it may be the token
+			return plan{}, hint.Add(fmt.Errorf("rehearse: read the file of --token-file: %w", err), "give a copy of /var/lib/rancher/k3s/server/token or /var/lib/rancher/rke2/server/token")
 		}
 		p.password = string(parts[1])
 	}

@@ -21,6 +21,7 @@ import (
 
 // Config has the keys of an EncryptionConfiguration.
 type Config struct {
+	JSON     []byte // the whole file, with its secrets
 	path     string
 	servers  map[string]bool               // whose file it is: "" for kube-apiserver, else the group of an API server of OpenShift
 	keys     []key                         // in the order in which the API server tries them
@@ -41,7 +42,7 @@ type provider struct {
 	Name       string              `json:"name"`
 	Endpoint   string              `json:"endpoint"`
 	Timeout    string              `json:"timeout"`
-	CacheSize  int                 `json:"cachesize"`
+	CacheSize  *int                `json:"cachesize"`
 }
 
 // Read reads an EncryptionConfiguration, and refuses one that the API server would refuse. Its errors never quote a secret.
@@ -63,13 +64,13 @@ func (c *Config) parse(text []byte) error {
 			Providers []map[string]*provider `json:"providers"`
 		} `json:"resources"`
 	}
-	text, _ = yaml.YAMLToJSONStrict(text)
-	unknown, err := json.UnmarshalStrict(text, &f)
+	c.JSON, _ = yaml.YAMLToJSONStrict(text)
+	unknown, err := json.UnmarshalStrict(c.JSON, &f)
 	switch kind := f.APIVersion + " " + f.Kind; {
 	case kind != "apiserver.config.k8s.io/v1 EncryptionConfiguration" && kind != "v1 EncryptionConfig":
-		return errors.New("it is not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
+		return errors.New("it is empty, not valid YAML or JSON, or not an EncryptionConfiguration of apiserver.config.k8s.io/v1")
 	case err != nil || len(unknown) > 0 || len(f.Resources) == 0:
-		return errors.New("it has an unknown field, a value of the wrong type, or no resources")
+		return errors.New("it has an unknown field, a value of the wrong type such as a number for a name, or no resources")
 	}
 	for i, entry := range f.Resources {
 		if len(entry.Resources) == 0 || len(entry.Providers) == 0 {
@@ -103,19 +104,21 @@ var invalidResource = regexp.MustCompile(`[A-Z]|^\*$|^[^*.]+\.\*$|^[^.]*\.(exten
 func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupResource) error {
 	maps.DeleteFunc(element, func(_ string, p *provider) bool { return p == nil })
 	kind := strings.Join(slices.Collect(maps.Keys(element)), " and ")
-	p := element[kind]
+	p := cmp.Or(element[kind], &provider{})
+	validVersion := cmp.Or(p.APIVersion, "v1") == "v1" || p.APIVersion == "v2" && p.CacheSize == nil
 	switch {
 	case kind == "identity":
 		return nil
-	case kind == "kms" && p.Name != "" && strings.HasPrefix(p.Endpoint, "unix:"):
+	case kind == "kms" && p.Name != "" && strings.HasPrefix(p.Endpoint, "unix:") && validVersion:
 		c.keys = append(c.keys, key{provider: kind, version: cmp.Or(p.APIVersion, "v1"), name: p.Name})
 		return nil
 	case ciphers[kind] == nil || len(p.Keys) == 0:
-		return errors.New("it must be exactly one of identity: {}, kms with a name and a unix: endpoint, and aescbc, aesgcm or secretbox with keys")
+		return errors.New("it must be exactly one of identity: {}, kms with a name and a unix: endpoint (v2 has no cachesize), and aescbc, aesgcm or secretbox with keys")
 	}
 	for i, k := range p.Keys {
 		secret, err := base64.StdEncoding.DecodeString(k["secret"])
-		if n := len(secret); err != nil || len(k) != 2 || k["name"] == "" || n != 32 && (kind == "secretbox" || n != 16 && n != 24) {
+		lengthFits := len(secret) == 32 || kind != "secretbox" && (len(secret) == 16 || len(secret) == 24)
+		if err != nil || len(k) != 2 || k["name"] == "" || !lengthFits {
 			return fmt.Errorf("key %d must have a name, and a secret of 32 bytes in base64 (for AES also 16 or 24)", i+1)
 		}
 		c.keys = append(c.keys, key{kind, "v1", k["name"], secret, resources})

@@ -170,6 +170,8 @@ func TestFilesThatTheAPIServerRefuses(t *testing.T) {
 		"a short secret":      head + entry("secrets", "{aescbc: {keys: [{name: k, secret: hunter22}]}}"),
 		"a number as a name":  head + entry("secrets", strings.Replace(good, `"key1"`, "1", 1)),
 		"KMS over TCP":        head + entry("secrets", strings.Replace(vault, "unix", "tcp", 1)),
+		"KMS v2 with a cache": head + entry("secrets", good, strings.Replace(vault, "timeout: 3s", "cachesize: 1000", 1)),
+		"KMS v3":              head + entry("secrets", good, strings.Replace(vault, "v2", "v3", 1)),
 		"a capital":           head + entry("Secrets", good),
 		"a lone star":         head + entry("'*'", good),
 		"a removed group":     head + entry("ingresses.extensions", good),

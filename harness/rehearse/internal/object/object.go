@@ -50,17 +50,26 @@ var (
 	base64Begin = base64.StdEncoding.AppendEncode(nil, pemBegin) // JSON has bytes in base64, as in a caBundle
 )
 
+// Certificates remembers up to 1,024 parsed certificates by their text, because every namespace has the cluster's CA.
+type Certificates map[string]*x509.Certificate
+
 // FirstExpiry returns the earliest of a time and the ends of the certificates in a value. It does not use encoding/pem,
 // because a field of protobuf does not begin a line, and JSON escapes line breaks.
-func FirstExpiry(first time.Time, value []byte) time.Time {
+func (c Certificates) FirstExpiry(first time.Time, value []byte) time.Time {
 	for _, text := range bytes.Split(value, base64Begin)[1:] {
 		decoded, _ := base64.StdEncoding.AppendDecode(bytes.Clone(pemBegin), text) // up to the end of the string
-		first = FirstExpiry(first, decoded)
+		first = c.FirstExpiry(first, decoded)
 	}
 	for _, text := range bytes.Split(value, pemBegin)[1:] {
 		text, _, _ = bytes.Cut(text, []byte("-"))
-		der, _ := base64.StdEncoding.AppendDecode(nil, bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`\n`), nil), []byte(" "), nil))
-		if certificate, err := x509.ParseCertificate(der); err == nil && certificate.NotAfter.Before(first) {
+		certificate := c[string(text)]
+		if certificate == nil {
+			der, _ := base64.StdEncoding.AppendDecode(nil, bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`\n`), nil), []byte(" "), nil))
+			if certificate, _ = x509.ParseCertificate(der); certificate != nil && len(c) < 1024 {
+				c[string(text)] = certificate
+			}
+		}
+		if certificate != nil && certificate.NotAfter.Before(first) {
 			first = certificate.NotAfter
 		}
 	}
