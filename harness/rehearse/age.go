@@ -70,7 +70,11 @@ func (r *rehearsal) youngEnough() harness.Result {
 	if taken == nil {
 		return result(harness.Inconclusive, "the file's modification time is not known")
 	}
-	if found := r.withinMaxAge(file+" was last modified", *taken); renewed == nil || found.Verdict != harness.Held {
+	found := r.withinMaxAge(file+" was last modified", *taken)
+	if renewed == nil && r.report.Snapshot != nil {
+		found.Detail += "; no Lease of Kubernetes tells the age of its content"
+	}
+	if renewed == nil || found.Verdict != harness.Held {
 		return found
 	}
 	return r.withinMaxAge("the Leases of Kubernetes in "+file+" were last renewed", *renewed)

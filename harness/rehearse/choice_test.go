@@ -22,6 +22,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -33,9 +34,9 @@ const (
 )
 
 // leaseOf returns a Lease that was renewed so long ago, as an API server stores it.
-func leaseOf(t *testing.T, ago time.Duration) []byte {
+func leaseOf(t *testing.T, ago time.Duration, uid ...string) []byte {
 	t.Helper()
-	raw, e1 := (&coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: time.Now().Add(-ago)}}}).Marshal()
+	raw, e1 := (&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{UID: types.UID(strings.Join(uid, ""))}, Spec: coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: time.Now().Add(-ago)}}}).Marshal()
 	envelope, e2 := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}, Raw: raw}).Marshal()
 	if err := errors.Join(e1, e2); err != nil {
 		t.Fatal(err)
@@ -54,10 +55,14 @@ func snapshotWith(t *testing.T, member string, revision int, leases ...[]byte) [
 	err = db.Update(func(tx *bolt.Tx) error {
 		keys, e1 := tx.CreateBucket([]byte("key"))
 		members, e2 := tx.CreateBucket([]byte("members"))
-		name, _, _ := strings.Cut(member, "#")
-		err := errors.Join(e1, e2, members.Put([]byte(member), fmt.Appendf(nil, `{"name":%q}`, name)))
+		name, id, _ := strings.Cut(member, "#")
+		err := errors.Join(e1, e2, members.Put([]byte(cmp.Or(id, name)), fmt.Appendf(nil, `{"name":%q}`, name)))
 		for i, lease := range append(leases, []byte("not a Lease")) {
-			record, e := proto.Marshal(&mvccpb.KeyValue{Key: fmt.Appendf(nil, "/kubernetes.io/leases/kube-node-lease/node-%d", i), Value: lease})
+			key := []byte("/kubernetes.io/leases/kube-system/kube-controller-manager")
+			if len(lease) > 1<<20 {
+				key = []byte("/kubernetes.io/configmaps/default/large")
+			}
+			record, e := proto.Marshal(&mvccpb.KeyValue{Key: key, Value: lease})
 			at := binary.BigEndian.AppendUint64(nil, uint64(revision-len(leases)+i))
 			err = errors.Join(err, e, keys.Put(append(at, "_\x00\x00\x00\x00\x00\x00\x00\x00"...), record))
 		}
@@ -142,6 +147,15 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 			{dated("events/%sT00:00:00Z-000007/etcd.backup.gz", 0), recent, events},
 		}
 	}
+	staging := snapshotWith(t, "staging-1", 70, leaseOf(t, recent/2))
+	metaPages := 2 * os.Getpagesize()
+	rotten := withChecksum(append(bytes.Clone(fresh[:metaPages]), bytes.Repeat([]byte{0xff}, len(fresh)-metaPages-sha256.Size)...))
+	many := func(n int, format string) (files []stored) {
+		for i := range n {
+			files = append(files, stored{fmt.Sprintf(format, i), recent, idle})
+		}
+		return files
+	}
 	full := fmt.Sprintf("v2/Full-00000000-00000050-%d", time.Now().Unix())
 	gardener := func(deltas int, change func(files []stored) []stored) []stored {
 		files := []stored{{full, time.Hour, fresh}, {"v2/Incr-00000049-00000050-1766102400", 2 * time.Hour, nil}}
@@ -165,21 +179,32 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"the Lease of a dead node":      {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, recent), leaseOf(t, threeWeeks)))},
 		"one Lease from the future":     {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), leaseOf(t, -oneDay))), fails: "young-enough violated", says: "last renewed 504h"},
 		"all Leases from the future":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, -oneDay))), fails: "young-enough inconclusive", says: "clocks differ"},
+		"no Lease":                      {files: one(idle), says: "no Lease of Kubernetes tells the age"},
+		"large writes after a Lease":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), make([]byte, 17<<20))), fails: "young-enough violated", says: "last renewed 504h"},
 
-		"copied":                    {files: []stored{{today, recent + 2*time.Second, fresh}, {long, recent, old}}, take: today, says: "disagree"},
-		"copied slowly, no Leases":  {files: []stored{{today, time.Hour, idle}, {long, recent, idleBefore}}, take: today, says: "disagree"},
-		"copied after a restore":    {files: []stored{{today, time.Hour, restored}, {long, recent, old}}, take: today, says: "disagree"},
-		"copied with an old ruin":   {files: []stored{{today, recent + time.Second, fresh}, {long, recent, old[:9000]}}, take: today, says: "disagree"},
-		"copied with a new ruin":    {files: []stored{{today, time.Hour, fresh[:9000]}, {long, recent, old}}, take: today, fails: "snapshot-whole violated", says: "disagree"},
-		"copied, by weekdays":       {files: []stored{{"etcd-monday", recent, fresh}, {"etcd-tuesday", recent, old}}, take: "monday", says: "disagree"},
-		"all with one time":         {files: []stored{{"z/" + long, recent, old}, {"a/" + today, recent, fresh}}, take: today},
-		"a name from the future":    {files: []stored{{today, recent, fresh}, {"etcd-2099-01-01.db", threeWeeks, old}}, take: today, says: "disagree"},
-		"an old name on a new file": {files: []stored{{long, recent, idle}}, says: "is not that of its last change"},
+		"copied":                     {files: []stored{{today, recent + 2*time.Second, fresh}, {long, recent, old}}, take: today, says: "disagree"},
+		"copied slowly, no Leases":   {files: []stored{{today, time.Hour, idle}, {long, recent, idleBefore}}, take: today, says: "disagree"},
+		"copied after a restore":     {files: []stored{{today, time.Hour, restored}, {long, recent, old}}, take: today, says: "disagree"},
+		"copied with an old ruin":    {files: []stored{{today, recent + time.Second, fresh}, {long, recent, old[:9000]}}, take: today, says: "disagree"},
+		"copied with a new ruin":     {files: []stored{{today, time.Hour, fresh[:9000]}, {long, recent, old}}, take: today, fails: "snapshot-whole violated", says: "disagree"},
+		"copied, by weekdays":        {files: []stored{{"etcd-monday", recent, fresh}, {"etcd-tuesday", recent, old}}, take: "monday", says: "disagree"},
+		"all with one time":          {files: []stored{{"z/" + long, recent, old}, {"a/" + today, recent, fresh}}, take: today},
+		"a name from the future":     {files: []stored{{today, recent, fresh}, {"etcd-2099-01-01.db", threeWeeks, old}}, take: today, says: "disagree"},
+		"the newest under two names": {files: []stored{{today, recent, fresh}, {"latest.db", recent, fresh}}, take: today},
+		"an old copy after a ruin":   {files: []stored{{today, time.Hour, fresh[:9000]}, {"restore-test.db", recent, old}}, take: today, fails: "snapshot-whole violated", says: "disagree"},
+		"more rivals than are read":  {files: many(40, "etcd-%d.db"), says: "only 32 were compared"},
+		"an old name on a new file":  {files: []stored{{long, recent, idle}}, says: "is not that of its last change"},
 
 		"a truncated bundle":          {files: []stored{{"k0s_backup.tar.gz", recent, bundleOf(t, "etcd-snapshot.db", fresh)[:200]}, {"before-upgrade.db", time.Hour, fresh}}, take: ".gz", fails: "snapshot-whole violated"},
 		"a bundle without a snapshot": {files: []stored{{"k0s-2.tar.gz", recent, bundleOf(t, "ca.crt", nil)}, {"k0s-1.tar.gz", time.Hour, bundleOf(t, "etcd.db", fresh)}}, take: "2.tar.gz", fails: "snapshot-whole violated"},
 		"armored by gpg":              {files: beside("etcd.db.asc", "-----BEGIN PGP MESSAGE-----\n\nAAAA\n"), take: ".asc", fails: "snapshot-whole violated"},
 		"encrypted without a header":  {files: beside("nightly.bin", strings.Repeat("\x00\x9f\x17", 2000)), take: ".bin", fails: "snapshot-whole violated"},
+		"base64":                      {files: beside("nightly.b64", strings.Repeat("QUJD", 2000)), take: ".b64", fails: "snapshot-whole violated"},
+		"empty, named like a marker":  {files: []stored{{"etcd-2-complete", recent, nil}, {"etcd-1-complete", time.Hour, fresh}}, take: "2-complete", fails: "snapshot-whole violated"},
+		"etcdctl, or a core dump":     {files: beside("etcdctl", "\x7fELF"+strings.Repeat("\x00", 5000)), take: "etcd.db"},
+		"thumbnails":                  {files: beside("Thumbs.db", strings.Repeat("\xd0\x00", 5000)), take: "etcd.db"},
+		"a bundle with db.key":        {files: beside("pki.tar.gz", string(bundleOf(t, "db.key", []byte("key")))), take: "etcd.db"},
+		"an earlier upload broke off": {files: append(one(fresh), stored{"etcd.db.1a2b.partial", time.Hour, fresh[:9000]}), take: "etcd.db"},
 		"a signature":                 {files: beside("etcd.db.asc", "-----BEGIN PGP SIGNATURE-----\n\nAAAA\n"), take: "etcd.db"},
 		"a certificate":               {files: beside("pki/ca", "-----BEGIN CERTIFICATE-----\nAAAA\n"), take: "etcd.db"},
 		"a certificate in DER":        {files: beside("pki/ca.cer", "\x30\x82\x03\x00\x30\x82"), take: "etcd.db"},
@@ -192,6 +217,16 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"another that cannot be read":   {files: []stored{{"a/" + today, recent, fresh}, {"b/" + long, threeWeeks, nil}}, fails: "right-cluster inconclusive", says: "cannot be read"},
 		"two servers of one cluster":    {files: []stored{{"server-1-" + today, recent, fresh}, {"server-2-" + today, recent + time.Second, fresh}}},
 		"one from before a restore":     {files: []stored{{today, recent, restored}, {"before-upgrade.db", threeWeeks, old}}, take: today},
+		"two clusters, numbered":        {files: []stored{{"1001/" + today, recent, fresh}, {"1002/" + today, recent + 2*time.Minute, staging}}, fails: "right-cluster inconclusive", says: "members: staging-1"},
+		"two clusters with equal IDs":   {files: []stored{{"a-" + today, recent, fresh}, {"b-" + today, time.Hour, snapshotWith(t, "b#cp-1", 9)}}, fails: "right-cluster inconclusive", says: "members: b"},
+		"another without its snapshot":  {files: []stored{{today, recent, fresh}, {"b-2.tgz", time.Hour, bundleOf(t, "ca.crt", nil)}, {"b-1.tgz", oneDay, bundleOf(t, "db", events)}}, fails: "right-cluster inconclusive", says: "members: events-1"},
+		"more series than are read":     {files: many(10, "cp%d/"+today), says: "ended after 8 backups"},
+		"all nodes were replaced":       {files: []stored{{"new.db", recent, snapshotWith(t, "new", 9, leaseOf(t, recent, "uid"))}, {"old.db", threeWeeks, snapshotWith(t, "old", 5, leaseOf(t, threeWeeks, "uid"))}}},
+		"the job of another has died":   {files: []stored{{"new.db", recent, staging}, {"old.db", threeWeeks, old}}, fails: "right-cluster inconclusive", says: "old.db"},
+		"the job changed its cluster":   {files: []stored{{today, recent, staging}, {yesterday, oneDay, fresh}}, says: "the cluster has changed"},
+		"it left the expected member":   {files: []stored{{today, recent, staging}, {yesterday, oneDay, fresh}}, options: Options{Member: "cp-1"}, take: today, fails: "right-cluster violated"},
+		"the member in a shared series": {files: []stored{{"etcd-1.db", recent, fresh}, {"etcd-2.db", recent + time.Second, staging}}, options: Options{Member: "cp-1"}, take: "1.db"},
+		"its newest has rotten pages":   {files: []stored{{today, recent, rotten}, {yesterday, oneDay, fresh}}, options: Options{Member: "cp-1"}, take: today, fails: "snapshot-whole violated"},
 		"the expected member":           {files: kops(fresh, events[:9000]), options: Options{Member: "cp-1"}, says: "members are [cp-1]"},
 		"its newest is truncated":       {files: kops(fresh[:9000], events), options: Options{Member: "cp-1"}, fails: "snapshot-whole violated"},
 		"its only one is truncated":     {files: []stored{{"a/etcd.db", time.Hour, fresh[:9000]}, {"b/etcd.db", recent, events}}, options: Options{Member: "cp-1"}, take: "a/etcd.db", fails: "snapshot-whole violated"},

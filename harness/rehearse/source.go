@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/version"
+
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -101,25 +103,21 @@ func (r *rehearsal) examine() error {
 
 // newer reports whether one version is of a later minor version than another; known
 // is false if one of them cannot be parsed.
-func newer(version, than string) (is, known bool) {
-	var a, b [2]int
-	if _, err := fmt.Sscanf(version, "%d.%d", &a[0], &a[1]); err != nil {
-		return false, false
-	}
-	if _, err := fmt.Sscanf(than, "%d.%d", &b[0], &b[1]); err != nil {
-		return false, false
-	}
-	return a[0] > b[0] || a[0] == b[0] && a[1] > b[1], true
+func newer(v, than string) (is, known bool) {
+	a, e1 := version.ParseMajorMinor(v)
+	b, e2 := version.ParseMajorMinor(than)
+	known = e1 == nil && e2 == nil
+	return known && a.GreaterThan(b), known
 }
 
 // above reports whether a version is known to be newer than another.
-func above(version, than string) bool {
-	is, _ := newer(version, than)
+func above(v, than string) bool {
+	is, _ := newer(v, than)
 	return is
 }
 
 // minor returns a version without its patch.
-func minor(version string) string {
-	parts := strings.SplitN(version, ".", 3)
+func minor(v string) string {
+	parts := strings.SplitN(v, ".", 3)
 	return strings.Join(parts[:min(2, len(parts))], ".")
 }

@@ -16,38 +16,54 @@ import (
 )
 
 const (
-	mostRivals = 32          // files that are read to find the newest of a copy
-	oneCopy    = time.Minute // files that were modified within it may be of one copy, in any order
+	mostRivals = 32          // files without a date that are read to find the newest
+	oneCopy    = time.Minute // files that were modified within it may have been copied together, in any order
 	cheap      = 64 << 20    // bytes of a file that is read only for a note
 	day        = 24 * time.Hour
 	zones      = 14 * time.Hour // the furthest from UTC
 )
+
+// choice holds the files to choose from, the last modified first, and the notes for the user.
+type choice struct {
+	files  []*backup
+	series map[string][]*backup
+	notes  []string
+}
+
+func (c *choice) note(format string, args ...any) {
+	c.notes = append(c.notes, fmt.Sprintf(format, args...))
+}
 
 // chooseFrom returns the backup that the query asks for, by the table in README.md. The error is a None if there is no
 // backup. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
 	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
 	files, deltas := sorted(all, q.Unpacking)
-	if q.Member != "" {
-		files, place = ofMember(ctx, files, q.Member), place+" has the member "+q.Member
+	c := &choice{files: files, series: map[string][]*backup{}}
+	for _, b := range files {
+		c.series[b.series] = append(c.series[b.series], b)
 	}
-	last, passedOver := firstBackup(ctx, files)
+	if q.Member != "" {
+		c.files, place = c.ofMember(ctx, q.Member), place+" has the member "+q.Member
+	}
+	last, passedOver := firstBackup(ctx, c.files)
 	if last == nil {
 		return nil, noneIn(place, passedOver)
 	}
-	newest, notes := newestOf(ctx, last, files)
+	newest := c.newest(ctx, last)
+	c.compareWithPrevious(ctx, newest)
 	taken := newest
 	if q.Random && newest.read(ctx) {
-		online := where(files, func(b *backup) bool { return b.archived == "" })
-		if n := len(files) - len(online); n > 0 {
-			notes = append(notes, "the random pick passed over "+words.Count(n, "archived file"))
+		online := where(c.files, func(b *backup) bool { return b.archived == "" })
+		if n := len(c.files) - len(online); n > 0 {
+			c.note("the random pick passed over %s", words.Count(n, "archived file"))
 		}
 		rand.Shuffle(len(online), func(i, j int) { online[i], online[j] = online[j], online[i] })
 		taken, _ = firstBackup(ctx, online)
 	}
-	others := otherClusters(ctx, newest, files)
+	others := c.otherClusters(ctx, newest)
 	if len(others) > 0 {
-		notes = append(notes, "other clusters may have backups here, which are not tried: "+Names(others))
+		c.note("other clusters may have backups here, which are not tried: %s", Names(others))
 	}
 	if taken.unreached() || ctx.Err() != nil {
 		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
@@ -56,7 +72,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if err != nil {
 		return nil, err
 	}
-	s.Object, s.Among, s.PassedOver, s.OtherClusters, s.Notes = taken.name, len(all), passedOver, others, notes
+	s.Object, s.Among, s.PassedOver, s.OtherClusters, s.Notes = taken.name, len(all), passedOver, others, c.notes
 	if taken == newest {
 		s.deltas = deltasAfter(newest, deltas)
 	} else {
@@ -74,7 +90,7 @@ var dataDirectory = regexp.MustCompile(`^(.*/)?member/(snap|wal)/`)
 
 // sorted returns the files that may be backups, the last modified first, and Gardener's deltas.
 func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
-	accompanied := map[string]bool{} // folders
+	accompanied := map[string]bool{} // folders with a file that may be a snapshot
 	for _, c := range all {
 		if !dataDirectory.MatchString(c.name) && !companion.MatchString(c.name) {
 			accompanied[c.name[:strings.LastIndex(c.name, "/")+1]] = true
@@ -85,9 +101,11 @@ func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
 		if c.archived != "" {
 			b.problem = hint.Add(fmt.Errorf("it is archived: %s", c.archived), "restore it from the archive, and keep the newest backup out of it")
 		}
+		in := dataDirectory.FindStringSubmatch(c.name)
+		loneDatabase := in != nil && !accompanied[in[1]] && strings.HasSuffix(c.name, "/db")
 		if b.readName(); b.delta {
 			deltas = append(deltas, b)
-		} else if in := dataDirectory.FindStringSubmatch(c.name); in == nil || !accompanied[in[1]] && strings.HasSuffix(c.name, "/db") {
+		} else if in == nil || loneDatabase {
 			files = append(files, b)
 		}
 	}
@@ -97,11 +115,12 @@ func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
 	return files, deltas
 }
 
-// firstBackup returns the first file that is a backup or one that went wrong, or nil, and the names of those before it.
+// firstBackup returns the first file that is a backup or a failed one, or nil, and the names of the files before it.
 func firstBackup(ctx context.Context, files []*backup) (first *backup, passedOver []string) {
 	i := slices.IndexFunc(files, func(b *backup) bool { return b.role(ctx) == isBackup })
 	for j, b := range files {
-		if j == i || j < i && b.known == isUnclear && b.series == files[i].series {
+		failed := j < i && b.known == isUnclear && b.series == files[i].series
+		if j == i || failed {
 			return b, passedOver
 		}
 		passedOver = append(passedOver, b.name)
@@ -109,50 +128,64 @@ func firstBackup(ctx context.Context, files []*backup) (first *backup, passedOve
 	return nil, passedOver
 }
 
-// newestOf compares the backup that was modified last with those that may be of the same copy and have no date in their
-// names, and with the one that has the latest date. The notes say where names, times and revisions disagree.
-func newestOf(ctx context.Context, last *backup, files []*backup) (newest *backup, notes []string) {
-	rivals := where(files, func(b *backup) bool { return b != last && b.dated.IsZero() && b.apart(last) < oneCopy })
-	later := where(files, func(b *backup) bool { return b.dated.After(last.dated.Add(oneCopy)) })
+// newest compares the last modified backup with its rivals, because copying changes the times of files.
+func (c *choice) newest(ctx context.Context, last *backup) *backup {
+	rivals := where(c.files, func(b *backup) bool { return b != last && b.dated.IsZero() && b.apart(last) < oneCopy })
+	if len(rivals) > mostRivals {
+		c.note("%d files without a date were modified within a minute of %s, and only %d were compared with it", len(rivals), last.name, mostRivals)
+		rivals = rivals[:mostRivals]
+	}
+	rivals = where(rivals, func(b *backup) bool { return b.role(ctx) == isBackup })
+	later := where(c.files, func(b *backup) bool { return b.dated.After(last.dated.Add(oneCopy)) })
 	slices.SortStableFunc(later, func(a, b *backup) int { return b.dated.Compare(a.dated) })
 	latest, _ := firstBackup(ctx, later)
-	newest = last
-	for _, b := range append(rivals[:min(mostRivals, len(rivals))], latest) {
-		if b != nil && (b == latest || b.role(ctx) == isBackup) && newer(ctx, b, newest) {
+	newest := last
+	for _, b := range append(rivals, latest) {
+		if b != nil && newer(ctx, b, newest) {
 			newest = b
 		}
 	}
 	if newest != last {
-		notes = append(notes, fmt.Sprintf("names, times and content disagree: %s was modified last, but %s is newer", last.name, newest.name))
+		c.note("names, times and content disagree: %s was modified last, but %s is taken as newer", last.name, newest.name)
 	} else if latest != nil && !last.dated.IsZero() {
-		notes = append(notes, fmt.Sprintf("names, times and content disagree: %s has the latest date in its name, but %s is newer", latest.name, newest.name))
+		c.note("names, times and content disagree: %s has the latest date in its name, but %s is taken as newer", latest.name, newest.name)
 	}
-	if late := newest.modified.Sub(newest.when()); late > day+zones || late < -zones {
-		notes = append(notes, fmt.Sprintf("the date in the name %s is not that of its last change, %s", newest.name, newest.modified.UTC().Format(time.DateOnly)))
+	if late := newest.modified.Sub(cmp.Or(newest.dated, newest.modified)); late > day+zones || late < -zones {
+		c.note("the date in the name %s is not that of its last change, %s", newest.name, newest.modified.UTC().Format(time.DateOnly))
 	}
-	earlier := where(files, func(b *backup) bool { return b.series == newest.series && b.when().Before(newest.when()) })
-	if len(earlier) > 0 && max(earlier[0].bytes, newest.bytes) <= cheap && newest.read(ctx) && earlier[0].read(ctx) && earlier[0].facts.Revision > newest.facts.Revision {
-		notes = append(notes, fmt.Sprintf("revisions and dates disagree: %s has revision %d, and the earlier %s has %d; the cluster was restored, or the job asked a stale member",
-			newest.name, newest.facts.Revision, earlier[0].name, earlier[0].facts.Revision))
-	}
-	return newest, notes
+	return newest
 }
 
 // newer reports whether a rival is newer than a backup that was modified after it. Leases come before revisions, because
 // a restored cluster can have a lower revision.
 func newer(ctx context.Context, rival, b *backup) bool {
-	byDate := rival.when().Compare(b.when())
+	rivalOpens, opens := rival.read(ctx), b.read(ctx)
 	switch {
-	case !b.read(ctx):
-		return byDate > 0 && rival.apart(b) < oneCopy
-	case !rival.read(ctx):
-		return byDate >= 0
-	case rival.leased() && b.leased() && !rival.facts.Renewed.Equal(*b.facts.Renewed):
+	case !opens:
+		return rival.when().After(b.when()) && rival.apart(b) < oneCopy
+	case !rivalOpens:
+		return !rival.when().Before(b.when())
+	case rival.leased() && b.leased() && sameLineage(rival, b) && !rival.facts.Renewed.Equal(*b.facts.Renewed):
 		return rival.facts.Renewed.After(*b.facts.Renewed)
 	case sameCluster(rival, b) && rival.facts.Revision != b.facts.Revision:
 		return rival.facts.Revision > b.facts.Revision
 	}
-	return byDate > 0
+	return rival.dated.After(b.when())
+}
+
+// compareWithPrevious notes a change of cluster, or a revision that went back, since the previous backup of the series.
+func (c *choice) compareWithPrevious(ctx context.Context, b *backup) {
+	earlier := where(c.series[b.series], func(e *backup) bool { return e.when().Before(b.when()) })
+	if len(earlier) == 0 || max(earlier[0].bytes, b.bytes) > cheap || !b.read(ctx) || !earlier[0].read(ctx) {
+		return
+	}
+	switch previous := earlier[0]; {
+	case !sameLineage(b, previous):
+		c.note("the cluster has changed: %s has the members %s, and the earlier %s has %s", b.name, Names(b.facts.Members), previous.name, Names(previous.facts.Members))
+	case previous.facts.Revision > b.facts.Revision:
+		c.note("revisions and dates disagree: %s has revision %d, and the earlier %s has %d; the cluster was restored, or the job asked a stale member",
+			b.name, b.facts.Revision, previous.name, previous.facts.Revision)
+	}
 }
 
 func where(files []*backup, keep func(*backup) bool) []*backup {
@@ -180,7 +213,4 @@ func noneIn(place string, passedOver []string) error {
 func Names(all []string) string { return words.Few(all, 5, len(all)) }
 
 // IsNone reports whether there is no snapshot at a place that could be looked into.
-func IsNone(err error) bool {
-	var none *None
-	return errors.As(err, &none)
-}
+func IsNone(err error) bool { return errors.As(err, new(*None)) }

@@ -23,6 +23,8 @@ func TestNamesTellDatesAndSeries(t *testing.T) {
 		"etcd-26.12.2026_03.15.db":                        "etcd-#.db",
 		"cluster2/etcd.db.7":                              "cluster2/etcd.db.#",
 		"server-1-etcd-7.db":                              "server-1-etcd-#.db",
+		"etcd-26Dec2026.db":                               "etcd-#.db",
+		"etcd Sat Dec  5 08:37:43 UTC 2026":               "etcd ## # UTC #",
 		"etcd-Tuesday":                                    "etcd-#",
 	} {
 		b := backup{candidate: candidate{name: name}}

@@ -4,64 +4,92 @@ import (
 	"context"
 	"path"
 	"slices"
+	"time"
 )
 
 const (
-	mostSeries = 8 // that are read to notice another cluster
-	mostTries  = 3 // files of a series that are read to learn its cluster
+	mostCompared = 8                // backups that are read to notice another cluster
+	mostTries    = 3                // files of a series that are read to learn its cluster
+	oneRun       = 10 * time.Minute // in which a job may back up several clusters
 )
 
-// witness returns the newest file of a series that can be read, or nil.
-func witness(ctx context.Context, files []*backup, series string) *backup {
-	files = where(files, func(b *backup) bool { return b.series == series })
-	if i := slices.IndexFunc(files[:min(mostTries, len(files))], func(b *backup) bool { return b.read(ctx) }); i >= 0 {
+func newestFew(files []*backup) []*backup { return files[:min(mostTries, len(files))] }
+
+// witness returns the first of these files that can be read, or nil.
+func witness(ctx context.Context, files []*backup) *backup {
+	if i := slices.IndexFunc(newestFew(files), func(b *backup) bool { return b.read(ctx) }); i >= 0 {
 		return files[i]
 	}
 	return nil
 }
 
-// ofMember returns the newest series with this member, and newer backups beside it whose cluster is not known. If there
-// is none, it returns all such backups.
-func ofMember(ctx context.Context, files []*backup, member string) []*backup {
-	tries := map[string]int{}
-	for _, own := range files {
-		if tries[own.series]++; tries[own.series] <= mostTries && own.read(ctx) && slices.Contains(own.facts.Members, member) {
-			return where(files, func(b *backup) bool {
-				return b == own || b.series == own.series && b.facts == nil || b.problem != nil && path.Dir(b.series) == path.Dir(own.series) && witness(ctx, files, b.series) == nil
-			})
-		}
+// ofMember returns the newest series with this member, and the damaged backups that may be of its cluster.
+func (c *choice) ofMember(ctx context.Context, member string) []*backup {
+	i := slices.IndexFunc(c.files, func(b *backup) bool {
+		return slices.Contains(newestFew(c.series[b.series]), b) && b.read(ctx) && slices.Contains(b.facts.Members, member)
+	})
+	unidentified := func(b *backup) bool { return b.problem != nil && witness(ctx, c.series[b.series]) == nil }
+	if i < 0 {
+		return where(c.files, func(b *backup) bool { return b.known == isBackup && (b.unreached() || unidentified(b)) })
 	}
-	return where(files, func(b *backup) bool {
-		return b.known == isBackup && b.problem != nil && (b.unreached() || witness(ctx, files, b.series) == nil)
+	own := c.files[i]
+	return where(c.files, func(b *backup) bool {
+		if b.series != own.series {
+			return sameFolder(b, own) && unidentified(b)
+		}
+		// Two clusters may share a series. But if a later night has only the other one, the job has changed its cluster.
+		return b == own || b.facts == nil || b.modified.Sub(own.modified) > day/2
 	})
 }
 
-// otherClusters describes the newest backups of the series that are not of the cluster of own, or may not be.
-func otherClusters(ctx context.Context, own *backup, files []*backup) (others []string) {
-	seen, read := map[string]bool{own.series: true}, 0
-	for _, b := range files {
-		if seen[b.series] || read == mostSeries || companion.MatchString(b.name) {
+// otherClusters describes the backups that are not of the cluster of own, or may not be. It reads one of each other
+// series, and the files of the same run in its own, whose names may differ in the number of a cluster.
+func (c *choice) otherClusters(ctx context.Context, own *backup) (others []string) {
+	compared := 0
+	for _, b := range c.files {
+		leadsSeries := b.series != own.series && b == c.series[b.series][0]
+		sameRun := b.series == own.series && b != own && b.apart(own) < oneRun && b.dated.Sub(own.dated).Abs() < oneRun
+		if !leadsSeries && !sameRun || b.namedAsCompanion() || unfinished.MatchString(b.name) {
 			continue
 		}
-		if seen[b.series] = true; b.role(ctx) != isBackup || !own.read(ctx) {
+		group := []*backup{b}
+		if leadsSeries {
+			group = c.series[b.series]
+		}
+		hasBackup := slices.ContainsFunc(newestFew(group), func(b *backup) bool { return b.role(ctx) == isBackup })
+		if !hasBackup || !own.read(ctx) {
 			continue
 		}
-		read++
-		// A restore can change the IDs of members, so their names count for a series that has ended.
-		w, ended := witness(ctx, files, b.series), b.apart(own) > day
-		if w == nil && (!ended || path.Dir(b.series) != path.Dir(own.series) && b.archived == "") {
+		if compared++; compared > mostCompared {
+			c.note("the search for other clusters ended after %d backups, before %s", mostCompared, b.name)
+			break
+		}
+		w, ended := witness(ctx, group), b.apart(own) > day
+		retired := ended && (sameFolder(b, own) || b.archived != "") // the job has changed its names, or its storage
+		if w == nil && !retired {
 			others = append(others, b.name+" (it cannot be read)")
-		} else if w != nil && !sameCluster(w, own) && (!ended || !share(w.facts.Members, own.facts.Members)) {
-			others = append(others, b.name+" (members: "+Names(w.facts.Members)+")")
+		} else if w != nil && !sameCluster(w, own) && (!ended || !sameLineage(w, own)) {
+			others = append(others, w.name+" (members: "+Names(w.facts.Members)+")")
 		}
 	}
 	return others
 }
 
-// sameCluster compares the IDs of members, because the members of many clusters have the same names.
+// sameCluster reports whether two backups share a member. Names alone repeat between clusters, and so do IDs, which
+// etcd derives from the peer URLs. A backup without members may be of any cluster.
 func sameCluster(a, b *backup) bool {
-	return len(a.facts.MemberIDs) == 0 || len(b.facts.MemberIDs) == 0 || share(a.facts.MemberIDs, b.facts.MemberIDs)
+	unknown := len(a.facts.Members) == 0 || len(b.facts.Members) == 0
+	return unknown || share(a.facts.MemberIDs, b.facts.MemberIDs) && share(a.facts.Members, b.facts.Members)
 }
+
+// sameLineage reports whether one cluster may have become the other: by a restore, which changes the IDs of its members,
+// or by replacing all its nodes.
+func sameLineage(a, b *backup) bool {
+	sameKubernetes := a.facts.LeaseUID != "" && a.facts.LeaseUID == b.facts.LeaseUID
+	return sameCluster(a, b) || share(a.facts.Members, b.facts.Members) || sameKubernetes
+}
+
+func sameFolder(a, b *backup) bool { return path.Dir(a.series) == path.Dir(b.series) }
 
 func share(a, b []string) bool {
 	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })

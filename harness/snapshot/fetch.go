@@ -131,7 +131,7 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	head, _ := from.Peek(from.Size()) // a pipe returns its error again
 	plain, sum := dataset.Sniff(head, -1) == nil, sha256.New()
 	source := io.TeeReader(from, sum)
-	if plain { // it is hashed only once
+	if plain { // take hashes these very bytes, so once is enough
 		source = from
 	}
 	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.take)
@@ -140,19 +140,20 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	if err == nil {
 		err = in.verify()
 	}
-	if err != nil && !IsUnfit(err) || len(head) == 0 {
+	if interrupted := err != nil && !IsUnfit(err); interrupted || len(head) == 0 {
 		return err
 	}
 	// An unfit file has a sum too, unless much of it is still unread.
 	if _, end := io.CopyN(io.Discard, source, 1<<20); errors.Is(end, io.EOF) || IsUnfit(end) {
-		if c.SHA256 = hex.EncodeToString(sum.Sum(nil)); plain {
+		c.SHA256 = hex.EncodeToString(sum.Sum(nil))
+		if plain {
 			c.SHA256 = hex.EncodeToString(in.sum.Sum())
 		}
 	}
 	return err
 }
 
-// take replaces the copy. One MiB is hashed and written while the next is unpacked.
+// take writes r to the copy, in place of its earlier content. One MiB is hashed and written while the next is unpacked.
 func (in *intake) take(r io.Reader, head []byte) error {
 	in.head, in.size, in.sum = head, 0, dataset.NewChecksum()
 	_, err := in.file.Seek(0, io.SeekStart)
@@ -161,7 +162,7 @@ func (in *intake) take(r io.Reader, head []byte) error {
 	for next, previous := new(bytes.Buffer), new(bytes.Buffer); ; next, previous = previous, next {
 		next.Reset()
 		n, unread := next.ReadFrom(io.LimitReader(r, 1<<20))
-		if busy.Wait(); err != nil {
+		if busy.Wait(); err != nil { // of preparing the file, or of writing the previous MiB
 			return fmt.Errorf("keep a copy of the snapshot in %s: %w", os.TempDir(), err)
 		} else if n == 0 {
 			return unread
@@ -175,7 +176,7 @@ func (in *intake) take(r io.Reader, head []byte) error {
 
 // verify returns a dataset.ErrDamaged if the copy is not a whole snapshot.
 func (in *intake) verify() error {
-	if in.SkipHashCheck && in.size%512 == 0 {
+	if in.SkipHashCheck && in.size%512 == 0 { // whole pages, and no checksum behind them
 		return dataset.Sniff(in.head, in.size+sha256.Size)
 	}
 	sum := hint.Add(in.sum.Check(), "take an older backup, and check the disk or the network that this one passed through")

@@ -75,10 +75,7 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 		dir := begins[:strings.LastIndex(begins, "/")+1]
 		return fileBelow(ctx, filepath.Clean(dir), begins[len(dir):], q)
 	}
-	if err != nil {
-		return nil, hint.Add(fmt.Errorf("find the snapshot: %w", err), "name a file that `etcdctl snapshot save` wrote, or a directory of them")
-	}
-	if info.IsDir() {
+	if err == nil && info.IsDir() {
 		return fileBelow(ctx, location, "", q)
 	}
 	return openFile(location)

@@ -9,13 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"regexp"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -115,10 +114,7 @@ func (r remote) run(ctx context.Context, verb, path string, read func(io.Reader)
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	args := append([]string{verb, "--ask-password=false", "--progress=false", "--log-file=", "--no-traverse"}, flags...)
-	cmd := exec.CommandContext(ctx, "rclone", append(args, "--", r.name+r.parameters+":"+path)...)
-	var log strings.Builder
-	cmd.Stderr, cmd.SysProcAttr, cmd.WaitDelay = &log, &syscall.SysProcAttr{Setsid: true}, time.Second
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) } // it may be a script with children
+	cmd, log := program.Command(ctx, "rclone", append(args, "--", r.name+r.parameters+":"+path)...)
 	out, err := cmd.StdoutPipe()
 	if err = cmp.Or(err, cmd.Start()); err == nil {
 		if err := read(out); err != nil {
@@ -129,7 +125,7 @@ func (r remote) run(ctx context.Context, verb, path string, read func(io.Reader)
 	if ctx.Err() != nil || cmd.ProcessState != nil && cmd.ProcessState.Success() {
 		return context.Cause(ctx)
 	}
-	reason := quoted.ReplaceAllString(log.String()[max(0, strings.LastIndex(log.String(), "Failed to ")):], "…")
+	reason := quoted.ReplaceAllString(log.Tail[max(0, strings.LastIndex(log.Tail, "Failed to ")):], "…")
 	for _, value := range longValue.FindAllStringSubmatch(r.parameters, -1) {
 		reason = strings.ReplaceAll(reason, value[1], "…")
 	}

@@ -20,15 +20,14 @@ import (
 )
 
 // namedAsBackup matches files of an archive whose failure is the backup's. A snapshot is found whatever its name.
-var namedAsBackup = regexp.MustCompile(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.[^/]*)?$|(etcd|backup)[^/]*\.(age|asc|enc|gpg|pgp)$`)
+var namedAsBackup = regexp.MustCompile(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.(gz|zip|zst|xz|bz2|lz4|age|asc|enc|gpg|pgp|b64|bin|part|tmp))*$|(etcd|backup)[^/]*\.(age|asc|enc|gpg|pgp)$`)
 
 // offer gives a database to take. In an archive, a snapshot comes before the database of a data directory.
 func (l *layer) offer(in io.Reader, head []byte) error {
-	copied := strings.HasSuffix(l.entry, "snap/db")
 	switch {
-	case l.taken != nil && copied == strings.HasSuffix(l.taken.entry, "snap/db"):
+	case l.taken != nil && l.inDataDirectory() == l.taken.inDataDirectory():
 		return hint.Add(fmt.Errorf("unpack the backup: the archive holds several snapshots: %q and %q", l.taken.entry, l.entry), "unpack it, and rehearse the folder or one of them")
-	case l.taken != nil && copied:
+	case l.taken != nil && l.inDataDirectory():
 		return nil
 	}
 	if err := l.limit(dataset.DatabaseBytes(head)); err != nil {
@@ -38,7 +37,10 @@ func (l *layer) offer(in io.Reader, head []byte) error {
 	return l.take(in, head)
 }
 
-// openArchive opens each file of an archive. After the last, next names none and returns io.EOF.
+func (l *layer) inDataDirectory() bool { return strings.HasSuffix(l.entry, "snap/db") }
+
+// openArchive opens each file of an archive. next sets the reader and the name of a file; after the last, it sets
+// neither and returns io.EOF.
 func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Identity {
 	none := hint.Add(dataset.Damage("it is an archive of files, and none of them is an etcd snapshot"), "see what the backup job puts into it")
 	best := Identity{Kind: Bundle, Layers: l.names, Problem: none}
@@ -53,12 +55,13 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 		}
 		id, named := file.open(), namedAsBackup.MatchString(file.entry)
 		unopened := id.Kind == Damaged || id.Kind == Locked
+		pastLimit := !errors.Is(id.Problem, dataset.ErrDamaged) // or another error that is not the file's fault
 		switch {
 		case id.Kind == Snapshot && l.take != nil && id.Problem == nil:
-			best = id
-		case id.Kind == Snapshot, unopened && (named || !errors.Is(id.Problem, dataset.ErrDamaged)):
+			best = id // read on, because the rest must be whole too
+		case id.Kind == Snapshot, unopened && named, unopened && pastLimit:
 			return id
-		case best.Kind == Bundle && (unopened || named):
+		case best.Kind == Bundle && (unopened || named): // it counts only if no snapshot follows
 			best = l.failed(fmt.Errorf("the archive has no snapshot but %q, and %w", file.entry, id.Problem))
 		}
 		if _, err := io.Copy(io.Discard, &file); err != nil {

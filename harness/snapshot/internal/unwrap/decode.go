@@ -12,11 +12,9 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
+	"runtime"
 	"slices"
 	"sync"
-	"syscall"
-	"time"
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
@@ -28,6 +26,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -36,8 +35,11 @@ const hintUnpack = "unpack it first, and rehearse what comes out"
 // wrapping returns dataset.Format, or "command" if the user's command is to open the layer.
 func (l *layer) wrapping(head []byte) string {
 	format := dataset.Format(head)
-	switch locked := format == "encrypted" || format == "age" && l.keys == nil; {
-	case (locked || format == "") && l.DecryptCommand != "" && !slices.Contains(l.names, "command") && (l.entry == "" || namedAsBackup.MatchString(l.entry)):
+	locked := format == "encrypted" || format == "age" && l.keys == nil
+	commandUnused := l.DecryptCommand != "" && !slices.Contains(l.names, "command")
+	mayBeBackup := l.entry == "" || namedAsBackup.MatchString(l.entry)
+	switch {
+	case (locked || format == "") && commandUnused && mayBeBackup:
 		return "command"
 	case locked:
 		return "encrypted"
@@ -63,8 +65,10 @@ func (l *layer) unpack(format string, in *bufio.Reader) Identity {
 	case "gzip":
 		l.r, err = gunzip(in)
 	case "zstd": // without concurrency it has no goroutine, and needs no Close
+		runtime.GC() // frees the window of the previous decoder
 		l.r, err = zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
 	case "xz":
+		runtime.GC()
 		l.r, err = xz.NewReader(in, maxWindow)
 	case "bzip2":
 		l.r = bzip2.NewReader(in)
@@ -144,11 +148,8 @@ func decrypt(in *bufio.Reader, keys []age.Identity) (io.Reader, error) {
 func (l *layer) openByCommand(in io.Reader) Identity {
 	ctx, cancel := context.WithCancel(l.ctx)
 	defer cancel()
-	var stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "sh", "-c", l.DecryptCommand)
-	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = in, &stderr, time.Second
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // without a terminal, a prompt fails and does not wait
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	cmd, stderr := program.Command(ctx, "sh", "-c", l.DecryptCommand)
+	cmd.Stdin = in
 	stdout, err := cmd.StdoutPipe()
 	if err = cmp.Or(err, cmd.Start()); err != nil {
 		return l.failed(fmt.Errorf("run --decrypt-command: %w", err))
@@ -158,7 +159,7 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 		if cmd.ProcessState.Success() {
 			return cmp.Or(l.outer.err, io.EOF)
 		}
-		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(stderr.String()), 300))
+		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(stderr.Tail), 300))
 		return hint.Add(cmp.Or(context.Cause(ctx), err), "try it by hand, with the backup as its standard input: the key may be wrong, or the backup damaged")
 	})
 	defer func() { cancel(); _ = wait() }()

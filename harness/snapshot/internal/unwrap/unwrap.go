@@ -104,6 +104,7 @@ type layer struct {
 	err   error // that ended it early
 }
 
+// open identifies the layer by its first bytes. It unpacks a wrapping, and offers the wanted content to take.
 func (l *layer) open() Identity {
 	in := bufio.NewReaderSize(l, dataset.SniffBytes)
 	head, _ := in.Peek(dataset.SniffBytes) // l keeps the error
@@ -122,7 +123,8 @@ func (l *layer) open() Identity {
 		return l.failed(hint.Add(fmt.Errorf("unpack the backup: it has more than %d wrappings", maxLayers), hintUnpack))
 	default:
 		inner := &layer{walk: l.walk, outer: l, names: append(slices.Clip(l.names), format), entry: l.entry}
-		if id = inner.unpack(format, in); id.Kind == Bundle || id.Problem == nil && l.take != nil {
+		id = inner.unpack(format, in)
+		if extracted := id.Problem == nil && l.take != nil; extracted || id.Kind == Bundle {
 			if _, err := io.Copy(io.Discard, in); err != nil { // a checksum is at the end
 				return l.failed(err)
 			}

@@ -1,0 +1,61 @@
+package snapshot
+
+import (
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Names only suggest which files to compare, and tell an empty backup from a marker.
+var (
+	unixTime = regexp.MustCompile(`^(?:.*\D)?(1[4-9]\d{8})(?:\d{3})*(?:\D|$)`)
+	calendar = regexp.MustCompile(`^(?:.*\D)?(20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_./T ]?([0-2]\d)[-_.:]?([0-5]\d)[-_.:]?([0-5]\d)?)?`)
+	yearLast = regexp.MustCompile(`(^|\D)[0-3]\d[-_.][0-3]\d[-_.]20\d\d(\D|$)`) // the day or the month may come first
+	// See ParseSnapshot in pkg/snapstore of Gardener's etcd-backup-restore.
+	gardener = regexp.MustCompile(`(?:^|/)(Full|Incr)-(\d{1,18})-(\d{1,18})-\d+[^/]*$`)
+
+	stamps = regexp.MustCompile(`(\d\d[-_.:]\d\d[-_.:]\d\d|\d{4})([-_./:T ]?\d|Z)*` +
+		`|\d*[-_ ]?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[-_ ]*\d+` +
+		`|(?i:mon|tues|wednes|thurs|fri|satur|sun)day|Mon|Tue|Wed|Thu|Fri|Sat|Sun`)
+	counter = regexp.MustCompile(`^(.*[-_./])?\d+([-_.][^/]*)?$`)
+
+	wrappings    = regexp.MustCompile(`(\.(gz|zip|zst|xz|bz2|lz4|zlib|age|gpg|pgp|asc|enc))+$`)
+	backupEnding = regexp.MustCompile(`\.(db|snap|snapshot|backup|tar|tgz)\b`)
+	unfinished   = regexp.MustCompile(`\.(te?mp|partial|filepart)$`)
+	// companion matches the files that tools and people keep beside backups. The last two are in control/ of kOps.
+	companion = regexp.MustCompile(`(?i)(^|/)\.[^./]|(^|[-_./])(md5|sha\d+|(md5|sha\d+|check)?sums?|sig|json|ya?ml|meta|txt|md|sh|(kube)?conf(ig)?|` +
+		`(log|out|err|lock|pid|done|ok|success|completed?)([-_.#\d]*)|crt|key|pem|der|p12|thumbs\.db|etcd-cluster-(created|spec))$`)
+)
+
+// readName sets the series, the date and the revisions. It reads a date as UTC, although the zone is not known.
+func (b *backup) readName() {
+	b.series = stamps.ReplaceAllString(wrappings.ReplaceAllString(b.name, ""), "#")
+	if !stamps.MatchString(b.name) {
+		b.series = counter.ReplaceAllString(b.series, "$1#$2")
+	}
+	number := func(digits string) int64 { n, _ := strconv.ParseInt(digits, 10, 64); return n } // 18 at most
+	if found := unixTime.FindStringSubmatch(b.name); found != nil {
+		b.dated = time.Unix(number(found[1]), 0)
+	} else if found := calendar.FindStringSubmatch(b.name); found != nil && !yearLast.MatchString(b.name) {
+		b.dated, _ = time.Parse("20060102150405", (strings.Join(found[1:], "") + "000000")[:14])
+	}
+	if found := gardener.FindStringSubmatch(b.name); found != nil {
+		b.delta, b.first, b.last = found[1] == "Incr", number(found[2]), number(found[3])
+	}
+}
+
+func (b *backup) namedAsCompanion() bool {
+	return companion.MatchString(wrappings.ReplaceAllString(b.name, ""))
+}
+
+// namedAsBackup reports whether a file has the ending of a backup, or only a date or the ending of a wrapping. A small
+// file with a further ending, such as etcd.db.uploaded, is a marker.
+func (b *backup) namedAsBackup(large bool) bool {
+	name, ending := path.Base(b.name), path.Ext(b.series)
+	if ending == "" && (wrappings.MatchString(name) || stamps.MatchString(name)) {
+		return true
+	}
+	return backupEnding.MatchString(ending) || large && backupEnding.MatchString(name)
+}
