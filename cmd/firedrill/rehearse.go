@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -136,6 +137,9 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) error {
 		return fmt.Errorf("--max-unpacked: %w", err)
 	}
 	o.options.Unpacking.MaxBytes = int64(limit)
+	if o.options.KubernetesBin != "" && !o.options.Kubernetes && !a.isDefault("--kubernetes-bin") {
+		return hint.Add(errors.New("--kubernetes-bin is given without --kubernetes"), "add --kubernetes to read every object through an API server")
+	}
 	if len(o.encryption) > 0 {
 		o.options.EncryptionConfig, o.options.MoreEncryptionConfigs = o.encryption[0], o.encryption[1:]
 	}

@@ -226,7 +226,7 @@ func TestRehearsalAsksKubernetesAndOurCheckAgrees(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		server, err := apiserver.New(t.Context(), filepath.Join(p.bin, "kube-apiserver"), file)
+		server, err := apiserver.New(t.Context(), filepath.Join(p.bin, "kube-apiserver"), config.JSON)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -260,14 +260,14 @@ func TestRehearsalAsksKubernetesAndOurCheckAgrees(t *testing.T) {
 
 func TestObjectsThatWereNotTriedAreNoPass(t *testing.T) {
 	for _, c := range []struct {
-		outcomes map[string]int64
+		outcomes map[apiserver.Outcome]int64
 		verdict  harness.Verdict
 		detail   string
 	}{
-		{nil, violated, "0 objects of 0 kinds can be read"},
-		{map[string]int64{apiserver.Readable: 4812}, held, "4,812 objects of 1 kind can be read"},
-		{map[string]int64{apiserver.Readable: 1, "no KMS": 2}, harness.Inconclusive, "1 object of 1 kind can be read; 2 not tried"},
-		{map[string]int64{apiserver.Unreadable: 3, "no KMS": 2}, violated, "0 objects of 0 kinds can be read; 2 not tried; 3 Secrets cannot"},
+		{nil, violated, "the backup has no object of Kubernetes"},
+		{map[apiserver.Outcome]int64{apiserver.Readable: 4812}, held, "4,812 objects of 1 kind can be read"},
+		{map[apiserver.Outcome]int64{apiserver.Readable: 1, apiserver.NeedsKMS: 2}, harness.Inconclusive, "1 object of 1 kind can be read; 2 not tried"},
+		{map[apiserver.Outcome]int64{apiserver.Unreadable: 3, apiserver.NeedsKMS: 2}, violated, "0 objects of 0 kinds can be read; 2 not tried; 3 Secrets cannot"},
 	} {
 		resources := map[string]*apiserver.Resource{}
 		if c.outcomes != nil {

@@ -43,10 +43,10 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	}
 	program.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") }) // of another cluster
 	program.Env = append(append(program.Env, "ETCDCTL_ENDPOINTS="+strings.Join(endpoints, ",")), login...)
-	if server := r.seen.apiServer.server; server != nil {
+	if r.o.Kubernetes {
 		program.Env = slices.DeleteFunc(program.Env, func(v string) bool { return strings.HasPrefix(v, "KUBERNETES_") || strings.HasPrefix(v, "HELM_KUBE") })
 		program.Env = append(program.Env, "KUBECONFIG="+dir+"/kubeconfig", "KUBECACHEDIR="+dir) // the last value counts
-		if err := os.WriteFile(dir+"/kubeconfig", server.Kubeconfig, 0o600); err != nil {
+		if err := os.WriteFile(dir+"/kubeconfig", r.seen.apiServer.server.Kubeconfig, 0o600); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log"
 	"net"
@@ -19,9 +20,6 @@ import (
 
 const initName = "firedrill-sandbox"
 
-// startError finds why a program did not start, up to the first quotation.
-var startError = regexp.MustCompile(`(?m)(?:^[\d/: ]*Error: |"command failed" err=")([^"'\\\n]*)`)
-
 // init becomes the first process of a sandbox, if run started it. When it exits, the kernel ends and frees the sandbox.
 func init() {
 	if os.Getpid() == 1 && os.Args[0] == initName {
@@ -29,21 +27,29 @@ func init() {
 	}
 }
 
+// startError finds why a program did not start. It stops at a quotation, which may be a name or a value.
+var startError = regexp.MustCompile(`(?m)(?:^[\d/: ]*Error: |"command failed" err=")([^"'\\\n]+)`)
+
 // run runs the program until it exits, ctx ends or this process dies, and returns its standard output and why it ended.
 func (s sandbox) run(ctx context.Context) ([]byte, error) {
+	spec, err := json.Marshal(s)
+	if err != nil {
+		return nil, err
+	}
 	runtime.LockOSThread() // Pdeathsig is sent when the thread ends
 	defer runtime.UnlockOSThread()
-	spec, _ := json.Marshal(s) // strings and bytes cannot fail
 	cmd := exec.CommandContext(ctx, "/proc/self/exe")
 	cmd.Args, cmd.Env, cmd.Stdin = []string{initName}, []string{}, bytes.NewReader(spec)
-	attr := &syscall.SysProcAttr{Setsid: true, Pdeathsig: unix.SIGKILL, Cloneflags: unix.CLONE_NEWPID, Unshareflags: unix.CLONE_NEWNS}
-	if cmd.SysProcAttr = attr; os.Geteuid() != 0 {
-		attr.Cloneflags |= unix.CLONE_NEWUSER
-		attr.UidMappings, attr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}, []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: unix.SIGKILL, Cloneflags: unix.CLONE_NEWPID, Unshareflags: unix.CLONE_NEWNS}
+	if os.Geteuid() != 0 {
+		cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWUSER
+		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
+		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
 	}
 	out, err := cmd.Output()
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		err = errors.New(string(startError.Expand(nil, []byte("$1"), exit.Stderr, startError.FindSubmatchIndex(exit.Stderr))))
+	var exit *exec.ExitError
+	if errors.As(err, &exit) && startError.Match(exit.Stderr) {
+		err = errors.New(string(startError.FindSubmatch(exit.Stderr)[1]))
 	}
 	return out, err
 }
@@ -55,17 +61,26 @@ func runInside() error {
 		return err
 	}
 	outside, err := net.Listen("tcp", s.Listen)
+	if err != nil {
+		return err
+	}
 	runtime.LockOSThread()
-	if err := errors.Join(err, s.changeRoot(), leaveNetwork()); err != nil {
+	if err := s.changeRoot(); err != nil {
+		return err
+	}
+	if err := leaveNetwork(); err != nil {
 		return err
 	}
 	inside, err := net.Listen("tcp", etcdInside)
-	cmd := &exec.Cmd{Path: "/program", Args: s.Command, Dir: "/", Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
-	if err := errors.Join(err, cmd.Start()); err != nil {
+	if err != nil {
 		return err
 	}
-	go func() { log.Fatal("Error: ", forward(inside, s.Etcd)) }()
+	cmd := &exec.Cmd{Path: "/program", Args: s.Command, Dir: "/", Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
+	if err := cmd.Start(); err != nil { // it exists, so a missing file is its interpreter
+		return fmt.Errorf("it may be dynamically linked, or a script: %w", err)
+	}
 	go func() { log.Fatal("Error: ", cmd.Wait()) }()
+	go func() { log.Fatal("Error: ", forward(inside, s.Etcd)) }()
 	return forward(outside, s.Listen)
 }
 
@@ -75,11 +90,16 @@ func (s sandbox) changeRoot() error {
 	if err := unix.Mount("tmpfs", root, "tmpfs", 0, "mode=0700"); err != nil {
 		return os.NewSyscallError("mount", err)
 	}
-	err := os.WriteFile(root+"program", nil, 0o600)
+	s.Files["program"] = nil // a mount point
 	for name, content := range s.Files {
-		err = errors.Join(err, os.WriteFile(root+name, content, 0o600))
+		if err := os.WriteFile(root+name, content, 0o600); err != nil {
+			return err
+		}
 	}
-	return errors.Join(err, unix.Mount(s.Command[0], root+"program", "", unix.MS_BIND, ""), unix.Chroot(root))
+	if err := unix.Mount(s.Command[0], root+"program", "", unix.MS_BIND, ""); err != nil {
+		return os.NewSyscallError("mount the program", err)
+	}
+	return os.NewSyscallError("chroot", unix.Chroot(root))
 }
 
 // leaveNetwork gives this thread a network with only a loopback interface.
@@ -88,9 +108,15 @@ func leaveNetwork() error {
 		return os.NewSyscallError("unshare", err)
 	}
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
-	loopback, _ := unix.NewIfreq("lo") // only a long name fails
+	if err != nil {
+		return os.NewSyscallError("socket", err)
+	}
+	loopback, err := unix.NewIfreq("lo")
+	if err != nil {
+		return err
+	}
 	loopback.SetUint16(unix.IFF_UP)
-	return errors.Join(err, unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback))
+	return os.NewSyscallError("ioctl", unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback))
 }
 
 // forward joins each connection of a listener to an address in the network of the calling thread.
@@ -104,11 +130,12 @@ func forward(l net.Listener, address string) error {
 		if err != nil {
 			return err
 		}
-		if out, err := net.Dial("tcp", address); err != nil {
+		out, err := net.Dial("tcp", address)
+		if err != nil {
 			_ = in.Close() // the client tries again
-		} else {
-			go pipe(in, out)
-			go pipe(out, in)
+			continue
 		}
+		go pipe(in, out)
+		go pipe(out, in)
 	}
 }

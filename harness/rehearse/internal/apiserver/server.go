@@ -4,17 +4,17 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
-	"sigs.k8s.io/yaml"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -35,39 +35,65 @@ const etcdInside = "127.0.0.1:2379"
 
 // Server is a kube-apiserver.
 type Server struct {
-	Version, token string
-	Kubeconfig     []byte
-	Exited, served atomic.Bool // it ended by itself; it answered
-	box            sandbox
-	client         http.Client
-	stop           context.CancelCauseFunc
+	Version    string
+	Kubeconfig []byte      // an administrator's; Serve sets it
+	Exited     atomic.Bool // it ended by itself at least once
+	box        sandbox
+	client     client
 }
 
-var kmsProvider = regexp.MustCompile(`"kms":\{[^}]*\}`)
-
-// New fails unless the program runs in a sandbox. encryption is the file of its encryption configuration, or "".
-func New(ctx context.Context, program, encryption string) (*Server, error) {
-	version, err := sandbox{Command: []string{program, "--version"}, Listen: "127.0.0.1:0"}.run(ctx)
-	if len(version) == 0 {
+// New fails unless the program runs in a sandbox and is new enough. encryption is an EncryptionConfiguration in JSON, or nil.
+func New(ctx context.Context, program string, encryption []byte) (*Server, error) {
+	out, err := sandbox{Command: []string{program, "--version"}, Files: map[string][]byte{}, Listen: "127.0.0.1:0"}.run(ctx)
+	if len(out) == 0 {
 		return nil, hint.Add(fmt.Errorf("--kubernetes: run %s isolated from the network: %w", program, err),
 			"it takes a static kube-apiserver, and Linux namespaces: as root with CAP_SYS_ADMIN, or as a user who may create them; most containers allow neither")
 	}
-	s := &Server{Version: strings.TrimSpace(strings.TrimPrefix(string(version), "Kubernetes")), token: rand.Text(), box: sandbox{Command: []string{program}}}
-	if s.box.Files, err = apiserverconfig.Files(s.token); err != nil || encryption == "" {
+	s := &Server{Version: strings.TrimSpace(strings.TrimPrefix(string(out), "Kubernetes")), box: sandbox{Command: []string{program}}, client: client{token: rand.Text()}}
+	v, err := version.ParseGeneric(s.Version)
+	if err != nil || v.LessThan(version.MajorMinor(1, 30)) { // the first with apidiscovery.k8s.io/v2 (KEP-3352)
+		return nil, hint.Add(fmt.Errorf("--kubernetes: %s has the version %.60q, and 1.30 or later is needed", program, s.Version), "download it from https://dl.k8s.io")
+	}
+	s.box.Files, err = apiserverconfig.Files(s.client.token)
+	if err != nil || encryption == nil {
 		return s, err
 	}
-	config, err := os.ReadFile(encryption)
-	config, _ = yaml.YAMLToJSON(config) // package encryption has checked it
-	// A provider that decrypts no stored value takes the place of each KMS, so the others keep their meaning.
-	s.box.Files["encryption"] = kmsProvider.ReplaceAll(config, fmt.Appendf(nil, `"aesgcm":{"keys":[{"name":"no KMS","secret":"%s000000"}]}`, rand.Text()))
 	s.box.Command = append(s.box.Command, "--encryption-provider-config=encryption")
+	s.box.Files["encryption"], err = withoutKMS(encryption)
 	return s, err
+}
+
+// withoutKMS replaces each KMS provider by one with a random key, because a resource must keep at least one provider.
+func withoutKMS(config []byte) ([]byte, error) {
+	var file struct {
+		metav1.TypeMeta
+		Resources []struct {
+			Resources []string         `json:"resources"`
+			Providers []map[string]any `json:"providers"`
+		} `json:"resources"`
+	}
+	if err := json.Unmarshal(config, &file); err != nil {
+		return nil, err
+	}
+	keys := []any{map[string]any{"name": "no KMS", "secret": []byte(rand.Text()[:24])}}
+	for _, entry := range file.Resources {
+		for i, provider := range entry.Providers {
+			if provider["kms"] != nil {
+				entry.Providers[i] = map[string]any{"aesgcm": map[string]any{"keys": keys}}
+			}
+		}
+	}
+	return json.Marshal(file)
 }
 
 // Serve starts the API server, asks it for every object at a revision, and calls use before it stops the API server.
 // etcdTLS has the files that apiserverconfig.Flags names, or is nil.
 func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[string][]byte, revision int64, use func(map[string]*Resource)) error {
-	prefix, resources, err := scan(ctx, etcd, revision, s.box.Files["encryption"] != nil)
+	prefix, err := findPrefix(ctx, etcd, revision)
+	if err != nil {
+		return err
+	}
+	resources, err := findObjects(ctx, etcd, revision, prefix, s.box.Files["encryption"] != nil)
 	if err != nil {
 		return err
 	}
@@ -76,9 +102,10 @@ func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[str
 		return err
 	}
 	defer reserved.Release()
-	s.Kubeconfig = apiserverconfig.Kubeconfig(reserved.Number, s.token)
+	s.Kubeconfig = apiserverconfig.Kubeconfig(reserved.Number, s.client.token)
 	maps.Copy(s.box.Files, etcdTLS)
-	s.box.Listen, s.box.Etcd = fmt.Sprint("127.0.0.1:", reserved.Number), etcd.Endpoint
+	s.client.address = fmt.Sprint("127.0.0.1:", reserved.Number)
+	s.box.Listen, s.box.Etcd = s.client.address, etcd.Endpoint
 	s.box.Command = slices.Concat(s.box.Command, apiserverconfig.Flags(reserved.Number, []string{etcdInside}, etcdTLS != nil), []string{
 		"--etcd-prefix=" + prefix, "--etcd-compaction-interval=0",
 		"--watch-cache=false", "--enable-priority-and-fairness=false", // both wait for lists, which one unreadable object fails
@@ -88,19 +115,25 @@ func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[str
 	defer s.client.CloseIdleConnections()
 	var keeper crew.Crew
 	defer keeper.Wait()
-	ctx, s.stop = context.WithCancelCause(ctx)
-	defer s.stop(nil)
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	keeper.Go(func() { // it exits after 30 s if it cannot read its own objects, such as roles, and serves until then
 		wait.Repeat(ctx, time.Second, func(ctx context.Context) {
 			_, err := s.box.run(ctx)
-			if s.Exited.Store(true); !s.served.Load() {
-				s.stop(fmt.Errorf("it does not start: %w", err))
+			s.Exited.Store(true)
+			if !s.client.answered.Load() {
+				stop(fmt.Errorf("it does not start: %w", err))
 			}
 		})
 	})
-	s.readAll(ctx, resources, revision)
-	if err = context.Cause(ctx); err == nil {
-		use(resources)
+	if err := s.client.discover(ctx, resources); err != nil {
+		return err
 	}
-	return err
+	for _, r := range resources {
+		if err := s.client.read(ctx, r, revision); err != nil {
+			return err
+		}
+	}
+	use(resources)
+	return nil
 }

@@ -1,0 +1,63 @@
+package apiserver
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/observe"
+)
+
+// Resource counts the objects of one directory in etcd.
+type Resource struct {
+	Name, Kind string // "deployments.apps" and "Deployment"; the directory and "" if it is not served
+	Outcomes   map[Outcome]int64
+	endpoints  []string        // such as /apis/apps/v1/deployments; the preferred one first
+	pending    map[string]bool // objects without an outcome, as NAMESPACE/NAME or NAME
+}
+
+// objectKey splits a key below the prefix into directory and object. A directory may begin with a group, which has a dot.
+var objectKey = regexp.MustCompile(`^((?:[^/]*\.[^/]*/|services/)?[^/]+)/(.+)`)
+
+// ownRecords are the directories that the API server keeps for itself.
+var ownRecords = map[string]bool{"masterleases": true, "peerserverleases": true, "ranges": true}
+
+// findPrefix returns the --etcd-prefix of the backup's cluster, with a final slash. Of several it returns the shortest.
+func findPrefix(ctx context.Context, etcd observe.Target, revision int64) (shortest string, err error) {
+	err = observe.Keys(ctx, etcd, revision, func(key []byte, _ int) error {
+		prefix, found := bytes.CutSuffix(key, []byte("namespaces/kube-system"))
+		if found && (shortest == "" || len(prefix) < len(shortest)) {
+			shortest = string(prefix)
+		}
+		return nil
+	})
+	return cmp.Or(shortest, "/registry/"), err
+}
+
+// findObjects returns the backup's objects by directory. Those that the API server could read are pending.
+func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefix string, decrypts bool) (map[string]*Resource, error) {
+	resources := map[string]*Resource{}
+	return resources, observe.KeyValues(ctx, etcd, revision, func(key, value []byte) error {
+		object, below := strings.CutPrefix(string(key), prefix)
+		directory, parts := "other prefixes", objectKey.FindStringSubmatch(object)
+		if below && parts != nil && !ownRecords[parts[1]] {
+			directory, object = parts[1], parts[2]
+		} else if below || !bytes.HasPrefix(value, []byte("k8s")) { // the others are of another API server, as OpenShift has
+			return nil
+		}
+		if resources[directory] == nil {
+			resources[directory] = &Resource{Name: directory, Outcomes: map[Outcome]int64{}, pending: map[string]bool{}}
+		}
+		switch {
+		case bytes.HasPrefix(value, []byte("k8s:enc:kms:")):
+			resources[directory].Outcomes[NeedsKMS]++
+		case bytes.HasPrefix(value, []byte("k8s:enc:")) && !decrypts:
+			resources[directory].Outcomes[NeedsConfig]++
+		default:
+			resources[directory].pending[object] = true
+		}
+		return nil
+	})
+}
