@@ -32,11 +32,24 @@ type rehearseOptions struct {
 	user        string
 	pick        string // newest or random
 	maxUnpacked string
-	encryption  []string // the files of --encryption-config
+	encryption  paths // of --encryption-config
 	dryRun      bool
 	report      outfile.File
 	junit       outfile.File
 	prometheus  outfile.File
+}
+
+// paths is a flag that may be repeated. Unlike pflag's arrays, its variable holds one value, which may have spaces.
+type paths []string
+
+func (p *paths) String() string { return strings.Join(*p, " ") }
+func (*paths) Type() string     { return "list" }
+
+func (p *paths) Set(path string) error {
+	if path != "" {
+		*p = append(*p, path)
+	}
+	return nil
 }
 
 // passwordVariable may hold the password of --user, to keep it off the command line.
@@ -96,7 +109,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if the snapshot has fewer than `n` keys")
 	f.Int64Var(&o.options.Revision, "expect-revision-at-least", 0, "fail if the snapshot's revision is lower than `n`")
 	f.StringArrayVar(&o.options.Prefixes, "expect-key", nil, "fail unless a key begins with this `prefix`; may be repeated")
-	f.StringArrayVar(&o.encryption, "encryption-config", nil, "fail unless an API server with the encryption configuration in this `file` can read every value; may be repeated")
+	f.Var(&o.encryption, "encryption-config", "fail unless an API server with the encryption configuration in this `file` can read every value; may be repeated")
 	f.StringVar(&o.options.TokenFile, "token-file", "", "fail unless the server token of K3s or RKE2 in this `file` decrypts the bootstrap data")
 	f.BoolVar(&o.options.Kubernetes, "kubernetes", false, "start an isolated kube-apiserver on the restored cluster, and fail unless it can read every object")
 	f.StringVar(&o.options.KubernetesBin, "kubernetes-bin", "", "`directory` with the kube-apiserver for --kubernetes")
