@@ -171,7 +171,7 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		fails   string // "CHECK VERDICT", of the findings about the choice; "": all hold
 		says    string // in a finding or a note; "": nothing disagrees
 	}{
-		"the same snapshot every night": {files: []stored{{today, recent, old}, {yesterday, oneDay, old}}, take: today, fails: "young-enough violated", says: "503h50m0s older than the file"},
+		"the same snapshot every night": {files: []stored{{today, recent, old}, {yesterday, oneDay, old}}, take: today, fails: "young-enough violated", says: "21.0 days older than the file"},
 		"an idle etcd":                  {files: []stored{{today, recent, idle}, {yesterday, oneDay, idle}}, take: today},
 		"a stale member without Leases": {files: []stored{{today, recent, idleBefore}, {yesterday, oneDay, idle}}, take: today, says: "revisions and dates disagree"},
 		"a Lease in JSON":               {files: one(snapshotWith(t, "cp-1", 9, []byte(`{"kind":"Lease","spec":{"renewTime":"2020-01-02T03:04:05.000000Z"}}`))), fails: "young-enough violated", says: "2020-01-02T03:04:05Z"},

@@ -87,7 +87,7 @@ func (r *rehearsal) contentPromises(promise promiseFunc) {
 }
 
 func (r *rehearsal) secretsReadable() harness.Result {
-	var values int64
+	var values, failed int64
 	var unreadable, untried []string
 	for _, u := range r.report.Encryption {
 		values += u.Values
@@ -96,12 +96,12 @@ func (r *rehearsal) secretsReadable() harness.Result {
 		case u.Problem == encryption.ByKMS || u.Problem == encryption.ByOtherServer:
 			untried = append(untried, line)
 		case u.Readable < u.Values:
-			unreadable = append(unreadable, line)
+			unreadable, failed = append(unreadable, line), failed+u.Values-u.Readable
 		}
 	}
 	switch {
 	case len(unreadable) > 0:
-		return harness.Result{Verdict: harness.Violated, Detail: "an API server cannot read every value", Offending: unreadable}
+		return harness.Result{Verdict: harness.Violated, Detail: "an API server with this configuration cannot read " + words.Count(failed, "value"), Offending: unreadable}
 	case len(untried) > 0:
 		return result(harness.Inconclusive, "not tried: %s", words.And(untried))
 	}
@@ -119,9 +119,10 @@ func (r *rehearsal) tokenFits() harness.Result {
 }
 
 func (r *rehearsal) keysExpected() harness.Result {
-	if missing := r.seen.content.missing; len(missing) > 0 && r.o.NoKeys {
+	switch missing := r.seen.content.missing; {
+	case len(missing) > 0 && r.o.NoKeys:
 		return result(harness.Violated, "no key begins with %d of the given prefixes", len(missing))
-	} else if len(missing) > 0 {
+	case len(missing) > 0:
 		return result(harness.Violated, "no key begins with any of %q", missing)
 	}
 	return result(harness.Held, "each given prefix begins a key")
