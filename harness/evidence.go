@@ -287,6 +287,8 @@ type SiteHost struct {
 	// between them.
 	Member string `json:"member,omitempty"`
 	Names  string `json:"names,omitempty"`
+	// Aliases are the names that /etc/hosts gives its address on every running host, with spaces between them.
+	Aliases string `json:"aliases,omitempty"`
 }
 
 // ListRecord is the result of a linearizable request for the member list, by a fresh client of all members. Without a

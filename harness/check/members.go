@@ -180,11 +180,11 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 	return ""
 }
 
-// alsoOwn returns the URLs of a real host that are as good as its own: that one with each name of the host, and those that
-// its member had before the strike.
+// alsoOwn returns the URLs of a host that are as good as its own: that one with each name of the host, and those that a
+// real host's member had before the strike.
 func alsoOwn(ev *harness.Evidence, h harness.SiteHost, own string, of func(harness.Member) []string) (urls []string) {
 	scheme, rest, _ := strings.Cut(own, "://")
-	for name := range strings.FieldsSeq(h.Names) {
+	for name := range strings.FieldsSeq(h.Names + " " + h.Aliases) {
 		urls = append(urls, scheme+"://"+name+rest[max(0, strings.LastIndex(rest, ":")):])
 	}
 	before, _ := viewOf(ev.Before, h.Host)

@@ -250,6 +250,7 @@ func (hs *Hosts) Reached(host string) string {
 // Evidence returns where each host's etcd is reached, and what is wrong with its manifests.
 func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
 	hosts := []harness.SiteHost{}
+	var running []harness.Host
 	for _, name := range hs.EverKnown() {
 		is := harness.SiteHost{Host: name}
 		is.PeerURL, is.ClientURL = hs.URLs(name)
@@ -259,6 +260,9 @@ func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
 		if h := hs.Named(name); h != nil {
 			state, err := h.Etcd(ctx) // one that is off runs nothing
 			hs.NoteLost(h, err)
+			if err == nil {
+				running = append(running, h)
+			}
 			is.Problem = state.Problem
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {
@@ -269,6 +273,12 @@ func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
 			}
 		}
 		hosts = append(hosts, is)
+	}
+	files := parallel.Map(running, func(h harness.Host) string { return etcHosts(ctx, h) })
+	for i, is := range hosts {
+		if h := hs.Named(is.Host); h != nil {
+			hosts[i].Aliases = strings.Join(commonNames(files, h.PeerAddress()), " ")
+		}
 	}
 	return hosts
 }

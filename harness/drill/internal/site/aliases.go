@@ -1,0 +1,36 @@
+package site
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// etcHosts returns a host's /etc/hosts, or "" if it has none.
+func etcHosts(ctx context.Context, h harness.Host) string {
+	var file strings.Builder
+	if err := h.Download(ctx, "/etc/hosts", &file); err != nil {
+		return ""
+	}
+	return file.String()
+}
+
+// commonNames returns the names that each of these files gives to an address, in the format of hosts(5).
+func commonNames(files []string, address string) (common []string) {
+	for i, file := range files {
+		var names []string
+		for line := range strings.Lines(file) {
+			entry, _, _ := strings.Cut(line, "#")
+			if fields := strings.Fields(entry); len(fields) > 1 && fields[0] == address {
+				names = append(names, fields[1:]...)
+			}
+		}
+		if i == 0 {
+			common = names
+		}
+		common = slices.DeleteFunc(slices.Clone(common), func(name string) bool { return !slices.Contains(names, name) })
+	}
+	return common
+}
