@@ -143,7 +143,7 @@ func (l *layer) Read(p []byte) (int, error) {
 		return 0, cmp.Or(l.err, io.EOF)
 	}
 	n, err := l.r.Read(p)
-	l.ended = err == io.EOF //nolint:errorlint // an error that wraps io.EOF is not the end
+	l.ended = err == io.EOF // an error that wraps io.EOF is not the end
 	if err != nil && !l.ended {
 		l.err = l.blame(err)
 	}
