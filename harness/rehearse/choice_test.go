@@ -177,10 +177,10 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"a Lease in JSON":               {files: one(snapshotWith(t, "cp-1", 9, []byte(`{"kind":"Lease","spec":{"renewTime":"2020-01-02T03:04:05.000000Z"}}`))), fails: "young-enough violated", says: "2020-01-02T03:04:05Z"},
 		"an encrypted Lease":            {files: one(snapshotWith(t, "cp-1", 9, []byte("k8s:enc:aescbc:v1:key1:x")))},
 		"the Lease of a dead node":      {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, recent), leaseOf(t, threeWeeks)))},
-		"one Lease from the future":     {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), leaseOf(t, -oneDay))), fails: "young-enough violated", says: "last renewed 504h"},
+		"one Lease from the future":     {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), leaseOf(t, -oneDay))), fails: "young-enough violated", says: "last renewed 21.0 days"},
 		"all Leases from the future":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, -oneDay))), fails: "young-enough inconclusive", says: "clocks differ"},
 		"no Lease":                      {files: one(idle), says: "no Lease of Kubernetes tells the age"},
-		"large writes after a Lease":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), make([]byte, 17<<20))), fails: "young-enough violated", says: "last renewed 504h"},
+		"large writes after a Lease":    {files: one(snapshotWith(t, "cp-1", 9, leaseOf(t, threeWeeks), make([]byte, 17<<20))), fails: "young-enough violated", says: "last renewed 21.0 days"},
 
 		"copied":                     {files: []stored{{today, recent + 2*time.Second, fresh}, {long, recent, old}}, take: today, says: "disagree"},
 		"copied slowly, no Leases":   {files: []stored{{today, time.Hour, idle}, {long, recent, idleBefore}}, take: today, says: "disagree"},

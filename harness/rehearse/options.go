@@ -35,7 +35,8 @@ type Options struct {
 	MoreEncryptionConfigs []string
 	// TokenFile has the server token of K3s or RKE2, to be tried; "": none.
 	TokenFile string
-	// Kubernetes starts an API server on the restored cluster, and reads every object through it.
+	// Kubernetes starts an API server on the restored cluster, and reads every object through it. The program
+	// must call process.Main first, on any runtime.
 	Kubernetes bool
 	// KubernetesBin is the directory that has kube-apiserver; see programs.Find.
 	KubernetesBin string

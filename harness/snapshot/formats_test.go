@@ -269,11 +269,12 @@ func TestWhatIsWrongWithAFileIsNamed(t *testing.T) {
 func TestALimitIsNoVerdict(t *testing.T) {
 	db, small := aSnapshot(t, 5000), snapshot.Unpacking{MaxBytes: 512 << 10}
 	// These are cut off, so only the declared size can be above the limit.
-	expectError(t, db[:200<<10], small, false, "the limit is 512 KiB")
+	expectError(t, asGzip(db[:200<<10]), small, false, "the limit is 512 KiB")
 	expectError(t, asTar(entry{"log", make([]byte, 1<<20)})[:1024], small, false, "the limit is 512 KiB")
 	zeros := entry{"log.tar.gz", asGzip(asTar(entry{"log", make([]byte, 300<<10)}))}
 	expectError(t, asTar(zeros, zeros), small, false, "the limit is 512 KiB")
 	expectWhole(t, asGzip(db), db, snapshot.Unpacking{MaxBytes: int64(len(db))}, "gzip")
+	expectWhole(t, db, db, small, "") // it is not unpacked
 
 	expectError(t, []byte("\x28\xb5\x2f\xfd\x00\xa0\x01\x00\x00"), small, false, "window of more than 128 MiB")
 	expectError(t, asTar(entry{"a.db", db}, entry{"b.db", db}), snapshot.Unpacking{}, false, `several snapshots: "a.db" and "b.db"`)

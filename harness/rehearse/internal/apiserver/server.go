@@ -20,36 +20,28 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/apiserverconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
+	"github.com/etcd-firedrill/firedrill/harness/internal/sandbox"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
-
-// sandbox has a network with only a loopback interface, and a root directory that hides this machine's Unix sockets.
-type sandbox struct {
-	Command      []string
-	Files        map[string][]byte // of the root directory
-	Listen, Etcd string            // the API server's address, inside and outside; the one to which etcdInside leads
-}
-
-const etcdInside = "127.0.0.1:2379"
 
 // Server is a kube-apiserver.
 type Server struct {
 	Version    string
 	Kubeconfig []byte      // an administrator's; Serve sets it
 	Exited     atomic.Bool // it ended by itself at least once
-	box        sandbox
+	box        sandbox.Sandbox
 	client     client
 }
 
 // New fails unless the program runs in a sandbox and is new enough. encryption is an EncryptionConfiguration in JSON, or nil.
 func New(ctx context.Context, program string, encryption []byte) (*Server, error) {
-	out, err := sandbox{Command: []string{program, "--version"}, Files: map[string][]byte{}, Listen: "127.0.0.1:0"}.run(ctx)
+	out, err := sandbox.Sandbox{Command: []string{program, "--version"}, Files: map[string][]byte{}, Listen: "127.0.0.1:0"}.Run(ctx)
 	if len(out) == 0 {
 		return nil, hint.Add(fmt.Errorf("--kubernetes: run %s isolated from the network: %w", program, err),
 			"it takes a static kube-apiserver, and Linux namespaces: as root with CAP_SYS_ADMIN, or as a user who may create them; most containers allow neither")
 	}
-	s := &Server{Version: strings.TrimSpace(strings.TrimPrefix(string(out), "Kubernetes")), box: sandbox{Command: []string{program}}, client: client{token: rand.Text()}}
+	s := &Server{Version: strings.TrimSpace(strings.TrimPrefix(string(out), "Kubernetes")), box: sandbox.Sandbox{Command: []string{program}}, client: client{token: rand.Text()}}
 	v, err := version.ParseGeneric(s.Version)
 	if err != nil || v.LessThan(version.MajorMinor(1, 30)) { // the first with apidiscovery.k8s.io/v2 (KEP-3352)
 		return nil, hint.Add(fmt.Errorf("--kubernetes: %s has the version %.60q, and 1.30 or later is needed", program, s.Version), "download it from https://dl.k8s.io")
@@ -106,7 +98,7 @@ func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[str
 	maps.Copy(s.box.Files, etcdTLS)
 	s.client.address = fmt.Sprint("127.0.0.1:", reserved.Number)
 	s.box.Listen, s.box.Etcd = s.client.address, etcd.Endpoint
-	s.box.Command = slices.Concat(s.box.Command, apiserverconfig.Flags(reserved.Number, []string{etcdInside}, etcdTLS != nil), []string{
+	s.box.Command = slices.Concat(s.box.Command, apiserverconfig.Flags(reserved.Number, []string{sandbox.EtcdInside}, etcdTLS != nil), []string{
 		"--etcd-prefix=" + prefix, "--etcd-compaction-interval=0",
 		"--watch-cache=false", "--enable-priority-and-fairness=false", // both wait for lists, which one unreadable object fails
 		"--disable-admission-plugins=MutatingAdmissionWebhook,ValidatingAdmissionWebhook", // they would fail its own writes
@@ -119,7 +111,7 @@ func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[str
 	defer stop(nil)
 	keeper.Go(func() { // it exits after 30 s if it cannot read its own objects, such as roles, and serves until then
 		wait.Repeat(ctx, time.Second, func(ctx context.Context) {
-			_, err := s.box.run(ctx)
+			_, err := s.box.Run(ctx)
 			s.Exited.Store(true)
 			if !s.client.answered.Load() {
 				stop(fmt.Errorf("it does not start: %w", err))

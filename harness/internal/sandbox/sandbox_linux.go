@@ -1,4 +1,4 @@
-package apiserver
+package sandbox
 
 import (
 	"bytes"
@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	"net"
 	"os"
 	"os/exec"
@@ -20,18 +19,23 @@ import (
 
 const initName = "firedrill-sandbox"
 
-// init becomes the first process of a sandbox, if run started it. When it exits, the kernel ends and frees the sandbox.
-func init() {
-	if os.Getpid() == 1 && os.Args[0] == initName {
-		log.Fatal("Error: ", runInside())
+// Main is the first process of a sandbox, if Run started it with these arguments. When that process exits, the kernel ends
+// and frees the sandbox.
+func Main(args []string) (status int, ran bool) {
+	if os.Getpid() != 1 || len(args) != 1 || args[0] != initName {
+		return 0, false
 	}
+	ended := make(chan error)
+	go func() { ended <- runInside(ended) }()
+	fmt.Fprintln(os.Stderr, "Error:", <-ended)
+	return 1, true
 }
 
 // startError finds why a program did not start. It stops at a quotation, which may be a name or a value.
 var startError = regexp.MustCompile(`(?m)(?:^[\d/: ]*Error: |"command failed" err=")([^"'\\\n]+)`)
 
-// run runs the program until it exits, ctx ends or this process dies, and returns its standard output and why it ended.
-func (s sandbox) run(ctx context.Context) ([]byte, error) {
+// Run runs the program until it exits, ctx ends or this process dies, and returns its standard output and why it ended.
+func (s Sandbox) Run(ctx context.Context) ([]byte, error) {
 	spec, err := json.Marshal(s)
 	if err != nil {
 		return nil, err
@@ -55,8 +59,9 @@ func (s sandbox) run(ctx context.Context) ([]byte, error) {
 }
 
 // runInside moves its thread into a new network, where the program starts. Other threads stay in the machine's network.
-func runInside() error {
-	var s sandbox
+// The end of the program, or of its way to etcd, is sent to ended.
+func runInside(ended chan<- error) error {
+	var s Sandbox
 	if err := json.NewDecoder(os.Stdin).Decode(&s); err != nil {
 		return err
 	}
@@ -71,7 +76,7 @@ func runInside() error {
 	if err := leaveNetwork(); err != nil {
 		return err
 	}
-	inside, err := net.Listen("tcp", etcdInside)
+	inside, err := net.Listen("tcp", EtcdInside)
 	if err != nil {
 		return err
 	}
@@ -79,13 +84,13 @@ func runInside() error {
 	if err := cmd.Start(); err != nil { // it exists, so a missing file is its interpreter
 		return fmt.Errorf("it may be dynamically linked, or a script: %w", err)
 	}
-	go func() { log.Fatal("Error: ", cmd.Wait()) }()
-	go func() { log.Fatal("Error: ", forward(inside, s.Etcd)) }()
+	go func() { ended <- cmd.Wait() }()
+	go func() { ended <- forward(inside, s.Etcd) }()
 	return forward(outside, s.Listen)
 }
 
 // changeRoot enters a root directory in memory. The machine sees no mount, because Unshareflags makes them private.
-func (s sandbox) changeRoot() error {
+func (s Sandbox) changeRoot() error {
 	const root = "/proc/" // it exists, and the program is never below it
 	if err := unix.Mount("tmpfs", root, "tmpfs", 0, "mode=0700"); err != nil {
 		return os.NewSyscallError("mount", err)
