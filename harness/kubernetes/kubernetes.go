@@ -69,12 +69,13 @@ func (k *Kubernetes) begin(ctx context.Context) error {
 	if err := k.clients(); err != nil {
 		return err
 	}
+	version, err := exec.CommandContext(ctx, filepath.Join(k.Programs, programs.APIServer), "--version").Output()
+	if err != nil {
+		return fmt.Errorf("ask %s for its version: %w", programs.APIServer, err)
+	}
+	k.version = strings.TrimPrefix(strings.TrimSpace(string(version)), "Kubernetes ")
 	if err := k.start(ctx, k.answers); err != nil {
 		return err
-	}
-	version, err := exec.CommandContext(ctx, filepath.Join(k.Programs, programs.APIServer), "--version").Output()
-	if k.version = strings.TrimPrefix(strings.TrimSpace(string(version)), "Kubernetes "); err != nil {
-		return fmt.Errorf("ask %s for its version: %w", programs.APIServer, err)
 	}
 	if err := k.populate(ctx); err != nil {
 		return err
