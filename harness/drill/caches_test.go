@@ -50,14 +50,14 @@ func TestFailedRestartOfComponentsFailsTheProcedure(t *testing.T) {
 	says(t, report.Findings[1].Detail, "step 1 (restart the components) was not done when the time limit of 2s passed")
 }
 
-// Without a control plane, a component that was stopped and started lists again. One that is left stopped breaks a
-// promise, although the scenario does not name it.
+// Without a control plane, a component that was stopped and started lists again. One that is left stopped violates
+// components-running.
 func TestStoppedComponentsListAgainOrViolate(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	stop := harness.Step{Name: "stop the controllers", Do: harness.StopControllers{}}
 	s := stopped(stop, harness.Step{Name: "start them", Do: harness.StartControllers{}}, stop)
-	s.Promises = []harness.Check{check.CachesFresh{}}
+	s.Promises = []harness.Check{check.CachesFresh{}, check.ComponentsRunning{}}
 	report, err := r.run(t.Context(), t, s, drill.Options{})
 	if err != nil || report.Verdict != harness.Violated {
 		t.Fatalf("%s, %v", report.Verdict, err)
