@@ -44,7 +44,10 @@ var _ realhost.Runtime = (*Runtime)(nil)
 func (r *Runtime) ForRealHosts(ctx context.Context, of *layout.Cluster) (harness.Runtime, error) {
 	images, err := r.imagesOf(ctx, of)
 	r.tidy(ctx)
-	return realRuntime{r, of, images}, err
+	if err != nil {
+		return nil, err
+	}
+	return realRuntime{r, of, images}, nil
 }
 
 // realRack is the real hosts of one cluster, and their workstation.
