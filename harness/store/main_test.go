@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-// keepToLoopback lets stores connect to 127.0.0.1 only, and leads the names below s3.test there without DNS.
+// keepToLoopback lets stores connect to loopback only, and leads the names below s3.test to 127.0.0.1 without DNS.
 func keepToLoopback() {
 	usual := minio.DefaultTransport
 	minio.DefaultTransport = func(secure bool) (*http.Transport, error) {
@@ -56,10 +56,13 @@ func keepToLoopback() {
 		transport.Proxy = nil
 		transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 			host, port, _ := net.SplitHostPort(address)
-			if host != "127.0.0.1" && !strings.HasSuffix("."+host, ".s3.test") {
+			if strings.HasSuffix("."+host, ".s3.test") {
+				host = "127.0.0.1"
+			}
+			if !net.ParseIP(host).IsLoopback() {
 				return nil, fmt.Errorf("a test may not connect to %s", address)
 			}
-			return new(net.Dialer).DialContext(ctx, network, "127.0.0.1:"+port)
+			return new(net.Dialer).DialContext(ctx, network, net.JoinHostPort(host, port))
 		}
 		return transport, nil
 	}
