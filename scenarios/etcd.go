@@ -217,8 +217,8 @@ func carelessReplacements() []Control {
 				inVain("add the new member", connected))},
 		{Name: "lost-member-left-listed", Summary: "the lost member is not removed and etcd's check is off: the new member joins beside the lost member of m3, which serves again when it comes back",
 			Catches: "dead-stay-out",
-			// The etcd that is restarted serves on for some seconds: asked to add a member it may do so and
-			// end before it answers, and whoever asks again is refused for ever. So it is waited for.
+			// Wait for the restart, because the old etcd keeps serving for a few seconds. It could add the member
+			// and exit before it answers, and then every retry would be refused.
 			Scenario: withMistakes(etcdMemberReplace(), skip("remove the lost member"),
 				after("order a new host", harness.Step{Name: "switch off the strict reconfiguration check", On: harness.Hosts("m1"), Do: harness.Script(
 					"cat > /root/etcd.yaml <<'EOF'\n{{manifest name `strict-reconfig-check=false`}}EOF\nold=$(pidof etcd)\nmv /root/etcd.yaml " + harness.ManifestPath +
@@ -227,7 +227,7 @@ func carelessReplacements() []Control {
 				rewrite("start etcd on m4", `"m1" "m2" "m4"`, `"m1" "m2" "m3" "m4"`))},
 		{Name: "quorum-lost-in-a-replacement", Summary: "when the lost member is removed, etcd on m2 is stopped as well, and started again after a while",
 			Catches: "no-outage-beyond-election",
-			// As one that is told to stop serves on for some seconds, it is waited for.
+			// Wait until etcd has exited, because it keeps serving for a few seconds after it is told to stop.
 			Scenario: hurried(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while", On: harness.Hosts("m2"),
 				Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml\n" +
 					"while pidof etcd; do sleep 0.2; done\nsleep 20\nmv /root/etcd.yaml " + harness.ManifestPath)})), 90*time.Second)},

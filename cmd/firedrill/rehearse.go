@@ -93,7 +93,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f := flagGroup(c, "The snapshot")
 	f.StringVar(&o.pick, "pick", "newest", "`which` of several snapshots to restore: newest or random")
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
-	f.StringVar(&o.options.Member, "expect-member", "", "take a backup of the cluster that has a member of this `name`, and fail if there is none")
+	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
 	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt a backup that age encrypted, with the keys in this `file`")
 	f.StringVar(&o.options.Unpacking.DecryptCommand, "decrypt-command", "", "decrypt other backups with this shell `command`, from standard input to standard output, such as 'gpg --decrypt'")
 	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(snapshot.DefaultMaxBytes).String(), "refuse a backup that unpacks to more than this `size`")

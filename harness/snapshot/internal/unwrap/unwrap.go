@@ -38,7 +38,7 @@ const (
 	Snapshot Kind = iota + 1 // an etcd database, whole or not
 	Delta                    // Gardener's changes since a snapshot, whole or not
 	Locked                   // encrypted, and there is no key or a wrong one
-	Damaged                  // a wrapping that cannot be opened or ends early, or an archive whose snapshot is none
+	Damaged                  // a corrupt or truncated wrapping, or an archive with an invalid snapshot
 	Bundle                   // a whole archive without a snapshot
 	Other                    // anything else; Head tells what
 )
