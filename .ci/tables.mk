@@ -4,8 +4,12 @@
 
 .PHONY: catalogue versions interruptions policy-sample
 
-TABLES   := bin/tables/$(shell git rev-parse --short HEAD 2>/dev/null)
-PARALLEL ?= 1
+TABLES := bin/tables/$(shell git rev-parse --short HEAD 2>/dev/null)
+
+# Drills at a time. One on processes gets a core, and one on containers gets two. Interrupted drills have light traffic.
+PARALLEL = $(CORES)
+$(TABLES)/catalogue/container/%.json: PARALLEL = $$((($(CORES) + 1) / 2))
+$(TABLES)/interruptions/%.json: PARALLEL = $$((2 * $(CORES)))
 
 # $(call drills,ARGUMENTS) runs drills, and writes their reports to the target. Drills that did not hold count too. Only a
 # failure of firedrill itself (exit code 3) stops it.
