@@ -295,6 +295,8 @@ type SiteHost struct {
 	Problem   string `json:"problem,omitempty"` // see EtcdState.Problem
 	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in force.
 	Impairments string `json:"impairments,omitempty"`
+	// DiskError says why the free space of a disk with a capacity could not be measured.
+	DiskError string `json:"disk_error,omitempty"`
 	// Member is the name of a real host's member. Names are its hostname, its other names and its address, with spaces
 	// between them.
 	Member string `json:"member,omitempty"`

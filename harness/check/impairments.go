@@ -65,6 +65,8 @@ func (FaultsHealed) Judge(ev *harness.Evidence) harness.Result {
 			missing = append(missing, host+" was not checked")
 		case h.Impairments != "":
 			wrong = append(wrong, fmt.Sprintf("a fault is still in force on %s: %s", host, h.Impairments))
+		case h.DiskError != "":
+			missing = append(missing, fmt.Sprintf("the disk of %s could not be measured: %s", host, h.DiskError))
 		}
 	}
 	return conclude(wrong, missing, "no fault affects the members on %s", words.And(ev.Hosts))

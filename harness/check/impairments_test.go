@@ -23,6 +23,10 @@ func impaired(host string) func(*harness.Evidence, *book) {
 	}
 }
 
+func unmeasured(ev *harness.Evidence, _ *book) {
+	ev.Site = []harness.SiteHost{{Host: "m1"}, {Host: "m2"}, {Host: "m3", DiskError: "context deadline exceeded"}}
+}
+
 var impairmentCases = []judged{
 	{check.WritesSuffered{}, "probes fail", probed(harness.Unknown, time.Millisecond), harness.Held},
 	{check.WritesSuffered{}, "probes are slow", probed(harness.Acked, time.Second), harness.Held},
@@ -30,5 +34,6 @@ var impairmentCases = []judged{
 	{check.WritesSuffered{}, "probes failed before it took effect", all(probed(harness.Unknown, 0), mark(harness.TookEffect, struckAt+1)), harness.Inconclusive},
 	{check.FaultsHealed{}, "a member still has its fault", impaired("m3"), harness.Violated},
 	{check.FaultsHealed{}, "the faulty host was given up", impaired("m9"), harness.Held},
+	{check.FaultsHealed{}, "a disk could not be measured", unmeasured, harness.Inconclusive},
 	{check.FaultsHealed{}, "nobody looked", nothing, harness.Inconclusive},
 }

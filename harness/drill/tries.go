@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -27,11 +26,10 @@ func (p *plan) inapplicable(c harness.Check) bool {
 // tryMembers tries the ports of the members that answered, and adds the quota to a view that lacks it, as with etcd 3.5.
 func (d *drill) tryMembers(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (ports []harness.PortTry) {
 	for i, h := range hosts {
-		state, err := h.Etcd(ctx)
-		if err != nil || views[i].Error != "" || state.Settings == "" {
+		config, known := site.SettingsOn(ctx, h)
+		if !known || views[i].Error != "" {
 			continue
 		}
-		config := etcdconfig.Of(strings.Split(state.Settings, "\n"))
 		quota, _ := strconv.ParseInt(config.Get("quota-backend-bytes"), 0, 64)
 		views[i].Quota = cmp.Or(views[i].Quota, quota, harness.QuotaDefault)
 		if from, ok := h.(site.Dialer); ok && d.judges(check.CredentialsRequired{}) {

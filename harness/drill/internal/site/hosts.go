@@ -281,7 +281,9 @@ func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
 			is.Problem = state.Problem
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {
-					if text := hs.inForce(ctx, name, state, i); text != "" {
+					if text, err := hs.inForce(ctx, name, state, i); err != nil {
+						is.DiskError = err.Error()
+					} else if text != "" {
 						is.Impairments = strings.TrimPrefix(is.Impairments+"; "+text, "; ")
 					}
 				}

@@ -25,7 +25,7 @@ import (
 func (hs *Hosts) ServedCertificates(ctx context.Context, hosts []harness.Host) []harness.Certificate {
 	return parallel.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
 		port, client := hs.URLs(h.Name())
-		if config, known := settingsOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
+		if config, known := SettingsOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
 			port = client
 		}
 		_ = wait.Until(ctx, wait.Often, "etcd listens", func(ctx context.Context) (bool, string) {
@@ -44,7 +44,7 @@ func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) [
 			all = append(all, readCertificate(ctx, h, path))
 		}
 		peer, client := hs.URLs(h.Name())
-		config, known := settingsOn(ctx, h)
+		config, known := SettingsOn(ctx, h)
 		if !known { // they decide which names a certificate needs
 			return append(all, harness.Certificate{Host: h.Name(), Place: client, Error: "the settings of etcd are not known"})
 		}
@@ -66,8 +66,8 @@ func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) [
 	})...)
 }
 
-// settingsOn returns the settings of the etcd that was started last on a host, if the host reports them.
-func settingsOn(ctx context.Context, h harness.Host) (config *etcdconfig.Config, known bool) {
+// SettingsOn returns the settings of the etcd that was started last on a host, if the host reports them.
+func SettingsOn(ctx context.Context, h harness.Host) (config *etcdconfig.Config, known bool) {
 	state, err := h.Etcd(ctx)
 	if err != nil || state.Settings == "" {
 		return nil, false
