@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -22,8 +22,8 @@ const authPatience = 10 * time.Second
 func memberSettings(ctx context.Context, hosts []harness.Host, views []harness.MemberView) map[string][]string {
 	members := map[string][]string{}
 	for _, h := range hosts {
-		if state, err := h.Etcd(ctx); err == nil && state.Settings != "" {
-			members[h.Name()] = settings.InForce(strings.Split(state.Settings, "\n"), versionOn(h.Name(), views))
+		if given, known := site.SettingsOn(ctx, h); known {
+			members[h.Name()] = settings.InForce(given, versionOn(h.Name(), views))
 		}
 	}
 	return members

@@ -26,7 +26,7 @@ func (p *plan) inapplicable(c harness.Check) bool {
 // tryMembers tries the ports of the members that answered, and adds the quota to a view that lacks it, as with etcd 3.5.
 func (d *drill) tryMembers(ctx context.Context, hosts []harness.Host, views []harness.MemberView) (ports []harness.PortTry) {
 	for i, h := range hosts {
-		config, known := site.SettingsOn(ctx, h)
+		config, known := site.ConfigOn(ctx, h)
 		if !known || views[i].Error != "" {
 			continue
 		}

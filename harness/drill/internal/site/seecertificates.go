@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -25,7 +24,7 @@ import (
 func (hs *Hosts) ServedCertificates(ctx context.Context, hosts []harness.Host) []harness.Certificate {
 	return parallel.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
 		port, client := hs.URLs(h.Name())
-		if config, known := SettingsOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
+		if config, known := ConfigOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
 			port = client
 		}
 		_ = wait.Until(ctx, wait.Often, "etcd listens", func(ctx context.Context) (bool, string) {
@@ -44,7 +43,7 @@ func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) [
 			all = append(all, readCertificate(ctx, h, path))
 		}
 		peer, client := hs.URLs(h.Name())
-		config, known := SettingsOn(ctx, h)
+		config, known := ConfigOn(ctx, h)
 		if !known { // they decide which names a certificate needs
 			return append(all, harness.Certificate{Host: h.Name(), Place: client, Error: "the settings of etcd are not known"})
 		}
@@ -64,15 +63,6 @@ func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) [
 		}
 		return append(all, seen)
 	})...)
-}
-
-// SettingsOn returns the settings of the etcd that was started last on a host, if the host reports them.
-func SettingsOn(ctx context.Context, h harness.Host) (config *etcdconfig.Config, known bool) {
-	state, err := h.Etcd(ctx)
-	if err != nil || state.Settings == "" {
-		return nil, false
-	}
-	return etcdconfig.Of(strings.Split(state.Settings, "\n")), true
 }
 
 // refusal returns why clients refuse a member's certificates, "" if they accept them. They connect to the advertised URL,
