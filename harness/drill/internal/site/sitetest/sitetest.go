@@ -2,6 +2,7 @@ package sitetest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -30,6 +31,8 @@ type Host struct {
 	Answers func(script string) (harness.Output, error)
 	// Event reports an event on the host.
 	Event func(harness.HostEvent)
+	// Extended, if set, is what the site gets: a type that embeds this host and adds methods.
+	Extended harness.Host
 
 	name string
 }
@@ -105,7 +108,7 @@ func (r rack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Hos
 		}
 	}
 	h.Event = spec.Event
-	return h, nil
+	return cmp.Or[harness.Host](h.Extended, h), nil
 }
 
 // Site is a site, and what it said.

@@ -1,0 +1,47 @@
+package site_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+)
+
+// smallDisk is a host whose disk has a capacity of 100 bytes.
+type smallDisk struct {
+	*sitetest.Host
+	harness.Impairable
+	used int64
+	err  error
+}
+
+func (smallDisk) Impairments() []harness.Impairment {
+	return []harness.Impairment{{Text: "a small disk", Disk: &harness.DiskFault{Capacity: 100}}}
+}
+
+func (d smallDisk) DiskSpace(context.Context) (diskspace.Usage, error) {
+	return diskspace.Usage{Mount: harness.DiskMount, Capacity: 100, Used: d.used}, d.err
+}
+
+func TestASmallDiskIsHealedOnlyIfItWasSeenToHaveRoom(t *testing.T) {
+	for _, c := range []struct {
+		used int64
+		err  error
+		want harness.Verdict
+	}{
+		{90, nil, harness.Held},
+		{91, nil, harness.Violated},
+		{0, errors.New("the disk does not answer"), harness.Inconclusive},
+	} {
+		m1 := sitetest.New("m1")
+		m1.Extended = &smallDisk{Host: m1, used: c.used, err: c.err}
+		ev := &harness.Evidence{Hosts: []string{"m1"}, Site: sitetest.Build(t, 0, m1).Hosts.Evidence(t.Context())}
+		if got := (check.FaultsHealed{}).Judge(ev); got.Verdict != c.want {
+			t.Errorf("%d bytes used, error %v: got %+v, want %s", c.used, c.err, got, c.want)
+		}
+	}
+}
