@@ -83,7 +83,7 @@ func readFile(path string, w io.Writer) error {
 		return err
 	}
 	defer file.Close()
-	_, err = io.Copy(w, file)
+	_, err = io.CopyBuffer(w, struct{ io.Reader }{file}, make([]byte, 256<<10)) // File.WriteTo would send 32 KiB at a time
 	return err
 }
 

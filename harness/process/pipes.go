@@ -5,6 +5,8 @@ package process
 import (
 	"errors"
 	"os"
+
+	"golang.org/x/sys/unix"
 )
 
 // pipes is one side of a pair of pipes that together carry both directions.
@@ -19,7 +21,17 @@ func newPipes() (ours, theirs pipes, err error) {
 	if err != nil {
 		return pipes{}, pipes{}, errors.Join(err, theirs.in.Close(), ours.out.Close())
 	}
+	widen(ours.in)
+	widen(ours.out)
 	return ours, theirs, nil
+}
+
+// widen lets a pipe hold several frames of a session, so that a snapshot is copied faster. The default of 64 KiB does not
+// hold one. All pipes of a user share 64 MiB (pipe(7)), and a pipe that is refused more still works.
+func widen(pipe *os.File) {
+	if conn, err := pipe.SyscallConn(); err == nil {
+		_ = conn.Control(func(fd uintptr) { _, _ = unix.FcntlInt(fd, unix.F_SETPIPE_SZ, 256<<10) })
+	}
 }
 
 func (p pipes) Read(b []byte) (int, error)  { return p.in.Read(b) }
