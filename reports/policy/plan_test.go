@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// nightly is the committed example, which cmd/firedrill runs.
+// nightly is the committed example, with an interval that is compressed to 6 s.
 func nightly(t testing.TB) policy.Plan {
 	t.Helper()
 	text, err := os.ReadFile("../../fixtures/policies/nightly.yaml")
@@ -23,6 +23,7 @@ func nightly(t testing.TB) policy.Plan {
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.Sweep.TimeScale = 14400
 	return p
 }
 
