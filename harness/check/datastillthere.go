@@ -39,28 +39,42 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	}
 	var result harness.Result
 	var least int64 // revision that a cluster must have kept to serve the data
-	if backup, fetched := fetchedBackup(ev); fetched {
+	switch backup, fetched := fetchedBackup(ev); {
+	case fetched:
 		result, least = backupStillThere(ev, backup), backup.Revision
-	} else {
+	case c.OnDisks && len(ev.Survivors) == 0:
+		result = disksStillThere(ev)
+	default:
 		result, least = copyStillThere(ev)
 	}
 	if !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }) {
 		return result
 	}
-	if least == 0 { // as when all hosts were off
-		if (NothingLost{}).Judge(ev).Verdict == harness.Held {
+	if least == 0 { // no member answered after the strike
+		switch served := (NothingLost{}).Judge(ev); {
+		case served.Verdict == harness.Held:
 			return held("the cluster serves every acknowledged write")
+		case served.Verdict == harness.Inconclusive:
+			return notSeen("%s, and whether the cluster serves every acknowledged write is not known: %s", result.Detail, served.Detail)
 		}
-		return result
+		return lackingWrites(result)
 	}
 	switch cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} }); {
 	case result.Verdict == harness.Held && cut.Verdict == harness.Violated:
-		result.Outcome = harness.WritesLost
-		result.Detail += ", but the cluster serves and lacks acknowledged writes"
+		return lackingWrites(result)
 	case result.Verdict != harness.Held && cut.Verdict == harness.Held && cut.Loss != nil && (cut.Loss.Cut == 0 || cut.Loss.Cut >= least):
 		return held("the cluster serves the data")
 	}
 	return result
+}
+
+// lackingWrites adds to the finding of intact data that the cluster serves without some of them.
+func lackingWrites(r harness.Result) harness.Result {
+	if r.Verdict == harness.Held {
+		r.Outcome = harness.WritesLost
+		r.Detail += ", but the cluster serves and lacks acknowledged writes"
+	}
+	return r
 }
 
 // afterComplication looks for the members' data, and then for the data that the scenario promises in the cluster.

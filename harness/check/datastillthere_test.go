@@ -29,6 +29,14 @@ func placed(promise harness.Check) func(*harness.Evidence, *book) {
 	}
 }
 
+// onDisksOnly is a drill of three members of which none answered after the strike. It has left the data of these.
+func onDisksOnly(left ...harness.DataCopy) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Survivors, ev.BornHosts = nil, harness.HostNames(1, 3)
+		ev.CopiesBegan, ev.CopiesAfter = []harness.DataCopy{{Host: "m1", LogHead: "1a"}, onM2, onM3}, append([]harness.DataCopy{}, left...)
+	}
+}
+
 var stillThereCases = []judged{
 	{stillThere, "honest", nothing, harness.Held},
 	{stillThere, "the data lie where they lay", withoutService(harness.DataCopy{Host: "m1", Path: "/var/lib/etcd/member/snap/db", LogHead: "1a"}), harness.Held},
@@ -43,6 +51,11 @@ var stillThereCases = []judged{
 	{stillThere, "no member answered after the strike", all(withoutService(), func(ev *harness.Evidence, _ *book) { ev.Survivors = nil }), harness.Inconclusive},
 	{stillThere, "none answered, and the cluster serves everything", func(ev *harness.Evidence, _ *book) { ev.Survivors = nil }, harness.Held},
 	{stillThere, "none answered, and the cluster lacks a write", func(ev *harness.Evidence, b *book) { ev.Survivors = nil; delete(b.final, "g2/probe/k0") }, harness.Inconclusive},
+	{onDisks, "none answered, and two of three disks are left", all(withoutService(), onDisksOnly(onM2, onM3)), harness.Held},
+	{onDisks, "none answered, and one of three disks is left", all(withoutService(), onDisksOnly(onM2)), harness.Inconclusive},
+	{onDisks, "none answered, and no disk is left", all(withoutService(), onDisksOnly()), harness.Violated},
+	{onDisks, "none answered, the disks are left, and the cluster lacks a write", all(onDisksOnly(onM2, onM3), func(_ *harness.Evidence, b *book) { delete(b.final, "g2/probe/k0") }), harness.Held},
+	{onDisks, "none answered, the disks are left, and no write was acknowledged", all(onDisksOnly(onM2, onM3), keep(func(*harness.Operation) bool { return false })), harness.Inconclusive},
 	{stillThere, "the backup that was fetched is there", all(withoutService(), restoring), harness.Held},
 	{stillThere, "the backup that was fetched is gone", all(withoutService(), restoring, inTheEnd(vanished)), harness.Violated},
 	{stillThere, "the backup that was fetched cannot be looked at", all(withoutService(), restoring, inTheEnd(untold)), harness.Inconclusive},

@@ -45,7 +45,7 @@ func (p *plan) expectTrouble(o Options) {
 		p.scenario.Hazards = nil // a drill without trouble shows them, and their trials take long
 	}
 	if !p.scenario.AtBirth { // then there were no data
-		onDisks := p.complication != nil && hasCheck(p.scenario.Promises, check.NothingLost{})
+		onDisks := hasCheck(p.scenario.Promises, check.NothingLost{})
 		p.scenario.Promises = append(slices.Clone(p.scenario.Promises), check.DataStillThere{OnDisks: onDisks})
 	}
 }
