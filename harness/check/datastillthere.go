@@ -51,13 +51,14 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 		return result
 	}
 	if least == 0 { // no member answered after the strike
-		switch served := (NothingLost{}).Judge(ev); {
-		case served.Verdict == harness.Held:
+		switch served := (NothingLost{}).Judge(ev); served.Verdict {
+		case harness.Held:
 			return held("the cluster serves every acknowledged write")
-		case served.Verdict == harness.Inconclusive:
+		case harness.Violated:
+			return lackingWrites(result)
+		default:
 			return notSeen("%s, and whether the cluster serves every acknowledged write is not known: %s", result.Detail, served.Detail)
 		}
-		return lackingWrites(result)
 	}
 	switch cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} }); {
 	case result.Verdict == harness.Held && cut.Verdict == harness.Violated:
