@@ -42,9 +42,7 @@ var onDisks = check.DataStillThere{OnDisks: true}
 
 // ofThree is a recovery that stopped, of three members that do not answer. It has left the data of these.
 func ofThree(left ...harness.DataCopy) func(*harness.Evidence, *book) {
-	return all(fullDisk, withoutService(left...), noSurvivor, func(ev *harness.Evidence, _ *book) {
-		ev.BornHosts, ev.CopiesBegan = harness.HostNames(1, 3), append(ev.CopiesBegan, onM3)
-	})
+	return all(fullDisk, withoutService(), onDisksOnly(left...))
 }
 
 var complicationCases = []judged{

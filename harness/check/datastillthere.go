@@ -183,11 +183,15 @@ func disksStillThere(ev *harness.Evidence) harness.Result {
 			gone = append(gone, was.Host)
 		}
 	}
+	unsearched, partly := find(ev.CopiesBegan, func(c harness.DataCopy) bool { return c.Error != "" })
 	switch {
 	case len(origins) == 0:
 		return notSeen("no member's data were seen when the procedure began")
-	case len(gone) == 0 || 2*len(left) >= len(ev.BornHosts):
+	case len(gone) == 0 && !partly || 2*len(left) >= len(ev.BornHosts):
 		return held("the data of %s are still there", words.And(left))
+	case len(gone) == 0:
+		return notSeen("the data of %s may lack the last writes, and %s could not be searched when the procedure began: %s",
+			words.And(left), unsearched.Host, unsearched.Error)
 	case len(left) > 0:
 		return notSeen("the data of %s were not found, and those of %s may lack the last writes", words.And(gone), words.And(left))
 	}

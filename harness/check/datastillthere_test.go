@@ -53,6 +53,9 @@ var stillThereCases = []judged{
 	{stillThere, "none answered, and the cluster lacks a write", func(ev *harness.Evidence, b *book) { ev.Survivors = nil; delete(b.final, "g2/probe/k0") }, harness.Inconclusive},
 	{onDisks, "none answered, and two of three disks are left", all(withoutService(), onDisksOnly(onM2, onM3)), harness.Held},
 	{onDisks, "none answered, and one of three disks is left", all(withoutService(), onDisksOnly(onM2)), harness.Inconclusive},
+	{onDisks, "none answered, and only one of three disks could ever be searched", all(withoutService(), onDisksOnly(onM2), func(ev *harness.Evidence, _ *book) {
+		ev.CopiesBegan = []harness.DataCopy{{Host: "m1", Error: "the host is powered off"}, onM2, {Host: "m3", Error: "the host is powered off"}}
+	}), harness.Inconclusive},
 	{onDisks, "none answered, and no disk is left", all(withoutService(), onDisksOnly()), harness.Violated},
 	{onDisks, "none answered, the disks are left, and the cluster lacks a write", all(onDisksOnly(onM2, onM3), func(_ *harness.Evidence, b *book) { delete(b.final, "g2/probe/k0") }), harness.Held},
 	{onDisks, "none answered, the disks are left, and no write was acknowledged", all(onDisksOnly(onM2, onM3), keep(func(*harness.Operation) bool { return false })), harness.Inconclusive},
