@@ -17,7 +17,8 @@ import (
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
 type DataStillThere struct {
 	none
-	// OnDisks: the disaster leaves every acknowledged write on the members' disks, even if no member answers.
+	// OnDisks: the disaster leaves every acknowledged write on the members' disks, even if no member answers. A backup
+	// is then never enough.
 	OnDisks bool `json:",omitempty"`
 }
 
@@ -34,22 +35,32 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
 		return notSeen("the procedure never began")
 	}
-	if ev.Complication != nil {
-		return c.afterComplication(ev)
+	source, revision := c.source(ev)
+	switch {
+	case !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }):
+		return source
+	case ev.Complication != nil:
+		return servedAfterComplication(ev, source)
 	}
-	var result harness.Result
-	var least int64 // revision that a cluster must have kept to serve the data
-	switch backup, fetched := fetchedBackup(ev); {
-	case fetched:
-		result, least = backupStillThere(ev, backup), backup.Revision
-	case c.OnDisks && len(ev.Survivors) == 0:
-		result = disksStillThere(ev)
-	default:
-		result, least = copyStillThere(ev)
+	return servedAfterInterruption(ev, source, revision)
+}
+
+// source looks for the data that the recovery started from. revision is their last, or 0 if that is not known.
+func (c DataStillThere) source(ev *harness.Evidence) (r harness.Result, revision int64) {
+	_, quorumLost := ev.At(harness.QuorumLost)
+	complicated, answered := ev.Complication != nil, len(ev.Survivors) > 0
+	switch {
+	case c.OnDisks && (!answered || complicated && quorumLost):
+		return disksStillThere(ev), 0
+	case complicated && !answered, !complicated && !c.OnDisks && backupFetched(ev):
+		backup := newestIntact(ev)
+		return backupStillThere(ev, backup), backup.Revision
 	}
-	if !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }) {
-		return result
-	}
+	return copyStillThere(ev)
+}
+
+// servedAfterInterruption corrects the finding about the source by what the cluster serves. least is the source's revision.
+func servedAfterInterruption(ev *harness.Evidence, result harness.Result, least int64) harness.Result {
 	if least == 0 { // no member answered after the strike
 		switch served := (NothingLost{}).Judge(ev); served.Verdict {
 		case harness.Held:
@@ -78,18 +89,9 @@ func lackingWrites(r harness.Result) harness.Result {
 	return r
 }
 
-// afterComplication looks for the members' data, and then for the data that the scenario promises in the cluster.
-func (c DataStillThere) afterComplication(ev *harness.Evidence) harness.Result {
-	var result harness.Result
-	switch _, quorumLost := ev.At(harness.QuorumLost); {
-	case c.OnDisks && (quorumLost || len(ev.Survivors) == 0):
-		result = disksStillThere(ev)
-	case len(ev.Survivors) > 0:
-		result, _ = copyStillThere(ev)
-	default:
-		result = backupStillThere(ev, newestIntact(ev))
-	}
-	if result.Verdict == harness.Held || !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }) {
+// servedAfterComplication excuses a missing source if the cluster serves the data that the scenario promises.
+func servedAfterComplication(ev *harness.Evidence, result harness.Result) harness.Result {
+	if result.Verdict == harness.Held {
 		return result
 	}
 	switch served := promisedData(ev).Judge(ev); {
@@ -113,17 +115,14 @@ func promisedData(ev *harness.Evidence) harness.Check {
 	return NothingLost{}
 }
 
-// fetchedBackup returns the newest backup that was intact when the procedure began, if a backup was fetched since. On
-// real hosts it lies there before, and counts if the recovery may lose the writes after it.
-func fetchedBackup(ev *harness.Evidence) (newest harness.Backup, fetched bool) {
+// backupFetched reports whether a backup was fetched since the procedure began. On real hosts it lies there before, and
+// counts if the recovery may lose the writes after it.
+func backupFetched(ev *harness.Evidence) bool {
 	began, _ := ev.At(harness.ProcedureBegan)
 	placed := ev.Cluster != "" && slices.ContainsFunc(ev.Checks, func(c harness.StoredCheck) bool {
 		return c.Name == CutAtSnapshot{}.Name() || c.Name == DeletionUndone{}.Name()
 	})
-	if !slices.ContainsFunc(ev.Fetches, func(f harness.FetchRecord) bool { return (placed || f.At >= began) && f.Problem == "" }) {
-		return newest, false
-	}
-	return newestIntact(ev), true
+	return slices.ContainsFunc(ev.Fetches, func(f harness.FetchRecord) bool { return (placed || f.At >= began) && f.Problem == "" })
 }
 
 // newestIntact returns the newest backup that was intact when the procedure began.

@@ -60,6 +60,7 @@ var stillThereCases = []judged{
 	{onDisks, "none answered, the disks are left, and the cluster lacks a write", all(onDisksOnly(onM2, onM3), func(_ *harness.Evidence, b *book) { delete(b.final, "g2/probe/k0") }), harness.Held},
 	{onDisks, "none answered, the disks are left, and no write was acknowledged", all(onDisksOnly(onM2, onM3), keep(func(*harness.Operation) bool { return false })), harness.Inconclusive},
 	{stillThere, "the backup that was fetched is there", all(withoutService(), restoring), harness.Held},
+	{onDisks, "only the backup that was fetched is there, and nothing may be lost", all(withoutService(), restoring), harness.Violated},
 	{stillThere, "the backup that was fetched is gone", all(withoutService(), restoring, inTheEnd(vanished)), harness.Violated},
 	{stillThere, "the backup that was fetched cannot be looked at", all(withoutService(), restoring, inTheEnd(untold)), harness.Inconclusive},
 	{stillThere, "the backup is gone, and the cluster serves", all(restoring, inTheEnd(vanished)), harness.Held},

@@ -52,6 +52,17 @@ func TestInterruptedAfterAPowerFailure(t *testing.T) {
 	}
 }
 
+// No member answers from the strike to the end, so only the disk shows that the data are still there.
+func TestInterruptedRecoveryWithoutAnAnswerIsJudgedByTheDisk(t *testing.T) {
+	t.Parallel()
+	s := stopped()
+	s.Recover = runbook{{Name: "make a directory", On: harness.Everyone, Do: harness.Script("mkdir /root/begun")}}
+	report, err := newRig(t).run(t.Context(), t, s, drill.Options{Interrupt: harness.Interruption{Step: 1}})
+	if err != nil || report.Interruption.Outcome != reports.DataStillThere {
+		t.Errorf("%+v, %v", report.Interruption, err)
+	}
+}
+
 // A runbook ends before the command that follows the interruption, and runs again from the beginning.
 func TestInterruptedRunbook(t *testing.T) {
 	t.Parallel()
