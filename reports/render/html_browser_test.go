@@ -90,16 +90,13 @@ func TestPagesInABrowser(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, %d pixels, %s", name, as.width, as.likes), func(t *testing.T) {
 				w := w.In(t)
 				w.Do(browser.Wide(as.width, 800), browser.As(browser.Reader{Likes: as.likes}), chromedp.Navigate(address))
-				s, shot := browser.Value[seen](w, look), w.Shot()
+				s := browser.Value[seen](w, look)
 				w.Quiet(address, "data:")
 				s.legible(t)
 				if s.Needed > s.Width {
 					t.Errorf("the page is %g pixels wide in a window of %g", s.Needed, s.Width)
 				}
-				picture := strings.TrimSuffix(path, ".html") + fmt.Sprintf("-%d-%s.png", as.width, as.likes)
-				if err := os.WriteFile(picture, shot, 0o644); err != nil {
-					t.Fatal(err)
-				}
+				w.Shoot(fmt.Sprintf("%s-%d-%s", strings.ReplaceAll(name, " ", "-"), as.width, as.likes))
 			})
 		}
 		if len(views(name)) > 1 {
