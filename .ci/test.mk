@@ -6,9 +6,11 @@ CORES := $(shell nproc)
 # `make lint` vets.
 GOTEST := $(GO) test -count=1 -vet=off
 
-# Packages whose tests start hosts, and the longest of the others. Each list begins with the one that takes longest.
-HOSTS := ./harness/drill ./harness/container ./cmd/firedrill ./harness/process ./harness/rehearse
-LONG  := ./harness/observe ./harness/workload ./harness/gameday ./reports/render ./harness/agent
+# Packages whose tests start hosts, and the longest of the others, in the order in which they start. The tests of
+# harness/process run one at a time and mostly wait, so they come early, beside a package that needs the CPU.
+HOSTS := ./cmd/firedrill ./harness/process ./harness/drill ./harness/container ./harness/rehearse
+LONG  := ./reports/render ./harness/observe ./harness/workload ./harness/check ./harness/gameday ./harness/snapshot \
+	./harness/agent ./harness/operator ./harness/store
 REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HOSTS) $(LONG)))
 
 # Go tests that need Kubernetes' programs, most of them a node too.
