@@ -12,8 +12,8 @@ import (
 )
 
 // DataStillThere holds when nothing is lost for good, whatever became of the recovery. Either the cluster serves the
-// data, or what the recovery started from is still there: the newest backup if one was fetched, otherwise the data of the
-// members that answered after the strike. It is for recoveries that are interrupted, or have a complication.
+// data, or the recovery's source is still there: the newest backup if one was fetched and writes may be lost, otherwise
+// the members' data. It is for recoveries that are interrupted, or have a complication.
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
 type DataStillThere struct {
 	none
@@ -40,9 +40,11 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	case !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }):
 		return source
 	case ev.Complication != nil:
-		return servedAfterComplication(ev, source)
+		return orPromisedData(ev, source)
+	case c.OnDisks || revision == 0:
+		return withEveryWrite(ev, source)
 	}
-	return servedAfterInterruption(ev, source, revision)
+	return withWritesUpTo(ev, source, revision)
 }
 
 // source looks for the data that the recovery started from. revision is their last, or 0 if that is not known.
@@ -50,7 +52,7 @@ func (c DataStillThere) source(ev *harness.Evidence) (r harness.Result, revision
 	_, quorumLost := ev.At(harness.QuorumLost)
 	complicated, answered := ev.Complication != nil, len(ev.Survivors) > 0
 	switch {
-	case c.OnDisks && (!answered || complicated && quorumLost):
+	case c.OnDisks && (!answered || quorumLost):
 		return disksStillThere(ev), 0
 	case complicated && !answered, !complicated && !c.OnDisks && backupFetched(ev):
 		backup := newestIntact(ev)
@@ -59,25 +61,28 @@ func (c DataStillThere) source(ev *harness.Evidence) (r harness.Result, revision
 	return copyStillThere(ev)
 }
 
-// servedAfterInterruption corrects the finding about the source by what the cluster serves. least is the source's revision.
-func servedAfterInterruption(ev *harness.Evidence, result harness.Result, least int64) harness.Result {
-	if least == 0 { // no member answered after the strike
-		switch served := (NothingLost{}).Judge(ev); served.Verdict {
-		case harness.Held:
-			return held("the cluster serves every acknowledged write")
-		case harness.Violated:
-			return lackingWrites(result)
-		default:
-			return notSeen("%s, and whether the cluster serves every acknowledged write is not known: %s", result.Detail, served.Detail)
-		}
+// withEveryWrite corrects the finding about the source, by whether the cluster serves every acknowledged write.
+func withEveryWrite(ev *harness.Evidence, source harness.Result) harness.Result {
+	switch served := (NothingLost{}).Judge(ev); served.Verdict {
+	case harness.Held:
+		return held("the cluster serves every acknowledged write")
+	case harness.Violated:
+		return lackingWrites(source)
+	default:
+		return notSeen("%s, and whether the cluster serves every acknowledged write is not known: %s", source.Detail, served.Detail)
 	}
+}
+
+// withWritesUpTo corrects the finding about the source, by whether the cluster serves the writes up to its revision, and
+// those since the recovery.
+func withWritesUpTo(ev *harness.Evidence, source harness.Result, revision int64) harness.Result {
 	switch cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} }); {
-	case result.Verdict == harness.Held && cut.Verdict == harness.Violated:
-		return lackingWrites(result)
-	case result.Verdict != harness.Held && cut.Verdict == harness.Held && cut.Loss != nil && (cut.Loss.Cut == 0 || cut.Loss.Cut >= least):
+	case cut.Verdict == harness.Violated, cut.Loss != nil && cut.Loss.LostWrites > 0 && cut.Loss.Cut < revision:
+		return lackingWrites(source)
+	case source.Verdict != harness.Held && cut.Verdict == harness.Held && (cut.Loss.Cut == 0 || cut.Loss.Cut >= revision):
 		return held("the cluster serves the data")
 	}
-	return result
+	return source
 }
 
 // lackingWrites adds to the finding of intact data that the cluster serves without some of them.
@@ -89,18 +94,18 @@ func lackingWrites(r harness.Result) harness.Result {
 	return r
 }
 
-// servedAfterComplication excuses a missing source if the cluster serves the data that the scenario promises.
-func servedAfterComplication(ev *harness.Evidence, result harness.Result) harness.Result {
-	if result.Verdict == harness.Held {
-		return result
+// orPromisedData excuses a missing source if the cluster serves the data that the scenario promises.
+func orPromisedData(ev *harness.Evidence, source harness.Result) harness.Result {
+	if source.Verdict == harness.Held {
+		return source
 	}
 	switch served := promisedData(ev).Judge(ev); {
 	case served.Verdict == harness.Held:
 		return held("the cluster serves the data: %s", served.Detail)
-	case served.Verdict == harness.Inconclusive && result.Verdict == harness.Violated:
-		return notSeen("%s, and whether the cluster serves them is not known: %s", result.Detail, served.Detail)
+	case served.Verdict == harness.Inconclusive && source.Verdict == harness.Violated:
+		return notSeen("%s, and whether the cluster serves them is not known: %s", source.Detail, served.Detail)
 	}
-	return result
+	return source
 }
 
 // promisedData returns the check that says which writes the scenario's recovery must keep. After a recovery that stopped,

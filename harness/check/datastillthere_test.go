@@ -1,6 +1,8 @@
 package check_test
 
 import (
+	"maps"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
@@ -37,6 +39,12 @@ func onDisksOnly(left ...harness.DataCopy) func(*harness.Evidence, *book) {
 	}
 }
 
+// everyDiskLeft is the honest drill, in which the data of all three members are found before and after the recovery.
+func everyDiskLeft(ev *harness.Evidence, _ *book) {
+	ev.CopiesBegan = []harness.DataCopy{{Host: "m1", Path: "/var/lib/etcd/member/snap/db", LogHead: "1a"}, onM2, onM3}
+	ev.CopiesAfter = ev.CopiesBegan
+}
+
 var stillThereCases = []judged{
 	{stillThere, "honest", nothing, harness.Held},
 	{stillThere, "the data lie where they lay", withoutService(harness.DataCopy{Host: "m1", Path: "/var/lib/etcd/member/snap/db", LogHead: "1a"}), harness.Held},
@@ -59,6 +67,16 @@ var stillThereCases = []judged{
 	{onDisks, "none answered, and no disk is left", all(withoutService(), onDisksOnly()), harness.Violated},
 	{onDisks, "none answered, the disks are left, and the cluster lacks a write", all(onDisksOnly(onM2, onM3), func(_ *harness.Evidence, b *book) { delete(b.final, "g2/probe/k0") }), harness.Held},
 	{onDisks, "none answered, the disks are left, and no write was acknowledged", all(onDisksOnly(onM2, onM3), keep(func(*harness.Operation) bool { return false })), harness.Inconclusive},
+	{onDisks, "quorum was lost, and only the disk of the member that answered is left", all(withoutService(), onDisksOnly(onM2), func(ev *harness.Evidence, _ *book) {
+		ev.Survivors = []harness.SurvivorRead{{Host: "m2", Revision: lastOld}}
+	}), harness.Inconclusive},
+	{onDisks, "the disks are left, and the cluster was rolled back", all(everyDiskLeft, cutAt(10)), harness.Held},
+	{stillThere, "the survivor's disk is left, and the cluster was rolled back", all(everyDiskLeft, cutAt(10)), harness.Held},
+	{stillThere, "no disk is left, and the cluster was rolled back unnoticed", all(everyDiskLeft, keep(func(o *harness.Operation) bool { return o.Call < struckAt }),
+		cutAt(10), without(harness.HistoryReplaced), func(ev *harness.Evidence, b *book) {
+			ev.CopiesAfter = []harness.DataCopy{}
+			maps.DeleteFunc(b.final, func(_ string, k *harness.KeyState) bool { return k.ModRevision > lastOld })
+		}), harness.Violated},
 	{stillThere, "the backup that was fetched is there", all(withoutService(), restoring), harness.Held},
 	{onDisks, "only the backup that was fetched is there, and nothing may be lost", all(withoutService(), restoring), harness.Violated},
 	{stillThere, "the backup that was fetched is gone", all(withoutService(), restoring, inTheEnd(vanished)), harness.Violated},
