@@ -149,6 +149,9 @@ func (c *Cluster) grow(ctx context.Context, name string) error {
 	}); err != nil {
 		return err
 	}
+	if err := awaitClusterVersion(ctx, c.Site.Hosts.Client().Targets(first)[0]); err != nil {
+		return err
+	}
 	if err := c.startFirst(ctx, name); err != nil {
 		return err
 	}
