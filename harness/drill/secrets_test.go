@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -44,7 +47,9 @@ func holders(t *testing.T, dir string, report reports.Report, secrets ...string)
 		}
 		look("the name of "+name, name)
 		if e.Type().IsRegular() {
-			look(name, read(t, path))
+			for piece := range pieces(t, path) {
+				look(name, piece)
+			}
 			files++
 		}
 		return nil
@@ -70,7 +75,31 @@ func holders(t *testing.T, dir string, report reports.Report, secrets ...string)
 		look(what, text)
 	}
 	slices.Sort(found)
-	return found
+	return slices.Compact(found)
+}
+
+const pieceSize = 1 << 20
+
+// pieces returns a file in pieces that overlap by more than the length of a secret. A saved data directory has over 100 MB.
+// Go cannot preempt a copy or a search of that size, and the drills of other tests would stall for seconds.
+func pieces(t *testing.T, path string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		f, err := os.Open(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		piece := make([]byte, pieceSize+4096)
+		for at := int64(0); ; at += pieceSize {
+			n, err := f.ReadAt(piece, at)
+			if err != nil && !errors.Is(err, io.EOF) {
+				t.Fatal(err)
+			}
+			if !yield(string(piece[:n])) || n < len(piece) {
+				return
+			}
+		}
+	}
 }
 
 // secretless fails the test if any of them is kept or shown, or told to whoever watched.
@@ -105,9 +134,12 @@ func TestSecretScanFindsAPlantedSecret(t *testing.T) {
 	}
 	for _, name := range []string{"ledger.bin", "final.bin", "hosts/m1/etcd.log", "hosts/m1/data.tar"} {
 		t.Run(name, func(t *testing.T) {
-			path := filepath.Join(dir, name)
-			text := read(t, path)
-			if err := os.WriteFile(path, []byte(text[:len(text)/2]+secret+text[len(text)/2:]), 0o600); err != nil {
+			f, err := os.OpenFile(filepath.Join(dir, name), os.O_WRONLY, 0)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, err = f.WriteAt([]byte(secret), 2*pieceSize-5) // across the end of a piece
+			if err := errors.Join(err, f.Close()); err != nil {
 				t.Fatal(err)
 			}
 			if found := holders(t, dir, report, secret); !slices.Contains(found, name) {
