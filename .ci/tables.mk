@@ -49,7 +49,8 @@ interruptions: $(PROCEDURES:%=$(TABLES)/interruptions/%.json)
 $(TABLES)/interruptions/%.json: | build
 	$(call drills,$* --interrupt every-step --runtime process --rate 30 --writers 2 --within 45s)
 
-# The sample of a snapshot policy.
+# The sample of a snapshot policy. Only a sweep that held replaces it.
 policy-sample: build
 	bin/firedrill policy fixtures/policies/nightly.yaml --runtime process --out $(TABLES)/nightly-$$(date +%s) \
-		--html reports/testdata/nightly.html --markdown reports/testdata/nightly.md
+		--html $(TABLES)/nightly.html --markdown $(TABLES)/nightly.md
+	cp $(TABLES)/nightly.html $(TABLES)/nightly.md reports/testdata
