@@ -94,7 +94,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 			if c.Who.String() == harness.Everyone.String() || c.Or.String() == harness.Everyone.String() {
 				s.Promises[i] = check.MembersAre{Who: harness.Everyone}
 			} else if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
-				return hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "name the members by --expect-members")
+				return hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "give --expect-members with only these hosts")
 			}
 		}
 	}
