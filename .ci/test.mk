@@ -19,7 +19,8 @@ NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKuberne
 # and a slash stays last, because `go test` stops at the first name that matches in part.
 SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFound TestAScriptThatCannotBeFollowedIsInconclusive \
 	TestCarelessRecoveryFailsEveryTry TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes \
-	TestBrokenClusterIsJudgedAtAStandstill TestExplainPrintsTheCommandsThatRun TestTeamMeetsAnUnreachableHost TestGoodBackupHolds/container \
+	TestBrokenClusterIsJudgedAtAStandstill TestExplainPrintsTheCommandsThatRun TestTeamMeetsAnUnreachableHost \
+	TestWallHidesFaultsAndSpareHosts TestGoodBackupHolds/container \
 	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
 
 # $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.

@@ -29,7 +29,6 @@ var core = []string{
 	"control member-left-unstarted on process",
 	"control the-dead-return on process",
 	"control talos-wiped-before-the-check on process",
-	"control flag-left-behind on container",
 
 	"runbook etcd on process",
 	"runbook data-dir-without-a-volume on process",
