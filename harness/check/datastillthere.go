@@ -12,8 +12,8 @@ import (
 )
 
 // DataStillThere holds when nothing is lost for good, whatever became of the recovery. Either the cluster serves the
-// data, or the recovery's source is still there: the newest backup if one was fetched and writes may be lost, otherwise
-// the members' data. It is for recoveries that are interrupted, or have a complication.
+// data, or the recovery's source is still there: the fetched backup if the scenario allows losing the writes after it,
+// and otherwise the members' data. It is for recoveries that are interrupted, or have a complication.
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
 type DataStillThere struct {
 	none
@@ -35,51 +35,43 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
 		return notSeen("the procedure never began")
 	}
-	source, revision := c.source(ev)
+	source := c.source(ev)
 	switch {
 	case !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }):
 		return source
 	case ev.Complication != nil:
 		return orPromisedData(ev, source)
-	case c.OnDisks || revision == 0:
-		return withEveryWrite(ev, source)
 	}
-	return withWritesUpTo(ev, source, revision)
+	return withServedData(ev, source)
 }
 
-// source looks for the data that the recovery started from. revision is their last, or 0 if that is not known.
-func (c DataStillThere) source(ev *harness.Evidence) (r harness.Result, revision int64) {
+// source looks for the data that the recovery started from.
+func (c DataStillThere) source(ev *harness.Evidence) harness.Result {
 	_, quorumLost := ev.At(harness.QuorumLost)
+	_, needsSurvivor := promisedData(ev).(CutAtSurvivor)
 	complicated, answered := ev.Complication != nil, len(ev.Survivors) > 0
 	switch {
 	case c.OnDisks && (!answered || quorumLost):
-		return disksStillThere(ev), 0
-	case complicated && !answered, !complicated && !c.OnDisks && backupFetched(ev):
-		backup := newestIntact(ev)
-		return backupStillThere(ev, backup), backup.Revision
+		return disksStillThere(ev)
+	case complicated && !answered, !complicated && !c.OnDisks && !needsSurvivor && backupFetched(ev):
+		return backupStillThere(ev, newestIntact(ev))
 	}
 	return copyStillThere(ev)
 }
 
-// withEveryWrite corrects the finding about the source, by whether the cluster serves every acknowledged write.
-func withEveryWrite(ev *harness.Evidence, source harness.Result) harness.Result {
-	switch served := (NothingLost{}).Judge(ev); served.Verdict {
-	case harness.Held:
-		return held("the cluster serves every acknowledged write")
-	case harness.Violated:
-		return lackingWrites(source)
-	default:
-		return notSeen("%s, and whether the cluster serves every acknowledged write is not known: %s", source.Detail, served.Detail)
+// withServedData corrects the finding about the source, by the writes that the cluster serves after an interruption. It
+// may lack only those that the scenario gives up.
+func withServedData(ev *harness.Evidence, source harness.Result) harness.Result {
+	served := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
+	if served.Verdict == harness.Held && served.Loss.LostWrites > 0 {
+		served = promisedData(ev).Judge(ev)
 	}
-}
-
-// withWritesUpTo corrects the finding about the source, by whether the cluster serves the writes up to its revision, and
-// those since the recovery.
-func withWritesUpTo(ev *harness.Evidence, source harness.Result, revision int64) harness.Result {
-	switch cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} }); {
-	case cut.Verdict == harness.Violated, cut.Loss != nil && cut.Loss.LostWrites > 0 && cut.Loss.Cut < revision:
+	switch {
+	case served.Verdict == harness.Violated:
 		return lackingWrites(source)
-	case source.Verdict != harness.Held && cut.Verdict == harness.Held && (cut.Loss.Cut == 0 || cut.Loss.Cut >= revision):
+	case served.Verdict == harness.Inconclusive:
+		return notSeen("%s, and whether the cluster serves the data is not known: %s", source.Detail, served.Detail)
+	case source.Verdict != harness.Held:
 		return held("the cluster serves the data")
 	}
 	return source
@@ -155,24 +147,25 @@ func backupStillThere(ev *harness.Evidence, b harness.Backup) harness.Result {
 	return held("%s is still in the store", b.Name)
 }
 
-// copyStillThere looks for the data of the members that had most after the strike. revision is what they had.
-func copyStillThere(ev *harness.Evidence) (r harness.Result, revision int64) {
+// copyStillThere looks for the data of the members that had most after the strike.
+func copyStillThere(ev *harness.Evidence) harness.Result {
+	var revision int64
 	for _, s := range ev.Survivors {
 		revision = max(revision, s.Revision)
 	}
 	origins := originsOf(ev, revision)
 	if len(origins) == 0 {
-		return notSeen("no data were seen on a member that answered between the strike and the procedure"), revision
+		return notSeen("no data were seen on a member that answered between the strike and the procedure")
 	}
 	for _, is := range ev.CopiesAfter {
 		switch where := is.Host + ":" + is.Path; {
 		case slices.ContainsFunc(origins, func(was harness.DataCopy) bool { return was.LogHead == is.LogHead }):
-			return held("the data that the recovery started from are still in %s", where), revision
+			return held("the data that the recovery started from are still in %s", where)
 		case is.Revision == revision:
-			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision), revision
+			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision)
 		}
 	}
-	return notFound(ev, origins, revision), revision
+	return notFound(ev, origins, revision)
 }
 
 // disksStillThere looks for the data of so many members that one of them was in each quorum. It is not known which

@@ -1,6 +1,8 @@
 package check_test
 
 import (
+	"encoding/json"
+	"io"
 	"maps"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -45,6 +47,14 @@ func everyDiskLeft(ev *harness.Evidence, _ *book) {
 	ev.CopiesAfter = ev.CopiesBegan
 }
 
+// promising stores a check as the drill's only promise.
+func promising(c harness.Check) func(*harness.Evidence, *book) {
+	params, _ := json.Marshal(c)
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Checks = []harness.StoredCheck{{Kind: harness.Promise, Name: c.Name(), Params: params}}
+	}
+}
+
 var stillThereCases = []judged{
 	{stillThere, "honest", nothing, harness.Held},
 	{stillThere, "the data lie where they lay", withoutService(harness.DataCopy{Host: "m1", Path: "/var/lib/etcd/member/snap/db", LogHead: "1a"}), harness.Held},
@@ -77,6 +87,11 @@ var stillThereCases = []judged{
 			ev.CopiesAfter = []harness.DataCopy{}
 			maps.DeleteFunc(b.final, func(_ string, k *harness.KeyState) bool { return k.ModRevision > lastOld })
 		}), harness.Violated},
+	{stillThere, "the cluster was rolled back to the backup, which the scenario allows", all(everyDiskLeft, cutAt(10), promising(check.CutAtSnapshot{}),
+		func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision = 10 }), harness.Held},
+	{stillThere, "the survivor's disk is left, and the ledger cannot be read", all(everyDiskLeft, func(_ *harness.Evidence, b *book) { b.opsErr = io.ErrUnexpectedEOF }), harness.Inconclusive},
+	{stillThere, "only the backup that was fetched is there, and the survivor's writes are promised", all(withoutService(), restoring,
+		promising(check.CutAtSurvivor{Host: "m1"})), harness.Violated},
 	{stillThere, "the backup that was fetched is there", all(withoutService(), restoring), harness.Held},
 	{onDisks, "only the backup that was fetched is there, and nothing may be lost", all(withoutService(), restoring), harness.Violated},
 	{stillThere, "the backup that was fetched is gone", all(withoutService(), restoring, inTheEnd(vanished)), harness.Violated},
