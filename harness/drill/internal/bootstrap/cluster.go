@@ -138,6 +138,9 @@ func (c *Cluster) grow(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+	if err := awaitJoinable(ctx, c.Site.Hosts.Client().Targets(first)[0]); err != nil {
+		return err
+	}
 	var id string
 	peer, _ := c.Site.Hosts.URLs(name)
 	if err := wait.Until(ctx, wait.Often, name+" is added", func(ctx context.Context) (bool, string) {
@@ -147,9 +150,6 @@ func (c *Cluster) grow(ctx context.Context, name string) error {
 		}
 		return id != "", fmt.Sprintf("%v %s", err, out.Stderr)
 	}); err != nil {
-		return err
-	}
-	if err := awaitClusterVersion(ctx, c.Site.Hosts.Client().Targets(first)[0]); err != nil {
 		return err
 	}
 	if err := c.startFirst(ctx, name); err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"os"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/version"
@@ -12,9 +13,20 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// awaitClusterVersion waits while a serving member says that its cluster has no version, because an etcd that joins then
-// exits. A leader that misses its first commit decides the version 4 s later (isCompatibleWithVers and
-// monitorClusterVersions in etcd's server/etcdserver). It does not wait for a port that serves only gRPC.
+// awaitJoinable waits until a member serves and has decided its cluster's version, because an etcd that joins before that
+// exits. A leader that misses its first commit decides it 4 s later (isCompatibleWithVers and monitorClusterVersions in
+// etcd's server/etcdserver).
+func awaitJoinable(ctx context.Context, member observe.Target) error {
+	if err := wait.Until(ctx, wait.Often, member.Host+" serves", func(ctx context.Context) (bool, string) {
+		view := observe.Members(ctx, []observe.Target{member})[0]
+		return view.Serves, view.Error + view.ServeError
+	}); err != nil {
+		return err
+	}
+	return awaitClusterVersion(ctx, member)
+}
+
+// awaitClusterVersion does not wait if the port cannot tell the version, because it may serve only gRPC.
 func awaitClusterVersion(ctx context.Context, member observe.Target) error {
 	url := "http://" + member.Endpoint + "/version"
 	if member.TLS != nil {
@@ -26,11 +38,12 @@ func awaitClusterVersion(ctx context.Context, member observe.Target) error {
 	}
 	client := http.Client{Transport: &http.Transport{TLSClientConfig: member.TLS, DisableKeepAlives: true}, Timeout: 2 * time.Second}
 	return wait.Until(ctx, wait.Often, member.Host+" knows the cluster's version", func(context.Context) (bool, string) {
-		var said version.Versions
-		if resp, err := client.Do(req); err == nil {
-			defer resp.Body.Close()
-			_ = json.NewDecoder(resp.Body).Decode(&said) // any other answer is no reason to wait
+		resp, err := client.Do(req)
+		if err != nil {
+			return !os.IsTimeout(err), err.Error()
 		}
-		return said.Cluster != "not_decided", said.Cluster
+		defer resp.Body.Close()
+		var said version.Versions
+		return json.NewDecoder(resp.Body).Decode(&said) != nil || said.Cluster != "not_decided", said.Cluster
 	})
 }
