@@ -51,6 +51,7 @@ $(TABLES)/interruptions/%.json: | build
 
 # The sample of a snapshot policy. Only a sweep that held replaces it.
 policy-sample: build
+	@mkdir -p $(TABLES)
 	bin/firedrill policy fixtures/policies/nightly.yaml --runtime process --out $(TABLES)/nightly-$$(date +%s) \
 		--html $(TABLES)/nightly.html --markdown $(TABLES)/nightly.md
 	cp $(TABLES)/nightly.html $(TABLES)/nightly.md reports/testdata
