@@ -15,15 +15,16 @@ var _ = Describe("addresses-changed", func() {
 	for _, rt := range runtimes() {
 		It("holds with the runbook of etcd-new-addresses on "+rt.name, labels("disaster", disaster.Name, rt, disaster), func(ctx SpecContext) {
 			rt.must(ctx)
-			runbook := filepath.Join(GinkgoT().TempDir(), "move.sh")
-			Expect(exec.CommandContext(ctx, command, "runbook", "new", "etcd-new-addresses", runbook).Run()).To(Succeed())
-			report, _ := drillAsUser(ctx, disaster.Name, "--runbook", runbook, "--runtime", rt.name)
+			report, _ := drillAsUser(ctx, disaster.Name, "--runbook", runbookOf(ctx, "etcd-new-addresses"), "--runtime", rt.name)
 			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 		}, SpecTimeout(specDeadline))
 	}
 
+	It("is recovered by a team", labels("gameday", disaster.Name, runtimes()[0], disaster), func(ctx SpecContext) {
+		teamRecovers(ctx, disaster.Name, runbookOf(ctx, "etcd-new-addresses"))
+	}, SpecTimeout(2*specDeadline))
+
 	const sample = "../../runbooks/real/new-addresses.sh"
-	rt := runtimes()[1]
 	for _, c := range []realDrill{
 		{name: "new addresses", cluster: "tls", runbook: sample},
 		{name: "new addresses, and the data of the first node", cluster: "tls", runbook: sample, flags: "--arg db-1", catches: "nothing-lost"},
@@ -31,15 +32,14 @@ var _ = Describe("addresses-changed", func() {
 		{name: "new addresses ignored", cluster: "kubeadm", runbook: "do-nothing.sh", catches: "old-addresses-unused"},
 	} {
 		c.scenario = disaster.Name
-		It(c.name+" on "+c.cluster, labels("real", c.name, rt, disaster), func(ctx SpecContext) {
-			rt.mustSupport(disaster)
-			report, _ := drillAsUser(ctx, c.arguments()...)
-			if c.catches == "" {
-				Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-				return
-			}
-			Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-		}, SpecTimeout(3*specDeadline))
+		c.declare()
 	}
 })
+
+// runbookOf returns the path of a new runbook with the scenario's documented procedure.
+func runbookOf(ctx SpecContext, scenario string) string {
+	GinkgoHelper()
+	runbook := filepath.Join(GinkgoT().TempDir(), "runbook.sh")
+	Expect(exec.CommandContext(ctx, command, "runbook", "new", scenario, runbook).Run()).To(Succeed())
+	return runbook
+}

@@ -5,21 +5,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	. "github.com/onsi/ginkgo/v2"
-	. "github.com/onsi/gomega"
-	"github.com/onsi/gomega/gexec"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/runbooks"
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
 var _ = Describe("expired certificates on real hosts", func() {
 	const disaster, valid = "certificates-expired", "certificates-valid"
-	rt := runtimes()[1]
 	for _, c := range []realDrill{
 		{name: "renewed", cluster: "systemd", runbook: "renew-certificates.sh"},
 		{name: "renewed in static Pods", cluster: "kubeadm", runbook: "kubeadm-renew-certificates.sh", flags: "--on each"},
@@ -30,33 +24,14 @@ var _ = Describe("expired certificates on real hosts", func() {
 			flags: "--on each --arg etcd/server --arg etcd/peer --arg etcd/healthcheck-client", catches: valid, says: "apiserver-etcd-client.crt has expired"},
 	} {
 		c.scenario = disaster
-		It(c.name, labels("real", c.name, rt, named(disaster)), func(ctx SpecContext) {
-			rt.mustSupport(named(disaster))
-			report, _ := drillAsUser(ctx, c.arguments()...)
-			if c.catches == "" {
-				Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-				return
-			}
-			Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
-		}, SpecTimeout(3*specDeadline), early)
+		c.declare()
 	}
 })
 
 var _ = Describe("expired certificates", func() {
 	const disaster = "certificates-expired"
-	rt := runtimes()[0]
-	book := runbooks.Runbook{Scenario: disaster, File: "kubeadm-renew.sh"}
-
-	It("are renewed by a team", labels("gameday", disaster, rt, named(disaster)), func(ctx SpecContext) {
-		file, err := book.Write(filepath.Join(GinkgoT().TempDir(), "runbooks"))
-		Expect(err).NotTo(HaveOccurred())
-		day := openDoorsOf(ctx, disaster, time.Second)
-		ann, did := day.shell(ctx, "ann", onceItStruck+"sh "+file+" </dev/null && firedrill gameday --done\nexit $?\n")
-		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
-		report, _ := day.after(ctx)
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+	It("are renewed by a team", labels("gameday", disaster, runtimes()[0], named(disaster)), func(ctx SpecContext) {
+		teamRecovers(ctx, disaster, filepath.Join(fixtures, "runbooks", "kubeadm-renew.sh"))
 	}, SpecTimeout(2*specDeadline))
 })
 

@@ -136,6 +136,17 @@ sh `+day.book()+" </dev/null && etcdctl member list && firedrill gameday --done\
 	}, SpecTimeout(specDeadline), early)
 })
 
+// teamRecovers plays a game day on which one shell runs the runbook after the strike, and expects it to hold.
+func teamRecovers(ctx SpecContext, disaster, runbook string) {
+	GinkgoHelper()
+	day := openDoorsOf(ctx, disaster, time.Second)
+	ann, did := day.shell(ctx, "ann", onceItStruck+`eval "$(firedrill env)"
+sh `+runbook+" </dev/null && firedrill gameday --done\nexit $?\n")
+	Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
+	report, _ := day.after(ctx)
+	Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+}
+
 // pagesOpened is how long a browser may take to open both pages, on a busy machine too.
 const pagesOpened = 45 * time.Second
 

@@ -73,24 +73,29 @@ var realDrills = []realDrill{
 }
 
 var _ = Describe("on real hosts", func() {
-	rt := runtimes()[1]
 	for _, c := range realDrills {
-		It(c.name+": "+c.scenario+" on "+c.cluster, labels("real", c.name, rt, named(c.scenario)), func(ctx SpecContext) {
-			rt.mustSupport(named(c.scenario))
-			report, code := drillAsUser(ctx, c.arguments()...)
-			Expect(report.RealHosts).NotTo(BeEmpty())
-			if c.catches == "" {
-				Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-				Expect(code).To(Equal(0))
-				return
-			}
-			Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
-			Expect(code).To(Equal(1))
-		}, SpecTimeout(3*specDeadline), early) // the first one builds the images
+		c.declare()
 	}
 })
+
+// declare adds the spec that runs the drill and expects its result.
+func (c realDrill) declare() {
+	rt := runtimes()[1]
+	It(c.name+": "+c.scenario+" on "+c.cluster, labels("real", c.name, rt, named(c.scenario)), func(ctx SpecContext) {
+		rt.mustSupport(named(c.scenario))
+		report, code := drillAsUser(ctx, c.arguments()...)
+		Expect(report.RealHosts).NotTo(BeEmpty())
+		if c.catches == "" {
+			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+			Expect(code).To(Equal(0))
+			return
+		}
+		Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
+		Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
+		Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
+		Expect(code).To(Equal(1))
+	}, SpecTimeout(3*specDeadline), early) // the first one builds the images
+}
 
 // arguments returns the words after `firedrill run`. It skips the spec if this machine lacks what the drill needs.
 func (c realDrill) arguments() []string {
