@@ -116,6 +116,16 @@ func TestRealHostsReportStartsAndExitsOfTheUnit(t *testing.T) {
 	w.Expect(w.state()).To(And(HaveField("PID", 0), HaveField("Manifest", false), HaveField("LastExit.Asked", true)))
 }
 
+func TestRealHostsDoNotTakeANewLogForARestore(t *testing.T) {
+	w := newWatched(t, harness.Faultable{})
+	w.do("systemctl stop etcd; rm /var/lib/etcd/member/wal/* /var/lib/etcd/member/snap/*; systemctl start etcd")
+	w.exit()
+	w.Expect(w.start()).To(Equal(harness.EtcdStart{Data: harness.NoData}))
+	w.do("systemctl restart etcd")
+	w.exit()
+	w.Expect(w.start()).To(Equal(harness.EtcdStart{Data: harness.OwnData}))
+}
+
 func TestRealHostsFindAnEtcdThatTheUnitWouldNotStart(t *testing.T) {
 	w := newWatched(t, harness.Faultable{})
 	for _, step := range []struct{ script, problem string }{

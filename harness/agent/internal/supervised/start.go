@@ -1,6 +1,7 @@
 package supervised
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -51,9 +52,13 @@ type WAL struct {
 	seen os.FileInfo
 }
 
-// Identify notes which directory has the name. Call it again and again while etcd runs, because a new member has none yet.
+// Identify notes which directory has the log. Call it again and again while etcd runs, because a new member has none yet.
+// A directory without a log does not count, because etcd replaces it (renameWAL in server/storage/wal).
 func (w *WAL) Identify() {
-	if w.seen == nil {
+	if w.seen != nil {
+		return
+	}
+	if segments, _ := fs.Glob(os.DirFS(w.Dir), "*.wal"); len(segments) > 0 {
 		w.seen, _ = os.Stat(w.Dir)
 	}
 }
