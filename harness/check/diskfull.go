@@ -78,32 +78,21 @@ func wasRemoved(ev *harness.Evidence, id uint64) bool {
 func walLoss(ev *harness.Evidence, was, is harness.HostDisk) string {
 	before, after := segments(was), segments(is)
 	if len(after) > 0 && after[0] <= before[0] && is.LogHead != was.LogHead { // it is another log
-		if wasRestored(ev, was) {
+		if is.LogRestored {
 			return ""
 		}
 		return "etcd on " + is.Host + " started without its write-ahead log"
 	}
-	kept := harness.KeptFiles
+	kept := harness.KeptFiles // 0: etcd purges nothing
 	for _, setting := range ev.Settings.After.Members[is.Host] {
 		_, _ = fmt.Sscanf(setting, "max-wals=%d", &kept) // other settings change nothing
 	}
 	for _, file := range before {
-		if purged := len(after) >= max(kept, 1) && file < after[0]; !purged && !slices.Contains(after, file) {
+		if purged := kept > 0 && len(after) >= kept && file < after[0]; !purged && !slices.Contains(after, file) {
 			return fmt.Sprintf("%s was deleted from the write-ahead log on %s", file, is.Host)
 		}
 	}
 	return ""
-}
-
-// wasRestored reports whether a host's etcd last took up a log that it had not written, since its disk was seen. A start
-// without any log may go unnoticed, because the log can be deleted while etcd is starting.
-func wasRestored(ev *harness.Evidence, since harness.HostDisk) (restored bool) {
-	for _, s := range ev.Starts {
-		if s.Host == since.Host && s.At > since.At && s.EtcdStart != nil && s.Data != harness.OwnData {
-			restored = s.Data == harness.OtherData
-		}
-	}
-	return restored
 }
 
 // segments returns the names of a log's files, the oldest first. They have no directory, because a log may be moved.

@@ -41,9 +41,11 @@ func m3StartsEmpty(ev *harness.Evidence, _ *book) {
 	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m3", At: struckAt + 1, EtcdStart: &harness.EtcdStart{Data: harness.NoData}})
 }
 
-func m3StartsRestored(ev *harness.Evidence, _ *book) {
-	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m3", At: struckAt + 1, EtcdStart: &harness.EtcdStart{Data: harness.OtherData}})
+func m3StartsOnOtherData(ev *harness.Evidence, _ *book) {
+	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m3", At: struckAt + 2, EtcdStart: &harness.EtcdStart{Data: harness.OtherData}})
 }
+
+func m3IsRestored(ev *harness.Evidence, _ *book) { ev.DisksAfter[2].LogRestored = true }
 
 func m3GetsANewID(ev *harness.Evidence, _ *book) { ev.After[0].Members[2].ID = 4 }
 
@@ -53,8 +55,10 @@ func m3FormsItsOwnCluster(ev *harness.Evidence, _ *book) {
 
 func m3HadNoLog(ev *harness.Evidence, _ *book) { ev.DisksBegan[2] = logOn("m3", walDir, "") }
 
-func m3KeepsTwoSegments(ev *harness.Evidence, _ *book) {
-	ev.Settings.After.Members = map[string][]string{"m3": {"max-wals=2"}}
+func m3Keeps(segments int) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Settings.After.Members = map[string][]string{"m3": {fmt.Sprintf("max-wals=%d", segments)}}
+	}
 }
 
 var diskFullCases = []judged{
@@ -64,8 +68,10 @@ var diskFullCases = []judged{
 	{check.WALKept{}, "the log grows", logsEnd(logOn("m3", walDir, "own", 0, 1, 2, 3)), harness.Held},
 	{check.WALKept{}, "it is moved to another disk", logsEnd(logOn("m3", "/srv/wal", "own", 0, 1, 2)), harness.Held},
 	{check.WALKept{}, "etcd purges it", logsEnd(logOn("m3", walDir, "later", 1, 2, 3, 4, 5)), harness.Held},
-	{check.WALKept{}, "etcd purges it by max-wals", all(logsEnd(logOn("m3", walDir, "later", 1, 2)), m3KeepsTwoSegments), harness.Held},
-	{check.WALKept{}, "the member is restored", all(logsEnd(logOn("m3", walDir, "new", 0)), m3StartsRestored), harness.Held},
+	{check.WALKept{}, "etcd purges it by max-wals", all(logsEnd(logOn("m3", walDir, "later", 1, 2)), m3Keeps(2)), harness.Held},
+	{check.WALKept{}, "etcd is set to purge nothing", all(logsEnd(logOn("m3", walDir, "later", 2)), m3Keeps(0)), harness.Violated},
+	{check.WALKept{}, "the member is restored", all(logsEnd(logOn("m3", walDir, "new", 0)), m3IsRestored), harness.Held},
+	{check.WALKept{}, "a new log is moved to another disk", all(logsEnd(logOn("m3", "/srv/wal", "new", 0)), m3StartsEmpty, m3StartsOnOtherData), harness.Violated},
 	{check.WALKept{}, "it is deleted while etcd starts", logsEnd(logOn("m3", walDir, "new", 0)), harness.Violated},
 	{check.WALKept{}, "the member is replaced", all(logsEnd(logOn("m3", walDir, "new", 0)), m3StartsEmpty, m3GetsANewID), harness.Held},
 	{check.WALKept{}, "it is moved away and back", all(logsEnd(logOn("m3", walDir, "own", 0, 1, 2)), m3StartsEmpty), harness.Held},

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
@@ -57,6 +58,7 @@ var magic = []byte{0xed, 0xda, 0x0c, 0xed}
 type Heads struct {
 	IsDatabase, LogWritten bool // the one begins as one, the beginning of the other is written
 	IsArchive              bool // the one begins as an archive instead
+	LogRestored            bool // see harness.HostDisk
 	Database, Log          [sha256.Size]byte
 }
 
@@ -71,7 +73,7 @@ func ReadHeads(ctx context.Context, h harness.Host, db, log string) (is Heads, e
 		return is, nil
 	}
 	head, err := Beginning(ctx, h, log, LogHead)
-	is.LogWritten, is.Log = isWritten(head), sha256.Sum256(head)
+	is.LogWritten, is.LogRestored, is.Log = isWritten(head), dataset.IsRestoredLog(head), sha256.Sum256(head)
 	return is, err
 }
 
@@ -167,7 +169,7 @@ func (hs *Hosts) lookAt(ctx context.Context, h harness.Host) (is harness.HostDis
 		return is, fmt.Errorf("look at the disk of %s: %w", h.Name(), err)
 	}
 	heads, err := ReadHeads(ctx, h, at.DB, is.OldestLog())
-	is.Database = heads.IsDatabase
+	is.Database, is.LogRestored = heads.IsDatabase, heads.LogRestored
 	if heads.LogWritten {
 		is.LogHead = hex.EncodeToString(heads.Log[:])
 	}
