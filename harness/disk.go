@@ -23,7 +23,7 @@ type HostDisk struct {
 	// LogHead is the SHA-256 of the first 4 KiB of the oldest log file, which are not written again, hexadecimal; "" if
 	// there is none, or they were not full yet.
 	LogHead string `json:"log_head_sha256,omitempty"`
-	// LogRestored: the oldest log file was made by the restore of a snapshot, and not by etcd itself.
+	// LogRestored: a snapshot restore created the oldest log file.
 	LogRestored bool `json:"log_restored,omitempty"`
 }
 

@@ -18,10 +18,10 @@ var _ = Describe("expired certificates on real hosts", func() {
 		{name: "renewed", cluster: "systemd", runbook: "renew-certificates.sh"},
 		{name: "renewed in static Pods", cluster: "kubeadm", runbook: "kubeadm-renew-certificates.sh", flags: "--on each"},
 		{name: "renewed in the user's cluster", cluster: "kubeadm-tls", runbook: "../../runbooks/real/kubeadm-renew-certificates.sh", flags: "--on each"},
-		{name: "renewed for a day", cluster: "systemd", runbook: "renew-certificates.sh", flags: "--arg 1", catches: valid, says: "expires again in 23h"},
-		{name: "new authority", cluster: "systemd", runbook: "new-authority.sh", catches: valid, says: `from a new authority, "etcd-ca-2"`},
+		{name: "renewed for a day", cluster: "systemd", runbook: "renew-certificates.sh", flags: "--arg 1", catches: valid, detail: "expires again in 23h"},
+		{name: "new authority", cluster: "systemd", runbook: "new-authority.sh", catches: valid, detail: `from a new authority, "etcd-ca-2"`},
 		{name: "API server's certificate forgotten", cluster: "kubeadm", runbook: "kubeadm-renew-certificates.sh",
-			flags: "--on each --arg etcd/server --arg etcd/peer --arg etcd/healthcheck-client", catches: valid, says: "apiserver-etcd-client.crt has expired"},
+			flags: "--on each --arg etcd/server --arg etcd/peer --arg etcd/healthcheck-client", catches: valid, detail: "apiserver-etcd-client.crt has expired"},
 	} {
 		c.scenario = disaster
 		c.declare()

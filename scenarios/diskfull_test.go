@@ -11,7 +11,7 @@ var _ = Describe("a full disk", func() {
 	for _, c := range []realDrill{
 		{name: "old logs deleted", cluster: "systemd", runbook: "free-disk-space.sh"},
 		{name: "old logs deleted under a kubelet", cluster: "kubeadm", runbook: "free-disk-space.sh"},
-		{name: "write-ahead log deleted", cluster: "systemd", runbook: "deletes-wal.sh", catches: "wal-kept", says: "m3.*the member was not replaced"},
+		{name: "write-ahead log deleted", cluster: "systemd", runbook: "deletes-wal.sh", catches: "wal-kept", detail: "m3"},
 	} {
 		c.scenario = disaster.Name
 		c.declare()

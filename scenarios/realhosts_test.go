@@ -32,8 +32,9 @@ type realDrill struct {
 	runbook  string // in that directory, or else in fixtures/runbooks/real; "": the documented procedure
 	flags    string
 	etcd34   bool
-	// catches is the check that must be Violated; "": the drill must hold. says is a pattern in its detail, or in the diagnosis.
+	// catches is the check that must be Violated; "": the drill must hold. says is a part of its detail, or of the diagnosis.
 	catches, says string
+	detail        string // a part of that check's own detail
 }
 
 var realDrills = []realDrill{
@@ -92,7 +93,8 @@ func (c realDrill) declare() {
 		}
 		Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
 		Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-		Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(MatchRegexp(c.says), "%s", explain(report))
+		Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
+		Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
 		Expect(code).To(Equal(1))
 	}, SpecTimeout(3*specDeadline), early) // the first one builds the images
 }
