@@ -74,6 +74,9 @@ type Evidence struct {
 	Runbook   RunbookRecord          `json:"runbook,omitzero"`
 	Settings  SettingsRecord         `json:"settings,omitzero"`
 	Exits     []HostExit             `json:"exits"` // etcd processes that ended, on any host, until collection
+	// Effects are the changes that the steps made to etcd's files and members, in order. Absent in evidence of older
+	// versions.
+	Effects []StepEffect `json:"effects,omitempty"`
 	// Gone is when each host was first seen to be destroyed, by name, until collection.
 	Gone map[string]time.Duration `json:"gone_ns"`
 	// Power is when hosts were seen to go on and off, in order, until collection.
