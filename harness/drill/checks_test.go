@@ -1,0 +1,124 @@
+package drill
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/recovery"
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+var updateChecks = flag.Bool("update", false, "rewrite testdata/checks.txt")
+
+// variant is one way to run a scenario.
+type variant struct {
+	name    string
+	recover harness.Procedure // nil: the scenario's own
+	options Options
+}
+
+func variants(t *testing.T) []variant {
+	script := recovery.Runbook{Path: filepath.Join(t.TempDir(), "restore.sh")}
+	if err := os.WriteFile(script.Path, []byte("true\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	day := &GameDay{Open: func(context.Context, gameday.Exercise, string) error { return nil }}
+	return []variant{
+		{"as written", nil, Options{}},
+		{"one member", nil, Options{Members: 1}},
+		{"Kubernetes", nil, Options{Kubernetes: true}},
+		{"a policy", nil, Options{Promises: []harness.Check{check.LossWithinPolicy{Interval: 1}}}},
+		{"interrupted", nil, Options{Interrupt: harness.Interruption{Step: 1}}},
+		{"interrupted, strict", nil, Options{Interrupt: harness.Interruption{Step: 1}, Strict: true}},
+		{"a runbook", script, Options{}},
+		{"a runbook on systemd", script, Options{Cluster: "systemd"}},
+		{"a runbook on kubeadm", script, Options{Cluster: "kubeadm"}},
+		{"a runbook on kubeadm, a full disk", script, Options{Cluster: "kubeadm", Complication: harness.HostDiskFull}},
+		{"a team", recovery.Team{}, Options{GameDay: day}},
+	}
+}
+
+func (v variant) plan(s harness.Scenario) (plan, error) {
+	if v.recover != nil {
+		s = s.Changed(func(s *harness.Scenario) { s.Recover = v.recover })
+	}
+	return planned(s, v.options)
+}
+
+// tableRows returns the checks of a scenario, with their parameters unless those are zero.
+func tableRows(t *testing.T, title string, s harness.Scenario) string {
+	rows := title + "\n"
+	for i, list := range [][]harness.Check{s.Premises, s.Promises, s.Hazards} {
+		rows += []string{"  premises:", "  promises:", "  hazards:"}[i]
+		for _, c := range list {
+			rows += " " + c.Name()
+			if !reflect.ValueOf(c).IsZero() {
+				params, err := json.Marshal(c)
+				if err != nil {
+					t.Fatal(err)
+				}
+				rows += string(params)
+			}
+		}
+		rows += "\n"
+	}
+	return rows
+}
+
+// The scenarios of the table differ in everything that the choice of checks reads.
+var tableScenarios = []string{
+	"etcd-snapshot-restore", "etcd-snapshot-restore-controllers-stopped", "etcd-partition-minority", "dcos-1-install-failure",
+	"talos-quorum-restorable", "quorum-lost", "member-lost", "addresses-changed", "disk-full",
+}
+
+func TestChecksMatchTheGoldenTable(t *testing.T) {
+	var table strings.Builder
+	for _, s := range slices.Concat(scenarios.All(), scenarios.Disasters()) {
+		if !slices.Contains(tableScenarios, s.Name) {
+			continue
+		}
+		for _, v := range variants(t) {
+			p, err := v.plan(s)
+			if err != nil {
+				fmt.Fprintf(&table, "%s, %s: refused\n", s.Name, v.name)
+				continue
+			}
+			title := s.Name + ", " + v.name
+			table.WriteString(tableRows(t, title, p.scenario))
+			if p.complication == nil {
+				continue
+			}
+			for _, forced := range []bool{false, true} {
+				d := &drill{scenario: p.scenario}
+				d.promiseNoHarm(forced)
+				table.WriteString(tableRows(t, title+map[bool]string{false: ", it stops", true: ", it is stopped"}[forced], d.scenario))
+			}
+		}
+	}
+	const golden = "testdata/checks.txt"
+	if *updateChecks {
+		if err := os.WriteFile(golden, []byte(table.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(golden)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), table.String()); diff != "" {
+		t.Errorf("the checks differ from %s, which -update rewrites (-want +got):\n%s", golden, diff)
+	}
+}
