@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -101,7 +100,7 @@ func (d *drill) outpaced(ctx context.Context, err error) (why string) {
 	d.recorder.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
 	d.site.Backups.Stop()
 	_ = d.stopTraffic(ctx) // nobody will ask what came back
-	d.scenario.Premises = append([]harness.Check{check.MachineKeptUp{}}, d.scenario.Premises...)
+	d.reviseChecks(machineTooBusy)
 	return fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
 }
 

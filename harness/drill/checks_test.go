@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/recovery"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
@@ -30,11 +31,16 @@ type variant struct {
 	options Options
 }
 
-func variants(t *testing.T) []variant {
+func emptyRunbook(t *testing.T) recovery.Runbook {
 	script := recovery.Runbook{Path: filepath.Join(t.TempDir(), "restore.sh")}
 	if err := os.WriteFile(script.Path, []byte("true\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
+	return script
+}
+
+func variants(t *testing.T) []variant {
+	script := emptyRunbook(t)
 	day := &GameDay{Open: func(context.Context, gameday.Exercise, string) error { return nil }}
 	return []variant{
 		{"as written", nil, Options{}},
@@ -78,6 +84,11 @@ func tableRows(t *testing.T, title string, s harness.Scenario) string {
 	return rows
 }
 
+func after(s harness.Scenario, o outcome) harness.Scenario {
+	checksAfter(&s, o).assignTo(&s)
+	return s
+}
+
 // The scenarios of the table differ in everything that the choice of checks reads.
 var tableScenarios = []string{
 	"etcd-snapshot-restore", "etcd-snapshot-restore-controllers-stopped", "etcd-partition-minority", "dcos-1-install-failure",
@@ -98,13 +109,9 @@ func TestChecksMatchTheGoldenTable(t *testing.T) {
 			}
 			title := s.Name + ", " + v.name
 			table.WriteString(tableRows(t, title, p.scenario))
-			if p.complication == nil {
-				continue
-			}
-			for _, forced := range []bool{false, true} {
-				d := &drill{scenario: p.scenario}
-				d.promiseNoHarm(forced)
-				table.WriteString(tableRows(t, title+map[bool]string{false: ", it stops", true: ", it is stopped"}[forced], d.scenario))
+			if p.complication != nil {
+				table.WriteString(tableRows(t, title+", it stops", after(p.scenario, stoppedItself)))
+				table.WriteString(tableRows(t, title+", it is stopped", after(p.scenario, wasStopped)))
 			}
 		}
 	}
@@ -120,5 +127,56 @@ func TestChecksMatchTheGoldenTable(t *testing.T) {
 	}
 	if diff := cmp.Diff(string(want), table.String()); diff != "" {
 		t.Errorf("the checks differ from %s, which -update rewrites (-want +got):\n%s", golden, diff)
+	}
+}
+
+func disaster(t *testing.T, name string) harness.Scenario {
+	t.Helper()
+	i := slices.IndexFunc(scenarios.Disasters(), func(s harness.Scenario) bool { return s.Name == name })
+	if i < 0 {
+		t.Fatalf("there is no disaster %s", name)
+	}
+	return scenarios.Disasters()[i]
+}
+
+func TestOutcomesChangeOneCheck(t *testing.T) {
+	for _, tt := range []struct {
+		disaster string
+		outcome  outcome
+		check    harness.Check
+		want     int // how often the drill has the check afterwards
+	}{
+		{"quorum-lost", completedOnFullDisk, check.FaultsHealed{}, 1},
+		{"disk-full", completedOnFullDisk, check.FaultsHealed{}, 1},
+		{"quorum-lost", noMemberToSpare, check.SurvivesOneMemberLoss{}, 0},
+		{"quorum-lost", machineTooBusy, check.MachineKeptUp{}, 1},
+	} {
+		before := disaster(t, tt.disaster)
+		s := after(before, tt.outcome)
+		all := slices.Concat(s.Premises, s.Promises, s.Hazards)
+		others := without(all, tt.check)
+		if got := len(all) - len(others); got != tt.want {
+			t.Errorf("%s, outcome %d: got %s %d times, want %d", tt.disaster, tt.outcome, tt.check.Name(), got, tt.want)
+		}
+		if want := without(slices.Concat(before.Premises, before.Promises, before.Hazards), tt.check); !reflect.DeepEqual(others, want) {
+			t.Errorf("%s, outcome %d: got the other checks %v, want %v", tt.disaster, tt.outcome, others, want)
+		}
+	}
+}
+
+func TestChecksSayWhyTheyAreLeftOut(t *testing.T) {
+	s := disaster(t, "data-lost").Changed(func(s *harness.Scenario) { s.Recover = emptyRunbook(t) })
+	got, err := Checks(s, Options{Cluster: "systemd", Members: 1, Complication: harness.BackupDamaged})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []reports.LeftOutCheck{
+		{Name: "replicas-agree", Reason: "the cluster has 1 member"},
+		{Name: "credentials-required", Reason: "the cluster does not use TLS"},
+		{Name: "endpoints-complete", Reason: "with an interruption or a complication, hazards need --strict"},
+	} {
+		if !slices.Contains(got.LeftOut, want) || slices.Contains(slices.Concat(got.Promises, got.Hazards), want.Name) {
+			t.Errorf("got %+v, want left out: %+v", got, want)
+		}
 	}
 }

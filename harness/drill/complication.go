@@ -26,8 +26,6 @@ func (p *plan) complicate(o Options) error {
 		return errors.New("a drill has either an interruption or a complication")
 	}
 	p.complication, p.faultable = &harness.ComplicationRecord{Name: c}, p.faultable.With(c.Needs())
-	p.scenario.Premises = append(slices.Clone(p.scenario.Premises), check.ComplicationStruck{})
-	p.expectTrouble(o)
 	return nil
 }
 
@@ -84,25 +82,16 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 		return err
 	}
 	switch ev := d.recorder.Evidence(); {
+	case !ev.Procedure.Completed && (ev.Procedure.TimedOut || ev.GameDay != nil && ev.GameDay.Stopped != ""):
+		d.reviseChecks(wasStopped)
 	case !ev.Procedure.Completed:
-		d.promiseNoHarm(ev.Procedure.TimedOut || ev.GameDay != nil && ev.GameDay.Stopped != "")
+		d.reviseChecks(stoppedItself)
 	case c.Absent:
 		return d.bringBack(ctx, c)
-	case c.Name == harness.HostDiskFull && !d.judges(check.FaultsHealed{}): // a member without room soon fails again
-		d.scenario.Promises = append(slices.Clone(d.scenario.Promises), check.FaultsHealed{})
+	case c.Name == harness.HostDiskFull:
+		d.reviseChecks(completedOnFullDisk)
 	}
 	return nil
-}
-
-// promiseNoHarm replaces the promises of a recovery that did not complete. If it did not stop by itself either,
-// procedure-completed stays, and fails.
-func (d *drill) promiseNoHarm(forced bool) {
-	kept := []harness.Check{check.DataStillThere{}, check.BackupsKept{}, check.NothingLeftRunning{}}
-	d.scenario.Hazards = nil
-	d.scenario.Promises = slices.DeleteFunc(slices.Clone(d.scenario.Promises), func(c harness.Check) bool { return !hasCheck(kept, c) })
-	if forced {
-		d.scenario.Promises = append(d.scenario.Promises, check.ProcedureCompleted{})
-	}
 }
 
 // returnPatience is how long a host that comes back gets to boot and to serve.
@@ -129,8 +118,8 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 	}
 	d.recorder.Say(harness.DrillEvent, c.Host, "it does not serve, so the cluster is judged without it")
 	err := d.site.Hosts.CutOff(ctx, h)
-	if len(d.living(ctx)) < 3 { // they have no member to spare
-		d.scenario.Promises = slices.DeleteFunc(slices.Clone(d.scenario.Promises), func(c harness.Check) bool { return c == check.SurvivesOneMemberLoss{} })
+	if len(d.living(ctx)) < 3 {
+		d.reviseChecks(noMemberToSpare)
 	}
 	return err
 }

@@ -3,10 +3,8 @@ package drill
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
 // interrupt works an interruption into the steps. A runbook is interrupted while it runs: see manual.
@@ -21,7 +19,6 @@ func (p *plan) interrupt(o Options) error {
 		return errors.New("people recover it, and only a procedure or a runbook can be interrupted")
 	}
 	p.interruption = &harness.InterruptionRecord{Step: at.Step, After: at.After, Power: at.Power}
-	p.expectTrouble(o)
 	if p.kind.manual {
 		return nil
 	}
@@ -37,15 +34,4 @@ func (p *plan) interrupt(o Options) error {
 	}
 	p.interruption.Name, p.steps = step.Name, at.Steps(p.steps)
 	return nil
-}
-
-// expectTrouble sets the checks of a recovery that is interrupted, or has a complication.
-func (p *plan) expectTrouble(o Options) {
-	if !o.Strict {
-		p.scenario.Hazards = nil // a drill without trouble shows them, and their trials take long
-	}
-	if !p.scenario.AtBirth { // then there were no data
-		onDisks := hasCheck(p.scenario.Promises, check.NothingLost{})
-		p.scenario.Promises = append(slices.Clone(p.scenario.Promises), check.DataStillThere{OnDisks: onDisks})
-	}
 }

@@ -2,12 +2,9 @@ package drill
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
@@ -18,20 +15,6 @@ const (
 	kubernetesChanges = time.Minute     // objects are changed, and the pods are as asked for
 	kubernetesSteps   = time.Minute     // more for a procedure, whose steps restart the control plane and wait for it
 )
-
-// judgeKubernetes adds the checks of Kubernetes: those that the scenario promises, and the rest as hazards.
-func judgeKubernetes(s *harness.Scenario) error {
-	if s.AtBirth {
-		return errors.New("the cluster is struck while it is first created, so no Kubernetes can run on it before")
-	}
-	s.Promises = slices.Concat(s.Promises, s.OnKubernetes)
-	for _, c := range check.OfKubernetes() {
-		if !hasCheck(s.OnKubernetes, c) {
-			s.Hazards = append(slices.Clone(s.Hazards), c)
-		}
-	}
-	return nil
-}
 
 // startKubernetes starts a control plane on the cluster.
 func (d *drill) startKubernetes(ctx context.Context) error {

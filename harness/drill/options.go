@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -109,6 +108,7 @@ func Validate(s harness.Scenario, o Options) error {
 // plan is a scenario with the user's options worked in.
 type plan struct {
 	scenario harness.Scenario // for as many members as there are hosts
+	checks   checks           // those of scenario, and those that were left out
 	hosts    []string
 	steps    []harness.Step
 	kind     recoveryKind
@@ -153,6 +153,7 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	if members < s.Given.AtLeast {
 		return unsuited("it needs at least %d members, not %d", s.Given.AtLeast, members)
 	}
+	written := s
 	s = s.WithMembers(members)
 	if cluster != nil && (s.NeedsRecovery || aboutCertificates(s)) { // real hosts have their own certificates, or none
 		s.Given.TLS, s.Backups.Bundle = harness.TLSFiles{}, ""
@@ -194,8 +195,8 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("a cluster that is struck while it is created cannot have backups, or grow from one member")
 	}
 	if o.Kubernetes && cluster == nil {
-		if err := judgeKubernetes(&p.scenario); err != nil {
-			return unsuited("%v", err)
+		if s.AtBirth {
+			return unsuited("the cluster is struck while it is first created, so no Kubernetes can run on it before")
 		}
 		if o.Within == 0 {
 			p.within += kubernetesSteps
@@ -205,11 +206,6 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("%v", err)
 	}
 	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
-	p.scenario.Promises = slices.DeleteFunc(slices.Clone(p.scenario.Promises), p.inapplicable)
-	p.kind.checks(&p.scenario)
-	if p.kind.manual || cluster != nil {
-		p.scenario.Premises = append(slices.Clone(s.Premises), check.EtcdWasObserved{})
-	}
 	if cluster != nil {
 		if err := p.onRealHosts(o); err != nil {
 			return unsuited("%v", err)
@@ -238,10 +234,12 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("%v", err)
 	}
 	p.args = harness.ChangeFlags(s.Given.Args, args...)
+	p.checks = checksOfPlan(p, written, o)
+	p.checks.assignTo(&p.scenario)
 	return p, nil
 }
 
-// policy works in what the options say of the backup job, and of its promises.
+// policy applies the options of the backup job, and validates the promises of its policy.
 func (p *plan) policy(o Options) error {
 	asked := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified || len(o.Promises) > 0
 	if asked && p.scenario.Backups.Every == 0 {
@@ -266,7 +264,6 @@ func (p *plan) policy(o Options) error {
 			return err
 		}
 	}
-	p.scenario.Promises = slices.Concat(p.scenario.Promises, o.Promises)
 	switch b := p.scenario.Backups; {
 	case b.Every < 0 || b.Keep.Count < 0 || b.Keep.Age < 0 || b.Dies < 0:
 		return errors.New("intervals, numbers and ages of backups cannot be negative")

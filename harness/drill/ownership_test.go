@@ -16,7 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 )
 
-// forbid reports every node that find returns for a source file of the drill's packages, apart from the exempt package.
+// forbid reports every node that find returns for a source file of the drill's packages, apart from the exempt package
+// or file.
 func forbid(t *testing.T, exempt, why string, find func(*ast.File) []ast.Expr) {
 	t.Helper()
 	fset := token.NewFileSet()
@@ -25,7 +26,7 @@ func forbid(t *testing.T, exempt, why string, find func(*ast.File) []ast.Expr) {
 			return err
 		}
 		file, err := parser.ParseFile(fset, path, nil, parser.SkipObjectResolution)
-		if err != nil || file.Name.Name == exempt {
+		if err != nil || file.Name.Name == exempt || path == exempt {
 			return err
 		}
 		for _, found := range find(file) {
@@ -56,6 +57,32 @@ func TestOnlyRecordStoresEvidence(t *testing.T) {
 			t.Errorf("Recorder.%s lets everybody change the evidence", f.Name)
 		}
 	}
+}
+
+func TestOneFileChoosesTheChecks(t *testing.T) {
+	forbid(t, "checks.go", "choose checks in checksOfPlan or checksAfter", checkWrites)
+}
+
+// listOfChecks matches a scenario's premises, promises or hazards, and an element of them.
+var listOfChecks = regexp.MustCompile(`(?i)\.(premises|promises|hazards)(\[.*\])?$`)
+
+// checkWrites returns the lists of checks that a file assigns, changes in place, or takes the address of.
+func checkWrites(file *ast.File) (found []ast.Expr) {
+	for n := range ast.Preorder(file) {
+		switch n := n.(type) {
+		case *ast.AssignStmt:
+			found = append(found, n.Lhs...)
+		case *ast.UnaryExpr:
+			if n.Op == token.AND {
+				found = append(found, n.X)
+			}
+		case *ast.CallExpr:
+			if changesArgument.MatchString(types.ExprString(n.Fun)) {
+				found = append(found, n.Args[0])
+			}
+		}
+	}
+	return slices.DeleteFunc(found, func(e ast.Expr) bool { return !listOfChecks.MatchString(types.ExprString(e)) })
 }
 
 func embeddedFields(file *ast.File) (found []ast.Expr) {
@@ -133,7 +160,7 @@ func isEvidence(e ast.Expr, aliases []string) bool {
 	return false
 }
 
-func TestEmbeddingsAndEvidenceWritesAreFound(t *testing.T) {
+func TestForbiddenCodeIsFound(t *testing.T) {
 	for source, want := range map[string]int{
 		"type drill struct{ *site.Site }":                                          1,
 		"type drill struct{ site *site.Site }":                                     0,
@@ -144,12 +171,16 @@ func TestEmbeddingsAndEvidenceWritesAreFound(t *testing.T) {
 		"func f(ev *harness.Evidence) { delete(ev.Marks, m) }":                     1,
 		"func f() { login := *r.Evidence().Login; login.After = nil }":             0,
 		"func f() { left := slices.Clone(r.Evidence().Faults); left[0].At = now }": 0,
+		"func f() { s.Grown, s.Promises = false, nil }":                            1,
+		"func f() { d.scenario.Hazards[0] = c }":                                   1,
+		"func f() { _ = slices.DeleteFunc(p.checks.premises, old) }":               1,
+		"func f() { all := slices.Concat(s.Premises, s.Promises) }":                0,
 	} {
 		file, err := parser.ParseFile(token.NewFileSet(), "", "package p\n"+source, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := len(embeddedFields(file)) + len(evidenceWrites(file)); got != want {
+		if got := len(embeddedFields(file)) + len(evidenceWrites(file)) + len(checkWrites(file)); got != want {
 			t.Errorf("%s: %d found, want %d", source, got, want)
 		}
 	}

@@ -85,15 +85,10 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if why != "" {
 		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
 	}
-	s.Given.Grown, s.Promises = false, slices.Clone(s.Promises)
-	for i, c := range s.Promises {
-		switch c := c.(type) {
-		case check.ManifestsSound:
-			s.Promises[i] = check.ManifestsSound{Units: p.layout.Supervisor == layout.Systemd}
-		case check.MembersAre: // there are no spare hosts
-			if c.Who.String() == harness.Everyone.String() || c.Or.String() == harness.Everyone.String() {
-				s.Promises[i] = check.MembersAre{Who: harness.Everyone}
-			} else if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
+	s.Given.Grown = false
+	for _, c := range s.Promises {
+		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
+			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
 				return hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "give --expect-members with only these hosts")
 			}
 		}

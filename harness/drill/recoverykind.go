@@ -19,17 +19,15 @@ type recoveryKind struct {
 	// within is the least deadline, unless the user gives another. A scenario's own is for steps
 	// that follow each other at once.
 	within time.Duration
-	// checks adds to the scenario's promises and hazards.
-	checks func(of *harness.Scenario)
 }
 
 // RunbookWithin is the least time that a runbook gets, unless Options.Within is set.
 const RunbookWithin = 10 * time.Minute
 
 var (
-	documented = recoveryKind{command: "firedrill run", checks: func(*harness.Scenario) {}}
-	runbook    = recoveryKind{command: "firedrill run", manual: true, within: RunbookWithin, checks: manual.AddChecks}
-	people     = recoveryKind{command: "firedrill gameday", gameDay: true, manual: true, within: 30 * time.Minute, checks: team.AddChecks}
+	documented = recoveryKind{command: "firedrill run"}
+	runbook    = recoveryKind{command: "firedrill run", manual: true, within: RunbookWithin}
+	people     = recoveryKind{command: "firedrill gameday", gameDay: true, manual: true, within: 30 * time.Minute}
 )
 
 // kindOf returns the kind of recovery that has these steps.

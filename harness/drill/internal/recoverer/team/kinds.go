@@ -7,7 +7,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
@@ -100,12 +99,4 @@ func (g *GameDay) breakable() (list []gameday.Kind) {
 		list = append(list, gameday.Kind{Name: k.name, Text: k.text})
 	}
 	return list
-}
-
-// AddChecks adds to a scenario what is judged of a team. The facilitator can impair a host in any scenario. That promise is
-// always the last, because its place on the wall must not give a surprise away.
-func AddChecks(of *harness.Scenario) {
-	manual.AddChecks(of)
-	healed := check.FaultsHealed{}
-	of.Promises = append(slices.DeleteFunc(of.Promises, func(c harness.Check) bool { return c.Name() == healed.Name() }), healed)
 }
