@@ -241,6 +241,7 @@ type ProcedureRecord struct {
 	Refused   string        `json:"refused,omitempty"`   // a precondition did not hold: its step and output
 	Failed    string        `json:"failed,omitempty"`    // a step failed or the deadline passed: which, and its output
 	TimedOut  bool          `json:"timed_out,omitempty"` // Failed: because the deadline passed; absent in evidence of older versions
+	Failure   *StepFailure  `json:"failure,omitempty"`   // Failed, as fields; absent in evidence of older versions
 	Announced []string      `json:"announced,omitempty"`
 	Skipped   []string      `json:"skipped,omitempty"`      // names of steps that were left out on request
 	Left      []LeftRunning `json:"left_running,omitempty"` // when a recovery by hand had ended
@@ -252,6 +253,7 @@ type RunbookRecord struct {
 	Notes    []RunbookNote `json:"notes,omitempty"`
 	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a page that did not run
 	StandIns []PagePart    `json:"stand_ins,omitempty"` // the commands of its `run:` marks
+	Lacks    []Lack        `json:"lacks,omitempty"`     // absent in evidence of older versions
 }
 
 // RunbookNote is a mistake that an exit status may hide, such as a subcommand that etcdctl no longer has.

@@ -33,13 +33,6 @@ type Procedure struct {
 	Failure Failure
 }
 
-// Failure says where a runbook failed.
-type Failure struct {
-	Where   string // its file and line, or its task; "": not known
-	Said    string // why, in one line; "": its last line says so
-	Details string // lines that follow its output
-}
-
 // Recover runs the steps within their deadline.
 func (p *Procedure) Recover(ctx context.Context) error {
 	if len(p.Steps) > 0 {
@@ -53,8 +46,9 @@ func (p *Procedure) Recover(ctx context.Context) error {
 // outcome is how one step ended for the procedure. The zero value: it was done.
 type outcome struct {
 	refused, failed string
-	timedOut        bool // failed, because the deadline passed
-	cut             bool // neither: it was stopped on purpose
+	failure         *harness.StepFailure // failed, as fields
+	timedOut        bool                 // failed, because the deadline passed
+	cut             bool                 // neither: it was stopped on purpose
 }
 
 // Run runs the steps until one fails, and records how it went. ctx is the drill's, within the
@@ -82,6 +76,7 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 		}
 		if ended != (outcome{}) {
 			record.Completed, record.Refused, record.Failed, record.TimedOut = false, ended.refused, ended.failed, ended.timedOut
+			record.Failure = ended.failure
 			break
 		}
 	}
@@ -201,11 +196,13 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	if err := p.Recorder.AddStep(record); err != nil {
 		return outcome{}, err
 	}
+	_, runbook := step.Do.(harness.Executable)
 	which := cmp.Or(p.Failure.Where, describeStep(record))
-	said := endFirst(record.Output.Stdout + record.Output.Stderr)
-	cause := "at last it printed: " + said + p.Failure.Details
-	if p.Failure.Said != "" {
-		cause = p.Failure.Said + "\n" + cause
+	failed := func(why string) outcome { return outcome{failed: which + why, failure: p.failureOf(record, runbook)} }
+	failedBy := func(err error) outcome {
+		o := failed(": " + err.Error())
+		o.failure.Output = words.FirstLine(err.Error())
+		return o
 	}
 	switch {
 	case cut:
@@ -213,21 +210,21 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	case errors.Is(runErr, harness.ErrAgentLost), errors.Is(runErr, backups.ErrSilent):
 		return outcome{}, runErr
 	case runErr != nil && ctx.Err() != nil:
-		return outcome{failed: fmt.Sprintf("%s was not done when the time limit of %v passed, after %s; %s", which, p.Within, words.Count(record.Attempts, "attempt"), cause), timedOut: true}, nil
+		o := failed(fmt.Sprintf(" was not done when the time limit of %v passed, after %s; %s", p.Within, words.Count(record.Attempts, "attempt"), p.cause(record)))
+		o.timedOut = true
+		return o, nil
 	case errors.Is(runErr, harness.ErrHostOff), errors.Is(runErr, harness.ErrHostGone), errors.Is(runErr, site.ErrMistake):
-		return outcome{failed: which + ": " + runErr.Error()}, nil
+		return failedBy(runErr), nil
 	case runErr != nil:
 		return outcome{}, runErr
 	case step.Refuses(record.Output.ExitCode):
-		if reason := words.LastLine(record.Output.Stdout); reason != "" {
-			said = reason // the lines before it are in the transcript
-		}
-		return outcome{refused: which + ": " + said}, nil
+		reason := words.LastLine(record.Output.Stdout) // the lines before it are in the transcript
+		return outcome{refused: which + ": " + cmp.Or(reason, endFirst(record.Output.Stdout+record.Output.Stderr))}, nil
 	case record.Output.ExitCode != 0:
-		return outcome{failed: fmt.Sprintf("%s exited with status %d; %s", which, record.Output.ExitCode, cause)}, nil
+		return failed(fmt.Sprintf(" exited with status %d; %s", record.Output.ExitCode, p.cause(record))), nil
 	}
 	if err := p.Site.Hosts.Learn(step.Learns, record.Output.Stdout); err != nil {
-		return outcome{failed: which + ": " + err.Error()}, nil
+		return failedBy(err), nil
 	}
 	return outcome{}, nil
 }
@@ -240,35 +237,15 @@ func describeStep(s harness.StepRecord) string {
 	return text
 }
 
-// linesBefore is how many lines before the last one a failure shows.
-const linesBefore = 8
-
-// endFirst returns the last line of what was printed, which says why it ended, and then a few
-// lines before it. The transcript has all of them.
-func endFirst(printed string) string {
-	var lines []string
-	for line := range strings.Lines(printed) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, line)
-		}
-	}
-	if len(lines) == 0 {
-		return "nothing"
-	}
-	last, before := lines[len(lines)-1], lines[:len(lines)-1]
-	if len(before) == 0 {
-		return last
-	}
-	return last + "\nbefore that:\n" + strings.Join(before[max(0, len(before)-linesBefore):], "\n")
-}
-
 // untried records a step that could not even be begun. That is the procedure's failure.
 func (p *Procedure) untried(number int, step harness.Step, host string, why error) (outcome, error) {
 	if errors.Is(why, harness.ErrAgentLost) {
 		return outcome{}, why
 	}
 	record := harness.StepRecord{Number: number, Name: step.Name, Host: host, At: p.Recorder.Now(), Command: step.Do.String(), Error: why.Error()}
-	return outcome{failed: describeStep(record) + ": " + why.Error()}, p.Recorder.AddStep(record)
+	failure := p.failureOf(record, false)
+	failure.Output = words.FirstLine(why.Error())
+	return outcome{failed: describeStep(record) + ": " + why.Error(), failure: failure}, p.Recorder.AddStep(record)
 }
 
 // attemptPause returns the pause after an attempt that took so long, in a step that has waited so long. It grows with

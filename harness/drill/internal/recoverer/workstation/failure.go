@@ -29,13 +29,16 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch step, _ := realstep.Of(c); {
-	case step.Kind == realstep.Block:
+	case step.Kind == realstep.Block, strings.HasPrefix(record.Output.Stdout, ignored):
 	case record.Output.ExitCode != 0:
 		r.failed = recorded{step, record}
 	case record.Host == r.failed.record.Host:
 		r.failed = recorded{}
 	}
 }
+
+// ignored is the first line of the output of a task whose failure does not count: see files/firedrill.py.
+const ignored = "failed, and ignored\n"
 
 // AwaitBegun returns at once, because a runbook runs after the strike.
 func (r *runner) AwaitBegun(context.Context) error { return nil }
@@ -73,22 +76,13 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 		at = r.failed
 	}
 	r.mu.Unlock()
-	f.Where = r.lineOf(s)
-	host, task := s.host, at.step.Kind == realstep.ShellTask || at.step.Kind == realstep.ModuleTask
-	result := quote(strings.Replace(at.record.Output.Stdout, "\n", ": ", 1), maxLogged)
-	switch named := fmt.Sprintf("%s (task %q)", at.record.Place, quote(at.record.Name, maxQuoted)); {
-	case task && r.runbook.Kind == Playbook:
-		f.Where, f.Said, host = named, result, at.record.Host
-	case task:
-		f.Where, f.Said, host = named+", run by "+f.Where+",", result, at.record.Host
-	case host == "" && at.record.Place != "" && at.record.Place == placeOf(s.trace.last.place):
-		host = at.record.Host
-	}
+	f = r.failedAt(s, at)
+	host := f.Command.Host
 	if host != "" {
 		f.Where += " on " + host
 	}
 	said, note := advice(r.runbook.Kind, s)
-	f.Said = cmp.Or(said, f.Said)
+	f.Said = said
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 	defer cancel()
 	f.Details = note + strings.Join(parallel.Map(r.workstation.site.Cluster.Layout.Members, func(m layout.Member) string {
@@ -110,19 +104,54 @@ func advice(kind Kind, s *shell) (said, note string) {
 	return "", ""
 }
 
-// lineOf returns the line at which a shell has ended, or the runbook's name if that is not known.
-func (r *runner) lineOf(s *shell) string {
+// failedAt returns the command at which a shell has ended. at is the last step that failed, or that began if time ran out.
+func (r *runner) failedAt(s *shell, at recorded) recoverer.Failure {
+	c, where := r.lineOf(s)
+	f := recoverer.Failure{Where: where, Command: &c}
+	if message, place, ok := r.runbook.loadError(c.Output); ok && s.err == nil {
+		c.Place, c.Output = cmp.Or(place, c.Place), message
+		f.Where = cmp.Or(place, where)
+		return f
+	}
+	switch step := at.record; {
+	case at.isTask() && (c.Command == "" || strings.Contains(c.Output, "\nTASK [")):
+		_, output, _ := strings.Cut(step.Output.Stdout, "\n") // after the outcome
+		output = strings.TrimSuffix(output, "non-zero return code\n")
+		c = harness.StepFailure{Place: step.Place, Task: step.Name, Command: at.step.Command, Host: step.Host, Step: step.Number, ExitCode: step.Output.ExitCode, Output: output}
+		f.Where = fmt.Sprintf("%s (task %q)", step.Place, quote(step.Name, maxQuoted))
+		if r.runbook.Kind != Playbook {
+			f.Where += ", run by " + where + ","
+		}
+	case step.Place != "" && step.Place == c.Place && (s.host == "" || s.host == step.Host):
+		c.Host, c.Step = step.Host, step.Number
+	}
+	return f
+}
+
+func (r recorded) isTask() bool {
+	return r.step.Kind == realstep.ShellTask || r.step.Kind == realstep.ModuleTask
+}
+
+// lineOf returns the line at which a shell has ended, and its name: the runbook's name if the line is not known.
+func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
+	c = harness.StepFailure{Host: s.host, Output: s.output().Stdout}
+	if s.err == nil {
+		c.ExitCode = s.code
+	}
 	pattern := traceback
 	if r.runbook.traced != "" || r.runbook.runsBy("bash") {
 		pattern = syntaxError
 	}
-	if lines := pattern.FindAllStringSubmatch(s.output().Stdout, -1); lines != nil && (pattern == traceback || s.code == exitSyntax) {
-		return placeOf(lines[len(lines)-1][1] + ":" + lines[len(lines)-1][2])
+	if lines := pattern.FindAllStringSubmatch(c.Output, -1); lines != nil && (pattern == traceback || s.code == exitSyntax) {
+		last := lines[len(lines)-1]
+		c.Place, c.Output = placeOf(last[1]+":"+last[2]), c.Output[strings.LastIndex(c.Output, last[0]):]
+		return c, c.Place
 	}
-	if last := s.trace.last; last.place != "" {
-		return fmt.Sprintf("%s (%s)", placeOf(last.place), quote(last.text, maxQuoted))
+	if last, output := s.trace.recent.culprit(s.err != nil); last.place != "" {
+		c.Place, c.Command, c.Output = placeOf(last.place), last.text, output
+		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.text, maxQuoted))
 	}
-	return r.runbook.name
+	return c, r.runbook.name
 }
 
 // quote returns a text as one line of at most limit characters, without secrets.

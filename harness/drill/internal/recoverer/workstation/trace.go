@@ -40,7 +40,8 @@ type trace struct {
 
 	pending         []byte // the beginning of an event
 	running         []runningStep
-	last            event // see blame
+	last            event  // see blame
+	recent          recent // ends with last
 	inTrap, exiting bool
 	unanswered      bool           // a question got the end of the input
 	lastChange      string         // the last command that may change something
@@ -79,6 +80,9 @@ func (t *trace) print(p []byte) {
 	if n := len(t.running); n > 0 {
 		_, _ = t.running[n-1].printed.Write(p)
 	}
+	if n := len(t.recent); n > 0 && !t.inTrap && !t.exiting {
+		_, _ = t.recent[n-1].printed.Write(p)
+	}
 }
 
 // question matches a command that reads an answer.
@@ -108,7 +112,7 @@ func (t *trace) event(fields []string) {
 	case "command":
 		background := strings.Contains(flags, "b")
 		if !background {
-			t.blame(e, status != 0 && strings.Contains(flags, "t"))
+			t.blame(e, status != 0, strings.Contains(flags, "t"))
 		}
 		if t.begin != nil && (e.function || !command.Runs(e.text) || t.command(e)) && !background {
 			_, _ = fmt.Fprintln(t.reply) // the shell may have ended
@@ -118,15 +122,19 @@ func (t *trace) event(fields []string) {
 
 // blame keeps the command that a failure names: the last one, except for commands in a trap or in another's arguments. Only
 // sh reports that a trap begins.
-func (t *trace) blame(e event, trapBegins bool) {
-	switch inner := e.level > t.last.level; {
-	case trapBegins || t.exiting:
+func (t *trace) blame(e event, afterFailure, inHandler bool) {
+	switch inner, n := e.level > t.last.level, len(t.recent); {
+	case afterFailure && inHandler || t.exiting:
 		t.exiting = true
 	case inner && (t.inTrap || e.place == t.last.place):
-	case e.piped:
+	case e.piped && n > 0:
 		t.last.text += " | " + e.text
+		t.recent[n-1].event = t.last
 	default:
-		t.last, t.inTrap = e, false
+		if n > 0 {
+			t.recent[n-1].failed = afterFailure
+		}
+		t.last, t.recent, t.inTrap = e, t.recent.with(e), false
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 
 // runScript runs a harmless script on this machine, plain and traced. It returns the steps as "PLACE COMMAND=STATUS", in the
 // order of their ends, and fails the test if tracing changes the output or the exit status.
-func runScript(t *testing.T, interpreter, script string) (steps []string, last event) {
+func runScript(t *testing.T, interpreter, script string) (steps []string, tr *trace) {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range map[string]string{"s.sh": script, "trace.bash": embedded("trace.bash"), "traced.sh": tracedPOSIX("s.sh", []byte(script))} {
@@ -40,7 +40,7 @@ func runScript(t *testing.T, interpreter, script string) (steps []string, last e
 	}
 	defer replies.Close()
 	defer reply.Close()
-	tr := &trace{out: &got, reply: reply, rounds: map[string]int{}, begin: func(s realstep.Step) func(*realstep.Result) {
+	tr = &trace{out: &got, reply: reply, rounds: map[string]int{}, begin: func(s realstep.Step) func(*realstep.Result) {
 		return func(r *realstep.Result) {
 			steps = append(steps, fmt.Sprintf("%s %s=%d", placeOf(s.Place), s.Command, r.Code))
 		}
@@ -50,7 +50,7 @@ func runScript(t *testing.T, interpreter, script string) (steps []string, last e
 	if code != wantCode || got.String() != want.String() {
 		t.Errorf("traced, it exits with %d and prints\n%s\nwant %d and\n%s", code, &got, wantCode, &want)
 	}
-	return steps, tr.last
+	return steps, tr
 }
 
 func TestTracingChangesNothingThatAScriptSees(t *testing.T) {
@@ -93,16 +93,16 @@ func TestAFailureNamesItsCommand(t *testing.T) {
 	const head = "set -e\nlog() { echo \"$(echo now) $1\"; }\ncleanup() { log over; true; }\ntrap cleanup EXIT\n"
 	for _, command := range []string{`test "$(echo a)" = b`, "echo a | grep b", "exit 3"} {
 		for _, interpreter := range []string{"bash", "sh"} {
-			if _, last := runScript(t, interpreter, head+command+"\ntrue\n"); last.place != "s.sh:5" || last.text != command {
-				t.Errorf("%s names %+v, want %s", interpreter, last, command)
+			if _, tr := runScript(t, interpreter, head+command+"\ntrue\n"); tr.last.place != "s.sh:5" || tr.last.text != command {
+				t.Errorf("%s names %+v, want %s", interpreter, tr.last, command)
 			}
 		}
 	}
 }
 
 func TestAFailureNamesNoBackgroundJob(t *testing.T) {
-	if _, last := runScript(t, "bash", "mkfifo fifo$$\n(cat fifo$$; true) &\nsh -c 'echo >fifo$PPID; sleep 0.2; exit 1'\n"); last.place != "s.sh:3" {
-		t.Errorf("it names %+v", last)
+	if _, tr := runScript(t, "bash", "mkfifo fifo$$\n(cat fifo$$; true) &\nsh -c 'echo >fifo$PPID; sleep 0.2; exit 1'\n"); tr.last.place != "s.sh:3" {
+		t.Errorf("it names %+v", tr.last)
 	}
 }
 

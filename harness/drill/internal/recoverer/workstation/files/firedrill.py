@@ -66,7 +66,9 @@ class CallbackModule(CallbackBase):
         if conn is None:
             return
         said = result._result  # Ansible has censored the result of a task with no_log
-        lines = [outcome] + [str(said[name]).strip() for name in ("stdout", "stderr", "msg") if said.get(name)]
+        failed_items = [item for item in said.get("results") or [] if isinstance(item, dict) and item.get("failed")]
+        parts = ("stdout", "module_stderr", "stderr", "msg")
+        lines = [outcome] + [str(one[name]).strip() for one in failed_items or [said] for name in parts if one.get(name)]
         try:
             conn.sendall(json.dumps({"Code": code, "Stdout": "\n".join(lines)[-MOST_OUTPUT:] + "\n"}).encode())
             conn.recv(1)  # until it is recorded

@@ -34,12 +34,8 @@ __firedrill_trace() {
     [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i
     [[ $BASH_SUBSHELL != 0 && /dev/stdin -ef /dev/null ]] && builtin export FIREDRILL_JOB=1 # bash gives a background job this input
     [[ -n $FIREDRILL_JOB ]] && flags+=b
-    if [[ -z $FIREDRILL_BASTION ]]; then
-        __firedrill_piped "${BASH_SOURCE[1]}" "${BASH_LINENO[0]}" "${words[*]:0:2}" && flags+=p
-        __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" && [[ -z $FIREDRILL_JOB ]] && builtin read -r -u 250 frame
-    else
-        __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND"
-    fi
+    __firedrill_piped "${BASH_SOURCE[1]}" "${BASH_LINENO[0]}" "${words[*]:0:2}" && flags+=p
+    __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
     return 0
 }
 

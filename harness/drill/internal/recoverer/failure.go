@@ -1,0 +1,136 @@
+package recoverer
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Failure says where a runbook failed.
+type Failure struct {
+	Where   string // its file and line, or its task; "": not known
+	Said    string // why, in one line; "": its last line says so
+	Details string // lines that follow its output
+	// Command is the command that failed, with all of its own output; nil: not known.
+	Command *harness.StepFailure
+}
+
+// How much a failure shows.
+const (
+	linesBefore = 8   // before the last line of the output
+	maxLine     = 300 // characters of a command, or of a line of its output
+	linesLooked = 60  // at the end of the output, for an error
+)
+
+// cause returns what a step that failed has said.
+func (p *Procedure) cause(step harness.StepRecord) string {
+	printed := step.Output.Stdout + step.Output.Stderr
+	if p.Failure.Command != nil {
+		printed = p.masked(p.Failure.Command.Output)
+	}
+	cause := "it printed nothing"
+	if strings.TrimSpace(printed) != "" {
+		cause = "its last output was: " + endFirst(printed)
+	}
+	if p.Failure.Said != "" {
+		cause = p.Failure.Said + "\n" + cause
+	}
+	return cause + p.Failure.Details
+}
+
+// failureOf returns the command at which a step failed.
+func (p *Procedure) failureOf(step harness.StepRecord, runbook bool) *harness.StepFailure {
+	f := commandOf(step)
+	if p.Failure.Command != nil {
+		f = *p.Failure.Command
+	} else if runbook {
+		f = p.lastCall(step)
+	}
+	f.Command = words.Clip(strings.Join(strings.Fields(p.masked(f.Command)), " "), maxLine)
+	f.Task, f.Output = p.masked(f.Task), errorIn(p.masked(f.Output))
+	return &f
+}
+
+func commandOf(s harness.StepRecord) harness.StepFailure {
+	f := harness.StepFailure{Place: s.Place, Command: s.Command, Host: s.Host, Step: s.Number, Output: s.Output.Stdout + "\n" + s.Output.Stderr}
+	if s.By == "" {
+		f.Task = s.Name
+	}
+	if s.Error == "" {
+		f.ExitCode = s.Output.ExitCode
+	}
+	return f
+}
+
+// lastCall returns the last call of a runbook whose lines are not traced, if the runbook ended as that call did. Otherwise it
+// returns the runbook itself.
+func (p *Procedure) lastCall(runbook harness.StepRecord) harness.StepFailure {
+	whole := commandOf(runbook)
+	whole.Task = ""
+	for _, s := range slices.Backward(p.Recorder.Evidence().Steps) {
+		if s.By == "" {
+			continue
+		}
+		if call := commandOf(s); s.At >= runbook.At && call.ExitCode == whole.ExitCode && (s.Error != "") == (runbook.Error != "") {
+			return call
+		}
+		break
+	}
+	return whole
+}
+
+func (p *Procedure) masked(text string) string {
+	return realstep.Masked(p.Site.Backups.Store.Secrets.Redact(text))
+}
+
+// errorLine matches a line by which a tool reports its error. Usage, a trace or a summary may follow it.
+var errorLine = regexp.MustCompile(`^(?i:error|fatal|panic|failed)\b|^E: |^\{"level":"(fatal|panic)"`)
+
+// errorIn returns the lines of an output that say what is wrong: its last error, or else its last line. A line that ends in a
+// colon comes with the next.
+func errorIn(printed string) string {
+	lines := linesOf(printed)
+	if len(lines) == 0 {
+		return ""
+	}
+	lines = lines[max(0, len(lines)-linesLooked):]
+	at := len(lines) - 1
+	for i, line := range lines {
+		if errorLine.MatchString(line) || i == len(lines)-2 && at > i && strings.HasSuffix(line, ":") {
+			at = i
+		}
+	}
+	chosen := words.Clip(lines[at], maxLine)
+	if at+1 < len(lines) && strings.HasSuffix(chosen, ":") {
+		chosen += "\n" + words.Clip(lines[at+1], maxLine)
+	}
+	return chosen
+}
+
+// endFirst returns the last line of what was printed, which says why it ended, and then a few
+// lines before it. The transcript has all of them.
+func endFirst(printed string) string {
+	lines := linesOf(printed)
+	if len(lines) == 0 {
+		return "nothing"
+	}
+	last, before := lines[len(lines)-1], lines[:len(lines)-1]
+	if len(before) == 0 {
+		return last
+	}
+	return last + "\nbefore that:\n" + strings.Join(before[max(0, len(before)-linesBefore):], "\n")
+}
+
+// linesOf returns the lines that are not empty.
+func linesOf(printed string) (lines []string) {
+	for line := range strings.Lines(printed) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}

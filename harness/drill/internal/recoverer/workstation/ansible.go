@@ -1,0 +1,49 @@
+package workstation
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+)
+
+// The parts of Ansible's message about an error outside of a task. From version 2.19 it begins with "[ERROR]:", and names the
+// place as "Origin".
+var (
+	ansibleError   = regexp.MustCompile(`(?m)^(?:ERROR!|\[ERROR\]:) .*(?:\n.+)*`)
+	ansiblePlace   = regexp.MustCompile(`The error appears to be in '([^']+)': line (\d+)|Origin: ([^:\n]+):(\d+)`)
+	ansibleMissing = regexp.MustCompile(`Could not find or access '([^']+)'`)
+)
+
+// loadError returns the error by which Ansible refused a playbook, and its place. ok is false if the output has none.
+func (rb Runbook) loadError(output string) (message, place string, ok bool) {
+	at := ansibleError.FindStringIndex(output)
+	if at == nil {
+		return "", "", false
+	}
+	message, _, _ = strings.Cut(output[at[0]:at[1]], "\n")
+	if strings.HasSuffix(message, ":") { // the errors of the JSON parser and of the YAML parser follow
+		message = "ERROR! " + cmp.Or(yamlError.FindString(output[at[0]:]), message)
+	}
+	if m := ansiblePlace.FindStringSubmatch(output[at[0]:]); m != nil {
+		place = placeOf(m[1] + m[3] + ":" + m[2] + m[4])
+	}
+	if m := ansibleMissing.FindStringSubmatch(output[at[0]:at[1]]); m != nil {
+		message, place = fmt.Sprintf("%s: could not find %s", message, placeOf(m[1])), cmp.Or(place, rb.lineWith(path.Base(m[1])))
+	}
+	return strings.Join(strings.Fields(message), " "), place, true
+}
+
+var yamlError = regexp.MustCompile(`Syntax Error while loading YAML\.\n.*`)
+
+// lineWith returns the first line of the runbook that has a text outside of a comment, "" if there is none.
+func (rb Runbook) lineWith(text string) string {
+	source, _ := rb.Files.Read(rb.name) // without it the line is not known
+	for i, line := range strings.Split(string(source), "\n") {
+		if code, _, _ := strings.Cut(line, "#"); strings.Contains(code, text) {
+			return fmt.Sprintf("%s:%d", rb.name, i+1)
+		}
+	}
+	return ""
+}

@@ -1,0 +1,53 @@
+package harness
+
+import "time"
+
+// StepFailure is the command at which a recovery failed, or ran out of time.
+type StepFailure struct {
+	Place   string `json:"place,omitempty"`   // its file and line in a runbook, as in "restore.sh:12"; "" if that is not known
+	Task    string `json:"task,omitempty"`    // the name of Ansible's task, or of a documented step
+	Command string `json:"command,omitempty"` // without passwords
+	Host    string `json:"host,omitempty"`    // the drill's name for it; "": the workstation, or the desk
+	Step    int    `json:"step,omitempty"`    // its StepRecord.Number; 0: it is no step
+	// ExitCode is 0 if the command did not run to its end.
+	ExitCode int `json:"exit_code,omitempty"`
+	// Output is the one or two lines of the command's own output that say what is wrong; "": it printed nothing.
+	Output string `json:"output,omitempty"`
+}
+
+// Lack is something that a runbook asked for, and that the drill's machines do not have. The user's machines may have it.
+type Lack struct {
+	Kind  LackKind      `json:"kind"`
+	Name  string        `json:"name"`
+	Host  string        `json:"host,omitempty"`  // "": the workstation
+	Place string        `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"; "" if that is not known
+	Step  int           `json:"step,omitempty"`  // the StepRecord.Number of the step that ran; 0: none
+	At    time.Duration `json:"at_ns"`           // when it was first seen at this place
+	// Fatal: the runbook failed or hung because of it.
+	Fatal bool `json:"fatal,omitempty"`
+}
+
+// LackKind says what a Lack's name stands for.
+type LackKind string
+
+// The kinds of lack.
+const (
+	LacksProgram       LackKind = "program"
+	LacksPythonModule  LackKind = "python-module"
+	LacksAnsibleModule LackKind = "ansible-module" // or a collection, a plugin or a role of one
+	LacksUnit          LackKind = "unit"           // of systemd
+	LacksNetwork       LackKind = "network"        // a name or an address outside the drill
+	LacksPrivilege     LackKind = "privilege"      // the name is a program that cannot do its work in a container
+	LacksFile          LackKind = "file"           // the user has it, and the drill did not copy it
+	LacksAnswer        LackKind = "answer"         // the name is the command or the task that asked
+)
+
+// FatalLacks returns the lacks because of which the runbook failed or hung.
+func (r RunbookRecord) FatalLacks() (fatal []Lack) {
+	for _, l := range r.Lacks {
+		if l.Fatal {
+			fatal = append(fatal, l)
+		}
+	}
+	return fatal
+}
