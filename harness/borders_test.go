@@ -83,7 +83,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/files", "ours/harness/internal/diskfull", "ours/harness/drill/internal/record"}, deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/files", "ours/harness/internal/diskfull", "ours/harness/internal/password", "ours/harness/drill/internal/record"}, deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{
@@ -122,7 +122,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/operation", "ours/harness/internal/realstep", "ours/harness/nearest", "ours/harness/relay"},
+		save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/operation", "ours/harness/internal/password", "ours/harness/internal/realstep", "ours/harness/nearest", "ours/harness/relay"},
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{

@@ -147,6 +147,8 @@ head -c 30000 /dev/zero | tr '\0' 'x' | firedrill host exec m1 -- sha256sum
 head -c 300 /dev/zero | firedrill host exec m1 -- sh -c 'cat >/root/zeroes'
 firedrill host exec -n m1 -- ls /root/by-script </dev/zero
 firedrill host exec m1 -- etcdctl --user root:sesame version
+firedrill host exec m1 -- sh -c 'etcdctl --user root:pw-2 version'
+echo 'etcdctl --user root:pw-3 version' | firedrill host exec m1 -- sh -s
 `), drill.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -155,7 +157,7 @@ firedrill host exec m1 -- etcdctl --user root:sesame version
 		t.Errorf("%+v", f)
 	}
 	transcript := read(t, r.latest(t), "transcript.txt")
-	if strings.Contains(transcript, "sesame") {
+	if strings.Contains(transcript, "sesame") || strings.Contains(transcript, "pw-") {
 		t.Errorf("a secret is written down:\n%s", transcript)
 	}
 	says(t, transcript, "-- etcdctl --user 'root:***' version\n",

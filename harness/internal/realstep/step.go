@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -112,9 +111,3 @@ func Await(s harness.Streams) (r Result, err error) {
 	}
 	return r, nil
 }
-
-// secretInText matches a flag of etcd's tools with its secret, or the variable that sets the flag.
-var secretInText = regexp.MustCompile(`((?:--(?:[a-z-]+-)?password|--auth-jwt-token|ETCDCTL_PASSWORD)[= ]+|(?:--(?:dest-)?user|ETCDCTL_USER|user add)[= ]+["']?[^\s:]+:)("[^"]*"|'[^']*'|[^\s"';]+)`)
-
-// Masked returns a script without the secrets that it gives to etcd's tools.
-func Masked(script string) string { return secretInText.ReplaceAllString(script, "${1}***") }

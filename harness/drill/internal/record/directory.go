@@ -17,6 +17,12 @@ import (
 // BackupsDir is where backups lie in a run directory, if they are kept there.
 const BackupsDir = "backups"
 
+// The files of a run directory that are written as the drill goes on.
+const (
+	timelineFile   = "timeline.jsonl"
+	transcriptFile = "transcript.txt"
+)
+
 // runsDir is the parent of run directories, unless the user names another.
 const runsDir = "firedrill-runs"
 

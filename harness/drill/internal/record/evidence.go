@@ -30,6 +30,7 @@ func (r *Recorder) update(change func(*harness.Evidence)) {
 func (r *Recorder) Begin(known harness.Evidence) {
 	known.Marks, known.Gone, known.Components = map[harness.Mark]time.Duration{}, map[string]time.Duration{}, map[string]bool{}
 	known.Starts, known.Fetches, known.Survivors = []harness.HostStart{}, []harness.FetchRecord{}, []harness.SurvivorRead{}
+	known.Rerun = r.Passwords.Command(known.Rerun)
 	r.update(func(ev *harness.Evidence) { *ev = known })
 }
 
@@ -291,4 +292,5 @@ func (r *Recorder) AddTrial(t harness.TrialRecord) {
 // Finish completes the evidence.
 func (r *Recorder) Finish(taken []harness.Backup, machine harness.MachineRecord, checks []harness.StoredCheck) {
 	r.update(func(ev *harness.Evidence) { ev.Backups, ev.Machine, ev.Checks = taken, machine, checks })
+	r.update(r.maskEvidence)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 // Recorder keeps the record of one drill in its directory: the timeline with the drill's one clock,
@@ -18,6 +19,7 @@ import (
 type Recorder struct {
 	ID, Dir    string
 	Transcript *Transcript
+	Passwords  password.Masker // masks all that is recorded: see passwords.go
 
 	Broke   func(host string, err error) // ends the drill: the record is useless, or an agent is lost
 	NoSpace func(host string)            // told that etcd found no space on a host
@@ -34,7 +36,7 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 	if r.ID, r.Dir, err = NewDirectory(out, scenario, started); err != nil {
 		return err
 	}
-	if r.timeline.file, err = files.Begin(filepath.Join(r.Dir, "timeline.jsonl")); err != nil {
+	if r.timeline.file, err = files.Begin(filepath.Join(r.Dir, timelineFile)); err != nil {
 		return fmt.Errorf("start the timeline: %w", err)
 	}
 	r.timeline.start, r.timeline.progress = time.Now(), progress
@@ -83,7 +85,7 @@ func (r *Recorder) Close() (errs []error) {
 	if r.Transcript != nil {
 		errs = append(errs, r.Transcript.Close())
 	}
-	return append(errs, r.timeline.close())
+	return append(errs, r.timeline.close(), r.maskFiles())
 }
 
 // slowestDisk is the rate, in bytes per second, at which members load, hash and send each

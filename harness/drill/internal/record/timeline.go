@@ -31,7 +31,7 @@ func (r *Recorder) Say(kind harness.EventKind, host, format string, args ...any)
 	t := &r.timeline
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	r.addEvent(harness.Event{At: r.Now(), Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
+	r.addEvent(harness.Event{At: r.Now(), Kind: kind, Host: host, Text: r.Passwords.Text(fmt.Sprintf(format, args...))})
 }
 
 // Service records that linearizable writes are acknowledged from now on, or that none was since an offset: silence is noticed

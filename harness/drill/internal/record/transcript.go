@@ -34,7 +34,7 @@ const (
 
 // AddStep records a step in the evidence and in the transcript.
 func (r *Recorder) AddStep(step harness.StepRecord) error {
-	step, err := r.Transcript.afford(step)
+	step, err := r.Transcript.afford(r.maskStep(step))
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (t *Transcript) afford(s harness.StepRecord) (harness.StepRecord, error) {
 
 // newTranscript begins transcript.txt in a run directory.
 func newTranscript(dir string) (*Transcript, error) {
-	f, err := files.Begin(filepath.Join(dir, "transcript.txt"))
+	f, err := files.Begin(filepath.Join(dir, transcriptFile))
 	if err != nil {
 		return nil, fmt.Errorf("start the transcript: %w", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -84,7 +83,7 @@ func (p *Procedure) lastCall(runbook harness.StepRecord) harness.StepFailure {
 }
 
 func (p *Procedure) masked(text string) string {
-	return realstep.Masked(p.Site.Backups.Store.Secrets.Redact(text))
+	return p.Recorder.Passwords.Text(p.Site.Backups.Store.Secrets.Redact(text))
 }
 
 // errorLine matches a line by which a tool reports its error. Usage, a trace or a summary may follow it.

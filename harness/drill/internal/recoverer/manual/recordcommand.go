@@ -50,14 +50,14 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		a.recorder.AddNote(host, reported.Place, reported.Title)
 		return 0, nil
 	}
-	change := a.recovery.changes.number(shown)
+	change := a.recovery.changes.number(c)
 	ended, err := a.recovery.interruption.Load().begins(ctx, shown, change)
 	if err != nil {
 		return 0, err
 	}
 	defer ended()
 	step := a.recovery.step(c.By, host, command.Summary(shown), command.Typed(shown))
-	step.Looks, step.Place, step.Change = !command.Changes(shown), reported.Place, change
+	step.Looks, step.Place, step.Change = !command.Changes(c), reported.Place, change
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}
@@ -107,19 +107,18 @@ func tapped(c bastion.Call, s harness.Streams, in io.Reader, out, errOut io.Writ
 
 func (r *Recovery) redact(text string) string { return r.site.Backups.Store.Secrets.Redact(text) }
 
-// shown returns a call as it is recorded: without the secrets in it.
+// shown returns a call without its secrets. They are masked before the call is quoted and cut to a summary.
 func (a HostAPI) shown(c bastion.Call) bastion.Call {
 	c.Args = slices.Clone(c.Args)
 	for i, arg := range c.Args {
 		c.Args[i] = a.recovery.redact(arg)
 	}
-	if c.Verb == bastion.Exec {
-		c.Args = bastion.MaskedCommand(c.Args)
-	}
+	passwords := &a.recorder.Passwords
 	if step, ok := realstep.Of(c); ok {
-		step.Command, step.Title = realstep.Masked(step.Command), realstep.Masked(step.Title)
+		step.Command, step.Title = passwords.Command(step.Command), passwords.Text(step.Title)
 		return step.Call(c.By)
 	}
+	c.Args = passwords.Args(c.Args)
 	return c
 }
 

@@ -96,6 +96,7 @@ func (r *runbook) execute(ctx context.Context, path string) (harness.Output, err
 // program runs the program once.
 func (r *runbook) program(ctx context.Context, path string) (out harness.Output, err error) {
 	by := filepath.Base(path)
+	r.recorder.LearnRunbook(path, nil)
 	server, err := bastion.Listen(r.recovery.Desk().Dir())
 	if err != nil {
 		return out, err

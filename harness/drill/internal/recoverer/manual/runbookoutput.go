@@ -15,6 +15,8 @@ import (
 const (
 	mostLines = 2000
 	mostLine  = 200 // bytes
+	// maxHeld is how many bytes of a line are masked. It is more than is shown, so that no password is cut in two first.
+	maxHeld = 5 * mostLine
 )
 
 // outputLog writes a program's output to the timeline, line by line.
@@ -68,7 +70,7 @@ func (s *lineStream) Write(p []byte) (int, error) {
 	n, err := s.keep.Write(p)
 	for len(p) > 0 {
 		line, rest, ended := bytes.Cut(p, []byte{'\n'})
-		room := max(0, min(mostLine-len(s.part), len(line)))
+		room := max(0, min(maxHeld-len(s.part), len(line)))
 		s.part = append(s.part, line[:room]...)
 		s.cut = s.cut || room < len(line)
 		if p = rest; ended {
@@ -79,8 +81,9 @@ func (s *lineStream) Write(p []byte) (int, error) {
 }
 
 func (s *lineStream) tell() {
-	text := strings.ToValidUTF8(string(s.part), "\uFFFD")
-	if s.cut {
+	masked := s.of.recovery.recorder.Passwords.Text(string(s.part))
+	text := strings.ToValidUTF8(masked[:min(len(masked), mostLine)], "\uFFFD")
+	if s.cut || len(masked) > mostLine {
 		text, s.of.cut = text+"…", true
 	}
 	s.part, s.cut = s.part[:0], false

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -156,7 +157,7 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 
 // quote returns a text as one line of at most limit characters, without secrets.
 func quote(text string, limit int) string {
-	return words.Clip(strings.Join(strings.Fields(realstep.Masked(text)), " "), limit)
+	return words.Clip(strings.Join(strings.Fields(password.Mask(text)), " "), limit)
 }
 
 // lastWords returns the end of the journal of a member's unit, if the runbook failed on its host or its etcd has crashed.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -45,6 +46,7 @@ func (r *runner) prepare(ctx context.Context) error {
 	rb, w := r.runbook, r.workstation
 	w.Files[ownDir+"/input"] = strings.Join(append(slices.Clone(rb.options.Input), ""), "\n")
 	w.Files[tracedFile] = rb.traced
+	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)
 	for i, step := range rb.Page.Steps { // each command keeps its line
 		w.Files[rb.blockFile(i)] = strings.Repeat("\n", step.Line-1) + step.Text + "\n__firedrill_end\n"
 	}
@@ -117,11 +119,11 @@ func (r *runner) runPage(on func(hosts []string) []*shell) {
 	place := func(line int) string { return fmt.Sprintf("%s:%d", rb.name, line) }
 	var omitted, standIns []harness.PagePart
 	for _, o := range rb.Page.Omitted {
-		omitted = append(omitted, harness.PagePart{Place: place(o.Line), Text: realstep.Masked(o.Text), Reason: o.Reason})
+		omitted = append(omitted, harness.PagePart{Place: place(o.Line), Text: o.Text, Reason: o.Reason})
 	}
 	goesOn := true
 	for i, step := range rb.Page.Steps {
-		text := realstep.Masked(strings.TrimSpace(step.Text))
+		text := strings.TrimSpace(step.Text)
 		if !goesOn {
 			omitted = append(omitted, harness.PagePart{Place: place(step.Line), Reason: "the page ended before it", Text: words.FirstLine(text)})
 			continue

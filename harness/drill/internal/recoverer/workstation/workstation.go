@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -216,7 +217,7 @@ func (w *Workstation) Left(ctx context.Context) (jobs []harness.LeftRunning) {
 		mu.Lock()
 		defer mu.Unlock()
 		for line := range strings.Lines(text) {
-			jobs = append(jobs, harness.LeftRunning{Host: host, Command: words.Clip(realstep.Masked(strings.TrimSpace(line)), maxJob)})
+			jobs = append(jobs, harness.LeftRunning{Host: host, Command: words.Clip(password.Mask(strings.TrimSpace(line)), maxJob)})
 		}
 		return err
 	})

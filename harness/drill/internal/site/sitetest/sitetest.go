@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -116,6 +117,8 @@ type Site struct {
 	*site.Site
 	Said  []string
 	Ended error // why the drill would have ended; nil: it goes on
+
+	closed bool
 }
 
 // Build returns a site with these hosts, on which the cluster was created. It takes backups if every is
@@ -144,17 +147,20 @@ func Build(t *testing.T, every time.Duration, hosts ...*Host) *Site {
 	if err := s.Hosts.Build(t.Context(), all); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if err := s.Backups.Close(context.Background(), false); err != nil {
-			t.Error(err)
-		}
-		for _, err := range recorder.Close() {
-			if err != nil {
-				t.Error(err)
-			}
-		}
-	})
+	t.Cleanup(func() { s.Close(t) })
 	return s
+}
+
+// Close closes the backups and the record, unless they are closed. The end of the test does so too.
+func (s *Site) Close(t *testing.T) {
+	t.Helper()
+	if s.closed {
+		return
+	}
+	s.closed = true
+	if err := errors.Join(append(s.Recorder.Close(), s.Backups.Close(context.Background(), false))...); err != nil {
+		t.Error(err)
+	}
 }
 
 // Marks sets marks, each a second after the one before.

@@ -1,0 +1,110 @@
+package record
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// maxRunbook is how many bytes of a runbook are searched for passwords.
+const maxRunbook = 1 << 20
+
+// LearnRunbook learns the passwords of a runbook before it runs, because it may print one before it uses it.
+func (r *Recorder) LearnRunbook(path string, args []string) {
+	f, err := os.Open(path)
+	if err != nil {
+		return // running it fails too, and says why
+	}
+	defer f.Close()
+	source, err := io.ReadAll(io.LimitReader(f, maxRunbook))
+	if err != nil || bytes.IndexByte(source, 0) >= 0 {
+		return
+	}
+	for i, arg := range args { // as assignments to $1, $2, …
+		source = fmt.Appendf(source, "\n%d=%s", i+1, words.Quote(arg))
+	}
+	r.Passwords.Learn(string(source))
+}
+
+// maskStep returns a step without passwords. Its command comes first, because the rest may repeat the command's password.
+func (r *Recorder) maskStep(s harness.StepRecord) harness.StepRecord {
+	s.Command = r.Passwords.Command(s.Command)
+	s.Input = r.Passwords.Input(s.Command, s.Input)
+	r.maskTexts(&s.Name, &s.Output.Stdout, &s.Output.Stderr, &s.Error)
+	return s
+}
+
+func (r *Recorder) maskTexts(texts ...*string) {
+	for _, text := range texts {
+		*text = r.Passwords.Text(*text)
+	}
+}
+
+// maskEvidence masks every field that quotes a runbook or a team. The steps are masked a second time, because a later step
+// may have shown that a word was a password.
+func (r *Recorder) maskEvidence(ev *harness.Evidence) {
+	if r.Passwords.Learned() {
+		ev.Steps = edited(ev.Steps, func(s *harness.StepRecord) { *s = r.maskStep(*s) })
+	}
+	r.maskTexts(&ev.Rerun, &ev.Procedure.Failed, &ev.Procedure.Refused)
+	ev.Procedure.Left = edited(ev.Procedure.Left, func(job *harness.LeftRunning) { r.maskTexts(&job.Command) })
+	ev.Runbook.Notes = edited(ev.Runbook.Notes, func(note *harness.RunbookNote) { r.maskTexts(&note.Text) })
+	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
+	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
+}
+
+// edited returns a copy of a list, with each element edited.
+func edited[T any](list []T, edit func(*T)) []T {
+	list = slices.Clone(list)
+	for i := range list {
+		edit(&list[i])
+	}
+	return list
+}
+
+// maskFiles masks the closed transcript and timeline a second time, for the same reason as the steps.
+func (r *Recorder) maskFiles() error {
+	if r.Transcript == nil || !r.Passwords.Learned() {
+		return nil
+	}
+	return errors.Join(rewrite(filepath.Join(r.Dir, transcriptFile), r.Passwords.Text), rewrite(filepath.Join(r.Dir, timelineFile), r.maskEvents))
+}
+
+// maskEvents masks the lines of a timeline.
+func (r *Recorder) maskEvents(timeline string) string {
+	var masked strings.Builder
+	for line := range strings.Lines(timeline) {
+		var e harness.Event
+		if json.Unmarshal([]byte(line), &e) == nil { // Intact reports any other line
+			r.maskTexts(&e.Text)
+			_ = json.NewEncoder(&masked).Encode(e) // it was encoded before, and a Builder takes everything
+		}
+	}
+	return masked.String()
+}
+
+// rewrite replaces a file if masking changes it.
+func rewrite(path string, mask func(string) string) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return fmt.Errorf("mask passwords: %w", err)
+	}
+	masked := mask(string(text))
+	if masked == string(text) {
+		return nil
+	}
+	return files.Replace(path, 0o600, func(w io.Writer) error {
+		_, err := io.WriteString(w, masked)
+		return err
+	})
+}

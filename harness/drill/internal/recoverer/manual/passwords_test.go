@@ -1,0 +1,128 @@
+package manual
+
+import (
+	"encoding/json"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/relay"
+)
+
+// session is a manual recovery whose steps a test reports.
+type session struct {
+	*testing.T
+	site     *sitetest.Site
+	recovery *Recovery
+}
+
+func (s session) step(kind realstep.Kind, command string, result realstep.Result) {
+	s.Helper()
+	ended, err := json.Marshal(result)
+	if err != nil {
+		s.Fatal(err)
+	}
+	streams := harness.Streams{In: strings.NewReader(string(ended)), Out: io.Discard}
+	if _, err := s.recovery.API("").Do(s.Context(), realstep.Step{Kind: kind, Command: command}.Call("ann"), streams); err != nil {
+		s.Fatal(err)
+	}
+}
+
+func (s session) prints(text string) {
+	log := &outputLog{recovery: s.recovery, by: "restore.sh"}
+	_, _ = io.WriteString(log.stream("", &relay.Clip{}), text)
+	log.end()
+}
+
+func (s session) runbook(source string, args ...string) {
+	s.Helper()
+	path := filepath.Join(s.TempDir(), "restore.sh")
+	if err := os.WriteFile(path, []byte(source), 0o600); err != nil {
+		s.Fatal(err)
+	}
+	s.site.Recorder.LearnRunbook(path, args)
+}
+
+// records ends the drill, and returns all that it recorded, by name.
+func (s session) records() map[string]string {
+	s.Helper()
+	recorder := s.site.Recorder
+	recorder.Finish(nil, harness.MachineRecord{}, nil)
+	evidence, err := json.Marshal(recorder.Evidence())
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.site.Close(s.T)
+	all := map[string]string{"the evidence": string(evidence), "the progress": strings.Join(s.site.Said, "\n")}
+	for _, name := range []string{"transcript.txt", "timeline.jsonl"} {
+		text, err := os.ReadFile(filepath.Join(recorder.Dir, name))
+		if err != nil {
+			s.Fatal(err)
+		}
+		all[name] = string(text)
+	}
+	return all
+}
+
+func TestPasswordsAreNotRecorded(t *testing.T) {
+	for name, c := range map[string]struct {
+		run  func(session)
+		late bool // the progress has shown the password before it could be recognised
+	}{
+		"a command of ssh that is repeated in its output": {run: func(s session) {
+			s.step(realstep.SSH, `sudo sh -c 'etcdctl --user root:sesame get k'`, realstep.Result{Stderr: "sesame is wrong"})
+		}},
+		"a script on the input of ssh": {run: func(s session) {
+			s.step(realstep.SSH, "bash -s", realstep.Result{Input: []byte("etcdctl --user root:sesame get k\n")})
+		}},
+		"the input of etcdctl": {run: func(s session) {
+			s.step(realstep.SSH, "etcdctl user passwd root --interactive=false", realstep.Result{Input: []byte("sesame\n")})
+		}},
+		"an Ansible task": {run: func(s session) {
+			s.step(realstep.ShellTask, "etcdctl --user root:{{ x }} get k", realstep.Result{Code: 1})
+			s.prints(`fatal: [db-1]: FAILED! => {"cmd": ["etcdctl", "--user", "root:sesame", "get", "k"]}`)
+		}},
+		"set -x": {run: func(s session) {
+			s.runbook("set -x\nX=$(cat /etc/x)\necho $X | etcdctl user passwd root\n")
+			s.prints("+ X=sesame\n+ echo sesame\n+ etcdctl user passwd root\n")
+		}},
+		"an argument of the runbook, where a line is cut": {run: func(s session) {
+			s.runbook(`X=$2; etcdctl --password "$X" get k`, "m1", "sesame")
+			s.prints(strings.Repeat("-", mostLine-len("sesa")) + "sesame\n")
+		}},
+		"a failure, a job and a skipped block": {run: func(s session) {
+			const command = "etcdctl --user root:sesame watch k"
+			s.site.Recorder.SetOutcome(harness.ProcedureRecord{Failed: command}, harness.InterruptionRecord{})
+			s.site.Recorder.SetPage([]harness.PagePart{{Text: command}}, []harness.PagePart{{Text: command}})
+			s.recovery.NoteLeft(s.Context(), []string{command})
+		}},
+		"a variable that a team uses later": {late: true, run: func(s session) {
+			s.step(realstep.Typed, "X=sesame", realstep.Result{})
+			s.step(realstep.Typed, "etcdctl --user root:$X get k", realstep.Result{})
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := session{T: t, site: sitetest.Build(t, 0)}
+			s.recovery = New(&recoverer.Procedure{Site: s.site.Site, Recorder: s.site.Recorder})
+			c.run(s)
+			records := s.records()
+			if !strings.Contains(records["transcript.txt"]+records["the evidence"], "***") {
+				t.Errorf("got no mask, want one in: %s", records["transcript.txt"])
+			}
+			if c.late {
+				delete(records, "the progress")
+			}
+			for where, text := range records {
+				if strings.Contains(text, "sesa") {
+					t.Errorf("%s has the password: %s", where, text)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,166 @@
+package password
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// mask replaces a password.
+const mask = "***"
+
+// Mask returns a text without the passwords that it shows by itself.
+func Mask(text string) string { return new(Masker).Command(text) }
+
+// MaskArgs is Mask for the arguments of a command.
+func MaskArgs(args []string) []string { return new(Masker).Args(args) }
+
+// Masker also remembers the passwords in commands and the variables that hold them, and masks both wherever they appear
+// later. The zero value is ready for use, by several goroutines.
+type Masker struct {
+	mu        sync.Mutex
+	values    []string
+	variables map[string]kind
+}
+
+const (
+	minLearned = 6    // bytes; a shorter password, such as "root" or "etcd", is an ordinary word elsewhere
+	maxLearned = 1000 // passwords, and variables
+)
+
+// Learn remembers the passwords of a command or a script.
+func (m *Masker) Learn(script string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.learn(script)
+}
+
+// Learned reports whether anything is remembered.
+func (m *Masker) Learned() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.values)+len(m.variables) > 0
+}
+
+// Command learns from a command or a script, and returns it without passwords.
+func (m *Masker) Command(script string) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.learn(script)
+	return m.replace(script)
+}
+
+// Args is Command for a list of arguments. An argument may be a script.
+func (m *Masker) Args(args []string) []string {
+	if len(args) == 0 {
+		return []string{}
+	}
+	const between = argQuote + " " + argQuote
+	line := m.Command(argQuote + strings.Join(args, between) + argQuote)
+	return strings.Split(line[1:len(line)-1], between)
+}
+
+// Input is Command for a command's standard input. If the command asks for a password, that is the first line.
+func (m *Masker) Input(command, input string) string {
+	first, _, _ := strings.Cut(input, "\n")
+	if first == "" || !asks.MatchString(command) {
+		return m.Command(input)
+	}
+	m.mu.Lock()
+	m.learnValue(first)
+	m.mu.Unlock()
+	lines := strings.Split(input, "\n")
+	for i, line := range lines {
+		if line == first { // a new password is typed twice
+			lines[i] = mask
+		}
+	}
+	return m.Command(strings.Join(lines, "\n"))
+}
+
+// Text returns output or a message without passwords. It learns only from the commands that `set -x` echoes, because
+// prose such as "--password string" in a program's help would teach it ordinary words.
+func (m *Masker) Text(text string) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for line := range strings.Lines(text) {
+		if strings.HasPrefix(line, "+") {
+			m.learn(line)
+		}
+	}
+	return m.replace(text)
+}
+
+var (
+	// reference matches a value that comes from a variable of a shell or of Ansible, and the variable's default.
+	reference = regexp.MustCompile(`^\\?(?:\$(\w+)|\$\{(\w+)(?::?[-=](.*)|:?\?.*)?\}|\{\{\s*(\w+)[^}]*\}\})$`)
+	// computed matches a value that is not known before its command runs.
+	computed = regexp.MustCompile("^\\\\?\\$|\\$[({]|\\{\\{|`")
+)
+
+// learn reads a script again after it has learned a variable, because the assignment comes before the use.
+func (m *Masker) learn(script string) {
+	for known := -1; known < len(m.variables); {
+		known = len(m.variables)
+		for _, s := range find(script, m.variables) {
+			value := script[s.start:s.end]
+			if parts := reference.FindStringSubmatch(value); parts != nil {
+				m.learnVariable(cmp.Or(parts[1], parts[2], parts[4]), s.kind)
+				value = parts[3]
+				if s.kind != whole {
+					_, value, _ = strings.Cut(value, ":")
+				}
+			}
+			value, _, _ = strings.Cut(value, `\n`) // the format of printf
+			if !computed.MatchString(value) {
+				m.learnValue(value)
+			}
+		}
+	}
+}
+
+func (m *Masker) learnVariable(name string, k kind) {
+	if m.variables == nil {
+		m.variables = map[string]kind{}
+	}
+	if len(m.variables) < maxLearned {
+		m.variables[name] = max(k, m.variables[name])
+	}
+}
+
+func (m *Masker) learnValue(value string) {
+	isPath := strings.HasPrefix(value, "/") && strings.Count(value, "/") > 1
+	if len(value) >= minLearned && !isPath && !strings.Contains(value, mask) && len(m.values) < maxLearned && !slices.Contains(m.values, value) {
+		m.values = append(m.values, value)
+	}
+}
+
+// replace masks the passwords that the text shows by itself, and the known ones. They may overlap.
+func (m *Masker) replace(text string) string {
+	spans := slices.DeleteFunc(find(text, m.variables), func(s span) bool { return s.kind != whole })
+	for _, value := range m.values {
+		for at := 0; ; {
+			i := strings.Index(text[at:], value)
+			if i < 0 {
+				break
+			}
+			at += i + len(value)
+			spans = append(spans, span{start: at - len(value), end: at})
+		}
+	}
+	if len(spans) == 0 {
+		return text
+	}
+	slices.SortFunc(spans, func(a, b span) int { return a.start - b.start })
+	var masked strings.Builder
+	done := 0
+	for i, s := range spans {
+		if i == 0 || s.start > done {
+			masked.WriteString(text[done:s.start] + mask)
+		}
+		done = max(done, s.end)
+	}
+	return masked.String() + text[done:]
+}
