@@ -29,6 +29,9 @@ func AppKeys() map[string]string {
 type AppState struct {
 	Intact int    `json:"intact"`          // how many keys have their true value, and no lease
 	Wrong  string `json:"wrong,omitempty"` // one of the other keys
+	// WrongValue is the beginning of that key's value, and WrongLease says whether it has a lease.
+	WrongValue string `json:"wrong_value,omitempty"`
+	WrongLease bool   `json:"wrong_lease,omitempty"`
 }
 
 // Deletion is etcd's answer to a fault that deleted AppPrefix.

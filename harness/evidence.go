@@ -104,6 +104,8 @@ type Evidence struct {
 	// Absent if no check looks for them.
 	CopiesBegan []DataCopy `json:"copies_began,omitempty"`
 	CopiesAfter []DataCopy `json:"copies_after,omitempty"`
+	// RunbookFile is zero unless a runbook ran on real hosts, and in evidence of older versions.
+	RunbookFile RunbookFile `json:"runbook_file,omitzero"`
 	// Interruption is nil if the recovery was not interrupted.
 	Interruption *InterruptionRecord `json:"interruption,omitempty"`
 	// Complication is nil if the drill had none.
@@ -139,6 +141,8 @@ type Evidence struct {
 	// at collection. Absent if no check needs them.
 	CertificatesStruck []Certificate `json:"certificates_struck,omitempty"`
 	CertificatesAfter  []Certificate `json:"certificates_after,omitempty"`
+	// FlawedCertificates are the files of certificates that cannot do their job, at collection. No check reads them.
+	FlawedCertificates []FlawedCertificate `json:"flawed_certificates,omitempty"`
 	// Components says whether each runs at the end: those that the recovery stopped, and on real hosts the containers of
 	// static Pods, as "kube-scheduler on m1". Absent in evidence of older versions.
 	Components map[string]bool `json:"components,omitempty"`
@@ -173,7 +177,14 @@ func (e *Evidence) Trial(spec TrialSpec) (record TrialRecord, ok bool) {
 			return t, t.Ran
 		}
 	}
-	return TrialRecord{Spec: spec, Reason: "it was not asked for when the drill ran"}, false
+	record = TrialRecord{Spec: spec, Reason: "it was not asked for when the drill ran"}
+	switch {
+	case e.Machine.GaveUp != "":
+		record.Reason = "this machine was too busy, so the drill ended before this trial"
+	case e.Interruption != nil && !e.Procedure.Completed:
+		record.Reason = "the recovery did not complete after its interruption"
+	}
+	return record, false
 }
 
 // FaultRecord is one fault as it struck.
@@ -256,6 +267,18 @@ type RunbookRecord struct {
 	Lacks    []Lack        `json:"lacks,omitempty"`     // absent in evidence of older versions
 }
 
+// RunbookFile is the file of a runbook on real hosts.
+type RunbookFile struct {
+	Path          string         `json:"path"` // the places of steps are relative to its directory
+	HereDocuments []HereDocument `json:"here_documents,omitempty"`
+}
+
+// HereDocument says at which line of a runbook the input of a command begins.
+type HereDocument struct {
+	Command int `json:"command_line"` // the command's first line
+	Input   int `json:"input_line"`
+}
+
 // RunbookNote is a mistake that an exit status may hide, such as a subcommand that etcdctl no longer has.
 type RunbookNote struct {
 	Text  string   `json:"text"`
@@ -298,6 +321,9 @@ type SiteHost struct {
 	PeerURL   string `json:"peer_url"`
 	ClientURL string `json:"client_url"`
 	Problem   string `json:"problem,omitempty"` // see EtcdState.Problem
+	// ProblemKind and ByHand are those of EtcdState. Absent in evidence of older versions.
+	ProblemKind ProblemKind `json:"problem_kind,omitempty"`
+	ByHand      string      `json:"by_hand,omitempty"`
 	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in force.
 	Impairments string `json:"impairments,omitempty"`
 	// DiskError says why the free space of a disk with a capacity could not be measured.

@@ -108,7 +108,10 @@ type EtcdState struct {
 	LastExit *EtcdExit // nil: it never exited
 	// Problem says what is wrong with the files in the manifest directory, "" if nothing is: a kubelet may run another
 	// etcd from them, or none after a restart. With systemd, it says why another etcd or none would run after a reboot.
-	Problem string
+	Problem     string
+	ProblemKind ProblemKind
+	// ByHand has the listen-client-urls of an etcd that runs outside its unit, with commas between them.
+	ByHand string
 	// LeftRunning lists the commands of Exec that left background processes which still run. Real hosts list none.
 	LeftRunning string
 	// Unit is the state of etcd's unit, such as "etcd.service is failed"; "" if etcd has no unit.
@@ -119,6 +122,20 @@ type EtcdState struct {
 	// for each, sorted by name, with the paths that etcd sees. It is "" if none was started, or if etcd refuses them.
 	Settings string
 }
+
+// ProblemKind classifies EtcdState.Problem.
+type ProblemKind string
+
+// The kinds of problem.
+const (
+	ProblemByHand      ProblemKind = "by-hand"       // an etcd runs outside its unit
+	ProblemVolatile    ProblemKind = "volatile-data" // a reboot empties its data directory
+	ProblemNotEnabled  ProblemKind = "not-enabled"   // its unit is disabled or masked
+	ProblemNotReloaded ProblemKind = "not-reloaded"  // systemd has not read the changed unit
+	ProblemUnitDiffers ProblemKind = "unit-differs"  // the unit's files would start another etcd, or none
+	ProblemManifests   ProblemKind = "manifests"     // a manifest is wrong, or there are several
+	ProblemKubelet     ProblemKind = "kubelet"       // the kubelet or containerd is stopped or disabled
+)
 
 func (s EtcdState) String() string {
 	text := "no manifest, not running"
@@ -173,6 +190,7 @@ type EtcdStart struct {
 	Joins     bool   `json:"joins,omitempty"`             // --initial-cluster-state=existing
 	// Unasked: its supervisor started it again, after it had ended by itself or when the host came up.
 	Unasked bool `json:"unasked,omitempty"`
+	ByHand  bool `json:"by_hand,omitempty"` // it has a unit, and was started outside it
 }
 
 // DataOrigin says where the data of an etcd came from. The zero value: unknown.

@@ -9,6 +9,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
+// Cause is the mistake that explains a Violated drill. It has the user's host names.
+type Cause struct {
+	ID     string `json:"id"`     // of the diagnosis, such as force-new-cluster-left
+	Text   string `json:"text"`   // what went wrong
+	Remedy string `json:"remedy"` // what to do
+	Check  string `json:"check"`  // the violated promise that shows it
+
+	// The step that brought it about. All are absent if no step did, or if it is not known.
+	Step    int    `json:"step,omitempty"`
+	Command string `json:"command,omitempty"` // or the name of a task or of a documented step
+	Host    string `json:"host,omitempty"`    // "": the workstation
+	Place   string `json:"place,omitempty"`   // in the runbook, as in "restore.sh:12"
+	File    string `json:"file,omitempty"`    // the path of that place's file
+	Line    int    `json:"line,omitempty"`
+}
+
 // diagnosis names a wrong result in which every member looks healthy: several clusters, or an empty one. It returns "" for
 // any other.
 func diagnosis(ev *harness.Evidence) string {

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -20,6 +21,22 @@ func realHostsOf(ev *harness.Evidence) (hosts []RealHost) {
 		}
 	}
 	return hosts
+}
+
+// drillName matches the drill's name of a host as a word of a sentence, and not as a part of a path or a URL.
+var drillName = regexp.MustCompile(`(^|[ (])m\d+\b[-/=]?`)
+
+// WithHostNames returns a sentence with the user's host names in the place of m1, m2 and so on.
+func (r Report) WithHostNames(text string) string {
+	return drillName.ReplaceAllStringFunc(text, func(word string) string {
+		name := strings.TrimLeft(word, " (")
+		for _, h := range r.RealHosts {
+			if h.Host == name && len(h.Names) > 0 {
+				return strings.TrimSuffix(word, name) + h.Names[0]
+			}
+		}
+		return word
+	})
 }
 
 // PlanPart is how a drill on real hosts understands the cluster, one host or the runbook. Its facts are shown in order.

@@ -39,6 +39,7 @@ type Report struct {
 	Traffic     *Traffic        `json:"traffic,omitempty"`       // absent in reports of older versions
 	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports of older versions
 	Verdict     harness.Verdict `json:"verdict"`
+	Cause       *Cause          `json:"cause,omitempty"`     // of a Violated drill; nil: no diagnosis fits
 	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a Violated drill that left several clusters, or an empty one
 
 	Cluster   string     `json:"cluster,omitempty"` // of real hosts: systemd, kubeadm or a directory

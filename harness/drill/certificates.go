@@ -45,8 +45,9 @@ func (d *drill) seeExpiredCertificates(ctx context.Context) {
 	}
 }
 
-// collectCertificates records the certificates of the recovered cluster, if a check needs them.
+// collectCertificates records the flawed certificates of the recovered cluster, and all of them if a check needs that.
 func (d *drill) collectCertificates(ctx context.Context, hosts []harness.Host) {
+	d.recorder.SetFlawedCertificates(d.site.Hosts.FlawedCertificates(ctx, hosts))
 	if d.judges(check.CertificatesValid{}) {
 		ctx, cancel := context.WithTimeout(ctx, handshakePatience)
 		defer cancel()

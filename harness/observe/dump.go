@@ -17,7 +17,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
+
+// maxWrongValue is how many characters of an altered value below harness.AppPrefix are kept.
+const maxWrongValue = 80
 
 const (
 	// stallTimeout is how long a dump may wait for its next keys.
@@ -108,7 +112,10 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 				if value, known := appKeys[string(kv.Key)]; known && value == string(kv.Value) && kv.Lease == 0 {
 					app.Intact++
 				} else {
-					app.Wrong = string(kv.Key)
+					app.Wrong, app.WrongLease = string(kv.Key), kv.Lease != 0
+					if known { // any other key may hold a secret
+						app.WrongValue = words.Clip(string(kv.Value), maxWrongValue)
+					}
 				}
 			} else if kv.Lease == 0 && !bytes.HasPrefix(kv.Key, kubernetes) {
 				err = digest.Add(kv.Key, kv.Value, kv.ModRevision)

@@ -3,7 +3,6 @@
 package kubelet
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -193,7 +192,13 @@ func (k *Kubelet) StartEtcd(ctx context.Context) error {
 func (k *Kubelet) publish(event *harness.HostEvent) {
 	problem, gone := k.unitProblem()
 	meant := (k.declared.pod != nil || k.declared.invalid) && !k.node.held && (!gone || k.running != nil)
-	problem = cmp.Or(k.declared.problem, problem)
+	var kind harness.ProblemKind
+	switch {
+	case k.declared.problem != "":
+		kind, problem = harness.ProblemManifests, k.declared.problem
+	case problem != "":
+		kind = harness.ProblemKubelet
+	}
 	unit := ""
 	switch {
 	case k.node.held:
@@ -201,5 +206,7 @@ func (k *Kubelet) publish(event *harness.HostEvent) {
 	case k.off():
 		unit = "kubelet.service or containerd.service is stopped"
 	}
-	k.History.Update(func(st *harness.EtcdState) { st.Manifest, st.Problem, st.Unit = meant, problem, unit }, event)
+	k.History.Update(func(st *harness.EtcdState) {
+		st.Manifest, st.Problem, st.ProblemKind, st.Unit = meant, problem, kind, unit
+	}, event)
 }

@@ -67,19 +67,19 @@ func (u unit) exit() harness.EtcdExit {
 var unknownExit = harness.EtcdExit{Code: -1, Unknown: true}
 
 // problem says why the unit would not start after a reboot as it does now, "" if it would.
-func (u unit) problem() string {
+func (u unit) problem() (harness.ProblemKind, string) {
 	wanted := u["WantedBy"]+u["RequiredBy"] != ""
 	switch name, state := "the unit "+u["Id"], u["UnitFileState"]; {
 	case u["LoadState"] == "masked", strings.HasPrefix(state, "masked"):
-		return name + " is masked, so etcd does not start at the next boot"
+		return harness.ProblemNotEnabled, name + " is masked, so etcd does not start at the next boot"
 	case u["LoadState"] != "loaded":
-		return name + " cannot be loaded (" + u["LoadState"] + "), so etcd does not start at the next boot"
+		return harness.ProblemUnitDiffers, name + " cannot be loaded (" + u["LoadState"] + "), so etcd does not start at the next boot"
 	case state != "enabled" && (state != "static" || !wanted):
-		return name + " is not enabled, so etcd does not start at the next boot"
+		return harness.ProblemNotEnabled, name + " is not enabled, so etcd does not start at the next boot"
 	case u["NeedDaemonReload"] == "yes":
-		return name + " was changed without systemctl daemon-reload, so etcd runs from the old one until the next boot"
+		return harness.ProblemNotReloaded, name + " was changed without systemctl daemon-reload, so etcd runs from the old one until the next boot"
 	}
-	return ""
+	return "", ""
 }
 
 // has reports whether a process is in the unit's control group.

@@ -21,7 +21,7 @@ func TestUnitThatWouldNotStartAfterARebootHasAProblem(t *testing.T) {
 		"LoadState=not-found\nUnitFileState=":                                "cannot be loaded",
 		"LoadState=loaded\nUnitFileState=enabled\nNeedDaemonReload=yes":      "daemon-reload",
 	} {
-		if got := parseUnit(shown).problem(); !strings.Contains(got, want) || want == "" && got != "" {
+		if kind, got := parseUnit(shown).problem(); !strings.Contains(got, want) || want == "" && got != "" || (kind == "") != (want == "") {
 			t.Errorf("%q: the problem is %q, want %q", shown, got, want)
 		}
 	}

@@ -67,6 +67,7 @@ type process struct {
 	pid        int
 	given      string // see harness.EtcdState.Settings
 	dataDir    string
+	clientURLs string // on which it listens
 	wal        supervised.WAL
 	closePorts func()
 	invocation string             // of the unit; "": it was started in another way
@@ -165,6 +166,10 @@ func (w *Watcher) started(r report) (args, env []string) {
 		w.booting, w.restarts = false, w.unit.number("NRestarts")
 	} else {
 		text += ", not by " + w.config.Unit
+		is.ByHand = true
+	}
+	if given != nil {
+		p.clientURLs = given.Get("listen-client-urls")
 	}
 	command.Args, command.Env, p.closePorts = w.config.Forward(command)
 	if c, err := etcdconfig.Read(command); err == nil { // or else etcd will refuse to start
@@ -249,12 +254,17 @@ func (w *Watcher) isStopping(ctx context.Context) bool {
 // publish records the state, unless nothing has changed. Either argument may be nil.
 func (w *Watcher) publish(change func(*harness.EtcdState), event *harness.HostEvent) {
 	meant := len(w.running) > 0 || !w.unit.idle()
-	problem := ""
+	var kind harness.ProblemKind
+	var problem, byHand string
 	if meant {
-		problem = w.problem()
+		kind, problem = w.problem()
+	}
+	if at := slices.IndexFunc(w.running, func(p *process) bool { return p.invocation == "" }); at >= 0 {
+		byHand = w.running[at].clientURLs
 	}
 	w.History.Update(func(st *harness.EtcdState) {
 		st.Manifest, st.Problem, st.Unit = meant, problem, w.config.Unit+" is "+w.unit["ActiveState"]
+		st.ProblemKind, st.ByHand = kind, byHand
 		w.describeProcess(st)
 		if change != nil {
 			change(st)
@@ -274,25 +284,26 @@ func (w *Watcher) describeProcess(st *harness.EtcdState) {
 }
 
 // problem says why the etcd that runs would not run after a reboot, "" if it would.
-func (w *Watcher) problem() string {
-	name, problem := "the unit "+w.config.Unit, w.unit.problem()
+func (w *Watcher) problem() (kind harness.ProblemKind, problem string) {
+	name := "the unit " + w.config.Unit
+	kind, problem = w.unit.problem()
 	for _, p := range w.running {
 		if p.invocation == "" {
-			return fmt.Sprintf("etcd (pid %d) was not started by %s, so it does not come back after a crash or a reboot", p.pid, name)
+			return harness.ProblemByHand, fmt.Sprintf("etcd (pid %d) was not started by %s, so it does not come back after a crash or a reboot", p.pid, name)
 		}
 		if supervised.IsVolatile(p.dataDir) || supervised.IsVolatile(p.wal.Dir) {
-			return fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, with the log in %s", p.dataDir, p.wal.Dir)
+			return harness.ProblemVolatile, fmt.Sprintf("etcd has data in a place that a reboot empties: its data directory is %s, with the log in %s", p.dataDir, p.wal.Dir)
 		}
 		if p.settings == nil || problem != "" {
 			continue
 		}
 		if now, err := w.unit.settings(); err != nil {
-			problem = fmt.Sprintf("%s cannot start etcd again: %v", name, err)
+			kind, problem = harness.ProblemUnitDiffers, fmt.Sprintf("%s cannot start etcd again: %v", name, err)
 		} else if how := drift(p.settings, now); how != "" {
-			problem = name + " would start etcd " + how
+			kind, problem = harness.ProblemUnitDiffers, name+" would start etcd "+how
 		}
 	}
-	return problem
+	return kind, problem
 }
 
 // Knows reports whether a process has reported its start.

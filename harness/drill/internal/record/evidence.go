@@ -130,6 +130,11 @@ func (r *Recorder) SetCertificatesAfter(needed []harness.Certificate) {
 	r.update(func(ev *harness.Evidence) { ev.CertificatesAfter = needed })
 }
 
+// SetFlawedCertificates records the files of certificates that cannot do their job.
+func (r *Recorder) SetFlawedCertificates(flawed []harness.FlawedCertificate) {
+	r.update(func(ev *harness.Evidence) { ev.FlawedCertificates = flawed })
+}
+
 // AddFault records a fault that is in effect.
 func (r *Recorder) AddFault(f harness.FaultRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Faults = append(ev.Faults, f) })
@@ -242,6 +247,11 @@ func (r *Recorder) AddNote(host, place, text string) {
 // SetPage records the parts of a page that did not run, and the commands that stood in for its prose.
 func (r *Recorder) SetPage(omitted, standIns []harness.PagePart) {
 	r.update(func(ev *harness.Evidence) { ev.Runbook.Omitted, ev.Runbook.StandIns = omitted, standIns })
+}
+
+// SetRunbookFile records the file of a runbook on real hosts.
+func (r *Recorder) SetRunbookFile(file harness.RunbookFile) {
+	r.update(func(ev *harness.Evidence) { ev.RunbookFile = file })
 }
 
 // SetGameDay records the moves of the team and the facilitator.

@@ -278,7 +278,7 @@ func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
 			if err == nil {
 				running = append(running, h)
 			}
-			is.Problem = state.Problem
+			is.Problem, is.ProblemKind, is.ByHand = state.Problem, state.ProblemKind, state.ByHand
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {
 					if text, err := hs.inForce(ctx, name, state, i); err != nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -43,6 +44,7 @@ type Runbook struct {
 	Files userdir.Copy // its directory
 	Page  page.Page    // of a page
 
+	file    harness.RunbookFile
 	name    string // among the files
 	options Options
 	argv    []string   // runs it, before its arguments
@@ -66,6 +68,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 	if err != nil {
 		return r, err
 	}
+	r.file = harness.RunbookFile{Path: file, HereDocuments: hereDocuments(string(source))}
 	if r.hosts, err = hostsOf(c, o.On); err != nil {
 		return r, fmt.Errorf("--on: %w", err)
 	}

@@ -44,6 +44,7 @@ func (rb Runbook) Hooks(p *recoverer.Procedure) recoverer.Hooks {
 // prepare equips the machines, and copies the runbook's directory to those on which it runs.
 func (r *runner) prepare(ctx context.Context) error {
 	rb, w := r.runbook, r.workstation
+	r.procedure.Recorder.SetRunbookFile(rb.file)
 	w.Files[ownDir+"/input"] = strings.Join(append(slices.Clone(rb.options.Input), ""), "\n")
 	w.Files[tracedFile] = rb.traced
 	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)

@@ -1,0 +1,112 @@
+package site
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/pki"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+)
+
+// certificateJob is a certificate's file, and the demands on it.
+type certificateJob struct {
+	use                  harness.CertificateUse
+	cert, key, authority string // paths
+	servedAt             string // a URL; "": it is not served
+	presented            bool   // to a server
+}
+
+// FlawedCertificates reads the certificates of the members and of the clients on their hosts, and returns those that
+// cannot do their job. A refused handshake does not tell a client why.
+func (hs *Hosts) FlawedCertificates(ctx context.Context, hosts []harness.Host) []harness.FlawedCertificate {
+	if hs.certificates.TLS == nil {
+		return nil
+	}
+	return slices.Concat(parallel.Map(hosts, func(h harness.Host) (flawed []harness.FlawedCertificate) {
+		read := func(path string) ([]byte, bool) {
+			var file bytes.Buffer
+			ok := path != "" && h.Download(ctx, path, &file) == nil
+			return file.Bytes(), ok
+		}
+		for _, job := range hs.certificateJobs(ctx, h) {
+			if flaw, other := job.flaw(read); flaw != "" {
+				flawed = append(flawed, harness.FlawedCertificate{Host: h.Name(), Path: job.cert, Use: job.use, Flaw: flaw, Other: other})
+			}
+		}
+		return flawed
+	})...)
+}
+
+// certificateJobs returns the certificates that a host's etcd and its clients use. etcd presents its peer certificate to
+// its peers, unless it has another for that (TLSInfo in client/pkg/transport).
+func (hs *Hosts) certificateJobs(ctx context.Context, h harness.Host) []certificateJob {
+	config, _ := ConfigOn(ctx, h)
+	peerURL, clientURL := hs.URLs(h.Name())
+	trusted := config.Get("trusted-ca-file")
+	jobs := []certificateJob{
+		{use: harness.ServerCertificate, cert: config.Get("cert-file"), key: config.Get("key-file"), servedAt: clientURL},
+		{
+			use: harness.PeerCertificate, cert: config.Get("peer-cert-file"), key: config.Get("peer-key-file"),
+			authority: config.Get("peer-trusted-ca-file"), servedAt: peerURL, presented: config.Get("peer-client-cert-file") == "",
+		},
+	}
+	clients := []harness.TLSFiles{hs.cluster.Given.TLS}
+	if m, ok := hs.cluster.Member(h.Name()); ok {
+		clients = m.Clients
+	}
+	for _, c := range clients {
+		jobs = append(jobs, certificateJob{use: harness.ClientCertificate, cert: c.ClientCert, key: c.ClientKey, authority: cmp.Or(trusted, c.CA), presented: true})
+	}
+	return jobs
+}
+
+// flaw returns the first flaw of the certificate, and the name or the file that it concerns. A file that read cannot
+// give proves nothing, because a Pod may see it under another path.
+func (job certificateJob) flaw(read func(path string) ([]byte, bool)) (flaw harness.CertificateFlaw, other string) {
+	file, ok := read(job.cert)
+	if !ok {
+		return "", ""
+	}
+	cert, err := pki.Leaf(file)
+	if err != nil {
+		return harness.FlawUnreadable, ""
+	}
+	if key, ok := read(job.key); ok {
+		if _, err := tls.X509KeyPair(file, key); err != nil {
+			return harness.FlawOtherKey, job.key
+		}
+	}
+	switch {
+	case time.Now().After(cert.NotAfter):
+		return harness.FlawExpired, ""
+	case job.presented && !allows(cert, x509.ExtKeyUsageClientAuth):
+		return harness.FlawNoClientAuth, ""
+	case job.servedAt != "" && !allows(cert, x509.ExtKeyUsageServerAuth):
+		return harness.FlawNoServerAuth, ""
+	}
+	if u, err := url.Parse(job.servedAt); err == nil && u.Scheme == "https" && cert.VerifyHostname(u.Hostname()) != nil {
+		return harness.FlawName, u.Hostname()
+	}
+	if authority, ok := read(job.authority); ok {
+		options := x509.VerifyOptions{Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
+		options.Roots.AppendCertsFromPEM(authority)
+		options.Intermediates.AppendCertsFromPEM(file)
+		if _, err := cert.Verify(options); errors.As(err, new(x509.UnknownAuthorityError)) {
+			return harness.FlawAuthority, job.authority
+		}
+	}
+	return "", ""
+}
+
+// allows reports whether a certificate may be used in this way. One without extended key usages allows all (RFC 5280, 4.2.1.12).
+func allows(cert *x509.Certificate, usage x509.ExtKeyUsage) bool {
+	return len(cert.ExtKeyUsage) == 0 || slices.Contains(cert.ExtKeyUsage, usage) || slices.Contains(cert.ExtKeyUsage, x509.ExtKeyUsageAny)
+}
