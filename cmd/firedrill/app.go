@@ -110,8 +110,8 @@ func (a *app) client() operations.Client {
 	return operations.Client{In: a.in, Console: &a.console, ExitCode: &a.code}
 }
 
-// defaults sets the flags that were not typed. In a runbook or a game day's shell it does nothing, because the FIREDRILL_
-// variables there are the drill's. Help, completion and clean work with a broken file too.
+// defaults sets the flags that were not typed, and refuses empty values. In a runbook or a game day's shell it sets none,
+// because the FIREDRILL_ variables there are the drill's. Help, completion and clean work with a broken file too.
 func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	switch {
 	case os.Getenv(bastion.SocketVariable) != "", c.HasSubCommands():
@@ -120,7 +120,10 @@ func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	default:
 		a.settings, err = config.Apply(c, a.console.Say)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return config.RefuseEmpty(c)
 }
 
 // isDefault reports whether a variable or the configuration file has set a flag, such as "--runtime".

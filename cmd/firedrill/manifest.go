@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -193,7 +194,7 @@ func parsed(c *cobra.Command, args []string) ([]string, error) {
 	if err := c.ParseFlags(args); err != nil {
 		return nil, usage.FlagError(c, err)
 	}
-	return c.Flags().Args(), nil
+	return c.Flags().Args(), config.RefuseEmpty(c)
 }
 
 func (a *app) printManifest(name string, values any) error {

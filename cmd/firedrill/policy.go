@@ -64,7 +64,9 @@ func (a *app) policyCommand() *cobra.Command {
 		Args: usage.Args(0, 1, "takes one argument at most"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				o.plan.file = args[0]
+				if o.plan.file = args[0]; o.plan.file == "" {
+					return config.EmptyError("the name of the policy file")
+				}
 			}
 			return a.runPolicy(c.Context(), &o, c.Flags())
 		},

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
@@ -45,6 +45,9 @@ type paths []string
 
 func (p *paths) String() string { return strings.Join(*p, " ") }
 func (*paths) Type() string     { return "list" }
+
+// GetSlice lets config.RefuseEmpty see each path.
+func (p *paths) GetSlice() []string { return *p }
 
 func (p *paths) Set(path string) error {
 	*p = append(*p, path)
@@ -84,9 +87,6 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
   firedrill rehearse /var/backups/etcd --prometheus firedrill.prom`,
 		Args: usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
-			if err := o.refuseEmptyChecks(c); err != nil {
-				return err
-			}
 			o.options.Snapshot = args[0]
 			o.options.Version, o.options.EtcdArgs = version(), o.hosts.etcdArgs
 			return a.runRehearsal(c.Context(), o)
@@ -133,26 +133,31 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	return c
 }
 
-// refuseEmptyChecks returns an error if the flag of a check has an empty value, which rehearse.Options takes for no check.
-func (o *rehearseOptions) refuseEmptyChecks(c *cobra.Command) error {
-	for _, name := range []string{"expect-member", "encryption-config", "token-file", "verify"} {
-		flag := c.Flags().Lookup(name)
-		if flag.Changed && flag.Value.String() == "" || name == "encryption-config" && slices.Contains(o.encryption, "") {
-			return hint.Add(fmt.Errorf("the value of --%s is empty, so nothing would be checked", name), "if a shell variable gives the value, see whether that is set")
-		}
+// login returns the user of --user, and the password to test.
+func (o *rehearseOptions) login() (observe.Login, error) {
+	if o.user == "" {
+		return observe.Login{}, nil
 	}
-	return nil
+	name, password, given := strings.Cut(o.user, ":")
+	from := "the password in --user"
+	if !given {
+		password, given = os.LookupEnv(passwordVariable)
+		from = "variable " + passwordVariable
+	}
+	switch {
+	case name == "":
+		return observe.Login{}, config.EmptyError("the name in --user")
+	case given && password == "":
+		return observe.Login{}, config.EmptyError(from)
+	}
+	return observe.Login{Name: name, Password: password}, nil
 }
 
 // runRehearsal runs a rehearsal, or refuses before anything is started. Metrics and test results
 // are also written if it broke.
-func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) error {
-	if o.user != "" {
-		name, password, ok := strings.Cut(o.user, ":")
-		if !ok {
-			password = os.Getenv(passwordVariable)
-		}
-		o.options.As = observe.Login{Name: name, Password: password}
+func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) {
+	if o.options.As, err = o.login(); err != nil {
+		return err
 	}
 	o.options.Random = o.pick == "random"
 	if !o.options.Random && o.pick != "newest" {

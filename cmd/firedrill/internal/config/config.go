@@ -22,7 +22,8 @@ const Help = "A flag that is not typed is read from a variable, such as FIREDRIL
 	"  policy:\n" +
 	"    runs: 10\n\n" +
 	"These flags must be typed: --all, --label, --shard, --surprise, --dry-run, --keep, --resume, --skip-step, --interrupt,\n" +
-	"--complication, --allow-unsafe-runbook, --arg, --input, --set, --on, --section, --notice, --done, --leave-it and --stop."
+	"--complication, --allow-unsafe-runbook, --arg, --input, --set, --on, --section, --notice, --done, --leave-it and --stop.\n\n" +
+	"An empty flag, variable or key is an error if it would switch off a check or the runbook, or choose another etcd."
 
 // FileVariable may name the configuration file.
 const FileVariable = "FIREDRILL_CONFIG"
@@ -37,39 +38,84 @@ var typedOnly = []string{
 
 // setting is a flag's value that was not typed.
 type setting struct {
-	values []string
-	from   string // the variable, or the line of the file
+	values []string // nil: the variable or the key has no value
+	from   string   // the variable, or the line of the file
 	file   bool
 }
 
+func (s setting) isEmpty() bool { return len(s.values) == 0 || slices.ContainsFunc(s.values, IsEmpty) }
+
 // Apply sets the flags of c that were not typed. It returns each of them with its origin, as in "--runs by variable
-// FIREDRILL_RUNS".
+// FIREDRILL_RUNS". It returns an error for an empty variable or key, unless that does no harm.
 func Apply(c *cobra.Command, warn func(format string, args ...any)) (applied []string, err error) {
 	if len(flagsOf(c)) == 0 {
 		return nil, nil
 	}
-	settings, err := readFile(c, warn)
+	all := settings{}
+	if err := all.readFile(c, warn); err != nil {
+		return nil, err
+	}
+	var empty []*pflag.Flag
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		s, ok := settings[f.Name]
-		if value := os.Getenv(VariableOf(f.Name)); value != "" {
-			s, ok = setting{values: []string{value}, from: "variable " + VariableOf(f.Name)}, true
-			if _, many := f.Value.(pflag.SliceValue); many {
-				s.values = strings.Fields(value)
-			}
+		if s, ok := readVariable(f); ok {
+			all.put(f.Name, s)
 		}
-		if ok && Settable(f) && !f.Changed && err == nil {
-			if err = s.apply(c, f); err == nil {
-				applied = append(applied, fmt.Sprintf("--%s by %s", f.Name, s.from))
-			}
+		s, ok := all[f.Name]
+		if !ok || !Settable(f) || f.Changed || err != nil {
+			return
+		}
+		if s.isEmpty() {
+			empty = append(empty, f)
+		} else if err = s.apply(c, f); err == nil {
+			applied = append(applied, fmt.Sprintf("--%s by %s", f.Name, s.from))
 		}
 	})
-	return applied, err
+	if err != nil {
+		return applied, err
+	}
+	for _, f := range empty { // last, because the harm may depend on other flags
+		s := all[f.Name]
+		if !mayBeEmpty(c, f.Name) {
+			return applied, fmt.Errorf("%s: %w", s.from, EmptyError("the value of --"+f.Name))
+		}
+		if err := s.apply(c, f); err != nil {
+			return applied, err
+		}
+	}
+	return applied, nil
+}
+
+// settings are by the name of their flag.
+type settings map[string]setting
+
+// put adds a setting from a source that wins over the earlier ones. One without a value never hides another.
+func (all settings) put(flag string, s setting) {
+	if _, has := all[flag]; !has || s.values != nil {
+		all[flag] = s
+	}
+}
+
+// readVariable returns the setting of a flag's variable, if that is set.
+func readVariable(f *pflag.Flag) (s setting, ok bool) {
+	value, ok := os.LookupEnv(VariableOf(f.Name))
+	s.from = "variable " + VariableOf(f.Name)
+	switch _, many := f.Value.(pflag.SliceValue); {
+	case IsEmpty(value):
+	case many:
+		s.values = strings.Fields(value)
+	default:
+		s.values = []string{value}
+	}
+	return s, ok
 }
 
 // inFile marks flags that the file has set.
 const inFile = "firedrill_in_file"
 
 func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
+	if s.values == nil {
+		return nil
+	}
 	_, many := f.Value.(pflag.SliceValue)
 	if len(s.values) != 1 && !many && f.Value.Type() != "list" {
 		return fmt.Errorf("%s: --%s takes one value, but got %d", s.from, f.Name, len(s.values))

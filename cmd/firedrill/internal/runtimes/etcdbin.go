@@ -27,8 +27,8 @@ func (*EtcdBin) Type() string { return "list" }
 
 // Set adds the value of one --etcd-bin.
 func (b *EtcdBin) Set(value string) error {
-	if value == "" {
-		return nil
+	if strings.TrimSpace(value) == "" {
+		return errors.New("the value is empty")
 	}
 	more := EtcdBin(strings.TrimPrefix(string(*b)+","+value, ","))
 	seen := map[string]int{}

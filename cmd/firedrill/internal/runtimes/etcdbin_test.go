@@ -22,7 +22,7 @@ func TestEtcdBin(t *testing.T) {
 		{values: nil},
 		{values: []string{comma}, all: comma},
 		{values: []string{"first", "last"}, all: "last"},
-		{values: []string{""}},
+		{values: []string{""}, says: "the value is empty"},
 		{values: []string{"bin/etcd-3.6.17"}, all: "bin/etcd-3.6.17"},
 		{values: []string{"old", "m2=new", "m10=/opt/new"}, all: "old", on: map[string]string{"m2": "new", "m10": "/opt/new"}},
 		{values: []string{"m2=new,old"}, all: "old", on: map[string]string{"m2": "new"}},
