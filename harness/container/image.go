@@ -210,9 +210,10 @@ func (e *engine) ensureOwnImage(ctx context.Context) (string, error) {
 	return image.tag, err
 }
 
-// useAgain reports whether there is such an image. It is tagged anew, by which
-// the engine notes when it was last wanted: see pruneImages.
+// useAgain reports whether there is such an image, and protects it from pruneImages. It also tags the image anew, because
+// other users cannot see our records, and Docker's classic store notes the time of that.
 func (e *engine) useAgain(ctx context.Context, tag string) (bool, error) {
+	holdImage(tag)
 	_, err := e.api.ImageTag(ctx, client.ImageTagOptions{Source: tag, Target: tag})
 	if errdefs.IsNotFound(err) {
 		return false, nil
@@ -262,9 +263,8 @@ const imageAge = time.Hour
 // builtAge takes the place of imageAge for images that were built from a Dockerfile, because a build takes minutes.
 const builtAge = 30 * 24 * time.Hour
 
-// pruneImages removes images with a label that no container uses and that were
-// last wanted longer than age ago, and returns their names. Each build of our
-// binary has one, of the binary's size.
+// pruneImages removes the images with a label that no container and no running drill uses, and whose last use is longer
+// than age ago. It returns their names. Each build of our binary has one, of the binary's size.
 func (e *engine) pruneImages(ctx context.Context, label string, age time.Duration) ([]string, error) {
 	images, err := e.api.ImageList(ctx, client.ImageListOptions{Filters: client.Filters{}.Add("label", label)})
 	if err != nil {
@@ -284,11 +284,14 @@ func (e *engine) pruneImages(ctx context.Context, label string, age time.Duratio
 			continue // somebody else removed it, or it is young
 		}
 		for _, name := range names {
-			_, err := e.api.ImageRemove(ctx, name, client.ImageRemoveOptions{PruneChildren: true})
+			gone, err := ifUnused(name, keep, func() error {
+				_, err := e.api.ImageRemove(ctx, name, client.ImageRemoveOptions{PruneChildren: true})
+				return err
+			})
 			switch {
-			case err == nil:
+			case gone:
 				removed = append(removed, name)
-			case errdefs.IsConflict(err), errdefs.IsNotFound(err): // a container uses it; or it is gone
+			case err == nil, errdefs.IsConflict(err), errdefs.IsNotFound(err): // a drill or a container uses it, or it is gone
 			default:
 				errs = append(errs, fmt.Errorf("remove the image %s: %w", name, err))
 			}
@@ -297,6 +300,7 @@ func (e *engine) pruneImages(ctx context.Context, label string, age time.Duratio
 	return removed, errors.Join(errs...)
 }
 
+// lastUse returns the last use of an image that the engine knows of. There may have been a later one: see holdImage.
 func lastUse(image client.ImageInspectResult) time.Time {
 	last := image.Metadata.LastTagTime
 	if made, err := time.Parse(time.RFC3339Nano, image.Created); err == nil && made.After(last) {
