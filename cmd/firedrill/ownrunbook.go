@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runbookscan"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -152,10 +151,10 @@ const unchanged = "--cluster systemd, or --cluster kubeadm, runs it unchanged, i
 // guard refuses a runbook that must not run on this machine, because it was written for real servers. A script that also
 // calls firedrill only gets a warning, because it may choose between a drill and production itself.
 func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
-	if kind := runbookscan.Kind(path); kind != "" {
-		return needsCluster(fmt.Sprintf("%s, %s,", r.path, kind))
+	found := drill.ScanRunbook(path, os.Environ())
+	if found.Kind != "" {
+		return needsCluster(fmt.Sprintf("%s, %s,", r.path, found.Kind))
 	}
-	found := runbookscan.File(path, os.Environ())
 	risks := listRisks(found.Risks, filepath.Dir(path))
 	if risks != "" && !found.CallsFiredrill && !r.unsafe {
 		err := fmt.Errorf("%s is refused, because it would act on this machine or on real servers, and never calls firedrill:%s", r.path, risks)
@@ -176,7 +175,7 @@ func (r *ownRunbook) guard(path string, warn func(string, ...any)) error {
 }
 
 // listRisks returns two lines for each risk. Files below dir are named from there.
-func listRisks(risks []runbookscan.Risk, dir string) string {
+func listRisks(risks []drill.RunbookRisk, dir string) string {
 	var list strings.Builder
 	for _, r := range risks[:min(len(risks), maxRisksShown)] {
 		fmt.Fprintf(&list, "\n  %s, line %d: %s\n      %s", strings.TrimPrefix(r.File, dir+"/"), r.Line, r.Reason, r.Command)

@@ -1,4 +1,4 @@
-package runbookscan
+package shellscan
 
 import (
 	"slices"
@@ -8,18 +8,18 @@ import (
 // isShort reports whether an argument is one or more short flags, as -rf.
 func isShort(arg string) bool { return len(arg) > 1 && arg[0] == '-' && arg[1] != '-' }
 
-// hasShort reports whether a short flag is given, alone or with others.
-func hasShort(args []string, flag rune) bool {
+// HasShort reports whether a short flag is given, alone or with others.
+func HasShort(args []string, flag rune) bool {
 	return slices.ContainsFunc(args, func(arg string) bool { return isShort(arg) && strings.ContainsRune(arg, flag) })
 }
 
-// operands returns the arguments that are not flags.
-func operands(args []string) []string {
+// Operands returns the arguments that are not flags.
+func Operands(args []string) []string {
 	return slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return arg == "" || arg[0] == '-' })
 }
 
-// values returns the values of these flags, in the forms --name value, --name=value, -nvalue and -abn value.
-func values(args []string, flags ...string) (all []string) {
+// Values returns the values of these flags, in the forms --name value, --name=value, -nvalue and -abn value.
+func Values(args []string, flags ...string) (all []string) {
 	for i, arg := range args {
 		for _, flag := range flags {
 			joined := flag + "="
@@ -36,8 +36,8 @@ func values(args []string, flags ...string) (all []string) {
 	return all
 }
 
-// last returns the last argument, or "".
-func last(args []string) string {
+// Last returns the last argument, or "".
+func Last(args []string) string {
 	if len(args) == 0 {
 		return ""
 	}

@@ -1,10 +1,9 @@
-package runbookscan
+package shellscan
 
 import (
 	"io"
 	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,17 +12,14 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// unknown stands for text that is known only when the runbook runs. A shell reads it as an ordinary letter.
-const unknown = "\x01"
+// Unknown stands for text that is known only when the script runs. A shell reads it as an ordinary letter.
+const Unknown = "\x01"
 
 const (
 	maxValues     = 32       // of one variable
 	maxFields     = 256      // of one word, as {1..1000}, and of an array
 	maxValueBytes = 64 << 10 // of one value
 )
-
-// setByDrill matches the variables whose value in a runbook is not the caller's.
-var setByDrill = regexp.MustCompile(`^(PWD$|KUBECONFIG$|ETCDCTL_|FIREDRILL_(BASTION|BY|HOSTS|SPARES|BACKUPS|CLUSTER_TOKEN|PEER_URL|CLIENT_URL))`)
 
 // variables has the values that each variable may have, one for each branch that set it. A value is a list, as an
 // array is; nil means that the script has not set it. "@" has the positional parameters.
@@ -50,7 +46,7 @@ func with(values [][]string, value []string) [][]string {
 }
 
 // subshell reads commands whose assignments are lost afterwards.
-func (s *scanner) subshell(read func()) {
+func (s *Shell) subshell(read func()) {
 	before, locals := maps.Clone(s.variables), s.locals
 	s.locals = nil
 	read()
@@ -58,7 +54,7 @@ func (s *scanner) subshell(read func()) {
 }
 
 // maybe reads commands that may not run. Afterwards a variable has its old values and its new ones.
-func (s *scanner) maybe(read func()) {
+func (s *Shell) maybe(read func()) {
 	before := maps.Clone(s.variables)
 	read()
 	for name := range s.variables {
@@ -70,15 +66,15 @@ func (s *scanner) maybe(read func()) {
 
 // choice is an environment in which each variable has its n-th value, or its last.
 type choice struct {
-	*scanner
+	*Shell
 	n    int
 	more bool // a variable that was read has further values
 }
 
 // choices calls read until each value of each variable that it reads was used once.
-func (s *scanner) choices(read func(*choice)) {
+func (s *Shell) choices(read func(*choice)) {
 	for n, more := 0, true; more; n++ {
-		c := &choice{scanner: s, n: n}
+		c := &choice{Shell: s, n: n}
 		read(c)
 		more = c.more
 	}
@@ -90,11 +86,11 @@ func (c *choice) value(name string) []string {
 	if value := values[min(c.n, len(values)-1)]; value != nil {
 		return value
 	}
-	if setByDrill.MatchString(name) {
-		return []string{unknown}
+	if name == "PWD" {
+		return []string{Unknown}
 	}
-	if inherited := c.environment.Get(name); inherited.IsSet() && !strings.HasPrefix(name, "FIREDRILL_") { // the drill removes those
-		return []string{inherited.Str}
+	if inherited, set := c.observer.Inherited(name); set {
+		return []string{inherited}
 	}
 	return nil
 }
@@ -112,7 +108,7 @@ func (c *choice) Get(name string) expand.Variable {
 	case name == "#":
 		value = []string{strconv.Itoa(len(c.value("@")))}
 	case name == "BASH_SOURCE" && c.script != nil:
-		value = []string{c.script.path}
+		value = []string{c.script.Path}
 	case name != "IFS": // it is mostly set for one read, and restored in ways that are not followed
 		value = c.value(name)
 	}
@@ -142,7 +138,7 @@ func (c *choice) config() *expand.Config {
 			_, err := io.WriteString(w, c.printed[node])
 			return err
 		},
-		ProcSubst: func(*syntax.ProcSubst) (string, error) { return unknown, nil },
+		ProcSubst: func(*syntax.ProcSubst) (string, error) { return Unknown, nil },
 	}
 }
 
@@ -159,7 +155,7 @@ func (c *choice) fields(words ...*syntax.Word) []string {
 			}
 		})
 		if !done {
-			all = append(all, unknown)
+			all = append(all, Unknown)
 		}
 	}
 	return all
@@ -169,7 +165,7 @@ func (c *choice) fields(words ...*syntax.Word) []string {
 func (c *choice) literal(word *syntax.Word) string { return c.text(expand.Literal, word) }
 
 func (c *choice) text(how func(*expand.Config, *syntax.Word) (string, error), word *syntax.Word) string {
-	text := unknown
+	text := Unknown
 	survives(func() { text = known(how(c.config(), word)) })
 	return text
 }
@@ -184,12 +180,12 @@ func survives(expansion func()) (ok bool) {
 
 func known(text string, err error) string {
 	if err != nil || len(text) > maxValueBytes {
-		return unknown
+		return Unknown
 	}
 	return text
 }
 
-func (s *scanner) assign(a *syntax.Assign) {
+func (s *Shell) assign(a *syntax.Assign) {
 	if a.Name == nil || a.Naked {
 		return
 	}
@@ -216,18 +212,18 @@ func (s *scanner) assign(a *syntax.Assign) {
 	s.variables[a.Name.Value] = values
 }
 
-// latest returns the value that a variable was given last.
-func (s *scanner) latest(name string) string {
-	return strings.Join((&choice{scanner: s}).value(name), " ")
+// Latest returns the value that a variable was given last.
+func (s *Shell) Latest(name string) string {
+	return strings.Join((&choice{Shell: s}).value(name), " ")
 }
 
-// absolute returns a path from the current directory, which is unknown until the script changes it.
-func (s *scanner) absolute(path string) string {
-	if filepath.IsAbs(path) || strings.HasPrefix(path, unknown) {
+// Absolute returns a path from the current directory, which is unknown until the script changes it.
+func (s *Shell) Absolute(path string) string {
+	if filepath.IsAbs(path) || strings.HasPrefix(path, Unknown) {
 		return filepath.Clean(path)
 	}
-	if whole := filepath.Join(s.latest("PWD"), path); filepath.IsAbs(whole) || strings.HasPrefix(whole, unknown) {
+	if whole := filepath.Join(s.Latest("PWD"), path); filepath.IsAbs(whole) || strings.HasPrefix(whole, Unknown) {
 		return whole
 	}
-	return unknown + "/" + path // it leaves the unknown directory by ..
+	return Unknown + "/" + path // it leaves the unknown directory by ..
 }

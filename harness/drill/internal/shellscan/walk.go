@@ -1,4 +1,4 @@
-package runbookscan
+package shellscan
 
 import (
 	"maps"
@@ -10,13 +10,13 @@ import (
 
 // function is a shell function or an alias.
 type function struct {
-	script          *script
+	script          *Script
 	body            *syntax.Stmt
 	called, running bool
 }
 
 // walk reads all commands below a node, in the order in which they would run.
-func (s *scanner) walk(root syntax.Node) {
+func (s *Shell) walk(root syntax.Node) {
 	syntax.Walk(root, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Stmt:
@@ -30,7 +30,7 @@ func (s *scanner) walk(root syntax.Node) {
 				s.define(n.Name.Value, &function{script: s.script, body: n.Body})
 			}
 		case *syntax.CmdSubst:
-			s.output = unknown
+			s.output = Unknown
 			s.subshell(func() { s.list(n.Stmts) })
 			s.printed[n] = s.output
 		case *syntax.Subshell:
@@ -57,14 +57,14 @@ func (s *scanner) walk(root syntax.Node) {
 	})
 }
 
-func (s *scanner) list(statements []*syntax.Stmt) {
+func (s *Shell) list(statements []*syntax.Stmt) {
 	for _, statement := range statements {
 		s.walk(statement)
 	}
 }
 
 // at makes a node the current command until leave is called.
-func (s *scanner) at(node syntax.Node) (leave func()) {
+func (s *Shell) at(node syntax.Node) (leave func()) {
 	callers := s.callers
 	if s.script != nil {
 		s.callers = append(s.callers, command{s.script, node})
@@ -72,50 +72,63 @@ func (s *scanner) at(node syntax.Node) (leave func()) {
 	return func() { s.callers = callers }
 }
 
-func (s *scanner) statement(n *syntax.Stmt) {
-	if s.statements++; s.statements > maxStatements {
-		s.Unchecked = "it has too many commands to follow"
+func (s *Shell) statement(n *syntax.Stmt) {
+	if s.statements++; s.Exhausted() {
 		return
 	}
-	input := s.input
+	if n.Background {
+		defer s.bound()()
+	}
+	outer := s.input
 	for _, r := range n.Redirs {
 		s.redirect(r)
 	}
 	if n.Cmd != nil {
 		s.walk(n.Cmd)
 	}
-	s.input = input
+	s.input = outer
 }
 
-func (s *scanner) redirect(r *syntax.Redirect) {
+// bound makes Bounded true until leave is called.
+func (s *Shell) bound() (leave func()) {
+	outer := s.bounded
+	s.bounded = true
+	return func() { s.bounded = outer }
+}
+
+func (s *Shell) redirect(r *syntax.Redirect) {
 	s.walk(r)
 	defer s.at(r)()
-	switch c := (&choice{scanner: s}); r.Op {
+	switch c := (&choice{Shell: s}); r.Op {
 	case syntax.Hdoc, syntax.DashHdoc:
-		s.input = c.text(expand.Document, r.Hdoc)
+		s.input = input{text: c.text(expand.Document, r.Hdoc)}
 	case syntax.WordHdoc:
-		s.input = c.literal(r.Word)
-	case syntax.RdrIn, syntax.DplIn:
-		s.input = unknown
+		s.input = input{text: c.literal(r.Word)}
+	case syntax.RdrIn:
+		s.input = input{file: c.literal(r.Word)}
+	case syntax.DplIn:
+		s.input = input{text: Unknown}
 	case syntax.DplOut:
 	default:
-		s.choices(func(c *choice) { s.changes(r.Op.String(), c.literal(r.Word)) })
+		s.choices(func(c *choice) { s.observer.Writes(r.Op.String(), c.literal(r.Word)) })
 	}
 }
 
-func (s *scanner) binary(n *syntax.BinaryCmd) {
+func (s *Shell) binary(n *syntax.BinaryCmd) {
 	if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
 		s.walk(n.X)
 		s.maybe(func() { s.walk(n.Y) })
 		return
 	}
+	leave := s.bound()
 	s.subshell(func() { s.walk(n.X) })
-	s.input = s.output
+	leave()
+	s.input = input{text: s.output}
 	s.subshell(func() { s.walk(n.Y) })
 }
 
 // iterate gives the variable of a for loop all its values at once, so that the body is read once.
-func (s *scanner) iterate(n *syntax.WordIter) {
+func (s *Shell) iterate(n *syntax.WordIter) {
 	for _, word := range n.Items {
 		s.walk(word)
 	}
@@ -130,12 +143,12 @@ func (s *scanner) iterate(n *syntax.WordIter) {
 		}
 	})
 	if values == nil {
-		values = [][]string{{unknown}}
+		values = [][]string{{Unknown}}
 	}
 	s.variables[n.Name.Value] = values
 }
 
-func (s *scanner) declare(n *syntax.DeclClause) {
+func (s *Shell) declare(n *syntax.DeclClause) {
 	for _, a := range n.Args {
 		s.walk(a)
 		if a.Name != nil && s.locals != nil && n.Variant.Value == "local" && s.locals[a.Name.Value] == nil {
@@ -146,7 +159,7 @@ func (s *scanner) declare(n *syntax.DeclClause) {
 }
 
 // simple reads a simple command, once for each value of its variables.
-func (s *scanner) simple(n *syntax.CallExpr) {
+func (s *Shell) simple(n *syntax.CallExpr) {
 	defer s.at(n)()
 	for _, word := range n.Args {
 		s.walk(word)
@@ -173,11 +186,11 @@ func (s *scanner) simple(n *syntax.CallExpr) {
 	maps.Copy(s.variables, before)
 }
 
-// dispatch prefers a function to a program, as a shell does. So a function ssh that calls firedrill is no risk.
-func (s *scanner) dispatch(argv []string) {
+// dispatch prefers a function to a program, as a shell does.
+func (s *Shell) dispatch(argv []string) {
 	definitions := s.functions[argv[0]]
 	if len(definitions) == 0 || slices.ContainsFunc(definitions, func(f *function) bool { return f.running }) { // as in alias ssh='ssh -n'
-		s.run(argv)
+		s.Run(argv)
 		return
 	}
 	s.call(definitions[0], argv[1:])
@@ -186,17 +199,17 @@ func (s *scanner) dispatch(argv []string) {
 	}
 }
 
-func (s *scanner) define(name string, f *function) {
+func (s *Shell) define(name string, f *function) {
 	// A library may be sourced more than once.
 	again := func(old *function) bool {
-		return old.script != nil && f.script != nil && old.script.path == f.script.path && old.body.Pos() == f.body.Pos()
+		return old.script != nil && f.script != nil && old.script.Path == f.script.Path && old.body.Pos() == f.body.Pos()
 	}
 	if all := s.functions[name]; len(all) < maxValues && !slices.ContainsFunc(all, again) {
 		s.functions[name] = append(all, f)
 	}
 }
 
-func (s *scanner) call(f *function, args []string) {
+func (s *Shell) call(f *function, args []string) {
 	outer := s.locals
 	s.locals = variables{"@": s.variables.of("@")}
 	s.variables.set("@", args...)

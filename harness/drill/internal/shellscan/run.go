@@ -1,4 +1,4 @@
-package runbookscan
+package shellscan
 
 import (
 	"cmp"
@@ -63,28 +63,25 @@ func isAssignment(arg string) bool {
 	return ok && syntax.ValidName(name)
 }
 
-// run reads a command that is not a function.
-func (s *scanner) run(argv []string) {
+// Run reads a command that is not a function.
+func (s *Shell) Run(argv []string) {
 	if len(argv) == 0 || s.builtin(argv[0], argv[1:]) {
 		return
 	}
 	name, args := filepath.Base(argv[0]), argv[1:]
 	_, wraps := wrappers[name]
+	follow := s.observer.Runs(argv)
 	switch output, prints := s.prints(name, args); {
+	case !follow:
 	case prints:
 		s.output = output
 		return
-	case isFiredrill(name, args):
-		s.CallsFiredrill = true // its arguments are for a drill's host
-		if len(args) > 2 && args[1] == "cp" && !remotePath.MatchString(last(args)) {
-			s.changes("firedrill", last(args))
-		}
 	case slices.Contains(shells, name):
 		s.subshell(func() { s.childShell(args) })
-	case (name == "su" || name == "runuser" || name == "flock") && len(values(args, "-c", "--command")) > 0:
-		s.subshell(func() { s.inline(values(args, "-c", "--command")[0]) })
+	case (name == "su" || name == "runuser" || name == "flock") && len(Values(args, "-c", "--command")) > 0:
+		s.subshell(func() { s.inline(Values(args, "-c", "--command")[0]) })
 	case name == "su":
-		s.subshell(func() { s.inline(s.input) })
+		s.subshell(func() { s.childShell(nil) })
 	case wraps:
 		s.subshell(func() { s.wrapped(name, args) })
 		return
@@ -92,29 +89,23 @@ func (s *scanner) run(argv []string) {
 		s.find(args)
 		return
 	default:
-		s.computed = s.computed || strings.Contains(name, unknown)
-		s.judge(argv)
+		s.computed = s.computed || strings.Contains(name, Unknown)
 		s.start(argv)
 	}
-	s.output = unknown
-}
-
-// isFiredrill also knows the program by its arguments, if its name is computed or is that of a release's file.
-func isFiredrill(name string, args []string) bool {
-	return name == "firedrill" || (name == unknown || strings.HasPrefix(name, "firedrill-")) && len(args) > 1 && args[0] == "host"
+	s.output = Unknown
 }
 
 // builtin follows a command that changes the shell's state or prints nothing, and reports whether it is one.
-func (s *scanner) builtin(name string, args []string) bool {
+func (s *Shell) builtin(name string, args []string) bool {
 	switch name {
 	case ":", "true", "false", "[", "test", "exit", "return":
 	case "cd", "pushd":
-		s.variables.set("PWD", s.absolute(cmp.Or(last(operands(args)), unknown)))
+		s.variables.set("PWD", s.Absolute(cmp.Or(Last(Operands(args)), Unknown)))
 		if slices.Contains(args, "-") {
-			s.variables.set("PWD", unknown)
+			s.variables.set("PWD", Unknown)
 		}
 	case "popd":
-		s.variables.set("PWD", unknown)
+		s.variables.set("PWD", Unknown)
 	case "eval":
 		s.inline(strings.Join(args, " "))
 	case "alias":
@@ -125,7 +116,7 @@ func (s *scanner) builtin(name string, args []string) bool {
 			}
 		}
 	case "trap":
-		if handler := operands(args); len(handler) > 0 {
+		if handler := Operands(args); len(handler) > 0 {
 			s.subshell(func() { s.inline(handler[0]) })
 		}
 	case ".", "source":
@@ -133,18 +124,18 @@ func (s *scanner) builtin(name string, args []string) bool {
 			break
 		}
 		if file := s.open(args[0]); file != nil {
-			s.shell(file)
+			s.Source(file)
 		}
 	case "read", "mapfile", "readarray", "getopts":
-		for _, variable := range append(operands(args), "OPTARG") {
-			s.variables.set(variable, unknown)
+		for _, variable := range append(Operands(args), "OPTARG") {
+			s.variables.set(variable, Unknown)
 		}
 	case "set":
 		if at := slices.Index(args, "--"); at >= 0 {
 			s.variables.set("@", args[at+1:]...)
 		}
 	case "shift":
-		n, _ := strconv.Atoi(cmp.Or(last(args), "1"))
+		n, _ := strconv.Atoi(cmp.Or(Last(args), "1"))
 		var shifted [][]string
 		for _, all := range s.variables.of("@") {
 			shifted = with(shifted, all[min(max(n, 0), len(all)):])
@@ -157,28 +148,28 @@ func (s *scanner) builtin(name string, args []string) bool {
 }
 
 // prints returns the output of the harmless commands by which scripts compute paths and commands.
-func (s *scanner) prints(name string, args []string) (output string, ok bool) {
-	operand := cmp.Or(last(operands(args)), unknown)
+func (s *Shell) prints(name string, args []string) (output string, ok bool) {
+	operand := cmp.Or(Last(Operands(args)), Unknown)
 	switch {
 	case name == "echo":
 		return strings.Join(args, " "), true
 	case name == "printf" && len(args) > 1 && args[0] == "-v":
-		s.variables.set(args[1], unknown)
+		s.variables.set(args[1], Unknown)
 		return "", true
 	case name == "printf" && len(args) > 0:
 		text, _, err := expand.Format(&expand.Config{}, args[0], append([]string{}, args[1:]...))
 		return known(text, err), true
 	case name == "cat" && len(args) == 0:
-		return cmp.Or(s.input, unknown), true
+		return cmp.Or(s.input.text, Unknown), true
 	case name == "pwd":
-		return s.latest("PWD"), true
-	case name == "dirname" && operand != unknown:
+		return s.Latest("PWD"), true
+	case name == "dirname" && operand != Unknown:
 		return filepath.Dir(operand), true
 	case name == "readlink" || name == "realpath":
-		if target, err := filepath.EvalSymlinks(s.absolute(operand)); err == nil && strings.HasPrefix(operand, s.dir) {
+		if target, err := filepath.EvalSymlinks(s.Absolute(operand)); err == nil && strings.HasPrefix(operand, s.dir) {
 			return target, true // the runbook is a link, and its library lies beside the target
 		}
-		return s.absolute(operand), true
+		return s.Absolute(operand), true
 	case name == "which" || name == "type" || name == "command" && len(args) > 0 && strings.EqualFold(args[0], "-v"):
 		return operand, true
 	}
@@ -186,7 +177,7 @@ func (s *scanner) prints(name string, args []string) (output string, ok bool) {
 }
 
 // childShell reads what a shell with these arguments runs: a string, a file, or its input.
-func (s *scanner) childShell(args []string) {
+func (s *Shell) childShell(args []string) {
 	rest := args
 	for len(rest) > 0 && strings.HasPrefix(rest[0], "-") {
 		if isShort(rest[0]) && strings.HasSuffix(rest[0], "o") && len(rest) > 1 { // as -euo pipefail
@@ -196,25 +187,28 @@ func (s *scanner) childShell(args []string) {
 	}
 	flags := args[:len(args)-len(rest)]
 	switch {
-	case hasShort(flags, 'n'): // it only parses
-	case hasShort(flags, 'c') && len(rest) > 0:
+	case HasShort(flags, 'n'): // it only parses
+	case HasShort(flags, 'c') && len(rest) > 0:
 		s.variables.set("@", rest[min(2, len(rest)):]...)
 		s.inline(rest[0])
-	case hasShort(flags, 's') || len(rest) == 0:
+	case HasShort(flags, 's') || len(rest) == 0:
 		s.variables.set("@", rest...)
-		text := s.input
-		s.input = unknown
-		s.inline(text)
+		in := s.input
+		if s.input = (input{text: Unknown}); in.file == "" {
+			s.inline(in.text)
+		} else if file := s.open(in.file); file != nil {
+			s.Source(file)
+		}
 	default:
 		if file := s.open(rest[0]); file != nil {
-			s.variables.set("0", file.path)
+			s.variables.set("0", file.Path)
 			s.variables.set("@", rest[1:]...)
-			s.shell(file)
+			s.Source(file)
 		}
 	}
 }
 
-func (s *scanner) wrapped(name string, args []string) {
+func (s *Shell) wrapped(name string, args []string) {
 	argv := wrappers[name].command(args)
 	own := args[:len(args)-len(argv)]
 	for _, arg := range own {
@@ -222,27 +216,30 @@ func (s *scanner) wrapped(name string, args []string) {
 			s.variables.set(variable, value)
 		}
 	}
+	if name == "timeout" {
+		defer s.bound()()
+	}
 	switch {
-	case len(argv) == 0 && name == "sudo" && (hasShort(own, 'i') || hasShort(own, 's')):
+	case len(argv) == 0 && name == "sudo" && (HasShort(own, 'i') || HasShort(own, 's')):
 		s.childShell(nil)
 	case len(argv) == 0:
 	case name == "watch" || name == "parallel":
 		s.inline(strings.Join(argv, " "))
 	case name == "xargs":
-		items := strings.Fields(cmp.Or(s.input, unknown))
-		if marks := values(own, "-I"); len(marks) > 0 {
-			s.run(replaced(argv, marks[0], last(items)))
+		items := strings.Fields(cmp.Or(s.input.text, Unknown))
+		if marks := Values(own, "-I"); len(marks) > 0 {
+			s.Run(replaced(argv, marks[0], Last(items)))
 		} else {
-			s.run(slices.Concat(argv, items))
+			s.Run(slices.Concat(argv, items))
 		}
 	default:
-		s.run(argv)
+		s.Run(argv)
 	}
 }
 
 // find reads the actions of find. Its output is a file in the last directory that it searches.
-func (s *scanner) find(args []string) {
-	found := unknown
+func (s *Shell) find(args []string) {
+	found := Unknown
 	for _, dir := range args {
 		if dir == "-L" || dir == "-H" || dir == "-P" {
 			continue
@@ -250,15 +247,15 @@ func (s *scanner) find(args []string) {
 		if strings.HasPrefix(dir, "-") {
 			break
 		}
-		found = filepath.Join(dir, unknown)
+		found = filepath.Join(dir, Unknown)
 		for i, arg := range args {
 			switch arg {
 			case "-delete":
-				s.changes("find", found)
+				s.observer.Writes("find", found)
 			case "-exec", "-execdir":
 				action := args[i+1:]
 				if end := slices.IndexFunc(action, func(word string) bool { return word == ";" || word == "+" }); end >= 0 {
-					s.run(replaced(action[:end], "{}", found))
+					s.Run(replaced(action[:end], "{}", found))
 				}
 			}
 		}
@@ -267,27 +264,27 @@ func (s *scanner) find(args []string) {
 }
 
 // start reads a script that is started by its path, or by its interpreter.
-func (s *scanner) start(argv []string) {
+func (s *Shell) start(argv []string) {
 	if name := strings.TrimRight(filepath.Base(argv[0]), "0123456789."); slices.Contains([]string{"python", "perl", "ruby", "node"}, name) {
-		if scripts := operands(argv[1:]); len(scripts) > 0 {
+		if scripts := Operands(argv[1:]); len(scripts) > 0 {
 			if file := s.open(scripts[0]); file != nil {
-				s.search(file)
+				s.observer.Skips(file)
 			}
 		}
 		return
 	}
-	if !strings.Contains(argv[0], "/") || programs[filepath.Base(argv[0])] != "" {
+	if !strings.Contains(argv[0], "/") {
 		return
 	}
 	if file := s.open(argv[0]); file != nil {
 		s.subshell(func() {
-			s.variables.set("0", file.path)
-			s.variables.set("@", argv[1:]...)
-			if strings.HasPrefix(file.text, "#!") {
-				s.program(file)
-			} else {
-				s.shell(file)
+			if strings.HasPrefix(file.Text, "#!") {
+				s.Start(file, argv[1:]...)
+				return
 			}
+			s.variables.set("0", file.Path)
+			s.variables.set("@", argv[1:]...)
+			s.Source(file)
 		})
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
 )
 
 const (
@@ -66,7 +68,7 @@ var remotePath = regexp.MustCompile(`^[^/]+:`)
 // judge reports a program that acts outside the drill with these arguments.
 func (s *scanner) judge(argv []string) {
 	name, args := filepath.Base(argv[0]), argv[1:]
-	words, risky := operands(args), subcommands[name]
+	words, risky := shellscan.Operands(args), subcommands[name]
 	switch {
 	case programs[name] != "":
 		s.report(name, programs[name])
@@ -76,17 +78,17 @@ func (s *scanner) judge(argv []string) {
 		s.report(name, risky.reason)
 	case name == "rsync" && slices.ContainsFunc(words, remotePath.MatchString):
 		s.report(name, reachesMachines)
-	case (name == "pkill" || name == "killall") && (strings.Contains(last(words), "etcd") || strings.Contains(last(words), "kube")):
+	case (name == "pkill" || name == "killall") && (strings.Contains(shellscan.Last(words), "etcd") || strings.Contains(shellscan.Last(words), "kube")):
 		s.report(name, "ends this machine's processes")
-	case (name == "pidof" || name == "pgrep") && strings.Contains(last(words), "etcd"):
+	case (name == "pidof" || name == "pgrep") && strings.Contains(shellscan.Last(words), "etcd"):
 		s.report(name, "looks for this machine's etcd")
-	case name == "etcdctl" && slices.ContainsFunc(append(values(args, "--endpoints"), s.latest("ETCDCTL_ENDPOINTS")), isFixed):
+	case name == "etcdctl" && slices.ContainsFunc(append(shellscan.Values(args, "--endpoints"), s.shell.Latest("ETCDCTL_ENDPOINTS")), isFixed):
 		s.report(name, "is given endpoints that are not the drill's")
 	case (name == "kubectl" || name == "oc" || name == "helm") && s.otherKubeconfig(args):
 		s.report(name, "is given a kubeconfig that is not the drill's")
 	}
 	s.changes(name, written(name, args)...)
-	if name == "rm" || (name == "chown" || name == "chmod") && hasShort(args, 'R') {
+	if name == "rm" || (name == "chown" || name == "chmod") && shellscan.HasShort(args, 'R') {
 		for _, path := range words {
 			s.changesBelow(name, path)
 		}
@@ -94,16 +96,16 @@ func (s *scanner) judge(argv []string) {
 }
 
 // isFixed reports whether a value is known before the drill, whose addresses and directories are not.
-func isFixed(value string) bool { return value != "" && !strings.Contains(value, unknown) }
+func isFixed(value string) bool { return value != "" && !strings.Contains(value, shellscan.Unknown) }
 
 func (s *scanner) otherKubeconfig(args []string) bool {
-	path := last(append([]string{s.latest("KUBECONFIG")}, values(args, "--kubeconfig")...))
-	return isFixed(s.absolute(path)) && path != ""
+	path := shellscan.Last(append([]string{s.shell.Latest("KUBECONFIG")}, shellscan.Values(args, "--kubeconfig")...))
+	return isFixed(s.shell.Absolute(path)) && path != ""
 }
 
 // written returns the paths that a program changes.
 func written(name string, args []string) []string {
-	words := operands(args)
+	words := shellscan.Operands(args)
 	switch name {
 	case "rm", "rmdir", "unlink", "shred", "truncate", "touch", "mkdir", "tee", "chown", "chgrp", "chmod", "chattr", "setfacl",
 		"restorecon", "mount", "umount", "gzip", "gunzip", "ed", "vi", "vim", "nano":
@@ -111,7 +113,7 @@ func written(name string, args []string) []string {
 	case "mv":
 		return append(words, copied(args)...)
 	case "install":
-		if hasShort(args, 'd') {
+		if shellscan.HasShort(args, 'd') {
 			return words
 		}
 		return copied(args)
@@ -120,39 +122,39 @@ func written(name string, args []string) []string {
 	case "rsync":
 		return copied(words) // its -t names no directory
 	case "sed", "perl", "yq":
-		if hasShort(args, 'i') || slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--in") }) {
+		if shellscan.HasShort(args, 'i') || slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--in") }) {
 			return words
 		}
 	case "dd":
-		return values(args, "of")
+		return shellscan.Values(args, "of")
 	case "tar":
-		if len(args) > 0 && (hasShort(args, 'x') || slices.Contains(args, "--extract") || strings.Contains(args[0], "x") && args[0][0] != '-') {
-			return []string{last(append([]string{"."}, values(args, "-C", "--directory")...))}
+		if len(args) > 0 && (shellscan.HasShort(args, 'x') || slices.Contains(args, "--extract") || strings.Contains(args[0], "x") && args[0][0] != '-') {
+			return []string{shellscan.Last(append([]string{"."}, shellscan.Values(args, "-C", "--directory")...))}
 		}
 	case "unzip":
-		return values(args, "-d")
+		return shellscan.Values(args, "-d")
 	case "curl":
-		return values(args, "-o", "--output")
+		return shellscan.Values(args, "-o", "--output")
 	case "wget":
-		return values(args, "-O", "-P", "--output-document", "--directory-prefix")
+		return shellscan.Values(args, "-O", "-P", "--output-document", "--directory-prefix")
 	case "etcd", "etcdctl", "etcdutl":
-		paths := values(args, "--data-dir", "--wal-dir")
+		paths := shellscan.Values(args, "--data-dir", "--wal-dir")
 		if slices.Contains(words, "snapshot") && slices.Contains(words, "save") {
-			paths = append(paths, last(words))
+			paths = append(paths, shellscan.Last(words))
 		}
 		return paths
 	case "docker", "podman", "nerdctl":
-		return slices.DeleteFunc(values(args, "-v", "--volume"), func(volume string) bool { return strings.HasSuffix(volume, ":ro") })
+		return slices.DeleteFunc(shellscan.Values(args, "-v", "--volume"), func(volume string) bool { return strings.HasSuffix(volume, ":ro") })
 	}
 	return nil
 }
 
 // copied returns the destination of a copy, and the names that the sources get if it is a directory.
 func copied(args []string) []string {
-	sources := operands(args)
-	to := last(values(args, "-t", "--target-directory"))
+	sources := shellscan.Operands(args)
+	to := shellscan.Last(shellscan.Values(args, "-t", "--target-directory"))
 	if to == "" {
-		to, sources = last(sources), sources[:max(len(sources)-1, 0)]
+		to, sources = shellscan.Last(sources), sources[:max(len(sources)-1, 0)]
 	}
 	paths := []string{to}
 	for _, source := range sources {
@@ -165,11 +167,11 @@ func copied(args []string) []string {
 func (s *scanner) changes(program string, paths ...string) {
 	for _, path := range paths {
 		for _, prefix := range etcdPaths {
-			if path != "" && strings.HasPrefix(s.absolute(path), prefix) {
+			if path != "" && strings.HasPrefix(s.shell.Absolute(path), prefix) {
 				s.report(program, "changes this machine's "+prefix)
 			}
 		}
-		if match := otherDataDir.FindStringSubmatch(s.absolute(path)); match != nil && (program == "rm" || program == "mv") {
+		if match := otherDataDir.FindStringSubmatch(s.shell.Absolute(path)); match != nil && (program == "rm" || program == "mv") {
 			s.report(program, "changes this machine's "+match[1])
 		}
 	}
@@ -178,7 +180,7 @@ func (s *scanner) changes(program string, paths ...string) {
 // changesBelow reports a program that changes all below a directory or pattern that has one of etcd's paths, as /var/lib/*.
 // "/" and "/*" do not count, because "$dir/*" becomes that where the assignment of dir was not followed.
 func (s *scanner) changesBelow(program, pattern string) {
-	pattern = s.absolute(pattern)
+	pattern = s.shell.Absolute(pattern)
 	for _, path := range etcdPaths {
 		for dir := path; dir != "/" && pattern != "/*"; dir = filepath.Dir(dir) {
 			if matches, _ := filepath.Match(pattern, dir); matches {

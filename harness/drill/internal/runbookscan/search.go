@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
 )
 
 var (
@@ -26,8 +28,8 @@ var ordinaryWords = []string{"service", "salt", "knife", "reboot", "shutdown", "
 
 // search looks for words in a text that cannot be parsed. Words do not tell where a path is used, so etcd's paths count
 // only in a text that never names firedrill.
-func (s *scanner) search(file *script) {
-	text := docstring.ReplaceAllStringFunc(file.text, func(doc string) string { return strings.Repeat("\n", strings.Count(doc, "\n")) })
+func (s *scanner) search(file *shellscan.Script) {
+	text := docstring.ReplaceAllStringFunc(file.Text, func(doc string) string { return strings.Repeat("\n", strings.Count(doc, "\n")) })
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		if lines[i] = comment.ReplaceAllString(line, ""); message.MatchString(lines[i]) {
@@ -35,7 +37,7 @@ func (s *scanner) search(file *script) {
 		}
 	}
 	calls := slices.ContainsFunc(lines, firedrillWord.MatchString)
-	s.CallsFiredrill = s.CallsFiredrill || calls
+	s.found.CallsFiredrill = s.found.CallsFiredrill || calls
 	for i, line := range lines {
 		if firedrillWord.MatchString(line) {
 			continue

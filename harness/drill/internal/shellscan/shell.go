@@ -1,0 +1,208 @@
+package shellscan
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const (
+	maxStatements = 100_000 // in all, because a function is read again for each call
+	maxDepth      = 40      // of functions and scripts within each other
+)
+
+// Observer gives a Shell its files and variables, and learns what the script does.
+type Observer interface {
+	// Read returns the text of a file, by its absolute path.
+	Read(path string) (string, error)
+	// Inherited returns the value of a variable that the script has not set.
+	Inherited(name string) (value string, set bool)
+	// Runs is called for each command that is not a function and does not change the shell's state. With follow, the Shell
+	// goes on to the command that it wraps, or to the script that it starts.
+	Runs(argv []string) (follow bool)
+	// Writes is called for the file of a redirection, and for the files that find deletes.
+	Writes(by, path string)
+	// Skips is called for a script in another language, or with a syntax error.
+	Skips(*Script)
+}
+
+// Shell is the state of the shell that would run a script.
+type Shell struct {
+	observer  Observer
+	dir       string // of the first script
+	variables variables
+	locals    variables              // values that the current function's `local` has hidden
+	functions map[string][]*function // each definition, because a branch may choose one
+	printed   map[*syntax.CmdSubst]string
+	input     input  // of the current command
+	output    string // of the last command
+
+	script     *Script   // that is being read; nil: a string, as that of sh -c
+	callers    []command // the current command is the last
+	active     []string  // files that are being read
+	depth      int
+	statements int
+	computed   bool // see Computed
+	bounded    bool // see Bounded
+}
+
+// input is a command's standard input: a text, or a file.
+type input struct{ text, file string }
+
+// Script is a file with its text.
+type Script struct{ Path, Text string }
+
+// command is a place in a script.
+type command struct {
+	script *Script
+	node   syntax.Node
+}
+
+// New returns a shell. A script whose directory is not known is looked for in dir.
+func New(dir string, o Observer) *Shell {
+	return &Shell{observer: o, dir: dir, variables: variables{}, functions: map[string][]*function{}, printed: map[*syntax.CmdSubst]string{}}
+}
+
+// Start reads a program in the language that its #! line names.
+func (s *Shell) Start(file *Script, args ...string) {
+	s.variables.set("0", file.Path)
+	s.variables.set("@", args...)
+	if slices.Contains(shells, Interpreter(file.Text)) {
+		s.Source(file)
+	} else {
+		s.observer.Skips(file)
+	}
+}
+
+// Remote reads the command of ssh, which has the current input and none of the variables. Without a command, the input
+// has the commands. Functions stay, because scripts send them along by `declare -f`.
+func (s *Shell) Remote(command string) {
+	s.subshell(func() {
+		if s.variables = (variables{}); command == "" {
+			s.childShell(nil)
+		} else {
+			s.inline(command)
+		}
+	})
+}
+
+// Interpreter returns the name of the program that a #! line starts.
+func Interpreter(text string) string {
+	line, ok := strings.CutPrefix(words.FirstLine(text), "#!")
+	for argv := strings.Fields(line); ok && len(argv) > 0; {
+		name := filepath.Base(argv[0])
+		w, wraps := wrappers[name]
+		if !wraps {
+			return name
+		}
+		argv = w.command(argv[1:])
+	}
+	return ""
+}
+
+// Source reads a shell script, and keeps its variables and functions.
+func (s *Shell) Source(file *Script) {
+	parsed := parse(file.Text)
+	if parsed == nil {
+		s.observer.Skips(file)
+		return
+	}
+	s.active = append(s.active, file.Path)
+	s.within(file, parsed)
+	s.active = s.active[:len(s.active)-1]
+}
+
+// inline reads commands in a string. Their place is that of the command that has the string.
+func (s *Shell) inline(text string) {
+	if parsed := parse(text); parsed != nil {
+		s.within(nil, parsed)
+	}
+}
+
+// parse returns nil if the text is not a script in any dialect.
+func parse(text string) *syntax.File {
+	for _, dialect := range []syntax.LangVariant{syntax.LangBash, syntax.LangPOSIX, syntax.LangMirBSDKorn, syntax.LangZsh} {
+		if parsed, err := syntax.NewParser(syntax.Variant(dialect)).Parse(strings.NewReader(text), ""); err == nil {
+			return parsed
+		}
+	}
+	return nil
+}
+
+func (s *Shell) within(file *Script, node syntax.Node) {
+	if s.depth == maxDepth {
+		return
+	}
+	outer := s.script
+	s.script, s.depth = file, s.depth+1
+	s.walk(node)
+	s.script, s.depth = outer, s.depth-1
+}
+
+// open returns a script by the name that a command gives it, or nil.
+func (s *Shell) open(name string) *Script {
+	path := s.Absolute(name)
+	if at := strings.LastIndex(path, Unknown); at >= 0 {
+		path = filepath.Join(s.dir, path[at+len(Unknown):])
+	}
+	if slices.Contains(s.active, path) {
+		return nil
+	}
+	text, err := s.observer.Read(path)
+	if err != nil {
+		return nil
+	}
+	return &Script{path, text}
+}
+
+// Uncalled reads the functions whose call was not seen.
+func (s *Shell) Uncalled() {
+	for _, name := range slices.Sorted(maps.Keys(s.functions)) {
+		for _, f := range s.functions[name] {
+			if !f.called {
+				s.subshell(func() { s.call(f, []string{Unknown, Unknown, Unknown}) })
+			}
+		}
+	}
+}
+
+// Computed reports whether the name of a command was not known, so that it may be any function's.
+func (s *Shell) Computed() bool { return s.computed }
+
+// Exhausted reports whether the script has too many commands to follow them all.
+func (s *Shell) Exhausted() bool { return s.statements > maxStatements }
+
+// Bounded reports whether the script can go on although the current command never ends by itself: it runs in the
+// background, under timeout, or into a pipe.
+func (s *Shell) Bounded() bool { return s.bounded }
+
+// Place returns the place of the current command, or nil outside a script. The line is the innermost that names the
+// program, because `retry ssh m1` says more than the `"$@"` in retry.
+func (s *Shell) Place(program string) (file *Script, line int) {
+	if len(s.callers) == 0 {
+		return nil, 0
+	}
+	at := s.callers[len(s.callers)-1]
+	for _, c := range slices.Backward(s.callers) {
+		if strings.Contains(c.script.Line(int(c.node.Pos().Line())), program) {
+			at = c
+			break
+		}
+	}
+	return at.script, int(at.node.Pos().Line())
+}
+
+// Line returns a line by its number, which counts from 1.
+func (f *Script) Line(number int) string {
+	for line := range strings.SplitSeq(f.Text, "\n") {
+		if number--; number == 0 {
+			return line
+		}
+	}
+	return ""
+}
