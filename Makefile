@@ -9,9 +9,10 @@ GO         ?= go
 COMPILE    ?= env GOGC=400 $(GO)
 GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 ACTIONLINT ?= $(COMPILE) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+SHELLCHECK ?= shellcheck
 APIDIFF    ?= $(COMPILE) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
-.PHONY: all build etcd kubernetes release publish bench lint api format clean
+.PHONY: all build etcd kubernetes release publish bench lint shellcheck api format clean
 
 all: build
 
@@ -47,12 +48,18 @@ bench:
 # The measured tables of the manual.
 include .ci/tables.mk
 
-lint: api
+lint: api shellcheck
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml
 	$(GOLANGCI) run
 
-# Programs written against a released version must still compile. .ci/released holds the
-# exported names of each: a copy of the bin/today.api of that commit.
+# The scripts that go to real hosts and to the workstation. sh runs those that set a machine up, so they have no "#!".
+RECOVERER := harness/drill/internal/recoverer
+shellcheck:
+	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh
+	$(SHELLCHECK) $(filter-out %.py %.cfg,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
+
+# Programs written against a released version must still compile. .ci/released holds the bin/today.api of the newest
+# release, which has the exported names of the older ones too.
 api:
 	@mkdir -p bin
 	$(APIDIFF) -m -w bin/today.api github.com/etcd-firedrill/firedrill

@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-scenarios test-kubernetes compile-tests base-image
+.PHONY: short test test-all test-slice test-packages test-scenarios test-kubernetes test-race compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -43,8 +43,14 @@ $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !ga
 endef
 
 # Tests in a browser take a third of the time, so they wait for make test.
+WITHOUT_HOSTS = -short -skip InABrowser $(LONG) $(HOSTS) ./scenarios $(REST)
 short:
-	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m -short -skip InABrowser $(LONG) $(HOSTS) ./scenarios $(REST)
+	$(GOTEST) -p $$((3 * $(CORES))) -timeout 5m $(WITHOUT_HOSTS)
+
+# The race detector needs cgo, and a program that is linked with the C library cannot run on a host.
+test-race: export CGO_ENABLED = 1
+test-race:
+	$(GOTEST) -race -p $(CORES) -timeout 30m $(WITHOUT_HOSTS)
 
 test: compile-tests
 	$(call packages,$(NEED_NODE) $(SLOW))
@@ -55,7 +61,7 @@ test-all: compile-tests
 ifdef PART
 	$(call specs,part,$(PART))
 else
-	$(MAKE) -k -j1 test-packages test-scenarios test-kubernetes
+	$(MAKE) -k -j1 test-packages test-scenarios test-kubernetes test-race
 endif
 
 test-packages: compile-tests

@@ -217,7 +217,7 @@ func TestAnInterruptedRehearsal(t *testing.T) {
 			}
 			_, err := Run(ctx, onProcess(t), Options{Snapshot: path, Progress: told.take})
 			if context.Cause(ctx) == nil {
-				t.Skipf("it never told of %q", at)
+				t.Fatalf("got no event with %q, want one; the rehearsal returned %v", at, err)
 			}
 			if !errors.Is(err, why) && !errors.Is(err, context.Canceled) {
 				t.Errorf("%v", err)

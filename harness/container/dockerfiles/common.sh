@@ -8,6 +8,7 @@ for package; do
 done
 if [ -n "$missing" ]; then
     apt-get update -q --error-on=any
+    # shellcheck disable=SC2086 # one word for each package
     DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends $missing
 fi
 # Each host gets a copy of /var, so keep it small.

@@ -12,7 +12,7 @@ __firedrill_send() {
 
 # __firedrill_trace STATUS "$_"
 __firedrill_trace() {
-    local - IFS=' ' place= flags= frame words
+    local - IFS=' ' place='' flags='' frame words
     builtin set +eux
     [[ ${FUNCNAME[1]} == __firedrill_* || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 4; frame++)); do
@@ -29,6 +29,7 @@ __firedrill_trace() {
     [[ $BASH_COMMAND == trap*RETURN ]] && __firedrill_untrace=1
 
     builtin set -f
+    # shellcheck disable=SC2206 # it is to be split, and set -f stops globbing
     words=(${BASH_COMMAND:0:200})
     builtin declare -F -- "${words[0]}" >/dev/null && flags+=f
     [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i
@@ -48,7 +49,7 @@ __firedrill_piped() {
 
 # Only the runbook's own files are traced, and sudo has closed the descriptors.
 if [[ -e /dev/fd/251 && -z ${BASH_EXECUTION_STRING-} && -f $0 && ($0 != /* || $0 == /opt/runbook/* || $0 == /usr/local/lib/firedrill/page) ]]; then
-    __firedrill_command= __firedrill_place= __firedrill_untrace=
+    __firedrill_command='' __firedrill_place='' __firedrill_untrace=''
     if [[ -n ${FIREDRILL_AT-} && /dev/stdin -ef /dev/null ]]; then # a script that the runbook starts in the background
         builtin export FIREDRILL_JOB=1
     fi
