@@ -39,7 +39,7 @@ const (
 // seeExpiredCertificates records the certificates that the members serve after the strike, if a check needs them.
 func (d *drill) seeExpiredCertificates(ctx context.Context) {
 	if aboutCertificates(d.scenario) {
-		ctx, cancel := context.WithTimeout(ctx, listenPatience)
+		ctx, cancel := context.WithTimeout(ctx, d.site.Limit(listenPatience))
 		defer cancel()
 		d.recorder.SetCertificatesStruck(d.site.Hosts.ServedCertificates(ctx, d.struckHosts()))
 	}

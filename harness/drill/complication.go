@@ -70,7 +70,7 @@ func (p *plan) leavesNoHost(premise harness.Check) bool {
 // recoverComplicated applies the complication, runs the recovery, and keeps the promises that fit its end.
 func (d *drill) recoverComplicated(ctx context.Context) error {
 	var c harness.ComplicationRecord
-	if err := wait.Within(ctx, strikeDeadline+d.recorder.Slack(strikeDeadline), func(ctx context.Context) (err error) {
+	if err := wait.Within(ctx, d.site.Limit(strikeDeadline), func(ctx context.Context) (err error) {
 		c, err = d.site.Complicate(ctx, d.plan.complication.Name)
 		return err
 	}); err != nil {
@@ -105,7 +105,8 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 	if err := d.site.Hosts.Reconnect(ctx, h); err != nil {
 		return err
 	}
-	patient, cancel := context.WithTimeout(ctx, returnPatience+d.recorder.Slack(returnPatience))
+	// The other members run, so they do not hold up its initial check.
+	patient, cancel := context.WithTimeout(ctx, d.site.Limit(returnPatience)-d.site.Pace().InitialCheck)
 	defer cancel()
 	if wait.Until(patient, wait.Often, c.Host+" serves", func(ctx context.Context) (bool, string) {
 		ctx, cancel := context.WithTimeout(ctx, probePatience)

@@ -1,11 +1,12 @@
 package drill
 
 import (
+	"context"
 	"time"
 )
 
 // The drill's own deadlines. None decides a verdict: if one passes, the error names the wait, or the checks see less. They
-// grow with the preloaded data: see record.Recorder.Slack. The recovery's deadline is in recoverykind.go.
+// grow with the members' settings and the preloaded data: see site.Site.Limit. The recovery's is in recoverykind.go.
 const (
 	archiveDeadline = 30 * time.Second // the store of backups opened, the bundle of certificates kept
 	hostsDeadline   = 5 * time.Minute  // hosts up; a Kubernetes cluster may make their disks and pull their image first
@@ -14,6 +15,7 @@ const (
 	steadyPatience  = 30 * time.Second // every writer acknowledged, backups taken; see steadyDeadline
 	strikeDeadline  = 60 * time.Second // all faults in effect
 	detectDeadline  = 20 * time.Second // the disaster is seen by a fresh client
+	paceDeadline    = 10 * time.Second // the hosts asked for the settings of their etcd
 	settleDeadline  = 45 * time.Second // calm and redundant after the procedure
 	collectDeadline = 10 * time.Minute // dump, hashes, views; large datasets take minutes
 	trialDeadline   = 2 * time.Minute  // each; longer than the patiences in a trial together
@@ -43,6 +45,12 @@ const steadyAcks = 20
 // member and read again to be verified.
 func (d *drill) steadyDeadline() time.Duration {
 	return steadyPatience + 2*d.writing(steadyAcks) + d.site.Backups.UntilStrike(steadyPatience)
+}
+
+// readPace lets the waits after the recovery follow the settings that it left.
+func (d *drill) readPace(ctx context.Context) error {
+	d.site.ReadPace(ctx)
+	return nil
 }
 
 // writing is how long it takes until every writer has sent this many writes.

@@ -175,7 +175,7 @@ func (d *drill) detect(ctx context.Context) error {
 	wantsQuorumLoss := hasCheck(d.scenario.Premises, check.QuorumWasLost{})
 	patience := detectPatience
 	if wantsQuorumLoss {
-		patience = detectDeadline - time.Second
+		patience = d.site.Limit(detectDeadline) - time.Second
 	}
 	watch, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

@@ -50,7 +50,7 @@ const lookPatience = 5 * time.Second
 func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberView) {
 	var found []string
 	struck := cluster.Names(d.struckHosts())
-	ctx, cancel := context.WithTimeout(ctx, lookPatience)
+	ctx, cancel := context.WithTimeout(ctx, lookPatience+d.site.Pace().ElectionSlack()) // new members check nothing
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {
 		views := d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present())

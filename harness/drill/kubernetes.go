@@ -40,7 +40,7 @@ func (d *drill) changeObjects(ctx context.Context) error {
 	if d.kubernetes == nil {
 		return nil
 	}
-	return wait.Within(ctx, kubernetesChanges+d.recorder.Slack(kubernetesChanges), d.kubernetes.Change)
+	return wait.Within(ctx, d.site.Limit(kubernetesChanges), d.kubernetes.Change)
 }
 
 // recordKubernetes waits until the control plane has settled, records it, and stops it.

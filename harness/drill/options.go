@@ -234,6 +234,9 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("%v", err)
 	}
 	p.args = harness.ChangeFlags(s.Given.Args, args...)
+	if o.Within == 0 && !p.kind.manual && len(p.steps) > 0 { // a documented procedure may wait for each member in turn
+		p.within += time.Duration(len(p.hosts)) * p.cluster().Pace().Slack()
+	}
 	p.checks = checksOfPlan(p, written, o)
 	p.checks.assignTo(&p.scenario)
 	return p, nil

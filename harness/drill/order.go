@@ -42,7 +42,10 @@ func (d *drill) order(rt harness.Runtime) []part {
 			{"open to clients", 0, d.openToClients},
 		}
 	}
-	settling := []part{{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle}}
+	settling := []part{
+		{"read the members' pace", paceDeadline, d.readPace},
+		{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle},
+	}
 	if d.opts.Kubernetes {
 		parts = slices.Insert(parts, 3, part{"start Kubernetes", kubernetesStarts, d.startKubernetes})
 		settling = append(settling, part{"see what Kubernetes makes of it", 0, d.recordKubernetes})
@@ -59,7 +62,7 @@ func (d *drill) execute(ctx context.Context, rt harness.Runtime) error {
 	for _, part := range d.order(rt) {
 		// A part may end although the drill was stopped meanwhile: what it saw last is then not to be
 		// trusted.
-		if err := wait.Within(ctx, part.within+d.recorder.Slack(part.within), part.do); err != nil || ctx.Err() != nil {
+		if err := wait.Within(ctx, d.site.Limit(part.within), part.do); err != nil || ctx.Err() != nil {
 			return d.blame(ctx, part.name, err)
 		}
 	}

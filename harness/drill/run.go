@@ -63,7 +63,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	ctx, d.abort = context.WithCancelCause(ctx)
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
-	d.site = site.New(d.recorder, site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable, Layout: p.layout}, p.scenario.Backups)
+	d.site = site.New(d.recorder, *p.cluster(), p.scenario.Backups)
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom}}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
@@ -152,19 +152,20 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")
 	}
 	cluster, traffic := d.site.Cluster, d.plan.traffic
-	flags := cluster.Args
-	if first, ok := cluster.Member(cluster.Initial[0]); ok {
-		flags = first.Flags
-	}
 	d.recorder.Begin(harness.Evidence{
 		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
 		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: rerun, Batch: d.opts.Batch,
-		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: harness.ElectionTimeoutOf(flags), Cluster: d.opts.Cluster,
+		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace().ElectionTimeout, Cluster: d.opts.Cluster,
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
 		Complication: d.plan.complication,
 	})
 	return nil
+}
+
+// cluster returns the cluster that the plan creates.
+func (p *plan) cluster() *site.Cluster {
+	return &site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable, Layout: p.layout}
 }
 
 // close tears everything down, and returns why together with the errors of that. It has a deadline of its own, because the

@@ -41,7 +41,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 	service, giveUp := context.WithCancelCause(ctx)
 	looking, stop := context.WithCancel(ctx)
 	w := &standstillWatch{service: service}
-	seen := standstill.Cluster{ElectionTimeout: d.recorder.Evidence().ElectionTimeout, Slack: d.recorder.Slack(settleDeadline)}
+	seen := standstill.Cluster{Pace: d.site.Pace(), Slack: d.recorder.Slack(settleDeadline)}
 	var watching crew.Crew
 	watching.Go(func() {
 		jobsEnded := idle(ctx)

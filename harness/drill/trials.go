@@ -63,6 +63,7 @@ func (d *drill) recovered() cluster.Recovered {
 	hosts := d.site.Hosts
 	return cluster.Recovered{
 		Client: hosts.Client(), Hosts: hosts.Present(), Evidence: d.recorder.Evidence(), Stuck: d.stuck,
+		Slack:  d.site.Limit(trialDeadline) - trialDeadline,
 		IsDead: func(ctx context.Context, h harness.Host) bool { return hosts.LeftBehind(ctx, h, false) },
 	}
 }
@@ -99,8 +100,10 @@ func changedMembers(t harness.TrialRecord) bool {
 // an etcd that ends because of that looks like one that was refused.
 func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
 	full := d.noSpaceErrors.Load()
-	err = wait.Within(ctx, trialDeadline+d.recorder.Slack(trialDeadline), func(ctx context.Context) error {
-		tried, err = t.Try(ctx, d.recovered())
+	recovered := d.recovered()
+	waits := len(recovered.Hosts) + 2 // after the restart of each host and of all, and for the writes
+	err = wait.Within(ctx, trialDeadline+time.Duration(waits)*recovered.Slack, func(ctx context.Context) error {
+		tried, err = t.Try(ctx, recovered)
 		return err
 	})
 	if ctx.Err() == nil && (d.noSpaceErrors.Load() > full || d.mayFillDisks() && errors.Is(err, syscall.ENOSPC)) {
@@ -143,7 +146,7 @@ const unchangedPatience = 15 * time.Second
 // awaitUnchanged waits until the members are as they were at collection, because a trial on another cluster shows nothing.
 // It returns the difference, "" if there is none. If a trial has broken the cluster, it looks only once.
 func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
-	ctx, cancel := context.WithTimeout(ctx, unchangedPatience+d.recorder.Slack(unchangedPatience))
+	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(unchangedPatience))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
 		recovered, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -188,9 +190,10 @@ func (r *rehearsal) discard() error {
 	return err
 }
 
-// scaled extends a limit for a large snapshot.
+// scaled extends a limit for a large snapshot, and for the members' settings.
 func (r *rehearsal) scaled(limit time.Duration) time.Duration {
-	return limit + time.Duration(r.report.Source.Bytes/slowest)*time.Second
+	members := pace.Of(slices.Repeat([][]string{r.plan.args}, len(r.plan.hosts))...)
+	return limit + time.Duration(r.report.Source.Bytes/slowest)*time.Second + members.Slack()
 }
 
 // within sets a time limit, which errors name once it has passed.

@@ -110,7 +110,7 @@ type watch struct {
 // the looks at the others.
 func (w *watch) until(ctx context.Context, r harness.Recovered) {
 	begun := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, refusedPatience)
+	ctx, cancel := context.WithTimeout(ctx, limit(r, refusedPatience))
 	var dead crew.Crew
 	defer dead.Wait()
 	defer cancel()

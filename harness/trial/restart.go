@@ -135,7 +135,7 @@ func exitsOf(ctx context.Context, all, off []harness.Host) (map[string]int, erro
 // awaitReturn waits until every member answers, serves and lists the same members as before. It returns what differs, ""
 // if nothing does. It gives up early if an etcd ended several times, or ended because the others had expelled it.
 func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, before []harness.MemberView, exits map[string]int) (differs string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patienceWith(r))
+	ctx, cancel := context.WithTimeout(ctx, limit(r, patience))
 	defer cancel()
 	crashed := ""
 	err = wait.UntilOr(ctx, watchPeriod, "the members are as before", func(ctx context.Context) (bool, string, error) {

@@ -41,13 +41,15 @@ const (
 	restartPatience = 30 * time.Second
 )
 
-// patienceWith returns how long a trial waits for these members. Members with much data ask for extra time, because they
-// start slowly.
-func patienceWith(r harness.Recovered) time.Duration {
-	if slow, ok := r.(interface{ ExtraTime() time.Duration }); ok {
-		return patience + slow.ExtraTime()
+// slow is a recovered cluster whose members need extra time, because of their settings or the size of their data.
+type slow interface{ ExtraTime() time.Duration }
+
+// limit extends a time limit for the members of r.
+func limit(r harness.Recovered, usual time.Duration) time.Duration {
+	if members, ok := r.(slow); ok {
+		return usual + members.ExtraTime()
 	}
-	return patience
+	return usual
 }
 
 // KillOneMember powers the leader's host off and writes through the others. The leader is the hardest loss: if one of
@@ -160,7 +162,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 		return record, err
 	}
 	record.Struck = []string{t.Host}
-	again, cancel := context.WithTimeout(ctx, restartPatience)
+	again, cancel := context.WithTimeout(ctx, limit(r, restartPatience))
 	defer cancel()
 	if _, err := restarted.AwaitEtcd(again, "etcd was restarted", func(now harness.EtcdState) bool {
 		return now.Exits > before[at].Exits && now.PID != 0
@@ -182,7 +184,7 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 // awaitAgreement waits until all members list the same number of members, or etcd ended on one of the other hosts because
 // it was expelled.
 func awaitAgreement(ctx context.Context, r harness.Recovered, others []harness.Host, before []harness.EtcdState) (expelled []harness.HostExit, err error) {
-	ctx, cancel := context.WithTimeout(ctx, patienceWith(r))
+	ctx, cancel := context.WithTimeout(ctx, limit(r, patience))
 	defer cancel()
 	err = wait.UntilOr(ctx, 4*wait.Often, "the members agree", func(ctx context.Context) (bool, string, error) {
 		now, err := states(ctx, others)
@@ -208,7 +210,7 @@ func agree(views []harness.MemberView, members int) bool {
 }
 
 func writeThrough(ctx context.Context, r harness.Recovered, record *harness.TrialRecord, hosts []string) {
-	write, cancel := context.WithTimeout(ctx, patienceWith(r))
+	write, cancel := context.WithTimeout(ctx, limit(r, patience))
 	defer cancel()
 	below := record.Spec.String()
 	acked, err := r.Write(write, below, writes, hosts)

@@ -9,7 +9,7 @@ import (
 
 func TestTrialsWaitLongerForMembersWithMuchData(t *testing.T) {
 	for _, slack := range []time.Duration{0, time.Minute} {
-		if got := patienceWith(cluster.Recovered{Slack: slack}); got != patience+slack {
+		if got := limit(cluster.Recovered{Slack: slack}, patience); got != patience+slack {
 			t.Errorf("with a slack of %v a trial waits for %v", slack, got)
 		}
 	}

@@ -23,7 +23,7 @@ type Recovered struct {
 	Evidence harness.Evidence
 	IsDead   func(context.Context, harness.Host) bool // reports whether a host is off and was left behind; nil: none is
 	Stuck    []string                                 // hosts whose members are known not to serve
-	Slack    time.Duration                            // added to time limits, for members with much data
+	Slack    time.Duration                            // added to time limits, for members with slow settings or much data
 	Acked    func()                                   // called for each acknowledged write; may be nil
 }
 
@@ -111,8 +111,8 @@ func (r Recovered) unreachable(ctx context.Context, hosts []string) bool {
 	return !r.hasQuorum(up) || !slices.ContainsFunc(hosts, func(h string) bool { return slices.Contains(up, h) })
 }
 
-// transferTimeout bounds a transfer of leadership: an election timeout and a margin.
-const transferTimeout = 5 * time.Second
+// transferMargin is how much longer than an election timeout a transfer of leadership may take.
+const transferMargin = 4 * time.Second
 
 // Lead transfers leadership to the member on a host.
 func (r Recovered) Lead(ctx context.Context, host string) error {
@@ -127,7 +127,7 @@ func (r Recovered) Lead(ctx context.Context, host string) error {
 		return err
 	}
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
+	ctx, cancel := context.WithTimeout(ctx, max(r.Evidence.ElectionTimeout, harness.ElectionTimeout)+transferMargin)
 	defer cancel()
 	_, err = c.MoveLeader(ctx, views[next].MemberID)
 	return err

@@ -26,7 +26,7 @@ const bootPatience = 5 * time.Second
 // is back at the keyboard before etcd has started, so a second run must not fail for that reason.
 func (p *Procedure) AwaitRebooted(ctx context.Context) {
 	if p.Interruption.Power {
-		ctx, cancel := context.WithTimeout(ctx, bootPatience+p.Recorder.Slack(bootPatience))
+		ctx, cancel := context.WithTimeout(ctx, p.Site.Limit(bootPatience))
 		defer cancel()
 		_ = wait.Until(ctx, wait.Often, "every etcd that is to run serves", func(ctx context.Context) (bool, string) {
 			hosts := slices.DeleteFunc(p.Site.Hosts.Present(), func(h harness.Host) bool {

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -35,6 +36,8 @@ type Site struct {
 	mu         sync.Mutex // guards the rest
 	clients    Clients    // nil: no client has begun yet, or all have ended
 	kubernetes Kubernetes // nil: none runs on the cluster
+
+	recoveredPace pace.Pace // see ReadPace
 }
 
 // Cluster is what the cluster is when it is first created.

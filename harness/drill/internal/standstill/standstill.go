@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 )
 
 // Member is one look at a host and its etcd.
@@ -40,14 +41,14 @@ const (
 	long = 10
 	// gapped replaces both if clients are served, with gaps.
 	gapped = 20
-	// silent is after how many election time-outs a member that is still starting counts as stuck.
+	// silent is after how many election time-outs a member that is still starting counts as stuck, after its initial check.
 	silent = 30
 )
 
 // Cluster is the history of looks at a cluster.
 type Cluster struct {
-	ElectionTimeout time.Duration
-	Slack           time.Duration // added to every wait, because of the size of the database
+	Pace  pace.Pace
+	Slack time.Duration // added to every wait, because of the size of the database
 
 	members    []member
 	since, now time.Duration
@@ -140,7 +141,7 @@ func (c *Cluster) noteChange() {
 func (c *Cluster) Since() time.Duration { return c.since }
 
 func (c *Cluster) timeOuts(n int) time.Duration {
-	return time.Duration(n) * max(c.ElectionTimeout, harness.ElectionTimeout)
+	return time.Duration(n) * max(c.Pace.ElectionTimeout, harness.ElectionTimeout)
 }
 
 func (c *Cluster) lasted(since time.Duration, timeOuts int) bool {
@@ -188,11 +189,11 @@ func (c *Cluster) ServiceIsFinal(served bool, writing time.Duration) bool {
 // Stuck returns the hosts whose members were watched for long enough to know that they do not serve.
 func (c *Cluster) Stuck() (hosts []string) {
 	for _, m := range c.members {
-		patience := brief
+		since, patience := m.since, brief
 		if m.is == starting || m.is == restarting && m.last.Process.PID != 0 {
-			patience = silent
+			since, patience = m.since+c.Pace.InitialCheck, silent
 		}
-		if m.is != serving && c.lasted(m.since, patience) {
+		if m.is != serving && c.lasted(since, patience) {
 			hosts = append(hosts, m.last.View.Host)
 		}
 	}

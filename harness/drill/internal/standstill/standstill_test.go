@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/standstill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 )
 
 // member returns a member as it is seen in a second after the recovery.
@@ -114,10 +115,11 @@ func TestStandstillNeedsEvidenceFromEveryMember(t *testing.T) {
 		"a member forgotten":       {members: []member{serves, serves, stopped}, want: 3, stuck: []string{"m3"}},
 		"a learner left":           {members: []member{serves, learner}, want: 3, stuck: []string{"m2"}},
 		"split clusters":           {members: []member{serves, serves, servesIn(2)}, want: 3},
-		"a long election time-out": {members: []member{lostQuorum}, cluster: standstill.Cluster{ElectionTimeout: 5 * time.Second}, want: 15, stuck: []string{"m1"}},
+		"a long election time-out": {members: []member{lostQuorum}, cluster: standstill.Cluster{Pace: pace.Pace{ElectionTimeout: 5 * time.Second}}, want: 15, stuck: []string{"m1"}},
 		"a large database":         {members: []member{stopped}, cluster: standstill.Cluster{Slack: 20 * time.Second}, want: 23, stuck: []string{"m1"}},
 		"loaded late":              {members: []member{lostQuorum, then(loads, 25, serves)}, want: 35, stuck: []string{"m1"}},
 		"loading":                  {members: []member{stopped, loads}, want: never, stuck: []string{"m1", "m2"}},
+		"in the initial check":     {members: []member{loads}, cluster: standstill.Cluster{Pace: pace.Pace{InitialCheck: 28 * time.Second}}, want: never},
 		"loading after crashes":    {members: []member{then(crashesEvery(1), 2, loadsAfterCrashes)}, want: never, stuck: []string{"m1"}},
 		"catching up":              {members: []member{serves, then(loads, 20, catchesUp)}, want: never, stuck: []string{"m2"}},
 		"elections go on":          {members: []member{changesLeader, stopped}, want: never, stuck: []string{"m2"}},

@@ -134,7 +134,7 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 		}
 		err := ready(ctx)
 		if err == nil {
-			err = wait.Within(ctx, restartPatience+g.recorder.Slack(restartPatience), g.awaitAllRunning)
+			err = wait.Within(ctx, g.site.Limit(restartPatience), g.awaitAllRunning)
 		}
 		if err != nil {
 			return err

@@ -26,7 +26,7 @@ func (g *GameDay) Inject(_ context.Context, order gameday.Order) error {
 		return err
 	}
 	defer g.ordered.Done()
-	ctx, cancel := context.WithTimeout(g.drill, orderDeadline)
+	ctx, cancel := context.WithTimeout(g.drill, g.site.Limit(orderDeadline))
 	defer cancel()
 	return g.inject(ctx, order)
 }
