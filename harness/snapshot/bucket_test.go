@@ -54,6 +54,27 @@ func wantNoVerdict(t *testing.T, err error, texts ...string) {
 	}
 }
 
+func TestKeysOutsideThePrefixAreIgnored(t *testing.T) {
+	content := good(t, 3)
+	q := mockS3(t, func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Query().Has("location"):
+			fmt.Fprint(w, "<LocationConstraint/>")
+		case r.URL.Query().Has("prefix"):
+			fmt.Fprint(w, "<ListBucketResult>")
+			for day, key := range []string{"prod/etcd/a.db", "staging/etcd/b.db", "c.db"} {
+				fmt.Fprintf(w, "<Contents><Key>%s</Key><Size>%d</Size><LastModified>2026-01-0%dT00:00:00Z</LastModified></Contents>", key, len(content), day+1)
+			}
+			fmt.Fprint(w, "</ListBucketResult>")
+		default:
+			http.ServeContent(w, r, "", time.Now(), bytes.NewReader(content))
+		}
+	})
+	if got, err := fetchFrom(t, "s3://backups/prod/etcd/", q); got != "a.db" || err != nil {
+		t.Errorf("got %q, %v, want a.db", got, err)
+	}
+}
+
 func TestCredentialsThatMayOnlyGetOneKey(t *testing.T) {
 	content, taken := good(t, 3), time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	q := mockS3(t, func(w http.ResponseWriter, r *http.Request) {

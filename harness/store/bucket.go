@@ -303,6 +303,9 @@ func (b *bucket) below(ctx context.Context, a attempt, prefix string) ([]Object,
 		if found.Err != nil {
 			return nil, b.failed(ctx, a, found.Err)
 		}
+		if !strings.HasPrefix(found.Key, prefix) { // only a faulty server lists it, and it may be another cluster's backup
+			continue
+		}
 		if found.Restore != nil && !found.Restore.OngoingRestore {
 			found.StorageClass = ""
 		}
