@@ -67,7 +67,7 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	id := os.Getenv("AWS_ACCESS_KEY_ID") + os.Getenv("AWS_ACCESS_KEY")
 	secret := os.Getenv("AWS_SECRET_ACCESS_KEY") + os.Getenv("AWS_SECRET_KEY")
 	task := os.Getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") + os.Getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI")
-	profileHasSource := p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file") != ""
+	profileHasSource := p.get("aws_access_key_id")+p.get("source_profile")+p.get("web_identity_token_file")+p.get("sso_role_name")+p.get("credential_process") != ""
 	var source string // the credential_source that means the chosen provider
 	switch {
 	case given.AccessKey != "" && given.SecretKey != "":
@@ -90,7 +90,7 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 		k.Provider, err = k.ofProfile(p, s3, nil)
 	}
 	if err != nil && p.get("aws_access_key_id") != "" {
-		k.Provider, err = &credentials.FileAWSCredentials{Profile: p.name}, nil // a login tool has assumed the role, and stored its keys
+		k.Provider, err = p.ownKeys(), nil // a login tool has assumed the role, and stored its keys
 	}
 	return err
 }
@@ -106,8 +106,10 @@ func (k *known) read(ctx context.Context, client *http.Client, p profile) error 
 		return ctx.Err()
 	case errors.As(err, new(credentials.ErrorResponse)), errors.As(err, new(*url.Error)), err != nil && ofTask:
 		return hint.Add(fmt.Errorf("get a role's or a task's credentials: %s", scrub(err.Error(), k.parts())), "check that the role allows it, and that its endpoint is reachable. A private CA needs AWS_CA_BUNDLE")
-	case missing && p.get("sso_role_name")+p.get("credential_process") != "":
-		return hint.Add(fmt.Errorf("the SSO session or the credential_process of the profile %q gives no credentials", p.name), "run `aws sso login`, or check the profile with `aws configure list`")
+	case errors.Is(err, errProcess):
+		return hint.Add(err, "run the command yourself to see its output, or check the profile with `aws configure list`")
+	case missing && p.get("sso_role_name") != "":
+		return hint.Add(fmt.Errorf("the SSO session of the profile %q gives no credentials", p.name), "run `aws sso login`, or check the profile with `aws configure list`")
 	case missing:
 		return cmp.Or(p.invalid, hint.Add(fmt.Errorf("there are no credentials: none in the environment, and none that can be used in the profile %q of the AWS files", p.name), hintCredentials))
 	}
@@ -117,11 +119,11 @@ func (k *known) read(ctx context.Context, client *http.Client, p profile) error 
 // ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that need them.
 func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.Provider, err error) {
 	if p.get("role_arn") == "" || len(chain) > 0 && p.get("aws_access_key_id") != "" {
-		return &credentials.FileAWSCredentials{Profile: p.name}, nil
+		return p.ownKeys(), nil
 	}
 	chain = append(chain, p)
 	amazon := regexp.MustCompile(`^$|\.amazonaws\.com(\.cn)?(:443)?/?$`)
-	source, sts := profile{name: p.get("source_profile"), settings: p.settings}, chain[0].server("sts")
+	source, sts := p.other(p.get("source_profile")), chain[0].server("sts")
 	keyIsAmazons := amazon.MatchString(s3) && amazon.MatchString(source.server("s3"))
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), chain[0].get("region"), "us-east-1")
 	r := &role{known: k, source: k.Provider}
