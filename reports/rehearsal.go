@@ -113,6 +113,7 @@ type RehearsedResource struct {
 type RehearsalPhases struct {
 	Fetch   int64 `json:"fetch,omitempty"`   // until the last byte is on our disk
 	Verify  int64 `json:"verify,omitempty"`  // its checksum, after the last byte
+	Pages   int64 `json:"pages,omitempty"`   // the check of the database's pages, which is no part of Recovered
 	Hosts   int64 `json:"hosts,omitempty"`   // starting the hosts
 	Restore int64 `json:"restore,omitempty"` // the slowest host's etcdutl snapshot restore
 	// FirstAck ends at the first acknowledged write, and Serving when every member serves and

@@ -20,7 +20,7 @@ func fullRehearsal() reports.Rehearsal {
 		Snapshot: &reports.RehearsedFile{
 			Revision: 1001, Compacted: 900, StorageVersion: "3.6.0", ClusterVersion: "3.6.5", Auth: true, Leases: 3, Alarms: []string{"NOSPACE"}, TakenOf: []string{"etcd-0"},
 		},
-		Phases: reports.RehearsalPhases{Fetch: 1, Verify: 2, Hosts: 3, Restore: 4, FirstAck: 5, Serving: 6, Recovered: 7, Census: 8, MemberLoss: 9, Total: 10},
+		Phases: reports.RehearsalPhases{Fetch: 1, Verify: 2, Pages: 11, Hosts: 3, Restore: 4, FirstAck: 5, Serving: 6, Recovered: 7, Census: 8, MemberLoss: 9, Total: 10},
 		Hosts: []reports.RehearsedHost{{
 			Host: "m1", Place: 1, Restore: 2, Up: 3, HashKV: 4, Version: "3.7.3", MemberID: "8e9e05c52164694d", Hash: "4ad0c1f3", Compact: 900, DBBytes: 4096, Problem: "none",
 		}},

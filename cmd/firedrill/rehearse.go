@@ -66,9 +66,9 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			"SNAPSHOT is a file, or - for standard input. It can also be a directory, s3://BUCKET/PREFIX, rclone:REMOTE:PATH, or a\n" +
 			"prefix of names such as 'PATH*'; then the newest backup there is used, and files that cannot be one are skipped. gzip,\n" +
 			"zstd, xz, bzip2, lz4, zlib, tar and zip are unpacked, also inside each other.\n\n" +
-			"The snapshot's checksum is verified, and etcdutl restores it on every host. Then all members must serve, hold the same\n" +
-			"data, list the same members and raise no alarm, and the cluster must accept writes. It must also survive a restart of\n" +
-			"each host, a restart of all hosts at once, and the loss of the leader. These trials do not count for --rto.\n\n" +
+			"The snapshot's checksum and pages are verified, and etcdutl restores it on every host. Then all members must serve, hold\n" +
+			"the same data, list the same members and raise no alarm, and the cluster must accept writes. It must also survive a\n" +
+			"restart of each host, of all hosts at once, and the loss of the leader. These trials do not count for --rto.\n\n" +
 			"--max-age counts from the file's last change, and from the last renewal of a Kubernetes Lease in it. Without such Leases,\n" +
 			"a copy of an old backup looks new.\n\n" +
 			"Keys and values are never printed. Common key prefixes are printed with counts and sizes, unless you give --no-keys.\n\n" +

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -121,7 +122,7 @@ func chosen(t *testing.T, o Options) (*rehearsal, error) {
 	defer r.discard()
 	err := r.fetch(t.Context())
 	if err == nil && r.seen.unfit == "" {
-		err = r.examine()
+		err = r.examine(t.Context())
 	}
 	r.report.Findings = r.judge()
 	return r, err
@@ -150,6 +151,13 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 	staging := snapshotWith(t, "staging-1", 70, leaseOf(t, recent/2))
 	metaPages := 2 * os.Getpagesize()
 	rotten := withChecksum(append(bytes.Clone(fresh[:metaPages]), bytes.Repeat([]byte{0xff}, len(fresh)-metaPages-sha256.Size)...))
+	nightly := func(textName, text string, after time.Duration) (files []stored) {
+		for ago, content := range map[time.Duration][]byte{recent: fresh, oneDay + recent: old} {
+			files = append(files, stored{dated("snapshot_%s.db", ago), ago, content}, stored{dated(textName, ago), ago - after, []byte(text)})
+		}
+		return files
+	}
+	failure := []byte("Error: context deadline exceeded\n")
 	many := func(n int, format string) (files []stored) {
 		for i := range n {
 			files = append(files, stored{fmt.Sprintf(format, i), recent, idle})
@@ -211,6 +219,13 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"a lock":                      {files: beside("backup.lock", ""), take: "etcd.db"},
 		"a marker":                    {files: beside("etcd.db.uploaded", ""), take: "etcd.db"},
 		"a marker, and a command":     {files: beside("LATEST", "etcd.db\n"), options: Options{Unpacking: snapshot.Unpacking{DecryptCommand: "false"}}, take: "etcd.db"},
+
+		"a dated inventory":            {files: nightly("hosts-%s", "[etcd]\n192.0.2.11\n", 3*time.Second), take: ".db", says: "not snapshots: hosts-"},
+		"a dated token":                {files: nightly("token-%s", "made-up\n", 3*time.Second), take: ".db"},
+		"a dated token, written first": {files: nightly("token-%s", "made-up\n", -3*time.Second), take: ".db"},
+		"a dated copy of a setting":    {files: nightly("hosts-%s.backup", "[etcd]\n", 3*time.Second), take: ".db"},
+		"a message in a dated series":  {files: []stored{{dated("a-%s", 0), recent, failure}, {dated("b-%s", 0), time.Hour, fresh}, {dated("a-%s", oneDay), oneDay, old}}, take: dated("a-%s", 0), fails: "snapshot-whole violated"},
+		"a message named as database":  {files: []stored{{today, recent, failure}, {"before-upgrade.db", time.Hour, fresh}}, take: today, fails: "snapshot-whole violated"},
 
 		"two clusters":                  {files: kops(fresh[:9000], events), take: "etcd.backup.gz", fails: "right-cluster inconclusive", says: "members: cp-1"},
 		"two clusters, named alike":     {files: []stored{{"a-" + today, recent, fresh}, {"b-" + today, time.Hour, restored}}, fails: "right-cluster inconclusive", says: "b-etcd"},
@@ -274,6 +289,32 @@ func TestMaxAgeIsAboutTheNewestWithARandomPick(t *testing.T) {
 				t.Fatalf("%s is %s, want %s: %s, %v", r.report.Source.Object, f.Verdict, want, f.Detail, err)
 			}
 			taken[r.report.Source.Object] = true
+		}
+	}
+}
+
+// A checksum covers damaged pages too, and a file without one has nothing else to show them.
+func TestDamagedPagesAreAViolation(t *testing.T) {
+	sound := snapshotWith(t, "cp-1", 20)
+	damaged, freelists := bytes.Clone(sound[:len(sound)-sha256.Size]), 0
+	for page := range slices.Chunk(damaged, os.Getpagesize()) {
+		const kindAt, countAt, listAt, freelist = 8, 10, 16, 0x10
+		if page[kindAt] == freelist && page[countAt] >= 2 {
+			copy(page[listAt:], page[listAt+8:][:8]) // a page is freed twice
+			freelists++
+		}
+	}
+	if freelists == 0 {
+		t.Fatal("the snapshot has no freelist to damage")
+	}
+	for _, skip := range []bool{false, true} {
+		content := damaged
+		if !skip {
+			content = withChecksum(damaged)
+		}
+		r, err := chosen(t, Options{Snapshot: folderOf(t, []stored{{"etcd-2.db", time.Minute, content}, {"etcd-1.db", time.Hour, sound}}), SkipHashCheck: skip})
+		if f := verdicts(r.report)["snapshot-whole"]; err != nil || f.Verdict != violated || !strings.Contains(f.Detail, "its database is corrupt: page") {
+			t.Errorf("with SkipHashCheck %v: got %s, %q, %v, want a violation that names the page", skip, f.Verdict, f.Detail, err)
 		}
 	}
 }

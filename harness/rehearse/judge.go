@@ -49,7 +49,7 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 		return func() harness.Result { return c.Judge(&r.seen.evidence) }
 	}
 	unread, unreadable, unrestored, unserved := r.obstacles()
-	promise("snapshot-whole", "The file is an intact etcd snapshot: its checksum matches its content.", "", r.intact)
+	promise("snapshot-whole", "The file is an intact etcd snapshot: its checksum matches its content, and the pages of its database are consistent.", "", r.intact)
 	promise("format-known", "The file was not written by a newer etcd than the hosts run.", unread, r.formatKnown)
 	promise("restored-everywhere", "etcdutl snapshot restore succeeds on every host.", unreadable, r.restoredEverywhere)
 	promise("members-serve", "Every member starts from the restored data and serves linearizable reads.", unrestored, r.membersServe)

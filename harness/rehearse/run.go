@@ -129,7 +129,7 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 		return err
 	}
 	if r.seen.unfit == "" {
-		if err := r.examine(); err != nil {
+		if err := r.examine(ctx); err != nil {
 			return err
 		}
 	}

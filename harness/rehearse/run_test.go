@@ -40,7 +40,7 @@ func TestGoodBackupHolds(t *testing.T) {
 				t.Errorf("%+v", r)
 			}
 			p := r.Phases
-			if p.Fetch == 0 || p.Hosts == 0 || p.Restore == 0 || p.FirstAck == 0 || p.Serving == 0 || p.Recovered < p.Serving || p.Census == 0 || p.MemberLoss == 0 || p.Total < p.Recovered {
+			if p.Fetch == 0 || p.Pages == 0 || p.Hosts == 0 || p.Restore == 0 || p.FirstAck == 0 || p.Serving == 0 || p.Recovered < p.Serving || p.Census == 0 || p.MemberLoss == 0 || p.Total < p.Recovered {
 				t.Errorf("phases: %+v", p)
 			}
 			for _, h := range r.Hosts {

@@ -74,9 +74,23 @@ func (r *rehearsal) noteHint(err error) string {
 	return problem
 }
 
-// examine reads the snapshot's own records: revision, versions, authentication.
-func (r *rehearsal) examine() error {
-	f, err := dataset.ExamineFile(r.scratch)
+// checkPages checks the pages of the snapshot's database. A real restore does not, so this is no part of the restore time.
+func (r *rehearsal) checkPages(ctx context.Context) error {
+	begun := time.Now()
+	if err := dataset.CheckPages(ctx, r.scratch); err != nil {
+		return err
+	}
+	r.report.Phases.Pages = milliseconds(time.Since(begun))
+	return nil
+}
+
+// examine checks the snapshot's pages, and reads its own records: revision, versions, authentication.
+func (r *rehearsal) examine(ctx context.Context) error {
+	var f dataset.Facts
+	err := r.checkPages(ctx)
+	if err == nil {
+		f, err = dataset.ExamineFile(r.scratch)
+	}
 	if errors.Is(err, dataset.ErrDamaged) {
 		r.seen.unfit = r.noteHint(err)
 		return nil

@@ -32,6 +32,7 @@ type backup struct {
 	dated       time.Time // in its name; zero: there is no date
 	delta       bool      // of Gardener
 	first, last int64     // revisions in a name of Gardener's
+	largest     *backup   // of its series
 
 	known   role           // 0: it was not looked into
 	facts   *dataset.Facts // nil: it was not read, or cannot be
@@ -59,6 +60,9 @@ func (b *backup) read(ctx context.Context) bool {
 				return err
 			}
 			defer c.File.Close()
+			if err := dataset.CheckPages(ctx, c.File); err != nil {
+				return err
+			}
 			facts, err := dataset.ExamineFile(c.File)
 			if err == nil {
 				b.facts = &facts
@@ -116,6 +120,7 @@ func (b *backup) role(ctx context.Context) role {
 	unopened := b.problem != nil || found.Kind == unwrap.Locked || found.Kind == unwrap.Damaged
 	binary := bytes.Contains(found.Head, []byte{0})
 	base64 := dataset.Format(found.Head) == "" && !bytes.Contains(found.Head, []byte(" "))
+	text := len(found.Head) > 0 && !binary && dataset.Format(found.Head) == "plain"
 	large := len(found.Head) >= 4096 // as every database is, and no key or marker
 	switch {
 	case found.Kind == unwrap.Snapshot:
@@ -124,12 +129,19 @@ func (b *backup) role(ctx context.Context) role {
 		b.known = isOther
 	case found.Kind == unwrap.Bundle, b.namedAsCompanion(), programOrDocument.Match(found.Head):
 		b.known = isUnclear
+	case !unopened && text && !b.namedAsDatabase() && !b.seriesHasBackup(ctx): // such as an inventory with a date
+		b.known = isUnclear
 	case unopened, large && (binary || base64), b.namedAsBackup(large):
 		b.known = isBackup
 	default:
 		b.known = isUnclear
 	}
 	return b.known
+}
+
+// seriesHasBackup reports whether another file of the series is a backup. It looks only at the largest.
+func (b *backup) seriesHasBackup(ctx context.Context) bool {
+	return b.largest != b && b.largest.role(ctx) == isBackup && !b.largest.unreached()
 }
 
 var (

@@ -43,6 +43,12 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	for _, b := range files {
 		c.series[b.series] = append(c.series[b.series], b)
 	}
+	for _, series := range c.series {
+		largest := slices.MaxFunc(series, func(a, b *backup) int { return cmp.Compare(a.bytes, b.bytes) })
+		for _, b := range series {
+			b.largest = largest
+		}
+	}
 	if q.Member != "" {
 		c.files, place = c.ofMember(ctx, q.Member), place+" has the member "+q.Member
 	}

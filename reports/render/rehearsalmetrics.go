@@ -47,7 +47,7 @@ func RehearsalMetrics(w io.Writer, r reports.Rehearsal, before []byte) error {
 		name string
 		ms   int64 // 0: it did not occur
 	}{
-		{"fetch", p.Fetch}, {"verify", p.Verify}, {"hosts", p.Hosts}, {"restore", p.Restore}, {"first_ack", p.FirstAck}, {"serving", p.Serving},
+		{"fetch", p.Fetch}, {"verify", p.Verify}, {"pages", p.Pages}, {"hosts", p.Hosts}, {"restore", p.Restore}, {"first_ack", p.FirstAck}, {"serving", p.Serving},
 		{"recovered", p.Recovered}, {"census", p.Census}, {"member_loss", p.MemberLoss}, {"total", p.Total},
 	} {
 		if phase.ms > 0 {

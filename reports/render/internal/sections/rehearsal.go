@@ -114,7 +114,7 @@ func rehearsedTimes(p reports.RehearsalPhases) string {
 		name string
 		ms   int64
 	}{
-		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"census", p.Census}, {"member loss", p.MemberLoss},
+		{"fetch", p.Fetch}, {"verify", p.Verify}, {"restore", p.Restore}, {"first write", p.FirstAck}, {"page check", p.Pages}, {"census", p.Census}, {"member loss", p.MemberLoss},
 	} {
 		if part.ms > 0 {
 			parts = append(parts, part.name+" "+human(part.ms))
