@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 	"time"
 )
@@ -146,6 +147,8 @@ type Evidence struct {
 	// Components says whether each runs at the end: those that the recovery stopped, and on real hosts the containers of
 	// static Pods, as "kube-scheduler on m1". Absent in evidence of older versions.
 	Components map[string]bool `json:"components,omitempty"`
+	// ComponentHosts has the host of each of the Components that is in a static Pod. Absent in evidence of older versions.
+	ComponentHosts map[string]string `json:"component_hosts,omitempty"`
 	// Kubernetes is nil if no control plane ran on the cluster, and in evidence of older versions.
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`
 	GameDay    *GameDayRecord    `json:"game_day,omitempty"` // nil: no people recovered it
@@ -194,6 +197,8 @@ type FaultRecord struct {
 	Hosts []string      `json:"hosts"`
 	At    time.Duration `json:"at_ns"`
 	Took  time.Duration `json:"took_ns"`
+	// LogRemoved: it left its hosts without a write-ahead log. Absent in evidence of older versions.
+	LogRemoved bool `json:"log_removed,omitempty"`
 }
 
 // PowerRecord is a host that was seen to go on or off, with its disk.
@@ -237,7 +242,12 @@ type StepRecord struct {
 	// DataVanished: the data that its host had when the recovery began were nowhere on it after this step. Only a drill
 	// with a complication looks.
 	DataVanished bool `json:"data_vanished,omitempty"`
+	// ExitUnknown: it began, and its end was never reported. Error says why. Absent in evidence of older versions.
+	ExitUnknown bool `json:"exit_unknown,omitempty"`
 }
+
+// Title returns the step's number and name, as messages quote them.
+func (s StepRecord) Title() string { return fmt.Sprintf("step %d (%s)", s.Number, s.Name) }
 
 // FullDisk is a host on whose disk etcd found no space left, and when it did first.
 type FullDisk struct {

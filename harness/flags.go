@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // BirthFlags returns the server flags ("name=value") of an initial member, or of one that joins with the state
@@ -68,7 +70,7 @@ func (c ClusterSpec) UserFlags(args []string) ([]string, error) {
 		}
 		for _, r := range refusedFlags {
 			if slices.Contains(r.names, name) && (!r.plain || c.TLS == TLSFiles{}) {
-				return nil, fmt.Errorf("etcd flag --%s %s\nhint: %s", name, r.why, r.hint)
+				return nil, hint.Add(fmt.Errorf("etcd flag --%s %s", name, r.why), "%s", r.hint)
 			}
 		}
 		flags = append(flags, flag)

@@ -47,6 +47,9 @@ func (i Interruption) String() string {
 	return text
 }
 
+// repeatedSuffix ends the names of the steps of the second run.
+const repeatedSuffix = ", again"
+
 // Steps returns what is done if a procedure of these steps is interrupted: its steps up to the interruption, the
 // interruption, and all steps again.
 func (i Interruption) Steps(steps []Step) []Step {
@@ -58,7 +61,7 @@ func (i Interruption) Steps(steps []Step) []Step {
 		stop = Step{Name: "interrupt the procedure by a power failure", On: last.On, AtOnce: true, Do: Interrupted{Power: true}}
 	}
 	for n := range again {
-		again[n].Name += ", again"
+		again[n].Name += repeatedSuffix
 	}
 	return slices.Concat(before, []Step{stop}, again)
 }
@@ -92,6 +95,14 @@ type InterruptionRecord struct {
 	Late  bool          `json:"late,omitempty"`     // the step had ended by itself before it could be stopped
 }
 
+// Original returns a step of the second run with the number and the name that it has in the procedure; ok is false for any
+// other step. It undoes Interruption.Steps.
+func (i InterruptionRecord) Original(s StepRecord) (original StepRecord, ok bool) {
+	s.Number -= i.Step + 1
+	s.Name = strings.TrimSuffix(s.Name, repeatedSuffix)
+	return s, s.By == "" && s.Number > 0
+}
+
 // WritesLost is the outcome of the check data-still-there if what the recovery started from is intact, but the cluster serves
 // without writes that it acknowledged. A second restore does that to what clients wrote after the first.
 const WritesLost = "writes-lost"
@@ -107,4 +118,7 @@ type DataCopy struct {
 	Error    string `json:"error,omitempty"` // why the host could not be searched
 	// Archive: the file is not a database but an archive, which may hold one.
 	Archive bool `json:"archive,omitempty"`
+	// UnbumpedRevision is the revision before --bump-revision, if a bump was seen to be the database's last change.
+	// Otherwise it equals Revision. Absent in evidence of older versions.
+	UnbumpedRevision int64 `json:"unbumped_revision,omitempty"`
 }

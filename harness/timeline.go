@@ -10,6 +10,10 @@ type Event struct {
 	Text string        `json:"text"`
 	// Serving says whether etcd acknowledges linearizable writes; nil before traffic began and after it ended.
 	Serving *bool `json:"serving,omitempty"`
+	// Routine: every drill that goes well has such events, so a terminal shows them only with --verbose.
+	Routine bool `json:"routine,omitempty"`
+	// Crash: the host's etcd exited with a status other than 0.
+	Crash bool `json:"crash,omitempty"`
 }
 
 // EventKind sorts the timeline's lines.
