@@ -19,7 +19,7 @@ type StepEffect struct {
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 	// Added and Removed are the lines that a configuration file gained and lost: trimmed, with passwords masked, and
-	// only the first of very many.
+	// only the first of very many. A file that was removed and is created again is compared with its last content.
 	Added   []string `json:"added,omitempty"`
 	Removed []string `json:"removed,omitempty"`
 }

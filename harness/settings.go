@@ -13,13 +13,40 @@ type Settings struct {
 	Members map[string][]string `json:"members,omitempty"`
 	// Auth has "auth=true" if authentication is enabled, "user:NAME=ROLES" and "role:NAME=PERMISSIONS"; nil: not seen.
 	Auth []string `json:"auth,omitzero"`
+	// Hosts has, by host, how a real host protects its etcd. Absent for other hosts, and in evidence of older versions.
+	Hosts map[string]HostSettings `json:"hosts,omitempty"`
 }
+
+// HostSettings are the supervision of etcd on a real host, and the access to its keys and data.
+type HostSettings struct {
+	// Supervision has "unit:KEY=VALUE" for etcd's unit, "kubelet:KEY=VALUE" for the kubelet's, and "pod:KEY=VALUE" for a
+	// static Pod. KEY is spelled as in the file: "unit:Restart=no", "pod:restartPolicy=Never".
+	Supervision []string     `json:"supervision,omitempty"`
+	Files       []FileAccess `json:"files,omitempty"`
+}
+
+// FileAccess describes the access to a private key or a data directory.
+type FileAccess struct {
+	Path   string       `json:"path"`
+	Object EffectObject `json:"object"`
+	Flag   string       `json:"flag,omitempty"` // of etcd that names it; "": none does
+	Owner  string       `json:"owner"`          // "etcd:etcd"
+	Mode   string       `json:"mode"`           // "0600"
+	// Readers can read the key, the database or the log through all directories above it, and Writers can change or
+	// replace it. Each list has the names of users other than root, or only AllUsers.
+	Readers []string `json:"readers,omitempty"`
+	Writers []string `json:"writers,omitempty"`
+}
+
+// AllUsers stands for every user of a host.
+const AllUsers = "*"
 
 // NoRights is the value of a user without roles, and of a role without permissions.
 const NoRights = "(none)"
 
 // Change is a setting that is different after the recovery.
 type Change struct {
+	// Setting is a name in Settings or in HostSettings.Supervision, or "mode:PATH" or "owner:PATH" for a key or data.
 	Setting  string   `json:"setting"`
 	Members  []string `json:"members,omitempty"` // their hosts; none for users and roles, which belong to the cluster
 	Before   string   `json:"before,omitempty"`  // "": it was not set
