@@ -55,6 +55,9 @@ type Report struct {
 	// Runbook has the notes on a manual recovery on real hosts, and the parts of a page that did not run as written.
 	Runbook harness.RunbookRecord `json:"runbook,omitzero"`
 
+	// Lacks are the lacks of Runbook, merged and described. The fatal ones come first.
+	Lacks []Lack `json:"lacks,omitempty"`
+
 	// Changes are the settings, users and roles that the recovery changed; nil: they are not known, as in reports of older versions.
 	Changes []harness.Change `json:"changes,omitzero"`
 
@@ -269,6 +272,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		r.Diagnosis = diagnosis(ev)
 	}
 	r.Cluster, r.RealHosts = ev.Cluster, realHostsOf(ev)
+	r.Lacks = lacksOf(r)
 	if ev.GameDay != nil {
 		r.Rerun = fmt.Sprintf("firedrill gameday %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed)
 	}

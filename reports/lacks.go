@@ -1,0 +1,111 @@
+package reports
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Lack is something that the runbook asked for at one place, and that the drill's machines do not have.
+type Lack struct {
+	Kind   harness.LackKind `json:"kind"`
+	Name   string           `json:"name"`
+	Hosts  []string         `json:"hosts,omitempty"` // the user's names; none: the workstation
+	Place  string           `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"
+	Fatal  bool             `json:"fatal,omitempty"` // the runbook failed or hung because of it
+	Text   string           `json:"text"`            // a sentence with the name and the hosts, without the place
+	Remedy string           `json:"remedy"`          // how to add it
+}
+
+// Described returns the lack with the Text and the Remedy that fit its kind, its name and its hosts.
+func (l Lack) Described() Lack {
+	l.Text, l.Remedy = l.text(), l.remedy()
+	return l
+}
+
+// lacksOf returns the lacks of a drill, the fatal ones first. Hosts share an entry. The workstation has its own, because
+// its remedy differs.
+func lacksOf(r Report) []Lack {
+	var all, fatal, tolerated []Lack
+	for _, seen := range r.Runbook.Lacks {
+		at := slices.IndexFunc(all, func(l Lack) bool {
+			return l.Kind == seen.Kind && l.Name == seen.Name && l.Place == seen.Place && (len(l.Hosts) == 0) == (seen.Host == "")
+		})
+		if at < 0 {
+			at, all = len(all), append(all, Lack{Kind: seen.Kind, Name: seen.Name, Place: seen.Place})
+		}
+		if seen.Host != "" {
+			all[at].Hosts = append(all[at].Hosts, r.WithHostNames(seen.Host))
+		}
+		all[at].Fatal = all[at].Fatal || seen.Fatal && r.Verdict != harness.Held
+	}
+	for _, l := range all {
+		slices.Sort(l.Hosts)
+		if l.Fatal {
+			fatal = append(fatal, l.Described())
+		} else {
+			tolerated = append(tolerated, l.Described())
+		}
+	}
+	return append(fatal, tolerated...)
+}
+
+func (l Lack) text() string {
+	where := "the workstation"
+	if len(l.Hosts) > 0 {
+		where = words.And(l.Hosts)
+	}
+	switch l.Kind {
+	case harness.LacksPythonModule:
+		return fmt.Sprintf("The drill has no Python module %s on %s.", l.Name, where)
+	case harness.LacksAnsibleModule:
+		return fmt.Sprintf("The drill's Ansible has no %s.", l.Name)
+	case harness.LacksNetwork:
+		return fmt.Sprintf("The drill has no way from %s to %s.", where, l.Name)
+	case harness.LacksPrivilege:
+		return fmt.Sprintf("The drill cannot run %s on %s, because its machines are containers.", l.Name, where)
+	case harness.LacksAnswer:
+		return fmt.Sprintf("The drill had no answer for `%s`.", l.Name)
+	default:
+		return fmt.Sprintf("The drill has no %s %s on %s.", l.Kind, l.Name, where)
+	}
+}
+
+// needKubernetes are programs that would fail even if they were installed.
+var needKubernetes = []string{"kubectl", "helm", "oc", "kube-apiserver"}
+
+func (l Lack) remedy() string {
+	image := "an image of Debian 12, and name that with --base-image"
+	if len(l.Hosts) > 0 && l.Kind != harness.LacksAnsibleModule {
+		image = "the Dockerfile of the cluster's directory"
+	}
+	skip := "let the runbook go on without this step"
+	if strings.Contains(l.Place, ".md:") {
+		skip = "put <!-- firedrill: skip --> before this block"
+	}
+	switch l.Kind {
+	case harness.LacksAnsibleModule:
+		return "If the name is right, install its collection or the package ansible in " + image + "."
+	case harness.LacksUnit:
+		return "If your nodes have this unit, add it in " + image + "."
+	case harness.LacksNetwork:
+		return "If it is one of your nodes, give it as an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
+	case harness.LacksPrivilege:
+		return "Either " + skip + ", or put a script of that name in " + image + "."
+	case harness.LacksFile:
+		if !strings.HasPrefix(l.Name, "/") {
+			return "Put it into the runbook's own directory, and replace a private key by an empty file. --dry-run shows what is copied."
+		}
+		return "If your machine has it, add it in " + image + "."
+	case harness.LacksAnswer:
+		return "Give the answer with --input. A playbook needs a variable instead, which --arg=-eNAME=VALUE sets."
+	default:
+		if slices.Contains(needKubernetes, l.Name) {
+			return "No API server runs in this drill. Either " + skip + ", or put a stand-in in " + image + "."
+		}
+		return "If your machine has it, install it in " + image + ". Otherwise correct the runbook."
+	}
+}
