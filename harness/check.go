@@ -66,6 +66,13 @@ type Result struct {
 	Loss      *Loss    // by the checks that find a cut
 }
 
+// Outcomes of the checks that look for a consistent cut, if they are violated.
+const (
+	OlderBackup = "older-backup" // the data are those of an older backup than the right one
+	NewerBackup = "newer-backup" // they are those of a backup from after the deletion
+	TwoClusters = "two-clusters" // another cluster acknowledged writes after the new history began
+)
+
 // Finding is a result in its place in a drill.
 type Finding struct {
 	Check     string      `json:"check"`

@@ -144,6 +144,8 @@ type Evidence struct {
 	CertificatesAfter  []Certificate `json:"certificates_after,omitempty"`
 	// FlawedCertificates are the files of certificates that cannot do their job, at collection. No check reads them.
 	FlawedCertificates []FlawedCertificate `json:"flawed_certificates,omitempty"`
+	// Peerings are the peers of each host's etcd, at collection. No check reads them.
+	Peerings []Peering `json:"peerings,omitempty"`
 	// Components says whether each runs at the end: those that the recovery stopped, and on real hosts the containers of
 	// static Pods, as "kube-scheduler on m1". Absent in evidence of older versions.
 	Components map[string]bool `json:"components,omitempty"`
@@ -281,9 +283,11 @@ type RunbookRecord struct {
 type RunbookFile struct {
 	Path          string         `json:"path"` // the places of steps are relative to its directory
 	HereDocuments []HereDocument `json:"here_documents,omitempty"`
+	Continued     []int          `json:"continued_lines,omitempty"` // the lines that end in a backslash
 }
 
-// HereDocument says at which line of a runbook the input of a command begins.
+// HereDocument says at which line of a runbook the input of a command begins. If both lines are the same, the command
+// has a quoted argument of several lines instead.
 type HereDocument struct {
 	Command int `json:"command_line"` // the command's first line
 	Input   int `json:"input_line"`

@@ -59,6 +59,15 @@ type Member struct {
 	ClientURLs []string `json:"client_urls,omitempty"`
 }
 
+// Peering has the facts that the last etcd of a host logged about its peers. A member that never had a quorum answers no
+// request, so only its log has them.
+type Peering struct {
+	Host string   `json:"host"`
+	URLs []string `json:"urls,omitempty"` // of the other members
+	// OtherCluster: a peer had another cluster ID.
+	OtherCluster bool `json:"other_cluster,omitempty"`
+}
+
 // MemberHash is a member's HashKV.
 type MemberHash struct {
 	Host            string `json:"host"`

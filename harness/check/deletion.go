@@ -80,7 +80,10 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	}
 	advice := fmt.Sprintf("the right backup is %s (revision %d), the newest from before the deletion", right.Name, right.Revision)
 	if problem := keysProblem(ev); problem != "" {
-		return violated(nil, "%s%s; %s", restoredInstead(ev, right), problem, advice)
+		restored, outcome := restoredInstead(ev, right)
+		result := violated(nil, "%s%s; %s", restored, problem, advice)
+		result.Outcome = outcome
+		return result
 	}
 	writes := NothingLost{}.Judge(ev)
 	if _, replaced := ev.At(harness.HistoryReplaced); replaced {
@@ -90,7 +93,8 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	case harness.Held:
 		writes.Detail = fmt.Sprintf("all %d deleted keys are back; %s", ev.Deletion.Keys, writes.Detail)
 	case harness.Violated:
-		if restored := restoredInstead(ev, right); restored != "" {
+		if restored, outcome := restoredInstead(ev, right); restored != "" {
+			writes.Outcome = outcome
 			writes.Detail = restored + "more writes are lost than necessary; " + advice
 		}
 	}
@@ -109,11 +113,11 @@ func keysProblem(ev *harness.Evidence) string {
 	return ""
 }
 
-// restoredInstead returns the beginning of a sentence that names the restored backup, if it is not the right one.
-func restoredInstead(ev *harness.Evidence, right harness.Backup) string {
+// restoredInstead returns the beginning of a sentence that names the restored backup, and the outcome, if it is not the right one.
+func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome string) {
 	cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if cut.Loss == nil || cut.Loss.Cut == 0 {
-		return ""
+		return "", ""
 	}
 	var restored harness.Backup
 	for _, b := range ev.Backups {
@@ -123,7 +127,11 @@ func restoredInstead(ev *harness.Evidence, right harness.Backup) string {
 	}
 	exactly := func(*histories) interval { return interval{restored.Revision, restored.Revision} }
 	if restored.Name == "" || restored.Name == right.Name || judgeCut(ev, exactly).Verdict != harness.Held {
-		return ""
+		return "", ""
 	}
-	return restored.Name + " was restored, and "
+	outcome = harness.OlderBackup
+	if restored.Revision > right.Revision {
+		outcome = harness.NewerBackup
+	}
+	return restored.Name + " was restored, and ", outcome
 }

@@ -167,7 +167,7 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 		loss.AckedWrites += c.zombies
 		loss.LostWrites += c.zombies
 		lost := fmt.Sprintf("a cluster that is not the recovered one acknowledged %d writes after the recovery had begun a new history", c.zombies)
-		return harness.Result{Verdict: harness.Violated, Detail: lost + "; " + text, Offending: []string{lost}, Loss: loss}
+		return harness.Result{Verdict: harness.Violated, Outcome: harness.TwoClusters, Detail: lost + "; " + text, Offending: []string{lost}, Loss: loss}
 	}
 	if c.zombies > 0 {
 		text += fmt.Sprintf("; the cluster that was replaced acknowledged %d writes after that", c.zombies)
@@ -293,6 +293,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	found := judgeCut(ev, func(*histories) interval { return interval{newest.Revision, newest.Revision} })
 	if found.Verdict == harness.Violated {
 		if older := olderBackup(ev, *newest, began); older != "" {
+			found.Outcome = harness.OlderBackup
 			found.Detail = fmt.Sprintf("%s was restored, but the newest backup is %s", older, newest.Name)
 		}
 	}

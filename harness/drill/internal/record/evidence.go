@@ -276,7 +276,8 @@ func (r *Recorder) SetClients(watcher harness.WatcherRecord, caches []harness.Ca
 
 // SetRecovered records the recovered cluster's hosts, their members' views, and all hosts of the site.
 func (r *Recorder) SetRecovered(hosts []string, members []harness.MemberView, site []harness.SiteHost) {
-	r.update(func(ev *harness.Evidence) { ev.Hosts, ev.After, ev.Site = hosts, members, site })
+	peerings := r.peerings()
+	r.update(func(ev *harness.Evidence) { ev.Hosts, ev.After, ev.Site, ev.Peerings = hosts, members, site, peerings })
 }
 
 // Contents is the data of the recovered cluster. A part that could not be read is nil.

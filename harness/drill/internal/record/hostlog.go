@@ -31,6 +31,7 @@ type HostLog struct {
 	tail []byte
 	// elections counts the elections that etcd has started.
 	elections int
+	peers     peerLog
 	more      chan struct{} // closed and replaced when something was logged
 }
 
@@ -67,6 +68,7 @@ func (l *HostLog) Write(p []byte) (int, error) {
 func (l *HostLog) keep(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.peers.add(p)
 	l.tail = append(l.tail, p...)
 	// The words may have begun in the previous write.
 	l.elections += bytes.Count(l.tail[max(0, len(l.tail)-len(p)-len(startsElection)+1):], []byte(startsElection))

@@ -12,20 +12,24 @@ var (
 	continues     = regexp.MustCompile(`\\\r?\n$`)
 )
 
-// hereDocuments returns the here-documents of a script or a page. A step's input is often a script for a host, and a
-// diagnosis can then name one line of it.
-func hereDocuments(source string) (documents []harness.HereDocument) {
-	number, command, opened := 0, 1, false
+// runbookFile finds the here-documents and the open quotes of a script or a page. They often hold a script for a host, and
+// a diagnosis can then name one line of it.
+func runbookFile(path, source string) harness.RunbookFile {
+	file := harness.RunbookFile{Path: path}
+	number, first, command := 0, 1, ""
 	for line := range strings.Lines(source) {
 		number++
-		opened = opened || opensDocument.MatchString(line)
-		if continues.MatchString(line) {
+		command += line
+		switch {
+		case continues.MatchString(line):
+			file.Continued = append(file.Continued, number)
 			continue
+		case opensDocument.MatchString(command):
+			file.HereDocuments = append(file.HereDocuments, harness.HereDocument{Command: first, Input: number + 1})
+		case strings.Count(command, `"`)%2 == 1, strings.Count(command, "'")%2 == 1:
+			file.HereDocuments = append(file.HereDocuments, harness.HereDocument{Command: first, Input: first})
 		}
-		if opened {
-			documents = append(documents, harness.HereDocument{Command: command, Input: number + 1})
-		}
-		command, opened = number+1, false
+		first, command = number+1, ""
 	}
-	return documents
+	return file
 }

@@ -68,7 +68,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 	if err != nil {
 		return r, err
 	}
-	r.file = harness.RunbookFile{Path: file, HereDocuments: hereDocuments(string(source))}
+	r.file = runbookFile(file, string(source))
 	if r.hosts, err = hostsOf(c, o.On); err != nil {
 		return r, fmt.Errorf("--on: %w", err)
 	}
