@@ -18,14 +18,25 @@ func (n *node) peers() (names []string) {
 	return names
 }
 
+// entry returns the node as an initial cluster lists it.
+func (n *node) entry() string { return n.Name + "=" + n.PeerURL }
+
+// lists reports whether the node's initial cluster has another node with its present peer URL.
+func (n *node) lists(other *node) bool {
+	return slices.Contains(n.config.List("initial-cluster"), other.entry())
+}
+
 // arrange checks that the nodes are one cluster, orders them, and names their hosts.
 func arrange(nodes []*node) error {
-	last, err := lastToJoin(nodes)
+	if err := checkMembers(nodes); err != nil {
+		return err
+	}
+	founder, initial, err := initialCluster(nodes)
 	if err != nil {
 		return err
 	}
-	order, initial := last.peers(), last.config.List("initial-cluster")
-	slices.SortFunc(nodes, func(a, b *node) int { return slices.Index(order, a.Name) - slices.Index(order, b.Name) })
+	position := func(n *node) int { return slices.Index(strings.Split(initial, ","), n.entry()) }
+	slices.SortStableFunc(nodes, func(a, b *node) int { return position(a) - position(b) })
 	// A host that has the name m2 must be the drill's m2.
 	for i := range nodes {
 		if at := slices.IndexFunc(nodes, func(n *node) bool { return n.isNamed(fmt.Sprint("m", i+1)) }); at >= 0 {
@@ -35,12 +46,6 @@ func arrange(nodes []*node) error {
 	owners := map[string]*node{}
 	for i, n := range nodes {
 		n.Host = fmt.Sprint("m", i+1)
-		if !slices.Contains(initial, n.Name+"="+n.PeerURL) {
-			return last.errorf("initial-cluster", "the initial cluster lacks %s=%s, which %s advertises", n.Name, n.PeerURL, n.Hostname)
-		}
-		if len(nodes) > 1 && (strings.Contains(n.PeerURL, "//localhost:") || strings.Contains(n.PeerURL, "//127.")) {
-			return n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s at %s", n.Name, n.PeerURL)
-		}
 		names := n.Names()
 		if n.Address.IsValid() {
 			names = append(names, n.Address.String())
@@ -52,17 +57,17 @@ func arrange(nodes []*node) error {
 			owners[name] = n
 		}
 	}
-	prepareBirth(nodes, last)
+	prepareBirth(nodes, founder, initial)
 	return nil
 }
 
 // prepareBirth sets Birth, if the nodes' settings cannot found the cluster.
-func prepareBirth(nodes []*node, last *node) {
-	birth := []string{"initial-cluster-state=new", "initial-cluster=" + last.config.Get("initial-cluster"), "initial-cluster-token=" + last.config.Get("initial-cluster-token")}
+func prepareBirth(nodes []*node, founder *node, initial string) {
+	birth := []string{"initial-cluster-state=new", "initial-cluster=" + initial, "initial-cluster-token=" + founder.config.Get("initial-cluster-token")}
 	for _, change := range birth {
 		name, value, _ := strings.Cut(change, "=")
 		if at := slices.IndexFunc(nodes, func(n *node) bool { return n.config.Get(name) != value }); at >= 0 {
-			last.notes = append(last.notes, nodes[at].errorf(name, "only for the cluster's first start, all members get %s", change).Error())
+			founder.notes = append(founder.notes, nodes[at].errorf(name, "only for the cluster's first start, all members get %s", change).Error())
 			for _, n := range nodes {
 				n.Birth = append(n.Birth, change)
 			}
@@ -70,25 +75,59 @@ func prepareBirth(nodes []*node, last *node) {
 	}
 }
 
-// lastToJoin returns a node whose initial cluster has all members. Those that joined earlier may list fewer.
-func lastToJoin(nodes []*node) (*node, error) {
-	var names []string
-	for _, n := range nodes {
-		if slices.Contains(names, n.Name) {
-			return nil, n.errorf("name", "two nodes have the member name %s", n.Name)
+// checkMembers checks the name and the peer URL of each node.
+func checkMembers(nodes []*node) error {
+	for i, n := range nodes {
+		switch {
+		case slices.ContainsFunc(nodes[:i], func(other *node) bool { return other.Name == n.Name }):
+			return n.errorf("name", "two nodes have the member name %s", n.Name)
+		case slices.Contains(n.peers(), n.Name) && !n.lists(n):
+			return n.errorf("initial-cluster", "the initial cluster lacks %s, which %s advertises", n.entry(), n.Hostname)
+		case len(nodes) > 1 && (strings.Contains(n.PeerURL, "//localhost:") || strings.Contains(n.PeerURL, "//127.")):
+			return n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s at %s", n.Name, n.PeerURL)
 		}
+	}
+	return nil
+}
+
+// initialCluster returns the list with which the nodes found their cluster, and the node whose token they use.
+//
+// No node need have that list, because etcd ignores the setting once it has data. `kubeadm upgrade` lists only the node
+// itself, and a node that joined before an old one left lists both.
+func initialCluster(nodes []*node) (founder *node, initial string, err error) {
+	var entries []string
+	for _, n := range nodes {
+		if len(n.peers()) == len(nodes) && !slices.ContainsFunc(nodes, func(other *node) bool { return !n.lists(other) }) {
+			return n, n.config.Get("initial-cluster"), nil
+		}
+		for _, url := range n.config.List("initial-advertise-peer-urls") {
+			entries = append(entries, n.Name+"="+url)
+		}
+	}
+	return nodes[0], strings.Join(entries, ","), checkFormerMembers(nodes)
+}
+
+// checkFormerMembers notes the listed members that have no directory. It takes the directory for forgotten if all nodes
+// list the same members, so that nothing shows a change, or if the number of nodes is even.
+func checkFormerMembers(nodes []*node) error {
+	var names, former []string
+	changed := false
+	for _, n := range nodes {
 		names = append(names, n.Name)
+		changed = changed || !slices.Equal(slices.Sorted(slices.Values(n.peers())), slices.Sorted(slices.Values(nodes[0].peers())))
 	}
-	slices.Sort(names)
-	longest := nodes[0]
 	for _, n := range nodes {
-		if slices.Equal(slices.Sorted(slices.Values(n.peers())), names) {
-			return n, nil
+		absent := slices.DeleteFunc(n.peers(), func(name string) bool { return slices.Contains(names, name) || slices.Contains(former, name) })
+		if len(absent) == 0 {
+			continue
 		}
-		if len(n.peers()) > len(longest.peers()) {
-			longest = n
+		list := strings.Join(absent, ", ")
+		if !changed || len(nodes)%2 == 0 {
+			return hint.Add(n.errorf("initial-cluster", "the initial cluster has %s, but the nodes' members are %s", strings.Join(n.peers(), ", "), strings.Join(names, ", ")),
+				"add the files of %s; if a member has left the cluster, remove it from this setting in the copies", list)
 		}
+		former = append(former, absent...)
+		n.notes = append(n.notes, n.errorf("initial-cluster", "members without a directory are taken to have left the cluster: %s", list).Error())
 	}
-	return nil, hint.Add(longest.errorf("initial-cluster", "the initial cluster has %s, but the nodes' members are %s", strings.Join(longest.peers(), ", "), strings.Join(names, ", ")),
-		"give each member of the cluster a directory with its files")
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
@@ -49,6 +50,10 @@ type Member struct {
 	Dir         string // etcd's working directory. Systemd only
 	// Unenforced has the lines of the unit and its drop-ins that a real host may not enforce, as "FILE:LINE: TEXT".
 	Unenforced []string
+	// Prepared has further paths that must exist before etcd's unit or Pod can start. Directories end in a slash.
+	Prepared []string
+	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything. Systemd only
+	StandIns []string
 
 	Name               string   // of the member
 	Flags              []string // etcd's settings from all sources, as "name=value"
@@ -73,6 +78,16 @@ func (m Member) Names() (names []string) {
 		}
 	}
 	return names
+}
+
+// FullName returns the name that `hostname -f` prints.
+func (m Member) FullName() string {
+	for _, name := range m.Aliases {
+		if strings.HasPrefix(name, m.Hostname+".") {
+			return name
+		}
+	}
+	return m.Hostname
 }
 
 // File is a file of a host. It belongs to root.

@@ -15,6 +15,13 @@ import (
 
 func (f File) isScript() bool { return bytes.HasPrefix(f.Content, []byte("#!")) }
 
+func (f File) isBinary() bool { return bytes.IndexByte(f.Content, 0) >= 0 }
+
+func (f File) hasCertificate() bool {
+	const begin = "-----BEGIN CERTIFICATE-----"
+	return bytes.HasPrefix(f.Content, []byte(begin)) || bytes.Contains(f.Content, []byte("\n"+begin))
+}
+
 func (f File) text() string {
 	return strings.ReplaceAll(strings.TrimPrefix(string(f.Content), "\ufeff"), "\r\n", "\n")
 }
@@ -63,33 +70,55 @@ func (n *node) glob(pattern string) (files []File) {
 
 var (
 	hostsOwn = regexp.MustCompile(`^/(\.firedrill|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
-		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$|` +
-		`/systemd/system/(kubelet|containerd|crio)\.service(\.d/|$)|/s?bin/(kubelet|crictl)$`)
+		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$`)
+	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. Its group is the unit.
+	nodeUnit    = regexp.MustCompile(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)
+	nodeProgram = regexp.MustCompile(`/s?bin/(kubelet|crictl)$`)
 	etcdTool    = regexp.MustCompile(`/etcd(ctl|utl)?$`)
 	enablement  = regexp.MustCompile(`/systemd/system/[^/]+\.(wants|requires)/`)
-	certificate = regexp.MustCompile(`(?m)^-----BEGIN CERTIFICATE-----`)
 )
 
-// chooseFiles sets the files that the host gets.
+// chooseFiles sets the files that the host gets, and the units that it imitates.
 func (n *node) chooseFiles() {
 	for _, name := range slices.Sorted(maps.Keys(n.files)) {
 		f := n.files[name]
-		var why string
-		switch {
-		case hostsOwn.MatchString(name):
-			why = "the drill's hosts have their own"
-		case enablement.MatchString(name):
-			why = "the drill enables etcd's unit, and no other"
-		case strings.HasPrefix(name, n.DataDir+"/") || strings.HasPrefix(name, n.onHost(n.config.WALDir())+"/"):
-			why = "the drill's cluster has its own data"
-		case etcdTool.MatchString(name) && bytes.HasPrefix(f.Content, []byte("\x7fELF")):
-			why = "--image or --etcd-bin chooses etcd's programs"
-		case certificate.Match(f.Content) && !f.isScript():
-			why = "it holds a certificate, and the drill issues its own"
-		default:
+		if why := n.whyLeftOut(f); why != "" {
+			n.cluster.LeftOut = append(n.cluster.LeftOut, userdir.Omitted{Name: f.From, Reason: why})
+		} else {
 			n.Files = append(n.Files, f)
-			continue
 		}
-		n.cluster.LeftOut = append(n.cluster.LeftOut, userdir.Omitted{Name: f.From, Reason: why})
+		if unit := nodeUnit.FindStringSubmatch(name); unit != nil && n.pod == nil && !slices.Contains(n.StandIns, unit[1]) {
+			n.StandIns = append(n.StandIns, unit[1])
+		}
 	}
+}
+
+// whyLeftOut returns why the host does not get a file, or "" if it does.
+func (n *node) whyLeftOut(f File) string {
+	switch isUnit, isProgram := nodeUnit.MatchString(f.Path), nodeProgram.MatchString(f.Path); {
+	case hostsOwn.MatchString(f.Path):
+		return "the drill's hosts have their own"
+	case (isUnit || isProgram) && n.pod != nil:
+		return "the drill's hosts imitate the kubelet, containerd and crictl"
+	case isUnit:
+		return "the host gets a unit of this name that does nothing"
+	case isProgram:
+		return "the drill's hosts run no containers"
+	case enablement.MatchString(f.Path):
+		return "the drill enables etcd's unit, and no other"
+	case n.isData(f):
+		return "the drill's cluster has its own data"
+	case etcdTool.MatchString(f.Path) && bytes.HasPrefix(f.Content, []byte("\x7fELF")):
+		return "--image or --etcd-bin chooses etcd's programs"
+	case f.hasCertificate() && !f.isScript():
+		return "it holds a certificate, and the drill issues its own"
+	}
+	return ""
+}
+
+// isData reports whether a file is part of etcd's data, or may be a copy of them. Text beside them is not: RKE2 keeps
+// etcd's configuration file and the member's name there.
+func (n *node) isData(f File) bool {
+	in := func(dir string) bool { return strings.HasPrefix(f.Path, dir+"/") }
+	return in(n.DataDir+"/member") || in(n.onHost(n.config.WALDir())) || in(n.DataDir) && f.isBinary()
 }

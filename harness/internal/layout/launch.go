@@ -28,6 +28,10 @@ type node struct {
 	sources []File         // in the order in which they were read
 	notes   []string
 	config  *etcdconfig.Config
+
+	prefixes    [][]string // the programs by which the unit runs etcd, such as ionice, with their options
+	writes      []string   // the files to which the unit's scripts write
+	needsDomain bool       // a script has asked for the host's full name
 }
 
 func (n *node) supervisor() Supervisor {

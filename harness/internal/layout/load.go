@@ -116,26 +116,39 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 // shared is the directory with the files of all nodes.
 const shared = "all"
 
-// ofNode matches the files by which the directory of a node is recognised.
-var ofNode = regexp.MustCompile(`^(` + shared + `|[^./][^/]*/(etc|usr|opt|srv|lib/systemd))/`)
+var (
+	inSystemDir = regexp.MustCompile(`^[^./][^/]*/(etc|usr|opt|srv|var|lib/systemd)/`)
+	inAnyDir    = regexp.MustCompile(`^[^./][^/]*/[^/]+/`)
+)
+
+// nodeDirs returns the directories of nodes: those that cluster.yaml lists, and those with a directory such as etc. If
+// there are none, any directory in them counts, because etcd's settings may lie in /data or /home.
+func nodeDirs(files []File, given settings) []string {
+	dirs := slices.Collect(maps.Keys(given.Hosts))
+	for _, ofNode := range []*regexp.Regexp{inSystemDir, inAnyDir} {
+		for _, f := range files {
+			if dir, _, _ := strings.Cut(f.From, "/"); dir != shared && !slices.Contains(dirs, dir) && ofNode.MatchString(f.From) {
+				dirs = append(dirs, dir)
+			}
+		}
+		if len(dirs) > 0 {
+			break
+		}
+	}
+	return dirs
+}
 
 // nodes sorts the files by node.
 func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error) {
 	const form = "put each node's files below its host name, such as node-1/etc/systemd/system/etcd.service; `firedrill cluster new DIR` writes an example"
-	byDir := map[string]map[string]File{}
-	for name := range given.Hosts {
-		byDir[name] = map[string]File{}
+	byDir := map[string]map[string]File{shared: {}}
+	for _, dir := range nodeDirs(files, given) {
+		byDir[dir] = map[string]File{}
 	}
 	for _, f := range files {
-		dir, _, _ := strings.Cut(f.From, "/")
-		if dir == "etc" {
+		if strings.HasPrefix(f.From, "etc/") || strings.HasPrefix(f.From, "var/lib/") {
 			return nil, hint.Add(fmt.Errorf("%s belongs to no node", path.Join(c.Name, f.From)), form)
 		}
-		if ofNode.MatchString(f.From) {
-			byDir[dir] = map[string]File{}
-		}
-	}
-	for _, f := range files {
 		if dir, below, _ := strings.Cut(f.From, "/"); byDir[dir] != nil && below != "" {
 			f.Path = merged("/" + below)
 			byDir[dir][f.Path] = f

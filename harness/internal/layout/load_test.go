@@ -201,7 +201,7 @@ func TestErrorsNameFileAndLine(t *testing.T) {
 		{pod + "\t- x", "c/n1/etc/kubernetes/manifests/etcd.yaml:10: "},
 		{member("a", ab, ""), "c/a/etc/e:3: the initial cluster has a, b, but the nodes' members are a"},
 		{member("a", ab, "") + member("b", ab, "ETCD_NAME=a"), "c/b/etc/e:4: two nodes have the member name a"},
-		{member("a", ab, "") + member("b", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://b:1"), "c/a/etc/e:3: the initial cluster lacks b=http://b:1"},
+		{member("a", ab, "") + member("b", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://b:1"), "c/b/etc/e:3: the initial cluster lacks b=http://b:1"},
 		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1") + member("b", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1"), "c/b/etc/e:4: 192.0.2.1 is both a and b"},
 		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1,http://192.0.2.2:1"), "c/a/etc/e:4: a has the addresses"},
 		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://[2001:db8::1]:1"), `c/a/etc/e:4: "2001:db8::1" is not an IPv4 address`},

@@ -18,18 +18,29 @@ func (n *node) read(given settings) error {
 	if !hostName.MatchString(n.Hostname) {
 		return hint.Add(fmt.Errorf("%s: %q is not a valid host name", n.cluster.Name, n.Hostname), "name the directory as `hostname` on the node does")
 	}
-	if err := n.findEtcd(given); err != nil {
+	n.Aliases = slices.Clone(given.Hosts[n.Hostname].Aliases)
+	for again := true; again; again = n.learnDomain() {
+		if err := n.findEtcd(given); err != nil {
+			return err
+		}
+		if err := n.readConfig(); err != nil {
+			return err
+		}
+	}
+	if err := n.readFlags(); err != nil {
 		return err
 	}
-	if err := n.readConfig(); err != nil {
+	if err := n.readNetwork(given); err != nil {
 		return err
 	}
-	if err := cmp.Or(n.readFlags(), n.readNetwork(given)); err != nil {
+	if err := n.readCertificates(given); err != nil {
 		return err
 	}
-	if err := n.readCertificates(given); err != nil || n.pod != nil {
-		return err
+	if n.pod != nil {
+		n.findPodPaths()
+		return nil
 	}
+	n.findUnitPaths()
 	return n.checkNeeds()
 }
 
@@ -73,7 +84,6 @@ func (n *node) readFlags() error {
 
 // readNetwork finds the host's address and names in cluster.yaml and in etcd's URLs.
 func (n *node) readNetwork(given settings) (err error) {
-	n.Aliases = slices.Clone(given.Hosts[n.Hostname].Aliases)
 	n.Address, _ = netip.ParseAddr(given.Hosts[n.Hostname].Address) // it was checked, or is empty
 	if n.PeerURL, err = n.readURLs("initial-advertise-peer-urls"); err != nil {
 		return err

@@ -2,6 +2,7 @@ package layout
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 )
 
 // UnitSettings returns the settings with which a unit would start etcd on the running host whose files lie below root. It
@@ -113,14 +115,14 @@ func (n *node) readUnit(unit string) error {
 		err = n.follow(args, assigned(env))
 	}
 	switch {
-	case err != nil:
-		return fmt.Errorf("%s: %w", n.start, err)
-	case n.process.Args == nil:
+	case errors.Is(err, etcdstart.ErrNoEtcd):
 		return hint.Add(fmt.Errorf("%s: %s starts no etcd, as far as the files tell", n.start, args[0]),
 			"the command must be etcd, `sh -c`, or a shell script among the files; etcd in a container of Docker or Podman cannot be drilled")
+	case err != nil:
+		return fmt.Errorf("%s: %w", n.start, err)
 	}
 	if n.Program = n.process.Args[0]; !path.IsAbs(n.Program) {
-		n.Program = "/usr/local/bin/etcd"
+		n.Program = "/usr/local/bin/" + path.Base(n.Program)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package layout
 import (
 	"fmt"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,12 +22,17 @@ var (
 var privileged = regexp.MustCompile(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU|IO)Scheduling\w+|DynamicUser|Nice|OOMScoreAdjust|` +
 	`Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories)|TemporaryFileSystem|IPAddressDeny|CPUQuota|Memory(High|Max|Limit))$`)
 
+const missing = "%s is not among the files, so etcd does not start unless the hosts' image has it"
+
 // checkNeeds refuses a unit that cannot be enabled, and notes what its start needs beyond the files and Debian.
 func (n *node) checkNeeds() error {
 	note := func(a assignment, format string, args ...any) {
 		n.notes = append(n.notes, a.place+": "+fmt.Sprintf(format, args...))
 	}
-	const missing = "%s is not among the files, so etcd does not start unless the hosts' image has it"
+	if err := n.checkEngine(); err != nil {
+		return err
+	}
+	n.notePrefixes()
 	s, other := n.service, &node{cluster: n.cluster, files: n.files} // the files that other reads are not added to n.Sources
 	for _, key := range slices.Sorted(maps.Keys(s)) {
 		if privileged.MatchString(key) {
@@ -60,6 +66,47 @@ func (n *node) checkNeeds() error {
 	}
 	return hint.Add(fmt.Errorf("%s: %s cannot be enabled, because it has no WantedBy= in a section [Install]", n.cluster.place(n.sources[0], n.sources[0].lineOf("[Install]")), n.Unit),
 		"a drill needs an etcd that starts at boot: add [Install] with WantedBy=multi-user.target, in the unit or in a drop-in")
+}
+
+// endsContainer matches a command that stops or removes a container. Its group is the engine's program.
+var endsContainer = regexp.MustCompile(`\b(docker|podman|nerdctl|ctr) (?:.* )?(?:stop|kill|rm|down)\b`)
+
+// checkEngine refuses a unit that stops a container. Its program only has etcd's name, like Kubespray's script for Docker.
+func (n *node) checkEngine() error {
+	for _, a := range n.service["ExecStop"] {
+		if found := endsContainer.FindStringSubmatch(a.value); found != nil {
+			return hint.Add(fmt.Errorf("%s: %s stops etcd with %s, so %s seems to start a container", a.place, n.Unit, found[1], n.Program),
+				"etcd in a container of Docker or Podman cannot be drilled; to drill a plain etcd with the same settings, remove this line from the copy")
+		}
+	}
+	for _, a := range slices.Concat(n.service["ExecStartPre"], n.service["ExecStopPost"]) {
+		if found := endsContainer.FindStringSubmatch(a.value); found != nil {
+			n.notes = append(n.notes, fmt.Sprintf("%s: the unit calls %s, but a drill's hosts run no containers, and %s is a plain etcd there", a.place, found[1], n.Program))
+		}
+	}
+	return nil
+}
+
+// realTime matches the options of ionice(1) for a class that needs a capability.
+var realTime = regexp.MustCompile(` (-c ?|--class[ =])(1|realtime)\b`)
+
+// notePrefixes notes the programs before etcd that may fail on a drill's host. nice only warns.
+func (n *node) notePrefixes() {
+	for _, prefix := range n.prefixes {
+		var why string
+		command := strings.Join(prefix, " ")
+		switch program := path.Base(prefix[0]); {
+		case program == "chrt", program == "ionice" && realTime.MatchString(command):
+			why = "a drill's hosts cannot give real-time priority"
+		case program == "taskset":
+			why = "a drill's hosts have the CPUs of this machine"
+		case program == "numactl":
+			why = "a drill's hosts lack numactl, and cannot set a memory policy"
+		default:
+			continue
+		}
+		n.notes = append(n.notes, fmt.Sprintf("%s: `%s` may keep etcd from starting, because %s", n.placeOf(prefix[0]), command, why))
+	}
 }
 
 // wantedBy returns a line of another unit that starts etcd's.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 )
 
 func TestScriptsAreFollowedToEtcd(t *testing.T) {
@@ -20,13 +22,15 @@ func TestScriptsAreFollowedToEtcd(t *testing.T) {
 		`command: [sh, -c, "rm -rf /var/lib/etcd; exec etcd --name=m1"]`:                        "error: it runs rm",
 		`command: [sh, -c, "exec etcd --name=$(hostname)"]`:                                     "error: it runs hostname",
 		`command: [sh, -c, ". /etc/default/etcd; exec etcd"]`:                                   "error: it runs .",
+		`command: [sh, -c, "nice rm -rf /var/lib/etcd & exec etcd"]`:                            "error: it runs rm",
+		`command: [sh, -c, "[ -d /var/lib/etcd/member ] && exec etcd"]`:                         "error: it runs a test of /var/lib/etcd/member",
 		`command: [sh, -c, "echo etcd --name=m1"]`:                                              "error: it starts no etcd",
 		`command: [sh, -c, "exec etcd --name='m1"]`:                                             "error: closing quote",
 		`command: [sh, -c, "etcdctl snapshot save /var/lib/etcd/backup.db"]`:                    "error: none of its containers",
 	} {
 		p, err := Parse(fmt.Appendf(nil, manifest, container))
 		if says, refused := strings.CutPrefix(want, "error: "); refused || err != nil {
-			if !refused || !errors.Is(err, ErrNoEtcd) || errors.Is(err, ErrUnknownCommand) != strings.HasPrefix(says, "it runs") || !strings.Contains(err.Error(), says) {
+			if !refused || !errors.Is(err, ErrNoEtcd) || errors.Is(err, etcdstart.ErrUnknown) != strings.HasPrefix(says, "it runs") || !strings.Contains(err.Error(), says) {
 				t.Errorf("%s: %v, want %s", container, err, want)
 			}
 			continue

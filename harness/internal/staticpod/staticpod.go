@@ -2,7 +2,6 @@ package staticpod
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 )
 
 // Pod is a static Pod. The fields from Container on describe its etcd.
@@ -89,9 +89,6 @@ type container struct {
 	LivenessProbe, StartupProbe struct{ HTTPGet map[string]any }
 }
 
-// startsEtcd matches a command line that runs etcd, or a shell with a script that seems to.
-var startsEtcd = regexp.MustCompile(`(?s)^(\S*/)?(etcd( |$)|(a|ba|da)?sh .*(\s|bin/)etcd(\s+[-"$\\]|\s*$))`)
-
 // ErrNoEtcd says that a Pod is another component's. Parse returns the Pod with it.
 var ErrNoEtcd = errors.New("none of its containers has etcd as its command")
 
@@ -111,7 +108,7 @@ func Parse(text []byte) (Pod, error) {
 		p.Images[c.Name] = c.Image
 	}
 	at := slices.IndexFunc(m.Spec.Containers, func(c container) bool {
-		return startsEtcd.MatchString(strings.Join(slices.Concat(c.Command, c.Args), " "))
+		return etcdstart.Likely(slices.Concat(c.Command, c.Args))
 	})
 	if at < 0 {
 		return p, ErrNoEtcd
@@ -132,10 +129,8 @@ func Parse(text []byte) (Pod, error) {
 	for _, word := range slices.Concat(c.Command, c.Args) {
 		p.Argv = append(p.Argv, expand(word, variables))
 	}
-	if path.Base(p.Argv[0]) != "etcd" {
-		if err := p.unwrap(); !errors.Is(err, context.Canceled) {
-			return p, fmt.Errorf("%w, and firedrill cannot follow the script of %s: %w", ErrNoEtcd, c.Name, err)
-		}
+	if err := p.follow(); err != nil {
+		return p, fmt.Errorf("%w, and firedrill cannot follow the script of %s: %w", ErrNoEtcd, c.Name, err)
 	}
 	probes, flaw := m.demands(c)
 	p.Probes, p.Flaw = probes, cmp.Or(p.Flaw, flaw)
@@ -230,16 +225,23 @@ func (p Pod) OnHost(inside string) (onHost string, by *Mount) {
 func (p Pod) Translated(words []string) []string {
 	words = slices.Clone(words)
 	for i, word := range words {
-		name, value, _ := strings.Cut(word, "=")
-		switch {
-		case strings.HasPrefix(word, "/"):
-			words[i], _ = p.OnHost(word)
-		case strings.HasPrefix(value, "/"):
-			value, _ = p.OnHost(value)
-			words[i] = name + "=" + value
-		}
+		words[i] = Translate(word, func(inside string) string {
+			onHost, _ := p.OnHost(inside)
+			return onHost
+		})
 	}
 	return words
+}
+
+// Translate replaces the absolute path in an argument or a variable: the whole word, or its value after "=".
+func Translate(word string, onHost func(inside string) string) string {
+	switch name, value, _ := strings.Cut(word, "="); {
+	case strings.HasPrefix(word, "/"):
+		return onHost(word)
+	case strings.HasPrefix(value, "/"):
+		return name + "=" + onHost(value)
+	}
+	return word
 }
 
 // Config returns etcd's settings, with the container's paths. readFile reads a file of the host.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
@@ -106,7 +107,7 @@ func declaredBy(files []manifestFile) (d declared) {
 		case err == nil:
 			d.pod, d.file, running = &p, f.name, append(running, f.name)
 		case f.name == etcdManifest, p.Name == "etcd", strings.Contains(f.name, "etcd") && !errors.Is(err, staticpod.ErrNoEtcd):
-			d.problem, d.invalid, d.unknown = fmt.Sprintf("%s: %v", f.name, err), true, errors.Is(err, staticpod.ErrUnknownCommand)
+			d.problem, d.invalid, d.unknown = fmt.Sprintf("%s: %v", f.name, err), true, errors.Is(err, etcdstart.ErrUnknown)
 		}
 	}
 	const every = "a kubelet reads every file in the directory of manifests whose name does not begin with a dot"

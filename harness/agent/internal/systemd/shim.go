@@ -11,7 +11,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"syscall"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -85,12 +85,9 @@ func (r *report) send() error {
 	return json.NewDecoder(conn).Decode(r)
 }
 
-// etcdName matches the file names of etcd, such as etcd and etcd-v3.5.21.
-var etcdName = regexp.MustCompile(`^etcd([-_.]?v?[0-9][0-9.]*)?$`)
-
 // IsServer reports whether a command line starts an etcd server, or tries to.
 func IsServer(args []string) bool {
-	if !etcdName.MatchString(path.Base(args[0])) {
+	if !etcdstart.IsEtcd(args[0]) {
 		return false
 	}
 	_, err := etcdconfig.Read(etcdconfig.Process{Args: args, ReadFile: func(string) ([]byte, error) { return nil, nil }})

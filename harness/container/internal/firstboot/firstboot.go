@@ -54,6 +54,18 @@ PrivateUsers=no
 TemporaryFileSystem=
 `
 
+// standIn is a unit that a runbook can stop and start, in the place of one that cannot run on a real host.
+const standIn = `[Unit]
+Description=%N (a stand-in that does nothing)
+
+[Service]
+ExecStart=/bin/sleep infinity
+Restart=always
+
+[Install]
+WantedBy=multi-user.target
+`
+
 // Key is the ssh key of one drill, in OpenSSH's formats. All its machines and their users share it.
 type Key struct{ private, public string }
 
@@ -102,13 +114,17 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) r
 	if m.Manifest != "" {
 		script += kubeletScript
 	}
+	for _, unit := range m.StandIns {
+		add("/usr/lib/systemd/system/"+unit, 0o644, standIn)
+		script += "systemctl --quiet --root=/ enable " + unit + "\n"
+	}
 	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...)}
 }
 
 // fullNameFirst returns the names of a machine. The first is what `hostname -f` prints.
 func fullNameFirst(m layout.Member) []string {
 	names := m.Names()
-	at := max(0, slices.IndexFunc(names, func(name string) bool { return strings.HasPrefix(name, m.Hostname+".") }))
+	at := slices.Index(names, m.FullName())
 	return slices.Concat(names[at:at+1], names[:at], names[at+1:])
 }
 
@@ -127,5 +143,5 @@ func ownedBy(m layout.Member) (paths []string) {
 			paths = append(paths, slices.DeleteFunc(strings.Split(value, ","), func(to string) bool { return !path.IsAbs(to) || strings.HasPrefix(to, "/dev/") })...)
 		}
 	}
-	return paths
+	return append(paths, m.Prepared...)
 }
