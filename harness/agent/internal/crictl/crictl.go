@@ -7,9 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +15,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
-	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
 
 const (
@@ -191,50 +187,3 @@ func (c Command) logs(f *pflag.FlagSet) func([]string) error {
 }
 
 func (i item) isEtcd() bool { return i.Name == i.in.Pod.Container }
-
-// tool returns a program of etcd's image. The drill's wrapper "etcdtool" in the PATH runs it too, and notes a removed
-// subcommand. Any other program there may be a user's script that calls crictl again.
-func (c Command) tool(name string) string {
-	inPath, _ := exec.LookPath(name)
-	if target, _ := filepath.EvalSymlinks(inPath); path.Base(target) == "etcdtool" {
-		return inPath
-	}
-	return path.Join(c.EtcdDir, name)
-}
-
-// exec runs a program on the host, with the container's variables, and with the paths in its arguments translated.
-func (c Command) exec(f *pflag.FlagSet) func([]string) error {
-	interactive := f.BoolP("interactive", "i", false, "")
-	f.BoolP("tty", "t", false, "")
-	return func(args []string) error {
-		if len(args) > 1 && args[1] == "--" {
-			args = slices.Delete(args, 1, 2)
-		}
-		if len(args) < 2 {
-			return errors.New("exec needs a CONTAINER-ID and a COMMAND")
-		}
-		found, err := c.find(false, args[0])
-		switch {
-		case err != nil:
-			return err
-		case !found.Running:
-			return fmt.Errorf("execing command in container %s: container is in CONTAINER_EXITED state", args[0])
-		case !found.isEtcd():
-			return fmt.Errorf("container %s is only listed: firedrill runs no container but etcd's", found.Name)
-		}
-		pod, program := found.in.Pod, args[1]
-		if strings.HasPrefix(path.Base(program), "etcd") {
-			program = c.tool(path.Base(program))
-		}
-		cmd := exec.Command(program, pod.Translated(args[2:])...)
-		cmd.Env = append([]string{"HOME=/root", "PATH=" + c.EtcdDir + ":" + os.Getenv("PATH")}, pod.Translated(pod.Env)...)
-		cmd.Dir, cmd.Stdout, cmd.Stderr = staticpod.ContainerRoot, c.Streams.Out, c.Streams.Err
-		if *interactive {
-			cmd.Stdin = c.Streams.In
-		}
-		if err := errors.Join(os.MkdirAll(cmd.Dir+"/tmp", 0o755), cmd.Run()); err != nil {
-			return fmt.Errorf("execing command in container %s: %w", args[0], err)
-		}
-		return nil
-	}
-}

@@ -185,7 +185,7 @@ func TestExecRunsOnlyTheDrillsWrapperFromThePath(t *testing.T) {
 	n.write("bin/etcdutl", "")
 	n.Expect(os.Symlink("../etcdtool", "bin/etcdctl")).To(Succeed())
 	t.Setenv("PATH", n.dir+"/bin")
-	c := Command{EtcdDir: "/image"}
+	c := container{etcdDir: "/image"}
 	n.Expect([]string{c.tool("etcdctl"), c.tool("etcdutl"), c.tool("etcd")}).To(HaveExactElements(n.dir+"/bin/etcdctl", "/image/etcdutl", "/image/etcd"))
 }
 

@@ -1,0 +1,70 @@
+//go:build linux
+
+package crictl
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
+)
+
+func TestImagesAreKnownByTheirTags(t *testing.T) {
+	for image, want := range map[string]contents{
+		"registry.k8s.io/etcd:3.6.8-0":            onlyEtcd,
+		"mirror:5000/k8s/etcd:3.5.24-0@sha256:00": onlyEtcd,
+		"registry.k8s.io/etcd:3.5.21-0":           shellAndCopy,
+		"registry.k8s.io/etcd":                    shellAndCopy,
+		"k8s.gcr.io/etcd:3.4.3-0":                 unknownPrograms,
+		"quay.io/coreos/etcd:v3.5.7":              onlyEtcd,
+		"quay.io/coreos/etcd:v3.5.6":              unknownPrograms,
+		"bitnami/etcd":                            unknownPrograms,
+		"rancher/hardened-etcd:v3.5.21-k3s1":      unknownPrograms,
+	} {
+		if got := contentsOf(image, func() string { return "etcd Version: 3.5.9\nGit SHA: 1" }); got != want {
+			t.Errorf("%s: got the contents %d, want %d", image, got, want)
+		}
+	}
+}
+
+func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
+	const recent, older = "etcd:3.6.8-0", "etcd:3.5.21-0"
+	sh := func(script string) []string { return []string{"/bin/sh", "-ec", script} }
+	for _, c := range []struct {
+		image       string
+		args        []string
+		input, want string // want matches the output, and then the error
+	}{
+		{recent, sh("etcdctl version"), "", `^exec: "/bin/sh": executable file not found .* has only etcd, etcdctl and etcdutl$`},
+		{recent, []string{"env", "etcdctl"}, "", `^exec: "env": executable file not found`},
+		{recent, strings.Fields("etcdctl snapshot save /var/lib/etcd/a"), "", `^snapshot save /data/a\n<nil>`},
+		{recent, strings.Fields("etcdctl --key /var/lib/etcd/k --cert=/c put /registry/a b=/c"), "", `^--key /data/k --cert=/root/c put /registry/a b=/c\n<nil>`},
+		{older, []string{"bash"}, "", `^exec: "bash": executable file not found`},
+		{older, sh("/bin/tar cf a b; echo on"), "", `^sh: exec: "/bin/tar": executable file not found .*\nexit status 127$`},
+		{older, sh("cp -r /var/lib/etcd /tmp/a"), "", `copies one file.*\nexit status 1$`},
+		{older, sh("cd /var/lib/etcd; cp db /new/db; read a </new/db; echo $a * /var/lib/etcd/d*"), "", `^data db /var/lib/etcd/db\n<nil>`},
+		{older, sh("umask 077; ETCDCTL_KEY=/var/lib/etcd/k etcdctl snapshot save /backup/a 2>/dev/null"), "", `^snapshot save /root/backup/a /data/k\n<nil>`},
+		{older, sh("test -r /var/lib/etcd/db; ! test -e /usr/bin/env && ! command -v cat"), "", `^<nil>`},
+		{older, []string{"sh"}, "etcdctl version\nexit 3\necho on\n", `^version\nexit status 3$`},
+		{"ours/store:1", []string{"cat", "/var/lib/etcd/db"}, "", `^data\n<nil>`},
+	} {
+		g, dir := NewWithT(t), t.TempDir()
+		g.Expect(os.Mkdir(dir+"/data", 0o700)).To(Succeed())
+		g.Expect(os.WriteFile(dir+"/data/db", []byte("data\n"), 0o600)).To(Succeed())
+		g.Expect(os.WriteFile(dir+"/etcdctl", []byte("#!/bin/sh\necho \"$@\" $ETCDCTL_KEY\n"), 0o700)).To(Succeed())
+		pod := staticpod.Pod{
+			Container: "etcd", Images: map[string]string{"etcd": c.image}, Dir: "/",
+			Mounts: []staticpod.Mount{{Inside: "/var/lib/etcd", OnHost: dir + "/data"}},
+		}
+		out := gbytes.NewBuffer()
+		err := container{pod: pod, root: dir + "/root", etcdDir: dir}.enter(c.args, harness.Streams{In: strings.NewReader(c.input), Out: out, Err: out})
+		got := strings.ReplaceAll(fmt.Sprintf("%s%v", out.Contents(), err), dir, "")
+		g.Expect(got).To(MatchRegexp(c.want), "%q in %s", c.args, c.image)
+	}
+}
