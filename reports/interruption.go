@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -81,7 +80,7 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 	if r.Verdict == harness.Inconclusive { // it may have converged
 		i.Outcome = NotSeen
 	}
-	i.Detail = words.FirstLine(cmp.Or(secondRun(r.Procedure.Detail, was.Step), why)) // the lines behind say what came before
+	i.Detail = words.FirstLine(cmp.Or(secondRun(ev, r.Procedure.Detail), why)) // the lines behind say what came before
 	i.Detail = logged.ReplaceAllString(i.Detail, "$1")
 	return i
 }
@@ -89,20 +88,17 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 // logged is a line of the log of etcd's tools, with its message. The time in it would make each reason another one.
 var logged = regexp.MustCompile(`\{"level":.*?"msg":"([^"]*)".*\}`)
 
-// again is a step of the second run: see harness.Interruption.Steps.
-var again = regexp.MustCompile(`^step (\d+) \((.*), again\)`)
-
-// secondRun returns why a procedure ended, with the step's own number and name.
-func secondRun(detail string, interrupted int) string {
-	m := again.FindStringSubmatchIndex(detail)
-	if m == nil {
+// secondRun returns why a procedure ended. A step of the second run gets the number and the name that it has in the procedure.
+func secondRun(ev *harness.Evidence, detail string) string {
+	if len(ev.Steps) == 0 {
 		return detail
 	}
-	number, err := strconv.Atoi(detail[m[2]:m[3]])
-	if err != nil {
+	last := ev.Steps[len(ev.Steps)-1]
+	original, repeated := ev.Interruption.Original(last)
+	if !repeated {
 		return detail
 	}
-	return fmt.Sprintf("in the second run step %d (%s)%s", number-interrupted-1, detail[m[4]:m[5]], detail[m[1]:])
+	return strings.Replace(detail, last.Title(), "in the second run "+original.Title(), 1)
 }
 
 // Interrupted is what interruptions do to one procedure.

@@ -61,6 +61,7 @@ func TestWhatAnInterruptionDoes(t *testing.T) {
 		},
 	} {
 		ev := &harness.Evidence{Interruption: &c.record, Procedure: harness.ProcedureRecord{Completed: c.failed == "", Failed: c.failed}}
+		ev.Steps = []harness.StepRecord{{Number: 5, Name: "take a snapshot, again"}}
 		got := reports.New(ev, c.findings, nil, reports.Timings{}).Interruption
 		if got.Outcome != c.want || got.Detail != c.detail {
 			t.Errorf("%s: %s: %q, want %s: %q", name, got.Outcome, got.Detail, c.want, c.detail)

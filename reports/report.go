@@ -238,6 +238,8 @@ type Step struct {
 	// code then means nothing. Only game days have these two.
 	Command string `json:"command,omitempty"`
 	Error   string `json:"error,omitempty"`
+	// ExitUnknown: it began, and its end was never reported. Absent in reports of older versions.
+	ExitUnknown bool `json:"exit_unknown,omitempty"`
 }
 
 // New writes the report of a drill. loss is nil when no cut was found. The
@@ -293,7 +295,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	r.versions(ev.Before, ev.After)
 	for _, s := range ev.Steps {
 		is := Step{
-			Number: s.Number, Name: s.Name, Host: s.Host, By: s.By, Attempts: s.Attempts, ExitCode: s.Output.ExitCode,
+			Number: s.Number, Name: s.Name, Host: s.Host, By: s.By, Attempts: s.Attempts, ExitCode: s.Output.ExitCode, ExitUnknown: s.ExitUnknown,
 			At: s.At.Milliseconds(), Took: wholeMS(s.Took), Phase: string(s.Completes), Looks: s.Looks, Place: s.Place, Change: s.Change,
 		}
 		if ev.GameDay != nil && s.By != "" {

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -102,8 +101,8 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 			return err
 		}
 		err := a.validate(j.Scenario, j.Options)
-		if errors.Is(err, drill.ErrUnsuited) && !strings.Contains(err.Error(), "\nhint: ") {
-			return hint.Add(err, "firedrill explain %s shows what it needs", j.Scenario.Name)
+		if errors.Is(err, drill.ErrUnsuited) {
+			return hint.Default(err, "firedrill explain "+j.Scenario.Name+" shows what it needs")
 		}
 		if err != nil {
 			return err

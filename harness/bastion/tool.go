@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
 
 // told is the directory in the name of a tool that was already reported. Unlike a variable it is
@@ -183,7 +184,7 @@ func AwaitTool(s harness.Streams) (code int, err error) {
 		code, err = strconv.Atoi(strings.TrimSpace(string(text)))
 	}
 	if err != nil {
-		return 0, fmt.Errorf("its exit code is unknown: %w", err)
+		return 0, fmt.Errorf("%w: %w", realstep.ErrExitUnknown, err)
 	}
 	return code, nil
 }

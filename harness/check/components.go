@@ -33,8 +33,8 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	}
 	var stopped, exited []string
 	for _, name := range slices.Sorted(maps.Keys(ev.Components)) {
-		switch _, host, static := strings.Cut(name, " on "); {
-		case runs[name], static && !slices.Contains(ev.Hosts, host): // the host has left the cluster
+		switch host := componentHost(ev, name); {
+		case runs[name], host != "" && !slices.Contains(ev.Hosts, host): // the host has left the cluster
 		case ev.Components[name]:
 			exited = append(exited, name+" was started again, but has exited")
 		default:
@@ -45,4 +45,13 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 		return violated(nil, "the recovery left %s stopped", words.And(stopped))
 	}
 	return conclude(nil, exited, "no component was left stopped")
+}
+
+// componentHost returns the host of a component in a static Pod, and "" for any other component.
+func componentHost(ev *harness.Evidence, name string) string {
+	if ev.ComponentHosts != nil {
+		return ev.ComponentHosts[name]
+	}
+	_, host, _ := strings.Cut(name, " on ") // evidence of older versions has it only there
+	return host
 }

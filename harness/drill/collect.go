@@ -73,7 +73,7 @@ func (d *drill) collect(ctx context.Context) error {
 	d.traffic = nil
 	d.site.SetClients(nil)
 	d.recorder.Mark(harness.TrafficEnded)
-	d.recorder.Say(harness.DrillEvent, "", "collecting evidence")
+	d.recorder.SayRoutine(harness.DrillEvent, "", "collecting evidence")
 	d.recorder.Quiet()
 	d.recoverer.Unmeasured()
 	living := d.living(ctx)

@@ -3,7 +3,6 @@ package drill
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -20,7 +19,7 @@ func (p *plan) complicate(o Options) error {
 		return err
 	}
 	if why := p.cannotHave(c); why != "" {
-		return fmt.Errorf("it cannot have the complication %s, because %s", c, why)
+		return &complicationError{name: c, reason: why}
 	}
 	if p.interruption != nil {
 		return errors.New("a drill has either an interruption or a complication")

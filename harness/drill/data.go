@@ -35,7 +35,7 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 			d.recorder.Say(harness.WarningEvent, h.Name(), "its data directory could not be saved: %v", err)
 			return err
 		}
-		d.recorder.Say(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
+		d.recorder.SayRoutine(harness.DrillEvent, h.Name(), "its data directory is saved in %s", path)
 		return nil
 	})
 }

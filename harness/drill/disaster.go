@@ -49,7 +49,7 @@ func (d *drill) steady(ctx context.Context) error {
 	}
 	d.recorder.SetSettingsBefore(harness.Settings{Members: memberSettings(ctx, d.site.Hosts.Present(), members), Auth: d.readAuth(ctx, d.site.Hosts.Targets()[0])})
 	d.recorder.Mark(harness.SteadyStateSeen)
-	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", words.Count(len(members), "member"))
+	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", words.Count(len(members), "member"))
 	return nil
 }
 
@@ -209,7 +209,7 @@ func (d *drill) detect(ctx context.Context) error {
 		return err
 	}
 	if d.recorder.Marked(harness.QuorumLost) {
-		d.recorder.Say(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.recorder.Evidence().Listed))
+		d.recorder.SayRoutine(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.recorder.Evidence().Listed))
 		// Once more, now that nothing is acknowledged: what the survivors hold
 		// until they are stopped.
 		d.readSurvivors(ctx)

@@ -72,7 +72,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 		}
 		return all, ""
 	})
-	d.recorder.Say(harness.DrillEvent, "", "installed: %s", strings.Join(found, ", "))
+	d.recorder.SayRoutine(harness.DrillEvent, "", "installed: %s", strings.Join(found, ", "))
 	return last
 }
 
@@ -147,6 +147,6 @@ func (d *drill) openToClients(ctx context.Context) error {
 	}
 	d.recorder.SetSteadyState(version, nil, leases) // there were no members before the strike
 	d.recorder.Mark(harness.SteadyStateSeen)
-	d.recorder.Say(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")
+	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")
 	return ctx.Err()
 }

@@ -95,10 +95,6 @@ type RunbookOptions struct {
 	Section string            // the heading of the part of a page that is run; "": the whole page
 }
 
-// ErrUnsuited is wrapped by errors that say why a scenario cannot be run as
-// asked. Nothing was started.
-var ErrUnsuited = errors.New("the scenario cannot be run like this")
-
 // Validate returns an error if the scenario cannot be run with these options. It starts nothing.
 func Validate(s harness.Scenario, o Options) error {
 	_, err := planned(s, o)
@@ -128,14 +124,14 @@ const sampleID = "00000000"
 
 func planned(s harness.Scenario, o Options) (plan, error) {
 	unsuited := func(format string, args ...any) (plan, error) {
-		return plan{}, fmt.Errorf("%w: %s: %s", ErrUnsuited, s.Name, fmt.Sprintf(format, args...))
+		return plan{}, &unsuitedError{scenario: s.Name, reason: fmt.Errorf(format, args...)}
 	}
 	if s.NeedsRecovery && s.Recover == nil {
-		return unsuited("%v", hint.Add(errors.New("it is a disaster without a procedure"), "give your own by --runbook FILE, or let a team recover it: firedrill gameday %s", s.Name))
+		return unsuited("%w", hint.Add(errors.New("it is a disaster without a procedure"), "give your own by --runbook FILE, or let a team recover it: firedrill gameday %s", s.Name))
 	}
 	cluster, err := loadLayout(s, o)
 	if err != nil {
-		return unsuited("%v", err)
+		return unsuited("%w", err)
 	}
 	if cluster != nil {
 		o.Members = len(cluster.Members)
@@ -162,13 +158,13 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	if s.Recover != nil {
 		steps, err := s.Recover.Steps(p.hosts)
 		if err != nil {
-			return unsuited("%v", err)
+			return unsuited("%w", err)
 		}
 		p.steps = steps
 	}
 	p.kind = kindOf(p.steps)
 	if err := p.loadRunbook(o); err != nil {
-		return plan{}, fmt.Errorf("%w: %s: %w", ErrUnsuited, s.Name, err)
+		return unsuited("%w", err)
 	}
 	if why := o.GameDay.unsuited(s, p.kind.gameDay); why != "" {
 		return unsuited("%s", why)
@@ -203,19 +199,19 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 		}
 	}
 	if err := p.policy(o); err != nil {
-		return unsuited("%v", err)
+		return unsuited("%w", err)
 	}
 	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
 	if cluster != nil {
 		if err := p.onRealHosts(o); err != nil {
-			return unsuited("%v", err)
+			return unsuited("%w", err)
 		}
 	}
 	if err := p.interrupt(o); err != nil {
-		return unsuited("%v", err)
+		return unsuited("%w", err)
 	}
 	if err := p.complicate(o); err != nil {
-		return unsuited("%v", err)
+		return unsuited("%w", err)
 	}
 	if tls := s.Given.TLS; s.Given.Auth && (tls.ClientCert == "" || tls.ClientKey == "" || s.AtBirth) {
 		return unsuited("with authentication the operator's etcdctl needs a certificate of its own, and a cluster that is there before the strike")
@@ -231,7 +227,7 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	}
 	args, err := s.Given.UserFlags(o.EtcdArgs)
 	if err != nil {
-		return unsuited("%v", err)
+		return unsuited("%w", err)
 	}
 	p.args = harness.ChangeFlags(s.Given.Args, args...)
 	if o.Within == 0 && !p.kind.manual && len(p.steps) > 0 { // a documented procedure may wait for each member in turn

@@ -3,6 +3,7 @@ package drill
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -103,7 +104,7 @@ func (p *plan) runtime(ctx context.Context, rt harness.Runtime) (harness.Runtime
 	}
 	builder, ok := rt.(realhost.Runtime)
 	if !ok {
-		err := fmt.Errorf("%w: %s: real hosts need a Docker engine, and the runtime is %s", ErrUnsuited, p.scenario.Name, rt.Name())
+		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("real hosts need a Docker engine, and the runtime is %s", rt.Name())}
 		return nil, hint.Add(err, "use --runtime container, or leave out --cluster")
 	}
 	return builder.ForRealHosts(ctx, p.layout)
@@ -154,21 +155,46 @@ func (d *drill) notePods(ctx context.Context, runs bool) error {
 		if site.IsOff(ctx, h) {
 			return nil
 		}
-		ctx, cancel := context.WithTimeout(ctx, podsPatience)
+		ctx, cancel := context.WithTimeout(ctx, podsTimeout)
 		defer cancel()
 		return wait.UntilOr(ctx, 4*wait.Often, "crictl on "+h.Name()+" lists the static Pods", func(ctx context.Context) (bool, string, error) {
-			out, err := h.Run(ctx, `all=$(crictl ps) && echo "$all" | sed -n '/ Running  *[^ ]*etcd/d; s/.* Running  *\([^ ]*\).*/\1/p'`)
-			for name := range strings.FieldsSeq(out.Stdout) {
-				d.recorder.SetComponent(name+" on "+h.Name(), runs)
+			out, err := h.Run(ctx, "crictl ps --output json")
+			if err != nil || out.ExitCode != 0 {
+				return false, out.Stderr, err
 			}
-			complete := err == nil && out.ExitCode == 0
-			for name, seen := range d.recorder.Evidence().Components {
-				complete = complete && (seen || !runs || !strings.HasSuffix(name, " on "+h.Name()))
+			names, err := containerNames(out.Stdout)
+			if err != nil {
+				return false, err.Error(), nil
 			}
-			return complete, out.Stderr, err
+			for _, name := range names {
+				d.recorder.SetPodContainer(name, h.Name(), runs)
+			}
+			ev := d.recorder.Evidence()
+			for name, host := range ev.ComponentHosts {
+				if runs && host == h.Name() && !ev.Components[name] {
+					return false, name + " does not run", nil
+				}
+			}
+			return true, "", nil
 		})
 	})
 }
 
-// podsPatience is how long a kubelet may take to start a Pod whose manifest the last step has moved back.
-const podsPatience = 10 * time.Second
+// containerNames returns the names in the JSON of crictl ps, except those of etcd's containers.
+func containerNames(printed string) (names []string, err error) {
+	var list struct {
+		Containers []struct{ Metadata struct{ Name string } }
+	}
+	if err := json.Unmarshal([]byte(printed), &list); err != nil {
+		return nil, fmt.Errorf("read the output of crictl ps: %w", err)
+	}
+	for _, c := range list.Containers {
+		if !strings.Contains(c.Metadata.Name, "etcd") {
+			names = append(names, c.Metadata.Name)
+		}
+	}
+	return names, nil
+}
+
+// podsTimeout is how long a kubelet may take to start a Pod whose manifest the last step has moved back.
+const podsTimeout = 10 * time.Second

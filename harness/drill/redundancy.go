@@ -88,7 +88,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 		since = d.allServing.since
 	}
 	d.recorder.MarkAt(harness.Redundant, since)
-	d.recorder.Say(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
+	d.recorder.SayRoutine(harness.DrillEvent, "", "redundant since %.1f s: every voter is healthy, caught up, and has the same hash", since.Seconds())
 	return nil
 }
 

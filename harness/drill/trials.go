@@ -52,7 +52,7 @@ func (d *drill) try(ctx context.Context) error {
 			continue
 		}
 		if tried.Sent > 0 {
-			d.recorder.Say(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
+			d.recorder.SayRoutine(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
 		}
 	}
 	return ctx.Err()

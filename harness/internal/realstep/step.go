@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -101,13 +102,16 @@ func Begin(conn net.Conn, by string, s Step) (end func(Result), refusal string) 
 	return nil, strings.TrimSpace(answer)
 }
 
+// ErrExitUnknown is wrapped by the error of a command whose end was never reported.
+var ErrExitUnknown = errors.New("its exit code is unknown")
+
 // Await answers the call of a step: it lets the step begin, and returns its result.
 func Await(s harness.Streams) (r Result, err error) {
 	if _, err = io.WriteString(s.Out, begin); err == nil {
 		err = json.NewDecoder(io.LimitReader(s.In, operation.MostLine)).Decode(&r)
 	}
 	if err != nil {
-		return Result{}, fmt.Errorf("its exit code is unknown: %w", err)
+		return Result{}, fmt.Errorf("%w: %w", ErrExitUnknown, err)
 	}
 	return r, nil
 }

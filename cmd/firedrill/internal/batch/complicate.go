@@ -2,7 +2,6 @@ package batch
 
 import (
 	"context"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -28,10 +27,7 @@ func Complicated(j Job, possible func(Job) error, say func(string, ...any)) (eac
 	for _, c := range harness.Complications() {
 		j.Options.Complication = c
 		if err := possible(j); err != nil {
-			notTried[c] = strings.TrimPrefix(words.FirstLine(err.Error()), drill.ErrUnsuited.Error()+": ")
-			if _, why, ok := strings.Cut(notTried[c], string(c)+", because "); ok {
-				notTried[c] = why
-			}
+			notTried[c] = words.FirstLine(drill.WhyUnsuited(err))
 			say("%s is not tried: %s", c, notTried[c])
 			continue
 		}

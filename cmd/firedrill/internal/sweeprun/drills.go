@@ -60,7 +60,7 @@ func (s *Sweep) points() []policy.Point {
 // whyUnsuited returns why a scenario cannot be run with so many members, "" if it can.
 func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 	if err := s.Validate(sc, drill.Options{Members: members}); err != nil {
-		return strings.TrimPrefix(err.Error(), drill.ErrUnsuited.Error()+": "+sc.Name+": ")
+		return drill.WhyUnsuited(err)
 	}
 	if !scenarios.Restores(sc.WithMembers(members)) {
 		return "its procedure then restores no backup"

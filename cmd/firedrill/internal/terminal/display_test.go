@@ -13,33 +13,33 @@ import (
 
 // timeline is a drill's events, each with its line on a terminal, if it has one.
 var timeline = []struct {
-	kind             harness.EventKind
-	host, text, line string
+	event harness.Event
+	line  string
 }{
-	{harness.DrillEvent, "", "restore: two hosts are lost", "restore: two hosts are lost"},
-	{harness.HostLine, "m1", "host is on", ""},
-	{harness.HostLine, "m1", "etcd started: pid 17", ""},
-	{harness.BackupEvent, "m1", "backup b1: revision 51", ""},
-	{harness.BackupEvent, "m1", "backup b2 failed: no space", "m1: backup b2 failed: no space"},
-	{harness.FaultEvent, "", "strike: ruin m2", "strike: ruin m2"},
-	{harness.FaultEvent, "", "in effect on m2 after 3 ms", ""},
-	{harness.HostLine, "m2", "etcd exited with status 2: at 10:01", ""},
-	{harness.HostLine, "m3", "etcd exited with status 2: at 10:01", ""},
-	{harness.HostLine, "m2", "etcd exited with status 2: at 10:02", "m2: crash loop: etcd exited with status 2: at 10:02"},
-	{harness.HostLine, "m2", "etcd exited with status 2: at 10:03", ""},
-	{harness.HostLine, "m2", "etcd exited with status 2: at 10:04", ""},
-	{harness.ServiceEvent, "", "etcd has acknowledged no write", "etcd has acknowledged no write"},
-	{harness.StepEvent, "", "step 1 on m1: stop etcd", "step 1 on m1: stop etcd"},
-	{harness.RunbookEvent, "", "2026-12-22T00:35:55Z\tinfo\tbbolt", ""},
-	{harness.RunbookEvent, "", "Error: no such file", "Error: no such file"},
-	{harness.HostLine, "m2", "etcd exited with status 1: bad flag", ""},
-	{harness.HostLine, "m2", "etcd exited with status 1: bad flag", "m2: crash loop: etcd exited with status 1: bad flag"},
-	{harness.DrillEvent, "", "3 members serving after 812 ms", ""},
-	{harness.DrillEvent, "", "not settled: m3 does not serve", "not settled: m3 does not serve"},
-	{harness.DrillEvent, "", "the procedure did not complete", "the procedure did not complete"},
-	{harness.WarningEvent, "", "no member serves", "no member serves"},
-	{harness.TrialEvent, "", "trial: restart m1", "restart m1"},
-	{harness.TrialEvent, "", "20 of 20 writes acknowledged after it", ""},
+	{harness.Event{Kind: harness.DrillEvent, Text: "restore: two hosts are lost"}, "restore: two hosts are lost"},
+	{harness.Event{Kind: harness.HostLine, Host: "m1", Text: "host is on", Routine: true}, ""},
+	{harness.Event{Kind: harness.HostLine, Host: "m1", Text: "etcd started: pid 17", Routine: true}, ""},
+	{harness.Event{Kind: harness.BackupEvent, Host: "m1", Text: "backup b1: revision 51", Routine: true}, ""},
+	{harness.Event{Kind: harness.BackupEvent, Host: "m1", Text: "backup b2 failed: no space"}, "m1: backup b2 failed: no space"},
+	{harness.Event{Kind: harness.FaultEvent, Text: "strike: ruin m2"}, "strike: ruin m2"},
+	{harness.Event{Kind: harness.FaultEvent, Text: "in effect on m2 after 3 ms", Routine: true}, ""},
+	{harness.Event{Kind: harness.HostLine, Host: "m2", Text: "etcd exited with status 2: at 10:01", Crash: true}, ""},
+	{harness.Event{Kind: harness.HostLine, Host: "m3", Text: "etcd exited with status 2: at 10:01", Crash: true}, ""},
+	{harness.Event{Kind: harness.HostLine, Host: "m2", Text: "etcd exited with status 2: at 10:02", Crash: true}, "m2: crash loop: etcd exited with status 2: at 10:02"},
+	{harness.Event{Kind: harness.HostLine, Host: "m2", Text: "etcd exited with status 2: at 10:03", Crash: true}, ""},
+	{harness.Event{Kind: harness.HostLine, Host: "m2", Text: "etcd exited with status 2: at 10:04", Crash: true}, ""},
+	{harness.Event{Kind: harness.ServiceEvent, Text: "etcd has acknowledged no write"}, "etcd has acknowledged no write"},
+	{harness.Event{Kind: harness.StepEvent, Text: "step 1 on m1: stop etcd"}, "step 1 on m1: stop etcd"},
+	{harness.Event{Kind: harness.RunbookEvent, Text: "2026-12-22T00:35:55Z\tinfo\tbbolt"}, ""},
+	{harness.Event{Kind: harness.RunbookEvent, Text: "Error: no such file"}, "Error: no such file"},
+	{harness.Event{Kind: harness.HostLine, Host: "m2", Text: "etcd exited with status 1: bad flag", Crash: true}, ""},
+	{harness.Event{Kind: harness.HostLine, Host: "m2", Text: "etcd exited with status 1: bad flag", Crash: true}, "m2: crash loop: etcd exited with status 1: bad flag"},
+	{harness.Event{Kind: harness.DrillEvent, Text: "3 members serving after 812 ms", Routine: true}, ""},
+	{harness.Event{Kind: harness.DrillEvent, Text: "not settled: m3 does not serve"}, "not settled: m3 does not serve"},
+	{harness.Event{Kind: harness.DrillEvent, Text: "the procedure did not complete"}, "the procedure did not complete"},
+	{harness.Event{Kind: harness.WarningEvent, Text: "no member serves"}, "no member serves"},
+	{harness.Event{Kind: harness.TrialEvent, Text: "trial: restart m1"}, "restart m1"},
+	{harness.Event{Kind: harness.TrialEvent, Text: "20 of 20 writes acknowledged after it", Routine: true}, ""},
 }
 
 // shown returns the texts that Progress writes for the timeline.
@@ -48,7 +48,7 @@ func shown(style render.Style) (texts []string) {
 	var b strings.Builder
 	progress := Progress(style, "", func(text string) { b.WriteString(text) })
 	for _, e := range timeline {
-		progress(harness.Event{Kind: e.kind, Host: e.host, Text: e.text})
+		progress(e.event)
 	}
 	for line := range strings.Lines(b.String()) {
 		texts = append(texts, strings.TrimSpace(line[textColumn:]))

@@ -153,7 +153,7 @@ func (b *Backups) tell(one harness.Backup) {
 	if one.Unverified {
 		how = ", not verified"
 	}
-	b.recorder.Say(harness.BackupEvent, one.Host, "backup %s: revision %d, %s, %d bytes%s", one.Name, one.Revision, words.Count(int(one.Keys), "key"), one.Bytes, how)
+	b.recorder.SayRoutine(harness.BackupEvent, one.Host, "backup %s: revision %d, %s, %d bytes%s", one.Name, one.Revision, words.Count(int(one.Keys), "key"), one.Bytes, how)
 }
 
 // takeDeadline bounds the taking of one backup, from whichever host.

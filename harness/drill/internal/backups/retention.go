@@ -30,7 +30,7 @@ func (b *Backups) retain(ctx context.Context) {
 			}
 		}
 		b.mu.Unlock()
-		b.recorder.Say(harness.BackupEvent, "", "backup %s is removed: newer ones are kept", name)
+		b.recorder.SayRoutine(harness.BackupEvent, "", "backup %s is removed: newer ones are kept", name)
 	}
 }
 

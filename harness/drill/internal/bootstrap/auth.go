@@ -76,7 +76,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 			return fmt.Errorf("enable authentication: %w", err)
 		}
 	}
-	c.Site.Recorder.Say(harness.DrillEvent, "", "authentication is enabled: users %s and %s", site.Root, appUser)
+	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "authentication is enabled: users %s and %s", site.Root, appUser)
 	return nil
 }
 
@@ -126,7 +126,7 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	login := *c.Site.Recorder.Evidence().Login
 	login.After, login.Held = &fresh, &told
 	c.Site.Recorder.SetLogin(&login)
-	c.Site.Recorder.Say(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
+	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
 		appUser, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))
 	return ctx.Err()
 }

@@ -49,7 +49,7 @@ func (c *Cluster) Boot(ctx context.Context) error {
 		return err
 	}
 	c.Site.Recorder.Mark(harness.Booted)
-	c.Site.Recorder.Say(harness.DrillEvent, "", "%s serving after %d ms", words.Count(len(c.Site.Cluster.Initial), "member"), (c.Site.Recorder.Now() - begun).Milliseconds())
+	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "%s serving after %d ms", words.Count(len(c.Site.Cluster.Initial), "member"), (c.Site.Recorder.Now() - begun).Milliseconds())
 	return c.authenticate(ctx)
 }
 

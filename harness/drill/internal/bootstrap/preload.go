@@ -186,7 +186,7 @@ func (c *Cluster) PreloadServed(ctx context.Context, targets []observe.Target) e
 	}
 	loaded := loader.digest.Sum()
 	c.Site.Recorder.SetPreloaded(&loaded)
-	c.Site.Recorder.Say(harness.DrillEvent, "", "preloaded %s (%d bytes)", words.Count(int(loaded.Keys), "key"), loaded.Bytes)
+	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "preloaded %s (%d bytes)", words.Count(int(loaded.Keys), "key"), loaded.Bytes)
 	return nil
 }
 

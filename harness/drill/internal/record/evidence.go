@@ -15,6 +15,7 @@ func (r *Recorder) Evidence() harness.Evidence {
 	defer r.mu.Unlock()
 	ev := r.evidence
 	ev.Marks, ev.Gone, ev.Components = maps.Clone(ev.Marks), maps.Clone(ev.Gone), maps.Clone(ev.Components)
+	ev.ComponentHosts = maps.Clone(ev.ComponentHosts)
 	return ev
 }
 
@@ -29,6 +30,7 @@ func (r *Recorder) update(change func(*harness.Evidence)) {
 // Begin begins the evidence with the facts that are known before the first host starts.
 func (r *Recorder) Begin(known harness.Evidence) {
 	known.Marks, known.Gone, known.Components = map[harness.Mark]time.Duration{}, map[string]time.Duration{}, map[string]bool{}
+	known.ComponentHosts = map[string]string{}
 	known.Starts, known.Fetches, known.Survivors = []harness.HostStart{}, []harness.FetchRecord{}, []harness.SurvivorRead{}
 	known.Rerun = r.Passwords.Command(known.Rerun)
 	r.update(func(ev *harness.Evidence) { *ev = known })
@@ -262,6 +264,12 @@ func (r *Recorder) SetGameDay(game harness.GameDayRecord) {
 // SetKubernetes records how the control plane took the recovery.
 func (r *Recorder) SetKubernetes(k *harness.KubernetesRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Kubernetes = k })
+}
+
+// SetPodContainer records whether a container of a static Pod runs on a host.
+func (r *Recorder) SetPodContainer(container, host string, runs bool) {
+	name := container + " on " + host
+	r.update(func(ev *harness.Evidence) { ev.Components[name], ev.ComponentHosts[name] = runs, host })
 }
 
 // SetComponent records whether a component of Kubernetes runs.

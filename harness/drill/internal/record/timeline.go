@@ -28,10 +28,21 @@ func (r *Recorder) Now() time.Duration { return time.Since(r.timeline.start) }
 
 // Say records an event.
 func (r *Recorder) Say(kind harness.EventKind, host, format string, args ...any) {
+	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
+}
+
+// SayRoutine records an event that every drill has if it goes well.
+func (r *Recorder) SayRoutine(kind harness.EventKind, host, format string, args ...any) {
+	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...), Routine: true})
+}
+
+// SayEvent records an event at the present offset.
+func (r *Recorder) SayEvent(e harness.Event) {
 	t := &r.timeline
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	r.addEvent(harness.Event{At: r.Now(), Kind: kind, Host: host, Text: r.Passwords.Text(fmt.Sprintf(format, args...))})
+	e.At, e.Text = r.Now(), r.Passwords.Text(e.Text)
+	r.addEvent(e)
 }
 
 // Service records that linearizable writes are acknowledged from now on, or that none was since an offset: silence is noticed

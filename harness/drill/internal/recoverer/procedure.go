@@ -230,7 +230,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 }
 
 func describeStep(s harness.StepRecord) string {
-	text := fmt.Sprintf("step %d (%s)", s.Number, s.Name)
+	text := s.Title()
 	if s.Host != "" {
 		text += " on " + s.Host
 	}

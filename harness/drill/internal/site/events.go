@@ -30,7 +30,7 @@ func (hs *Hosts) note(e harness.HostEvent) {
 	case e.Kind == harness.EtcdBackOff: // the exit was told, and the next start will be
 	case hs.over.Load(): // what ends now is no failure
 	default:
-		hs.recorder.Say(harness.HostLine, e.Host, "%s", told(e))
+		hs.recorder.SayEvent(lineOf(e))
 	}
 	switch e.Kind {
 	case harness.AgentLost:
@@ -44,6 +44,12 @@ func (hs *Hosts) note(e harness.HostEvent) {
 	for _, listen := range hs.Listeners {
 		listen(e)
 	}
+}
+
+// lineOf returns a host's event for the timeline.
+func lineOf(e harness.HostEvent) harness.Event {
+	crash := e.Exit != nil && e.Exit.Code > 0
+	return harness.Event{Kind: harness.HostLine, Host: e.Host, Text: told(e), Crash: crash, Routine: !crash && e.Kind != harness.ManifestBad}
 }
 
 // told returns an event as a person reads it.

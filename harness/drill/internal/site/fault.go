@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
 // Inject applies a fault, records it, and returns the hosts that it damaged. by is who ordered it, "" for the scenario.
@@ -19,12 +20,21 @@ func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []
 	took := s.Recorder.Now() - begun
 	// A fault that failed halfway has done damage too, unless it found no file to damage.
 	if err == nil || len(hosts) > 0 && !errors.Is(err, fs.ErrNotExist) {
-		s.Recorder.AddFault(harness.FaultRecord{Fault: f.String(), By: by, At: begun, Hosts: hosts, Took: took})
+		s.Recorder.AddFault(harness.FaultRecord{Fault: f.String(), By: by, At: begun, Hosts: hosts, Took: took, LogRemoved: RemovesLog(f)})
 	}
 	if err == nil {
-		s.Recorder.Say(harness.FaultEvent, "", "in effect on %s after %d ms", strings.Join(hosts, ", "), took.Milliseconds())
+		s.Recorder.SayRoutine(harness.FaultEvent, "", "in effect on %s after %d ms", strings.Join(hosts, ", "), took.Milliseconds())
 	}
 	return hosts, err
+}
+
+// RemovesLog reports whether a fault leaves a member without a write-ahead log.
+func RemovesLog(f harness.Fault) bool {
+	switch f.(type) {
+	case fault.WipeData, fault.RemoveWALSegment: // a young log has one segment
+		return true
+	}
+	return false
 }
 
 // strike is the site as a fault sees it.

@@ -84,7 +84,7 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 		hs.startWorkstation(ctx, rack)
 	}
 	hs.recorder.Mark(harness.Provisioned)
-	hs.recorder.Say(harness.DrillEvent, "", "%s up on the %s runtime", words.Count(len(hs.cluster.Initial), "host"), rt.Name())
+	hs.recorder.SayRoutine(harness.DrillEvent, "", "%s up on the %s runtime", words.Count(len(hs.cluster.Initial), "host"), rt.Name())
 	return nil
 }
 
@@ -168,7 +168,7 @@ func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 	}
 	if !keep {
 		hs.recorder.Quiet()
-		hs.recorder.Say(harness.DrillEvent, "", "the drill is over: its hosts are removed")
+		hs.recorder.SayRoutine(harness.DrillEvent, "", "the drill is over: its hosts are removed")
 		hs.over.Store(true)
 	}
 	return hs.rack.Close(ctx, keep)

@@ -58,7 +58,7 @@ func (hs *Hosts) move(ctx context.Context, h harness.Host) error {
 	hs.mu.Lock()
 	hs.moves[h.Name()] = addressChange{former, h.PeerAddress()}
 	hs.mu.Unlock()
-	hs.recorder.Say(harness.HostLine, h.Name(), "its address was %s, and is %s", former, h.PeerAddress())
+	hs.recorder.SayRoutine(harness.HostLine, h.Name(), "its address was %s, and is %s", former, h.PeerAddress())
 	return nil
 }
 

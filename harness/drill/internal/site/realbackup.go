@@ -47,9 +47,9 @@ func (s *Site) PlaceBackup(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("put the backups in %s: %w", path.Dir(latest), err)
 	}
-	s.Recorder.Say(harness.BackupEvent, "", "%s on the workstation and the hosts is %s", latest, chose)
+	s.Recorder.SayRoutine(harness.BackupEvent, "", "%s on the workstation and the hosts is %s", latest, chose)
 	if len(older) > 0 {
-		s.Recorder.Say(harness.BackupEvent, "", "older backups lie beside it: %s", strings.Join(older, ", "))
+		s.Recorder.SayRoutine(harness.BackupEvent, "", "older backups lie beside it: %s", strings.Join(older, ", "))
 	}
 	return nil
 }

@@ -83,6 +83,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	step.Output = harness.Output{Stdout: string(stdout), Stderr: string(stderr), Dropped: dropped + more + result.Dropped, ExitCode: code, Duration: step.Took}
 	if err != nil {
 		step.Error = a.recovery.redact(err.Error())
+		step.ExitUnknown = errors.Is(err, realstep.ErrExitUnknown)
 	}
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepEnds(c, step, int64(len(stdout))+dropped+result.Dropped)

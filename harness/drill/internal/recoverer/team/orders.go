@@ -6,11 +6,10 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -72,7 +71,7 @@ func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order game
 	case k.needs == etcdServes && observe.FreshServed(ctx, g.site.Hosts.Client().Targets(h)) != nil:
 		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
 	}
-	if blanks(k.fault.String()) && g.blankQuorum(order.Host) {
+	if site.RemovesLog(k.fault) && g.blankQuorum(order.Host) {
 		// They form a cluster of their own.
 		g.recovery.Replaced()
 	}
@@ -90,20 +89,12 @@ func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order game
 	return true, nil
 }
 
-// blanks reports whether a fault with this text leaves a member without a write-ahead log. A young log has one segment.
-func blanks(text string) bool {
-	return slices.ContainsFunc([]harness.Fault{fault.WipeData{}, fault.RemoveWALSegment{}}, func(f harness.Fault) bool {
-		what, _, _ := strings.Cut(f.String(), " on ")
-		return strings.HasPrefix(text, what)
-	})
-}
-
 // blankQuorum reports whether a quorum of the cluster's first members has no log once this host has none
 // either. Each then starts as it did when the cluster was created, and together they are a new cluster.
 func (g *GameDay) blankQuorum(host string) bool {
 	blank := map[string]bool{host: true}
 	for _, f := range g.recorder.Evidence().Faults {
-		if blanks(f.Fault) {
+		if f.LogRemoved {
 			for _, name := range f.Hosts {
 				blank[name] = true
 			}

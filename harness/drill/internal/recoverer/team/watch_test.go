@@ -1,7 +1,6 @@
 package team
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
 
@@ -44,7 +44,7 @@ func TestMembersAreShownByName(t *testing.T) {
 // Empty disks make another history only where they are enough for a cluster.
 func TestWipedQuorumIsANewHistory(t *testing.T) {
 	wiped := func(by string, hosts ...string) harness.FaultRecord {
-		return harness.FaultRecord{Fault: "wipe the data directory on " + strings.Join(hosts, ","), By: by, Hosts: hosts}
+		return harness.FaultRecord{By: by, Hosts: hosts, LogRemoved: site.RemovesLog(fault.WipeData{})}
 	}
 	for name, c := range map[string]struct {
 		hosts  []string
@@ -55,7 +55,7 @@ func TestWipedQuorumIsANewHistory(t *testing.T) {
 		"of three":                  {hosts: []string{"m1", "m2", "m3"}},
 		"the same once more":        {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{wiped(facilitator, "m1")}},
 		"a second of three":         {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{wiped("", "m3")}, want: true},
-		"beside one that is ruined": {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{{Fault: "ruin the data directory on m2", Hosts: []string{"m2"}}}},
+		"beside one that is ruined": {hosts: []string{"m1", "m2", "m3"}, before: []harness.FaultRecord{{Hosts: []string{"m2"}, LogRemoved: site.RemovesLog(fault.RuinData{})}}},
 	} {
 		recorder := &record.Recorder{}
 		recorder.Begin(harness.Evidence{Faults: c.before})
