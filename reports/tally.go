@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
 // Tally is what several drills of one scenario on one runtime came to. Verdicts
@@ -26,8 +27,8 @@ type Tally struct {
 	hazards map[string]HazardTally
 }
 
-// Median is the figure in the middle; of an even number, the greater of the two
-// there, so that it is one that was measured and does not flatter.
+// Median is the figure in the middle; of an even number, the lower of the two
+// there, as in statistics.Median.
 type Median struct {
 	Value   int64
 	Most    int64 // the greatest, which a median of 0 must not hide
@@ -116,7 +117,7 @@ func Count(drills []Report) Tally {
 		slices.SortFunc(losses, func(a, b Loss) int {
 			return cmp.Or(cmp.Compare(a.LostWrites, b.LostWrites), cmp.Compare(a.LostSpan, b.LostSpan), cmp.Compare(a.AckedWrites, b.AckedWrites))
 		})
-		t.Loss.Loss, t.Loss.Most = losses[len(losses)/2], losses[len(losses)-1].LostWrites
+		t.Loss.Loss, t.Loss.Most = statistics.Middle(losses), losses[len(losses)-1].LostWrites
 	}
 	return t
 }
@@ -200,7 +201,7 @@ func median(figures []bound) Median {
 		return Median{}
 	}
 	slices.SortFunc(figures, func(a, b bound) int { return cmp.Compare(a.value, b.value) })
-	m := Median{Value: figures[len(figures)/2].value, Most: figures[len(figures)-1].value, Of: len(figures)}
+	m := Median{Value: statistics.Middle(figures).value, Most: figures[len(figures)-1].value, Of: len(figures)}
 	m.AtLeast = slices.ContainsFunc(figures, func(f bound) bool { return f.atLeast && f.value <= m.Value })
 	return m
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/statistics"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
@@ -34,7 +35,7 @@ func BenchmarkOutageAgainstIndependentProbe(b *testing.B) {
 				report.Phases.Outage, seen.Milliseconds(), besides(report, first.From, began), besides(report, last.To, ended))
 			apart = append(apart, abs(float64(report.Phases.Outage)-float64(seen.Milliseconds())))
 		}
-		b.ReportMetric(median(apart), "ms-apart-median")
+		b.ReportMetric(statistics.Median(apart), "ms-apart-median")
 		b.ReportMetric(slices.Max(apart), "ms-apart-worst")
 	}
 }
@@ -61,9 +62,9 @@ func BenchmarkOwnCost(b *testing.B) {
 					own = append(own, (total - theirs).Seconds())
 					boot = append(boot, (ev.Marks[harness.Booted] - ev.Marks[harness.Provisioned]).Seconds())
 				}
-				b.ReportMetric(median(own), "s-own-cost")
+				b.ReportMetric(statistics.Median(own), "s-own-cost")
 				b.ReportMetric(slices.Max(own), "s-own-cost-worst")
-				b.ReportMetric(median(boot), "s-3-members-serve")
+				b.ReportMetric(statistics.Median(boot), "s-3-members-serve")
 				b.ReportMetric(slices.Max(boot), "s-3-members-serve-worst")
 			}
 		})
@@ -205,15 +206,6 @@ func (p *independentProbe) outage(before time.Time) (total time.Duration, began,
 // besides says how far an offset of the report lies from a moment.
 func besides(r reports.Report, offset int64, moment time.Time) string {
 	return fmt.Sprintf("%+d ms", r.Started.Add(time.Duration(offset)*time.Millisecond).Sub(moment).Milliseconds())
-}
-
-func median(xs []float64) float64 {
-	s := slices.Clone(xs)
-	slices.Sort(s)
-	if len(s)%2 == 1 {
-		return s[len(s)/2]
-	}
-	return (s[len(s)/2-1] + s[len(s)/2]) / 2
 }
 
 func abs(x float64) float64 { return max(x, -x) }

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
 // fixtures is the absolute path of that folder.
@@ -155,7 +156,7 @@ func BenchmarkRealHosts(b *testing.B) {
 			onReal, onContainers = append(onReal, ours(rt, lost, options)), append(onContainers, ours(plain, named("etcd-snapshot-restore"), drill.Options{}))
 		}
 		b.Logf("seconds on real hosts: %.1f; on containers: %.1f", onReal, onContainers)
-		with, without := median(onReal[1:]), median(onContainers[1:]) // the first drills build the images
+		with, without := statistics.Median(onReal[1:]), statistics.Median(onContainers[1:]) // the first drills build the images
 		b.ReportMetric(with, "s-real-hosts")
 		b.ReportMetric(without, "s-containers")
 		b.ReportMetric(with/without, "ratio")

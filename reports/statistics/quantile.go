@@ -19,7 +19,10 @@ const (
 
 // Median is the least figure that at least half of the figures do not exceed: one
 // that was measured. There must be at least one figure.
-func Median(figures []float64) float64 { return percentile(figures, 50) }
+func Median(figures []float64) float64 { return Middle(slices.Sorted(slices.Values(figures))) }
+
+// Middle returns the median of sorted values of any type. Of an even number, that is the lower of the two in the middle.
+func Middle[T any](sorted []T) T { return sorted[(len(sorted)-1)/2] }
 
 // P95 is the least figure that at least 95 % of the figures do not exceed; ok is
 // false where they are fewer than EnoughForP95.

@@ -47,7 +47,7 @@ func (c catalogue) provenance() (s Section) {
 	if len(c.drills) > 0 {
 		s.Paragraphs = append(s.Paragraphs, c.verdicts()+" "+c.conditions())
 	}
-	text := "Each figure is a median, with the number of its drills in brackets. For an even number, it is the worse of the two middle values."
+	text := "Each figure is a median, with the number of its drills in brackets. For an even number, it is the lower of the two middle values."
 	if n := c.measuredOnce(); n > 0 {
 		text += fmt.Sprintf(" **For %d of %s, each figure comes from a single drill**, so small differences mean nothing.", n, words.Count(len(c.all), "scenario"))
 	}

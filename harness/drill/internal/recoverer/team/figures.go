@@ -7,6 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/dataloss"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
 
 const (
@@ -105,7 +106,7 @@ func quantiles(probes []time.Duration) (p50, p99 time.Duration) {
 		return 0, 0
 	}
 	sorted := slices.Sorted(slices.Values(probes))
-	return sorted[(n-1)/2], sorted[(n*99+99)/100-1]
+	return statistics.Middle(sorted), sorted[(n*99+99)/100-1]
 }
 
 // confirmed is how long service has to be lost before an alarm rings.
