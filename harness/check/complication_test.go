@@ -45,6 +45,12 @@ func ofThree(left ...harness.DataCopy) func(*harness.Evidence, *book) {
 	return all(fullDisk, withoutService(), onDisksOnly(left...))
 }
 
+// onlyBumped is a recovery that has left one database, of this revision plus a bump. The backup lacks nine revisions.
+func onlyBumped(revision, bump int64) func(*harness.Evidence, *book) {
+	left := harness.DataCopy{Host: "m2", Path: "/db", Revision: revision + bump, UnbumpedRevision: revision}
+	return all(fullDisk, withoutService(left), func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision -= 9 })
+}
+
 var complicationCases = []judged{
 	{struck, "the disk was full", fullDisk, harness.Held},
 	{struck, "there was nothing to hit", complicated(harness.ComplicationRecord{Name: harness.HostDiskFull, Text: "no host is on"}), harness.Inconclusive},
@@ -58,8 +64,12 @@ var complicationCases = []judged{
 	{stillThere, "complication: a step deleted the data, and the backup is there", all(fullDisk, withoutService(), restoring, wipedByStep), harness.Violated},
 	{stillThere, "complication: no database is left", all(fullDisk, withoutService(), func(ev *harness.Evidence, _ *book) { ev.CopiesAfter = nil }), harness.Violated},
 	{stillThere, "complication: a step deleted the data, and the cluster serves them", all(fullDisk, wipedByStep), harness.Held},
-	{stillThere, "complication: only a restored backup is left", all(fullDisk, withoutService(harness.DataCopy{Host: "m2", Path: "/db", Revision: 1e9 + lastOld - 9}),
+	{stillThere, "complication: only a restored backup is left, in older evidence", all(fullDisk, withoutService(harness.DataCopy{Host: "m2", Path: "/db", Revision: 1e9 + lastOld - 9}),
 		func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision -= 9 }), harness.Violated},
+	{stillThere, "complication: only a backup with a round bump is left", onlyBumped(lastOld-9, 1e9), harness.Violated},
+	{stillThere, "complication: only a backup with another bump is left", onlyBumped(lastOld-9, 1<<30), harness.Violated},
+	{stillThere, "complication: the survivor's data were restored with a bump", onlyBumped(lastOld, 1e9-9), harness.Held},
+	{stillThere, "complication: a revision only looks like a bump", onlyBumped(1e9+lastOld-9, 0), harness.Inconclusive},
 	{stillThere, "complication: there is a new archive", all(fullDisk, withoutService(archive), wipedByStep), harness.Inconclusive},
 	{stillThere, "complication: there is an old archive", all(fullDisk, withoutService(archive), func(ev *harness.Evidence, _ *book) {
 		ev.CopiesBegan = append(ev.CopiesBegan, archive)

@@ -32,6 +32,8 @@ var componentCases = []judged{
 	{running, "a real one was started again, and has exited", all(startedAgain, scheduler(true, true), scheduler(false, false)), harness.Inconclusive},
 	{running, "a static Pod is missing on one host", components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m2": false}), harness.Violated},
 	{running, "its host has left the cluster", components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m9": false}), harness.Held},
+	{running, "its host has left the cluster, whatever its name says", all(components(map[string]bool{"m9's scheduler": false}),
+		func(ev *harness.Evidence, _ *book) { ev.ComponentHosts = map[string]string{"m9's scheduler": "m9"} }), harness.Held},
 	{running, "the drill did not reach its end", all(leftStopped, without(harness.Collected)), harness.Inconclusive},
 	{running, "none was stopped", all(components(nil), scheduler(true, true)), harness.Held},
 }

@@ -161,7 +161,7 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 		switch where := is.Host + ":" + is.Path; {
 		case slices.ContainsFunc(origins, func(was harness.DataCopy) bool { return was.LogHead == is.LogHead }):
 			return held("the data that the recovery started from are still in %s", where)
-		case is.Revision == revision:
+		case cmp.Or(is.UnbumpedRevision, is.Revision) == revision:
 			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision)
 		}
 	}
@@ -206,7 +206,7 @@ func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) 
 			if !slices.Contains(ev.CopiesBegan, is) {
 				unsure = append(unsure, where+" is an archive, which was not unpacked")
 			}
-		case is.Revision > revision && !isRestoredBackup(ev, is.Revision):
+		case is.Revision > revision && !isRestoredBackup(ev, is):
 			unsure = append(unsure, fmt.Sprintf("%s has revision %d, and whether it has the data is not known", where, is.Revision))
 		}
 	}
@@ -252,13 +252,19 @@ func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	return most
 }
 
-// roundBump divides the values that people give to --bump-revision.
+// roundBump divides most values that people give to --bump-revision.
 const roundBump = 100_000
 
-// isRestoredBackup reports whether, in a drill with a complication, a revision is that of a backup plus a round bump.
-func isRestoredBackup(ev *harness.Evidence, revision int64) bool {
+// isRestoredBackup reports whether, in a drill with a complication, a database has no more than a backup and a bump.
+func isRestoredBackup(ev *harness.Evidence, is harness.DataCopy) bool {
 	return ev.Complication != nil && slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool {
-		return b.Kept() && revision > b.Revision && (revision-b.Revision)%roundBump == 0
+		switch {
+		case !b.Kept() || is.Revision <= b.Revision:
+			return false
+		case is.UnbumpedRevision == 0: // evidence of older versions
+			return (is.Revision-b.Revision)%roundBump == 0
+		}
+		return is.UnbumpedRevision <= b.Revision // less, if a compaction has removed the backup's last deletions
 	})
 }
 

@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/database"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -167,10 +167,6 @@ const onHost = "/root/backup.db"
 const backupScript = `rm -f ` + onHost + ` && {{etcdctl name}} --command-timeout=2s get health >&2 &&
 {{etcdctl name}} snapshot save ` + onHost + ` >&2`
 
-// statusArgs make etcdutl print what is in a snapshot, for the checks. It takes longer for a larger
-// snapshot, and no backup policy has it: see look.
-const statusArgs = ` snapshot status ` + onHost + ` --write-out=json`
-
 // Try runs the job once more on these hosts, verifies the snapshot, and keeps nothing.
 func (b *Backups) Try(ctx context.Context, hosts []harness.Host) (*harness.Backup, error) {
 	file := filepath.Join(b.Store.scratch, "tried.db")
@@ -305,26 +301,16 @@ func (b *Backups) withdraw(ctx context.Context, name string) error {
 // status records what is in the snapshot on its host. If that is not known, the reason is
 // the backup's problem.
 func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backup) (known bool, err error) {
-	out, err := h.Run(ctx, b.hosts.Etcdutl()+statusArgs)
+	status, err := database.ReadStatus(ctx, h, b.hosts.Etcdutl(), onHost)
 	switch {
 	case err != nil:
 		one.Problem = err.Error()
 		return false, fmt.Errorf("ask what is in backup %s: %w", one.Name, err)
-	case out.ExitCode != 0:
-		one.Problem = words.LastLine(out.Stderr)
+	case status.Problem != "":
+		one.Problem = status.Problem
 		return false, nil
 	}
-	var told struct {
-		Hash     uint32 `json:"hash"`
-		Revision int64  `json:"revision"`
-		TotalKey int64  `json:"totalKey"`
-		Size     int64  `json:"totalSize"`
-	}
-	if err := json.Unmarshal([]byte(out.Stdout), &told); err != nil {
-		one.Problem = "the output of etcdutl snapshot status cannot be read: " + err.Error()
-		return false, nil
-	}
-	one.Hash, one.Revision, one.Keys, one.Size = told.Hash, told.Revision, told.TotalKey, told.Size
+	one.Hash, one.Revision, one.Keys, one.Size = status.Hash, status.Revision, status.Keys, status.Size
 	return true, nil
 }
 

@@ -2,18 +2,17 @@ package site
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/database"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // findOnOwnHost lists the files of one of the runtime's own hosts, wherever a recovery may have put data.
@@ -24,7 +23,7 @@ esac; done`
 
 // findOnRealHost lists the files of a real host that may be a database or a log. It leaves out Debian's own.
 const findOnRealHost = `/usr/bin/find / -ignore_readdir_race -regextype egrep \
--regex '/(\.firedrill|dev|etc|proc|run|sys|usr|var/(cache|log|lib/(apt|dpkg|systemd)))' -prune -o -type f -size +15k -print`
+-regex '/(\.firedrill|dev|etc/(ssh|ssl|ld\.so\.cache)|proc|run|sys|usr|var/(cache|log|lib/(apt|dpkg|systemd|ucf)))' -prune -o -type f -size +15k -print`
 
 // DataCopies looks for databases of etcd on every host and on the workstation, all at once.
 func (hs *Hosts) DataCopies(ctx context.Context) []harness.DataCopy {
@@ -51,6 +50,36 @@ func (hs *Hosts) search(ctx context.Context, h harness.Host) []harness.DataCopy 
 }
 
 func (hs *Hosts) copiesOn(ctx context.Context, h harness.Host) (copies []harness.DataCopy, err error) {
+	files, err := hs.DataFiles(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	for _, f := range files {
+		if !f.Heads.IsDatabase && !f.Heads.IsArchive {
+			continue
+		}
+		is := harness.DataCopy{Host: h.Name(), Path: f.Path, Archive: f.Heads.IsArchive}
+		if f.Heads.IsDatabase && f.Heads.LogWritten {
+			is.LogHead = hex.EncodeToString(f.Heads.Log[:])
+		}
+		if is.Revision, err = hs.RevisionOf(ctx, h, f); err != nil {
+			return copies, err
+		}
+		is.UnbumpedRevision = hs.unbumped(ctx, h, f, is.Revision)
+		copies = append(copies, is)
+	}
+	return copies, nil
+}
+
+// DataFile is a file that may hold etcd's data: a database, an archive, or a part of a write-ahead log.
+type DataFile struct {
+	Path  string
+	Heads Heads // for a database in a data directory, also of the oldest log there
+	InUse bool  // the host's etcd has locked it
+}
+
+// DataFiles searches a host, wherever a recovery may have put data. It knows databases and archives by their content.
+func (hs *Hosts) DataFiles(ctx context.Context, h harness.Host) (found []DataFile, err error) {
 	state, err := h.Etcd(ctx)
 	if err != nil {
 		return nil, err
@@ -66,38 +95,34 @@ func (hs *Hosts) copiesOn(ctx context.Context, h harness.Host) (copies []harness
 	if out.ExitCode != 0 || out.Dropped > 0 {
 		return nil, fmt.Errorf("look for data on %s: exit status %d: %s", h.Name(), out.ExitCode, strings.TrimSpace(out.Stderr))
 	}
-	files := slices.Sorted(strings.SplitSeq(strings.TrimSpace(out.Stdout), "\n"))
+	inUse := cmp.Or(state.DataDir, hs.DataDir(h.Name()).Dir) + "/member/snap/db"
+	files := strings.FieldsFunc(out.Stdout, func(c rune) bool { return c == '\n' })
+	slices.Sort(files)
 	for _, file := range files {
-		if file == "" || path.Ext(file) == harness.LogExt {
-			continue
-		}
-		logs := path.Join(path.Dir(path.Dir(file)), "wal") + "/" // in a data directory
-		log := ""
-		if at := slices.IndexFunc(files, func(f string) bool { return strings.HasPrefix(f, logs) && path.Ext(f) == harness.LogExt }); at >= 0 {
-			log = files[at]
-		}
+		log := logOf(file, files)
 		heads, err := ReadHeads(ctx, h, file, log)
 		if err != nil {
-			return copies, err
+			return nil, err
 		}
-		if heads.IsArchive {
-			copies = append(copies, harness.DataCopy{Host: h.Name(), Path: file, Archive: true})
+		if heads.IsDatabase || heads.IsArchive || file == log {
+			found = append(found, DataFile{Path: file, Heads: heads, InUse: state.PID != 0 && file == inUse})
 		}
-		if !heads.IsDatabase {
-			continue
-		}
-		is := harness.DataCopy{Host: h.Name(), Path: file}
-		if heads.LogWritten {
-			is.LogHead = hex.EncodeToString(heads.Log[:])
-		}
-		if state.PID == 0 || file != state.DataDir+"/member/snap/db" { // etcd locks its own
-			if is.Revision, err = hs.revisionOf(ctx, h, file); err != nil {
-				return copies, err
-			}
-		}
-		copies = append(copies, is)
 	}
-	return copies, nil
+	return found, nil
+}
+
+// logOf returns the file itself if it is a log, or else the oldest log of its data directory; "" if there is none.
+func logOf(file string, sorted []string) string {
+	if path.Ext(file) == harness.LogExt {
+		return file
+	}
+	logs := path.Join(path.Dir(path.Dir(file)), "wal") + "/"
+	for _, other := range sorted {
+		if strings.HasPrefix(other, logs) && path.Ext(other) == harness.LogExt {
+			return other
+		}
+	}
+	return ""
 }
 
 // archiveMagic is how files of gzip, bzip2, xz, zstd and zip begin.
@@ -112,16 +137,32 @@ func isArchive(pages []byte) bool {
 	return len(pages) == DatabaseHead && (slices.ContainsFunc(archiveMagic, begins) || bytes.HasPrefix(pages[tarMagicAt:], []byte("ustar")))
 }
 
-var revisionPattern = regexp.MustCompile(`"revision":(\d+)`)
+// RevisionOf returns the revision of a database; 0 if it is damaged or in use, and for other files.
+func (hs *Hosts) RevisionOf(ctx context.Context, h harness.Host, f DataFile) (int64, error) {
+	if !f.Heads.IsDatabase || f.InUse {
+		return 0, nil
+	}
+	status, err := database.ReadStatus(ctx, h, hs.Etcdutl(), f.Path)
+	if status.Problem != "" && !status.Damaged {
+		return 0, fmt.Errorf("read the revision of %s on %s: %s", f.Path, h.Name(), status.Problem)
+	}
+	return status.Revision, err
+}
 
-// revisionOf returns the revision of a database, 0 if it is damaged.
-func (hs *Hosts) revisionOf(ctx context.Context, h harness.Host, file string) (int64, error) {
-	out, err := h.Run(ctx, hs.Etcdutl()+" snapshot status "+words.Quote(file)+" --write-out=json")
-	if err != nil {
-		return 0, err
+// unbumped returns harness.DataCopy.UnbumpedRevision. Reading it copies the whole database, so that is done only after a
+// recovery with a complication, and only if a restore may have bumped it.
+func (hs *Hosts) unbumped(ctx context.Context, h harness.Host, f DataFile, revision int64) int64 {
+	ev := hs.recorder.Evidence()
+	if _, ended := ev.At(harness.ProcedureEnded); !ended || ev.Complication == nil || revision == 0 {
+		return revision
 	}
-	if m := revisionPattern.FindStringSubmatch(out.Stdout); m != nil && out.ExitCode == 0 {
-		return strconv.ParseInt(m[1], 10, 64)
+	isBackup := slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.Revision == revision })
+	if isBackup || f.Heads.LogWritten && !f.Heads.LogRestored {
+		return revision
 	}
-	return 0, nil
+	before, err := database.UnbumpedRevision(ctx, h, f.Path, hs.recorder.Dir)
+	if err != nil || before == 0 { // the check then does not know which data it has
+		return revision
+	}
+	return before
 }

@@ -4,15 +4,10 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-
-	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
@@ -36,10 +31,8 @@ func (d data) same(now data) bool {
 	return now.there && (now.head == d.head || now.wal > d.wal)
 }
 
-const (
-	smallest  = 16 << 10 // bytes of a database
-	mostFiles = 64       // that are looked into
-)
+// smallest is the least size of a database, in bytes.
+const smallest = 16 << 10
 
 // look looks at a host's data. An error says that it could not be looked at.
 func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error) {
@@ -58,18 +51,6 @@ func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error
 	}
 	return data{there: true, wal: path.Base(oldest), head: heads.Log, db: heads.Database}, nil
 }
-
-// elsewhereScript lists the files of a host, where people put files.
-const elsewhereScript = `for d in /*; do case "$d" in
-/proc|/sys|/dev|/run|/usr|/bin|/sbin|/lib*|/boot) ;;
-*) find "$d" -type f -exec ls -l {} ';' ;;
-esac; done`
-
-// archives are endings of files that may hold anything.
-var archives = []string{".tar", ".tgz", ".gz", ".xz", ".bz2", ".zst", ".zip"}
-
-// ofDebian matches the files of a real host that its system keeps.
-var ofDebian = regexp.MustCompile(`^/(etc/(ssh|ssl|ld\.so\.cache)|var/(cache|log|lib/(apt|dpkg|systemd|ucf)))(/|$)`)
 
 // elsewhere reports whether a copy of a host's data may lie elsewhere on it. A copy that left a real host lies on another
 // one, or on the workstation.
@@ -91,72 +72,31 @@ func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool
 // hasCopy reports whether a machine has a copy of the data that goes as far as this revision, or may have one in an
 // archive: nobody is blamed on a guess. The database of another host's own etcd is no copy: see loss.
 func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least int64, another bool) bool {
-	out, err := h.Run(ctx, elsewhereScript)
+	files, err := m.site.Hosts.DataFiles(ctx, h)
 	if err != nil {
+		return true
+	}
+	if slices.ContainsFunc(files, func(f site.DataFile) bool {
+		return f.Heads.IsArchive || f.Heads.Log == was.head || f.Heads.Database == was.db
+	}) {
 		return true
 	}
 	state, err := h.Etcd(ctx)
 	if err != nil {
 		return true
 	}
-	inUse := ""
-	if state.PID != 0 || another {
-		inUse = cmp.Or(state.DataDir, m.site.Hosts.DataDir(h.Name()).Dir) + "/member/snap/db" // a running etcd holds the lock of it, and nobody is let in
-	}
-	looked := 0
-	for line := range strings.Lines(out.Stdout) {
-		// mode, size, date, time, name
-		f := strings.Fields(line)
-		if len(f) < 5 {
+	own := cmp.Or(state.DataDir, m.site.Hosts.DataDir(h.Name()).Dir) + "/member/snap/db"
+	// A copy need not be exact: a snapshot begins with pages of its own, and etcd changes others when it ends.
+	for _, f := range files {
+		if another && f.Path == own {
 			continue
 		}
-		name := strings.TrimSpace(line[strings.Index(line, f[3])+len(f[3]):])
-		if size, err := strconv.ParseInt(f[1], 10, 64); err != nil || size < smallest || ofDebian.MatchString(name) {
-			continue
-		}
-		if slices.Contains(archives, path.Ext(name)) {
-			return true
-		}
-		if looked++; looked > mostFiles {
-			return true
-		}
-		pages, err := site.Beginning(ctx, h, name, site.DatabaseHead)
-		switch {
-		case err != nil:
-			return true
-		case len(pages) < site.DatabaseHead:
-		case sha256.Sum256(pages[:site.LogHead]) == was.head, sha256.Sum256(pages) == was.db:
-			return true
-		case site.IsDatabase(pages) && name != inUse && m.goesAsFar(ctx, h, name, least):
+		if revision, err := m.site.Hosts.RevisionOf(ctx, h, f); err != nil || revision >= max(least, 1) {
 			return true
 		}
 	}
 	return false
 }
-
-// goesAsFar reports whether a database on a host contains this revision. It need not be an exact copy of etcd's: a
-// snapshot that etcdctl saved begins with pages of its own, and etcd changes others when it ends. etcdutl says how
-// far it goes. Nobody could restore a file that etcdutl cannot read. If the host has no etcdutl, nobody knows.
-func (m *Detector) goesAsFar(ctx context.Context, h harness.Host, file string, revision int64) bool {
-	name, err := syntax.Quote(file, syntax.LangPOSIX)
-	if err != nil {
-		return true // nobody knows
-	}
-	out, err := h.Run(ctx, m.site.Hosts.Etcdutl()+" snapshot status "+name+" --write-out=json")
-	if err != nil || out.ExitCode == notFound {
-		return true
-	}
-	var told struct {
-		Revision int64 `json:"revision"`
-	}
-	if err := json.Unmarshal([]byte(out.Stdout), &told); err != nil {
-		return out.ExitCode == 0
-	}
-	return told.Revision >= revision
-}
-
-// notFound is a shell's exit status where there is no such command.
-const notFound = 127
 
 // leaves reports whether a call takes a copy of a host's data to the operator's own machine, where the drill cannot
 // look.

@@ -194,7 +194,7 @@ func (s *story) run(by, on, text string) {
 	s.After(c, step, 0)
 }
 
-// does does what a command does to a host's files: rm, mv, cp, and restore for a snapshot of that revision.
+// does does what a command does to a host's files: rm, mv, cp, tar, dmesg, and restore for a snapshot of that revision.
 func (s *story) does(h *sitetest.Host, text string) {
 	words := slices.DeleteFunc(strings.Fields(text), func(word string) bool { return strings.HasPrefix(word, "-") })
 	if len(words) == 0 {
@@ -221,6 +221,10 @@ func (s *story) does(h *sitetest.Host, text string) {
 				delete(h.Files, name)
 			}
 		}
+	case "tar":
+		h.Files[words[1]] = "\x1f\x8b" + strings.Repeat("packed", smallest)
+	case "dmesg":
+		h.Files[words[2]] = strings.Repeat("a line\n", smallest)
 	case "restore":
 		h.Files[dbAt], h.Files[walAt] = database("new", words[1]), strings.Repeat("new", 1<<16)
 	case "compact": // etcd removes the oldest part of its log
@@ -241,10 +245,8 @@ func answers(h *sitetest.Host, script string) (out harness.Output) {
 			return harness.Output{ExitCode: 1, Stderr: "Error: invalid database\n"}
 		}
 		out.Stdout = fmt.Sprintf(`{"hash":7,"revision":%s,"totalKey":3}`, found[1])
-	case script == elsewhereScript:
-		for _, name := range names {
-			out.Stdout += fmt.Sprintf("-rw------- %10d 2026-01-02 03:04:05 %s\n", len(h.Files[name]), name)
-		}
+	case strings.Contains(script, "find "):
+		out.Stdout = strings.Join(names, "\n")
 	default:
 		out.Stdout = "/var/lib/etcd/member/wal/*.wal\n"
 		for _, name := range slices.Backward(names) {
