@@ -136,7 +136,8 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		b.Disk, diskErr = diskOf(m)
 	}
 	boot, bootErr := json.Marshal(b)
-	setup, setupErr := json.Marshal(firstboot.Setup(m, machines, k.cluster.SSHUser, k.key))
+	files, filesErr := firstboot.Setup(m, machines, k.cluster.SSHUser, k.key)
+	setup, setupErr := json.Marshal(files)
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
 	return request{attach: []string{realhost.Program, "agent", "enter"}, ContainerRequest: testcontainers.ContainerRequest{
 		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},
@@ -151,7 +152,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 			h.Init, h.CgroupnsMode = new(false), container.CgroupnsModePrivate
 			h.Tmpfs = map[string]string{"/run": "exec,mode=755", "/run/lock": "mode=1777"}
 		},
-	}}, errors.Join(Supports(spec.Faultable), diskErr, bootErr, setupErr)
+	}}, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }
 
 // diskOf returns the directory that becomes the failing disk of a host. It is above the data directory, because

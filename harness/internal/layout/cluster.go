@@ -96,4 +96,15 @@ type File struct {
 	Mode    fs.FileMode
 	Content []byte
 	From    string // below the cluster's directory
+	// RestIn is the cluster's directory if Content is only the start of a large file, or else "". See Whole.
+	RestIn string
+}
+
+// Whole returns the file with all its content.
+func (f File) Whole() (_ File, err error) {
+	if f.RestIn != "" {
+		f.Content, err = userdir.Copy{Dir: f.RestIn}.Read(f.From)
+		f.RestIn = ""
+	}
+	return f, err
 }

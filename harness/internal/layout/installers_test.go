@@ -89,3 +89,12 @@ func TestKubeletBesideEtcdsUnitGetsAStandIn(t *testing.T) {
 		}
 	}
 }
+
+func TestLargeFileIsReadOnlyWhenItIsNeeded(t *testing.T) {
+	script := "#!/bin/sh\n" + strings.Repeat("#\n", maxKept) + "etcd --name=last\n"
+	m := loadArchive(t, unit("ExecStart=/a")+"-- n1/a --\n"+script).Members[0]
+	whole, err := m.Files[0].Whole()
+	if kept := len(m.Files[0].Content); m.Name != "last" || kept != startSize || string(whole.Content) != script {
+		t.Errorf("got the name %s, %d bytes kept and %d read, %v, want last, %d and %d", m.Name, kept, len(whole.Content), err, startSize, len(script))
+	}
+}

@@ -101,7 +101,7 @@ func (n *node) use(name string) (File, error) {
 	if !slices.Contains(n.Sources, f.From) {
 		n.sources, n.Sources = append(n.sources, f), append(n.Sources, f.From)
 	}
-	return f, nil
+	return f.Whole()
 }
 
 // readConfig reads etcd's settings.

@@ -51,6 +51,12 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 	return c, err
 }
 
+// Of a file above maxKept bytes, only the start stays in memory. That tells its kind.
+const (
+	maxKept   = 256 << 10
+	startSize = 16 << 10
+)
+
 // list returns the files of the user's directory. They have no Path yet.
 func (c *Cluster) list() (files []File, err error) {
 	dir, err := userdir.List(c.Name)
@@ -63,7 +69,11 @@ func (c *Cluster) list() (files []File, err error) {
 			continue
 		}
 		file := File{From: f.Name, Mode: 0o644} // etcd's user must be able to read it, although it belongs to root
-		if file.Content, err = dir.Read(f.Name); err != nil {
+		size := f.Size
+		if size > maxKept {
+			size, file.RestIn = startSize, dir.Dir
+		}
+		if file.Content, err = dir.ReadStart(f.Name, size); err != nil {
 			return nil, err
 		}
 		if f.Mode&0o111 != 0 || file.isScript() {

@@ -162,7 +162,10 @@ func (n *node) environment(s service) (map[string]string, error) {
 			n.notes = append(n.notes, fmt.Sprintf("%s: the optional file %s is missing", a.place, pattern))
 		}
 		for _, f := range files {
-			_, _ = n.use(f.Path) // glob has found it
+			f, err := n.use(f.Path)
+			if err != nil {
+				return nil, err
+			}
 			n.readVariables(f, env)
 		}
 	}

@@ -3,6 +3,8 @@ package userdir
 import (
 	"bytes"
 	"crypto/x509"
+	"errors"
+	"io"
 	"regexp"
 )
 
@@ -40,4 +42,28 @@ func HasPrivateKey(content []byte) bool {
 	_, pkcs1 := x509.ParsePKCS1PrivateKey(content)
 	_, sec1 := x509.ParseECPrivateKey(content)
 	return pkcs8 == nil || pkcs1 == nil || sec1 == nil
+}
+
+var errPrivateKey = errors.New("it holds a private key")
+
+// A large file is searched in windows. They overlap by more than the beginning of a key with its headers.
+const (
+	windowSize    = 1 << 20
+	windowOverlap = 16 << 10
+)
+
+// searchKeys returns errPrivateKey if a file has one. It needs no memory but the window.
+func searchKeys(file io.Reader, window []byte) error {
+	const byteOrderMark = 2 // stays in the window
+	for kept := 0; ; kept = byteOrderMark + copy(window[byteOrderMark:], window[len(window)-windowOverlap:]) {
+		n, err := io.ReadFull(file, window[kept:])
+		switch {
+		case HasPrivateKey(window[:kept+n]):
+			return errPrivateKey
+		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+			return nil
+		case err != nil:
+			return err
+		}
+	}
 }

@@ -182,11 +182,12 @@ func readable(name string) bool {
 
 // withoutKeys reads the files, and omits those with a private key.
 func (c Copy) withoutKeys() Copy {
+	window := make([]byte, windowSize)
 	c.Files = slices.DeleteFunc(c.Files, func(f File) bool {
 		if f.Mode.IsDir() {
 			return false
 		}
-		_, err := c.Read(f.Name)
+		err := c.withFile(f.Name, func(file *os.File) error { return searchKeys(file, window) })
 		if err != nil {
 			c.Omitted, c.Bytes = append(c.Omitted, Omitted{f.Name, errors.Unwrap(err).Error()}), c.Bytes-f.Size
 		}
@@ -197,21 +198,48 @@ func (c Copy) withoutKeys() Copy {
 }
 
 // Read returns the content of a listed file. It checks the file again, because it may have changed since.
-func (c Copy) Read(name string) (content []byte, err error) {
+func (c Copy) Read(name string) ([]byte, error) { return c.ReadStart(name, MaxBytes) }
+
+// ReadStart is Read for at most the first n bytes.
+func (c Copy) ReadStart(name string, n int64) (content []byte, err error) {
+	err = c.withFile(name, func(file *os.File) error {
+		info, err := file.Stat()
+		if err != nil {
+			return err
+		}
+		start := make([]byte, min(n, info.Size()))
+		if _, err := io.ReadFull(file, start); err != nil {
+			return err
+		}
+		if HasPrivateKey(start) {
+			return errPrivateKey
+		}
+		content = start
+		return nil
+	})
+	return content, err
+}
+
+// withFile opens a listed file for read, unless it lies outside the directory or is a key store.
+func (c Copy) withFile(name string, read func(*os.File) error) error {
 	target, err := filepath.EvalSymlinks(filepath.Join(c.Dir, name))
 	switch {
 	case err != nil:
 	case !within(c.Dir, target):
 		err = errors.New("a link that leads out of the directory")
+	case slices.Contains(keyStores, strings.ToLower(path.Ext(target))):
+		err = errPrivateKey
 	default:
-		if content, err = os.ReadFile(target); err == nil && (HasPrivateKey(content) || slices.Contains(keyStores, strings.ToLower(path.Ext(target)))) {
-			err = errors.New("it holds a private key")
+		var file *os.File
+		if file, err = os.Open(target); err == nil {
+			defer file.Close()
+			err = read(file)
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("copy %s: %w", filepath.Join(c.Dir, name), err)
+		return fmt.Errorf("copy %s: %w", filepath.Join(c.Dir, name), err)
 	}
-	return content, nil
+	return nil
 }
 
 // WriteTar writes the files as a tar stream. They belong to root.

@@ -165,3 +165,13 @@ func TestPrivateKeysAreFoundByContent(t *testing.T) {
 		}
 	}
 }
+
+func TestKeyIsFoundAnywhereInALargeFile(t *testing.T) {
+	key := "-----BEGIN PRIVATE KEY-----\n" + strings.Repeat("A", 64)
+	for _, offset := range []int{0, windowSize - 15, windowSize, 3 * windowSize} {
+		file := strings.NewReader(strings.Repeat("\n", offset) + key)
+		if err := searchKeys(file, make([]byte, windowSize)); !errors.Is(err, errPrivateKey) {
+			t.Errorf("at %d: got %v, want %v", offset, err, errPrivateKey)
+		}
+	}
+}

@@ -84,13 +84,20 @@ func NewKey() (Key, error) {
 }
 
 // Setup returns the setup of m, which is one of the machines. Our files replace those of the user at the same paths.
-func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) realhost.Setup {
+func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (realhost.Setup, error) {
 	hosts, known := "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n", "*"
 	for _, other := range machines {
 		hosts += fmt.Sprintln(other.Address, strings.Join(fullNameFirst(other), " "))
 		known += "," + strings.Join(append(fullNameFirst(other), other.Address.String()), ",") // Paramiko knows no patterns
 	}
-	files := slices.Clone(m.Files)
+	var files []layout.File
+	for _, f := range m.Files {
+		whole, err := f.Whole()
+		if err != nil {
+			return realhost.Setup{}, err
+		}
+		files = append(files, whole)
+	}
 	add := func(name string, mode fs.FileMode, content string) {
 		files = append(files, layout.File{Path: name, Mode: mode, Content: []byte(content)})
 	}
@@ -118,7 +125,7 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) r
 		add("/usr/lib/systemd/system/"+unit, 0o644, standIn)
 		script += "systemctl --quiet --root=/ enable " + unit + "\n"
 	}
-	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...)}
+	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...)}, nil
 }
 
 // fullNameFirst returns the names of a machine. The first is what `hostname -f` prints.
