@@ -18,9 +18,11 @@ import (
 	"github.com/hashicorp/yamux"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/inspect"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -52,6 +54,7 @@ type Agent struct {
 	supervisor supervisor
 	history    *supervised.History
 	shell      *shell.Shell
+	files      inspect.Host
 	exec       func(ctx context.Context, argv []string, s harness.Streams) int
 	session    atomic.Pointer[yamux.Session] // the latest
 
@@ -226,6 +229,11 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 		err = a.faultable.apply(*req.Conditions)
 	case verbDiskSpace:
 		err = a.faultable.measure(s.Out)
+	case verbInspect:
+		var state etcdfiles.State
+		if state, err = a.files.Inspect(ctx, req.Query); err == nil {
+			err = json.NewEncoder(s.Out).Encode(state)
+		}
 	case verbSignal:
 		err = a.supervisor.Signal(ctx, syscall.Signal(req.Signal))
 	case verbStartEtcd:

@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/yamux"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -46,6 +47,7 @@ const (
 	verbWatch        verb = "watch" // every supervised.Status as JSON
 	verbConditions   verb = "conditions"
 	verbDiskSpace    verb = "disk-space" // outputs a diskspace.Usage as JSON
+	verbInspect      verb = "inspect"    // outputs an etcdfiles.State as JSON
 	verbLog          verb = "log"
 	verbStartEtcd    verb = "start-etcd"
 	verbStopEtcd     verb = "stop-etcd"
@@ -71,7 +73,8 @@ type request struct {
 	Address string      `json:"address,omitempty"`
 	Signal  int         `json:"signal,omitempty"`
 
-	Conditions *conditions `json:"conditions,omitempty"`
+	Query      etcdfiles.Query `json:"query,omitzero"`
+	Conditions *conditions     `json:"conditions,omitempty"`
 }
 
 func (r request) send(w io.Writer) error {

@@ -25,6 +25,8 @@ type Pod struct {
 	Images          map[string]string // by the names of its containers
 	// Identity is the manifest without comments, white space and the order of keys. Any other change restarts the Pod.
 	Identity string
+	// RestartPolicy is "" if the manifest has none.
+	RestartPolicy string
 
 	Container string
 	Argv      []string // its command and its args, with $(NAME) expanded; after `sh -c`, those that the script gives etcd
@@ -104,6 +106,7 @@ func Parse(text []byte) (Pod, error) {
 		return Pod{}, err
 	}
 	p := Pod{Name: m.Metadata.Name, Namespace: cmp.Or(m.Metadata.Namespace, "default"), Labels: m.Metadata.Labels, Images: map[string]string{}, Identity: string(canonical)}
+	p.RestartPolicy = m.Spec.RestartPolicy
 	for _, c := range m.Spec.Containers {
 		p.Images[c.Name] = c.Image
 	}

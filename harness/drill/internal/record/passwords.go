@@ -55,6 +55,7 @@ func (r *Recorder) maskTexts(texts ...*string) {
 func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	if r.Passwords.Learned() {
 		ev.Steps = edited(ev.Steps, func(s *harness.StepRecord) { *s = r.maskStep(*s) })
+		ev.Effects = edited(ev.Effects, r.maskEffect)
 	}
 	r.maskTexts(&ev.Rerun, &ev.Procedure.Failed, &ev.Procedure.Refused)
 	ev.Procedure.Left = edited(ev.Procedure.Left, func(job *harness.LeftRunning) { r.maskTexts(&job.Command) })

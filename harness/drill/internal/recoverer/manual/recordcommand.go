@@ -61,6 +61,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}
+	recordEffects := a.recovery.trackEffects(ctx, step, reported.Kind)
 	out, errOut := relay.Clip{Most: maxOutputKept}, relay.Clip{Most: maxOutputKept}
 	outKept, errKept := a.site.Backups.Store.Secrets.Writer(&out), a.site.Backups.Store.Secrets.Writer(&errOut)
 	fed := &input{from: s.In}
@@ -75,6 +76,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	}
 	_, _ = outKept.Close(), errKept.Close() // a Clip takes everything
 	step.Took = a.recorder.Now() - step.At
+	recordEffects()
 	step.DataVanished = a.site.Hosts.DataVanished(ctx, host)
 	step.Input, step.InputDropped = fed.kept()
 	step.Input = a.recovery.redact(step.Input)

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/effects"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/history"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
@@ -29,6 +30,7 @@ type Recovery struct {
 	procedure *recoverer.Procedure
 	site      *site.Site
 	recorder  *record.Recorder
+	effects   *effects.Tracker
 
 	desk     atomic.Pointer[operator.Desk] // nil: not made yet, or gone
 	deskIdle <-chan struct{}               // closed when nothing runs at the desk any more
@@ -55,7 +57,7 @@ type Recovery struct {
 
 // New returns a manual recovery. One step of the procedure runs a runbook, or waits for a team.
 func New(p *recoverer.Procedure) *Recovery {
-	r := &Recovery{procedure: p, site: p.Site, recorder: p.Recorder}
+	r := &Recovery{procedure: p, site: p.Site, recorder: p.Recorder, effects: effects.New(p.Site)}
 	r.site.Hosts.Listeners = append(r.site.Hosts.Listeners, r.watch)
 	return r
 }
@@ -93,6 +95,7 @@ func (r *Recovery) End() {
 		return
 	}
 	r.following.Wait()
+	r.effects.Close()
 	if fetched > 0 {
 		r.recorder.MarkAt(harness.Fetched, fetched)
 	}

@@ -1,0 +1,206 @@
+//go:build linux
+
+package inspect
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+const (
+	maxFiles = 100
+	maxText  = 64 << 10 // bytes
+)
+
+// Host inspects this host. The zero value is ready for use.
+type Host struct {
+	stuck atomic.Int32 // inspections that have outlasted their callers
+}
+
+// Inspect returns when ctx ends, even if a disk hangs. Further calls then fail at once, until the disk answers.
+func (h *Host) Inspect(ctx context.Context, q etcdfiles.Query) (etcdfiles.State, error) {
+	if h.stuck.Load() > 0 {
+		return etcdfiles.State{}, errors.New("the disk does not answer")
+	}
+	done := make(chan etcdfiles.State, 1)
+	go func() { done <- inspect(q) }()
+	select {
+	case state := <-done:
+		return state, nil
+	case <-ctx.Done():
+		h.stuck.Add(1)
+		go func() {
+			<-done
+			h.stuck.Add(-1)
+		}()
+		return etcdfiles.State{}, context.Cause(ctx)
+	}
+}
+
+// inspection is a state while it is read.
+type inspection struct {
+	state    etcdfiles.State
+	accounts accounts
+}
+
+func inspect(q etcdfiles.Query) etcdfiles.State {
+	in := inspection{accounts: readAccounts(), state: etcdfiles.State{Files: map[string]etcdfiles.File{}, Units: map[string]string{}}}
+	if q.Unit != "" {
+		in.addUnit(q.Unit)
+	} else {
+		in.addManifests(q.ManifestDir)
+	}
+	for _, unit := range q.Units {
+		in.state.Units[unit] = unitState("/etc/systemd/system", unit)
+		in.addConfiguration(glob("/etc/systemd/system/" + unit + ".d/*.conf")...)
+		in.addConfiguration(glob("/run/systemd/system/" + unit + ".d/*.conf")...)
+	}
+	for path, object := range q.Paths {
+		in.add(path, object, "")
+	}
+	return in.state
+}
+
+func (in *inspection) addUnit(unit string) {
+	hostname, _ := os.Hostname()
+	paths, config := layout.UnitFiles("/", unit, hostname)
+	in.addConfiguration(paths...)
+	if config != nil {
+		in.addNamedBy(config, func(path string) string { return path })
+	}
+}
+
+// addManifests adds the manifests of all static Pods, and the files of etcd's.
+func (in *inspection) addManifests(dir string) {
+	for _, path := range glob(dir + "/[^.]*") {
+		in.addConfiguration(path)
+		text, _ := readSmall(path) // Parse refuses an empty text
+		pod, err := staticpod.Parse(text)
+		if err != nil {
+			continue
+		}
+		in.state.RestartPolicy = cmp.Or(pod.RestartPolicy, "Always")
+		config, err := pod.Config(func(path string) ([]byte, error) {
+			in.addConfiguration(path)
+			return readSmall(path)
+		})
+		if err == nil {
+			in.addNamedBy(config, func(inside string) string {
+				onHost, _ := pod.OnHost(inside)
+				return onHost
+			})
+		}
+	}
+}
+
+// addNamedBy adds the data, the keys and the certificates of etcd's settings. Keys come before certificates, because one
+// file may have both.
+func (in *inspection) addNamedBy(config *etcdconfig.Config, onHost func(string) string) {
+	add := func(object harness.EffectObject, flags ...string) {
+		for _, flag := range flags {
+			if path := config.Path(flag); path != "" {
+				in.add(onHost(path), object, flag)
+			}
+		}
+	}
+	add(harness.ObjectData, "data-dir", "wal-dir")
+	add(harness.ObjectKey, "key-file", "client-key-file", "peer-key-file", "peer-client-key-file")
+	add(harness.ObjectCertificate, "cert-file", "client-cert-file", "trusted-ca-file", "peer-cert-file", "peer-client-cert-file", "peer-trusted-ca-file")
+}
+
+func (in *inspection) addConfiguration(paths ...string) {
+	for _, path := range paths {
+		in.add(path, harness.ObjectConfiguration, "")
+	}
+}
+
+// add describes a file, unless it is described already.
+func (in *inspection) add(path string, object harness.EffectObject, flag string) {
+	if _, known := in.state.Files[path]; known || len(in.state.Files) >= maxFiles {
+		return
+	}
+	f := etcdfiles.File{FileAccess: harness.FileAccess{Path: path, Object: object, Flag: flag}}
+	var stat unix.Stat_t
+	if unix.Stat(path, &stat) == nil {
+		f.Mode, f.Owner = fmt.Sprintf("%04o", stat.Mode&0o7777), in.accounts.owner(stat)
+		in.describe(&f)
+	}
+	in.state.Files[path] = f
+}
+
+// describe fills in the content of a file that exists, and the access to it.
+func (in *inspection) describe(f *etcdfiles.File) {
+	if f.Object == harness.ObjectData {
+		segments := append(glob(f.Path+"/member/wal/*.wal"), glob(f.Path+"/*.wal")...)
+		if len(segments) > 0 { // etcd has data if it has a log: wal.Exist in server/etcdserver/bootstrap.go
+			f.Identity = directoryIdentity(filepath.Dir(segments[0]))
+		}
+		f.Readers, f.Writers = in.accounts.access(append(segments, f.Path+"/member/snap/db")...)
+		return
+	}
+	content, _ := readSmall(f.Path) // any other file counts as empty
+	f.Identity = fmt.Sprintf("%.8x", sha256.Sum256(content))
+	switch {
+	case f.Object == harness.ObjectKey:
+		f.Readers, f.Writers = in.accounts.access(f.Path)
+	case f.Object == harness.ObjectConfiguration && bytes.IndexByte(content, 0) < 0 && !userdir.HasPrivateKey(content):
+		f.Text = string(content)
+	}
+}
+
+// directoryIdentity tells a directory from an earlier one at its path. It includes the time of birth where the file
+// system has one, because the number of a removed inode is used again.
+func directoryIdentity(dir string) string {
+	var stat unix.Statx_t
+	if unix.Statx(unix.AT_FDCWD, dir, 0, unix.STATX_INO|unix.STATX_BTIME, &stat) != nil {
+		return "unknown"
+	}
+	return fmt.Sprint(stat.Ino, stat.Btime.Sec, stat.Btime.Nsec)
+}
+
+// unitState reads the links that `systemctl enable` and `mask` make in a directory of units: see systemctl(1).
+func unitState(dir, unit string) string {
+	if target, _ := os.Readlink(dir + "/" + unit); target == os.DevNull {
+		return etcdfiles.Masked
+	}
+	for _, link := range glob(dir + "/*/" + unit) {
+		if by := filepath.Dir(link); strings.HasSuffix(by, ".wants") || strings.HasSuffix(by, ".requires") {
+			return etcdfiles.Enabled
+		}
+	}
+	return etcdfiles.Disabled
+}
+
+func glob(pattern string) []string {
+	paths, _ := filepath.Glob(pattern) // a bad pattern matches nothing
+	return paths
+}
+
+// readSmall reads a regular file of at most maxText bytes.
+func readSmall(path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > maxText {
+		return nil, fmt.Errorf("%s is no regular file of at most %d bytes", path, maxText)
+	}
+	return os.ReadFile(path)
+}

@@ -1,0 +1,86 @@
+package effects
+
+import (
+	"context"
+	"crypto/tls"
+	"time"
+
+	"google.golang.org/grpc/connectivity"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/client"
+)
+
+const (
+	connectTimeout = 50 * time.Millisecond // once for each start of etcd
+	listTimeout    = time.Second           // once for each connection to a member that hangs
+)
+
+// link is a connection to one member, which is made in the background. A step must not wait for it, because an etcd that
+// starts without a quorum accepts connections and never answers.
+type link struct {
+	client   *clientv3.Client // nil: closed
+	endpoint string
+	tls      *tls.Config
+	started  int // see list
+}
+
+// connect begins an attempt to connect, unless there is one, or a connection. It takes a new client after a failure, because
+// the back-off of a stock client is long. So it costs nothing between steps.
+func (l *link) connect(endpoint string, config *tls.Config) {
+	if l.client == nil || l.endpoint != endpoint || l.client.ActiveConnection().GetState() == connectivity.TransientFailure {
+		l.close()
+		c, err := client.NewStock([]string{endpoint}, config)
+		if err != nil {
+			return
+		}
+		l.client, l.endpoint, l.tls = c, endpoint, config
+	}
+	l.client.ActiveConnection().Connect()
+}
+
+func (l *link) close() {
+	if l.client != nil {
+		_ = l.client.Close() // no request runs
+		l.client = nil
+	}
+}
+
+// list returns the member's own list, which needs no quorum, or nil if it does not answer. started is how often somebody
+// has started the member. After a new start list waits briefly, because one step may start etcd and add a member.
+func (l *link) list(ctx context.Context, started int) (members []harness.Member) {
+	var wait time.Duration
+	if l.client != nil && l.started != started {
+		l.started, wait = started, connectTimeout
+		l.connect(l.endpoint, l.tls)
+	}
+	if l.client == nil || !l.isReady(ctx, wait) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	defer cancel()
+	answer, err := etcdserverpb.NewClusterClient(l.client.ActiveConnection()).MemberList(ctx, &etcdserverpb.MemberListRequest{})
+	if err != nil {
+		l.close()
+		return nil
+	}
+	for _, m := range answer.Members {
+		members = append(members, harness.Member{ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, Learner: m.IsLearner})
+	}
+	return members
+}
+
+// isReady reports whether there is a connection, or one is made in time.
+func (l *link) isReady(ctx context.Context, within time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	for conn := l.client.ActiveConnection(); ; {
+		state := conn.GetState()
+		if state == connectivity.Ready || state == connectivity.TransientFailure || !conn.WaitForStateChange(ctx, state) {
+			return state == connectivity.Ready
+		}
+	}
+}

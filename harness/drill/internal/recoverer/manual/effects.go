@@ -1,0 +1,18 @@
+package manual
+
+import (
+	"context"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/effects"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+)
+
+// trackEffects is called before a step runs. end records its effects.
+func (r *Recovery) trackEffects(ctx context.Context, step harness.StepRecord, kind realstep.Kind) (end func()) {
+	isTask := kind == realstep.ShellTask || kind == realstep.ModuleTask
+	if kind == realstep.Block || isTask && step.Looks { // the commands of a block are steps of their own
+		return func() {}
+	}
+	return r.effects.Begin(ctx, effects.Step{Record: step, AnyHost: isTask})
+}

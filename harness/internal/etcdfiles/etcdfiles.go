@@ -1,0 +1,44 @@
+package etcdfiles
+
+import (
+	"context"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Inspector is a host that can describe etcd's files. It starts no process for that.
+type Inspector interface {
+	Inspect(context.Context, Query) (State, error)
+}
+
+// Query says where a host's files are. The unit or the manifest leads to the others.
+type Query struct {
+	Unit        string // of etcd; "": etcd is a static Pod
+	ManifestDir string
+	Units       []string                        // for State.Units
+	Paths       map[string]harness.EffectObject // further files
+}
+
+// State is the answer to a Query.
+type State struct {
+	Files         map[string]File   // by path
+	Units         map[string]string // by name: Enabled, Disabled or Masked
+	RestartPolicy string            // of etcd's static Pod; "": there is none
+}
+
+// The states of a unit.
+const (
+	Enabled  = "enabled"
+	Disabled = "disabled"
+	Masked   = "masked"
+)
+
+// File is a file or a directory of data. Its Mode is "" if it does not exist.
+type File struct {
+	harness.FileAccess
+	// Identity changes with the content of a file, and when data are replaced. It is "" if the file does not exist, and
+	// for a directory without data.
+	Identity string `json:",omitempty"`
+	// Text is the content of a configuration file, unless that has a private key or is very large.
+	Text string `json:",omitempty"`
+}
