@@ -21,7 +21,7 @@ SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFou
 	TestCarelessRecoveryFailsEveryTry TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes \
 	TestBrokenClusterIsJudgedAtAStandstill TestExplainPrintsTheCommandsThatRun TestTeamMeetsAnUnreachableHost \
 	TestWallHidesFaultsAndSpareHosts TestGoodBackupHolds/container \
-	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
+	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestOlderEtcdLacksOtherCommands TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
 
 # $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.
 space := $() $()

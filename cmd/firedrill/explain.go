@@ -2,10 +2,12 @@ package main
 
 import (
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -38,6 +40,10 @@ func (a *app) explainCommand() *cobra.Command {
 				return err
 			}
 			sc = sc.WithMembers(members)
+			if sc.NeedsRecovery {
+				promises, hazards := drill.RunbookChecks(sc)
+				sc.Promises, sc.Hazards = slices.Concat(sc.Promises, promises), slices.Concat(sc.Hazards, hazards)
+			}
 			text, err := a.console.Style.Explain(sc)
 			if err != nil {
 				return err

@@ -10,10 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -78,7 +76,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
 	f.Var(&o.shard, "shard", "split the drills among N machines, and run part K here; the command \"report merge\" combines the results")
-	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and estimate their duration, but start nothing")
+	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and their checks, and warn of programs and flags that real hosts lack, but start no drill")
 
 	flagGroup(c, "Recovery")
 	o.runbook.flags(f)
@@ -245,35 +243,4 @@ func (a *app) ableToRun(ctx context.Context, chosen []harness.Scenario, o *runOp
 		}
 		return why != ""
 	})
-}
-
-// forecastDrills prints the drills of a dry run.
-func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Job) error {
-	if o.interrupt == everyStep {
-		jobs = append(jobs, batch.Foreseen(jobs)...)
-	}
-	if err := a.checkJobs(&o.drillFlags, jobs); err != nil {
-		return err
-	}
-	if err := o.hosts.Supports(ctx, o.drill.Complication.Needs()); err != nil {
-		return err
-	}
-	if o.complication == everyComplication {
-		for _, j := range jobs {
-			jobs = append(jobs, batch.Complicated(j, a.possible(ctx, o), a.console.Say)...)
-		}
-	}
-	plan := batch.Forecast(jobs, o.parallel)
-	plan.Skipped, plan.Runtime = o.skip, o.hosts.planned(ctx)
-	if o.drill.Cluster != "" {
-		var err error
-		if plan.RealHosts, err = drill.Preview(jobs[0].Scenario, jobs[0].Options); err != nil {
-			return err
-		}
-		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool { return p.Kind != "host" })
-		for i := range plan.Drills {
-			plan.Drills[i].Members = len(hosts) // a directory has its own number
-		}
-	}
-	return a.console.Result(a.console.Style.DrillsPlan(plan), console.Line(plan))
 }

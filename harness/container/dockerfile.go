@@ -95,6 +95,10 @@ func foreignBase(dockerfile []byte) int {
 // build returns the tag of the image that a build context makes of a base, and builds it unless the engine has it.
 func (r *Runtime) build(ctx context.Context, role, what, base string, content []byte) (string, error) {
 	tag := "firedrill-" + role + "-base:" + shortHash([]byte(base+shortHash(content)))
+	if r.buildsNothing {
+		_, err := r.engine.api.ImageInspect(ctx, tag)
+		return tag, err
+	}
 	if used, err := r.engine.useAgain(ctx, tag); used || err != nil {
 		return tag, err
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 var errSystem = hint.Add(errors.New("hosts run our own binary, which is for "+runtime.GOOS+" and not for Linux"), "run firedrill on Linux, for example in a virtual machine")
@@ -39,6 +41,9 @@ func Sweep(context.Context) ([]string, error) { return nil, nil }
 
 // RemoveKilled finds nothing: nothing can have been started here.
 func (r *Runtime) RemoveKilled(context.Context) []string { return nil }
+
+// Inspect shows nothing, because there are no images here.
+func (Options) Inspect(context.Context, *layout.Cluster, func(realhost.Images)) {}
 
 // Supports leaves it to New to say that there is no such runtime here.
 func Supports(harness.Faultable) error { return nil }

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/containerd/errdefs"
-	"github.com/moby/moby/api/pkg/stdcopy"
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -110,9 +109,7 @@ func (r *Runtime) addPrograms(ctx context.Context, from realImages, of *layout.C
 // finish makes the image to: it copies our binary and etcd's programs into from, and runs finish.sh.
 func (e *engine) finish(ctx context.Context, from, to string, etcd programs, shims []string) error {
 	return e.withContainer(ctx, from, append([]string{"/bin/sh", "-c", finishScript, "finish.sh"}, shims...), func(id string) error {
-		content, stop := stream(etcd.writeLayer)
-		defer stop()
-		if _, err := e.api.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: "/", Content: content}); err != nil {
+		if err := e.unpack(ctx, id, "/", etcd.writeLayer); err != nil {
 			return err
 		}
 		if err := e.runToEnd(ctx, id); err != nil {
@@ -141,25 +138,10 @@ func (p programs) writeLayer(w io.Writer) error {
 func (e *engine) runToEnd(ctx context.Context, id string) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, makingLimit, fmt.Errorf("its programs did not print their versions within %v", makingLimit))
 	defer cancel()
-	streams, err := e.api.ContainerAttach(ctx, id, client.ContainerAttachOptions{Stream: true, Stderr: true})
-	if err != nil {
-		return err
-	}
-	defer streams.Close()
-	if _, err := e.api.ContainerStart(ctx, id, client.ContainerStartOptions{}); err != nil {
-		return err
-	}
-	wait := e.api.ContainerWait(ctx, id, client.ContainerWaitOptions{})
-	select {
-	case err := <-wait.Error:
-		return because(ctx, err)
-	case end := <-wait.Result:
-		if end.StatusCode == 0 {
-			return nil
-		}
-	}
 	var complaint bounded
-	_, _ = stdcopy.StdCopy(io.Discard, &complaint, streams.Reader)
+	if code, err := e.runAttached(ctx, id, &complaint); err != nil || code == 0 {
+		return because(ctx, err)
+	}
 	return hint.Add(errors.New(strings.TrimSpace(unprintable.ReplaceAllString(complaint.String(), " "))),
 		"use the programs of a release of etcd, which need no libraries, or name a base image that suits yours with --base-image")
 }

@@ -67,6 +67,10 @@ type DrillsPlan struct {
 	Takes   int64          `json:"takes_ms"`          // about
 
 	RealHosts []reports.PlanPart `json:"real_hosts,omitempty"` // with --cluster
+
+	reports.PlanReview // with --cluster
+
+	Checks []reports.PlannedChecks `json:"checks,omitempty"`
 }
 
 // PlannedDrill is one drill that would be run.
@@ -81,7 +85,7 @@ type PlannedDrill struct {
 	Complication string `json:"complication,omitempty"`
 }
 
-// DrillsPlan shows the drills in a table.
+// DrillsPlan shows the drills in a table, their checks, and the warnings. A brief one only summarizes real hosts.
 func (s Style) DrillsPlan(p DrillsPlan) string {
 	var b strings.Builder
 	s.planTitle(&b, words.Count(len(p.Drills), "drill"))
@@ -90,6 +94,35 @@ func (s Style) DrillsPlan(p DrillsPlan) string {
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
 	}
+	for _, fact := range p.Summary {
+		s.planFact(&b, fact.Name, fact.Values...)
+	}
+	s.planDrills(&b, p)
+	s.planChecks(&b, p)
+	if !s.Brief {
+		s.planParts(&b, p.RealHosts)
+	}
+	if len(p.RealHosts) > 0 {
+		b.WriteString("\n")
+		s.planWarnings(&b, p.Warnings)
+		for _, part := range p.Unchecked {
+			b.WriteString(s.hang("", 2, "not checked: "+plainLine(part)))
+		}
+		b.WriteString("  " + words.Count(len(p.Warnings), "warning"))
+		if s.Brief {
+			b.WriteString("; --verbose lists every host, file and line")
+		}
+		b.WriteString("\n")
+	}
+	return b.String()
+}
+
+// isCompact reports whether a plan has no headings, so that the warnings about real hosts fit on the screen.
+func (s Style) isCompact(p DrillsPlan) bool {
+	return s.Brief && len(p.Drills) == 1 && len(p.RealHosts) > 0
+}
+
+func (s Style) planDrills(b *strings.Builder, p DrillsPlan) {
 	t := sections.NumberTable("drills", "scenario", "members", "seed", "deadline")
 	for _, d := range p.Drills {
 		scenario := d.Scenario
@@ -99,19 +132,14 @@ func (s Style) DrillsPlan(p DrillsPlan) string {
 		if d.Complication != "" {
 			scenario += " with " + d.Complication
 		}
-		t.AddRow(scenario, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), sections.Limit(time.Duration(d.Within)*time.Millisecond))
+		deadline := sections.Limit(time.Duration(d.Within) * time.Millisecond)
+		if s.isCompact(p) {
+			planLine(b, "drill", fmt.Sprintf("%s, seed %d, deadline %s", scenario, d.Seed, deadline))
+			return
+		}
+		t.AddRow(scenario, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), deadline)
 	}
 	b.WriteString("\n" + s.section(t, 2))
-	for _, part := range p.RealHosts {
-		b.WriteString("\n  " + s.paint(bold, part.Kind+" "+plainLine(part.Name)) + "\n")
-		for _, fact := range part.Facts {
-			for _, value := range fact.Values {
-				planLine(&b, fact.Name, value)
-				fact.Name = ""
-			}
-		}
-	}
-	return b.String()
 }
 
 // RehearsalPlan is the result of `rehearse --dry-run`.

@@ -45,6 +45,7 @@ type Member struct {
 
 	Unit        string // of etcd, such as etcd.service. Systemd only
 	Manifest    string // the path of etcd's static Pod. Kubelet only
+	Image       string // that the static Pod names for etcd. Kubelet only
 	Program     string // the path by which the unit starts etcd. Systemd only
 	User, Group string // own etcd's data and keys
 	Dir         string // etcd's working directory. Systemd only
@@ -68,6 +69,15 @@ type Member struct {
 	// Birth has the settings ("name=value") to change for the cluster's first start. The files of a running cluster
 	// often cannot found it, because they say that it exists.
 	Birth []string
+	// Settings has the origin of each setting that the files give.
+	Settings []Setting
+}
+
+// Setting is the origin of one of etcd's settings.
+type Setting struct {
+	Name  string // of its flag, without dashes
+	Word  string // as it is written, such as --data-dir, ETCD_DATA_DIR or data-dir
+	Place string // its file and line, below the cluster's directory
 }
 
 // Names returns the names that resolve to the host, its hostname first.

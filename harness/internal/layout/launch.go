@@ -87,6 +87,7 @@ func (n *node) readPod(name string) error {
 		n.notes = append(n.notes, fmt.Sprintf("the static Pod names the image %s, but only --image or --etcd-bin chooses the etcd that runs", image))
 	}
 	n.pod, n.Manifest, n.User, n.Group = &pod, name, "root", "root"
+	n.Image = pod.Images[pod.Container]
 	n.start = n.cluster.place(f, f.lineOf("command"))
 	n.process = etcdconfig.Process{Args: pod.Argv, Env: pod.Env, Dir: pod.Dir}
 	return nil

@@ -75,6 +75,9 @@ func (n *node) readFlags() error {
 			}
 		}
 		n.Flags = append(n.Flags, name+"="+value)
+		if word := n.config.Lookup(name).Word; word != "" {
+			n.Settings = append(n.Settings, Setting{Name: name, Word: word, Place: strings.TrimPrefix(n.placeOf(word), path.Clean(n.cluster.Name)+"/")})
+		}
 	}
 	if slices.Contains([]string{"/", "/etc", "/usr", "/var", "/run", "/tmp"}, n.DataDir) {
 		return n.errorf("data-dir", "the data directory %s is a directory of the system", n.DataDir)

@@ -1,2 +1,3 @@
-// Package preview lists how a drill on real hosts understands its cluster and its runbook, for --dry-run.
+// Package preview lists how a drill on real hosts understands its cluster and its runbook, and warns of the problems that
+// it will probably meet. It serves --dry-run, and never decides a verdict.
 package preview

@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -100,11 +101,11 @@ func (p *preview) runbook(r *workstation.Runbook, on string) {
 	for _, step := range r.Page.Steps {
 		name := fmt.Sprint("line ", step.Line)
 		p.add(name, "on "+cmp.Or(step.On, on)+":")
-		for line := range strings.Lines(step.Text) {
+		for line := range strings.Lines(password.Mask(step.Text)) {
 			p.add(name, strings.TrimSpace("| "+strings.ReplaceAll(line, "\t", "    ")))
 		}
 	}
 	for _, block := range r.Page.Omitted {
-		p.add("not run", fmt.Sprintf("line %d, %s: %s", block.Line, block.Reason, block.Text))
+		p.add("not run", fmt.Sprintf("line %d, %s: %s", block.Line, block.Reason, password.Mask(block.Text)))
 	}
 }

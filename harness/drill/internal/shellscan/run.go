@@ -65,7 +65,11 @@ func isAssignment(arg string) bool {
 
 // Run reads a command that is not a function.
 func (s *Shell) Run(argv []string) {
-	if len(argv) == 0 || s.builtin(argv[0], argv[1:]) {
+	if len(argv) == 0 {
+		return
+	}
+	s.noteSought(argv[0], argv[1:])
+	if s.builtin(argv[0], argv[1:]) {
 		return
 	}
 	name, args := filepath.Base(argv[0]), argv[1:]
@@ -233,6 +237,7 @@ func (s *Shell) wrapped(name string, args []string) {
 			s.Run(slices.Concat(argv, items))
 		}
 	default:
+		s.inWrapper = true
 		s.Run(argv)
 	}
 }

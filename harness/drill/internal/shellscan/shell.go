@@ -49,6 +49,11 @@ type Shell struct {
 	statements int
 	computed   bool // see Computed
 	bounded    bool // see Bounded
+	doubtful   bool // see Doubtful
+	inWrapper  bool // see Wrapped
+
+	document       command  // the last here-document
+	sought, guards []string // see Sought and Guarded
 }
 
 // input is a command's standard input: a text, or a file.

@@ -67,8 +67,9 @@ func (s *Shell) maybe(read func()) {
 // choice is an environment in which each variable has its n-th value, or its last.
 type choice struct {
 	*Shell
-	n    int
-	more bool // a variable that was read has further values
+	n     int
+	more  bool // a variable that was read has further values
+	blank bool // a variable that was read is empty, and has other values
 }
 
 // choices calls read until each value of each variable that it reads was used once.
@@ -83,7 +84,9 @@ func (s *Shell) choices(read func(*choice)) {
 func (c *choice) value(name string) []string {
 	values := c.variables.of(name)
 	c.more = c.more || c.n < len(values)-1
-	if value := values[min(c.n, len(values)-1)]; value != nil {
+	value := values[min(c.n, len(values)-1)]
+	c.blank = c.blank || len(values) > 1 && strings.Join(value, "") == ""
+	if value != nil {
 		return value
 	}
 	if name == "PWD" {

@@ -38,7 +38,7 @@ func (s *Shell) walk(root syntax.Node) {
 		case *syntax.BinaryCmd:
 			s.binary(n)
 		case *syntax.IfClause:
-			s.list(n.Cond)
+			defer s.condition(func() { s.list(n.Cond) })()
 			s.maybe(func() { s.list(n.Then) })
 			if n.Else != nil {
 				s.walk(n.Else)
@@ -48,6 +48,11 @@ func (s *Shell) walk(root syntax.Node) {
 		case *syntax.WhileClause:
 			s.list(n.Cond)
 			s.maybe(func() { s.list(n.Do) })
+		case *syntax.UnaryTest: // as in [[ -x FILE ]]
+			s.walk(n.X)
+			if file, ok := n.X.(*syntax.Word); ok {
+				s.noteSought("test", []string{n.Op.String(), (&choice{Shell: s}).literal(file)})
+			}
 		case *syntax.WordIter:
 			s.iterate(n)
 		default:
@@ -102,6 +107,9 @@ func (s *Shell) redirect(r *syntax.Redirect) {
 	switch c := (&choice{Shell: s}); r.Op {
 	case syntax.Hdoc, syntax.DashHdoc:
 		s.input = input{text: c.text(expand.Document, r.Hdoc)}
+		if s.script != nil && r.Hdoc != nil {
+			s.document = command{s.script, r.Hdoc}
+		}
 	case syntax.WordHdoc:
 		s.input = input{text: c.literal(r.Word)}
 	case syntax.RdrIn:
@@ -116,7 +124,7 @@ func (s *Shell) redirect(r *syntax.Redirect) {
 
 func (s *Shell) binary(n *syntax.BinaryCmd) {
 	if n.Op == syntax.AndStmt || n.Op == syntax.OrStmt {
-		s.walk(n.X)
+		defer s.condition(func() { s.walk(n.X) })()
 		s.maybe(func() { s.walk(n.Y) })
 		return
 	}
@@ -165,7 +173,12 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 		s.walk(word)
 	}
 	var commands [][]string
-	s.choices(func(c *choice) { commands = with(commands, c.fields(n.Args...)) })
+	var blank []bool // for each command
+	s.choices(func(c *choice) {
+		if commands = with(commands, c.fields(n.Args...)); len(blank) < len(commands) {
+			blank = append(blank, c.blank)
+		}
+	})
 	before := variables{}
 	for _, a := range n.Assigns {
 		s.walk(a)
@@ -174,7 +187,9 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 		}
 		s.assign(a)
 	}
+	outer := s.doubtful
 	for i, argv := range commands {
+		s.doubtful, s.inWrapper = outer || blank[i] && slices.Contains(blank, false), false
 		switch {
 		case len(argv) == 0:
 		case i == 0:
@@ -183,6 +198,7 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 			s.maybe(func() { s.dispatch(argv) })
 		}
 	}
+	s.doubtful = outer
 	maps.Copy(s.variables, before)
 }
 

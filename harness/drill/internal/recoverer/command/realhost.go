@@ -69,23 +69,31 @@ func OpensShell(script string) (line int, text string) {
 // The options of ssh(1) after which no shell reads the input, and those whose value is the next argument.
 var (
 	sshNoShell = regexp.MustCompile(`^-[46AaCgKkMqTtvXxYy]*[fGNnOQsVW]`)
-	sshValue   = regexp.MustCompile(`^-[46AaCgKkMqTtvXxYy]*[BbcDEeFIiJLlmoPpRSw]$`)
+	sshValue   = regexp.MustCompile(`^-[46AaCfgKkMNnqTtvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]$`)
 )
 
 // logsIn reports whether the arguments of ssh name a host, and no command but a shell.
 func logsIn(args []string) bool {
-	var rest []string
+	rest, noShell := SSHOperands(args)
+	return !noShell && len(rest) > 0 && opensShell.MatchString(strings.Join(rest[1:], " "))
+}
+
+// SSHOperands returns the destination and the command among the arguments of ssh. With noShell, no shell reads its input.
+func SSHOperands(args []string) (rest []string, noShell bool) {
 	for i := 0; i < len(args); i++ {
 		switch arg := args[i]; {
 		case len(rest) > 1 || !strings.HasPrefix(arg, "-"):
 			rest = append(rest, arg)
 		case sshNoShell.MatchString(arg):
-			return false
+			noShell = true
+			if sshValue.MatchString(arg) {
+				i++
+			}
 		case sshValue.MatchString(arg):
 			i++
 		}
 	}
-	return len(rest) > 0 && opensShell.MatchString(strings.Join(rest[1:], " "))
+	return rest, noShell
 }
 
 // lookingModules are the modules of ansible-core that change nothing on a host.

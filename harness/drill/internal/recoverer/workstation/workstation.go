@@ -68,16 +68,12 @@ func embedded(name string) string {
 	return string(text)
 }
 
-// ownFiles returns the files that only the workstation gets. Ansible's default inventory has the hosts as the group etcd.
+// ownFiles returns the files that only the workstation gets.
 func (w *Workstation) ownFiles() map[string]string {
-	inventory := "[etcd]\n"
-	for _, m := range w.site.Cluster.Layout.Members {
-		inventory += m.Hostname + "\n"
-	}
 	return map[string]string{
 		"/usr/local/bin/ssh":       embedded("ssh"),
 		"/etc/ansible/ansible.cfg": embedded("ansible.cfg"),
-		"/etc/ansible/hosts":       inventory,
+		"/etc/ansible/hosts":       inventory(w.site.Cluster.Layout),
 		// Ansible searches this directory whatever its configuration says.
 		"/usr/lib/python3/dist-packages/ansible/plugins/callback/firedrill.py": embedded("firedrill.py"),
 	}

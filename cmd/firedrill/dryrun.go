@@ -1,0 +1,68 @@
+package main
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// forecastDrills prints the drills of a dry run.
+func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Job) (err error) {
+	if o.interrupt == everyStep {
+		jobs = append(jobs, batch.Foreseen(jobs)...)
+	}
+	if err := a.checkJobs(&o.drillFlags, jobs); err != nil {
+		return err
+	}
+	if err := o.hosts.Supports(ctx, o.drill.Complication.Needs()); err != nil {
+		return err
+	}
+	if o.complication == everyComplication {
+		for _, j := range jobs {
+			jobs = append(jobs, batch.Complicated(j, a.possible(ctx, o), a.console.Say)...)
+		}
+	}
+	plan := batch.Forecast(jobs, o.parallel)
+	plan.Skipped, plan.Runtime = o.skip, o.hosts.planned(ctx)
+	if plan.Checks, err = plannedChecks(jobs); err != nil {
+		return err
+	}
+	if o.drill.Cluster != "" {
+		images := container.Options{BaseImage: o.hosts.BaseImage, Image: o.hosts.Image, EtcdBin: string(o.hosts.EtcdBin)}
+		if plan.RealHosts, plan.PlanReview, err = drill.Review(ctx, jobs[0].Scenario, jobs[0].Options, images); err != nil {
+			return err
+		}
+		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool { return p.Kind != "host" })
+		for i := range plan.Drills {
+			plan.Drills[i].Members = len(hosts) // a directory has its own number
+		}
+	}
+	style := a.console.Style
+	style.Brief = !a.console.Verbose
+	return a.console.Result(style.DrillsPlan(plan), console.Line(plan))
+}
+
+// plannedChecks returns the checks of the drills. Drills with the same checks share an entry.
+func plannedChecks(jobs []batch.Job) (all []reports.PlannedChecks, err error) {
+	for i, j := range jobs {
+		checks, err := drill.Checks(j.Scenario, j.Options)
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(all, func(other reports.PlannedChecks) bool {
+			other.Drills = nil
+			return reflect.DeepEqual(other, checks)
+		})
+		if at < 0 {
+			at, all = len(all), append(all, checks)
+		}
+		all[at].Drills = append(all[at].Drills, i+1)
+	}
+	return all, nil
+}

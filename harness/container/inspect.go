@@ -1,0 +1,141 @@
+//go:build linux
+
+package container
+
+import (
+	"archive/tar"
+	"cmp"
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/moby/moby/api/pkg/stdcopy"
+	"github.com/moby/moby/client"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+// programLists has the programs of each role's image. fixtures/debian/programs.sh writes them.
+//
+//go:embed dockerfiles/*.programs
+var programLists embed.FS
+
+// inspectTimeout bounds each command of a dry run. Ansible's syntax check of a large project takes longest.
+const inspectTimeout = 2 * time.Minute
+
+var _ realhost.Inspector = Options{}
+
+// Inspect is for package drill. It shows a dry run the images that these options choose, and builds and pulls nothing.
+func (o Options) Inspect(ctx context.Context, of *layout.Cluster, look func(realhost.Images)) {
+	r := &Runtime{opt: o, buildsNothing: true}
+	if e, err := connect(ctx, patience); err == nil { // without an engine no image exists
+		r.engine = e
+		defer e.close()
+	}
+	images := realhost.Images{Host: r.inspect(ctx, "host", of.BuildDir), Workstation: r.inspect(ctx, "workstation", "")}
+	images.Etcd = r.inspectEtcd(ctx, images.Host, of)
+	look(images)
+}
+
+// present returns an image if the engine has it.
+func (r *Runtime) present(ctx context.Context, ref string) (image client.ImageInspectResult, ok bool) {
+	if r.engine == nil {
+		return image, false
+	}
+	image, err := r.engine.api.ImageInspect(ctx, ref)
+	return image, err == nil
+}
+
+// inspect returns the image of a role, with those layers of imagesOf that exist. buildDir has the user's Dockerfile.
+func (r *Runtime) inspect(ctx context.Context, role, buildDir string) realhost.Image {
+	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test reads both
+	_, names, _ := strings.Cut(string(list), "\n\n")
+	image := realhost.Image{Programs: strings.Fields(names)}
+	if buildDir != "" {
+		image.Unseen = filepath.Join(filepath.Base(buildDir), "Dockerfile")
+	}
+	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
+	base, ok := r.present(ctx, ref)
+	if !ok {
+		if ref != DefaultBaseImage {
+			image.Unseen = strings.TrimSuffix("the base image or "+image.Unseen, " or ")
+		}
+		return image
+	}
+	tag, err := r.buildOurs(ctx, role, base.ID)
+	if err == nil && buildDir != "" {
+		tag, err = r.buildTheirs(ctx, buildDir, tag)
+	}
+	if err == nil {
+		image.Built, image.Unseen = true, ""
+	} else {
+		tag = base.ID
+	}
+	image.Run = func(ctx context.Context, c realhost.Command) (string, int, error) { return r.engine.runIn(ctx, tag, c) }
+	return image
+}
+
+// runIn runs a command in a container of its own, without a network, and returns both its outputs.
+func (e *engine) runIn(ctx context.Context, image string, c realhost.Command) (output string, code int, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, inspectTimeout, fmt.Errorf("it did not end within %v", inspectTimeout))
+	defer cancel()
+	var printed strings.Builder
+	err = e.withContainer(ctx, image, c.Argv, func(id string) error {
+		if c.Files != nil {
+			if err := e.unpack(ctx, id, "/", directoryArchive(c.Dir)); err != nil {
+				return err
+			}
+			if err := e.unpack(ctx, id, c.Dir, c.Files); err != nil {
+				return err
+			}
+		}
+		code, err = e.runAttached(ctx, id, &printed)
+		return err
+	})
+	return printed.String(), code, because(ctx, err)
+}
+
+// directoryArchive returns the writer of an archive with one empty directory.
+func directoryArchive(dir string) func(io.Writer) error {
+	return func(w io.Writer) error {
+		out := tar.NewWriter(w)
+		return errors.Join(out.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: dir[1:] + "/", Mode: 0o755}), out.Close())
+	}
+}
+
+// unpack unpacks an archive in a directory of a container.
+func (e *engine) unpack(ctx context.Context, id, dir string, write func(io.Writer) error) error {
+	content, stop := stream(write)
+	defer stop()
+	_, err := e.api.CopyToContainer(ctx, id, client.CopyToContainerOptions{DestinationPath: dir, Content: content})
+	return err
+}
+
+// runAttached starts a container, copies both its outputs, and returns its exit status.
+func (e *engine) runAttached(ctx context.Context, id string, output io.Writer) (int, error) {
+	streams, err := e.api.ContainerAttach(ctx, id, client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true})
+	if err != nil {
+		return 0, err
+	}
+	defer streams.Close()
+	defer context.AfterFunc(ctx, streams.Close)()
+	if _, err := e.api.ContainerStart(ctx, id, client.ContainerStartOptions{}); err != nil {
+		return 0, err
+	}
+	if _, err := stdcopy.StdCopy(output, output, streams.Reader); err != nil {
+		return 0, err
+	}
+	wait := e.api.ContainerWait(ctx, id, client.ContainerWaitOptions{})
+	select {
+	case err := <-wait.Error:
+		return 0, err
+	case end := <-wait.Result:
+		return int(end.StatusCode), nil
+	}
+}

@@ -1,0 +1,234 @@
+package calls
+
+import (
+	"bytes"
+	"fmt"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+// searchPath is the PATH of root on Debian.
+var searchPath = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
+
+// builtins is the output of `compgen -b` in bash 5.2.
+var builtins = strings.Fields(`. : [ alias bg bind break builtin caller cd command compgen complete compopt continue declare dirs
+	disown echo enable eval exec exit export false fc fg getopts hash help history jobs kill let local logout mapfile popd printf
+	pushd pwd read readarray readonly return set shift shopt source suspend test times trap true type typeset ulimit umask unalias
+	unset wait`)
+
+// maxScriptBytes keeps programs and backups from being read as scripts.
+const maxScriptBytes = 1 << 20
+
+// reader collects the calls that its shell reads.
+type reader struct {
+	found     Found
+	cluster   *layout.Cluster
+	files     userdir.Copy
+	start     workstation.Invocation
+	hostFiles map[string]layout.File // of all hosts, by path
+	shown     map[string]string      // the user's name of each file that was read, by path
+	defaulted map[string]bool        // see Inherited
+
+	shell     *shellscan.Shell
+	onHost    bool
+	block     *shellscan.Script // the current block of a page
+	blockLine int
+	task      []shellscan.Span // the current task of a playbook
+}
+
+var _ shellscan.Observer = (*reader)(nil)
+
+func newReader(rb *workstation.Runbook, c *layout.Cluster) *reader {
+	r := &reader{
+		found: Found{Installs: map[string][]string{}}, cluster: c, files: rb.Files, start: rb.Invocation(),
+		hostFiles: map[string]layout.File{}, shown: map[string]string{}, defaulted: map[string]bool{},
+	}
+	r.shown[path.Join(r.start.Dir, r.start.Name)] = r.start.Name
+	for _, m := range slices.Backward(c.Members) {
+		for _, f := range m.Files {
+			r.hostFiles[f.Path] = f
+		}
+	}
+	return r
+}
+
+// inShell calls read with a new shell.
+func (r *reader) inShell(onHost bool, read func()) {
+	r.shell, r.onHost = shellscan.New(r.start.Dir, r), onHost
+	r.shell.Run([]string{"cd", r.start.Dir})
+	before := len(r.found.Calls)
+	read()
+	if r.shell.Computed() {
+		r.shell.Uncalled()
+	}
+	if r.shell.Exhausted() {
+		r.unread("the end of " + r.start.Name)
+	}
+	// A trap may name a function before its definition, and a function may call itself.
+	programs := slices.DeleteFunc(r.found.Calls[before:], func(c Call) bool {
+		return r.shell.Defines(c.Argv[0]) && !c.wrapped
+	})
+	r.found.Calls = r.found.Calls[:before+len(programs)]
+}
+
+func (r *reader) unread(name string) {
+	if !slices.Contains(r.found.Unread, name) {
+		r.found.Unread = append(r.found.Unread, name)
+	}
+}
+
+// open returns a text file of the runbook's directory, or nil.
+func (r *reader) open(name string) *shellscan.Script {
+	at := path.Join(r.start.Dir, name)
+	text, err := r.Read(at)
+	if err != nil {
+		return nil
+	}
+	return &shellscan.Script{Path: at, Text: text}
+}
+
+// Read returns a text file as the current machine has it. It reads only files that a drill copies.
+func (r *reader) Read(at string) (string, error) {
+	name, content := r.find(at)
+	if name == "" || bytes.IndexByte(content, 0) >= 0 {
+		return "", fs.ErrNotExist
+	}
+	r.shown[at] = name
+	r.noteDefaults(string(content))
+	return string(content), nil
+}
+
+// find returns the user's name and the content of the file at a path, or "".
+func (r *reader) find(at string) (name string, content []byte) {
+	if f, ok := r.hostFiles[at]; ok && r.onHost {
+		return path.Join(r.cluster.Name, f.From), f.Content
+	}
+	name, inCopy := strings.CutPrefix(at, r.start.Dir+"/")
+	installed := !inCopy && r.found.Installs[path.Base(at)] != nil
+	for _, f := range r.files.Files {
+		if f.Size > maxScriptBytes || f.Name != name && (!installed || path.Base(f.Name) != path.Base(at)) {
+			continue
+		}
+		if content, err := r.files.Read(f.Name); err == nil {
+			return f.Name, content
+		}
+	}
+	return "", nil
+}
+
+var withDefault = regexp.MustCompile(`\$\{(\w+):?[-=+]`)
+
+func (r *reader) noteDefaults(script string) {
+	for _, match := range withDefault.FindAllStringSubmatch(script, -1) {
+		r.defaulted[match[1]] = true
+	}
+}
+
+// Inherited leaves a variable unset if the runbook has a default for it, because a drill passes none of the user's.
+// Any other is unknown.
+func (r *reader) Inherited(name string) (value string, set bool) {
+	return shellscan.Unknown, !r.defaulted[name]
+}
+
+// Writes records a file that the runbook may call later.
+func (r *reader) Writes(_, file string) { r.installs(file, file) }
+
+func (r *reader) installs(file, to string) {
+	name := path.Base(file)
+	r.found.Installs[name] = append(r.found.Installs[name], to)
+}
+
+// Skips records a script that cannot be read.
+func (r *reader) Skips(file *shellscan.Script) {
+	if file == r.block {
+		r.unread(fmt.Sprintf("the block at %s:%d", r.start.Name, r.blockLine))
+	} else {
+		r.unread(r.shown[file.Path])
+	}
+}
+
+// Runs records a call, and follows it to a host or into a script of the cluster.
+func (r *reader) Runs(argv []string) (follow bool) {
+	if slices.Contains(builtins, argv[0]) {
+		return true
+	}
+	if r.shell.Doubtful() {
+		return false
+	}
+	spans := append(r.shell.Spans(), r.task...)
+	r.add(argv, spans...)
+	switch args := argv[1:]; path.Base(argv[0]) {
+	case "ssh":
+		r.ssh(args)
+		return false
+	case "sshpass":
+		r.runFrom(args, "ssh")
+	case "crictl": // crictl exec
+		r.runFrom(args, "etcdctl", "etcdutl")
+	case "cp", "install", "ln", "mv", "rsync", "scp":
+		for _, file := range shellscan.Operands(args) {
+			r.installs(file, shellscan.Last(args))
+		}
+	case "chmod", "tee":
+		r.Writes(argv[0], shellscan.Last(args))
+	}
+	for _, dir := range searchPath {
+		if at := dir + "/" + argv[0]; r.onHost && r.hostFiles[at].Path != "" {
+			r.shell.Run(append([]string{at}, argv[1:]...))
+			return false
+		}
+	}
+	return true
+}
+
+// runFrom reads the command that begins at one of these programs.
+func (r *reader) runFrom(args []string, programs ...string) {
+	if at := slices.IndexFunc(args, func(arg string) bool { return slices.Contains(programs, arg) }); at >= 0 {
+		r.shell.Run(args[at:])
+	}
+}
+
+func (r *reader) add(argv []string, spans ...shellscan.Span) {
+	if len(spans) == 0 { // it is the command that starts the runbook
+		return
+	}
+	for i, span := range spans {
+		spans[i].Script = &shellscan.Script{Path: r.shown[span.Script.Path], Text: span.Script.Text}
+	}
+	r.found.Calls = append(r.found.Calls, Call{
+		Argv: argv, OnHost: r.onHost, Guarded: r.shell.Guarded(path.Base(argv[0])), Bounded: r.shell.Bounded(),
+		SeeksEtcdutl: r.shell.Sought("etcdutl"), APIv2: r.shell.Latest("ETCDCTL_API") == "2",
+		spans: spans, wrapped: r.shell.Wrapped(),
+	})
+}
+
+// ssh reads the command that ssh runs on a host.
+func (r *reader) ssh(args []string) {
+	operands, _ := command.SSHOperands(args)
+	if len(operands) > 1 && operands[0] == shellscan.Unknown && r.isDestination(operands[1]) { // as in ssh $OPTIONS m1
+		operands = operands[1:]
+	}
+	if len(operands) == 0 {
+		return
+	}
+	outer := r.onHost
+	r.onHost = true
+	r.shell.Remote(strings.Join(operands[1:], " "))
+	r.onHost = outer
+}
+
+func (r *reader) isDestination(word string) bool {
+	host := word[strings.LastIndex(word, "@")+1:]
+	return slices.ContainsFunc(r.cluster.Members, func(m layout.Member) bool {
+		return slices.Contains(m.Names(), host) || m.Address.String() == host
+	})
+}

@@ -1,0 +1,79 @@
+package preview
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview/calls"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// otherTool has the tool that may have a command which one tool lacks.
+var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
+
+// chooseEtcd returns the hint that names the user's own etcd.
+func (r *review) chooseEtcd() string {
+	image := r.cluster.Members[0].Image
+	if !strings.ContainsAny(path.Base(image), ":@") || strings.Contains(image, r.etcd.Version) {
+		return "if your nodes run another etcd, give it by --image REF or --etcd-bin DIR"
+	}
+	return "give the etcd of your nodes: --image " + words.Quote(image) + ", or --etcd-bin DIR"
+}
+
+// checkSettings finds the settings in the cluster's files that etcd lacks. It refuses such a flag, but ignores such a
+// variable or key of its configuration file (pkg/flags/flag.go and server/embed/config.go).
+func (r *review) checkSettings(ctx context.Context) {
+	w := reports.PlanWarning{Kind: "cluster-flag", Problem: "the cluster cannot start, because etcd " + r.etcd.Version + " lacks", Hint: r.chooseEtcd()}
+	var ignored []string
+	seen := map[string]bool{}
+	for _, m := range r.cluster.Members {
+		for _, s := range m.Settings {
+			switch {
+			case len(r.etcd.Lacks(ctx, "etcd", []string{"--" + s.Name})) == 0:
+			case strings.HasPrefix(s.Word, "-"):
+				r.warn(w, s.Word, s.Place)
+			case !seen[s.Word]:
+				seen[s.Word] = true
+				ignored = append(ignored, fmt.Sprintf("%s (%s)", s.Word, s.Place))
+			}
+		}
+	}
+	if len(ignored) > 0 {
+		r.summarize("etcd ignores", ignored...)
+	}
+}
+
+// checkEtcdCommands finds the runbook's commands and flags that etcd's programs lack.
+func (r *review) checkEtcdCommands(ctx context.Context) {
+	hasAPIv2 := strings.HasPrefix(r.etcd.Version, "3.4.") || strings.HasPrefix(r.etcd.Version, "3.5.")
+	for _, c := range r.found.Calls {
+		program, args := c.Program(), c.Argv[1:]
+		other := otherTool[program]
+		if other == "" && program != "etcd" || c.APIv2 && hasAPIv2 {
+			continue
+		}
+		for _, missing := range r.etcd.Lacks(ctx, program, args) {
+			w := reports.PlanWarning{Kind: "etcd-command", Problem: "etcd " + r.etcd.Version + " lacks", Hint: r.chooseEtcd()}
+			name, parts := "`"+missing+"`", strings.Fields(missing)
+			if other != "" && len(r.etcd.Lacks(ctx, other, parts[1:])) == 0 {
+				if r.choosesTool(c) {
+					continue
+				}
+				name += ": use " + other
+			}
+			r.warn(w, name, c.Place(parts...))
+		}
+	}
+}
+
+// choosesTool reports whether the runbook chooses between etcdctl and etcdutl: it looks for etcdutl, or has the same call
+// with the other tool.
+func (r *review) choosesTool(c calls.Call) bool {
+	return c.SeeksEtcdutl || slices.ContainsFunc(r.found.Calls, func(twin calls.Call) bool {
+		return twin.Program() == otherTool[c.Program()] && slices.Equal(twin.Argv[1:], c.Argv[1:])
+	})
+}

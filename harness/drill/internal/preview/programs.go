@@ -1,0 +1,159 @@
+package preview
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview/calls"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+const addToBase = "add programs or stand-ins to an image of Debian 12, and give it by --base-image"
+
+// machine is the hosts, or the workstation.
+type machine struct {
+	isHost bool
+	image  realhost.Image
+	has    map[string]bool // programs, by name and by path
+}
+
+// add records programs in a directory.
+func (m machine) add(dir string, names ...string) {
+	for _, name := range names {
+		m.has[name], m.has[path.Join(dir, name)] = true, true
+		m.has[path.Join(strings.TrimPrefix(dir, "/usr"), name)] = true // Debian's /bin is /usr/bin
+	}
+}
+
+// newMachine returns a machine with the programs that are known without asking its image. checkEtcdCommands finds out
+// whether there is an etcdutl.
+func (r *review) newMachine(image realhost.Image, isHost bool) machine {
+	m := machine{isHost: isHost, image: image, has: map[string]bool{}}
+	m.add("/usr/bin", image.Programs...)
+	m.add("/usr/sbin", image.Programs...)
+	m.add("/usr/local/bin", "firedrill", "etcdctl", "etcdutl")
+	if !isHost {
+		return m
+	}
+	m.add("/usr/local/bin", "etcd")
+	if r.cluster.Supervisor == layout.Kubelet {
+		m.add("/usr/bin", "crictl")
+		m.add("/usr/local/bin", "crictl")
+	}
+	for _, member := range r.cluster.Members {
+		m.add(path.Dir(member.Program), path.Base(member.Program), "etcdctl", "etcdutl")
+		for _, f := range member.Files {
+			if dir := path.Dir(f.Path); f.Mode&0o111 != 0 || strings.HasSuffix(dir, "bin") {
+				m.add(dir, path.Base(f.Path))
+			}
+			m.has[f.Path] = true
+		}
+	}
+	return m
+}
+
+// checkPrograms finds the programs that the runbook calls, and that their machine lacks.
+func (r *review) checkPrograms(ctx context.Context) {
+	hosts, station := r.newMachine(r.images.Host, true), r.newMachine(r.images.Workstation, false)
+	for _, c := range r.missing(ctx, hosts) {
+		r.warnOfProgram(c, hosts, "the hosts lack", r.addToHosts())
+	}
+	for _, c := range r.missing(ctx, station) {
+		hint := addToBase
+		if hosts.has[sought(c)] && r.runbook.Kind != workstation.Playbook {
+			hint = "only the hosts have such programs: use ssh, or give --on HOST or --on each"
+		}
+		r.warnOfProgram(c, station, "the workstation lacks", hint)
+	}
+}
+
+func (r *review) addToHosts() string {
+	if slices.Contains(layout.Builtins, r.cluster.Name) {
+		return addToBase
+	}
+	return "add programs or stand-ins to the cluster's all/usr/local/bin, or its Dockerfile"
+}
+
+func (r *review) warnOfProgram(c calls.Call, m machine, problem, hint string) {
+	if m.image.Unseen != "" {
+		problem = "unless " + m.image.Unseen + " adds such programs, " + problem
+	}
+	r.warn(reports.PlanWarning{Kind: "program", Problem: problem, Hint: hint}, sought(c), c.Place(c.Program()))
+}
+
+var programName = regexp.MustCompile(`^\d?[A-Za-z_][\w.+-]*$`)
+
+// sought returns the name or the path by which a machine must have a call's program. It returns "" for a program that
+// the runbook may unpack or compute.
+func sought(c calls.Call) string {
+	switch name := c.Argv[0]; {
+	case !programName.MatchString(c.Program()), strings.Contains(name, "/tmp/"):
+		return ""
+	case strings.Contains(name, shellscan.Unknown):
+		return c.Program()
+	case path.IsAbs(name), name == c.Program():
+		return path.Clean(name)
+	}
+	return ""
+}
+
+// missing returns the calls on a machine whose program it lacks.
+func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) {
+	var names []string
+	for _, c := range r.found.Calls {
+		name := sought(c)
+		if c.OnHost != m.isHost || name == "" || c.Guarded || m.has[name] || r.runbookBrings(c) {
+			continue
+		}
+		if m.isHost && !m.image.Built && r.dockerfileNames(c.Program()) {
+			continue
+		}
+		missing, names = append(missing, c), append(names, name)
+	}
+	if len(missing) == 0 || m.image.Run == nil {
+		return missing
+	}
+	const printFound = `for name; do if command -v "$name" >/dev/null; then echo "$name"; fi; done`
+	slices.Sort(names)
+	found, code, err := m.image.Run(ctx, realhost.Command{Argv: append([]string{"/bin/sh", "-c", printFound, "sh"}, slices.Compact(names)...)})
+	if err == nil && code != 0 {
+		err = fmt.Errorf("exit status %d: %s", code, words.LastLine(found))
+	}
+	if err != nil {
+		r.unchecked("the programs in an image: %v", err)
+		return nil
+	}
+	return slices.DeleteFunc(missing, func(c calls.Call) bool { return slices.Contains(strings.Split(found, "\n"), sought(c)) })
+}
+
+// runbookBrings reports whether the runbook installs a call's program, or has it among its files.
+func (r *review) runbookBrings(c calls.Call) bool {
+	for _, f := range r.runbook.Files.Files {
+		if f.Mode.IsRegular() && f.Mode&0o111 != 0 && path.Base(f.Name) == c.Program() {
+			return true
+		}
+	}
+	return slices.ContainsFunc(r.found.Installs[c.Program()], func(to string) bool { // a bare name must be in the PATH
+		return strings.Contains(c.Argv[0], "/") || strings.Contains(to, "bin") || strings.HasPrefix(to, shellscan.Unknown)
+	})
+}
+
+// dockerfileNames reports whether the cluster's Dockerfile names a program outside a comment.
+func (r *review) dockerfileNames(program string) bool {
+	if r.cluster.BuildDir == "" {
+		return false
+	}
+	text, _ := os.ReadFile(filepath.Join(r.cluster.BuildDir, "Dockerfile")) // the build reports an error
+	return regexp.MustCompile(`(?m)^[^#\n]*\b` + regexp.QuoteMeta(program) + `\b`).Match(text)
+}

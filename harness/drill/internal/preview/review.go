@@ -1,0 +1,98 @@
+package preview
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview/calls"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview/etcdhelp"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// maxNamed is how many files or lines a sentence names.
+const maxNamed = 3
+
+// review collects the warnings about a cluster and a runbook.
+type review struct {
+	result  reports.PlanReview
+	cluster *layout.Cluster
+	runbook *workstation.Runbook
+	images  realhost.Images
+	etcd    *etcdhelp.Programs
+	found   calls.Found
+}
+
+// Review returns the summary and the warnings of a cluster, and of a runbook unless it is nil. The warnings that end a
+// drill soonest come first.
+func Review(ctx context.Context, c *layout.Cluster, runbook *workstation.Runbook, images realhost.Images) reports.PlanReview {
+	r := &review{cluster: c, runbook: runbook, images: images, etcd: etcdhelp.New(ctx, images.Etcd)}
+	r.summarizeCluster()
+	r.checkSettings(ctx)
+	if runbook != nil {
+		r.found = calls.Of(runbook, c)
+		r.summarizeRunbook()
+		r.checkPlaybook(ctx)
+		r.checkEtcdCommands(ctx)
+		r.checkPrograms(ctx)
+		r.checkTerminal()
+	}
+	if unread := r.found.Unread; len(unread) > 0 {
+		r.unchecked("the commands in %s, because only valid shell scripts are read", words.Few(unread, maxNamed, len(unread)))
+	}
+	if r.etcd.Err != nil {
+		r.unchecked("etcd's commands and flags: %v", r.etcd.Err)
+	}
+	return r.result
+}
+
+func (r *review) unchecked(format string, args ...any) {
+	r.result.Unchecked = append(r.result.Unchecked, words.FirstLine(fmt.Sprintf(format, args...)))
+}
+
+// warn adds an item at a place to a warning. Equal warnings and equal items are merged.
+func (r *review) warn(w reports.PlanWarning, name, place string) {
+	all := &r.result.Warnings
+	at := slices.IndexFunc(*all, func(old reports.PlanWarning) bool { return old.Problem == w.Problem && old.Hint == w.Hint })
+	if at < 0 {
+		at, *all = len(*all), append(*all, w)
+	}
+	items := &(*all)[at].Items
+	at = slices.IndexFunc(*items, func(old reports.PlanItem) bool { return old.Name == name })
+	if at < 0 {
+		at, *items = len(*items), append(*items, reports.PlanItem{Name: name})
+	}
+	if item := &(*items)[at]; place != "" && !slices.Contains(item.Places, place) {
+		item.Places = append(item.Places, place)
+	}
+}
+
+// checkPlaybook reports the error of Ansible's own syntax check.
+func (r *review) checkPlaybook(ctx context.Context) {
+	if r.runbook.Kind != workstation.Playbook {
+		return
+	}
+	if !r.images.Workstation.Built {
+		r.unchecked("the playbook's syntax and modules, because only the first drill builds the image with Ansible")
+		return
+	}
+	switch message, place, err := r.runbook.CheckSyntax(ctx, r.cluster, r.images.Workstation); {
+	case err != nil:
+		r.unchecked("the playbook's syntax and modules: %v", err)
+	case message == "":
+		r.summarize("Ansible", "its syntax check passes")
+	default:
+		w := reports.PlanWarning{Kind: "ansible", Problem: "Ansible's syntax check fails:"}
+		if strings.Contains(message, "couldn't resolve module") {
+			message, _, _ = strings.Cut(message, ". This often")
+			w.Hint = "for a collection, run beside the playbook: ansible-galaxy collection install -p collections NAME"
+		}
+		r.warn(w, password.Mask(strings.TrimPrefix(message, "ERROR! ")), place)
+	}
+}

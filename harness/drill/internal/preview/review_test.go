@@ -1,0 +1,168 @@
+//go:build linux
+
+package preview_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+func TestMain(m *testing.M) {
+	embedded.Main(os.Args)
+	m.Run()
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func withoutEngine(t *testing.T) {
+	t.Setenv("DOCKER_HOST", "unix://"+filepath.Join(t.TempDir(), "none"))
+}
+
+// enter changes to a new directory with the built-in cluster in "cluster", and the files of an archive.
+func enter(t *testing.T, archive string) {
+	t.Chdir(t.TempDir())
+	must(t, layout.Write("cluster", "systemd"))
+	must(t, txtar.Write(txtar.Parse([]byte(archive)), "."))
+}
+
+// warnings returns one line for each item of each warning.
+func warnings(t *testing.T, images container.Options, cluster, file string, o workstation.Options) (text string) {
+	t.Helper()
+	c, err := layout.Load(cluster, 3, nil)
+	must(t, err)
+	runbook, err := workstation.Load(file, c, o)
+	must(t, err)
+	images.Inspect(t.Context(), c, func(found realhost.Images) {
+		for _, w := range preview.Review(t.Context(), c, &runbook, found).Warnings {
+			for _, item := range w.Items {
+				text += fmt.Sprintf("%s %s: %s\n", w.Problem, item.Name, strings.Join(item.Places, ", "))
+			}
+		}
+	})
+	return strings.ReplaceAll(text, " "+embedded.Version, "")
+}
+
+func TestWarningsNameTheLine(t *testing.T) {
+	withoutEngine(t)
+	for name, runbook := range map[string]string{"script": "run.sh", "sound": "run.sh", "dockerfile": "run.sh", "playbook": "run.yml"} {
+		t.Run(name, func(t *testing.T) {
+			archive, err := os.ReadFile("testdata/" + name + ".txtar")
+			must(t, err)
+			enter(t, string(archive))
+			want, err := os.ReadFile("want")
+			must(t, err)
+			if got := warnings(t, container.Options{}, "./cluster", "book/"+runbook, workstation.Options{}); got != string(want) {
+				t.Errorf("got:\n%swant:\n%s", got, want)
+			}
+		})
+	}
+}
+
+func TestSoundSamplesGetNoWarning(t *testing.T) {
+	withoutEngine(t)
+	for name, o := range map[string]workstation.Options{
+		"ansible-restore.yml":           {},
+		"careful-restore.sh":            {},
+		"force-new-cluster.sh":          {},
+		"free-disk-space.sh":            {},
+		"fresh-snapshot.sh":             {},
+		"kubeadm-crictl.sh":             {},
+		"kubeadm-renew-certificates.sh": {On: "each"},
+		"new-addresses.sh":              {},
+		"python-restore.py":             {},
+		"renew-certificates.sh":         {},
+		"replace-lost.sh":               {},
+		"replace-member.md":             {Set: map[string]string{"BAD-SERVER": "m3"}},
+		"restore-before-deletion.sh":    {},
+		"restore-with-marks.md":         {},
+		"ssh-restore.sh":                {Args: []string{"/var/backups/etcd/latest.db"}},
+		"undelete-from-backup.sh":       {On: "m1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cluster := "systemd"
+			if strings.HasPrefix(name, "kubeadm") {
+				cluster = "kubeadm"
+			}
+			if got := warnings(t, container.Options{}, cluster, "../../../../fixtures/runbooks/real/"+name, o); got != "" {
+				t.Errorf("got warnings, want none:\n%s", got)
+			}
+		})
+	}
+}
+
+func TestOlderEtcdLacksOtherCommands(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it downloads etcd")
+	}
+	older := container.Options{EtcdBin: debian.Etcd34(t)}
+	withoutEngine(t)
+	enter(t, `-- book/run.sh --
+etcdctl --endpoints m1:2379 snapshot restore a.db --data-dir new --bump-revision 5
+etcdutl snapshot status a.db
+etcdctl downgrade enable 3.5
+etcd --enable-v2 --feature-gates=InitialCorruptCheck=true
+ETCDCTL_API=2 etcdctl cluster-health
+`)
+	want := "etcd 3.4.23 lacks `etcdctl snapshot restore --bump-revision`: run.sh:1\n" +
+		"etcd 3.4.23 lacks `etcdutl`: use etcdctl: run.sh:2\n" +
+		"etcd 3.4.23 lacks `etcdctl downgrade`: run.sh:3\n" +
+		"etcd 3.4.23 lacks `etcd --feature-gates`: run.sh:4\n"
+	if got := warnings(t, older, "systemd", "book/run.sh", workstation.Options{On: "m1"}); got != want {
+		t.Errorf("got:\n%swant:\n%s", got, want)
+	}
+}
+
+func TestRealHostsImagesAnswerADryRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds images")
+	}
+	images := container.Options{BaseImage: debian.BaseImage(t)}
+	enter(t, `-- cluster/Dockerfile --
+ARG BASE
+FROM $BASE
+RUN for name in ctl; do ln -s /bin/true /usr/bin/kube$name; done
+-- book/wrong-import.yml --
+- import_playbook: sound.yaml
+-- book/collection.yml --
+- hosts: etcd
+  tasks:
+    - community.general.ini_file: {path: a.ini}
+-- book/sound.yml --
+- hosts: "{{ groups.etcd[0] }}"
+  tasks:
+    - shell: kubectl get nodes; kubeadm reset
+`)
+	c, err := layout.Load("./cluster", 3, nil)
+	must(t, err)
+	runtime, err := container.New(t.Context(), images)
+	must(t, err)
+	_, err = runtime.ForRealHosts(t.Context(), c)
+	must(t, err)
+	for name, want := range map[string]string{
+		"wrong-import.yml": "Ansible's syntax check fails: Unable to retrieve file contents: could not find sound.yaml: wrong-import.yml:1\n",
+		"collection.yml":   "Ansible's syntax check fails: couldn't resolve module/action 'community.general.ini_file': collection.yml:3\n",
+		"sound.yml":        "the hosts lack kubeadm: sound.yml:3\n",
+	} {
+		if got := warnings(t, images, "./cluster", "book/"+name, workstation.Options{}); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package preview
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// summarize adds a fact to the summary, unless it has no value.
+func (r *review) summarize(name string, values ...string) {
+	if values = slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" }); len(values) > 0 {
+		r.result.Summary = append(r.result.Summary, reports.PlanFact{Name: name, Values: values})
+	}
+}
+
+func (r *review) summarizeCluster() {
+	c := r.cluster
+	var hosts []string
+	for _, m := range c.Members {
+		hosts = append(hosts, m.Hostname)
+	}
+	etcd := "etcd"
+	if r.etcd.Version != "" {
+		etcd += " " + r.etcd.Version
+	}
+	r.summarize("cluster", fmt.Sprintf("%s: %s as %s on %s", c.Name, etcd, cmp.Or(c.Members[0].Unit, "a static Pod"), words.And(hosts)),
+		fmt.Sprintf("ssh user %s, newest backup at %s", c.SSHUser, c.Backup), notCopied(c.LeftOut))
+	r.summarize("note", slices.DeleteFunc(slices.Clone(c.Notes), r.isAboutFirstStart)...)
+}
+
+// isAboutFirstStart reports whether a note names a setting of the cluster's first start, which no runbook meets.
+func (r *review) isAboutFirstStart(note string) bool {
+	return slices.ContainsFunc(r.cluster.Members[0].Birth, func(setting string) bool { return strings.HasSuffix(note, setting) })
+}
+
+func (r *review) summarizeRunbook() {
+	rb, start := r.runbook, r.runbook.Invocation()
+	var places []string
+	for _, step := range rb.Page.Steps {
+		if place := machineName(cmp.Or(step.On, start.On)); !slices.Contains(places, place) {
+			places = append(places, place)
+		}
+	}
+	runs := fmt.Sprintf("a %s on %s", rb.Kind, machineName(start.On))
+	if len(places) > 0 {
+		runs = words.Count(len(rb.Page.Steps), "block") + " on " + words.And(places)
+	}
+	files := slices.DeleteFunc(slices.Clone(rb.Files.Files), func(f userdir.File) bool { return f.Mode.IsDir() })
+	r.summarize("runbook", fmt.Sprintf("%s: %s; %s copied", start.Name, runs, words.Count(len(files), "file")),
+		cmp.Or(rb.Files.Note, notCopied(rb.Files.Omitted)), notRun(rb.Page.Omitted))
+}
+
+// machineName returns a value of --on as a part of a sentence.
+func machineName(on string) string {
+	switch on {
+	case "", page.Workstation:
+		return "the workstation"
+	case page.Each:
+		return "each host"
+	}
+	return on
+}
+
+func notCopied(files []userdir.Omitted) string {
+	if len(files) == 0 {
+		return ""
+	}
+	var names []string
+	for _, f := range files {
+		names = append(names, f.Name)
+	}
+	return "not copied: " + words.Few(names, maxNamed, len(names))
+}
+
+func notRun(parts []page.Omitted) string {
+	if len(parts) == 0 {
+		return ""
+	}
+	var lines []string
+	for _, part := range parts {
+		lines = append(lines, strconv.Itoa(part.Line))
+	}
+	return "not run: the text at line " + words.Few(lines, maxNamed, len(lines))
+}

@@ -1,0 +1,75 @@
+package preview
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// checkTerminal finds the commands that need a person at a terminal.
+func (r *review) checkTerminal() {
+	terminal := reports.PlanWarning{Kind: "terminal", Problem: "a drill has no terminal for", Hint: "use commands that need none, such as sed -i or an until loop"}
+	endless := reports.PlanWarning{Kind: "endless", Problem: "nobody presses Ctrl-C to end", Hint: "use a form that ends by itself"}
+	if r.runbook.Kind == workstation.Page {
+		const skip = "<!-- firedrill: skip --> before a block leaves it out; or "
+		terminal.Hint, endless.Hint = skip+"use sed -i or a loop", skip+"use a form that ends"
+	}
+	for _, c := range r.found.Calls {
+		if name := needsTerminal(c.Program(), c.Argv[1:]); name != "" {
+			r.warn(terminal, "`"+name+"`", c.Place(c.Program()))
+		}
+		if name := neverEnds(c.Program(), c.Argv[1:]); name != "" && !c.Bounded {
+			r.warn(endless, "`"+name+"`", c.Place(c.Program()))
+		}
+	}
+}
+
+// needsTerminal returns the short form of a command that draws on a terminal, or "".
+func needsTerminal(program string, args []string) string {
+	switch program {
+	case "nano", "sudoedit", "watch", "htop":
+		return program
+	case "vi", "vim":
+		if !shellscan.HasShort(args, 'c') && !shellscan.HasShort(args, 's') {
+			return program
+		}
+	case "top":
+		if !shellscan.HasShort(args, 'b') {
+			return program
+		}
+	case "systemctl", "kubectl":
+		if slices.Contains(args, "edit") {
+			return program + " edit"
+		}
+	}
+	return ""
+}
+
+// neverEnds returns the short form of a command that runs until it is interrupted, or "".
+func neverEnds(program string, args []string) string {
+	follows := shellscan.HasShort(args, 'f') || slices.Contains(args, "--follow")
+	switch program {
+	case "journalctl":
+		if follows {
+			return "journalctl -f"
+		}
+	case "tail":
+		if (follows || shellscan.HasShort(args, 'F')) && shellscan.Values(args, "--pid") == nil {
+			return "tail -f"
+		}
+	case "crictl", "docker", "kubectl":
+		if follows && slices.Contains(args, "logs") {
+			return program + " logs -f"
+		}
+		if slices.Contains(args, "get") && (slices.Contains(args, "-w") || slices.Contains(args, "--watch")) && !slices.Contains(args, "exec") {
+			return program + " get --watch"
+		}
+	case "ping":
+		if !shellscan.HasShort(args, 'c') && !shellscan.HasShort(args, 'w') {
+			return program
+		}
+	}
+	return ""
+}

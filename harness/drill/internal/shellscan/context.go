@@ -1,0 +1,66 @@
+package shellscan
+
+import (
+	"path/filepath"
+	"slices"
+)
+
+// Span is a range of lines, which count from 1.
+type Span struct {
+	Script      *Script
+	First, Last int
+}
+
+// Spans returns the lines from which the words of the current command may come: its own, those of its callers, and those
+// of a here-document.
+func (s *Shell) Spans() (spans []Span) {
+	commands := slices.Clone(s.callers)
+	slices.Reverse(commands)
+	if s.script == nil && s.document.script != nil {
+		commands = append(commands, s.document)
+	}
+	for _, c := range commands {
+		spans = append(spans, Span{c.script, int(c.node.Pos().Line()), int(c.node.End().Line())})
+	}
+	return spans
+}
+
+// Defines reports whether the script has defined a function or an alias so far.
+func (s *Shell) Defines(name string) bool { return len(s.functions[name]) > 0 }
+
+// Wrapped reports whether a wrapper such as sudo or `command` starts the current command, which is then no function.
+func (s *Shell) Wrapped() bool { return s.inWrapper }
+
+// Doubtful reports whether the current command lacks a word that another branch gives it, as `$tool restore` does after
+// `tool=""`. Such a command is read with that word too.
+func (s *Shell) Doubtful() bool { return s.doubtful }
+
+// Sought reports whether the script has asked so far if a program exists.
+func (s *Shell) Sought(program string) bool { return slices.Contains(s.sought, program) }
+
+// Guarded reports whether the current command depends on a condition that asks if a program exists.
+func (s *Shell) Guarded(program string) bool { return slices.Contains(s.guards, program) }
+
+// noteSought records the program that a command such as `command -v` asks for.
+func (s *Shell) noteSought(name string, args []string) {
+	var programs []string
+	switch name {
+	case "which", "type", "hash":
+		programs = Operands(args)
+	case "command":
+		programs = Values(args, "-v", "-V")
+	case "[", "test":
+		programs = Values(args, "-x", "-f", "-e")
+	}
+	for _, program := range programs {
+		s.sought = append(s.sought, filepath.Base(program))
+	}
+}
+
+// condition reads a condition. The programs that it asks for are Guarded until leave is called.
+func (s *Shell) condition(read func()) (leave func()) {
+	outer, from := s.guards, len(s.sought)
+	read()
+	s.guards = slices.Concat(outer, s.sought[from:])
+	return func() { s.guards = outer }
+}

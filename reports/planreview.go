@@ -1,0 +1,22 @@
+package reports
+
+// PlanReview is the result of reading a cluster and a runbook before a drill on real hosts.
+type PlanReview struct {
+	Summary   []PlanFact    `json:"summary,omitempty"` // of the plan's parts, in a few lines
+	Warnings  []PlanWarning `json:"warnings,omitempty"`
+	Unchecked []string      `json:"not_checked,omitempty"` // each with its reason
+}
+
+// PlanWarning is a problem that a drill will probably meet.
+type PlanWarning struct {
+	Kind    string     `json:"kind"`    // cluster-flag, ansible, etcd-command, program, terminal or endless
+	Problem string     `json:"problem"` // the beginning of a sentence, which the items complete
+	Items   []PlanItem `json:"items"`
+	Hint    string     `json:"hint,omitempty"`
+}
+
+// PlanItem is a program, a command, a flag or a message that a warning names.
+type PlanItem struct {
+	Name   string   `json:"name"`
+	Places []string `json:"places,omitempty"` // as in "restore.sh:12"
+}

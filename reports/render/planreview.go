@@ -1,0 +1,122 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// The limits of a brief plan.
+const (
+	maxPlanValues = 3  // of one fact
+	maxPlanItems  = 10 // that all warnings together show with a place
+	maxPlanNames  = 8  // that one warning shows beyond those
+)
+
+const warningColumn = 11
+
+// planFact writes a name with its values, which are folded.
+func (s Style) planFact(b *strings.Builder, name string, values ...string) {
+	for i, value := range values {
+		if s.Brief && i == maxPlanValues {
+			planLine(b, "", fmt.Sprintf("and %d more", len(values)-i))
+			break
+		}
+		if value != "" {
+			b.WriteString(s.hang("    "+name, planColumn, plainLine(value)))
+			name = ""
+		}
+	}
+}
+
+// planParts writes all facts of the cluster, its hosts and the runbook.
+func (s Style) planParts(b *strings.Builder, parts []reports.PlanPart) {
+	for _, part := range parts {
+		b.WriteString("\n  " + s.paint(bold, part.Kind+" "+plainLine(part.Name)) + "\n")
+		for _, fact := range part.Facts {
+			for _, value := range fact.Values {
+				planLine(b, fact.Name, value)
+				fact.Name = ""
+			}
+		}
+	}
+}
+
+// planChecks writes the checks of the drills. A brief plan has only those of the first drill.
+func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
+	for i, checks := range p.Checks {
+		if s.Brief && i > 0 {
+			planLine(b, "other drills", "have other checks, which --verbose lists")
+			break
+		}
+		title := "checks"
+		if len(p.Checks) > 1 {
+			title += " of drill " + words.Few(lists.Map(checks.Drills, strconv.Itoa), maxPlanNames, len(checks.Drills))
+		}
+		if !s.isCompact(p) {
+			b.WriteString("\n  " + s.paint(bold, title) + "\n")
+		}
+		s.planFact(b, "premises", strings.Join(checks.Premises, ", "))
+		s.planFact(b, "promises", strings.Join(checks.Promises, ", "))
+		s.planFact(b, "hazards", strings.Join(checks.Hazards, ", "))
+		for _, line := range leftOutByReason(checks.LeftOut) {
+			s.planFact(b, "left out", line)
+		}
+	}
+}
+
+// leftOutByReason returns one line for each reason.
+func leftOutByReason(checks []reports.LeftOutCheck) []string {
+	var reasons []string
+	names := map[string][]string{}
+	for _, c := range checks {
+		if !slices.Contains(reasons, c.Reason) {
+			reasons = append(reasons, c.Reason)
+		}
+		names[c.Reason] = append(names[c.Reason], c.Name)
+	}
+	return lists.Map(reasons, func(reason string) string { return strings.Join(names[reason], ", ") + ": " + reason })
+}
+
+// planWarnings writes the warnings. They come last, where a terminal still shows them.
+func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning) {
+	label := "  " + s.paint(yellow, "WARNING")
+	for _, w := range warnings {
+		items := s.warningItems(w.Items, max(maxPlanItems/len(warnings), 2))
+		if line := w.Problem + " " + strings.Join(items, ", "); len(items) == 1 || warningColumn+visible(line) <= s.width() {
+			w.Problem, items = line, nil
+		}
+		b.WriteString(s.hang(label, warningColumn, harness.Printable(w.Problem)))
+		for _, item := range items {
+			b.WriteString(s.hang("", warningColumn+2, harness.Printable(item)))
+		}
+		if w.Hint != "" {
+			b.WriteString(s.hang("", warningColumn, "hint: "+harness.Printable(w.Hint)))
+		}
+	}
+}
+
+// warningItems returns a line for each item with its places. A brief plan only names the items beyond a limit.
+func (s Style) warningItems(items []reports.PlanItem, limit int) (lines []string) {
+	for i, item := range items {
+		if rest := items[i:]; s.Brief && i == limit && len(rest) > 1 {
+			names := lists.Map(rest, func(item reports.PlanItem) string { return item.Name })
+			return append(lines, "also "+words.Few(names, maxPlanNames, len(names)))
+		}
+		switch {
+		case len(item.Places) == 0:
+			lines = append(lines, item.Name)
+		case s.Brief:
+			lines = append(lines, item.Name+" ("+words.Few(item.Places, 1, len(item.Places))+")")
+		default:
+			lines = append(lines, item.Name+" ("+strings.Join(item.Places, ", ")+")")
+		}
+	}
+	return lines
+}
