@@ -15,14 +15,13 @@ type awsFile map[string]map[string]string
 var (
 	sectionLine = regexp.MustCompile(`^\[([^\]]+)\]`)
 	settingLine = regexp.MustCompile(`^([^=:]+?)\s*[=:]\s*(.*)$`)
+	quotedValue = regexp.MustCompile(`^"([^"]*)"$|^'([^']*)'$`)
 	lineComment = regexp.MustCompile(`\s+[#;].*`)
 )
 
 // parseAWSFile reads a file as botocore's configloader.py does, with Python's RawConfigParser: the case of a setting's name
-// does not matter, values have no quoting, and a line that is indented more than a setting continues it. Its errors quote no
+// does not matter, and a line that is indented more than a setting continues it. Its errors quote no
 // line, because that may hold a secret.
-//
-// A comment may follow a value, as the AWS SDK for Go allows, but not a secret key or a command, which may contain " #".
 func parseAWSFile(text string) (awsFile, error) {
 	file := awsFile{}
 	var section map[string]string
@@ -42,14 +41,24 @@ func parseAWSFile(text string) (awsFile, error) {
 			section, name = file.section(header[1]), ""
 		case setting != nil && section != nil:
 			name, nameIndent = strings.ToLower(setting[1]), indent
-			if section[name] = setting[2]; name != "aws_secret_access_key" && name != "credential_process" {
-				section[name] = lineComment.ReplaceAllString(setting[2], "")
-			}
+			section[name] = valueOf(name, setting[2])
 		default:
 			return nil, fmt.Errorf("line %d is neither a section nor a setting in one", i+1)
 		}
 	}
 	return file, nil
+}
+
+// valueOf returns a setting's value. Unlike botocore, it allows quotes around a value and a comment behind it, as minio-go
+// does. No comment may follow a secret key or a command, because they may contain " #".
+func valueOf(name, text string) string {
+	if name == "credential_process" {
+		return text
+	}
+	if name != "aws_secret_access_key" {
+		text = lineComment.ReplaceAllString(text, "")
+	}
+	return quotedValue.ReplaceAllString(text, "$1$2")
 }
 
 // section returns the settings below a header, and adds them if they are new. A name with spaces is quoted: [profile "a b"].

@@ -47,6 +47,7 @@ func TestProfilesAreReadAsByTheAWSCLI(t *testing.T) {
 		{name: "process with other output", config: "[profile p]\ncredential_process = echo hunter2\n", err: "not JSON with Version 1"},
 		{name: "hash and semicolon", config: "[profile p]\n" + id + "aws_secret_access_key = made#up;too #really\n", secret: "made#up;too #really"},
 		{name: "quotes and a backslash", credentials: "[p]\n" + id + "aws_secret_access_key = `a\"%(b)s\\\n", secret: "`a\"%(b)s\\"},
+		{name: "keys in quotes", credentials: "[p]\naws_access_key_id = 'id'\naws_secret_access_key = \"quoted\"\n", secret: "quoted"},
 		{name: "capitals", config: "[profile p]\nAWS_ACCESS_KEY_ID = id\nAWS_Secret_Access_Key = capital\n", secret: "capital"},
 		{name: "comments, colons and CRLF", credentials: "; ours\r\n[p] # prod\r\n  aws_access_key_id: id # old\r\n  aws_secret_access_key: a=b\r\n", secret: "a=b"},
 		{name: "the older name of the token", credentials: "[p]\n" + userKeys + "aws_security_token = old\n", secret: "hunter2hunter2", token: "old"},
