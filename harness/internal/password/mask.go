@@ -93,6 +93,13 @@ func (m *Masker) Text(text string) string {
 	return m.replace(text)
 }
 
+// Known returns a text without the passwords that are remembered. It is much faster than Text.
+func (m *Masker) Known(text string) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.replaceSpans(text, nil)
+}
+
 var (
 	// reference matches a value that comes from a variable of a shell or of Ansible, and the variable's default.
 	reference = regexp.MustCompile(`^\\?(?:\$(\w+)|\$\{(\w+)(?::?[-=](.*)|:?\?.*)?\}|\{\{\s*(\w+)[^}]*\}\})$`)
@@ -137,9 +144,14 @@ func (m *Masker) learnValue(value string) {
 	}
 }
 
-// replace masks the passwords that the text shows by itself, and the known ones. They may overlap.
+// replace masks the passwords that the text shows by itself, and the known ones.
 func (m *Masker) replace(text string) string {
 	spans := slices.DeleteFunc(find(text, m.variables), func(s span) bool { return s.kind != whole })
+	return m.replaceSpans(text, spans)
+}
+
+// replaceSpans masks these spans, and the known passwords. They may overlap.
+func (m *Masker) replaceSpans(text string, spans []span) string {
 	for _, value := range m.values {
 		for at := 0; ; {
 			i := strings.Index(text[at:], value)

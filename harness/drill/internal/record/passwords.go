@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -62,6 +64,35 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	ev.Runbook.Notes = edited(ev.Runbook.Notes, func(note *harness.RunbookNote) { r.maskTexts(&note.Text) })
 	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
 	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
+	ev.Runbook.Lacks = edited(ev.Runbook.Lacks, func(lack *harness.Lack) { r.maskTexts(&lack.Name) })
+	ev.Site = edited(ev.Site, func(host *harness.SiteHost) { r.maskTexts(&host.Problem, &host.ByHand) })
+	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })
+	ev.Procedure.Failure = editedCopy(ev.Procedure.Failure, func(f *harness.StepFailure) { r.maskTexts(&f.Task, &f.Command, &f.Output) })
+	ev.Interruption = editedCopy(ev.Interruption, func(i *harness.InterruptionRecord) { r.maskTexts(&i.Name) })
+	ev.EtcdArgs = edited(ev.EtcdArgs, r.maskSetting)
+	for _, s := range []*harness.Settings{&ev.Settings.Before, &ev.Settings.After, &ev.Settings.Restarted} {
+		s.Members = maps.Clone(s.Members)
+		for host, settings := range s.Members {
+			s.Members[host] = edited(settings, r.maskSetting)
+		}
+	}
+}
+
+// maskSetting masks a setting of etcd that is a password, and learns it for etcd's log. It masks no known password in other
+// settings, because checks compare them.
+func (r *Recorder) maskSetting(setting *string) {
+	r.Passwords.Learn(*setting)
+	*setting = password.Mask(*setting)
+}
+
+// editedCopy returns an edited copy of a value, or nil for nil.
+func editedCopy[T any](value *T, edit func(*T)) *T {
+	if value == nil {
+		return nil
+	}
+	copied := *value
+	edit(&copied)
+	return &copied
 }
 
 // edited returns a copy of a list, with each element edited.
@@ -73,12 +104,17 @@ func edited[T any](list []T, edit func(*T)) []T {
 	return list
 }
 
-// maskFiles masks the closed transcript and timeline a second time, for the same reason as the steps.
+// maskFiles masks the closed transcript and timeline a second time, for the same reason as the steps. It also masks
+// etcd's logs, because etcd logs its arguments and its variables.
 func (r *Recorder) maskFiles() error {
 	if r.Transcript == nil || !r.Passwords.Learned() {
 		return nil
 	}
-	return errors.Join(rewrite(filepath.Join(r.Dir, transcriptFile), r.Passwords.Text), rewrite(filepath.Join(r.Dir, timelineFile), r.maskEvents))
+	errs := []error{rewrite(filepath.Join(r.Dir, transcriptFile), r.Passwords.Text), rewrite(filepath.Join(r.Dir, timelineFile), r.maskEvents)}
+	for _, log := range r.allLogs() {
+		errs = append(errs, rewrite(log.Path(), r.Passwords.Known))
+	}
+	return errors.Join(errs...)
 }
 
 // maskEvents masks the lines of a timeline.

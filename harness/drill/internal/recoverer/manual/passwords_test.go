@@ -3,6 +3,7 @@ package manual
 import (
 	"encoding/json"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,7 +61,8 @@ func (s session) records() map[string]string {
 	}
 	s.site.Close(s.T)
 	all := map[string]string{"the evidence": string(evidence), "the progress": strings.Join(s.site.Said, "\n")}
-	for _, name := range []string{"transcript.txt", "timeline.jsonl"} {
+	logs, _ := fs.Glob(os.DirFS(recorder.Dir), "hosts/*/etcd.log")
+	for _, name := range append(logs, "transcript.txt", "timeline.jsonl") {
 		text, err := os.ReadFile(filepath.Join(recorder.Dir, name))
 		if err != nil {
 			s.Fatal(err)
@@ -101,6 +103,14 @@ func TestPasswordsAreNotRecorded(t *testing.T) {
 			s.site.Recorder.SetOutcome(harness.ProcedureRecord{Failed: command}, harness.InterruptionRecord{})
 			s.site.Recorder.SetPage([]harness.PagePart{{Text: command}}, []harness.PagePart{{Text: command}})
 			s.recovery.NoteLeft(s.Context(), []string{command})
+		}},
+		"a variable that etcd logs": {run: func(s session) {
+			s.step(realstep.SSH, "ETCD_DISCOVERY_PASSWORD=sesame etcd", realstep.Result{})
+			log, err := s.site.Recorder.Log("m1")
+			if err != nil {
+				s.Fatal(err)
+			}
+			_, _ = io.WriteString(log, `{"variable-value":"sesame"}`)
 		}},
 		"a variable that a team uses later": {late: true, run: func(s session) {
 			s.step(realstep.Typed, "X=sesame", realstep.Result{})
