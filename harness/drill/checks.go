@@ -181,6 +181,7 @@ const (
 	completedOnFullDisk                // it completed although a disk was full
 	noMemberToSpare                    // it completed without an unreachable host, and fewer than three members live
 	machineTooBusy                     // the drill was broken off, because this machine missed a deadline
+	machinesLacked                     // it failed or hung, because the machines lack something
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -198,6 +199,10 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		}
 	case noMemberToSpare:
 		c.promises = without(c.promises, check.SurvivesOneMemberLoss{})
+	case machinesLacked: // only harm can be judged then
+		if !s.AtBirth && !hasCheck(c.promises, check.DataStillThere{}) {
+			c.promises = append(c.promises, check.DataStillThere{OnDisks: hasCheck(c.promises, check.NothingLost{})})
+		}
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}

@@ -150,6 +150,7 @@ func TestOutcomesChangeOneCheck(t *testing.T) {
 		{"disk-full", completedOnFullDisk, check.FaultsHealed{}, 1},
 		{"quorum-lost", noMemberToSpare, check.SurvivesOneMemberLoss{}, 0},
 		{"quorum-lost", machineTooBusy, check.MachineKeptUp{}, 1},
+		{"quorum-lost", machinesLacked, check.DataStillThere{}, 1},
 	} {
 		before := disaster(t, tt.disaster)
 		s := after(before, tt.outcome)

@@ -138,6 +138,8 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	}
 	if d.judges(check.DataStillThere{}) {
 		found.Copies = d.site.Hosts.DataCopies(ctx)
+	} else if d.plan.layout != nil && d.plan.kind.manual && !d.recorder.Marked(harness.ProcedureBegan) {
+		found.Copies = d.site.Hosts.MemberData(ctx) // a lack of the machines adds that check later
 	}
 	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
 		found.Backups = d.site.Backups.Evidence(ctx)

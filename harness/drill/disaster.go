@@ -340,7 +340,11 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	}
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()
-	return d.recoverer.Recover(ctx)
+	err := d.recoverer.Recover(ctx)
+	if len(d.recorder.Evidence().Runbook.FatalLacks()) > 0 {
+		d.reviseChecks(machinesLacked)
+	}
+	return err
 }
 
 // judges reports whether the scenario has this check.

@@ -47,6 +47,11 @@ const (
 	ShellTask  Kind = "task"   // an Ansible task that runs a command
 	ModuleTask Kind = "module" // any other Ansible task
 	Note       Kind = "note"   // a note for the report; no command runs
+
+	// These are no steps either. Title is the name of a missing thing, Key its harness.LackKind, and Command its arguments.
+	Lack  Kind = "lack"  // the runbook needs it
+	Probe Kind = "probe" // the runbook asks whether it is there
+	Retry Kind = "retry" // Ansible tries a task again. Only Command is set: the output of the last attempt
 )
 
 // Call returns the call that records the step.

@@ -251,6 +251,11 @@ func (r *Recorder) SetPage(omitted, standIns []harness.PagePart) {
 	r.update(func(ev *harness.Evidence) { ev.Runbook.Omitted, ev.Runbook.StandIns = omitted, standIns })
 }
 
+// SetLacks records the things that a runbook asked for, and that the machines do not have.
+func (r *Recorder) SetLacks(lacks []harness.Lack) {
+	r.update(func(ev *harness.Evidence) { ev.Runbook.Lacks = lacks })
+}
+
 // SetRunbookFile records the file of a runbook on real hosts.
 func (r *Recorder) SetRunbookFile(file harness.RunbookFile) {
 	r.update(func(ev *harness.Evidence) { ev.RunbookFile = file })

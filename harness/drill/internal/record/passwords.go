@@ -62,6 +62,7 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	r.maskTexts(&ev.Rerun, &ev.Procedure.Failed, &ev.Procedure.Refused)
 	ev.Procedure.Left = edited(ev.Procedure.Left, func(job *harness.LeftRunning) { r.maskTexts(&job.Command) })
 	ev.Runbook.Notes = edited(ev.Runbook.Notes, func(note *harness.RunbookNote) { r.maskTexts(&note.Text) })
+	ev.Runbook.Lacks = edited(ev.Runbook.Lacks, func(l *harness.Lack) { r.maskTexts(&l.Name) })
 	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
 	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
 	ev.Runbook.Lacks = edited(ev.Runbook.Lacks, func(lack *harness.Lack) { r.maskTexts(&lack.Name) })

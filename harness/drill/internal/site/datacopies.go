@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/database"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // findOnOwnHost lists the files of one of the runtime's own hosts, wherever a recovery may have put data.
@@ -79,14 +80,37 @@ type DataFile struct {
 }
 
 // DataFiles searches a host, wherever a recovery may have put data. It knows databases and archives by their content.
-func (hs *Hosts) DataFiles(ctx context.Context, h harness.Host) (found []DataFile, err error) {
+func (hs *Hosts) DataFiles(ctx context.Context, h harness.Host) ([]DataFile, error) {
+	if hs.cluster.Layout != nil {
+		return hs.dataFilesOf(ctx, h, findOnRealHost)
+	}
+	return hs.dataFilesOf(ctx, h, findOnOwnHost)
+}
+
+// MemberData returns the data directories of real hosts, without their revisions. It is much quicker than DataCopies.
+func (hs *Hosts) MemberData(ctx context.Context) []harness.DataCopy {
+	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	defer cancel()
+	return slices.Concat(parallel.Map(hs.Present(), func(h harness.Host) (copies []harness.DataCopy) {
+		dir := words.Quote(hs.DataDir(h.Name()).Dir + "/member")
+		files, err := hs.dataFilesOf(ctx, h, fmt.Sprintf("[ ! -d %s ] || /usr/bin/find %[1]s -name db -o -name '*%s'", dir, harness.LogExt))
+		if err != nil {
+			return []harness.DataCopy{{Host: h.Name(), Error: err.Error()}}
+		}
+		for _, f := range files {
+			if f.Heads.IsDatabase && f.Heads.LogWritten {
+				copies = append(copies, harness.DataCopy{Host: h.Name(), Path: f.Path, LogHead: hex.EncodeToString(f.Heads.Log[:])})
+			}
+		}
+		return copies
+	})...)
+}
+
+// dataFilesOf returns the data files among those that a script lists.
+func (hs *Hosts) dataFilesOf(ctx context.Context, h harness.Host, script string) (found []DataFile, err error) {
 	state, err := h.Etcd(ctx)
 	if err != nil {
 		return nil, err
-	}
-	script := findOnOwnHost
-	if hs.cluster.Layout != nil {
-		script = findOnRealHost
 	}
 	out, err := h.Run(ctx, script)
 	if err != nil {

@@ -23,16 +23,27 @@ func (r *runner) StepBegins(c bastion.Call, record harness.StepRecord) {
 	defer r.mu.Unlock()
 	r.last.step, _ = realstep.Of(c)
 	r.last.record = record
+	r.running[record.Host] = r.last
 }
 
 // StepEnds keeps the last step that failed, until a later one succeeds on its host.
 func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	switch step, _ := realstep.Of(c); {
+	step, _ := realstep.Of(c)
+	this, before := recorded{step, record}, r.done[record.Host]
+	r.done[record.Host] = this
+	if r.running[record.Host].record.Number == record.Number {
+		delete(r.running, record.Host)
+	}
+	if step.Kind != realstep.Line { // the trace has read its output
+		r.sightings.read(record.Output.Stdout+"\n"+record.Output.Stderr, this.sighting())
+	}
+	r.changed = r.changed || this.isTask() && strings.HasPrefix(record.Output.Stdout, "changed\n")
+	switch {
 	case step.Kind == realstep.Block, strings.HasPrefix(record.Output.Stdout, ignored):
 	case record.Output.ExitCode != 0:
-		r.failed = recorded{step, record}
+		r.failed, r.beforeFailed = this, before
 	case record.Host == r.failed.record.Host:
 		r.failed = recorded{}
 	}
@@ -73,7 +84,7 @@ const (
 func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 	r.mu.Lock()
 	at := r.last
-	if s.err == nil {
+	if !s.hung() {
 		at = r.failed
 	}
 	r.mu.Unlock()
@@ -95,10 +106,8 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 // advice returns why a shell failed if the drill may be the cause, or else a line that follows its output.
 func advice(kind Kind, s *shell) (said, note string) {
 	switch {
-	case s.trace.unanswered || strings.Contains(s.output().Stdout, "\nEOFError"):
-		return "it asked a question, and got no answer: give one with --input", ""
-	case s.err == nil && s.code == exitNotFound:
-		return "the drill's machine lacks a program: if yours has it, add it with --base-image, or to the hosts with the cluster's Dockerfile", ""
+	case s.endedFor != nil:
+		return "the drill ended it, because it waited for " + s.endedFor[0].Name, ""
 	case s.err == nil && kind == Page:
 		return "", "\na page ends at the first command that fails: if a person would go on, put <!-- firedrill: skip --> before its block"
 	}
@@ -136,7 +145,7 @@ func (r recorded) isTask() bool {
 // lineOf returns the line at which a shell has ended, and its name: the runbook's name if the line is not known.
 func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 	c = harness.StepFailure{Host: s.host, Output: s.output().Stdout}
-	if s.err == nil {
+	if !s.hung() {
 		c.ExitCode = s.code
 	}
 	pattern := traceback
@@ -148,7 +157,7 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 		c.Place, c.Output = placeOf(last[1]+":"+last[2]), c.Output[strings.LastIndex(c.Output, last[0]):]
 		return c, c.Place
 	}
-	if last, output := s.trace.recent.culprit(s.err != nil); last.place != "" {
+	if last, output := s.trace.recent.culprit(s.hung()); last.place != "" {
 		c.Place, c.Command, c.Output = placeOf(last.place), last.text, output
 		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.text, maxQuoted))
 	}

@@ -62,7 +62,8 @@ func tracedPOSIX(name string, source []byte) string {
 		}
 		return true
 	})
-	traced, done := []string{posixTracer}, uint(0)
+	observePOSIX(file, calls)
+	traced, done := []string{posixTracer, posixObserver}, uint(0)
 	for _, at := range slices.Sorted(maps.Keys(calls)) {
 		traced, done = append(traced, string(source[done:at]), calls[at]), at
 	}

@@ -26,15 +26,22 @@ type runner struct {
 	runbook     Runbook
 	workstation *Workstation
 	procedure   *recoverer.Procedure
+	sightings   sightings
+	programs    sync.Map // the answers of hasProgram
 
-	mu           sync.Mutex
-	last, failed recorded // see StepBegins and StepEnds
+	mu            sync.Mutex
+	last, failed  recorded            // see StepBegins and StepEnds
+	beforeFailed  recorded            // the step before failed, on its host
+	running, done map[string]recorded // the last such step of each host
+	changed       bool                // a task has changed something
 }
 
 // Hooks returns the recovery by the runbook.
 func (rb Runbook) Hooks(p *recoverer.Procedure) recoverer.Hooks {
 	recovery := manual.New(p)
 	r := &runner{runbook: rb, procedure: p, workstation: New(p.Site, recovery.API(realhost.BastionSocket))}
+	r.running, r.done = map[string]recorded{}, map[string]recorded{}
+	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
 	recovery.Observer, recovery.Left = r, r.workstation.Left
 	hooks := recovery.RunbookHooks(r.run)
 	hooks.Prepare, hooks.Close = r.prepare, r.workstation.Close
@@ -46,6 +53,7 @@ func (r *runner) prepare(ctx context.Context) error {
 	rb, w := r.runbook, r.workstation
 	r.procedure.Recorder.SetRunbookFile(rb.file)
 	w.Files[ownDir+"/input"] = strings.Join(append(slices.Clone(rb.options.Input), ""), "\n")
+	maps.Copy(w.Files, observerFiles())
 	w.Files[tracedFile] = rb.traced
 	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)
 	for i, step := range rb.Page.Steps { // each command keeps its line
@@ -84,6 +92,7 @@ func (r *runner) user(host string) string {
 // run runs the runbook once. The output is that of the shell that failed first, if one did.
 func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Output, error) {
 	r.procedure.Failure = recoverer.Failure{}
+	r.sightings.reset()
 	shells := map[string]*shell{}
 	on := func(hosts []string) (these []*shell) {
 		for _, host := range hosts {
@@ -110,6 +119,9 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 	err := errors.Join(errs...)
 	if first.failed() && !errors.Is(err, context.Canceled) {
 		r.procedure.Failure = r.failure(ctx, first)
+	}
+	if !errors.Is(err, context.Canceled) {
+		r.procedure.Recorder.SetLacks(r.lacks(ctx, first, all))
 	}
 	return first.output(), err
 }

@@ -30,9 +30,10 @@ type shell struct {
 	stop    context.CancelFunc
 	done    chan struct{} // closed when the rest is set
 
-	ended time.Time
-	code  int
-	err   error
+	endedFor []sighting // the drill ended it, because it waited for these
+	ended    time.Time
+	code     int
+	err      error
 }
 
 // start starts the runbook on a machine.
@@ -41,23 +42,32 @@ func (r *runner) start(ctx context.Context, host string, printer manual.Printer)
 	ctx, s.stop = context.WithCancel(ctx)
 	replies, reply := io.Pipe()
 	s.replies = reply
-	s.trace = &trace{out: printer(host, &s.printed), idle: s.idle, rounds: map[string]int{}}
+	s.trace = &trace{out: printer(host, &s.printed), host: host, seen: &r.sightings, idle: s.idle, rounds: map[string]int{}}
 	if host != "" { // at the workstation, the steps are the ssh commands
 		s.trace.begin, s.trace.reply = s.begin, reply
 	}
 	go func() {
 		defer close(s.done)
-		defer s.stop()
 		s.err = crew.Surely(func() (err error) {
+			var watcher crew.Crew
+			watcher.Go(func() { s.watchLoops(ctx) })
+			defer watcher.Wait()
+			defer s.stop()
+			defer replies.Close()
 			s.code, err = s.exec(ctx, replies)
 			return err
 		})
-		_ = replies.Close()
 		s.trace.end(s.code, s.err == nil)
+		if s.endedFor != nil && errors.Is(s.err, context.Canceled) {
+			s.code, s.err = exitTerminated, nil
+		}
 		s.ended = time.Now()
 	}()
 	return s
 }
+
+// exitTerminated is the exit status after SIGTERM.
+const exitTerminated = 128 + 15
 
 // stopLimit bounds the script "stop".
 const stopLimit = 10 * time.Second
@@ -159,6 +169,9 @@ func (s *shell) finish() {
 
 // failed reports whether a shell that has ended did so by a command of the runbook, or during one.
 func (s *shell) failed() bool { return !s.waits && (s.code != 0 || s.err != nil) }
+
+// hung reports whether the drill has ended the shell.
+func (s *shell) hung() bool { return s.err != nil || s.endedFor != nil }
 
 func (s *shell) output() harness.Output {
 	text, dropped := s.printed.Kept()

@@ -7,7 +7,10 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
@@ -37,13 +40,17 @@ type trace struct {
 	idle  chan<- struct{}
 	begin func(realstep.Step) (end func(*realstep.Result)) // nil: commands are not recorded
 	reply io.Writer                                        // lets a command begin
+	host  string
+	seen  *sightings
 
-	pending         []byte // the beginning of an event
+	mu              sync.Mutex    // guards the rest while the runbook runs
+	line            []byte        // the beginning of a line of output
+	trapped         time.Duration // when the last command ended, and a trap began
+	pending         []byte        // the beginning of an event
 	running         []runningStep
 	last            event  // see blame
 	recent          recent // ends with last
 	inTrap, exiting bool
-	unanswered      bool           // a question got the end of the input
 	lastChange      string         // the last command that may change something
 	rounds          map[string]int // how often each such command ran
 }
@@ -55,6 +62,8 @@ type runningStep struct {
 }
 
 func (t *trace) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	t.pending = append(t.pending, p...)
 	rest := t.pending
 	for {
@@ -77,6 +86,7 @@ func (t *trace) Write(p []byte) (int, error) {
 
 func (t *trace) print(p []byte) {
 	_, _ = t.out.Write(p) // both take everything
+	t.readMessages(p)
 	if n := len(t.running); n > 0 {
 		_, _ = t.running[n-1].printed.Write(p)
 	}
@@ -85,15 +95,43 @@ func (t *trace) print(p []byte) {
 	}
 }
 
+// readMessages looks for missing things in each whole line of the output.
+func (t *trace) readMessages(p []byte) {
+	t.line = append(t.line, p...)
+	whole := bytes.LastIndexByte(t.line, '\n') + 1
+	if whole > 0 {
+		at := t.sighting("", "")
+		at.printed = true
+		t.seen.read(string(t.line[:whole]), at)
+	}
+	t.line = t.line[max(whole, len(t.line)-maxEvent):]
+}
+
+// sighting returns a sighting at the command that runs.
+func (t *trace) sighting(kind harness.LackKind, name string) sighting {
+	place := placeOf(t.last.place)
+	return sighting{Lack: harness.Lack{Kind: kind, Name: name, Host: t.host, Place: place}, line: place}
+}
+
+// inTrapAt reports whether the script's last command had ended at some time, and a trap ran.
+func (t *trace) inTrapAt(at time.Duration) bool { return (t.inTrap || t.exiting) && at > t.trapped }
+
 // question matches a command that reads an answer.
 var question = regexp.MustCompile(`^(\w+=\S* )*(read|select)( [^<]*)?$`)
 
-// event takes the fields of a line: kind, the status of the last command, level, place, flags and command.
+// event takes the fields of a line: kind, the status of the last command, level, place, flags and command. The last three
+// fields of a lack or a probe are the kind of the missing thing, its name and its arguments.
 func (t *trace) event(fields []string) {
 	if len(fields) < 6 {
 		return
 	}
 	kind, flags := fields[0], fields[4]
+	if kind == string(realstep.Lack) || kind == string(realstep.Probe) {
+		s := t.sighting(harness.LackKind(fields[3]), fields[4])
+		s.args, s.probe = fields[5], kind == string(realstep.Probe)
+		t.seen.add(s)
+		return
+	}
 	status, _ := strconv.Atoi(fields[1])
 	e := event{
 		place: fields[3], text: strings.ReplaceAll(fields[5], newline, "\n"),
@@ -102,6 +140,9 @@ func (t *trace) event(fields []string) {
 	e.level, _ = strconv.Atoi(fields[2])
 	if !e.piped {
 		t.ended(e.level, status)
+	}
+	if !t.inTrap && !t.exiting {
+		t.trapped = t.seen.now()
 	}
 	switch kind {
 	case "idle":
@@ -159,7 +200,9 @@ func (t *trace) command(e event) bool {
 
 // ended ends the steps of a level, and those below it.
 func (t *trace) ended(level, status int) {
-	t.unanswered = t.unanswered || status != 0 && t.last.onInput && question.MatchString(t.last.text)
+	if status != 0 && t.last.onInput && question.MatchString(t.last.text) {
+		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text, maxQuoted)))
+	}
 	for n := len(t.running) - 1; n >= 0 && t.running[n].level >= level; n-- {
 		result := realstep.Result{Code: status}
 		result.Stdout = result.Text(t.running[n].printed)

@@ -18,7 +18,7 @@ import (
 func runScript(t *testing.T, interpreter, script string) (steps []string, tr *trace) {
 	t.Helper()
 	dir := t.TempDir()
-	for name, text := range map[string]string{"s.sh": script, "trace.bash": embedded("trace.bash"), "traced.sh": tracedPOSIX("s.sh", []byte(script))} {
+	for name, text := range map[string]string{"s.sh": script, "trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "traced.sh": tracedPOSIX("s.sh", []byte(script))} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -40,14 +40,14 @@ func runScript(t *testing.T, interpreter, script string) (steps []string, tr *tr
 	}
 	defer replies.Close()
 	defer reply.Close()
-	tr = &trace{out: &got, reply: reply, rounds: map[string]int{}, begin: func(s realstep.Step) func(*realstep.Result) {
+	tr = &trace{out: &got, seen: newSightings(), reply: reply, rounds: map[string]int{}, begin: func(s realstep.Step) func(*realstep.Result) {
 		return func(r *realstep.Result) {
 			steps = append(steps, fmt.Sprintf("%s %s=%d", placeOf(s.Place), s.Command, r.Code))
 		}
 	}}
 	code := run(map[string]string{"bash": "env BASH_ENV=./trace.bash bash s.sh", "sh": "sh -c '. ./traced.sh' s.sh"}[interpreter], replies, tr)
 	tr.end(code, true)
-	if code != wantCode || got.String() != want.String() {
+	if code != wantCode || strings.ReplaceAll(got.String(), "./traced.sh: ", "") != want.String() { // dash names the file that it reads
 		t.Errorf("traced, it exits with %d and prints\n%s\nwant %d and\n%s", code, &got, wantCode, &want)
 	}
 	return steps, tr
@@ -55,6 +55,8 @@ func runScript(t *testing.T, interpreter, script string) (steps []string, tr *tr
 
 func TestTracingChangesNothingThatAScriptSees(t *testing.T) {
 	for _, script := range []string{
+		"set -u\nX=1 env >/dev/null; ! ls -d / >&2; 2>&1 ls -d /; echo `basename /a` $(ls -d / # x\n)\nsort <<E | uniq\n$(basename /b)\nE\n(exit 3); expr $? + 1",
+		"absent-tool 2>/dev/null; echo $?; command -v absent-tool || echo none; [ ! -f none ] && ls -d \\\n / # x",
 		"false; echo $?; (exit 7); echo $?",
 		"set -eu\nfalse || echo $?\n! true\nif false; then echo no; else echo $?; fi\nfalse\necho not reached",
 		"trap 'echo bye $?' EXIT\nf() { return 3; }\nf || echo $?\nf",
@@ -69,6 +71,7 @@ func TestTracingChangesNothingThatAScriptSees(t *testing.T) {
 	for _, script := range []string{
 		`echo a b; echo "$_"; false | true; echo "${PIPESTATUS[*]}"; [[ abc =~ (b) ]]; echo "${BASH_REMATCH[1]}"`,
 		`h() { :; }; g() { trap 'echo returned' RETURN; h; echo after h; }; g`,
+		`absent-tool a; echo $?; f() { absent-tool; }; f`,
 		`set -x; echo traced; set +x; read <<<kept; echo "$REPLY"`,
 		`set -E; trap 'echo line $LINENO: $BASH_COMMAND' ERR; f() { false; }; f`,
 		`printf() { echo own; }; read() { echo own; }; printf; read`,
@@ -108,19 +111,19 @@ func TestAFailureNamesNoBackgroundJob(t *testing.T) {
 
 func TestEventsMayArriveInPieces(t *testing.T) {
 	var out strings.Builder
-	tr := &trace{out: &out}
+	tr := &trace{seen: newSightings(), out: &out}
 	for _, b := range []byte("one\036two" + eventMark + "command\0370\037100\037s.sh:4\037i\037read answer\nthree\036") {
 		_, _ = tr.Write([]byte{b})
 	}
 	tr.end(1, true)
-	if out.String() != "one\036twothree\036" || tr.last.place != "s.sh:4" || !tr.unanswered {
-		t.Errorf("the output is %q, the last command %+v, unanswered %t", &out, tr.last, tr.unanswered)
+	if out.String() != "one\036twothree\036" || tr.last.place != "s.sh:4" || len(tr.seen.all()) == 0 {
+		t.Errorf("the output is %q, the last command %+v, missing %v", &out, tr.last, tr.seen.all())
 	}
 }
 
 func TestBackgroundJobsNeitherWaitForAReplyNorGetOne(t *testing.T) {
 	var replies strings.Builder
-	tr := &trace{out: io.Discard, reply: &replies, rounds: map[string]int{}, begin: func(realstep.Step) func(*realstep.Result) { return func(*realstep.Result) {} }}
+	tr := &trace{seen: newSightings(), out: io.Discard, reply: &replies, rounds: map[string]int{}, begin: func(realstep.Step) func(*realstep.Result) { return func(*realstep.Result) {} }}
 	// The script has three commands of its own. The fourth line must be left for "cat".
 	out := inBash(t, "exec 250<<<$'\\n\\n\\nblock' 251>&1; BASH_ENV=./trace.bash bash s.sh <s.sh; cat <&250", map[string]string{
 		"trace.bash": embedded("trace.bash"), "job.sh": "true\ntrue\n",
@@ -166,8 +169,8 @@ func TestAFailureSaysWhatToDo(t *testing.T) {
 		kind Kind
 		code int
 		want string
-	}{{Script, 127, "--base-image"}, {Page, 127, "Dockerfile"}, {Page, 3, "firedrill: skip"}, {Script, 3, ""}} {
-		said, note := advice(c.kind, &shell{trace: &trace{}, code: c.code})
+	}{{Page, 3, "firedrill: skip"}, {Script, 3, ""}} {
+		said, note := advice(c.kind, &shell{code: c.code})
 		if got := said + note; !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("a %s that exits with %d: %q, want %q", c.kind, c.code, got, c.want)
 		}

@@ -39,10 +39,11 @@ type Workstation struct {
 	// Files are put on each machine by Equip, by path. A file that begins with "#!" is executable.
 	Files map[string]string
 
-	site   *site.Site
-	estate bastion.Estate
-	open   context.Context // of every call
-	end    context.CancelFunc
+	site    *site.Site
+	estate  bastion.Estate
+	missing func(realstep.Step) // takes the reports of missing things; nil: the machines send none
+	open    context.Context     // of every call
+	end     context.CancelFunc
 
 	equipped sync.Map // has each machine as a key
 
@@ -54,7 +55,7 @@ type Workstation struct {
 func New(s *site.Site, e bastion.Estate) *Workstation {
 	w := &Workstation{site: s, estate: e, Files: map[string]string{
 		"/etc/ssh/ssh_config.d/firedrill-record.conf": "SendEnv FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK\n",
-		"/etc/sudoers.d/firedrill-record":             "Defaults env_keep += \"FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK FIREDRILL_BASTION FIREDRILL_RECORDED\"\n",
+		"/etc/sudoers.d/firedrill-record":             "Defaults env_keep += \"FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK FIREDRILL_BASTION FIREDRILL_RECORDED BASH_ENV\"\n",
 	}}
 	w.open, w.end = context.WithCancel(context.Background())
 	for _, name := range []string{"etcdtool", "install", "page", "run", "stop", "trace.bash"} {
@@ -154,7 +155,7 @@ func (w *Workstation) Exec(ctx context.Context, by string, argv []string, s harn
 
 // as returns the beginning of a command that runs as a user. More variables may follow.
 func as(user, by string) []string {
-	return []string{"sh", "-c", `exec setpriv --reuid "$0" --regid "$(id -g "$0")" --init-groups --reset-env "$@"`, user, "env", "LANG=C.UTF-8", bastion.ByVariable + "=" + by}
+	return []string{"sh", "-c", `exec setpriv --reuid "$0" --regid "$(id -g "$0")" --init-groups --reset-env "$@"`, user, "/usr/bin/env", "LANG=C.UTF-8", bastion.ByVariable + "=" + by}
 }
 
 // answer answers a call from a host, or from the workstation.
@@ -183,6 +184,10 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	if step, ok := realstep.Of(c); ok {
 		step.Host = cmp.Or(hostNamed(l.w.site.Cluster.Layout, strings.Fields(step.Host)...), l.host)
 		step.Place = placeOf(step.Place)
+		if l.w.missing != nil && (step.Kind == realstep.Lack || step.Kind == realstep.Probe || step.Kind == realstep.Retry) {
+			l.w.missing(step)
+			return 0, nil
+		}
 		c = step.Call(c.By)
 	}
 	return l.w.estate.Do(ctx, c, s)

@@ -31,6 +31,13 @@ def call(kind, host, place, command, title, key):
     return None
 
 
+def where(host, task):
+    """Returns the names of the host on which a task runs."""
+    if task.delegate_to and "{{" not in task.delegate_to:
+        return task.delegate_to
+    return "%s %s" % (host.vars.get("ansible_host", ""), host.name)
+
+
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -55,11 +62,8 @@ class CallbackModule(CallbackBase):
         kind, command = "module", task.action
         if module in COMMAND_MODULES and not task.no_log:
             kind, command = "task", task.args.get("_raw_params") or task.args.get("cmd") or " ".join(map(str, task.args.get("argv", [])))
-        where = "%s %s" % (host.vars.get("ansible_host", ""), host.name)
-        if task.delegate_to and "{{" not in task.delegate_to:
-            where = task.delegate_to
         key = "%d %d %s" % (os.getpid(), self.plays, task._uuid)
-        self.running[host.name, task._uuid] = call(kind, where, task.get_path() or "", command, task.get_name(), key)
+        self.running[host.name, task._uuid] = call(kind, where(host, task), task.get_path() or "", command, task.get_name(), key)
 
     def end(self, result, code, outcome):
         conn = self.running.pop((result._host.name, result._task._uuid), None)
@@ -69,12 +73,20 @@ class CallbackModule(CallbackBase):
         failed_items = [item for item in said.get("results") or [] if isinstance(item, dict) and item.get("failed")]
         parts = ("stdout", "module_stderr", "stderr", "msg")
         lines = [outcome] + [str(one[name]).strip() for one in failed_items or [said] for name in parts if one.get(name)]
+        if "urlopen error" in lines[-1]:  # its message does not name the host
+            lines[-1] += " " + json.dumps({"url": said.get("url", "")})
         try:
             conn.sendall(json.dumps({"Code": code, "Stdout": "\n".join(lines)[-MOST_OUTPUT:] + "\n"}).encode())
             conn.recv(1)  # until it is recorded
         except OSError:
             pass
         conn.close()
+
+    def v2_runner_retry(self, result):
+        said, host = result._result, result._host
+        if not result._task.ignore_errors:
+            output = "%s\n%s %s" % (said.get("stderr", ""), said.get("msg", ""), json.dumps({"url": said.get("url", "")}))
+            call("retry", where(host, result._task), "", output[-MOST_OUTPUT:], "", "")
 
     def v2_runner_on_ok(self, result):
         self.end(result, 0, "changed" if result.is_changed() else "ok")

@@ -10,11 +10,11 @@ __firedrill_send() {
     builtin printf '\036firedrill\037%s\037%s\037%s\037%s\037%s\037%s\n' "$1" "$2" $((SHLVL * 100 + BASH_SUBSHELL)) "$3" "$4" "${text//$'\n'/$'\035'}" >&251
 }
 
-# __firedrill_trace STATUS "$_"
+# __firedrill_trace STATUS "$1" "$_"
 __firedrill_trace() {
     local - IFS=' ' place='' flags='' frame words
     builtin set +eux
-    [[ ${FUNCNAME[1]} == __firedrill_* || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
+    [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 4; frame++)); do
         place+=${place:+$'\035'}${BASH_SOURCE[frame]}:${BASH_LINENO[frame - 1]}
     done
@@ -37,7 +37,32 @@ __firedrill_trace() {
     [[ -n $FIREDRILL_JOB ]] && flags+=b
     __firedrill_piped "${BASH_SOURCE[1]}" "${BASH_LINENO[0]}" "${words[*]:0:2}" && flags+=p
     __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
+    case ${words[*]:0:3} in
+        'command -'[vV]* | 'type -'*) __firedrill_needs probe program "${words[2]}" "$2" ;;
+        'type '* | 'hash '* | 'which '*) __firedrill_needs probe program "${words[1]}" "$2" ;;
+        *'[ -x '* | 'test -x '*) __firedrill_needs probe program "${words[2]}" "$2" ;;
+        *'[ ! -x') __firedrill_needs probe program "${words[3]}" "$2" ;;
+        *'[ -'[defrs]' '* | 'test -'[defrs]' '*) __firedrill_needs probe file "${words[2]}" "$2" ;;
+        *'[ ! -'[defrs]) __firedrill_needs probe file "${words[3]}" "$2" ;;
+        [/\"$]*) __firedrill_needs lack program "${words[0]}" "$2" ;; # bash has no hook for a path
+    esac
     return 0
+}
+
+# __firedrill_needs lack|probe KIND WORD "$1" reports a missing program or file. The word may begin with a variable.
+__firedrill_needs() {
+    local __word=${3//[\"\'\{\}]/} __name
+    __name=${__word%%/*}
+    case $__name in
+        \$1) __word=$4${__word#"$__name"} ;;
+        \$*[![:word:]]*) return ;;
+        \$[[:alpha:]_]*) __word=${__word#"$__name"} __name=${__name:1} __word=${!__name}$__word ;;
+        \~) __word=$HOME${__word:1} ;;
+    esac
+    __word=${__word%% *}
+    [[ -z $__word || $__word == *[\$\`*]* || -e $__word || ($1 == lack && $__word != */*) ]] && return
+    [[ $2 == program ]] && builtin command -v -- "$__word" >/dev/null && return
+    __firedrill_send "$1" 0 "$2" "${__word:0:200}" ''
 }
 
 # __firedrill_piped FILE LINE WORDS reports whether a command follows a "|". Then the command before it still runs.
@@ -47,6 +72,9 @@ __firedrill_piped() {
     [[ ${lines[*]} == *[^\|]\|*([\&\\[:space:]])"${3%% [0-9<>&]*}"* ]]
 }
 
+# shellcheck source=/dev/null
+builtin . "${BASH_SOURCE[0]%/*}/notfound.bash"
+
 # Only the runbook's own files are traced, and sudo has closed the descriptors.
 if [[ -e /dev/fd/251 && -z ${BASH_EXECUTION_STRING-} && -f $0 && ($0 != /* || $0 == /opt/runbook/* || $0 == /usr/local/lib/firedrill/page) ]]; then
     __firedrill_command='' __firedrill_place='' __firedrill_untrace=''
@@ -54,5 +82,5 @@ if [[ -e /dev/fd/251 && -z ${BASH_EXECUTION_STRING-} && -f $0 && ($0 != /* || $0
         builtin export FIREDRILL_JOB=1
     fi
     builtin set -T
-    builtin trap '{ __firedrill_trace "$?" "$_"; [[ -z $__firedrill_untrace ]] || { __firedrill_untrace=$_; builtin set +T; builtin : "$__firedrill_untrace"; __firedrill_untrace=; }; } 2>/dev/null' DEBUG
+    builtin trap '{ __firedrill_trace "$?" "${1-}" "$_"; [[ -z $__firedrill_untrace ]] || { __firedrill_untrace=$_; builtin set +T; builtin : "$__firedrill_untrace"; __firedrill_untrace=; }; } 2>/dev/null' DEBUG
 fi

@@ -1,0 +1,76 @@
+package lack
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/fstest"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
+	project := t.TempDir()
+	if err := os.CopyFS(project, fstest.MapFS{"plays/r.sh": {}, "plays/ops.p12": {}, "roles/restore/main.yml": {}}); err != nil {
+		t.Fatal(err)
+	}
+	files, err := userdir.Around(filepath.Join(project, "plays/r.sh"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := layout.Member{Host: "m1", Hostname: "db-1", Files: []layout.File{{Path: "/etc/nodes", From: "all/etc/nodes"}}}
+	scope := Scope{
+		Cluster: &layout.Cluster{Supervisor: layout.Kubelet, Members: []layout.Member{node}}, Addresses: []string{"192.0.2.11"},
+		Files: files, CopiedTo: "/opt/runbook", Source: "stop_all() { :; }",
+	}
+	for _, c := range []struct{ line, want string }{
+		{"./r.sh: line 3: kubectl: command not found", "program kubectl"},
+		{"sudo: yq: command not found", "program yq"},
+		{"/bin/sh: 1: aws: not found", "program aws"},
+		{"timeout: failed to run command ‘kubeadm’: No such file or directory", "program kubeadm"},
+		{"bash: line 1: /opt/bin/etcdctl: No such file or directory", "program /opt/bin/etcdctl"},
+		{"[Errno 2] No such file or directory: b'kubectl'", "program kubectl"},
+		{"ModuleNotFoundError: No module named 'docopt'", "python-module docopt"},
+		{"ERROR! couldn't resolve module/action 'community.general.ini_file'. This", "ansible-module community.general.ini_file"},
+		{"Could not find the requested service kubelet: host", "unit kubelet"},
+		{"Failed to stop patroni.service: Unit patroni.service not loaded.", "unit patroni"},
+		{"curl: (6) Could not resolve host: backups.example", "network backups.example"},
+		{"ssh: connect to host 192.0.2.99 port 22: No route to host", "network 192.0.2.99"},
+		{"E: Unable to locate package awscli", "network a package repository"},
+		{"sudo: iptables: command not found", "privilege iptables"},
+		{"mount: /mnt: permission denied.", "privilege mount"},
+		{"cat: /opt/runbook/ops.p12: No such file or directory", "file ops.p12"},
+		{"./r.sh: 4: cannot open /etc/nodes: No such file", "file /etc/nodes"},
+		{"ERROR! the role 'restore' was not found in", "file ../roles/restore"},
+		{"find: ‘/var/lib/containerd’: No such file or directory", "file /var/lib/containerd"},
+		{"EOFError: EOF when reading a line", "answer input()"},
+
+		{"sudo: etcdclt: command not found", ""},
+		{"sudo: sytemctl: command not found", ""},
+		{"sudo: etcdutl: command not found", ""},
+		{"./r.sh: line 3: --data-dir: command not found", ""},
+		{"./r.sh: line 3: snapshot: command not found", ""},
+		{"./r.sh: line 3: stop_al: command not found", ""},
+		{"./r.sh: 3: ./helper.sh: not found", ""},
+		{"Failed to stop ectd.service: Unit ectd.service not loaded.", ""},
+		{"Failed to stop etcd.service: Unit etcd.service not loaded.", ""},
+		{"ERROR! couldn't resolve module/action 'comand'. This", ""},
+		{"ERROR! the role 'restor' was not found in", ""},
+		{"ssh: Could not resolve hostname db1: Name or service not known", ""},
+		{"ssh: connect to host 192.0.2.11 port 22: No route to host", ""},
+		{"mv: cannot stat '/var/lib/ectd': No such file or directory", ""},
+		{"Warning: Identity file ops.p12 not accessible: No such file or directory.", ""},
+		{`exec: "tar": executable file not found in $PATH`, ""},
+	} {
+		got := ""
+		if missing, ok := In(c.line); ok {
+			if l, ok := scope.Confirm(missing); ok {
+				got = string(l.Kind) + " " + l.Name
+			}
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.line, got, c.want)
+		}
+	}
+}

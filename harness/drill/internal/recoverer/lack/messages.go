@@ -1,0 +1,96 @@
+package lack
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// message is a program's way to say that something is missing.
+type message struct {
+	kind    harness.LackKind
+	marker  string // a part of each such line, which is quicker to find than the pattern
+	pattern *regexp.Regexp
+	name    string // a template for Regexp.Expand
+}
+
+func says(kind harness.LackKind, marker, pattern string) message {
+	return message{kind, marker, regexp.MustCompile(pattern), "$1"}
+}
+
+func means(kind harness.LackKind, marker, name string) message {
+	return message{kind, marker, regexp.MustCompile(""), name}
+}
+
+const (
+	noFile     = "o such file"
+	repository = "a package repository"
+)
+
+// messages are those of Debian 12's programs, and of ansible-core 2.14. The first that matches counts.
+var messages = []message{
+	says(harness.LacksProgram, "not found", `: ([^\s:]+): command not found`),         // bash, sudo
+	says(harness.LacksProgram, "not found", `\d: (?:exec: |eval: )?(\S+): not found`), // dash
+	says(harness.LacksProgram, noFile, `\b(?:env|xargs|nice|failed to run command|failed to execute):? [‘']?([^\s’':]+)[’']?: No such file`),
+	says(harness.LacksProgram, noFile, `(?:line \d+|bash): (/\S*bin/[^\s/]+): No such file`),
+	says(harness.LacksProgram, noFile, `\[Errno 2\] No such file or directory: b'([^']+)'`), // Ansible's command
+	says(harness.LacksProgram, "required executable", `required executable \\?"?([\w.+-]+)`),
+	says(harness.LacksProgram, "the interpreter", `^the interpreter (\S+) is not installed`),
+	means(harness.LacksProgram, "the drill's crictl is an imitation", "crictl with this command or flag"),
+
+	says(harness.LacksPythonModule, "No module named", `No module named '?([\w.]+)`),
+	says(harness.LacksPythonModule, "required Python library", `required Python library \((\w+)`),
+	says(harness.LacksPythonModule, "You need to install", `You need to install \\?"(\w+)`),
+
+	says(harness.LacksAnsibleModule, "resolve module", `couldn't resolve module/action '([^']+)'`),
+	says(harness.LacksAnsibleModule, "Could not load", `Could not load \\?"([\w.]+)\\?"`),
+	says(harness.LacksAnsibleModule, " named '", `[Nn]o (?:filter|test) named '([^']+)'`),
+	says(harness.LacksAnsibleModule, "lookup plugin", `lookup plugin \((\S+)\) not found`),
+	says(harness.LacksAnsibleModule, "Invalid callback", `Invalid callback for stdout specified: (\S+)`),
+	says(harness.LacksAnsibleModule, "the role", `the role '(\w+\.[\w.-]+)' was not found`),
+	{harness.LacksFile, "the role", regexp.MustCompile(`the role '([^']+)' was not found`), "../roles/$1"},
+
+	says(harness.LacksUnit, "Unit ", `Unit (?:file )?(\S+) (?:not found|not loaded|could not be found|does not exist)`),
+	says(harness.LacksUnit, "requested service", `Could not find the requested service ([^\s:]+)`),
+	says(harness.LacksUnit, "unrecognized service", `(\S+): unrecognized service`),
+
+	means(harness.LacksNetwork, "E: Unable to locate package", repository),
+	means(harness.LacksNetwork, "has no installation candidate", repository),
+	means(harness.LacksNetwork, "Failed to fetch http", repository),
+	means(harness.LacksNetwork, "python3-apt must be installed", repository),
+	means(harness.LacksNetwork, "No package matching", repository),
+	means(harness.LacksNetwork, "No matching distribution found", repository),
+	says(harness.LacksNetwork, "resolve host", `(?:Could not resolve host(?:name)?:?|unable to resolve host address) [‘']?([\w.-]+)`),
+	says(harness.LacksNetwork, "No route to host", `connect to host (\S+) port`),
+	says(harness.LacksNetwork, "Connection timed out", `connect to host (\S+) port`),
+	says(harness.LacksNetwork, "dial tcp: lookup", `dial tcp: lookup ([\w.-]+)`),
+	says(harness.LacksNetwork, "urlopen error", `urlopen error.*"url": "\w+://(?:[^@/"]*@)?([\w.:-]+)`), // Ansible's uri and get_url
+
+	says(harness.LacksPrivilege, "mount: ", `\b(u?mount): .*(?:permission denied|must be superuser)`),
+	says(harness.LacksPrivilege, "sysctl: ", `(sysctl): .*(?:permission denied|Read-only file system)`),
+	says(harness.LacksPrivilege, "Operation not permitted", `\b(chattr|dmesg|nsenter|swapoff|tcpdump|unshare): `),
+	means(harness.LacksPrivilege, "Permission denied (you must be root)", "iptables"),
+	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
+
+	means(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),
+	means(harness.LacksAnswer, "Not prompting as we are not in interactive mode", "vars_prompt"),
+	means(harness.LacksAnswer, "EOFError: EOF when reading a line", "input()"),
+
+	says(harness.LacksFile, noFile, `No such file or directory: '([^']+)'`),
+	says(harness.LacksFile, noFile, `([^\s‘’'"]+)[’'"]?(?: for reading| failed|: Cannot \w+)?: [Nn]o such file`),
+	says(harness.LacksFile, "Could not find or access", `Could not find or access '([^']+)'`),
+}
+
+// In returns the thing that a line of output calls missing. Scope.Confirm decides whether that is a lack.
+func In(line string) (l harness.Lack, ok bool) {
+	for _, m := range messages {
+		if !strings.Contains(line, m.marker) {
+			continue
+		}
+		if at := m.pattern.FindStringSubmatchIndex(line); at != nil {
+			return harness.Lack{Kind: m.kind, Name: string(m.pattern.ExpandString(nil, m.name, line, at))}, true
+		}
+	}
+	return harness.Lack{}, false
+}

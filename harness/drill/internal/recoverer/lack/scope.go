@@ -1,0 +1,150 @@
+package lack
+
+import (
+	"net"
+	"net/netip"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+// Scope is everything that the user has told a drill about their machines.
+type Scope struct {
+	Cluster   *layout.Cluster
+	Addresses []string     // that the hosts have, or had
+	Files     userdir.Copy // the runbook's directory
+	CopiedTo  string       // its path on the machines
+	Source    string       // the runbook's text
+}
+
+// Confirm reports whether the user's machines may have something that was missing, and returns it in its usual spelling.
+// Otherwise the runbook would miss it there too.
+func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
+	switch l.Kind {
+	case harness.LacksProgram:
+		return s.program(l)
+	case harness.LacksUnit:
+		l.Name = strings.TrimSuffix(l.Name, ".service")
+		return l, !s.isOwnUnit(l.Name)
+	case harness.LacksNetwork:
+		return s.network(l)
+	case harness.LacksFile:
+		l.Name = s.relative(l.Name)
+		return l, s.isLeftOut(l)
+	case harness.LacksAnsibleModule:
+		return l, !strings.HasPrefix(l.Name, "ansible.builtin.") && !misspells(l.Name, usualInAnsible)
+	case harness.LacksPythonModule:
+		return l, !misspells(l.Name, usualInPython)
+	default:
+		return l, true
+	}
+}
+
+var (
+	// programName excludes a flag after a forgotten backslash, the X of "X = 1", and the like.
+	programName = regexp.MustCompile(`^[a-z][\w.+ -]*$`)
+	function    = regexp.MustCompile(`function +([\w-]+)|([\w-]+) *\(\)\s*[{(]`)
+
+	// etcdWords are tools that the user's own etcd lacks, and the subcommands that follow an empty "$ETCDCTL".
+	etcdWords = strings.Fields("etcdctl etcdutl snapshot member endpoint alarm defrag compact get put del")
+	// privileged are programs that would not work if they were installed.
+	privileged = strings.Fields("iptables ip6tables iptables-save iptables-restore nft ufw firewall-cmd modprobe tcpdump docker podman nerdctl ctr")
+)
+
+func (s Scope) program(l harness.Lack) (_ harness.Lack, ok bool) {
+	if strings.Contains(l.Name, "/") && !path.IsAbs(s.relative(l.Name)) {
+		l.Kind = harness.LacksFile
+		return s.Confirm(l)
+	}
+	base := path.Base(l.Name)
+	if slices.Contains(privileged, base) {
+		l.Kind = harness.LacksPrivilege
+		return l, true
+	}
+	own := slices.Clone(etcdWords)
+	for _, m := range function.FindAllStringSubmatch(s.Source, -1) {
+		if name := m[1] + m[2]; !strings.Contains(s.Source, "command "+name) && !strings.Contains(s.Source, "sudo "+name) {
+			own = append(own, name) // unless it wraps a program of its name
+		}
+	}
+	for _, m := range s.Cluster.Members {
+		for _, f := range m.Files {
+			if f.Mode&0o100 != 0 && misspells(base, []string{path.Base(f.Path)}) {
+				return l, false
+			}
+		}
+	}
+	isOwn := slices.Contains(own, strings.TrimPrefix(l.Name, "/usr/local/bin/"))
+	return l, programName.MatchString(base) && !isOwn && !misspells(base, slices.Concat(own, usualPrograms))
+}
+
+// isOwnUnit reports whether a name is meant for a unit that the cluster's files describe.
+func (s Scope) isOwnUnit(name string) bool {
+	units := []string{"etcd"}
+	for _, m := range s.Cluster.Members {
+		units = append(units, strings.TrimSuffix(m.Unit, ".service"))
+	}
+	return slices.Contains(units, name) || misspells(name, append(units, "kubelet", "containerd"))
+}
+
+// apiServerPort is kubeadm's default. On a drill's host the API server is listed as running, but runs no program.
+const apiServerPort = "6443"
+
+func (s Scope) network(l harness.Lack) (_ harness.Lack, ok bool) {
+	if host, port, err := net.SplitHostPort(l.Name); err == nil {
+		if port == apiServerPort {
+			l.Kind, l.Name = harness.LacksProgram, "kube-apiserver"
+			return l, true
+		}
+		l.Name = host
+	}
+	if address, err := netip.ParseAddr(l.Name); err == nil {
+		return l, !address.IsLoopback() && !address.IsUnspecified() && !slices.Contains(s.Addresses, l.Name)
+	}
+	names := []string{"", "localhost", "sudo"} // the last follows an empty variable in `ssh $HOST sudo …`
+	for _, m := range s.Cluster.Members {
+		names = append(names, m.Names()...)
+	}
+	return l, !slices.Contains(names, l.Name) && !misspells(l.Name, names)
+}
+
+// relative returns a path relative to the runbook's directory, if it begins there.
+func (s Scope) relative(name string) string {
+	return path.Clean(strings.TrimPrefix(name, s.CopiedTo+"/"))
+}
+
+var (
+	credentials = regexp.MustCompile(`/\.(ssh|aws|kube)/`)
+	// ofKubeadm are files that each node of kubeadm has: see "Implementation details" in its reference.
+	ofKubeadm = regexp.MustCompile(`^/var/lib/(containerd|kubelet)\b|^/etc/kubernetes/(` +
+		`(admin|super-admin|kubelet|scheduler|controller-manager)\.conf|pki/(ca|sa|apiserver|apiserver-kubelet-client|front-proxy-\w+)\.\w+)$`)
+)
+
+// isLeftOut reports whether the user is known to have a file that a machine did not get.
+func (s Scope) isLeftOut(l harness.Lack) bool {
+	if !path.IsAbs(l.Name) {
+		_, err := os.Stat(filepath.Join(s.Files.Dir, l.Name))
+		return err == nil && l.Name != "." && !slices.ContainsFunc(s.Files.Files, func(f userdir.File) bool { return f.Name == l.Name })
+	}
+	switch {
+	case credentials.MatchString(l.Name), s.Cluster.Supervisor == layout.Kubelet && ofKubeadm.MatchString(l.Name):
+		return true
+	case l.Host == "": // the files in all/ do not reach the workstation
+		return slices.ContainsFunc(s.Cluster.Members, func(m layout.Member) bool {
+			return slices.ContainsFunc(m.Files, func(f layout.File) bool {
+				return strings.HasSuffix(f.From, "all"+l.Name) && !slices.Contains(m.Sources, f.From)
+			})
+		})
+	}
+	return slices.ContainsFunc(s.Cluster.LeftOut, func(o userdir.Omitted) bool {
+		_, below, _ := strings.Cut(o.Name, "/") // the node's directory
+		return "/"+below == l.Name
+	})
+}

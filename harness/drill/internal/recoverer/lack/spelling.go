@@ -1,0 +1,51 @@
+package lack
+
+import (
+	"slices"
+	"strings"
+)
+
+// Names that runbooks use all the time. A name that is nearly one of them is a slip of the finger. A machine's whole list
+// of programs would not do, because yq is nearly jq.
+var (
+	usualPrograms  = strings.Fields("etcd systemctl journalctl crictl kubectl kubeadm sudo chown chmod mkdir sleep echo grep curl rsync openssl hostname export")
+	usualInAnsible = strings.Fields("command shell service systemd copy file template lineinfile replace debug assert wait_for set_fact default")
+	usualInPython  = strings.Fields("subprocess argparse pathlib shutil json time yaml paramiko")
+)
+
+// lookalikes are programs of their own.
+var lookalikes = strings.Fields("kubectx zsync")
+
+// misspells reports whether a name is none of the known ones, but differs from one by a slip.
+func misspells(name string, known []string) bool {
+	if slices.Contains(known, name) || slices.Contains(lookalikes, name) {
+		return false
+	}
+	return slices.ContainsFunc(known, func(right string) bool { return isSlip(name, right) })
+}
+
+// The shortest names in which a slip can be told from another name.
+const (
+	minForOmission = 4 // a letter is missing, or two are swapped
+	minForAddition = 5 // a letter is wrong, or there is one too many
+)
+
+// isSlip reports whether one letter differs, or two are swapped. Another digit is no slip, as in db-4 or etcd3.
+func isSlip(typed, right string) bool {
+	length := len(right)
+	for typed != "" && right != "" && typed[0] == right[0] {
+		typed, right = typed[1:], right[1:]
+	}
+	for typed != "" && right != "" && typed[len(typed)-1] == right[len(right)-1] {
+		typed, right = typed[:len(typed)-1], right[:len(right)-1]
+	}
+	switch {
+	case length < minForOmission || strings.ContainsAny(typed+right, "0123456789"):
+		return false
+	case len(typed) == 2 && len(right) == 2:
+		return typed[0] == right[1] && typed[1] == right[0]
+	case typed == "":
+		return len(right) == 1
+	}
+	return length >= minForAddition && len(typed) == 1 && len(right) <= 1
+}

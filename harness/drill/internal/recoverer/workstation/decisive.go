@@ -1,0 +1,152 @@
+package workstation
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
+)
+
+var (
+	probes   = regexp.MustCompile(`^(! )?(command -[vV]|type|hash|which) `)
+	ignores  = regexp.MustCompile(`(^|\|\| )(true|:)$`)
+	tests    = regexp.MustCompile(`^(! )?(\[|test |case )`)
+	looks    = regexp.MustCompile(` -[defrsx] |\$\([^(]|\$\{?[1-9#]`) // a test with a subject of its own
+	variable = regexp.MustCompile(`\$\{?#?([A-Za-z_]\w*)`)
+	// toolError matches the way in which programs, unlike runbooks, word an error.
+	toolError = regexp.MustCompile(`^(([a-z/][\w./-]*|[\w.]*Error): |Job for |Failed to )`)
+	// followsUp matches programs that complain after the program that feeds them.
+	followsUp = regexp.MustCompile(`^(scp|rsync|curl|jq|tar|gzip): `)
+)
+
+// decisive returns the commands that led a script to its last one: that one, the tests and messages before it, the command
+// that these are about, and the commands that set their variables.
+func (r recent) decisive() (found recent) {
+	if len(r) == 0 {
+		return nil
+	}
+	last := r[len(r)-1]
+	for i, c := range slices.Backward(r) {
+		if ignores.MatchString(c.text) {
+			break
+		}
+		works := c.works() && !probes.MatchString(c.text)
+		if works && exits.MatchString(last.text) && r[:i].endsInFailure(c) {
+			continue // it cleans up or notifies
+		}
+		sources := r[:i].sourcesOf(c)
+		found = slices.Concat(found, recent{c}, sources)
+		if works || tests.MatchString(c.text) && (looks.MatchString(c.text) || len(sources) > 0) {
+			break
+		}
+	}
+	return found
+}
+
+// endsInFailure reports whether the next command handles a failure: on the failed command's line, or directly after an error.
+func (r recent) endsInFailure(next ran) bool {
+	for _, c := range slices.Backward(r) {
+		switch sameLine := isWithin(next.place, c.place); {
+		case ignores.MatchString(c.text):
+			return false
+		case c.failed && sameLine:
+			return true
+		case c.works() && !sameLine:
+			return !next.failed && c.failed && next.output() == "" && c.output() != ""
+		}
+	}
+	return false
+}
+
+// sourcesOf returns the programs and questions from which a command has its variables.
+func (r recent) sourcesOf(user ran) (found recent) {
+	if prints.MatchString(user.text) && !strings.Contains(user.text, "|") {
+		return nil
+	}
+	wanted := variablesIn(user.text)
+	for _, c := range slices.Backward(r) {
+		at := slices.IndexFunc(wanted, c.sets)
+		if at < 0 {
+			continue
+		}
+		name := wanted[at]
+		wanted = append(slices.DeleteFunc(wanted, func(other string) bool { return other == name }), variablesIn(c.text)...)
+		if c.works() || strings.HasPrefix(c.text, "local ") && looks.MatchString(c.text) {
+			found = append(found, c)
+		}
+	}
+	return found
+}
+
+func variablesIn(text string) (names []string) {
+	for _, m := range variable.FindAllStringSubmatch(text, -1) {
+		names = append(names, m[1])
+	}
+	return names
+}
+
+func (e event) sets(name string) bool {
+	if question.MatchString(e.text) || strings.HasPrefix(e.text, "read ") {
+		return name == "REPLY" || slices.Contains(strings.Fields(e.text), name)
+	}
+	return strings.Contains(" "+e.text, " "+name+"=")
+}
+
+// isWithin reports whether a place is a line, or in a function that this line calls.
+func isWithin(place, line string) bool {
+	const calledFrom = ", called from "
+	return line != "" && strings.Contains(calledFrom+placeOf(place)+",", calledFrom+placeOf(line)+",")
+}
+
+// isNamedIn reports whether a text has the name of the missing thing.
+func (s sighting) isNamedIn(text string) bool { return strings.Contains(text, path.Base(s.Name)) }
+
+// missed reports whether a command, and no other one on its line, has missed something.
+func (r recent) missed(c ran, s sighting) bool {
+	if c.function || !isWithin(s.line, c.place) {
+		return false
+	}
+	return s.isNamedIn(c.text) || !slices.ContainsFunc(r, func(other ran) bool {
+		return other.place == c.place && !prints.MatchString(other.text) && s.isNamedIn(other.text)
+	})
+}
+
+// explains reports whether a command that missed something has failed for that reason. It may be a whole script, as behind
+// ssh, which went on and failed later.
+func (s sighting) explains(command, output string) bool {
+	if regexp.MustCompile(regexp.QuoteMeta(path.Base(s.Name)) + `[^;\n]*\|\| *(true|:)`).MatchString(command) {
+		return false
+	}
+	if s.isNamedIn(command) && !strings.ContainsAny(command, ";\n") {
+		return true
+	}
+	for _, line := range slices.Backward(strings.Split(output, "\n")) {
+		if l, _ := lack.In(line); s.isNamedIn(line) || l.Name == s.Name {
+			return true
+		}
+		if toolError.MatchString(line) && !followsUp.MatchString(line) {
+			return false
+		}
+	}
+	return true
+}
+
+// failedFor reports whether a script has failed because something was missing.
+func (r recent) failedFor(s sighting) bool {
+	return slices.ContainsFunc(r.decisive(), func(c ran) bool { return r.missed(c, s) && s.explains(c.text, c.output()) })
+}
+
+// starves reports whether a command that could not run was to make a file that a later command did not find, as with a
+// backup that was not downloaded.
+func (s sighting) starves(later sighting) bool {
+	if s.probe || later.Kind != harness.LacksFile || later.last < s.At {
+		return false
+	}
+	return slices.ContainsFunc(strings.Fields(s.args), func(arg string) bool {
+		mounted := s.Kind == harness.LacksPrivilege && strings.HasPrefix(later.Name, path.Clean(arg)+"/")
+		return mounted || path.Base(arg) == path.Base(later.Name)
+	})
+}

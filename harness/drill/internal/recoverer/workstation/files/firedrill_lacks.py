@@ -1,0 +1,86 @@
+"""Tells the drill about the programs, modules and hosts that a runbook in Python misses. A .pth file imports it."""
+
+import os
+import re
+import shutil
+import sys
+
+FIREDRILL = "/.firedrill/firedrill"
+real_which, real_exit, real_excepthook = shutil.which, sys.exit, sys.excepthook
+missed = None  # the last thing that was missing, until another program is started
+
+
+def report(how, kind, name):
+    env = dict(os.environ)
+    frame = sys._getframe()
+    while frame and not frame.f_code.co_filename.startswith("/opt/runbook/"):
+        frame = frame.f_back
+    if frame:
+        env.setdefault("FIREDRILL_AT", "%s:%d" % (frame.f_code.co_filename, frame.f_lineno))
+    os.waitpid(os.posix_spawn(FIREDRILL, [FIREDRILL, "record", how, kind, name], env), 0)
+
+
+def missing_program(event, args):
+    if event == "os.system":
+        program, argv, env = "/bin/sh", ["sh", "-c", args[0]], None
+    else:
+        program, argv, env = os.fsdecode(args[0]), args[1], args[3]
+    if program == "/bin/sh" and len(argv) > 2 and argv[1] == "-c":
+        # It may be a word of the shell. The drill asks the shell before it believes a report.
+        first = re.match(r"\s*([\w./-]+)(\s|$)", os.fsdecode(argv[2]))
+        program = first.group(1) if first else program
+    return None if real_which(program, path=os.pathsep.join(os.get_exec_path(env))) else program
+
+
+def is_known(host):
+    with open("/etc/hosts") as hosts:
+        return host in hosts.read().split()
+
+
+def audit(event, args):
+    global missed
+    if event not in ("subprocess.Popen", "os.system", "socket.getaddrinfo"):
+        return
+    try:
+        if event == "socket.getaddrinfo":
+            missed = ("network", os.fsdecode(args[0])) if args[0] and not is_known(args[0]) else None
+        else:
+            program = missing_program(event, args)
+            missed = program and ("program", program)
+        if missed:
+            report("lack", *missed)
+    except (OSError, TypeError, ValueError):
+        pass  # the runbook gets the error of its own call
+
+
+def which(cmd, *args, **kwargs):
+    global missed
+    found = real_which(cmd, *args, **kwargs)
+    if not found:
+        missed = ("program", os.fsdecode(cmd))
+    return found
+
+
+def gives_up(error):
+    """Reports the reason for which the program fails, if that is a missing thing."""
+    if isinstance(error, ModuleNotFoundError) and error.name:
+        report("probe", "python-module", error.name)
+    elif missed and (error is None or missed[1] in str(error) or missed[0] == "network" and isinstance(error, OSError) and not error.filename):
+        report("probe", *missed)
+
+
+def exit(status=None):
+    if status:
+        gives_up(sys.exc_info()[1])
+    real_exit(status)
+
+
+def excepthook(kind, error, traceback):
+    if isinstance(error, ModuleNotFoundError) and error.name and "FIREDRILL_AT" in os.environ:
+        report("lack", "python-module", error.name)  # the script that called Python may go on
+    gives_up(error)
+    real_excepthook(kind, error, traceback)
+
+
+shutil.which, sys.exit, sys.excepthook = which, exit, excepthook
+sys.addaudithook(audit)

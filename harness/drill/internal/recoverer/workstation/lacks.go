@@ -1,0 +1,122 @@
+package workstation
+
+import (
+	"cmp"
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// lacks returns the lacks of a run that has ended. first is the shell that failed first, if one did.
+func (r *runner) lacks(ctx context.Context, first *shell, all []*shell) (lacks []harness.Lack) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
+	defer cancel()
+	seen := r.sightings.all()
+	fatal := r.confirmed(ctx, r.causes(first, seen))
+	for _, s := range all {
+		if len(fatal) > 0 && s != first { // otherwise the runbook had failed already
+			fatal = append(fatal, r.confirmed(ctx, r.causes(s, seen))...)
+		}
+	}
+	add := func(s sighting, isFatal bool) {
+		same := func(l harness.Lack) bool {
+			return l.Name == s.Name && (l.Host == s.Host || s.printed) && (l.Place == s.Place || s.Place == "" || s.probe)
+		}
+		if !slices.ContainsFunc(lacks, same) {
+			s.Fatal = isFatal
+			lacks = append(lacks, s.Lack)
+		}
+	}
+	for _, s := range fatal {
+		if failure := r.procedure.Failure.Command; failure != nil && !strings.Contains(s.Place, ":") {
+			s.Place = cmp.Or(failure.Place, s.Place)
+		}
+		add(s, true)
+	}
+	called := slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return s.probe })
+	for _, s := range r.confirmed(ctx, called) {
+		add(s, slices.ContainsFunc(seen, s.starves))
+	}
+	return lacks
+}
+
+// causes returns the sightings because of which a shell has failed or hung.
+func (r *runner) causes(s *shell, seen []sighting) []sighting {
+	switch {
+	case s.endedFor != nil:
+		return s.endedFor
+	case s.err != nil:
+		return s.awaited(false)
+	}
+	r.mu.Lock()
+	failed, before, changed := r.failed, r.beforeFailed, r.changed
+	r.mu.Unlock()
+	script := s.trace.recent
+	var isCause func(sighting) bool
+	switch {
+	case !s.failed(): // a runbook may end quietly if nobody confirms
+		isCause = func(one sighting) bool {
+			return one.Kind == harness.LacksAnswer && (script.failedFor(one) || r.runbook.Kind == Playbook && !changed)
+		}
+	case failed.isTask() && r.procedure.Failure.Command != nil && r.procedure.Failure.Command.Task != "":
+		seen = slices.Concat(seen, failed.silentlyMissed(), before.silentlyMissed())
+		isCause = func(one sighting) bool { return failed.failedFor(one) || failed.onlyDecides() && before.failedFor(one) }
+	case len(script) > 0:
+		seen = slices.Concat(seen, failed.silentlyMissed())
+		isCause = func(one sighting) bool { return script.failedFor(one) && !s.trace.inTrapAt(one.At) }
+	default:
+		isCause = func(one sighting) bool {
+			gaveUp := one.probe && one.Kind != harness.LacksUnit // see files/firedrill_lacks.py
+			return gaveUp || one.endsOutput(s.output().Stdout) || s.host == "" && failed.failedFor(one)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(seen), func(one sighting) bool { return !isCause(one) })
+}
+
+// endsOutput reports whether the last error of a program is about a missing thing.
+func (s sighting) endsOutput(output string) bool {
+	for line := range strings.Lines(cmp.Or(ansibleError.FindString(output), words.LastLine(output))) {
+		if l, _ := lack.In(line); l.Name == s.Name {
+			return true
+		}
+	}
+	return false
+}
+
+// failedFor reports whether a step has failed because something was missing.
+func (r recorded) failedFor(s sighting) bool {
+	if s.Kind == harness.LacksAnswer { // Ansible warns of it outside the task
+		return r.onlyDecides()
+	}
+	output := r.record.Output.Stdout + r.record.Output.Stderr
+	return s.Step != 0 && (s.Step == r.record.Number || r.isTask() && s.Place == r.record.Place) && s.explains(r.step.Command, output)
+}
+
+var decidingModule = regexp.MustCompile(`(^|\.)(fail|assert|pause)$`)
+
+// onlyDecides reports whether a task fails only by the results of others, or by an answer.
+func (r recorded) onlyDecides() bool { return r.isTask() && decidingModule.MatchString(r.step.Command) }
+
+var (
+	probed      = regexp.MustCompile(`^(?:sudo )?(?:command -v|which|type) ([\w.-]+)[^;\n]*$`)
+	lastProgram = regexp.MustCompile(`(?:^|[;\n]|&&|sh -c ['"])\s*([\w./-]+)(?: [^;\n'"]*)?['"]?\s*$`)
+)
+
+// silentlyMissed returns the program that a step may have missed without a message: in a probe, or in sh behind 2>/dev/null.
+func (r recorded) silentlyMissed() []sighting {
+	m := probed.FindStringSubmatch(r.step.Command)
+	if m == nil && r.record.Output.ExitCode == exitNotFound {
+		m = lastProgram.FindStringSubmatch(r.step.Command)
+	}
+	if m == nil {
+		return nil
+	}
+	s := r.sighting()
+	s.Kind, s.Name, s.At, s.probe = harness.LacksProgram, m[1], r.record.At, true
+	return []sighting{s}
+}

@@ -1,0 +1,102 @@
+package workstation
+
+import (
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func newSightings() *sightings {
+	var clock atomic.Int64
+	return &sightings{now: func() time.Duration { return time.Duration(clock.Add(1)) }}
+}
+
+func TestAFailureIsBlamedOnALackOnlyIfItFollowsFromIt(t *testing.T) {
+	const head = "set -e\ndie() { echo \"$1\"; exit 1; }\n"
+	for script, want := range map[string]bool{
+		"absent get":                                                                     true,
+		"/opt/bin/absent 2>/dev/null":                                                    true,
+		"absent get | grep -q Ready":                                                     true,
+		"absent get || die sorry":                                                        true,
+		"absent get || { ls -d /; exit 1; }":                                             true,
+		"if ! absent get; then\ndie sorry\nfi":                                           true,
+		"set +e\nabsent get\n[ $? = 0 ] || exit 1":                                       true,
+		"id=$(absent get | head)\nls -d /\nls \"/none/$id\"":                             true,
+		"id=$(absent get | head)\nls -d /\n[ -n \"$id\" ] || die empty":                  true,
+		"command -v absent >/dev/null || die sorry":                                      true,
+		"need() { command -v \"$1\" || die sorry; }\nneed ls\nneed absent":               true,
+		"for t in ls absent; do\nif ! type $t >/dev/null 2>&1; then die sorry; fi\ndone": true,
+		"n=0\nuntil absent; do\nn=$((n + 1))\n[ $n -lt 2 ] || exit 1\ndone":              true,
+		"key=absent\nif [ ! -f \"$key\" ]; then die sorry; fi":                           true,
+		"sh -c 'ls -d /; absent'":                                                        true,
+
+		"absent get || true\nexit 1":                            false,
+		"absent get | head\nls /none":                           false,
+		"absent get || true; ls /none":                          false,
+		"absent get || echo skipped\n[ -f /none ] || die sorry": false,
+		"if command -v absent; then absent; fi\nls /none":       false,
+		"sh -c 'absent; ls /none'":                              false,
+		"sh -c 'absent || true; false'":                         false,
+		"set +e\nls /none || { absent notify; exit 1; }":        false,
+		"bye() { absent; }\ntrap bye EXIT\ngrep -q x /dev/null": false,
+	} {
+		for _, interpreter := range []string{"bash", "sh"} {
+			tr := traceOf(t, interpreter, head+script+"\n")
+			got := slices.ContainsFunc(tr.seen.all(), func(s sighting) bool {
+				return strings.HasSuffix(s.Name, "absent") && tr.recent.failedFor(s) && !tr.inTrapAt(s.At)
+			})
+			if got != want {
+				t.Errorf("%s: %q failed for the lack: %t, want %t", interpreter, script, got, want)
+			}
+		}
+	}
+}
+
+func traceOf(t *testing.T, interpreter, script string) *trace {
+	t.Helper()
+	_, tr := runScript(t, interpreter, script)
+	return tr
+}
+
+func TestShReportsAProgramWhoseErrorIsDiscarded(t *testing.T) {
+	seen := traceOf(t, "sh", "command -v probed\nx=$(absent 2>/dev/null | head)\ntrue || unused\n").seen.all()
+	if len(seen) != 2 || !seen[0].probe || seen[1].probe || seen[1].Name != "absent" || seen[1].Place != "s.sh:2" {
+		t.Errorf("got %+v, want a probe, and absent at line 2", seen)
+	}
+}
+
+func TestALoopIsEndedOnlyIfItWaitsForTheLack(t *testing.T) {
+	missing := sighting{Lack: harness.Lack{Kind: harness.LacksProgram, Name: "kubectl"}, line: "s.sh:1"}
+	for _, c := range []struct {
+		line, round string
+		want        time.Duration // 0: never
+	}{
+		{"until kubectl get; do sleep 1; done", "kubectl get;sleep 1", loopTimeout},
+		{"until kubectl get; do systemctl restart x; done", "systemctl restart x;kubectl get", loopTimeout},
+		{"while :; do kubectl get && break; sleep 1; done", ":;kubectl get;sleep 1", loopTimeout},
+		{"for i in 1 2; do kubectl get && break; sleep 1; done", "for i in 1 2;kubectl get;sleep 1", countingTimeout},
+		{"until etcdctl get a; do kubectl get; sleep 1; done", "etcdctl get a;kubectl get;sleep 1", 0},
+		{"for h in a b; do ssh $h 'kubectl get'; done", "for h in a b;ssh $h 'kubectl get'", 0},
+	} {
+		var script recent
+		for text := range strings.SplitSeq(c.round+";"+c.round, ";") {
+			script = script.with(event{place: "s.sh:1", text: text})
+		}
+		if got, waits := script.waitsFor(missing, c.line); waits != (c.want > 0) || waits && got != c.want {
+			t.Errorf("%s: waits %t, for %v, want %v", c.line, waits, got, c.want)
+		}
+	}
+}
+
+func TestAMissingDownloadExplainsOnlyItsOwnFile(t *testing.T) {
+	download := sighting{args: "s3 cp s3://backups/latest.db /tmp/snap.db"}
+	for file, want := range map[string]bool{"/tmp/snap.db": true, "/tmp/snpa.db": false} {
+		if got := download.starves(sighting{Lack: harness.Lack{Kind: harness.LacksFile, Name: file}}); got != want {
+			t.Errorf("%s: got %t, want %t", file, got, want)
+		}
+	}
+}

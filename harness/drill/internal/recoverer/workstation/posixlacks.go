@@ -1,0 +1,72 @@
+package workstation
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// posixObserver reports a missing program or file, because sh has no hook for a command that it does not find. Its arguments
+// are the last status, which it returns, "lack" or "probe", the kind, and the command.
+const posixObserver = `__firedrill_needs() { case $3 in file) [ -e "${4-/}" ] ;; *) command -v -- "${4-:}" >/dev/null ;; esac || ` +
+	`command printf '\036firedrill\037%s\037\037\037%s\037%.200s\037%.900s\n' "$2" "$3" "$4" "$*" >/dev/fd/251; return "$1"; }; `
+
+// plainWord matches a word that can be expanded twice without an effect.
+var plainWord = regexp.MustCompile(`^([\w./:=@~"-]|\$[\w@]|\$\{\w+\})+$`)
+
+// observerCall returns the call of posixObserver that comes before a command, "" if it needs none.
+func observerCall(call *syntax.CallExpr) string {
+	var args []string
+	for _, arg := range call.Args {
+		if text := printed(arg); plainWord.MatchString(text) || text == "[" {
+			args = append(args, text)
+		} else if len(args) == 0 {
+			return ""
+		}
+	}
+	needs := func(how string, args ...string) string {
+		return `{ __firedrill_needs $? ` + how + " " + unset.ReplaceAllString(strings.Join(args, " "), "$${$1$2-}") + ` && :; } 2>/dev/null && :; `
+	}
+	text := strings.Join(args, " ") + " "
+	switch {
+	case len(args) == 0 || slices.ContainsFunc(call.Assigns, func(a *syntax.Assign) bool { return a.Name.Value == "PATH" }):
+		return ""
+	case probes.MatchString(text):
+		return needs("probe program", args[len(args)-1])
+	case tests.MatchString(text) && len(args) == 3 && args[1] == "-x":
+		return needs("probe program", args[2])
+	case tests.MatchString(text) && len(args) == 3 && looks.MatchString(" "+args[1]+" "):
+		return needs("probe file", args[2])
+	case !(event{text: text}).works() || slices.Contains([]string{"exec", "set", "trap", "export"}, args[0]):
+		return ""
+	}
+	return needs("lack program", args...)
+}
+
+// unset matches a variable. It gets a default, so that `set -u` fails in the command itself, with its message.
+var unset = regexp.MustCompile(`\$\{(\w+)\}|\$([A-Za-z_]\w*|\d)`)
+
+// observePOSIX adds the texts that put each command into a group with its observerCall, by their offsets in the script.
+func observePOSIX(file *syntax.File, inserts map[uint]string) {
+	syntax.Walk(file, func(node syntax.Node) bool {
+		stmt, ok := node.(*syntax.Stmt)
+		if !ok {
+			return true
+		}
+		call, simple := stmt.Cmd.(*syntax.CallExpr)
+		if !simple || stmt.Background { // $! must stay the command's own process
+			return !stmt.Background
+		}
+		from, to := call.Pos().Offset(), call.End().Offset()
+		for _, r := range stmt.Redirs {
+			from, to = min(from, r.Pos().Offset()), max(to, r.Word.End().Offset())
+		}
+		if observer := observerCall(call); observer != "" {
+			inserts[from] += "{ " + observer
+			inserts[to] = "; }" + inserts[to]
+		}
+		return true
+	})
+}

@@ -1,0 +1,151 @@
+package workstation
+
+import (
+	"context"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// A loop is ended when it has missed the same thing so often, and for so long.
+const (
+	minRounds   = 3
+	loopTimeout = 5 * time.Second
+	// countingTimeout is for a loop that may give up by itself, and then go on.
+	countingTimeout = 30 * time.Second
+)
+
+var (
+	counts = regexp.MustCompile(`\bfor |\(\(|\b(let|expr|timeout) |SECONDS| -[lg][te] `)
+	// condition matches the head of a loop, with its condition.
+	condition = regexp.MustCompile(`\b(?:until|while) ([^;\n]*)`)
+	// awaitedProgram matches a loop that cannot end without a program.
+	awaitedProgram = regexp.MustCompile(`\b(?:until|while !) +([\w./-]+) [^;\n]*[;\n]\s*do\b`)
+	// mayProvide matches a script that may have commands of its own, may do without one, or only writes its loop to a file.
+	mayProvide = regexp.MustCompile(`\(\)|PATH=|\|\||<<|(^|\s)(function|source|if|\.) `)
+)
+
+// watchLoops ends a shell that waits for something that the machines lack. It returns when ctx ends.
+func (s *shell) watchLoops(ctx context.Context) {
+	for wait.For(ctx, time.Second) == nil {
+		if awaited := s.runner.confirmed(ctx, s.awaited(true)); len(awaited) > 0 && ctx.Err() == nil {
+			s.endedFor = awaited
+			s.stop()
+		}
+	}
+}
+
+// awaited returns the missing things for which the shell waits. With overdue, it must have waited long enough.
+func (s *shell) awaited(overdue bool) (found []sighting) {
+	r, now := s.runner, s.runner.sightings.now()
+	seen := r.sightings.all()
+	r.mu.Lock()
+	steps := slices.Collect(maps.Values(r.running))
+	r.mu.Unlock()
+	s.trace.mu.Lock()
+	defer s.trace.mu.Unlock()
+	for _, one := range seen {
+		stillMissed := one.times > 1 && now-one.last < 2*time.Second+2*(one.last-one.At)/time.Duration(one.times-1)
+		if overdue && (!stillMissed || one.times < minRounds) || s.host != "" && one.Host != s.host && one.line == "" {
+			continue
+		}
+		timeout, waits := s.trace.recent.waitsFor(one, r.runbook.lineAt(one.line))
+		if !waits && stillMissed {
+			timeout, waits = s.waitsInside(one, steps)
+		}
+		if waits && (!overdue || one.last-one.At >= timeout) {
+			found = append(found, one)
+		}
+	}
+	for _, step := range steps { // sh reports nothing, and a task's output comes only at its end
+		text := step.step.Command
+		m := awaitedProgram.FindStringSubmatch(text)
+		if m == nil || step.step.Kind == realstep.Block || mayProvide.MatchString(text) {
+			continue
+		}
+		if (s.host == "" || s.host == step.record.Host) && now-step.record.At >= timeoutOf(text) {
+			one := step.sighting()
+			one.Kind, one.Name, one.At = harness.LacksProgram, m[1], step.record.At
+			found = append(found, one)
+		}
+	}
+	return found
+}
+
+func timeoutOf(loop string) time.Duration {
+	if counts.MatchString(loop) {
+		return countingTimeout
+	}
+	return loopTimeout
+}
+
+// isCondition reports whether a missing thing is in the condition of a loop in a text.
+func (s sighting) isCondition(text string) bool {
+	return slices.ContainsFunc(condition.FindAllString(text, -1), s.isNamedIn)
+}
+
+// waitsFor reports whether a script is in a loop that waits for a missing thing: that is its condition, or the loop does no
+// other work. line is the text of the line that missed it.
+func (r recent) waitsFor(s sighting, line string) (timeout time.Duration, waits bool) {
+	if len(r) == 0 {
+		return 0, false
+	}
+	var loop string
+	var otherWork, repeats bool
+	for _, c := range r.round() {
+		loop += c.text + "\n"
+		repeats = repeats || sleeps.MatchString(c.text)
+		switch {
+		case r.missed(c, s):
+			waits = true
+		case c.works():
+			otherWork = true
+		}
+	}
+	if s.isCondition(line) {
+		return timeoutOf(loop), waits
+	}
+	// Without a pause it may be a list of hosts, each with a long command of which only a part is missing.
+	return timeoutOf(loop), waits && !otherWork && (repeats || s.Kind == harness.LacksAnswer) && s.explains(line, "")
+}
+
+// waitsInside reports whether a single command, whose own commands are not traced, waits for a thing that it keeps missing.
+func (s *shell) waitsInside(one sighting, running []recorded) (timeout time.Duration, waits bool) {
+	text := ""
+	recent := s.trace.recent
+	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Step }); at >= 0 {
+		text = running[at].step.Command
+	} else if n := len(recent); n > 0 && recent.missed(recent[n-1], one) && recent.round() == nil {
+		text = recent[n-1].text
+	} else if n > 0 || s.runner.runbook.Kind == Playbook {
+		return 0, false
+	} else {
+		text = s.runner.runbook.lineAt(one.line)
+	}
+	if one.isCondition(text) || one.args == retried {
+		return timeoutOf(text), true
+	}
+	return countingTimeout, one.explains(text, "") && !one.printed && one.times >= 2*minRounds
+}
+
+// lineAt returns the line of the runbook's files at a place, "" if there is none.
+func (rb Runbook) lineAt(place string) string {
+	innermost, _, _ := strings.Cut(place, ",")
+	file, digits, _ := strings.Cut(innermost, ":")
+	number, _ := strconv.Atoi(digits)
+	if number < 1 {
+		return ""
+	}
+	source, _ := rb.Files.Read(file) // then it has no lines
+	if lines := strings.Split(string(source), "\n"); number <= len(lines) {
+		return lines[number-1]
+	}
+	return ""
+}
