@@ -71,6 +71,7 @@ func (t tool) run() (code int, ran bool) {
 	go func() {
 		defer close(over)
 		call := Call{By: os.Getenv(ByVariable), Verb: Tool, Args: append([]string{t.name}, Masked(t.args)...)}
+		call = realstep.WithPlace(call, os.Getenv(placeVariable))
 		_, ended = Do(context.Background(), t.socket, call, harness.Streams{In: ending, Out: &onFirst{then: sync.OnceFunc(func() { close(begins) })}})
 	}()
 	select {

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,6 +37,7 @@ func (r *Recovery) API(socket string) HostAPI {
 
 // Do carries out one call and records it.
 func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
+	c, toolPlace := realstep.CutPlace(c)
 	if command.Completes(c) { // nobody typed this
 		code, err = a.handle(ctx, c, s)
 		return code, a.classify(ctx, command.Host(c), err)
@@ -57,7 +59,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	}
 	defer ended()
 	step := a.recovery.step(c.By, host, command.Summary(shown), command.Typed(shown))
-	step.Looks, step.Place, step.Change = !command.Changes(c), reported.Place, change
+	step.Looks, step.Place, step.Change = !command.Changes(c), cmp.Or(reported.Place, toolPlace), change
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}

@@ -190,7 +190,8 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		}
 		c = step.Call(c.By)
 	}
-	return l.w.estate.Do(ctx, c, s)
+	c, place := realstep.CutPlace(c)
+	return l.w.estate.Do(ctx, realstep.WithPlace(c, placeOf(place)), s)
 }
 
 // copiedTo matches the directories in front of a runbook's files.

@@ -1,0 +1,140 @@
+package effects
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+)
+
+// host has one file, and an etcd that accepts connections and never answers.
+type host struct {
+	*sitetest.Host
+	file    etcdfiles.File
+	etcd    net.Listener
+	tracker *Tracker
+	steps   int
+}
+
+func (h *host) ClientAddress() string { return h.etcd.Addr().String() }
+
+func (h *host) Inspect(context.Context, etcdfiles.Query) (etcdfiles.State, error) {
+	if h.Off {
+		return etcdfiles.State{}, harness.ErrHostOff
+	}
+	return etcdfiles.State{Files: map[string]etcdfiles.File{"/f": h.file}}, nil
+}
+
+func newHost(t *testing.T, file etcdfiles.File) *host {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { listener.Close() })
+	h := &host{Host: sitetest.New("m1"), file: file, etcd: listener}
+	h.Extended = h
+	h.tracker = New(sitetest.Build(t, 0, h.Host).Site)
+	t.Cleanup(h.tracker.Close)
+	return h
+}
+
+func (h *host) begin(looks bool) (end func()) {
+	h.steps++
+	return h.tracker.Begin(context.Background(), Step{Record: harness.StepRecord{Number: h.steps, Host: "m1", Looks: looks}})
+}
+
+// step runs a step that leaves this file.
+func (h *host) step(leaves etcdfiles.File) {
+	defer h.begin(false)()
+	h.file = leaves
+}
+
+func (h *host) expect(t *testing.T, want string) {
+	t.Helper()
+	var effects []string
+	for _, e := range h.tracker.site.Recorder.Evidence().Effects {
+		text := fmt.Sprintf("%d %s %s +%v -%v", e.Step, e.Change, e.After, e.Added, e.Removed)
+		effects = append(effects, strings.Join(strings.Fields(strings.NewReplacer("+[]", "", "-[]", "").Replace(text)), " "))
+	}
+	if got := strings.Join(effects, "; "); got != want {
+		t.Errorf("got the effects %q, want %q", got, want)
+	}
+}
+
+func config(text string) etcdfiles.File {
+	return etcdfiles.File{FileAccess: harness.FileAccess{Object: harness.ObjectConfiguration, Mode: "0644"}, Identity: text, Text: text}
+}
+
+func data(identity, owner string) etcdfiles.File {
+	return etcdfiles.File{FileAccess: harness.FileAccess{Object: harness.ObjectData, Flag: "data-dir", Mode: "0700", Owner: owner}, Identity: identity}
+}
+
+func TestAFileThatReturnsIsComparedWithItsLastContent(t *testing.T) {
+	h := newHost(t, config("a\nb"))
+	h.step(config("  a\n# note\nc"))
+	h.step(etcdfiles.File{})
+	h.step(etcdfiles.File{})
+	h.step(config("a\nd"))
+	h.expect(t, "1 modified +[c] -[b]; 2 removed -[a c]; 4 created +[d] -[c]")
+}
+
+func TestLinesAreMaskedAndBounded(t *testing.T) {
+	h := newHost(t, config("a"))
+	h.step(config("a\nETCDCTL_USER=root:one\n- name: ROOT_PASSWORD\n  value: two\n" + strings.Repeat("x", maxChanged)))
+	h.expect(t, "1 modified +[ETCDCTL_USER=root:*** ROOT_PASSWORD=***]")
+}
+
+func TestDataThatEtcdMakesAreNoEffect(t *testing.T) {
+	h := newHost(t, data("old", "etcd"))
+	h.step(data("", "etcd"))
+	h.Event(harness.HostEvent{Host: "m1", Kind: harness.EtcdStarted, Start: &harness.EtcdStart{Data: harness.NoData}})
+	h.step(data("empty", "etcd"))
+	h.step(data("restored", "root"))
+	h.expect(t, "1 removed; 3 replaced; 3 owner root")
+}
+
+func TestAReadingStepLeavesEffectsToAWritingOne(t *testing.T) {
+	h := newHost(t, config("a"))
+	endWriter, endReader := h.begin(false), h.begin(true)
+	h.file = config("b")
+	endReader()
+	endWriter()
+	h.expect(t, "1 modified +[b] -[a]")
+}
+
+func TestNoStepIsBlamedForAFault(t *testing.T) {
+	h := newHost(t, data("old", "etcd"))
+	h.step(h.file)
+	h.file = data("", "etcd")
+	h.tracker.site.Recorder.AddFault(harness.FaultRecord{})
+	h.step(h.file)
+	h.expect(t, "")
+}
+
+func TestNoLaterStepIsBlamedIfAHostWasOff(t *testing.T) {
+	h := newHost(t, config("a"))
+	end := h.begin(false)
+	h.file, h.Off = config("b"), true
+	end()
+	h.Off = false
+	h.step(config("c"))
+	h.expect(t, "2 modified +[c] -[b]")
+}
+
+func TestCompareMembers(t *testing.T) {
+	before := []harness.Member{{ID: 1}, {ID: 2}, {ID: 3, Learner: true}, {ID: 4}}
+	after := []harness.Member{{ID: 1, Name: "started"}, {ID: 3}, {ID: 4, PeerURLs: []string{"http://m4:2380"}}, {ID: 5}}
+	var changes []string
+	for _, c := range compareMembers(before, after) {
+		changes = append(changes, fmt.Sprint(c.member.ID, " ", c.change))
+	}
+	if got, want := strings.Join(changes, ", "), "2 removed, 3 promoted, 4 updated, 5 added"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
