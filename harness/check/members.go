@@ -168,7 +168,8 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 			return fmt.Sprintf("lists %s, and there is no host of that name", m.Name)
 		}
 		own := ev.Site[at]
-		if text := leadsElsewhere(ev, m.PeerURLs, own.PeerURL, alsoOwn(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })); text != "" {
+		_, excused := lostPeerURL(ev, v) // a member without peers does not use it: see PeerURLKept
+		if text := leadsElsewhere(ev, m.PeerURLs, own.PeerURL, alsoOwn(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })); text != "" && !excused {
 			return fmt.Sprintf("lists %s to its peers at %s", m.Name, text)
 		}
 		if len(m.ClientURLs) == 0 { // a member publishes them once it takes part

@@ -19,7 +19,7 @@ func All() []harness.Check {
 		ReplicasAgree{}, MembersAre{}, MemberReplaced{}, ClusterID{}, NoAlarms{}, AsSafeAsBefore{}, EveryMemberServes{}, ServiceRestored{}, NoOutageBeyondElection{},
 		RevisionsUnique{}, WatcherInformed{}, WatchersAgree{}, CachesFresh{}, LeasesAgree{}, LeaseTermsKept{}, UsersBind{}, OldTokensWork{},
 		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{}, FaultsHealed{}, SpaceFreed{},
-		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{},
+		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{}, PeerURLKept{},
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{},
 	}, OfKubernetes())

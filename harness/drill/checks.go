@@ -46,6 +46,9 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if p.kind.manual {
 		c.addForManualRecovery(p.scenario)
 	}
+	if p.kind.manual && len(p.hosts) == 1 {
+		c.hazards = append(c.hazards, check.PeerURLKept{})
+	}
 	if p.kind.gameDay {
 		c.addForTeam()
 	}

@@ -21,5 +21,6 @@ var hazards = map[string]hazardWords{
 	"pods-undisturbed":   {"Kubernetes deletes healthy pods", "stop kube-controller-manager and kube-scheduler before etcd serves again, and start them a few seconds after kube-apiserver answers"},
 	"informers-current":  {"clients of Kubernetes keep outdated data", "restore with `etcdutl snapshot restore --bump-revision 1000000000 --mark-compacted`, because a restart of the control plane does not reach kubelets and operators"},
 	"objects-kept":       {"Kubernetes objects are lost or outdated", "apply your manifests again, for example from Git, because changes since the backup are lost"},
+	"peer-url-kept":      {"no second member can join", "give `etcdutl snapshot restore` the flags --name, --initial-cluster and --initial-advertise-peer-urls, or run `etcdctl member update ID --peer-urls URL` afterwards"},
 	"endpoints-complete": {"clients do not know every member", "give clients the endpoints of all members"},
 }
