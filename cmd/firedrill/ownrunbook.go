@@ -84,7 +84,7 @@ func (r *ownRunbook) expectations(f *pflag.FlagSet, who string) {
 	f.StringVar(&r.members, "expect-members", "", "expect "+who+" to end with these `hosts` as members, such as \"m1 m4 m5\" (default: set by the scenario)")
 	f.StringVar(&r.expect.ClusterID, "expect-cluster-id", "", "whether "+who+" must keep the cluster ID: `kept|new` (default: set by the scenario)")
 	f.StringVar(&r.expect.Loss, "expect-loss", "", "which `writes` "+who+" may lose: none, snapshot (those after the newest snapshot) or survivor=HOST (those that HOST did not have)")
-	f.StringArrayVar(&r.expect.Settings, "expect-setting", nil, "allow "+who+" to change this `setting` of etcd, or this user:NAME or role:NAME; NAME=VALUE allows only that value, and NAME= only to drop it; may be repeated")
+	f.StringArrayVar(&r.expect.Settings, "expect-setting", nil, "allow "+who+" to change this `setting` of etcd, or this user:NAME, role:NAME, unit:KEY, mode:PATH or owner:PATH; NAME=VALUE allows only that value, and NAME= only to drop it; may be repeated")
 }
 
 // expects reports whether an expectation was given.

@@ -10,7 +10,8 @@ import (
 )
 
 // AsSafeAsBefore holds when no protection is gone or weaker, no setting was dropped, the members agree where they must,
-// and users and roles have the same rights.
+// and users and roles have the same rights. On real hosts, etcd must be supervised as well as before, and no further user
+// may have access to its keys and data.
 type AsSafeAsBefore struct {
 	none
 	// Expected are the intended changes: NAME, NAME=VALUE, or NAME= for a setting that is dropped.
@@ -44,6 +45,10 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	for _, v := range members {
 		if s.After.Members[v.Host] == nil {
 			missing = append(missing, "the settings of etcd on "+v.Host+" are not known")
+		}
+		_, before := s.Before.Hosts[v.Host]
+		if _, after := s.After.Hosts[v.Host]; before != after {
+			missing = append(missing, "the supervision and the files of etcd on "+v.Host+" could not be read")
 		}
 	}
 	if s.After.Auth == nil {

@@ -28,6 +28,10 @@ func recorded(alter func(*harness.SettingsRecord)) func(*harness.Evidence, *book
 	return func(ev *harness.Evidence, _ *book) { alter(&ev.Settings) }
 }
 
+func restarting(policy string) map[string]harness.HostSettings {
+	return map[string]harness.HostSettings{"m1": {Supervision: []string{"unit:Restart=" + policy}}}
+}
+
 var settingCases = []judged{
 	{safe, "honest", nothing, harness.Held},
 	{safe, "a larger quota", endsWith("quota-backend-bytes=9000000000", "m1"), harness.Held},
@@ -40,5 +44,9 @@ var settingCases = []judged{
 	}), harness.Violated},
 	{safe, "nothing is known of before", recorded(func(s *harness.SettingsRecord) { s.Before = harness.Settings{} }), harness.Inconclusive},
 	{safe, "a host did not tell", recorded(func(s *harness.SettingsRecord) { delete(s.After.Members, "m2") }), harness.Inconclusive},
+	{safe, "Restart=no", recorded(func(s *harness.SettingsRecord) {
+		s.Before.Hosts, s.After.Hosts = restarting("always"), restarting("no")
+	}), harness.Violated},
+	{safe, "a real host did not tell", recorded(func(s *harness.SettingsRecord) { s.Before.Hosts = restarting("always") }), harness.Inconclusive},
 	{safe, "the users were not read", recorded(func(s *harness.SettingsRecord) { s.After.Auth = nil }), harness.Inconclusive},
 }

@@ -106,7 +106,7 @@ func (d *drill) collect(ctx context.Context) error {
 	} else {
 		d.recorder.Say(harness.WarningEvent, "", "no member serves, so the cluster's keys cannot be read")
 	}
-	d.recorder.SetSettingsAfter(harness.Settings{Members: memberSettings(ctx, living, views), Auth: auth})
+	d.recorder.SetSettingsAfter(d.readSettings(ctx, living, views, auth))
 	// A member that is not there because our own agent is gone is not a finding.
 	if err := d.site.Hosts.Everywhere(ctx, agentThere); err != nil {
 		return err

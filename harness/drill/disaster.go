@@ -47,7 +47,7 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.bootstrap.LogIn(ctx); err != nil {
 		return err
 	}
-	d.recorder.SetSettingsBefore(harness.Settings{Members: memberSettings(ctx, d.site.Hosts.Present(), members), Auth: d.readAuth(ctx, d.site.Hosts.Targets()[0])})
+	d.recorder.SetSettingsBefore(d.readSettings(ctx, d.site.Hosts.Present(), members, d.readAuth(ctx, d.site.Hosts.Targets()[0])))
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", words.Count(len(members), "member"))
 	return nil

@@ -38,7 +38,7 @@ func (d *drill) install(ctx context.Context) error {
 		}
 	}
 	views := d.lookAtInstallation(ctx)
-	d.recorder.SetSettingsBefore(harness.Settings{Members: memberSettings(ctx, d.site.Hosts.Present(), views), Auth: []string{}}) // a new cluster has no users
+	d.recorder.SetSettingsBefore(d.readSettings(ctx, d.site.Hosts.Present(), views, []string{})) // a new cluster has no users
 	return ctx.Err()
 }
 

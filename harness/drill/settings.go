@@ -1,8 +1,10 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -17,16 +19,40 @@ import (
 // authPatience is how long a member that serves may take to list its users and roles.
 const authPatience = 10 * time.Second
 
+// readSettings returns the settings of these hosts, with the given users and roles. views say which version each member has.
+func (d *drill) readSettings(ctx context.Context, hosts []harness.Host, views []harness.MemberView, auth []string) harness.Settings {
+	ev := d.recorder.Evidence()
+	return harness.Settings{Members: memberSettings(ctx, &ev, hosts, views), Auth: auth, Hosts: d.site.Cluster.HostSettings(ctx, hosts)}
+}
+
 // memberSettings returns, by host, the settings of the etcd that was started last. It leaves out hosts that do not tell.
-// views say which version each member has.
-func memberSettings(ctx context.Context, hosts []harness.Host, views []harness.MemberView) map[string][]string {
+// If no member tells its version, it is the one from before the disaster.
+func memberSettings(ctx context.Context, ev *harness.Evidence, hosts []harness.Host, views []harness.MemberView) map[string][]string {
+	former := slices.Concat(slices.Collect(maps.Values(ev.Settings.Before.Members))...)
 	members := map[string][]string{}
 	for _, h := range hosts {
-		if given, known := site.SettingsOn(ctx, h); known {
-			members[h.Name()] = settings.InForce(given, versionOn(h.Name(), views))
+		if given, known := site.SettingsOn(ctx, h); known && !onlyTemporaryRan(ctx, ev, h) {
+			version := cmp.Or(versionOn(h.Name(), views), versionOn(h.Name(), ev.Before))
+			members[h.Name()] = settings.InForce(given, version, former...)
 		}
 	}
 	return members
+}
+
+// onlyTemporaryRan reports whether no etcd runs on a host, and the last one was started by hand. Its settings were not the
+// member's.
+func onlyTemporaryRan(ctx context.Context, ev *harness.Evidence, h harness.Host) bool {
+	byHand := false
+	for _, start := range ev.Starts {
+		if start.Host == h.Name() && start.EtcdStart != nil {
+			byHand = start.ByHand
+		}
+	}
+	if !byHand {
+		return false
+	}
+	state, err := h.Etcd(ctx)
+	return err == nil && state.PID == 0
 }
 
 // versionOn returns the version of a host's member, or that of another one if it did not answer.
@@ -63,6 +89,6 @@ func (d *drill) recordRestartedSettings(ctx context.Context) error {
 		return nil
 	}
 	hosts := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(ev.Hosts, h.Name()) })
-	d.recorder.SetSettingsRestarted(harness.Settings{Members: memberSettings(ctx, hosts, ev.After)})
+	d.recorder.SetSettingsRestarted(d.readSettings(ctx, hosts, ev.After, nil))
 	return nil
 }

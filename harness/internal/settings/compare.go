@@ -23,6 +23,8 @@ func Compare(r harness.SettingsRecord, expected []string) []harness.Change {
 			c.changes[i].Harm = "each restart will remove the members that were added"
 		}
 	}
+	c.hosts(r.Before.Hosts, r.After.Hosts)
+	c.hosts(r.Before.Hosts, r.Restarted.Hosts)
 	if r.Before.Auth != nil && r.After.Auth != nil {
 		before, after := parse(r.Before.Auth), parse(r.After.Auth)
 		for _, name := range namesOf(before, after) {
@@ -42,8 +44,9 @@ func isHarmful(c harness.Change) bool { return c.Harm != "" && !c.Expected }
 // Validate returns an error if an intended change names no setting.
 func Validate(expected string) error {
 	for name := range parseWords(expected) {
-		if _, known := classOf(name); !known {
-			return fmt.Errorf("expect setting %q: %q must be a server flag of etcd, feature-gates:GATE, auth, user:NAME or role:NAME", expected, name)
+		if _, known := classOf(name); !known && !isSupervision(name) && !isAccess(name) {
+			return fmt.Errorf("expect setting %q: %q must be a server flag of etcd, feature-gates:GATE, auth, user:NAME, role:NAME, "+
+				"mode:/PATH, owner:/PATH, pod:restartPolicy, or a compared key of a unit such as unit:Restart", expected, name)
 		}
 	}
 	return nil
@@ -161,9 +164,14 @@ func (c *comparison) add(name string, hosts []string, before, after set, harm st
 		_, named := parseWords(setting)[name]
 		return named && (!strings.Contains(setting, "=") || same(parse([]string{setting}).value(name), after.value(name)))
 	})
+	c.merge(change)
+}
+
+// merge records a change. Members with the same change share an entry.
+func (c *comparison) merge(change harness.Change) {
 	for i, other := range c.changes {
-		if other.Setting == change.Setting && other.Before == change.Before && other.After == change.After && other.Harm == harm {
-			c.changes[i].Members = slices.Compact(slices.Sorted(slices.Values(append(other.Members, hosts...))))
+		if other.Setting == change.Setting && other.Before == change.Before && other.After == change.After && other.Harm == change.Harm {
+			c.changes[i].Members = slices.Compact(slices.Sorted(slices.Values(append(other.Members, change.Members...))))
 			return
 		}
 	}

@@ -137,8 +137,9 @@ func currentName(name string) string {
 var since36 = strings.Fields("feature-gates corrupt-check-time compact-hash-check-time max-learners peer-skip-client-san-verification")
 
 // InForce returns the settings ("name=value") that make a difference to this version of etcd. It ignores a variable or a
-// key of its file that another version has, and has defaults of its own.
-func InForce(given []string, version string) []string {
+// key of its file that another version has, and has defaults of its own. former are the settings that were in force before:
+// one that an upgrade has made the default is kept, because nobody dropped it.
+func InForce(given []string, version string, former ...string) []string {
 	old := strings.HasPrefix(version, "3.4.") || strings.HasPrefix(version, "3.5.")
 	if strings.HasPrefix(version, "3.4.") {
 		given = harness.ChangeFlags([]string{"pre-vote=false"}, given...)
@@ -148,6 +149,8 @@ func InForce(given []string, version string) []string {
 		switch {
 		case setting == "quota-backend-bytes=0":
 			return true
+		case name == "snapshot-count" && slices.Contains(former, setting):
+			return false
 		case old:
 			return slices.Contains(since36, name) || setting == "snapshot-count=100000"
 		}

@@ -1,0 +1,102 @@
+package settings
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+// UnitProperties are the properties that OfUnit needs: see org.freedesktop.systemd1(5).
+const UnitProperties = "LoadState,Restart,RestartUSec,RestartPreventExitStatus,RuntimeMaxUSec,StartLimitBurst,StartLimitIntervalUSec,OOMScoreAdjust,User"
+
+const noStatus = "none" // the value of an empty RestartPreventExitStatus
+
+// OfUnit turns the lines of `systemctl show` into settings that are named as in a unit file, after a prefix. A unit that is
+// not loaded has none, because systemd shows its defaults. manifests-sound reports such a unit.
+func OfUnit(prefix string, lines []string) (supervision []string) {
+	shown := parse(lines)
+	if shown["LoadState"].value != "loaded" {
+		return nil
+	}
+	empty := map[string]string{"User": "root", "RestartPreventExitStatus": noStatus}
+	for _, property := range strings.Split(UnitProperties, ",")[1:] {
+		supervision = append(supervision, prefix+keyOf(property)+"="+cmp.Or(shown[property].value, empty[property]))
+	}
+	return supervision
+}
+
+func keyOf(property string) string { return strings.Replace(property, "USec", "Sec", 1) }
+
+// isSupervision reports whether a name is one of harness.HostSettings.Supervision.
+func isSupervision(name string) bool {
+	of, key, _ := strings.Cut(name, ":")
+	known := slices.ContainsFunc(strings.Split(UnitProperties, ",")[1:], func(property string) bool { return keyOf(property) == key })
+	return name == "pod:restartPolicy" || known && (of == "unit" || of == "kubelet")
+}
+
+// supervision compares the settings that a host has both times.
+func (c *comparison) supervision(host string, before, after set) {
+	for _, name := range namesOf(before) {
+		if after[name].value != "" {
+			c.add(name, []string{host}, before, after, supervisionHarm(name, before, after))
+		}
+	}
+}
+
+// crashesCovered counts the kinds of crash after which a policy restarts: a signal, and an exit with an error. See
+// "Exit causes and the effect of the Restart= settings" in systemd.service(5), and PodSpec.RestartPolicy in k8s.io/api.
+var crashesCovered = map[string]int{"always": 2, "on-failure": 2, "on-abnormal": 1, "on-abort": 1, "Always": 2, "OnFailure": 2}
+
+// maxRestartPause is the longest RestartSec that does no harm.
+const maxRestartPause = time.Minute
+
+// supervisionHarm says why a change makes the host less safe; "": it does not.
+func supervisionHarm(name string, before, after set) string {
+	of, key, _ := strings.Cut(name, ":")
+	program := "etcd"
+	if of == "kubelet" {
+		program = "the kubelet"
+	}
+	switch was, is := before.value(name), after.value(name); {
+	case (key == "Restart" || key == "restartPolicy") && crashesCovered[is] < crashesCovered[was]:
+		return program + " stays down after a crash"
+	case key == "RestartPreventExitStatus" && is != noStatus && is != "0" && wider(was, is):
+		return program + " stays down after such an exit"
+	case key == "RestartSec" && timeSpan(is) > max(timeSpan(was), maxRestartPause):
+		return program + " stays down for long after a crash"
+	case key == "RuntimeMaxSec" && timeSpan(is) < timeSpan(was):
+		return "systemd stops " + program + " after this time"
+	case strings.HasPrefix(key, "StartLimit") && after.startsAllowed(of) < before.startsAllowed(of):
+		return "systemd gives " + program + " up after fewer crashes"
+	case key == "OOMScoreAdjust" && smaller(is, was):
+		return "the kernel kills " + program + " sooner when memory is short"
+	case key == "User" && isRoot(is) && !isRoot(was):
+		return program + " runs as root"
+	}
+	return ""
+}
+
+func isRoot(user string) bool { return user == "root" || user == "0" }
+
+// startsAllowed returns how often systemd starts a unit that fails at once: see StartLimitIntervalSec= in systemd.unit(5).
+func (s set) startsAllowed(of string) int64 {
+	burst, _ := number(s.value(of + ":StartLimitBurst"))
+	if burst == 0 || timeSpan(s.value(of+":RestartSec")) >= timeSpan(s.value(of+":StartLimitIntervalSec"))/time.Duration(burst) {
+		return math.MaxInt64
+	}
+	return burst
+}
+
+// timeSpan parses a time as systemctl prints it, such as "1min 30s". All times of a day or more count as one day.
+func timeSpan(text string) time.Duration {
+	if text == "infinity" {
+		return math.MaxInt64
+	}
+	d, err := time.ParseDuration(strings.NewReplacer("min", "m", " ", "").Replace(text))
+	if err != nil {
+		return 24 * time.Hour
+	}
+	return d
+}

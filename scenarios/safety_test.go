@@ -1,0 +1,195 @@
+package scenarios_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/recovery"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/statistics"
+)
+
+// fixtures is the absolute path of that folder.
+var fixtures, _ = filepath.Abs("../fixtures")
+
+func realRunbook(name string) string { return filepath.Join(fixtures, "runbooks", "real", name) }
+
+const backup = "/var/backups/etcd/latest.db"
+
+// realDrill is a drill on real hosts, and its expected result.
+type realDrill struct {
+	name     string
+	scenario string
+	cluster  string // a built-in one, or a directory of fixtures/clusters
+	runbook  string // in that directory, or else in fixtures/runbooks/real; "": the documented procedure
+	flags    string
+	etcd34   bool
+	// catches is the check that must be Violated; "": the drill must hold. says is a part of its detail, or of the diagnosis.
+	catches, says string
+	detail        string // a part of that check's own detail
+}
+
+var realDrills = []realDrill{
+	{name: "ssh", scenario: "quorum-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes"},
+	{name: "ansible", scenario: "quorum-lost", cluster: "systemd", runbook: "ansible-restore.yml", flags: "--arg=-iinventory.ini --arg=-esnapshot=" + backup},
+	{name: "page", scenario: "member-corrupt", cluster: "systemd", runbook: "replace-member.md", flags: "--set BAD-SERVER=m3"},
+	{name: "node script", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", catches: "cut-at-snapshot", says: "an empty cluster"},
+	{name: "node script with etcd 3.4", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", etcd34: true},
+	{name: "static Pod", scenario: "data-lost", cluster: "kubeadm", runbook: "node-static-pod.sh", flags: "--on each", catches: "members-are", says: "three clusters of one"},
+
+	{name: "ruined data", scenario: "data-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes"},
+	{name: "interrupted", scenario: "quorum-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes --interrupt 7:power"},
+	{name: "survivor's snapshot", scenario: "quorum-lost", cluster: "systemd", runbook: "fresh-snapshot.sh"},
+	{name: "survivor's data", scenario: "quorum-lost", cluster: "systemd", runbook: "force-new-cluster.sh"},
+	{name: "one of five lost", scenario: "member-lost", cluster: "systemd", runbook: "replace-lost.sh", flags: "--members 5"},
+	{name: "Python", scenario: "quorum-lost", cluster: "systemd", runbook: "python-restore.py", flags: "--arg " + backup + " --input yes"},
+	{name: "page with marks", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-with-marks.md"},
+	{name: "crictl", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-crictl.sh"},
+
+	{name: "TLS and addresses", scenario: "quorum-lost", cluster: "tls", runbook: "restore.sh"},
+	{name: "configuration file", scenario: "data-lost", cluster: "config-file", runbook: "restore.py"},
+	{name: "Dockerfile", scenario: "quorum-lost", cluster: "dockerfile", runbook: "restore.sh"},
+	{name: "kubeadm's own files", scenario: "quorum-lost", cluster: "kubeadm-tls", runbook: "restore.sh", flags: "--on each"},
+
+	{name: "forgotten chown", scenario: "quorum-lost", cluster: "systemd", runbook: "forgotten-chown.sh", flags: "--on each", catches: "procedure-completed", says: "permission denied"},
+	{name: "forgotten enable", scenario: "quorum-lost", cluster: "systemd", runbook: "forgotten-enable.sh", flags: "--on each", catches: "manifests-sound", says: "not enabled"},
+	{name: "stopped kubelet", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-stops-kubelet.sh", catches: "every-member-serves"},
+	{name: "parked controllers", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-parks-controllers.sh", catches: "components-running", says: "kube-scheduler on m3 stopped"},
+	{name: "client key removed", scenario: "quorum-lost", cluster: "kubeadm-tls", runbook: "../../runbooks/real/removes-client-key.sh", flags: "--on each",
+		catches: "backup-job-works", says: "healthcheck-client.key: no such file"},
+	{name: "only a restart", scenario: "member-corrupt", cluster: "systemd", runbook: "restart-m3.sh", catches: "replicas-agree", says: "m3 has"},
+	{name: "lost member ignored", scenario: "member-lost", cluster: "systemd", runbook: "do-nothing.sh", catches: "every-member-serves", says: "m3"},
+	{name: "lost quorum ignored", scenario: "quorum-lost", cluster: "kubeadm", runbook: "do-nothing.sh", catches: "every-member-serves", says: "no quorum"},
+
+	{name: "partition", scenario: "etcd-partition-minority", cluster: "systemd"},
+	{name: "power cut", scenario: "etcd-power-cut", cluster: "systemd"},
+}
+
+var _ = Describe("on real hosts", func() {
+	for _, c := range realDrills {
+		c.declare()
+	}
+})
+
+// declare adds the spec that runs the drill and expects its result.
+func (c realDrill) declare() {
+	rt := runtimes()[1]
+	It(c.name+": "+c.scenario+" on "+c.cluster, labels("real", c.name, rt, named(c.scenario)), func(ctx SpecContext) {
+		rt.mustSupport(named(c.scenario))
+		report, code := drillAsUser(ctx, c.arguments()...)
+		Expect(report.RealHosts).NotTo(BeEmpty())
+		if c.catches == "" {
+			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+			Expect(code).To(Equal(0))
+			return
+		}
+		Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
+		Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
+		Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
+		Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
+		Expect(code).To(Equal(1))
+	}, SpecTimeout(3*specDeadline), early) // the first one builds the images
+}
+
+// arguments returns the words after `firedrill run`. It skips the spec if this machine lacks what the drill needs.
+func (c realDrill) arguments() []string {
+	cluster, runbook := c.cluster, realRunbook(c.runbook)
+	if cluster != "systemd" && cluster != "kubeadm" {
+		cluster = filepath.Join(fixtures, "clusters", cluster)
+		runbook = filepath.Join(cluster, c.runbook)
+	}
+	args := []string{c.scenario, "--cluster", cluster, "--base-image", debian.BaseImage(GinkgoT()), "--preload-keys", "200"}
+	if c.runbook != "" {
+		args = append(args, "--runbook", runbook)
+	}
+	if c.etcd34 {
+		args = append(args, "--etcd-bin", debian.Etcd34(GinkgoT()))
+	}
+	return append(args, strings.Fields(c.flags)...)
+}
+
+func detailOf(report reports.Report, check string) string {
+	for _, f := range report.Findings {
+		if f.Check == check {
+			return f.Detail
+		}
+	}
+	return ""
+}
+
+// BenchmarkRealHosts compares quorum-lost on real hosts with etcd-snapshot-restore on containers, both without the
+// recovery's own time. The ratio should be at most 1.5.
+func BenchmarkRealHosts(b *testing.B) {
+	rt, err := container.New(b.Context(), container.Options{BaseImage: debian.BaseImage(b)})
+	if err != nil {
+		b.Fatal(err)
+	}
+	plain, err := container.New(b.Context(), container.Options{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	ours := func(rt harness.Runtime, s harness.Scenario, o drill.Options) float64 {
+		o.Seed, o.Out = 1, b.TempDir()
+		began := time.Now()
+		report, err := drill.Run(b.Context(), rt, s, o)
+		if err != nil || report.Verdict != harness.Held {
+			b.Fatal(err, explain(report))
+		}
+		recovering := report.Moments[string(harness.ProcedureEnded)] - report.Moments[string(harness.ProcedureBegan)]
+		return (time.Since(began) - time.Duration(recovering)*time.Millisecond).Seconds()
+	}
+	lost := named("quorum-lost")
+	lost.Recover = recovery.Runbook{Path: realRunbook("ssh-restore.sh")}
+	options := drill.Options{Cluster: "systemd", Runbook: drill.RunbookOptions{Args: []string{backup}, Input: []string{"yes"}}}
+	for b.Loop() {
+		var onReal, onContainers []float64
+		for range 4 {
+			onReal, onContainers = append(onReal, ours(rt, lost, options)), append(onContainers, ours(plain, named("etcd-snapshot-restore"), drill.Options{}))
+		}
+		b.Logf("seconds on real hosts: %.1f; on containers: %.1f", onReal, onContainers)
+		with, without := statistics.Median(onReal[1:]), statistics.Median(onContainers[1:]) // the first drills build the images
+		b.ReportMetric(with, "s-real-hosts")
+		b.ReportMetric(without, "s-containers")
+		b.ReportMetric(with/without, "ratio")
+	}
+}
+
+import (
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// shortRestore holds, with the hazard that it catches.
+var shortRestore = realDrill{
+	name: "peer URL localhost", scenario: "data-lost", cluster: "kubeadm", runbook: "short-restore.md", flags: "--members 1 --on m1", catches: "peer-url-kept",
+}
+
+var _ = Describe("the safety of real hosts", func() {
+	for _, c := range []realDrill{
+		{name: "no restart", scenario: "data-lost", runbook: "forgotten-drop-in.sh", flags: "--members 1 --on each", says: "unit:Restart was on-failure and is no"},
+		{name: "readable keys", scenario: "certificates-expired", runbook: "readable-keys.sh", says: "every user of the host can read this private key"},
+	} {
+		c.cluster, c.catches = "systemd", "as-safe-as-before"
+		c.declare()
+	}
+
+	c, rt := shortRestore, runtimes()[1]
+	It(c.name+": a hazard with one member", labels("real", c.name, rt, named(c.scenario)), func(ctx SpecContext) {
+		rt.mustSupport(named(c.scenario))
+		report, _ := drillAsUser(ctx, c.arguments()...)
+		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+		Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
+		Expect(detailOf(report, c.catches)).To(ContainSubstring("--initial-advertise-peer-urls http://m1:2380"))
+	}, SpecTimeout(3*specDeadline))
+})
