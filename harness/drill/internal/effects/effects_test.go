@@ -15,15 +15,17 @@ import (
 // host has one file, and an etcd that accepts connections and never answers.
 type host struct {
 	*sitetest.Host
-	file    etcdfiles.File
-	etcd    net.Listener
-	tracker *Tracker
-	steps   int
+	file        etcdfiles.File
+	etcd        net.Listener
+	tracker     *Tracker
+	steps       int
+	inspections int
 }
 
 func (h *host) ClientAddress() string { return h.etcd.Addr().String() }
 
 func (h *host) Inspect(context.Context, etcdfiles.Query) (etcdfiles.State, error) {
+	h.inspections++
 	if h.Off {
 		return etcdfiles.State{}, harness.ErrHostOff
 	}
@@ -46,7 +48,7 @@ func newHost(t *testing.T, file etcdfiles.File) *host {
 
 func (h *host) begin(looks bool) (end func()) {
 	h.steps++
-	return h.tracker.Begin(context.Background(), Step{Record: harness.StepRecord{Number: h.steps, Host: "m1", Looks: looks}})
+	return h.tracker.Begin(context.Background(), Step{Record: harness.StepRecord{Number: h.steps, Host: "m1", Place: "a.sh:1", Looks: looks}})
 }
 
 // step runs a step that leaves this file.
@@ -106,6 +108,18 @@ func TestAReadingStepLeavesEffectsToAWritingOne(t *testing.T) {
 	endReader()
 	endWriter()
 	h.expect(t, "1 modified +[b] -[a]")
+}
+
+func TestALoopThatOnlyReadsIsNotFollowedToItsEnd(t *testing.T) {
+	h := newHost(t, config("a"))
+	for range 10 * maxIdle {
+		h.begin(true)()
+	}
+	if h.inspections != maxIdle+1 {
+		t.Errorf("got %d inspections, want %d", h.inspections, maxIdle+1)
+	}
+	h.step(config("b"))
+	h.expect(t, "101 modified +[b] -[a]")
 }
 
 func TestNoStepIsBlamedForAFault(t *testing.T) {

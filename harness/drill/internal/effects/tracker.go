@@ -28,7 +28,15 @@ type Tracker struct {
 	mu      sync.Mutex
 	running []*Step
 	hosts   map[string]*hostFiles
+	idle    map[line]int // how often a line that only reads has run without an effect
 }
+
+// line is a line of a runbook on one host.
+type line struct{ host, place string }
+
+// maxIdle is how often such a line is followed by a look. It keeps long loops fast. The first rounds get one, because an
+// `echo` writes to a file if its block is redirected.
+const maxIdle = 10
 
 // hostFiles is the last look at a host.
 type hostFiles struct {
@@ -41,7 +49,7 @@ type hostFiles struct {
 
 // New returns a tracker, which the caller closes.
 func New(s *site.Site) *Tracker {
-	return &Tracker{site: s, members: newMembers(s), hosts: map[string]*hostFiles{}}
+	return &Tracker{site: s, members: newMembers(s), hosts: map[string]*hostFiles{}, idle: map[line]int{}}
 }
 
 // Close ends the connections to the members.
@@ -50,9 +58,9 @@ func (t *Tracker) Close() { t.members.close() }
 // Begin is called before a step may run, and end before the next one may.
 func (t *Tracker) Begin(ctx context.Context, s Step) (end func()) {
 	ctx = context.WithoutCancel(ctx) // the step's caller may hang up
-	t.mu.Lock()
-	t.running = append(t.running, &s)
-	t.mu.Unlock()
+	if !t.admit(&s) {
+		return func() {}
+	}
 	t.onHostsOf(s, func(h harness.Host, last *hostFiles) []harness.StepEffect {
 		if !t.isCurrent(h, last) {
 			t.look(ctx, h, last) // no step has made these changes
@@ -63,6 +71,17 @@ func (t *Tracker) Begin(ctx context.Context, s Step) (end func()) {
 		t.members.connect()
 	}
 	return func() { t.end(ctx, &s) }
+}
+
+// admit notes that a step runs, unless it needs no look.
+func (t *Tracker) admit(s *Step) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if s.Record.Looks && t.idle[line{s.Record.Host, s.Record.Place}] >= maxIdle {
+		return false
+	}
+	t.running = append(t.running, s)
+	return true
 }
 
 func (t *Tracker) end(ctx context.Context, s *Step) {
@@ -88,6 +107,9 @@ func (t *Tracker) end(ctx context.Context, s *Step) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.running = slices.DeleteFunc(t.running, func(other *Step) bool { return other == s })
+	if s.Record.Looks && s.Record.Place != "" && len(found) == 0 {
+		t.idle[line{s.Record.Host, s.Record.Place}]++
+	}
 }
 
 // yields reports whether a step leaves the look to another one that still runs, because only that is a likely cause.
