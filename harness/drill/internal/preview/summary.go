@@ -30,8 +30,10 @@ func (r *review) summarizeCluster() {
 	if r.etcd.Version != "" {
 		etcd += " " + r.etcd.Version
 	}
+	// A file beside the nodes' directories is usually the runbook, which is copied on its own.
+	ofNodes := slices.DeleteFunc(slices.Clone(c.LeftOut), func(f userdir.Omitted) bool { return !strings.Contains(f.Name, "/") })
 	r.summarize("cluster", fmt.Sprintf("%s: %s as %s on %s", c.Name, etcd, cmp.Or(c.Members[0].Unit, "a static Pod"), words.And(hosts)),
-		fmt.Sprintf("ssh user %s, newest backup at %s", c.SSHUser, c.Backup), notCopied(c.LeftOut))
+		fmt.Sprintf("ssh user %s, newest backup at %s", c.SSHUser, c.Backup), notCopied(ofNodes))
 	r.summarize("note", slices.DeleteFunc(slices.Clone(c.Notes), r.isAboutFirstStart)...)
 }
 
