@@ -41,7 +41,16 @@ func Shim(args []string) error {
 	if IsServer(r.Args) {
 		_ = r.send()
 	}
+	if isFiredrill(program) { // it is etcd only under that name, and the unit may say etcd-v3.5.21
+		r.Args[0] = path.Join(path.Dir(r.Args[0]), "etcd")
+	}
 	return fmt.Errorf("run %s: %w", program, syscall.Exec(program, r.Args, r.Env))
+}
+
+func isFiredrill(program string) bool {
+	info, err := os.Stat(program)
+	ours, ourErr := os.Stat(realhost.Program)
+	return err == nil && ourErr == nil && os.SameFile(info, ours)
 }
 
 // Hook returns when the Watcher has looked at the unit.
