@@ -216,6 +216,9 @@ func (d *drill) detect(ctx context.Context) error {
 	} else if d.judges(check.DataStillThere{}) && len(d.recorder.Evidence().Survivors) == 0 {
 		d.readSurvivors(ctx) // on a busy machine the patience ends before the first answer
 	}
+	if !wantsQuorumLoss {
+		d.awaitElection(ctx)
+	}
 	return nil
 }
 
@@ -247,7 +250,7 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 		return false
 	}
 	others := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return slices.Contains(struck, h) })
-	return len(others) > 0 && !slices.ContainsFunc(d.site.Hosts.Client().Look(ctx, others), func(v harness.MemberView) bool { return !v.Serves })
+	return len(others) > 0 && d.eachServes(ctx, others)
 }
 
 // list asks for the member list while the monitor's probe runs, so that it costs no time. The returned function waits for

@@ -1,0 +1,30 @@
+package drill
+
+import (
+	"context"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// awaitElection waits until the members that were not struck serve, if they are a majority with a long election timeout.
+// The disaster may have cost them their leader, and a runbook is not written for the seconds in which they elect another.
+func (d *drill) awaitElection(ctx context.Context) {
+	slack := d.site.Pace().ElectionSlack()
+	others := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return d.wasStruck(h.Name()) })
+	if slack == 0 || len(others) <= len(d.plan.hosts)/2 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, detectPatience+slack)
+	defer cancel()
+	// If they never serve, that is part of the disaster.
+	_ = wait.Until(ctx, 2*wait.Often, "the other members serve", func(ctx context.Context) (bool, string) {
+		return d.eachServes(ctx, others), ""
+	})
+}
+
+// eachServes looks once whether the members on these hosts serve.
+func (d *drill) eachServes(ctx context.Context, hosts []harness.Host) bool {
+	return !slices.ContainsFunc(d.site.Hosts.Client().Look(ctx, hosts), func(v harness.MemberView) bool { return !v.Serves })
+}
