@@ -11,28 +11,35 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
+	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/render"
+	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// releasedResults unpacks the results that release 17e04ad stored, a directory each, and returns their parent. The drills
-// are those that harness/drill judges again. testdata/released has rehearsals, a sweep, and the output of that release's
-// commands for them.
+// releasedResults unpacks the results that the releases since 17e04ad stored, a directory each, and returns their parent.
+// The drills are those that harness/drill judges again. testdata/released has rehearsals, a sweep, the output of the
+// releases' commands for them, and their samples of clusters and pages.
 func releasedResults(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	drills, err := filepath.Glob("../../harness/drill/testdata/released/17e04ad-*.zip")
-	if err != nil || len(drills) == 0 {
-		t.Fatalf("no stored drills: %v", err)
+	var files []string
+	for _, commit := range []string{"17e04ad", "df77d88"} {
+		drills, err := filepath.Glob("../../harness/drill/testdata/released/" + commit + "-*.zip")
+		if err != nil || len(drills) == 0 {
+			t.Fatalf("no stored drills of %s: %v", commit, err)
+		}
+		files = slices.Concat(files, drills, []string{"testdata/released/" + commit + "-results.zip"})
 	}
-	for _, file := range append(drills, "testdata/released/17e04ad-results.zip") {
+	for _, file := range files {
 		stored, err := zip.OpenReader(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "17e04ad-"), ".zip")
+		_, name, _ := strings.Cut(strings.TrimSuffix(filepath.Base(file), ".zip"), "-")
 		if name != "results" {
 			name = filepath.Join("drills", name)
 		}
@@ -73,7 +80,7 @@ func TestReleasedDrillsAreReadWhole(t *testing.T) {
 func TestReleasedRehearsalsAndSweepsAreReadWhole(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(releasedResults(t), "results")
-	for _, name := range []string{"rehearsal-held", "rehearsal-violated"} {
+	for _, name := range []string{"rehearsal-held", "rehearsal-violated", "rehearsal-packed"} {
 		file := filepath.Join(dir, name+".json")
 		rehearsal := readDocument(t, file).Rehearsal
 		expectKept(t, file, rehearsal, everyText)
@@ -127,6 +134,20 @@ func TestReleasedResultsAreSummedUpAlike(t *testing.T) {
 	for _, want := range []string{"etcd-snapshot-restore", "etcd-partition-minority", "etcd-power-cut", "every-minute", "backup.db"} {
 		if code != exitHeld || !strings.Contains(page, want) {
 			t.Errorf("report record: exit %d, want a page with %s: %s", code, want, said)
+		}
+	}
+}
+
+// The directories of clusters and the marks of pages that a release accepted are still accepted.
+func TestReleasedClustersAndPagesAreAccepted(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(releasedResults(t), "results")
+	disasters := scenarios.Disasters()
+	lost := disasters[slices.IndexFunc(disasters, func(s harness.Scenario) bool { return s.Name == "quorum-lost" })]
+	lost.Recover = recovery.Runbook{Path: filepath.Join(dir, "restore-with-marks.md")}
+	for _, name := range []string{"config-file", "dockerfile", "kubeadm-tls", "tls"} {
+		if err := drill.Validate(lost, drill.Options{Cluster: filepath.Join(dir, "clusters", name)}); err != nil {
+			t.Errorf("cluster %s: %v", name, err)
 		}
 	}
 }
