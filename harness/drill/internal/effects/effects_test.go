@@ -101,6 +101,13 @@ func TestDataThatEtcdMakesAreNoEffect(t *testing.T) {
 	h.expect(t, "1 removed; 3 replaced; 3 owner root")
 }
 
+func TestOpeningTheFilesInADirectoryChangesItsMode(t *testing.T) {
+	h, opened := newHost(t, data("old", "root")), data("old", "etcd")
+	opened.Readers = []string{harness.AllUsers}
+	h.step(opened)
+	h.expect(t, "1 owner etcd; 1 mode 0700")
+}
+
 func TestAReadingStepLeavesEffectsToAWritingOne(t *testing.T) {
 	h := newHost(t, config("a"))
 	endWriter, endReader := h.begin(false), h.begin(true)

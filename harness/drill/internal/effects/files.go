@@ -31,7 +31,7 @@ func (f *files) update(now etcdfiles.State, byEtcd bool) (found []harness.StepEf
 		}
 		found = append(found, accessChanges(was, is)...)
 		if is.Mode == "" {
-			is.Text, is.Mode, is.Owner = was.Text, was.Mode, was.Owner
+			is.Text, is.Mode, is.Owner, is.Readers = was.Text, was.Mode, was.Owner, was.Readers
 		}
 		known[path] = is
 	}
@@ -85,7 +85,8 @@ func accessChanges(was, is etcdfiles.File) (found []harness.StepEffect) {
 	}
 	sameFile := was.Owner == is.Owner && was.Identity == is.Identity && is.Identity != ""
 	sameAccess := slices.Equal(was.Readers, is.Readers) && slices.Equal(was.Writers, is.Writers)
-	if was.Mode != is.Mode || sameFile && !sameAccess {
+	opened := slices.Contains(is.Readers, harness.AllUsers) && !slices.Contains(was.Readers, harness.AllUsers)
+	if was.Mode != is.Mode || opened || sameFile && !sameAccess {
 		found = append(found, harness.StepEffect{Object: is.Object, Name: is.Path, Change: harness.ChangeMode, Before: was.Mode, After: is.Mode})
 	}
 	return found
