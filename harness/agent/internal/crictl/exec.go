@@ -79,7 +79,23 @@ func (c container) enter(args []string, streams harness.Streams) error {
 			return err
 		}
 	}
-	return c.run(process{args: args, env: append([]string{"HOME=/root"}, c.pod.Env...), dir: c.pod.Dir, streams: streams})
+	err := c.run(process{args: args, env: append([]string{"HOME=/root"}, c.pod.Env...), dir: c.pod.Dir, streams: streams})
+	if file := c.unmounted(args[1:]); err != nil && file != "" && !errors.Is(err, errNotInImage) {
+		return fmt.Errorf("%w: the Pod does not mount the host's %s", err, file)
+	}
+	return err
+}
+
+// unmounted returns a file in the arguments that the host has and the container lacks, or "". Programs do not count.
+func (c container) unmounted(args []string) string {
+	for _, word := range strings.FieldsFunc(strings.Join(args, " "), func(r rune) bool { return strings.ContainsRune(" \n;='\"", r) }) {
+		info, onHost := os.Stat(word)
+		_, inside := os.Stat(c.onHost("/", word))
+		if path.IsAbs(word) && onHost == nil && inside != nil && info.Mode()&0o111 == 0 {
+			return word
+		}
+	}
+	return ""
 }
 
 // run runs a program, if the image has it.

@@ -51,6 +51,7 @@ func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
 		{older, sh("cd /var/lib/etcd; cp db /new/db; read a </new/db; echo $a * /var/lib/etcd/d*"), "", `^data db /var/lib/etcd/db\n<nil>`},
 		{older, sh("umask 077; ETCDCTL_KEY=/var/lib/etcd/k etcdctl snapshot save /backup/a 2>/dev/null"), "", `^snapshot save /root/backup/a /data/k\n<nil>`},
 		{older, sh("test -r /var/lib/etcd/db; ! test -e /usr/bin/env && ! command -v cat"), "", `^<nil>`},
+		{older, sh("cp /etc/group /tmp/a"), "", `exit status 1: the Pod does not mount the host's /etc/group$`},
 		{older, []string{"sh"}, "etcdctl version\nexit 3\necho on\n", `^version\nexit status 3$`},
 		{"ours/store:1", []string{"cat", "/var/lib/etcd/db"}, "", `^data\n<nil>`},
 	} {
