@@ -47,7 +47,7 @@ const (
 var shared = []string{"ours/harness/hint", "ours/harness/words", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // realHosts are the packages that describe real hosts.
-var realHosts = []string{"ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/realhost", "ours/harness/internal/staticpod", "ours/harness/internal/supervisor"}
+var realHosts = []string{"ours/harness/internal/etcdstart", "ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/realhost", "ours/harness/internal/staticpod", "ours/harness/internal/supervisor"}
 
 var borders = []border{
 	{
