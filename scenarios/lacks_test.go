@@ -1,0 +1,44 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+var _ = Describe("on machines that lack something", func() {
+	for _, c := range []struct {
+		drill            realDrill
+		want             harness.Verdict
+		fatal, tolerated string
+	}{
+		{realDrill{name: "tolerated.sh"}, harness.Held, "", "in-pipe, /opt/bin/by-path, by-sudo, by-env, by-xargs, by-timeout, by-ssh, by-sudo-bash, by-dash, " +
+			"patroni, iptables, mount, by-python, by_import, hooks.invalid, backups.invalid, a package repository"},
+		{realDrill{name: "loop.sh", flags: "--on db-1"}, harness.Inconclusive, "kubectl", ""},
+		{realDrill{name: "play.yml"}, harness.Inconclusive, "kubectl", "by-command, by-shell, json_query, community.general.counter, hooks.invalid"},
+		{realDrill{name: "collection.yml"}, harness.Inconclusive, "community.general.ini_file", ""},
+		{realDrill{name: "pause.yml"}, harness.Inconclusive, "pause", ""},
+		{realDrill{name: "module.py", flags: "--on db-1"}, harness.Inconclusive, "docopt", ""},
+		{realDrill{name: "typo.sh"}, harness.Violated, "", "kubectl"},
+		{realDrill{name: "harm.sh", scenario: "member-lost", cluster: "systemd", runbook: "../../clusters/testdata/lacks/harm.sh"}, harness.Violated, "aws", ""},
+	} {
+		d, rt := c.drill, runtimes()[1]
+		d.scenario, d.cluster, d.runbook = cmp.Or(d.scenario, "data-lost"), cmp.Or(d.cluster, "testdata/lacks"), cmp.Or(d.runbook, d.name)
+		It(d.name+" is "+c.want.String(), labels("real", d.name, rt, named(d.scenario)), func(ctx SpecContext) {
+			rt.mustSupport(named(d.scenario))
+			report, _ := drillAsUser(ctx, d.arguments()...)
+			Expect(report.Verdict).To(Equal(c.want), "%s", explain(report))
+			byFatality := map[bool][]string{}
+			for _, l := range report.Lacks {
+				byFatality[l.Fatal] = append(byFatality[l.Fatal], l.Name)
+				Expect(l.Place).To(HavePrefix(d.name + ":"))
+			}
+			Expect(strings.Join(byFatality[true], ", ")).To(Equal(c.fatal))
+			Expect(strings.Split(strings.Join(byFatality[false], ", "), ", ")).To(ConsistOf(strings.Split(c.tolerated, ", ")))
+		}, SpecTimeout(3*specDeadline), early)
+	}
+})
