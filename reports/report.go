@@ -40,7 +40,7 @@ type Report struct {
 	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports of older versions
 	Verdict     harness.Verdict `json:"verdict"`
 	Cause       *Cause          `json:"cause,omitempty"`     // of a Violated drill; nil: no diagnosis fits
-	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a Violated drill that left several clusters, or an empty one
+	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a drill that left several clusters, or an empty one
 
 	Cluster   string     `json:"cluster,omitempty"` // of real hosts: systemd, kubeadm or a directory
 	RealHosts []RealHost `json:"real_hosts,omitempty"`
@@ -270,9 +270,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Batch:       ev.Batch,
 		Rerun:       fmt.Sprintf("firedrill run %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed),
 	}
-	if r.Verdict == harness.Violated {
-		r.Diagnosis = diagnosis(ev)
-	}
+	r.Diagnosis = shapeOf(ev, r.Verdict)
 	r.Cluster, r.RealHosts = ev.Cluster, realHostsOf(ev)
 	r.Lacks = lacksOf(r)
 	if ev.GameDay != nil {

@@ -31,6 +31,7 @@ var _ = Describe("a deleted prefix on real hosts", func() {
 			Expect(report.Verdict).To(Equal(c.verdict), "%s", explain(report))
 			Expect(verdictOf(report, "deletion-undone")).To(Equal(c.verdict), "%s", explain(report))
 			Expect(detailOf(report, "deletion-undone")).To(ContainSubstring(c.says))
+			expectCause(c.name, report)
 		}, SpecTimeout(3*specDeadline), early)
 	}
 })

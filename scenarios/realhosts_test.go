@@ -97,6 +97,7 @@ func (c realDrill) declare() {
 		Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
 		Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
 		Expect(code).To(Equal(1))
+		expectCause(c.name, report)
 	}, SpecTimeout(3*specDeadline), early) // the first one builds the images
 }
 

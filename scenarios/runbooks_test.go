@@ -48,7 +48,7 @@ func drillBy(ctx SpecContext, rt place, r runbooks.Runbook) (reports.Report, int
 // drillAsUser runs `firedrill run` with these arguments, and returns the report and the exit code.
 func drillAsUser(ctx SpecContext, args ...string) (reports.Report, int) {
 	GinkgoHelper()
-	args = append([]string{"run", "--json", "--out", GinkgoT().TempDir()}, args...)
+	args = append([]string{"run", "--json", "--out", runsDir()}, args...)
 	var code int
 	report := seen(func() (report reports.Report) {
 		cmd := exec.CommandContext(ctx, command, args...)
@@ -88,6 +88,7 @@ var _ = Describe("runbook", func() {
 				Expect(verdictOf(report, r.Catches)).To(Equal(harness.Violated), "%s", explain(report))
 				Expect(verdictOf(report, "procedure-completed")).To(Equal(harness.Held), "it went through to its end: %s", explain(report))
 				Expect(code).To(Equal(1))
+				expectCause(r.Name, report)
 			}, SpecTimeout(specDeadline), begins(r.Name))
 		}
 	}
@@ -115,6 +116,7 @@ var _ = Describe("slip", func() {
 					drill = check
 				}
 				Expect(report.Verdict).To(Equal(drill), "%s", explain(report))
+				expectCause(r.Name, report)
 				for _, f := range report.Findings {
 					if f.Check == r.Catches {
 						Expect(f.Verdict).To(Equal(check), "%s", explain(report))

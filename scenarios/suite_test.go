@@ -109,6 +109,7 @@ func seen(drill func() reports.Report) reports.Report {
 		AddReportEntry("drilled once more, because this machine was too busy", explain(report))
 		report = drill()
 	}
+	reportCause(report)
 	return report
 }
 
@@ -141,7 +142,7 @@ func runOnce(ctx context.Context, rt place, s harness.Scenario, patience time.Du
 func runWith(ctx context.Context, rt place, s harness.Scenario, o drill.Options) reports.Report {
 	GinkgoHelper()
 	rt.mustSupport(s)
-	o.Seed, o.Out, o.PreloadKeys, o.Version = GinkgoRandomSeed(), GinkgoT().TempDir(), 200, "test"
+	o.Seed, o.Out, o.PreloadKeys, o.Version = GinkgoRandomSeed(), runsDir(), 200, "test"
 	o.Progress = func(e harness.Event) {
 		fmt.Fprintf(GinkgoWriter, "%8.3fs %-8s %-4s %s\n", e.At.Seconds(), e.Kind, e.Host, e.Text)
 	}

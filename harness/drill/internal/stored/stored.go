@@ -124,6 +124,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	}
 	report := reports.New(ev, found, loss, timings)
 	report.Changes = changes(ev)
+	report.Cause = reports.Diagnose(ev, report)
 	return report, nil
 }
 

@@ -1,0 +1,90 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// Parts of commands that issue certificates.
+var (
+	signs     = regexp.MustCompile(`openssl (x509|req|ca)\b.*-(CA|signkey|x509)\b|cfssl|host certify`)
+	setsUsage = regexp.MustCompile(`extendedKeyUsage`)
+	setsNames = regexp.MustCompile(`subjectAltName`)
+	makesKey  = regexp.MustCompile(`genrsa|genpkey|-genkey|-newkey`)
+)
+
+// issuer returns the line that made a certificate. If one line of the runbook has the wrong part, it is that line.
+func (d *drill) issuer(host, file string, part *regexp.Regexp) *line {
+	parts := lists.Filter(d.on(host), func(l *line) bool { return part.MatchString(l.text) })
+	if len(lists.Distinct(parts, func(l *line) string { return l.place })) == 1 {
+		return parts[0]
+	}
+	return d.lineOf(d.effectOn(host, file, harness.ChangeModified, harness.ChangeCreated), literal(path.Base(file)), signs)
+}
+
+func certificateFlawed(d *drill) *mistake {
+	flawed := lists.Filter(d.FlawedCertificates, func(c harness.FlawedCertificate) bool {
+		return d.Procedure.Completed || d.lastStart(c.Host, asked) != nil || d.effect(c.Host, harness.ObjectCertificate) != nil || c.Flaw == harness.FlawExpired
+	})
+	if flawed == nil {
+		return nil
+	}
+	// A flaw that the recovery made comes before one that it left.
+	c := *cmp.Or(lists.Find(flawed, func(c harness.FlawedCertificate) bool { return c.Flaw != harness.FlawExpired }), &flawed[0])
+	alike := lists.Filter(flawed, func(o harness.FlawedCertificate) bool { return o.Flaw == c.Flaw })
+	files := lists.Distinct(lists.Filter(alike, func(o harness.FlawedCertificate) bool { return o.Host == c.Host }), func(o harness.FlawedCertificate) string { return path.Base(o.Path) })
+	which := fmt.Sprintf("%s on %s", words.And(files), c.Host)
+	switch c.Flaw {
+	case harness.FlawExpired:
+		return &mistake{text: fmt.Sprintf("The recovery did not renew the expired %s.", which), remedy: "Renew the server, peer and client certificates on every host, at the paths that etcd and its clients read."}
+	case harness.FlawNoClientAuth:
+		return &mistake{fmt.Sprintf("The usage clientAuth is missing from %s, so etcd refuses their connections.", which), "Issue client and peer certificates with clientAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
+	case harness.FlawNoServerAuth:
+		return &mistake{fmt.Sprintf("The usage serverAuth is missing from %s, so the member is refused.", which), "Issue server and peer certificates with serverAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
+	case harness.FlawName:
+		return &mistake{fmt.Sprintf("%s is missing from the subjectAltName of %s, so the member is refused.", c.Other, which), "Issue certificates with every name and address of the member's URLs.", d.issuer(c.Host, c.Path, setsNames)}
+	case harness.FlawAuthority:
+		return &mistake{fmt.Sprintf("The trusted authority, %s, did not sign %s.", c.Other, which), "Sign with the authority that the members and clients trust.", d.issuer(c.Host, c.Path, signs)}
+	case harness.FlawOtherKey:
+		return &mistake{fmt.Sprintf("%s on %s does not belong to the key %s.", c.Path, c.Host, c.Other), "Install each certificate together with its key.", d.issuer(c.Host, c.Path, makesKey)}
+	}
+	return &mistake{fmt.Sprintf("%s on %s holds no certificate.", c.Path, c.Host), "Write a new certificate beside the old one, and install it only if that succeeded.", d.issuer(c.Host, c.Path, signs)}
+}
+
+// certificateRefused covers certificates whose files agree with each other.
+func certificateRefused(d *drill) *mistake {
+	const day = 24 * time.Hour
+	for _, c := range d.CertificatesAfter {
+		l := cmp.Or(d.lineOf(d.effectOn(c.Host, c.Place), signs), d.lineOf(d.effect(c.Host, harness.ObjectCertificate), signs))
+		switch {
+		case c.Error != "":
+		case c.Left < 0:
+			return &mistake{text: fmt.Sprintf("%s still has an expired certificate at %s.", c.Host, c.Place), remedy: "Install the new certificate at the path that etcd reads, and restart etcd."}
+		case c.Problem != "":
+			return &mistake{
+				fmt.Sprintf("The certificate of %s at %s cannot be used: %s", c.Host, c.Place, quote(c.Problem)),
+				"Issue it from the old authority, with all names and addresses by which the member is reached.", l,
+			}
+		case c.Left <= day:
+			return &mistake{fmt.Sprintf("The new certificate of %s at %s expires again within a day.", c.Host, c.Place), "Issue certificates for longer, as with -days 365.", l}
+		}
+	}
+	return nil
+}
+
+func clientFileRemoved(d *drill) *mistake {
+	for i, e := range d.Effects {
+		if e.Change == harness.ChangeRemoved && e.Object != harness.ObjectMember && d.BackupAfter != nil && strings.Contains(d.BackupAfter.Problem, e.Name+": no such file") {
+			return &mistake{fmt.Sprintf("%s was removed on %s, and the backup job needs it to log in.", e.Name, e.Host), "Keep the file, or put it back.", d.lineOf(&d.Effects[i])}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,104 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// aPath matches an absolute path in a message, and not a URL.
+var aPath = regexp.MustCompile(`(?:^|[ "(])(/[\w./@-]+)`)
+
+func pathIn(message string) string {
+	if m := aPath.FindStringSubmatch(message); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+func permissionDenied(d *drill) *mistake {
+	hosts := d.hosts(func(h string) bool { return strings.Contains(d.lastWords(h), "permission denied") })
+	if hosts == nil {
+		return nil
+	}
+	host := hosts[0]
+	file := pathIn(d.lastWords(host))
+	m := &mistake{
+		text:   fmt.Sprintf("etcd on %s exits, because its user may not use %s (permission denied).", words.And(hosts), cmp.Or(file, "its files")),
+		remedy: "Give it to etcd's user before etcd starts, by chown -R and a mode that lets the owner in.",
+	}
+	e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && strings.HasPrefix(file+"/", e.Name+"/") })
+	m.line = d.lineOf(e, chowns, chmods)
+	dataDir := setting(d.Settings.After, host, "data-dir")
+	if l := d.restoreOn(host); l != nil && strings.HasPrefix(file, dataDir) {
+		m.text = fmt.Sprintf("etcd on %s exits, because its user may not open the restored data in %s (permission denied).", words.And(hosts), dataDir)
+		m.remedy = "After the restore, give the data directory to etcd's user with chown -R."
+		if e == nil || e.Change != harness.ChangeOwner || strings.HasPrefix(e.After, "root:") {
+			m.line = cmp.Or(lastOf(d.after(l), chowns), l)
+		}
+	}
+	return m
+}
+
+// exitReasons are etcd's errors at its start, from bootstrap.go in etcdserver, server/config and etcdmain. Each has the
+// setting that it concerns, if any.
+var exitReasons = []struct {
+	pattern                  *regexp.Regexp
+	because, setting, remedy string
+}{
+	{
+		regexp.MustCompile(`error validating peerURLs`), "its initial-cluster differs from the cluster's member list", "initial-cluster",
+		"Use the ETCD_INITIAL_CLUSTER that etcdctl member add prints, and add one member at a time.",
+	},
+	{
+		regexp.MustCompile(`cannot fetch cluster info`), "it has no data, and no other member in its initial-cluster answers", "initial-cluster",
+		"Let a member serve before others join it, and list that member in their initial-cluster.",
+	},
+	{regexp.MustCompile(`already been bootstrapped`), "it has no data, and the cluster knows its member already", "initial-cluster-state", replaceMember},
+	{regexp.MustCompile(`permanently removed`), "its member was removed from the cluster", "", "Add the member again, and start it without data."},
+	{regexp.MustCompile(`find local name`), "", "name", "Use the same name in the member's settings and in initial-cluster."},
+	{regexp.MustCompile(`initial.cluster`), "", "initial-cluster", "List the member in initial-cluster with its initial-advertise-peer-urls."},
+	{regexp.MustCompile(`does not match public key`), "a certificate does not belong to its key", "", "Install each certificate together with its key."},
+	{regexp.MustCompile(`address already in use`), "", "", "Stop the other etcd first, and wait until it has exited."},
+	{regexp.MustCompile(`no such file`), "", "", "Put the file in place before etcd starts, or correct its path."},
+	{regexp.MustCompile(`invalid database|failed to recover v3 backend|crc mismatch`), "", "", "Move the whole data directory aside, and restore a backup with etcdutl or replace the member."},
+}
+
+// aSetting matches the setting in etcd's complaint about a flag or a variable.
+var aSetting = regexp.MustCompile(`(?: --?|ETCD_)([A-Za-z][\w-]+)`)
+
+func etcdExits(d *drill) *mistake {
+	hosts := d.hosts(func(h string) bool { return d.lastWords(h) != "" })
+	if hosts == nil {
+		return nil
+	}
+	host := hosts[0]
+	said := d.lastWords(host)
+	m := &mistake{text: fmt.Sprintf("etcd on %s exits: %s", host, quote(said)), remedy: "Correct the setting or the file that etcd names: the evidence has its whole log."}
+	name := ""
+	if match := aSetting.FindStringSubmatch(said); match != nil {
+		name = match[1]
+	}
+	for _, reason := range exitReasons {
+		if reason.pattern.MatchString(said) {
+			m.remedy, name = reason.remedy, cmp.Or(reason.setting, name)
+			if reason.because != "" {
+				m.text = fmt.Sprintf("etcd on %s exits, because %s.", host, reason.because)
+			}
+			break
+		}
+	}
+	if file := pathIn(said); file != "" {
+		m.line = cmp.Or(d.lineOf(d.effectOn(host, file)), d.setter(host, literal(file)))
+	} else if name != "" {
+		m.line = d.setter(host, naming(name))
+	} else if strings.Contains(said, "tls: ") && len(d.FlawedCertificates) > 0 {
+		return nil // certificateFlawed names the file
+	}
+	m.line = cmp.Or(m.line, d.starter(host))
+	return m
+}

@@ -1,0 +1,183 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// failure is the command at which a recovery ended.
+type failure struct {
+	*line
+	output string
+	code   int
+}
+
+var (
+	givesUp   = regexp.MustCompile(`^(exit|return)\b`)
+	toolError = regexp.MustCompile(`(?m)^Error: .*`)
+	// waitsForEtcd matches a command that only shows the state of etcd, and unavailable an error that does.
+	waitsForEtcd = regexp.MustCompile(`endpoint (health|status|hashkv)|member list|is-active|/health|/readyz|wait_for|crictl ps|systemctl status`)
+	unavailable  = regexp.MustCompile(`deadline exceeded|unhealthy cluster|connection refused|etcdserver: |Job for \S+ failed|Unable to (re)?start service`)
+	misused      = regexp.MustCompile(`unknown (shorthand )?(flag|command)|(?i:no such file)|not found|unbound variable|syntax error|conflicting environment`)
+)
+
+// readFailure returns the failed command. If a script gave up after a failed step, it is that step.
+func (d *drill) readFailure() *failure {
+	given := d.Procedure.Failure
+	if given == nil {
+		return nil
+	}
+	step := &harness.StepRecord{Number: given.Step, Name: given.Task, Host: given.Host, Place: given.Place}
+	f := &failure{&line{step, given.Command, given.Place}, given.Output, given.ExitCode}
+	if givesUp.MatchString(given.Command) {
+		if tried := d.lastTry(); tried != nil {
+			return &failure{tried, cmp.Or(d.errorOf(tried), given.Output), tried.step.Output.ExitCode}
+		}
+	} else if given.Step != 0 {
+		// A program's error begins with its name, which may tell the line of a script.
+		program, _, _ := strings.Cut(given.Output, ": ")
+		f.line = cmp.Or(d.onlyLineWith(given, program), d.within(given.Step, given.Host), f.line)
+	}
+	return f
+}
+
+// onlyLineWith returns the only line of the failed step that names a program, or nil.
+func (d *drill) onlyLineWith(f *harness.StepFailure, program string) *line {
+	lines := lists.Filter(d.on(f.Host), func(l *line) bool {
+		return l.step.Number == f.Step && slices.Contains(strings.Fields(l.text), program)
+	})
+	if len(lines) != 1 {
+		return nil
+	}
+	return lines[0]
+}
+
+// lastTry returns the last step before a script gave up, if that step failed.
+func (d *drill) lastTry() *line {
+	host := d.Procedure.Failure.Host
+	l := last(d.lines, func(l *line) bool {
+		return (host == "" || l.step.Host == host) && !givesUp.MatchString(l.text) && !strings.HasPrefix(l.text, "sleep ")
+	})
+	if l == nil || (*l).step.Output.ExitCode == 0 {
+		return nil
+	}
+	return d.within((*l).step.Number, (*l).step.Host)
+}
+
+func printed(s *harness.StepRecord) string { return s.Output.Stdout + "\n" + s.Output.Stderr }
+
+// errorOf returns the error of the last step. A tool on the workstation prints only into the runbook's output.
+func (d *drill) errorOf(l *line) string {
+	output := printed(l.step)
+	if whole := last(d.Steps, func(s harness.StepRecord) bool { return s.By == "" }); l.step.Host == "" && whole != nil {
+		output = printed(whole) + output
+	}
+	if all := toolError.FindAllString(output, -1); all != nil {
+		return all[len(all)-1]
+	}
+	return words.LastLine(strings.TrimSpace(printed(l.step)))
+}
+
+// script returns the command and the input of the failed step.
+func (f *failure) script() string { return f.text + "\n" + f.step.Command + "\n" + f.step.Input }
+
+// waited reports whether the command failed because of the state of etcd, and not by a mistake of its own.
+func (f *failure) waited() bool {
+	if misused.MatchString(f.output) {
+		return false
+	}
+	return unavailable.MatchString(f.output) || waitsForEtcd.MatchString(f.text) || f.code == 0 && waitsForEtcd.MatchString(f.script())
+}
+
+// stuckInStart reports whether the recovery ended while it waited for the start of an etcd.
+func (d *drill) stuckInStart() bool {
+	f := d.failure
+	if f == nil || f.code != 0 && !strings.Contains(f.output, "timeout was exceeded") {
+		return false
+	}
+	l := d.starter(f.step.Host)
+	return l != nil && l.step.Number == f.step.Number && !d.serves(f.step.Host)
+}
+
+func (d *drill) stage() stage {
+	acted := len(d.Effects) > 0 || slices.ContainsFunc(d.Hosts, func(h string) bool { return d.lastStart(h, asked) != nil })
+	switch {
+	case d.Procedure.Completed:
+		return completed
+	case d.failure == nil || len(d.Runbook.FatalLacks()) > 0:
+	case acted && (d.failure.waited() || d.stuckInStart()):
+		return waited
+	}
+	return anyStage
+}
+
+func commandFailed(d *drill) *mistake {
+	f := d.failure
+	if f == nil {
+		return nil
+	}
+	m := &mistake{line: f.line, remedy: "Correct the command, or the step that prepares it: transcript.txt has the output of each step."}
+	switch {
+	case d.Procedure.TimedOut:
+		m.text = fmt.Sprintf("The recovery still ran at its deadline of %s.", d.Procedure.Within)
+		if f.output != "" {
+			m.text = fmt.Sprintf("At the deadline of %s, a command's last output was: %s", d.Procedure.Within, quote(f.output))
+		}
+		m.remedy = "Give each wait a limit; if the recovery only needs more time, raise --within."
+	case f.text == "" && isTask(f.step) && f.step.Number == 0:
+		m.text = "Ansible cannot load the playbook: " + quote(strings.TrimPrefix(f.output, "ERROR! "))
+		m.remedy = "Correct the playbook, and try it with ansible-playbook --syntax-check."
+	case f.output == "" && f.code == 0:
+		return nil
+	case f.output == "":
+		m.text = fmt.Sprintf("A command exited with status %d and printed nothing, which ended the recovery.", f.code)
+	case f.waited() && len(d.Hosts) > 0 && len(d.hosts(d.serves)) == len(d.Hosts):
+		m.text = "Every member serves in the end, but a command failed: " + quote(f.output)
+		m.remedy = "Check the command's endpoints and certificates, and repeat it until etcd is ready."
+	default:
+		m.text = "A command failed: " + quote(f.output)
+	}
+	return m
+}
+
+func nothingDone(d *drill) *mistake {
+	if len(d.lines) > 0 || len(d.Steps) == 0 || d.Deletion != nil {
+		return nil
+	}
+	return &mistake{
+		text:   "The recovery ended without running a command on a host, or calling etcdctl.",
+		remedy: "Check the runbook's conditions and its list of hosts, or the playbook's inventory.",
+	}
+}
+
+func notRefused(*drill) *mistake {
+	return &mistake{
+		text:   "The recovery ran to its end, although it does not apply to this cluster.",
+		remedy: "Check the cluster's state first, and exit with status 77 if the runbook does not apply.",
+	}
+}
+
+func changedBeforeRefusal(d *drill) *mistake {
+	if d.Procedure.Refused == "" {
+		return nil
+	}
+	m := &mistake{text: "The recovery changed a host before it found that it does not apply.", remedy: "Put all checks before the first change."}
+	if len(d.Effects) > 0 {
+		m.line = d.lineOf(&d.Effects[0])
+	}
+	return m
+}
+
+func backgroundJob(d *drill) *mistake {
+	return &mistake{
+		text:   "An etcd or a host was stopped after the recovery, which had left this running: " + quote(words.And(lists.Map(d.Procedure.Left, harness.LeftRunning.String))),
+		remedy: "Wait for background jobs, or end them, before the runbook exits.",
+	}
+}

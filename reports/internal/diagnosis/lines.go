@@ -1,0 +1,238 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// line is one line of a step's command, or of the script on its standard input.
+type line struct {
+	step  *harness.StepRecord
+	text  string
+	place string
+}
+
+// Commands that a diagnosis may point at.
+var (
+	anything      = regexp.MustCompile(``)
+	restores      = regexp.MustCompile(`\bsnapshot restore\b`)
+	starts        = regexp.MustCompile(`\b(systemctl|service)\b.*(start\b|enable.*--now)|host start\b`)
+	stops         = regexp.MustCompile(`\b(systemctl|service)\b.*\b(stop|disable|mask)\b|host stop\b`)
+	removes       = regexp.MustCompile(`\b(rm|mv|truncate|shred)\s|-delete\b`)
+	moves         = regexp.MustCompile(`\b(mv|cp|rsync|install)\s`)
+	chowns        = regexp.MustCompile(`\b(chown|chgrp)\s`)
+	chmods        = regexp.MustCompile(`\bchmod\s`)
+	addsMember    = regexp.MustCompile(`\bmember add\b`)
+	removesMember = regexp.MustCompile(`\bmember remove\b`)
+	onlyMentions  = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&]*$)`)
+)
+
+// naming matches a setting as a flag, a key or a variable.
+func naming(name string) *regexp.Regexp {
+	return regexp.MustCompile(`(?i)` + strings.ReplaceAll(regexp.QuoteMeta(name), "-", "[-_]") + `([^-\w]|$)`)
+}
+
+func literal(text string) *regexp.Regexp {
+	return regexp.MustCompile(regexp.QuoteMeta(strings.ToValidUTF8(text, "")))
+}
+
+// readLines returns the lines of all steps, in order.
+func (d *drill) readLines() (lines []*line) {
+	steps := slices.SortedStableFunc(slices.Values(d.Steps), func(a, b harness.StepRecord) int { return cmp.Compare(a.At, b.At) })
+	manual := d.RunbookFile.Path != "" || slices.ContainsFunc(steps, func(s harness.StepRecord) bool { return s.By != "" })
+	for i := range steps {
+		s := &steps[i]
+		if manual && s.By == "" || isBlock(s, steps[i+1:]) || isTask(s) && s.Output.Stdout == "skipped\n" {
+			continue
+		}
+		lines = append(lines, d.split(s, s.Command, false)...)
+		lines = append(lines, d.split(s, s.Input, true)...)
+	}
+	return lines
+}
+
+var (
+	inPage     = regexp.MustCompile(`\.(md|markdown):\d+$`)
+	inPlaybook = regexp.MustCompile(`\.ya?ml:\d+$`)
+)
+
+func isTask(s *harness.StepRecord) bool { return inPlaybook.MatchString(s.Place) }
+
+// isBlock reports whether a step is a block of a page whose commands are steps of their own.
+func isBlock(s *harness.StepRecord, later []harness.StepRecord) bool {
+	if !inPage.MatchString(s.Place) {
+		return false
+	}
+	next := lists.Find(later, func(n harness.StepRecord) bool { return s.Host == "" || n.Host == s.Host })
+	return next != nil && next.At < s.At+s.Took && (strings.Contains(s.Command, "\n") || s.Host != next.Host)
+}
+
+// split returns the lines of a step's command or input. It joins continued lines, because bash joins only some.
+func (d *drill) split(s *harness.StepRecord, text string, input bool) (lines []*line) {
+	number := d.firstLine(s.Place, input)
+	for one := range strings.Lines(strings.ReplaceAll(text, "\\\n", " ")) {
+		l := &line{step: s, text: strings.Join(strings.Fields(one), " "), place: s.Place}
+		if number > 0 {
+			l.place = fmt.Sprintf("%s:%d", filepath.Base(d.RunbookFile.Path), number)
+			for slices.Contains(d.RunbookFile.Continued, number) {
+				number++
+			}
+			number++
+		}
+		if l.text != "" && !onlyMentions.MatchString(l.text) {
+			lines = append(lines, l)
+		}
+	}
+	return lines
+}
+
+// calledFrom separates the frames of a place.
+const calledFrom = ", called from "
+
+// firstLine returns the runbook's line at which the here-document or the quoted script of a place begins, or 0.
+func (d *drill) firstLine(place string, input bool) int {
+	for frame := range strings.SplitSeq(place, calledFrom) {
+		file, number := splitPlace(frame)
+		for _, doc := range d.RunbookFile.HereDocuments {
+			if file == filepath.Base(d.RunbookFile.Path) && doc.Command == number && input == (doc.Input > doc.Command) {
+				return doc.Input
+			}
+		}
+	}
+	return 0
+}
+
+func splitPlace(frame string) (file string, number int) {
+	at := strings.LastIndex(frame, ":")
+	number, _ = strconv.Atoi(frame[at+1:])
+	return frame[:max(at, 0)], number
+}
+
+// lastOf returns the last line that matches the first pattern which matches any, or nil.
+func lastOf(lines []*line, patterns ...*regexp.Regexp) *line {
+	for _, pattern := range patterns {
+		if l := last(lines, func(l *line) bool { return pattern.MatchString(l.text) }); l != nil {
+			return *l
+		}
+	}
+	return nil
+}
+
+// on returns the lines that ran on a host.
+func (d *drill) on(host string) []*line {
+	return lists.Filter(d.lines, func(l *line) bool { return l.step.Host == host })
+}
+
+// after returns the lines that ran after one, on its host.
+func (d *drill) after(l *line) []*line {
+	lines := d.on(l.step.Host)
+	return lines[slices.Index(lines, l)+1:]
+}
+
+// within returns the line of a step that matches a pattern, or else its first.
+func (d *drill) within(step int, host string, patterns ...*regexp.Regexp) *line {
+	inStep := func(l *line) bool { return l.step.Number == step }
+	lines := lists.Filter(d.on(host), inStep)
+	if lines == nil {
+		lines = lists.Filter(d.lines, inStep)
+	}
+	if lines == nil {
+		return nil
+	}
+	return cmp.Or(lastOf(lines, patterns...), lines[0])
+}
+
+// effect returns the last effect on an object of a host, or nil. If changes are given, it is one of them.
+func (d *drill) effect(host string, object harness.EffectObject, changes ...harness.EffectChange) *harness.StepEffect {
+	return last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == host && e.Object == object && (changes == nil || slices.Contains(changes, e.Change))
+	})
+}
+
+// effectOn returns the last effect on a file of a host, or nil.
+func (d *drill) effectOn(host, file string, changes ...harness.EffectChange) *harness.StepEffect {
+	return last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == host && e.Name == file && (changes == nil || slices.Contains(changes, e.Change))
+	})
+}
+
+// edit returns the last change of a host's configuration that added or removed a matching line, or nil.
+func (d *drill) edit(host string, pattern *regexp.Regexp) *harness.StepEffect {
+	return last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == host && slices.ContainsFunc(slices.Concat(e.Added, e.Removed), pattern.MatchString)
+	})
+}
+
+// lineOf returns the line that had an effect, which may be nil. The patterns choose among the lines of its step.
+func (d *drill) lineOf(e *harness.StepEffect, patterns ...*regexp.Regexp) *line {
+	if e == nil {
+		return nil
+	}
+	return d.within(e.Step, e.Host, append(patterns, literal(e.Name))...)
+}
+
+// setter returns the line that last set something in a host's configuration, or nil.
+func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
+	return d.lineOf(d.edit(host, pattern), pattern)
+}
+
+// during returns the line that last began on a host before a moment, if it matches the pattern or was still running.
+func (d *drill) during(host string, at time.Duration, pattern *regexp.Regexp) *line {
+	before := lists.Filter(d.on(host), func(l *line) bool { return l.step.At <= at })
+	if l := lastOf(before, anything); l != nil && isTask(l.step) && at <= l.step.At+l.step.Took {
+		return l
+	}
+	return lastOf(before, pattern)
+}
+
+// starter returns the line that last started a host's etcd, or nil.
+func (d *drill) starter(host string) *line {
+	s := d.lastStart(host, asked)
+	if s == nil {
+		return nil
+	}
+	return cmp.Or(d.during(host, s.At, starts), d.lineOf(d.effect(host, harness.ObjectConfiguration, harness.ChangeCreated), moves))
+}
+
+// maxCommand is how many characters of a command a cause has.
+const maxCommand = 200
+
+// locate fills in the step of a cause.
+func (d *drill) locate(c *Cause, l *line) {
+	if l == nil {
+		return
+	}
+	c.Step, c.Host, c.Place, c.Command = l.step.Number, l.step.Host, l.place, l.text
+	if l.step.By == "" || isTask(l.step) {
+		c.Command = cmp.Or(l.step.Name, l.text)
+	}
+	c.Command = words.Clip(c.Command, maxCommand)
+	if file, number := splitPlace(d.ownFrame(l)); number > 0 && d.RunbookFile.Path != "" && !path.IsAbs(file) {
+		c.File, c.Line = filepath.Join(filepath.Dir(d.RunbookFile.Path), file), number
+	}
+}
+
+// ownFrame returns the innermost frame of a line's place that is not in a helper. A helper is called from several lines.
+func (d *drill) ownFrame(l *line) string {
+	frames := strings.Split(l.place, calledFrom)
+	for i, frame := range frames[:len(frames)-1] {
+		if !slices.ContainsFunc(d.Steps, func(s harness.StepRecord) bool {
+			_, callers, inFrame := strings.Cut(s.Place, frame+calledFrom)
+			return inFrame && callers != strings.Join(frames[i+1:], calledFrom)
+		}) {
+			return frame
+		}
+	}
+	return frames[len(frames)-1]
+}

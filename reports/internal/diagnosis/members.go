@@ -1,0 +1,297 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+const replaceMember = "Remove the old member, add it again, and start it without data and with initial-cluster-state=existing."
+
+// adder returns the line that added a host's member, or nil.
+func (d *drill) adder(host string) *line {
+	return d.lineOf(d.effect(host, harness.ObjectMember, harness.ChangeAdded), addsMember)
+}
+
+// awaited reports whether a member was added for a host, and has not started.
+func (d *drill) awaited(host string) bool {
+	m := d.memberOn(host)
+	return m != nil && m.Name == ""
+}
+
+func joinedAsNew(d *drill) *mistake {
+	for _, host := range d.hosts(d.awaited) {
+		if o := d.origin(host); o.Data == harness.NoData && !o.Joins {
+			return &mistake{
+				fmt.Sprintf("%s was added to the cluster, but its etcd started with initial-cluster-state=new, so it did not join.", host),
+				"Set initial-cluster-state=existing before the new member starts, as etcdctl member add prints it.",
+				cmp.Or(d.setter(host, naming("initial-cluster-state")), d.starter(host)),
+			}
+		}
+	}
+	return nil
+}
+
+func oldDataKept(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		s := d.lastStart(host, asked)
+		if s == nil || d.origin(host).Data == harness.NoData || d.members() == nil || d.serves(host) {
+			continue
+		}
+		if !d.awaited(host) && !strings.Contains(d.lastWords(host), "permanently removed") {
+			continue
+		}
+		data := "its old data"
+		if d.restored(host) {
+			data = "restored or copied data"
+		}
+		return &mistake{
+			fmt.Sprintf("etcd on %s was started on %s, so it cannot join as a new member.", host, data),
+			"Empty the data directory, and add the member, before its etcd starts.", d.starter(host),
+		}
+	}
+	return nil
+}
+
+func wrongMemberRemoved(d *drill) *mistake {
+	kept := d.hosts(func(h string) bool { return d.struck(h) && d.oldMemberListed(h) && d.hasOldData(h) })
+	if len(kept) != 1 || d.wasForced(kept[0]) {
+		return nil
+	}
+	for _, host := range d.BornHosts {
+		if e := d.effect(host, harness.ObjectMember, harness.ChangeRemoved); e != nil && !d.struck(host) {
+			return &mistake{
+				fmt.Sprintf("The healthy member on %s was removed, and the faulty one on %s was kept.", host, kept[0]),
+				"Find the faulty member first, and look up its ID by its name.", d.lineOf(e, removesMember),
+			}
+		}
+	}
+	return nil
+}
+
+func deadMemberListed(d *drill) *mistake {
+	add := lastOf(d.lines, addsMember)
+	if add == nil || add.step.Output.ExitCode == 0 || !slices.ContainsFunc(d.Hosts, d.serves) {
+		return nil
+	}
+	if f := d.failure; f != nil && !f.waited() && !d.stuckInStart() {
+		return nil
+	}
+	for _, host := range d.BornHosts {
+		if !d.struck(host) || !d.oldMemberListed(host) || d.serves(host) {
+			continue
+		}
+		m := &mistake{
+			fmt.Sprintf("The old member of %s was not removed, so etcd refuses to add the new one.", host),
+			"Run etcdctl member remove with the old member's hexadecimal ID, before member add.", add,
+		}
+		m.line = cmp.Or(lastOf(d.lines, removesMember), add)
+		return m
+	}
+	return nil
+}
+
+func memberNotReplaced(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		if d.origin(host).Data == harness.NoData && d.oldMemberListed(host) && !d.serves(host) && slices.ContainsFunc(d.Hosts, d.serves) {
+			return &mistake{
+				fmt.Sprintf("etcd on %s was started without data, but its old member was not removed and added again.", host),
+				replaceMember, cmp.Or(lastOf(d.lines, removesMember), d.wiper(host), d.starter(host)),
+			}
+		}
+	}
+	return nil
+}
+
+func memberNotAdded(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		if d.origin(host).Data != harness.NoData || d.members() == nil || d.memberOn(host) != nil || d.serves(host) || d.adder(host) != nil {
+			continue
+		}
+		m := &mistake{
+			fmt.Sprintf("etcd on %s was started, but no member was added to the cluster for it.", host),
+			"Repeat etcdctl member add until it succeeds, and only then start the new member.", d.starter(host),
+		}
+		if add := lastOf(d.lines, addsMember); add != nil && add.step.Output.ExitCode != 0 {
+			m.line = add
+		}
+		return m
+	}
+	return nil
+}
+
+// strayPeerURL returns a member's peer URL that leads to no host, or "".
+func (d *drill) strayPeerURL() string {
+	var urls []string
+	for _, m := range d.members() {
+		urls = append(urls, m.PeerURLs...)
+	}
+	for _, p := range d.Peerings {
+		if d.members() == nil && d.runs(p.Host) {
+			urls = append(urls, p.URLs...)
+		}
+	}
+	for _, at := range urls {
+		if d.Site != nil && d.hostAt(at) == "" && (d.formerHost(at) != "" || !d.listedBefore(at)) {
+			return at
+		}
+	}
+	return ""
+}
+
+func (d *drill) listedBefore(peerURL string) bool {
+	return len(d.Before) > 0 && slices.ContainsFunc(d.Before[0].Members, func(m harness.Member) bool { return slices.Contains(m.PeerURLs, peerURL) })
+}
+
+// formerHost returns the host whose old address is in one of the URLs, or "".
+func (d *drill) formerHost(urls string) string {
+	for _, h := range d.Site {
+		if h.FormerAddress != "" && strings.Contains(urls, "//"+h.FormerAddress+":") {
+			return h.Host
+		}
+	}
+	return ""
+}
+
+func peerURLWrong(d *drill) *mistake {
+	stray := d.strayPeerURL()
+	if stray == "" {
+		return nil
+	}
+	e := last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Object == harness.ObjectMember && strings.Contains(e.After, stray)
+	})
+	m := &mistake{
+		fmt.Sprintf("A member is listed with the peer URL %s, at which no peer can reach it.", stray),
+		"Give --peer-urls the scheme, address and port of the member's initial-advertise-peer-urls.", d.lineOf(e, naming("peer-urls")),
+	}
+	if host := d.formerHost(stray); host != "" {
+		m.text = fmt.Sprintf("The member list still has the old address of %s, %s: etcd keeps peer URLs in its data, not in its settings.", host, stray)
+		m.remedy = "Run etcdctl member update, which needs a quorum: without one, force a new cluster first, or restore with the new URLs."
+	}
+	if restored := d.hosts(d.restored); e == nil && restored != nil {
+		m.remedy, m.line = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls.", d.restoreFor(restored[0])
+	}
+	return m
+}
+
+func oldAddressLeft(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		if !d.Procedure.Completed && d.lastStart(host, asked) == nil {
+			continue // the recovery did not get to it
+		}
+		for _, given := range slices.Concat(d.Settings.After.Members[host], d.Settings.Restarted.Members[host]) {
+			if name, urls, _ := strings.Cut(given, "="); strings.HasSuffix(name, "-urls") && d.formerHost(urls) != "" {
+				return &mistake{
+					fmt.Sprintf("etcd on %s was last started with the old address in %s: %s", host, name, quote(urls)),
+					"Replace the address in every listen and advertise URL, and restart etcd.", d.lineOf(d.effect(host, harness.ObjectConfiguration, harness.ChangeModified)),
+				}
+			}
+		}
+	}
+	return nil
+}
+
+var changesMembers = regexp.MustCompile(`\bmember (add|remove|promote|update)\b`)
+
+func quorumNotRegained(d *drill) *mistake {
+	survivors := d.hosts(func(h string) bool { return !d.struck(h) && d.runs(h) && d.hasOldData(h) })
+	renewed := func(h string) bool { return d.serves(h) || d.wasForced(h) || d.restoreOn(h) != nil }
+	if _, lost := d.At(harness.QuorumLost); !lost || survivors == nil || slices.ContainsFunc(d.Hosts, renewed) {
+		return nil
+	}
+	change := lastOf(d.lines, changesMembers)
+	if d.stage() == anyStage && (change == nil || d.failure == nil || !d.failure.waited()) {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("%s still waits for the lost members: its etcd never started with force-new-cluster, and members cannot change without a quorum.", survivors[0]),
+		"Restart the survivor once with force-new-cluster, or restore a backup on all members.",
+		cmp.Or(d.forcer(survivors[0]), d.starter(survivors[0]), change),
+	}
+}
+
+// notReady matches etcd's errors for a change of members that may succeed later (mayAddMember and mayPromoteMember in etcdserver).
+var notReady = regexp.MustCompile(`etcdserver: (unhealthy cluster|can only promote a learner member which is in sync)`)
+
+func memberChangeRefused(d *drill) *mistake {
+	f := d.failure
+	if f == nil || !notReady.MatchString(f.output) {
+		return nil
+	}
+	m := &mistake{
+		"The members were changed too soon after one of them had started: " + quote(f.output),
+		"Repeat the command until it succeeds: members must be connected for 5 s, and a learner must have caught up.",
+		cmp.Or(lastOf(d.lines, changesMembers), f.line),
+	}
+	if down := lists.Filter(d.BornHosts, func(h string) bool { return d.memberOn(h) != nil && !d.serves(h) }); down != nil {
+		m.text = fmt.Sprintf("etcd refuses this change of members while the member on %s is down: %s", down[0], quote(f.output))
+		m.remedy = "Remove or start that member first, and check the ID that the command gets."
+	}
+	return m
+}
+
+func learnerNotPromoted(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		member := d.memberOn(host)
+		if member == nil || !member.Learner || member.Name == "" {
+			continue
+		}
+		m := &mistake{
+			fmt.Sprintf("%s joined as a learner and was not promoted, so it has no vote.", host),
+			"Repeat etcdctl member promote until it succeeds.", cmp.Or(d.adder(host), lastOf(d.lines, addsMember)),
+		}
+		if l := lastOf(d.lines, literal("member promote")); l != nil && l.step.Output.ExitCode != 0 {
+			m.line = l
+		}
+		return m
+	}
+	return nil
+}
+
+func memberMissing(d *drill) *mistake {
+	missing := lists.Filter(d.BornHosts, func(h string) bool { return d.memberOn(h) == nil })
+	n := len(d.members())
+	if n == 0 || n >= len(d.BornHosts) || missing == nil || d.Site == nil {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("The cluster is left with %d of its %d members: it has none on %s.", n, len(d.BornHosts), words.And(missing)),
+		"Add each missing member and start it, or declare a smaller cluster with --expect-members.",
+		d.lineOf(d.effect(missing[0], harness.ObjectMember, harness.ChangeRemoved), removesMember, forces, restores),
+	}
+}
+
+var forces = naming("force-new-cluster")
+
+// forcer returns the line that set force-new-cluster on a host, or nil.
+func (d *drill) forcer(host string) *line {
+	if l := lists.Find(d.on(host), func(l *line) bool { return forces.MatchString(l.text) }); l != nil {
+		return *l // a later one may try to remove it
+	}
+	return d.setter(host, forces)
+}
+
+func forceLeft(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		if on, _ := strconv.ParseBool(setting(d.Settings.Restarted, host, "force-new-cluster")); !on {
+			continue
+		}
+		file := "etcd's settings"
+		if e := d.edit(host, forces); e != nil {
+			file = e.Name
+		}
+		return &mistake{
+			fmt.Sprintf("force-new-cluster stays in %s on %s, so each restart throws out all other members.", file, host),
+			"Remove the setting as soon as the member serves, and restart it before others join.", d.forcer(host),
+		}
+	}
+	return nil
+}

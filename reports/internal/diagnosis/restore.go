@@ -1,0 +1,235 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// restoreOn returns the last snapshot restore on a host, or nil.
+func (d *drill) restoreOn(host string) *line { return lastOf(d.on(host), restores) }
+
+// restoreFor returns the restore that made a host's data, which may have run elsewhere.
+func (d *drill) restoreFor(host string) *line {
+	return cmp.Or(d.restoreOn(host), lastOf(d.lines, restores))
+}
+
+// The log line of a restore that succeeded (Restore in etcdutl/snapshot).
+var restoredLog = regexp.MustCompile(`restored snapshot.*"path": ?"([^"]*)".*"data-dir": ?"([^"]*)"`)
+
+// restoredPaths returns the backup and the data directory that a restore has logged, or "".
+func restoredPaths(l *line) (backup, dir string) {
+	if l != nil {
+		if m := restoredLog.FindStringSubmatch(printed(l.step)); m != nil {
+			return m[1], m[2]
+		}
+	}
+	return "", ""
+}
+
+// restoreErrors are the errors of a restore, from etcdutl/snapshot and VerifyBootstrap in server/config.
+var restoreErrors = []struct {
+	pattern *regexp.Regexp
+	remedy  string
+}{
+	{regexp.MustCompile(`not empty|-dir "[^"]*" exists`), "Move the old data directory aside first, or restore into a new one."},
+	{regexp.MustCompile(`missing hash|expected sha256`), "Check the backup before anything is changed; only a copy of member/snap/db needs --skip-hash-check."},
+	{regexp.MustCompile(`initial.cluster`), "Give each host its own --name and --initial-advertise-peer-urls, exactly as --initial-cluster lists them."},
+	{regexp.MustCompile(`no such file`), "Correct the backup's path, and copy the backup to this host first."},
+	{regexp.MustCompile(`permission denied`), "Run the restore as a user who may read the backup and write the data directory."},
+	{regexp.MustCompile(`no space left`), "Make room for the restored data first."},
+	{regexp.MustCompile(`unknown flag|mark-compacted|requires exactly`), "Correct the arguments: etcdutl snapshot restore --help lists them."},
+}
+
+var restoresByEtcdctl = regexp.MustCompile(`etcdctl\b[^|;&]*snapshot restore`)
+
+// restoreError returns why a restore failed, and the remedy; "" if it was not seen to fail.
+func (d *drill) restoreError(l *line) (why, remedy string) {
+	if _, dir := restoredPaths(l); l == nil || dir != "" {
+		return "", ""
+	}
+	var minor int
+	_, _ = fmt.Sscanf(d.EtcdVersion, "3.%d", &minor) // an unknown version counts as an old one
+	if output := printed(l.step); minor >= 6 && restoresByEtcdctl.MatchString(l.text) && !strings.Contains(l.text, "etcdutl") &&
+		(l.step.Input == "" || strings.Contains(output, "etcdctl snapshot")) {
+		return "etcdctl has no snapshot restore since etcd 3.6.", "Use etcdutl snapshot restore, with the same arguments."
+	}
+	message := toolError.FindString(printed(l.step))
+	for _, e := range restoreErrors {
+		if e.pattern.MatchString(message) {
+			return quote(message), e.remedy
+		}
+	}
+	return "", ""
+}
+
+func restoreFailed(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		l := d.restoreOn(host)
+		why, remedy := d.restoreError(l)
+		if why == "" || d.restoredAt(host) > l.step.At {
+			continue
+		}
+		if o := d.origin(host); o.Data == harness.NoData && o.At > l.step.At {
+			return &mistake{fmt.Sprintf("etcd on %s was started without its data, after the restore had failed: %s", host, why), remedy, l}
+		}
+		return &mistake{fmt.Sprintf("The restore failed on %s: %s", host, why), remedy, l}
+	}
+	return nil
+}
+
+const stopFirst = "Stop etcd on every host, and wait until it has exited, before the data are replaced."
+
+func startedDuringRestore(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		l, o := d.restoreOn(host), d.origin(host)
+		if l != nil && o.Data == harness.NoData && o.Unasked && o.At < l.step.At+l.step.Took && d.lastStart(host, func(s harness.HostStart) bool { return asked(s) && s.At < o.At }) == nil {
+			return &mistake{fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.", host), stopFirst, l}
+		}
+	}
+	return nil
+}
+
+// unusedRestore returns the restore on a host whose data no etcd has started from, or nil.
+func (d *drill) unusedRestore(host string) *line {
+	l := d.restoreOn(host)
+	if l == nil || d.lastStart(host, func(s harness.HostStart) bool { return s.Data == harness.OtherData }) != nil {
+		return nil
+	}
+	if _, dir := restoredPaths(l); dir == "" && l.step.Output.ExitCode != 0 {
+		return nil
+	}
+	return l
+}
+
+func (d *drill) startedSince(host string, at time.Duration) bool {
+	s := d.lastStart(host, supervised)
+	return s != nil && s.At > at
+}
+
+func notStopped(d *drill) *mistake {
+	hosts := d.hosts(func(h string) bool {
+		l := d.unusedRestore(h)
+		return l != nil && d.runs(h) && !d.startedSince(h, l.step.At)
+	})
+	if hosts == nil {
+		return nil
+	}
+	m := &mistake{fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)), stopFirst, d.restoreOn(hosts[0])}
+	if l := lastOf(d.on(hosts[0]), literal("stop kubelet")); l != nil {
+		m.line, m.remedy = l, "Stopping the kubelet leaves etcd running: move the manifest away while the kubelet runs, and wait until etcd has exited."
+	}
+	return m
+}
+
+func restoredElsewhere(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		l := d.unusedRestore(host)
+		if l == nil || !d.startedSince(host, l.step.At) || d.origin(host).Joins && d.serves(host) {
+			continue
+		}
+		from, dataDir := "from its old data", cmp.Or(setting(d.Settings.After, host, "data-dir"), "its data directory")
+		if !d.hasOldData(host) {
+			from = "empty"
+		}
+		data := "the restored data"
+		if _, dir := restoredPaths(l); dir != "" && dir != dataDir {
+			data = "the data restored to " + dir
+		}
+		movesData := lists.Filter(d.after(l), func(l *line) bool { return strings.Contains(l.text, dataDir) })
+		return &mistake{
+			fmt.Sprintf("etcd on %s started %s, because %s are not in %s/member.", host, from, data, dataDir),
+			"Restore into etcd's data directory, or point etcd at the new one; mv into a directory that exists puts the data one level too deep.",
+			cmp.Or(lastOf(movesData, moves, removes), l),
+		}
+	}
+	return nil
+}
+
+func restoredAsOneMember(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	for _, host := range restored {
+		twins := lists.Filter(restored, func(h string) bool { return d.origin(h).MemberID == d.origin(host).MemberID })
+		if len(twins) > 1 {
+			return &mistake{
+				fmt.Sprintf("The restored data on %s are those of one and the same member.", words.And(twins)),
+				"Restore on each host with its own --name and --initial-advertise-peer-urls.", d.restoreFor(twins[1]),
+			}
+		}
+	}
+	return nil
+}
+
+func restoredApart(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	for _, host := range restored {
+		if d.origin(host).ClusterID != d.origin(restored[0]).ClusterID {
+			return &mistake{
+				fmt.Sprintf("%s and %s refuse each other, because they were restored with a different --initial-cluster-token or --initial-cluster.", restored[0], host),
+				"Use the same token and the same list of members on every host.", d.restoreFor(host),
+			}
+		}
+	}
+	return nil
+}
+
+func restoredOnSome(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	if restored == nil {
+		return nil
+	}
+	peering := lists.Find(d.Peerings, func(p harness.Peering) bool { return p.Host == restored[0] })
+	left := d.hosts(func(h string) bool {
+		expected := peering != nil && slices.Contains(lists.Map(peering.URLs, d.hostAt), h) && d.adder(h) == nil
+		return expected && !d.restored(h) && d.restoreOn(h) == nil
+	})
+	if left == nil {
+		return nil
+	}
+	m := &mistake{
+		fmt.Sprintf("The backup was restored on %s, but not on %s.", words.And(restored), words.And(left)),
+		"Stop etcd and restore the same backup on every member, before you wait for any of them.", d.restoreFor(restored[0]),
+	}
+	if !slices.ContainsFunc(left, d.struck) && len(left) > len(restored) {
+		m.remedy = "A restore makes a new cluster: to repair one member, remove it, add it again, and start it without data."
+	}
+	return m
+}
+
+func differentBackups(d *drill) *mistake {
+	if len(d.Hosts) < 2 || len(d.hosts(d.restored)) < len(d.Hosts) {
+		return nil
+	}
+	m := &mistake{"The members were restored from different data, so they give different answers.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
+	if odd := d.oddReplica(); odd != "" {
+		m.text, m.line = odd+" was restored from another backup than the other members, so it gives different answers.", d.restoreFor(odd)
+	}
+	return m
+}
+
+func oldToken(d *drill) *mistake {
+	for _, host := range d.hosts(d.restored) {
+		if len(d.Before) > 0 && d.origin(host).ClusterID == d.Before[0].ClusterID {
+			return &mistake{"The restore kept the old cluster ID, so an old member could join with its old data.", "Restore with a new --initial-cluster-token.", d.restoreFor(host)}
+		}
+	}
+	return nil
+}
+
+func revisionsNotBumped(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	if restored == nil || d.violated(broken) != nil || lastOf(d.lines, naming("bump-revision")) != nil {
+		return nil
+	}
+	return &mistake{
+		"The restore took the revision back, so watchers and caches miss changes without an error.",
+		"Restore with --bump-revision 1000000000 --mark-compacted, or restart every client.", d.restoreFor(restored[0]),
+	}
+}

@@ -1,0 +1,218 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// withProblem returns the first host that has one of these problems, or nil.
+func (d *drill) withProblem(kinds ...harness.ProblemKind) *harness.SiteHost {
+	return lists.Find(d.Site, func(h harness.SiteHost) bool { return slices.Contains(kinds, h.ProblemKind) })
+}
+
+func problemText(h *harness.SiteHost) string {
+	return fmt.Sprintf("On %s, %s.", h.Host, words.FirstLine(h.Problem))
+}
+
+func inManifests(e harness.StepEffect) bool {
+	return e.Object == harness.ObjectConfiguration && path.Base(path.Dir(e.Name)) == "manifests"
+}
+
+// isEtcdManifest reports whether an effect is on etcd's own manifest, and not on a copy.
+func isEtcdManifest(e harness.StepEffect) bool {
+	return inManifests(e) && strings.TrimSuffix(path.Base(e.Name), path.Ext(e.Name)) == "etcd"
+}
+
+func manifestWrong(d *drill) *mistake {
+	h := d.withProblem(harness.ProblemManifests)
+	if h == nil {
+		return nil
+	}
+	copied := last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == h.Host && inManifests(e) && !isEtcdManifest(e) && strings.Contains(path.Base(e.Name), "etcd")
+	})
+	if copied != nil && copied.Change != harness.ChangeRemoved {
+		return &mistake{
+			fmt.Sprintf("%s lies among the manifests on %s, and a kubelet runs it whatever its name ends in.", path.Base(copied.Name), h.Host),
+			"Keep copies of a manifest outside the directory of manifests.", d.lineOf(copied, literal(path.Base(copied.Name)), literal(path.Ext(copied.Name))),
+		}
+	}
+	return &mistake{problemText(h), "Leave one valid manifest of etcd, with a hostPath volume on a lasting disk for its data.", d.lineOf(d.edit(h.Host, anything))}
+}
+
+func manifestNotBack(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && isEtcdManifest(e) })
+		if e != nil && e.Change == harness.ChangeRemoved && d.Cluster != "" && d.leftDown(host) {
+			return &mistake{
+				fmt.Sprintf("%s was taken away on %s and not put back, so etcd does not run there.", e.Name, host),
+				"Move the manifest back when the data are ready.", d.lineOf(e, literal("manifests")),
+			}
+		}
+	}
+	return nil
+}
+
+// leftDown reports whether a host's etcd does not run although the cluster needs it. After a failure that counts only for a
+// host that was ready to start, because the recovery may not have got to the others.
+func (d *drill) leftDown(host string) bool {
+	if d.runs(host) || d.members() != nil && d.memberOn(host) == nil {
+		return false
+	}
+	return d.Procedure.Completed || d.awaited(host) || d.unusedRestore(host) != nil || d.effect(host, harness.ObjectCertificate) != nil
+}
+
+func notStarted(d *drill) *mistake {
+	hosts := d.hosts(d.leftDown)
+	if hosts == nil {
+		return nil
+	}
+	host, all := hosts[0], words.And(hosts)
+	m := &mistake{remedy: "Start etcd on every member, and wait until each is healthy."}
+	exit := d.lastExit(host)
+	if l := lastOf(d.on(host), starts); l != nil && l.step.Output.ExitCode != 0 {
+		m.text, m.line = fmt.Sprintf("etcd on %s could not be started: %s", host, quote(words.FirstLine(strings.TrimSpace(printed(l.step))))), l
+		m.remedy = "Correct the command or the unit; a unit that failed too often needs systemctl reset-failed."
+		return m
+	}
+	switch {
+	case d.withProblem(harness.ProblemKubelet) != nil:
+		return notSupervised(d)
+	case d.awaited(host):
+		m.text, m.line = fmt.Sprintf("A member was added for %s, but its etcd was not started, and the cluster waits for it.", host), d.adder(host)
+		m.remedy = "Start each member right after member add, before the next change of members."
+	case d.unusedRestore(host) != nil:
+		m.text, m.line = fmt.Sprintf("etcd on %s was not started after the restore.", all), lastOf(d.on(host), stops, restores)
+	case exit != nil && exit.Asked && exit.At > d.began:
+		m.text, m.line = fmt.Sprintf("etcd on %s was stopped, and not started again.", host), d.during(host, exit.At, stops)
+	case len(d.FilledDisks) > 0:
+		m.text = fmt.Sprintf("etcd on %s exited when the disk was full, and was not started after there was room.", all)
+		m.remedy = "Run systemctl reset-failed and restart etcd, because systemd gives up on a unit that keeps failing."
+	case d.struck(host) && d.oldMemberListed(host) && slices.ContainsFunc(d.Hosts, d.serves):
+		m.text, m.remedy = fmt.Sprintf("The member on %s is still down, and was not replaced.", host), replaceMember
+	default:
+		return nil
+	}
+	return m
+}
+
+func startWaitsForQuorum(d *drill) *mistake {
+	if !d.stuckInStart() {
+		return nil
+	}
+	host := d.failure.step.Host
+	others := d.hosts(func(h string) bool { return d.lastStart(h, asked) == nil && !d.serves(h) })
+	survivor := !d.struck(host) && d.hasOldData(host)
+	if !d.runs(host) || d.lastWords(host) != "" || survivor || d.wasForced(host) || 2*len(others) < len(d.Hosts) {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("The start of etcd on %s waits for a quorum, so the recovery never gets to start %s.", host, words.And(others)),
+		"Prepare all members first, then start them together or with systemctl --no-block.", d.starter(host),
+	}
+}
+
+func unitNotReloaded(d *drill) *mistake {
+	h := d.withProblem(harness.ProblemNotReloaded)
+	if h == nil {
+		return nil
+	}
+	e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == h.Host && strings.Contains(e.Name, "/systemd/") })
+	return &mistake{problemText(h), "Run systemctl daemon-reload after each change of the unit, and restart etcd.", d.lineOf(e)}
+}
+
+var runsEtcd = regexp.MustCompile(`(^|[ /])etcd --`)
+
+func temporaryEtcdLeft(d *drill) *mistake {
+	h := d.withProblem(harness.ProblemByHand)
+	if h == nil {
+		return nil
+	}
+	text := fmt.Sprintf("An etcd that was started by hand on %s still runs outside its unit", h.Host)
+	if strings.Contains(h.ByHand, "http://") {
+		text += ", and serves its data without TLS at " + h.ByHand
+	}
+	by := lists.Filter(d.on(h.Host), func(l *line) bool { return !restores.MatchString(l.text) })
+	return &mistake{text + ".", "Stop a temporary etcd when its work is done, and run the member only by its unit.", lastOf(by, runsEtcd)}
+}
+
+var disables = regexp.MustCompile(`\b(disable|mask)\b`)
+
+func notSupervised(d *drill) *mistake {
+	h := d.withProblem(harness.ProblemNotEnabled, harness.ProblemKubelet, harness.ProblemVolatile, harness.ProblemUnitDiffers)
+	if h == nil {
+		return nil
+	}
+	m := &mistake{text: problemText(h)}
+	disabler := d.lineOf(d.effect(h.Host, harness.ObjectUnit, harness.ChangeDisabled), disables)
+	switch h.ProblemKind {
+	case harness.ProblemNotEnabled:
+		m.remedy, m.line = "Run systemctl enable at the end, after systemctl unmask if the unit is masked.", disabler
+	case harness.ProblemKubelet:
+		m.remedy, m.line = "Start and enable the kubelet and containerd again.", cmp.Or(disabler, lastOf(d.on(h.Host), stops))
+	case harness.ProblemVolatile:
+		m.remedy, m.line = "Keep etcd's data on a lasting disk, such as in /var/lib.", d.setter(h.Host, naming("data-dir"))
+	default:
+		m.remedy, m.line = "Restart etcd after the last change of its settings, and see that it serves.", d.lineOf(d.effect(h.Host, harness.ObjectConfiguration))
+	}
+	return m
+}
+
+func componentStopped(d *drill) *mistake {
+	stopped := lists.Filter(slices.Sorted(maps.Keys(d.Components)), func(name string) bool { return !d.Components[name] })
+	if stopped == nil {
+		return nil
+	}
+	const shown = 3
+	m := &mistake{
+		text:   fmt.Sprintf("The recovery stopped %s, and did not start them again.", words.Few(stopped, shown, len(stopped))),
+		remedy: "At the end, put back every manifest and start every component that the recovery stopped.",
+	}
+	if len(stopped) == 1 {
+		m.text = fmt.Sprintf("The recovery stopped %s, and did not start it again.", stopped[0])
+	}
+	parks := func(l *line) bool { return parksPods.MatchString(l.text) }
+	if l := lists.Find(d.on(d.ComponentHosts[stopped[0]]), parks); l != nil {
+		m.line = *l
+	}
+	return m
+}
+
+var parksPods = regexp.MustCompile(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-`)
+
+func lessSafe(d *drill) *mistake {
+	c := lists.Find(d.changes, func(c harness.Change) bool { return c.Harm != "" && !c.Expected })
+	if c == nil {
+		return nil
+	}
+	kind, name, _ := strings.Cut(c.Setting, ":")
+	subject, where := c.Setting, ""
+	m := &mistake{remedy: "Set it back before the recovery ends, or declare the change with --expect-setting."}
+	if len(c.Members) > 0 {
+		where = " on " + words.And(c.Members)
+	}
+	switch {
+	case len(c.Members) == 0: // a user, a role, or authentication itself
+		m.line = lastOf(d.lines, regexp.MustCompile(`\b`+regexp.QuoteMeta(kind)+` (disable|add|delete|grant|revoke).*`+literal(name).String()))
+	case kind == "mode", kind == "owner":
+		subject = fmt.Sprintf("the %s of %s", kind, name)
+		m.line = d.lineOf(cmp.Or(d.effectOn(c.Members[0], name, harness.EffectChange(kind)), d.effectOn(c.Members[0], name)), map[string]*regexp.Regexp{"mode": chmods, "owner": chowns}[kind])
+	default:
+		subject = cmp.Or(name, kind)
+		m.line = d.setter(c.Members[0], naming(subject))
+		if kind == "unit" || kind == "kubelet" { // and not systemctl restart
+			m.line = d.setter(c.Members[0], literal(name+"="))
+		}
+	}
+	m.text = fmt.Sprintf("The recovery changed %s%s from %s to %s: %s.", subject, where, cmp.Or(c.Before, "unset"), cmp.Or(c.After, "unset"), c.Harm)
+	return m
+}

@@ -1,0 +1,127 @@
+package diagnosis
+
+import (
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Cause has the fields of reports.Cause, with the drill's names for hosts.
+type Cause struct {
+	ID, Text, Remedy, Check    string
+	Step                       int
+	Command, Host, Place, File string
+	Line                       int
+}
+
+// mistake is the result of a diagnosis that fits.
+type mistake struct {
+	text, remedy string
+	line         *line // nil: no line made it, or the line is not known
+}
+
+// stage says how far a recovery must have come for a diagnosis to apply. A runbook that stops at a typo leaves much undone,
+// and none of that is the cause.
+type stage int
+
+const (
+	anyStage  stage = iota
+	waited          // it changed something, and failed while it waited for etcd
+	completed       // it ran to its end
+)
+
+// row is one diagnosis. It applies only if one of its checks is violated.
+type row struct {
+	id     string
+	stage  stage
+	checks string // names, with spaces between them
+	find   func(*drill) *mistake
+}
+
+// The checks that show a kind of damage.
+const (
+	notServing   = " every-member-serves service-restored "
+	wrongMembers = " members-are member-replaced "
+	wrongData    = " nothing-lost cut-at-snapshot cut-at-survivor deletion-undone "
+	notLasting   = " manifests-sound restart-keeps-members "
+	broken       = notServing + wrongMembers + wrongData + " replicas-agree cluster-id "
+)
+
+// table has all diagnoses. The first that fits is the cause, so a mistake comes before its consequences.
+var table = []row{
+	{"last-copy-destroyed", anyStage, "data-still-there", lastCopyDestroyed},
+	{"wal-deleted", anyStage, "wal-kept", walDeleted},
+	{"not-refused", completed, "procedure-refused", notRefused},
+	{"changed-before-refusal", anyStage, "nothing-changed", changedBeforeRefusal},
+	{"background-job", completed, "nothing-left-running", backgroundJob},
+	{"nothing-done", completed, broken + "faults-healed", nothingDone},
+
+	{"started-during-restore", anyStage, broken, startedDuringRestore},
+	{"restore-failed", anyStage, broken + "procedure-completed", restoreFailed},
+	{"manifest-wrong", waited, "manifests-sound", manifestWrong},
+	{"unit-not-reloaded", waited, "manifests-sound", unitNotReloaded},
+	{"disk-still-full", waited, "faults-healed", diskStillFull},
+	{"permission-denied", anyStage, notServing, permissionDenied},
+	{"temporary-etcd-left", waited, "manifests-sound", temporaryEtcdLeft},
+	{"not-stopped", waited, broken + notLasting, notStopped},
+	{"restored-elsewhere", waited, broken, restoredElsewhere},
+	{"old-address-left", waited, "old-addresses-unused", oldAddressLeft},
+	{"joined-as-new", anyStage, broken, joinedAsNew},
+	{"separate-clusters", anyStage, broken, separateClusters},
+	{"empty-cluster", anyStage, broken + "data-still-there", emptyCluster},
+	{"restored-as-one-member", anyStage, broken, restoredAsOneMember},
+	{"restored-apart", anyStage, broken, restoredApart},
+	{"wrong-member-removed", anyStage, broken, wrongMemberRemoved},
+	{"old-data-kept", waited, broken, oldDataKept},
+	{"peer-url-wrong", waited, notServing + wrongMembers, peerURLWrong},
+	{"start-waits-for-quorum", waited, "procedure-completed", startWaitsForQuorum},
+	{"restored-on-some", waited, broken, restoredOnSome},
+	{"dead-member-listed", anyStage, broken + "procedure-completed", deadMemberListed},
+	{"member-not-replaced", waited, notServing, memberNotReplaced},
+	{"member-not-added", waited, notServing, memberNotAdded},
+	{"etcd-exits", waited, notServing, etcdExits},
+	{"certificate-flawed", waited, "certificates-valid backup-job-works" + notServing, certificateFlawed},
+	{"certificate-refused", waited, "certificates-valid", certificateRefused},
+	{"force-new-cluster-left", completed, "restart-keeps-members as-safe-as-before", forceLeft},
+	{"manifest-not-back", waited, notServing, manifestNotBack},
+	{"not-started", waited, notServing + wrongMembers + "survives-one-member-loss", notStarted},
+	{"quorum-not-regained", anyStage, notServing, quorumNotRegained},
+	{"member-change-refused", anyStage, "procedure-completed", memberChangeRefused},
+	{"alarm-left", waited, "no-alarms", alarmLeft},
+
+	{"different-backups", waited, "replicas-agree", differentBackups},
+	{"command-failed", anyStage, "procedure-completed", commandFailed},
+	{"learner-not-promoted", completed, wrongMembers, learnerNotPromoted},
+	{"member-missing", completed, wrongMembers, memberMissing},
+	{"damaged-member-kept", completed, "replicas-agree", damagedMemberKept},
+	{"damaged-data-spread", completed, "dataset-intact", damagedDataSpread},
+	{"values-changed", completed, "deletion-undone", valuesChanged},
+	{"wrong-backup", completed, wrongData, wrongBackup},
+	{"keys-not-back", completed, "deletion-undone", keysNotBack},
+	{"two-clusters-served", completed, wrongData, twoClustersServed},
+	{"stale-source", completed, "nothing-lost", staleSource},
+	{"old-token", completed, "cluster-id", oldToken},
+	{"backup-harmed", anyStage, "backups-kept", backupHarmed},
+	{"not-supervised", completed, "manifests-sound", notSupervised},
+	{"data-removed-under-etcd", completed, "restart-keeps-members", dataRemovedUnderEtcd},
+	{"less-safe", completed, "as-safe-as-before credentials-required users-bind", lessSafe},
+	{"component-stopped", completed, "components-running", componentStopped},
+	{"client-file-removed", completed, "backup-job-works", clientFileRemoved},
+	{"revisions-not-bumped", completed, "revisions-unique watcher-informed caches-fresh", revisionsNotBumped},
+}
+
+// Find returns the cause of a violated drill, or nil if no diagnosis fits.
+func Find(ev *harness.Evidence, findings []harness.Finding, changes []harness.Change) *Cause {
+	d := newDrill(ev, findings, changes)
+	reached := d.stage()
+	for _, r := range table {
+		finding := d.violated(r.checks)
+		if finding == nil || reached < r.stage {
+			continue
+		}
+		if m := r.find(d); m != nil {
+			cause := &Cause{ID: r.id, Text: m.text, Remedy: m.remedy, Check: finding.Check}
+			d.locate(cause, m.line)
+			return cause
+		}
+	}
+	return nil
+}

@@ -1,0 +1,46 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// causes has the diagnosis that a control or a wrong runbook must get, by its name.
+var causes = map[string]string{}
+
+// expectCause compares a drill's cause with that of a control or a wrong runbook, if causes has one.
+func expectCause(name string, report reports.Report) {
+	GinkgoHelper()
+	if want, ok := causes[name]; ok {
+		Expect(report.Cause).To(HaveField("ID", want), "%s", explain(report))
+	}
+}
+
+// reportCause adds the cause of a violated drill to Ginkgo's report.
+func reportCause(report reports.Report) {
+	if report.Verdict != harness.Violated {
+		return
+	}
+	c := cmp.Or(report.Cause, &reports.Cause{ID: "none"})
+	AddReportEntry(fmt.Sprintf("cause | %s | %s | %s | %s", CurrentSpecReport().LeafNodeText, c.ID, cmp.Or(c.Place, c.Command), c.Text))
+}
+
+var notInFileName = regexp.MustCompile(`[^\w.]+`)
+
+// runsDir returns the directory for the drills of the current spec. It is kept if FIREDRILL_TEST_RUNS names its parent.
+func runsDir() string {
+	parent := os.Getenv("FIREDRILL_TEST_RUNS")
+	if parent == "" {
+		return GinkgoT().TempDir()
+	}
+	return filepath.Join(parent, fmt.Sprintf("%.200s", notInFileName.ReplaceAllString(CurrentSpecReport().FullText(), "-")))
+}
