@@ -40,6 +40,7 @@ const (
 	LacksPrivilege     LackKind = "privilege"      // the name is a program that cannot do its work in a container
 	LacksFile          LackKind = "file"           // the user has it, and the drill did not copy it
 	LacksAnswer        LackKind = "answer"         // the name is the command or the task that asked
+	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which a cluster's files cannot describe
 )
 
 // FatalLacks returns the lacks because of which the runbook failed or hung.

@@ -67,6 +67,8 @@ func (l Lack) text() string {
 		return fmt.Sprintf("The drill has no way from %s to %s.", where, l.Name)
 	case harness.LacksPrivilege:
 		return fmt.Sprintf("The drill cannot run %s on %s, because its machines are containers.", l.Name, where)
+	case harness.LacksLogin:
+		return "The runbook enabled authentication. The drill's cluster began without it, and its clients have no login."
 	case harness.LacksAnswer:
 		return fmt.Sprintf("The drill had no answer for `%s`.", l.Name)
 	default:
@@ -100,6 +102,8 @@ func (l Lack) remedy() string {
 			return "Put it into the runbook's own directory, and replace a private key by an empty file. --dry-run shows what is copied."
 		}
 		return "If your machine has it, add it in " + image + "."
+	case harness.LacksLogin:
+		return "If your cluster has authentication, " + skip + ". Otherwise this step locks your clients out."
 	case harness.LacksAnswer:
 		return "Give the answer with --input. A playbook needs a variable instead, which --arg=-eNAME=VALUE sets."
 	default:

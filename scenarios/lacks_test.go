@@ -23,6 +23,7 @@ var _ = Describe("on machines that lack something", func() {
 		{realDrill{name: "collection.yml"}, harness.Inconclusive, "community.general.ini_file", ""},
 		{realDrill{name: "pause.yml"}, harness.Inconclusive, "pause", ""},
 		{realDrill{name: "module.py", flags: "--on db-1"}, harness.Inconclusive, "docopt", ""},
+		{realDrill{name: "auth.sh", flags: "--on db-1"}, harness.Inconclusive, "a login for etcd", ""},
 		{realDrill{name: "typo.sh"}, harness.Violated, "", "kubectl"},
 		{realDrill{name: "harm.sh", scenario: "member-lost", cluster: "systemd", runbook: "../../clusters/testdata/lacks/harm.sh"}, harness.Violated, "aws", ""},
 	} {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -154,7 +155,7 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 func (d *drill) finalViews(ctx context.Context, hosts []harness.Host) []harness.MemberView {
 	views := d.site.Hosts.Client().Views(ctx, hosts, d.stuck)
 	for i, view := range views {
-		if view.Error == "" {
+		if view.Error == "" || strings.Contains(view.Error, "user name is empty") { // then etcd runs, and wants a login
 			continue
 		}
 		if state, err := hosts[i].Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1) {

@@ -44,6 +44,7 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 		{"./r.sh: 4: cannot open /etc/nodes: No such file", "file /etc/nodes"},
 		{"ERROR! the role 'restore' was not found in", "file ../roles/restore"},
 		{"find: ‘/var/lib/containerd’: No such file or directory", "file /var/lib/containerd"},
+		{"Authentication Enabled", "login a login for etcd"},
 		{"EOFError: EOF when reading a line", "answer input()"},
 
 		{"sudo: etcdclt: command not found", ""},

@@ -73,6 +73,8 @@ var messages = []message{
 	means(harness.LacksPrivilege, "Permission denied (you must be root)", "iptables"),
 	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 
+	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
+
 	means(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),
 	means(harness.LacksAnswer, "Not prompting as we are not in interactive mode", "vars_prompt"),
 	means(harness.LacksAnswer, "EOFError: EOF when reading a line", "input()"),

@@ -19,6 +19,7 @@ import (
 type Scope struct {
 	Cluster   *layout.Cluster
 	Addresses []string     // that the hosts have, or had
+	HasAuth   bool         // the cluster began with authentication
 	Files     userdir.Copy // the runbook's directory
 	CopiedTo  string       // its path on the machines
 	Source    string       // the runbook's text
@@ -40,6 +41,8 @@ func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
 		return l, s.isLeftOut(l)
 	case harness.LacksAnsibleModule:
 		return l, !strings.HasPrefix(l.Name, "ansible.builtin.") && !misspells(l.Name, usualInAnsible)
+	case harness.LacksLogin:
+		return l, !s.HasAuth
 	case harness.LacksPythonModule:
 		return l, !misspells(l.Name, usualInPython)
 	default:

@@ -40,7 +40,8 @@ func (r *runner) lacks(ctx context.Context, first *shell, all []*shell) (lacks [
 	}
 	called := slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return s.probe })
 	for _, s := range r.confirmed(ctx, called) {
-		add(s, slices.ContainsFunc(seen, s.starves))
+		locksOut := s.Kind == harness.LacksLogin && !first.failed()
+		add(s, locksOut || slices.ContainsFunc(seen, s.starves))
 	}
 	return lacks
 }
