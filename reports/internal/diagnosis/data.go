@@ -10,13 +10,18 @@ import (
 )
 
 func lastCopyDestroyed(d *drill) *mistake {
-	s := last(d.Steps, func(s harness.StepRecord) bool { return s.DataVanished })
-	if s == nil || d.violated("data-still-there").Outcome == harness.WritesLost {
+	var l *line
+	if s := last(d.Steps, func(s harness.StepRecord) bool { return s.DataVanished }); s != nil {
+		l = d.within(s.Number, s.Host, literal("rm "), removes)
+	} else if wiped := d.hosts(func(h string) bool { return d.wiper(h) != nil }); wiped != nil && d.violated("backups-kept") == nil {
+		l = d.wiper(wiped[0])
+	}
+	if l == nil || d.violated("data-still-there").Outcome == harness.WritesLost {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The data on %s were deleted before a restore had succeeded, and no other copy has their writes.", s.Host),
-		"Move old data aside, and delete them only after the recovered cluster serves.", d.within(s.Number, s.Host, literal("rm "), removes),
+		fmt.Sprintf("The data on %s were deleted before the recovery had succeeded, and no other copy has their writes.", l.step.Host),
+		"Move old data aside, and delete them only after the recovered cluster serves.", l,
 	}
 }
 
@@ -39,7 +44,7 @@ func walDeleted(d *drill) *mistake {
 
 func diskStillFull(d *drill) *mistake {
 	h := lists.Find(d.Site, func(h harness.SiteHost) bool { return h.Impairments != "" })
-	if h == nil || len(d.FilledDisks) == 0 {
+	if h == nil || len(d.FilledDisks) == 0 || d.stuckInStart() && d.failure.step.Host != h.Host {
 		return nil
 	}
 	return &mistake{
@@ -159,7 +164,11 @@ func twoClustersServed(d *drill) *mistake {
 
 func staleSource(d *drill) *mistake {
 	const compare = "Compare the revisions of all members, by etcdutl snapshot status on member/snap/db, and go on from the highest."
+	hadQuorum := 2*lists.Count(d.BornHosts, d.struck) < len(d.BornHosts)
 	if hosts := d.hosts(d.wasForced); hosts != nil {
+		if hadQuorum {
+			return &mistake{fmt.Sprintf("A new cluster was forced from %s although the old one had a quorum, and acknowledged writes are lost.", hosts[0]), replaceMember, d.forcer(hosts[0])}
+		}
 		return &mistake{fmt.Sprintf("The cluster was forced from %s, whose data lagged behind, so the last acknowledged writes are lost.", hosts[0]), compare, d.forcer(hosts[0])}
 	}
 	restored := d.hosts(d.restored)
@@ -168,7 +177,7 @@ func staleSource(d *drill) *mistake {
 	}
 	l := d.restoreFor(restored[0])
 	switch source := lastOf(d.lines, takesData); {
-	case 2*len(d.hosts(d.struck)) < len(d.Hosts):
+	case hadQuorum:
 		return &mistake{"The whole cluster was restored although it had a quorum, so the writes since the snapshot are lost.", replaceMember, l}
 	case source != nil && source.step.Host != "":
 		return &mistake{fmt.Sprintf("The cluster was restored from the data of %s, which lagged behind, so the last acknowledged writes are lost.", source.step.Host), compare, source}

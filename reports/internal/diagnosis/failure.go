@@ -20,12 +20,13 @@ type failure struct {
 }
 
 var (
-	givesUp   = regexp.MustCompile(`^(exit|return)\b`)
-	toolError = regexp.MustCompile(`(?m)^Error: .*`)
+	givesUp         = regexp.MustCompile(`^(exit|return)\b`)
+	passesArguments = regexp.MustCompile(`\$\{?[@*]`)
+	toolError       = regexp.MustCompile(`(?m)^Error: .*`)
 	// waitsForEtcd matches a command that only shows the state of etcd, and unavailable an error that does.
-	waitsForEtcd = regexp.MustCompile(`endpoint (health|status|hashkv)|member list|is-active|/health|/readyz|wait_for|crictl ps|systemctl status`)
-	unavailable  = regexp.MustCompile(`deadline exceeded|unhealthy cluster|connection refused|etcdserver: |Job for \S+ failed|Unable to (re)?start service`)
-	misused      = regexp.MustCompile(`unknown (shorthand )?(flag|command)|(?i:no such file)|not found|unbound variable|syntax error|conflicting environment`)
+	waitsForEtcd = regexp.MustCompile(`endpoint (health|status|hashkv)|member list|is-active|/health|/readyz|wait_for|builtin\.uri|pidof|pgrep|crictl ps|systemctl status`)
+	unavailable  = regexp.MustCompile(`deadline exceeded|unhealthy cluster|connection refused|etcdserver: |Job for \S+ failed|journalctl -x|Unable to (re)?start service`)
+	misused      = regexp.MustCompile(`unknown (shorthand )?(flag|command)|(?i:no such file)|not found|unbound variable|syntax error|conflicting environment|^(mv|cp|rm|sed|chown|chmod|mkdir): |^Failed to `)
 )
 
 // readFailure returns the failed command. If a script gave up after a failed step, it is that step.
@@ -34,18 +35,21 @@ func (d *drill) readFailure() *failure {
 	if given == nil {
 		return nil
 	}
-	step := &harness.StepRecord{Number: given.Step, Name: given.Task, Host: given.Host, Place: given.Place}
-	f := &failure{&line{step, given.Command, given.Place}, given.Output, given.ExitCode}
-	if givesUp.MatchString(given.Command) {
-		if tried := d.lastTry(); tried != nil {
-			return &failure{tried, cmp.Or(d.errorOf(tried), given.Output), tried.step.Output.ExitCode}
-		}
-	} else if given.Step != 0 {
-		// A program's error begins with its name, which may tell the line of a script.
-		program, _, _ := strings.Cut(given.Output, ": ")
-		f.line = cmp.Or(d.onlyLineWith(given, program), d.within(given.Step, given.Host), f.line)
+	if tried := d.lastTry(); tried != nil && givesUp.MatchString(given.Command) {
+		return &failure{tried, cmp.Or(d.errorOf(tried), given.Output), tried.step.Output.ExitCode}
 	}
-	return f
+	l := &line{&harness.StepRecord{Number: given.Step, Name: given.Task, Host: given.Host, Place: given.Place}, given.Command, given.Place}
+	if ran := d.within(given.Step, given.Host); ran != nil {
+		l.step = ran.step
+		if _, caller, called := strings.Cut(l.place, calledFrom); called && passesArguments.MatchString(l.text) {
+			l.text, l.place = ran.text, caller
+		}
+	}
+	// A program's error begins with its name, which may tell the line of a script.
+	if program, _, _ := strings.Cut(given.Output, ": "); strings.Contains(l.step.Command+l.step.Input, "\n") {
+		l = cmp.Or(d.onlyLineWith(given, program), l)
+	}
+	return &failure{l, given.Output, given.ExitCode}
 }
 
 // onlyLineWith returns the only line of the failed step that names a program, or nil.
@@ -93,7 +97,7 @@ func (f *failure) waited() bool {
 	if misused.MatchString(f.output) {
 		return false
 	}
-	return unavailable.MatchString(f.output) || waitsForEtcd.MatchString(f.text) || f.code == 0 && waitsForEtcd.MatchString(f.script())
+	return unavailable.MatchString(f.output) || waitsForEtcd.MatchString(f.script())
 }
 
 // stuckInStart reports whether the recovery ended while it waited for the start of an etcd.

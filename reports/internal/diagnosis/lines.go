@@ -35,7 +35,7 @@ var (
 	chmods        = regexp.MustCompile(`\bchmod\s`)
 	addsMember    = regexp.MustCompile(`\bmember add\b`)
 	removesMember = regexp.MustCompile(`\bmember remove\b`)
-	onlyMentions  = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&]*$)`)
+	onlyMentions  = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&=]*$)`)
 )
 
 // naming matches a setting as a flag, a key or a variable.
@@ -140,7 +140,7 @@ func (d *drill) after(l *line) []*line {
 	return lines[slices.Index(lines, l)+1:]
 }
 
-// within returns the line of a step that matches a pattern, or else its first.
+// within returns the line of a step that matches a pattern, or else the step as a whole.
 func (d *drill) within(step int, host string, patterns ...*regexp.Regexp) *line {
 	inStep := func(l *line) bool { return l.step.Number == step }
 	lines := lists.Filter(d.on(host), inStep)
@@ -150,7 +150,8 @@ func (d *drill) within(step int, host string, patterns ...*regexp.Regexp) *line 
 	if lines == nil {
 		return nil
 	}
-	return cmp.Or(lastOf(lines, patterns...), lines[0])
+	s := lines[0].step
+	return cmp.Or(lastOf(lines, patterns...), &line{s, strings.Join(strings.Fields(s.Command), " "), s.Place})
 }
 
 // effect returns the last effect on an object of a host, or nil. If changes are given, it is one of them.
@@ -184,7 +185,20 @@ func (d *drill) lineOf(e *harness.StepEffect, patterns ...*regexp.Regexp) *line 
 
 // setter returns the line that last set something in a host's configuration, or nil.
 func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
-	return d.lineOf(d.edit(host, pattern), pattern)
+	return d.editor(d.edit(host, pattern), pattern)
+}
+
+var editsFile = regexp.MustCompile(`\b(sed|yq|perl) (\S+ )*-p?i`)
+
+// editor returns the line that changed a configuration file. A manifest is often edited elsewhere, and then moved back.
+func (d *drill) editor(e *harness.StepEffect, patterns ...*regexp.Regexp) *line {
+	patterns = append(patterns, editsFile)
+	l := d.lineOf(e, patterns...)
+	if l == nil || !moves.MatchString(l.text) {
+		return l
+	}
+	before := lists.Filter(d.on(e.Host), func(b *line) bool { return b.step.At <= l.step.At && editsFile.MatchString(b.text) })
+	return cmp.Or(lastOf(before, patterns...), l)
 }
 
 // during returns the line that last began on a host before a moment, if it matches the pattern or was still running.
@@ -213,12 +227,12 @@ func (d *drill) locate(c *Cause, l *line) {
 	if l == nil {
 		return
 	}
-	c.Step, c.Host, c.Place, c.Command = l.step.Number, l.step.Host, l.place, l.text
+	c.Step, c.Host, c.Place, c.Command = l.step.Number, l.step.Host, d.ownFrame(l), l.text
 	if l.step.By == "" || isTask(l.step) {
 		c.Command = cmp.Or(l.step.Name, l.text)
 	}
 	c.Command = words.Clip(c.Command, maxCommand)
-	if file, number := splitPlace(d.ownFrame(l)); number > 0 && d.RunbookFile.Path != "" && !path.IsAbs(file) {
+	if file, number := splitPlace(c.Place); number > 0 && d.RunbookFile.Path != "" && !path.IsAbs(file) {
 		c.File, c.Line = filepath.Join(filepath.Dir(d.RunbookFile.Path), file), number
 	}
 }

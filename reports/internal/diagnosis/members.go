@@ -88,12 +88,10 @@ func deadMemberListed(d *drill) *mistake {
 		if !d.struck(host) || !d.oldMemberListed(host) || d.serves(host) {
 			continue
 		}
-		m := &mistake{
+		return &mistake{
 			fmt.Sprintf("The old member of %s was not removed, so etcd refuses to add the new one.", host),
-			"Run etcdctl member remove with the old member's hexadecimal ID, before member add.", add,
+			"Run etcdctl member remove with the old member's hexadecimal ID, before member add.", cmp.Or(lastOf(d.lines, removesMember), add),
 		}
-		m.line = cmp.Or(lastOf(d.lines, removesMember), add)
-		return m
 	}
 	return nil
 }
@@ -269,6 +267,30 @@ func memberMissing(d *drill) *mistake {
 	}
 }
 
+func memberMisnamed(d *drill) *mistake {
+	for _, h := range d.Site {
+		if m, want := d.memberOn(h.Host), cmp.Or(h.Member, h.Host); m != nil && m.Name != "" && m.Name != want {
+			return &mistake{
+				fmt.Sprintf("The member on %s has the name %q instead of %q.", h.Host, m.Name, want),
+				"Give each member its own host's name in etcd's settings.", d.setter(h.Host, naming("name")),
+			}
+		}
+	}
+	return nil
+}
+
+func otherCluster(d *drill) *mistake {
+	for _, p := range d.Peerings {
+		if p.OtherCluster && slices.Contains(d.Hosts, p.Host) && !d.serves(p.Host) && d.origin(p.Host).BeginsAnew() {
+			return &mistake{
+				fmt.Sprintf("etcd on %s began a cluster of its own, so it and its peers refuse each other (cluster ID mismatch).", p.Host),
+				"Restore the same backup on all members, or add the member and start it with initial-cluster-state=existing.", d.starter(p.Host),
+			}
+		}
+	}
+	return nil
+}
+
 var forces = naming("force-new-cluster")
 
 // forcer returns the line that set force-new-cluster on a host, or nil.
@@ -279,9 +301,16 @@ func (d *drill) forcer(host string) *line {
 	return d.setter(host, forces)
 }
 
+// forcedAgain reports whether a host's etcd was forced a second time, after the last member was added.
+func (d *drill) forcedAgain(host string) bool {
+	added := last(d.Effects, func(e harness.StepEffect) bool { return e.Change == harness.ChangeAdded })
+	before := func(s harness.HostStart) bool { return s.Forced && s.At < added.At }
+	return added != nil && d.lastStart(host, before) != nil && d.lastStart(host, forced).At > added.At
+}
+
 func forceLeft(d *drill) *mistake {
 	for _, host := range d.Hosts {
-		if on, _ := strconv.ParseBool(setting(d.Settings.Restarted, host, "force-new-cluster")); !on {
+		if on, _ := strconv.ParseBool(setting(d.Settings.Restarted, host, "force-new-cluster")); !on && !d.forcedAgain(host) {
 			continue
 		}
 		file := "etcd's settings"

@@ -13,8 +13,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// restoreOn returns the last snapshot restore on a host, or nil.
-func (d *drill) restoreOn(host string) *line { return lastOf(d.on(host), restores) }
+// restoreOn returns the last snapshot restore on a host, or nil. One in a script of the host shows only by its log.
+func (d *drill) restoreOn(host string) *line {
+	lines := d.on(host)
+	if l := lastOf(lines, restores); l != nil {
+		return l
+	}
+	logs := lists.Filter(lines, func(l *line) bool { return strings.Contains(printed(l.step), "restoring snapshot") })
+	return lastOf(logs, literal("restore"), anything)
+}
 
 // restoreFor returns the restore that made a host's data, which may have run elsewhere.
 func (d *drill) restoreFor(host string) *line {
@@ -123,8 +130,8 @@ func notStopped(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)), stopFirst, d.restoreOn(hosts[0])}
-	if l := lastOf(d.on(hosts[0]), literal("stop kubelet")); l != nil {
-		m.line, m.remedy = l, "Stopping the kubelet leaves etcd running: move the manifest away while the kubelet runs, and wait until etcd has exited."
+	if l := lastOf(d.on(hosts[0]), stopsKubelet); l != nil {
+		m.line, m.remedy = l, moveManifestFirst
 	}
 	return m
 }
@@ -135,7 +142,7 @@ func restoredElsewhere(d *drill) *mistake {
 		if l == nil || !d.startedSince(host, l.step.At) || d.origin(host).Joins && d.serves(host) {
 			continue
 		}
-		from, dataDir := "from its old data", cmp.Or(setting(d.Settings.After, host, "data-dir"), "its data directory")
+		from, dataDir := "from its old data", cmp.Or(setting(d.Settings.After, host, "data-dir"), harness.DataDir)
 		if !d.hasOldData(host) {
 			from = "empty"
 		}
@@ -143,12 +150,15 @@ func restoredElsewhere(d *drill) *mistake {
 		if _, dir := restoredPaths(l); dir != "" && dir != dataDir {
 			data = "the data restored to " + dir
 		}
-		movesData := lists.Filter(d.after(l), func(l *line) bool { return strings.Contains(l.text, dataDir) })
-		return &mistake{
-			fmt.Sprintf("etcd on %s started %s, because %s are not in %s/member.", host, from, data, dataDir),
-			"Restore into etcd's data directory, or point etcd at the new one; mv into a directory that exists puts the data one level too deep.",
-			cmp.Or(lastOf(movesData, moves, removes), l),
+		m := &mistake{
+			fmt.Sprintf("etcd on %s started %s, because %s are not at its data directory %s.", host, from, data, dataDir),
+			"Restore into etcd's data directory, or point etcd (in a Pod: its hostPath) at the new one.", l,
 		}
+		touching := lists.Filter(d.after(l), func(l *line) bool { return strings.Contains(l.text, dataDir) })
+		if mover := lastOf(touching, moves, removes); mover != nil {
+			m.line, m.remedy = mover, "See that the restored member directory ends up directly in "+dataDir+": mv into a directory that exists goes one level deeper."
+		}
+		return m
 	}
 	return nil
 }

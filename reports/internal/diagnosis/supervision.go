@@ -46,7 +46,7 @@ func manifestWrong(d *drill) *mistake {
 			"Keep copies of a manifest outside the directory of manifests.", d.lineOf(copied, literal(path.Base(copied.Name)), literal(path.Ext(copied.Name))),
 		}
 	}
-	return &mistake{problemText(h), "Leave one valid manifest of etcd, with a hostPath volume on a lasting disk for its data.", d.lineOf(d.edit(h.Host, anything))}
+	return &mistake{problemText(h), "Leave one valid manifest of etcd, which restarts always and has a hostPath volume on a lasting disk for its data.", d.editor(d.edit(h.Host, anything))}
 }
 
 func manifestNotBack(d *drill) *mistake {
@@ -116,9 +116,26 @@ func startWaitsForQuorum(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The start of etcd on %s waits for a quorum, so the recovery never gets to start %s.", host, words.And(others)),
+		fmt.Sprintf("The start of etcd on %s waits for a quorum, so the recovery never gets to %s.", host, words.And(others)),
 		"Prepare all members first, then start them together or with systemctl --no-block.", d.starter(host),
 	}
+}
+
+var stopsKubelet = literal("stop kubelet")
+
+const moveManifestFirst = "Stopping the kubelet leaves etcd running: move the manifest away while the kubelet runs, and wait until etcd has exited."
+
+// waitsForExit fits a recovery that waits in vain for etcd's container to go.
+func waitsForExit(d *drill) *mistake {
+	if d.failure == nil || !d.failure.waited() {
+		return nil
+	}
+	host := d.failure.step.Host
+	l, problem := lastOf(d.on(host), stopsKubelet), d.withProblem(harness.ProblemKubelet)
+	if l == nil || problem == nil || !d.runs(host) || d.startedSince(host, l.step.At) {
+		return nil
+	}
+	return &mistake{fmt.Sprintf("The kubelet on %s was stopped, and etcd's container keeps running without it.", host), moveManifestFirst, l}
 }
 
 func unitNotReloaded(d *drill) *mistake {
@@ -172,7 +189,7 @@ func componentStopped(d *drill) *mistake {
 	if stopped == nil {
 		return nil
 	}
-	const shown = 3
+	const shown = 2
 	m := &mistake{
 		text:   fmt.Sprintf("The recovery stopped %s, and did not start them again.", words.Few(stopped, shown, len(stopped))),
 		remedy: "At the end, put back every manifest and start every component that the recovery stopped.",
