@@ -45,3 +45,15 @@ func TestDiagnosisNamesEmptyAndSplitClusters(t *testing.T) {
 		}
 	}
 }
+
+func TestStoppedRecoverySaysThatItLeftAnEmptyCluster(t *testing.T) {
+	views := []harness.MemberView{{Host: "m1", Serves: true}}
+	ev := &harness.Evidence{
+		Before: views, After: views, Complication: &harness.ComplicationRecord{Name: harness.BackupDamaged},
+		Starts: []harness.HostStart{{Host: "m1", EtcdStart: &harness.EtcdStart{Data: harness.NoData}}},
+	}
+	r := reports.New(ev, []harness.Finding{{Kind: harness.Promise, Verdict: harness.Held}}, nil, reports.Timings{})
+	if !strings.Contains(r.Diagnosis, "started without data") || reports.Diagnose(ev, r) != nil {
+		t.Errorf("the diagnosis is %q, want an empty cluster and no cause", r.Diagnosis)
+	}
+}

@@ -15,7 +15,36 @@ import (
 )
 
 // causes has the diagnosis that a control or a wrong runbook must get, by its name.
-var causes = map[string]string{}
+var causes = map[string]string{
+	"addresses-stale-member-forced":    "stale-source",
+	"copy-kept-beside-the-manifest":    "manifest-wrong",
+	"corrupt-member-believed":          "damaged-data-spread",
+	"different-snapshot-on-one-member": "different-backups",
+	"flag-left-behind":                 "force-new-cluster-left",
+	"lost-member-not-removed":          "dead-member-listed",
+	"manifest-from-an-old-template":    "less-safe",
+	"member-left-unstarted":            "not-started",
+	"old-token-and-old-disk":           "restored-on-some",
+	"older-backup-of-one":              "wrong-backup",
+	"relaunched-and-not-started":       "not-started",
+	"replacement-as-a-new-cluster":     "joined-as-new",
+	"replacement-never-promoted":       "learner-not-promoted",
+	"rescue-user-left":                 "less-safe",
+	"sound-member-replaced":            "wrong-member-removed",
+	"third-master-forgotten":           "member-missing",
+	"too-little-deleted":               "disk-still-full",
+	"unwiped-m2":                       "old-data-kept",
+	"wrong-member-removed":             "member-change-refused",
+
+	"forgotten enable": "not-supervised",
+	"new addresses, and the data of the first node": "stale-source",
+	"node script":             "restore-failed",
+	"parked controllers":      "component-stopped",
+	"static Pod":              "separate-clusters",
+	"stopped kubelet":         "not-stopped",
+	"the newest backup":       "wrong-backup",
+	"write-ahead log deleted": "wal-deleted",
+}
 
 // expectCause compares a drill's cause with that of a control or a wrong runbook, if causes has one.
 func expectCause(name string, report reports.Report) {

@@ -32,11 +32,11 @@ func permissionDenied(d *drill) *mistake {
 		remedy: "Give it to etcd's user before etcd starts, by chown -R and a mode that lets the owner in.",
 	}
 	e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && strings.HasPrefix(file+"/", e.Name+"/") })
-	m.line = d.lineOf(e, chowns, chmods)
+	m.line = d.lineOf(e, chowns, chmods, makesKey)
 	dataDir := setting(d.Settings.After, host, "data-dir")
 	if l := d.restoreOn(host); l != nil && strings.HasPrefix(file, dataDir) {
 		m.text = fmt.Sprintf("etcd on %s exits, because its user may not open the restored data in %s (permission denied).", words.And(hosts), dataDir)
-		m.remedy = "After the restore, give the data directory to etcd's user with chown -R."
+		m.remedy = "After the restore, give the data directory and everything in it to etcd's user, as chown -R does."
 		if e == nil || e.Change != harness.ChangeOwner || strings.HasPrefix(e.After, "root:") {
 			m.line = cmp.Or(lastOf(d.after(l), chowns), l)
 		}

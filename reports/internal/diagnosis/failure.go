@@ -111,7 +111,7 @@ func (d *drill) stuckInStart() bool {
 }
 
 func (d *drill) stage() stage {
-	acted := len(d.Effects) > 0 || slices.ContainsFunc(d.Hosts, func(h string) bool { return d.lastStart(h, asked) != nil })
+	acted := len(d.Effects) > 0 || slices.ContainsFunc(d.Hosts, func(h string) bool { return d.lastStart(h, asked) != nil || d.restoreOn(h) != nil })
 	switch {
 	case d.Procedure.Completed:
 		return completed

@@ -201,10 +201,11 @@ func (d *drill) editor(e *harness.StepEffect, patterns ...*regexp.Regexp) *line 
 	return cmp.Or(lastOf(before, patterns...), l)
 }
 
-// during returns the line that last began on a host before a moment, if it matches the pattern or was still running.
+// during returns the line that started or stopped a host's etcd at a moment: the task that ran, the documented step that had
+// just changed a manifest, or the last line that matches the pattern.
 func (d *drill) during(host string, at time.Duration, pattern *regexp.Regexp) *line {
 	before := lists.Filter(d.on(host), func(l *line) bool { return l.step.At <= at })
-	if l := lastOf(before, anything); l != nil && isTask(l.step) && at <= l.step.At+l.step.Took {
+	if l := lastOf(before, anything); l != nil && (l.step.By == "" && strings.Contains(l.step.Command, "manifests") || isTask(l.step) && at <= l.step.At+l.step.Took) {
 		return l
 	}
 	return lastOf(before, pattern)

@@ -17,7 +17,9 @@ const replaceMember = "Remove the old member, add it again, and start it without
 
 // adder returns the line that added a host's member, or nil.
 func (d *drill) adder(host string) *line {
-	return d.lineOf(d.effect(host, harness.ObjectMember, harness.ChangeAdded), addsMember)
+	succeeded := lists.Filter(d.lines, func(l *line) bool { return l.step.By == "" && l.step.Output.ExitCode == 0 })
+	documented := lastOf(succeeded, literal("member add "+host+" ")) // such steps have no effects
+	return cmp.Or(d.lineOf(d.effect(host, harness.ObjectMember, harness.ChangeAdded), addsMember), documented)
 }
 
 // awaited reports whether a member was added for a host, and has not started.
@@ -66,10 +68,10 @@ func wrongMemberRemoved(d *drill) *mistake {
 		return nil
 	}
 	for _, host := range d.BornHosts {
-		if e := d.effect(host, harness.ObjectMember, harness.ChangeRemoved); e != nil && !d.struck(host) {
+		if l := lastOf(d.lines, removesMember); l != nil && !d.struck(host) && !d.oldMemberListed(host) {
 			return &mistake{
 				fmt.Sprintf("The healthy member on %s was removed, and the faulty one on %s was kept.", host, kept[0]),
-				"Find the faulty member first, and look up its ID by its name.", d.lineOf(e, removesMember),
+				"Find the faulty member first, and look up its ID by its name.", l,
 			}
 		}
 	}
@@ -200,7 +202,8 @@ func oldAddressLeft(d *drill) *mistake {
 var changesMembers = regexp.MustCompile(`\bmember (add|remove|promote|update)\b`)
 
 func quorumNotRegained(d *drill) *mistake {
-	survivors := d.hosts(func(h string) bool { return !d.struck(h) && d.runs(h) && d.hasOldData(h) })
+	hasSurvivor := slices.ContainsFunc(d.findings, func(f harness.Finding) bool { return f.Check == "cut-at-survivor" })
+	survivors := d.hosts(func(h string) bool { return (hasSurvivor || !d.struck(h)) && d.runs(h) && d.hasOldData(h) })
 	renewed := func(h string) bool { return d.serves(h) || d.wasForced(h) || d.restoreOn(h) != nil }
 	if _, lost := d.At(harness.QuorumLost); !lost || survivors == nil || slices.ContainsFunc(d.Hosts, renewed) {
 		return nil
@@ -244,7 +247,7 @@ func learnerNotPromoted(d *drill) *mistake {
 		}
 		m := &mistake{
 			fmt.Sprintf("%s joined as a learner and was not promoted, so it has no vote.", host),
-			"Repeat etcdctl member promote until it succeeds.", cmp.Or(d.adder(host), lastOf(d.lines, addsMember)),
+			"Repeat etcdctl member promote until it succeeds; a learner also fails endpoint health.", cmp.Or(d.adder(host), lastOf(d.lines, addsMember)),
 		}
 		if l := lastOf(d.lines, literal("member promote")); l != nil && l.step.Output.ExitCode != 0 {
 			m.line = l

@@ -1,0 +1,88 @@
+package diagnosis
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+var update = flag.Bool("update", false, "rewrite testdata/causes.txt")
+
+// recorded is a real drill with one mistake, after which its file is named.
+type recorded struct {
+	Evidence *harness.Evidence
+	Findings []harness.Finding
+	Changes  []harness.Change
+}
+
+func read(g Gomega, path string) (r recorded) {
+	file, err := os.Open(path)
+	g.Expect(err).NotTo(HaveOccurred())
+	defer file.Close()
+	text, err := gzip.NewReader(file)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(json.NewDecoder(text).Decode(&r)).To(Succeed())
+	return r
+}
+
+func TestRecordedMistakesGetTheirCauseAndLine(t *testing.T) {
+	g := NewWithT(t)
+	paths, _ := filepath.Glob("testdata/*.json.gz")
+	var got strings.Builder
+	for _, path := range paths {
+		r := read(g, path)
+		c := Find(r.Evidence, r.Findings, r.Changes)
+		g.Expect(c).NotTo(BeNil(), path)
+		fmt.Fprintf(&got, "%s: %s\n  %s\n  [%s] %.70q\n  %s\n", filepath.Base(path), c.ID, c.Text, c.Place, c.Command, c.Remedy)
+	}
+	if *update {
+		g.Expect(os.WriteFile("testdata/causes.txt", []byte(got.String()), 0o644)).To(Succeed())
+	}
+	want, err := os.ReadFile("testdata/causes.txt")
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(got.String()).To(Equal(string(want)))
+}
+
+func TestStepsAfterATypoAreNotBlamed(t *testing.T) {
+	g := NewWithT(t)
+	r := read(g, "testdata/manifest-parked.json.gz")
+	r.Evidence.Procedure.Failure = &harness.StepFailure{Command: "mv a b", ExitCode: 1, Output: "mv: cannot stat 'a': No such file or directory"}
+	g.Expect(Find(r.Evidence, r.Findings, nil)).To(HaveField("ID", "command-failed"))
+}
+
+// Evidence of older versions lacks many fields.
+func TestNoDiagnosisPanicsOnOtherEvidence(t *testing.T) {
+	paths, _ := filepath.Glob("testdata/*.json.gz")
+	all := []*harness.Evidence{{}}
+	for _, path := range paths {
+		ev := read(NewWithT(t), path).Evidence
+		all = append(all, ev, &harness.Evidence{Hosts: ev.Hosts, After: ev.After, Starts: ev.Starts, Procedure: ev.Procedure})
+	}
+	for _, ev := range all {
+		for _, r := range table {
+			finding := harness.Finding{Check: strings.Fields(r.checks)[0], Kind: harness.Promise, Verdict: harness.Violated}
+			r.find(newDrill(ev, []harness.Finding{finding}, nil))
+		}
+	}
+}
+
+func TestManualNamesEveryDiagnosis(t *testing.T) {
+	page, err := os.ReadFile("../../causes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range table {
+		if !strings.Contains(string(page), "`"+r.id+"`") {
+			t.Errorf("causes.md does not name %s", r.id)
+		}
+	}
+}
