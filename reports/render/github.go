@@ -3,8 +3,11 @@ package render
 import (
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 
@@ -18,31 +21,56 @@ var (
 	githubProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 )
 
+// annotation is an error in a job of GitHub Actions.
+type annotation struct {
+	title, text string
+	cause       *sections.Cause
+}
+
+func (a annotation) String() string {
+	place := ""
+	if c := a.cause; c != nil && c.File != "" && c.Line > 0 {
+		place = fmt.Sprintf("file=%s,line=%d,", githubProperty.Replace(inWorkspace(c.File)), c.Line)
+	}
+	return fmt.Sprintf("::error %stitle=%s::%s", place, githubProperty.Replace(a.title), githubData.Replace(a.text))
+}
+
+// inWorkspace returns a file's path from the root of the repository, because a step may run in another directory.
+func inWorkspace(file string) string {
+	absolute, err := filepath.Abs(file)
+	if err != nil {
+		return file
+	}
+	if relative, err := filepath.Rel(os.Getenv("GITHUB_WORKSPACE"), absolute); err == nil && filepath.IsLocal(relative) {
+		return relative
+	}
+	return filepath.Clean(file)
+}
+
 // GitHubAnnotations writes a workflow command of GitHub Actions for each drill that did not hold. They stand on the
-// page of the pull request. If there are more than GitHub shows, the last names the others.
+// page of the pull request, at the runbook's line if the cause has one. If there are more than GitHub shows, the last names
+// the others.
 func GitHubAnnotations(w io.Writer, drills []Outcome) error {
-	var titles, texts []string
+	var all []annotation
 	for _, o := range legibleOutcomes(drills) {
-		var text string
-		result := sections.Drill(o, "", sections.Screen)
-		switch why := result.Because; {
+		result := sections.Drill(o, "", sections.Text)
+		a := annotation{title: strings.ToUpper(result.Verdict) + ": " + o.Scenario, cause: result.Cause}
+		switch why := result.Reason(); {
 		case o.Err != nil:
-			text = o.Err.Error()
+			a.text = o.Err.Error()
 		case why != "":
-			text = why + "\nto run it again: " + o.Report.Rerun
+			a.text = why + "\nto run it again: " + o.Report.Rerun
 		default:
 			continue
 		}
-		titles = append(titles, strings.ToUpper(result.Verdict)+": "+o.Scenario)
-		texts = append(texts, text)
+		all = append(all, a)
 	}
-	if len(titles) > githubShows {
-		others := titles[githubShows-1:]
-		texts = append(texts[:githubShows-1], strings.Join(others, "\n"))
-		titles = append(titles[:githubShows-1:githubShows-1], fmt.Sprintf("%d more drills did not hold", len(others)))
+	if len(all) > githubShows {
+		others := lists.Map(all[githubShows-1:], func(a annotation) string { return a.title })
+		all = append(all[:githubShows-1], annotation{title: fmt.Sprintf("%d more drills did not hold", len(others)), text: strings.Join(others, "\n")})
 	}
-	for i, title := range titles {
-		if _, err := fmt.Fprintf(w, "::error title=%s::%s\n", githubProperty.Replace(title), githubData.Replace(texts[i])); err != nil {
+	for _, a := range all {
+		if _, err := fmt.Fprintln(w, a); err != nil {
 			return fmt.Errorf("write the annotations for GitHub: %w", err)
 		}
 	}

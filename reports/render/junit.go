@@ -33,6 +33,8 @@ type junitTotals struct {
 type junitCase struct {
 	junitID
 	Time       string          `xml:"time,attr"`
+	File       string          `xml:"file,attr,omitempty"`
+	Line       int             `xml:"line,attr,omitempty"`
 	Properties []junitProperty `xml:"properties>property"`
 	Failure    *junitProblem   `xml:"failure"`
 	Error      *junitProblem   `xml:"error"`
@@ -151,7 +153,10 @@ func junitOf(o Outcome) junitCase {
 	}
 	result := sections.Drill(sections.Outcome(o), "", sections.Text)
 	summary := Style{}.text(result)
-	if why := result.Because; why != "" {
+	if result.Cause != nil {
+		c.File, c.Line = result.Cause.File, result.Cause.Line
+	}
+	if why := result.Reason(); why != "" {
 		c.Failure = &junitProblem{Type: o.Report.Verdict.String(), Message: why, Text: summary}
 		return c
 	}

@@ -48,7 +48,7 @@ func (m markdownWriter) result(r sections.Result, level int) string {
 		remarks := prefixed(" · ", strings.Join(r.Remarks, " · "))
 		blocks = []string{
 			m.heading(level, strings.TrimPrefix(strings.ToUpper(r.Verdict)+": "+r.Title, ": ")),
-			m.paragraph(r.Sentence + prefixed(" Reason: ", r.Because)), m.paragraph(words.Capital(r.Setting) + remarks),
+			m.paragraph(r.Sentence), m.reasons(r), m.paragraph(words.Capital(r.Setting) + remarks),
 		}
 		level++
 	}
@@ -58,6 +58,27 @@ func (m markdownWriter) result(r sections.Result, level int) string {
 		text += m.results(section.Results, level, m.limit-len(text))
 	}
 	return text
+}
+
+// reasons lists the facts of a header that explain its verdict.
+func (m markdownWriter) reasons(r sections.Result) (list string) {
+	item := func(name, markup string) {
+		if markup != "" {
+			list += "- **" + name + "**: " + markup + "\n"
+		}
+	}
+	if r.Cause != nil {
+		step := sections.Cause{Where: m.text(r.Cause.Where, longestCell)}
+		if r.Cause.Command != "" {
+			step.Command = codeSpan(m.cut(r.Cause.Command, longestCommand))
+		}
+		item("where", step.Step())
+		item("to do", m.text(r.Cause.Remedy, longestSentence))
+	}
+	item("because", m.text(r.Because, longestSentence))
+	item("also", m.text(r.Others, longestSentence))
+	item("never ran", m.text(r.NeverRan, longestSentence))
+	return list
 }
 
 // results returns as many inner results as fit into the bytes that are left, and says how many it leaves out.

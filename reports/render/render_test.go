@@ -151,17 +151,19 @@ func TestList(t *testing.T) {
 	}
 }
 
-// On a terminal the result fits a screen, and still has every finding that did not hold.
+// On a terminal the result has no finding that held, and hazards only if the drill held.
 func TestBriefSummary(t *testing.T) {
 	var b strings.Builder
 	for _, r := range []reports.Report{restored(), violated(), inconclusive()} {
 		text := render.Style{Brief: true}.Summary(r)
 		for _, f := range r.Findings {
-			if shown := strings.Contains(strings.Join(strings.Fields(text), " "), f.Detail); shown == (f.Verdict == harness.Held) {
+			want := f.Verdict != harness.Held && (f.Kind != harness.Hazard || r.Verdict == harness.Held)
+			if shown := strings.Contains(strings.Join(strings.Fields(text), " "), f.Detail); shown != want {
 				t.Errorf("%s is %s, shown: %t, in\n%s", f.Check, f.Verdict, shown, text)
 			}
 		}
 		b.WriteString(text + "\n")
 	}
+	b.WriteString(render.Style{Brief: true}.Summary(diagnosed()))
 	golden(t, "summary-brief.txt", b.String(), render.Width)
 }

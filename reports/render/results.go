@@ -42,7 +42,11 @@ func (s Style) Summary(r reports.Report) string {
 	if s.Brief {
 		out = sections.Screen
 	}
-	return s.text(sections.Drill(sections.Outcome{Report: legible(r)}, "", out))
+	result := sections.Drill(sections.Outcome{Report: legible(r)}, "", out)
+	if s.Brief && r.Verdict != harness.Held {
+		return s.fitted(result)
+	}
+	return s.text(result)
 }
 
 // Table returns a line for each drill, and counts the verdicts. Drills with Kubernetes are then compared by their command.

@@ -38,10 +38,18 @@ func (s Style) header(r sections.Result) string {
 	if s.Width > 0 {
 		line = s.hang(verdict, visible(verdict)+2, title)
 	}
-	if r.Because != "" {
-		line += s.hang("  because", 2+factWidth, r.Because)
+	text := s.paragraph(0, r.Sentence)
+	if c := r.Cause; c != nil {
+		text += s.headerFact("where", c.Step()) + s.headerFact("to do", c.Remedy) + "\n"
 	}
-	return s.paragraph(0, r.Sentence) + line
+	return text + line + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan)
+}
+
+func (s Style) headerFact(name, value string) string {
+	if value == "" {
+		return ""
+	}
+	return s.hang("  "+name, 2+factWidth, value)
 }
 
 func (s Style) section(section sections.Section, indent int) string {

@@ -79,5 +79,5 @@ func complicationReasons(o Outcome) []string {
 	case r.Complication.Outcome == reports.ComplicationLost && data != nil:
 		return []string{data.Detail}
 	}
-	return []string{decisive(r.Verdict, r.Findings, r.Strict)}
+	return []string{reasonOf(r)}
 }

@@ -20,19 +20,19 @@ func Drill(o Outcome, id string, out Output) Result {
 			Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
 		}
 	}
-	r, c := o.Report, courseOf(o.Report)
-	result := drillHeader(r)
+	r := withHostNames(o.Report)
+	result, c := drillHeader(r), courseOf(r)
 	result.ID = id
 	if r.Complication != nil {
 		result.Title += " with " + string(r.Complication.Name)
 	}
+	if out == Screen && r.Verdict != harness.Held {
+		return failureOnScreen(result, r)
+	}
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
 	add(notesOf(r.Runbook))
-	figures := Section{Figures: figuresOf(r)}
-	for _, why := range r.Unfit {
-		figures.Warnings = append(figures.Warnings, Fact{"unfit", "the figures are unreliable, but verdicts on data are not affected: " + why})
-	}
+	figures := Section{Figures: figuresOf(r), Warnings: unfitOf(r)}
 	if r.GameDay != nil {
 		add(c.team(), c.wrongMoves(out))
 		figures.Title = "The cluster"
@@ -44,8 +44,9 @@ func Drill(o Outcome, id string, out Output) Result {
 	if out == HTML {
 		add(Section{Title: "Faults", List: faultsOf(r)}, c.timeline(id))
 	}
-	add(findingsOf(r.Findings, r.Strict, out)...)
+	add(findingsOf(r.Findings, r.Strict, out, decisiveOf(r))...)
 	add(changesOf(r, out))
+	add(lacksOf(r, result))
 	add(pageOf(r.Runbook)...)
 	if r.GameDay != nil && out > Text {
 		add(c.afterAction(o.Comparison, out)...)
@@ -59,11 +60,16 @@ func Drill(o Outcome, id string, out Output) Result {
 	return result
 }
 
+// reasonOf says in one paragraph why a drill did not hold.
+func reasonOf(r reports.Report) string { return drillHeader(withHostNames(r)).Reason() }
+
 func drillHeader(r reports.Report) Result {
 	result := Result{
-		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario, Sentence: headline(r), Because: decisive(r.Verdict, r.Findings, r.Strict),
+		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario, Sentence: headline(r),
 		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", r.Runtime, orUnknown(r.Etcd()), r.Seed),
 	}
+	result.explain(r)
+	result.explainLacks(r)
 	if r.Cluster != "" {
 		result.Setting = fmt.Sprintf("on real hosts (%s), etcd %s, seed %d", r.Cluster, orUnknown(r.Etcd()), r.Seed)
 	}
@@ -85,6 +91,8 @@ func drillHeader(r reports.Report) Result {
 	return result
 }
 
+const hostsFact = "hosts"
+
 // evidenceOf says which real host is which, where the evidence is, and how to run the drill again.
 func evidenceOf(r reports.Report, out Output) Section {
 	var hosts []string
@@ -93,7 +101,7 @@ func evidenceOf(r reports.Report, out Output) Section {
 			hosts = append(hosts, h.Host+" is "+strings.Join(names[1:], ", member "))
 		}
 	}
-	s := Section{Verbatim: []Fact{{"hosts", strings.Join(hosts, "; ")}, {"evidence", r.Directory}, {"picture", r.Picture}}}
+	s := Section{Verbatim: []Fact{{hostsFact, strings.Join(hosts, "; ")}, {"evidence", r.Directory}, {"picture", r.Picture}}}
 	if out > Text || r.Verdict != harness.Held {
 		s.Verbatim = append(s.Verbatim, Fact{"run again", r.Rerun})
 	}

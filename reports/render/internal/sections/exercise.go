@@ -159,7 +159,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		Kind: kindDrill, Subject: r.Scenario, Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
 		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r),
 		RTO: objective{Reached: timeReached(r)}, RPO: objective{Reached: pointReached(r.Loss)},
-		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: decisive(r.Verdict, r.Findings, r.Strict),
+		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: reasonOf(r),
 		Where: ranIn(r.Firedrill, r.Etcd(), r.Runtime, len(r.MembersBefore)), Evidence: r.Directory,
 	}
 	for _, why := range r.Unfit {

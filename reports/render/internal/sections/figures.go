@@ -28,6 +28,13 @@ func figuresOf(r reports.Report) []Figure {
 	return append(figures, kubernetesOf(r.Kubernetes)...)
 }
 
+func unfitOf(r reports.Report) (warnings []Fact) {
+	for _, why := range r.Unfit {
+		warnings = append(warnings, Fact{"unfit", "the figures are unreliable, but verdicts on data are not affected: " + why})
+	}
+	return warnings
+}
+
 func outageOf(r reports.Report) Figure {
 	f := Figure{Name: "Outage", Value: outageCell(r)}
 	switch n := len(r.Gaps); {

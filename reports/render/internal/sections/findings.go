@@ -2,10 +2,12 @@ package sections
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // findingKinds are the sections of findings, in order.
@@ -22,8 +24,8 @@ var findingKinds = []struct {
 const mostOffending = 5
 
 // findingsOf returns a section for each kind of finding. Findings that did not hold come first.
-// A screen and Markdown only count those that held.
-func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
+// A screen and Markdown only count those that held. Documents fold the promises besides a decisive finding.
+func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *harness.Finding) []Section {
 	short := out == Screen || out == Markdown
 	var sections []Section
 	var counts []string
@@ -50,12 +52,25 @@ func findingsOf(findings []harness.Finding, strict bool, out Output) []Section {
 		} else if all > 0 {
 			counts = append(counts, fmt.Sprintf("%d of %s %s", len(held), words.Count(all, k.noun), word))
 		}
+		if k.kind == harness.Promise && decisive != nil && out > Text {
+			s = foldedBeside(s, *decisive, out)
+		}
 		sections = append(sections, s)
 	}
 	if out == Screen {
 		counts = append(counts, "see --verbose")
 	}
 	return append(sections, Section{Note: strings.Join(counts, "; ")})
+}
+
+// foldedBeside leaves only the decisive finding in a section. A page keeps the others behind one line.
+func foldedBeside(s Section, decisive harness.Finding, out Output) Section {
+	isDecisive := func(f Finding) bool { return f.Check == decisive.Check && f.Detail == decisive.Detail }
+	if out == HTML {
+		s.Sections = []Section{{Title: "Other promises", Class: "folded", Findings: slices.DeleteFunc(slices.Clone(s.Findings), isDecisive)}}
+	}
+	s.Findings = lists.Filter(s.Findings, isDecisive)
+	return s
 }
 
 // examples returns the offending operations for which an output has room.

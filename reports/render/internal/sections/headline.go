@@ -59,8 +59,8 @@ func headline(r reports.Report) string {
 			text += " No Kubernetes controller deleted a healthy pod" + election(k) + "."
 		}
 	}
-	if check, cause, _ := strings.Cut(decisive(r.Verdict, r.Findings, r.Strict), ": "); r.Verdict == harness.Violated && slices.Contains(latent, check) {
-		text = sentence(cause) + " " + text
+	if f := decisiveOf(r); f != nil && r.Verdict == harness.Violated && slices.Contains(latent, f.Check) {
+		text = sentence(words.FirstLine(f.Detail)) + " " + text
 	}
 	switch r.Verdict {
 	case harness.Violated:
@@ -113,20 +113,33 @@ func rank(check string) int {
 
 // decisive returns the first line of the finding that decided a verdict other than held.
 func decisive(verdict harness.Verdict, findings []harness.Finding, strict bool) string {
+	return because(verdict, decisiveFinding(verdict, findings, strict))
+}
+
+// decisiveFinding returns nil if the verdict is held, or if nothing was promised.
+func decisiveFinding(verdict harness.Verdict, findings []harness.Finding, strict bool) (first *harness.Finding) {
 	if verdict == harness.Held {
-		return ""
+		return nil
 	}
-	var first *harness.Finding
 	for i, f := range findings {
 		if f.Kind == harness.Premise && f.Verdict != harness.Held {
-			return "a premise was not met: " + words.FirstLine(f.Detail)
+			return &findings[i]
 		}
 		if promised(f, strict) && f.Verdict == verdict && (first == nil || rank(f.Check) < rank(first.Check)) {
 			first = &findings[i]
 		}
 	}
-	if first == nil {
+	return first
+}
+
+func because(verdict harness.Verdict, decisive *harness.Finding) string {
+	switch {
+	case verdict == harness.Held:
+		return ""
+	case decisive == nil:
 		return "nothing was promised"
+	case decisive.Kind == harness.Premise:
+		return "a premise was not met: " + words.FirstLine(decisive.Detail)
 	}
-	return first.Check + ": " + words.FirstLine(first.Detail)
+	return decisive.Check + ": " + words.FirstLine(decisive.Detail)
 }

@@ -26,7 +26,7 @@ func Rehearsal(r reports.Rehearsal) Result {
 	return Result{
 		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
 		Setting:  fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
-		Sections: slices.Concat([]Section{facts, rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}, findingsOf(r.Findings, false, Text), []Section{notes}),
+		Sections: slices.Concat([]Section{facts, rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}, findingsOf(r.Findings, false, Text, nil), []Section{notes}),
 	}
 }
 

@@ -26,7 +26,10 @@ type Result struct {
 	Title         string
 	Setting       string   // continues the title: "on process, etcd 3.7.3"
 	Sentence      string   // the outcome, for a reader who does not know etcd
+	Cause         *Cause   // nil: the sentence names none
 	Because       string   // the finding that decided a verdict other than held
+	Others        string   // the other promises that did not hold, in one line
+	NeverRan      string   // the commands of a runbook that the drill's machines could not run
 	Remarks       []string // left out of text
 	Sections      []Section
 	Markup        bool // the sections are written in Markdown, and are escaped already

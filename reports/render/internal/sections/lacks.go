@@ -1,0 +1,40 @@
+package sections
+
+import (
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// maxLacks is how many names a header lists, and how many places for each.
+const maxLacks = 3
+
+// explainLacks puts the things that the drill's machines lack into a header. One that made the drill inconclusive is its cause.
+func (result *Result) explainLacks(r reports.Report) {
+	lacks := r.Lacks
+	if len(lacks) > 0 && lacks[0].Fatal && r.Verdict == harness.Inconclusive {
+		result.Sentence = lacks[0].Text + " So the runbook could not be judged."
+		result.Cause = &Cause{Where: lacks[0].Place, Remedy: lacks[0].Remedy}
+		lacks = lacks[1:]
+	}
+	names := lists.Map(lists.Distinct(lacks, func(l reports.Lack) string { return l.Name }), func(name string) string {
+		placed := lists.Filter(lacks, func(l reports.Lack) bool { return l.Name == name && l.Place != "" })
+		places := lists.Distinct(placed, func(l reports.Lack) string { return l.Place })
+		return strings.TrimSuffix(name+" ("+words.Few(places, maxLacks, len(places))+")", " ()")
+	})
+	if len(names) > 0 {
+		result.NeverRan = "the drill's machines lack " + words.Few(names, maxLacks, len(names))
+	}
+}
+
+// lacksOf lists each lack with its remedy, unless the header has said all.
+func lacksOf(r reports.Report, header Result) Section {
+	s := Section{Title: "Missing on the drill's machines"}
+	if header.NeverRan != "" {
+		s.List = lists.Map(r.Lacks, func(l reports.Lack) string { return strings.TrimPrefix(l.Place+": "+l.Text+" "+l.Remedy, ": ") })
+	}
+	return s
+}

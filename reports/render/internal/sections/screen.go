@@ -1,0 +1,41 @@
+package sections
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// The most letters of the texts of a header on a screen. Together they leave room for the evidence, at 80 columns.
+const (
+	maxScreenSentence = 290
+	maxScreenCommand  = 80
+	maxScreenRemedy   = 230
+	maxScreenFinding  = 180
+	maxScreenLacks    = 120
+)
+
+// failureOnScreen returns the short result of a drill that did not hold: its header, the details by importance, and the
+// evidence.
+func failureOnScreen(result Result, r reports.Report) Result {
+	result.Sentence = words.Clip(result.Sentence, maxScreenSentence)
+	result.Because = words.Clip(result.Because, maxScreenFinding)
+	if c := result.Cause; c != nil {
+		c.Command, c.Remedy = words.Clip(c.Command, maxScreenCommand), words.Clip(c.Remedy, maxScreenRemedy)
+	}
+	result.NeverRan = words.Clip(result.NeverRan, maxScreenLacks)
+	details := []Section{notesOf(r.Runbook)}
+	if r.GameDay != nil {
+		c := courseOf(r)
+		details = append(details, c.wrongMoves(Screen), c.team())
+	}
+	details = append(details, Section{Figures: []Figure{outageOf(r), lossOf(r.Loss)}, Warnings: unfitOf(r)})
+	details = append(details, pageOf(r.Runbook)...)
+	result.Others = strings.TrimPrefix(result.Others+"; see --verbose", "; ")
+	evidence := evidenceOf(r, Screen)
+	evidence.Verbatim = slices.DeleteFunc(evidence.Verbatim, func(f Fact) bool { return f.Name == hostsFact }) // a screen has only the user's names
+	result.Sections = slices.Concat(details, []Section{evidence})
+	return result
+}
