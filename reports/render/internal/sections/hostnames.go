@@ -10,7 +10,7 @@ import (
 // already. Steps and the timeline keep the drill's names, as the evidence does.
 func withHostNames(r reports.Report) reports.Report {
 	named := r.WithHostNames
-	r.Procedure.Detail = named(r.Procedure.Detail)
+	r.Diagnosis, r.Procedure.Detail = named(r.Diagnosis), named(r.Procedure.Detail)
 	r.Findings = lists.Map(r.Findings, func(f harness.Finding) harness.Finding {
 		f.Detail, f.Offending = named(f.Detail), lists.Map(f.Offending, named)
 		return f
