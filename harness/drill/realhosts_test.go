@@ -17,6 +17,7 @@ func TestPodsThatCannotBeListedBeforeTheRecoveryAreAnError(t *testing.T) {
 	s := sitetest.Build(t, 0, on, off)
 	d := &drill{site: s.Site, recorder: s.Recorder, plan: plan{layout: &layout.Cluster{Supervisor: layout.Kubelet}}}
 	off.Off = true
+	on.Answers = func(string) (harness.Output, error) { return harness.Output{Stdout: `{"containers":[]}`}, nil }
 	if err := d.notePods(ctx, false); err != nil {
 		t.Errorf("a host that is off: %v", err)
 	}
