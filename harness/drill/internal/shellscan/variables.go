@@ -66,7 +66,7 @@ func (s *Shell) maybe(read func()) {
 
 // choice is an environment in which each variable has its n-th value, or its last.
 type choice struct {
-	*Shell
+	shell *Shell
 	n     int
 	more  bool // a variable that was read has further values
 	blank bool // a variable that was read is empty, and has other values
@@ -75,14 +75,14 @@ type choice struct {
 // choices calls read until each value of each variable that it reads was used once.
 func (s *Shell) choices(read func(*choice)) {
 	for n, more := 0, true; more; n++ {
-		c := &choice{Shell: s, n: n}
+		c := &choice{shell: s, n: n}
 		read(c)
 		more = c.more
 	}
 }
 
 func (c *choice) value(name string) []string {
-	values := c.variables.of(name)
+	values := c.shell.variables.of(name)
 	c.more = c.more || c.n < len(values)-1
 	value := values[min(c.n, len(values)-1)]
 	c.blank = c.blank || len(values) > 1 && strings.Join(value, "") == ""
@@ -92,7 +92,7 @@ func (c *choice) value(name string) []string {
 	if name == "PWD" {
 		return []string{Unknown}
 	}
-	if inherited, set := c.observer.Inherited(name); set {
+	if inherited, set := c.shell.observer.Inherited(name); set {
 		return []string{inherited}
 	}
 	return nil
@@ -110,8 +110,8 @@ func (c *choice) Get(name string) expand.Variable {
 		}
 	case name == "#":
 		value = []string{strconv.Itoa(len(c.value("@")))}
-	case name == "BASH_SOURCE" && c.script != nil:
-		value = []string{c.script.Path}
+	case name == "BASH_SOURCE" && c.shell.script != nil:
+		value = []string{c.shell.script.Path}
 	case name != "IFS": // it is mostly set for one read, and restored in ways that are not followed
 		value = c.value(name)
 	}
@@ -129,7 +129,7 @@ func (*choice) Each(func(string, expand.Variable) bool) {}
 
 // Set implements expand.WriteEnviron, for ${name:=default}.
 func (c *choice) Set(name string, v expand.Variable) error {
-	c.variables[name] = with(c.variables[name], []string{v.String()})
+	c.shell.variables[name] = with(c.shell.variables[name], []string{v.String()})
 	return nil
 }
 
@@ -138,7 +138,7 @@ func (c *choice) config() *expand.Config {
 	return &expand.Config{
 		Env: c,
 		CmdSubst: func(w io.Writer, node *syntax.CmdSubst) error {
-			_, err := io.WriteString(w, c.printed[node])
+			_, err := io.WriteString(w, c.shell.printed[node])
 			return err
 		},
 		ProcSubst: func(*syntax.ProcSubst) (string, error) { return Unknown, nil },
@@ -217,7 +217,7 @@ func (s *Shell) assign(a *syntax.Assign) {
 
 // Latest returns the value that a variable was given last.
 func (s *Shell) Latest(name string) string {
-	return strings.Join((&choice{Shell: s}).value(name), " ")
+	return strings.Join((&choice{shell: s}).value(name), " ")
 }
 
 // Absolute returns a path from the current directory, which is unknown until the script changes it.

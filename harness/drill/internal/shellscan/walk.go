@@ -51,7 +51,7 @@ func (s *Shell) walk(root syntax.Node) {
 		case *syntax.UnaryTest: // as in [[ -x FILE ]]
 			s.walk(n.X)
 			if file, ok := n.X.(*syntax.Word); ok {
-				s.noteSought("test", []string{n.Op.String(), (&choice{Shell: s}).literal(file)})
+				s.noteSought("test", []string{n.Op.String(), (&choice{shell: s}).literal(file)})
 			}
 		case *syntax.WordIter:
 			s.iterate(n)
@@ -104,7 +104,7 @@ func (s *Shell) bound() (leave func()) {
 func (s *Shell) redirect(r *syntax.Redirect) {
 	s.walk(r)
 	defer s.at(r)()
-	switch c := (&choice{Shell: s}); r.Op {
+	switch c := (&choice{shell: s}); r.Op {
 	case syntax.Hdoc, syntax.DashHdoc:
 		s.input = input{text: c.text(expand.Document, r.Hdoc)}
 		if s.script != nil && r.Hdoc != nil {

@@ -31,7 +31,7 @@ type scope struct {
 
 // task is a call of a module.
 type task struct {
-	scope
+	scope      scope
 	module     string
 	node, args *yaml.Node
 }
@@ -161,9 +161,9 @@ func (p *playbook) keyword(t task) {
 		p.role(t.scope, t.args)
 	case "include", "include_tasks", "import_tasks":
 		file := cmp.Or(argument(t.args, "file"), t.args.Value)
-		p.include(t.scope, path.Join(t.dir, file), path.Join(t.base, "tasks", file), path.Join(t.base, file))
+		p.include(t.scope, path.Join(t.scope.dir, file), path.Join(t.scope.base, "tasks", file), path.Join(t.scope.base, file))
 	case "action", "local_action":
-		t.onHost = t.onHost && t.module == "action"
+		t.scope.onHost = t.scope.onHost && t.module == "action"
 		args := *t.args
 		t.module, args.Value, _ = strings.Cut(cmp.Or(args.Value, argument(&args, "module")), " ")
 		t.module, t.args = shortName(t.module), &args
@@ -185,8 +185,8 @@ func (p *playbook) read(t task) {
 			r.installs(item.Value, to)
 		}
 	case "command", "shell", "raw", "script":
-		r.task = []shellscan.Span{{Script: t.file, First: t.args.Line, Last: lastLine(t.file, t.args.Line, t.node.Column)}}
-		r.inShell(t.onHost, func() { r.shell.Remote(p.commandLine(t)) })
+		r.task = []shellscan.Span{{Script: t.scope.file, First: t.args.Line, Last: lastLine(t.scope.file, t.args.Line, t.node.Column)}}
+		r.inShell(t.scope.onHost, func() { r.shell.Remote(p.commandLine(t)) })
 	}
 }
 
@@ -201,7 +201,7 @@ func (p *playbook) commandLine(t task) string {
 		line = strings.NewReplacer("\\\n", " ", "\n", " ").Replace(line)
 	case "script":
 		name, args, _ := strings.Cut(strings.TrimSpace(line), " ")
-		names := []string{path.Join(t.base, "files", name), path.Join(t.base, name), path.Join(t.dir, name)}
+		names := []string{path.Join(t.scope.base, "files", name), path.Join(t.scope.base, name), path.Join(t.scope.dir, name)}
 		at := slices.IndexFunc(names, func(name string) bool { return p.reader.open(name) != nil })
 		line = "./" + names[max(at, 0)] + " " + args
 	case "shell":

@@ -30,16 +30,16 @@ func (r recent) decisive() (found recent) {
 	}
 	last := r[len(r)-1]
 	for i, c := range slices.Backward(r) {
-		if ignores.MatchString(c.text) {
+		if ignores.MatchString(c.event.text) {
 			break
 		}
-		works := c.works() && !probes.MatchString(c.text)
-		if works && exits.MatchString(last.text) && r[:i].endsInFailure(c) {
+		works := c.event.works() && !probes.MatchString(c.event.text)
+		if works && exits.MatchString(last.event.text) && r[:i].endsInFailure(c) {
 			continue // it cleans up or notifies
 		}
 		sources := r[:i].sourcesOf(c)
 		found = slices.Concat(found, recent{c}, sources)
-		if works || tests.MatchString(c.text) && (looks.MatchString(c.text) || len(sources) > 0) {
+		if works || tests.MatchString(c.event.text) && (looks.MatchString(c.event.text) || len(sources) > 0) {
 			break
 		}
 	}
@@ -49,12 +49,12 @@ func (r recent) decisive() (found recent) {
 // endsInFailure reports whether the next command handles a failure: on the failed command's line, or directly after an error.
 func (r recent) endsInFailure(next ran) bool {
 	for _, c := range slices.Backward(r) {
-		switch sameLine := isWithin(next.place, c.place); {
-		case ignores.MatchString(c.text):
+		switch sameLine := isWithin(next.event.place, c.event.place); {
+		case ignores.MatchString(c.event.text):
 			return false
 		case c.failed && sameLine:
 			return true
-		case c.works() && !sameLine:
+		case c.event.works() && !sameLine:
 			return !next.failed && c.failed && next.output() == "" && c.output() != ""
 		}
 	}
@@ -63,18 +63,18 @@ func (r recent) endsInFailure(next ran) bool {
 
 // sourcesOf returns the programs and questions from which a command has its variables.
 func (r recent) sourcesOf(user ran) (found recent) {
-	if prints.MatchString(user.text) && !strings.Contains(user.text, "|") {
+	if prints.MatchString(user.event.text) && !strings.Contains(user.event.text, "|") {
 		return nil
 	}
-	wanted := variablesIn(user.text)
+	wanted := variablesIn(user.event.text)
 	for _, c := range slices.Backward(r) {
-		at := slices.IndexFunc(wanted, c.sets)
+		at := slices.IndexFunc(wanted, c.event.sets)
 		if at < 0 {
 			continue
 		}
 		name := wanted[at]
-		wanted = append(slices.DeleteFunc(wanted, func(other string) bool { return other == name }), variablesIn(c.text)...)
-		if c.works() || strings.HasPrefix(c.text, "local ") && looks.MatchString(c.text) {
+		wanted = append(slices.DeleteFunc(wanted, func(other string) bool { return other == name }), variablesIn(c.event.text)...)
+		if c.event.works() || strings.HasPrefix(c.event.text, "local ") && looks.MatchString(c.event.text) {
 			found = append(found, c)
 		}
 	}
@@ -102,29 +102,29 @@ func isWithin(place, line string) bool {
 }
 
 // isNamedIn reports whether a text has the name of the missing thing.
-func (s sighting) isNamedIn(text string) bool { return strings.Contains(text, path.Base(s.Name)) }
+func (s sighting) isNamedIn(text string) bool { return strings.Contains(text, path.Base(s.Lack.Name)) }
 
 // missed reports whether a command, and no other one on its line, has missed something.
 func (r recent) missed(c ran, s sighting) bool {
-	if c.function || !isWithin(s.line, c.place) {
+	if c.event.function || !isWithin(s.line, c.event.place) {
 		return false
 	}
-	return s.isNamedIn(c.text) || !slices.ContainsFunc(r, func(other ran) bool {
-		return other.place == c.place && !prints.MatchString(other.text) && s.isNamedIn(other.text)
+	return s.isNamedIn(c.event.text) || !slices.ContainsFunc(r, func(other ran) bool {
+		return other.event.place == c.event.place && !prints.MatchString(other.event.text) && s.isNamedIn(other.event.text)
 	})
 }
 
 // explains reports whether a command that missed something has failed for that reason. It may be a whole script, as behind
 // ssh, which went on and failed later.
 func (s sighting) explains(command, output string) bool {
-	if regexp.MustCompile(regexp.QuoteMeta(path.Base(s.Name)) + `[^;\n]*\|\| *(true|:)`).MatchString(command) {
+	if regexp.MustCompile(regexp.QuoteMeta(path.Base(s.Lack.Name)) + `[^;\n]*\|\| *(true|:)`).MatchString(command) {
 		return false
 	}
 	if s.isNamedIn(command) && !strings.ContainsAny(command, ";\n") {
 		return true
 	}
 	for _, line := range slices.Backward(strings.Split(output, "\n")) {
-		if l, _ := lack.In(line); s.isNamedIn(line) || l.Name == s.Name {
+		if l, _ := lack.In(line); s.isNamedIn(line) || l.Name == s.Lack.Name {
 			return true
 		}
 		if toolError.MatchString(line) && !followsUp.MatchString(line) {
@@ -136,17 +136,17 @@ func (s sighting) explains(command, output string) bool {
 
 // failedFor reports whether a script has failed because something was missing.
 func (r recent) failedFor(s sighting) bool {
-	return slices.ContainsFunc(r.decisive(), func(c ran) bool { return r.missed(c, s) && s.explains(c.text, c.output()) })
+	return slices.ContainsFunc(r.decisive(), func(c ran) bool { return r.missed(c, s) && s.explains(c.event.text, c.output()) })
 }
 
 // starves reports whether a command that could not run was to make a file that a later command did not find, as with a
 // backup that was not downloaded.
 func (s sighting) starves(later sighting) bool {
-	if s.probe || later.Kind != harness.LacksFile || later.last < s.At {
+	if s.probe || later.Lack.Kind != harness.LacksFile || later.last < s.Lack.At {
 		return false
 	}
 	return slices.ContainsFunc(strings.Fields(s.args), func(arg string) bool {
-		mounted := s.Kind == harness.LacksPrivilege && strings.HasPrefix(later.Name, path.Clean(arg)+"/")
-		return mounted || path.Base(arg) == path.Base(later.Name)
+		mounted := s.Lack.Kind == harness.LacksPrivilege && strings.HasPrefix(later.Lack.Name, path.Clean(arg)+"/")
+		return mounted || path.Base(arg) == path.Base(later.Lack.Name)
 	})
 }

@@ -107,7 +107,7 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 func advice(kind Kind, s *shell) (said, note string) {
 	switch {
 	case s.endedFor != nil:
-		return "the drill ended it, because it waited for " + s.endedFor[0].Name, ""
+		return "the drill ended it, because it waited for " + s.endedFor[0].Lack.Name, ""
 	case s.err == nil && kind == Page:
 		return "", "\na page ends at the first command that fails: if a person would go on, put <!-- firedrill: skip --> before its block"
 	}

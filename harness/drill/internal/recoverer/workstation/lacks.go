@@ -25,22 +25,22 @@ func (r *runner) lacks(ctx context.Context, first *shell, all []*shell) (lacks [
 	}
 	add := func(s sighting, isFatal bool) {
 		same := func(l harness.Lack) bool {
-			return l.Name == s.Name && (l.Host == s.Host || s.printed) && (l.Place == s.Place || s.Place == "" || s.probe)
+			return l.Name == s.Lack.Name && (l.Host == s.Lack.Host || s.printed) && (l.Place == s.Lack.Place || s.Lack.Place == "" || s.probe)
 		}
 		if !slices.ContainsFunc(lacks, same) {
-			s.Fatal = isFatal
+			s.Lack.Fatal = isFatal
 			lacks = append(lacks, s.Lack)
 		}
 	}
 	for _, s := range fatal {
-		if failure := r.procedure.Failure.Command; failure != nil && !strings.Contains(s.Place, ":") {
-			s.Place = cmp.Or(failure.Place, s.Place)
+		if failure := r.procedure.Failure.Command; failure != nil && !strings.Contains(s.Lack.Place, ":") {
+			s.Lack.Place = cmp.Or(failure.Place, s.Lack.Place)
 		}
 		add(s, true)
 	}
 	called := slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return s.probe })
 	for _, s := range r.confirmed(ctx, called) {
-		locksOut := s.Kind == harness.LacksLogin && !first.failed()
+		locksOut := s.Lack.Kind == harness.LacksLogin && !first.failed()
 		add(s, locksOut || slices.ContainsFunc(seen, s.starves))
 	}
 	return lacks
@@ -62,17 +62,17 @@ func (r *runner) causes(s *shell, seen []sighting) []sighting {
 	switch {
 	case !s.failed(): // a runbook may end quietly if nobody confirms
 		isCause = func(one sighting) bool {
-			return one.Kind == harness.LacksAnswer && (script.failedFor(one) || r.runbook.Kind == Playbook && !changed)
+			return one.Lack.Kind == harness.LacksAnswer && (script.failedFor(one) || r.runbook.Kind == Playbook && !changed)
 		}
 	case failed.isTask() && r.procedure.Failure.Command != nil && r.procedure.Failure.Command.Task != "":
 		seen = slices.Concat(seen, failed.silentlyMissed(), before.silentlyMissed())
 		isCause = func(one sighting) bool { return failed.failedFor(one) || failed.onlyDecides() && before.failedFor(one) }
 	case len(script) > 0:
 		seen = slices.Concat(seen, failed.silentlyMissed())
-		isCause = func(one sighting) bool { return script.failedFor(one) && !s.trace.inTrapAt(one.At) }
+		isCause = func(one sighting) bool { return script.failedFor(one) && !s.trace.inTrapAt(one.Lack.At) }
 	default:
 		isCause = func(one sighting) bool {
-			gaveUp := one.probe && one.Kind != harness.LacksUnit // see files/firedrill_lacks.py
+			gaveUp := one.probe && one.Lack.Kind != harness.LacksUnit // see files/firedrill_lacks.py
 			return gaveUp || one.endsOutput(s.output().Stdout) || s.host == "" && failed.failedFor(one)
 		}
 	}
@@ -82,7 +82,7 @@ func (r *runner) causes(s *shell, seen []sighting) []sighting {
 // endsOutput reports whether the last error of a program is about a missing thing.
 func (s sighting) endsOutput(output string) bool {
 	for line := range strings.Lines(cmp.Or(ansibleError.FindString(output), words.LastLine(output))) {
-		if l, _ := lack.In(line); l.Name == s.Name {
+		if l, _ := lack.In(line); l.Name == s.Lack.Name {
 			return true
 		}
 	}
@@ -91,11 +91,11 @@ func (s sighting) endsOutput(output string) bool {
 
 // failedFor reports whether a step has failed because something was missing.
 func (r recorded) failedFor(s sighting) bool {
-	if s.Kind == harness.LacksAnswer { // Ansible warns of it outside the task
+	if s.Lack.Kind == harness.LacksAnswer { // Ansible warns of it outside the task
 		return r.onlyDecides()
 	}
 	output := r.record.Output.Stdout + r.record.Output.Stderr
-	return s.Step != 0 && (s.Step == r.record.Number || r.isTask() && s.Place == r.record.Place) && s.explains(r.step.Command, output)
+	return s.Lack.Step != 0 && (s.Lack.Step == r.record.Number || r.isTask() && s.Lack.Place == r.record.Place) && s.explains(r.step.Command, output)
 }
 
 var decidingModule = regexp.MustCompile(`(^|\.)(fail|assert|pause)$`)
@@ -118,6 +118,6 @@ func (r recorded) silentlyMissed() []sighting {
 		return nil
 	}
 	s := r.sighting()
-	s.Kind, s.Name, s.At, s.probe = harness.LacksProgram, m[1], r.record.At, true
+	s.Lack.Kind, s.Lack.Name, s.Lack.At, s.probe = harness.LacksProgram, m[1], r.record.At, true
 	return []sighting{s}
 }

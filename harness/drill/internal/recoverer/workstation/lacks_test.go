@@ -47,7 +47,7 @@ func TestAFailureIsBlamedOnALackOnlyIfItFollowsFromIt(t *testing.T) {
 		for _, interpreter := range []string{"bash", "sh"} {
 			tr := traceOf(t, interpreter, head+script+"\n")
 			got := slices.ContainsFunc(tr.seen.all(), func(s sighting) bool {
-				return strings.HasSuffix(s.Name, "absent") && tr.recent.failedFor(s) && !tr.inTrapAt(s.At)
+				return strings.HasSuffix(s.Lack.Name, "absent") && tr.recent.failedFor(s) && !tr.inTrapAt(s.Lack.At)
 			})
 			if got != want {
 				t.Errorf("%s: %q failed for the lack: %t, want %t", interpreter, script, got, want)
@@ -64,7 +64,7 @@ func traceOf(t *testing.T, interpreter, script string) *trace {
 
 func TestShReportsAProgramWhoseErrorIsDiscarded(t *testing.T) {
 	seen := traceOf(t, "sh", "command -v probed\nx=$(absent 2>/dev/null | head)\ntrue || unused\n").seen.all()
-	if len(seen) != 2 || !seen[0].probe || seen[1].probe || seen[1].Name != "absent" || seen[1].Place != "s.sh:2" {
+	if len(seen) != 2 || !seen[0].probe || seen[1].probe || seen[1].Lack.Name != "absent" || seen[1].Lack.Place != "s.sh:2" {
 		t.Errorf("got %+v, want a probe, and absent at line 2", seen)
 	}
 }

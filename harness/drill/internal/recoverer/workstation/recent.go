@@ -9,7 +9,7 @@ import (
 
 // ran is a command of a script, with its own output.
 type ran struct {
-	event
+	event   event
 	printed *relay.Clip
 	failed  bool // the next command found a status other than 0
 }
@@ -53,19 +53,19 @@ func (r recent) culprit(timedOut bool) (_ event, output string) {
 		return event{}, ""
 	}
 	last, before := r[len(r)-1], r[:len(r)-1]
-	if timedOut && !last.works() {
+	if timedOut && !last.event.works() {
 		for _, c := range slices.Backward(r.round()) {
-			if c.works() {
+			if c.event.works() {
 				return c.event, c.output()
 			}
 		}
 	}
 	output = last.output()
-	if !exits.MatchString(last.text) {
+	if !exits.MatchString(last.event.text) {
 		return last.event, output
 	}
 	for _, c := range slices.Backward(before) {
-		announces := c.function || prints.MatchString(c.text)
+		announces := c.event.function || prints.MatchString(c.event.text)
 		if announces || c.failed {
 			output = c.output() + output
 		}
@@ -80,7 +80,7 @@ func (r recent) culprit(timedOut bool) (_ event, output string) {
 func (r recent) round() recent {
 	last := r[len(r)-1]
 	for i, c := range slices.Backward(r[:len(r)-1]) {
-		if c.place == last.place && c.text == last.text {
+		if c.event.place == last.event.place && c.event.text == last.event.text {
 			return r[i+1:]
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 // sighting is something that was missing on a machine. It may be a lack, or a mistake of the runbook.
 type sighting struct {
-	harness.Lack
+	Lack    harness.Lack
 	line    string // the place of the script's command that ran; Place may be that of a task in it
 	args    string // of the call
 	probe   bool   // the runbook only asked for it, so it counts only if the runbook then gives up
@@ -41,17 +41,17 @@ func (ss *sightings) add(s sighting) {
 	defer ss.mu.Unlock()
 	ofKind := 0
 	for i, old := range ss.list {
-		if old.Kind != s.Kind {
+		if old.Lack.Kind != s.Lack.Kind {
 			continue
 		}
 		ofKind++
-		if old.Name == s.Name && old.Host == s.Host && old.Place == s.Place && old.args == s.args && old.probe == s.probe && old.printed == s.printed {
-			ss.list[i].times, ss.list[i].last, ss.list[i].Step = old.times+1, ss.now(), s.Step
+		if old.Lack.Name == s.Lack.Name && old.Lack.Host == s.Lack.Host && old.Lack.Place == s.Lack.Place && old.args == s.args && old.probe == s.probe && old.printed == s.printed {
+			ss.list[i].times, ss.list[i].last, ss.list[i].Lack.Step = old.times+1, ss.now(), s.Lack.Step
 			return
 		}
 	}
 	if ofKind < maxSightings {
-		s.At, s.last, s.times = ss.now(), ss.now(), 1
+		s.Lack.At, s.last, s.times = ss.now(), ss.now(), 1
 		ss.list = append(ss.list, s)
 	}
 }
@@ -60,7 +60,7 @@ func (ss *sightings) add(s sighting) {
 func (ss *sightings) read(output string, at sighting) {
 	for line := range strings.Lines(output) {
 		if l, ok := lack.In(line); ok {
-			at.Kind, at.Name = l.Kind, l.Name
+			at.Lack.Kind, at.Lack.Name = l.Kind, l.Name
 			ss.add(at)
 		}
 	}
@@ -72,7 +72,7 @@ func (ss *sightings) all() []sighting {
 	defer ss.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(ss.list), func(s sighting) bool {
 		return s.printed && slices.ContainsFunc(ss.list, func(o sighting) bool {
-			return !o.printed && o.Name == s.Name && (s.line == "" || o.line == "" || s.line == o.line)
+			return !o.printed && o.Lack.Name == s.Lack.Name && (s.line == "" || o.line == "" || s.line == o.line)
 		})
 	})
 }
@@ -110,10 +110,10 @@ func (r *runner) reported(report realstep.Step) {
 		r.sightings.read(report.Command, s)
 		return
 	}
-	s.Kind, s.Name, s.Host = harness.LackKind(report.Key), report.Title, report.Host
+	s.Lack.Kind, s.Lack.Name, s.Lack.Host = harness.LackKind(report.Key), report.Title, report.Host
 	s.line, s.args, s.probe = cmp.Or(report.Place, s.line), report.Command, report.Kind == realstep.Probe
 	if !during.isTask() {
-		s.Place = s.line
+		s.Lack.Place = s.line
 	}
 	r.sightings.add(s)
 }
@@ -122,7 +122,7 @@ func (r *runner) reported(report realstep.Step) {
 func (r recorded) sighting() sighting {
 	s := sighting{Lack: harness.Lack{Host: r.record.Host, Place: r.record.Place, Step: r.record.Number}}
 	if !r.isTask() {
-		s.line = s.Place
+		s.line = s.Lack.Place
 	}
 	return s
 }
@@ -149,7 +149,7 @@ func (r *runner) confirmed(ctx context.Context, seen []sighting) (lacks []sighti
 	scope := r.scope()
 	for _, s := range seen {
 		var ok bool
-		if s.Lack, ok = scope.Confirm(s.Lack); ok && (s.Kind != harness.LacksProgram || !r.hasProgram(ctx, s.Host, s.Name)) {
+		if s.Lack, ok = scope.Confirm(s.Lack); ok && (s.Lack.Kind != harness.LacksProgram || !r.hasProgram(ctx, s.Lack.Host, s.Lack.Name)) {
 			lacks = append(lacks, s)
 		}
 	}

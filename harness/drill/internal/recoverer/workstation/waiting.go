@@ -52,15 +52,15 @@ func (s *shell) awaited(overdue bool) (found []sighting) {
 	s.trace.mu.Lock()
 	defer s.trace.mu.Unlock()
 	for _, one := range seen {
-		stillMissed := one.times > 1 && now-one.last < 2*time.Second+2*(one.last-one.At)/time.Duration(one.times-1)
-		if overdue && (!stillMissed || one.times < minRounds) || s.host != "" && one.Host != s.host && one.line == "" {
+		stillMissed := one.times > 1 && now-one.last < 2*time.Second+2*(one.last-one.Lack.At)/time.Duration(one.times-1)
+		if overdue && (!stillMissed || one.times < minRounds) || s.host != "" && one.Lack.Host != s.host && one.line == "" {
 			continue
 		}
 		timeout, waits := s.trace.recent.waitsFor(one, r.runbook.lineAt(one.line))
 		if !waits && stillMissed {
 			timeout, waits = s.waitsInside(one, steps)
 		}
-		if waits && (!overdue || one.last-one.At >= timeout) {
+		if waits && (!overdue || one.last-one.Lack.At >= timeout) {
 			found = append(found, one)
 		}
 	}
@@ -72,7 +72,7 @@ func (s *shell) awaited(overdue bool) (found []sighting) {
 		}
 		if (s.host == "" || s.host == step.record.Host) && now-step.record.At >= timeoutOf(text) {
 			one := step.sighting()
-			one.Kind, one.Name, one.At = harness.LacksProgram, m[1], step.record.At
+			one.Lack.Kind, one.Lack.Name, one.Lack.At = harness.LacksProgram, m[1], step.record.At
 			found = append(found, one)
 		}
 	}
@@ -100,12 +100,12 @@ func (r recent) waitsFor(s sighting, line string) (timeout time.Duration, waits 
 	var loop string
 	var otherWork, repeats bool
 	for _, c := range r.round() {
-		loop += c.text + "\n"
-		repeats = repeats || sleeps.MatchString(c.text)
+		loop += c.event.text + "\n"
+		repeats = repeats || sleeps.MatchString(c.event.text)
 		switch {
 		case r.missed(c, s):
 			waits = true
-		case c.works():
+		case c.event.works():
 			otherWork = true
 		}
 	}
@@ -113,17 +113,17 @@ func (r recent) waitsFor(s sighting, line string) (timeout time.Duration, waits 
 		return timeoutOf(loop), waits
 	}
 	// Without a pause it may be a list of hosts, each with a long command of which only a part is missing.
-	return timeoutOf(loop), waits && !otherWork && (repeats || s.Kind == harness.LacksAnswer) && s.explains(line, "")
+	return timeoutOf(loop), waits && !otherWork && (repeats || s.Lack.Kind == harness.LacksAnswer) && s.explains(line, "")
 }
 
 // waitsInside reports whether a single command, whose own commands are not traced, waits for a thing that it keeps missing.
 func (s *shell) waitsInside(one sighting, running []recorded) (timeout time.Duration, waits bool) {
 	text := ""
 	recent := s.trace.recent
-	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Step }); at >= 0 {
+	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Lack.Step }); at >= 0 {
 		text = running[at].step.Command
 	} else if n := len(recent); n > 0 && recent.missed(recent[n-1], one) && recent.round() == nil {
-		text = recent[n-1].text
+		text = recent[n-1].event.text
 	} else if n > 0 || s.runner.runbook.Kind == Playbook {
 		return 0, false
 	} else {
