@@ -63,7 +63,8 @@ func TestEveryFormatBeginsWithTheCause(t *testing.T) {
 		"harm beside a lack": {lacking(diagnosed(), true), []string{"force-new-cluster stays", "lack kubectl (restore.sh:7)"}},
 	} {
 		for format, text := range beginnings(t, c.report) {
-			rest, found := text, false
+			rest := text
+			var found bool
 			for _, want := range c.want {
 				if _, rest, found = strings.Cut(rest, want); !found {
 					t.Errorf("%s as %s: %q is missing or out of order in\n%s", name, format, want, text)

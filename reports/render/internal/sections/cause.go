@@ -42,7 +42,7 @@ func (r Result) Reason() string {
 }
 
 // explain puts the cause of a drill's verdict into its header, and the finding that shows it.
-func (result *Result) explain(r reports.Report) {
+func explain(result *Result, r reports.Report) {
 	decisive := decisiveOf(r)
 	result.Because, result.Others = because(r.Verdict, decisive), otherFindings(r, decisive)
 	if c := r.Cause; c != nil {

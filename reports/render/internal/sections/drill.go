@@ -68,8 +68,8 @@ func drillHeader(r reports.Report) Result {
 		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario, Sentence: headline(r),
 		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", r.Runtime, orUnknown(r.Etcd()), r.Seed),
 	}
-	result.explain(r)
-	result.explainLacks(r)
+	explain(&result, r)
+	explainLacks(&result, r)
 	if r.Cluster != "" {
 		result.Setting = fmt.Sprintf("on real hosts (%s), etcd %s, seed %d", r.Cluster, orUnknown(r.Etcd()), r.Seed)
 	}

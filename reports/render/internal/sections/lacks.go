@@ -13,7 +13,7 @@ import (
 const maxLacks = 3
 
 // explainLacks puts the things that the drill's machines lack into a header. One that made the drill inconclusive is its cause.
-func (result *Result) explainLacks(r reports.Report) {
+func explainLacks(result *Result, r reports.Report) {
 	lacks := r.Lacks
 	if len(lacks) > 0 && lacks[0].Fatal && r.Verdict == harness.Inconclusive {
 		result.Sentence = lacks[0].Text + " So the runbook could not be judged."

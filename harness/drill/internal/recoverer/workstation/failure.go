@@ -128,7 +128,7 @@ func (r *runner) failedAt(s *shell, at recorded) recoverer.Failure {
 		_, output, _ := strings.Cut(step.Output.Stdout, "\n") // after the outcome
 		output = strings.TrimSuffix(output, "non-zero return code\n")
 		c = harness.StepFailure{Place: step.Place, Task: step.Name, Command: at.step.Command, Host: step.Host, Step: step.Number, ExitCode: step.Output.ExitCode, Output: output}
-		f.Where = fmt.Sprintf("%s (task %q)", step.Place, quote(step.Name, maxQuoted))
+		f.Where = fmt.Sprintf("%s (task %q)", step.Place, quote(step.Name))
 		if r.runbook.Kind != Playbook {
 			f.Where += ", run by " + where + ","
 		}
@@ -159,14 +159,14 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 	}
 	if last, output := s.trace.recent.culprit(s.hung()); last.place != "" {
 		c.Place, c.Command, c.Output = placeOf(last.place), last.text, output
-		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.text, maxQuoted))
+		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.text))
 	}
 	return c, r.runbook.name
 }
 
-// quote returns a text as one line of at most limit characters, without secrets.
-func quote(text string, limit int) string {
-	return words.Clip(strings.Join(strings.Fields(password.Mask(text)), " "), limit)
+// quote returns a text as one line of at most maxQuoted characters, without secrets.
+func quote(text string) string {
+	return words.Clip(strings.Join(strings.Fields(password.Mask(text)), " "), maxQuoted)
 }
 
 // lastWords returns the end of the journal of a member's unit, if the runbook failed on its host or its etcd has crashed.

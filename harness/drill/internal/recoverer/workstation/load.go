@@ -114,7 +114,7 @@ func (r *Runbook) readPage(source []byte, c *layout.Cluster) (err error) {
 			return fmt.Errorf("%s:%d: %w", r.name, step.Line, err)
 		}
 		if line, text := command.OpensShell(step.Text); line > 0 {
-			return hint.Add(fmt.Errorf("%s:%d: `%s` opens a shell, and the lines after it would not run in that shell", r.name, step.Line+line-1, quote(text, maxQuoted)),
+			return hint.Add(fmt.Errorf("%s:%d: `%s` opens a shell, and the lines after it would not run in that shell", r.name, step.Line+line-1, quote(text)),
 				"give it a block of its own after <!-- firedrill: skip -->, and put <!-- firedrill: on=HOST --> before each block for that host: there it runs as root")
 		}
 		r.blocks = append(r.blocks, hosts)

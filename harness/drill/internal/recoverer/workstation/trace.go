@@ -201,7 +201,7 @@ func (t *trace) command(e event) bool {
 // ended ends the steps of a level, and those below it.
 func (t *trace) ended(level, status int) {
 	if status != 0 && t.last.onInput && question.MatchString(t.last.text) {
-		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text, maxQuoted)))
+		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text)))
 	}
 	for n := len(t.running) - 1; n >= 0 && t.running[n].level >= level; n-- {
 		result := realstep.Result{Code: status}

@@ -118,7 +118,7 @@ func (r recent) waitsFor(s sighting, line string) (timeout time.Duration, waits 
 
 // waitsInside reports whether a single command, whose own commands are not traced, waits for a thing that it keeps missing.
 func (s *shell) waitsInside(one sighting, running []recorded) (timeout time.Duration, waits bool) {
-	text := ""
+	var text string
 	recent := s.trace.recent
 	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Lack.Step }); at >= 0 {
 		text = running[at].step.Command
