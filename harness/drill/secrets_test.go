@@ -205,7 +205,7 @@ func TestOwnS3CredentialsAreRedacted(t *testing.T) {
 				t.Fatalf("it had %d secrets", len(secrets))
 			}
 			secretless(t, report.Directory, report, told, secrets...)
-			says(t, read(t, report.Directory, "transcript.txt"), "AWS_SECRET_ACCESS_KEY=(S3 credentials)", "in two: (S3 credentials)", "at its end: (S3 credentials)", "AWS_REGION=us-east-1")
+			says(t, read(t, report.Directory, "transcript.txt"), "AWS_SECRET_ACCESS_KEY=***", "in two: (S3 credentials)", "at its end: (S3 credentials)", "AWS_REGION=us-east-1")
 			if found, err := filepath.Glob(filepath.Join(report.Directory, "backups", "*.data")); err != nil || len(found) == 0 {
 				t.Errorf("no backup was kept in a server of its own: %v, %v", found, err)
 			}
@@ -260,5 +260,5 @@ func TestCredentialsAreRedactedOnAGameDay(t *testing.T) {
 		m.does(ctx, bastion.Done)
 	})
 	secretless(t, p.dir, p.report, walls, secret, secret[:20])
-	says(t, read(t, p.dir, "transcript.txt"), "--secret_key=(S3 credentials)")
+	says(t, read(t, p.dir, "transcript.txt"), "--secret_key=***")
 }
