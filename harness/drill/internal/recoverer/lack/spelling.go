@@ -16,7 +16,7 @@ var (
 // lookalikes are programs of their own.
 var lookalikes = strings.Fields("kubectx zsync")
 
-// misspells reports whether a name is none of the known ones, but differs from one by a slip.
+// misspells reports whether an unknown name differs from a known one by a typo.
 func misspells(name string, known []string) bool {
 	if slices.Contains(known, name) || slices.Contains(lookalikes, name) {
 		return false

@@ -127,7 +127,7 @@ func (r recorded) sighting() sighting {
 	return s
 }
 
-// scope returns the facts by which a lack is told from a mistake.
+// scope returns the facts that distinguish a lack from a mistake.
 func (r *runner) scope() lack.Scope {
 	site := r.workstation.site
 	source, _ := r.runbook.Files.Read(r.runbook.name) // without it, its functions are not known
