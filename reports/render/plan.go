@@ -85,8 +85,30 @@ type PlannedDrill struct {
 	Complication string `json:"complication,omitempty"`
 }
 
-// DrillsPlan shows the drills in a table, their checks, and the warnings. A brief one only summarizes real hosts.
+// planFold says how much of a plan gives way to its warnings. Each includes those before it.
+type planFold int
+
+const (
+	foldNothing planFold = iota
+	foldChecks           // they are only counted
+	foldItems            // a warning is one sentence, with the place of its first item
+	foldSummary          // it is left out
+)
+
+// DrillsPlan shows the drills in a table, their checks, and the warnings. A brief one only summarizes real hosts. If it has
+// warnings, it is folded until it fits a screen.
 func (s Style) DrillsPlan(p DrillsPlan) string {
+	text := s.foldedPlan(p, foldNothing)
+	if !s.Brief || len(p.Warnings) == 0 {
+		return text
+	}
+	for fold := foldChecks; fold <= foldSummary && s.rows(text) > screenRows; fold++ {
+		text = s.foldedPlan(p, fold)
+	}
+	return text
+}
+
+func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	var b strings.Builder
 	s.planTitle(&b, words.Count(len(p.Drills), "drill"))
 	planLine(&b, "runtime", p.Runtime)
@@ -94,17 +116,23 @@ func (s Style) DrillsPlan(p DrillsPlan) string {
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
 	}
-	for _, fact := range p.Summary {
-		s.planFact(&b, fact.Name, fact.Values...)
+	if fold < foldSummary {
+		for _, fact := range p.Summary {
+			s.planFact(&b, fact.Name, fact.Values...)
+		}
 	}
 	s.planDrills(&b, p)
-	s.planChecks(&b, p)
+	if fold < foldChecks {
+		s.planChecks(&b, p)
+	} else if len(p.Checks) > 0 {
+		planLine(&b, "checks", words.Count(len(p.Checks[0].Promises), "promise")+", which --verbose lists")
+	}
 	if !s.Brief {
 		s.planParts(&b, p.RealHosts)
 	}
 	if len(p.RealHosts) > 0 {
 		b.WriteString("\n")
-		s.planWarnings(&b, p.Warnings)
+		s.planWarnings(&b, p.Warnings, fold)
 		for _, part := range p.Unchecked {
 			b.WriteString(s.hang("", 2, "not checked: "+plainLine(part)))
 		}

@@ -85,11 +85,15 @@ func leftOutByReason(checks []reports.LeftOutCheck) []string {
 }
 
 // planWarnings writes the warnings. They come last, where a terminal still shows them.
-func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning) {
+func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning, fold planFold) {
+	limit := max(maxPlanItems/max(len(warnings), 1), 2)
+	if fold >= foldItems {
+		limit = 1
+	}
 	label := "  " + s.paint(yellow, "WARNING")
 	for _, w := range warnings {
-		items := s.warningItems(w.Items, max(maxPlanItems/len(warnings), 2))
-		if line := w.Problem + " " + strings.Join(items, ", "); len(items) == 1 || warningColumn+visible(line) <= s.width() {
+		items := s.warningItems(w.Items, limit)
+		if line := w.Problem + " " + strings.Join(items, ", "); len(items) == 1 || fold >= foldItems || warningColumn+visible(line) <= s.width() {
 			w.Problem, items = line, nil
 		}
 		b.WriteString(s.hang(label, warningColumn, harness.Printable(w.Problem)))
