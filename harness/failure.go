@@ -23,8 +23,10 @@ type Lack struct {
 	Place string        `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"; "" if that is not known
 	Step  int           `json:"step,omitempty"`  // the StepRecord.Number of the step that ran; 0: none
 	At    time.Duration `json:"at_ns"`           // when it was first seen at this place
-	// Fatal: the runbook failed or hung because of it.
+	// Fatal: the runbook failed or hung because of it, or WentOn is set.
 	Fatal bool `json:"fatal,omitempty"`
+	// WentOn: the runbook went on without a command that it may have needed.
+	WentOn bool `json:"went_on,omitempty"`
 }
 
 // LackKind says what a Lack's name stands for.
@@ -43,7 +45,7 @@ const (
 	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which a cluster's files cannot describe
 )
 
-// FatalLacks returns the lacks because of which the runbook failed or hung.
+// FatalLacks returns the lacks that may have kept the runbook from its work.
 func (r RunbookRecord) FatalLacks() (fatal []Lack) {
 	for _, l := range r.Lacks {
 		if l.Fatal {

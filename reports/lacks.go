@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/diagnosis"
 )
 
 // Lack is something that the runbook asked for at one place, and that the drill's machines do not have.
@@ -15,20 +16,17 @@ type Lack struct {
 	Name   string           `json:"name"`
 	Hosts  []string         `json:"hosts,omitempty"` // the user's names; none: the workstation
 	Place  string           `json:"place,omitempty"` // in the runbook, as in "restore.sh:12"
-	Fatal  bool             `json:"fatal,omitempty"` // the runbook failed or hung because of it
-	Text   string           `json:"text"`            // a sentence with the name and the hosts, without the place
-	Remedy string           `json:"remedy"`          // how to add it
-}
-
-// Described returns the lack with the Text and the Remedy that fit its kind, its name and its hosts.
-func (l Lack) Described() Lack {
-	l.Text, l.Remedy = l.text(), l.remedy()
-	return l
+	File   string           `json:"file,omitempty"`  // the path of that place's file
+	Line   int              `json:"line,omitempty"`
+	Fatal  bool             `json:"fatal,omitempty"`   // the runbook failed or hung because of it, or WentOn is set
+	WentOn bool             `json:"went_on,omitempty"` // the runbook went on without it, may have needed it, and did not hold
+	Text   string           `json:"text"`              // a sentence with the name and the hosts, without the place
+	Remedy string           `json:"remedy"`            // how to add it
 }
 
 // lacksOf returns the lacks of a drill, the fatal ones first. Hosts share an entry. The workstation has its own, because
 // its remedy differs.
-func lacksOf(r Report) []Lack {
+func lacksOf(r Report, runbook harness.RunbookFile) []Lack {
 	var all, fatal, tolerated []Lack
 	for _, seen := range r.Runbook.Lacks {
 		at := slices.IndexFunc(all, func(l Lack) bool {
@@ -40,14 +38,18 @@ func lacksOf(r Report) []Lack {
 		if seen.Host != "" {
 			all[at].Hosts = append(all[at].Hosts, r.WithHostNames(seen.Host))
 		}
-		all[at].Fatal = all[at].Fatal || seen.Fatal && r.Verdict != harness.Held
+		if seen.Fatal && !all[at].Fatal && r.Verdict != harness.Held {
+			all[at].Fatal, all[at].WentOn = true, seen.WentOn
+		}
 	}
 	for _, l := range all {
 		slices.Sort(l.Hosts)
+		l.Text, l.Remedy = l.text(), l.remedy()
+		l.File, l.Line = diagnosis.FileAndLine(runbook, l.Place)
 		if l.Fatal {
-			fatal = append(fatal, l.Described())
+			fatal = append(fatal, l)
 		} else {
-			tolerated = append(tolerated, l.Described())
+			tolerated = append(tolerated, l)
 		}
 	}
 	return append(fatal, tolerated...)
@@ -82,7 +84,7 @@ var needKubernetes = []string{"kubectl", "helm", "oc", "kube-apiserver"}
 func (l Lack) remedy() string {
 	image := "an image of Debian 12, and name that with --base-image"
 	if len(l.Hosts) > 0 && l.Kind != harness.LacksAnsibleModule {
-		image = "the Dockerfile of the cluster's directory"
+		image = "a Dockerfile in your --cluster directory, or in a --base-image"
 	}
 	skip := "let the runbook go on without this step"
 	if strings.Contains(l.Place, ".md:") {

@@ -272,7 +272,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)
 	r.Cluster, r.RealHosts = ev.Cluster, realHostsOf(ev)
-	r.Lacks = lacksOf(r)
+	r.Lacks = lacksOf(r, ev.RunbookFile)
 	if ev.GameDay != nil {
 		r.Rerun = fmt.Sprintf("firedrill gameday %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed)
 	}

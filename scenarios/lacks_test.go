@@ -24,6 +24,8 @@ var _ = Describe("on machines that lack something", func() {
 		{realDrill{name: "pause.yml"}, harness.Inconclusive, "pause", ""},
 		{realDrill{name: "module.py", flags: "--on db-1"}, harness.Inconclusive, "docopt", ""},
 		{realDrill{name: "auth.sh", flags: "--on db-1"}, harness.Inconclusive, "a login for etcd", ""},
+		{realDrill{name: "went-on.sh"}, harness.Inconclusive, "in-function, in-assignment, in-document, by-python", "allowed, kubectl, only-looks"},
+		{realDrill{name: "unit.sh", flags: "--complication backup-damaged"}, harness.Inconclusive, "patroni", ""},
 		{realDrill{name: "typo.sh"}, harness.Violated, "", "kubectl"},
 		{realDrill{name: "harm.sh", scenario: "member-lost", cluster: "systemd", runbook: "../../clusters/testdata/lacks/harm.sh"}, harness.Violated, "aws", ""},
 	} {

@@ -233,9 +233,17 @@ func (d *drill) locate(c *Cause, l *line) {
 		c.Command = cmp.Or(l.step.Name, l.text)
 	}
 	c.Command = words.Clip(c.Command, maxCommand)
-	if file, number := splitPlace(c.Place); number > 0 && d.RunbookFile.Path != "" && !path.IsAbs(file) {
-		c.File, c.Line = filepath.Join(filepath.Dir(d.RunbookFile.Path), file), number
+	c.File, c.Line = FileAndLine(d.RunbookFile, c.Place)
+}
+
+// FileAndLine returns the path and the line of a place's innermost frame, or nothing if that is not in the runbook's files.
+func FileAndLine(runbook harness.RunbookFile, place string) (string, int) {
+	frame, _, _ := strings.Cut(place, calledFrom)
+	file, number := splitPlace(frame)
+	if number <= 0 || runbook.Path == "" || path.IsAbs(file) {
+		return "", 0
 	}
+	return filepath.Join(filepath.Dir(runbook.Path), file), number
 }
 
 // ownFrame returns the innermost frame of a line's place that is not in a helper. A helper is called from several lines.

@@ -9,9 +9,9 @@ import (
 )
 
 // harm are the checks whose violation the rest of a runbook could not have undone.
-var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.NothingLeftRunning{}.Name()}
+var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name()}
 
-// excuseLacks returns the findings of a runbook that failed or hung because the drill's machines lack something. Only harm
+// excuseLacks returns the findings of a runbook that could not do its work, because the drill's machines lack something. Only harm
 // stays violated. The drill cannot hold either, even if the runbook was free to stop or to refuse.
 func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
 	var names []string
@@ -32,6 +32,7 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 		return findings
 	}
 	completed := check.ProcedureCompleted{}
+	var premises []harness.Finding
 	excused := []harness.Finding{{
 		Check: completed.Name(), Kind: harness.Promise, Claim: completed.Claim(),
 		Detail: "the runbook could not do its work, because the drill's machines lack " + words.And(names),
@@ -42,11 +43,11 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 			f.Detail = "not judged, because the runbook could not do its work: " + f.Detail
 		}
 		switch {
-		case f.Kind == harness.Premise: // they come first
-			excused = slices.Insert(excused, len(excused)-1, f)
+		case f.Kind == harness.Premise:
+			premises = append(premises, f)
 		case f.Check != completed.Name():
 			excused = append(excused, f)
 		}
 	}
-	return excused
+	return append(premises, excused...)
 }

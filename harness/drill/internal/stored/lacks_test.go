@@ -18,6 +18,8 @@ func TestAFatalLackExcusesEverythingButHarm(t *testing.T) {
 		{true, false, "data-still-there", harness.Held, harness.Inconclusive},
 		{true, false, "data-still-there", harness.Violated, harness.Violated},
 		{true, false, "backups-kept", harness.Violated, harness.Violated},
+		{true, false, "nothing-left-running", harness.Violated, harness.Inconclusive},
+		{true, true, "every-member-serves", harness.Violated, harness.Inconclusive},
 		{true, true, "every-member-serves", harness.Held, harness.Held},
 		{false, false, "procedure-completed", harness.Violated, harness.Violated},
 	} {

@@ -16,8 +16,12 @@ const maxLacks = 3
 func explainLacks(result *Result, r reports.Report) {
 	lacks := r.Lacks
 	if len(lacks) > 0 && lacks[0].Fatal && r.Verdict == harness.Inconclusive {
-		result.Sentence = lacks[0].Text + " So the runbook could not be judged."
-		result.Cause = &Cause{Where: lacks[0].Place, Remedy: lacks[0].Remedy}
+		l := lacks[0]
+		result.Sentence = l.Text + " So the runbook could not be judged."
+		if l.WentOn {
+			result.Sentence = l.Text + " The runbook went on without it, and did not hold. If it does not need that command, say so with `|| true`."
+		}
+		result.Cause = &Cause{Where: l.Place, Remedy: l.Remedy, File: l.File, Line: l.Line}
 		lacks = lacks[1:]
 	}
 	names := lists.Map(lists.Distinct(lacks, func(l reports.Lack) string { return l.Name }), func(name string) string {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
 )
 
@@ -97,7 +96,6 @@ func (e event) sets(name string) bool {
 
 // isWithin reports whether a place is a line, or in a function that this line calls.
 func isWithin(place, line string) bool {
-	const calledFrom = ", called from "
 	return line != "" && strings.Contains(calledFrom+placeOf(place)+",", calledFrom+placeOf(line)+",")
 }
 
@@ -137,16 +135,4 @@ func (s sighting) explains(command, output string) bool {
 // failedFor reports whether a script has failed because something was missing.
 func (r recent) failedFor(s sighting) bool {
 	return slices.ContainsFunc(r.decisive(), func(c ran) bool { return r.missed(c, s) && s.explains(c.event.text, c.output()) })
-}
-
-// starves reports whether a command that could not run was to make a file that a later command did not find, as with a
-// backup that was not downloaded.
-func (s sighting) starves(later sighting) bool {
-	if s.probe || later.Lack.Kind != harness.LacksFile || later.last < s.Lack.At {
-		return false
-	}
-	return slices.ContainsFunc(strings.Fields(s.args), func(arg string) bool {
-		mounted := s.Lack.Kind == harness.LacksPrivilege && strings.HasPrefix(later.Lack.Name, path.Clean(arg)+"/")
-		return mounted || path.Base(arg) == path.Base(later.Lack.Name)
-	})
 }

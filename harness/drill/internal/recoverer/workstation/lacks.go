@@ -23,25 +23,36 @@ func (r *runner) lacks(ctx context.Context, first *shell, all []*shell) (lacks [
 			fatal = append(fatal, r.confirmed(ctx, r.causes(s, seen))...)
 		}
 	}
-	add := func(s sighting, isFatal bool) {
-		same := func(l harness.Lack) bool {
-			return l.Name == s.Lack.Name && (l.Host == s.Lack.Host || s.printed) && (l.Place == s.Lack.Place || s.Lack.Place == "" || s.probe)
-		}
-		if !slices.ContainsFunc(lacks, same) {
-			s.Lack.Fatal = isFatal
-			lacks = append(lacks, s.Lack)
-		}
-	}
 	for _, s := range fatal {
 		if failure := r.procedure.Failure.Command; failure != nil && !strings.Contains(s.Lack.Place, ":") {
 			s.Lack.Place = cmp.Or(failure.Place, s.Lack.Place)
 		}
-		add(s, true)
+		s.Lack.Fatal = true
+		lacks = s.addTo(lacks)
 	}
 	called := slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return s.probe })
 	for _, s := range r.confirmed(ctx, called) {
 		locksOut := s.Lack.Kind == harness.LacksLogin && !first.failed()
-		add(s, locksOut || slices.ContainsFunc(seen, s.starves))
+		if locksOut || slices.ContainsFunc(seen, s.starves) {
+			s.Lack.Fatal = true
+		} else if len(fatal) == 0 && r.mayHaveNeeded(s, first) {
+			s.Lack.Fatal, s.Lack.WentOn = true, true
+		}
+		lacks = s.addTo(lacks)
+	}
+	return lacks
+}
+
+// addTo adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
+func (s sighting) addTo(lacks []harness.Lack) []harness.Lack {
+	at := slices.IndexFunc(lacks, func(l harness.Lack) bool {
+		return l.Name == s.Lack.Name && (l.Host == s.Lack.Host || s.printed) && (l.Place == s.Lack.Place || s.Lack.Place == "" || s.probe)
+	})
+	if at < 0 {
+		return append(lacks, s.Lack)
+	}
+	if s.Lack.Fatal && !lacks[at].Fatal {
+		lacks[at] = s.Lack
 	}
 	return lacks
 }

@@ -19,6 +19,7 @@ type sighting struct {
 	line    string // the place of the script's command that ran; Place may be that of a task in it
 	args    string // of the call
 	probe   bool   // the runbook only asked for it, so it counts only if the runbook then gives up
+	inTask  bool   // of Ansible
 	printed bool   // it was read in the runbook's output, where it may have come from another machine
 
 	times int
@@ -120,8 +121,8 @@ func (r *runner) reported(report realstep.Step) {
 
 // sighting returns a sighting during a step, without its kind and name.
 func (r recorded) sighting() sighting {
-	s := sighting{Lack: harness.Lack{Host: r.record.Host, Place: r.record.Place, Step: r.record.Number}}
-	if !r.isTask() {
+	s := sighting{Lack: harness.Lack{Host: r.record.Host, Place: r.record.Place, Step: r.record.Number}, inTask: r.isTask()}
+	if !s.inTask {
 		s.line = s.Lack.Place
 	}
 	return s
@@ -166,6 +167,8 @@ func (r *runner) hasProgram(ctx context.Context, host, name string) bool {
 	if err == nil {
 		_, err = output(ctx, h, "/bin/bash", "-c", `PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin; command -v -- "$0" || [[ $0 == /* && -e $0 ]]`, name)
 	}
-	r.programs.Store([2]string{host, name}, err == nil)
+	if ctx.Err() == nil { // otherwise the machine has not answered
+		r.programs.Store([2]string{host, name}, err == nil)
+	}
 	return err == nil
 }

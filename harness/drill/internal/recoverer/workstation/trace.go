@@ -84,7 +84,11 @@ func (t *trace) Write(p []byte) (int, error) {
 	}
 }
 
+// ownPaths matches our copies of a runbook in a shell's messages. Without them, a message names the user's file and line.
+var ownPaths = regexp.MustCompile(tracedFile + `: |` + ownDir + `/blocks/\d+/`)
+
 func (t *trace) print(p []byte) {
+	p = ownPaths.ReplaceAll(p, nil)
 	_, _ = t.out.Write(p) // both take everything
 	t.readMessages(p)
 	if n := len(t.running); n > 0 {

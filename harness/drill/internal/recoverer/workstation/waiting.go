@@ -135,7 +135,7 @@ func (s *shell) waitsInside(one sighting, running []recorded) (timeout time.Dura
 	return countingTimeout, one.explains(text, "") && !one.printed && one.times >= 2*minRounds
 }
 
-// lineAt returns the line of the runbook's files at a place, "" if there is none.
+// lineAt returns the line of the runbook's files at a place, with those that continue it; "" if there is none.
 func (rb Runbook) lineAt(place string) string {
 	innermost, _, _ := strings.Cut(place, ",")
 	file, digits, _ := strings.Cut(innermost, ":")
@@ -144,8 +144,10 @@ func (rb Runbook) lineAt(place string) string {
 		return ""
 	}
 	source, _ := rb.Files.Read(file) // then it has no lines
-	if lines := strings.Split(string(source), "\n"); number <= len(lines) {
-		return lines[number-1]
+	lines := strings.SplitAfterN(string(source), "\n", number)
+	if len(lines) < number {
+		return ""
 	}
-	return ""
+	line, _, _ := strings.Cut(strings.ReplaceAll(lines[number-1], "\\\n", " "), "\n")
+	return line
 }

@@ -197,6 +197,9 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 // copiedTo matches the directories in front of a runbook's files.
 var copiedTo = regexp.MustCompile(`^(` + runbookDir + `/|` + ownDir + `/blocks/\d+/)?(\./)*`)
 
+// calledFrom separates the frames of a place.
+const calledFrom = ", called from "
+
 // placeOf returns a line of the runbook with its callers, as in "restore.sh:9, called from restore.sh:35".
 func placeOf(frames string) string {
 	var places []string
@@ -205,7 +208,7 @@ func placeOf(frames string) string {
 			places = append(places, copiedTo.ReplaceAllString(frame, ""))
 		}
 	}
-	return strings.Join(places, ", called from ")
+	return strings.Join(places, calledFrom)
 }
 
 // maxJob is how many characters of a background job are reported.

@@ -10,17 +10,18 @@ real_which, real_exit, real_excepthook = shutil.which, sys.exit, sys.excepthook
 missed = None  # the last thing that was missing, until another program is started
 
 
-def report(how, kind, name):
+def report(how, kind, name, args=""):
     env = dict(os.environ)
     frame = sys._getframe()
     while frame and not frame.f_code.co_filename.startswith("/opt/runbook/"):
         frame = frame.f_back
     if frame:
         env.setdefault("FIREDRILL_AT", "%s:%d" % (frame.f_code.co_filename, frame.f_lineno))
-    os.waitpid(os.posix_spawn(FIREDRILL, [FIREDRILL, "record", how, kind, name], env), 0)
+    os.waitpid(os.posix_spawn(FIREDRILL, [FIREDRILL, "record", how, kind, name, args], env), 0)
 
 
 def missing_program(event, args):
+    """Returns the arguments of report for a call whose program is missing, or None."""
     if event == "os.system":
         program, argv, env = "/bin/sh", ["sh", "-c", args[0]], None
     else:
@@ -29,7 +30,9 @@ def missing_program(event, args):
         # It may be a word of the shell. The drill asks the shell before it believes a report.
         first = re.match(r"\s*([\w./-]+)(\s|$)", os.fsdecode(argv[2]))
         program = first.group(1) if first else program
-    return None if real_which(program, path=os.pathsep.join(os.get_exec_path(env))) else program
+    if real_which(program, path=os.pathsep.join(os.get_exec_path(env))):
+        return None
+    return "program", program, " ".join(map(os.fsdecode, argv[1:]))
 
 
 def is_known(host):
@@ -45,8 +48,7 @@ def audit(event, args):
         if event == "socket.getaddrinfo":
             missed = ("network", os.fsdecode(args[0])) if args[0] and not is_known(args[0]) else None
         else:
-            program = missing_program(event, args)
-            missed = program and ("program", program)
+            missed = missing_program(event, args)
         if missed:
             report("lack", *missed)
     except (OSError, TypeError, ValueError):

@@ -1,0 +1,65 @@
+package lack
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// The shell's ways to treat the result of a command.
+var (
+	ignoresFailure = regexp.MustCompile(`\|\|\s*(true\b|:)`)
+	usesOutput     = regexp.MustCompile(`(=\(?| in )"?(\$\(|` + "`" + `)|< <\(|\|\s*(while|xargs) `)
+	discardsOutput = regexp.MustCompile(`(>|-o)\s*(/dev/null|&\d)`)
+)
+
+// The ways to reach another machine, other than to send it a message.
+var (
+	curlDownloads = regexp.MustCompile(`\bcurl\b.*( -\w*[oO]\b| --output| >| \| )`)
+	copiesOrRuns  = regexp.MustCompile(`\b(ssh|scp|sftp|rsync|wget) `)
+)
+
+// Programs and subcommands that cannot be a part of etcd's recovery.
+var (
+	notifies   = regexp.MustCompile(`mail|notif|slack|alert|pager|report|announce`)
+	viewers    = strings.Fields("dig figlet host htop iostat netstat nslookup tree")
+	onlyLooks  = regexp.MustCompile(`\b(check-expiration|info|list|logs|ls|ps|status|version)([\s'"]|$)`)
+	apiClients = strings.Fields("kubectl oc helm kube-apiserver")
+	entersPod  = regexp.MustCompile(`\b(exec|cp|debug|rsh)\b`)
+)
+
+// MayBeNeeded reports whether a recovery may have depended on a command that could not run. The effects of such a command
+// cannot be observed, so it counts unless its words show that it was harmless. args are its arguments, if they were seen,
+// and text is the lines that called it.
+func MayBeNeeded(l harness.Lack, args, text string) bool {
+	if ignoresFailure.MatchString(text) || ignoresFailure.MatchString(args) {
+		return false
+	}
+	switch l.Kind {
+	case harness.LacksProgram, harness.LacksPrivilege, harness.LacksPythonModule:
+		name := path.Base(l.Name)
+		if args == "" {
+			_, args, _ = strings.Cut(text, name)
+		}
+		return usesOutput.MatchString(text) || mayChangeHosts(name, args)
+	case harness.LacksNetwork:
+		if strings.Contains(text, "curl ") {
+			return usesOutput.MatchString(text) || curlDownloads.MatchString(discardsOutput.ReplaceAllString(text, ""))
+		}
+		return l.Name != repository && copiesOrRuns.MatchString(text) // a package is missed again when its program is called
+	case harness.LacksFile:
+		return !credentials.MatchString(text) && !ofKubeadm.MatchString(l.Name)
+	default:
+		return false
+	}
+}
+
+func mayChangeHosts(program, args string) bool {
+	if slices.Contains(apiClients, program) {
+		return entersPod.MatchString(args)
+	}
+	return !notifies.MatchString(program) && !slices.Contains(viewers, program) && !onlyLooks.MatchString(args)
+}
