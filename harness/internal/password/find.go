@@ -24,13 +24,14 @@ type span struct {
 // Parts of the patterns.
 const (
 	// gap separates two words of a command: in a script, or in a list of JSON, Python or YAML.
-	gap = `(?:[\\"'\x00]*(?:,[ \t]*|(?:[ \t]|\\\n)+)|["']?\n[ \t]*- +)`
+	gap = `(?:[\\"'\x00]*(?:,\s*|(?:[ \t]|\\\n)+)|["']?\n[ \t]*- +)`
 	// flags are any flags between two words, each with its gap. A flag may have a value.
 	flags = `(?:[\\"'\x00]*-(?:[^\s=]+=\S*` + gap + `|[^\s=]+` + gap + `(?:[^\s-]\S*` + gap + `)?))*`
 	// userName is the beginning of NAME:PASSWORD. It does not match the UID:GID of a container, or a format of date.
-	userName = `(?:[\pL_$<][^\s:;|&\x00]*|\{\{[^}]*\}\}|\d+[\pL_][\w.@-]*)["']?:`
+	userName = `(?:\$\([^)\x00]*\)|[\pL_$<][^\s:;|&\x00]*|\{\{[^}]*\}\}|\d+[\pL_][\w.@-]*)["']?:`
 	// asking is a command that reads a password from its standard input. etcdctl does so for a user without one.
-	asking = `(?:\buser\W+(?:add|passwd)\b|\bsudo\s+-\w*S|--password-stdin|\bchpasswd\b|etcdctl[^\n;|]*--user[= ]["']?\w+["']?(?:\s|$))`
+	asking = `(?:\buser\W+(?:add|passwd)\b|\bsudo\s+-\w*S|--password-stdin|--passphrase-fd[= ]0|\bchpasswd\b|` +
+		`(?:etcdctl|\$\{?\w*CTL)[^\n;|]*--user[= ]["']?[\w.@-]+["']?(?:\s|$))`
 	// rest is more of the same command.
 	rest = `(?:[^\n;|&]|\\\n)*?`
 )
@@ -42,30 +43,55 @@ type rule struct {
 	pattern *regexp.Regexp
 }
 
+// matches returns the offsets of each match and its groups.
+func (r rule) matches(text string) [][]int {
+	if !slices.ContainsFunc(r.cues, func(cue string) bool { return strings.Contains(text, cue) }) {
+		return nil
+	}
+	return r.pattern.FindAllStringSubmatchIndex(text, -1)
+}
+
 var (
 	asks     = regexp.MustCompile(asking)
-	asksCues = []string{"user", "sudo", "passw"}
+	asksCues = []string{"user", "sudo", "pass"}
 
 	rules = []rule{
-		{[]string{"="}, none, regexp.MustCompile(`([\w-]+)(?:=| = )()`)},
+		{[]string{"="}, none, regexp.MustCompile(`([\w-]+)(?:=| += +|["']\] *= *)()`)},
+		// The default of a variable in Python.
+		{[]string{"env"}, none, regexp.MustCompile(`(?:getenv|environ\.\w+)\(["'](\w+)["'],\s*()["']`)},
 		{[]string{"--", "-u"}, none, regexp.MustCompile(`\B(--[\w-]+|-u)` + gap + `()`)},
+		// A flag on a line of its own, in an array of bash or a folded text of YAML.
+		{[]string{"--"}, none, regexp.MustCompile(`(?m)^[ \t]+(--[\w-]+)\n[ \t]+()[^\s-]`)},
+		{[]string{"curl"}, login, regexp.MustCompile(`\bcurl\b` + rest + `\s\x00?-[fiksSLv]*u` + gap + `?()`)},
 		// The keys of JSON and Python, and of YAML. Words such as "Password:" and "PASS:" begin messages.
-		{[]string{`":`, `':`}, none, regexp.MustCompile(`["']([\w-]+)\\?["']: ?()\\?["']`)},
+		{[]string{`":`, `':`, ` :`}, none, regexp.MustCompile(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
 		{[]string{": "}, none, regexp.MustCompile(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
+		{[]string{"PASSWORD: "}, whole, regexp.MustCompile(`(?m)^[ \t]+PASSWORD: +()`)},
 		// etcdctl accepts abbreviations of both words.
 		{[]string{":"}, login, regexp.MustCompile(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
 		{[]string{"user"}, login, regexp.MustCompile(`\buser` + gap + `add` + gap + `()["']?\$`)},
 		{[]string{"sshpass"}, whole, regexp.MustCompile(`\bsshpass` + gap + `[\\"'\x00]*-p` + gap + `?()`)},
+		{[]string{"pass:"}, login, regexp.MustCompile(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // of openssl
+		{[]string{"aws_secret"}, whole, regexp.MustCompile(`\bset` + gap + `\x00?aws_secret_access_key` + gap + `()`)},
 		// The input of a command that asks: from a pipe, a here-string and a here-document.
+		{asksCues, whole, regexp.MustCompile(`\bcat *<<[^<\n|]+\|` + rest + asking + `[^\n]*\n[ \t]*()`)},
 		{asksCues, whole, regexp.MustCompile(`\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?|yes) +()[^\n|;]*(?:\\\n\s*)?\|\s*` + rest + asking)},
 		{asksCues, whole, regexp.MustCompile(asking + rest + `<<< *()`)},
 		{asksCues, whole, regexp.MustCompile(asking + `(?:` + rest + `[^<])?<<[^<\n]+\n[ \t]*()`)},
 	}
 
-	inURL = regexp.MustCompile(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)
+	// enclosed are the rules for values that do not end as a word of a shell does. Their last group is the whole value.
+	enclosed = []rule{
+		{[]string{"@"}, whole, regexp.MustCompile(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
+		{[]string{"Authorization:"}, whole, regexp.MustCompile(`Authorization: *(?:Basic |Bearer )?([^\s\\"'\x00]+)`)},
+		// The default of a variable in a shell, and a mapping of YAML on one line.
+		{[]string{"${"}, none, regexp.MustCompile(`\$\{(\w+):?[-=]["']?([^{}"'\n\x00]+)`)},
+		{[]string{": "}, none, regexp.MustCompile(`[{,] *(\w+_\w+): +["']?([^{},"'\s\x00]+)`)},
+	}
 
 	// The names of flags, variables and keys, by their ends. etcd's --initial-cluster-token is no secret.
-	wholeName = regexp.MustCompile(`(?i)(pass(word|wd|phrase)?|pwd?|secret|(secret|secret.access).key|jwt.token)\d*$`)
+	wholeName = regexp.MustCompile(`(?i)(pass(word|wd|phrase)?|pwd?|secret|(secret|secret.access).key|(jwt|vault|bearer|api|access|session).token)` +
+		`(\d*|_(root|admin|etcd|old|new|prod))$`)
 	loginName = regexp.MustCompile(`(?i)(user(name)?|auth|login|cred(ential)?s?|^-u)$`)
 	otherName = regexp.MustCompile(`(?i)^(--(no|ask)-.*|(old)?pwd|.*bypass|update_password)$`)
 
@@ -86,10 +112,7 @@ func kindOf(name string) kind {
 // find returns the passwords that a text shows by their context. variables are names that hold one, beside the usual names.
 func find(text string, variables map[string]kind) (spans []span) {
 	for _, r := range rules {
-		if !slices.ContainsFunc(r.cues, func(cue string) bool { return strings.Contains(text, cue) }) {
-			continue
-		}
-		for _, match := range r.pattern.FindAllStringSubmatchIndex(text, -1) {
+		for _, match := range r.matches(text) {
 			k, open := r.kind, ""
 			if k == none {
 				name := text[match[2]:match[3]]
@@ -103,9 +126,23 @@ func find(text string, variables map[string]kind) (spans []span) {
 			}
 		}
 	}
-	if strings.Contains(text, "@") {
-		for _, match := range inURL.FindAllStringSubmatchIndex(text, -1) {
-			spans = append(spans, span{match[2], match[3], whole})
+	return append(spans, findEnclosed(text, variables)...)
+}
+
+// findEnclosed is find for the rules in enclosed.
+func findEnclosed(text string, variables map[string]kind) (spans []span) {
+	for _, r := range enclosed {
+		for _, match := range r.matches(text) {
+			k, start, end := r.kind, match[len(match)-2], match[len(match)-1]
+			if k == none {
+				name := text[match[2]:match[3]]
+				k = max(kindOf(name), variables[name])
+			}
+			if k == whole {
+				spans = append(spans, span{start, end, whole})
+			} else if s, ok := passwordAt(text[:end], start, "", k); ok {
+				spans = append(spans, s)
+			}
 		}
 	}
 	return spans

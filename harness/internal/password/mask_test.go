@@ -26,6 +26,12 @@ var marked = []string{
 	`etcdctl user add --interactive=false ann:«pw»`,
 	`sshpass -p «pw» ssh m1 true; sshpass -p«pw» ssh m2 true`,
 	`curl https://root:«p@w»@db-1:2379/health`,
+	`curl -uroot:«pw» db-1; curl -k -su root:«pw» db-1`,
+	`curl -H "Authorization: «ab.12»" -H 'Authorization: Basic «cm9vdA==»' db-1`,
+	`etcdctl --user "$(cat /etc/name):«pw»" get k`,
+	"FLAGS=(\n  --user\n  root:«pw»\n)",
+	`openssl enc -d -pass pass:«pw»; openssl rsa -passin 'pass:«p w»'`,
+	`aws configure set aws_secret_access_key «pw»`,
 	// Scripts in scripts.
 	`firedrill host exec m1 -- sh -c 'etcdctl --user root:«pw» get k'`,
 	`sh -c 'etcdctl get k --user root:«pw»' && ls`,
@@ -47,6 +53,8 @@ var marked = []string{
 	"X=ann:«pw»\netcdctl user add \"$X\"",
 	"X=«${1:-sesame}»\netcdctl --password «$X» get k\necho «sesame»",
 	`firedrill run --arg=-eetcd_password=«pw» --set PASSWORD=«pw» --seed 1`,
+	`: "${ETCD_PASSWORD:=«p w»}" "${ETCDCTL_USER:=root:«pw»}" "${DIR:-/var}"`,
+	`PASSWORD_ROOT=«pw» ETCD_PASS_OLD=«pw» VAULT_TOKEN=«pw» true`,
 	// Echoes of set -x.
 	`+ etcdctl '--password=«p w»' --user 'root:«it'\''s»' get k`,
 	`+ export 'ETCDCTL_USER=root:«p w»'`,
@@ -57,7 +65,17 @@ var marked = []string{
 	`echo «pw» | sudo -S systemctl stop etcd`,
 	`etcdctl user passwd ann --interactive=false <<< '«pw»'`,
 	"etcdctl user add ann <<EOF\n«sesame»\n«sesame»\nEOF",
+	"cat <<EOF | etcdctl user add ann --interactive=false\n«pw»\nEOF",
+	`echo «pw» | $ETCDCTL --user etcd-admin get k`,
+	`echo «pw» | gpg --batch --passphrase-fd 0 -d backup.gpg`,
 	// Ansible, Python and JSON.
+	`os.environ["ETCDCTL_PASSWORD"] = "«pw»"; env['ETCDCTL_USER']='root:«pw»'`,
+	`login(os.environ.get("ETCD_PASSWORD", "«pw»"))`,
+	"run([\n  \"etcdctl\",\n  \"--user\",\n  \"root:«pw»\",\n])",
+	`PASSWORD   = "«pw»"`,
+	`{"password" : "«pw»"}`,
+	`environment: {ETCDCTL_API: 3, ETCDCTL_USER: "root:«pw»", ETCDCTL_PASSWORD: «pw»}`,
+	"environment:\n  PASSWORD: «pw»",
 	"vars:\n  etcd_root_password: «pw»\n  x: '«p w»'\nshell: etcdctl --user root:«{{ x | quote }}» get k",
 	"argv:\n  - --user\n  - root:«pw»\n  - get",
 	`fatal: {"cmd": ["etcdctl", "--user", "root:«pw»", "--password","«p w»"], "rc": 1}`,
@@ -73,6 +91,7 @@ var marked = []string{
 	`PWD=/root PASSWORD_FILE=/etc/pw PASSWORD= PW="" TOKEN=etcd-1 true`,
 	`docker run --user 1000:1000 etcd; date -u +%H:%M; systemctl --user start etcd`,
 	`echo value | etcdctl put k`,
+	`echo "${PASSWORD:-}" "${PASSWORD:?is missing}" "${SSH_USER:-ops}"`,
 	"Password: Error: invalid user ID or password: try again\nPASS: restored",
 }
 
