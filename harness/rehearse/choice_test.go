@@ -224,6 +224,11 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"a dated token":                {files: nightly("token-%s", "made-up\n", 3*time.Second), take: ".db"},
 		"a dated token, written first": {files: nightly("token-%s", "made-up\n", -3*time.Second), take: ".db"},
 		"a dated copy of a setting":    {files: nightly("hosts-%s.backup", "[etcd]\n", 3*time.Second), take: ".db"},
+		"dated JSON":                   {files: nightly("members-%s", `{"members":[{"name":"cp-1"}]}`, 3*time.Second), take: ".db"},
+		"a dated key in base64":        {files: nightly("aescbc-%s", "bWFkZS11cCwgYW5kIHRoaXJ0eS10d28gYnl0ZXMhISE=\n", 3*time.Second), take: ".db"},
+		"a dated list of keys":         {files: nightly("keys-%s", strings.Repeat("/registry/pods/kube-system/a\n\n", 900), 3*time.Second), take: ".db"},
+		"a dated table in colour":      {files: nightly("health-%s", "\x1b[32m│ cp-1 │ läuft │\x1b[0m\r\n", 3*time.Second), take: ".db"},
+		"a long listing of a backup":   {files: nightly("snapshot_%s.db.keys", strings.Repeat("/registry/pods/a 1\n", 900), 3*time.Second), take: ".db"},
 		"a message in a dated series":  {files: []stored{{dated("a-%s", 0), recent, failure}, {dated("b-%s", 0), time.Hour, fresh}, {dated("a-%s", oneDay), oneDay, old}}, take: dated("a-%s", 0), fails: "snapshot-whole violated"},
 		"a message named as database":  {files: []stored{{today, recent, failure}, {"before-upgrade.db", time.Hour, fresh}}, take: today, fails: "snapshot-whole violated"},
 

@@ -50,9 +50,9 @@ func (b *backup) namedAsCompanion() bool {
 	return companion.MatchString(wrappings.ReplaceAllString(b.name, ""))
 }
 
-// namedAsDatabase reports whether a file has an ending that no text has. People add .backup to the copy of any file.
+// namedAsDatabase reports whether a file has a last ending that no text has. People add .backup to the copy of any file.
 func (b *backup) namedAsDatabase() bool {
-	return backupEnding.MatchString(strings.ReplaceAll(path.Base(b.name), ".backup", ""))
+	return backupEnding.MatchString(path.Ext(strings.ReplaceAll(b.series, ".backup", "")))
 }
 
 // namedAsBackup reports whether a file has the ending of a backup, or only a date or the ending of a wrapping. A small
