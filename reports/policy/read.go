@@ -68,6 +68,9 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 		n = n.Alias
 	}
 	if n.ShortTag() == "!!null" {
+		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // as a template leaves it for an unset variable
+			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: give it a value, or leave the key out")
+		}
 		return // as if it were not there
 	}
 	switch kind := into.Kind(); {
