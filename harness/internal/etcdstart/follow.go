@@ -65,12 +65,17 @@ func Likely(args []string) bool {
 	return IsEtcd(p.Args[0]) || isShell(p.Args[0]) && etcdInScript.MatchString(strings.Join(p.Args, " "))
 }
 
-// maxScripts ends a script that replaces itself again and again.
+// maxScripts ends a script that runs itself again and again.
 const maxScripts = 8
 
 // Follow returns the etcd that a process starts.
-func Follow(p etcdconfig.Process, host Host, mode Mode) (start Start, err error) {
-	for range maxScripts {
+func Follow(p etcdconfig.Process, host Host, mode Mode) (Start, error) {
+	return follow(p, host, mode, 0)
+}
+
+// follow is Follow for a process that depth scripts have led to.
+func follow(p etcdconfig.Process, host Host, mode Mode, depth int) (start Start, err error) {
+	for ; depth < maxScripts; depth++ {
 		var prefixes [][]string
 		p, prefixes = withoutPrefixes(p)
 		start.Prefixes = append(start.Prefixes, prefixes...)
@@ -86,7 +91,7 @@ func Follow(p etcdconfig.Process, host Host, mode Mode) (start Start, err error)
 		default:
 			return Start{}, ErrNoEtcd
 		}
-		reader := scriptReader{host: host, mode: mode, start: &start}
+		reader := scriptReader{host: host, mode: mode, depth: depth, start: &start}
 		if p, err = reader.read(script, p); err != nil {
 			return Start{}, err
 		}

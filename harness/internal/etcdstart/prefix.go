@@ -11,9 +11,9 @@ import (
 
 var (
 	// tuners run the command in their arguments, and change neither its settings nor its user.
-	tuners = []string{"chrt", "ionice", "nice", "nohup", "numactl", "prlimit", "setsid", "stdbuf", "taskset"}
+	tuners = []string{"choom", "chrt", "flock", "ionice", "nice", "nohup", "numactl", "prlimit", "setsid", "stdbuf", "systemd-cat", "taskset"}
 	// tunerOption matches their options and the values of these.
-	tunerOption = regexp.MustCompile(`^([-+\d].*|none|realtime|best-effort|idle|all|L|f+)$`)
+	tunerOption = regexp.MustCompile(`^([-+\d].*|none|realtime|best-effort|idle|all|L|[\da-fA-F]+)$`)
 )
 
 // withoutPrefixes returns the process that env and the tuners at the start of a command line run, and their own words.
@@ -24,10 +24,7 @@ func withoutPrefixes(p etcdconfig.Process) (_ etcdconfig.Process, prefixes [][]s
 		case program == "env":
 			next = afterEnv(p)
 		case slices.Contains(tuners, program):
-			next.Args = p.Args[1:]
-			for len(next.Args) > 0 && tunerOption.MatchString(next.Args[0]) {
-				next.Args = next.Args[1:]
-			}
+			next.Args = afterTuner(program, p.Args[1:])
 		default:
 			return p, prefixes
 		}
@@ -37,6 +34,20 @@ func withoutPrefixes(p etcdconfig.Process) (_ etcdconfig.Process, prefixes [][]s
 		prefixes = append(prefixes, p.Args[:len(p.Args)-len(next.Args)])
 		p = next
 	}
+}
+
+// afterTuner returns the command in the arguments of a tuner.
+func afterTuner(program string, args []string) []string {
+	for len(args) > 0 && tunerOption.MatchString(args[0]) {
+		if program == "systemd-cat" && len(args) > 1 && slices.Contains([]string{"-t", "--identifier", "-p", "--priority"}, args[0]) {
+			args = args[1:] // the value may be any word, and usually is etcd
+		}
+		args = args[1:]
+	}
+	if program == "flock" && len(args) > 0 { // its file
+		args = args[1:]
+	}
+	return args
 }
 
 // afterEnv returns the process that env(1) runs. It has no arguments if there is none, or if an option is not known.

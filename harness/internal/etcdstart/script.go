@@ -35,8 +35,9 @@ var (
 
 // scriptReader interprets one script, until it starts etcd or is replaced by another script.
 type scriptReader struct {
-	mode Mode
-	end  context.CancelCauseFunc // unlike an error, its cause leaves a subshell
+	mode  Mode
+	depth int                     // how many scripts have led to this one
+	end   context.CancelCauseFunc // unlike an error, its cause leaves a subshell
 
 	mu    sync.Mutex // the commands of a pipeline run at the same time
 	host  Host
@@ -162,6 +163,9 @@ func (r *scriptReader) exec(ctx context.Context, args []string) error {
 			return errFound
 		case r.mode == Strict:
 			return unknownCommand(inner.Args[0])
+		case r.startsEtcd(p):
+			r.next = p
+			return errFound
 		default:
 			output = r.host.Output(inner.Args)
 			return nil
@@ -169,6 +173,12 @@ func (r *scriptReader) exec(ctx context.Context, args []string) error {
 	})
 	fmt.Fprintln(interp.HandlerCtx(ctx).Stdout, output)
 	return err
+}
+
+// startsEtcd reports whether a program that the script calls is another script, and starts etcd.
+func (r *scriptReader) startsEtcd(p etcdconfig.Process) bool {
+	start, err := follow(p, r.host, r.mode, r.depth+1)
+	return err == nil && !slices.Contains(start.Etcd.Args, "--version")
 }
 
 func processOf(ctx context.Context, args []string) etcdconfig.Process {

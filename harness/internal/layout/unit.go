@@ -117,7 +117,8 @@ func (n *node) readUnit(unit string) error {
 	switch {
 	case errors.Is(err, etcdstart.ErrNoEtcd):
 		return hint.Add(fmt.Errorf("%s: %s starts no etcd, as far as the files tell", n.start, args[0]),
-			"the command must be etcd, `sh -c`, or a shell script among the files; etcd in a container of Docker or Podman cannot be drilled")
+			"the command must be etcd, `sh -c`, or a shell script among the files, also behind env, nice and the like; "+
+				"for sudo or su, write User= in the copy; etcd in a container of Docker or Podman cannot be drilled")
 	case err != nil:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}

@@ -42,6 +42,8 @@ func TestUnitsAndPodsAreFollowedAlike(t *testing.T) {
 		strings.Fields("etcd-v3.5.21 --x=a"),
 		strings.Fields("/usr/bin/ionice -c best-effort -n0 /usr/bin/nice -n -10 /usr/bin/etcd --x=a"),
 		strings.Fields("/usr/bin/env -i ETCD_X=a taskset -c 0,1 etcd"),
+		strings.Fields("taskset f0 choom -n 0 -- etcd --x=a"),
+		strings.Fields("flock -w 5 /run/lock/etcd systemd-cat -t etcd /usr/bin/etcd --x=a"),
 	} {
 		line := "ExecStart="
 		for _, word := range command {
@@ -61,6 +63,7 @@ func TestScriptsOfUnitsAreFollowed(t *testing.T) {
 	const named = "ExecStart=/bin/sh -c 'exec etcd --x=$(/bin/hostname -f)"
 	for _, c := range []struct{ name, files, want string }{
 		{"one replaces another", unit("ExecStart=/bin/bash /a 1\n-- n1/a --\nexec nice /b $1 2\n-- n1/b --\n#!/bin/sh\netcd --x=$1$2"), "x=12"},
+		{"one calls others", unit("ExecStart=/bin/sh -c '/a; /b 1 >>/var/log/etcd.log'\n-- n1/a --\n#!/bin/sh\netcd --version\n/a\n-- n1/b --\n#!/bin/sh\netcd --x=$1"), "x=1"},
 		{"etcd as an argument", unit("ExecStart=/bin/sh -c 'nice chown etcd /var/lib/etcd; etcd --x=a'"), "x=a"},
 		{"no domain", unit(named + "'"), "x=n1"},
 		{"the domain of an alias", unit(named+"'") + "-- cluster.yaml --\nhosts: {n1: {aliases: [db, n1.example]}}", "x=n1.example"},
