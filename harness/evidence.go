@@ -149,7 +149,7 @@ type Evidence struct {
 	// Components says whether each runs at the end: those that the recovery stopped, and on real hosts the containers of
 	// static Pods, as "kube-scheduler on m1". Absent in evidence of older versions.
 	Components map[string]bool `json:"components,omitempty"`
-	// ComponentHosts has the host of each of the Components that is in a static Pod. Absent in evidence of older versions.
+	// ComponentHosts has the host of each of the Components that runs on a real host. Absent in evidence of older versions.
 	ComponentHosts map[string]string `json:"component_hosts,omitempty"`
 	// Kubernetes is nil if no control plane ran on the cluster, and in evidence of older versions.
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`

@@ -47,7 +47,7 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(nil, exited, "no component was left stopped")
 }
 
-// componentHost returns the host of a component in a static Pod, and "" for any other component.
+// componentHost returns the host of a component on a real host, and "" for any other component.
 func componentHost(ev *harness.Evidence, name string) string {
 	if ev.ComponentHosts != nil {
 		return ev.ComponentHosts[name]

@@ -84,6 +84,9 @@ func (d *drill) collect(ctx context.Context) error {
 	d.collectCertificates(ctx, living)
 	d.recorder.SetRecovered(cluster.Names(living), views, d.site.Hosts.Evidence(ctx))
 	_ = d.notePods(ctx, true) // a Pod that is not listed counts as stopped, because the recovery may have stopped containerd
+	if err := d.noteKubelets(ctx, living); err != nil {
+		return err
+	}
 	d.recoverer.Collected()
 	var auth []string
 	if source, ok := serving(views, d.site.Hosts.Client().Targets(living...)); ok {

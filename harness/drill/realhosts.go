@@ -167,7 +167,7 @@ func (d *drill) notePods(ctx context.Context, runs bool) error {
 				return false, err.Error(), nil
 			}
 			for _, name := range names {
-				d.recorder.SetPodContainer(name, h.Name(), runs)
+				d.recorder.SetHostComponent(name, h.Name(), runs)
 			}
 			ev := d.recorder.Evidence()
 			for name, host := range ev.ComponentHosts {
@@ -178,6 +178,22 @@ func (d *drill) notePods(ctx context.Context, runs bool) error {
 			return true, "", nil
 		})
 	})
+}
+
+// noteKubelets records whether the kubelet runs on the hosts that have it beside etcd's unit.
+func (d *drill) noteKubelets(ctx context.Context, hosts []harness.Host) error {
+	for _, h := range hosts {
+		if !d.site.Cluster.HasKubeletStandIn(h.Name()) || site.IsOff(ctx, h) {
+			continue
+		}
+		out, err := h.Run(ctx, "systemctl is-active kubelet")
+		if err != nil {
+			return fmt.Errorf("ask for the kubelet on %s: %w", h.Name(), err)
+		}
+		state := strings.TrimSpace(out.Stdout)
+		d.recorder.SetHostComponent("kubelet", h.Name(), state == "active" || state == "activating")
+	}
+	return nil
 }
 
 // containerNames returns the names in the JSON of crictl ps, except those of etcd's containers.

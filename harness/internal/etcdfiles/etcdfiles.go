@@ -21,9 +21,10 @@ type Query struct {
 
 // State is the answer to a Query.
 type State struct {
-	Files         map[string]File   // by path
-	Units         map[string]string // by name: Enabled, Disabled or Masked
-	RestartPolicy string            // of etcd's static Pod; "": there is none
+	Files            map[string]File   // by path
+	Units            map[string]string // by name: Enabled, Disabled or Masked
+	RestartPolicy    string            // of etcd's static Pod; "": there is none
+	HasLivenessProbe bool              // of that Pod
 }
 
 // The states of a unit.

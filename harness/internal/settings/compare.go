@@ -46,7 +46,7 @@ func Validate(expected string) error {
 	for name := range parseWords(expected) {
 		if _, known := classOf(name); !known && !isSupervision(name) && !isAccess(name) {
 			return fmt.Errorf("expect setting %q: %q must be a server flag of etcd, feature-gates:GATE, auth, user:NAME, role:NAME, "+
-				"mode:/PATH, owner:/PATH, pod:restartPolicy, or a compared key of a unit such as unit:Restart", expected, name)
+				"mode:/PATH, owner:/PATH, or a compared key of a unit or a Pod, such as unit:Restart or pod:restartPolicy", expected, name)
 		}
 	}
 	return nil

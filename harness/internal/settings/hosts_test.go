@@ -33,6 +33,9 @@ func TestChangesOfSupervision(t *testing.T) {
 		{"", "RestartUSec=1min 30s", "for long"},
 		{"", "RestartPreventExitStatus=1 KILL", "such an exit"},
 		{"RestartPreventExitStatus=1", "", harmless},
+		{"Restart=on-failure", "Restart=on-failure,SuccessExitStatus=1", "such an exit"},
+		{"Restart=on-failure", "Restart=on-failure,SuccessExitStatus=143", harmless},
+		{"", "SuccessExitStatus=1", harmless},
 		{"", "RuntimeMaxUSec=1w", "stops etcd"},
 		{"", "StartLimitBurst=1", "fewer crashes"},
 		{"", "StartLimitIntervalUSec=0", harmless},
@@ -50,11 +53,32 @@ func TestChangesOfSupervision(t *testing.T) {
 
 func TestChangesOfAPodsRestartPolicy(t *testing.T) {
 	pod := func(policy string) harness.HostSettings {
-		return harness.HostSettings{Supervision: []string{"pod:restartPolicy=" + policy}}
+		return harness.HostSettings{Supervision: OfPod(policy, false)}
 	}
 	for policy, want := range map[string]string{"Never": "stays down", "OnFailure": harmless} {
 		if got := judge(onHost(pod("Always"), pod(policy))); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", policy, got, want)
+		}
+	}
+}
+
+func TestLostSupervisionIsHarmful(t *testing.T) {
+	for _, c := range []struct {
+		with, without []string
+		name, want    string
+	}{
+		{OfPod("Always", true), OfPod("Always", false), livenessProbe, "an etcd that hangs"},
+		{[]string{KubeletState + "=enabled"}, []string{KubeletState + "=masked"}, KubeletState, "after a reboot"},
+	} {
+		with, without := harness.HostSettings{Supervision: c.with}, harness.HostSettings{Supervision: c.without}
+		if got := judge(onHost(with, without)); !strings.Contains(got, c.want) {
+			t.Errorf("%s is lost: got %q, want %q", c.name, got, c.want)
+		}
+		if got := judge(onHost(without, with)); got != harmless {
+			t.Errorf("%s is gained: got %q, want %q", c.name, got, harmless)
+		}
+		if got, err := judge(onHost(with, without), c.name), Validate(c.name); got != harmless || err != nil {
+			t.Errorf("%s is expected: got %q, %v, want %q", c.name, got, err, harmless)
 		}
 	}
 }

@@ -9,9 +9,9 @@ import (
 )
 
 // UnitProperties are the properties that OfUnit needs: see org.freedesktop.systemd1(5).
-const UnitProperties = "LoadState,Restart,RestartUSec,RestartPreventExitStatus,RuntimeMaxUSec,StartLimitBurst,StartLimitIntervalUSec,OOMScoreAdjust,User"
+const UnitProperties = "LoadState,Restart,RestartUSec,RestartPreventExitStatus,SuccessExitStatus,RuntimeMaxUSec,StartLimitBurst,StartLimitIntervalUSec,OOMScoreAdjust,User"
 
-const noStatus = "none" // the value of an empty RestartPreventExitStatus
+const noStatus = "none" // the value of an empty list of statuses
 
 // OfUnit turns the lines of `systemctl show` into settings that are named as in a unit file, after a prefix. A unit that is
 // not loaded has none, because systemd shows its defaults. manifests-sound reports such a unit.
@@ -20,11 +20,29 @@ func OfUnit(prefix string, lines []string) (supervision []string) {
 	if shown["LoadState"].value != "loaded" {
 		return nil
 	}
-	empty := map[string]string{"User": "root", "RestartPreventExitStatus": noStatus}
+	empty := map[string]string{"User": "root", "RestartPreventExitStatus": noStatus, "SuccessExitStatus": noStatus}
 	for _, property := range strings.Split(UnitProperties, ",")[1:] {
 		supervision = append(supervision, prefix+keyOf(property)+"="+cmp.Or(shown[property].value, empty[property]))
 	}
 	return supervision
+}
+
+// KubeletState names the setting that says whether the kubelet's unit is enabled, disabled or masked.
+const KubeletState = "kubelet:UnitFileState"
+
+const (
+	restartPolicy = "pod:restartPolicy"
+	livenessProbe = "pod:livenessProbe"
+	noProbe       = "absent"
+)
+
+// OfPod returns the settings of a static Pod.
+func OfPod(policy string, hasLivenessProbe bool) []string {
+	probe := noProbe
+	if hasLivenessProbe {
+		probe = "present"
+	}
+	return []string{restartPolicy + "=" + policy, livenessProbe + "=" + probe}
 }
 
 func keyOf(property string) string { return strings.Replace(property, "USec", "Sec", 1) }
@@ -33,7 +51,7 @@ func keyOf(property string) string { return strings.Replace(property, "USec", "S
 func isSupervision(name string) bool {
 	of, key, _ := strings.Cut(name, ":")
 	known := slices.ContainsFunc(strings.Split(UnitProperties, ",")[1:], func(property string) bool { return keyOf(property) == key })
-	return name == "pod:restartPolicy" || known && (of == "unit" || of == "kubelet")
+	return name == restartPolicy || name == livenessProbe || name == KubeletState || known && (of == "unit" || of == "kubelet")
 }
 
 // supervision compares the settings that a host has both times.
@@ -64,6 +82,12 @@ func supervisionHarm(name string, before, after set) string {
 		return program + " stays down after a crash"
 	case key == "RestartPreventExitStatus" && is != noStatus && is != "0" && wider(was, is):
 		return program + " stays down after such an exit"
+	case key == "SuccessExitStatus" && after.value(of+":Restart") != "always" && hasCrash(is) && !hasCrash(was):
+		return program + " stays down after such an exit"
+	case name == livenessProbe && is == noProbe:
+		return "nothing restarts an etcd that hangs"
+	case name == KubeletState && was == "enabled":
+		return "the kubelet does not start after a reboot"
 	case key == "RestartSec" && timeSpan(is) > max(timeSpan(was), maxRestartPause):
 		return program + " stays down for long after a crash"
 	case key == "RuntimeMaxSec" && timeSpan(is) < timeSpan(was):
@@ -76,6 +100,11 @@ func supervisionHarm(name string, before, after set) string {
 		return program + " runs as root"
 	}
 	return ""
+}
+
+// hasCrash reports whether a list of statuses has that of a fatal error, of a panic or of the kernel's OOM killer.
+func hasCrash(statuses string) bool {
+	return slices.ContainsFunc(strings.Fields(statuses), func(s string) bool { return s == "1" || s == "2" || s == "KILL" })
 }
 
 func isRoot(user string) bool { return user == "root" || user == "0" }

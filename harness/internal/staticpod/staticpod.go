@@ -27,6 +27,8 @@ type Pod struct {
 	Identity string
 	// RestartPolicy is "" if the manifest has none.
 	RestartPolicy string
+	// HasLivenessProbe says whether a kubelet would restart an etcd that hangs.
+	HasLivenessProbe bool
 
 	Container string
 	Argv      []string // its command and its args, with $(NAME) expanded; after `sh -c`, those that the script gives etcd
@@ -88,7 +90,14 @@ type container struct {
 		ReadOnly  bool   `json:"readOnly"`
 	} `json:"volumeMounts"`
 	Ports                       []struct{ Name, ContainerPort, HostPort any }
-	LivenessProbe, StartupProbe struct{ HTTPGet map[string]any }
+	LivenessProbe, StartupProbe probe
+}
+
+// probe has the handlers of a probe, of which one is set.
+type probe struct{ HTTPGet, Exec, TCPSocket, GRPC map[string]any }
+
+func (p probe) isSet() bool {
+	return p.HTTPGet != nil || p.Exec != nil || p.TCPSocket != nil || p.GRPC != nil
 }
 
 // ErrNoEtcd says that a Pod is another component's. Parse returns the Pod with it.
@@ -135,6 +144,7 @@ func Parse(text []byte) (Pod, error) {
 	if err := p.follow(); err != nil {
 		return p, fmt.Errorf("%w, and firedrill cannot follow the script of %s: %w", ErrNoEtcd, c.Name, err)
 	}
+	p.HasLivenessProbe = c.LivenessProbe.isSet()
 	probes, flaw := m.demands(c)
 	p.Probes, p.Flaw = probes, cmp.Or(p.Flaw, flaw)
 	return p, nil

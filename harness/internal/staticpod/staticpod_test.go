@@ -41,7 +41,7 @@ spec:
 		Name: "etcd", Namespace: "kube-system", Container: "etcd", Images: map[string]string{"sidecar": "sidecar", "etcd": "registry.k8s.io/etcd:3.6"},
 		Mounts: []Mount{{Inside: "/var/lib/etcd", OnHost: "/var/lib/etcd", HostPath: "/var/lib/etcd", Type: "DirectoryOrCreate"}}, Probes: []url.URL{{Scheme: "http", Host: ":2381"}},
 		Argv: []string{"/usr/local/bin/etcd", "--name=m1", "--data-dir=/var/lib/etcd", "5 $(ETCD_QUOTA) $(OTHER)"},
-		Env:  []string{"ETCD_QUOTA=5", "EMPTY="}, Dir: "/tmp", Identity: got.Identity,
+		Env:  []string{"ETCD_QUOTA=5", "EMPTY="}, Dir: "/tmp", Identity: got.Identity, HasLivenessProbe: true,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

@@ -96,7 +96,7 @@ func (in *inspection) addManifests(dir string) {
 		if err != nil {
 			continue
 		}
-		in.state.RestartPolicy = cmp.Or(pod.RestartPolicy, "Always")
+		in.state.RestartPolicy, in.state.HasLivenessProbe = cmp.Or(pod.RestartPolicy, "Always"), pod.HasLivenessProbe
 		config, err := pod.Config(func(path string) ([]byte, error) {
 			in.addConfiguration(path)
 			return readSmall(path)

@@ -271,9 +271,9 @@ func (r *Recorder) SetKubernetes(k *harness.KubernetesRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Kubernetes = k })
 }
 
-// SetPodContainer records whether a container of a static Pod runs on a host.
-func (r *Recorder) SetPodContainer(container, host string, runs bool) {
-	name := container + " on " + host
+// SetHostComponent records whether a container of a static Pod, or the kubelet, runs on a host.
+func (r *Recorder) SetHostComponent(component, host string, runs bool) {
+	name := component + " on " + host
 	r.update(func(ev *harness.Evidence) { ev.Components[name], ev.ComponentHosts[name] = runs, host })
 }
 

@@ -10,6 +10,13 @@ import (
 
 const kubeletUnit = "kubelet.service"
 
+// HasKubeletStandIn reports whether a host has a stand-in for the kubelet beside etcd's unit. The other stand-ins are not
+// judged, because a real kubelet's unit may start its container runtime.
+func (c *Cluster) HasKubeletStandIn(host string) bool {
+	m, isReal := c.Member(host)
+	return isReal && slices.Contains(m.StandIns, kubeletUnit)
+}
+
 // FilesOf returns the query for etcd's files on a host. It includes the files that etcd's settings do not name: those of
 // clients, and the authority's key.
 func (c *Cluster) FilesOf(host string) etcdfiles.Query {
@@ -21,6 +28,7 @@ func (c *Cluster) FilesOf(host string) etcdfiles.Query {
 		if m.Unit == "" {
 			q.ManifestDir, q.Units = path.Dir(m.Manifest), []string{kubeletUnit, "containerd.service"}
 		}
+		q.Units = append(q.Units, m.StandIns...)
 	}
 	q.Paths[dataDir] = harness.ObjectData
 	for _, at := range places {

@@ -47,7 +47,10 @@ func (c *Cluster) settingsOfHost(ctx context.Context, h harness.Host) *harness.H
 	}
 	s := &harness.HostSettings{Supervision: settings.OfUnit(prefix, strings.Split(strings.TrimSpace(out.Stdout), "\n"))}
 	if state.RestartPolicy != "" {
-		s.Supervision = append(s.Supervision, "pod:restartPolicy="+state.RestartPolicy)
+		s.Supervision = append(s.Supervision, settings.OfPod(state.RestartPolicy, state.HasLivenessProbe)...)
+	}
+	if c.HasKubeletStandIn(h.Name()) { // with a static Pod, manifests-sound asks whether the kubelet is enabled
+		s.Supervision = append(s.Supervision, settings.KubeletState+"="+state.Units[kubeletUnit])
 	}
 	for _, path := range slices.Sorted(maps.Keys(state.Files)) {
 		if f := state.Files[path]; f.Identity != "" && (f.Object == harness.ObjectKey || f.Object == harness.ObjectData) {
