@@ -56,7 +56,7 @@ func TestEveryFormatBeginsWithTheCause(t *testing.T) {
 	}{
 		"a mistake": {diagnosed(), []string{
 			"force-new-cluster stays", "restore.sh:33 on db-2", "tee force.conf", "Remove the drop-in.",
-			"as-safe-as-before: on db-2,", "members-are violated; 1 promise not judged",
+			"as-safe-as-before", " violated; 1 promise not judged",
 		}},
 		"a fatal lack":       {lacking(inconclusive(), true), []string{"no program kubectl", "restore.sh:7", "Install it."}},
 		"a tolerated lack":   {lacking(restored(), false), []string{"writes were lost", "lack kubectl (restore.sh:7)"}},
@@ -71,6 +71,14 @@ func TestEveryFormatBeginsWithTheCause(t *testing.T) {
 					break
 				}
 			}
+		}
+	}
+}
+
+func TestOnlyAScreenLeavesOutTheFindingBehindACause(t *testing.T) {
+	for format, text := range beginnings(t, diagnosed()) {
+		if got, want := strings.Contains(text, "as-safe-as-before: on db-2,"), format != "screen"; got != want {
+			t.Errorf("%s has the finding: got %v, want %v in\n%s", format, got, want, text)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package sections
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -17,6 +16,8 @@ const (
 	maxScreenLacks    = 120
 )
 
+const seeVerbose = "; see --verbose"
+
 // failureOnScreen returns the short result of a drill that did not hold: its header, the details by importance, and the
 // evidence.
 func failureOnScreen(result Result, r reports.Report) Result {
@@ -25,15 +26,26 @@ func failureOnScreen(result Result, r reports.Report) Result {
 	if c := result.Cause; c != nil {
 		c.Command, c.Remedy = words.Clip(c.Command, maxScreenCommand), words.Clip(c.Remedy, maxScreenRemedy)
 	}
+	if r.Cause != nil { // the findings are its consequences
+		result.Because, result.Others = otherFindings(r, nil), ""
+	}
+	if result.Others == "" {
+		result.Because += seeVerbose
+	} else {
+		result.Others += seeVerbose
+	}
 	result.NeverRan = words.Clip(result.NeverRan, maxScreenLacks)
 	details := []Section{notesOf(r.Runbook)}
 	if r.GameDay != nil {
 		c := courseOf(r)
 		details = append(details, c.wrongMoves(Screen), c.team())
 	}
-	details = append(details, Section{Figures: []Figure{outageOf(r), lossOf(r.Loss)}, Warnings: unfitOf(r)})
+	figures := []Figure{outageOf(r)}
+	if r.Loss != nil {
+		figures = append(figures, lossOf(r.Loss))
+	}
+	details = append(details, Section{Figures: figures, Warnings: unfitOf(r)})
 	details = append(details, pageOf(r.Runbook)...)
-	result.Others = strings.TrimPrefix(result.Others+"; see --verbose", "; ")
 	evidence := evidenceOf(r, Screen)
 	evidence.Verbatim = slices.DeleteFunc(evidence.Verbatim, func(f Fact) bool { return f.Name == hostsFact }) // a screen has only the user's names
 	result.Sections = slices.Concat(details, []Section{evidence})
