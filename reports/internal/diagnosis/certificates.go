@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path"
 	"regexp"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -23,7 +22,7 @@ var (
 
 // issuer returns the line that made a certificate. If one line of the runbook has the wrong part, it is that line.
 func (d *drill) issuer(host, file string, part *regexp.Regexp) *line {
-	parts := lists.Filter(d.on(host), func(l *line) bool { return part.MatchString(l.text) })
+	parts := matching(d.on(host), part)
 	if len(lists.Distinct(parts, func(l *line) string { return l.place })) == 1 {
 		return parts[0]
 	}
@@ -75,15 +74,6 @@ func certificateRefused(d *drill) *mistake {
 			}
 		case c.Left <= day:
 			return &mistake{fmt.Sprintf("The new certificate of %s at %s expires again within a day.", c.Host, c.Place), "Issue certificates for longer, as with -days 365.", l}
-		}
-	}
-	return nil
-}
-
-func clientFileRemoved(d *drill) *mistake {
-	for i, e := range d.Effects {
-		if e.Change == harness.ChangeRemoved && e.Object != harness.ObjectMember && d.BackupAfter != nil && strings.Contains(d.BackupAfter.Problem, e.Name+": no such file") {
-			return &mistake{fmt.Sprintf("%s was removed on %s, and the backup job needs it to log in.", e.Name, e.Host), "Keep the file, or put it back.", d.lineOf(&d.Effects[i])}
 		}
 	}
 	return nil

@@ -25,45 +25,6 @@ func lastCopyDestroyed(d *drill) *mistake {
 	}
 }
 
-var removesWAL = regexp.MustCompile(`\b(rm|mv|find|truncate)\s.*\bwal\b`)
-
-func walDeleted(d *drill) *mistake {
-	for _, was := range d.DisksBegan {
-		is := lists.Find(d.DisksAfter, func(is harness.HostDisk) bool { return is.Host == was.Host && !is.Off && is.Error == "" })
-		if is == nil || is.LogRestored || is.LogHead == was.LogHead {
-			continue
-		}
-		return &mistake{
-			fmt.Sprintf("etcd's write-ahead log on %s was deleted: it is a part of the member's data, not a log file.", was.Host),
-			"Delete nothing in etcd's data directory; a member that has lost its log must be replaced.",
-			cmp.Or(lastOf(d.on(was.Host), removesWAL), d.wiper(was.Host)),
-		}
-	}
-	return nil
-}
-
-func diskStillFull(d *drill) *mistake {
-	h := lists.Find(d.Site, func(h harness.SiteHost) bool { return h.Impairments != "" })
-	if h == nil || len(d.FilledDisks) == 0 || d.stuckInStart() && d.failure.step.Host != h.Host {
-		return nil
-	}
-	return &mistake{
-		fmt.Sprintf("The recovery did not make enough room on %s: %s", h.Host, quote(h.Impairments)),
-		"Find the large files with du, and free at least 10% of the disk on every host before etcd restarts.", lastOf(d.on(h.Host), removes),
-	}
-}
-
-func alarmLeft(d *drill) *mistake {
-	v := lists.Find(d.After, func(v harness.MemberView) bool { return len(v.Alarms) > 0 })
-	if v == nil {
-		return nil
-	}
-	return &mistake{
-		text:   fmt.Sprintf("The alarm %s is still raised, so etcd refuses writes.", v.Alarms[0]),
-		remedy: "Remove its reason (for NOSPACE, compact and defragment every member), then run etcdctl alarm disarm.",
-	}
-}
-
 // oddReplica returns the only host whose hash differs from all others, or "".
 func (d *drill) oddReplica() string {
 	odd := lists.Filter(d.Hashes, func(h harness.MemberHash) bool {
@@ -96,7 +57,7 @@ func damagedDataSpread(d *drill) *mistake {
 	}
 }
 
-var puts = regexp.MustCompile(`\sput\s`)
+var puts = regexp.MustCompile(`etcdctl\b.*\sput\s`)
 
 func valuesChanged(d *drill) *mistake {
 	if d.DatasetAfter == nil || d.DatasetAfter.App.Wrong == "" {
@@ -104,7 +65,7 @@ func valuesChanged(d *drill) *mistake {
 	}
 	app := d.DatasetAfter.App
 	want, known := harness.AppKeys()[app.Wrong]
-	m := &mistake{remedy: "Copy keys and values byte for byte: read them with --write-out json, and pipe base64 -d into etcdctl put.", line: lastOf(d.lines, puts)}
+	m := &mistake{remedy: "Copy keys and values byte for byte: read them with --write-out json, and pipe base64 -d into etcdctl put.", line: lastOf(d.lines, puts, literal(" put "))}
 	switch {
 	case !known:
 		m.text = fmt.Sprintf("The recovery wrote the key %q, which did not exist before the deletion.", app.Wrong)
@@ -118,33 +79,13 @@ func valuesChanged(d *drill) *mistake {
 	return m
 }
 
-func wrongBackup(d *drill) *mistake {
-	l := lastOf(d.lines, restores)
-	backup, _ := restoredPaths(l)
-	name := "The restored backup"
-	if backup != "" {
-		name += ", " + backup + ","
-	}
-	remedy := "Choose the newest backup that verifies, by the files' times."
-	if d.Deletion != nil {
-		remedy = "Choose the newest backup that was finished before the deletion."
-	}
-	switch d.violated(wrongData).Outcome {
-	case harness.OlderBackup:
-		return &mistake{name + " is older than the best one, so more writes are lost than necessary.", remedy, l}
-	case harness.NewerBackup:
-		return &mistake{name + " was taken after the deletion, so it lacks the keys too.", remedy, l}
-	}
-	return nil
-}
-
 func keysNotBack(d *drill) *mistake {
 	if d.DatasetAfter == nil || d.Deletion == nil || d.DatasetAfter.App.Intact >= d.Deletion.Keys {
 		return nil
 	}
 	return &mistake{
 		fmt.Sprintf("The recovery put back %d of the %d deleted keys below %s.", d.DatasetAfter.App.Intact, d.Deletion.Keys, harness.AppPrefix),
-		"Copy all keys from a backup or a revision from before the deletion: the newest backup lacks them.", lastOf(d.lines, puts, restores),
+		"Copy all keys from a backup or a revision from before the deletion: the newest backup lacks them.", lastOf(d.lines, puts, literal(" put "), restores),
 	}
 }
 
@@ -164,11 +105,7 @@ func twoClustersServed(d *drill) *mistake {
 
 func staleSource(d *drill) *mistake {
 	const compare = "Compare the revisions of all members, by etcdutl snapshot status on member/snap/db, and go on from the highest."
-	hadQuorum := 2*lists.Count(d.BornHosts, d.struck) < len(d.BornHosts)
 	if hosts := d.hosts(d.wasForced); hosts != nil {
-		if hadQuorum {
-			return &mistake{fmt.Sprintf("A new cluster was forced from %s although the old one had a quorum, and acknowledged writes are lost.", hosts[0]), replaceMember, d.forcer(hosts[0])}
-		}
 		return &mistake{fmt.Sprintf("The cluster was forced from %s, whose data lagged behind, so the last acknowledged writes are lost.", hosts[0]), compare, d.forcer(hosts[0])}
 	}
 	restored := d.hosts(d.restored)
@@ -177,21 +114,12 @@ func staleSource(d *drill) *mistake {
 	}
 	l := d.restoreFor(restored[0])
 	switch source := lastOf(d.lines, takesData); {
-	case hadQuorum:
+	case d.hadQuorum():
 		return &mistake{"The whole cluster was restored although it had a quorum, so the writes since the snapshot are lost.", replaceMember, l}
 	case source != nil && source.step.Host != "":
 		return &mistake{fmt.Sprintf("The cluster was restored from the data of %s, which lagged behind, so the last acknowledged writes are lost.", source.step.Host), compare, source}
 	}
 	return &mistake{"The cluster was restored from data that lack the last writes, although a member's disk still had them.", "Keep the members' data; if a restore is needed, use the database with the highest revision.", l}
-}
-
-var harmsBackup = regexp.MustCompile(`\b(rm|mv|gzip|truncate|snapshot save)\s.*(?i:backup|\.db\b)|(?i:backup).*-delete`)
-
-func backupHarmed(d *drill) *mistake {
-	return &mistake{
-		"The recovery removed or overwrote a backup, which a second attempt may need.",
-		"Work on a copy, and leave the backups as they are.", lastOf(d.on(""), harmsBackup),
-	}
 }
 
 func dataRemovedUnderEtcd(d *drill) *mistake {
@@ -202,4 +130,14 @@ func dataRemovedUnderEtcd(d *drill) *mistake {
 		}
 	}
 	return nil
+}
+
+var deletesKeys = regexp.MustCompile(`etcdctl\b.*\sdel\s`)
+
+func keysDeleted(d *drill) *mistake {
+	l, was, is := lastOf(d.lines, deletesKeys), d.DatasetBefore, d.DatasetAfter
+	if l == nil || was == nil || is == nil || is.Keys >= was.Keys && is.Witnesses >= d.Witnesses {
+		return nil
+	}
+	return &mistake{"The recovery deleted keys that belong to the cluster's clients.", "Delete only the recovery's own keys. A compaction frees space, and a new member replaces damaged data.", l}
 }

@@ -57,6 +57,13 @@ func viewOf(views []harness.MemberView, host string) harness.MemberView {
 
 func (d *drill) serves(host string) bool { return viewOf(d.After, host).Serves }
 
+func (d *drill) allServe() bool { return len(d.Hosts) > 0 && len(d.hosts(d.serves)) == len(d.Hosts) }
+
+// documented reports whether the scenario's own procedure ran. Its steps record no effects.
+func (d *drill) documented() bool {
+	return d.RunbookFile.Path == "" && !slices.ContainsFunc(d.Steps, func(s harness.StepRecord) bool { return s.By != "" })
+}
+
 // hosts returns the hosts of the recovered cluster that match.
 func (d *drill) hosts(match func(host string) bool) []string { return lists.Filter(d.Hosts, match) }
 
@@ -134,12 +141,17 @@ func (d *drill) oldMemberListed(host string) bool {
 
 // hostAt returns the host to which a peer URL leads, or "".
 func (d *drill) hostAt(peerURL string) string {
-	at, err := url.Parse(peerURL)
+	return d.hostBehind(peerURL, func(h harness.SiteHost) string { return h.PeerURL })
+}
+
+// hostBehind returns the host whose own URL is the given one, under any of its names; "" if there is none.
+func (d *drill) hostBehind(given string, ownURL func(harness.SiteHost) string) string {
+	at, err := url.Parse(given)
 	if err != nil {
 		return ""
 	}
 	for _, h := range d.Site {
-		own, err := url.Parse(h.PeerURL)
+		own, err := url.Parse(ownURL(h))
 		if err != nil || own.Scheme != at.Scheme || own.Port() != at.Port() || at.Hostname() == h.FormerAddress {
 			continue
 		}
@@ -171,5 +183,5 @@ const maxQuote = 130
 // quote returns a message as the end of a sentence.
 func quote(message string) string {
 	message = strings.TrimPrefix(strings.Join(strings.Fields(message), " "), "Error: ")
-	return words.Clip(strings.TrimSuffix(message, ".")+".", maxQuote)
+	return words.Clip(strings.TrimRight(message, ".:")+".", maxQuote)
 }

@@ -45,19 +45,31 @@ func (d *drill) readFailure() *failure {
 			l.text, l.place = ran.text, caller
 		}
 	}
-	// A program's error begins with its name, which may tell the line of a script.
-	if program, _, _ := strings.Cut(given.Output, ": "); strings.Contains(l.step.Command+l.step.Input, "\n") {
-		l = cmp.Or(d.onlyLineWith(given, program), l)
+	if strings.Contains(l.step.Command+l.step.Input, "\n") {
+		l = cmp.Or(d.printerOf(given.Output, l.step), l)
 	}
 	return &failure{l, given.Output, given.ExitCode}
 }
 
-// onlyLineWith returns the only line of the failed step that names a program, or nil.
-func (d *drill) onlyLineWith(f *harness.StepFailure, program string) *line {
-	lines := lists.Filter(d.on(f.Host), func(l *line) bool {
-		return l.step.Number == f.Step && slices.Contains(strings.Fields(l.text), program)
-	})
-	if len(lines) != 1 {
+var (
+	etcdTools  = regexp.MustCompile(`(^|[\s/(])etcd[cu]tl\s`)
+	shellError = regexp.MustCompile(`^\S*sh: (?:line )?\d+: `)
+	quotedWord = regexp.MustCompile(`'([^']+)'`)
+)
+
+// printerOf returns the only line of a step's script that can have printed an error, or nil. An error begins with the name of
+// its program or its variable, and often quotes an argument. Those of etcd's tools begin with "Error".
+func (d *drill) printerOf(message string, s *harness.StepRecord) *line {
+	name, _, _ := strings.Cut(shellError.ReplaceAllString(message, ""), ": ")
+	names := regexp.MustCompile(`(^|[\s/(${])` + literal(name).String() + `($|[^\w.-])`)
+	if toolError.MatchString(message) {
+		names = etcdTools
+	}
+	lines := lists.Filter(d.on(s.Host), func(l *line) bool { return l.step.Number == s.Number && names.MatchString(l.text) })
+	if argument := quotedWord.FindStringSubmatch(message); argument != nil && len(lines) > 1 {
+		lines = lists.Filter(lines, func(l *line) bool { return strings.Contains(l.text, argument[1]) })
+	}
+	if name == "" || len(lines) != 1 {
 		return nil
 	}
 	return lines[0]
@@ -142,7 +154,7 @@ func commandFailed(d *drill) *mistake {
 		return nil
 	case f.output == "":
 		m.text = fmt.Sprintf("A command exited with status %d and printed nothing, which ended the recovery.", f.code)
-	case f.waited() && len(d.Hosts) > 0 && len(d.hosts(d.serves)) == len(d.Hosts):
+	case f.waited() && d.allServe():
 		m.text = "Every member serves in the end, but a command failed: " + quote(f.output)
 		m.remedy = "Check the command's endpoints and certificates, and repeat it until etcd is ready."
 	default:
@@ -161,9 +173,12 @@ func nothingDone(d *drill) *mistake {
 	}
 }
 
-func notRefused(*drill) *mistake {
+func notRefused(d *drill) *mistake {
+	if d.Procedure.Refused != "" || !d.Procedure.Completed && d.violated("nothing-changed") == nil {
+		return nil
+	}
 	return &mistake{
-		text:   "The recovery ran to its end, although it does not apply to this cluster.",
+		text:   "The recovery went ahead, although it does not apply to this cluster.",
 		remedy: "Check the cluster's state first, and exit with status 77 if the runbook does not apply.",
 	}
 }

@@ -25,17 +25,18 @@ type line struct {
 
 // Commands that a diagnosis may point at.
 var (
-	anything      = regexp.MustCompile(``)
-	restores      = regexp.MustCompile(`\bsnapshot restore\b`)
-	starts        = regexp.MustCompile(`\b(systemctl|service)\b.*(start\b|enable.*--now)|host start\b`)
-	stops         = regexp.MustCompile(`\b(systemctl|service)\b.*\b(stop|disable|mask)\b|host stop\b`)
-	removes       = regexp.MustCompile(`\b(rm|mv|truncate|shred)\s|-delete\b`)
-	moves         = regexp.MustCompile(`\b(mv|cp|rsync|install)\s`)
-	chowns        = regexp.MustCompile(`\b(chown|chgrp)\s`)
-	chmods        = regexp.MustCompile(`\bchmod\s`)
-	addsMember    = regexp.MustCompile(`\bmember add\b`)
-	removesMember = regexp.MustCompile(`\bmember remove\b`)
-	onlyMentions  = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&=]*$)`)
+	anything        = regexp.MustCompile(``)
+	restores        = regexp.MustCompile(`\bsnapshot restore\b`)
+	starts          = regexp.MustCompile(`\b(systemctl|service)\b.*(start\b|enable.*--now)|host start\b`)
+	stops           = regexp.MustCompile(`\b(systemctl|service)\b.*\b(stop|disable|mask)\b|host stop\b`)
+	stopsOrRestarts = regexp.MustCompile(stops.String() + `|\brestart\b|\bmv .*manifests`)
+	removes         = regexp.MustCompile(`\b(rm|mv|truncate|shred)\s|-delete\b`)
+	moves           = regexp.MustCompile(`\b(mv|cp|rsync|install)\s`)
+	chowns          = regexp.MustCompile(`\b(chown|chgrp)\s`)
+	chmods          = regexp.MustCompile(`\bchmod\s`)
+	addsMember      = regexp.MustCompile(`\bmember add\b`)
+	removesMember   = regexp.MustCompile(`\bmember remove\b`)
+	onlyMentions    = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&=]*$)`)
 )
 
 // naming matches a setting as a flag, a key or a variable.
@@ -50,7 +51,7 @@ func literal(text string) *regexp.Regexp {
 // readLines returns the lines of all steps, in order.
 func (d *drill) readLines() (lines []*line) {
 	steps := slices.SortedStableFunc(slices.Values(d.Steps), func(a, b harness.StepRecord) int { return cmp.Compare(a.At, b.At) })
-	manual := d.RunbookFile.Path != "" || slices.ContainsFunc(steps, func(s harness.StepRecord) bool { return s.By != "" })
+	manual := !d.documented()
 	for i := range steps {
 		s := &steps[i]
 		if manual && s.By == "" || isBlock(s, steps[i+1:]) || isTask(s) && s.Output.Stdout == "skipped\n" {
@@ -129,9 +130,19 @@ func lastOf(lines []*line, patterns ...*regexp.Regexp) *line {
 	return nil
 }
 
+func matching(lines []*line, pattern *regexp.Regexp) []*line {
+	return lists.Filter(lines, func(l *line) bool { return pattern.MatchString(l.text) })
+}
+
 // on returns the lines that ran on a host.
 func (d *drill) on(host string) []*line {
 	return lists.Filter(d.lines, func(l *line) bool { return l.step.Host == host })
+}
+
+// before returns the lines that ran before one, on its host.
+func (d *drill) before(l *line) []*line {
+	lines := d.on(l.step.Host)
+	return lines[:max(slices.Index(lines, l), 0)]
 }
 
 // after returns the lines that ran after one, on its host.
@@ -183,9 +194,12 @@ func (d *drill) lineOf(e *harness.StepEffect, patterns ...*regexp.Regexp) *line 
 	return d.within(e.Step, e.Host, append(patterns, literal(e.Name))...)
 }
 
-// setter returns the line that last set something in a host's configuration, or nil.
+// setter returns the line that last set something in a host's configuration, or else the last that tried to; or nil.
 func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
-	return d.editor(d.edit(host, pattern), pattern)
+	if d.documented() {
+		return lastOf(d.on(host), pattern, literal("kind: Pod"))
+	}
+	return cmp.Or(d.editor(d.edit(host, pattern), pattern), lastOf(matching(d.on(host), editsFile), pattern))
 }
 
 var editsFile = regexp.MustCompile(`\b(sed|yq|perl) (\S+ )*-p?i`)
@@ -205,7 +219,10 @@ func (d *drill) editor(e *harness.StepEffect, patterns ...*regexp.Regexp) *line 
 // just changed a manifest, or the last line that matches the pattern.
 func (d *drill) during(host string, at time.Duration, pattern *regexp.Regexp) *line {
 	before := lists.Filter(d.on(host), func(l *line) bool { return l.step.At <= at })
-	if l := lastOf(before, anything); l != nil && (l.step.By == "" && strings.Contains(l.step.Command, "manifests") || isTask(l.step) && at <= l.step.At+l.step.Took) {
+	if d.documented() {
+		return lastOf(before, literal("manifests"))
+	}
+	if l := lastOf(before, anything); l != nil && isTask(l.step) && at <= l.step.At+l.step.Took {
 		return l
 	}
 	return lastOf(before, pattern)

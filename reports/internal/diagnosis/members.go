@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -127,97 +126,7 @@ func memberNotAdded(d *drill) *mistake {
 	return nil
 }
 
-// strayPeerURL returns a member's peer URL that leads to no host, or "".
-func (d *drill) strayPeerURL() string {
-	var urls []string
-	for _, m := range d.members() {
-		urls = append(urls, m.PeerURLs...)
-	}
-	for _, p := range d.Peerings {
-		if d.members() == nil && d.runs(p.Host) {
-			urls = append(urls, p.URLs...)
-		}
-	}
-	for _, at := range urls {
-		if d.Site != nil && d.hostAt(at) == "" && (d.formerHost(at) != "" || !d.listedBefore(at)) {
-			return at
-		}
-	}
-	return ""
-}
-
-func (d *drill) listedBefore(peerURL string) bool {
-	return len(d.Before) > 0 && slices.ContainsFunc(d.Before[0].Members, func(m harness.Member) bool { return slices.Contains(m.PeerURLs, peerURL) })
-}
-
-// formerHost returns the host whose old address is in one of the URLs, or "".
-func (d *drill) formerHost(urls string) string {
-	for _, h := range d.Site {
-		if h.FormerAddress != "" && strings.Contains(urls, "//"+h.FormerAddress+":") {
-			return h.Host
-		}
-	}
-	return ""
-}
-
-func peerURLWrong(d *drill) *mistake {
-	stray := d.strayPeerURL()
-	if stray == "" {
-		return nil
-	}
-	e := last(d.Effects, func(e harness.StepEffect) bool {
-		return e.Object == harness.ObjectMember && strings.Contains(e.After, stray)
-	})
-	m := &mistake{
-		fmt.Sprintf("A member is listed with the peer URL %s, at which no peer can reach it.", stray),
-		"Give --peer-urls the scheme, address and port of the member's initial-advertise-peer-urls.", d.lineOf(e, naming("peer-urls")),
-	}
-	if host := d.formerHost(stray); host != "" {
-		m.text = fmt.Sprintf("The member list still has the old address of %s, %s: etcd keeps peer URLs in its data, not in its settings.", host, stray)
-		m.remedy = "Run etcdctl member update, which needs a quorum: without one, force a new cluster first, or restore with the new URLs."
-	}
-	if restored := d.hosts(d.restored); e == nil && restored != nil {
-		m.remedy, m.line = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls.", d.restoreFor(restored[0])
-	}
-	return m
-}
-
-func oldAddressLeft(d *drill) *mistake {
-	for _, host := range d.Hosts {
-		if !d.Procedure.Completed && d.lastStart(host, asked) == nil {
-			continue // the recovery did not get to it
-		}
-		for _, given := range slices.Concat(d.Settings.After.Members[host], d.Settings.Restarted.Members[host]) {
-			if name, urls, _ := strings.Cut(given, "="); strings.HasSuffix(name, "-urls") && d.formerHost(urls) != "" {
-				return &mistake{
-					fmt.Sprintf("etcd on %s was last started with the old address in %s: %s", host, name, quote(urls)),
-					"Replace the address in every listen and advertise URL, and restart etcd.", d.lineOf(d.effect(host, harness.ObjectConfiguration, harness.ChangeModified)),
-				}
-			}
-		}
-	}
-	return nil
-}
-
 var changesMembers = regexp.MustCompile(`\bmember (add|remove|promote|update)\b`)
-
-func quorumNotRegained(d *drill) *mistake {
-	hasSurvivor := slices.ContainsFunc(d.findings, func(f harness.Finding) bool { return f.Check == "cut-at-survivor" })
-	survivors := d.hosts(func(h string) bool { return (hasSurvivor || !d.struck(h)) && d.runs(h) && d.hasOldData(h) })
-	renewed := func(h string) bool { return d.serves(h) || d.wasForced(h) || d.restoreOn(h) != nil }
-	if _, lost := d.At(harness.QuorumLost); !lost || survivors == nil || slices.ContainsFunc(d.Hosts, renewed) {
-		return nil
-	}
-	change := lastOf(d.lines, changesMembers)
-	if d.stage() == anyStage && (change == nil || d.failure == nil || !d.failure.waited()) {
-		return nil
-	}
-	return &mistake{
-		fmt.Sprintf("%s still waits for the lost members: its etcd never started with force-new-cluster, and members cannot change without a quorum.", survivors[0]),
-		"Restart the survivor once with force-new-cluster, or restore a backup on all members.",
-		cmp.Or(d.forcer(survivors[0]), d.starter(survivors[0]), change),
-	}
-}
 
 // notReady matches etcd's errors for a change of members that may succeed later (mayAddMember and mayPromoteMember in etcdserver).
 var notReady = regexp.MustCompile(`etcdserver: (unhealthy cluster|can only promote a learner member which is in sync)`)
@@ -263,10 +172,52 @@ func memberMissing(d *drill) *mistake {
 	if n == 0 || n >= len(d.BornHosts) || missing == nil || d.Site == nil {
 		return nil
 	}
-	return &mistake{
+	m := &mistake{
 		fmt.Sprintf("The cluster is left with %d of its %d members: it has none on %s.", n, len(d.BornHosts), words.And(missing)),
 		"Add each missing member and start it, or declare a smaller cluster with --expect-members.",
-		d.lineOf(d.effect(missing[0], harness.ObjectMember, harness.ChangeRemoved), removesMember, forces, restores),
+		cmp.Or(d.lineOf(d.effect(missing[0], harness.ObjectMember, harness.ChangeRemoved), removesMember, forces, restores), lastOf(d.lines, removesMember)),
+	}
+	if hosts := d.hosts(d.wasForced); hosts != nil && m.line == nil {
+		m.text = fmt.Sprintf("force-new-cluster on %s threw out the other members, and none was added again on %s.", hosts[0], words.And(missing))
+		m.line = cmp.Or(lastOf(d.lines, addsMember), d.forcer(hosts[0]))
+	}
+	return m
+}
+
+func tooManyMembers(d *drill) *mistake {
+	n := len(d.members())
+	if n <= len(d.BornHosts) {
+		return nil
+	}
+	add := lastOf(d.lines, addsMember)
+	if lost := lists.Filter(d.BornHosts, func(h string) bool { return d.struck(h) && d.oldMemberListed(h) && !d.serves(h) }); lost != nil {
+		return &mistake{
+			fmt.Sprintf("The lost member of %s is still listed beside its replacement, so it counts towards the quorum.", lost[0]),
+			"Run etcdctl member remove with the old member's hexadecimal ID, before member add.", add,
+		}
+	}
+	return &mistake{
+		fmt.Sprintf("The cluster has %d members, and had %d before the disaster.", n, len(d.BornHosts)),
+		"Add one member for each that was removed, or declare a larger cluster with --expect-members.", cmp.Or(add, lastOf(d.lines, restores)),
+	}
+}
+
+// healthyMemberStopped fits the stop of a member that the quorum needed, because another one was down already.
+func healthyMemberStopped(d *drill) *mistake {
+	healthy := lists.Filter(d.BornHosts, func(h string) bool { return !d.struck(h) })
+	exit := lists.Find(d.Exits, func(e harness.HostExit) bool { return e.Asked && e.At > d.began && slices.Contains(healthy, e.Host) })
+	if exit == nil || len(healthy) != len(d.BornHosts)/2+1 {
+		return nil
+	}
+	replaced := func(s harness.HostStart) bool {
+		return s.At > d.began && s.At < exit.At && !slices.Contains(healthy, s.Host)
+	}
+	if slices.ContainsFunc(d.Starts, replaced) {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("The healthy member on %s was stopped while another was down, so the cluster lost its quorum.", exit.Host),
+		"Leave the healthy members running until the new member serves.", d.during(exit.Host, exit.At, stopsOrRestarts),
 	}
 }
 
@@ -289,40 +240,6 @@ func otherCluster(d *drill) *mistake {
 				fmt.Sprintf("etcd on %s began a cluster of its own, so it and its peers refuse each other (cluster ID mismatch).", p.Host),
 				"Restore the same backup on all members, or add the member and start it with initial-cluster-state=existing.", d.starter(p.Host),
 			}
-		}
-	}
-	return nil
-}
-
-var forces = naming("force-new-cluster")
-
-// forcer returns the line that set force-new-cluster on a host, or nil.
-func (d *drill) forcer(host string) *line {
-	if l := lists.Find(d.on(host), func(l *line) bool { return forces.MatchString(l.text) }); l != nil {
-		return *l // a later one may try to remove it
-	}
-	return d.setter(host, forces)
-}
-
-// forcedAgain reports whether a host's etcd was forced a second time, after the last member was added.
-func (d *drill) forcedAgain(host string) bool {
-	added := last(d.Effects, func(e harness.StepEffect) bool { return e.Change == harness.ChangeAdded })
-	before := func(s harness.HostStart) bool { return s.Forced && s.At < added.At }
-	return added != nil && d.lastStart(host, before) != nil && d.lastStart(host, forced).At > added.At
-}
-
-func forceLeft(d *drill) *mistake {
-	for _, host := range d.Hosts {
-		if on, _ := strconv.ParseBool(setting(d.Settings.Restarted, host, "force-new-cluster")); !on && !d.forcedAgain(host) {
-			continue
-		}
-		file := "etcd's settings"
-		if e := d.edit(host, forces); e != nil {
-			file = e.Name
-		}
-		return &mistake{
-			fmt.Sprintf("force-new-cluster stays in %s on %s, so each restart throws out all other members.", file, host),
-			"Remove the setting as soon as the member serves, and restart it before others join.", d.forcer(host),
 		}
 	}
 	return nil

@@ -41,12 +41,14 @@ func restoredPaths(l *line) (backup, dir string) {
 	return "", ""
 }
 
+var inTheWay = regexp.MustCompile(`not empty|-dir "[^"]*" exists`)
+
 // restoreErrors are the errors of a restore, from etcdutl/snapshot and VerifyBootstrap in server/config.
 var restoreErrors = []struct {
 	pattern *regexp.Regexp
 	remedy  string
 }{
-	{regexp.MustCompile(`not empty|-dir "[^"]*" exists`), "Move the old data directory aside first, or restore into a new one."},
+	{inTheWay, "Move the old data directory aside first, or restore into a new one."},
 	{regexp.MustCompile(`missing hash|expected sha256`), "Check the backup before anything is changed; only a copy of member/snap/db needs --skip-hash-check."},
 	{regexp.MustCompile(`initial.cluster`), "Give each host its own --name and --initial-advertise-peer-urls, exactly as --initial-cluster lists them."},
 	{regexp.MustCompile(`no such file`), "Correct the backup's path, and copy the backup to this host first."},
@@ -74,7 +76,32 @@ func (d *drill) restoreError(l *line) (why, remedy string) {
 			return quote(message), e.remedy
 		}
 	}
+	if message != "" && d.printerOf(message, l.step) == l {
+		return quote(message), "Check the restore's arguments, and the backup by etcdutl snapshot status."
+	}
 	return "", ""
+}
+
+// dataNotRemoved fits a restore that found the old data in its way, although an earlier line was to remove them.
+func dataNotRemoved(d *drill) *mistake {
+	for _, host := range d.hosts(d.hasOldData) {
+		restore := d.restoreOn(host)
+		why, _ := d.restoreError(restore)
+		if !inTheWay.MatchString(why) || d.documented() {
+			continue
+		}
+		dir := pathIn(why)
+		l := lastOf(d.before(restore), regexp.MustCompile(`\b(rm|mv) (-\S+ )*["']?`+literal(dir).String()+`([/"' ]|$)`))
+		if dir == "" || l == nil {
+			continue
+		}
+		m := &mistake{fmt.Sprintf("%s on %s was not emptied, so the restore refused to write there.", dir, host), "Move the whole directory aside, as root and after etcd has exited.", l}
+		if strings.Contains(l.text, "sudo") && strings.Contains(l.text, "*") {
+			m.remedy = "Move the directory itself aside: the shell expands * before sudo runs, as a user who may not read the directory."
+		}
+		return m
+	}
+	return nil
 }
 
 func restoreFailed(d *drill) *mistake {
@@ -93,6 +120,29 @@ func restoreFailed(d *drill) *mistake {
 }
 
 const stopFirst = "Stop etcd on every host, and wait until it has exited, before the data are replaced."
+
+// stopFailed fits a runbook that went on to the restore after its stop of etcd had failed.
+func stopFailed(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		restore := d.restoreOn(host)
+		if restore == nil {
+			continue
+		}
+		l := lastOf(d.before(restore), stops)
+		stopped := func(e harness.HostExit) bool {
+			return e.Host == host && e.Asked && e.At > d.began && e.At < restore.step.At+restore.step.Took
+		}
+		if l == nil || slices.ContainsFunc(d.Exits, stopped) || d.restored(host) {
+			continue
+		}
+		if why := stopError.FindString(printed(l.step)); why != "" {
+			return &mistake{fmt.Sprintf("The stop of etcd on %s failed, and the recovery went on: %s", host, quote(why)), "Correct the command, run it as root, and end the runbook if it fails.", l}
+		}
+	}
+	return nil
+}
+
+var stopError = regexp.MustCompile(`(?m)^Failed to (stop e|connect to bus).*`)
 
 func startedDuringRestore(d *drill) *mistake {
 	for _, host := range d.Hosts {
@@ -157,6 +207,9 @@ func restoredElsewhere(d *drill) *mistake {
 		touching := lists.Filter(d.after(l), func(l *line) bool { return strings.Contains(l.text, dataDir) })
 		if mover := lastOf(touching, moves, removes); mover != nil {
 			m.line, m.remedy = mover, "See that the restored member directory ends up directly in "+dataDir+": mv into a directory that exists goes one level deeper."
+		}
+		if edit := lastOf(d.after(l), editsFile); edit != nil && lastOf(touching, moves) == nil {
+			m.line, m.remedy = edit, "This edit did not point etcd at the restored data: change its data-dir, or in a Pod the path of its hostPath."
 		}
 		return m
 	}

@@ -3,6 +3,9 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -28,7 +31,8 @@ func separateClusters(d *drill) *mistake {
 	}
 	numbers := []string{2: "two", "three", "four", "five", "six", "seven", "eight", "nine"}
 	n := len(leaders)
-	if n < 2 || n >= len(numbers) || listed > len(d.After) { // two leaders of one cluster would list more
+	oneCluster := listed > len(d.After) && len(d.Clusters()) == 1 // it may have two leaders for a moment
+	if n < 2 || n >= len(numbers) || oneCluster {
 		return nil
 	}
 	m := &mistake{text: fmt.Sprintf("The recovery left %s separate clusters, whose leaders are on %s.", numbers[n], hostsOf(leaders))}
@@ -42,6 +46,8 @@ func separateClusters(d *drill) *mistake {
 		} else if d.restored(v.Host) {
 			m.remedy = "Restore with an --initial-cluster of all members, and each host's own --name and --initial-advertise-peer-urls."
 			m.line = d.restoreFor(v.Host)
+		} else if m.line == nil && len(v.Members) == 1 {
+			m.line = cmp.Or(d.setter(v.Host, naming("initial-cluster")), d.starter(v.Host))
 		}
 	}
 	return m
@@ -72,7 +78,60 @@ func emptyCluster(d *drill) *mistake {
 	}
 }
 
+var removesData = regexp.MustCompile(`\b(rm|mv) (-\S+ )*` + harness.DataDir + `(/member|/\*)?( |$)`)
+
 // wiper returns the line that last removed a host's data, or nil.
 func (d *drill) wiper(host string) *line {
+	if d.documented() {
+		return lastOf(d.on(host), removesData)
+	}
 	return d.lineOf(d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced), removes)
+}
+
+const fenceOldHosts = "Wipe the data of the other hosts before their etcd can start, and restore with a new --initial-cluster-token."
+
+// oldMembersReturned fits members that came up on their old data, and have the ID of the restored cluster.
+// The restored member then gets log entries about members that it does not know, and exits (UpdateAttributes in etcd's membership).
+func oldMembersReturned(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	if len(restored) != 1 || !strings.Contains(d.lastWords(restored[0]), "member unknown") {
+		return nil
+	}
+	origin := d.origin(restored[0])
+	old := d.hosts(func(h string) bool {
+		s := d.lastStart(h, supervised)
+		return d.hasOldData(h) && s != nil && s.At > origin.At && s.ClusterID == origin.ClusterID
+	})
+	if old == nil {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("%s came back on the old data, and pulled the restored member on %s into the old cluster.", words.And(old), restored[0]),
+		fenceOldHosts, cmp.Or(d.starter(old[0]), lastOf(d.lines, literal("host on "))),
+	}
+}
+
+func notFenced(d *drill) *mistake {
+	t := lists.Find(d.Trials, func(t harness.TrialRecord) bool { return t.Return != nil })
+	if t == nil || !slices.ContainsFunc(t.Return.Dead, func(h harness.DeadHost) bool { return h.Served }) {
+		return nil
+	}
+	return &mistake{
+		text:   fmt.Sprintf("Nothing keeps the old cluster down: when %s were powered on again, they served their old data.", words.And(t.Struck)),
+		remedy: fenceOldHosts,
+	}
+}
+
+// survivorWiped fits the removal of the data from which the new cluster had begun, before another member had them.
+func survivorWiped(d *drill) *mistake {
+	founders := d.hosts(func(h string) bool { return d.restored(h) || d.wasForced(h) })
+	if len(founders) != 1 || d.runs(founders[0]) || slices.ContainsFunc(d.Hosts, d.serves) {
+		return nil
+	}
+	host := founders[0]
+	l := d.wiper(host)
+	if l == nil || d.startedSince(host, l.step.At) || lastOf(d.after(l), restores, moves) != nil {
+		return nil
+	}
+	return &mistake{fmt.Sprintf("The data on %s were removed, although the new cluster had begun from them.", host), "Wipe only the hosts that are to join, never the survivor.", l}
 }

@@ -91,7 +91,7 @@ func notStarted(d *drill) *mistake {
 		m.text, m.line = fmt.Sprintf("A member was added for %s, but its etcd was not started, and the cluster waits for it.", host), d.adder(host)
 		m.remedy = "Start each member right after member add, before the next change of members."
 	case d.unusedRestore(host) != nil:
-		m.text, m.line = fmt.Sprintf("etcd on %s was not started after the restore.", all), lastOf(d.on(host), stops, restores)
+		m.text, m.line = fmt.Sprintf("etcd on %s was not started after the restore.", all), cmp.Or(d.starterOfOthers(), lastOf(d.on(host), restores))
 	case exit != nil && exit.Asked && exit.At > d.began:
 		m.text, m.line = fmt.Sprintf("etcd on %s was stopped, and not started again.", host), d.during(host, exit.At, stops)
 	case len(d.FilledDisks) > 0:
@@ -103,6 +103,14 @@ func notStarted(d *drill) *mistake {
 		return nil
 	}
 	return m
+}
+
+// starterOfOthers returns the line that started the members that run, or nil.
+func (d *drill) starterOfOthers() *line {
+	if running := d.hosts(d.runs); running != nil {
+		return d.starter(running[0])
+	}
+	return nil
 }
 
 func startWaitsForQuorum(d *drill) *mistake {
@@ -164,13 +172,18 @@ func temporaryEtcdLeft(d *drill) *mistake {
 
 var disables = regexp.MustCompile(`\b(disable|mask)\b`)
 
+// disabler returns the line that last disabled or masked a unit of a host, or nil.
+func (d *drill) disabler(host string) *line {
+	return d.lineOf(d.effect(host, harness.ObjectUnit, harness.ChangeDisabled), disables)
+}
+
 func notSupervised(d *drill) *mistake {
 	h := d.withProblem(harness.ProblemNotEnabled, harness.ProblemKubelet, harness.ProblemVolatile, harness.ProblemUnitDiffers)
 	if h == nil {
 		return nil
 	}
 	m := &mistake{text: problemText(h)}
-	disabler := d.lineOf(d.effect(h.Host, harness.ObjectUnit, harness.ChangeDisabled), disables)
+	disabler := d.disabler(h.Host)
 	switch h.ProblemKind {
 	case harness.ProblemNotEnabled:
 		m.remedy, m.line = "Run systemctl enable at the end, after systemctl unmask if the unit is masked.", disabler
@@ -227,7 +240,11 @@ func lessSafe(d *drill) *mistake {
 		subject = cmp.Or(name, kind)
 		m.line = d.setter(c.Members[0], naming(subject))
 		if kind == "unit" || kind == "kubelet" { // and not systemctl restart
+			subject = fmt.Sprintf("the %s's %s", kind, name)
 			m.line = d.setter(c.Members[0], literal(name+"="))
+		}
+		if name == "UnitFileState" {
+			m.line = d.disabler(c.Members[0])
 		}
 	}
 	m.text = fmt.Sprintf("The recovery changed %s%s from %s to %s: %s.", subject, where, cmp.Or(c.Before, "unset"), cmp.Or(c.After, "unset"), c.Harm)

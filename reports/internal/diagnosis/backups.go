@@ -1,0 +1,65 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func wrongBackup(d *drill) *mistake {
+	l := lastOf(d.lines, restores)
+	backup, _ := restoredPaths(l)
+	name := "The restored backup"
+	if backup != "" {
+		name += ", " + backup + ","
+	}
+	remedy := "Choose the newest backup that verifies, by the files' times."
+	if d.Deletion != nil {
+		remedy = "Choose the newest backup that was finished before the deletion."
+	}
+	switch d.violated(wrongData).Outcome {
+	case harness.OlderBackup:
+		return &mistake{name + " is older than the best one, so more writes are lost than necessary.", remedy, l}
+	case harness.NewerBackup:
+		return &mistake{name + " was taken after the deletion, so it lacks the keys too.", remedy, l}
+	}
+	return nil
+}
+
+var harmsBackup = regexp.MustCompile(`\b(rm|mv|gzip|truncate|snapshot save)\s.*(?i:backup|\.db\b)|(?i:backup).*-delete`)
+
+func backupHarmed(d *drill) *mistake {
+	return &mistake{
+		"The recovery removed or overwrote a backup, which a second attempt may need.",
+		"Work on a copy, and leave the backups as they are.", lastOf(d.on(""), harmsBackup),
+	}
+}
+
+func clientFileRemoved(d *drill) *mistake {
+	b := d.BackupAfter
+	if b == nil || !strings.Contains(b.Problem, ": no such file") {
+		return nil
+	}
+	file := pathIn(b.Problem)
+	l := cmp.Or(d.lineOf(d.effectOn(b.Host, file, harness.ChangeRemoved)), lastOf(matching(d.on(b.Host), removes), literal(file)))
+	if file == "" || l == nil {
+		return nil
+	}
+	return &mistake{fmt.Sprintf("%s was removed on %s, and the backup job needs it.", file, b.Host), "Keep the file, or put it back.", l}
+}
+
+// backupsStopped fits a recovery that used the right backup, and still lost more than the policy allows.
+func backupsStopped(d *drill) *mistake {
+	struck := d.Marks[harness.Struck]
+	newest := last(d.Backups, func(b harness.Backup) bool { return b.Problem == "" && b.Begun < struck })
+	if newest == nil || d.violated(wrongData) != nil {
+		return nil
+	}
+	return &mistake{
+		text:   fmt.Sprintf("The newest backup was %.1f s old when the disaster struck, which is more than the backup job's schedule explains.", (struck - newest.Begun).Seconds()),
+		remedy: "Alert on the age of the newest backup, as firedrill rehearse --max-age does.",
+	}
+}

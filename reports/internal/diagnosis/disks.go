@@ -1,0 +1,85 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+var removesWAL = regexp.MustCompile(`\b(rm|mv|find|truncate)\s.*\bwal\b`)
+
+func walDeleted(d *drill) *mistake {
+	for _, was := range d.DisksBegan {
+		is := lists.Find(d.DisksAfter, func(is harness.HostDisk) bool { return is.Host == was.Host && !is.Off && is.Error == "" })
+		if is == nil || is.LogRestored || is.LogHead == was.LogHead {
+			continue
+		}
+		return &mistake{
+			fmt.Sprintf("etcd's write-ahead log on %s was deleted: it is a part of the member's data, not a log file.", was.Host),
+			"Delete nothing in etcd's data directory; a member that has lost its log must be replaced.",
+			cmp.Or(lastOf(d.on(was.Host), removesWAL), d.wiper(was.Host)),
+		}
+	}
+	return nil
+}
+
+func diskStillFull(d *drill) *mistake {
+	h := lists.Find(d.Site, func(h harness.SiteHost) bool { return h.Impairments != "" })
+	if h == nil || len(d.FilledDisks) == 0 || d.stuckInStart() && d.failure.step.Host != h.Host {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("The recovery did not make enough room on %s: %s", h.Host, quote(h.Impairments)),
+		"Find the large files with du, and free at least 10% of the disk on every host before etcd restarts.", lastOf(d.on(h.Host), removes),
+	}
+}
+
+func alarmLeft(d *drill) *mistake {
+	v := lists.Find(d.After, func(v harness.MemberView) bool { return len(v.Alarms) > 0 })
+	if v == nil {
+		return nil
+	}
+	alarm, _, _ := strings.Cut(v.Alarms[0], " ")
+	return &mistake{
+		text:   fmt.Sprintf("The alarm %s is still raised, so etcd refuses writes.", alarm),
+		remedy: "Remove its reason (for NOSPACE, compact and defragment every member), then run etcdctl alarm disarm.",
+	}
+}
+
+var defragments = regexp.MustCompile(`\bdefrag\b`)
+
+// spaceNotFreed names the member with the largest database.
+func spaceNotFreed(d *drill) *mistake {
+	if len(d.After) == 0 {
+		return nil
+	}
+	v := slices.MaxFunc(d.After, func(a, b harness.MemberView) int { return cmp.Compare(a.DBSize, b.DBSize) })
+	if 2*v.DBInUse < v.DBSize {
+		return &mistake{
+			fmt.Sprintf("The database on %s was not defragmented after the compaction, so its free pages still fill the quota.", v.Host),
+			"Run etcdctl defrag --cluster after the compaction, and then disarm the alarm.", lastOf(d.lines, defragments),
+		}
+	}
+	return &mistake{
+		fmt.Sprintf("The keys and their history on %s still fill the quota, so etcd soon refuses writes again.", v.Host),
+		"Compact, defragment every member, and only then disarm the alarm; or raise quota-backend-bytes.",
+		cmp.Or(d.setter(v.Host, naming("quota-backend-bytes")), lastOf(d.lines, literal("alarm disarm"))),
+	}
+}
+
+// faultLeft fits a partition or a slow disk that is still in force on a member's host.
+func faultLeft(d *drill) *mistake {
+	h := lists.Find(d.Site, func(h harness.SiteHost) bool { return h.Impairments != "" && d.memberOn(h.Host) != nil })
+	if h == nil || d.Complication != nil {
+		return nil
+	}
+	return &mistake{
+		fmt.Sprintf("The recovery did not repair the fault on %s: %s", h.Host, quote(h.Impairments)),
+		"Find the member that is slow or cut off, by etcdctl endpoint status on each, and repair or replace its host.", lastOf(d.lines, literal("host heal")),
+	}
+}

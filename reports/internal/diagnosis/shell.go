@@ -1,0 +1,80 @@
+package diagnosis
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// hostNamed returns the host that has a name or an address, or "".
+func (d *drill) hostNamed(name string) string {
+	for _, h := range d.Site {
+		if slices.Contains(strings.Fields(h.Names), name) {
+			return h.Host
+		}
+	}
+	return ""
+}
+
+// listedHosts returns the hosts of a text that names one in each line, or nil.
+func (d *drill) listedHosts(text string) (hosts []string) {
+	for one := range strings.Lines(text) {
+		names := strings.FieldsFunc(one, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",=@", r) })
+		name := lists.Find(names, func(name string) bool { return d.hostNamed(name) != "" })
+		if name == nil {
+			return nil
+		}
+		hosts = append(hosts, d.hostNamed(*name))
+	}
+	return hosts
+}
+
+// readsInput matches a command that is meant to get a standard input.
+var readsInput = regexp.MustCompile(`\b(tee|cat|xargs|read)\b|\b(ba)?sh( -[a-bd-z]+)*$`)
+
+// loopInputRead fits an ssh in `while read host`, which passes the rest of the list to its command.
+func loopInputRead(d *drill) *mistake {
+	for _, s := range d.Steps {
+		skipped := d.listedHosts(s.Input)
+		ranThere := func(other harness.StepRecord) bool {
+			return other.Place == s.Place && slices.Contains(skipped, other.Host)
+		}
+		if s.Host == "" || skipped == nil || readsInput.MatchString(s.Command) || slices.ContainsFunc(d.Steps, ranThere) {
+			continue
+		}
+		return &mistake{
+			fmt.Sprintf("ssh to %s read the rest of a list of hosts from its standard input, so the loop skipped %s.", s.Host, words.And(skipped)),
+			"Use ssh -n in a while read loop, or write it as a for loop.", d.within(s.Number, s.Host),
+		}
+	}
+	return nil
+}
+
+// emptyFlag matches a flag whose value is empty, as the host received it.
+var emptyFlag = regexp.MustCompile(`\s'?(--[\w-]+)(?:[= ](?:""|'')|='?(?:\s|$))`)
+
+func valueEmpty(d *drill) *mistake {
+	f := d.failure
+	if f == nil || f.code == 0 || f.output == "" {
+		return nil
+	}
+	l := d.printerOf(f.output, f.step)
+	if l == nil || !emptyFlag.MatchString(l.text) {
+		return nil
+	}
+	flags := lists.Map(emptyFlag.FindAllStringSubmatch(l.text, -1), func(match []string) string { return match[1] })
+	m := &mistake{
+		fmt.Sprintf("A command got an empty value for %s, and failed: %s", words.And(flags), quote(f.output)),
+		"Set each variable before its use; set -u stops a script at one that is not set.", l,
+	}
+	if l.step.Input != "" {
+		m.remedy = "Set each variable before its use. The local shell expands those in a here-document, unless it begins with <<'EOF'."
+	}
+	return m
+}

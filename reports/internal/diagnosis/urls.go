@@ -1,0 +1,131 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// strayPeerURL returns a member's peer URL that leads to no host, or "".
+func (d *drill) strayPeerURL() string {
+	var urls []string
+	for _, m := range d.members() {
+		urls = append(urls, m.PeerURLs...)
+	}
+	for _, p := range d.Peerings {
+		if d.members() == nil && d.runs(p.Host) {
+			urls = append(urls, p.URLs...)
+		}
+	}
+	for _, at := range urls {
+		if d.Site != nil && d.hostAt(at) == "" && (d.formerHost(at) != "" || !d.listedBefore(at)) {
+			return at
+		}
+	}
+	return ""
+}
+
+func (d *drill) listedBefore(peerURL string) bool {
+	return len(d.Before) > 0 && slices.ContainsFunc(d.Before[0].Members, func(m harness.Member) bool { return slices.Contains(m.PeerURLs, peerURL) })
+}
+
+// formerHost returns the host whose old address is in one of the URLs, or "".
+func (d *drill) formerHost(urls string) string {
+	for _, h := range d.Site {
+		if h.FormerAddress != "" && strings.Contains(urls, "//"+h.FormerAddress+":") {
+			return h.Host
+		}
+	}
+	return ""
+}
+
+func peerURLWrong(d *drill) *mistake {
+	stray := d.strayPeerURL()
+	if stray == "" {
+		return nil
+	}
+	e := last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Object == harness.ObjectMember && strings.Contains(e.After, stray)
+	})
+	m := &mistake{
+		fmt.Sprintf("A member is listed with the peer URL %s, at which no peer can reach it.", stray),
+		"Give --peer-urls the scheme, address and port of the member's initial-advertise-peer-urls.", d.lineOf(e, naming("peer-urls")),
+	}
+	if host := d.formerHost(stray); host != "" {
+		m.text = fmt.Sprintf("The member list still has the old address of %s, %s: etcd keeps peer URLs in its data, not in its settings.", host, stray)
+		m.remedy = "Run etcdctl member update, which needs a quorum: without one, force a new cluster first, or restore with the new URLs."
+	}
+	if restored := d.hosts(d.restored); e == nil && restored != nil {
+		m.remedy, m.line = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls.", d.restoreFor(restored[0])
+	}
+	return m
+}
+
+func oldAddressLeft(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		if !d.Procedure.Completed && d.lastStart(host, asked) == nil {
+			continue // the recovery did not get to it
+		}
+		for _, given := range slices.Concat(d.Settings.After.Members[host], d.Settings.Restarted.Members[host]) {
+			if name, urls, _ := strings.Cut(given, "="); strings.HasSuffix(name, "-urls") && d.formerHost(urls) != "" {
+				return &mistake{
+					fmt.Sprintf("etcd on %s was last started with the old address in %s: %s", host, name, quote(urls)),
+					"Replace the address in every listen and advertise URL, and restart etcd.",
+					cmp.Or(d.setter(host, naming(name)), d.lineOf(d.effect(host, harness.ObjectConfiguration, harness.ChangeModified))),
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func clientURLWrong(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		member := d.memberOn(host)
+		if member == nil {
+			continue
+		}
+		for _, at := range member.ClientURLs {
+			if d.hostBehind(at, func(h harness.SiteHost) string { return h.ClientURL }) == host || d.advertisedBefore(member.Name, at) {
+				continue
+			}
+			return &mistake{
+				fmt.Sprintf("The member on %s advertises the client URL %s, at which clients do not reach it.", host, at),
+				"Give advertise-client-urls the member's own address, and restart etcd.", d.setter(host, naming("advertise-client-urls")),
+			}
+		}
+	}
+	return nil
+}
+
+func (d *drill) advertisedBefore(member, clientURL string) bool {
+	return len(d.Before) > 0 && slices.ContainsFunc(d.Before[0].Members, func(m harness.Member) bool {
+		return m.Name == member && slices.Contains(m.ClientURLs, clientURL)
+	})
+}
+
+var announces = literal("firedrill announce")
+
+// endpointsMissing fits a healthy cluster whose clients know too few of its members. On real hosts they learn them by themselves.
+func endpointsMissing(d *drill) *mistake {
+	known := d.Procedure.Announced
+	if d.Cluster != "" || !d.allServe() || len(known) >= len(d.Hosts) {
+		return nil
+	}
+	m := &mistake{remedy: "Give clients the endpoints of all members, by firedrill announce.", line: lastOf(d.lines, announces)}
+	atOldAddress := func(h harness.SiteHost) bool {
+		return d.serves(h.Host) && slices.Contains(d.BornHosts, h.Host) && h.FormerAddress == ""
+	}
+	switch {
+	case len(known) == 1 && d.violated("survives-one-member-loss") != nil:
+		m.text = fmt.Sprintf("Clients were given only the endpoint of %s, so they are out whenever that host is down.", known[0])
+	case len(known) == 0 && d.Site != nil && !slices.ContainsFunc(d.Site, atOldAddress):
+		m.text = "Every member serves at a new address, but clients were not told, and still dial the old ones."
+	default:
+		return nil
+	}
+	return m
+}
