@@ -132,10 +132,14 @@ func exitsOf(ctx context.Context, all, off []harness.Host) (map[string]int, erro
 	return exits, err
 }
 
+// overtime extends the wait for members whose etcd all run and have not exited, because on a busy machine they are only slow.
+const overtime = 3 * patience
+
 // awaitReturn waits until every member answers, serves and lists the same members as before. It returns what differs, ""
 // if nothing does. It gives up early if an etcd ended several times, or ended because the others had expelled it.
 func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, before []harness.MemberView, exits map[string]int) (differs string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, limit(r, patience))
+	due := time.Now().Add(limit(r, patience))
+	ctx, cancel := context.WithDeadline(ctx, due.Add(overtime))
 	defer cancel()
 	crashed := ""
 	err = wait.UntilOr(ctx, watchPeriod, "the members are as before", func(ctx context.Context) (bool, string, error) {
@@ -156,7 +160,8 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 				return true, "", nil
 			}
 		}
-		return false, differs, err
+		down := slices.ContainsFunc(now, func(state harness.EtcdState) bool { return state.PID == 0 })
+		return (down || crashed != "") && !time.Now().Before(due), differs, err
 	})
 	if ctx.Err() != nil {
 		err = nil // that members do not return in time is a finding

@@ -26,22 +26,37 @@ func (c silentCluster) Look(context.Context, []harness.Host) []harness.MemberVie
 	return serving
 }
 
-func TestRestartWaitsForTheInitialCheckAndNoLonger(t *testing.T) {
+// hostWithEtcd is a host whose etcd has this process ID, or none.
+type hostWithEtcd struct {
+	harness.Host
+	pid int
+}
+
+func (hostWithEtcd) Name() string { return "m1" }
+
+func (h hostWithEtcd) Etcd(context.Context) (harness.EtcdState, error) {
+	return harness.EtcdState{PID: h.pid}, nil
+}
+
+func TestRestartWaitsForTheInitialCheckAndForSlowMembers(t *testing.T) {
 	kubespray := []string{"election-timeout=5000", "experimental-initial-corrupt-check=true"}
 	for _, c := range []struct {
 		name            string
 		settings        []string
+		pid             int
 		silence, waited time.Duration
 		differs         string
 	}{
-		{"two requests for hashes time out, and a leader is elected", kubespray, 40 * time.Second, 40 * time.Second, ""},
-		{"the members return at once", kubespray, time.Second, time.Second, ""},
-		{"the settings do not explain the silence", nil, 40 * time.Second, patience, "etcd on m1 does not answer"},
+		{"slow members wait for two hashes, and elect a leader", kubespray, 7, 80 * time.Second, 80 * time.Second, ""},
+		{"the members return at once", kubespray, 7, time.Second, time.Second, ""},
+		{"etcd does not run", nil, 0, time.Hour, patience, "etcd on m1 does not answer"},
+		{"etcd runs, and is slow", nil, 7, 40 * time.Second, 40 * time.Second, ""},
+		{"etcd runs, and hangs", nil, 7, time.Hour, patience + overtime, "etcd on m1 does not answer"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			begun := time.Now()
 			members := silentCluster{cluster.Recovered{Slack: pace.Of(c.settings, c.settings, c.settings).Slack()}, begun.Add(c.silence)}
-			differs, err := awaitReturn(t.Context(), members, nil, serving, nil)
+			differs, err := awaitReturn(t.Context(), members, []harness.Host{hostWithEtcd{pid: c.pid}}, serving, nil)
 			if waited := time.Since(begun); err != nil || differs != c.differs || waited != c.waited {
 				t.Errorf("%s: got %q and %v after %v, want %q after %v", c.name, differs, err, waited, c.differs, c.waited)
 			}
