@@ -161,7 +161,7 @@ func (d *drill) finalViews(ctx context.Context, hosts []harness.Host) []harness.
 		if view.Error == "" || strings.Contains(view.Error, "user name is empty") { // then etcd runs, and wants a login
 			continue
 		}
-		if state, err := hosts[i].Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1) {
+		if state, err := hosts[i].Etcd(ctx); err == nil && (state.PID == 0 || state.Exits > 1 && !state.LastExit.Asked) {
 			views[i].Error = cluster.Silence(state)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -347,7 +348,15 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	if len(d.recorder.Evidence().Runbook.FatalLacks()) > 0 {
 		d.reviseChecks(machinesLacked)
 	}
+	if f := d.recorder.Evidence().Procedure.Failure; err == nil && loginTimedOut(f) && d.machine.Busy(d.recorder.Dir) != "" {
+		return fmt.Errorf("log in to %s for %s: %w", f.Host, f.Place, context.DeadlineExceeded)
+	}
 	return err
+}
+
+// loginTimedOut reports whether Ansible gave up on a host's sudo. That asks for no password, so it can only have been slow.
+func loginTimedOut(f *harness.StepFailure) bool {
+	return f != nil && strings.Contains(f.Output, "waiting for privilege escalation prompt")
 }
 
 // judges reports whether the scenario has this check.
