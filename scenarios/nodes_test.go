@@ -1,19 +1,23 @@
 package scenarios_test
 
-import . "github.com/onsi/ginkgo/v2"
+import (
+	"cmp"
+
+	. "github.com/onsi/ginkgo/v2"
+)
 
 // Each name is a directory of fixtures/clusters/testdata, with the files that an installer or an upgrade leaves on nodes.
 var _ = Describe("on nodes as installers leave them", func() {
 	for _, c := range []realDrill{
 		{name: "slow-check"},
 		{name: "kubeadm-upgraded"},
-		{name: "kubeadm-rolled"},
+		{name: "kubeadm-rolled", runbook: "../kubeadm-upgraded/restore.sh"},
 		{name: "rke2-var-only"},
 		{name: "ionice"},
 		{name: "wrapped"},
 		{name: "exec-shell", catches: "procedure-completed", says: `"sh": executable file not found`},
 	} {
-		c.scenario, c.cluster, c.runbook, c.flags = "quorum-lost", "testdata/"+c.name, "restore.sh", "--on each"
+		c.scenario, c.cluster, c.runbook, c.flags = "quorum-lost", "testdata/"+c.name, cmp.Or(c.runbook, "restore.sh"), "--on each"
 		c.declare()
 	}
 })

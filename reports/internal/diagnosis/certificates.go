@@ -45,7 +45,7 @@ func certificateFlawed(d *drill) *mistake {
 	case harness.FlawExpired:
 		return &mistake{text: fmt.Sprintf("The recovery did not renew the expired %s.", which), remedy: "Renew the server, peer and client certificates on every host, at the paths that etcd and its clients read."}
 	case harness.FlawNoClientAuth:
-		return &mistake{fmt.Sprintf("The usage clientAuth is missing from %s, so etcd refuses their connections.", which), "Issue client and peer certificates with clientAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
+		return &mistake{fmt.Sprintf("The usage clientAuth is missing from %s, so etcd refuses connections that present it.", which), "Issue client and peer certificates with clientAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
 	case harness.FlawNoServerAuth:
 		return &mistake{fmt.Sprintf("The usage serverAuth is missing from %s, so the member is refused.", which), "Issue server and peer certificates with serverAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
 	case harness.FlawName:

@@ -73,7 +73,7 @@ var aSetting = regexp.MustCompile(`(?: --?|ETCD_)([A-Za-z][\w-]+)`)
 
 func etcdExits(d *drill) *mistake {
 	hosts := d.hosts(func(h string) bool { return d.lastWords(h) != "" })
-	if hosts == nil {
+	if hosts == nil || len(d.lines) == 0 { // without a step, the exits are the disaster's
 		return nil
 	}
 	host := hosts[0]

@@ -123,7 +123,7 @@ func (d *drill) stuckInStart() bool {
 }
 
 func (d *drill) stage() stage {
-	acted := len(d.Effects) > 0 || slices.ContainsFunc(d.Hosts, func(h string) bool { return d.lastStart(h, asked) != nil || d.restoreOn(h) != nil })
+	acted := len(d.Effects) > 0 || slices.ContainsFunc(d.Hosts, func(h string) bool { return d.lastStart(h, asked) != nil || d.restoreOn(h) != nil || d.adder(h) != nil })
 	switch {
 	case d.Procedure.Completed:
 		return completed

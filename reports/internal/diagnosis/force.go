@@ -40,8 +40,8 @@ func forceLeft(d *drill) *mistake {
 			fmt.Sprintf("force-new-cluster stays in %s on %s, so each restart throws out all other members.", file, host),
 			"Remove the setting as soon as the member serves, and restart it before others join.", d.forcer(host),
 		}
-		if undo := lastOf(matching(d.on(host), editsFile), forces); undo != nil && undo != m.line && !d.forcedAgain(host) {
-			m.remedy, m.line = "This edit did not remove the setting: correct its pattern or its file, and restart etcd.", undo
+		if undo := lastOf(matching(d.on(host), triesEdit), forces); undo != nil && undo != m.line && !d.forcedAgain(host) {
+			m.remedy, m.line = "This edit did not remove the setting: see that its pattern matches and that it writes the file, as sed -i does.", undo
 		}
 		return m
 	}

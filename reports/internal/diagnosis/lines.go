@@ -199,10 +199,14 @@ func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
 	if d.documented() {
 		return lastOf(d.on(host), pattern, literal("kind: Pod"))
 	}
-	return cmp.Or(d.editor(d.edit(host, pattern), pattern), lastOf(matching(d.on(host), editsFile), pattern))
+	return cmp.Or(d.editor(d.edit(host, pattern), pattern), lastOf(matching(d.on(host), triesEdit), pattern))
 }
 
-var editsFile = regexp.MustCompile(`\b(sed|yq|perl) (\S+ )*-p?i`)
+var (
+	editsFile = regexp.MustCompile(`\b(sed|yq|perl) (\S+ )*-p?i`)
+	// triesEdit also matches an editor that only prints, and Ansible's modules.
+	triesEdit = regexp.MustCompile(`(^|sudo |[;&] )(sed|yq|perl) |^(ansible\.builtin\.)?(lineinfile|blockinfile|replace)\b`)
+)
 
 // editor returns the line that changed a configuration file. A manifest is often edited elsewhere, and then moved back.
 func (d *drill) editor(e *harness.StepEffect, patterns ...*regexp.Regexp) *line {

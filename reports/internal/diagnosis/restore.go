@@ -208,7 +208,7 @@ func restoredElsewhere(d *drill) *mistake {
 		if mover := lastOf(touching, moves, removes); mover != nil {
 			m.line, m.remedy = mover, "See that the restored member directory ends up directly in "+dataDir+": mv into a directory that exists goes one level deeper."
 		}
-		if edit := lastOf(d.after(l), editsFile); edit != nil && lastOf(touching, moves) == nil {
+		if edit := lastOf(d.after(l), editsFile, triesEdit); edit != nil && lastOf(touching, moves) == nil {
 			m.line, m.remedy = edit, "This edit did not point etcd at the restored data: change its data-dir, or in a Pod the path of its hostPath."
 		}
 		return m

@@ -59,6 +59,9 @@ func loopInputRead(d *drill) *mistake {
 // emptyFlag matches a flag whose value is empty, as the host received it.
 var emptyFlag = regexp.MustCompile(`\s'?(--[\w-]+)(?:[= ](?:""|'')|='?(?:\s|$))`)
 
+// missesValue matches an error that quotes an empty value, or asks for one.
+var missesValue = regexp.MustCompile(`""|''|: ?$| : |empty string|not provided|no available endpoints`)
+
 func valueEmpty(d *drill) *mistake {
 	f := d.failure
 	if f == nil || f.code == 0 || f.output == "" {
@@ -69,6 +72,9 @@ func valueEmpty(d *drill) *mistake {
 		return nil
 	}
 	flags := lists.Map(emptyFlag.FindAllStringSubmatch(l.text, -1), func(match []string) string { return match[1] })
+	if !missesValue.MatchString(f.output) && !slices.ContainsFunc(flags, func(flag string) bool { return strings.Contains(f.output, flag) }) {
+		return nil // an empty value may be meant
+	}
 	m := &mistake{
 		fmt.Sprintf("A command got an empty value for %s, and failed: %s", words.And(flags), quote(f.output)),
 		"Set each variable before its use; set -u stops a script at one that is not set.", l,

@@ -46,7 +46,11 @@ func manifestWrong(d *drill) *mistake {
 			"Keep copies of a manifest outside the directory of manifests.", d.lineOf(copied, literal(path.Base(copied.Name)), literal(path.Ext(copied.Name))),
 		}
 	}
-	return &mistake{problemText(h), "Leave one valid manifest of etcd, which restarts always and has a hostPath volume on a lasting disk for its data.", d.editor(d.edit(h.Host, anything))}
+	e, remedy := d.edit(h.Host, anything), "Leave one valid manifest of etcd, which restarts always and has a hostPath volume on a lasting disk for its data."
+	if e != nil && len(e.Added) == 1 && naming("data-dir").MatchString(e.Added[0]) {
+		remedy = "Point the hostPath of etcd's volume at the new directory; --data-dir must stay equal to its mountPath."
+	}
+	return &mistake{problemText(h), remedy, d.editor(e)}
 }
 
 func manifestNotBack(d *drill) *mistake {
@@ -217,7 +221,7 @@ func componentStopped(d *drill) *mistake {
 	return m
 }
 
-var parksPods = regexp.MustCompile(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-`)
+var parksPods = regexp.MustCompile(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-|(stop|--now) .*kubelet`)
 
 func lessSafe(d *drill) *mistake {
 	c := lists.Find(d.changes, func(c harness.Change) bool { return c.Harm != "" && !c.Expected })
@@ -232,7 +236,7 @@ func lessSafe(d *drill) *mistake {
 	}
 	switch {
 	case len(c.Members) == 0: // a user, a role, or authentication itself
-		m.line = lastOf(d.lines, regexp.MustCompile(`\b`+regexp.QuoteMeta(kind)+` (disable|add|delete|grant|revoke).*`+literal(name).String()))
+		m.line = lastOf(d.lines, regexp.MustCompile(`\b`+regexp.QuoteMeta(kind)+` (disable|add|delete|grant|revoke).*`+literal(name).String()), literal(kind+" add"))
 	case kind == "mode", kind == "owner":
 		subject = fmt.Sprintf("the %s of %s", kind, name)
 		m.line = d.lineOf(cmp.Or(d.effectOn(c.Members[0], name, harness.EffectChange(kind)), d.effectOn(c.Members[0], name)), map[string]*regexp.Regexp{"mode": chmods, "owner": chowns}[kind])

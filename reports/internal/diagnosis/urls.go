@@ -57,6 +57,9 @@ func peerURLWrong(d *drill) *mistake {
 	if host := d.formerHost(stray); host != "" {
 		m.text = fmt.Sprintf("The member list still has the old address of %s, %s: etcd keeps peer URLs in its data, not in its settings.", host, stray)
 		m.remedy = "Run etcdctl member update, which needs a quorum: without one, force a new cluster first, or restore with the new URLs."
+		if d.allServe() {
+			m.remedy = "Run etcdctl member update with the new --peer-urls."
+		}
 	}
 	if restored := d.hosts(d.restored); e == nil && restored != nil {
 		m.remedy, m.line = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls.", d.restoreFor(restored[0])
