@@ -115,13 +115,18 @@ var decidingModule = regexp.MustCompile(`(^|\.)(fail|assert|pause)$`)
 func (r recorded) onlyDecides() bool { return r.isTask() && decidingModule.MatchString(r.step.Command) }
 
 var (
-	probed      = regexp.MustCompile(`^(?:sudo )?(?:command -v|which|type) ([\w.-]+)[^;\n]*$`)
-	lastProgram = regexp.MustCompile(`(?:^|[;\n]|&&|sh -c ['"])\s*([\w./-]+)(?: [^;\n'"]*)?['"]?\s*$`)
+	probed = regexp.MustCompile(`^(?:sudo )?(?:command -v|which|type) ([\w.-]+)[^;\n]*$`)
+	// silencedPipe matches a single pipeline whose first program's errors are redirected.
+	silencedPipe = regexp.MustCompile(`^([\w./-]+) [^;|\n]*2>[^;|\n]*(?:\|[^;|\n]+)*\s*$`)
+	lastProgram  = regexp.MustCompile(`(?:^|[;\n]|&&|sh -c ['"])\s*([\w./-]+)(?: [^;\n'"]*)?['"]?\s*$`)
 )
 
 // silentlyMissed returns the program that a step may have missed without a message: in a probe, or in sh behind 2>/dev/null.
 func (r recorded) silentlyMissed() []sighting {
 	m := probed.FindStringSubmatch(r.step.Command)
+	if m == nil && r.isTask() {
+		m = silencedPipe.FindStringSubmatch(r.step.Command)
+	}
 	if m == nil && r.record.Output.ExitCode == exitNotFound {
 		m = lastProgram.FindStringSubmatch(r.step.Command)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
 
 func newSightings() *sightings {
@@ -97,6 +98,20 @@ func TestAMissingDownloadExplainsOnlyItsOwnFile(t *testing.T) {
 	for file, want := range map[string]bool{"/tmp/snap.db": true, "/tmp/snpa.db": false} {
 		if got := download.starves(sighting{Lack: harness.Lack{Kind: harness.LacksFile, Name: file}}); got != want {
 			t.Errorf("%s: got %t, want %t", file, got, want)
+		}
+	}
+}
+
+func TestATaskMayMissTheFirstProgramOfItsPipeSilently(t *testing.T) {
+	for command, want := range map[string]int{
+		"kubectl get nodes 2>/dev/null | grep -q Ready\n": 1,
+		"kubectl get nodes >/dev/null 2>&1":               1,
+		"kubectl get nodes 2>/dev/null || ls /none":       0,
+		"kubectl get nodes 2>/dev/null\nls /none":         0,
+	} {
+		task := recorded{step: realstep.Step{Kind: realstep.ShellTask, Command: command}}
+		if got := task.silentlyMissed(); len(got) != want {
+			t.Errorf("%q: got %+v, want %d", command, got, want)
 		}
 	}
 }

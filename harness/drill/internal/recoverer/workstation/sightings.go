@@ -109,6 +109,10 @@ func (r *runner) reported(report realstep.Step) {
 	if report.Kind == realstep.Retry {
 		s.args = retried
 		r.sightings.read(report.Command, s)
+		for _, silent := range during.silentlyMissed() {
+			silent.args = retried
+			r.sightings.add(silent)
+		}
 		return
 	}
 	s.Lack.Kind, s.Lack.Name, s.Lack.Host = harness.LackKind(report.Key), report.Title, report.Host
