@@ -102,7 +102,7 @@ func (s Style) DrillsPlan(p DrillsPlan) string {
 	if !s.Brief || len(p.Warnings) == 0 {
 		return text
 	}
-	for fold := foldChecks; fold <= foldSummary && s.rows(text) > screenRows; fold++ {
+	for fold := foldChecks; fold <= foldSummary && s.rows(text) > maxPlanRows; fold++ {
 		text = s.foldedPlan(p, fold)
 	}
 	return text

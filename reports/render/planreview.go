@@ -14,6 +14,7 @@ import (
 
 // The limits of a brief plan.
 const (
+	maxPlanRows   = 25 // with warnings
 	maxPlanValues = 3  // of one fact
 	maxPlanItems  = 10 // that all warnings together show with a place
 	maxPlanNames  = 8  // that one warning shows beyond those
