@@ -18,7 +18,7 @@ func wrongBackup(d *drill) *mistake {
 	}
 	remedy := "Choose the newest backup that verifies, by the files' times."
 	if d.Deletion != nil {
-		remedy = "Choose the newest backup that was finished before the deletion."
+		remedy = "Choose the newest backup that was finished before the deletion: the finding deletion-undone names it."
 	}
 	switch d.violated(wrongData).Outcome {
 	case harness.OlderBackup:

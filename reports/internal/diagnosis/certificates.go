@@ -49,7 +49,7 @@ func certificateFlawed(d *drill) *mistake {
 	case harness.FlawNoServerAuth:
 		return &mistake{fmt.Sprintf("The usage serverAuth is missing from %s, so the member is refused.", which), "Issue server and peer certificates with serverAuth in extendedKeyUsage.", d.issuer(c.Host, c.Path, setsUsage)}
 	case harness.FlawName:
-		return &mistake{fmt.Sprintf("%s is missing from the subjectAltName of %s, so the member is refused.", c.Other, which), "Issue certificates with every name and address of the member's URLs.", d.issuer(c.Host, c.Path, setsNames)}
+		return &mistake{fmt.Sprintf("The subjectAltName of %s lacks %s, so connections to that name fail.", which, c.Other), "Issue certificates with every name and address of the member's URLs.", d.issuer(c.Host, c.Path, setsNames)}
 	case harness.FlawAuthority:
 		return &mistake{fmt.Sprintf("The trusted authority, %s, did not sign %s.", c.Other, which), "Sign with the authority that the members and clients trust.", d.issuer(c.Host, c.Path, signs)}
 	case harness.FlawOtherKey:

@@ -34,7 +34,7 @@ func diskStillFull(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		fmt.Sprintf("The recovery did not make enough room on %s: %s", h.Host, quote(h.Impairments)),
+		fmt.Sprintf("The recovery left the files that fill the disk of %s: %s", h.Host, quote(h.Impairments)),
 		"Find the large files with du, and free at least 10% of the disk on every host before etcd restarts.", lastOf(d.on(h.Host), removes),
 	}
 }

@@ -204,8 +204,8 @@ func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
 
 var (
 	editsFile = regexp.MustCompile(`\b(sed|yq|perl) (\S+ )*-p?i`)
-	// triesEdit also matches an editor that only prints, and Ansible's modules.
-	triesEdit = regexp.MustCompile(`(^|sudo |[;&] )(sed|yq|perl) |^(ansible\.builtin\.)?(lineinfile|blockinfile|replace)\b`)
+	// triesEdit also matches an edit that lacks -i, but not sed -n.
+	triesEdit = regexp.MustCompile(`(^|sudo |[;&] )(sed|yq|perl) (-[Eer] )*(-p?i|[^-])`)
 )
 
 // editor returns the line that changed a configuration file. A manifest is often edited elsewhere, and then moved back.

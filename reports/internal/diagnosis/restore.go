@@ -180,7 +180,7 @@ func notStopped(d *drill) *mistake {
 		return nil
 	}
 	m := &mistake{fmt.Sprintf("etcd on %s kept running through the restore, so it never read the restored data.", words.And(hosts)), stopFirst, d.restoreOn(hosts[0])}
-	if l := lastOf(d.on(hosts[0]), stopsKubelet); l != nil {
+	if l := d.kubeletStopper(hosts[0]); l != nil {
 		m.line, m.remedy = l, moveManifestFirst
 	}
 	return m
@@ -214,85 +214,4 @@ func restoredElsewhere(d *drill) *mistake {
 		return m
 	}
 	return nil
-}
-
-func restoredAsOneMember(d *drill) *mistake {
-	restored := d.hosts(d.restored)
-	for _, host := range restored {
-		twins := lists.Filter(restored, func(h string) bool { return d.origin(h).MemberID == d.origin(host).MemberID })
-		if len(twins) > 1 {
-			return &mistake{
-				fmt.Sprintf("The restored data on %s are those of one and the same member.", words.And(twins)),
-				"Restore on each host with its own --name and --initial-advertise-peer-urls.", d.restoreFor(twins[1]),
-			}
-		}
-	}
-	return nil
-}
-
-func restoredApart(d *drill) *mistake {
-	restored := d.hosts(d.restored)
-	for _, host := range restored {
-		if d.origin(host).ClusterID != d.origin(restored[0]).ClusterID {
-			return &mistake{
-				fmt.Sprintf("%s and %s refuse each other, because they were restored with a different --initial-cluster-token or --initial-cluster.", restored[0], host),
-				"Use the same token and the same list of members on every host.", d.restoreFor(host),
-			}
-		}
-	}
-	return nil
-}
-
-func restoredOnSome(d *drill) *mistake {
-	restored := d.hosts(d.restored)
-	if restored == nil {
-		return nil
-	}
-	peering := lists.Find(d.Peerings, func(p harness.Peering) bool { return p.Host == restored[0] })
-	left := d.hosts(func(h string) bool {
-		expected := peering != nil && slices.Contains(lists.Map(peering.URLs, d.hostAt), h) && d.adder(h) == nil
-		return expected && !d.restored(h) && d.restoreOn(h) == nil
-	})
-	if left == nil {
-		return nil
-	}
-	m := &mistake{
-		fmt.Sprintf("The backup was restored on %s, but not on %s.", words.And(restored), words.And(left)),
-		"Stop etcd and restore the same backup on every member, before you wait for any of them.", d.restoreFor(restored[0]),
-	}
-	if !slices.ContainsFunc(left, d.struck) && len(left) > len(restored) {
-		m.remedy = "A restore makes a new cluster: to repair one member, remove it, add it again, and start it without data."
-	}
-	return m
-}
-
-func differentBackups(d *drill) *mistake {
-	if len(d.Hosts) < 2 || len(d.hosts(d.restored)) < len(d.Hosts) {
-		return nil
-	}
-	m := &mistake{"The members were restored from different data, so they give different answers.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
-	if odd := d.oddReplica(); odd != "" {
-		m.text, m.line = odd+" was restored from another backup than the other members, so it gives different answers.", d.restoreFor(odd)
-	}
-	return m
-}
-
-func oldToken(d *drill) *mistake {
-	for _, host := range d.hosts(d.restored) {
-		if len(d.Before) > 0 && d.origin(host).ClusterID == d.Before[0].ClusterID {
-			return &mistake{"The restore kept the old cluster ID, so an old member could join with its old data.", "Restore with a new --initial-cluster-token.", d.restoreFor(host)}
-		}
-	}
-	return nil
-}
-
-func revisionsNotBumped(d *drill) *mistake {
-	restored := d.hosts(d.restored)
-	if restored == nil || d.violated(broken) != nil || lastOf(d.lines, naming("bump-revision")) != nil {
-		return nil
-	}
-	return &mistake{
-		"The restore took the revision back, so watchers and caches miss changes without an error.",
-		"Restore with --bump-revision 1000000000 --mark-compacted, or restart every client.", d.restoreFor(restored[0]),
-	}
 }

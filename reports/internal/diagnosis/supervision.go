@@ -3,7 +3,6 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -89,6 +88,9 @@ func notStarted(d *drill) *mistake {
 		return m
 	}
 	switch {
+	case d.withProblem(harness.ProblemKubelet) != nil && d.kubeletStopper(host) != nil && lastOf(d.on(host), starts) == nil:
+		m.text, m.line = fmt.Sprintf("The kubelet on %s was stopped and not started again, so nothing starts etcd.", host), d.kubeletStopper(host)
+		m.remedy = "Start the kubelet when the data are ready."
 	case d.withProblem(harness.ProblemKubelet) != nil:
 		return notSupervised(d)
 	case d.awaited(host):
@@ -133,7 +135,15 @@ func startWaitsForQuorum(d *drill) *mistake {
 	}
 }
 
-var stopsKubelet = literal("stop kubelet")
+var stopsKubelet = regexp.MustCompile(`(?i)\bstop (the )?kubelet`)
+
+// kubeletStopper returns the line that stopped a host's kubelet, or nil. A module's arguments are not recorded, so a task is
+// known by its name.
+func (d *drill) kubeletStopper(host string) *line {
+	return lastOf(lists.Filter(d.on(host), func(l *line) bool {
+		return stopsKubelet.MatchString(l.text) || isTask(l.step) && stopsKubelet.MatchString(l.step.Name)
+	}), anything)
+}
 
 const moveManifestFirst = "Stopping the kubelet leaves etcd running: move the manifest away while the kubelet runs, and wait until etcd has exited."
 
@@ -143,7 +153,7 @@ func waitsForExit(d *drill) *mistake {
 		return nil
 	}
 	host := d.failure.step.Host
-	l, problem := lastOf(d.on(host), stopsKubelet), d.withProblem(harness.ProblemKubelet)
+	l, problem := d.kubeletStopper(host), d.withProblem(harness.ProblemKubelet)
 	if l == nil || problem == nil || !d.runs(host) || d.startedSince(host, l.step.At) {
 		return nil
 	}
@@ -192,65 +202,11 @@ func notSupervised(d *drill) *mistake {
 	case harness.ProblemNotEnabled:
 		m.remedy, m.line = "Run systemctl enable at the end, after systemctl unmask if the unit is masked.", disabler
 	case harness.ProblemKubelet:
-		m.remedy, m.line = "Start and enable the kubelet and containerd again.", cmp.Or(disabler, lastOf(d.on(h.Host), stops))
+		m.remedy, m.line = "Start that unit again, and enable it, before the recovery waits for etcd.", cmp.Or(disabler, d.kubeletStopper(h.Host), lastOf(d.on(h.Host), stops))
 	case harness.ProblemVolatile:
 		m.remedy, m.line = "Keep etcd's data on a lasting disk, such as in /var/lib.", d.setter(h.Host, naming("data-dir"))
 	default:
 		m.remedy, m.line = "Restart etcd after the last change of its settings, and see that it serves.", d.lineOf(d.effect(h.Host, harness.ObjectConfiguration))
 	}
-	return m
-}
-
-func componentStopped(d *drill) *mistake {
-	stopped := lists.Filter(slices.Sorted(maps.Keys(d.Components)), func(name string) bool { return !d.Components[name] })
-	if stopped == nil {
-		return nil
-	}
-	const shown = 2
-	m := &mistake{
-		text:   fmt.Sprintf("The recovery stopped %s, and did not start them again.", words.Few(stopped, shown, len(stopped))),
-		remedy: "At the end, put back every manifest and start every component that the recovery stopped.",
-	}
-	if len(stopped) == 1 {
-		m.text = fmt.Sprintf("The recovery stopped %s, and did not start it again.", stopped[0])
-	}
-	parks := func(l *line) bool { return parksPods.MatchString(l.text) }
-	if l := lists.Find(d.on(d.ComponentHosts[stopped[0]]), parks); l != nil {
-		m.line = *l
-	}
-	return m
-}
-
-var parksPods = regexp.MustCompile(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-|(stop|--now) .*kubelet`)
-
-func lessSafe(d *drill) *mistake {
-	c := lists.Find(d.changes, func(c harness.Change) bool { return c.Harm != "" && !c.Expected })
-	if c == nil {
-		return nil
-	}
-	kind, name, _ := strings.Cut(c.Setting, ":")
-	subject, where := c.Setting, ""
-	m := &mistake{remedy: "Set it back before the recovery ends, or declare the change with --expect-setting."}
-	if len(c.Members) > 0 {
-		where = " on " + words.And(c.Members)
-	}
-	switch {
-	case len(c.Members) == 0: // a user, a role, or authentication itself
-		m.line = lastOf(d.lines, regexp.MustCompile(`\b`+regexp.QuoteMeta(kind)+` (disable|add|delete|grant|revoke).*`+literal(name).String()), literal(kind+" add"))
-	case kind == "mode", kind == "owner":
-		subject = fmt.Sprintf("the %s of %s", kind, name)
-		m.line = d.lineOf(cmp.Or(d.effectOn(c.Members[0], name, harness.EffectChange(kind)), d.effectOn(c.Members[0], name)), map[string]*regexp.Regexp{"mode": chmods, "owner": chowns}[kind])
-	default:
-		subject = cmp.Or(name, kind)
-		m.line = d.setter(c.Members[0], naming(subject))
-		if kind == "unit" || kind == "kubelet" { // and not systemctl restart
-			subject = fmt.Sprintf("the %s's %s", kind, name)
-			m.line = d.setter(c.Members[0], literal(name+"="))
-		}
-		if name == "UnitFileState" {
-			m.line = d.disabler(c.Members[0])
-		}
-	}
-	m.text = fmt.Sprintf("The recovery changed %s%s from %s to %s: %s.", subject, where, cmp.Or(c.Before, "unset"), cmp.Or(c.After, "unset"), c.Harm)
 	return m
 }

@@ -3,10 +3,12 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // strayPeerURL returns a member's peer URL that leads to no host, or "".
@@ -54,6 +56,9 @@ func peerURLWrong(d *drill) *mistake {
 		fmt.Sprintf("A member is listed with the peer URL %s, at which no peer can reach it.", stray),
 		"Give --peer-urls the scheme, address and port of the member's initial-advertise-peer-urls.", d.lineOf(e, naming("peer-urls")),
 	}
+	if h := d.ownerOf(stray); h != nil {
+		m.text = fmt.Sprintf("The member of %s was given the peer URL %s instead of %s, so no peer can reach it.", h.Host, stray, h.PeerURL)
+	}
 	if host := d.formerHost(stray); host != "" {
 		m.text = fmt.Sprintf("The member list still has the old address of %s, %s: etcd keeps peer URLs in its data, not in its settings.", host, stray)
 		m.remedy = "Run etcdctl member update, which needs a quorum: without one, force a new cluster first, or restore with the new URLs."
@@ -64,7 +69,20 @@ func peerURLWrong(d *drill) *mistake {
 	if restored := d.hosts(d.restored); e == nil && restored != nil {
 		m.remedy, m.line = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls.", d.restoreFor(restored[0])
 	}
+	if strings.Contains(stray, "//workstation:") {
+		m.text = fmt.Sprintf("A member got the peer URL %s, because the host's name was expanded on the workstation, before ssh ran.", stray)
+		m.remedy = "Let the host expand it: put the remote command in single quotes, or begin its here-document with <<'EOF'."
+	}
 	return m
+}
+
+// ownerOf returns the host for which a wrong peer URL was meant, by its member's name or by the name in the URL; or nil.
+func (d *drill) ownerOf(peerURL string) *harness.SiteHost {
+	member := cmp.Or(lists.Find(d.members(), func(m harness.Member) bool { return slices.Contains(m.PeerURLs, peerURL) }), &harness.Member{})
+	at, err := url.Parse(peerURL)
+	return lists.Find(d.Site, func(h harness.SiteHost) bool {
+		return member.Name == cmp.Or(h.Member, h.Host) || member.Name == "" && err == nil && d.hostNamed(at.Hostname()) == h.Host
+	})
 }
 
 func oldAddressLeft(d *drill) *mistake {

@@ -90,7 +90,7 @@ func otherFindings(r reports.Report, decisive *harness.Finding) string {
 		}
 	}
 	if len(violated) > 0 {
-		parts = append(parts, words.Few(violated, maxOthers, len(violated))+" violated")
+		parts = append(parts, "violated: "+words.Few(violated, maxOthers, len(violated)))
 	}
 	if unjudged > 0 {
 		parts = append(parts, words.Count(unjudged, "promise")+" not judged")

@@ -10,7 +10,7 @@ import (
 // The most letters of the texts of a header on a screen. Together they leave room for the evidence, at 80 columns.
 const (
 	maxScreenSentence = 290
-	maxScreenCommand  = 80
+	maxScreenCommand  = 130
 	maxScreenRemedy   = 230
 	maxScreenFinding  = 180
 	maxScreenLacks    = 120
@@ -40,11 +40,11 @@ func failureOnScreen(result Result, r reports.Report) Result {
 		c := courseOf(r)
 		details = append(details, c.wrongMoves(Screen), c.team())
 	}
-	figures := []Figure{outageOf(r)}
-	if r.Loss != nil {
-		figures = append(figures, lossOf(r.Loss))
+	loss := lossOf(r.Loss)
+	if r.Loss == nil {
+		loss.Notes = nil // the header says why it is unknown
 	}
-	details = append(details, Section{Figures: figures, Warnings: unfitOf(r)})
+	details = append(details, Section{Figures: []Figure{outageOf(r), loss}, Warnings: unfitOf(r)})
 	details = append(details, pageOf(r.Runbook)...)
 	evidence := evidenceOf(r, Screen)
 	evidence.Verbatim = slices.DeleteFunc(evidence.Verbatim, func(f Fact) bool { return f.Name == hostsFact }) // a screen has only the user's names

@@ -1,0 +1,45 @@
+package diagnosis
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+func componentStopped(d *drill) *mistake {
+	stopped := lists.Filter(slices.Sorted(maps.Keys(d.Components)), func(name string) bool { return !d.Components[name] })
+	if stopped == nil {
+		return nil
+	}
+	const shown = 2
+	m := &mistake{
+		text:   fmt.Sprintf("The recovery stopped %s, and did not start them again.", words.Few(stopped, shown, len(stopped))),
+		remedy: "At the end, put back every manifest and start every component that the recovery stopped.",
+	}
+	if len(stopped) == 1 {
+		m.text = fmt.Sprintf("The recovery stopped %s, and did not start it again.", stopped[0])
+	}
+	host := d.ComponentHosts[stopped[0]]
+	if e := d.parkedManifest(host); e != nil {
+		m.remedy, m.line = "This step took manifests away: put every one of them back at the end.", d.lineOf(e, parksPods)
+	} else if lines := matching(d.on(host), parksPods); lines != nil {
+		m.line = lines[0]
+	}
+	return m
+}
+
+// parkedManifest returns the removal of a manifest that did not come back, or nil. Copies of etcd's do not count.
+func (d *drill) parkedManifest(host string) *harness.StepEffect {
+	return last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == host && inManifests(e) && !strings.Contains(path.Base(e.Name), "etcd") && d.effectOn(host, e.Name).Change == harness.ChangeRemoved
+	})
+}
+
+var parksPods = regexp.MustCompile(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-|(stop|--now) .*kubelet`)

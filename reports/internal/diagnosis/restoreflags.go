@@ -1,0 +1,111 @@
+package diagnosis
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+func restoredAsOneMember(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	for _, host := range restored {
+		twins := lists.Filter(restored, func(h string) bool { return d.origin(h).MemberID == d.origin(host).MemberID })
+		if len(twins) > 1 {
+			return &mistake{
+				fmt.Sprintf("The restored data on %s are those of one and the same member.", words.And(twins)),
+				"Restore on each host with its own --name and --initial-advertise-peer-urls.", d.restoreFor(twins[1]),
+			}
+		}
+	}
+	return nil
+}
+
+// flagOf returns the value of a flag in a line, or "". Variables are expanded only if the command came through ssh.
+func flagOf(l *line, name string) string {
+	if l != nil {
+		if m := regexp.MustCompile(`--` + name + `[= ]["']?([^\s"']+)`).FindStringSubmatch(l.text); m != nil {
+			return m[1]
+		}
+	}
+	return ""
+}
+
+func restoredApart(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	other := lists.Find(restored, func(h string) bool { return d.origin(h).ClusterID != d.origin(restored[0]).ClusterID })
+	if other == nil {
+		return nil
+	}
+	first, second := d.restoreFor(restored[0]), d.restoreFor(*other)
+	difference := "--initial-cluster-token or --initial-cluster"
+	if members := flagOf(first, "initial-cluster"); members != flagOf(second, "initial-cluster") {
+		difference = "--initial-cluster"
+	} else if a, b := flagOf(first, "initial-cluster-token"), flagOf(second, "initial-cluster-token"); a != b {
+		difference = fmt.Sprintf("--initial-cluster-token (%q and %q)", a, b)
+	} else if members != "" && !strings.ContainsAny(members, "${") {
+		difference = "--initial-cluster-token"
+	}
+	return &mistake{
+		fmt.Sprintf("%s and %s refuse each other, because they were restored with a different %s.", restored[0], *other, difference),
+		"Choose the token and the list of members once, and use them on every host.", second,
+	}
+}
+
+func restoredOnSome(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	if restored == nil {
+		return nil
+	}
+	peering := lists.Find(d.Peerings, func(p harness.Peering) bool { return p.Host == restored[0] })
+	left := d.hosts(func(h string) bool {
+		expected := peering != nil && slices.Contains(lists.Map(peering.URLs, d.hostAt), h) && d.adder(h) == nil
+		return expected && !d.restored(h) && d.restoreOn(h) == nil
+	})
+	if left == nil {
+		return nil
+	}
+	m := &mistake{
+		fmt.Sprintf("The backup was restored on %s, but not on %s.", words.And(restored), words.And(left)),
+		"Stop etcd and restore the same backup on every member, before you wait for any of them.", d.restoreFor(restored[0]),
+	}
+	if !slices.ContainsFunc(left, d.struck) && len(left) > len(restored) {
+		m.remedy = "A restore makes a new cluster: to repair one member, remove it, add it again, and start it without data."
+	}
+	return m
+}
+
+func differentBackups(d *drill) *mistake {
+	if len(d.Hosts) < 2 || len(d.hosts(d.restored)) < len(d.Hosts) {
+		return nil
+	}
+	m := &mistake{"The members were restored from different data, so they give different answers.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
+	if odd := d.oddReplica(); odd != "" {
+		m.text, m.line = odd+" was restored from another backup than the other members, so it gives different answers.", d.restoreFor(odd)
+	}
+	return m
+}
+
+func oldToken(d *drill) *mistake {
+	for _, host := range d.hosts(d.restored) {
+		if len(d.Before) > 0 && d.origin(host).ClusterID == d.Before[0].ClusterID {
+			return &mistake{"The restore kept the old cluster ID, so an old member could join with its old data.", "Restore with a new --initial-cluster-token.", d.restoreFor(host)}
+		}
+	}
+	return nil
+}
+
+func revisionsNotBumped(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	if restored == nil || d.violated(broken) != nil || lastOf(d.lines, naming("bump-revision")) != nil {
+		return nil
+	}
+	return &mistake{
+		"The restore took the revision back, so watchers and caches miss changes without an error.",
+		"Restore with --bump-revision 1000000000 --mark-compacted, or restart every client.", d.restoreFor(restored[0]),
+	}
+}
