@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -51,6 +52,17 @@ func expectCause(name string, report reports.Report) {
 	GinkgoHelper()
 	if want, ok := causes[name]; ok {
 		Expect(report.Cause).To(HaveField("ID", want), "%s", explain(report))
+	}
+}
+
+// withoutMistake are the controls that follow etcd's own procedure, and show a weakness of etcd.
+var withoutMistake = []string{"lease-times-started-anew", "old-tokens-hang"}
+
+// expectAnyCause fails if a control with a mistake is violated, and gets no diagnosis.
+func expectAnyCause(name string, report reports.Report) {
+	GinkgoHelper()
+	if report.Verdict == harness.Violated && !slices.Contains(withoutMistake, name) {
+		Expect(report.Cause).NotTo(BeNil(), "%s", explain(report))
 	}
 }
 

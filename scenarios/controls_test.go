@@ -33,6 +33,7 @@ var _ = Describe("control", func() {
 				report := runBroken(ctx, rt, withoutIdleTrials(group))
 				for _, c := range group {
 					Expect(caughtBy(report, c)).To(Succeed(), "%s", explain(report))
+					expectAnyCause(c.Name, report)
 					expectCause(c.Name, report)
 				}
 			}, SpecTimeout(specDeadline), priority)

@@ -113,11 +113,11 @@ func oldMembersReturned(d *drill) *mistake {
 
 func notFenced(d *drill) *mistake {
 	t := lists.Find(d.Trials, func(t harness.TrialRecord) bool { return t.Return != nil })
-	if t == nil || !slices.ContainsFunc(t.Return.Dead, func(h harness.DeadHost) bool { return h.Served }) {
+	if t == nil {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("Nothing keeps the old cluster down: when %s were powered on again, they served their old data.", words.And(t.Struck)),
+		text:   fmt.Sprintf("Nothing keeps the lost hosts out: when they were powered on again, etcd on %s ran on its old data.", words.And(t.Struck)),
 		remedy: fenceOldHosts,
 	}
 }
