@@ -75,27 +75,50 @@ func (d *drill) printerOf(message string, s *harness.StepRecord) *line {
 	return lines[0]
 }
 
+// idles matches the commands with which a script counts, pauses, logs and gives up.
+var idles = regexp.MustCompile(`^((exit|return|sleep|date|seq|logger|break|true|false|journalctl)\b|\(\(|\[\[? .* -(eq|ge|gt|le|lt) )`)
+
+// lastWork returns the last line before the failure that did more than that, or nil.
+func (d *drill) lastWork() *line {
+	host := d.Procedure.Failure.Host
+	return lastOf(lists.Filter(d.lines, func(l *line) bool {
+		return (host == "" || l.step.Host == host) && (!idles.MatchString(l.text) || waitsForEtcd.MatchString(l.text))
+	}), anything)
+}
+
 // lastTry returns the last step before a script gave up, if that step failed.
 func (d *drill) lastTry() *line {
-	host := d.Procedure.Failure.Host
-	l := last(d.lines, func(l *line) bool {
-		return (host == "" || l.step.Host == host) && !givesUp.MatchString(l.text) && !strings.HasPrefix(l.text, "sleep ")
-	})
-	if l == nil || (*l).step.Output.ExitCode == 0 {
+	l := d.lastWork()
+	if l == nil || l.step.Output.ExitCode == 0 {
 		return nil
 	}
-	return d.within((*l).step.Number, (*l).step.Host)
+	return d.within(l.step.Number, l.step.Host)
+}
+
+// gaveUpWaiting reports whether a script ended right after it had started etcd or asked for its state. Its own test may
+// be no step, as a grep or a curl on the workstation.
+func (d *drill) gaveUpWaiting() bool {
+	l, f := d.lastWork(), d.failure
+	if l == nil || misused.MatchString(f.output) || !idles.MatchString(f.text) && f.output != "" {
+		return false
+	}
+	return waitsForEtcd.MatchString(l.text) || starts.MatchString(l.text) || l == d.starter(l.step.Host)
 }
 
 func printed(s *harness.StepRecord) string { return s.Output.Stdout + "\n" + s.Output.Stderr }
 
-// errorOf returns the error of the last step. A tool on the workstation prints only into the runbook's output.
-func (d *drill) errorOf(l *line) string {
+// outputOf returns the output of the last step. A tool on the workstation prints only into the runbook's output.
+func (d *drill) outputOf(l *line) string {
 	output := printed(l.step)
 	if whole := last(d.Steps, func(s harness.StepRecord) bool { return s.By == "" }); l.step.Host == "" && whole != nil {
-		output = printed(whole) + output
+		return printed(whole) + output
 	}
-	if all := toolError.FindAllString(output, -1); all != nil {
+	return output
+}
+
+// errorOf returns the error of the last step.
+func (d *drill) errorOf(l *line) string {
+	if all := toolError.FindAllString(d.outputOf(l), -1); all != nil {
 		return all[len(all)-1]
 	}
 	return words.LastLine(strings.TrimSpace(printed(l.step)))
@@ -112,10 +135,21 @@ func (f *failure) waited() bool {
 	return unavailable.MatchString(f.output) || waitsForEtcd.MatchString(f.script())
 }
 
+// exitOfTimeout is the status with which timeout(1) exits when the time is up.
+const exitOfTimeout = 124
+
+// timeUp matches the messages of systemd and of Ansible for that.
+var timeUp = regexp.MustCompile(`timeout was exceeded|expected time frame|did not complete within`)
+
+// timedOut reports whether the command was ended by the drill's deadline or by its own.
+func (f *failure) timedOut() bool {
+	return f.code == 0 || f.code == exitOfTimeout || timeUp.MatchString(f.output)
+}
+
 // stuckInStart reports whether the recovery ended while it waited for the start of an etcd.
 func (d *drill) stuckInStart() bool {
 	f := d.failure
-	if f == nil || f.code != 0 && !strings.Contains(f.output, "timeout was exceeded") {
+	if f == nil || !f.timedOut() {
 		return false
 	}
 	l := d.starter(f.step.Host)
@@ -128,7 +162,7 @@ func (d *drill) stage() stage {
 	case d.Procedure.Completed:
 		return completed
 	case d.failure == nil || len(d.Runbook.FatalLacks()) > 0:
-	case acted && (d.failure.waited() || d.stuckInStart()):
+	case acted && (d.failure.waited() || d.stuckInStart() || d.gaveUpWaiting()):
 		return waited
 	}
 	return anyStage
@@ -152,6 +186,8 @@ func commandFailed(d *drill) *mistake {
 		m.remedy = "Correct the playbook, and try it with ansible-playbook --syntax-check."
 	case f.output == "" && f.code == 0:
 		return nil
+	case f.output == "" && f.code == exitOfTimeout:
+		m.text = "A command ran out of its own time limit (status 124), which ended the recovery."
 	case f.output == "":
 		m.text = fmt.Sprintf("A command exited with status %d and printed nothing, which ended the recovery.", f.code)
 	case f.waited() && d.allServe():

@@ -36,7 +36,7 @@ var (
 	chmods          = regexp.MustCompile(`\bchmod\s`)
 	addsMember      = regexp.MustCompile(`\bmember add\b`)
 	removesMember   = regexp.MustCompile(`\bmember remove\b`)
-	onlyMentions    = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&=]*$)`)
+	onlyMentions    = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&=]*$|(echo|printf) [^>|]*>&2$)`)
 )
 
 // naming matches a setting as a flag, a key or a variable.
@@ -81,7 +81,7 @@ func isBlock(s *harness.StepRecord, later []harness.StepRecord) bool {
 
 // split returns the lines of a step's command or input. It joins continued lines, because bash joins only some.
 func (d *drill) split(s *harness.StepRecord, text string, input bool) (lines []*line) {
-	number := d.firstLine(s.Place, input)
+	number := d.firstLine(s, input)
 	for one := range strings.Lines(strings.ReplaceAll(text, "\\\n", " ")) {
 		l := &line{step: s, text: strings.Join(strings.Fields(one), " "), place: s.Place}
 		if number > 0 {
@@ -101,13 +101,17 @@ func (d *drill) split(s *harness.StepRecord, text string, input bool) (lines []*
 // calledFrom separates the frames of a place.
 const calledFrom = ", called from "
 
-// firstLine returns the runbook's line at which the here-document or the quoted script of a place begins, or 0.
-func (d *drill) firstLine(place string, input bool) int {
-	for frame := range strings.SplitSeq(place, calledFrom) {
+// firstLine returns the runbook's line at which the here-document or the quoted script of a step begins, or 0.
+func (d *drill) firstLine(s *harness.StepRecord, input bool) int {
+	for frame := range strings.SplitSeq(s.Place, calledFrom) {
 		file, number := splitPlace(frame)
 		for _, doc := range d.RunbookFile.HereDocuments {
-			if file == filepath.Base(d.RunbookFile.Path) && doc.Command == number && input == (doc.Input > doc.Command) {
+			switch {
+			case file != filepath.Base(d.RunbookFile.Path) || doc.Command != number:
+			case input == (doc.Input > doc.Command):
 				return doc.Input
+			case !input && strings.Contains(s.Command, "<<"): // the trace of a script on a host includes the document
+				return doc.Command
 			}
 		}
 	}
@@ -182,7 +186,8 @@ func (d *drill) effectOn(host, file string, changes ...harness.EffectChange) *ha
 // edit returns the last change of a host's configuration that added or removed a matching line, or nil.
 func (d *drill) edit(host string, pattern *regexp.Regexp) *harness.StepEffect {
 	return last(d.Effects, func(e harness.StepEffect) bool {
-		return e.Host == host && slices.ContainsFunc(slices.Concat(e.Added, e.Removed), pattern.MatchString)
+		parked := e.Change == harness.ChangeRemoved && d.effectOn(host, e.Name, harness.ChangeCreated) != nil
+		return e.Host == host && !parked && slices.ContainsFunc(slices.Concat(e.Added, e.Removed), pattern.MatchString)
 	})
 }
 

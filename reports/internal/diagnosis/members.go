@@ -49,6 +49,9 @@ func oldDataKept(d *drill) *mistake {
 		if !d.awaited(host) && !strings.Contains(d.lastWords(host), "permanently removed") {
 			continue
 		}
+		if m := futileRemoval(d.on(host), setting(d.Settings.Before, host, "data-dir"), "its etcd cannot join as a new member"); m != nil && d.wiper(host) == nil {
+			return m
+		}
 		data := "its old data"
 		if d.restored(host) {
 			data = "restored or copied data"

@@ -90,18 +90,24 @@ func dataNotRemoved(d *drill) *mistake {
 		if !inTheWay.MatchString(why) || d.documented() {
 			continue
 		}
-		dir := pathIn(why)
-		l := lastOf(d.before(restore), regexp.MustCompile(`\b(rm|mv) (-\S+ )*["']?`+literal(dir).String()+`([/"' ]|$)`))
-		if dir == "" || l == nil {
-			continue
+		if m := futileRemoval(d.before(restore), pathIn(why), "the restore refused to write there"); m != nil {
+			return m
 		}
-		m := &mistake{fmt.Sprintf("%s on %s was not emptied, so the restore refused to write there.", dir, host), "Move the whole directory aside, as root and after etcd has exited.", l}
-		if strings.Contains(l.text, "sudo") && strings.Contains(l.text, "*") {
-			m.remedy = "Move the directory itself aside: the shell expands * before sudo runs, as a user who may not read the directory."
-		}
-		return m
 	}
 	return nil
+}
+
+// futileRemoval blames the last of the lines that was to empty a directory which still had its data; nil if there is none.
+func futileRemoval(lines []*line, dir, consequence string) *mistake {
+	l := lastOf(lines, regexp.MustCompile(`\b(rm|mv) (-\S+ )*["']?`+literal(dir).String()+`([/"' ]|$)`))
+	if dir == "" || l == nil {
+		return nil
+	}
+	m := &mistake{fmt.Sprintf("The removal of the old data in %s on %s did not work, so %s.", dir, l.step.Host, consequence), "Move that whole directory aside, as root and after etcd has exited.", l}
+	if strings.Contains(l.text, "sudo") && strings.Contains(l.text, "*") {
+		m.remedy = "Name the directory without *: the shell expands that before sudo runs, as a user who may not read the directory."
+	}
+	return m
 }
 
 func restoreFailed(d *drill) *mistake {

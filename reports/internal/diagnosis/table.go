@@ -98,6 +98,7 @@ var table = []row{
 	{"alarm-left", waited, "no-alarms", alarmLeft},
 
 	{"different-backups", waited, "replicas-agree", differentBackups},
+	{"client-refused", anyStage, "procedure-completed", clientRefused},
 	{"command-failed", anyStage, "procedure-completed", commandFailed},
 	{"damaged-data-spread", completed, "dataset-intact", damagedDataSpread},
 	{"keys-deleted", completed, "dataset-intact", keysDeleted},
