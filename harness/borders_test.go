@@ -191,7 +191,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/cluster", "ours/harness/internal/pace", "ours/harness/internal/realstep", "ours/harness/internal/settings"}, realHosts...), never: []string{"ours/..."}, deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/cluster", "ours/harness/internal/optional", "ours/harness/internal/pace", "ours/harness/internal/realstep", "ours/harness/internal/settings"}, realHosts...), never: []string{"ours/..."}, deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

@@ -57,6 +57,11 @@ func (a FetchBackupBefore) String() string {
 
 var renderedTime = regexp.MustCompile(`\d{4}-\S+Z`)
 
+// datedBackups is a Site that knows when its backups were taken.
+type datedBackups interface {
+	FetchBefore(ctx context.Context, on Host, path string, before time.Time, back int) (string, error)
+}
+
 // Do fetches the backup, as FetchBackup does.
 func (a FetchBackupBefore) Do(ctx context.Context, site Site, on Host, text string) (Output, error) {
 	return asked("fetch a backup", func() (string, error) {
@@ -64,9 +69,7 @@ func (a FetchBackupBefore) Do(ctx context.Context, site Site, on Host, text stri
 		if err != nil {
 			return "", err
 		}
-		dated, ok := site.(interface {
-			FetchBefore(ctx context.Context, on Host, path string, before time.Time, back int) (string, error)
-		})
+		dated, ok := site.(datedBackups)
 		if !ok {
 			return "", fmt.Errorf("%w: this site does not know when its backups were taken", ErrNoBackup)
 		}

@@ -24,10 +24,13 @@ func (f Faultable) With(other Faultable) Faultable {
 	return Faultable{Network: f.Network || other.Network, Disk: f.Disk || other.Disk, Address: f.Address || other.Address}
 }
 
+// demanding is a Fault that needs parts of a host that can fail.
+type demanding interface{ Needs() Faultable }
+
 // NeededBy returns what hosts need for these faults. A Fault says so by a method Needs.
 func NeededBy(faults ...Fault) (parts Faultable) {
 	for _, f := range faults {
-		if f, ok := f.(interface{ Needs() Faultable }); ok {
+		if f, ok := f.(demanding); ok {
 			parts = parts.With(f.Needs())
 		}
 	}

@@ -149,10 +149,13 @@ func (a NewHosts) Do(ctx context.Context, site Site, _ Host, _ string) (Output, 
 	return Output{Stdout: "up: " + strings.Join(a.Names, " ") + "\n", Duration: time.Since(begun)}, nil
 }
 
+// batchProvisioner is a Site that orders several hosts at once.
+type batchProvisioner interface {
+	ProvisionAll(ctx context.Context, names []string) error
+}
+
 func (a NewHosts) provision(ctx context.Context, site Site) error {
-	if concurrent, ok := site.(interface {
-		ProvisionAll(ctx context.Context, names []string) error
-	}); ok {
+	if concurrent, ok := site.(batchProvisioner); ok {
 		return concurrent.ProvisionAll(ctx, a.Names)
 	}
 	for _, name := range a.Names {

@@ -85,10 +85,13 @@ type apiServers string
 
 func (a apiServers) String() string { return "firedrill " + string(a) + "-api-servers" }
 
+// apiServerSwitch is a Site that starts and stops kube-apiserver.
+type apiServerSwitch interface {
+	SwitchAPIServer(ctx context.Context, on bool) (string, error)
+}
+
 func (a apiServers) Do(ctx context.Context, site harness.Site, _ harness.Host, _ string) (harness.Output, error) {
-	of, ok := site.(interface {
-		SwitchAPIServer(ctx context.Context, on bool) (string, error)
-	})
+	of, ok := site.(apiServerSwitch)
 	if !ok {
 		return harness.Output{}, nil // a site without Kubernetes
 	}

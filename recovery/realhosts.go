@@ -41,8 +41,11 @@ type stopRealEtcd struct{}
 
 func (stopRealEtcd) String() string { return "firedrill host stop {{name}}" }
 
+// etcdStopper is a Host whose supervisor stops etcd.
+type etcdStopper interface{ StopEtcd(context.Context) error }
+
 func (stopRealEtcd) Do(ctx context.Context, _ harness.Site, on harness.Host, _ string) (harness.Output, error) {
-	if h, ok := on.(interface{ StopEtcd(context.Context) error }); ok {
+	if h, ok := on.(etcdStopper); ok {
 		return harness.Output{}, h.StopEtcd(ctx)
 	}
 	return harness.Output{}, errors.ErrUnsupported
@@ -55,10 +58,13 @@ func (rejoinRealEtcd) String() string {
 	return "firedrill host start {{name}} --initial-cluster-state=existing"
 }
 
+// rejoiner is a Site that starts a member that was added.
+type rejoiner interface {
+	Rejoin(context.Context, harness.Host) error
+}
+
 func (rejoinRealEtcd) Do(ctx context.Context, site harness.Site, on harness.Host, _ string) (harness.Output, error) {
-	if s, ok := site.(interface {
-		Rejoin(context.Context, harness.Host) error
-	}); ok {
+	if s, ok := site.(rejoiner); ok {
 		return harness.Output{}, s.Rejoin(ctx, on)
 	}
 	return harness.Output{}, errors.ErrUnsupported

@@ -241,7 +241,7 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 	case verbStopEtcd:
 		err = a.supervisor.StopEtcd(ctx)
 	case verbEtcd:
-		if lazy, ok := a.supervisor.(interface{ Refresh(context.Context) }); ok {
+		if lazy, ok := a.supervisor.(refresher); ok {
 			lazy.Refresh(ctx)
 		}
 		status, _ := a.history.Latest()

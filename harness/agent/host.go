@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
@@ -48,7 +49,11 @@ type Host struct {
 	changed chan struct{} // closed and replaced when latest, link or down change
 }
 
-var _ harness.Host = (*Host)(nil)
+var (
+	_ harness.Host    = (*Host)(nil)
+	_ optional.Dialer = (*Host)(nil)
+	_ optional.Placer = (*Host)(nil)
+)
 
 // NewHost powers a machine on and returns once its agent has answered. From then on
 // spec.Event is called for everything that happens on the host, also for what happened

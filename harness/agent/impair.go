@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/network"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 )
 
 // conditions are what an agent needs to know of the impairments in its rack.
@@ -31,7 +32,7 @@ type impairments struct {
 	of map[*Host][]harness.Impairment
 }
 
-var _ diskspace.Meter = (*Host)(nil)
+var _ optional.Fillable = (*Host)(nil)
 
 // Faultable returns the parts that can fail.
 func (h *Host) Faultable() harness.Faultable { return h.spec.Faultable }

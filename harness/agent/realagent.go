@@ -178,3 +178,8 @@ func (noEtcd) StreamLog(context.Context, io.Writer)         {}
 func (noEtcd) Signal(context.Context, syscall.Signal) error { return errNoEtcd }
 func (noEtcd) StartEtcd(context.Context) error              { return errNoEtcd }
 func (noEtcd) StopEtcd(context.Context) error               { return errNoEtcd }
+
+// refresher is a supervisor that must be asked before its history is up to date.
+type refresher interface{ Refresh(context.Context) }
+
+var _ refresher = (*systemd.Watcher)(nil)

@@ -15,8 +15,11 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
+
+var _, _ optional.MovingRack = (*rack)(nil), (*realRack)(nil)
 
 // Move gives a host that is off the subnet's next address. It keeps its published port, which an engine cannot change.
 func (k *rack) Move(ctx context.Context, host string) error {

@@ -37,7 +37,10 @@ type realRuntime struct {
 	images  realImages
 }
 
-var _ realhost.Runtime = (*Runtime)(nil)
+var (
+	_ realhost.Runtime = (*Runtime)(nil)
+	_ realhost.Rack    = (*realRack)(nil)
+)
 
 // ForRealHosts is for package drill. It builds the images of a cluster's real hosts and of its workstation, unless the
 // engine has them, and returns a runtime that makes such hosts.

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,17 +73,9 @@ const (
 func (d *drill) boot(ctx context.Context) error {
 	err := d.bootstrap.Boot(ctx)
 	if errors.Is(err, bootstrap.ErrNoStart) || err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return hint.Default(errors.Join(err, d.lastLines(ctx, d.site.Cluster.Initial...)), d.startHint(etcdHint))
+		return hint.Default(errors.Join(err, d.lastLines(ctx, d.site.Cluster.Initial...)), cmp.Or(d.plan.startHint, etcdHint))
 	}
 	return err
-}
-
-// startHint returns the hint for an etcd that does not start: the usual one, unless the hosts are real.
-func (d *drill) startHint(usual string) string {
-	if d.plan.layout == nil {
-		return usual
-	}
-	return "the files of --cluster " + d.opts.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 }
 
 // outpaced returns why this machine was too busy to meet a deadline, or "" if err has another cause. Neither firedrill nor
@@ -110,7 +103,7 @@ func (d *drill) lastLines(ctx context.Context, hosts ...string) error {
 	defer cancel()
 	var errs []error
 	for _, name := range hosts {
-		if journal := d.site.Hosts.Journal(ctx, name, 2*logLines); journal != "" { // systemd adds about as many lines
+		if journal := d.site.Provider.Journal(ctx, name, 2*logLines); journal != "" { // systemd adds about as many lines
 			errs = append(errs, fmt.Errorf("the last lines of the journal on %s:\n%s", name, journal))
 			continue
 		}
@@ -144,7 +137,7 @@ func (d *drill) watch(e harness.HostEvent) {
 // finding.
 func (d *drill) badManifest(e harness.HostEvent) {
 	if d.ours(e.Host) {
-		d.broke(breakage{host: e.Host, hint: d.startHint("check --etcd-arg for characters that are special in YAML"), err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
+		d.broke(breakage{host: e.Host, hint: cmp.Or(d.plan.startHint, "check --etcd-arg for characters that are special in YAML"), err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
 	}
 }
 
@@ -172,7 +165,7 @@ func (d *drill) ended(host string, exit harness.EtcdExit) {
 	}
 	if deaths == startsAllowed {
 		d.broke(breakage{
-			host: host, hint: d.startHint(etcdHint),
+			host: host, hint: cmp.Or(d.plan.startHint, etcdHint),
 			err: fmt.Errorf("etcd on %s does not start: it ended %d times, the last time it %s", host, startsAllowed, exit),
 		})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/tlsprobe"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
@@ -41,16 +42,16 @@ func (d *drill) seeExpiredCertificates(ctx context.Context) {
 	if aboutCertificates(d.scenario) {
 		ctx, cancel := context.WithTimeout(ctx, d.site.Limit(listenPatience))
 		defer cancel()
-		d.recorder.SetCertificatesStruck(d.site.Hosts.ServedCertificates(ctx, d.struckHosts()))
+		d.recorder.SetCertificatesStruck(tlsprobe.ServedCertificates(ctx, d.site, d.struckHosts()))
 	}
 }
 
 // collectCertificates records the flawed certificates of the recovered cluster, and all of them if a check needs that.
 func (d *drill) collectCertificates(ctx context.Context, hosts []harness.Host) {
-	d.recorder.SetFlawedCertificates(d.site.Hosts.FlawedCertificates(ctx, hosts))
+	d.recorder.SetFlawedCertificates(tlsprobe.FlawedCertificates(ctx, d.site, hosts))
 	if d.judges(check.CertificatesValid{}) {
 		ctx, cancel := context.WithTimeout(ctx, handshakePatience)
 		defer cancel()
-		d.recorder.SetCertificatesAfter(d.site.Hosts.NeededCertificates(ctx, hosts))
+		d.recorder.SetCertificatesAfter(tlsprobe.NeededCertificates(ctx, d.site, hosts))
 	}
 }

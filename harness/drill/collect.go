@@ -82,9 +82,8 @@ func (d *drill) collect(ctx context.Context) error {
 	views := d.finalViews(ctx, living)
 	ports := d.tryMembers(ctx, living, views)
 	d.collectCertificates(ctx, living)
-	d.recorder.SetRecovered(cluster.Names(living), views, d.site.Hosts.Evidence(ctx))
-	_ = d.notePods(ctx, true) // a Pod that is not listed counts as stopped, because the recovery may have stopped containerd
-	if err := d.noteKubelets(ctx, living); err != nil {
+	d.recorder.SetRecovered(cluster.Names(living), views, d.site.HostEvidence(ctx))
+	if err := d.site.Provider.RecordComponents(ctx, living); err != nil {
 		return err
 	}
 	d.recoverer.Collected()
@@ -95,7 +94,7 @@ func (d *drill) collect(ctx context.Context) error {
 		var backup *harness.Backup
 		var jobErr error
 		if d.judges(check.BackupJobWorks{}) {
-			job.Go(func() { backup, jobErr = d.site.TryBackup(ctx, living, source.Host) })
+			job.Go(func() { backup, jobErr = d.site.Provider.TryBackup(ctx, living, source.Host) })
 		}
 		contents, err := d.readContents(ctx, source, living, views)
 		d.recorder.SetContents(contents)
@@ -138,17 +137,17 @@ func (d *drill) finishTraffic(ctx context.Context) (harness.WatcherRecord, error
 // inspectStorage looks at the hosts' disks and the backups, as far as a check needs them.
 func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	if d.judges(check.NothingChanged{}) || d.judges(check.WALKept{}) {
-		found.Disks = d.site.Hosts.Disks(ctx)
+		found.Disks = d.site.Disks.List(ctx)
 	}
 	if d.judges(check.DataStillThere{}) {
-		found.Copies = d.site.Hosts.DataCopies(ctx)
-	} else if d.plan.layout != nil && d.plan.kind.manual && !d.recorder.Marked(harness.ProcedureBegan) {
-		found.Copies = d.site.Hosts.MemberData(ctx) // a lack of the machines adds that check later
+		found.Copies = d.site.Disks.Copies(ctx)
+	} else if d.plan.mayLack && !d.recorder.Marked(harness.ProcedureBegan) {
+		found.Copies = d.site.Disks.MemberData(ctx) // a lack of the machines adds that check later
 	}
 	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
 		found.Backups = d.site.Backups.Evidence(ctx)
-		if d.plan.layout != nil && d.recorder.Marked(harness.ProcedureBegan) {
-			d.site.InspectPlaced(ctx, found.Backups)
+		if d.recorder.Marked(harness.ProcedureBegan) {
+			d.site.Provider.InspectCopies(ctx, found.Backups)
 		}
 	}
 	return found

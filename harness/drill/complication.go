@@ -101,7 +101,7 @@ const returnPatience = 30 * time.Second
 func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) error {
 	h := d.site.Hosts.Named(c.Host)
 	d.recorder.Say(harness.DrillEvent, c.Host, "the host can be reached again, and starts with its old disk")
-	if err := d.site.Hosts.Reconnect(ctx, h); err != nil {
+	if err := d.site.Reconnect(ctx, h); err != nil {
 		return err
 	}
 	// The other members run, so they do not hold up its initial check.
@@ -117,7 +117,7 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 		return nil
 	}
 	d.recorder.Say(harness.DrillEvent, c.Host, "it does not serve, so the cluster is judged without it")
-	err := d.site.Hosts.CutOff(ctx, h)
+	err := d.site.CutOff(ctx, h)
 	if len(d.living(ctx)) < 3 {
 		d.reviseChecks(noMemberToSpare)
 	}

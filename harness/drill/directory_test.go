@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
@@ -62,7 +63,7 @@ func TestSteadyDeadline(t *testing.T) {
 	} {
 		recorder := &record.Recorder{}
 		recorder.SetPreloaded(c.born)
-		d := &drill{plan: plan{traffic: c.traffic}, recorder: recorder, site: site.New(recorder, site.Cluster{}, harness.BackupJob{Every: c.every})}
+		d := &drill{plan: plan{traffic: c.traffic}, recorder: recorder, site: site.New(recorder, site.Cluster{}, harness.BackupJob{Every: c.every}, plain.New)}
 		if got := d.steadyDeadline(); got < c.least {
 			t.Errorf("%+v with backups every %v: %v", c.traffic, c.every, got)
 		}

@@ -155,7 +155,7 @@ func (d *drill) inject(ctx context.Context) error {
 	d.recorder.Mark(harness.TookEffect)
 	d.seeExpiredCertificates(ctx)
 	d.site.Hosts.ForgetGone(ctx)
-	d.replaceLost(ctx)
+	d.site.Provider.AfterStrike(ctx)
 	return nil
 }
 
@@ -324,7 +324,7 @@ func (d *drill) recover(ctx context.Context) error {
 	if !d.recorder.Marked(harness.Struck) {
 		return d.recoverer.Close() // a game day was ended before the strike
 	}
-	if err := d.prepareRealHosts(ctx); err != nil {
+	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.promisedMembers()}); err != nil {
 		return err
 	}
 	if err := d.recoverer.Prepare(ctx); err != nil {
@@ -336,11 +336,22 @@ func (d *drill) recover(ctx context.Context) error {
 	return d.runRecovery(ctx)
 }
 
+// promisedMembers returns the hosts that must be members after the recovery, or none if it must order some of them first.
+func (d *drill) promisedMembers() []string {
+	members := d.plan.hosts
+	for _, c := range d.scenario.Promises {
+		if expected, is := c.(check.MembersAre); is {
+			members, _ = expected.Who.Select(d.plan.hosts, d.plan.hosts[0])
+		}
+	}
+	return members
+}
+
 // runRecovery records the storage, and runs the recovery that was prepared.
 func (d *drill) runRecovery(ctx context.Context) error {
 	d.recorder.SetStorageBefore(d.inspectStorage(ctx))
 	if d.plan.complication != nil {
-		d.site.Hosts.WatchData(d.recorder.Evidence().CopiesBegan)
+		d.site.Disks.Watch(d.recorder.Evidence().CopiesBegan)
 	}
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()

@@ -114,6 +114,8 @@ type plan struct {
 	layout   *layout.Cluster // nil: the hosts are not real ones
 
 	runbook      *workstation.Runbook // nil: none runs on real hosts
+	startHint    string               // for an etcd that does not start; "": the usual one
+	mayLack      bool                 // the recovery may need something that the machines lack
 	faultable    harness.Faultable
 	interruption *harness.InterruptionRecord // as far as it is known before the drill; nil: none
 	complication *harness.ComplicationRecord // likewise
@@ -231,7 +233,7 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	}
 	p.args = harness.ChangeFlags(s.Given.Args, args...)
 	if o.Within == 0 && !p.kind.manual && len(p.steps) > 0 { // a documented procedure may wait for each member in turn
-		p.within += time.Duration(len(p.hosts)) * p.cluster().Pace().Slack()
+		p.within += time.Duration(len(p.hosts)) * p.pace().Slack()
 	}
 	p.checks = checksOfPlan(p, written, o)
 	p.checks.assignTo(&p.scenario)

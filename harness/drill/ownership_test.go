@@ -16,9 +16,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 )
 
-// forbid reports every node that find returns for a source file of the drill's packages, apart from the exempt package
-// or file.
-func forbid(t *testing.T, exempt, why string, find func(*ast.File) []ast.Expr) {
+// eachSource parses every source file of the drill's packages.
+func eachSource(t *testing.T, visit func(path string, fset *token.FileSet, file *ast.File)) {
 	t.Helper()
 	fset := token.NewFileSet()
 	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
@@ -26,17 +25,27 @@ func forbid(t *testing.T, exempt, why string, find func(*ast.File) []ast.Expr) {
 			return err
 		}
 		file, err := parser.ParseFile(fset, path, nil, parser.SkipObjectResolution)
-		if err != nil || file.Name.Name == exempt || path == exempt {
-			return err
+		if err == nil {
+			visit(path, fset, file)
 		}
-		for _, found := range find(file) {
-			t.Errorf("%s: %s: %s", fset.Position(found.Pos()), types.ExprString(found), why)
-		}
-		return nil
+		return err
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// forbid reports every node that find returns for a source file, apart from the exempt package or file.
+func forbid(t *testing.T, exempt, why string, find func(*ast.File) []ast.Expr) {
+	t.Helper()
+	eachSource(t, func(path string, fset *token.FileSet, file *ast.File) {
+		if file.Name.Name == exempt || path == exempt {
+			return
+		}
+		for _, found := range find(file) {
+			t.Errorf("%s: %s: %s", fset.Position(found.Pos()), types.ExprString(found), why)
+		}
+	})
 }
 
 func TestNoStructEmbedsAnother(t *testing.T) {

@@ -66,11 +66,11 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 	case d.plan.kind.gameDay:
 		least, most := g.quiet()
 		return team.New(ctx, steps, team.Plan{
-			Scenario: d.scenario, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, least, most),
+			Scenario: d.scenario, Layout: d.plan.layout, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, least, most),
 			StepNames: g.Book, Open: g.Open, WriteReport: g.Paper,
 		})
 	case d.plan.runbook != nil:
-		return d.plan.runbook.Hooks(steps)
+		return d.plan.runbook.Hooks(steps, d.plan.layout)
 	case d.plan.kind.manual:
 		return manual.NewRunbook(ctx, steps)
 	}

@@ -40,11 +40,10 @@ type drill struct {
 	bootstrap  *bootstrap.Cluster
 	recoverer  recoverer.Hooks
 	allServing allServing
-	stuck      []string                    // hosts whose members were seen not to serve while the drill settled
-	ports      []harness.PortTry           // the answers of the members' ports in steady state
-	kubernetes *kubernetes.Kubernetes      // nil: none runs on the cluster
-	abort      context.CancelCauseFunc     // ends the drill, see broke
-	replaced   func(context.Context) error // waits for the real hosts that replace lost ones; nil: no real host was struck
+	stuck      []string                // hosts whose members were seen not to serve while the drill settled
+	ports      []harness.PortTry       // the answers of the members' ports in steady state
+	kubernetes *kubernetes.Kubernetes  // nil: none runs on the cluster
+	abort      context.CancelCauseFunc // ends the drill, see broke
 
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }
@@ -63,7 +62,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	ctx, d.abort = context.WithCancelCause(ctx)
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
-	d.site = site.New(d.recorder, *p.cluster(), p.scenario.Backups)
+	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom}}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
@@ -133,7 +132,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.site.Backups.Open(opening, d.opts.Store, d.opts.S3Endpoint); err != nil {
 		return err
 	}
-	if err := d.site.Certificates.Create(opening, d.recorder.ID); err != nil {
+	if err := d.site.Provider.CreateAuthority(opening, d.recorder.ID); err != nil {
 		return err
 	}
 	steps := &recoverer.Procedure{Site: d.site, Recorder: d.recorder, Steps: d.plan.steps, Within: d.plan.within}
@@ -155,7 +154,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	d.recorder.Begin(harness.Evidence{
 		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
 		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: rerun, Batch: d.opts.Batch,
-		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace().ElectionTimeout, Cluster: d.opts.Cluster,
+		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace.ElectionTimeout, Cluster: d.opts.Cluster,
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
 		Complication: d.plan.complication,
@@ -164,8 +163,8 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 }
 
 // cluster returns the cluster that the plan creates.
-func (p *plan) cluster() *site.Cluster {
-	return &site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable, Layout: p.layout}
+func (p *plan) cluster() site.Cluster {
+	return site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable, Pace: p.pace()}
 }
 
 // close tears everything down, and returns why together with the errors of that. It has a deadline of its own, because the

@@ -22,7 +22,7 @@ const authPatience = 10 * time.Second
 // readSettings returns the settings of these hosts, with the given users and roles. views say which version each member has.
 func (d *drill) readSettings(ctx context.Context, hosts []harness.Host, views []harness.MemberView, auth []string) harness.Settings {
 	ev := d.recorder.Evidence()
-	return harness.Settings{Members: memberSettings(ctx, &ev, hosts, views), Auth: auth, Hosts: d.site.Cluster.HostSettings(ctx, hosts)}
+	return harness.Settings{Members: memberSettings(ctx, &ev, hosts, views), Auth: auth, Hosts: d.site.Provider.HostSettings(ctx, hosts)}
 }
 
 // memberSettings returns, by host, the settings of the etcd that was started last. It leaves out hosts that do not tell.

@@ -12,8 +12,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
+)
+
+var (
+	_ optional.Paced = cluster.Recovered{}
+	_ trial.Hashed   = cluster.Recovered{}
 )
 
 // try runs the trials that the scenario's checks need: those of promises before

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -23,9 +24,7 @@ func (ChangeAddresses) Needs() harness.Faultable { return harness.Faultable{Addr
 
 // Inject returns when the hosts are up, and their supervisors have started etcd with its old settings.
 func (f ChangeAddresses) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	site, ok := s.(interface {
-		Move(context.Context, []harness.Host) error
-	})
+	site, ok := s.(optional.Mover)
 	hosts, err := s.Select(ctx, harness.Everyone)
 	if !ok || err != nil || len(hosts) == 0 {
 		return nil, errors.Join(fmt.Errorf("%s: it needs the hosts of a drill", f), err)

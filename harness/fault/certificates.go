@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 )
 
@@ -17,14 +18,9 @@ func (f ExpireCertificates) String() string {
 	return fmt.Sprintf("let the certificates on %s expire, and restart etcd", f.Who.Words())
 }
 
-// expirer is a Strike that has the cluster's authority.
-type expirer interface {
-	ExpireCertificates(context.Context, harness.Host) error
-}
-
 // Inject returns when a new etcd runs.
 func (f ExpireCertificates) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	authority, ok := s.(expirer)
+	authority, ok := s.(optional.Expirer)
 	if !ok {
 		return nil, fmt.Errorf("%s: %w", f, errors.ErrUnsupported)
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -37,10 +37,7 @@ const (
 )
 
 func (f FillDisk) fill(ctx context.Context, h harness.Host) error {
-	host, ok := h.(interface {
-		harness.Impairable
-		diskspace.Meter
-	})
+	host, ok := h.(optional.Fillable)
 	if !ok {
 		return errors.New("the hosts of this runtime have no disk that can fail")
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -66,7 +67,7 @@ func deletePrefix(ctx context.Context, s harness.Strike, h harness.Host) error {
 	if err := json.Unmarshal([]byte(out), &answer); err != nil {
 		return fmt.Errorf("read the output of etcdctl del: %w", err)
 	}
-	if recorder, ok := s.(interface{ SetDeletion(harness.Deletion) }); ok {
+	if recorder, ok := s.(optional.DeletionRecorder); ok {
 		recorder.SetDeletion(harness.Deletion{Revision: answer.Header.Revision, Keys: answer.Deleted})
 	}
 	return nil

@@ -5,7 +5,11 @@ package process
 import (
 	"context"
 	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 )
+
+var _ optional.MovingRack = (*rack)(nil)
 
 // Move gives a host that is off the block's next address. Any process can listen at any loopback address, so the block
 // holds etcd's ports at the old one from then on, and never answers there.

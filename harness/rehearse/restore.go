@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -50,11 +50,6 @@ func (r *rehearsal) restore(ctx context.Context) error {
 	return r.startCluster(ctx)
 }
 
-// placer is a host whose disk we can reach. The file may become the host's own, so nothing else may use it.
-type placer interface {
-	Place(ctx context.Context, path string, mode os.FileMode, file *os.File) error
-}
-
 // restoreOn copies the snapshot to a host and runs etcdutl on it. If etcdutl refuses the file, that is recorded as the
 // member's problem and is not an error.
 func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
@@ -62,7 +57,7 @@ func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 	defer cancel()
 	const mode = 0o400
 	begun := time.Now()
-	if p, ok := m.Host.(placer); ok {
+	if p, ok := m.Host.(optional.Placer); ok {
 		err = p.Place(ctx, snapshotPath, mode, r.scratch)
 	} else {
 		err = m.Upload(ctx, snapshotPath, mode, io.NewSectionReader(r.scratch, 0, r.report.Source.Bytes))

@@ -1,19 +1,16 @@
 package runtimetest
 
 import (
-	"context"
-
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 )
 
 func (b *bench) movedHost(ctx SpecContext) {
 	host := b.faultable(ctx, harness.Faultable{Address: true}, 1)[0]
-	rack := b.rack.(interface {
-		Move(ctx context.Context, host string) error
-	})
+	rack := b.rack.(optional.MovingRack)
 	boot(ctx, host)
 	Expect(put(ctx, host, "kept", "through the move")).To(Succeed())
 	former := host.PeerAddress()

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -41,12 +42,9 @@ const (
 	restartPatience = 30 * time.Second
 )
 
-// slow is a recovered cluster whose members need extra time, because of their settings or the size of their data.
-type slow interface{ ExtraTime() time.Duration }
-
 // limit extends a time limit for the members of r.
 func limit(r harness.Recovered, usual time.Duration) time.Duration {
-	if members, ok := r.(slow); ok {
+	if members, ok := r.(optional.Paced); ok {
 		return usual + members.ExtraTime()
 	}
 	return usual

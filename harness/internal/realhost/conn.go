@@ -30,10 +30,15 @@ func Join(a, b net.Conn) {
 	_, _ = a.Close(), b.Close()
 }
 
+// halfCloser is a connection that can end its writing half alone.
+type halfCloser interface{ CloseWrite() error }
+
+var _, _ halfCloser = (*net.TCPConn)(nil), (*net.UnixConn)(nil)
+
 // pass copies one direction, and passes its end on. Closing a stream of the session ends only its writing half.
 func pass(to, from net.Conn) {
 	_, err := io.Copy(to, from)
-	if half, ok := to.(interface{ CloseWrite() error }); ok && err == nil {
+	if half, ok := to.(halfCloser); ok && err == nil {
 		_ = half.CloseWrite()
 		return
 	}

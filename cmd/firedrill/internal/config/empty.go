@@ -57,7 +57,7 @@ func EmptyError(what string) error {
 func RefuseEmpty(c *cobra.Command) (err error) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		values := []string{f.Value.String()}
-		if list, many := f.Value.(interface{ GetSlice() []string }); many {
+		if list, many := f.Value.(pflag.SliceValue); many {
 			values = list.GetSlice()
 		}
 		if err == nil && f.Changed && f.NoOptDefVal == "" && slices.ContainsFunc(values, IsEmpty) && !mayBeEmpty(c, f.Name) {

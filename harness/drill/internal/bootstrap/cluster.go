@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -32,12 +30,6 @@ func (c *Cluster) founders() []string {
 	return c.Site.Cluster.Initial
 }
 
-// bootPatience is how long a member is waited for, at its first start, until it
-// takes its peers' requests, before the next one is started. Each asks the others
-// whether there is a cluster already (etcd's bootstrap): where their port is closed
-// it goes on at once, and where it is open and nobody answers yet, after 1 s.
-const bootPatience = 500 * time.Millisecond
-
 // Boot starts every etcd and waits until the cluster serves. An etcd that does not start now is a problem of
 // firedrill or of the user, and not a finding.
 func (c *Cluster) Boot(ctx context.Context) error {
@@ -53,36 +45,12 @@ func (c *Cluster) Boot(ctx context.Context) error {
 	return c.authenticate(ctx)
 }
 
-// Start starts etcd on the hosts that the cluster is created on. It leaves out a host that is off or gone because
-// it was struck before.
+// Start starts etcd on the hosts that the cluster is created on.
 func (c *Cluster) Start(ctx context.Context) error {
 	if err := c.uploadFiles(ctx); err != nil {
 		return err
 	}
-	if c.Site.Cluster.Layout != nil { // all at once, because a unit of Type=notify waits for the quorum
-		return c.Site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return c.startFirst(ctx, h.Name()) })
-	}
-	var last *record.HostLog
-	for _, name := range c.founders() {
-		if err := last.AwaitPeerPort(ctx, bootPatience); err != nil {
-			return err
-		}
-		last = nil
-		if c.Site.Hosts.Named(name) == nil {
-			continue
-		}
-		err := c.startFirst(ctx, name)
-		if errors.Is(err, harness.ErrHostOff) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		if last, err = c.Site.Recorder.Log(name); err != nil {
-			return err
-		}
-	}
-	return nil
+	return c.Site.Provider.StartFounders(ctx, c.founders(), c.startFirst)
 }
 
 // awaitServing adds the other members, and waits until all serve.
@@ -101,10 +69,10 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 		}
 		return true, "", nil
 	})
-	if err != nil || c.Site.Cluster.Layout == nil {
+	if err != nil {
 		return err
 	}
-	return c.Site.Hosts.Everywhere(ctx, supervisor.Restore)
+	return c.Site.Provider.ForgetBirth(ctx)
 }
 
 // ErrNoStart is wrapped by the error of Boot if an etcd has ended, and its supervisor does not start it again.
@@ -120,8 +88,7 @@ func givenUp(ctx context.Context, h harness.Host) error {
 // startFirst starts etcd on a host for the first time.
 func (c *Cluster) startFirst(ctx context.Context, name string) error {
 	flags, _ := c.Site.Hosts.Flags(name)
-	member, _ := c.Site.Cluster.Member(name)
-	changes := member.Birth
+	changes := c.Site.Provider.Member(name).Birth
 	if c.Site.Cluster.Given.Grown {
 		// Only while the cluster grows: otherwise etcd waits 5 s after each member. Later starts of
 		// etcd use the flags without this one.

@@ -78,7 +78,7 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	if out.ExitCode != 0 {
 		return fmt.Errorf("restore the preloaded snapshot on %s: %s exited with status %d: %s", h.Name(), hosts.Etcdutl(), out.ExitCode, out.Stderr)
 	}
-	return hosts.GiveToEtcd(ctx, h, at.Dir, at.WAL)
+	return c.Site.GiveToEtcd(ctx, h, at.Dir, at.WAL)
 }
 
 // Kept returns what the evidence has of a dataset: no key of the user's own.
@@ -104,12 +104,8 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 // snapshotFile is the snapshot that the cluster begins with, if it is the drill's own file.
 func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.Dir, "born.db") }
 
-// SetQuota gives members a quota that what is preloaded fits into, unless the user has set one. If the scenario limits the
-// room, it also fits so many bytes that clients write. Real hosts keep the quota of their files.
+// SetQuota makes room for the preloaded data, and for so many bytes that clients write.
 func (c *Cluster) SetQuota(written int64) error {
-	if c.Site.Cluster.Layout != nil {
-		return nil
-	}
 	const perKey = 64 // beside the value
 	bytes := int64(c.Plan.Generated.Keys) * int64(c.Plan.Generated.ValueSize+perKey)
 	if c.Plan.From != "" {
@@ -119,13 +115,7 @@ func (c *Cluster) SetQuota(written int64) error {
 		}
 		bytes = info.Size()
 	}
-	if room := c.Site.Cluster.Given.Room; room > 0 {
-		c.Site.Cluster.Args = harness.ChangeFlags([]string{fmt.Sprint("quota-backend-bytes=", 2*bytes+written+room)}, c.Site.Cluster.Args...)
-	}
-	if flag := harness.RaisedQuota(c.Site.Cluster.Args, bytes); flag != "" {
-		c.Site.Cluster.Args = append(slices.Clone(c.Site.Cluster.Args), flag)
-		c.Site.Recorder.Say(harness.DrillEvent, "", "members are started with --%s: the preloaded data nearly fill or exceed etcd's default quota of 2 GiB", flag)
-	}
+	c.Site.Provider.FitQuota(bytes, written)
 	return nil
 }
 

@@ -98,7 +98,7 @@ func (m *members) changes(ctx context.Context) (found []harness.StepEffect) {
 // hostOf finds a member's host by its name, or by its peer URL if it was never started. It returns "" if there is none.
 func (m *members) hostOf(member harness.Member) string {
 	for _, host := range m.site.Hosts.EverKnown() {
-		described, _ := m.site.Cluster.Member(host)
+		described := m.site.Provider.Member(host)
 		peerURL, _ := m.site.Hosts.URLs(host)
 		if member.Name == cmp.Or(described.Name, host) || member.Name == "" && slices.Contains(member.PeerURLs, peerURL) {
 			return host

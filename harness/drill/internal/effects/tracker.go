@@ -163,7 +163,7 @@ const lookTimeout = 3 * time.Second
 func (t *Tracker) look(ctx context.Context, h harness.Host, last *hostFiles) []harness.StepEffect {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	query := t.site.Cluster.FilesOf(h.Name())
+	query := t.site.Provider.Member(h.Name()).Files()
 	for path, f := range last.known.byPath { // a manifest that was moved away names no files
 		query.Paths[path] = f.Object
 	}

@@ -183,7 +183,7 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	record.Command = command
 	runErr := p.attempt(ctx, step, on, &record)
 	record.Took = p.Recorder.Now() - record.At
-	record.DataVanished = p.Site.Hosts.DataVanished(ctx, record.Host)
+	record.DataVanished = p.Site.Disks.Vanished(ctx, record.Host)
 	cut := runErr != nil && errors.Is(context.Cause(ctx), errCut) && !errors.Is(runErr, harness.ErrAgentLost)
 	if cut {
 		runErr, record.Output.ExitCode = errCut, 0

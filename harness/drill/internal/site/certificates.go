@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -15,66 +16,21 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 )
 
 // Root is the user, and the common name, of an operator who may do everything.
 const Root = "root"
 
-// Certificates are the cluster's authority and what we present as its client.
+// Certificates are the cluster's authority, and our certificates as its client. The site's Provider makes them.
 type Certificates struct {
 	cluster   *Cluster
-	backups   *backups.Backups // where the bundle is kept
-	authority *pki.Authority   // nil: the cluster has neither TLS nor real hosts
-	TLS       *tls.Config      // ours; nil: clients do not use TLS
-	AppTLS    *tls.Config      // of a client that logs in; nil: the cluster has no authentication
+	Authority *pki.Authority // nil: no host has certificates
+	TLS       *tls.Config    // ours; nil: clients do not use TLS
+	AppTLS    *tls.Config    // of a client that logs in; nil: the cluster has no authentication
 }
 
-// Create makes the cluster's authority, and the certificates by which we are its clients. Where
-// the site has a bundle of certificates it keeps the authority with the backups, as RKE does:
-// a restore issues new certificates for the hosts with it.
-func (c *Certificates) Create(ctx context.Context, drillID string) error {
-	if c.cluster.Layout != nil {
-		return c.createReal(drillID)
-	}
-	if c.cluster.Given.TLS == (harness.TLSFiles{}) {
-		return nil
-	}
-	now := time.Now()
-	authority, err := pki.New("etcd of "+drillID, now)
-	if err != nil {
-		return err
-	}
-	c.authority = authority
-	if c.TLS, err = c.client(c.commonName()); err != nil {
-		return err
-	}
-	if c.cluster.Given.Auth {
-		if c.AppTLS, err = c.client("firedrill"); err != nil {
-			return err
-		}
-	}
-	if c.backups.Job.Bundle == "" {
-		return nil
-	}
-	at := c.cluster.Given.TLS
-	return c.backups.KeepBundle(ctx, func(w io.Writer) error {
-		return pki.WriteBundle(w, []pki.File{
-			pki.NewFile(inBundle(at.CA), authority.CertPEM()), pki.NewFile(inBundle(at.CAKey), authority.KeyPEM()),
-		})
-	})
-}
-
-func (c *Certificates) client(name string) (*tls.Config, error) {
-	issued, err := c.authority.IssueClient(name, time.Now())
-	if err != nil {
-		return nil, err
-	}
-	return c.authority.ClientConfig(issued)
-}
-
-// commonName is that of our own certificate and of an operator's.
-func (c *Certificates) commonName() string {
+// CommonName returns the common name of our own certificate and of an operator's.
+func (c *Certificates) CommonName() string {
 	if c.cluster.Given.Auth {
 		return Root
 	}
@@ -87,31 +43,15 @@ func (c *Certificates) OperatorFiles() (ca, cert, key []byte, err error) {
 	if c.TLS == nil {
 		return nil, nil, nil, nil
 	}
-	issued, err := c.authority.IssueClient(c.commonName(), time.Now())
+	issued, err := c.Authority.IssueClient(c.CommonName(), time.Now())
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	return c.authority.CertPEM(), issued.CertPEM(), issued.KeyPEM(), nil
+	return c.Authority.CertPEM(), issued.CertPEM(), issued.KeyPEM(), nil
 }
 
-// certify makes a host's certificates and puts them on its disk.
-func (hs *Hosts) certify(ctx context.Context, h harness.Host) error {
-	c := hs.certificates
-	if m, ok := hs.cluster.Member(h.Name()); ok {
-		paths, err := c.issueToReal(ctx, m, h)
-		if err != nil {
-			return err
-		}
-		return hs.GiveToEtcd(ctx, h, paths...)
-	}
-	if c.authority == nil {
-		return nil
-	}
-	return c.issue(ctx, c.authority, h)
-}
-
-// issue makes certificates for the addresses by which other hosts, and we, reach a host's etcd.
-func (c *Certificates) issue(ctx context.Context, by *pki.Authority, h harness.Host) error {
+// Issue makes certificates for the addresses by which other hosts, and we, reach a host's etcd.
+func (c *Certificates) Issue(ctx context.Context, by *pki.Authority, h harness.Host) error {
 	reached, _, err := net.SplitHostPort(h.ClientAddress())
 	if err != nil {
 		return fmt.Errorf("issue certificates to %s: %w", h.Name(), err)
@@ -140,6 +80,20 @@ func (c *Certificates) issue(ctx context.Context, by *pki.Authority, h harness.H
 		}
 	}
 	return nil
+}
+
+// Verify returns an error unless a server's certificate is valid, from the cluster's authority, and for this name; "": any.
+func (c *Certificates) Verify(chain []*x509.Certificate, name string) error {
+	_, err := chain[0].Verify(x509.VerifyOptions{Roots: c.TLS.RootCAs, DNSName: name}) // the authority allows no intermediates
+	return err
+}
+
+// WriteBundle writes a bundle with the authority's certificate and key.
+func (c *Certificates) WriteBundle(w io.Writer) error {
+	at := c.cluster.Given.TLS
+	return pki.WriteBundle(w, []pki.File{
+		pki.NewFile(inBundle(at.CA), c.Authority.CertPEM()), pki.NewFile(inBundle(at.CAKey), c.Authority.KeyPEM()),
+	})
 }
 
 // inBundle is the path in a bundle of what lies at a path on hosts.

@@ -56,6 +56,14 @@ func (s *Site) Announce(ctx context.Context, hosts []string) error {
 	return nil
 }
 
+// Misdirect points the clients at an endpoint that is no host's, until the next Announce.
+func (s *Site) Misdirect(endpoint string) error {
+	if clients, _ := s.users(); clients != nil {
+		return clients.Announce([]string{endpoint})
+	}
+	return nil
+}
+
 // RestartClients restarts the components that long-lived clients stand for.
 func (s *Site) RestartClients(ctx context.Context) error {
 	clients, k := s.users()
@@ -85,8 +93,7 @@ func (s *Site) followProcess(e harness.HostEvent) {
 		return
 	}
 	switch {
-	// On a real host a second etcd may have ended, with which somebody looked into a backup.
-	case e.Kind == harness.EtcdStarted, e.Kind == harness.EtcdExited && s.Cluster.Layout != nil:
+	case e.Kind == harness.EtcdStarted, e.Kind == harness.EtcdExited && s.Provider.Member(e.Host).SharesHost:
 		clients.WatchMember(e.Host, s.Hosts.Reached(e.Host))
 	case e.Kind == harness.EtcdExited, e.Kind == harness.HostUnpowered, e.Kind == harness.HostDestroyed:
 		clients.UnwatchMember(e.Host)

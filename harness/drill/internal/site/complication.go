@@ -2,14 +2,10 @@ package site
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
-	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -26,7 +22,7 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c har
 		c.Backup = kept[0].Name
 		c.Text, err = s.spoil(ctx, name, kept[0])
 	} else {
-		on := s.Hosts.on(ctx)
+		on := s.Hosts.PoweredOn(ctx)
 		if len(on) == 0 {
 			c.Text = "no host is on"
 			return c, nil
@@ -42,11 +38,6 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c har
 	s.Recorder.AddFault(harness.FaultRecord{Fault: c.Text, By: "complication", Hosts: hit, At: begun, Took: c.At - begun})
 	s.Recorder.Say(harness.FaultEvent, "", "complication: %s", c.Text)
 	return c, nil
-}
-
-// on returns the hosts of the cluster that are on. Spare hosts are none of them.
-func (hs *Hosts) on(ctx context.Context) []harness.Host {
-	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool { return !slices.Contains(hs.cluster.Initial, h.Name()) || IsOff(ctx, h) })
 }
 
 // victim chooses the last host, because a recovery that goes from host to host has changed the others by then. After a
@@ -68,13 +59,10 @@ func (s *Site) spoil(ctx context.Context, name harness.Complication, newest harn
 		text = fmt.Sprintf("is cut off after %s of %s bytes", words.Number(size), words.Number(newest.Bytes))
 		script, err = fmt.Sprint("truncate --no-create --size ", size), s.Backups.Truncate(ctx, newest, size)
 	}
-	file := newest.Name
-	if layout := s.Cluster.Layout; layout != nil && err == nil {
-		file = layout.Backup // a host whose disk is full may lack it
-		err = errors.Join(parallel.Map(append(s.Hosts.on(ctx), s.Hosts.workstation), func(h harness.Host) error {
-			return supervisor.Run(ctx, h, script+" "+words.Quote(file))
-		})...)
+	if err != nil {
+		return "", err
 	}
+	file, err := s.Provider.SpoilCopies(ctx, newest, script)
 	return fmt.Sprintf("the newest backup, %s, %s", file, text), err
 }
 
@@ -84,5 +72,5 @@ func (s *Site) hamper(ctx context.Context, name harness.Complication, h harness.
 		_, err = fault.FillDisk{Who: harness.Hosts(h.Name())}.Inject(ctx, strike{site: s})
 		return fmt.Sprintf("the disk of %s is full", h.Name()), err
 	}
-	return h.Name() + " cannot be reached", s.Hosts.CutOff(ctx, h)
+	return h.Name() + " cannot be reached", s.CutOff(ctx, h)
 }

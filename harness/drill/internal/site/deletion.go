@@ -6,12 +6,15 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 )
 
 // preparer is a Fault that needs keys of its own in every backup.
 type preparer interface {
 	Prepare(context.Context, harness.Strike) error
 }
+
+var _ preparer = fault.DeletePrefix{}
 
 // PrepareFaults lets faults write their keys, before the first backup is taken.
 func (s *Site) PrepareFaults(ctx context.Context, faults []harness.Fault) error {
@@ -30,5 +33,5 @@ func (s strike) SetDeletion(d harness.Deletion) { s.site.Recorder.SetDeletion(d)
 
 // FetchBefore puts a backup on a host: see backups.BringBefore. harness.FetchBackupBefore calls it.
 func (s *Site) FetchBefore(ctx context.Context, on harness.Host, path string, before time.Time, back int) (string, error) {
-	return s.Backups.BringBefore(ctx, on.Name(), before, back, func(file string) error { return s.upload(ctx, on, path, 0o600, file) })
+	return s.Backups.BringBefore(ctx, on.Name(), before, back, func(file string) error { return s.Upload(ctx, on, path, 0o600, file) })
 }

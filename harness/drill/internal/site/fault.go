@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 )
 
 // Inject applies a fault, records it, and returns the hosts that it damaged. by is who ordered it, "" for the scenario.
@@ -44,7 +45,12 @@ type strike struct {
 	initialOnly bool
 }
 
-var _ harness.WitnessCounter = strike{}
+var (
+	_ harness.WitnessCounter    = strike{}
+	_ optional.DeletionRecorder = strike{}
+	_ optional.Expirer          = strike{}
+	_ optional.Mover            = strike{}
+)
 
 func (s strike) Render(text, on string) (string, error) { return s.site.Hosts.Render(text, on) }
 func (s strike) AwaitBackup(ctx context.Context) error  { return s.site.Backups.AwaitAnother(ctx) }

@@ -1,10 +1,9 @@
 package site
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 )
 
 // Render renders a text for the host that it runs on ("": the operator's machine), with what is known there.
@@ -32,25 +31,12 @@ func (hs *Hosts) Flags(host string) (flags []string, ok bool) {
 	return flags, ok
 }
 
-// initialFlags returns the flags that a host's etcd has when the cluster is first created.
-func (hs *Hosts) initialFlags(name string) []string {
-	if m, ok := hs.cluster.Member(name); ok {
-		return realFlags(m)
-	}
-	hs.mu.Lock()
-	defer hs.mu.Unlock()
-	peer, client := hs.templates.Peers[name], hs.templates.Clients[name]
-	among, state := hs.cluster.Initial, "new"
-	if at := slices.Index(among, name); at >= 0 && hs.cluster.Given.Grown {
-		among = among[:at+1]
-		if at > 0 {
-			state = "existing"
-		}
-	}
-	initial := make([]string, 0, len(among))
-	for _, h := range among {
-		initial = append(initial, h+"="+hs.templates.Peers[h])
-	}
-	flags := harness.BirthFlags(name, peer, client, strings.Join(initial, ","), state, hs.templates.Token)
-	return harness.ChangeFlags(append(flags, hs.cluster.Given.TLS.Flags()...), hs.cluster.Args...)
+// DataDir returns where a host was given its data. A recovery may move them: harness.EtcdState has their present place.
+func (hs *Hosts) DataDir(host string) disks.DataDir {
+	flags, _ := hs.Flags(host)
+	config := etcdconfig.Of(append([]string{"data-dir=" + harness.DataDir}, flags...))
+	return disks.DataDir{Dir: config.Path("data-dir"), DB: config.Path("data-dir") + "/member/snap/db", WAL: config.WALDir()}
 }
+
+// Etcdutl returns the program that reads and restores snapshots on the hosts.
+func (hs *Hosts) Etcdutl() string { return hs.installed.Etcdutl }

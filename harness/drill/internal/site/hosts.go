@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -18,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -31,30 +28,25 @@ type Hosts struct {
 	recorder     *record.Recorder
 	cluster      *Cluster
 	certificates *Certificates
+	provider     Provider
 	rack         harness.Rack
+	installed    Installation
 	over         atomic.Bool // the hosts are being removed
-	watched      sync.Map    // a harness.DataCopy by host: see DataVanished
 
-	workstation   realhost.Host               // is set when workstationUp has returned
-	workstationUp func(context.Context) error // nil: there is no workstation
-	noEtcdutl     bool                        // the hosts have an etcd before 3.5
-
-	mu          sync.Mutex                          // guards the rest
-	byName      map[string]harness.Host             // nil: the host of this name is gone
-	reached     map[string]string                   // where its etcd is, or was, reached from here
-	moves       map[string]addressChange            // of the hosts that got a new address
-	templates   harness.Desk                        // URLs and flags, and the facts that steps have printed
-	forGood     map[harness.Host]bool               // they are off, and no power brings them back
-	unreachable map[harness.Host][]harness.DataCopy // see CutOff
-	spares      []string                            // clean hosts for a manual recovery
-	background  []func()                            // each ends some work, and waits for it
+	mu          sync.Mutex               // guards the rest
+	byName      map[string]harness.Host  // nil: the host of this name is gone
+	reached     map[string]string        // where its etcd is, or was, reached from here
+	moves       map[string]AddressChange // of the hosts that got a new address
+	templates   harness.Desk             // URLs and flags, and the facts that steps have printed
+	forGood     map[harness.Host]bool    // they are off, and no power brings them back
+	unreachable map[harness.Host]bool    // see Site.CutOff
 }
 
 func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates) *Hosts {
 	return &Hosts{
 		recorder: recorder, cluster: of, certificates: certificates,
 		byName: map[string]harness.Host{}, reached: map[string]string{}, forGood: map[harness.Host]bool{},
-		moves: map[string]addressChange{}, unreachable: map[harness.Host][]harness.DataCopy{},
+		moves: map[string]AddressChange{}, unreachable: map[harness.Host]bool{},
 		templates: harness.Desk{
 			Token: cmp.Or(of.Given.Token, "etcd-cluster"), TLS: of.Given.TLS,
 			Peers: map[string]string{}, Clients: map[string]string{}, Flags: map[string][]string{}, Known: map[string]string{},
@@ -72,17 +64,16 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 		return err
 	}
 	for _, name := range hs.cluster.Initial {
-		hs.templates.Flags[name] = hs.initialFlags(name)
+		hs.templates.Flags[name] = hs.provider.InitialFlags(name)
 	}
-	if err := hs.Everywhere(ctx, hs.certify); err != nil {
+	if err := hs.Everywhere(ctx, hs.provider.Certify); err != nil {
 		return err
 	}
-	if rack, isReal := hs.rack.(realhost.Rack); isReal {
-		if err := hs.introduce(ctx); err != nil {
-			return err
-		}
-		hs.startWorkstation(ctx, rack)
+	if hs.installed, err = hs.provider.Install(ctx, hs.rack); err != nil {
+		return err
 	}
+	hs.templates.TLS = hs.installed.TLS
+	maps.Copy(hs.templates.Known, hs.installed.Known)
 	hs.recorder.Mark(harness.Provisioned)
 	hs.recorder.SayRoutine(harness.DrillEvent, "", "%s up on the %s runtime", words.Count(len(hs.cluster.Initial), "host"), rt.Name())
 	return nil
@@ -98,8 +89,8 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 	if !harness.ValidHostName(name) {
 		return fmt.Errorf("%w: order host %q: a name is lower-case letters, digits and -", ErrMistake, name)
 	}
-	if _, ok := hs.cluster.Member(name); !ok && hs.cluster.Layout != nil {
-		return fmt.Errorf("%w: order host %s: the real hosts of this cluster are %s", ErrMistake, name, words.And(hs.cluster.Initial))
+	if err := hs.provider.CheckNewHost(name); err != nil {
+		return fmt.Errorf("%w: order host %s: %w", ErrMistake, name, err)
 	}
 	if h := hs.Named(name); h != nil {
 		if hs.recorder.Evidence().Interruption != nil && hs.MayPowerOn(h) == nil {
@@ -116,7 +107,7 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 		}
 		return err
 	}
-	flags := hs.initialFlags(name)
+	flags := hs.provider.InitialFlags(name)
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	hs.templates.Flags[name] = flags
@@ -140,19 +131,11 @@ func (hs *Hosts) provision(ctx context.Context, name string) error {
 // noteAddresses notes a host under its name, with its URLs.
 func (hs *Hosts) noteAddresses(h harness.Host) {
 	name := h.Name()
+	peer, client := hs.provider.URLs(h)
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	hs.byName[name], hs.reached[name] = h, h.ClientAddress()
-	if m, ok := hs.cluster.Member(name); ok {
-		if address, err := netip.ParseAddr(h.PeerAddress()); err == nil {
-			m = m.At(address)
-		}
-		hs.templates.Peers[name], hs.templates.Clients[name] = m.PeerURL, m.ClientURL
-		return
-	}
-	scheme := hs.cluster.Given.TLS.Scheme()
-	hs.templates.Peers[name] = fmt.Sprintf("%s://%s:%d", scheme, h.PeerAddress(), harness.PeerPort)
-	hs.templates.Clients[name] = fmt.Sprintf("%s://%s:%d", scheme, h.PeerAddress(), harness.ClientPort)
+	hs.templates.Peers[name], hs.templates.Clients[name] = peer, client
 }
 
 // TearDown removes the hosts. With keep, those stay that can outlive the drill.
@@ -160,12 +143,7 @@ func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 	if hs.rack == nil {
 		return nil
 	}
-	hs.mu.Lock()
-	background := hs.background
-	hs.mu.Unlock()
-	for _, end := range background {
-		end()
-	}
+	hs.provider.Close()
 	if !keep {
 		hs.recorder.Quiet()
 		hs.recorder.SayRoutine(harness.DrillEvent, "", "the drill is over: its hosts are removed")
@@ -179,8 +157,8 @@ func (hs *Hosts) HowToEnter() (how []string) {
 	for _, h := range hs.Present() {
 		how = append(how, hs.rack.HowToEnter(h.Name()))
 	}
-	if hs.workstationUp != nil {
-		how = append(how, hs.rack.HowToEnter(realhost.Workstation))
+	for _, name := range hs.installed.OtherMachines {
+		how = append(how, hs.rack.HowToEnter(name))
 	}
 	return how
 }
@@ -214,6 +192,11 @@ func (hs *Hosts) EverKnown() []string {
 	defer hs.mu.Unlock()
 	later := slices.Sorted(maps.Keys(hs.byName))
 	return append(slices.Clone(hs.cluster.Initial), slices.DeleteFunc(later, func(name string) bool { return slices.Contains(hs.cluster.Initial, name) })...)
+}
+
+// PoweredOn returns the hosts of the cluster that are on. Spare hosts are none of them.
+func (hs *Hosts) PoweredOn(ctx context.Context) []harness.Host {
+	return slices.DeleteFunc(hs.Present(), func(h harness.Host) bool { return !slices.Contains(hs.cluster.Initial, h.Name()) || IsOff(ctx, h) })
 }
 
 // Running returns the hosts whose etcd runs.
@@ -259,43 +242,4 @@ func (hs *Hosts) Reached(host string) string {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	return hs.reached[host]
-}
-
-// Evidence returns where each host's etcd is reached, and what is wrong with its manifests.
-func (hs *Hosts) Evidence(ctx context.Context) []harness.SiteHost {
-	hosts := []harness.SiteHost{}
-	var running []harness.Host
-	for _, name := range hs.EverKnown() {
-		change := hs.moved(name)
-		is := harness.SiteHost{Host: name, FormerAddress: change.from, NewAddress: change.to}
-		is.PeerURL, is.ClientURL = hs.URLs(name)
-		if m, ok := hs.cluster.Member(name); ok {
-			is.Member, is.Names = m.Name, strings.Join(namesOf(m, hs.Named(name)), " ")
-		}
-		if h := hs.Named(name); h != nil {
-			state, err := h.Etcd(ctx) // one that is off runs nothing
-			hs.NoteLost(h, err)
-			if err == nil {
-				running = append(running, h)
-			}
-			is.Problem, is.ProblemKind, is.ByHand = state.Problem, state.ProblemKind, state.ByHand
-			if h, ok := h.(harness.Impairable); ok {
-				for _, i := range h.Impairments() {
-					if text, err := hs.inForce(ctx, name, state, i); err != nil {
-						is.DiskError = err.Error()
-					} else if text != "" {
-						is.Impairments = strings.TrimPrefix(is.Impairments+"; "+text, "; ")
-					}
-				}
-			}
-		}
-		hosts = append(hosts, is)
-	}
-	files := parallel.Map(running, func(h harness.Host) string { return etcHosts(ctx, h) })
-	for i, is := range hosts {
-		if h := hs.Named(is.Host); h != nil {
-			hosts[i].Aliases = strings.Join(commonNames(files, h.PeerAddress()), " ")
-		}
-	}
-	return hosts
 }

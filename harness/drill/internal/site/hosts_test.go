@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
@@ -48,4 +49,17 @@ func TestNewHostsStartConcurrently(t *testing.T) {
 			t.Errorf("a host that exists is ordered: %v", err)
 		}
 	})
+}
+
+func TestDataDirFollowsTheFlags(t *testing.T) {
+	later := sitetest.New("m2")
+	later.Takes = time.Nanosecond
+	s := sitetest.Build(t, 0, sitetest.New("m1"), later)
+	s.Cluster.Args = []string{"data-dir=/data", "wal-dir=/fast/wal"}
+	if err := s.Provision(t.Context(), "m2"); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := s.Hosts.DataDir("m2"), (disks.DataDir{Dir: "/data", DB: "/data/member/snap/db", WAL: "/fast/wal"}); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
 }

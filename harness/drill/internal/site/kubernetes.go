@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // Kubernetes is the control plane that runs on the cluster.
@@ -21,6 +23,8 @@ type Kubernetes interface {
 	// SwitchAPIServer starts kube-apiserver and waits until it answers, or ends it.
 	SwitchAPIServer(ctx context.Context, on bool) error
 }
+
+var _ harness.Controllers = (*Site)(nil)
 
 // SetKubernetes says which control plane there is; nil: none.
 func (s *Site) SetKubernetes(k Kubernetes) {

@@ -10,23 +10,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 )
 
-// Pace returns the pace of the members when the cluster is created.
-func (c *Cluster) Pace() pace.Pace {
-	members := make([][]string, len(c.Initial))
-	for i, host := range c.Initial {
-		members[i] = c.Args
-		if m, ok := c.Member(host); ok {
-			members[i] = m.Flags
-		}
-	}
-	return pace.Of(members...)
-}
-
 // Pace returns the slowest pace that the members were seen to have.
 func (s *Site) Pace() pace.Pace {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.Cluster.Pace().Slowest(s.recoveredPace)
+	return s.Cluster.Pace.Slowest(s.recoveredPace)
 }
 
 // ReadPace reads the settings with which the members run, because a recovery may have changed them or added members.

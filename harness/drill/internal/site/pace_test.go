@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 )
 
 // reconfigured is a host whose etcd runs with other settings than at its first start.
@@ -30,7 +31,8 @@ func TestLimitsFollowTheSettingsBeforeAndAfterTheRecovery(t *testing.T) {
 		}
 	}
 	expect("with the defaults", 0)
-	s.Cluster.Args = []string{"feature-gates=InitialCorruptCheck=true"}
+	checking := []string{"feature-gates=InitialCorruptCheck=true"}
+	s.Cluster.Pace = pace.Of(checking, checking)
 	expect("with the initial check", 7*time.Second)
 	s.ReadPace(t.Context())
 	expect("after the recovery has raised an election timeout", (7+16)*time.Second)

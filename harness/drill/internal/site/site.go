@@ -8,14 +8,15 @@ import (
 	"fmt"
 	"os"
 	"sync"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -23,15 +24,15 @@ import (
 // ledger.
 type Site struct {
 	Cluster      *Cluster
+	Provider     Provider
 	Hosts        *Hosts
+	Disks        *disks.Searcher
 	Certificates *Certificates
 	Backups      *backups.Backups
 	Recorder     *record.Recorder
 
 	Runbook func(ctx context.Context, path string) (harness.Output, error) // runs the user's program; nil without a runbook
 	Team    func(ctx context.Context) (harness.Output, error)              // waits for the team; nil outside a game day
-
-	placed map[string]string // the paths of the backups on real hosts, by name: see PlaceBackup
 
 	mu         sync.Mutex // guards the rest
 	clients    Clients    // nil: no client has begun yet, or all have ended
@@ -46,7 +47,7 @@ type Cluster struct {
 	Initial   []string          // names of its hosts
 	Args      []string          // etcd's flags beside the usual ones, without dashes
 	Faultable harness.Faultable // of every host
-	Layout    *layout.Cluster   // of real hosts; nil: they are the runtime's own
+	Pace      pace.Pace         // by the members' settings
 }
 
 // ErrMistake is wrapped by errors of what no site could do: the procedure's failure, and not
@@ -54,16 +55,14 @@ type Cluster struct {
 var ErrMistake = errors.New("this is not possible")
 
 // New returns a site without hosts.
-func New(recorder *record.Recorder, of Cluster, job harness.BackupJob) *Site {
+func New(recorder *record.Recorder, of Cluster, job harness.BackupJob, newProvider func(*Site) Provider) *Site {
 	s := &Site{Recorder: recorder, Cluster: &of, Certificates: &Certificates{cluster: &of}}
 	s.Hosts = newHosts(recorder, s.Cluster, s.Certificates)
 	s.Hosts.Listeners = append(s.Hosts.Listeners, s.followProcess)
 	s.Backups = backups.New(recorder, s.Hosts, job)
-	if of.Layout != nil && job.Every > 0 {
-		// On real hosts a backup takes more than a second, so a shorter interval would keep a core busy.
-		s.Backups.AnyAge, s.Backups.Job.Every = true, max(job.Every, 3*time.Second)
-	}
-	s.Certificates.backups = s.Backups
+	s.Provider = newProvider(s)
+	s.Hosts.provider = s.Provider
+	s.Disks = disks.New(recorder, s.Hosts, s.Provider)
 	return s
 }
 
@@ -76,12 +75,25 @@ func (s *Site) ProvisionAll(ctx context.Context, names []string) error {
 	return cmp.Or(parallel.Map(names, func(name string) error { return s.Provision(ctx, name) })...)
 }
 
-// Fetch puts a backup on a host: see backups.Bring.
-func (s *Site) Fetch(ctx context.Context, on harness.Host, path string, back int) (string, error) {
-	return s.Backups.Bring(ctx, on.Name(), back, func(file string) error { return s.upload(ctx, on, path, 0o600, file) })
+// OrderNew orders a clean host for a manual recovery. It comes with certificates, as a machine
+// does that somebody installed, unless the site keeps a bundle to make them with.
+func (s *Site) OrderNew(ctx context.Context, name string) error {
+	if err := s.Provision(ctx, name); err != nil {
+		return err
+	}
+	if s.Backups.Job.Bundle != "" {
+		return nil
+	}
+	return s.Provider.Certify(ctx, s.Hosts.Named(name))
 }
 
-func (s *Site) upload(ctx context.Context, on harness.Host, path string, mode os.FileMode, file string) error {
+// Fetch puts a backup on a host: see backups.Bring.
+func (s *Site) Fetch(ctx context.Context, on harness.Host, path string, back int) (string, error) {
+	return s.Backups.Bring(ctx, on.Name(), back, func(file string) error { return s.Upload(ctx, on, path, 0o600, file) })
+}
+
+// Upload copies a local file to a host.
+func (s *Site) Upload(ctx context.Context, on harness.Host, path string, mode os.FileMode, file string) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err
@@ -106,7 +118,7 @@ func (s *Site) FetchBundle(ctx context.Context, on harness.Host, path string) (s
 	if err != nil {
 		return "", err
 	}
-	if err := s.upload(ctx, on, path, 0o600, file); err != nil {
+	if err := s.Upload(ctx, on, path, 0o600, file); err != nil {
 		return "", err
 	}
 	return fmt.Sprintf("%s: %s", s.Backups.Job.Bundle, words.Count(len(files), "file")), nil
@@ -123,11 +135,17 @@ func (s *Site) Certify(ctx context.Context, on harness.Host, path string) (strin
 	if err != nil {
 		return "", err
 	}
-	if err := s.Certificates.issue(ctx, authority, on); err != nil {
+	if err := s.Certificates.Issue(ctx, authority, on); err != nil {
 		s.Hosts.NoteLost(on, err)
 		return "", err
 	}
 	return "certificates of the bundle's authority: " + s.Cluster.Given.TLS.CA + ", " + s.Cluster.Given.TLS.Cert, nil
+}
+
+// Rejoin starts the etcd of a real host as a member that was added to the cluster. The procedures in recovery call it.
+func (s *Site) Rejoin(ctx context.Context, on harness.Host) error {
+	flags, _ := s.Hosts.Flags(on.Name())
+	return supervisor.Start(ctx, on, flags, "initial-cluster="+etcdconfig.Of(flags).Get("initial-cluster"), "initial-cluster-state=existing")
 }
 
 // Execute runs the user's program.

@@ -3,9 +3,12 @@ package site
 import (
 	"context"
 	"fmt"
+	"path"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -14,24 +17,34 @@ const leastFree = 10
 
 // inForce describes an impairment, or returns "" if it does not affect the host's etcd. A capacity does so only while the
 // disk is nearly full. The error says why the disk could not be measured.
-func (hs *Hosts) inForce(ctx context.Context, host string, etcd harness.EtcdState, i harness.Impairment) (string, error) {
-	if i.Disk != nil && !hs.usesFaultyDisk(host, etcd) {
+func (s *Site) inForce(ctx context.Context, host string, etcd harness.EtcdState, i harness.Impairment) (string, error) {
+	if i.Disk != nil && !usesFaultyDisk(s.Hosts.DataDir(host).Dir, etcd) {
 		return "", nil
 	}
-	meter, ok := hs.Named(host).(diskspace.Meter)
+	meter, ok := s.Hosts.Named(host).(diskspace.Meter)
 	if !ok || i.Disk == nil || i.Disk.Capacity == 0 {
 		return i.Text, nil
 	}
 	space, err := meter.DiskSpace(ctx)
-	hs.NoteLost(hs.Named(host), err)
+	s.Hosts.NoteLost(s.Hosts.Named(host), err)
 	if free := space.Capacity - space.Used; err == nil && 100*free < leastFree*space.Capacity {
 		return fmt.Sprintf("%s has only %s of %s free, and needs %d%%", space.Mount, words.Bytes(free), words.Bytes(space.Capacity), leastFree), nil
 	}
 	return "", err
 }
 
+// usesFaultyDisk reports whether an etcd may have data on the disk that faults apply to. On a real host whose data were
+// not below harness.DiskMount, that disk is their parent directory.
+func usesFaultyDisk(installedDir string, etcd harness.EtcdState) bool {
+	disk := harness.DiskMount + "/"
+	if !strings.HasPrefix(installedDir, disk) {
+		disk = path.Dir(installedDir) + "/"
+	}
+	return etcd.DataDir == "" || strings.HasPrefix(etcd.DataDir+"/", disk) || strings.HasPrefix(etcd.WALDir+"/", disk)
+}
+
 // FilledByFault reports whether a fault explains that there is no space on a host.
 func FilledByFault(h harness.Host) bool {
-	full, ok := h.(interface{ IsFull() bool })
+	full, ok := h.(optional.Fillable)
 	return ok && full.IsFull()
 }

@@ -39,7 +39,7 @@ func TestASmallDiskIsHealedOnlyIfItWasSeenToHaveRoom(t *testing.T) {
 	} {
 		m1 := sitetest.New("m1")
 		m1.Extended = &smallDisk{Host: m1, used: c.used, err: c.err}
-		ev := &harness.Evidence{Hosts: []string{"m1"}, Site: sitetest.Build(t, 0, m1).Hosts.Evidence(t.Context())}
+		ev := &harness.Evidence{Hosts: []string{"m1"}, Site: sitetest.Build(t, 0, m1).HostEvidence(t.Context())}
 		if got := (check.FaultsHealed{}).Judge(ev); got.Verdict != c.want {
 			t.Errorf("%d bytes used, error %v: got %+v, want %s", c.used, c.err, got, c.want)
 		}

@@ -8,35 +8,35 @@ import (
 )
 
 // CutOff powers a host off. No recovery may power it on until Reconnect.
-func (hs *Hosts) CutOff(ctx context.Context, h harness.Host) error {
-	copies := hs.search(ctx, h)
-	hs.mu.Lock()
-	hs.unreachable[h] = copies
-	hs.mu.Unlock()
+func (s *Site) CutOff(ctx context.Context, h harness.Host) error {
+	s.Disks.Remember(ctx, h)
+	s.Hosts.setCutOff(h, true)
 	return h.PowerOff(ctx)
 }
 
 // Reconnect powers a host on that was cut off.
-func (hs *Hosts) Reconnect(ctx context.Context, h harness.Host) error {
-	hs.mu.Lock()
-	delete(hs.unreachable, h)
-	hs.mu.Unlock()
+func (s *Site) Reconnect(ctx context.Context, h harness.Host) error {
+	s.Disks.Forget(h)
+	s.Hosts.setCutOff(h, false)
 	return h.PowerOn(ctx)
 }
 
-// isCutOff reports whether a host is cut off, and returns the copies that were on its disk then.
-func (hs *Hosts) isCutOff(h harness.Host) (copies []harness.DataCopy, is bool) {
+func (hs *Hosts) setCutOff(h harness.Host, is bool) {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
-	copies, is = hs.unreachable[h]
-	return copies, is
+	hs.unreachable[h] = is
+}
+
+func (hs *Hosts) isCutOff(h harness.Host) bool {
+	hs.mu.Lock()
+	defer hs.mu.Unlock()
+	return hs.unreachable[h]
 }
 
 // Reachable returns those of several hosts that an operator can start a script on. A single host is returned anyway, so
 // that the script fails there.
 func (hs *Hosts) Reachable(hosts []string) []string {
 	return slices.DeleteFunc(slices.Clone(hosts), func(name string) bool {
-		_, is := hs.isCutOff(hs.Named(name))
-		return is && len(hosts) > 1
+		return hs.isCutOff(hs.Named(name)) && len(hosts) > 1
 	})
 }

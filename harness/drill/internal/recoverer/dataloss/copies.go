@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
@@ -45,7 +47,7 @@ func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error
 	if path.Base(oldest) == "*.wal" {
 		return data{}, nil
 	}
-	heads, err := site.ReadHeads(ctx, h, at.DB, oldest)
+	heads, err := disks.ReadHeads(ctx, h, at.DB, oldest)
 	if err != nil || !heads.IsDatabase || !heads.LogWritten {
 		return data{}, err
 	}
@@ -59,11 +61,11 @@ func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool
 	least := m.known[h.Name()].revision
 	m.told.Unlock()
 	machines := []harness.Host{h}
-	if m.site.Cluster.Layout != nil {
-		workstation, err := m.site.Hosts.Workstation(ctx)
-		if err != nil {
-			return true
-		}
+	switch workstation, err := m.site.Provider.Workstation(ctx); {
+	case errors.Is(err, site.ErrNoWorkstation):
+	case err != nil:
+		return true
+	default:
 		machines = append(m.site.Hosts.Present(), workstation)
 	}
 	return slices.ContainsFunc(machines, func(on harness.Host) bool { return m.hasCopy(ctx, on, was, least, on.Name() != h.Name()) })
@@ -72,11 +74,11 @@ func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool
 // hasCopy reports whether a machine has a copy of the data that goes as far as this revision, or may have one in an
 // archive: nobody is blamed on a guess. The database of another host's own etcd is no copy: see loss.
 func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least int64, another bool) bool {
-	files, err := m.site.Hosts.DataFiles(ctx, h)
+	files, err := m.site.Disks.Files(ctx, h)
 	if err != nil {
 		return true
 	}
-	if slices.ContainsFunc(files, func(f site.DataFile) bool {
+	if slices.ContainsFunc(files, func(f disks.File) bool {
 		return f.Heads.IsArchive || f.Heads.Log == was.head || f.Heads.Database == was.db
 	}) {
 		return true
@@ -91,7 +93,7 @@ func (m *Detector) hasCopy(ctx context.Context, h harness.Host, was data, least 
 		if another && f.Path == own {
 			continue
 		}
-		if revision, err := m.site.Hosts.RevisionOf(ctx, h, f); err != nil || revision >= max(least, 1) {
+		if revision, err := m.site.Disks.RevisionOf(ctx, h, f); err != nil || revision >= max(least, 1) {
 			return true
 		}
 	}

@@ -9,12 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// prepare makes ready what an on-call engineer has: spare hosts, and a desk with the backups. Real hosts have neither.
-func (r *Recovery) prepare(ctx context.Context) error {
-	if r.site.Cluster.Layout != nil {
-		return nil
-	}
-	if err := r.site.Hosts.PrepareSpares(ctx); err != nil {
+// PrepareDesk orders the spare hosts, and makes a desk with the backups.
+func (r *Recovery) PrepareDesk(ctx context.Context) error {
+	if err := r.prepareSpares(ctx); err != nil {
 		return err
 	}
 	if err := r.OpenDesk(); err != nil {

@@ -122,12 +122,9 @@ func (a HostAPI) Kit(ctx context.Context, by string, to io.Writer) error {
 			return err
 		}
 	}
-	if a.site.Cluster.Layout != nil && a.recovery.Desk() == nil {
-		return fmt.Errorf("%w: a runbook on real hosts has no variables of the drill", site.ErrMistake)
-	}
 	desk := a.recovery.Desk()
 	if desk == nil {
-		return fmt.Errorf("%w: the recovery is over", site.ErrMistake)
+		return fmt.Errorf("%w: %s", site.ErrMistake, a.recovery.noDesk)
 	}
 	return json.NewEncoder(to).Encode(desk.Kit(a.recovery.facts(ctx, desk, a.socket, by)))
 }

@@ -49,7 +49,7 @@ func orderHosts(ctx context.Context, r *request) error {
 		if r.recovery.takes(name) {
 			continue
 		}
-		if err := r.site.Hosts.OrderNew(ctx, name); err != nil {
+		if err := r.site.OrderNew(ctx, name); err != nil {
 			return blameHarness(ctx, err)
 		}
 	}

@@ -79,7 +79,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	_, _ = outKept.Close(), errKept.Close() // a Clip takes everything
 	step.Took = a.recorder.Now() - step.At
 	recordEffects()
-	step.DataVanished = a.site.Hosts.DataVanished(ctx, host)
+	step.DataVanished = a.site.Disks.Vanished(ctx, host)
 	step.Input, step.InputDropped = fed.kept()
 	step.Input = a.recovery.redact(step.Input)
 	stdout, dropped := out.Kept()

@@ -33,6 +33,7 @@ type Recovery struct {
 	effects   *effects.Tracker
 
 	desk     atomic.Pointer[operator.Desk] // nil: not made yet, or gone
+	noDesk   string                        // why there is none
 	deskIdle <-chan struct{}               // closed when nothing runs at the desk any more
 	// interruption is nil unless a runbook runs that is to be interrupted.
 	interruption atomic.Pointer[interruption]
@@ -50,6 +51,7 @@ type Recovery struct {
 	name     string          // of callers who do not give their name
 	number   int             // of the last step
 	started  []string        // hosts where somebody started etcd and did not stop it since, in order
+	spares   []string        // clean hosts, used or not
 	taken    map[string]bool // spare hosts that were ordered
 	fetched  time.Duration   // when a backup was on a host; 0: not yet
 	restored time.Duration   // when an etcd was started with restored data; 0: not yet
@@ -57,15 +59,23 @@ type Recovery struct {
 
 // New returns a manual recovery. One step of the procedure runs a runbook, or waits for a team.
 func New(p *recoverer.Procedure) *Recovery {
-	r := &Recovery{procedure: p, site: p.Site, recorder: p.Recorder, effects: effects.New(p.Site)}
+	r := &Recovery{procedure: p, site: p.Site, recorder: p.Recorder, effects: effects.New(p.Site), noDesk: "the recovery is over"}
 	r.site.Hosts.Listeners = append(r.site.Hosts.Listeners, r.watch)
+	return r
+}
+
+// NewFromWorkstation returns a manual recovery that reaches the hosts by ssh. Its clients know all members from the
+// beginning.
+func NewFromWorkstation(p *recoverer.Procedure) *Recovery {
+	r := New(p)
+	r.announced, r.noDesk = true, "a runbook on real hosts has no variables of the drill"
 	return r
 }
 
 // Hooks returns the hooks that a runbook and a team have in common.
 func (r *Recovery) Hooks() recoverer.Hooks {
 	hooks := r.procedure.Hooks()
-	hooks.Prepare, hooks.Settle, hooks.Collected = r.prepare, r.settle, r.collected
+	hooks.Prepare, hooks.Settle, hooks.Collected = r.PrepareDesk, r.settle, r.collected
 	return hooks
 }
 
@@ -103,7 +113,7 @@ func (r *Recovery) End() {
 		r.recorder.MarkAt(harness.Restored, restored)
 	}
 	r.recorder.SortSteps()
-	r.site.Hosts.ReleaseSpares()
+	r.releaseSpares()
 }
 
 // step begins the record of a command.
@@ -170,9 +180,6 @@ func (r *Recovery) brought(host string, begun time.Duration, sum []byte) {
 // watch is called for each event on a host. Clients go where somebody started etcd; what its
 // supervisor starts by itself does not count.
 func (r *Recovery) watch(e harness.HostEvent) {
-	if r.site.Cluster.Layout != nil && e.Kind == harness.EtcdExited && e.Exit != nil && e.Exit.Asked {
-		r.stops(e.Host) // on other hosts, the command that stops etcd says so
-	}
 	if e.Kind != harness.EtcdStarted || e.Start == nil || !r.recorder.Marked(harness.Struck) {
 		return
 	}
@@ -215,7 +222,7 @@ func (r *Recovery) triedBeside(host string) bool {
 
 // starts is called when somebody started etcd on a host. Clients go to the hosts that were started like this, until
 // somebody announces others. While the old history goes on, they keep its members too, because those serve or may come
-// back by themselves. The clients of real hosts know all members from the beginning.
+// back by themselves.
 func (r *Recovery) starts(ctx context.Context, host string) error {
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
@@ -228,7 +235,7 @@ func (r *Recovery) starts(ctx context.Context, host string) error {
 	}
 	started := slices.Clone(r.started)
 	r.mu.Unlock()
-	if r.announced || r.site.Cluster.Layout != nil {
+	if r.announced {
 		return nil
 	}
 	if !r.HasReplaced() {
@@ -265,22 +272,4 @@ func (r *Recovery) stops(host string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.started = slices.DeleteFunc(r.started, func(name string) bool { return name == host })
-}
-
-// takes reports whether a host is a spare one that nobody ordered yet, and takes it.
-func (r *Recovery) takes(name string) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if !slices.Contains(r.site.Hosts.Spares(), name) || r.taken[name] {
-		return false
-	}
-	r.taken[name] = true
-	return true
-}
-
-// Unused returns the spare hosts that nobody ordered, or started etcd on.
-func (r *Recovery) Unused() []string {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.DeleteFunc(r.site.Hosts.Spares(), func(name string) bool { return r.taken[name] || slices.Contains(r.started, name) })
 }

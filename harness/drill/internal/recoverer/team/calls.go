@@ -11,23 +11,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // calls is the host API as the team of a game day gets it.
 type calls struct {
-	api         manual.HostAPI
-	state       *state
-	workstation *workstation.Workstation // nil: the hosts are not real ones
+	api   manual.HostAPI
+	state *state
+	seat  seat
 }
 
 // handlers carry out the operations that work only on a game day.
 var handlers = map[string]func(context.Context, request) error{
 	bastion.Join:    func(ctx context.Context, r request) error { return r.calls.join(ctx, r.args[0], r.streams) },
 	bastion.Shell:   runShell,
-	bastion.Resize:  func(ctx context.Context, r request) error { return r.atWorkstation(ctx, resizeTerminal) },
+	bastion.Resize:  func(ctx context.Context, r request) error { return r.runScript(ctx, resizeTerminal) },
 	bastion.Notice:  func(_ context.Context, r request) error { return r.calls.state.Notice(r.by) },
 	bastion.Done:    func(_ context.Context, r request) error { return r.calls.state.Done(r.by) },
 	bastion.Leave:   func(_ context.Context, r request) error { return r.calls.state.Leave(r.by) },
@@ -52,16 +51,16 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	if err := checkName(by); err != nil {
 		return 0, &bastion.Refusal{Err: err}
 	}
-	if c.Verb == bastion.Env && t.workstation != nil {
-		return 0, bastion.Refuse("real hosts have no variables of the drill: reach the hosts by their names")
+	if err := t.seat.admit(c); err != nil {
+		return 0, err
 	}
 	handle := handlers[c.Verb]
 	if handle == nil {
 		if err := t.state.admit(ctx, c); err != nil {
 			return 0, err
 		}
-		if code, err = t.api.Do(ctx, c, s); err == nil && c.Verb == bastion.New && t.workstation != nil {
-			err = t.workstation.Equip(ctx)
+		if code, err = t.api.Do(ctx, c, s); err == nil && c.Verb == bastion.New {
+			err = t.seat.equipNewHost(ctx)
 		}
 		return code, err
 	}

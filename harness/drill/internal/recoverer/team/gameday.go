@@ -15,10 +15,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/dataloss"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -26,9 +26,10 @@ import (
 // Plan is what a game day is about.
 type Plan struct {
 	Scenario  harness.Scenario
-	Surprise  bool          // the team does not know the scenario
-	Quiet     time.Duration // from the opening to the strike
-	StepNames []string      // the steps of the documented procedure, for the facilitator
+	Layout    *layout.Cluster // of real hosts; nil: the team works at a desk
+	Surprise  bool            // the team does not know the scenario
+	Quiet     time.Duration   // from the opening to the strike
+	StepNames []string        // the steps of the documented procedure, for the facilitator
 	// Open tells people that they may come; see drill.GameDay.
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 	// WriteReport writes the after-action report and returns its path; nil: no report is written.
@@ -37,6 +38,7 @@ type Plan struct {
 
 // GameDay is a recovery by a team.
 type GameDay struct {
+	seat      seat
 	recovery  *manual.Recovery
 	procedure *recoverer.Procedure
 	site      *site.Site
@@ -49,8 +51,6 @@ type GameDay struct {
 	server    *bastion.Server
 	served    chan error // how the bastion ended
 
-	workstation *workstation.Workstation // nil: the hosts are not real ones, or the game day is not open yet
-
 	watchers    sync.WaitGroup  // look at the cluster
 	watching    context.Context // ends when the game day is closed
 	endWatching context.CancelFunc
@@ -60,7 +60,8 @@ type GameDay struct {
 
 // New returns the recovery by a team that the steps wait for.
 func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks {
-	g := &GameDay{recovery: manual.New(p), procedure: p, site: p.Site, recorder: p.Recorder, plan: plan, drill: ctx}
+	g := &GameDay{procedure: p, site: p.Site, recorder: p.Recorder, plan: plan, drill: ctx}
+	g.seat, g.recovery = newSeat(p, plan)
 	say := func(format string, args ...any) { g.recorder.Say(harness.TeamEvent, "", format, args...) }
 	g.state = newState(plan.Surprise, p.Within, g.recorder.Now, say)
 	g.watching, g.endWatching = context.WithCancel(context.Background())
@@ -72,14 +73,7 @@ func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks
 	hooks := g.recovery.Hooks()
 	hooks.AwaitStrike, hooks.Strike, hooks.Recover, hooks.Close = g.awaitStrike, g.strike, g.recover, g.close
 	hooks.Answered, hooks.Serves, hooks.Unmeasured = g.state.Answered, g.state.Serves, g.state.Unmeasured
-	hooks.Holds, hooks.Judged = g.losses.Learn, g.judged
-	prepare := hooks.Prepare
-	hooks.Prepare = func(ctx context.Context) error {
-		if err := prepare(ctx); err != nil || g.workstation == nil {
-			return err
-		}
-		return g.workstation.Equip(ctx) // lost hosts are back
-	}
+	hooks.Prepare, hooks.Holds, hooks.Judged = g.seat.prepare, g.losses.Learn, g.judged
 	return hooks
 }
 
@@ -95,10 +89,8 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 	if g.server, err = bastion.ListenToTeam(g.recovery.Desk().Dir()); err != nil {
 		return err
 	}
-	rules := &calls{api: g.recovery.API(g.server.Path()), state: g.state}
-	if g.site.Cluster.Layout != nil {
-		err = g.openWorkstation(ctx, rules)
-	}
+	rules := &calls{api: g.recovery.API(g.server.Path()), state: g.state, seat: g.seat}
+	err = g.seat.open(ctx, rules)
 	g.served = make(chan error, 1)
 	go func() {
 		err := crew.Surely(func() error { return g.server.Serve(rules) })
@@ -263,9 +255,7 @@ func (g *GameDay) shut() (err error) {
 		g.state.awaitLeave(leaving)
 		err = errors.Join(g.server.Close(), <-g.served)
 	}
-	if g.workstation != nil {
-		err = errors.Join(err, g.closeWorkstation())
-	}
+	err = errors.Join(err, g.seat.close(g.drill))
 	g.ordered.Wait()
 	g.endWatching()
 	g.watchers.Wait()

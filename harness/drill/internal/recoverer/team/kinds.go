@@ -1,7 +1,6 @@
 package team
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -33,7 +32,7 @@ const (
 func (g *GameDay) kinds(host string) []kind {
 	who := harness.Hosts(host)
 	stop := "stop etcd: its manifest is moved to /root"
-	first, _ := g.site.Cluster.Member("m1")
+	first := g.site.Provider.Member("m1")
 	if first.Unit != "" {
 		stop = "stop etcd: systemctl stop " + first.Unit
 	}
@@ -71,7 +70,7 @@ func (g *GameDay) kinds(host string) []kind {
 		{"cut-all-power", "power: cut it on all hosts at once", present, fault.CutPower{Who: harness.Everyone}},
 	}
 	switch {
-	case cmp.Or(g.site.Cluster.Given.TLS, first.TLS) != harness.TLSFiles{}: // both go through etcd's gateway, without a certificate
+	case first.TLS != harness.TLSFiles{}: // both go through etcd's gateway, without a certificate
 	case g.site.Cluster.Given.Room > 0:
 		all = append(all, kind{"exceed-quota", "quota: write until it is exceeded", etcdServes, fault.ExceedQuota{Through: who}})
 	default:

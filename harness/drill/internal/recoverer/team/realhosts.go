@@ -4,21 +4,55 @@ import (
 	"context"
 	"crypto/sha256"
 	_ "embed"
+	"encoding/json"
 	"fmt"
+	"io"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
 //go:embed bashrc
 var bashrc string
 
-// openWorkstation prepares real hosts and their workstation for the team. The rules answer the calls from there too.
-func (g *GameDay) openWorkstation(ctx context.Context, rules *calls) error {
-	g.workstation = workstation.New(g.site, rules)
-	g.workstation.Files["/etc/bash.bashrc"] = bashrc
-	rules.workstation, g.recovery.Left = g.workstation, g.workstation.Left
-	return g.workstation.Equip(ctx)
+// atWorkstation is the seat of a team on real hosts.
+type atWorkstation struct {
+	site        *site.Site
+	layout      *layout.Cluster
+	recovery    *manual.Recovery
+	workstation *workstation.Workstation // nil before open
+}
+
+func (w *atWorkstation) open(ctx context.Context, rules *calls) error {
+	w.workstation = workstation.New(w.site, w.layout, rules)
+	w.workstation.Files["/etc/bash.bashrc"] = bashrc
+	w.recovery.Left = w.workstation.Left
+	return w.workstation.Equip(ctx)
+}
+
+// prepare equips the hosts that have replaced the lost ones.
+func (w *atWorkstation) prepare(ctx context.Context) error { return w.workstation.Equip(ctx) }
+
+func (w *atWorkstation) equipNewHost(ctx context.Context) error { return w.workstation.Equip(ctx) }
+
+func (*atWorkstation) admit(c bastion.Call) error {
+	if c.Verb == bastion.Env {
+		return bastion.Refuse("real hosts have no variables of the drill: reach the hosts by their names")
+	}
+	return nil
+}
+
+func (*atWorkstation) writeKit(_ context.Context, _ manual.HostAPI, _ string, to io.Writer) error {
+	return json.NewEncoder(to).Encode(operator.Kit{Workstation: true})
+}
+
+func (w *atWorkstation) exec(ctx context.Context, by string, argv []string, s harness.Streams) (int, error) {
+	return w.workstation.Exec(ctx, by, argv, s)
 }
 
 // hangUp hangs up on the processes of every terminal, and waits for their end. The end of an ssh session is not enough,
@@ -28,24 +62,19 @@ pkill -HUP -t "$ptys"
 pkill -KILL -fx '(sudo )?su( -l?)?( [a-z]+)?'
 timeout 2 pidwait -t "$ptys"`
 
-// closeWorkstation ends the team's sessions on the hosts, which would count as background jobs, and then its calls.
-func (g *GameDay) closeWorkstation() error {
-	ctx, cancel := context.WithTimeout(g.drill, orderDeadline)
+// close ends the team's sessions on the hosts, which would count as background jobs, and then its calls.
+func (w *atWorkstation) close(ctx context.Context) error {
+	if w.workstation == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, orderDeadline)
 	defer cancel()
 	// A host that is off has no sessions, and the report lists any that are left.
-	_ = g.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
+	_ = w.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		_, _ = h.Exec(ctx, []string{"sh", "-c", hangUp}, harness.Streams{})
 		return nil
 	})
-	return g.workstation.Close()
-}
-
-// hostname returns the user's own name for a host, or "" if it has none.
-func (g *GameDay) hostname(host string) string {
-	if m, _ := g.site.Cluster.Member(host); m.Hostname != host {
-		return m.Hostname
-	}
-	return ""
+	return w.workstation.Close()
 }
 
 // The scripts of a shell. Their arguments are the link to its terminal, the rows, the columns and TERM.
@@ -61,18 +90,14 @@ exec script -qec "ln -sf \$(tty) $1; stty iutf8 rows $2 columns $3; exec bash -l
 // runShell runs the caller's shell on the workstation.
 func runShell(ctx context.Context, r request) error {
 	if r.args[2] == "" {
-		return r.atWorkstation(ctx, withoutTerminal)
+		return r.runScript(ctx, withoutTerminal)
 	}
-	return r.atWorkstation(ctx, inTerminal)
+	return r.runScript(ctx, inTerminal)
 }
 
-// atWorkstation runs one of these scripts for the caller.
-func (r request) atWorkstation(ctx context.Context, script string) (err error) {
-	w := r.calls.workstation
-	if w == nil {
-		return refused("this game day has no workstation")
-	}
+// runScript runs one of these scripts for the caller.
+func (r request) runScript(ctx context.Context, script string) (err error) {
 	link := fmt.Sprintf("/tmp/.terminal-%.8x", sha256.Sum256([]byte(r.by)))
-	*r.exitCode, err = w.Exec(ctx, r.by, append([]string{"bash", "-c", script, "shell", link}, r.args...), r.streams)
+	*r.exitCode, err = r.calls.seat.exec(ctx, r.by, append([]string{"bash", "-c", script, "shell", link}, r.args...), r.streams)
 	return err
 }

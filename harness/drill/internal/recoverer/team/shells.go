@@ -2,7 +2,6 @@ package team
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
 // enter lets somebody take part by a name, until leave is called.
@@ -75,12 +73,7 @@ func (t calls) join(ctx context.Context, name string, s harness.Streams) error {
 			t.state.say("%s has left", name)
 		}
 	}()
-	if t.workstation != nil {
-		err = json.NewEncoder(s.Out).Encode(operator.Kit{Workstation: true})
-	} else {
-		err = t.api.Kit(ctx, name, s.Out)
-	}
-	if err != nil {
+	if err := t.seat.writeKit(ctx, t.api, name, s.Out); err != nil {
 		return err
 	}
 	select {

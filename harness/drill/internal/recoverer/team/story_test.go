@@ -74,7 +74,7 @@ func (r *rules) types(t *testing.T, by string, what []string) (err error) {
 	case bastion.CallOff:
 		err = r.stop(c.By, strings.Join(c.Args, " "))
 	case bastion.Notice, bastion.Done, bastion.Leave, bastion.Resume:
-		_, err = calls{state: r.state}.Do(t.Context(), c, harness.Streams{})
+		_, err = calls{state: r.state, seat: atDesk{}}.Do(t.Context(), c, harness.Streams{})
 	default:
 		err = r.admit(t.Context(), c)
 	}

@@ -19,7 +19,7 @@ const stepsShown = 300
 // Wall is what everybody may see.
 func (g *GameDay) Wall() gameday.Wall {
 	w := g.state.wall()
-	w.Recovered, w.Real = []string{}, g.site.Cluster.Layout != nil
+	w.Recovered, w.Real = []string{}, g.plan.Layout != nil
 	if w.Alarm > 0 {
 		w.Recovered = g.recovered()
 	}
@@ -147,3 +147,11 @@ func (x exercise) Resume() error            { return x.game.state.Resume() }
 func (x exercise) Stop(why string) error    { return x.game.state.Stop(why) }
 
 func (x exercise) Inject(ctx context.Context, o gameday.Order) error { return x.game.Inject(ctx, o) }
+
+// hostname returns the user's own name for a host, or "" if it has none.
+func (g *GameDay) hostname(host string) string {
+	if names := g.site.Provider.Member(host).Names; len(names) > 0 && names[0] != host {
+		return names[0]
+	}
+	return ""
+}

@@ -97,7 +97,7 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 	f.Said = said
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 	defer cancel()
-	f.Details = note + strings.Join(parallel.Map(r.workstation.site.Cluster.Layout.Members, func(m layout.Member) string {
+	f.Details = note + strings.Join(parallel.Map(r.workstation.layout.Members, func(m layout.Member) string {
 		return r.lastWords(ctx, m, m.Host == cmp.Or(host, at.record.Host))
 	}), "")
 	return f
@@ -180,7 +180,7 @@ func (r *runner) lastWords(ctx context.Context, m layout.Member, failedHere bool
 		return ""
 	}
 	text := fmt.Sprintf("\netcd on %s: %s", m.Host, state)
-	for line := range strings.Lines(r.workstation.site.Hosts.Journal(ctx, m.Host, journalLines)) {
+	for line := range strings.Lines(r.workstation.site.Provider.Journal(ctx, m.Host, journalLines)) {
 		text += fmt.Sprintf("\njournal of %s: %s", m.Host, words.Clip(strings.TrimSpace(line), maxLogged))
 	}
 	return text

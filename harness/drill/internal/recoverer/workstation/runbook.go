@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -37,9 +38,9 @@ type runner struct {
 }
 
 // Hooks returns the recovery by the runbook.
-func (rb Runbook) Hooks(p *recoverer.Procedure) recoverer.Hooks {
-	recovery := manual.New(p)
-	r := &runner{runbook: rb, procedure: p, workstation: New(p.Site, recovery.API(realhost.BastionSocket))}
+func (rb Runbook) Hooks(p *recoverer.Procedure, cluster *layout.Cluster) recoverer.Hooks {
+	recovery := manual.NewFromWorkstation(p)
+	r := &runner{runbook: rb, procedure: p, workstation: New(p.Site, cluster, recovery.API(realhost.BastionSocket))}
 	r.running, r.done = map[string]recorded{}, map[string]recorded{}
 	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
 	recovery.Observer, recovery.Left = r, r.workstation.Left
@@ -84,7 +85,7 @@ func (rb Runbook) blockFile(i int) string {
 // user returns the user who runs the runbook on a machine.
 func (r *runner) user(host string) string {
 	if host == "" {
-		return r.workstation.site.Cluster.Layout.SSHUser
+		return r.workstation.layout.SSHUser
 	}
 	return "root"
 }

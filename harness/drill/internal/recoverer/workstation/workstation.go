@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
@@ -40,6 +41,7 @@ type Workstation struct {
 	Files map[string]string
 
 	site    *site.Site
+	layout  *layout.Cluster
 	estate  bastion.Estate
 	missing func(realstep.Step) // takes the reports of missing things; nil: the machines send none
 	open    context.Context     // of every call
@@ -52,8 +54,8 @@ type Workstation struct {
 }
 
 // New returns the workstation of a site. e answers the calls that come from it and from the hosts.
-func New(s *site.Site, e bastion.Estate) *Workstation {
-	w := &Workstation{site: s, estate: e, Files: map[string]string{
+func New(s *site.Site, cluster *layout.Cluster, e bastion.Estate) *Workstation {
+	w := &Workstation{site: s, layout: cluster, estate: e, Files: map[string]string{
 		"/etc/ssh/ssh_config.d/firedrill-record.conf": "SendEnv FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK\n",
 		"/etc/sudoers.d/firedrill-record":             "Defaults env_keep += \"FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK FIREDRILL_BASTION FIREDRILL_RECORDED BASH_ENV\"\n",
 	}}
@@ -74,7 +76,7 @@ func (w *Workstation) ownFiles() map[string]string {
 	return map[string]string{
 		"/usr/local/bin/ssh":       embedded("ssh"),
 		"/etc/ansible/ansible.cfg": embedded("ansible.cfg"),
-		"/etc/ansible/hosts":       inventory(w.site.Cluster.Layout),
+		"/etc/ansible/hosts":       inventory(w.layout),
 		// Ansible searches this directory whatever its configuration says.
 		"/usr/lib/python3/dist-packages/ansible/plugins/callback/firedrill.py": embedded("firedrill.py"),
 	}
@@ -83,7 +85,7 @@ func (w *Workstation) ownFiles() map[string]string {
 // machine returns a host, or the workstation for "".
 func (w *Workstation) machine(ctx context.Context, host string) (realhost.Host, error) {
 	if host == "" {
-		return w.site.Hosts.Workstation(ctx)
+		return w.site.Provider.Workstation(ctx)
 	}
 	if h, ok := w.site.Hosts.Named(host).(realhost.Host); ok {
 		return h, nil
@@ -116,7 +118,7 @@ func (w *Workstation) Equip(ctx context.Context) error {
 		if host == "" {
 			maps.Copy(all, w.ownFiles())
 		}
-		for _, m := range w.site.Cluster.Layout.Members {
+		for _, m := range w.layout.Members {
 			install = append(install, path.Dir(m.Program))
 		}
 		for name, text := range all {
@@ -150,7 +152,7 @@ func (w *Workstation) Exec(ctx context.Context, by string, argv []string, s harn
 		return 0, err
 	}
 	atHome := []string{bastion.SocketVariable + "=" + realhost.BastionSocket, "sh", "-c", `cd && exec "$@"`, "sh"}
-	return h.Exec(ctx, slices.Concat(as(w.site.Cluster.Layout.SSHUser, by), atHome, argv), s)
+	return h.Exec(ctx, slices.Concat(as(w.layout.SSHUser, by), atHome, argv), s)
 }
 
 // as returns the beginning of a command that runs as a user. More variables may follow.
@@ -182,7 +184,7 @@ type located struct {
 
 func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	if step, ok := realstep.Of(c); ok {
-		step.Host = cmp.Or(hostNamed(l.w.site.Cluster.Layout, strings.Fields(step.Host)...), l.host)
+		step.Host = cmp.Or(hostNamed(l.w.layout, strings.Fields(step.Host)...), l.host)
 		step.Place = placeOf(step.Place)
 		if l.w.missing != nil && (step.Kind == realstep.Lack || step.Kind == realstep.Probe || step.Kind == realstep.Retry) {
 			l.w.missing(step)

@@ -13,8 +13,10 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
@@ -140,7 +142,7 @@ func Build(t *testing.T, every time.Duration, hosts ...*Host) *Site {
 		t.Fatal(err)
 	}
 	recorder.Begin(harness.Evidence{})
-	s.Site = site.New(recorder, site.Cluster{Initial: names}, harness.BackupJob{Every: every})
+	s.Site = site.New(recorder, site.Cluster{Initial: names, Pace: pace.Of(make([][]string, len(names))...)}, harness.BackupJob{Every: every}, plain.New)
 	if err := s.Backups.Open(t.Context(), "", ""); err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package site
+package realhosts
 
 import (
 	"context"
@@ -12,6 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
@@ -37,27 +39,29 @@ func (m *machine) Upload(_ context.Context, path string, mode fs.FileMode, conte
 	return err
 }
 
-func realSite(t *testing.T, m layout.Member) *Site {
+func providerOf(t *testing.T, m layout.Member) *Provider {
 	t.Helper()
-	s := New(&record.Recorder{}, Cluster{Initial: []string{"m1"}, Layout: &layout.Cluster{Members: []layout.Member{m}}}, harness.BackupJob{})
-	if err := s.Certificates.Create(t.Context(), "test"); err != nil {
+	s := site.New(&record.Recorder{}, site.Cluster{Initial: []string{"m1"}}, harness.BackupJob{}, func(s *site.Site) site.Provider {
+		return New(s, &layout.Cluster{Members: []layout.Member{m}})
+	})
+	if err := s.Provider.CreateAuthority(t.Context(), "test"); err != nil {
 		t.Fatal(err)
 	}
-	return s
+	return s.Provider.(*Provider)
 }
 
 func TestCertificatesLieAtTheLayoutsPaths(t *testing.T) {
 	for _, scheme := range []string{"http", "https"} {
-		s := realSite(t, layout.Member{
+		p := providerOf(t, layout.Member{
 			Host: "m1", Hostname: "db-1", Aliases: []string{"db-1.example"}, ClientURL: scheme + "://db-1:2379",
 			Flags:   []string{"peer-cert-file=/both.pem", "peer-key-file=/both.pem", "peer-trusted-ca-file=/peer-ca.pem", "peer-cert-allowed-cn=peers,others"},
 			Clients: []harness.TLSFiles{{CA: "/ca.pem", ClientCert: "/admin.pem", ClientKey: "/admin.key"}},
 		})
 		h := &machine{files: map[string][]byte{}}
-		if err := s.Hosts.certify(t.Context(), h); err != nil {
+		if err := p.Certify(t.Context(), h); err != nil {
 			t.Fatal(err)
 		}
-		if own := s.Certificates.TLS != nil; own != (scheme == "https") || own != (h.files[ownTLS.ClientCert] != nil) {
+		if own := p.site.Certificates.TLS != nil; own != (scheme == "https") || own != (h.files[ownTLS.ClientCert] != nil) {
 			t.Errorf("clients use %s, and the drill uses TLS: %v", scheme, own)
 		}
 		for _, at := range [][3]string{{"/both.pem", "/both.pem", "/peer-ca.pem"}, {"/admin.pem", "/admin.key", "/ca.pem"}} {
@@ -80,12 +84,12 @@ func TestCertificatesLieAtTheLayoutsPaths(t *testing.T) {
 }
 
 func TestKeysArePrivateButForTheOperators(t *testing.T) {
-	s := realSite(t, layout.Member{
+	p := providerOf(t, layout.Member{
 		Host: "m1", Hostname: "db-1", TLS: harness.TLSFiles{CA: "/ca", Cert: "/server", Key: "/server.key"}, OperatorKeys: []string{"/admin.key"},
 		Clients: []harness.TLSFiles{{ClientCert: "/admin", ClientKey: "/admin.key"}, {ClientCert: "/both", ClientKey: "/both"}},
 	})
 	host, workstation := &machine{files: map[string][]byte{}}, &machine{files: map[string][]byte{}}
-	if err := errors.Join(s.Hosts.certify(t.Context(), host), s.Certificates.issueToWorkstation(t.Context(), workstation)); err != nil {
+	if err := errors.Join(p.Certify(t.Context(), host), p.issueToWorkstation(t.Context(), workstation)); err != nil {
 		t.Fatal(err)
 	}
 	if slices.Sort(host.private); !slices.Equal(host.private, []string{"/both", "/ca.key", "/server.key"}) || workstation.private != nil {
@@ -94,9 +98,9 @@ func TestKeysArePrivateButForTheOperators(t *testing.T) {
 }
 
 func TestTheBackupJobNeedsTheClientCertificatesOfTheLayout(t *testing.T) {
-	s := realSite(t, layout.Member{Host: "m1", ClientURL: "https://m1:2379", Clients: []harness.TLSFiles{{ClientCert: "/admin.pem", ClientKey: "/admin.key"}}})
+	p := providerOf(t, layout.Member{Host: "m1", ClientURL: "https://m1:2379", Clients: []harness.TLSFiles{{ClientCert: "/admin.pem", ClientKey: "/admin.key"}}})
 	h := &machine{answer: harness.Output{ExitCode: 1, Stderr: "Error: open /admin.key: no such file or directory\n"}}
-	tried, err := s.TryBackup(t.Context(), []harness.Host{h}, "m1")
+	tried, err := p.TryBackup(t.Context(), []harness.Host{h}, "m1")
 	if want := "with the client certificate /admin.pem: Error: open /admin.key: no such file or directory"; err != nil || tried.Problem != want {
 		t.Errorf("%+v, %v", tried, err)
 	}
@@ -114,24 +118,16 @@ func TestHarmToThePlacedBackupIsSeen(t *testing.T) {
 		"renamed on the workstation":     {workstation: harness.Output{Stdout: "abc  kept.db\n"}, host: intact},
 		"a host's copy is cleaned up":    {workstation: intact, host: gone},
 	} {
-		s := realSite(t, layout.Member{Host: "m1"})
-		s.Hosts.workstation, s.Hosts.byName["m1"] = &machine{answer: c.workstation}, &machine{answer: c.host}
-		s.placed = map[string]string{"new": "latest.db"}
+		host := sitetest.New("m1")
+		host.Answers = func(string) (harness.Output, error) { return c.host, nil }
+		p := New(sitetest.Build(t, 0, host).Site, &layout.Cluster{})
+		p.workstation = &machine{answer: c.workstation}
+		p.placed = map[string]string{"new": "latest.db"}
 		was := harness.KeptBackup{Backup: "new", SHA256: "abc"}
 		kept := []harness.KeptBackup{was}
-		s.InspectPlaced(t.Context(), kept)
+		p.InspectCopies(t.Context(), kept)
 		if harm := kept[0].HarmedSince(was); (harm != "") != c.harmed {
 			t.Errorf("%s: the harm is %q", name, harm)
 		}
-	}
-}
-
-func (*machine) Etcd(context.Context) (harness.EtcdState, error) { return harness.EtcdState{}, nil }
-
-func TestCertificatesAreNotSeenWithoutTheSettings(t *testing.T) {
-	s := realSite(t, layout.Member{Host: "m1", ClientURL: "https://m1:2379"})
-	got := s.Hosts.NeededCertificates(t.Context(), []harness.Host{&machine{}})
-	if len(got) != 1 || got[0].Error != "the settings of etcd are not known" {
-		t.Errorf("got %+v", got)
 	}
 }

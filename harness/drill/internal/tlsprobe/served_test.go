@@ -1,4 +1,4 @@
-package site
+package tlsprobe
 
 import (
 	"crypto/x509"
@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 )
 
 func TestClientsRefuseACertificateWithoutTheNameThatTheyDial(t *testing.T) {
@@ -34,9 +36,17 @@ func TestClientsRefuseACertificateWithoutTheNameThatTheyDial(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := (&Certificates{TLS: clients}).refusal([]*x509.Certificate{served}, advertised, c.listening)
+		got := refusal(&site.Certificates{TLS: clients}, []*x509.Certificate{served}, advertised, c.listening)
 		if (got == "") != (c.missing == "") || !strings.HasSuffix(got, c.missing) {
 			t.Errorf("a certificate for %s, served at %s: the refusal is %q, want one that ends in %q", c.names, c.listening, got, c.missing)
 		}
+	}
+}
+
+func TestCertificatesAreNotSeenWithoutTheSettings(t *testing.T) {
+	s := sitetest.Build(t, 0, sitetest.New("m1"))
+	got := NeededCertificates(t.Context(), s.Site, s.Hosts.Present())
+	if len(got) != 1 || got[0].Error != "the settings of etcd are not known" {
+		t.Errorf("got %+v", got)
 	}
 }

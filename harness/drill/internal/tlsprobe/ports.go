@@ -1,4 +1,4 @@
-package site
+package tlsprobe
 
 import (
 	"cmp"
@@ -17,13 +17,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 )
-
-// Dialer is a host that connects to its own addresses, and so reaches a port on its 127.0.0.1 too.
-type Dialer interface {
-	Dial(ctx context.Context, address string) (net.Conn, error)
-}
 
 // portKind is a kind of etcd's ports, with a request that it serves (server/embed/serve.go and etcdhttp/peer.go).
 type portKind struct{ setting, method, path, body string }
@@ -37,7 +33,7 @@ var (
 )
 
 // TryPorts tries each TCP port of a running etcd with these settings as a client without credentials.
-func TryPorts(ctx context.Context, host string, from Dialer, config *etcdconfig.Config) (tries []harness.PortTry) {
+func TryPorts(ctx context.Context, host string, from optional.Dialer, config *etcdconfig.Config) (tries []harness.PortTry) {
 	for _, kind := range []portKind{grpcPort, gatewayPort, peerPort} {
 		for _, url := range config.List(kind.setting) {
 			if strings.HasPrefix(url, "http") {
@@ -51,7 +47,7 @@ func TryPorts(ctx context.Context, host string, from Dialer, config *etcdconfig.
 }
 
 // ask sends the request. If the port neither serves nor refuses it, unknown says why.
-func (k portKind) ask(ctx context.Context, from Dialer, url string) (served bool, unknown string) {
+func (k portKind) ask(ctx context.Context, from optional.Dialer, url string) (served bool, unknown string) {
 	var demanded atomic.Bool // etcd asks for a certificate only if it requires one (ServerConfig in client/pkg/transport)
 	transport := &http.Transport{
 		Protocols: new(http.Protocols), DisableKeepAlives: true,

@@ -1,4 +1,4 @@
-package drill
+package realhosts
 
 import (
 	"context"
@@ -15,17 +15,17 @@ func TestPodsThatCannotBeListedBeforeTheRecoveryAreAnError(t *testing.T) {
 	defer cancel()
 	on, off := sitetest.New("m1"), sitetest.New("m2")
 	s := sitetest.Build(t, 0, on, off)
-	d := &drill{site: s.Site, recorder: s.Recorder, plan: plan{layout: &layout.Cluster{Supervisor: layout.Kubelet}}}
+	p := New(s.Site, &layout.Cluster{Supervisor: layout.Kubelet})
 	off.Off = true
 	on.Answers = func(string) (harness.Output, error) { return harness.Output{Stdout: `{"containers":[]}`}, nil }
-	if err := d.notePods(ctx, false); err != nil {
+	if err := p.notePods(ctx, false); err != nil {
 		t.Errorf("a host that is off: %v", err)
 	}
 	on.Answers = func(string) (harness.Output, error) {
 		cancel()
 		return harness.Output{ExitCode: 1, Stderr: "connection refused"}, nil
 	}
-	if err := d.notePods(ctx, false); err == nil || !strings.Contains(err.Error(), "crictl on m1") || !strings.Contains(err.Error(), "connection refused") {
+	if err := p.notePods(ctx, false); err == nil || !strings.Contains(err.Error(), "crictl on m1") || !strings.Contains(err.Error(), "connection refused") {
 		t.Errorf("crictl fails: %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-package site
+package tlsprobe
 
 import (
 	"bytes"
@@ -16,15 +16,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
 // ServedCertificates returns one certificate of each member, as soon as its etcd listens. It is that for peers if there is
 // one, because an etcd that starts without a quorum answers no client's handshake.
-func (hs *Hosts) ServedCertificates(ctx context.Context, hosts []harness.Host) []harness.Certificate {
+func ServedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.Certificate {
 	return parallel.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
-		port, client := hs.URLs(h.Name())
-		if config, known := ConfigOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
+		port, client := s.Hosts.URLs(h.Name())
+		if config, known := site.ConfigOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
 			port = client
 		}
 		_ = wait.Until(ctx, wait.Often, "etcd listens", func(ctx context.Context) (bool, string) {
@@ -36,14 +38,14 @@ func (hs *Hosts) ServedCertificates(ctx context.Context, hosts []harness.Host) [
 }
 
 // NeededCertificates returns the certificates that the members serve, and those of the clients on their hosts.
-func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) []harness.Certificate {
+func NeededCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.Certificate {
 	return slices.Concat(parallel.Map(hosts, func(h harness.Host) (all []harness.Certificate) {
-		_, files := hs.cluster.certificateFiles(h.Name())
+		_, files := s.CertificateFiles(h.Name())
 		for _, path := range files {
 			all = append(all, readCertificate(ctx, h, path))
 		}
-		peer, client := hs.URLs(h.Name())
-		config, known := ConfigOn(ctx, h)
+		peer, client := s.Hosts.URLs(h.Name())
+		config, known := site.ConfigOn(ctx, h)
 		if !known { // they decide which names a certificate needs
 			return append(all, harness.Certificate{Host: h.Name(), Place: client, Error: "the settings of etcd are not known"})
 		}
@@ -59,7 +61,7 @@ func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) [
 		}
 		seen, chain := handshake(ctx, h, client) // last, because without a quorum it uses up the time
 		if seen.Error == "" {
-			seen.Problem = hs.certificates.refusal(chain, client, config.Get("listen-client-urls"))
+			seen.Problem = refusal(s.Certificates, chain, client, config.Get("listen-client-urls"))
 		}
 		return append(all, seen)
 	})...)
@@ -67,11 +69,11 @@ func (hs *Hosts) NeededCertificates(ctx context.Context, hosts []harness.Host) [
 
 // refusal returns why clients refuse a member's certificates, "" if they accept them. They connect to the advertised URL,
 // and to 127.0.0.1 if etcd listens there by name, as kubeadm's API server does.
-func (c *Certificates) refusal(chain []*x509.Certificate, advertised, listening string) string {
+func refusal(c *site.Certificates, chain []*x509.Certificate, advertised, listening string) string {
 	u, _ := url.Parse(advertised) // the handshake has used it
-	err := c.verify(chain, u.Hostname())
+	err := c.Verify(chain, u.Hostname())
 	if err == nil && strings.Contains(listening, "https://127.0.0.1:") {
-		err = c.verify(chain, "127.0.0.1")
+		err = c.Verify(chain, "127.0.0.1")
 	}
 	switch {
 	case errors.As(err, new(x509.UnknownAuthorityError)):
@@ -86,7 +88,7 @@ func (c *Certificates) refusal(chain []*x509.Certificate, advertised, listening 
 func handshake(ctx context.Context, h harness.Host, port string) (seen harness.Certificate, chain []*x509.Certificate) {
 	seen = harness.Certificate{Host: h.Name(), Place: port}
 	err := errors.ErrUnsupported
-	if from, ok := h.(Dialer); ok {
+	if from, ok := h.(optional.Dialer); ok {
 		chain, err = servedAt(ctx, from, port)
 	}
 	if len(chain) == 0 {
@@ -98,7 +100,7 @@ func handshake(ctx context.Context, h harness.Host, port string) (seen harness.C
 }
 
 // servedAt may return certificates with an error, because etcd shows its own before it demands the client's.
-func servedAt(ctx context.Context, from Dialer, port string) (chain []*x509.Certificate, err error) {
+func servedAt(ctx context.Context, from optional.Dialer, port string) (chain []*x509.Certificate, err error) {
 	u, err := url.Parse(port)
 	if err != nil {
 		return nil, err

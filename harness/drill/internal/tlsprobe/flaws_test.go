@@ -1,4 +1,4 @@
-package site
+package tlsprobe
 
 import (
 	"crypto/ecdsa"

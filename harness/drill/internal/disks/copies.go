@@ -1,4 +1,4 @@
-package site
+package disks
 
 import (
 	"bytes"
@@ -16,42 +16,40 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// findOnOwnHost lists the files of one of the runtime's own hosts, wherever a recovery may have put data.
-const findOnOwnHost = `for d in /*; do case "$d" in
-/proc|/sys|/dev|/run|/usr|/bin|/sbin|/lib*|/boot) ;;
-*) find "$d" -type f ;;
-esac; done`
-
-// findOnRealHost lists the files of a real host that may be a database or a log. It leaves out Debian's own.
-const findOnRealHost = `/usr/bin/find / -ignore_readdir_race -regextype egrep \
--regex '/(\.firedrill|dev|etc/(ssh|ssl|ld\.so\.cache)|proc|run|sys|usr|var/(cache|log|lib/(apt|dpkg|systemd|ucf)))' -prune -o -type f -size +15k -print`
-
-// DataCopies looks for databases of etcd on every host and on the workstation, all at once.
-func (hs *Hosts) DataCopies(ctx context.Context) []harness.DataCopy {
-	machines := hs.Present()
-	if workstation, err := hs.Workstation(ctx); err == nil {
+// Copies looks for databases of etcd on every host and on the workstation, all at once.
+func (s *Searcher) Copies(ctx context.Context) []harness.DataCopy {
+	machines := s.hosts.Present()
+	if workstation, err := s.provider.Workstation(ctx); err == nil {
 		machines = append(machines, workstation)
 	}
-	return slices.Concat(parallel.Map(machines, func(h harness.Host) []harness.DataCopy { return hs.search(ctx, h) })...)
+	return slices.Concat(parallel.Map(machines, func(h harness.Host) []harness.DataCopy { return s.search(ctx, h) })...)
 }
 
+// Remember searches a host before it is cut off. Copies returns these copies for it until Forget.
+func (s *Searcher) Remember(ctx context.Context, h harness.Host) {
+	s.remembered.Store(h, s.search(ctx, h))
+}
+
+// Forget lets Copies search a host again.
+func (s *Searcher) Forget(h harness.Host) { s.remembered.Delete(h) }
+
 // search returns the copies on a host. If it cannot be searched, the last entry says why.
-func (hs *Hosts) search(ctx context.Context, h harness.Host) []harness.DataCopy {
-	if copies, is := hs.isCutOff(h); is {
-		return copies
+func (s *Searcher) search(ctx context.Context, h harness.Host) []harness.DataCopy {
+	if copies, is := s.remembered.Load(h); is {
+		return copies.([]harness.DataCopy)
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	copies, err := hs.copiesOn(ctx, h)
-	hs.NoteLost(h, err)
+	copies, err := s.copiesOn(ctx, h)
+	s.hosts.NoteLost(h, err)
 	if err != nil {
 		copies = append(copies, harness.DataCopy{Host: h.Name(), Error: err.Error()})
 	}
 	return copies
 }
 
-func (hs *Hosts) copiesOn(ctx context.Context, h harness.Host) (copies []harness.DataCopy, err error) {
-	files, err := hs.DataFiles(ctx, h)
+func (s *Searcher) copiesOn(ctx context.Context, h harness.Host) (copies []harness.DataCopy, err error) {
+	files, err := s.Files(ctx, h)
 	if err != nil {
 		return nil, err
 	}
@@ -63,37 +61,34 @@ func (hs *Hosts) copiesOn(ctx context.Context, h harness.Host) (copies []harness
 		if f.Heads.IsDatabase && f.Heads.LogWritten {
 			is.LogHead = hex.EncodeToString(f.Heads.Log[:])
 		}
-		if is.Revision, err = hs.RevisionOf(ctx, h, f); err != nil {
+		if is.Revision, err = s.RevisionOf(ctx, h, f); err != nil {
 			return copies, err
 		}
-		is.UnbumpedRevision = hs.unbumped(ctx, h, f, is.Revision)
+		is.UnbumpedRevision = s.unbumped(ctx, h, f, is.Revision)
 		copies = append(copies, is)
 	}
 	return copies, nil
 }
 
-// DataFile is a file that may hold etcd's data: a database, an archive, or a part of a write-ahead log.
-type DataFile struct {
+// File is a file that may hold etcd's data: a database, an archive, or a part of a write-ahead log.
+type File struct {
 	Path  string
 	Heads Heads // for a database in a data directory, also of the oldest log there
 	InUse bool  // the host's etcd has locked it
 }
 
-// DataFiles searches a host, wherever a recovery may have put data. It knows databases and archives by their content.
-func (hs *Hosts) DataFiles(ctx context.Context, h harness.Host) ([]DataFile, error) {
-	if hs.cluster.Layout != nil {
-		return hs.dataFilesOf(ctx, h, findOnRealHost)
-	}
-	return hs.dataFilesOf(ctx, h, findOnOwnHost)
+// Files searches a host, wherever a recovery may have put data. It knows databases and archives by their content.
+func (s *Searcher) Files(ctx context.Context, h harness.Host) ([]File, error) {
+	return s.filesOf(ctx, h, s.provider.FindScript())
 }
 
-// MemberData returns the data directories of real hosts, without their revisions. It is much quicker than DataCopies.
-func (hs *Hosts) MemberData(ctx context.Context) []harness.DataCopy {
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+// MemberData returns the data directories of real hosts, without their revisions. It is much quicker than Copies.
+func (s *Searcher) MemberData(ctx context.Context) []harness.DataCopy {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	return slices.Concat(parallel.Map(hs.Present(), func(h harness.Host) (copies []harness.DataCopy) {
-		dir := words.Quote(hs.DataDir(h.Name()).Dir + "/member")
-		files, err := hs.dataFilesOf(ctx, h, fmt.Sprintf("[ ! -d %s ] || /usr/bin/find %[1]s -name db -o -name '*%s'", dir, harness.LogExt))
+	return slices.Concat(parallel.Map(s.hosts.Present(), func(h harness.Host) (copies []harness.DataCopy) {
+		dir := words.Quote(s.hosts.DataDir(h.Name()).Dir + "/member")
+		files, err := s.filesOf(ctx, h, fmt.Sprintf("[ ! -d %s ] || /usr/bin/find %[1]s -name db -o -name '*%s'", dir, harness.LogExt))
 		if err != nil {
 			return []harness.DataCopy{{Host: h.Name(), Error: err.Error()}}
 		}
@@ -106,8 +101,8 @@ func (hs *Hosts) MemberData(ctx context.Context) []harness.DataCopy {
 	})...)
 }
 
-// dataFilesOf returns the data files among those that a script lists.
-func (hs *Hosts) dataFilesOf(ctx context.Context, h harness.Host, script string) (found []DataFile, err error) {
+// filesOf returns the data files among those that a script lists.
+func (s *Searcher) filesOf(ctx context.Context, h harness.Host, script string) (found []File, err error) {
 	state, err := h.Etcd(ctx)
 	if err != nil {
 		return nil, err
@@ -119,7 +114,7 @@ func (hs *Hosts) dataFilesOf(ctx context.Context, h harness.Host, script string)
 	if out.ExitCode != 0 || out.Dropped > 0 {
 		return nil, fmt.Errorf("look for data on %s: exit status %d: %s", h.Name(), out.ExitCode, strings.TrimSpace(out.Stderr))
 	}
-	inUse := cmp.Or(state.DataDir, hs.DataDir(h.Name()).Dir) + "/member/snap/db"
+	inUse := cmp.Or(state.DataDir, s.hosts.DataDir(h.Name()).Dir) + "/member/snap/db"
 	files := strings.FieldsFunc(out.Stdout, func(c rune) bool { return c == '\n' })
 	slices.Sort(files)
 	for _, file := range files {
@@ -129,7 +124,7 @@ func (hs *Hosts) dataFilesOf(ctx context.Context, h harness.Host, script string)
 			return nil, err
 		}
 		if heads.IsDatabase || heads.IsArchive || file == log {
-			found = append(found, DataFile{Path: file, Heads: heads, InUse: state.PID != 0 && file == inUse})
+			found = append(found, File{Path: file, Heads: heads, InUse: state.PID != 0 && file == inUse})
 		}
 	}
 	return found, nil
@@ -162,11 +157,11 @@ func isArchive(pages []byte) bool {
 }
 
 // RevisionOf returns the revision of a database; 0 if it is damaged or in use, and for other files.
-func (hs *Hosts) RevisionOf(ctx context.Context, h harness.Host, f DataFile) (int64, error) {
+func (s *Searcher) RevisionOf(ctx context.Context, h harness.Host, f File) (int64, error) {
 	if !f.Heads.IsDatabase || f.InUse {
 		return 0, nil
 	}
-	status, err := database.ReadStatus(ctx, h, hs.Etcdutl(), f.Path)
+	status, err := database.ReadStatus(ctx, h, s.hosts.Etcdutl(), f.Path)
 	if status.Problem != "" && !status.Damaged {
 		return 0, fmt.Errorf("read the revision of %s on %s: %s", f.Path, h.Name(), status.Problem)
 	}
@@ -175,8 +170,8 @@ func (hs *Hosts) RevisionOf(ctx context.Context, h harness.Host, f DataFile) (in
 
 // unbumped returns harness.DataCopy.UnbumpedRevision. Reading it copies the whole database, so that is done only after a
 // recovery with a complication, and only if a restore may have bumped it.
-func (hs *Hosts) unbumped(ctx context.Context, h harness.Host, f DataFile, revision int64) int64 {
-	ev := hs.recorder.Evidence()
+func (s *Searcher) unbumped(ctx context.Context, h harness.Host, f File, revision int64) int64 {
+	ev := s.recorder.Evidence()
 	if _, ended := ev.At(harness.ProcedureEnded); !ended || ev.Complication == nil || revision == 0 {
 		return revision
 	}
@@ -184,7 +179,7 @@ func (hs *Hosts) unbumped(ctx context.Context, h harness.Host, f DataFile, revis
 	if isBackup || f.Heads.LogWritten && !f.Heads.LogRestored {
 		return revision
 	}
-	before, err := database.UnbumpedRevision(ctx, h, f.Path, hs.recorder.Dir)
+	before, err := database.UnbumpedRevision(ctx, h, f.Path, s.recorder.Dir)
 	if err != nil || before == 0 { // the check then does not know which data it has
 		return revision
 	}

@@ -1,4 +1,4 @@
-package site
+package disks
 
 import (
 	"context"
@@ -12,34 +12,34 @@ import (
 // firstLog is the oldest file of a write-ahead log, until etcd purges it.
 const firstLog = "../../wal/0000000000000000-0000000000000000" + harness.LogExt
 
-// WatchData makes DataVanished follow the data directories among these copies.
-func (hs *Hosts) WatchData(copies []harness.DataCopy) {
+// Watch makes Vanished follow the data directories among these copies.
+func (s *Searcher) Watch(copies []harness.DataCopy) {
 	for _, c := range copies {
 		if c.LogHead != "" {
-			hs.watched.Store(c.Host, c)
+			s.watched.Store(c.Host, c)
 		}
 	}
 }
 
-// DataVanished looks at a host after a step, and reports once that its watched data are nowhere on it any more. It
+// Vanished looks at a host after a step, and reports once that its watched data are nowhere on it any more. It
 // searches the host only if they have moved.
-func (hs *Hosts) DataVanished(ctx context.Context, host string) bool {
-	watched, ok := hs.watched.Load(host)
-	h := hs.Named(host)
+func (s *Searcher) Vanished(ctx context.Context, host string) bool {
+	watched, ok := s.watched.Load(host)
+	h := s.hosts.Named(host)
 	if !ok || h == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lookLimit) // the step's caller may have hung up
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), Timeout) // the step's caller may have hung up
 	defer cancel()
 	was := watched.(harness.DataCopy)
 	heads, err := ReadHeads(ctx, h, was.Path, path.Join(was.Path, firstLog))
 	if err != nil || heads.IsDatabase && hex.EncodeToString(heads.Log[:]) == was.LogHead {
 		return false
 	}
-	copies, err := hs.copiesOn(ctx, h)
+	copies, err := s.copiesOn(ctx, h)
 	if at := slices.IndexFunc(copies, func(c harness.DataCopy) bool { return c.LogHead == was.LogHead }); at >= 0 {
-		hs.watched.CompareAndSwap(host, was, copies[at])
+		s.watched.CompareAndSwap(host, was, copies[at])
 		return false
 	}
-	return err == nil && hs.watched.CompareAndDelete(host, was)
+	return err == nil && s.watched.CompareAndDelete(host, was)
 }

@@ -1,4 +1,4 @@
-package site
+package disks
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
+	"path"
 	"reflect"
 	"strings"
 	"testing"
@@ -36,20 +37,6 @@ func (h inspected) Run(context.Context, string) (harness.Output, error) { return
 func (h inspected) Download(_ context.Context, path string, w io.Writer) error {
 	_, err := io.WriteString(w, h.files[path])
 	return err
-}
-
-// inspect looks at what lies on one host.
-func inspect(t *testing.T, h harness.Host) []harness.HostDisk {
-	t.Helper()
-	s := &Hosts{recorder: &record.Recorder{Broke: func(_ string, err error) { t.Errorf("it broke: %v", err) }}, cluster: &Cluster{}, byName: map[string]harness.Host{"m1": h}}
-	found := s.Disks(t.Context())
-	for i := range found {
-		if found[i].At <= 0 {
-			t.Errorf("%+v was looked at at no time", found[i])
-		}
-		found[i].At = 0
-	}
-	return found
 }
 
 func TestDisksListsEtcdsFiles(t *testing.T) {
@@ -99,13 +86,8 @@ func TestDisksListsEtcdsFiles(t *testing.T) {
 	}
 }
 
-// A write-ahead log that lies apart from the other data is looked at as well.
-func TestDataDirFollowsTheFlags(t *testing.T) {
-	s := &Hosts{templates: harness.Desk{Flags: map[string][]string{"m1": {"data-dir=/data", "wal-dir=/fast/wal"}}}}
-	at := s.DataDir("m1")
-	if want := (DataDir{Dir: "/data", DB: "/data/member/snap/db", WAL: "/fast/wal"}); at != want {
-		t.Errorf("%+v, want %+v", at, want)
-	}
+func TestALogApartFromTheDataIsListed(t *testing.T) {
+	at := DataDir{Dir: "/data", DB: "/data/member/snap/db", WAL: "/fast/wal"}
 	if script := at.script(harness.ManifestPath); !strings.Contains(script, "'/data' '/fast/wal'") {
 		t.Error(script)
 	}
@@ -113,4 +95,33 @@ func TestDataDirFollowsTheFlags(t *testing.T) {
 	if err != nil || fmt.Sprint(files) != "[{/data 1} {/data/member 2} {/fast/wal 3} {/fast/wal/0.wal 4}]" {
 		t.Errorf("%v, %v", files, err)
 	}
+}
+
+// oneHost is a site whose only host has the usual paths.
+type oneHost struct {
+	Hosts
+	Provider
+	host harness.Host
+}
+
+func (o oneHost) Present() []harness.Host    { return []harness.Host{o.host} }
+func (oneHost) NoteLost(harness.Host, error) {}
+func (oneHost) SettingsFile(string) string   { return harness.ManifestPath }
+
+func (oneHost) DataDir(string) DataDir {
+	return DataDir{Dir: harness.DataDir, DB: dbAt, WAL: path.Dir(walAt)}
+}
+
+// inspect looks at what lies on one host.
+func inspect(t *testing.T, h harness.Host) []harness.HostDisk {
+	t.Helper()
+	s := New(&record.Recorder{}, oneHost{host: h}, oneHost{})
+	found := s.List(t.Context())
+	for i := range found {
+		if found[i].At <= 0 {
+			t.Errorf("%+v was looked at at no time", found[i])
+		}
+		found[i].At = 0
+	}
+	return found
 }

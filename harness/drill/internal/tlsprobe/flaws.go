@@ -1,4 +1,4 @@
-package site
+package tlsprobe
 
 import (
 	"bytes"
@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
 // certificateJob is a certificate's file, and the demands on it.
@@ -26,8 +27,8 @@ type certificateJob struct {
 
 // FlawedCertificates reads the certificates of the members and of the clients on their hosts, and returns those that
 // cannot do their job. A refused handshake does not tell a client why.
-func (hs *Hosts) FlawedCertificates(ctx context.Context, hosts []harness.Host) []harness.FlawedCertificate {
-	if hs.certificates.TLS == nil {
+func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.FlawedCertificate {
+	if s.Certificates.TLS == nil {
 		return nil
 	}
 	return slices.Concat(parallel.Map(hosts, func(h harness.Host) (flawed []harness.FlawedCertificate) {
@@ -36,7 +37,7 @@ func (hs *Hosts) FlawedCertificates(ctx context.Context, hosts []harness.Host) [
 			ok := path != "" && h.Download(ctx, path, &file) == nil
 			return file.Bytes(), ok
 		}
-		for _, job := range hs.certificateJobs(ctx, h) {
+		for _, job := range certificateJobs(ctx, s, h) {
 			if flaw, other := job.flaw(read); flaw != "" {
 				flawed = append(flawed, harness.FlawedCertificate{Host: h.Name(), Path: job.cert, Use: job.use, Flaw: flaw, Other: other})
 			}
@@ -47,9 +48,9 @@ func (hs *Hosts) FlawedCertificates(ctx context.Context, hosts []harness.Host) [
 
 // certificateJobs returns the certificates that a host's etcd and its clients use. etcd presents its peer certificate to
 // its peers, unless it has another for that (TLSInfo in client/pkg/transport).
-func (hs *Hosts) certificateJobs(ctx context.Context, h harness.Host) []certificateJob {
-	config, _ := ConfigOn(ctx, h)
-	peerURL, clientURL := hs.URLs(h.Name())
+func certificateJobs(ctx context.Context, s *site.Site, h harness.Host) []certificateJob {
+	config, _ := site.ConfigOn(ctx, h)
+	peerURL, clientURL := s.Hosts.URLs(h.Name())
 	trusted := config.Get("trusted-ca-file")
 	jobs := []certificateJob{
 		{use: harness.ServerCertificate, cert: config.Get("cert-file"), key: config.Get("key-file"), servedAt: clientURL},
@@ -58,11 +59,7 @@ func (hs *Hosts) certificateJobs(ctx context.Context, h harness.Host) []certific
 			authority: config.Get("peer-trusted-ca-file"), servedAt: peerURL, presented: config.Get("peer-client-cert-file") == "",
 		},
 	}
-	clients := []harness.TLSFiles{hs.cluster.Given.TLS}
-	if m, ok := hs.cluster.Member(h.Name()); ok {
-		clients = m.Clients
-	}
-	for _, c := range clients {
+	for _, c := range s.Provider.Member(h.Name()).Clients {
 		jobs = append(jobs, certificateJob{use: harness.ClientCertificate, cert: c.ClientCert, key: c.ClientKey, authority: cmp.Or(trusted, c.CA), presented: true})
 	}
 	return jobs

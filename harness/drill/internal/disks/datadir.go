@@ -1,0 +1,106 @@
+package disks
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// DataDir is where a host's etcd has its data: the directory, the database and the write-ahead
+// log.
+type DataDir struct{ Dir, DB, WAL string }
+
+// List lists etcd's files on every host, all at once. That takes some ten
+// milliseconds, by which an outage gets longer.
+func (s *Searcher) List(ctx context.Context) []harness.HostDisk {
+	disks := parallel.Map(s.hosts.Present(), func(h harness.Host) harness.HostDisk { return s.disk(ctx, h) })
+	return slices.DeleteFunc(disks, func(d harness.HostDisk) bool { return d.Host == "" })
+}
+
+// disk looks at one host. It returns the zero value if the host is gone.
+func (s *Searcher) disk(ctx context.Context, h harness.Host) harness.HostDisk {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	is, err := s.lookAt(ctx, h)
+	s.hosts.NoteLost(h, err)
+	switch {
+	case errors.Is(err, harness.ErrHostGone):
+		return harness.HostDisk{}
+	case errors.Is(err, harness.ErrHostOff):
+		is = harness.HostDisk{Off: true}
+	case err != nil:
+		is = harness.HostDisk{Error: err.Error()}
+	}
+	is.Host, is.At = h.Name(), s.recorder.Now()
+	return is
+}
+
+func (s *Searcher) lookAt(ctx context.Context, h harness.Host) (is harness.HostDisk, err error) {
+	at := s.hosts.DataDir(h.Name())
+	if etcd, err := h.Etcd(ctx); err == nil && etcd.DataDir != "" { // a recovery may have moved the data
+		at = DataDir{Dir: etcd.DataDir, DB: etcd.DataDir + "/member/snap/db", WAL: etcd.WALDir}
+	}
+	manifest := s.provider.SettingsFile(h.Name())
+	out, err := h.Run(ctx, at.script(manifest))
+	if err != nil {
+		return is, err
+	}
+	if out.ExitCode != 0 || out.Dropped > 0 {
+		return is, fmt.Errorf("look at the disk of %s: exit status %d: %s", h.Name(), out.ExitCode, strings.TrimSpace(out.Stderr))
+	}
+	if is.Manifest, is.Files, err = at.listed(out.Stdout, manifest); err != nil {
+		return is, fmt.Errorf("look at the disk of %s: %w", h.Name(), err)
+	}
+	heads, err := ReadHeads(ctx, h, at.DB, is.OldestLog())
+	is.Database, is.LogRestored = heads.IsDatabase, heads.LogRestored
+	if heads.LogWritten {
+		is.LogHead = hex.EncodeToString(heads.Log[:])
+	}
+	return is, err
+}
+
+// script prints the hash of the manifest, and the inode of everything where etcd's data should
+// be. It fails where there is something that it cannot look at.
+func (at DataDir) script(manifest string) string {
+	return fmt.Sprintf(`set -e
+if test -e %[1]s; then sha256sum %[1]s; fi
+for d in '%[2]s' '%[3]s'; do
+if test -e "$d"; then find "$d" -exec ls -di {} ';'; fi
+done`, words.Quote(manifest), at.Dir, at.WAL)
+}
+
+// listed reads what script printed, without the files that a running etcd makes and renames.
+func (at DataDir) listed(printed, manifestPath string) (manifest string, files []harness.DiskFile, err error) {
+	files = []harness.DiskFile{}
+	for line := range strings.Lines(printed) {
+		line = strings.TrimSuffix(line, "\n")
+		first, name, _ := strings.Cut(line, " ")
+		if strings.TrimSpace(name) == manifestPath {
+			manifest = first
+			continue
+		}
+		inode, err := strconv.ParseUint(first, 10, 64)
+		if err != nil {
+			return "", nil, fmt.Errorf("this is not a file and its inode: %q", line)
+		}
+		if ext := path.Ext(name); at.isDirectory(name) || name == at.DB || ext == harness.LogExt || ext == harness.SnapshotExt {
+			files = append(files, harness.DiskFile{Path: name, Inode: inode})
+		}
+	}
+	slices.SortFunc(files, func(a, b harness.DiskFile) int { return strings.Compare(a.Path, b.Path) })
+	return manifest, slices.Compact(files), nil // the log's were listed twice
+}
+
+// isDirectory reports whether this is one of the directories that etcd has its data in.
+func (at DataDir) isDirectory(name string) bool {
+	return slices.Contains([]string{at.Dir, path.Join(at.Dir, "member"), path.Dir(at.DB), at.WAL}, name)
+}

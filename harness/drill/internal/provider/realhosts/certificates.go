@@ -1,0 +1,121 @@
+package realhosts
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/pki"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// ownTLS is where the drill's own etcdctl finds its certificates on a real host.
+var ownTLS = harness.TLSFiles{CA: "/etc/firedrill/ca.crt", ClientCert: "/etc/firedrill/client.crt", ClientKey: "/etc/firedrill/client.key"}
+
+// CreateAuthority makes one authority for the clients and the peers of real hosts, and our certificate as a client.
+func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error) {
+	c := p.site.Certificates
+	if c.Authority, err = pki.New("etcd of "+drillID, time.Now()); err != nil {
+		return err
+	}
+	first := p.layout.Members[0]
+	if !strings.HasPrefix(first.ClientURL, "https:") {
+		return nil
+	}
+	ours, err := p.pairFor(first, "firedrill")
+	if err != nil {
+		return err
+	}
+	if c.TLS, err = c.Authority.ClientConfig(ours); err != nil {
+		return err
+	}
+	// We reach the hosts through ports on our 127.0.0.1. A certificate that a runbook issues need not have that name.
+	c.TLS.InsecureSkipVerify = true
+	c.TLS.VerifyConnection = func(s tls.ConnectionState) error { return c.Verify(s.PeerCertificates, "") }
+	return nil
+}
+
+// pairFor issues a certificate for these names that a member accepts from a peer and from a client.
+func (p *Provider) pairFor(m layout.Member, names ...string) (pki.Pair, error) {
+	config := etcdconfig.Of(m.Flags)
+	first := func(flag string) string { return cmp.Or(config.List(flag)...) }
+	all := append(slices.Clone(names), "localhost", "127.0.0.1", first("peer-cert-allowed-hostname"), first("client-cert-allowed-hostname"))
+	return p.site.Certificates.Authority.IssueAs(cmp.Or(first("peer-cert-allowed-cn"), names[0]), time.Now(), slices.DeleteFunc(all, func(name string) bool { return name == "" })...)
+}
+
+// Certify puts certificates at every path that a real host's etcd and its runbooks expect.
+func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
+	m := p.layoutOf(h.Name())
+	places := append(slices.Clone(m.Clients), m.TLS, p.layout.Operator)
+	for _, side := range []string{"", "peer-"} {
+		of := func(flag string) string { return etcdconfig.Of(m.Flags).Get(side + flag) }
+		places = append(places, harness.TLSFiles{
+			CA: of("trusted-ca-file"), Cert: of("cert-file"), Key: of("key-file"), ClientCert: of("client-cert-file"), ClientKey: of("client-key-file"),
+		})
+	}
+	if p.site.Certificates.TLS != nil {
+		places = append(places, ownTLS)
+	}
+	readable := slices.Concat(m.OperatorKeys, p.layout.Members[0].OperatorKeys)
+	paths, err := p.placePair(ctx, h, m, namesOf(m, h), places, func(key string) bool { return !slices.Contains(readable, key) })
+	if err != nil {
+		return err
+	}
+	return p.site.GiveToEtcd(ctx, h, paths...)
+}
+
+func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error {
+	first := p.layout.Members[0]
+	_, err := p.placePair(ctx, h, first, []string{h.Name()}, append(slices.Clone(first.Clients), p.layout.Operator), func(string) bool { return false })
+	return err
+}
+
+// placePair writes one certificate with its key, and the authority's certificate, to all these paths. One file may have
+// several of them. Only its owner may read a file with a key that is private. The authority's key lies beside its
+// certificate, so that a runbook can issue certificates. It stays root's, so its path is not returned.
+func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Member, names []string, places []harness.TLSFiles, private func(key string) bool) ([]string, error) {
+	pair, err := p.pairFor(m, names...)
+	if err != nil {
+		return nil, err
+	}
+	authority, files := p.site.Certificates.Authority, map[string][]byte{}
+	add := func(content []byte, paths ...string) {
+		for _, path := range paths {
+			if path != "" && !bytes.Contains(files[path], content) {
+				files[path] = append(files[path], content...)
+			}
+		}
+	}
+	for _, at := range places {
+		add(pair.CertPEM(), at.Cert, at.PeerCert, at.ClientCert)
+		add(pair.KeyPEM(), at.Key, at.PeerKey, at.ClientKey)
+	}
+	for _, at := range places { // last, because a chain begins with the host's own certificate
+		add(authority.CertPEM(), at.CA)
+	}
+	paths := slices.Sorted(maps.Keys(files))
+	for _, at := range places {
+		if key := site.AuthorityKey(at.CA); at.CA != "" && at != ownTLS && files[key] == nil {
+			add(authority.KeyPEM(), key)
+		}
+	}
+	for path, content := range files {
+		mode := fs.FileMode(0o644)
+		if bytes.Contains(content, []byte("PRIVATE KEY")) && private(path) {
+			mode = 0o600
+		}
+		if err := h.Upload(ctx, path, mode, bytes.NewReader(content)); err != nil {
+			return nil, err
+		}
+	}
+	return paths, nil
+}

@@ -1,0 +1,73 @@
+package realhosts
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+// Provider implements site.Provider.
+type Provider struct {
+	site   *site.Site
+	layout *layout.Cluster
+
+	workstation   realhost.Host               // is set when workstationUp has returned
+	workstationUp func(context.Context) error // nil before Install
+	replaced      func(context.Context) error // waits for the hosts that replace lost ones; nil before AfterStrike
+	placed        map[string]string           // the paths of the backups, by name: see placeBackups
+
+	mu         sync.Mutex
+	background []func() // each ends some work, and waits for it
+}
+
+// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second here.
+const minBackupInterval = 3 * time.Second
+
+// New returns the provider of a site, and slows the site's backup job.
+func New(s *site.Site, cluster *layout.Cluster) *Provider {
+	if job := &s.Backups.Job; job.Every > 0 {
+		s.Backups.AnyAge, job.Every = true, max(job.Every, minBackupInterval)
+	}
+	return &Provider{site: s, layout: cluster}
+}
+
+// backgroundLimit bounds the start of a machine in the background.
+const backgroundLimit = 5 * time.Minute
+
+// inBackground starts work that only Close ends early, and returns a function that waits for it.
+func (p *Provider) inBackground(ctx context.Context, work func(context.Context) error) (await func(context.Context) error) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), backgroundLimit)
+	done := make(chan struct{})
+	var err error
+	go func() {
+		defer close(done)
+		defer cancel()
+		err = crew.Surely(func() error { return work(ctx) })
+	}()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.background = append(p.background, func() { cancel(); <-done })
+	return func(ctx context.Context) error {
+		select {
+		case <-done:
+			return err
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// Close ends the start of machines that are not up yet.
+func (p *Provider) Close() {
+	p.mu.Lock()
+	background := p.background
+	p.mu.Unlock()
+	for _, end := range background {
+		end()
+	}
+}

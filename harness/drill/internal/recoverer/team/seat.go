@@ -1,0 +1,56 @@
+package team
+
+import (
+	"context"
+	"io"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
+)
+
+// seat is the place from which the team works: a desk on this machine, or the workstation of real hosts.
+type seat interface {
+	// open makes the seat ready for the team. The rules answer the calls from there.
+	open(ctx context.Context, rules *calls) error
+	// prepare makes it ready for the recovery, after the strike.
+	prepare(ctx context.Context) error
+	// admit returns an error for a call that makes no sense there.
+	admit(c bastion.Call) error
+	// equipNewHost is called after the team has ordered a host.
+	equipNewHost(ctx context.Context) error
+	// writeKit tells a person's shell how to work there.
+	writeKit(ctx context.Context, api manual.HostAPI, by string, to io.Writer) error
+	// exec runs a person's command there.
+	exec(ctx context.Context, by string, argv []string, s harness.Streams) (code int, err error)
+	// close ends the team's sessions, also if the seat was never opened.
+	close(ctx context.Context) error
+}
+
+// newSeat returns the team's seat, and the recovery that records the commands from there.
+func newSeat(p *recoverer.Procedure, plan Plan) (seat, *manual.Recovery) {
+	if plan.Layout != nil {
+		recovery := manual.NewFromWorkstation(p)
+		return &atWorkstation{site: p.Site, layout: plan.Layout, recovery: recovery}, recovery
+	}
+	recovery := manual.New(p)
+	return atDesk{recovery: recovery}, recovery
+}
+
+// atDesk is the seat of a team whose shells run on this machine.
+type atDesk struct{ recovery *manual.Recovery }
+
+func (atDesk) open(context.Context, *calls) error  { return nil }
+func (d atDesk) prepare(ctx context.Context) error { return d.recovery.PrepareDesk(ctx) }
+func (atDesk) admit(bastion.Call) error            { return nil }
+func (atDesk) equipNewHost(context.Context) error  { return nil }
+func (atDesk) close(context.Context) error         { return nil }
+
+func (atDesk) writeKit(ctx context.Context, api manual.HostAPI, by string, to io.Writer) error {
+	return api.Kit(ctx, by, to)
+}
+
+func (atDesk) exec(context.Context, string, []string, harness.Streams) (int, error) {
+	return 0, refused("this game day has no workstation")
+}

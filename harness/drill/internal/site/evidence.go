@@ -1,0 +1,47 @@
+package site
+
+import (
+	"context"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+)
+
+// HostEvidence returns where each host's etcd is reached, and what is wrong with its manifests.
+func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
+	hosts := []harness.SiteHost{}
+	var running []harness.Host
+	for _, name := range s.Hosts.EverKnown() {
+		change := s.Hosts.Moved(name)
+		is := harness.SiteHost{Host: name, FormerAddress: change.From, NewAddress: change.To}
+		is.PeerURL, is.ClientURL = s.Hosts.URLs(name)
+		m := s.Provider.Member(name)
+		is.Member, is.Names = m.Name, strings.Join(m.Names, " ")
+		if h := s.Hosts.Named(name); h != nil {
+			state, err := h.Etcd(ctx) // one that is off runs nothing
+			s.Hosts.NoteLost(h, err)
+			if err == nil {
+				running = append(running, h)
+			}
+			is.Problem, is.ProblemKind, is.ByHand = state.Problem, state.ProblemKind, state.ByHand
+			if h, ok := h.(harness.Impairable); ok {
+				for _, i := range h.Impairments() {
+					if text, err := s.inForce(ctx, name, state, i); err != nil {
+						is.DiskError = err.Error()
+					} else if text != "" {
+						is.Impairments = strings.TrimPrefix(is.Impairments+"; "+text, "; ")
+					}
+				}
+			}
+		}
+		hosts = append(hosts, is)
+	}
+	files := parallel.Map(running, func(h harness.Host) string { return etcHosts(ctx, h) })
+	for i, is := range hosts {
+		if h := s.Hosts.Named(is.Host); h != nil {
+			hosts[i].Aliases = strings.Join(commonNames(files, h.PeerAddress()), " ")
+		}
+	}
+	return hosts
+}

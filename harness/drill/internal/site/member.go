@@ -1,0 +1,83 @@
+package site
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Member describes a host's etcd as it was installed, on any kind of host. Hosts has its URLs and its flags.
+type Member struct {
+	Name  string   // in etcd's list of members; "": the host's name
+	Names []string // that lead to the host: its hostname first, its address last. None: it has only an address
+
+	Unit        string   // that runs etcd; "": it is a static Pod
+	ManifestDir string   // of static Pods
+	Units       []string // whose state matters to etcd or Kubernetes
+	Birth       []string // changes to its flags, only for the cluster's first start
+	// SharesHost is true if the host also reports the exits of other etcd processes, such as one that reads a backup.
+	SharesHost bool
+
+	DataDir  string
+	Owner    string // of its data and keys, as "user:group"; "": the host has only one user
+	TLS      harness.TLSFiles
+	Clients  []harness.TLSFiles // of the clients on the host
+	Operator harness.TLSFiles   // of an operator, if that is none of Clients
+}
+
+// Files returns the query for etcd's files. It includes the files that etcd's settings do not name: those of clients, and
+// the authority's key.
+func (m Member) Files() etcdfiles.Query {
+	q := etcdfiles.Query{ManifestDir: m.ManifestDir, Unit: m.Unit, Units: m.Units, Paths: map[string]harness.EffectObject{m.DataDir: harness.ObjectData}}
+	for _, at := range append(slices.Clone(m.Clients), m.TLS, m.Operator) {
+		if at.CA != "" {
+			q.Paths[at.CA], q.Paths[AuthorityKey(at.CA)] = harness.ObjectCertificate, harness.ObjectKey
+		}
+		if at.ClientKey != "" {
+			q.Paths[at.ClientCert], q.Paths[at.ClientKey] = harness.ObjectCertificate, harness.ObjectKey
+		}
+	}
+	return q
+}
+
+// AuthorityKey returns the path of the key beside an authority's certificate: ca.key for ca.crt as kubeadm has it, and
+// ca-key.pem for ca.pem as cfssl has it.
+func AuthorityKey(cert string) string {
+	if base, ok := strings.CutSuffix(cert, ".pem"); ok {
+		return base + "-key.pem"
+	}
+	return strings.TrimSuffix(cert, ".crt") + ".key"
+}
+
+// CertificateFiles returns the paths of the certificates that a host's etcd serves, and of those that clients on the host
+// present. The drill's own is not among them.
+func (s *Site) CertificateFiles(host string) (served, presented []string) {
+	m := s.Provider.Member(host)
+	flags, _ := s.Hosts.Flags(host)
+	config := etcdconfig.Of(flags)
+	presented = []string{config.Get("client-cert-file"), config.Get("peer-client-cert-file")}
+	for _, client := range m.Clients {
+		presented = append(presented, client.ClientCert)
+	}
+	unset := func(path string) bool { return path == "" }
+	return slices.DeleteFunc([]string{m.TLS.Cert, m.TLS.PeerCert}, unset), slices.DeleteFunc(presented, unset)
+}
+
+// GiveToEtcd makes etcd's user the owner of these files and directories.
+func (s *Site) GiveToEtcd(ctx context.Context, h harness.Host, paths ...string) error {
+	owner := s.Provider.Member(h.Name()).Owner
+	if owner == "" || len(paths) == 0 {
+		return nil
+	}
+	script := "chown -RH " + words.Quote(owner)
+	for _, path := range paths {
+		script += " " + words.Quote(path)
+	}
+	return supervisor.Run(ctx, h, script)
+}

@@ -1,0 +1,98 @@
+package site
+
+import (
+	"context"
+	"errors"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
+)
+
+// Provider does everything that depends on the kind of host. The plan of a drill chooses one, and the packages below
+// provider implement it.
+type Provider interface {
+	Describer
+	Installer
+	Operator
+	Inspector
+	disks.Provider
+
+	// Close ends the provider's work in the background, before the hosts are removed.
+	Close()
+}
+
+// Describer describes the members of a Provider.
+type Describer interface {
+	// Member describes the member of a host, also of one that is gone.
+	Member(host string) Member
+	// URLs returns the URLs at which other hosts reach a member, at its host's present address.
+	URLs(h harness.Host) (peer, client string)
+	// InitialFlags returns the flags of a host's etcd when the cluster is created.
+	InitialFlags(host string) []string
+}
+
+// Installer creates the cluster of a Provider. A drill calls its methods in this order.
+type Installer interface {
+	// CreateAuthority fills in the site's Certificates.
+	CreateAuthority(ctx context.Context, drillID string) error
+	// FitQuota makes room for so many bytes, unless the user has chosen the members' quota.
+	FitQuota(preloaded, written int64)
+	// Certify puts a host's certificates on its disk.
+	Certify(ctx context.Context, h harness.Host) error
+	// Install finishes the first hosts, once all of them are up.
+	Install(ctx context.Context, rack harness.Rack) (Installation, error)
+	// StartFounders calls start for the hosts that found the cluster, in the order that their supervisor needs.
+	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error
+	// ForgetBirth lets later starts of etcd go without Member.Birth.
+	ForgetBirth(ctx context.Context) error
+}
+
+// Operator changes the hosts of a Provider, from the strike to the end of the recovery.
+type Operator interface {
+	// AfterMove adapts the clients or the hosts' names to new addresses. The first host was reached at formerEndpoint.
+	AfterMove(ctx context.Context, hosts []harness.Host, formerEndpoint string) error
+	// AfterStrike starts the work that may go on while the disaster is detected.
+	AfterStrike(ctx context.Context)
+	// BeforeRecovery waits for that work, and prepares the hosts.
+	BeforeRecovery(ctx context.Context, r Recovery) error
+	// SpoilCopies runs a command on each copy of the newest backup that BeforeRecovery has placed. It returns the name by
+	// which the recovery knows that backup.
+	SpoilCopies(ctx context.Context, newest harness.Backup, command string) (string, error)
+	// CheckNewHost returns an error if there can be no host of this name.
+	CheckNewHost(name string) error
+	// StartEtcd starts etcd with changes to its flags. It reports whether etcd was seen to run like this already.
+	StartEtcd(ctx context.Context, h harness.Host, flags, changes []string) (unchanged bool, err error)
+	// StopEtcd stops etcd, and waits until it has ended.
+	StopEtcd(ctx context.Context, h harness.Host) error
+}
+
+// Inspector collects the evidence that only a Provider can get.
+type Inspector interface {
+	// HostSettings returns, by host, how the hosts protect their etcd. It leaves out those that do not tell.
+	HostSettings(ctx context.Context, hosts []harness.Host) map[string]harness.HostSettings
+	// RecordComponents records which components of Kubernetes run on the hosts after the recovery.
+	RecordComponents(ctx context.Context, hosts []harness.Host) error
+	// InspectCopies changes the entry of each backup whose placed copy the recovery has harmed.
+	InspectCopies(ctx context.Context, kept []harness.KeptBackup)
+	// TryBackup runs the backup job once more. The member on the host serving is known to serve.
+	TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error)
+	// Journal returns the last lines that the supervisor has logged for etcd, "" if there are none.
+	Journal(ctx context.Context, host string, lines int) string
+}
+
+// Installation describes the hosts that a Provider has installed.
+type Installation struct {
+	Etcdutl       string            // the program that reads and restores snapshots
+	TLS           harness.TLSFiles  // of the drill's own etcdctl on a host
+	Known         map[string]string // facts for the steps of a procedure
+	OtherMachines []string          // names of the machines beside the hosts
+}
+
+// Recovery describes the recovery for which a Provider prepares the hosts.
+type Recovery struct {
+	Manual  bool     // a runbook or a team types the commands
+	Members []string // the hosts that must be members afterwards
+}
+
+// ErrNoWorkstation is the error of Provider.Workstation if the operator works on this machine.
+var ErrNoWorkstation = errors.New("this drill has no workstation")
