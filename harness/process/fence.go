@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userns"
 )
 
 // fence is how a host is kept apart from the operator's machine, as far as the
@@ -69,8 +70,7 @@ func bestFence(dir string) (fence, error) {
 	return fence{}, hint.Add(fmt.Errorf("chroot into %s: this system forbids it to us\n%w", dir, errors.Join(tried...)), "%s", fenceHint(os.Geteuid()))
 }
 
-// try starts a program that does not exist. That it was not found differs from
-// inside the fence, so every part of the fence stood by then.
+// try starts a program that does not exist. ENOENT proves that the namespaces and chroot succeeded.
 func (f fence) try(dir string) error {
 	p, err := os.StartProcess("/nothing", []string{"nothing"}, &os.ProcAttr{Dir: "/", Sys: f.attr(dir)})
 	if errors.Is(err, fs.ErrNotExist) {
@@ -87,16 +87,8 @@ func fenceHint(user int) string {
 	if user == 0 {
 		return "add the capability SYS_CHROOT to this container: by securityContext.capabilities.add in a pod, by --cap-add for docker run"
 	}
-	switches := []struct{ file, off, set string }{
-		{"/proc/sys/kernel/unprivileged_userns_clone", "0", "kernel.unprivileged_userns_clone=1"},
-		{"/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "1", "kernel.apparmor_restrict_unprivileged_userns=0"},
-		{"/proc/sys/user/max_user_namespaces", "0", "user.max_user_namespaces=10000"},
-	}
-	for _, s := range switches {
-		text, err := os.ReadFile(s.file)
-		if err == nil && string(text) == s.off+"\n" {
-			return "run it with sudo, or allow user namespaces (sudo sysctl " + s.set + "), or use --runtime container"
-		}
+	if remedy := userns.Remedy(); remedy != "" {
+		return "run it with sudo, or " + remedy + ", or use --runtime container"
 	}
 	return "run it with sudo, or where user namespaces are allowed, or use --runtime container"
 }

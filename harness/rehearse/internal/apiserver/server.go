@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -21,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/apiserverconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/port"
 	"github.com/etcd-firedrill/firedrill/harness/internal/sandbox"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userns"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -38,8 +40,12 @@ type Server struct {
 func New(ctx context.Context, program string, encryption []byte) (*Server, error) {
 	out, err := sandbox.Sandbox{Command: []string{program, "--version"}, Files: map[string][]byte{}, Listen: "127.0.0.1:0"}.Run(ctx)
 	if len(out) == 0 {
-		return nil, hint.Add(fmt.Errorf("--kubernetes: run %s isolated from the network: %w", program, err),
+		err = hint.Add(fmt.Errorf("--kubernetes: run %s isolated from the network: %w", program, err),
 			"it takes a static kube-apiserver, and Linux namespaces: as root with CAP_SYS_ADMIN, or as a user who may create them; most containers allow neither")
+		if remedy := userns.Remedy(); remedy != "" && os.Geteuid() != 0 {
+			err = hint.Add(err, "run it with sudo, or %s", remedy)
+		}
+		return nil, err
 	}
 	s := &Server{Version: strings.TrimSpace(strings.TrimPrefix(string(out), "Kubernetes")), box: sandbox.Sandbox{Command: []string{program}}, client: client{token: rand.Text()}}
 	v, err := version.ParseGeneric(s.Version)
