@@ -77,7 +77,7 @@ func chosenEndpoint() (endpoint, error) {
 	e, err := readContext(name)
 	if err != nil {
 		return endpoint{}, hint.Add(fmt.Errorf("%w: %w (chosen by %s)", ErrChosen, err, choice),
-			"docker context ls lists the contexts; %s=%s is the engine of this machine, and --runtime process needs none", contextVariable, defaultContext)
+			"docker context ls lists the contexts; %s=%s is the engine of this machine", contextVariable, defaultContext)
 	}
 	return e, nil
 }
@@ -147,5 +147,5 @@ func (e endpoint) publishesToUs() error {
 		here = "set " + contextVariable + "=" + defaultContext
 	}
 	return hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts", ErrChosen, e.host, e.choice),
-		"%s to use the engine of this machine, run firedrill on that one, or use --runtime process", here)
+		"%s to use the engine of this machine, or run firedrill on that one", here)
 }

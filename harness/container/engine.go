@@ -3,6 +3,7 @@
 package container
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,7 +38,13 @@ type engine struct {
 }
 
 func (e *engine) String() string {
-	return fmt.Sprintf("Docker Engine %s (API %s)", e.version.Version, e.version.APIVersion)
+	name := "Docker Engine"
+	for _, component := range e.version.Components {
+		if component.Name == "Podman Engine" {
+			name = "Podman"
+		}
+	}
+	return fmt.Sprintf("%s %s (API %s)", name, e.version.Version, e.version.APIVersion)
 }
 
 func (e *engine) close() error { return e.api.Close() }
@@ -58,14 +65,24 @@ func Available(ctx context.Context) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
 	e, err := connect(ctx, answerLimit)
-	if err != nil {
-		return "", err
+	if err == nil {
+		err = errors.Join(e.fits(ctx), e.close())
 	}
-	if err := errors.Join(e.fits(ctx), e.close()); err != nil {
-		return "", err
+	if err != nil {
+		return "", Options{}.offerProcesses(err)
 	}
 	return e.String(), nil
 }
+
+// offerProcesses adds the process runtime as a hint to an error about the engine, unless the hosts must be real ones.
+func (o Options) offerProcesses(err error) error {
+	if o.onlyRealHosts() {
+		return err
+	}
+	return hint.Add(err, "--runtime process needs no engine")
+}
+
+func (o Options) onlyRealHosts() bool { return o.BaseImage != "" || o.EtcdBin != "" }
 
 // connect returns the first engine that answers within the limit.
 func connect(ctx context.Context, limit time.Duration) (*engine, error) {
@@ -92,6 +109,9 @@ func ask(ctx context.Context, at endpoint) (*engine, error) {
 		return nil, fmt.Errorf("use the engine at %s: %w", at.host, err)
 	}
 	version, err := api.ServerVersion(ctx, client.ServerVersionOptions{})
+	if client.IsErrConnectionFailed(err) {
+		err = cmp.Or(dialErrno(ctx, api), err)
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("ask the engine at %s for its version: %w", at.host, err), api.Close())
 	}
@@ -102,16 +122,28 @@ func ask(ctx context.Context, at endpoint) (*engine, error) {
 	return &engine{host: at.host, api: api, version: version, provider: provider}, nil
 }
 
+// dialErrno returns the errno with which a connection to the engine fails, or nil. The client's errors leave it out.
+func dialErrno(ctx context.Context, api *client.Client) error {
+	conn, err := api.Dialer()(ctx)
+	if err == nil {
+		_ = conn.Close() // nothing was written
+	}
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
+		return errno
+	}
+	return nil
+}
+
 func hintFor(choice string, errs []error) string {
 	switch err := errors.Join(errs...); {
 	case errors.Is(err, fs.ErrPermission):
-		return "join the group docker (sudo usermod -aG docker $USER, then log in anew), use sudo, or use --runtime process"
+		return "join the group docker (sudo usermod -aG docker $USER, then log in again), or use sudo"
 	case choice != "":
-		return "is " + choice + " right, and does that engine run? Or use --runtime process"
+		return "is " + choice + " right, and does that engine run?"
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, syscall.ECONNREFUSED):
-		return "start Docker, set DOCKER_HOST if it is elsewhere, or use --runtime process"
+		return "install and start Docker, or set DOCKER_HOST to the socket of another engine"
 	default:
-		return "does docker version answer? Set DOCKER_HOST if the engine is elsewhere, or use --runtime process"
+		return "does docker version answer? Set DOCKER_HOST if the engine is elsewhere"
 	}
 }
 
@@ -122,7 +154,7 @@ var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 func (e *engine) fits(ctx context.Context) error {
 	if e.version.Os != runtime.GOOS || e.version.Arch != runtime.GOARCH {
 		return hint.Add(fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
-			"use a firedrill built for %s/%s, or --runtime process", e.version.Os, e.version.Arch)
+			"use a firedrill built for %s/%s", e.version.Os, e.version.Arch)
 	}
 	if e.isHere(ctx) {
 		return nil
@@ -130,7 +162,7 @@ func (e *engine) fits(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
 	}
-	const advice = "run firedrill where the engine runs (docker run --network host), or use --runtime process"
+	const advice = "run firedrill where the engine runs (docker run --network host)"
 	if where, err := url.Parse(e.host); err == nil && where.Scheme != "unix" {
 		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), advice)
 	}

@@ -107,7 +107,7 @@ func TestHints(t *testing.T) {
 		{fs.ErrNotExist, "start Docker"},
 		{fmt.Errorf("something else"), "docker version"},
 	} {
-		if got := hintFor("", []error{fmt.Errorf("ask: %w", c.err)}); !strings.Contains(got, c.want) || !strings.Contains(got, "--runtime process") {
+		if got := hintFor("", []error{fmt.Errorf("ask: %w", c.err)}); !strings.Contains(got, c.want) {
 			t.Errorf("%v: %q", c.err, got)
 		}
 	}

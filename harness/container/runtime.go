@@ -37,7 +37,7 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 	}
 	e, err := connect(ctx, patience)
 	if err != nil {
-		return nil, err
+		return nil, opt.offerProcesses(err)
 	}
 	defer func() {
 		if err != nil {
@@ -45,14 +45,14 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 		}
 	}()
 	if err := e.fits(ctx); err != nil {
-		return nil, err
+		return nil, opt.offerProcesses(err)
 	}
 	if opt.Progress == nil {
 		opt.Progress = io.Discard
 	}
 	r := &Runtime{engine: e, opt: opt}
 	switch {
-	case opt.BaseImage != "" || opt.EtcdBin != "":
+	case opt.onlyRealHosts():
 		return r, nil
 	case opt.Image != "":
 		r.image, err = e.ensureDerivedImage(ctx, opt.Image)

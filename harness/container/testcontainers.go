@@ -50,7 +50,7 @@ func disableReaper(provider *testcontainers.DockerProvider) error {
 		reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem().Set(reflect.ValueOf(settings))
 	}
 	if !provider.Config().Config.RyukDisabled {
-		return hint.Add(errors.New("turn off the reaper of testcontainers-go: this version keeps its settings elsewhere"), "build with the version in firedrill's go.mod, or use --runtime process")
+		return hint.Add(errors.New("turn off the reaper of testcontainers-go: this version keeps its settings elsewhere"), "build with the version in firedrill's go.mod")
 	}
 	return nil
 }
