@@ -34,7 +34,7 @@ type Options struct {
 
 	Cluster   string    // of real hosts, see drill.Options; "": the runtime's own hosts
 	BaseImage string    // of real hosts
-	Progress  io.Writer // gets the progress of building their images; nil: nobody
+	Progress  io.Writer // gets warnings, and the progress of building images; nil: nobody
 }
 
 // Validate returns an error for options that contradict each other, and for a server flag that etcd does not have.
@@ -107,12 +107,29 @@ func (o Options) CheckEngine(ctx context.Context) error {
 	if o.Cluster == "" {
 		return nil
 	}
-	if _, err := container.Available(ctx); err != nil {
-		// The hints of that error lead to the process runtime, which has no real hosts.
-		return hint.Add(fmt.Errorf("real hosts need a Docker engine: %s", words.FirstLine(err.Error())),
-			"start Docker on this machine, so that `docker version` works; DOCKER_HOST or DOCKER_CONTEXT names another engine")
+	if err := embedded.Static(); err != nil {
+		return err
+	}
+	if _, err := o.Engine(ctx); err != nil {
+		return fmt.Errorf("real hosts need a Docker engine: %w", err)
 	}
 	return nil
+}
+
+// Engine returns a runtime for real hosts, or why no engine can run hosts. It waits for a busy engine, and creates nothing.
+func (o Options) Engine(ctx context.Context) (*container.Runtime, error) {
+	return container.New(ctx, container.Options{BaseImage: cmp.Or(o.BaseImage, container.DefaultBaseImage)})
+}
+
+// Processes returns the process runtime, or why it cannot work here. It leaves nothing behind.
+func (o Options) Processes() (*process.Runtime, error) {
+	return process.New(o.EtcdBin.options(o.Upgrade))
+}
+
+// Kubernetes returns the runtime of pods, or why it cannot work. It contacts the cluster, and creates nothing.
+func (o Options) Kubernetes(ctx context.Context) (*pods.Runtime, error) {
+	o.Pods.Image = cmp.Or(o.Image, o.Pods.Image)
+	return pods.New(ctx, o.Pods)
 }
 
 // Supports returns an error if these parts of a host cannot be made to fail here.
@@ -132,7 +149,10 @@ func (o Options) Supports(ctx context.Context, parts harness.Faultable) error {
 // New returns the runtime, and the reason of Choose. It begins to remove the leftovers of killed drills, and says so on
 // standard error.
 func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err error) {
-	if err := cmp.Or(embedded.Static(), o.CheckEngine(ctx)); err != nil {
+	if err := embedded.Static(); err != nil {
+		return nil, "", err
+	}
+	if err := o.CheckEngine(ctx); err != nil {
 		return nil, "", err
 	}
 	name, why := o.Choose(ctx)
@@ -144,16 +164,18 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 		}
 		rt, err = container.New(ctx, options)
 	case "kubernetes":
-		o.Pods.Image = cmp.Or(o.Image, o.Pods.Image)
-		rt, err = pods.New(ctx, o.Pods)
+		rt, err = o.Kubernetes(ctx)
 	default:
-		rt, err = process.New(o.EtcdBin.options(o.Upgrade))
+		rt, err = o.Processes()
 	}
 	if err != nil && why != "" {
 		err = fmt.Errorf("use the %s runtime (%s): %w", name, why, err)
 	}
 	if err != nil {
 		return nil, why, err
+	}
+	if warning := MemoryDiskWarning(); warning != nil && name == "process" && o.Progress != nil {
+		fmt.Fprintln(o.Progress, "warning:", warning)
 	}
 	lines := process.RemoveKilled(ctx)
 	if engine, ok := rt.(*container.Runtime); ok {

@@ -3,6 +3,7 @@
 package runtimes
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -14,6 +15,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/container"
 )
 
 // foreignEngine makes DOCKER_HOST a mock of an engine whose bridge this machine does not have. It reports whether its
@@ -69,5 +73,28 @@ func TestCleanChecksAnEngineThatCannotRunHosts(t *testing.T) {
 	var told strings.Builder
 	if _, err := Clean(t.Context(), &told); err != nil || !listed.Load() {
 		t.Errorf("containers were listed: %v; the error is %v, and it says %q", listed.Load(), err, told.String())
+	}
+}
+
+func TestRealHostsWaitLongerForAnEngineThanAuto(t *testing.T) {
+	if err := embedded.Static(); err != nil {
+		t.Skip(err)
+	}
+	asked, idle := make(chan struct{}, 16), make(chan struct{})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		asked <- struct{}{}
+		<-idle
+		w.Header().Set("Api-Version", "1.41")
+		fmt.Fprint(w, `{"Os":"linux","Arch":"pdp11"}`)
+	}))
+	defer server.Close()
+	t.Setenv("DOCKER_HOST", "tcp://"+server.Listener.Addr().String())
+	checked := make(chan error)
+	go func() { checked <- Options{Cluster: "systemd"}.CheckEngine(t.Context()) }()
+	<-asked
+	Options{Runtime: "auto"}.Choose(t.Context()) // it begins later, and gives up
+	close(idle)
+	if err := <-checked; !errors.Is(err, container.ErrUnfit) {
+		t.Errorf("got %v, want an error about the engine's answer", err)
 	}
 }
