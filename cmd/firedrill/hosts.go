@@ -127,8 +127,15 @@ func (a *app) newRuntime(ctx context.Context, h *hostFlags) (harness.Runtime, er
 	if err == nil && why != "" && !a.console.Quiet {
 		a.console.Say("runtime %s: %s", rt.Name(), why)
 	}
-	if err == nil && len(a.settings) > 0 && !a.console.Quiet {
-		a.console.Say("flags that were not typed: %s", strings.Join(a.settings, ", "))
+	if err == nil {
+		a.sayDefaults()
 	}
 	return rt, err
+}
+
+// sayDefaults names the flags that a variable or the configuration file has set.
+func (a *app) sayDefaults() {
+	if len(a.settings) > 0 && !a.console.Quiet {
+		a.console.Say("flags that were not typed: %s", strings.Join(a.settings, ", "))
+	}
 }

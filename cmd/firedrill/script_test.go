@@ -19,6 +19,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
@@ -33,6 +34,10 @@ func TestMain(m *testing.M) {
 		return
 	}
 	onenode.Main()
+	if filepath.Base(os.Args[0]) == "kube-apiserver" { // see fakeControlPlane
+		fmt.Println("Kubernetes", filepath.Base(filepath.Dir(os.Args[0])))
+		return
+	}
 	testscript.Main(m, map[string]func(){
 		"firedrill": func() { os.Exit(firedrill(os.Args[1:])) },
 	})
@@ -73,12 +78,21 @@ func runScripts(t *testing.T, dir string, env ...string) {
 			"snapshot":  writeSnapshot,
 			"canary":    canary,
 			"silent":    silent,
+			"engine":    fakeEngine,
+			"kubebin":   fakeControlPlane,
 		},
 	})
 }
 
-// condition knows [engine]: a container engine answers, or has to.
+// condition knows [engine]: a container engine answers, or has to; [static]: this program can run on hosts; and
+// [admin]: this is root, who can create namespaces and drop capabilities.
 func condition(name string) (bool, error) {
+	if name == "static" {
+		return embedded.Static() == nil, nil
+	}
+	if name == "admin" {
+		return exec.Command("unshare", "--mount", "--net", "setpriv", "--bounding-set=-all", "true").Run() == nil, nil
+	}
 	if name != "engine" {
 		return false, fmt.Errorf("unknown condition %q", name)
 	}

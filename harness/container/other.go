@@ -33,6 +33,9 @@ func (r *Runtime) Name() string { return "container" }
 // Build says that there is no such runtime here.
 func (r *Runtime) Build(context.Context, string) (harness.Rack, error) { return nil, errSystem }
 
+// HasBaseImage says that there is no such runtime here.
+func (r *Runtime) HasBaseImage(context.Context) (bool, error) { return false, errSystem }
+
 // Available says that there is no such runtime here.
 func Available(context.Context) (string, error) { return "", errSystem }
 

@@ -38,7 +38,7 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
 	base, err := r.fetch(ctx, ref)
 	if err != nil {
-		return images, hint.Add(fmt.Errorf("use the base image %s: %w", ref, err), "--base-image names another image of Debian 12")
+		return images, baseImageError(ref, err)
 	}
 	if images.host, err = r.buildOurs(ctx, "host", base.ID); err != nil {
 		return images, err

@@ -61,7 +61,7 @@ func New(opt Options) (*Runtime, error) {
 	}
 	var err error
 	if r.opt.Dir, err = owner.Base(opt.Dir); err != nil {
-		return nil, fmt.Errorf("prepare the directory for hosts: %w", err)
+		return nil, hint.Default(fmt.Errorf("prepare the directory for hosts: %w", err), "set TMPDIR to a directory that you can write to")
 	}
 	defer os.Remove(r.opt.Dir) // unless drills are in it
 	if err := checkFileSystem(r.opt.Dir); err != nil {

@@ -39,6 +39,16 @@ func (r *rehearsal) prepareAPIServer(ctx context.Context) (err error) {
 	return err
 }
 
+// CheckAPIServer runs the kube-apiserver of a directory in its sandbox, and returns its version. It fails if a rehearsal
+// would refuse that directory as Options.KubernetesBin.
+func CheckAPIServer(ctx context.Context, dir string) (string, error) {
+	server, err := apiserver.New(ctx, filepath.Join(dir, programs.APIServer), nil)
+	if err != nil {
+		return "", err
+	}
+	return server.Version, nil
+}
+
 // withAPIServer reads every object through the API server, if there is one, and calls verify while that still runs.
 func (r *rehearsal) withAPIServer(ctx context.Context, verify func(context.Context) error) (verifyErr error) {
 	server := r.seen.apiServer.server

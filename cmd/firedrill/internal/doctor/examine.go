@@ -1,0 +1,35 @@
+package doctor
+
+import (
+	"context"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// Options are the settings that drills would have.
+type Options struct {
+	Hosts          runtimes.Options
+	KubernetesBin  string
+	ContactCluster bool // the Kubernetes cluster of hosts that are pods
+}
+
+// Examine checks every kind of drill. Faults and Kubernetes are checked for the runtime that a drill would choose.
+func Examine(ctx context.Context, o Options) Result {
+	var why string
+	o.Hosts.Runtime, why = o.Hosts.Choose(ctx)
+	processes, pods := o.checkProcesses(), o.checkPods(ctx)
+	containers, realHosts := o.checkEngine(ctx)
+	chosen := map[string]Finding{"process": processes, "container": containers, "kubernetes": pods}[o.Hosts.Runtime]
+	controlPlane, apiServer := o.checkKubernetes(ctx)
+	return Result{Runtime: o.Hosts.Runtime, Reason: why, State: chosen.State, Kinds: []Kind{
+		{"processes", "hosts as processes", processes},
+		{"containers", "hosts as containers", containers},
+		{"real-hosts", "real hosts (--cluster)", realHosts},
+		{"pods", "hosts as pods", pods},
+		{"network-faults", "network faults", o.checkFaults(ctx, harness.Faultable{Network: true}, "this runtime supports them").on(chosen)},
+		{"disk-faults", "disk faults", o.checkFaults(ctx, harness.Faultable{Disk: true}, "this machine has the FUSE device").on(chosen)},
+		{"run-kubernetes", "run --kubernetes", controlPlane.on(chosen)},
+		{"rehearse-kubernetes", "rehearse --kubernetes", apiServer.on(chosen)},
+	}}
+}

@@ -1,0 +1,86 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"os"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// tryDrill names a drill that runs on every kind of host but real ones, and tryRealHosts one that needs no runbook there.
+const (
+	tryDrill     = "try firedrill run etcd-snapshot-restore with the same flags"
+	tryRealHosts = "try firedrill run etcd-partition-minority --cluster systemd"
+)
+
+func (o Options) checkProcesses() Finding {
+	if _, err := o.Hosts.Processes(); err != nil {
+		return fromError(Blocked, err)
+	}
+	if warning := runtimes.MemoryDiskWarning(); warning != nil {
+		return fromError(Ready, warning)
+	}
+	return ready("chroot works, and " + os.TempDir() + " has room")
+}
+
+func (o Options) checkEngine(ctx context.Context) (containers, realHosts Finding) {
+	engine, err := o.Hosts.Engine(ctx)
+	if err != nil {
+		return fromError(Blocked, err), fromError(Blocked, err)
+	}
+	return o.checkContainers(ctx), o.checkRealHosts(ctx, engine)
+}
+
+// checkContainers describes an engine that has answered.
+func (o Options) checkContainers(ctx context.Context) Finding {
+	name, err := container.Available(ctx)
+	if err != nil {
+		return untried("the engine answered once, and then not in time for --runtime auto", "--runtime container waits longer for a busy engine")
+	}
+	if o.Hosts.Image != "" && o.Hosts.Runtime == "container" {
+		return untried(name+" answers, but the image "+o.Hosts.Image+" was not checked", tryDrill)
+	}
+	return ready(name + " answers")
+}
+
+// checkRealHosts is never ready, because a drill finds out about cgroups and vxlan only while a host boots.
+func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) Finding {
+	has, err := engine.HasBaseImage(ctx)
+	if err != nil {
+		return fromError(Blocked, err)
+	}
+	advice := tryRealHosts
+	if o.Hosts.BaseImage != "" {
+		advice += " --base-image " + words.Quote(o.Hosts.BaseImage)
+	}
+	image := cmp.Or(o.Hosts.BaseImage, container.DefaultBaseImage)
+	if !has {
+		return untried("the first drill must pull "+image+" and build on it, which takes minutes", advice)
+	}
+	return untried("the engine has "+image+", but only a boot shows whether cgroups and vxlan work", advice)
+}
+
+func (o Options) checkPods(ctx context.Context) Finding {
+	if err := embedded.Static(); err != nil {
+		return fromError(Blocked, err)
+	}
+	if !o.ContactCluster {
+		return untried("no Kubernetes cluster was contacted", "firedrill doctor --runtime kubernetes contacts yours")
+	}
+	if _, err := o.Hosts.Kubernetes(ctx); err != nil {
+		return fromError(Blocked, err)
+	}
+	return untried("the cluster answers, but your rights, the image and the volumes were not checked", tryDrill)
+}
+
+func (o Options) checkFaults(ctx context.Context, parts harness.Faultable, detail string) Finding {
+	if err := o.Hosts.Supports(ctx, parts); err != nil {
+		return fromError(Blocked, err)
+	}
+	return ready(detail)
+}

@@ -1,0 +1,49 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"runtime"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse"
+)
+
+// versionTimeout bounds `kube-apiserver --version`.
+const versionTimeout = 30 * time.Second
+
+func (o Options) checkKubernetes(ctx context.Context) (controlPlane, apiServer Finding) {
+	dir, err := findBuilt(ctx, o.KubernetesBin)
+	switch {
+	case err != nil:
+		controlPlane = fromError(Blocked, err)
+	case dir == "":
+		controlPlane = untried("the first drill must build Kubernetes' programs", "that needs Go and takes minutes; --kubernetes-bin names programs that you have")
+	default:
+		controlPlane = ready("the programs are in " + dir)
+	}
+	dir = cmp.Or(o.KubernetesBin, dir) // a rehearsal needs only kube-apiserver there
+	if dir == "" {
+		return controlPlane, controlPlane
+	}
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
+	defer cancel()
+	version, err := rehearse.CheckAPIServer(ctx, dir)
+	if err != nil {
+		return controlPlane, fromError(Blocked, err)
+	}
+	return controlPlane, ready("kube-apiserver " + version + " runs in its sandbox")
+}
+
+// findBuilt is programs.Find, but returns "" instead of building. It stops Find when that announces the build, because
+// with a cancelled context Find would still create the build's directory.
+func findBuilt(ctx context.Context, given string) (dir string, err error) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		dir, err = programs.Find(ctx, given, func(string, ...any) { runtime.Goexit() })
+	}()
+	<-done
+	return dir, err
+}

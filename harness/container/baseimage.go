@@ -1,0 +1,36 @@
+//go:build linux
+
+package container
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/containerd/errdefs"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// HasBaseImage reports whether the engine has the base image of real hosts, and fails if a drill would refuse that image.
+// It pulls nothing.
+func (r *Runtime) HasBaseImage(ctx context.Context) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
+	image, err := r.engine.api.ImageInspect(ctx, ref)
+	if errdefs.IsNotFound(err) {
+		return false, nil
+	}
+	if err == nil {
+		err = expectPlatform(image)
+	}
+	if err != nil {
+		return false, baseImageError(ref, err)
+	}
+	return true, nil
+}
+
+func baseImageError(ref string, err error) error {
+	return hint.Add(fmt.Errorf("use the base image %s: %w", ref, err), "--base-image names another image of Debian 12")
+}
