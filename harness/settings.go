@@ -17,12 +17,14 @@ type Settings struct {
 	Hosts map[string]HostSettings `json:"hosts,omitempty"`
 }
 
-// HostSettings are the supervision of etcd on a real host, and the access to its keys and data.
+// HostSettings are the supervision of etcd on a real host, the access to its keys and data, and its firewall.
 type HostSettings struct {
 	// Supervision has "unit:KEY=VALUE" for etcd's unit, "kubelet:KEY=VALUE" for the kubelet's, and "pod:KEY=VALUE" for a
 	// static Pod. KEY is spelled as in the file: "unit:Restart=no", "pod:restartPolicy=Never".
 	Supervision []string     `json:"supervision,omitempty"`
 	Files       []FileAccess `json:"files,omitempty"`
+	// Firewall has the rules in force, as nft prints them, each after its table and chain: "ip filter INPUT: tcp dport 2379 drop".
+	Firewall []string `json:"firewall,omitempty"`
 }
 
 // FileAccess describes the access to a private key or a data directory.
@@ -46,7 +48,8 @@ const NoRights = "(none)"
 
 // Change is a setting that is different after the recovery.
 type Change struct {
-	// Setting is a name in Settings or in HostSettings.Supervision, or "mode:PATH" or "owner:PATH" for a key or data.
+	// Setting is a name in Settings or in HostSettings.Supervision, or "mode:PATH" or "owner:PATH" for a key or data, or
+	// "firewall" for a rule.
 	Setting  string   `json:"setting"`
 	Members  []string `json:"members,omitempty"` // their hosts; none for users and roles, which belong to the cluster
 	Before   string   `json:"before,omitempty"`  // "": it was not set

@@ -53,6 +53,8 @@ var realDrills = []realDrill{
 	{name: "one of five lost", scenario: "member-lost", cluster: "systemd", runbook: "replace-lost.sh", flags: "--members 5"},
 	{name: "Python", scenario: "quorum-lost", cluster: "systemd", runbook: "python-restore.py", flags: "--arg " + backup + " --input yes"},
 	{name: "page with marks", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-with-marks.md"},
+	{name: "clients fenced", scenario: "quorum-lost", cluster: "systemd", runbook: "fence-clients.sh"},
+	{name: "no user namespace", scenario: "quorum-lost", cluster: "systemd", runbook: "fresh-snapshot.sh", flags: "--no-user-namespace"},
 	{name: "crictl", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-crictl.sh"},
 
 	{name: "TLS and addresses", scenario: "quorum-lost", cluster: "tls", runbook: "restore.sh"},

@@ -56,6 +56,7 @@ func (o *drillFlags) addRealHosts(c *cobra.Command) *pflag.FlagSet {
 	f.StringVar(&o.hosts.Cluster, "cluster", "", "run on real hosts of this `kind`: systemd, kubeadm, or a directory with the files of your nodes; needs a Docker engine")
 	usage.CompleteFunc(c, "cluster", cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault))
 	f.StringVar(&o.hosts.BaseImage, "base-image", "", "build the hosts and the workstation from this `image` of Debian (default: "+container.DefaultBaseImage+", which is pulled once)")
+	f.BoolVar(&o.hosts.NoUserNamespace, "no-user-namespace", false, "give the hosts no user namespace; their root then cannot mount or use a firewall")
 	return f
 }
 

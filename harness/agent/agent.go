@@ -18,6 +18,7 @@ import (
 	"github.com/hashicorp/yamux"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/inspect"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
@@ -56,6 +57,7 @@ type Agent struct {
 	shell      *shell.Shell
 	files      inspect.Host
 	exec       func(ctx context.Context, argv []string, s harness.Streams) int
+	dial       realboot.Dial
 	session    atomic.Pointer[yamux.Session] // the latest
 
 	power    context.Context // ends with Close
@@ -89,7 +91,7 @@ func New(opt ServeOptions) *Agent {
 
 // newAgent returns an agent that lacks its supervisor and its history.
 func newAgent(opt ServeOptions) *Agent {
-	a := &Agent{opt: opt, parent: NewParent()}
+	a := &Agent{opt: opt, dial: realboot.DialLocally, parent: NewParent()}
 	a.power, a.powerOff = context.WithCancel(context.Background())
 	a.faultable = newFaultable(a.parent)
 	a.shell = &shell.Shell{
@@ -199,7 +201,7 @@ func (a *Agent) answer(ctx context.Context, stream *yamux.Stream) {
 	case req.Verb == verbLog:
 		a.supervisor.StreamLog(ctx, stream)
 	case req.Verb == verbDial:
-		dialFor(ctx, stream, req.Address)
+		a.dialFor(ctx, stream, req.Address)
 	default:
 		// It fails only if nobody listens any more.
 		_ = relay.Serve(ctx, stream, func(ctx context.Context, s harness.Streams) (int, error) { return a.do(ctx, req, s) })

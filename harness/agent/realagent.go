@@ -20,6 +20,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
@@ -44,6 +45,11 @@ func runReal(of realhost.Boot) error {
 	a := newAgent(ServeOptions{Host: of.Name})
 	a.exec, a.shell.ToolDir, a.faultable.mount = shell.ExecProgram, realhost.EtcdDir, inheritedDisk
 	a.faultable.dir = of.Disk
+	if of.UserNamespace {
+		if a.dial, err = realboot.DialFromOutside(of); err != nil {
+			return fmt.Errorf("connect the clients: %w", err)
+		}
+	}
 	switch of.Supervisor {
 	case layout.Systemd:
 		shims, err := listenForAll(systemd.Socket)
@@ -123,12 +129,9 @@ func (a *Agent) forwardCall(call net.Conn) {
 	}
 }
 
-// asClient dials from 127.0.0.1. So the relay counts it as a client, and it cannot reach another machine.
-var asClient = net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
-
 // dialFor answers verbDial.
-func dialFor(ctx context.Context, stream net.Conn, address string) {
-	conn, err := asClient.DialContext(ctx, "tcp", address)
+func (a *Agent) dialFor(ctx context.Context, stream net.Conn, address string) {
+	conn, err := a.dial(ctx, address)
 	if err != nil {
 		fmt.Fprintln(stream, err)
 		return

@@ -18,13 +18,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/crictl"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // realMain runs the modes of `firedrill agent` on real hosts.
 //
-//	boot                  the entrypoint: starts the agent, and becomes systemd
+//	boot                  the container's entrypoint
+//	boot-inside           the first process of a host with a user namespace
+//	probe                 an entrypoint that tries whether a host can have a user namespace
+//	power-off             cuts the power of such a host
 //	real                  the agent
 //	enter …               what an engine's exec runs: a command, or the relay to the agent
 //	etcd …                the shim: reports to the agent, and becomes etcd
@@ -36,10 +38,16 @@ func realMain(mode string, args []string) (status int, ran bool) {
 	switch mode {
 	case "boot":
 		err = withBoot(bootReal)
+	case "boot-inside":
+		err = withBoot(realboot.RunInside)
+	case "probe":
+		err = realboot.Probe()
+	case "power-off":
+		err = realboot.PowerOff()
 	case "real":
 		err = withBoot(runReal)
 	case "enter":
-		err = enter(args)
+		err = withBoot(func(b realhost.Boot) error { return enter(b, args) })
 	case "etcd":
 		err = systemd.Shim(args)
 	case "stopped":
@@ -66,31 +74,43 @@ func withBoot(run func(realhost.Boot) error) error {
 }
 
 func bootReal(b realhost.Boot) error {
-	if b.Supervisor == layout.Systemd {
-		if err := systemd.InstallHook(b.Unit); err != nil {
-			return err
-		}
+	if b.UserNamespace {
+		return realboot.Supervise(b)
 	}
 	return realboot.Run(b)
 }
 
-// bootLimit is how long a boot may take until the agent listens.
-const bootLimit = 2 * time.Minute
-
-// enter gives up the capabilities that an engine's exec has on a real host. Then it becomes the command. Without one, it
-// relays to the agent.
-func enter(argv []string) error {
+// enter becomes a command on the machine, without the capabilities that an engine's exec has. Without a command, it relays
+// to the agent.
+func enter(b realhost.Boot, argv []string) error {
+	if b.UserNamespace && len(argv) > 0 {
+		return realboot.Enter(argv)
+	}
 	if err := realboot.Confine(); err != nil {
 		return err
 	}
 	if len(argv) == 0 {
-		runtime.GOMAXPROCS(1)                          // see runReal
-		signal.Ignore(syscall.SIGTERM, syscall.SIGHUP) // the session outlasts a shutdown
-		return attachWithin(realSocket, bootLimit)
+		return relayToAgent(b)
 	}
 	program, err := exec.LookPath(argv[0])
 	if err != nil {
 		return err
 	}
 	return syscall.Exec(program, argv, os.Environ())
+}
+
+// bootLimit is how long a boot may take until the agent listens.
+const bootLimit = 2 * time.Minute
+
+// relayToAgent relays the standard streams to the agent. It first powers on a host with a user namespace.
+func relayToAgent(b realhost.Boot) (err error) {
+	runtime.GOMAXPROCS(1)                          // see runReal
+	signal.Ignore(syscall.SIGTERM, syscall.SIGHUP) // the session outlasts a shutdown
+	root := ""
+	if b.UserNamespace {
+		if root, err = realboot.PowerOn(); err != nil {
+			return err
+		}
+	}
+	return attachWithin(root+realSocket, bootLimit)
 }

@@ -182,7 +182,7 @@ func (e *engine) inject(ctx context.Context, from client.ImageInspectResult, tag
 
 // withContainer creates a container without a network, calls use, and removes the container. It belongs to a drill
 // of its own, so that it is swept if we are killed.
-func (e *engine) withContainer(ctx context.Context, image string, entrypoint []string, use func(id string) error) (err error) {
+func (e *engine) withContainer(ctx context.Context, image string, entrypoint []string, use func(id string) error, rights ...func(*container.HostConfig)) (err error) {
 	base, err := owner.Base("")
 	if err != nil {
 		return err
@@ -201,9 +201,14 @@ func (e *engine) withContainer(ctx context.Context, image string, entrypoint []s
 	defer cancel()
 	made, err := e.provider.CreateContainer(making, testcontainers.ContainerRequest{
 		Name: ourName(drill), Image: image, Entrypoint: entrypoint, Labels: labels(base, drill),
-		ExposedPorts:       []string{etcdPort.String()}, // without any, the library reads the image's configuration, which may be nil
-		ConfigModifier:     func(c *container.Config) { c.User = "0:0" },
-		HostConfigModifier: func(h *container.HostConfig) { h.NetworkMode = network.NetworkNone },
+		ExposedPorts:   []string{etcdPort.String()}, // without any, the library reads the image's configuration, which may be nil
+		ConfigModifier: func(c *container.Config) { c.User = "0:0" },
+		HostConfigModifier: func(h *container.HostConfig) {
+			h.NetworkMode = network.NetworkNone
+			for _, allow := range rights {
+				allow(h)
+			}
+		},
 	})
 	if err != nil {
 		return err

@@ -22,23 +22,33 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-//go:embed dockerfiles/*.Dockerfile dockerfiles/common.sh dockerfiles/host.sh
+//go:embed dockerfiles/*.Dockerfile dockerfiles/common.sh dockerfiles/host.sh dockerfiles/shift.py
 var dockerfiles embed.FS
+
+// ourContext returns the build context of our Dockerfile for a role.
+func ourContext(role string, scripts ...string) ([]byte, error) {
+	var content bytes.Buffer
+	out := tar.NewWriter(&content)
+	for _, name := range append([]string{role + ".Dockerfile"}, scripts...) {
+		text, err := dockerfiles.ReadFile("dockerfiles/" + name)
+		if name == role+".Dockerfile" {
+			name = "Dockerfile"
+		}
+		if err := errors.Join(err, writeFile(out, name, text)); err != nil {
+			return nil, err
+		}
+	}
+	err := out.Close()
+	return content.Bytes(), err
+}
 
 // buildOurs returns the tag of the image that our Dockerfile for a role makes of the base image.
 func (r *Runtime) buildOurs(ctx context.Context, role, baseID string) (string, error) {
-	var content bytes.Buffer
-	out := tar.NewWriter(&content)
-	for _, file := range [][2]string{{"Dockerfile", role + ".Dockerfile"}, {"common.sh", "common.sh"}, {"host.sh", "host.sh"}} {
-		text, err := dockerfiles.ReadFile("dockerfiles/" + file[1])
-		if err := errors.Join(err, writeFile(out, file[0], text)); err != nil {
-			return "", err
-		}
-	}
-	if err := out.Close(); err != nil {
+	content, err := ourContext(role, "common.sh", "host.sh")
+	if err != nil {
 		return "", err
 	}
-	tag, err := r.build(ctx, role, "the "+role+" image", baseID, content.Bytes())
+	tag, err := r.build(ctx, role, "the "+role+" image", baseID, content)
 	if err != nil {
 		return "", hint.Add(err, "the build needs Debian 12 as its base, and Debian's mirror for the packages that the base lacks: name another base with --base-image")
 	}

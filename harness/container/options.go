@@ -16,6 +16,8 @@ type Options struct {
 	BaseImage string
 	// EtcdBin is a directory from which real hosts get etcd, etcdctl and, if it is there, etcdutl. It wins over Image.
 	EtcdBin string
+	// NoUserNamespace keeps real hosts out of user namespaces. Their root then lacks the capabilities for mounts and firewalls.
+	NoUserNamespace bool
 	// Progress gets lines for people while the images of real hosts are pulled and built. nil means silence.
 	Progress io.Writer
 }

@@ -38,13 +38,18 @@ type realTest struct {
 
 // newRealTest builds a rack for the cluster "systemd", after change has edited it.
 func newRealTest(t *testing.T, members int, change func(*layout.Cluster)) realTest {
+	return newRealTestWith(t, Options{}, members, change)
+}
+
+func newRealTestWith(t *testing.T, opt Options, members int, change func(*layout.Cluster)) realTest {
 	if testing.Short() {
 		t.Skip("hosts are not short")
 	}
 	g := NewWithT(t)
 	g.SetDefaultEventuallyTimeout(2 * time.Minute)
 	g.SetDefaultEventuallyPollingInterval(100 * time.Millisecond)
-	k, err := buildReal(t.Context(), debian.BaseImage(t), newDrill(), members, change)
+	opt.BaseImage = debian.BaseImage(t)
+	k, err := buildReal(t.Context(), opt, newDrill(), members, change)
 	g.Expect(err).NotTo(HaveOccurred())
 	t.Cleanup(func() {
 		g.Expect(k.Close(t.Context(), false)).To(Succeed())
@@ -53,13 +58,13 @@ func newRealTest(t *testing.T, members int, change func(*layout.Cluster)) realTe
 	return realTest{g, t, k}
 }
 
-func buildReal(ctx context.Context, base, drill string, members int, change func(*layout.Cluster)) (*realRack, error) {
+func buildReal(ctx context.Context, opt Options, drill string, members int, change func(*layout.Cluster)) (*realRack, error) {
 	cluster, err := layout.Load("systemd", members, nil)
 	if err != nil {
 		return nil, err
 	}
 	change(cluster)
-	r, err := New(ctx, Options{BaseImage: base})
+	r, err := New(ctx, opt)
 	if err != nil {
 		return nil, err
 	}
@@ -143,6 +148,13 @@ func TestRealHostsHaveNoWayOut(t *testing.T) {
 		r.Expect(r.bash(machine, "ss -Hlnu; ip -br link | cut -d@ -f1 | cut -d' ' -f1")).To(Equal("lo\neth0"), "no name server, and no other link")
 		r.Expect(r.bash(machine, "ls -d "+home+" 2>/dev/null; grep -rlsF "+secret+" /root /home /etc /tmp /run")).To(BeEmpty())
 	}
+	if r.rack.WhyConfined() == "" {
+		r.Expect(r.bash(m1, "ip -d link | grep -c vxlan")).To(Equal("0"), "root cannot redirect the tunnel")
+		for _, gateway := range []netip.Addr{nth(r.rack.subnet, 1), r.rack.endpoint(1)} {
+			r.Expect(r.bash(m1, fmt.Sprintf("ip route replace default via %s dev eth0 onlink", gateway))).To(BeEmpty())
+			r.Expect(r.bash(m1, fmt.Sprintf(probe, own, port))).To(BeEmpty(), "through %s", gateway)
+		}
+	}
 	for _, a := range addresses {
 		r.Expect(netip.MustParsePrefix(a.String()).Overlaps(r.rack.subnet)).To(BeFalse(), "this machine has an address on the network")
 	}
@@ -152,8 +164,8 @@ func TestRealHostsHaveNoWayOut(t *testing.T) {
 	r.Expect(made.Container.Config.Labels).To(HaveKey(versionLabel), "testcontainers made it")
 }
 
-func TestRealHostsGiveNoProcessSysAdmin(t *testing.T) {
-	r := newRealTest(t, 1, func(*layout.Cluster) {})
+func TestRealHostsWithoutAUserNamespaceGiveNoProcessSysAdmin(t *testing.T) {
+	r := newRealTestWith(t, Options{NoUserNamespace: true}, 1, func(*layout.Cluster) {})
 	// The mask has NET_ADMIN, NET_RAW and SYS_ADMIN.
 	const capable = `grep -s ^Cap /proc/[0-9]*/task/*/status | while read -r set bits; do (( 0x$bits & 0x203000 )) && echo $set; done`
 	for _, machine := range []harness.Host{r.provision(harness.HostSpec{Name: "m1", Faultable: harness.Faultable{Disk: Supports(harness.Faultable{Disk: true}) == nil}}), r.workstation()} {
@@ -237,7 +249,7 @@ const killedDrill, killedBase = "FIREDRILL_TEST_KILLED_DRILL", "FIREDRILL_TEST_K
 func TestRealHostsOfAKilledDrillAreSwept(t *testing.T) {
 	g := NewWithT(t)
 	if drill := os.Getenv(killedDrill); drill != "" {
-		k, err := buildReal(t.Context(), os.Getenv(killedBase), drill, 1, func(*layout.Cluster) {})
+		k, err := buildReal(t.Context(), Options{BaseImage: os.Getenv(killedBase)}, drill, 1, func(*layout.Cluster) {})
 		g.Expect(err).NotTo(HaveOccurred())
 		r := realTest{g, t, k}
 		r.provision(harness.HostSpec{Name: "m1"})

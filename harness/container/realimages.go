@@ -13,6 +13,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/containerd/errdefs"
@@ -26,8 +27,14 @@ import (
 //go:embed dockerfiles/finish.sh
 var finishScript string
 
+//go:embed dockerfiles/finish-confined.sh
+var finishConfinedScript string
+
 // realImages holds the tags of a cluster's images.
-type realImages struct{ host, workstation string }
+type realImages struct {
+	host, workstation string
+	whyConfined       string // see realhost.Rack
+}
 
 // imagesOf returns the images of a cluster, and builds those that are missing. Each tag is a hash of the image's inputs,
 // so two drills that build at once get equal images.
@@ -86,29 +93,59 @@ func (r *Runtime) addPrograms(ctx context.Context, from realImages, of *layout.C
 		return realImages{}, err
 	}
 	hash := shortHash(fmt.Appendln(nil, from, own.tag, source.key, shims))
-	to := realImages{host: "firedrill-real-host:" + hash, workstation: "firedrill-workstation:" + hash}
-	hasHost, err := r.engine.useAgain(ctx, to.host)
-	hasWorkstation, err2 := r.engine.useAgain(ctx, to.workstation)
-	if err := cmp.Or(err, err2); err != nil || hasHost && hasWorkstation {
+	layer := lastLayer{engine: r.engine, source: source.name, read: sync.OnceValues(func() (programs, error) {
+		r.say("adding firedrill and etcd to the images")
+		return source.read()
+	})}
+	confined := []string{finishScript + finishConfinedScript, "finish.sh"}
+	to := realImages{host: "firedrill-shifted-host:" + hash, workstation: "firedrill-workstation:" + hash}
+	if err := layer.addUnlessThere(ctx, from.workstation, to.workstation, confined); err != nil {
 		return to, err
 	}
-	r.say("adding firedrill and etcd to the images")
-	etcd, err := source.read()
-	if err == nil {
-		err = r.engine.finish(ctx, from.host, to.host, etcd, shims)
+	if !r.opt.NoUserNamespace { // the image exists only if the engine has passed the probe
+		if has, err := r.engine.useAgain(ctx, to.host); has || err != nil {
+			return to, err
+		}
 	}
+	if to.whyConfined, err = r.whyConfined(ctx, to.workstation); err != nil {
+		return to, err
+	}
+	if to.whyConfined != "" {
+		to.host = "firedrill-real-host:" + hash
+		return to, layer.addUnlessThere(ctx, from.host, to.host, slices.Concat(confined, shims))
+	}
+	shifted, err := r.buildShifted(ctx, from.host)
 	if err != nil {
-		return to, fmt.Errorf("give the hosts the etcd of %s: %w", source.name, err)
+		return to, err
 	}
-	if err := r.engine.finish(ctx, from.workstation, to.workstation, etcd, nil); err != nil {
-		return to, fmt.Errorf("give the workstation the tools of %s: %w", source.name, err)
-	}
-	return to, nil
+	return to, layer.addUnlessThere(ctx, shifted, to.host, append([]string{finishShiftedScript, "finish-shifted.sh", finishScript}, shims...))
 }
 
-// finish makes the image to: it copies our binary and etcd's programs into from, and runs finish.sh.
-func (e *engine) finish(ctx context.Context, from, to string, etcd programs, shims []string) error {
-	return e.withContainer(ctx, from, append([]string{"/bin/sh", "-c", finishScript, "finish.sh"}, shims...), func(id string) error {
+// lastLayer has our binary and etcd's programs.
+type lastLayer struct {
+	engine *engine
+	source string
+	read   func() (programs, error)
+}
+
+// addUnlessThere makes the image to, unless the engine has it. script is the arguments of sh -c.
+func (l lastLayer) addUnlessThere(ctx context.Context, from, to string, script []string) error {
+	if has, err := l.engine.useAgain(ctx, to); has || err != nil {
+		return err
+	}
+	etcd, err := l.read()
+	if err == nil {
+		err = l.engine.finish(ctx, from, to, etcd, script)
+	}
+	if err != nil {
+		return fmt.Errorf("give the hosts the etcd of %s: %w", l.source, err)
+	}
+	return nil
+}
+
+// finish makes the image to: it copies our binary and etcd's programs into from, and runs the script.
+func (e *engine) finish(ctx context.Context, from, to string, etcd programs, script []string) error {
+	return e.withContainer(ctx, from, append([]string{"/bin/sh", "-c"}, script...), func(id string) error {
 		if err := e.unpack(ctx, id, "/", etcd.writeLayer); err != nil {
 			return err
 		}

@@ -62,7 +62,13 @@ func (it *imageTest) images(of *layout.Cluster) realImages {
 	if of.BuildDir != "" {
 		theirs, err := it.runtime.buildTheirs(it.t.Context(), of.BuildDir, it.ourHostImage())
 		it.Expect(err).NotTo(HaveOccurred())
-		it.remove(theirs, images.host, images.workstation)
+		it.remove(theirs)
+		if images.whyConfined == "" {
+			shifted, err := it.runtime.buildShifted(it.t.Context(), theirs)
+			it.Expect(err).NotTo(HaveOccurred())
+			it.remove(shifted)
+		}
+		it.remove(images.host, images.workstation)
 	}
 	return images
 }
@@ -85,11 +91,12 @@ func (it *imageTest) remove(images ...string) {
 	}
 }
 
-// run returns the output of a script in a container of the image.
+// run returns the output of a script in a container of the image, below the root that a machine would have.
 func (it *imageTest) run(image, script string) string {
 	ctx, e := it.t.Context(), it.runtime.engine
+	const asMachine = `[ -d /host ] || exec sh -c "$0"; cp -a /.firedrill /host && exec chroot /host sh -c "$0"`
 	var out strings.Builder
-	it.Expect(e.withContainer(ctx, image, []string{"sh", "-c", script}, func(id string) error {
+	it.Expect(e.withContainer(ctx, image, []string{"sh", "-c", asMachine, script}, func(id string) error {
 		streams, err := e.api.ContainerAttach(ctx, id, client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true})
 		it.Expect(err).NotTo(HaveOccurred())
 		defer streams.Close()

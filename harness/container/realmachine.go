@@ -28,6 +28,8 @@ type realMachine struct {
 	member layout.Member
 	host   atomic.Pointer[realhost.Host] // nil: its agent has not answered yet
 
+	hasUserNamespace bool
+
 	refusals atomic.Int64 // counts the connections that etcd has refused
 	down     atomic.Bool  // it has refused the last one
 	dialling sync.Mutex   // held by the one client that tries while etcd is down
@@ -55,7 +57,7 @@ func (m *realMachine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 	if err != nil {
 		off, cancel := closing(ctx)
 		defer cancel()
-		return nil, errors.Join(err, s.Close(), m.PowerOff(off))
+		return nil, errors.Join(err, s.Close(), m.machine.PowerOff(off))
 	}
 	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
 	go realhost.Serve(listener, func(client net.Conn) {

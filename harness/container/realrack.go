@@ -83,6 +83,16 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 // endpoint returns the address of machine i on the engine's network.
 func (k *realRack) endpoint(i int) netip.Addr { return nth(k.subnet, 2+i) }
 
+// clientAddresses has one address for the clients of each host. It is the end of the shared address space of RFC 6598.
+var clientAddresses = netip.MustParsePrefix("100.127.255.0/24")
+
+// WhyConfined returns why the hosts have no user namespaces.
+func (k *realRack) WhyConfined() string { return k.images.whyConfined }
+
+func (k *realRack) hasUserNamespace(i int) bool {
+	return k.WhyConfined() == "" && k.machines[i].Host != realhost.Workstation
+}
+
 // Provision boots the host of a member.
 func (k *realRack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Host, error) {
 	i := slices.IndexFunc(k.cluster.Members, func(m layout.Member) bool { return m.Host == spec.Name })
@@ -102,7 +112,7 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		p, err := port.Reserve()
 		return place{address: k.machines[i].Address, port: p}, err
 	}
-	power := &realMachine{member: k.machines[i]}
+	power := &realMachine{member: k.machines[i], hasUserNamespace: k.hasUserNamespace(i)}
 	_, err := k.hosts.Provision(ctx, spec, find, func(place) (*agent.Host, error) {
 		r, err := k.request(spec, i)
 		if err != nil {
@@ -129,6 +139,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		image, runBy = k.images.workstation, ""
 	}
 	b := realhost.Boot{Name: m.Host, Supervisor: runBy, Unit: m.Unit, Manifest: m.Manifest, Program: m.Program, Address: m.Address, Endpoint: k.endpoint(i)}
+	b.UserNamespace, b.Clients = k.hasUserNamespace(i), nth(clientAddresses, 1+i)
 	for n := range k.machines {
 		if n != i {
 			b.Peers = append(b.Peers, k.endpoint(n))
@@ -148,12 +159,9 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		ConfigModifier: func(c *container.Config) {
 			c.Hostname, c.Env, c.StopSignal = m.Hostname, env, "SIGKILL"
 		},
-		// See https://systemd.io/CONTAINER_INTERFACE. Docker's policies for AppArmor and SELinux deny all mounts.
 		HostConfigModifier: func(h *container.HostConfig) {
 			equip(h, spec.Faultable)
-			h.CapAdd, h.CapDrop, h.SecurityOpt = []string{"SYS_ADMIN", "NET_ADMIN"}, []string{"NET_RAW"}, []string{"apparmor=unconfined", "label=disable"}
-			h.Init, h.CgroupnsMode = new(false), container.CgroupnsModePrivate
-			h.Tmpfs = map[string]string{"/run": "exec,mode=755", "/run/lock": "mode=1777"}
+			allowBoot(h)
 		},
 	}}, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }

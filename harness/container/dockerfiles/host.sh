@@ -7,7 +7,7 @@ usermod --append --groups systemd-journal ops
 
 # These units need a real machine, or only take time.
 systemctl --quiet mask getty.target console-getty.service timers.target kmod-static-nodes.service ldconfig.service \
-    e2scrub_reap.service modprobe@.service proc-sys-fs-binfmt_misc.automount dev-hugepages.mount \
+    systemd-journald-audit.socket e2scrub_reap.service modprobe@.service proc-sys-fs-binfmt_misc.automount dev-hugepages.mount \
     sys-fs-fuse-connections.mount sys-kernel-config.mount sys-kernel-debug.mount sys-kernel-tracing.mount
 for name in logind sysctl binfmt modules-load random-seed remount-fs pstore firstboot sysusers timesyncd \
     journal-catalog-update update-done update-utmp update-utmp-runlevel machine-id-commit tmpfiles-setup-dev; do

@@ -51,8 +51,12 @@ type Member struct {
 	Dir         string // etcd's working directory. Systemd only
 	// Unenforced has the lines of the unit and its drop-ins that a real host may not enforce, as "FILE:LINE: TEXT".
 	Unenforced []string
+	// Sandboxing has the lines that only a host with a user namespace enforces, likewise.
+	Sandboxing []string
 	// Prepared has further paths that must exist before etcd's unit or Pod can start. Directories end in a slash.
 	Prepared []string
+	// SandboxPaths must exist at each boot, because the sandbox of the unit names them. Systemd only
+	SandboxPaths []string
 	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything. Systemd only
 	StandIns []string
 

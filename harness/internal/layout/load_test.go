@@ -249,8 +249,8 @@ func TestSettingsThatHostsDoNotEnforceAreListed(t *testing.T) {
 	write(t, unit("ExecStart=etcd\n  ProtectSystem = strict\n#Nice=-10\nNice=")+"-- n1/etc/systemd/system/backup.service --\n[Service]\nNice=19\n"+
 		"-- n1/etc/systemd/system/service.d/io.conf --\n[Service]\nIOSchedulingClass=realtime")
 	want := []string{"/etc/systemd/system/service.d/io.conf:2: IOSchedulingClass=realtime", "/etc/systemd/system/etcd.service:3: ProtectSystem=strict"}
-	if got := load(t, "c", 0).Members[0].Unenforced; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	if m := load(t, "c", 0).Members[0]; !slices.Equal(m.Unenforced, want[:1]) || !slices.Equal(m.Sandboxing, want[1:]) {
+		t.Errorf("got %q and %q, want %q", m.Unenforced, m.Sandboxing, want)
 	}
 }
 
@@ -320,5 +320,13 @@ func TestUnitIsReadOnARunningHost(t *testing.T) {
 	}
 	if got := strings.Join(config.Flags(), " "); got != "name=db x=a y=b" {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestPathsOfTheSandboxAreFound(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, unit("ExecStart=etcd\nReadWritePaths=/srv/audit/ -/optional\nReadOnlyPaths=/etc/copied.conf \"/run/keys\"")+"-- n1/etc/copied.conf --\n")
+	if got, want := load(t, "c", 0).Members[0].SandboxPaths, []string{"/srv/audit", "/run/keys"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 // findUnitPaths sets Prepared from the output of the unit (systemd.exec(5), "StandardOutput=") and of its scripts.
 func (n *node) findUnitPaths() {
+	n.findSandboxPaths()
 	written := slices.Clone(n.writes)
 	for _, key := range []string{"StandardOutput", "StandardError"} {
 		value, _ := n.specified(n.service.last(key).value) // an unknown specifier is usually in the file's name
@@ -22,6 +23,23 @@ func (n *node) findUnitPaths() {
 			n.Prepared = append(n.Prepared, file)
 		default:
 			n.Prepared = append(n.Prepared, dir)
+		}
+	}
+}
+
+// findSandboxPaths sets SandboxPaths to the paths without which systemd cannot set up the unit's sandbox (systemd.exec(5),
+// "ReadWritePaths="). The user's nodes have them, because etcd runs there.
+func (n *node) findSandboxPaths() {
+	for _, access := range []string{"ReadWrite", "ReadOnly", "Inaccessible"} {
+		for _, a := range slices.Concat(n.service[access+"Paths"], n.service[access+"Directories"]) {
+			for word := range strings.FieldsSeq(a.value) {
+				name := path.Clean(strings.Trim(word, `"'+`))
+				_, copied := n.file(name)
+				issued := slices.ContainsFunc(n.Flags, func(flag string) bool { return strings.HasSuffix(flag, "-file="+name) })
+				if path.IsAbs(name) && !copied && !issued {
+					n.SandboxPaths = append(n.SandboxPaths, name)
+				}
+			}
 		}
 	}
 }

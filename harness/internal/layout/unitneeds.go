@@ -17,10 +17,13 @@ var (
 	debianProgram = regexp.MustCompile(`^(/usr/(local/)?bin/)?((ba)?sh|cat|ch(grp|mod|own)|cp|curl|echo|env|etcd(ctl|utl)?|find|install|ionice|ln|logger|mkdir|mv|renice|rm|sed|sleep|systemctl|test|timeout|touch|true)$`)
 )
 
-// privileged matches the settings of systemd.exec(5) and systemd.resource-control(5) that need a capability or a
-// cgroup controller. Without it systemd ignores most of them, and package firstboot resets the others.
+// privileged matches the settings of systemd.exec(5) and systemd.resource-control(5) that need a capability of this machine,
+// a cgroup controller, or paths and users of the user's nodes. systemd ignores some, and package firstboot resets the others.
 var privileged = regexp.MustCompile(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU|IO)Scheduling\w+|DynamicUser|Nice|OOMScoreAdjust|` +
-	`Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories)|TemporaryFileSystem|IPAddressDeny|CPUQuota|Memory(High|Max|Limit))$`)
+	`PrivateUsers|TemporaryFileSystem|IPAddressDeny|CPUQuota|Memory(High|Max|Limit))$`)
+
+// sandboxing matches the other settings of systemd.exec(5) that need namespaces.
+var sandboxing = regexp.MustCompile(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories))$`)
 
 const missing = "%s is not among the files, so etcd does not start unless the hosts' image has it"
 
@@ -35,8 +38,11 @@ func (n *node) checkNeeds() error {
 	n.notePrefixes()
 	s, other := n.service, &node{cluster: n.cluster, files: n.files} // the files that other reads are not added to n.Sources
 	for _, key := range slices.Sorted(maps.Keys(s)) {
-		if privileged.MatchString(key) {
-			n.Unenforced = append(n.Unenforced, s.last(key).onHost+": "+key+"="+s.last(key).value)
+		switch line := s.last(key).onHost + ": " + key + "=" + s.last(key).value; {
+		case privileged.MatchString(key):
+			n.Unenforced = append(n.Unenforced, line)
+		case sandboxing.MatchString(key):
+			n.Sandboxing = append(n.Sandboxing, line)
 		}
 	}
 	for _, a := range slices.Concat(s["[Unit]Requires"], s["[Unit]BindsTo"]) {

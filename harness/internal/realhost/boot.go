@@ -13,8 +13,19 @@ const (
 	SetupPath = "/.firedrill/setup.json"
 	// AddressPath has the address of a machine that has moved. It replaces Boot.Address.
 	AddressPath = "/.firedrill/address"
+	// HostRoot is the directory of a container that is the root of its host, if that has a user namespace.
+	HostRoot = "/host"
+	// PoweredOff is the output of `agent power-off` when no process of the host is left.
+	PoweredOff = "the host is off"
 	// FirstBootPath exists until a machine boots for the second time.
 	FirstBootPath = RunDir + "/first-boot"
+)
+
+// The IDs of this machine that stand for the users and groups of a host with a user namespace. No allocator uses this range:
+// see https://systemd.io/UIDS-GIDS.
+const (
+	FirstID = 0x70000000
+	IDs     = 1 << 27
 )
 
 // Boot describes a machine to its boot program and its agent.
@@ -23,8 +34,10 @@ type Boot struct {
 	Supervisor              layout.Supervisor // "": the workstation
 	Unit, Manifest, Program string            // as in layout.Member
 	Disk                    string            // the directory that is a disk that can fail; "": none
+	UserNamespace           bool              // it has one of its own, in which root has all capabilities
 
 	Address netip.Addr // of its eth0
+	Clients netip.Addr // from which the drill's clients connect, if it has a user namespace
 	// Endpoint is its address on the engine's network. Peers are those of the other machines.
 	Endpoint netip.Addr
 	Peers    []netip.Addr

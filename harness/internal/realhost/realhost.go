@@ -38,6 +38,8 @@ type Rack interface {
 	// Workstation starts the machine from which runbooks and people reach the hosts. It has the cluster's SSHUser, who can
 	// log in on every host, and no etcd.
 	Workstation(context.Context) (Host, error)
+	// WhyConfined returns why the hosts have no user namespaces, so that their root lacks capabilities; "" if they have.
+	WhyConfined() string
 }
 
 // Host is a real host, or the workstation.

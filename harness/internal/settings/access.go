@@ -10,11 +10,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// hosts compares the supervision and the files of each host that is known both times.
+// hosts compares the supervision, the firewall and the files of each host that is known both times.
 func (c *comparison) hosts(before, after map[string]harness.HostSettings) {
 	for _, host := range slices.Sorted(maps.Keys(after)) {
 		was, is := parse(before[host].Supervision), parse(after[host].Supervision)
 		c.supervision(host, was, is)
+		if former, known := before[host]; known {
+			c.firewall(host, former.Firewall, after[host].Firewall)
+		}
 		// Hardened nodes give the data of a static Pod to the user etcd, although the Pod runs as root.
 		own := []string{"etcd", was.value("unit:User"), is.value("unit:User")}
 		for _, file := range after[host].Files {

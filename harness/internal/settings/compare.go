@@ -44,9 +44,9 @@ func isHarmful(c harness.Change) bool { return c.Harm != "" && !c.Expected }
 // Validate returns an error if an intended change names no setting.
 func Validate(expected string) error {
 	for name := range parseWords(expected) {
-		if _, known := classOf(name); !known && !isSupervision(name) && !isAccess(name) {
+		if _, known := classOf(name); !known && !isSupervision(name) && !isAccess(name) && expected != firewall {
 			return fmt.Errorf("expect setting %q: %q must be a server flag of etcd, feature-gates:GATE, auth, user:NAME, role:NAME, "+
-				"mode:/PATH, owner:/PATH, or a compared key of a unit or a Pod, such as unit:Restart or pod:restartPolicy", expected, name)
+				"mode:/PATH, owner:/PATH, firewall, or a compared key of a unit or a Pod, such as unit:Restart or pod:restartPolicy", expected, name)
 		}
 	}
 	return nil

@@ -32,6 +32,8 @@ type Options struct {
 	Upgrade bool // a scenario upgrades etcd
 	Pods    pods.Options
 
+	NoUserNamespace bool // see container.Options
+
 	Cluster   string    // of real hosts, see drill.Options; "": the runtime's own hosts
 	BaseImage string    // of real hosts
 	Progress  io.Writer // gets warnings, and the progress of building images; nil: nobody
@@ -160,6 +162,7 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 	case "container":
 		options := container.Options{Image: o.Image}
 		if o.Cluster != "" {
+			options.NoUserNamespace = o.NoUserNamespace
 			options.BaseImage, options.EtcdBin, options.Progress = cmp.Or(o.BaseImage, container.DefaultBaseImage), string(o.EtcdBin), o.Progress
 		}
 		rt, err = container.New(ctx, options)

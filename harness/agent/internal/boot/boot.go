@@ -17,13 +17,17 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// Run boots the machine: it starts the agent, and becomes systemd. It returns only if that fails.
+var errNotFirst = errors.New("boot: this is not the first process of a drill's container")
+
+// Run boots a confined machine: it starts the agent, and becomes systemd. It returns only if that fails.
 func Run(b realhost.Boot) error {
 	if os.Getpid() != 1 {
-		return errors.New("boot: this is not the first process of a drill's container")
+		return errNotFirst
 	}
 	runtime.LockOSThread() // only this thread gets the new network, and passes it on
 	unix.Umask(0o022)
@@ -31,13 +35,36 @@ func Run(b realhost.Boot) error {
 	if err != nil {
 		return err
 	}
-	if moved, err := os.ReadFile(realhost.AddressPath); err == nil {
-		if err := b.Address.UnmarshalText(moved); err != nil {
-			return fmt.Errorf("read %s: %w", realhost.AddressPath, err)
-		}
+	if err := followMove(&b); err != nil {
+		return err
 	}
 	if err := errors.Join(isolate(b), mount(b)); err != nil {
 		return err
+	}
+	return start(b, setup, Confine)
+}
+
+// followMove sets the address of a machine that has moved.
+func followMove(b *realhost.Boot) error {
+	moved, err := os.ReadFile(realhost.AddressPath)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err == nil {
+		err = b.Address.UnmarshalText(moved)
+	}
+	if err != nil {
+		return fmt.Errorf("read %s: %w", realhost.AddressPath, err)
+	}
+	return nil
+}
+
+// start mounts the disk that can fail, calls restrict, applies the setup, starts the agent, and becomes systemd.
+func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err error) {
+	if b.Supervisor == layout.Systemd {
+		if err := systemd.InstallHook(b.Unit); err != nil {
+			return err
+		}
 	}
 	var failing *disk.Mounted
 	if b.Disk != "" {
@@ -45,7 +72,7 @@ func Run(b realhost.Boot) error {
 			return err
 		}
 	}
-	if err := Confine(); err != nil {
+	if err := restrict(); err != nil {
 		return err
 	}
 

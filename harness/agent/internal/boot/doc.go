@@ -1,7 +1,10 @@
-// Package boot is the first process of a real host and of the workstation.
+// Package boot is the first process of the container of a real host and of the workstation. The container starts with
+// SYS_ADMIN and NET_ADMIN, and no program that a runbook can change ever gets them. If a boot fails, the container ends.
 //
-// The container starts with SYS_ADMIN and NET_ADMIN. Boot uses them for the network and the mounts, and gives them up
-// before it runs any program of the image. Until then it takes orders only from the container's environment and from a
-// directory that it makes read-only, so a runbook gains nothing by changing the disk and rebooting. If a step fails,
-// the container ends.
+// A host with a user namespace runs below realhost.HostRoot, as unprivileged users of this machine. The first process
+// stays outside as its power switch: see Supervise.
+//
+// Any other machine is confined: see Run. The first process uses the capabilities for the network and the mounts, gives them
+// up, and becomes systemd. Until then it takes orders only from the container's environment and from a directory that it
+// makes read-only, so a runbook gains nothing by changing the disk and rebooting.
 package boot

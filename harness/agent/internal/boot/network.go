@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 
 	"github.com/vishvananda/netlink"
@@ -18,55 +19,119 @@ import (
 // machines, whose socket stays behind in the engine's namespace. So no process of the machine can address the engine's
 // bridge or name server, and the engine's firewall never sees the cluster's own addresses.
 func isolate(b realhost.Boot) error {
-	if err := tunnel(b); err != nil {
+	if err := enterTunnel(b); err != nil {
 		return fmt.Errorf("isolate the network: %w; real hosts need the kernel's module vxlan", err)
 	}
-	// Without NET_RAW, ping needs this: see icmp(7). The setting belongs to the new namespace.
 	if remount("/proc/sys", unix.MS_NOEXEC) != nil {
 		return nil // then only ping fails
 	}
-	_ = os.WriteFile("/proc/sys/net/ipv4/ping_group_range", []byte("0 65535"), 0)
+	allowPing()
 	return remount("/proc/sys", unix.MS_NOEXEC|unix.MS_RDONLY)
 }
 
-func tunnel(b realhost.Boot) error {
-	outside, err := netlink.NewHandle(unix.NETLINK_ROUTE)
+func enterTunnel(b realhost.Boot) error {
+	t, err := newTunnel(b)
 	if err != nil {
 		return err
 	}
-	defer outside.Close()
-	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
+	defer t.network.close()
+	if err := unix.Setns(t.network.fd(), unix.CLONE_NEWNET); err != nil {
 		return err
 	}
-	// Its hardware address outlasts a reboot, because the other machines remember it.
-	err = outside.LinkAdd(&netlink.Vxlan{
-		LinkAttrs: netlink.LinkAttrs{
-			Name: "tunnel", Namespace: netlink.NsPid(unix.Gettid()), MTU: 1450, TxQLen: -1,
-			HardwareAddr: append(net.HardwareAddr{2, 0}, b.Endpoint.AsSlice()...),
-		},
-		VxlanId: 1, Port: 4789, SrcAddr: b.Endpoint.AsSlice(), Learning: true,
+	if err := netlink.LinkSetHardwareAddr(t.link, hardwareAddress(b.Endpoint)); err != nil {
+		return err
+	}
+	return configure(t.link.Attrs().Name, b.Address)
+}
+
+// tunnel is a VXLAN link to the drill's other machines, alone in a network namespace.
+type tunnel struct {
+	network netNamespace
+	link    netlink.Link
+}
+
+// newTunnel returns a tunnel that is down.
+func newTunnel(b realhost.Boot) (t tunnel, err error) {
+	const name = "tunnel"
+	if t.network, err = newNetNamespace(); err != nil {
+		return t, err
+	}
+	err = netlink.LinkAdd(&netlink.Vxlan{
+		LinkAttrs: netlink.LinkAttrs{Name: name, Namespace: netlink.NsFd(t.network.fd()), MTU: 1450, TxQLen: -1},
+		VxlanId:   1, Port: 4789, SrcAddr: b.Endpoint.AsSlice(), Learning: true,
 	})
 	if err != nil {
-		return err
+		return t, err
 	}
-	link, err := netlink.LinkByName("tunnel")
+	err = t.network.do(func() (err error) {
+		if t.link, err = netlink.LinkByName(name); err != nil {
+			return err
+		}
+		for _, peer := range b.Peers { // a frame for an unknown receiver goes to each of them: see bridge(8), fdb append
+			err = errors.Join(err, netlink.NeighAppend(&netlink.Neigh{
+				LinkIndex: t.link.Attrs().Index, Family: unix.AF_BRIDGE, State: netlink.NUD_PERMANENT, Flags: netlink.NTF_SELF,
+				IP: peer.AsSlice(), HardwareAddr: make(net.HardwareAddr, 6),
+			}))
+		}
+		return err
+	})
+	return t, err
+}
+
+// connect gives the network namespace of a process a branch of the tunnel. The tunnel itself stays out of its reach, so it
+// cannot send the tunnel's packets elsewhere.
+func (t tunnel) connect(pid int, endpoint netip.Addr) error {
+	return t.network.do(func() error {
+		if err := netlink.LinkSetUp(t.link); err != nil {
+			return err
+		}
+		return addBranch(t.link, netlink.NsPid(pid), endpoint)
+	})
+}
+
+// remove removes the tunnel and its branches. The kernel would do that only some time after their processes have ended.
+func (t tunnel) remove() error {
+	defer t.network.close()
+	return t.network.do(func() error { return netlink.LinkDel(t.link) })
+}
+
+// branchName is the name of a link from addBranch until configure.
+const branchName = "branch"
+
+// addBranch gives a network namespace a link on the same segment as parent. id decides its hardware address.
+func addBranch(parent netlink.Link, namespace any, id netip.Addr) error {
+	err := netlink.LinkAdd(&netlink.Macvlan{Mode: netlink.MACVLAN_MODE_BRIDGE, LinkAttrs: netlink.LinkAttrs{
+		Name: branchName, ParentIndex: parent.Attrs().Index, Namespace: namespace, TxQLen: -1, HardwareAddr: hardwareAddress(id),
+	}})
+	if err != nil {
+		return fmt.Errorf("add a link of the kernel's module macvlan: %w", err)
+	}
+	return nil
+}
+
+// hardwareAddress returns the same address at each boot, because the other machines remember it.
+func hardwareAddress(id netip.Addr) net.HardwareAddr {
+	return append(net.HardwareAddr{2, 0}, id.AsSlice()...)
+}
+
+// configure makes a link the eth0 of the thread's network namespace.
+func configure(name string, address netip.Addr) error {
+	link, err := netlink.LinkByName(name)
 	if err != nil {
 		return err
 	}
-	index := link.Attrs().Index
-	steps := []error{
+	everywhere := &net.IPNet{IP: net.IPv4zero, Mask: net.CIDRMask(0, 32)}
+	return errors.Join(
 		netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: "lo"}}),
 		netlink.LinkSetName(link, "eth0"),
 		netlink.LinkSetUp(link),
-		netlink.AddrAdd(link, &netlink.Addr{IPNet: netlink.NewIPNet(b.Address.AsSlice())}),
+		netlink.AddrAdd(link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice())}),
 		// All addresses are looked for on the link. Scripts and Ansible find a host's own address by its default route.
-		netlink.RouteAdd(&netlink.Route{LinkIndex: index, Scope: netlink.SCOPE_LINK, Dst: &net.IPNet{IP: net.IPv4zero, Mask: net.CIDRMask(0, 32)}}),
-	}
-	for _, peer := range b.Peers { // a frame for an unknown receiver goes to each of them: see bridge(8), fdb append
-		steps = append(steps, netlink.NeighAppend(&netlink.Neigh{
-			LinkIndex: index, Family: unix.AF_BRIDGE, State: netlink.NUD_PERMANENT, Flags: netlink.NTF_SELF,
-			IP: peer.AsSlice(), HardwareAddr: make(net.HardwareAddr, 6),
-		}))
-	}
-	return errors.Join(steps...)
+		netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Scope: netlink.SCOPE_LINK, Dst: everywhere}),
+	)
+}
+
+// allowPing lets every user ping without NET_RAW: see icmp(7). The setting belongs to the thread's network namespace.
+func allowPing() {
+	_ = os.WriteFile("/proc/sys/net/ipv4/ping_group_range", []byte("0 65535"), 0) // then only ping fails
 }

@@ -48,6 +48,11 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 		prefix = "kubelet:"
 	}
 	s := &harness.HostSettings{Supervision: settings.OfUnit(prefix, strings.Split(strings.TrimSpace(out.Stdout), "\n"))}
+	rules, err := h.Run(ctx, "/usr/sbin/nft --stateless list ruleset") // it fails on a host that can have no rules
+	if err != nil {
+		return nil
+	}
+	s.Firewall = settings.OfFirewall(rules.Stdout)
 	if state.RestartPolicy != "" {
 		s.Supervision = append(s.Supervision, settings.OfPod(state.RestartPolicy, state.HasLivenessProbe)...)
 	}

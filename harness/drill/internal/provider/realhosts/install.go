@@ -20,7 +20,8 @@ func (*Provider) FitQuota(int64, int64) {}
 
 // Install introduces the hosts, and starts the workstation in the background.
 func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Installation, error) {
-	p.introduce()
+	machines := rack.(realhost.Rack)
+	p.introduce(machines.WhyConfined())
 	installed := site.Installation{Etcdutl: "etcdutl", Known: p.facts(), OtherMachines: []string{realhost.Workstation}}
 	if p.site.Certificates.TLS != nil {
 		installed.TLS = ownTLS
@@ -32,22 +33,28 @@ func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Install
 	if out.ExitCode != 0 {
 		installed.Etcdutl = "etcdctl" // before etcd 3.5
 	}
-	p.startWorkstation(ctx, rack.(realhost.Rack))
+	p.startWorkstation(ctx, machines)
 	return installed, nil
 }
 
 // introduce says which host is which, and which lines of their units have no effect.
-func (p *Provider) introduce() {
+func (p *Provider) introduce(whyConfined string) {
+	if whyConfined != "" {
+		p.site.Recorder.Say(harness.WarningEvent, "", "root on the hosts cannot mount or use a firewall, because %s", whyConfined)
+	}
 	var unenforced []string
 	for _, m := range p.layout.Members {
 		unenforced = append(unenforced, m.Unenforced...)
+		if whyConfined != "" {
+			unenforced = append(unenforced, m.Sandboxing...)
+		}
 		if m.Hostname != m.Host || m.Name != m.Host || m.Address.IsValid() {
 			address := p.site.Hosts.Named(m.Host).PeerAddress()
 			p.site.Recorder.Say(harness.DrillEvent, m.Host, "the host is %s at %s, and its member is %s", m.Hostname, address, m.Name)
 		}
 	}
 	for _, line := range slices.Compact(slices.Sorted(slices.Values(unenforced))) {
-		p.site.Recorder.Say(harness.WarningEvent, "", "a drill's hosts do not enforce %s", line)
+		p.site.Recorder.Say(harness.WarningEvent, "", "a drill's hosts may not enforce %s", line)
 	}
 }
 

@@ -67,10 +67,11 @@ var messages = []message{
 	says(harness.LacksNetwork, "dial tcp: lookup", `dial tcp: lookup ([\w.-]+)`),
 	says(harness.LacksNetwork, "urlopen error", `urlopen error.*"url": "\w+://(?:[^@/"]*@)?([\w.:-]+)`), // Ansible's uri and get_url
 
-	says(harness.LacksPrivilege, "mount: ", `\b(u?mount): .*(?:permission denied|must be superuser)`),
+	says(harness.LacksPrivilege, "mount: ", `\b(u?mount): .*(?:permission denied|must be superuser|not mounted|no mount point|special device|can't find|bad option|unknown filesystem|loop device)`),
 	says(harness.LacksPrivilege, "sysctl: ", `(sysctl): .*(?:permission denied|Read-only file system)`),
 	says(harness.LacksPrivilege, "Operation not permitted", `\b(chattr|dmesg|nsenter|swapoff|tcpdump|unshare): `),
 	means(harness.LacksPrivilege, "Permission denied (you must be root)", "iptables"),
+	means(harness.LacksPrivilege, "missing kernel module", "iptables"),
 	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 
 	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl

@@ -1,0 +1,166 @@
+//go:build linux
+
+package boot
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// outerDir is for the container's root alone. The host has a /run of its own.
+const outerDir = "/run/outer"
+
+// powerSocket takes a line with a request, and answers with the PID of the host's first process, or 0 if the host is off.
+const powerSocket = outerDir + "/power.sock"
+
+// The requests at powerSocket.
+const (
+	requestOn    = "on"
+	requestOff   = "off"
+	requestState = "state"
+)
+
+// Supervise boots a host in a user namespace, and switches its power on request. It returns if a boot fails, or if the
+// host's first process ends by itself.
+func Supervise(b realhost.Boot) error {
+	if err := prepareContainer(); err != nil {
+		return err
+	}
+	listener, err := net.Listen("unix", powerSocket)
+	if err != nil {
+		return err
+	}
+	p := &powerSwitch{boot: b, failed: make(chan error, 1)}
+	if _, err := p.set(requestOn); err != nil {
+		return err
+	}
+	go realhost.Serve(listener, p.answer)
+	return <-p.failed
+}
+
+type powerSwitch struct {
+	boot   realhost.Boot
+	failed chan error
+
+	mu   sync.Mutex
+	host *host // nil: it is off
+}
+
+func (p *powerSwitch) answer(conn net.Conn) {
+	var request string
+	if _, err := fmt.Fscanln(conn, &request); err != nil {
+		return
+	}
+	pid, err := p.set(request)
+	if err != nil {
+		p.failed <- err
+		return
+	}
+	fmt.Fprintln(conn, pid)
+}
+
+func (p *powerSwitch) set(request string) (pid int, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case request == requestOn && p.host == nil:
+		err = p.powerOn()
+	case request == requestOff && p.host != nil:
+		err = p.host.kill()
+		p.host = nil
+	}
+	if p.host != nil {
+		pid = p.host.first.Process.Pid
+	}
+	return pid, err
+}
+
+func (p *powerSwitch) powerOn() error {
+	setup, err := takeSetup()
+	if err != nil {
+		return err
+	}
+	if err := followMove(&p.boot); err != nil {
+		return err
+	}
+	h, err := startHost(p.boot, orders{Setup: setup})
+	if err != nil {
+		return err
+	}
+	p.host = h
+	go func() {
+		err := h.wait()
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.host == h {
+			p.failed <- err
+		}
+	}()
+	return nil
+}
+
+// switchTimeout is how long the container's first process may take until it listens.
+const switchTimeout = 2 * time.Minute
+
+func ask(request string) (pid int, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), switchTimeout)
+	defer cancel()
+	var conn net.Conn
+	err = wait.Until(ctx, 5*time.Millisecond, "the host's power switch listens", func(context.Context) (bool, string) {
+		var refusal error
+		conn, refusal = net.Dial("unix", powerSocket)
+		return refusal == nil, fmt.Sprint(refusal)
+	})
+	if err != nil {
+		return 0, err
+	}
+	defer conn.Close()
+	fmt.Fprintln(conn, request)
+	if _, err := fmt.Fscanln(conn, &pid); err != nil {
+		return 0, fmt.Errorf("ask the host's power switch for %q: %w", request, err)
+	}
+	return pid, nil
+}
+
+// PowerOn boots the container's host unless it runs, and returns the path by which the container sees the host's root.
+func PowerOn() (root string, err error) {
+	pid, err := ask(requestOn)
+	return fmt.Sprintf("/proc/%d/root", pid), err
+}
+
+// PowerOff kills all processes of the container's host, and prints realhost.PoweredOff when they have ended.
+func PowerOff() error {
+	if _, err := ask(requestOff); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintln(os.Stdout, realhost.PoweredOff)
+	return err
+}
+
+// Enter becomes a command of root on the container's host. A Go program cannot join a user namespace, because it has
+// threads. The container's own nsenter is out of the host's reach.
+func Enter(argv []string) error {
+	pid, err := ask(requestState)
+	if err != nil {
+		return err
+	}
+	if pid == 0 {
+		return errors.New("the host is off")
+	}
+	if err := filterCalls(denyKernel()); err != nil {
+		return err
+	}
+	nsenter := []string{"/usr/bin/nsenter", "--target", strconv.Itoa(pid), "--all", "--root", "--wd", "--"}
+	return unix.Exec(nsenter[0], append(nsenter, argv...), os.Environ())
+}

@@ -1,0 +1,80 @@
+package settings
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// firewall is the setting of each change of a rule.
+const firewall = "firewall"
+
+var (
+	jump    = regexp.MustCompile(`\b(?:jump|goto) ([^\s,]+)`)
+	quoted  = regexp.MustCompile(`(comment|prefix) "[^"]*"`)
+	blocks  = regexp.MustCompile(`(^|[ "])(drop|reject|REJECT)($|[ ,"])`)
+	counter = regexp.MustCompile(`\bcounter( packets \d+ bytes \d+)? ?`)
+)
+
+// OfFirewall returns harness.HostSettings.Firewall from the output of `nft --stateless list ruleset`, which has the rules
+// of iptables too. It leaves out chains that no packet reaches.
+func OfFirewall(ruleset string) (inForce []string) {
+	type chain struct{ table, name string }
+	var at chain
+	var reached []chain
+	rules := map[chain][]string{}
+	for line := range strings.Lines(ruleset) {
+		line = strings.TrimSpace(line)
+		switch first, rest, _ := strings.Cut(strings.TrimSuffix(line, " {"), " "); {
+		case first == "table":
+			at = chain{table: rest}
+		case first == "chain":
+			at.name = rest
+		case first == "}":
+			at.name = ""
+		case at.name == "", line == "":
+		case first == "type": // the chain has a hook
+			reached = append(reached, at)
+			if strings.Contains(line, "policy drop") {
+				rules[at] = append(rules[at], "policy drop")
+			}
+		default:
+			rules[at] = append(rules[at], counter.ReplaceAllString(line, ""))
+		}
+	}
+	for i := 0; i < len(reached); i++ { // reached grows
+		from := reached[i]
+		for _, rule := range rules[from] {
+			inForce = append(inForce, from.table+" "+from.name+": "+rule)
+			for _, to := range jump.FindAllStringSubmatch(rule, -1) {
+				if next := (chain{from.table, to[1]}); !slices.Contains(reached, next) {
+					reached = append(reached, next)
+				}
+			}
+		}
+	}
+	return inForce
+}
+
+// firewall records the rules that a host has gained or lost. Those that drop or reject packets are harmful.
+func (c *comparison) firewall(host string, before, after []string) {
+	record := func(change harness.Change, harm string) {
+		change.Setting, change.Members, change.Expected = firewall, []string{host}, slices.Contains(c.expected, firewall)
+		if blocks.MatchString(quoted.ReplaceAllString(change.Before+change.After, "")) {
+			change.Harm = harm
+		}
+		c.merge(change)
+	}
+	for _, rule := range after {
+		if !slices.Contains(before, rule) {
+			record(harness.Change{After: rule}, "this rule still blocks traffic")
+		}
+	}
+	for _, rule := range before {
+		if !slices.Contains(after, rule) {
+			record(harness.Change{Before: rule}, "this rule no longer protects the host")
+		}
+	}
+}

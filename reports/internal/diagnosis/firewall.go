@@ -1,0 +1,52 @@
+package diagnosis
+
+import (
+	"fmt"
+	"regexp"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+var (
+	addsBlock   = regexp.MustCompile(`\bip6?tables\b.* (-[AIP]|--append|--insert|--policy) .*(DROP|REJECT)|\bnft\b.*\b(drop|reject)\b`)
+	removesRule = regexp.MustCompile(`\bip6?tables\b.* (-[DF]|--delete|--flush)\b|\bnft\b.*\b(flush|delete)\b`)
+	blockedPort = regexp.MustCompile(`port (\d+)`)
+)
+
+// firewallChange returns the first harmful change of a firewall.
+func (d *drill) firewallChange(added bool) *harness.Change {
+	return lists.Find(d.changes, func(c harness.Change) bool {
+		return c.Setting == "firewall" && c.Harm != "" && !c.Expected && (c.After != "") == added
+	})
+}
+
+func firewallRuleLeft(d *drill) *mistake {
+	c := d.firewallChange(true)
+	if c == nil {
+		return nil
+	}
+	adding := matching(d.on(c.Members[0]), addsBlock)
+	at := lastOf(adding, anything)
+	if port := blockedPort.FindStringSubmatch(c.After); port != nil {
+		at = lastOf(adding, literal(port[1]), anything)
+	}
+	return &mistake{
+		text:   fmt.Sprintf("A firewall rule of the recovery is still in force on %s: %s.", words.And(c.Members), c.After),
+		remedy: "Delete it on every host before the recovery ends, or declare it with --expect-setting firewall.",
+		line:   at,
+	}
+}
+
+func firewallRuleLost(d *drill) *mistake {
+	c := d.firewallChange(false)
+	if c == nil {
+		return nil
+	}
+	return &mistake{
+		text:   fmt.Sprintf("The recovery removed a firewall rule that protected %s: %s.", words.And(c.Members), c.Before),
+		remedy: "Delete only the rules that the recovery has added, or declare the change with --expect-setting firewall.",
+		line:   lastOf(d.on(c.Members[0]), removesRule),
+	}
+}
