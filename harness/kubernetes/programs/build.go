@@ -27,6 +27,9 @@ func build(ctx context.Context, source string, say func(format string, args ...a
 		return dir, nil
 	}
 	say("building Kubernetes' control plane into %s: this takes about ten minutes on two cores, once", dir)
+	if err := ctx.Err(); err != nil {
+		return "", err
+	}
 	flags, err := os.ReadFile(filepath.Join(source, "ldflags")) // they hold the version
 	if err != nil {
 		return "", err

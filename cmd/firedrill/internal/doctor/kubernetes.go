@@ -3,7 +3,6 @@ package doctor
 import (
 	"cmp"
 	"context"
-	"runtime"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -36,14 +35,13 @@ func (o Options) checkKubernetes(ctx context.Context) (controlPlane, apiServer F
 	return controlPlane, ready("kube-apiserver " + version + " runs in its sandbox")
 }
 
-// findBuilt is programs.Find, but returns "" instead of building. It stops Find when that announces the build, because
-// with a cancelled context Find would still create the build's directory.
-func findBuilt(ctx context.Context, given string) (dir string, err error) {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		dir, err = programs.Find(ctx, given, func(string, ...any) { runtime.Goexit() })
-	}()
-	<-done
+// findBuilt is programs.Find, but returns "" instead of building. It cancels Find when that announces the build.
+func findBuilt(ctx context.Context, given string) (string, error) {
+	finding, cancel := context.WithCancel(ctx)
+	defer cancel()
+	dir, err := programs.Find(finding, given, func(string, ...any) { cancel() })
+	if finding.Err() != nil {
+		return "", ctx.Err()
+	}
 	return dir, err
 }
