@@ -105,6 +105,8 @@ func notStarted(d *drill) *mistake {
 		m.remedy = "Run systemctl reset-failed and restart etcd, because systemd gives up on a unit that keeps failing."
 	case d.struck(host) && d.oldMemberListed(host) && slices.ContainsFunc(d.Hosts, d.serves):
 		m.text, m.remedy = fmt.Sprintf("The member on %s is still down, and was not replaced.", host), replaceMember
+	case d.Marks[harness.SteadyStateSeen] > d.began: // the recovery has installed the cluster
+		m.text, m.line = fmt.Sprintf("etcd on %s was not started with the other members.", all), d.starterOfOthers()
 	default:
 		return nil
 	}
