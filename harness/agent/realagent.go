@@ -49,6 +49,9 @@ func runReal(of realhost.Boot) error {
 		if a.dial, err = realboot.DialFromOutside(of); err != nil {
 			return fmt.Errorf("connect the clients: %w", err)
 		}
+		if err := realboot.KeepRoute(); err != nil {
+			return fmt.Errorf("watch eth0: %w", err)
+		}
 	}
 	switch of.Supervisor {
 	case layout.Systemd:

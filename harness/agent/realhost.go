@@ -42,7 +42,7 @@ func (h *Host) acceptCalls(l *link) {
 	}
 }
 
-// Dial connects to a TCP address of the host, from the host itself. ctx bounds the dialling alone.
+// Dial connects to a TCP address of the host, through its agent. ctx bounds the dialling alone.
 func (h *Host) Dial(ctx context.Context, address string) (net.Conn, error) {
 	doing := "connect to " + address + " on"
 	l, why := h.session()

@@ -141,7 +141,7 @@ func TestRealHostsFindAnEtcdThatTheUnitWouldNotStart(t *testing.T) {
 	const byHand = "set -a; . /etc/default/etcd; runuser -u etcd -- %s --force-new-cluster &"
 	w.do("systemctl stop etcd; " + fmt.Sprintf(byHand, "/usr/local/bin/etcd"))
 	w.exit()
-	w.Expect(w.start()).To(Equal(harness.EtcdStart{Data: harness.OwnData, Forced: true, Joins: true}))
+	w.Expect(w.start()).To(Equal(harness.EtcdStart{Data: harness.OwnData, Forced: true, Joins: true, ByHand: true}))
 	w.awaitHealthy(w)
 	first := w.state()
 	w.Expect(first).To(HaveField("Problem", ContainSubstring("was not started by the unit")))

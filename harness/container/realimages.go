@@ -107,7 +107,7 @@ func (r *Runtime) addPrograms(ctx context.Context, from realImages, of *layout.C
 			return to, err
 		}
 	}
-	if to.whyConfined, err = r.whyConfined(ctx, to.workstation); err != nil {
+	if to.whyConfined, err = r.whyConfined(ctx, from.host, to.workstation); err != nil {
 		return to, err
 	}
 	if to.whyConfined != "" {

@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -76,6 +77,9 @@ func (m *realMachine) awaitAgent(ctx context.Context, s io.ReadCloser) (io.Reade
 	_, err := fromAgent.Peek(1)
 	if err != nil {
 		err = fmt.Errorf("the boot failed: %s", cmp.Or(m.lastWords(ctx), err.Error()))
+		if m.hasUserNamespace {
+			err = hint.Add(err, "try --no-user-namespace")
+		}
 	}
 	return fromAgent, because(ctx, err)
 }

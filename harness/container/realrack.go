@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"net/url"
 	"path"
 	"slices"
 	"strings"
@@ -140,6 +141,9 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	}
 	b := realhost.Boot{Name: m.Host, Supervisor: runBy, Unit: m.Unit, Manifest: m.Manifest, Program: m.Program, Address: m.Address, Endpoint: k.endpoint(i)}
 	b.UserNamespace, b.Clients = k.hasUserNamespace(i), nth(clientAddresses, 1+i)
+	if etcd, err := url.Parse(m.ClientURL); err == nil {
+		b.ClientPort = etcd.Port()
+	}
 	for n := range k.machines {
 		if n != i {
 			b.Peers = append(b.Peers, k.endpoint(n))

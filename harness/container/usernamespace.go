@@ -27,15 +27,18 @@ func allowBoot(h *container.HostConfig) {
 	h.Tmpfs = map[string]string{"/run": "exec,mode=755", "/run/lock": "mode=1777"}
 }
 
-// whyConfined returns why hosts get no user namespace, or "" if they get one. It tries that in a container of an image
-// that has our binary.
-func (r *Runtime) whyConfined(ctx context.Context, image string) (why string, err error) {
+// whyConfined returns why hosts get no user namespace, or "" if they get one. It tries that in a container of
+// the workstation, which has our binary.
+func (r *Runtime) whyConfined(ctx context.Context, host, workstation string) (why string, err error) {
 	if r.opt.NoUserNamespace {
 		return "--no-user-namespace is set", nil
 	}
+	if image, ok := r.present(ctx, host); ok && image.Config != nil && len(image.Config.Volumes) > 0 {
+		return "their image declares a VOLUME, whose owners cannot be changed for a user namespace", nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, bootLimit)
 	defer cancel()
-	err = r.engine.withContainer(ctx, image, []string{realhost.Program, "agent", "probe"}, func(id string) error {
+	err = r.engine.withContainer(ctx, workstation, []string{realhost.Program, "agent", "probe"}, func(id string) error {
 		var complaint bounded
 		code, err := r.engine.runAttached(ctx, id, &complaint)
 		if code != 0 {

@@ -30,7 +30,7 @@ func TestRealHostsHaveARootThatIsRootOnlyThere(t *testing.T) {
 	for script, want := range map[string]string{
 		"mount -t tmpfs none /mnt && findmnt -no FSTYPE /mnt && umount /mnt": "^tmpfs$",
 		"ss -Hltnp 'sport = 2379'":                                  `"etcd",pid=`,
-		"fuser -v /var/lib/etcd/member/snap/db":                     "etcd$",
+		"fuser -v /var/lib/etcd/member/snap/db":                     `F\.+m etcd`,
 		"unshare --uts sh -c 'hostname other; hostname'":            "^other$",
 		"sudo -u ops sudo id -u":                                    "^0$",
 		"systemctl is-system-running --wait; systemctl -q --failed": "^running$",
@@ -58,6 +58,8 @@ func TestRealHostsHaveAFirewallBetweenEtcdAndItsClients(t *testing.T) {
 		r.Expect(r.bash(m1, "iptables -D "+rule)).To(BeEmpty())
 		r.awaitHealthy(m1)
 	}
+	r.Expect(r.bash(m1, "ip link set eth0 down; ip link set eth0 up")).To(BeEmpty())
+	r.awaitHealthy(m1)
 	r.Expect(r.bash(m1, "iptables -P INPUT DROP")).To(BeEmpty())
 	r.Expect(m1.PowerOff(t.Context())).To(Succeed())
 	r.Expect(m1.PowerOn(t.Context())).To(Succeed())
@@ -74,4 +76,20 @@ func TestRealHostsEnforceTheSandboxOfAUnit(t *testing.T) {
 	const inSandbox = "nsenter -m -t $(systemctl show -P MainPID etcd) "
 	r.Expect(r.bash(m1, inSandbox+"touch /run/audit/file /var/lib/file")).To(MatchRegexp(`^touch: .*/var/lib/file.*Read-only file system$`))
 	r.Expect(r.bash(m1, "stat -c '%U %a' /var/lib/etcd /run/audit /etc/passwd /srv")).To(Equal("etcd 700\netcd 755\nroot 644\nroot 755"))
+
+	r.Expect(r.bash(m1, "rmdir /srv")).To(BeEmpty())
+	r.Expect(m1.PowerOff(t.Context())).To(Succeed())
+	r.Expect(m1.PowerOn(t.Context())).To(Succeed())
+	r.Eventually(r.bash).WithArguments(m1, "journalctl -u etcd").Should(ContainSubstring("226/NAMESPACE"), "a reboot repairs no path")
+}
+
+func TestRealHostsRunAnEtcdBelowVar(t *testing.T) {
+	r, m1 := rootedHost(t, func(c *layout.Cluster) { c.Members[0].Program = "/var/packages/bin/etcd" })
+	r.Expect(r.bash(m1, "stat -c %U /var/packages/bin/etcd; /var/packages/bin/etcd --version")).To(HavePrefix("root\netcd Version"))
+}
+
+func TestRealHostsWithAVolumeAreConfined(t *testing.T) {
+	it := newImageTest(t, Options{})
+	images := it.images(it.cluster(map[string]string{"Dockerfile": extendsHost + "VOLUME /var/lib/etcd\n"}))
+	it.Expect(images.whyConfined).To(ContainSubstring("VOLUME"))
 }

@@ -87,6 +87,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	}
 	s.Given.Grown, p.mayLack = false, p.kind.manual
 	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
+	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
+		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
+	}
 	for _, c := range s.Promises {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {

@@ -7,9 +7,13 @@ for package; do
     [ "$(dpkg-query -Wf '${db:Status-Status}' "$package" 2>/dev/null)" = installed ] || missing="$missing $package"
 done
 if [ -n "$missing" ]; then
-    apt-get update -q --error-on=any
     # shellcheck disable=SC2086 # one word for each package
-    DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends $missing
+    if ! { apt-get update -q --error-on=any && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends $missing; }; then
+        # Without a mirror, a base image may lack these. A drill tells if a runbook calls them.
+        for package in $missing; do
+            case $package in iptables | nftables) ;; *) exit 1 ;; esac
+        done
+    fi
 fi
 # Each host gets a copy of /var, so keep it small.
 rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/debconf/*-old /var/lib/dpkg/*-old

@@ -55,8 +55,10 @@ type Member struct {
 	Sandboxing []string
 	// Prepared has further paths that must exist before etcd's unit or Pod can start. Directories end in a slash.
 	Prepared []string
-	// SandboxPaths must exist at each boot, because the sandbox of the unit names them. Systemd only
+	// SandboxPaths must exist, because the sandbox of the unit names them. Systemd only
 	SandboxPaths []string
+	// BindTargets are the paths that the unit's BindPaths= makes writable. Systemd only
+	BindTargets []string
 	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything. Systemd only
 	StandIns []string
 

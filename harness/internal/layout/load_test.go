@@ -325,8 +325,9 @@ func TestUnitIsReadOnARunningHost(t *testing.T) {
 
 func TestPathsOfTheSandboxAreFound(t *testing.T) {
 	t.Chdir(t.TempDir())
-	write(t, unit("ExecStart=etcd\nReadWritePaths=/srv/audit/ -/optional\nReadOnlyPaths=/etc/copied.conf \"/run/keys\"")+"-- n1/etc/copied.conf --\n")
-	if got, want := load(t, "c", 0).Members[0].SandboxPaths, []string{"/srv/audit", "/run/keys"}; !slices.Equal(got, want) {
+	write(t, unit("ExecStart=etcd\nReadWritePaths=/srv/%p/ -/optional\nBindPaths=/ssd:/data:rbind -/wal\nReadOnlyPaths=/etc/copied.conf \"/run/keys\"")+"-- n1/etc/copied.conf --\n")
+	m := load(t, "c", 0).Members[0]
+	if got, want := slices.Concat(m.SandboxPaths, m.BindTargets), []string{"/srv/etcd", "/run/keys", "/data", "/wal"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

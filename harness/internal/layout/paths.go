@@ -27,32 +27,48 @@ func (n *node) findUnitPaths() {
 	}
 }
 
-// findSandboxPaths sets SandboxPaths to the paths without which systemd cannot set up the unit's sandbox (systemd.exec(5),
-// "ReadWritePaths="). The user's nodes have them, because etcd runs there.
+// findSandboxPaths sets SandboxPaths and BindTargets. Without the former, systemd cannot set up the unit's sandbox
+// (systemd.exec(5), "ReadWritePaths="). The user's nodes have them, because etcd runs there.
 func (n *node) findSandboxPaths() {
 	for _, access := range []string{"ReadWrite", "ReadOnly", "Inaccessible"} {
-		for _, a := range slices.Concat(n.service[access+"Paths"], n.service[access+"Directories"]) {
-			for word := range strings.FieldsSeq(a.value) {
-				name := path.Clean(strings.Trim(word, `"'+`))
-				_, copied := n.file(name)
-				issued := slices.ContainsFunc(n.Flags, func(flag string) bool { return strings.HasSuffix(flag, "-file="+name) })
-				if path.IsAbs(name) && !copied && !issued {
-					n.SandboxPaths = append(n.SandboxPaths, name)
-				}
+		for _, name := range slices.Concat(n.pathsOf(access+"Paths"), n.pathsOf(access+"Directories")) {
+			if path.IsAbs(name) && !n.provides(name) {
+				n.SandboxPaths = append(n.SandboxPaths, name)
 			}
 		}
 	}
+	for _, bind := range n.pathsOf("BindPaths") {
+		parts := strings.Split(strings.TrimPrefix(bind, "-"), ":") // SOURCE[:TARGET[:OPTIONS]]
+		if target := parts[min(1, len(parts)-1)]; !n.provides(target) {
+			n.BindTargets = append(n.BindTargets, target)
+		}
+	}
+}
+
+// pathsOf returns the paths of a setting of the unit.
+func (n *node) pathsOf(key string) (paths []string) {
+	for _, a := range n.service[key] {
+		value, _ := n.specified(a.value) // with an unknown specifier, systemd says which path is missing
+		for word := range strings.FieldsSeq(value) {
+			paths = append(paths, path.Clean(strings.Trim(word, `"'+`)))
+		}
+	}
+	return paths
+}
+
+// provides reports whether a host gets a file: as a copy of the user's, or as a certificate.
+func (n *node) provides(name string) bool {
+	_, copied := n.file(name)
+	return copied || slices.ContainsFunc(n.Flags, func(flag string) bool { return strings.HasSuffix(flag, "-file="+name) })
 }
 
 // findPodPaths sets Prepared from the volumes that a kubelet does not create, and notes the files that are missing.
 func (n *node) findPodPaths() {
 	for _, m := range n.pod.Mounts {
-		_, copied := n.file(m.HostPath)
-		issued := slices.ContainsFunc(n.Flags, func(flag string) bool { return strings.HasSuffix(flag, "-file="+m.HostPath) })
 		switch {
 		case m.Type == "Directory":
 			n.Prepared = append(n.Prepared, path.Clean(m.HostPath)+"/")
-		case m.Type == "File" && !copied && !issued:
+		case m.Type == "File" && !n.provides(m.HostPath):
 			n.notes = append(n.notes, n.placeOf(m.HostPath)+": "+fmt.Sprintf(missing, m.HostPath))
 		}
 	}

@@ -19,7 +19,7 @@ var (
 
 // privileged matches the settings of systemd.exec(5) and systemd.resource-control(5) that need a capability of this machine,
 // a cgroup controller, or paths and users of the user's nodes. systemd ignores some, and package firstboot resets the others.
-var privileged = regexp.MustCompile(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU|IO)Scheduling\w+|DynamicUser|Nice|OOMScoreAdjust|` +
+var privileged = regexp.MustCompile(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU|IO)Scheduling\w+|DynamicUser|Nice|NoExecPaths|OOMScoreAdjust|` +
 	`PrivateUsers|TemporaryFileSystem|IPAddressDeny|CPUQuota|Memory(High|Max|Limit))$`)
 
 // sandboxing matches the other settings of systemd.exec(5) that need namespaces.

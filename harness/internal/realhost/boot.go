@@ -37,7 +37,9 @@ type Boot struct {
 	UserNamespace           bool              // it has one of its own, in which root has all capabilities
 
 	Address netip.Addr // of its eth0
-	Clients netip.Addr // from which the drill's clients connect, if it has a user namespace
+	// Clients is the address from which the drill connects to ClientPort, if the machine has a user namespace.
+	Clients    netip.Addr
+	ClientPort string
 	// Endpoint is its address on the engine's network. Peers are those of the other machines.
 	Endpoint netip.Addr
 	Peers    []netip.Addr

@@ -15,6 +15,7 @@ var (
 	jump    = regexp.MustCompile(`\b(?:jump|goto) ([^\s,]+)`)
 	quoted  = regexp.MustCompile(`(comment|prefix) "[^"]*"`)
 	blocks  = regexp.MustCompile(`(^|[ "])(drop|reject|REJECT)($|[ ,"])`)
+	admits  = regexp.MustCompile(` (accept|return)($|[ ,])`)
 	counter = regexp.MustCompile(`\bcounter( packets \d+ bytes \d+)? ?`)
 )
 
@@ -58,23 +59,32 @@ func OfFirewall(ruleset string) (inForce []string) {
 	return inForce
 }
 
-// firewall records the rules that a host has gained or lost. Those that drop or reject packets are harmful.
+// firewall records the rules that a host has gained or lost. Those that drop or reject packets are harmful. If the host
+// had such a rule before, those that let packets pass it are harmful too.
 func (c *comparison) firewall(host string, before, after []string) {
-	record := func(change harness.Change, harm string) {
+	hadFilter := slices.ContainsFunc(before, func(rule string) bool { return hasVerdict(rule, blocks) })
+	record := func(change harness.Change, ifItBlocks, ifItAdmits string) {
 		change.Setting, change.Members, change.Expected = firewall, []string{host}, slices.Contains(c.expected, firewall)
-		if blocks.MatchString(quoted.ReplaceAllString(change.Before+change.After, "")) {
-			change.Harm = harm
+		switch rule := change.Before + change.After; {
+		case hasVerdict(rule, blocks):
+			change.Harm = ifItBlocks
+		case hadFilter && hasVerdict(rule, admits):
+			change.Harm = ifItAdmits
 		}
 		c.merge(change)
 	}
 	for _, rule := range after {
 		if !slices.Contains(before, rule) {
-			record(harness.Change{After: rule}, "this rule still blocks traffic")
+			record(harness.Change{After: rule}, "this rule still blocks traffic", "this rule lets more traffic in")
 		}
 	}
 	for _, rule := range before {
 		if !slices.Contains(after, rule) {
-			record(harness.Change{Before: rule}, "this rule no longer protects the host")
+			record(harness.Change{Before: rule}, "this rule no longer protects the host", "the traffic of this rule may be blocked now")
 		}
 	}
+}
+
+func hasVerdict(rule string, verdict *regexp.Regexp) bool {
+	return verdict.MatchString(quoted.ReplaceAllString(rule, ""))
 }

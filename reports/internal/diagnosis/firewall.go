@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -11,6 +12,7 @@ import (
 
 var (
 	addsBlock   = regexp.MustCompile(`\bip6?tables\b.* (-[AIP]|--append|--insert|--policy) .*(DROP|REJECT)|\bnft\b.*\b(drop|reject)\b`)
+	addsAccept  = regexp.MustCompile(`\bip6?tables\b.* (-[AI]|--append|--insert) .*ACCEPT|\bnft\b.*\baccept\b`)
 	removesRule = regexp.MustCompile(`\bip6?tables\b.* (-[DF]|--delete|--flush)\b|\bnft\b.*\b(flush|delete)\b`)
 	blockedPort = regexp.MustCompile(`port (\d+)`)
 )
@@ -27,7 +29,11 @@ func firewallRuleLeft(d *drill) *mistake {
 	if c == nil {
 		return nil
 	}
-	adding := matching(d.on(c.Members[0]), addsBlock)
+	adds := addsBlock
+	if strings.Contains(c.After, " accept") {
+		adds = addsAccept
+	}
+	adding := matching(d.on(c.Members[0]), adds)
 	at := lastOf(adding, anything)
 	if port := blockedPort.FindStringSubmatch(c.After); port != nil {
 		at = lastOf(adding, literal(port[1]), anything)
@@ -45,7 +51,7 @@ func firewallRuleLost(d *drill) *mistake {
 		return nil
 	}
 	return &mistake{
-		text:   fmt.Sprintf("The recovery removed a firewall rule that protected %s: %s.", words.And(c.Members), c.Before),
+		text:   fmt.Sprintf("The recovery removed a firewall rule on %s: %s.", words.And(c.Members), c.Before),
 		remedy: "Delete only the rules that the recovery has added, or declare the change with --expect-setting firewall.",
 		line:   lastOf(d.on(c.Members[0]), removesRule),
 	}

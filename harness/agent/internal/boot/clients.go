@@ -5,6 +5,7 @@ package boot
 import (
 	"context"
 	"net"
+	"strconv"
 	"time"
 
 	"github.com/vishvananda/netlink"
@@ -24,7 +25,7 @@ func DialLocally(ctx context.Context, address string) (net.Conn, error) {
 	return local.DialContext(ctx, "tcp", address)
 }
 
-// DialFromOutside returns a Dial for a host with a user namespace. It reaches the host's address from b.Clients through
+// DialFromOutside returns a Dial for a host with a user namespace. It reaches etcd's client port from b.Clients through
 // eth0, so that a firewall treats it like a client on another machine.
 func DialFromOutside(b realhost.Boot) (Dial, error) {
 	eth0, err := netlink.LinkByName("eth0")
@@ -43,7 +44,7 @@ func DialFromOutside(b realhost.Boot) (Dial, error) {
 	}
 	return func(ctx context.Context, address string) (conn net.Conn, err error) {
 		to, err := net.ResolveTCPAddr("tcp4", address)
-		if err != nil || to.AddrPort().Addr().Unmap() != b.Address {
+		if err != nil || to.AddrPort().Addr().Unmap() != b.Address || strconv.Itoa(to.Port) != b.ClientPort {
 			return DialLocally(ctx, address)
 		}
 		err = outside.do(func() (err error) {

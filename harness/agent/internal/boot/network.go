@@ -120,15 +120,32 @@ func configure(name string, address netip.Addr) error {
 	if err != nil {
 		return err
 	}
-	everywhere := &net.IPNet{IP: net.IPv4zero, Mask: net.CIDRMask(0, 32)}
 	return errors.Join(
 		netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: "lo"}}),
 		netlink.LinkSetName(link, "eth0"),
 		netlink.LinkSetUp(link),
 		netlink.AddrAdd(link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice())}),
-		// All addresses are looked for on the link. Scripts and Ansible find a host's own address by its default route.
-		netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Scope: netlink.SCOPE_LINK, Dst: everywhere}),
+		addDefaultRoute(link),
 	)
+}
+
+// addDefaultRoute has all addresses looked for on the link. Scripts and Ansible find a host's own address by this route.
+func addDefaultRoute(link netlink.Link) error {
+	everywhere := &net.IPNet{IP: net.IPv4zero, Mask: net.CIDRMask(0, 32)}
+	return netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Scope: netlink.SCOPE_LINK, Dst: everywhere})
+}
+
+// KeepRoute adds the route again whenever eth0 comes up, because a server gets the route of its subnet back then.
+func KeepRoute() error {
+	updates := make(chan netlink.LinkUpdate)
+	go func() {
+		for update := range updates {
+			if is := update.Attrs(); is.Name == "eth0" && is.Flags&net.FlagUp != 0 {
+				_ = addDefaultRoute(update.Link) // it may still exist
+			}
+		}
+	}()
+	return netlink.LinkSubscribe(updates, nil)
 }
 
 // allowPing lets every user ping without NET_RAW: see icmp(7). The setting belongs to the thread's network namespace.

@@ -50,6 +50,7 @@ CPUSchedulingPolicy=
 DynamicUser=no
 IOSchedulingClass=
 Nice=
+NoExecPaths=
 PrivateUsers=no
 TemporaryFileSystem=
 `
@@ -114,30 +115,23 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (
 		add("/etc/pam.d/sshd", 0o644, sshdPAM)
 	}
 	if len(m.Unenforced) > 0 {
-		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides)
-	}
-	if len(m.SandboxPaths) > 0 {
-		add("/usr/lib/tmpfiles.d/zz-sandbox.conf", 0o644, missingDirectories(m))
+		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m))
 	}
 	args := []string{sshUser, m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript
 	if m.Manifest != "" {
 		script += kubeletScript
 	}
+	commands, atEachBoot := sandboxPaths(m)
+	script += commands
+	if atEachBoot != "" {
+		add("/usr/lib/tmpfiles.d/zz-sandbox.conf", 0o644, atEachBoot)
+	}
 	for _, unit := range m.StandIns {
 		add("/usr/lib/systemd/system/"+unit, 0o644, standIn)
 		script += "systemctl --quiet --root=/ enable " + unit + "\n"
 	}
 	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...)}, nil
-}
-
-// missingDirectories returns the lines of tmpfiles.d(5) that create the missing paths of a unit's sandbox. "-" ignores that
-// a path is a file, and ":" leaves an existing directory as it is.
-func missingDirectories(m layout.Member) (lines string) {
-	for _, dir := range m.SandboxPaths {
-		lines += fmt.Sprintf("d- %q :0755 :%s\n", dir, cmp.Or(m.User, "root"))
-	}
-	return lines
 }
 
 // fullNameFirst returns the names of a machine. The first is what `hostname -f` prints.

@@ -82,6 +82,9 @@ func (p *preview) host(m layout.Member) {
 	slices.Sort(issued)
 	p.add("issued", slices.Compact(issued)...)
 	p.add("not enforced", m.Unenforced...)
+	for _, line := range m.Sandboxing {
+		p.add("sandbox", line+" (only with a user namespace)")
+	}
 	for _, f := range m.Files {
 		p.add("copied", cmp.Or(f.From, f.Path))
 	}

@@ -48,11 +48,9 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 		prefix = "kubelet:"
 	}
 	s := &harness.HostSettings{Supervision: settings.OfUnit(prefix, strings.Split(strings.TrimSpace(out.Stdout), "\n"))}
-	rules, err := h.Run(ctx, "/usr/sbin/nft --stateless list ruleset") // it fails on a host that can have no rules
-	if err != nil {
+	if s.Firewall, ok = p.firewallOf(ctx, h); !ok {
 		return nil
 	}
-	s.Firewall = settings.OfFirewall(rules.Stdout)
 	if state.RestartPolicy != "" {
 		s.Supervision = append(s.Supervision, settings.OfPod(state.RestartPolicy, state.HasLivenessProbe)...)
 	}
@@ -65,6 +63,16 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 		}
 	}
 	return s
+}
+
+// firewallOf returns a host's rules. If nft has never worked on these hosts, they cannot have any.
+func (p *Provider) firewallOf(ctx context.Context, h harness.Host) (rules []string, known bool) {
+	out, err := h.Run(ctx, "/usr/sbin/nft --stateless list ruleset")
+	if err != nil || out.ExitCode != 0 || out.Dropped > 0 {
+		return nil, err == nil && !p.nftWorks.Load()
+	}
+	p.nftWorks.Store(true)
+	return settings.OfFirewall(out.Stdout), true
 }
 
 // Journal returns the last lines that systemd has logged for etcd's unit, "" if the host has no such unit or cannot be asked.

@@ -3,6 +3,7 @@ package realhosts
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
@@ -20,6 +21,7 @@ type Provider struct {
 	workstationUp func(context.Context) error // nil before Install
 	replaced      func(context.Context) error // waits for the hosts that replace lost ones; nil before AfterStrike
 	placed        map[string]string           // the paths of the backups, by name: see placeBackups
+	nftWorks      atomic.Bool
 
 	mu         sync.Mutex
 	background []func() // each ends some work, and waits for it

@@ -71,6 +71,7 @@ var messages = []message{
 	says(harness.LacksPrivilege, "sysctl: ", `(sysctl): .*(?:permission denied|Read-only file system)`),
 	says(harness.LacksPrivilege, "Operation not permitted", `\b(chattr|dmesg|nsenter|swapoff|tcpdump|unshare): `),
 	means(harness.LacksPrivilege, "Permission denied (you must be root)", "iptables"),
+	means(harness.LacksPrivilege, "Failed to initialize nft", "iptables"),
 	means(harness.LacksPrivilege, "missing kernel module", "iptables"),
 	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 

@@ -57,7 +57,7 @@ var (
 
 	// etcdWords are tools that the user's own etcd lacks, and the subcommands that follow an empty "$ETCDCTL".
 	etcdWords = strings.Fields("etcdctl etcdutl snapshot member endpoint alarm defrag compact get put del")
-	// privileged are programs that would not work if they were installed.
+	// privileged are programs that need capabilities, so installing them may not be enough.
 	privileged = strings.Fields("iptables ip6tables iptables-save iptables-restore nft ufw firewall-cmd modprobe tcpdump docker podman nerdctl ctr")
 )
 
