@@ -57,7 +57,7 @@ func EmptyError(what string) error {
 func RefuseEmpty(c *cobra.Command) (err error) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		values := []string{f.Value.String()}
-		if list, many := f.Value.(pflag.SliceValue); many {
+		if list, many := f.Value.(repeatable); many {
 			values = list.GetSlice()
 		}
 		if err == nil && f.Changed && f.NoOptDefVal == "" && slices.ContainsFunc(values, IsEmpty) && !mayBeEmpty(c, f.Name) {
@@ -66,3 +66,6 @@ func RefuseEmpty(c *cobra.Command) (err error) {
 	})
 	return err
 }
+
+// repeatable is the value of a flag that keeps each of its values. Our own have only this method of pflag.SliceValue.
+type repeatable interface{ GetSlice() []string }
