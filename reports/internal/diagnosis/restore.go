@@ -97,7 +97,7 @@ func dataNotRemoved(d *drill) *mistake {
 	return nil
 }
 
-// futileRemoval blames the last of the lines that was to empty a directory which still had its data; nil if there is none.
+// futileRemoval blames the last line that should have emptied a directory but left its data. It returns nil without one.
 func futileRemoval(lines []*line, dir, consequence string) *mistake {
 	l := lastOf(lines, regexp.MustCompile(`\b(rm|mv) (-\S+ )*["']?`+literal(dir).String()+`([/"' ]|$)`))
 	if dir == "" || l == nil {

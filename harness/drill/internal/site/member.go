@@ -28,7 +28,7 @@ type Member struct {
 	Owner    string // of its data and keys, as "user:group"; "": the host has only one user
 	TLS      harness.TLSFiles
 	Clients  []harness.TLSFiles // of the clients on the host
-	Operator harness.TLSFiles   // of an operator, if that is none of Clients
+	Operator harness.TLSFiles   // the operator's certificates, unless Clients already has them
 }
 
 // Files returns the query for etcd's files. It includes the files that etcd's settings do not name: those of clients, and

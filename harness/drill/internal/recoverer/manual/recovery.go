@@ -33,7 +33,7 @@ type Recovery struct {
 	effects   *effects.Tracker
 
 	desk     atomic.Pointer[operator.Desk] // nil: not made yet, or gone
-	noDesk   string                        // why there is none
+	noDesk   string                        // the error message for a call that needs a missing desk
 	deskIdle <-chan struct{}               // closed when nothing runs at the desk any more
 	// interruption is nil unless a runbook runs that is to be interrupted.
 	interruption atomic.Pointer[interruption]
