@@ -27,7 +27,7 @@ etcd:
 
 # Kubernetes' own programs, for tests. The first build takes ten minutes on two cores.
 kubernetes:
-	$(call build-controlplane,bin/kubernetes,./...)
+	$(call build-controlplane,bin/kubernetes,./... tool)
 
 # Builds packages of the module into a directory. One program is the whole control plane, by the names of these links.
 define build-controlplane
