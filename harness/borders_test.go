@@ -155,8 +155,8 @@ var borders = []border{
 		why: "one package speaks to the container engine",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/pods", "ours/harness/kubernetes/..."}, never: []string{clientgo + "/..."},
-		why: "one package speaks to the cluster that drills run on, and one to the Kubernetes that is drilled",
+		from: []string{"ours/..."}, but: []string{"ours/harness/pods", "ours/harness/kubernetes/...", "ours/harness/internal/kubeobserve"}, never: []string{clientgo + "/..."},
+		why: "one package speaks to the cluster that drills run on, and the others to the Kubernetes that is drilled",
 	},
 	{
 		from: []string{"ours/..."}, but: []string{"ours/harness/store"}, never: []string{minio + "/..."},

@@ -1,6 +1,7 @@
 package kubernetes
 
 import (
+	"context"
 	"crypto/rand"
 	"crypto/tls"
 	"errors"
@@ -95,7 +96,7 @@ func (p *controlPlane) writeFiles() error {
 	if err != nil {
 		return err
 	}
-	maps.Copy(files, map[string][]byte{"kubeconfig": p.Kubeconfig(), "audit.yaml": []byte(auditPolicy), "etcd-ca.crt": p.CA, "etcd.crt": p.Cert, "etcd.key": p.Key})
+	maps.Copy(files, map[string][]byte{"kubeconfig": p.Kubeconfig(), "audit.yaml": []byte(apiserverconfig.AuditPolicy), "etcd-ca.crt": p.CA, "etcd.crt": p.Cert, "etcd.key": p.Key})
 	for name, content := range files {
 		if len(content) == 0 {
 			continue
@@ -120,10 +121,19 @@ func (p *controlPlane) apiServerFlags() []string {
 		"--disable-admission-plugins=ServiceAccount")
 }
 
-// config is that of a client with connections of its own.
-func (p *controlPlane) config(agent string) *rest.Config {
+// auditLog returns the API server's audit log.
+func (p *controlPlane) auditLog(context.Context) ([]byte, error) {
+	log, err := os.ReadFile(filepath.Join(p.Dir, "audit.log"))
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil // the API server makes it with its first line
+	}
+	return log, err
+}
+
+// config is that of an administrator's client.
+func (p *controlPlane) config() *rest.Config {
 	return &rest.Config{
-		Host: "https://127.0.0.1:" + strconv.Itoa(p.port.Number), BearerToken: p.token, UserAgent: agent,
+		Host: "https://127.0.0.1:" + strconv.Itoa(p.port.Number), BearerToken: p.token,
 		TLSClientConfig: rest.TLSClientConfig{Insecure: true}, QPS: -1,
 		Dial: (&net.Dialer{Timeout: time.Second, KeepAlive: 30 * time.Second}).DialContext,
 	}

@@ -102,7 +102,7 @@ func TestAnnounceLeavesTheAPIServerStopped(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	k := &Kubernetes{controlPlane: plane, stop: func() {}}
+	k := &Kubernetes{controlPlane: plane}
 	defer k.Close()
 	if err := errors.Join(k.clients(), k.Announce(t.Context(), []string{"127.0.0.1:2"})); err != nil {
 		t.Fatal(err)

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -94,7 +95,7 @@ func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, prefix string, into Sink) (harness.Dataset, error) {
 	digest, witnesses, damaged := NewDigest(), 0, ""
 	app, appKeys := harness.AppState{}, harness.AppKeys()
-	under, kubernetes := []byte(prefix), []byte(harness.KubernetesPrefix+"/")
+	under, ofKubernetes := []byte(prefix), keysOfKubernetes(t.KubernetesPrefix)
 	take := func(kvs []*mvccpb.KeyValue) error {
 		for _, kv := range kvs {
 			var err error
@@ -117,7 +118,7 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 						app.WrongValue = words.Clip(string(kv.Value), maxWrongValue)
 					}
 				}
-			} else if kv.Lease == 0 && !bytes.HasPrefix(kv.Key, kubernetes) {
+			} else if kv.Lease == 0 && !ofKubernetes(kv.Key) {
 				err = digest.Add(kv.Key, kv.Value, kv.ModRevision)
 			}
 			if err != nil {
@@ -132,6 +133,12 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 	data := digest.Sum()
 	data.Witnesses, data.Damaged, data.App = witnesses, damaged, app
 	return data, nil
+}
+
+// keysOfKubernetes returns the test for the keys that a drill's Kubernetes writes. Preloaded keys may lie among them.
+func keysOfKubernetes(prefix string) func(key []byte) bool {
+	objects, preloaded := []byte(cmp.Or(prefix, harness.KubernetesPrefix)+"/"), []byte("/registry/preload/")
+	return func(key []byte) bool { return bytes.HasPrefix(key, objects) && !bytes.HasPrefix(key, preloaded) }
 }
 
 // readAll reads every key at one revision, in byte order.

@@ -23,6 +23,8 @@ type Target struct {
 	Endpoint string      // host:port
 	TLS      *tls.Config // nil: plain text
 	As       Login       // who asks; zero: nobody in particular, who may do anything where there is no authentication
+	// KubernetesPrefix has the keys of the Kubernetes that runs on the cluster; "": harness.KubernetesPrefix.
+	KubernetesPrefix string
 }
 
 // Login is a name and a password. It never prints or encodes them.

@@ -48,3 +48,14 @@ contexts: [{name: drill, context: {cluster: drill, user: admin}}]
 current-context: drill
 `, port, token)
 }
+
+// AuditPolicy makes the API server log who deleted which pod.
+const AuditPolicy = `apiVersion: audit.k8s.io/v1
+kind: Policy
+omitStages: [RequestReceived]
+rules:
+  - level: Metadata
+    verbs: [delete]
+    resources: [{resources: [pods]}]
+  - level: None
+`

@@ -1,27 +1,13 @@
-package kubernetes
+package kubeobserve
 
 import (
-	"bufio"
+	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 	"strings"
 	"time"
 )
-
-// auditPolicy makes the API server log who deleted which pod.
-const auditPolicy = `apiVersion: audit.k8s.io/v1
-kind: Policy
-omitStages: [RequestReceived]
-rules:
-  - level: Metadata
-    verbs: [delete]
-    resources: [{resources: [pods]}]
-  - level: None
-`
 
 // deletion is a pod that was deleted through the API server.
 type deletion struct {
@@ -31,25 +17,10 @@ type deletion struct {
 }
 
 // deletions reads from the audit log which pods controllers deleted, in order.
-func deletions(path string) (list []deletion, err error) {
-	f, err := os.Open(path)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil, nil // the API server makes it with its first line
-	}
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	for lines := bufio.NewReader(f); ; {
-		line, err := lines.ReadBytes('\n')
-		if errors.Is(err, io.EOF) {
-			// A line without an end was cut off with its API server, and its request not answered. The others are in the order
-			// of the answers.
-			slices.SortStableFunc(list, func(a, b deletion) int { return a.at.Compare(b.at) })
-			return list, nil
-		}
-		if err != nil {
-			return nil, err
+func deletions(log []byte) (list []deletion, err error) {
+	for line := range bytes.Lines(log) {
+		if !bytes.HasSuffix(line, []byte("\n")) {
+			break // it was cut off with its API server, and its request was not answered
 		}
 		var event struct {
 			User           struct{ Username string }
@@ -59,7 +30,7 @@ func deletions(path string) (list []deletion, err error) {
 			Received       time.Time `json:"requestReceivedTimestamp"`
 		}
 		if err := json.Unmarshal(line, &event); err != nil {
-			return nil, fmt.Errorf("read %s: %w", path, err)
+			return nil, fmt.Errorf("read the audit log: %w", err)
 		}
 		by := controllerOf(event.User.Username, event.UserAgent)
 		if by == "" || event.ObjectRef.Namespace != namespace || event.ResponseStatus.Code/100 != 2 {
@@ -67,6 +38,8 @@ func deletions(path string) (list []deletion, err error) {
 		}
 		list = append(list, deletion{pod: "pod/" + event.ObjectRef.Name, by: by, at: event.Received})
 	}
+	slices.SortStableFunc(list, func(a, b deletion) int { return a.at.Compare(b.at) }) // the log has the order of the answers
+	return list, nil
 }
 
 // controllerOf returns the name of a controller. Most have a service account of their own in kube-system. It is "" for a

@@ -1,10 +1,8 @@
-package kubernetes
+package kubeobserve
 
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -69,11 +67,7 @@ func TestDeletions(t *testing.T) {
 {"verb":"delete","user":{"username":"system:serviceaccount:kube-system:replicaset-controller"},"objectRef":{"resource":"pods","namespace":"default","name":"gone"},"responseStatus":{"code":404},"requestReceivedTimestamp":"2026-12-22T15:00:02Z"}
 {"verb":"delete","user":{"username":"system:serviceaccount:kube-system:replicaset-controller"},"userAgent":"kube-controller-manager/v1.37.2","objectRef":{"resource":"pods","namespace":"default","name":"web-1"},"responseStatus":{"code":200},"requestReceivedTimestamp":"2026-12-22T15:00:01.5Z"}
 {"verb":"delete","user":{"userna`
-	path := filepath.Join(t.TempDir(), "audit.log")
-	if err := os.WriteFile(path, []byte(log), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	got, err := deletions(path)
+	got, err := deletions([]byte(log))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +79,7 @@ func TestDeletions(t *testing.T) {
 	if diff := cmp.Diff(want, got, cmp.AllowUnexported(deletion{})); diff != "" {
 		t.Errorf("deletions (-want +got):\n%s", diff)
 	}
-	if got, err := deletions(filepath.Join(t.TempDir(), "none")); err != nil || got != nil {
+	if got, err := deletions(nil); err != nil || got != nil {
 		t.Errorf("without a log: %v, %v", got, err)
 	}
 }

@@ -1,4 +1,4 @@
-package kubernetes
+package kubeobserve
 
 import (
 	"context"
@@ -139,10 +139,10 @@ func (c *comparison) records() (informers []harness.InformerRecord, back time.Du
 }
 
 // stored returns how the API server stores the drill's objects: by their revisions in etcd.
-func stored(ctx context.Context, client *clientv3.Client) (versions, error) {
+func stored(ctx context.Context, client *clientv3.Client, prefix string) (versions, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	resp, err := client.Get(ctx, harness.KubernetesPrefix+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
+	resp, err := client.Get(ctx, prefix+"/", clientv3.WithPrefix(), clientv3.WithKeysOnly())
 	if err != nil {
 		return nil, err
 	}

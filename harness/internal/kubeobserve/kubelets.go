@@ -1,4 +1,4 @@
-package kubernetes
+package kubeobserve
 
 import (
 	"context"
@@ -21,6 +21,7 @@ import (
 // a pod runs until that says that it was deleted.
 type kubelets struct {
 	client dynamic.Interface
+	names  []string                            // of the nodes
 	pods   func() []*unstructured.Unstructured // what the informer holds
 	now    func() time.Duration
 
@@ -37,18 +38,16 @@ type running struct {
 	workload string // "deployment/web"
 }
 
-var nodeNames = []string{"node-1", "node-2"}
-
-func newKubelets(client dynamic.Interface, pods func() []*unstructured.Unstructured, now func() time.Duration) *kubelets {
+func newKubelets(client dynamic.Interface, names []string, pods func() []*unstructured.Unstructured, now func() time.Duration) *kubelets {
 	return &kubelets{
-		client: client, pods: pods, now: now,
+		client: client, names: names, pods: pods, now: now,
 		running: map[types.UID]running{}, without: map[string]time.Duration{}, longest: map[string]time.Duration{},
 	}
 }
 
 // register creates the nodes.
 func (k *kubelets) register(ctx context.Context) error {
-	for _, name := range nodeNames {
+	for _, name := range k.names {
 		node := &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "v1", "kind": "Node", "metadata": map[string]any{"name": name},
 		}}
@@ -66,7 +65,7 @@ func (k *kubelets) heartbeat(ctx context.Context) error {
 		"capacity": room, "allocatable": room,
 		"conditions": []any{condition("Ready", map[string]any{"reason": "KubeletReady", "lastHeartbeatTime": stamp()})},
 	}})
-	for _, name := range nodeNames {
+	for _, name := range k.names {
 		if _, err := k.client.Resource(nodes).Patch(ctx, name, types.MergePatchType, status, metav1.PatchOptions{}, "status"); err != nil {
 			return fmt.Errorf("say that %s is ready: %w", name, err)
 		}
@@ -101,7 +100,7 @@ func (k *kubelets) sync(ctx context.Context, pods []*unstructured.Unstructured) 
 		node, _, _ := unstructured.NestedString(pod.Object, "spec", "nodeName")
 		phase, _, _ := unstructured.NestedString(pod.Object, "status", "phase")
 		switch {
-		case node == "" || phase == "Succeeded":
+		case !slices.Contains(k.names, node) || phase == "Succeeded":
 		case pod.GetDeletionTimestamp() != nil:
 			k.remove(ctx, pod)
 		case pod.GetLabels()["job-name"] != "":

@@ -1,0 +1,153 @@
+package kubeobserve
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"path"
+	"regexp"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+)
+
+// requestTimeout bounds a request that a healthy API server answers at once.
+const requestTimeout = 5 * time.Second
+
+// APIServer is a client of one API server. Its errors continue a sentence about the thing that was asked for.
+type APIServer struct {
+	url     string
+	http    *http.Client
+	objects dynamic.Interface
+}
+
+// NewAPIServer returns a client, which the caller must close.
+func NewAPIServer(config *rest.Config) (_ *APIServer, err error) {
+	config = rest.CopyConfig(config)
+	config.Timeout = requestTimeout
+	s := &APIServer{url: config.Host}
+	if s.http, err = rest.HTTPClientFor(config); err != nil {
+		return nil, err
+	}
+	s.objects, err = dynamic.NewForConfigAndClient(config, s.http)
+	return s, err
+}
+
+// Close closes the connections.
+func (s *APIServer) Close() { utilnet.CloseIdleConnectionsFor(s.http.Transport) }
+
+var failedCheck = regexp.MustCompile(`(?m)^\[-\](\S+) failed`)
+
+// Ready returns an error unless /readyz succeeds.
+func (s *APIServer) Ready(ctx context.Context) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+"/readyz", nil)
+	if err != nil {
+		return err
+	}
+	response, err := s.http.Do(request)
+	if err != nil {
+		return fmt.Errorf("does not answer: %w", errors.Unwrap(err))
+	}
+	defer response.Body.Close()
+	if response.StatusCode == http.StatusOK {
+		return nil
+	}
+	body, _ := io.ReadAll(io.LimitReader(response.Body, 1<<16)) // the status says enough
+	if failed := failedCheck.FindSubmatch(body); failed != nil {
+		return fmt.Errorf("is not ready: its check %s fails", failed[1])
+	}
+	return fmt.Errorf("is not ready: %s", response.Status)
+}
+
+// WritesTo returns an error unless a new object arrives below a prefix of this etcd.
+func (s *APIServer) WritesTo(ctx context.Context, etcd clientv3.KV, prefix string) error {
+	object := &unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"generateName": "firedrill-write-"},
+	}}
+	object, err := s.objects.Resource(kindOf("configmap").resource).Namespace(aside).Create(ctx, object, metav1.CreateOptions{})
+	if err != nil {
+		return fmt.Errorf("cannot write: %w", err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	found, err := etcd.Get(ctx, path.Join(prefix, "configmaps", aside, object.GetName()), clientv3.WithCountOnly())
+	if err != nil {
+		return fmt.Errorf("took a write, but the recovered etcd cannot be read: %w", err)
+	}
+	if found.Count == 0 {
+		return fmt.Errorf("does not write to %s in the recovered etcd", prefix)
+	}
+	return nil
+}
+
+// NodeReady returns an error unless a node is Ready, and its kubelet has renewed its Lease since a moment. The condition
+// alone may come from a backup.
+func (s *APIServer) NodeReady(ctx context.Context, name string, since time.Time) error {
+	node, err := s.objects.Resource(nodes).Get(ctx, name, metav1.GetOptions{})
+	if apierrors.IsNotFound(err) {
+		return errors.New("is not registered")
+	} else if err != nil {
+		return fmt.Errorf("cannot be read: %w", err)
+	}
+	lease, err := s.objects.Resource(kindOf("lease").resource).Namespace("kube-node-lease").Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("has no Lease: %w", err)
+	}
+	text, _, _ := unstructured.NestedString(lease.Object, "spec", "renewTime")
+	if renewed, err := time.Parse(time.RFC3339, text); err != nil || renewed.Before(since) {
+		return errors.New("gets no heartbeat from its kubelet")
+	}
+	conditions, _, _ := unstructured.NestedSlice(node.Object, "status", "conditions")
+	for _, one := range conditions {
+		switch c, _ := one.(map[string]any); {
+		case c["type"] == "Ready" && c["status"] == "True":
+			return nil
+		case c["type"] == "Ready":
+			return fmt.Errorf("is not Ready: %v", c["message"])
+		}
+	}
+	return errors.New("has no status")
+}
+
+// Schedules creates a Deployment unless it exists, and returns an error until its pod has a node.
+func (s *APIServer) Schedules(ctx context.Context, name string) error {
+	object := deployment(name, 1)
+	everywhere := []any{map[string]any{"operator": "Exists"}}
+	if err := unstructured.SetNestedSlice(object.Object, everywhere, "spec", "template", "spec", "tolerations"); err != nil {
+		return err
+	}
+	if err := unstructured.SetNestedField(object.Object, int64(0), "spec", "template", "spec", "terminationGracePeriodSeconds"); err != nil {
+		return err
+	}
+	_, err := s.objects.Resource(kindOf("deployment").resource).Namespace(aside).Create(ctx, object, metav1.CreateOptions{})
+	if err != nil && !apierrors.IsAlreadyExists(err) {
+		return fmt.Errorf("cannot be created: %w", err)
+	}
+	pods, err := s.objects.Resource(kindOf("pod").resource).Namespace(aside).List(ctx, metav1.ListOptions{LabelSelector: "app=" + name})
+	if err != nil {
+		return fmt.Errorf("has pods that cannot be listed: %w", err)
+	}
+	if len(pods.Items) == 0 {
+		return errors.New("gets no pod from " + programs.ControllerManager)
+	}
+	if node, _, _ := unstructured.NestedString(pods.Items[0].Object, "spec", "nodeName"); node == "" {
+		return errors.New("has a pod that gets no node from " + programs.Scheduler)
+	}
+	return nil
+}
+
+// Undeploy removes the Deployment of Schedules and its pod, so that `kubectl drain` does not wait for that.
+func (s *APIServer) Undeploy(ctx context.Context, name string) error {
+	return s.objects.Resource(kindOf("deployment").resource).Namespace(aside).Delete(ctx, name, metav1.DeleteOptions{})
+}
