@@ -41,10 +41,10 @@ bin/root/%:
 $(FILE)-%.tar.gz: bin/root/%
 	$(TAR) -C $</usr/bin -c firedrill | gzip -9n >$@
 
-# The control plane of --kubernetes. It is found if it is unpacked beside the program.
+# The programs of --kubernetes, for a control plane and for real nodes. They are found if they are unpacked beside the program.
 bin/controlplane/%:
 	mkdir -p $@
-	GOOS=linux GOARCH=$* $(call build-controlplane,$@,.)
+	GOOS=linux GOARCH=$* $(call build-controlplane,$@,./... tool)
 
 $(FILE)-kubernetes-linux-%.tar.gz: bin/controlplane/%
 	$(TAR) -C $< -c $$(ls $<) | gzip -9n >$@

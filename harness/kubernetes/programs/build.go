@@ -14,19 +14,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// program is one file with all programs. A link to it runs the program that the link is named after.
+// program is one file with the programs in links. A link to it runs the program that the link is named after.
 const program = "controlplane"
 
+var links = []string{APIServer, ControllerManager, Scheduler, "kubectl"}
+
 // build builds the programs from the module in source, unless that was done before, and returns their directory.
-func build(ctx context.Context, source string, say func(format string, args ...any)) (string, error) {
+func (s set) build(ctx context.Context, source string, say func(format string, args ...any)) (string, error) {
 	dir, err := builtAt(source)
 	if err != nil {
 		return "", err
 	}
-	if len(missingFrom(dir)) == 0 {
+	if len(s.missingFrom(dir)) == 0 {
 		return dir, nil
 	}
-	say("building Kubernetes' control plane into %s: this takes about ten minutes on two cores, once", dir)
+	say("building Kubernetes' %s into %s: this takes ten minutes or more on two cores, once", s.title, dir)
 	if err := ctx.Err(); err != nil {
 		return "", err
 	}
@@ -37,33 +39,53 @@ func build(ctx context.Context, source string, say func(format string, args ...a
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err
 	}
-	// Under another name until it is whole: others may build at the same time.
-	file := filepath.Join(dir, fmt.Sprintf("%s.%d", program, os.Getpid()))
-	defer func() { _ = os.Remove(file) }()
-	if err := compile(ctx, source, "-trimpath", "-ldflags", strings.TrimSpace(string(flags)), "-o", file, "."); err != nil {
+	staging, err := os.MkdirTemp(dir, "build-") // because other drills may build or run the programs at the same time
+	if err != nil {
 		return "", err
 	}
-	if err := os.Rename(file, filepath.Join(dir, program)); err != nil {
+	defer func() { _ = os.RemoveAll(staging) }()
+	args := append([]string{"-trimpath", "-ldflags", strings.TrimSpace(string(flags)), "-o", staging}, s.packages...)
+	if err := compile(ctx, source, args...); err != nil {
 		return "", err
 	}
-	for _, name := range names {
-		if err := os.Symlink(program, filepath.Join(dir, name)); err != nil && !errors.Is(err, os.ErrExist) {
-			return "", err
-		}
+	if err := install(staging, dir); err != nil {
+		return "", err
+	}
+	if missing := s.missingFrom(dir); len(missing) > 0 {
+		return "", hint.Add(fmt.Errorf("%s builds no %s", source, strings.Join(missing, ", no ")), "update the checkout, or use --kubernetes-version")
 	}
 	return dir, nil
 }
 
-// builtAt returns the directory for what is built from a source: another one whenever that changes.
+// install moves the files of staging to dir, and creates the links.
+func install(staging, dir string) error {
+	built, err := os.ReadDir(staging)
+	if err != nil {
+		return err
+	}
+	for _, file := range built {
+		if err := os.Rename(filepath.Join(staging, file.Name()), filepath.Join(dir, file.Name())); err != nil {
+			return err
+		}
+	}
+	for _, name := range links {
+		if err := os.Symlink(program, filepath.Join(dir, name)); err != nil && !errors.Is(err, os.ErrExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// builtAt returns the directory for the programs of a source. Its name changes whenever the source does.
 func builtAt(source string) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", hint.Add(fmt.Errorf("find a directory for Kubernetes' control plane: %w", err), "set HOME or XDG_CACHE_HOME")
+		return "", hint.Add(fmt.Errorf("find a directory for Kubernetes' programs: %w", err), "set HOME or XDG_CACHE_HOME")
 	}
 	sum := crc32.NewIEEE()
-	for _, name := range []string{"go.mod", "ldflags", "main.go"} {
+	for _, name := range []string{"go.mod", "ldflags", "main.go", "kubelet/main.go"} {
 		content, err := os.ReadFile(filepath.Join(source, name))
-		if err != nil {
+		if err != nil && !errors.Is(err, os.ErrNotExist) { // the build reports a file that it needs
 			return "", err
 		}
 		_, _ = sum.Write(content)
@@ -78,10 +100,10 @@ func compile(ctx context.Context, source string, args ...string) error {
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-mod=readonly", "GOWORK=off")
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, exec.ErrNotFound) {
-		return hint.Add(fmt.Errorf("build Kubernetes' control plane: %w", err), "install Go, or name a directory with the programs by --kubernetes-bin")
+		return hint.Add(fmt.Errorf("build Kubernetes' programs: %w", err), "install Go, or name a directory with the programs by --kubernetes-bin")
 	}
 	if err != nil {
-		return fmt.Errorf("build Kubernetes' control plane in %s: %w: %s", source, err, bytes.TrimSpace(out))
+		return fmt.Errorf("build Kubernetes' programs in %s: %w: %s", source, err, bytes.TrimSpace(out))
 	}
 	return nil
 }

@@ -1,2 +1,2 @@
-// Package programs finds the programs of a Kubernetes control plane, or builds them.
+// Package programs finds the programs of a Kubernetes control plane or node, or builds them.
 package programs

@@ -18,24 +18,48 @@ const (
 	Scheduler         = "kube-scheduler"
 )
 
-var names = []string{APIServer, ControllerManager, Scheduler}
+// OfNodes returns the names of the programs that a real node needs.
+func OfNodes() []string {
+	return []string{APIServer, ControllerManager, Scheduler, "kubelet", "kubeadm", "kubectl", "crictl"}
+}
+
+// set is a group of programs that must be in one directory.
+type set struct {
+	title    string // for messages
+	names    []string
+	packages []string // for `go build` in the module
+}
+
+var (
+	controlPlane = set{title: "control plane", names: []string{APIServer, ControllerManager, Scheduler}, packages: []string{"."}}
+	node         = set{title: "node software", names: OfNodes(), packages: []string{"./...", "tool"}}
+)
 
 // Variable is the environment variable that usually holds the directory with Kubernetes' programs for tests.
 const Variable = "KUBEBUILDER_ASSETS"
 
-// Find returns a directory with the programs: dir, unless it is "". Otherwise it takes them from the directory in
-// Variable or from beside this program, where a release has them, or builds them from fixtures/controlplane in a
-// checkout. It calls say before a build.
+// Find returns a directory with the programs of the control plane: dir, unless it is "". Otherwise it takes them from the
+// directory in Variable or from beside this program, where a release has them, or builds them from fixtures/controlplane
+// in a checkout. It calls say before a build.
 func Find(ctx context.Context, dir string, say func(format string, args ...any)) (string, error) {
+	return controlPlane.find(ctx, dir, say)
+}
+
+// FindForNodes is like Find, but returns a directory with all programs of OfNodes. They may be symbolic links.
+func FindForNodes(ctx context.Context, dir string, say func(format string, args ...any)) (string, error) {
+	return node.find(ctx, dir, say)
+}
+
+func (s set) find(ctx context.Context, dir string, say func(format string, args ...any)) (string, error) {
 	if dir != "" {
-		return given(dir)
+		return s.given(dir)
 	}
 	var passed []string
 	for _, dir := range []string{os.Getenv(Variable), besideThis()} {
 		if dir == "" {
 			continue
 		}
-		missing := missingFrom(dir)
+		missing := s.missingFrom(dir)
 		if len(missing) == 0 {
 			return filepath.Abs(dir)
 		}
@@ -43,23 +67,23 @@ func Find(ctx context.Context, dir string, say func(format string, args ...any))
 	}
 	source, err := checkout()
 	if err != nil {
-		return "", hint.Add(fmt.Errorf("there is no control plane of Kubernetes: %s", strings.Join(append(passed, err.Error()), "; ")),
-			"download %s of one version from https://dl.k8s.io, and name their directory by --kubernetes-bin or %s", strings.Join(names, ", "), Variable)
+		return "", hint.Add(fmt.Errorf("there is no %s of Kubernetes: %s", s.title, strings.Join(append(passed, err.Error()), "; ")),
+			"download the programs by --kubernetes-version, or name their directory by --kubernetes-bin")
 	}
-	return build(ctx, source, say)
+	return s.build(ctx, source, say)
 }
 
-func given(dir string) (string, error) {
-	if missing := missingFrom(dir); len(missing) > 0 {
+func (s set) given(dir string) (string, error) {
+	if missing := s.missingFrom(dir); len(missing) > 0 {
 		return "", hint.Add(fmt.Errorf("--kubernetes-bin %s: there is no %s that can be run", dir, strings.Join(missing, ", no ")),
-			"https://dl.k8s.io has %s of every version", strings.Join(names, ", "))
+			"use --kubernetes-version instead, which downloads the programs")
 	}
 	return filepath.Abs(dir)
 }
 
 // missingFrom lists the programs that a directory lacks.
-func missingFrom(dir string) (missing []string) {
-	for _, name := range names {
+func (s set) missingFrom(dir string) (missing []string) {
+	for _, name := range s.names {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
 			missing = append(missing, name)
 		}

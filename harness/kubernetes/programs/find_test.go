@@ -20,7 +20,7 @@ func directory(t *testing.T, names ...string) string {
 // The user's own directory is taken as it is or refused, the one in the variable only if it has all programs: that of
 // setup-envtest has no controllers.
 func TestFind(t *testing.T) {
-	whole, half := directory(t, names...), directory(t, APIServer)
+	whole, half := directory(t, controlPlane.names...), directory(t, APIServer)
 	t.Chdir(t.TempDir()) // no checkout
 	for _, c := range []struct{ name, given, variable, want, problem string }{
 		{name: "given", given: whole, variable: half, want: whole},
@@ -38,5 +38,18 @@ func TestFind(t *testing.T) {
 				t.Errorf("Find = %q, %v, want an error with %q and a hint", got, err, c.problem)
 			}
 		})
+	}
+}
+
+func TestFindForNodesNeedsAllPrograms(t *testing.T) {
+	whole := directory(t, OfNodes()...)
+	t.Chdir(t.TempDir()) // no checkout
+	t.Setenv(Variable, whole)
+	if got, err := FindForNodes(t.Context(), "", t.Errorf); err != nil || got != whole {
+		t.Errorf("FindForNodes = %q, %v, want %q", got, err, whole)
+	}
+	const want = "no kubelet, no kubeadm, no kubectl, no crictl"
+	if _, err := FindForNodes(t.Context(), directory(t, controlPlane.names...), t.Errorf); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("FindForNodes with a control plane: got %v, want %q", err, want)
 	}
 }
