@@ -1,0 +1,129 @@
+package download
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const (
+	stallTimeout     = 30 * time.Second
+	progressInterval = 5 * time.Second
+	maxChecksumBytes = 1024
+)
+
+// checksumPattern matches a SHA-256 checksum alone, or before a file's name.
+var checksumPattern = regexp.MustCompile(`^[0-9a-f]{64}\b`)
+
+// checksum returns the published SHA-256 checksum of the source.
+func (s source) checksum(ctx context.Context) (sum string, err error) {
+	s.url = s.url.JoinPath("..", path.Base(s.url.Path)+".sha256")
+	err = s.get(ctx, func(string) {}, func(body io.Reader) error {
+		text, err := io.ReadAll(io.LimitReader(body, maxChecksumBytes))
+		if err != nil {
+			return err
+		}
+		if sum = checksumPattern.FindString(strings.ToLower(string(text))); sum == "" {
+			return fmt.Errorf("it is not a SHA-256 checksum: %q", words.Clip(string(text), 40))
+		}
+		return nil
+	})
+	return sum, err
+}
+
+// copyVerified copies the source to w, and fails unless it has the wanted checksum.
+func (s source) copyVerified(ctx context.Context, w io.Writer, want string, progress func(string)) error {
+	return s.get(ctx, progress, func(body io.Reader) error {
+		hash := sha256.New()
+		size, err := io.Copy(io.MultiWriter(w, hash), body)
+		if err != nil {
+			return err
+		}
+		if got := hex.EncodeToString(hash.Sum(nil)); got != want {
+			return hint.Add(fmt.Errorf("its SHA-256 checksum is %s, but the published one is %s", got, want),
+				"the file was discarded; try again, or name another server by %s", s.flag)
+		}
+		progress(words.Bytes(size) + ", checksum verified")
+		return nil
+	})
+}
+
+// get passes the content of the source to read. An error of the transfer has the URL and a hint.
+func (s source) get(ctx context.Context, progress func(string), read func(io.Reader) error) error {
+	err := s.request(ctx, progress, read)
+	if _, isLocal := errors.AsType[*os.PathError](err); err == nil || isLocal {
+		return err
+	}
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		err = failed.Err // without a second URL
+	}
+	return hint.Default(fmt.Errorf("%s: %w", s.url.Redacted(), err), "check the network and HTTPS_PROXY, or name another server by "+s.flag)
+}
+
+func (s source) request(ctx context.Context, progress func(string), read func(io.Reader) error) (err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stall := time.AfterFunc(stallTimeout, func() { cancel(fmt.Errorf("the server sent nothing for %s", stallTimeout)) })
+	defer func() {
+		stall.Stop()
+		if err != nil && ctx.Err() != nil {
+			err = context.Cause(ctx) // HTTP/2 reports only "context canceled"
+		}
+	}()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url.String(), nil)
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Accept-Encoding", "identity") // or Go unzips an archive that a mirror labels as gzip
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+	switch response.StatusCode {
+	case http.StatusOK:
+		return read(&watchedBody{response: response, stall: stall, progress: progress, reported: time.Now()})
+	case http.StatusNotFound:
+		return hint.Add(errors.New(response.Status), "check that this version is released, or name another server by %s", s.flag)
+	case http.StatusUnauthorized:
+		return hint.Add(errors.New(response.Status), "give %s as https://USER:PASSWORD@HOST/PATH", s.flag)
+	}
+	return errors.New(response.Status)
+}
+
+// watchedBody reads a response, restarts the stall timer after each read, and reports the progress.
+type watchedBody struct {
+	response *http.Response
+	stall    *time.Timer
+	progress func(string)
+	reported time.Time
+	received int64
+}
+
+func (b *watchedBody) Read(p []byte) (int, error) {
+	n, err := b.response.Body.Read(p)
+	b.stall.Reset(stallTimeout)
+	b.received += int64(n)
+	if err == nil && time.Since(b.reported) >= progressInterval {
+		amount := words.Bytes(b.received)
+		if b.response.ContentLength > 0 {
+			amount += " of " + words.Bytes(b.response.ContentLength)
+		}
+		b.progress(amount)
+		b.reported = time.Now()
+	}
+	return n, err
+}
