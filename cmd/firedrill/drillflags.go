@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -30,6 +31,7 @@ type drillFlags struct {
 	drill   drill.Options
 	runbook ownRunbook
 	files   drillFiles
+	release download.Release // of Kubernetes
 }
 
 // notRerun are the flags that the command to run one drill again does not need, and those that the runner adds to it.
@@ -37,6 +39,7 @@ var notRerun = []string{
 	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
 	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
 	"runtime", "seed", "interrupt", "complication",
+	"kubernetes-mirror", "crictl-mirror", // their URLs may have passwords
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.
@@ -64,7 +67,9 @@ func (o *drillFlags) addKubernetes(c *cobra.Command) {
 	f := flagGroup(c, "Kubernetes on the etcd cluster")
 	f.BoolVar(&o.drill.Kubernetes, "kubernetes", false, "run a real Kubernetes control plane on the cluster, and report how the recovery affects it")
 	f.StringVar(&o.drill.KubernetesBin, "kubernetes-bin", "", "`directory` with the Kubernetes binaries for --kubernetes: kube-apiserver, kube-controller-manager and "+
-		"kube-scheduler, of any version (default: $"+programs.Variable+", or firedrill's own)")
+		"kube-scheduler, of any version; with --cluster also kubelet, kubeadm, kubectl and crictl (default: $"+programs.Variable+", or firedrill's own)")
+	addReleaseFlags(f, &o.release)
+	f.StringVar(&o.release.CrictlMirror, "crictl-mirror", "", "download crictl for --cluster from this `URL` (default: "+download.CrictlURL+")")
 	f.StringArrayVar(&o.drill.ControllerManagerArgs, "kube-controller-manager-arg", nil, "pass this `flag` to the kube-controller-manager of --kubernetes, as --name=value; may be repeated")
 }
 
@@ -96,6 +101,9 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 	if o.hosts.BaseImage != "" && o.hosts.Cluster == "" && !a.isDefault("--base-image") {
 		return needsCluster("--base-image")
 	}
+	if err := a.checkRelease(o.release, o.drill.Kubernetes, o.drill.KubernetesBin); err != nil {
+		return err
+	}
 	o.hosts.Upgrade = slices.ContainsFunc(jobs, func(j batch.Job) bool { return j.Scenario.TwoVersions })
 	for _, j := range jobs {
 		if err := o.hosts.EtcdBin.Fits(j.Scenario, o.hosts.Upgrade); err != nil {
@@ -112,7 +120,8 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 	return o.hosts.validate()
 }
 
-// newRunner checks all that the drills need before anything is started, and returns their runner.
+// newRunner checks all that the drills need before anything is started, and returns their runner. It sets the directory
+// of Kubernetes' programs in o and in the jobs.
 func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r batch.Runner, err error) {
 	if err := a.checkJobs(o, jobs); err != nil {
 		return r, err
@@ -124,22 +133,28 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	if err := errors.Join(o.hosts.Supports(ctx, parts), o.files.Check()); err != nil {
 		return r, err
 	}
-	dir, err := a.findKubernetes(ctx, o.drill)
-	if err != nil {
+	if o.drill.KubernetesBin, err = a.findKubernetes(ctx, o.drill, o.release); err != nil {
 		return r, err
 	}
 	for i := range jobs {
-		jobs[i].Options.KubernetesBin = dir
+		jobs[i].Options.KubernetesBin = o.drill.KubernetesBin
 	}
 	rt, err := a.newRuntime(ctx, &o.hosts)
 	return batch.Runner{Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, err
 }
 
-// findKubernetes returns the directory of the control plane's binaries before the first drill, because building them takes
+// findKubernetes returns the directory of Kubernetes' programs before the first drill, because a build or a download takes
 // long. Without --kubernetes it refuses the flags for them, unless they are defaults.
-func (a *app) findKubernetes(ctx context.Context, o drill.Options) (string, error) {
+func (a *app) findKubernetes(ctx context.Context, o drill.Options, release download.Release) (string, error) {
 	if o.Kubernetes {
-		return programs.Find(ctx, o.KubernetesBin, a.console.Say)
+		find, names := programs.Find, download.ControlPlane
+		if o.Cluster != "" {
+			find, names = programs.FindForNodes, programs.OfNodes()
+		}
+		if release.Version != "" {
+			return a.fetchRelease(ctx, release, names...)
+		}
+		return find(ctx, o.KubernetesBin, a.console.Say)
 	}
 	for name, given := range map[string]bool{"--kubernetes-bin": o.KubernetesBin != "", "--kube-controller-manager-arg": len(o.ControllerManagerArgs) > 0} {
 		if given && !a.isDefault(name) {

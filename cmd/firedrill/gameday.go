@@ -138,6 +138,7 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOptions, args []string) 
 	if err != nil {
 		return err
 	}
+	team.Options.KubernetesBin, documented.Options.KubernetesBin = o.drill.KubernetesBin, o.drill.KubernetesBin
 	if err := gameday.CanListen(ctx, o.listen); err != nil {
 		return fmt.Errorf("--listen %s: %w", o.listen, err)
 	}

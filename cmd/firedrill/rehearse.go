@@ -13,11 +13,13 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -30,6 +32,7 @@ import (
 type rehearseOptions struct {
 	hosts       hostFlags
 	options     rehearse.Options
+	release     download.Release // of Kubernetes
 	user        string
 	pick        string // newest or random
 	maxUnpacked string
@@ -115,6 +118,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.StringVar(&o.options.TokenFile, "token-file", "", "fail unless the server token of K3s or RKE2 in this `file` decrypts the bootstrap data")
 	f.BoolVar(&o.options.Kubernetes, "kubernetes", false, "start an isolated kube-apiserver on the restored cluster, and fail unless it can read every object")
 	f.StringVar(&o.options.KubernetesBin, "kubernetes-bin", "", "`directory` with the kube-apiserver for --kubernetes")
+	addReleaseFlags(f, &o.release)
 	f.StringVar(&o.options.Verify, "verify", "", "run this `program` against the restored cluster, with ETCDCTL_ENDPOINTS set, and fail unless it exits with 0")
 
 	flagGroup(c, "The etcd cluster")
@@ -171,6 +175,9 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if o.options.KubernetesBin != "" && !o.options.Kubernetes && !a.isDefault("--kubernetes-bin") {
 		return hint.Add(errors.New("--kubernetes-bin is given without --kubernetes"), "add --kubernetes to read every object through an API server")
 	}
+	if err := a.checkRelease(o.release, o.options.Kubernetes, o.options.KubernetesBin); err != nil {
+		return err
+	}
 	if len(o.encryption) > 0 {
 		o.options.EncryptionConfig, o.options.MoreEncryptionConfigs = o.encryption[0], o.encryption[1:]
 	}
@@ -194,11 +201,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 		}
 	}
 	began := time.Now()
-	var report reports.Rehearsal
-	rt, err := a.newRuntime(ctx, &o.hosts)
-	if err == nil {
-		report, err = a.rehearse(ctx, rt, o.options)
-	}
+	report, err := a.prepareAndRehearse(ctx, o)
 	took := time.Since(began)
 	written := errors.Join(
 		o.report.Write(func(w io.Writer) error {
@@ -219,6 +222,20 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	}
 	a.code = codeOf(report.Verdict)
 	return errors.Join(written, a.console.Result("\n"+style.Rehearsal(report), report.Encode))
+}
+
+// prepareAndRehearse gets the kube-apiserver of --kubernetes-version and the runtime, and runs the rehearsal.
+func (a *app) prepareAndRehearse(ctx context.Context, o *rehearseOptions) (_ reports.Rehearsal, err error) {
+	if o.options.Kubernetes && o.release.Version != "" {
+		if o.options.KubernetesBin, err = a.fetchRelease(ctx, o.release, programs.APIServer); err != nil {
+			return reports.Rehearsal{}, err
+		}
+	}
+	rt, err := a.newRuntime(ctx, &o.hosts)
+	if err != nil {
+		return reports.Rehearsal{}, err
+	}
+	return a.rehearse(ctx, rt, o.options)
 }
 
 // aboutRehearsal is how long a rehearsal takes on two cores, without a large database.

@@ -35,7 +35,13 @@ var harmlessIfEmpty = slices.Concat(
 )
 
 // usedOnlyWith names, for a flag that has no effect alone, the flag that gives it one.
-var usedOnlyWith = map[string]string{"base-image": "cluster", "kubernetes-bin": "kubernetes"}
+var usedOnlyWith = map[string]string{
+	"base-image":         "cluster",
+	"kubernetes-bin":     "kubernetes",
+	"kubernetes-version": "kubernetes",
+	"kubernetes-mirror":  "kubernetes-version",
+	"crictl-mirror":      "kubernetes-version",
+}
 
 // mayBeEmpty reports whether an empty value of a flag does no harm to a command whose other flags are set.
 func mayBeEmpty(c *cobra.Command, flag string) bool {
