@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/doctor"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -15,6 +16,7 @@ import (
 func (a *app) doctorCommand() *cobra.Command {
 	var hosts hostFlags
 	var kubernetesBin string
+	var release download.Release
 	c := &cobra.Command{
 		Use:   "doctor",
 		Short: "say which kinds of drill can run here, and the remedy for the others",
@@ -33,9 +35,13 @@ func (a *app) doctorCommand() *cobra.Command {
 			if err := hosts.validate(); err != nil {
 				return err
 			}
+			if err := a.checkRelease(release, true, kubernetesBin); err != nil {
+				return err
+			}
 			a.sayDefaults()
 			result := doctor.Examine(c.Context(), doctor.Options{
-				Hosts: hosts.Options, KubernetesBin: kubernetesBin, ContactCluster: hosts.Runtime == "kubernetes" && !a.isDefault("--runtime"),
+				Hosts: hosts.Options, KubernetesBin: kubernetesBin, Release: release,
+				ContactCluster: hosts.Runtime == "kubernetes" && !a.isDefault("--runtime"),
 			})
 			if err := context.Cause(c.Context()); err != nil {
 				return err
@@ -47,6 +53,7 @@ func (a *app) doctorCommand() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&hosts.BaseImage, "base-image", "", "`image` of Debian for real hosts (default: "+container.DefaultBaseImage+")")
 	f.StringVar(&kubernetesBin, "kubernetes-bin", "", "`directory` with the Kubernetes binaries (default: $"+programs.Variable+", or firedrill's own)")
+	f.StringVar(&release.Version, "kubernetes-version", "", "look for the downloaded binaries of this `version` of Kubernetes")
 	a.console.AddFormatFlags(c)
 	hosts.add(c, false)
 	return c

@@ -2,16 +2,20 @@ package doctor
 
 import (
 	"context"
+	"os"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 )
 
 // Options are the settings that drills would have.
 type Options struct {
 	Hosts          runtimes.Options
 	KubernetesBin  string
-	ContactCluster bool // the Kubernetes cluster of hosts that are pods
+	Release        download.Release // of --kubernetes-version
+	ContactCluster bool             // the Kubernetes cluster of hosts that are pods
 }
 
 // Examine checks every kind of drill. Faults and Kubernetes are checked for the runtime that a drill would choose.
@@ -22,6 +26,10 @@ func Examine(ctx context.Context, o Options) Result {
 	containers, realHosts := o.checkEngine(ctx)
 	chosen := map[string]Finding{"process": processes, "container": containers, "kubernetes": pods}[o.Hosts.Runtime]
 	controlPlane, apiServer := o.checkKubernetes(ctx)
+	nodePrograms := controlPlane // they include the control plane, whose error is shown once
+	if controlPlane.State != Blocked {
+		_, nodePrograms = o.checkPrograms(ctx, programs.FindForNodes, programs.OfNodes())
+	}
 	return Result{Runtime: o.Hosts.Runtime, Reason: why, State: chosen.State, Kinds: []Kind{
 		{"processes", "hosts as processes", processes},
 		{"containers", "hosts as containers", containers},
@@ -31,5 +39,6 @@ func Examine(ctx context.Context, o Options) Result {
 		{"disk-faults", "disk faults", o.checkFaults(ctx, harness.Faultable{Disk: true}, "this machine has the FUSE device").on(chosen)},
 		{"run-kubernetes", "run --kubernetes", controlPlane.on(chosen)},
 		{"rehearse-kubernetes", "rehearse --kubernetes", apiServer.on(chosen)},
+		{"real-nodes", "real nodes (--cluster --kubernetes)", checkRealNodes(realHosts, nodePrograms, os.DirFS("/"))},
 	}}
 }

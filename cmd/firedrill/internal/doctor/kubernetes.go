@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 )
@@ -13,16 +14,11 @@ import (
 const versionTimeout = 30 * time.Second
 
 func (o Options) checkKubernetes(ctx context.Context) (controlPlane, apiServer Finding) {
-	dir, err := findBuilt(ctx, o.KubernetesBin)
-	switch {
-	case err != nil:
-		controlPlane = fromError(Blocked, err)
-	case dir == "":
-		controlPlane = untried("the first drill must build Kubernetes' programs", "that needs Go and takes minutes; --kubernetes-bin names programs that you have")
-	default:
-		controlPlane = ready("the programs are in " + dir)
-	}
+	dir, controlPlane := o.checkPrograms(ctx, programs.Find, download.ControlPlane)
 	dir = cmp.Or(o.KubernetesBin, dir) // a rehearsal needs only kube-apiserver there
+	if o.Release.Version != "" {
+		dir, _ = o.checkDownloaded(programs.APIServer)
+	}
 	if dir == "" {
 		return controlPlane, controlPlane
 	}
@@ -35,11 +31,40 @@ func (o Options) checkKubernetes(ctx context.Context) (controlPlane, apiServer F
 	return controlPlane, ready("kube-apiserver " + version + " runs in its sandbox")
 }
 
-// findBuilt is programs.Find, but returns "" instead of building. It cancels Find when that announces the build.
-func findBuilt(ctx context.Context, given string) (string, error) {
+// finder is programs.Find or programs.FindForNodes.
+type finder func(ctx context.Context, dir string, say func(string, ...any)) (string, error)
+
+// checkPrograms looks for Kubernetes' programs as a drill does. It returns their directory if they are ready.
+func (o Options) checkPrograms(ctx context.Context, find finder, names []string) (string, Finding) {
+	if o.Release.Version != "" {
+		return o.checkDownloaded(names...)
+	}
+	dir, err := findBuilt(ctx, find, o.KubernetesBin)
+	switch {
+	case err != nil:
+		return "", fromError(Blocked, err)
+	case dir == "":
+		return "", untried("the first drill must build Kubernetes' programs", "that needs Go and takes minutes; --kubernetes-version downloads them instead")
+	}
+	return dir, ready("the programs are in " + dir)
+}
+
+func (o Options) checkDownloaded(names ...string) (string, Finding) {
+	dir, missing, err := o.Release.Cached(names...)
+	switch {
+	case err != nil:
+		return "", fromError(Blocked, err)
+	case len(missing) > 0:
+		return "", untried("the first drill must download Kubernetes "+o.Release.Version, "that needs the internet, or --kubernetes-mirror")
+	}
+	return dir, ready("the programs are in " + dir)
+}
+
+// findBuilt calls find, but returns "" instead of building. It cancels find when that announces the build.
+func findBuilt(ctx context.Context, find finder, given string) (string, error) {
 	finding, cancel := context.WithCancel(ctx)
 	defer cancel()
-	dir, err := programs.Find(finding, given, func(string, ...any) { cancel() })
+	dir, err := find(finding, given, func(string, ...any) { cancel() })
 	if finding.Err() != nil {
 		return "", ctx.Err()
 	}
