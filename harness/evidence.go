@@ -153,8 +153,10 @@ type Evidence struct {
 	ComponentHosts map[string]string `json:"component_hosts,omitempty"`
 	// Kubernetes is nil if no control plane ran on the cluster, and in evidence of older versions.
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`
-	GameDay    *GameDayRecord    `json:"game_day,omitempty"` // nil: no people recovered it
-	Machine    MachineRecord     `json:"machine"`
+	// Nodes is absent unless the hosts were real nodes.
+	Nodes   []NodesView    `json:"nodes,omitempty"`
+	GameDay *GameDayRecord `json:"game_day,omitempty"` // nil: no people recovered it
+	Machine MachineRecord  `json:"machine"`
 
 	Ledger Ledger `json:"-"`
 }

@@ -110,6 +110,8 @@ type EtcdState struct {
 	// etcd from them, or none after a restart. With systemd, it says why another etcd or none would run after a reboot.
 	Problem     string
 	ProblemKind ProblemKind
+	// Outdated: the manifest has just changed, and a real kubelet has not yet ended the etcd of the former one.
+	Outdated bool
 	// ByHand has the listen-client-urls of an etcd that runs outside its unit, with commas between them.
 	ByHand string
 	// LeftRunning lists the commands of Exec that left background processes which still run. Real hosts list none.

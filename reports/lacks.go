@@ -78,8 +78,11 @@ func (l Lack) text() string {
 	}
 }
 
-// needKubernetes are programs that would fail even if they were installed.
-var needKubernetes = []string{"kubectl", "helm", "oc", "kube-apiserver"}
+// Programs that would fail without Kubernetes, even if they were installed.
+var (
+	onRealNodes    = []string{"kubectl", "kubeadm", "kubelet", "ctr"}
+	needKubernetes = []string{"helm", "oc", "kube-apiserver"}
+)
 
 func (l Lack) remedy() string {
 	image := "an image of Debian 12, and name that with --base-image"
@@ -109,8 +112,11 @@ func (l Lack) remedy() string {
 	case harness.LacksAnswer:
 		return "Give the answer with --input. A playbook needs a variable instead, which --arg=-eNAME=VALUE sets."
 	default:
+		if slices.Contains(onRealNodes, l.Name) && (len(l.Hosts) > 0 || l.Name == "kubectl") {
+			return "With --kubernetes, kubeadm's hosts are real nodes, which have it. Otherwise " + skip + ", or put a stand-in in " + image + "."
+		}
 		if slices.Contains(needKubernetes, l.Name) {
-			return "No API server runs in this drill. Either " + skip + ", or put a stand-in in " + image + "."
+			return "It needs the API server of --kubernetes. Either " + skip + ", or put it or a stand-in in " + image + "."
 		}
 		return "If your machine has it, install it in " + image + ". Otherwise correct the runbook."
 	}

@@ -20,8 +20,10 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/balancer"
 	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
@@ -53,8 +55,8 @@ func runReal(of realhost.Boot) error {
 			return fmt.Errorf("watch eth0: %w", err)
 		}
 	}
-	switch of.Supervisor {
-	case layout.Systemd:
+	switch {
+	case of.Supervisor == layout.Systemd:
 		shims, err := listenForAll(systemd.Socket)
 		if err != nil {
 			return err
@@ -64,12 +66,23 @@ func runReal(of realhost.Boot) error {
 		})
 		a.supervisor, a.history = w, w.History
 		go systemd.FindUnobserved(a.power, a.history, w.Knows)
-	case layout.Kubelet:
+	case of.Supervisor == layout.Kubelet && of.Nodes != nil:
+		reports, err := listen(runc.Socket)
+		if err != nil {
+			return err
+		}
+		w := kubelet.NewWatcher(onNode(a.kubeletConfig(), of), reports)
+		a.supervisor, a.history = w, w.History
+		go systemd.FindUnobserved(a.power, a.history, w.Knows)
+	case of.Supervisor == layout.Kubelet:
 		k := newRealKubelet(a.kubeletConfig(), of)
 		a.supervisor, a.history = k, k.History
 		go systemd.FindUnobserved(a.power, a.history, func(pid int) bool { return pid == a.shell.EtcdPID() })
 	default:
 		a.supervisor, a.history = noEtcd{}, supervised.NewHistory()
+		if err := balanceAPIServers(a.power, of.Nodes); err != nil {
+			return err
+		}
 	}
 	sessions, err := listen(realSocket)
 	if err != nil {
@@ -89,12 +102,34 @@ func newRealKubelet(config kubelet.Config, of realhost.Boot) *kubelet.Kubelet {
 	if err != nil {
 		os.Exit(exitStatus(err))
 	}
+	k := kubelet.New(onNode(config, of))
+	go k.Serve(context.Background(), listener)
+	return k
+}
+
+// onNode completes the configuration for a real host.
+func onNode(config kubelet.Config, of realhost.Boot) kubelet.Config {
 	_, later := os.Stat(realhost.FirstBootPath)
 	config.ManifestDir = path.Dir(cmp.Or(of.Manifest, harness.ManifestPath))
 	config.Node = &kubelet.Node{Program: realhost.EtcdDir + "/etcd", WantsDir: "/etc/systemd/system/multi-user.target.wants", Hold: later == nil}
-	k := kubelet.New(config)
-	go k.Serve(context.Background(), listener)
-	return k
+	return config
+}
+
+// balanceAPIServers makes this machine the control-plane endpoint of real nodes, if there are any.
+func balanceAPIServers(ctx context.Context, nodes []string) error {
+	if nodes == nil {
+		return nil
+	}
+	listener, err := net.Listen("tcp4", ":"+layout.APIServerPort)
+	if err != nil {
+		return err
+	}
+	var servers []string
+	for _, node := range nodes {
+		servers = append(servers, net.JoinHostPort(node, layout.APIServerPort))
+	}
+	go balancer.Serve(ctx, listener, servers)
+	return nil
 }
 
 // inheritedDisk returns the disk that the boot has mounted. Its server's streams are the descriptors 3 and 4.

@@ -17,6 +17,7 @@ import (
 	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/crictl"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
@@ -33,6 +34,7 @@ import (
 //	stopped               the unit's ExecStopPost: lets the agent see the exit
 //	kubelet, containerd   the programs of these units, which ignore their arguments
 //	crictl …
+//	runc …                the runc of a real node
 func realMain(mode string, args []string) (status int, ran bool) {
 	var err error
 	switch mode {
@@ -55,6 +57,8 @@ func realMain(mode string, args []string) (status int, ran bool) {
 	case "kubelet", "containerd":
 		_ = os.WriteFile("/proc/self/comm", []byte(mode), 0) // for pgrep and pkill
 		err = kubelet.RunUnit(context.Background(), kubeletSocket, mode, os.Stdout)
+	case "runc":
+		return runc.Main(args), true
 	case "crictl":
 		streams := harness.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}
 		return crictl.Command{Socket: kubeletSocket, LogPath: LogPath, EtcdDir: realhost.EtcdDir, Streams: streams}.Run(args), true

@@ -22,7 +22,7 @@ func All() []harness.Check {
 		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{}, PeerURLKept{},
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{},
-	}, OfKubernetes())
+	}, OfKubernetes(), OfNodes())
 }
 
 // Store returns a check and its parameters in the form that evidence keeps.

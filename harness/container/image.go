@@ -126,7 +126,12 @@ func writeLayer(w io.Writer, program string) error {
 }
 
 func writeProgram(out *tar.Writer, program string) error {
-	file, err := os.Open(program)
+	return copyInto(out, tar.Header{Name: agentPath[1:], Mode: 0o755, ModTime: time.Unix(0, 0)}, program)
+}
+
+// copyInto adds a file of this machine to an archive.
+func copyInto(out *tar.Writer, header tar.Header, source string) error {
+	file, err := os.Open(source)
 	if err != nil {
 		return err
 	}
@@ -135,7 +140,7 @@ func writeProgram(out *tar.Writer, program string) error {
 	if err != nil {
 		return err
 	}
-	header := tar.Header{Typeflag: tar.TypeReg, Name: agentPath[1:], Mode: 0o755, Size: info.Size(), ModTime: time.Unix(0, 0)}
+	header.Typeflag, header.Size = tar.TypeReg, info.Size()
 	if err := out.WriteHeader(&header); err != nil {
 		return err
 	}

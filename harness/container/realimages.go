@@ -58,6 +58,15 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 	if images.workstation, err = r.buildOurs(ctx, "workstation", base.ID); err != nil {
 		return images, err
 	}
+	if of.Kubernetes != nil {
+		if images.host, err = r.buildOurs(ctx, "node", images.host); err != nil {
+			return images, err
+		}
+		// Its tag also stands for the nodes' programs in the hash of the last layers.
+		if images.workstation, err = r.addKubernetes(ctx, images.workstation, of.Kubernetes.Programs, workstationLayer); err != nil {
+			return images, err
+		}
+	}
 	return r.addPrograms(ctx, images, of)
 }
 
@@ -110,11 +119,17 @@ func (r *Runtime) addPrograms(ctx context.Context, from realImages, of *layout.C
 	if to.whyConfined, err = r.whyConfined(ctx, from.host, to.workstation); err != nil {
 		return to, err
 	}
+	if to.whyConfined != "" && of.Kubernetes != nil {
+		return to, hint.Add(errors.New("the hosts cannot be real nodes, because "+to.whyConfined), "real nodes need user namespaces; without --kubernetes the kubelet is imitated")
+	}
 	if to.whyConfined != "" {
 		to.host = "firedrill-real-host:" + hash
 		return to, layer.addUnlessThere(ctx, from.host, to.host, slices.Concat(confined, shims))
 	}
 	shifted, err := r.buildShifted(ctx, from.host)
+	if err == nil && of.Kubernetes != nil {
+		shifted, err = r.addKubernetes(ctx, shifted, of.Kubernetes.Programs, nodeLayer)
+	}
 	if err != nil {
 		return to, err
 	}

@@ -62,7 +62,8 @@ type realRack struct {
 	key     firstboot.Key
 	// machines are the members and then the workstation, each with its first Address. Their order is that of their endpoints.
 	machines []layout.Member
-	moved    int // of newAddresses looked at so far; only Move uses it
+	nodes    []string // see realhost.Boot
+	moved    int      // of newAddresses looked at so far; only Move uses it
 }
 
 // Build returns an empty rack.
@@ -74,7 +75,11 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 	if err != nil {
 		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
 	}
-	k.machines = append(slices.Clone(r.cluster.Members), layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation})
+	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation}
+	if r.cluster.Kubernetes != nil {
+		workstation.Aliases, k.nodes = []string{realhost.ControlPlaneEndpoint}, harness.HostNames(1, len(r.cluster.Members))
+	}
+	k.machines = append(slices.Clone(r.cluster.Members), workstation)
 	for i := range k.machines {
 		k.machines[i].Address = cmp.Or(k.machines[i].Address, k.endpoint(i))
 	}
@@ -140,7 +145,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		image, runBy = k.images.workstation, ""
 	}
 	b := realhost.Boot{Name: m.Host, Supervisor: runBy, Unit: m.Unit, Manifest: m.Manifest, Program: m.Program, Address: m.Address, Endpoint: k.endpoint(i)}
-	b.UserNamespace, b.Clients = k.hasUserNamespace(i), nth(clientAddresses, 1+i)
+	b.UserNamespace, b.Clients, b.Nodes = k.hasUserNamespace(i), nth(clientAddresses, 1+i), k.nodes
 	if etcd, err := url.Parse(m.ClientURL); err == nil {
 		b.ClientPort = etcd.Port()
 	}

@@ -145,8 +145,15 @@ func (c *checks) addForTeam() {
 	c.promises = append(without(c.promises, check.FaultsHealed{}), check.FaultsHealed{})
 }
 
-// adaptToRealHosts sets the parameters that differ on real hosts.
+// adaptToRealHosts adds the promises of real nodes, and sets the parameters that differ on real hosts.
 func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
+	if cluster.Kubernetes != nil {
+		at := len(c.promises)
+		if at > 0 && c.promises[at-1].Name() == (check.FaultsHealed{}).Name() {
+			at-- // see addForTeam
+		}
+		c.promises = slices.Insert(c.promises, at, check.OfNodes()...)
+	}
 	for i, promise := range c.promises {
 		switch promise := promise.(type) {
 		case check.ManifestsSound:

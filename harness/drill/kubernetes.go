@@ -2,12 +2,15 @@ package drill
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
 
 const (
@@ -23,16 +26,12 @@ func (d *drill) startKubernetes(ctx context.Context) error {
 		return err
 	}
 	say := func(format string, args ...any) { d.recorder.Say(harness.KubernetesEvent, "", format, args...) }
-	d.kubernetes, err = kubernetes.Start(ctx, kubernetes.Config{
+	d.kubernetes, err = d.site.Provider.StartKubernetes(ctx, kubernetes.Config{
 		Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.Dir,
 		Endpoints: site.Endpoints(d.site.Hosts.Targets()), CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS,
 		Now: d.recorder.Now, Say: say, Broke: func(err error) { d.recorder.Broke("", err) },
 	})
-	if err != nil {
-		return err
-	}
-	d.site.SetKubernetes(d.kubernetes)
-	return nil
+	return err
 }
 
 // changeObjects changes Kubernetes' objects between the last backup and the strike.
@@ -50,13 +49,53 @@ func (d *drill) recordKubernetes(ctx context.Context) error {
 	}
 	if d.recorder.Marked(harness.Struck) {
 		if !d.allStuck(ctx) {
-			waiting, cancel := d.settleContext(ctx)
-			d.kubernetes.Settle(waiting)
-			cancel()
+			d.settleKubernetes(ctx)
 		}
 		d.recorder.SetKubernetes(d.kubernetes.Record(ctx))
 	}
 	return d.closeKubernetes()
+}
+
+// awaitKubelets lets the last steps of a completed recovery take effect.
+func (d *drill) awaitKubelets(ctx context.Context) error {
+	if d.recorder.Evidence().Procedure.Completed {
+		d.site.Provider.AwaitKubelets(ctx, d.living(ctx))
+	}
+	return nil
+}
+
+// settleKubernetes waits for the nodes, and then for the observers.
+func (d *drill) settleKubernetes(ctx context.Context) {
+	ctx, cancel := d.settleContext(ctx)
+	defer cancel()
+	if len(d.stuck) > 0 || d.recordNodes(ctx, false) { // an API server cannot work without its member
+		d.kubernetes.Settle(ctx)
+	}
+}
+
+// recordNodesAfter records the nodes again after a trial that has rebooted them, if Kubernetes worked before and etcd is back.
+func (d *drill) recordNodesAfter(ctx context.Context, tried harness.TrialRecord) {
+	worked := slices.ContainsFunc(d.recorder.Evidence().Nodes, harness.NodesView.Works)
+	if worked && tried.Spec == (trial.RestartEveryHost{}).Spec() && !changedMembers(tried) {
+		d.recordNodes(ctx, true)
+	}
+}
+
+// recordNodes waits for the nodes, and reports whether they have no problem.
+func (d *drill) recordNodes(ctx context.Context, afterReboot bool) bool {
+	began := d.recorder.Now()
+	view := d.site.Provider.AwaitNodes(ctx, d.living(ctx))
+	if view == nil {
+		return true
+	}
+	view.AfterReboot = afterReboot
+	if view.Works() {
+		d.recorder.Say(harness.KubernetesEvent, "", "API servers, controllers and nodes work")
+	} else if late := d.machine.LateSince(began); late > time.Second {
+		view.Unsettled = fmt.Sprintf("this machine stalled for %.1f s", late.Seconds())
+	}
+	d.recorder.AddNodes(*view)
+	return view.Works()
 }
 
 func (d *drill) closeKubernetes() error {

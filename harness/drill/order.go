@@ -43,6 +43,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		}
 	}
 	settling := []part{
+		{"wait for the kubelets", 0, d.awaitKubelets},
 		{"read the members' pace", paceDeadline, d.readPace},
 		{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle},
 	}

@@ -12,11 +12,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realhosts"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realnodes"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/pace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -47,7 +49,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 		members = cmp.Or(members, s.Given.Members)
 	}
 	moves := harness.NeededBy(s.Break...).Address
-	return layout.Variant{TLS: moves || aboutCertificates(s), Addresses: moves}.Load(o.Cluster, members, o.EtcdArgs)
+	return layout.Variant{TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes}.Load(o.Cluster, members, o.EtcdArgs)
 }
 
 // portable is a documented procedure that also has steps for real hosts.
@@ -60,8 +62,8 @@ const disastersHint = "run your runbook with one of the disasters in firedrill l
 // onRealHosts adapts the plan to real hosts, or returns why they cannot run it.
 func (p *plan) onRealHosts(o Options) (err error) {
 	s := &p.scenario
-	if o.Kubernetes {
-		return hint.Add(errors.New("real hosts cannot run a control plane"), "leave out --kubernetes or --cluster")
+	if err := p.onRealNodes(o); err != nil {
+		return err
 	}
 	if err := p.lacksTLS(); err != nil {
 		return err
@@ -100,8 +102,24 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	return err
 }
 
-// runtime returns the runtime of the plan's hosts. For real hosts it builds their images.
-func (p *plan) runtime(ctx context.Context, rt harness.Runtime) (harness.Runtime, error) {
+// onRealNodes refuses the options that real nodes cannot have.
+func (p *plan) onRealNodes(o Options) error {
+	hasManager := func(m layout.Member) bool { return m.Components[programs.ControllerManager] != "" }
+	switch {
+	case !o.Kubernetes:
+		return nil
+	case o.PreloadFrom != "":
+		return hint.Add(errors.New("real nodes cannot start from a snapshot, because they would act on its objects"), "firedrill rehearse --kubernetes checks a snapshot")
+	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
+		return hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0])
+	}
+	p.layout.Kubernetes.ManagerArgs = o.ControllerManagerArgs
+	return nil
+}
+
+// runtime returns the runtime of the plan's hosts. For real hosts it builds their images, and for real nodes it sets
+// o.KubernetesBin.
+func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ harness.Runtime, err error) {
 	if p.layout == nil {
 		return rt, nil
 	}
@@ -110,13 +128,22 @@ func (p *plan) runtime(ctx context.Context, rt harness.Runtime) (harness.Runtime
 		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("real hosts need a Docker engine, and the runtime is %s", rt.Name())}
 		return nil, hint.Add(err, "use --runtime container, or leave out --cluster")
 	}
+	if k := p.layout.Kubernetes; k != nil {
+		if k.Programs, err = programs.FindForNodes(ctx, o.KubernetesBin, func(string, ...any) {}); err != nil {
+			return nil, err
+		}
+		o.KubernetesBin = k.Programs
+	}
 	return builder.ForRealHosts(ctx, p.layout)
 }
 
 // provider returns the provider of the plan's hosts.
 func (p *plan) provider(s *site.Site) site.Provider {
-	if p.layout == nil {
+	switch {
+	case p.layout == nil:
 		return plain.New(s)
+	case p.layout.Kubernetes != nil:
+		return realnodes.New(s, p.layout)
 	}
 	return realhosts.New(s, p.layout)
 }
@@ -129,5 +156,9 @@ func (p *plan) pace() pace.Pace {
 			members[i] = m.Flags
 		}
 	}
-	return pace.Of(members...)
+	slowest := pace.Of(members...)
+	if p.layout != nil && p.layout.Kubernetes != nil {
+		slowest.Start = pace.KubeletStart
+	}
+	return slowest
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
@@ -42,7 +41,7 @@ type drill struct {
 	allServing allServing
 	stuck      []string                // hosts whose members were seen not to serve while the drill settled
 	ports      []harness.PortTry       // the answers of the members' ports in steady state
-	kubernetes *kubernetes.Kubernetes  // nil: none runs on the cluster
+	kubernetes site.Observers          // nil: none runs on the cluster
 	abort      context.CancelCauseFunc // ends the drill, see broke
 
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
@@ -56,7 +55,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if err != nil {
 		return reports.Report{}, err
 	}
-	if rt, err = p.runtime(ctx, rt); err != nil {
+	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err
 	}
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}

@@ -60,6 +60,7 @@ func (d *drill) try(ctx context.Context) error {
 		if tried.Sent > 0 {
 			d.recorder.SayRoutine(harness.TrialEvent, "", "%d of %d writes acknowledged after it", tried.Acked, tried.Sent)
 		}
+		d.recordNodesAfter(ctx, tried)
 	}
 	return ctx.Err()
 }

@@ -29,6 +29,7 @@ var templates embed.FS
 type Variant struct {
 	TLS       bool // clients and peers need certificates
 	Addresses bool // its URLs have addresses instead of names
+	Nodes     bool // its hosts are real nodes, and so are those of a user's directory
 }
 
 // at returns the name or the address in the URLs of a member, which counts from 0.

@@ -21,6 +21,8 @@ type Cluster struct {
 	// Operator has the paths at which the workstation gets a client's certificates: CA, ClientCert and ClientKey.
 	Operator harness.TLSFiles
 	Members  []Member // in the order of the initial cluster
+	// Kubernetes is nil unless the hosts are real nodes.
+	Kubernetes *Kubernetes
 	// Notes tell where the hosts differ from the user's nodes.
 	Notes   []string
 	LeftOut []userdir.Omitted // the user's files that no host gets
@@ -61,6 +63,9 @@ type Member struct {
 	BindTargets []string
 	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything. Systemd only
 	StandIns []string
+
+	// Components has the images of the control plane's static Pods in Files, by program. Real nodes only
+	Components map[string]string
 
 	Name               string   // of the member
 	Flags              []string // etcd's settings from all sources, as "name=value"

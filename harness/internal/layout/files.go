@@ -98,6 +98,8 @@ func (n *node) whyLeftOut(f File) string {
 	switch isUnit, isProgram := nodeUnit.MatchString(f.Path), nodeProgram.MatchString(f.Path); {
 	case hostsOwn.MatchString(f.Path):
 		return "the drill's hosts have their own"
+	case n.cluster.Kubernetes != nil && (isUnit || ofRealNode.MatchString(f.Path) || f.isPlaceholder()):
+		return "the drill's nodes have their own"
 	case (isUnit || isProgram) && n.pod != nil:
 		return "the drill's hosts imitate the kubelet, containerd and crictl"
 	case isUnit:

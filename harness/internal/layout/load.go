@@ -27,6 +27,9 @@ func Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 // Load is the function Load, with this variant of the built-in clusters.
 func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	c := &Cluster{Name: name}
+	if v.Nodes {
+		c.Kubernetes, v.TLS, v.Addresses = &Kubernetes{Prefix: DefaultPrefix}, true, true
+	}
 	if slices.Contains(Builtins, name) {
 		files, err := v.builtin(name, cmp.Or(members, 3), etcdArgs)
 		if err != nil {
@@ -109,6 +112,9 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 			return nil, n.errorf("", "%s runs etcd on %s, but %s does on %s", n.supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname)
 		}
 		n.chooseFiles()
+		if err := n.readControlPlane(); err != nil {
+			return nil, err
+		}
 		c.Members = append(c.Members, n.Member)
 		c.Notes = append(c.Notes, n.notes...)
 	}

@@ -15,7 +15,12 @@ type Pace struct {
 	ElectionTimeout time.Duration
 	// InitialCheck is how long a member may answer nobody after its start, because it checks for corruption.
 	InitialCheck time.Duration
+	// Start is how long a member's supervisor may take to start it.
+	Start time.Duration
 }
+
+// KubeletStart is the Start of a real kubelet: its fileCheckFrequency of 20 s, and its first two back-offs.
+const KubeletStart = 50 * time.Second
 
 // Of returns the pace of a cluster from the settings ("name=value") of each of its members.
 //
@@ -58,7 +63,7 @@ func (p Pace) requestTimeout() time.Duration { return 5*time.Second + 2*p.Electi
 
 // Slowest returns the longer of each of the times.
 func (p Pace) Slowest(other Pace) Pace {
-	return Pace{max(p.ElectionTimeout, other.ElectionTimeout), max(p.InitialCheck, other.InitialCheck)}
+	return Pace{max(p.ElectionTimeout, other.ElectionTimeout), max(p.InitialCheck, other.InitialCheck), max(p.Start, other.Start)}
 }
 
 // timeoutsUntilService is how many election timeouts may pass until members serve: two for each of three rounds of votes,
@@ -71,4 +76,4 @@ func (p Pace) ElectionSlack() time.Duration {
 }
 
 // Slack returns how much longer than with etcd's defaults members that start together may take to serve.
-func (p Pace) Slack() time.Duration { return p.InitialCheck + p.ElectionSlack() }
+func (p Pace) Slack() time.Duration { return p.Start + p.InitialCheck + p.ElectionSlack() }

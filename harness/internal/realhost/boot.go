@@ -35,6 +35,8 @@ type Boot struct {
 	Unit, Manifest, Program string            // as in layout.Member
 	Disk                    string            // the directory that is a disk that can fail; "": none
 	UserNamespace           bool              // it has one of its own, in which root has all capabilities
+	// Nodes has the names of the cluster's hosts if they are real nodes.
+	Nodes []string
 
 	Address netip.Addr // of its eth0
 	// Clients is the address from which the drill connects to ClientPort, if the machine has a user namespace.

@@ -42,6 +42,7 @@ const (
 	wrongMembers = " members-are member-replaced "
 	wrongData    = " nothing-lost cut-at-snapshot cut-at-survivor deletion-undone "
 	notLasting   = " manifests-sound restart-keeps-members "
+	noKubernetes = " api-servers-ready controllers-act nodes-ready kubernetes-survives-reboot "
 	broken       = notServing + wrongMembers + wrongData + " replicas-agree cluster-id "
 )
 
@@ -121,7 +122,10 @@ var table = []row{
 	{"data-removed-under-etcd", completed, "restart-keeps-members", dataRemovedUnderEtcd},
 	{"firewall-rule-lost", completed, "as-safe-as-before", firewallRuleLost},
 	{"less-safe", completed, "as-safe-as-before credentials-required users-bind", lessSafe},
+	{"component-exits", completed, noKubernetes, componentExits},
 	{"component-stopped", completed, "components-running", componentStopped},
+	{"api-server-not-ready", completed, noKubernetes, apiServerNotReady},
+	{"node-not-ready", completed, noKubernetes, nodeNotReady},
 	{"client-file-removed", completed, "backup-job-works", clientFileRemoved},
 	{"healthy-member-stopped", completed, "no-outage-beyond-election", healthyMemberStopped},
 	{"endpoints-missing", completed, "service-restored survives-one-member-loss", endpointsMissing},

@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
+	"github.com/etcd-firedrill/firedrill/harness/internal/podimage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
 
@@ -107,10 +108,10 @@ func (c container) run(p process) error {
 		return c.runOnHost(c.tool("etcd"), p)
 	}
 	image := c.pod.Images[c.pod.Container]
-	switch has := contentsOf(image, c.etcdVersion); {
-	case has == unknownPrograms:
+	switch has := podimage.ContentsOf(image, c.etcdVersion); {
+	case has == podimage.UnknownPrograms:
 		return c.runOnHost(p.args[0], p)
-	case has == onlyEtcd:
+	case has == podimage.OnlyEtcd:
 		return fmt.Errorf("exec: %q: %w: the image %s has only etcd, etcdctl and etcdutl", p.args[0], errNotInImage, image)
 	case name == "sh":
 		return c.shell(p)

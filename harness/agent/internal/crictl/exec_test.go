@@ -15,24 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
 
-func TestImagesAreKnownByTheirTags(t *testing.T) {
-	for image, want := range map[string]contents{
-		"registry.k8s.io/etcd:3.6.8-0":            onlyEtcd,
-		"mirror:5000/k8s/etcd:3.5.24-0@sha256:00": onlyEtcd,
-		"registry.k8s.io/etcd:3.5.21-0":           shellAndCopy,
-		"registry.k8s.io/etcd":                    shellAndCopy,
-		"k8s.gcr.io/etcd:3.4.3-0":                 unknownPrograms,
-		"quay.io/coreos/etcd:v3.5.7":              onlyEtcd,
-		"quay.io/coreos/etcd:v3.5.6":              unknownPrograms,
-		"bitnami/etcd":                            unknownPrograms,
-		"rancher/hardened-etcd:v3.5.21-k3s1":      unknownPrograms,
-	} {
-		if got := contentsOf(image, func() string { return "etcd Version: 3.5.9\nGit SHA: 1" }); got != want {
-			t.Errorf("%s: got the contents %d, want %d", image, got, want)
-		}
-	}
-}
-
 func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
 	const recent, older = "etcd:3.6.8-0", "etcd:3.5.21-0"
 	sh := func(script string) []string { return []string{"/bin/sh", "-ec", script} }

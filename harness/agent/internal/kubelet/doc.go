@@ -3,5 +3,7 @@
 //
 // On a real host it works only while kubelet.service and containerd.service run (node.go), and it answers crictl (socket.go).
 //
+// On a real node the real kubelet runs etcd, and a Watcher records that.
+//
 // It knows no session and no shell, and has no etcd client: only clients can tell whether etcd serves.
 package kubelet

@@ -40,7 +40,8 @@ func (k *Kubelet) start() {
 	k.declared = declaredBy(k.applied) // the files that the manifest names may have changed
 	k.publish(nil)
 	settings, _ := k.wanted.Config(readFile) // nil: etcd will report the mistake
-	began, logged := k.origin(*k.wanted, settings), k.logSize()
+	began, logged := origin(&k.data, *k.wanted, settings), k.logSize()
+	began.Unasked = k.unasked
 	p, err := k.startEtcd(*k.wanted, settings)
 	if err != nil {
 		k.failures++
@@ -62,14 +63,13 @@ func (k *Kubelet) start() {
 func (k *Kubelet) logSize() int64 { return stampOf(k.config.LogPath).size }
 
 // origin describes the data and the flags that an etcd is about to be started with.
-func (k *Kubelet) origin(wanted staticpod.Pod, settings *etcdconfig.Config) harness.EtcdStart {
-	is := harness.EtcdStart{Unasked: k.unasked}
+func origin(own *supervised.Data, wanted staticpod.Pod, settings *etcdconfig.Config) (is harness.EtcdStart) {
 	if settings == nil {
 		return is
 	}
 	is.Forced, is.Joins = settings.Bool("force-new-cluster"), settings.Get("initial-cluster-state") == "existing"
 	if dir, mount := wanted.OnHost(settings.WALDir()); mount != nil {
-		return k.data.Origin(dir, is)
+		return own.Origin(dir, is)
 	}
 	is.Data = harness.NoData // the container's own directory is emptied first
 	return is

@@ -62,6 +62,13 @@ func stampsOf(dir string) stamps {
 	return s
 }
 
+// ofFile returns a stamp that changes only when the file is touched.
+func (s stamps) ofFile(dir, name string) stamp {
+	one := s[dir+"/"+name]
+	one.reliable = false
+	return one
+}
+
 // same reports whether no manifest has changed since. It does not list the directory, because that
 // costs more than a file's stamp in a container.
 func (s stamps) same() bool {

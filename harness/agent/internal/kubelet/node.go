@@ -6,10 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -39,16 +36,6 @@ type node struct {
 	heldAt  stamp               // of the manifest
 	restore restore
 }
-
-// restore follows the data directory of a held Pod.
-type restore struct {
-	emptied bool      // it has had no member's data during the hold
-	version int64     // the sum of its files' change times, which chown and mv change too
-	since   time.Time // of that version
-}
-
-// restoreQuiet is how long restored data must be unchanged before they release a held Pod.
-const restoreQuiet = 2 * time.Second
 
 // off reports whether the kubelet leaves all Pods as they are.
 func (k *Kubelet) off() bool {
@@ -87,23 +74,6 @@ func (k *Kubelet) unitStarted(name string, unit net.Conn) {
 	k.reconcile()
 }
 
-// unitProblem says why a node would not run its Pods today or after a reboot; "" if it would. gone says that it does neither.
-func (k *Kubelet) unitProblem() (problem string, gone bool) {
-	if k.config.Node == nil {
-		return "", false
-	}
-	for _, name := range units {
-		file, err := os.Stat(k.config.Node.WantsDir + "/" + name + ".service")
-		switch disabled := err != nil || !file.Mode().IsRegular(); {
-		case k.node.units[name] == nil:
-			return name + ".service is not running, so nothing starts etcd when it ends", disabled
-		case disabled && problem == "":
-			problem = name + ".service is not enabled, so nothing starts etcd after a reboot"
-		}
-	}
-	return problem, false
-}
-
 // watchNode releases a held Pod whose manifest was touched or whose data were restored. It notes the running etcd's log
 // and changes of the units.
 func (k *Kubelet) watchNode() {
@@ -122,39 +92,17 @@ func (k *Kubelet) watchNode() {
 	k.publish(nil)
 }
 
-// restored reports whether the held Pod's empty directory has got a member's data, and is left alone. A real kubelet
-// would start etcd on them. Data that were there all along release nothing, because faults change them during a hold.
+// restored reports whether data were restored for the held Pod. A real kubelet would start etcd on them.
 func (k *Kubelet) restored() bool {
 	if k.wanted == nil || k.running != nil {
 		return false
 	}
-	r := &k.node.restore
-	data, wal := dirsOf(*k.wanted)
-	if segments, _ := fs.Glob(os.DirFS(wal), "*.wal"); len(segments) == 0 {
-		*r = restore{emptied: true}
-		return false
-	} else if !r.emptied {
-		return false
-	}
-	var version int64
-	for _, dir := range []string{data, wal} {
-		_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, _ error) error {
-			changed := stampOf(filepath.Join(dir, name)).changed
-			version += changed.Nano()
-			return nil
-		})
-	}
-	if version != r.version {
-		r.version, r.since = version, time.Now()
-	}
-	return time.Since(r.since) > restoreQuiet && !k.off() && k.read.same() // the manifest may have just been moved
+	return k.node.restore.isDone(*k.wanted) && !k.off() && k.read.same() // the manifest may have just been moved
 }
 
 // manifestStamp returns the stamp of etcd's manifest when it was last read.
 func (k *Kubelet) manifestStamp() stamp {
-	s := k.read[k.config.ManifestDir+"/"+k.declared.file]
-	s.reliable = false
-	return s
+	return k.read.ofFile(k.config.ManifestDir, k.declared.file)
 }
 
 // StopEtcd stops etcd and holds its Pod. The manifest stays in place.
@@ -190,23 +138,7 @@ func (k *Kubelet) StartEtcd(ctx context.Context) error {
 
 // publish records an event, and changes of the manifests' and the units' state.
 func (k *Kubelet) publish(event *harness.HostEvent) {
-	problem, gone := k.unitProblem()
-	meant := (k.declared.pod != nil || k.declared.invalid) && !k.node.held && (!gone || k.running != nil)
-	var kind harness.ProblemKind
-	switch {
-	case k.declared.problem != "":
-		kind, problem = harness.ProblemManifests, k.declared.problem
-	case problem != "":
-		kind = harness.ProblemKubelet
-	}
-	unit := ""
-	switch {
-	case k.node.held:
-		unit = "its Pod is stopped"
-	case k.off():
-		unit = "kubelet.service or containerd.service is stopped"
-	}
-	k.History.Update(func(st *harness.EtcdState) {
-		st.Manifest, st.Problem, st.ProblemKind, st.Unit = meant, problem, kind, unit
-	}, event)
+	is := situation{node: k.config.Node, declared: k.declared, held: k.node.held, etcdRuns: k.running != nil}
+	is.unitRuns = func(name string) bool { return k.node.units[name] != nil }
+	k.History.Update(is.describe, event)
 }

@@ -3,8 +3,10 @@ package supervised
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"sync"
 	"syscall"
@@ -95,6 +97,22 @@ func (h *History) Stream(ctx context.Context, w io.Writer) {
 			return
 		}
 	}
+}
+
+// Signal sends a signal to the etcd of the latest status, and calls AwaitSignal.
+func (h *History) Signal(ctx context.Context, sig syscall.Signal) error {
+	status, _ := h.Latest()
+	if status.State.PID == 0 {
+		return errors.New("etcd is not running")
+	}
+	etcd, err := os.FindProcess(status.State.PID)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(etcd.Signal(sig), etcd.Release()); err != nil {
+		return err
+	}
+	return h.AwaitSignal(ctx, status.State.PID, sig)
 }
 
 // AwaitSignal waits until a SIGSTOP or a SIGCONT has taken effect on the etcd with this PID. It does not wait for others.

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -366,14 +365,7 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 
 // Signal sends etcd a signal. After SIGSTOP and SIGCONT it waits until the signal has taken effect.
 func (w *Watcher) Signal(ctx context.Context, sig syscall.Signal) error {
-	status, _ := w.History.Latest()
-	if status.State.PID == 0 {
-		return errors.New("etcd is not running")
-	}
-	if err := syscall.Kill(status.State.PID, sig); err != nil {
-		return err
-	}
-	return w.History.AwaitSignal(ctx, status.State.PID, sig)
+	return w.History.Signal(ctx, sig)
 }
 
 // StreamLog writes the journal of the unit, until ctx ends or a write fails.

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/podimage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
@@ -23,6 +24,9 @@ var firstBootScript string
 
 //go:embed kubelet.sh
 var kubeletScript string
+
+//go:embed node.sh
+var nodeScript string
 
 // sshdConfig lets every user in with any key, any password or none, because runbooks name keys that a drill never gets.
 const sshdConfig = `HostKey /etc/ssh/ssh_host_ed25519_key
@@ -119,7 +123,9 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (
 	}
 	args := []string{sshUser, m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript
-	if m.Manifest != "" {
+	if m.Components != nil {
+		script += fmt.Sprintf("pause=%s programs=%s\n", podimage.Pause, realhost.ControlPlaneDir) + nodeScript
+	} else if m.Manifest != "" {
 		script += kubeletScript
 	}
 	commands, atEachBoot := sandboxPaths(m)

@@ -43,6 +43,9 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 	m.add("/usr/bin", image.Programs...)
 	m.add("/usr/sbin", image.Programs...)
 	m.add("/usr/local/bin", "firedrill", "etcdctl", "etcdutl")
+	if r.cluster.Kubernetes != nil {
+		m.add("/usr/bin", "kubectl")
+	}
 	if !isHost {
 		return m
 	}
@@ -50,6 +53,10 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 	if r.cluster.Supervisor == layout.Kubelet {
 		m.add("/usr/bin", "crictl")
 		m.add("/usr/local/bin", "crictl")
+	}
+	if r.cluster.Kubernetes != nil {
+		m.add("/usr/bin", "kubeadm", "kubelet", "containerd", "ctr")
+		m.add("/usr/sbin", "runc")
 	}
 	for _, member := range r.cluster.Members {
 		m.add(path.Dir(member.Program), path.Base(member.Program), "etcdctl", "etcdutl")

@@ -271,6 +271,11 @@ func (r *Recorder) SetKubernetes(k *harness.KubernetesRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Kubernetes = k })
 }
 
+// AddNodes records a view of real nodes.
+func (r *Recorder) AddNodes(v harness.NodesView) {
+	r.update(func(ev *harness.Evidence) { ev.Nodes = append(ev.Nodes, v) })
+}
+
 // SetHostComponent records whether a container of a static Pod, or the kubelet, runs on a host.
 func (r *Recorder) SetHostComponent(component, host string, runs bool) {
 	name := component + " on " + host

@@ -211,7 +211,7 @@ func (hs *Hosts) Running(ctx context.Context) (names []string) {
 
 // Client returns the client by which the drill reaches the members.
 func (hs *Hosts) Client() cluster.Client {
-	return cluster.Client{TLS: hs.certificates.TLS, AgentLost: hs.recorder.Broke}
+	return cluster.Client{TLS: hs.certificates.TLS, AgentLost: hs.recorder.Broke, KubernetesPrefix: hs.cluster.KubernetesPrefix}
 }
 
 // Select returns those of the present hosts that a selector means.

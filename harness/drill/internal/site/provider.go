@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
 
 // Provider does everything that depends on the kind of host. The plan of a drill chooses one, and the packages below
@@ -15,6 +16,7 @@ type Provider interface {
 	Installer
 	Operator
 	Inspector
+	ControlPlane
 	disks.Provider
 
 	// Close ends the provider's work in the background, before the hosts are removed.
@@ -78,6 +80,25 @@ type Inspector interface {
 	TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error)
 	// Journal returns the last lines that the supervisor has logged for etcd, "" if there are none.
 	Journal(ctx context.Context, host string, lines int) string
+}
+
+// ControlPlane runs Kubernetes on the cluster of a Provider.
+type ControlPlane interface {
+	// StartKubernetes returns when the workloads run. The caller must close the observers.
+	StartKubernetes(ctx context.Context, c kubernetes.Config) (Observers, error)
+	// AwaitKubelets waits until the hosts' kubelets have acted on etcd's manifests as they are now.
+	AwaitKubelets(ctx context.Context, hosts []harness.Host)
+	// AwaitNodes waits until Kubernetes works on these hosts, or makes no progress. It returns nil if they are no nodes.
+	AwaitNodes(ctx context.Context, hosts []harness.Host) *harness.NodesView
+}
+
+// Observers watch a Kubernetes cluster: see package kubeobserve.
+type Observers interface {
+	Change(context.Context) error
+	Struck()
+	Settle(context.Context)
+	Record(context.Context) *harness.KubernetesRecord
+	Close() error
 }
 
 // Installation describes the hosts that a Provider has installed.

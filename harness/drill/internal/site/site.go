@@ -48,6 +48,8 @@ type Cluster struct {
 	Args      []string          // etcd's flags beside the usual ones, without dashes
 	Faultable harness.Faultable // of every host
 	Pace      pace.Pace         // by the members' settings
+
+	KubernetesPrefix string // see observe.Target
 }
 
 // ErrMistake is wrapped by errors of what no site could do: the procedure's failure, and not

@@ -164,6 +164,8 @@ func (c *Cluster) Reached() bool {
 		switch {
 		case m.is == starting, m.is == restarting && m.last.Process.PID != 0:
 			return false
+		case m.is == restarting && m.last.Process.Starts == m.startsBefore && c.now-c.since < c.Pace.Start:
+			return false
 		case m.is == restarting && m.last.Process.Starts == m.startsBefore, // it has not been tried since the last change
 			m.is == leaderless && len(c.members)-c.count(stopped)-c.count(restarting) > 1:
 			patience = long

@@ -72,7 +72,10 @@ func headline(r reports.Report) string {
 }
 
 // latent are the checks whose failure does not show in data or service, so the headline begins with it.
-var latent = []string{"as-safe-as-before", "credentials-required", "certificates-valid", "backup-job-works", "quota-has-room", "manifests-sound", "components-running"}
+var latent = []string{
+	"as-safe-as-before", "credentials-required", "certificates-valid", "backup-job-works", "quota-has-room", "manifests-sound", "components-running",
+	"api-servers-ready", "controllers-act", "nodes-ready", "kubernetes-survives-reboot",
+}
 
 // sentence makes a sentence of a finding. A name at its beginning, such as m1 or user:rescue, keeps its spelling.
 func sentence(detail string) string {
@@ -98,7 +101,8 @@ func finding(r reports.Report, check string) *harness.Finding {
 // and cluster-id ranks last.
 var causes = []string{
 	"data-still-there", "nothing-left-running", "manifests-sound", "procedure-refused", "procedure-completed", "certificates-valid",
-	"members-are", "every-member-serves", "service-restored", "replicas-agree", "as-safe-as-before", "components-running",
+	"members-are", "every-member-serves", "service-restored", "replicas-agree", "as-safe-as-before",
+	"api-servers-ready", "controllers-act", "components-running",
 }
 
 func rank(check string) int {

@@ -1,6 +1,10 @@
 apiVersion: v1
 kind: Pod
 metadata:
+{{- if .Nodes}}
+  annotations:
+    kubeadm.kubernetes.io/etcd.advertise-client-urls: {{.Scheme}}://{{.At}}:2379
+{{- end}}
   labels:
     component: etcd
     tier: control-plane
@@ -33,6 +37,21 @@ spec:
     - {{.}}
 {{- end}}
     image: registry.k8s.io/etcd
+{{- if .Nodes}}
+    imagePullPolicy: IfNotPresent
+    livenessProbe:
+      failureThreshold: 8
+      httpGet: {host: 127.0.0.1, path: "/health?exclude=NOSPACE&serializable=true", port: 2381}
+      initialDelaySeconds: 10
+      periodSeconds: 10
+      timeoutSeconds: 15
+    startupProbe:
+      failureThreshold: 24
+      httpGet: {host: 127.0.0.1, path: "/health?serializable=false", port: 2381}
+      initialDelaySeconds: 10
+      periodSeconds: 10
+      timeoutSeconds: 15
+{{- end}}
     name: etcd
     volumeMounts:
     - mountPath: /var/lib/etcd

@@ -1,6 +1,4 @@
-//go:build linux
-
-package crictl
+package podimage
 
 import (
 	"path"
@@ -10,27 +8,28 @@ import (
 	"strings"
 )
 
-// contents says which programs an image has besides etcd's.
-type contents int
+// Contents says which programs an image has besides etcd's.
+type Contents int
 
+// The contents of etcd's images.
 const (
-	unknownPrograms contents = iota // the host's programs stand in for them
-	onlyEtcd
-	shellAndCopy // bash as /bin/sh, and a cp for one file
+	UnknownPrograms Contents = iota // the host's programs stand in for them
+	OnlyEtcd
+	ShellAndCopy // bash as /bin/sh, and a cp for one file
 )
 
 // imageName matches the images of Kubernetes, such as etcd:3.5.21-0, and of the etcd project, such as etcd:v3.5.21. The
 // registry may be any mirror. Its group is the tag.
 var imageName = regexp.MustCompile(`^etcd(?::(3\.\d+\.\d+-\d+|v3\.\d+\.\d+))?(?:@.*)?$`)
 
-// contentsOf returns the contents of an image. One without a tag counts as Kubernetes' image for the etcd that runs.
+// ContentsOf returns the contents of an image. One without a tag counts as Kubernetes' image for the etcd that runs.
 //
 // The etcd project's image has no shell since 3.5.7 (etcd-io/etcd#15173). Kubernetes' has only sh and cp since May 2020
 // (cluster/images/etcd/Dockerfile, kubernetes/kubernetes#91171), and is the project's after 3.5.21 (scality/metalk8s#4770).
-func contentsOf(image string, runningVersion func() string) contents {
+func ContentsOf(image string, runningVersion func() string) Contents {
 	found := imageName.FindStringSubmatch(path.Base(image))
 	if found == nil || strings.Contains(image, "bitnami") {
-		return unknownPrograms
+		return UnknownPrograms
 	}
 	tag := found[1]
 	ofKubernetes := !strings.HasPrefix(tag, "v")
@@ -40,11 +39,11 @@ func contentsOf(image string, runningVersion func() string) contents {
 	since := func(version ...int) bool { return slices.Compare(versionIn(tag), version) >= 0 }
 	switch {
 	case since(3, 5, 22), !ofKubernetes && since(3, 5, 7):
-		return onlyEtcd
+		return OnlyEtcd
 	case ofKubernetes && since(3, 4, 9):
-		return shellAndCopy
+		return ShellAndCopy
 	}
-	return unknownPrograms
+	return UnknownPrograms
 }
 
 var number = regexp.MustCompile(`\d+`)

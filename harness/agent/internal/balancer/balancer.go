@@ -1,0 +1,88 @@
+package balancer
+
+import (
+	"context"
+	"crypto/tls"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+const (
+	checkPeriod  = time.Second
+	checkTimeout = 3 * time.Second
+	dialTimeout  = time.Second
+)
+
+// backend is an API server.
+type backend struct {
+	address string
+	ready   atomic.Bool
+	clients sync.Map // its keys are the net.Conns that are passed on to it
+}
+
+// Serve passes each connection on to the first server that is ready, or else to the first that accepts it. While one is
+// ready, it closes the connections of those that are not. It returns when ctx ends.
+func Serve(ctx context.Context, listener net.Listener, servers []string) {
+	defer context.AfterFunc(ctx, func() { _ = listener.Close() })()
+	var backends []*backend
+	for _, address := range servers {
+		backends = append(backends, &backend{address: address})
+	}
+	var checks sync.WaitGroup
+	defer checks.Wait()
+	for _, b := range backends {
+		checks.Go(func() { b.check(ctx, backends) })
+	}
+	realhost.Serve(listener, func(client net.Conn) {
+		for _, ready := range []bool{true, false} {
+			for _, b := range backends {
+				if b.isReady() == ready && b.serve(client) {
+					return
+				}
+			}
+		}
+	})
+}
+
+func (b *backend) isReady() bool { return b.ready.Load() }
+
+// serve reports whether the server has accepted the connection. If so, it returns when that has ended.
+func (b *backend) serve(client net.Conn) bool {
+	server, err := net.DialTimeout("tcp4", b.address, dialTimeout)
+	if err != nil {
+		return false
+	}
+	b.clients.Store(client, nil)
+	defer b.clients.Delete(client)
+	realhost.Join(client, server)
+	return true
+}
+
+// check asks /readyz until ctx ends.
+func (b *backend) check(ctx context.Context, all []*backend) {
+	// The clients verify the certificate, and this request carries no secret.
+	asker := &http.Client{Timeout: checkTimeout, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	defer asker.CloseIdleConnections()
+	wait.Repeat(ctx, checkPeriod, func(context.Context) {
+		response, err := asker.Get("https://" + b.address + "/readyz")
+		if err == nil {
+			_, _ = io.Copy(io.Discard, response.Body) // so that the connection is used again
+			_ = response.Body.Close()
+		}
+		// With --anonymous-auth=false it refuses to tell.
+		b.ready.Store(err == nil && (response.StatusCode == http.StatusOK || response.StatusCode == http.StatusUnauthorized))
+		if !b.isReady() && slices.ContainsFunc(all, (*backend).isReady) {
+			for client := range b.clients.Range {
+				_ = client.(net.Conn).Close()
+			}
+		}
+	})
+}

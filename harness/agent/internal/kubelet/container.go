@@ -1,0 +1,108 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"path"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// container is one run of etcd under containerd.
+type container struct {
+	id         string
+	pid        int
+	pod        string // the identity of the Pod that was declared at its start
+	settings   string
+	dataDir    string
+	wal        supervised.WAL
+	closePorts func()
+	signalled  bool        // somebody has asked it to end
+	lastWords  chan string // gets them when its log has ended
+}
+
+func (c *container) runs() bool {
+	_, runs := child.StatOf(c.pid)
+	return runs
+}
+
+// containerStatus is a part of the CRI's ContainerStatus.
+type containerStatus struct {
+	State, LogPath string
+	ExitCode       int
+}
+
+func (c *container) status(ctx context.Context) (containerStatus, error) {
+	var printed struct{ Status containerStatus }
+	text, err := exec.CommandContext(ctx, "/usr/bin/crictl", "inspect", "--quiet", c.id).Output()
+	if err == nil {
+		err = json.Unmarshal(text, &printed)
+	}
+	return printed.Status, err
+}
+
+// statusTimeout is how long containerd may take to notice an exit.
+const statusTimeout = 5 * time.Second
+
+// exit describes the end of a container whose process is gone. The kubelet may have removed its status by then.
+func (c *container) exit() harness.EtcdExit {
+	ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
+	defer cancel()
+	var status containerStatus
+	err := wait.UntilOr(ctx, wait.Often, "containerd has seen the exit", func(ctx context.Context) (_ bool, _ string, err error) {
+		status, err = c.status(ctx)
+		return status.State == "CONTAINER_EXITED", "", err
+	})
+	end := harness.EtcdExit{Code: status.ExitCode, Asked: c.signalled}
+	const bySignal = 128
+	switch {
+	case err != nil:
+		end.Code, end.Unknown = -1, true
+	case end.Code > bySignal:
+		end.Code, end.Signal = -1, syscall.Signal(end.Code-bySignal).String()
+	}
+	if !end.Asked && end.Signal == "" {
+		select {
+		case end.Words = <-c.lastWords:
+		case <-ctx.Done():
+		}
+	}
+	return end
+}
+
+// followLog copies the container's log until its process has ended. A line of the file has a time, a stream, a tag and the text
+// (parseCRILog in k8s.io/cri-client).
+func (c *container) followLog(ctx context.Context, to *supervised.Log) {
+	var last supervised.LastWords
+	defer func() { c.lastWords <- last.String() }()
+	status, err := c.status(ctx)
+	if err != nil {
+		return
+	}
+	// By its name tail follows the kubelet's rotation.
+	tail := exec.CommandContext(ctx, "/usr/bin/tail", "--lines=+1", "--follow=name", "--retry", "--sleep-interval=0.2", fmt.Sprint("--pid=", c.pid), path.Base(status.LogPath))
+	tail.Dir = path.Dir(status.LogPath) // so that `pgrep -f etcd` does not match it
+	out, err := tail.StdoutPipe()
+	if err != nil || tail.Start() != nil {
+		return
+	}
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if fields := strings.SplitN(lines.Text(), " ", 4); len(fields) == 4 {
+			line := []byte(fields[3] + "\n")
+			to.Add(line)
+			last.Add(line)
+		}
+	}
+	_ = tail.Wait() // the log ends here in any case
+}

@@ -1,0 +1,115 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// answer answers the reports of one call of runc.
+func (w *Watcher) answer(ctx context.Context, conn net.Conn) {
+	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
+	var r runc.Report
+	if in.Decode(&r) != nil {
+		return
+	}
+	if len(r.Args) == 0 {
+		w.noteSignal(r.ID)
+		return
+	}
+	if !w.awaitRelease(ctx) {
+		return
+	}
+	c, began := w.prepare(&r)
+	if out.Encode(r) != nil || in.Decode(&r) != nil { // runc has failed
+		c.closePorts()
+		return
+	}
+	c.pid = r.PID
+	go c.followLog(ctx, w.log)
+	w.recordStart(c, began)
+	_ = out.Encode(r) // without the answer containerd removes the container, which is an exit
+}
+
+func (w *Watcher) noteSignal(id string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.running {
+		c.signalled = c.signalled || c.id == id && c.runs()
+	}
+}
+
+// maxHold is less than the kubelet's runtimeRequestTimeout of 2 minutes.
+const maxHold = 110 * time.Second
+
+// awaitRelease delays the creation of a held Pod's container, because each refusal doubles the kubelet's back-off. It reports
+// whether the same kubelet still wants that container.
+func (w *Watcher) awaitRelease(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, maxHold)
+	defer cancel()
+	var first, now string
+	err := wait.Until(ctx, manifestPoll, "etcd may start", func(context.Context) (bool, string) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.look()
+		now = fmt.Sprint(w.wanted(), w.invocations)
+		first = cmp.Or(first, now)
+		return w.hold == nil || now != first, ""
+	})
+	return err == nil && now == first
+}
+
+// prepare describes an etcd that is about to start, and sets the arguments and the variables that it must use.
+func (w *Watcher) prepare(r *runc.Report) (*container, harness.EtcdStart) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.declared = declaredBy(manifestFiles(w.config.ManifestDir)) // the files that the manifest names may have changed
+	pod := staticpod.Pod{Argv: r.Args, Env: r.Env, Dir: r.Dir, Mounts: r.Mounts}
+	given, _ := pod.Config(readFile) // nil: etcd will report the mistake
+	c := &container{id: r.ID, pod: w.wanted(), settings: supervised.Settings(given), lastWords: make(chan string, 1)}
+	c.dataDir, c.wal.Dir = dirsOf(pod)
+	// The container could not see a changed copy of a configuration file.
+	noFile := func(string) ([]byte, error) { return nil, os.ErrNotExist }
+	r.Args, r.Env, c.closePorts = w.config.Forward(etcdconfig.Process{Args: r.Args, Env: r.Env, Dir: r.Dir, ReadFile: noFile})
+	began := origin(&w.data, pod, given)
+	began.Unasked = !w.asked
+	return c, began
+}
+
+func (w *Watcher) recordStart(c *container, began harness.EtcdStart) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.running, w.asked = append(w.running, c), false
+	w.History.Record(func(st *harness.EtcdState) {
+		w.describe(st)
+		st.Starts++
+	}, &harness.HostEvent{Kind: harness.EtcdStarted, Text: fmt.Sprintf("pid %d", c.pid), Start: &began})
+}
+
+// recordExit is called with mu held.
+func (w *Watcher) recordExit(c *container) {
+	c.closePorts()
+	w.data.Exited(c.wal)
+	end := c.exit()
+	w.asked = w.asked || end.Asked
+	w.running = slices.DeleteFunc(w.running, func(other *container) bool { return other == c })
+	w.History.Record(func(st *harness.EtcdState) {
+		w.describe(st)
+		st.LastExit = &end
+		st.Exits++
+	}, &harness.HostEvent{Kind: harness.EtcdExited, Exit: &end, Text: end.String()})
+}

@@ -1,0 +1,54 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"os"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// situation has the facts that decide whether a host keeps etcd's Pod running.
+type situation struct {
+	node           *Node // nil: the host has no units
+	unitRuns       func(name string) bool
+	declared       declared
+	held, etcdRuns bool
+}
+
+// describe sets the fields that do not depend on etcd's process.
+func (s situation) describe(st *harness.EtcdState) {
+	problem, off, gone := s.unitProblem()
+	st.Manifest = (s.declared.pod != nil || s.declared.invalid) && !s.held && (!gone || s.etcdRuns)
+	st.ProblemKind, st.Problem, st.Unit = "", "", ""
+	switch {
+	case s.declared.problem != "":
+		st.ProblemKind, st.Problem = harness.ProblemManifests, s.declared.problem
+	case problem != "":
+		st.ProblemKind, st.Problem = harness.ProblemKubelet, problem
+	}
+	switch {
+	case s.held:
+		st.Unit = "its Pod is stopped"
+	case off:
+		st.Unit = "kubelet.service or containerd.service is stopped"
+	}
+}
+
+// unitProblem says why a node would not run its Pods today or after a reboot; "" if it would. off says that it does not
+// today, and gone that it does neither.
+func (s situation) unitProblem() (problem string, off, gone bool) {
+	if s.node == nil {
+		return "", false, false
+	}
+	for _, name := range units {
+		file, err := os.Stat(s.node.WantsDir + "/" + name + ".service")
+		switch disabled := err != nil || !file.Mode().IsRegular(); {
+		case !s.unitRuns(name):
+			return name + ".service is not running, so nothing starts etcd when it ends", true, disabled
+		case disabled && problem == "":
+			problem = name + ".service is not enabled, so nothing starts etcd after a reboot"
+		}
+	}
+	return problem, false, false
+}

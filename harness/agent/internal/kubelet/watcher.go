@@ -1,0 +1,231 @@
+//go:build linux
+
+package kubelet
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// Watcher records the etcds that a real kubelet runs. It learns of them from package runc.
+type Watcher struct {
+	History *supervised.History
+
+	config  Config
+	reports net.Listener
+	log     *supervised.Log
+	booted  chan struct{} // closed when the manifests and the data were read
+
+	mu          sync.Mutex
+	read        stamps
+	declared    declared
+	changed     time.Time         // when the manifests last declared another etcd
+	invocations map[string]string // of the units; "": it does not run
+	hold        *hold             // nil: etcd may start
+	asked       bool              // the next start is neither a restart nor follows a boot
+	data        supervised.Data
+	running     []*container // the oldest first
+}
+
+// hold keeps etcd from starting until its manifest is touched, a unit is restarted or data are restored.
+type hold struct {
+	manifest    stamp
+	invocations map[string]string // the first that was seen of each unit
+	restore     restore
+}
+
+// NewWatcher returns a watcher that does nothing before Run. reports listens at runc.Socket.
+func NewWatcher(config Config, reports net.Listener) *Watcher {
+	w := &Watcher{History: supervised.NewHistory(), config: config, reports: reports, log: supervised.NewLog("/var/log/pods"), booted: make(chan struct{})}
+	w.History.Record(func(st *harness.EtcdState) { st.Manifest = !config.Node.Hold }, nil)
+	return w
+}
+
+// Run watches until power ends, or until ctx has ended and no etcd is left.
+func (w *Watcher) Run(ctx, power context.Context) {
+	select {
+	case <-w.config.Ready:
+	case <-ctx.Done():
+	}
+	w.boot()
+	go realhost.Serve(w.reports, func(conn net.Conn) { w.answer(power, conn) })
+	_ = wait.Until(power, manifestPoll, "the host shuts down", func(context.Context) (bool, string) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		for _, c := range w.running {
+			c.signalled = c.signalled || ctx.Err() != nil
+		}
+		w.look()
+		return ctx.Err() != nil && len(w.running) == 0, ""
+	})
+}
+
+// boot reads the manifests and the data. Nobody can have changed them while the host was off.
+func (w *Watcher) boot() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	defer close(w.booted)
+	w.readManifests()
+	w.asked = false
+	if pod := w.declared.pod; pod != nil {
+		_, wal := dirsOf(*pod)
+		w.data.Remember(wal)
+	}
+	if w.config.Node.Hold {
+		w.beginHold()
+	}
+}
+
+// look records the state of the manifests, the units and the processes. It is called with mu held.
+func (w *Watcher) look() {
+	w.readManifests()
+	w.invocations = map[string]string{}
+	for _, name := range units {
+		// The link exists while the unit runs (unit_export_invocation_id in systemd's src/core/unit.c).
+		w.invocations[name], _ = os.Readlink("/run/systemd/units/invocation:" + name + ".service")
+	}
+	for _, c := range slices.Clone(w.running) {
+		if c.runs() {
+			c.wal.Identify()
+		} else {
+			w.recordExit(c)
+		}
+	}
+	if w.hold != nil && w.isReleased() {
+		w.hold, w.asked = nil, true
+	}
+	w.History.Update(w.describe, nil)
+}
+
+func (w *Watcher) readManifests() {
+	if w.read.same() {
+		return
+	}
+	w.read = stampsOf(w.config.ManifestDir)
+	was := w.wanted()
+	if w.declared = declaredBy(manifestFiles(w.config.ManifestDir)); w.wanted() != was {
+		w.changed, w.asked = time.Now(), true
+	}
+}
+
+// wanted returns the identity of the declared Pod, "" if there is none.
+func (w *Watcher) wanted() string {
+	if w.declared.pod == nil {
+		return ""
+	}
+	return w.declared.pod.Identity
+}
+
+func (w *Watcher) beginHold() {
+	w.hold = &hold{manifest: w.read.ofFile(w.config.ManifestDir, w.declared.file), invocations: map[string]string{}}
+}
+
+func (w *Watcher) isReleased() bool {
+	for name, now := range w.invocations {
+		first := cmp.Or(w.hold.invocations[name], now)
+		if w.hold.invocations[name] = first; now != "" && now != first {
+			return true
+		}
+	}
+	if w.declared.pod == nil || w.read.ofFile(w.config.ManifestDir, w.declared.file) != w.hold.manifest {
+		return true
+	}
+	return len(w.running) == 0 && w.hold.restore.isDone(*w.declared.pod)
+}
+
+// replaceTimeout is how long a kubelet may take to end the Pod of a changed manifest: its fileCheckFrequency of 20 s, and the
+// grace period of 30 s. After that, the change was none to the kubelet.
+const replaceTimeout = time.Minute
+
+// describe sets the state. It describes the oldest etcd, because a later one on the same ports or data cannot run.
+func (w *Watcher) describe(st *harness.EtcdState) {
+	is := situation{node: w.config.Node, declared: w.declared, held: w.hold != nil, etcdRuns: len(w.running) > 0}
+	is.unitRuns = func(name string) bool { return w.invocations[name] != "" }
+	is.describe(st)
+	st.PID, st.Paused, st.Outdated = 0, false, false
+	if len(w.running) > 0 {
+		c := w.running[0]
+		stat, _ := child.StatOf(c.pid)
+		st.PID, st.Paused, st.Settings, st.DataDir, st.WALDir = c.pid, stat.Paused, c.settings, c.dataDir, c.wal.Dir
+		st.Outdated = c.signalled || c.pod != w.wanted() && time.Since(w.changed) < replaceTimeout
+	}
+}
+
+// Knows reports whether a process has reported its start.
+func (w *Watcher) Knows(pid int) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return slices.ContainsFunc(w.running, func(c *container) bool { return c.pid == pid })
+}
+
+// BeginWrite waits for the boot. end returns when the history shows the manifests, but does not wait for the kubelet.
+func (w *Watcher) BeginWrite(ctx context.Context) (end func(), err error) {
+	select {
+	case <-w.booted:
+		return func() { w.Settle(ctx) }, nil
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+}
+
+// Settle returns when the history shows the node as it is now.
+func (w *Watcher) Settle(context.Context) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.look()
+}
+
+// StartEtcd lets the kubelet start etcd.
+func (w *Watcher) StartEtcd(context.Context) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.hold, w.asked = nil, w.asked || w.hold != nil
+	if w.look(); w.declared.pod == nil {
+		return fmt.Errorf("%s has no valid manifest of etcd %q", w.config.ManifestDir, w.declared.errors)
+	}
+	return nil
+}
+
+// StopEtcd holds etcd's Pod, and waits until etcd has ended. The manifest stays in place.
+func (w *Watcher) StopEtcd(ctx context.Context) error {
+	w.mu.Lock()
+	w.readManifests()
+	w.beginHold()
+	w.mu.Unlock()
+	began := time.Now()
+	return wait.Until(ctx, wait.Often, "etcd has ended", func(context.Context) (bool, string) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.look()
+		for _, c := range w.running { // a signal fails only if etcd has just ended
+			if !c.signalled {
+				c.signalled, _ = true, syscall.Kill(c.pid, syscall.SIGTERM)
+			} else if time.Since(began) > w.config.Grace {
+				_ = syscall.Kill(c.pid, syscall.SIGKILL)
+			}
+		}
+		return len(w.running) == 0, "it runs"
+	})
+}
+
+// Signal sends etcd a signal. After SIGSTOP and SIGCONT it waits until the signal has taken effect.
+func (w *Watcher) Signal(ctx context.Context, sig syscall.Signal) error {
+	return w.History.Signal(ctx, sig)
+}
+
+// StreamLog writes etcd's log, until ctx ends or a write fails.
+func (w *Watcher) StreamLog(ctx context.Context, to io.Writer) { w.log.Stream(ctx, to) }

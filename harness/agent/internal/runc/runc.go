@@ -1,0 +1,122 @@
+//go:build linux
+
+package runc
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path"
+	"slices"
+	"strconv"
+	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
+)
+
+// Socket is where the agent takes Reports, each as a line of JSON.
+const Socket = realhost.RunDir + "/runc.sock"
+
+const program = "/usr/sbin/runc"
+
+// Report announces a signal to a container, or the creation of etcd's. The agent answers with the Report, whose Args and Env it
+// may have changed, or closes the connection to refuse it. A creation is reported again with the PID, before etcd runs.
+type Report struct {
+	ID        string
+	Args, Env []string // none: it gets a signal
+	Dir       string
+	Mounts    []staticpod.Mount
+	PID       int
+}
+
+// Main runs runc with the arguments that containerd gives it, and returns the exit status.
+func Main(args []string) int {
+	err := run(args)
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
+		return failed.ExitCode()
+	}
+	if err == nil {
+		return 0
+	}
+	fmt.Fprintln(os.Stderr, "firedrill:", err)
+	// containerd takes the reason from runc's log.
+	line, _ := json.Marshal(map[string]string{"level": "error", "msg": err.Error()})
+	_ = os.WriteFile(valueOf("--log", args), line, 0o600)
+	return 1
+}
+
+func run(args []string) error {
+	if at := slices.Index(args, "create"); at >= 0 && slices.Contains(args, "--bundle") {
+		// Docker's seccomp profile denies pivot_root and keyctl.
+		return create(slices.Insert(args, at+1, "--no-pivot", "--no-new-keyring"))
+	}
+	if id := valueOf("kill", args); id != "" {
+		if agent, err := net.Dial("unix", Socket); err == nil {
+			_ = (&Report{ID: id}).exchange(agent) // the signal matters more
+		}
+	}
+	return syscall.Exec(program, append([]string{"runc"}, args...), os.Environ())
+}
+
+// valueOf returns the argument after a word, or "".
+func valueOf(word string, args []string) string {
+	if at := slices.Index(args, word); at >= 0 && at+1 < len(args) {
+		return args[at+1]
+	}
+	return ""
+}
+
+func create(args []string) error {
+	b, err := readBundle(valueOf("--bundle", args))
+	if err != nil {
+		return err
+	}
+	b.fitToNode()
+	switch {
+	case !b.isOfKubelet():
+	case systemd.IsServer(b.Process.Args):
+		return createEtcd(b, args)
+	case path.Base(b.Process.Args[0]) == "kube-apiserver":
+		if err := b.observeAPIServer(); err != nil {
+			return err
+		}
+	}
+	return b.create(args)
+}
+
+func createEtcd(b *bundle, args []string) error {
+	agent, err := net.Dial("unix", Socket)
+	if err != nil {
+		return err
+	}
+	defer agent.Close()
+	r := Report{ID: args[len(args)-1], Args: b.Process.Args, Env: b.Process.Env, Dir: b.Process.Cwd, Mounts: b.hostPaths()}
+	if r.exchange(agent) != nil {
+		return errors.New("the drill has stopped this etcd: it starts when its manifest is touched, or the kubelet is restarted")
+	}
+	b.Process.Args, b.Process.Env = r.Args, r.Env
+	if err := b.create(args); err != nil {
+		return err
+	}
+	pid, err := os.ReadFile(valueOf("--pid-file", args))
+	if err != nil {
+		return err
+	}
+	if r.PID, err = strconv.Atoi(string(pid)); err != nil {
+		return err
+	}
+	return r.exchange(agent)
+}
+
+// exchange replaces the report by the agent's answer.
+func (r *Report) exchange(agent net.Conn) error {
+	if err := json.NewEncoder(agent).Encode(r); err != nil {
+		return err
+	}
+	return json.NewDecoder(agent).Decode(r)
+}

@@ -1,0 +1,124 @@
+package check
+
+import (
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// OfNodes lists the promises of a drill on real nodes.
+func OfNodes() []harness.Check {
+	return []harness.Check{apiServersReady{}, controllersAct{}, nodesReady{}, kubernetesSurvivesReboot{}}
+}
+
+type apiServersReady struct{ none }
+
+func (apiServersReady) Name() string { return "api-servers-ready" }
+
+func (apiServersReady) Claim() string {
+	return "every API server is ready, and writes to the recovered etcd"
+}
+
+func (apiServersReady) Judge(ev *harness.Evidence) harness.Result {
+	return judgeNodes(ev, false, "a write through each API server arrived in etcd", brokenAPIServers)
+}
+
+type controllersAct struct{ none }
+
+func (controllersAct) Name() string { return "controllers-act" }
+
+func (controllersAct) Claim() string {
+	return "the controller manager and the scheduler run on every node, and act"
+}
+
+func (controllersAct) Judge(ev *harness.Evidence) harness.Result {
+	return judgeNodes(ev, false, "a new Deployment got a pod, and the pod got a node", idleControllers)
+}
+
+type nodesReady struct{ none }
+
+func (nodesReady) Name() string  { return "nodes-ready" }
+func (nodesReady) Claim() string { return "every node of the control plane is Ready" }
+
+func (nodesReady) Judge(ev *harness.Evidence) harness.Result {
+	return judgeNodes(ev, false, "each node is Ready, and its kubelet renews its Lease", unreadyNodes)
+}
+
+type kubernetesSurvivesReboot struct{}
+
+func (kubernetesSurvivesReboot) Name() string { return "kubernetes-survives-reboot" }
+
+func (kubernetesSurvivesReboot) Claim() string {
+	return "API servers, controllers and nodes work again after a reboot"
+}
+
+func (kubernetesSurvivesReboot) Needs() []harness.TrialSpec { return RestartKeepsMembers{}.Needs() }
+
+func (kubernetesSurvivesReboot) Judge(ev *harness.Evidence) harness.Result {
+	return judgeNodes(ev, true, "Kubernetes worked again after the reboot", brokenAPIServers, idleControllers, unreadyNodes)
+}
+
+// judgeNodes judges the view of after the recovery, or of after the reboot.
+func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ...func(harness.NodesView) []string) harness.Result {
+	view, ok := find(ev.Nodes, func(v harness.NodesView) bool { return v.AfterReboot == afterReboot })
+	if !ok && afterReboot {
+		return notSeen("not tried, because Kubernetes did not work before the reboot, or etcd did not after it")
+	}
+	var wrong []string
+	for _, of := range problems {
+		wrong = append(wrong, of(view)...)
+	}
+	switch {
+	case len(wrong) > 0 && view.Unsettled != "":
+		return notSeen("%s, but %s", wrong[0], view.Unsettled)
+	case len(wrong) == 0 && !hasAPIServer(view):
+		return notSeen("no API server could be asked")
+	}
+	return conclude(wrong, nil, "%s, within %.0f s", seen, view.Waited.Seconds())
+}
+
+func hasAPIServer(view harness.NodesView) bool { return len(brokenAPIServers(view)) < len(view.Nodes) }
+
+const apiServer = "kube-apiserver"
+
+func brokenAPIServers(view harness.NodesView) (problems []string) {
+	for _, n := range view.Nodes {
+		if down, is := find(n.Down, func(c harness.DownComponent) bool { return c.Name == apiServer }); is {
+			problems = append(problems, describeDown(down, n.Host))
+		} else if n.APIServer != "" {
+			problems = append(problems, fmt.Sprintf("%s on %s %s", apiServer, n.Host, n.APIServer))
+		}
+	}
+	return problems
+}
+
+// idleControllers leaves out the nodes without an API server, because their controllers cannot work.
+func idleControllers(view harness.NodesView) (problems []string) {
+	for _, n := range view.Nodes {
+		for _, down := range n.Down {
+			if n.APIServer == "" {
+				problems = append(problems, describeDown(down, n.Host))
+			}
+		}
+	}
+	if view.Deployment != "" {
+		problems = append(problems, "a new Deployment "+view.Deployment)
+	}
+	return problems
+}
+
+func unreadyNodes(view harness.NodesView) (problems []string) {
+	for _, n := range view.Nodes {
+		if n.Node != "" {
+			problems = append(problems, fmt.Sprintf("the node %s %s", n.Host, n.Node))
+		}
+	}
+	return problems
+}
+
+func describeDown(c harness.DownComponent, host string) string {
+	if c.LastWords == "" {
+		return fmt.Sprintf("%s on %s does not run", c.Name, host)
+	}
+	return fmt.Sprintf("%s on %s exits: %s", c.Name, host, c.LastWords)
+}

@@ -1,0 +1,59 @@
+# node.sh follows firstboot.sh on a real node. It configures containerd and the kubelet's unit, which stays disabled.
+: "${pause:?}" "${programs:?}"
+mkdir -p /etc/containerd /etc/cni/net.d /usr/lib/systemd/system/containerd.service.d /var/cache/containerd
+
+# A disk that can fail covers /var/lib, and cannot carry an overlay.
+rm -rf /var/lib/containerd
+ln -s /var/cache/containerd /var/lib/containerd
+
+# See kubernetes.io/docs/tasks/administer-cluster/kubelet-in-userns.
+cat >/etc/containerd/config.toml <<END
+version = 2
+root = "/var/cache/containerd"
+
+[plugins."io.containerd.grpc.v1.cri"]
+  sandbox_image = "$pause"
+  disable_apparmor = true
+  disable_hugetlb_controller = true
+  restrict_oom_score_adj = true
+END
+printf '%s\n' '[Service]' ExecStartPre= >/usr/lib/systemd/system/containerd.service.d/no-modules.conf
+echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' >/etc/crictl.yaml
+echo 'timeout: 10' >>/etc/crictl.yaml
+
+# A node is Ready only if it has a network for Pods.
+echo '{"cniVersion": "1.0.0", "name": "none", "plugins": [{"type": "loopback"}]}' >/etc/cni/net.d/99-none.conflist
+
+# kubeadm's preflight asks for this setting, which belongs to the node's own network namespace.
+echo 'w /proc/sys/net/ipv4/ip_forward - - - - 1' >/usr/lib/tmpfiles.d/kubernetes.conf
+
+cat >/usr/lib/systemd/system/kubelet.service <<'END'
+[Unit]
+Description=kubelet
+After=containerd.service
+StartLimitIntervalSec=0
+
+[Service]
+EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+EnvironmentFile=-/etc/default/kubelet
+ExecStart=/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf \
+    --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+Restart=always
+RestartSec=10
+
+[Install]
+WantedBy=multi-user.target
+END
+
+printf '%s\n' '#!/bin/sh' 'exec /.firedrill/firedrill agent runc "$@"' >/usr/local/sbin/runc
+
+cat >/usr/bin/kubeadm <<END
+#!/bin/sh
+# A drill's node shares its kernel, and has no cgroup controllers.
+case "\$* " in
+    *--ignore-preflight-errors?[aA]ll* | "init phase "[!p]* | "join phase "[!p]*) ;;
+    "init "* | "join "*) set -- "\$@" --ignore-preflight-errors=SystemVerification,NumCPU,Swap ;;
+esac
+exec $programs/kubeadm "\$@"
+END
+chmod 755 /usr/local/sbin/runc /usr/bin/kubeadm

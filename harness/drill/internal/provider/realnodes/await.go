@@ -1,0 +1,112 @@
+package realnodes
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/client"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+const (
+	// maxWait covers a kubelet's longest back-off of 5 minutes, a start and an election.
+	maxWait = 7 * time.Minute
+	// maxIdle is how long the drill waits while no container starts or is about to. It covers a grace period of 30 s, a
+	// leader's lease of 15 s, and the back-off of clients, which reaches a minute.
+	maxIdle = 2 * time.Minute
+	// maxFailures is how often a program may start and exit although it has all that it needs.
+	maxFailures = 2
+)
+
+// AwaitKubelets waits until no etcd is about to be replaced, and each that waits for its start has had one.
+func (p *Provider) AwaitKubelets(ctx context.Context, hosts []harness.Host) {
+	ctx, cancel := context.WithTimeout(ctx, maxWait)
+	defer cancel()
+	parallel.Map(hosts, func(h harness.Host) error { // the checks report an etcd that does not come
+		before, err := h.Etcd(ctx)
+		if err != nil {
+			return err
+		}
+		_, err = h.AwaitEtcd(ctx, "the kubelet has started etcd", func(now harness.EtcdState) bool {
+			return !now.Outdated && (now.PID != 0 || !now.Manifest || now.Problem != "" || now.Starts > before.Starts)
+		})
+		return err
+	})
+}
+
+// AwaitNodes asks each node's API server with that node's admin.conf, because a recovery may have replaced the authority.
+func (p *Provider) AwaitNodes(ctx context.Context, hosts []harness.Host) *harness.NodesView {
+	return p.await(ctx, hosts, adminConf)
+}
+
+func (p *Provider) await(ctx context.Context, hosts []harness.Host, kubeconfig string) *harness.NodesView {
+	etcd, err := client.New(site.Endpoints(p.site.Hosts.Client().Targets(hosts...)), p.site.Certificates.TLS)
+	if err != nil {
+		return &harness.NodesView{Unsettled: err.Error()}
+	}
+	defer etcd.Close()
+	w := &watch{etcd: etcd, prefix: p.layout.Kubernetes.Prefix, began: time.Now()}
+	for _, h := range hosts {
+		n := newNode(ctx, h, p.nodeName(h), kubeconfig, w.began)
+		defer n.close()
+		w.nodes = append(w.nodes, n)
+	}
+	var view harness.NodesView
+	err = wait.Until(ctx, time.Second, "Kubernetes works on the nodes", func(ctx context.Context) (bool, string) {
+		now := w.look(ctx)
+		if ctx.Err() != nil {
+			return false, ""
+		}
+		view = now
+		return view.Works() || w.isStuck(), ""
+	})
+	if err != nil {
+		view.Unsettled = "the drill did not wait for Kubernetes"
+	}
+	return &view
+}
+
+// watch is one wait for the nodes.
+type watch struct {
+	etcd   clientv3.KV
+	prefix string
+	began  time.Time
+	nodes  []*node
+}
+
+// look asks every node once.
+func (w *watch) look(ctx context.Context) harness.NodesView {
+	view := harness.NodesView{Nodes: parallel.Map(w.nodes, func(n *node) harness.NodeView { return n.look(ctx, w.etcd, w.prefix) })}
+	view.Waited = time.Since(w.began)
+	working := slices.IndexFunc(view.Nodes, func(n harness.NodeView) bool { return n.APIServer == "" })
+	if working < 0 {
+		return view
+	}
+	api, deployment := w.nodes[working].api, fmt.Sprint("firedrill-", w.began.UnixMilli())
+	for i, n := range w.nodes {
+		view.Nodes[i].Node = textOf(api.NodeReady(ctx, n.name, w.began))
+	}
+	if view.Deployment = textOf(api.Schedules(ctx, deployment)); view.Works() {
+		_ = api.Undeploy(ctx, deployment) // it has done its work
+	}
+	return view
+}
+
+func (w *watch) isStuck() bool {
+	return time.Since(w.began) > maxWait || slices.ContainsFunc(w.nodes, (*node).keepsFailing) ||
+		!slices.ContainsFunc(w.nodes, func(n *node) bool { return time.Since(n.active) < maxIdle })
+}
+
+func textOf(err error) string {
+	if err == nil {
+		return ""
+	}
+	return err.Error()
+}

@@ -1,0 +1,70 @@
+package realnodes
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	_ "embed" // for kubeadm's configuration
+	"encoding/json"
+	"net"
+	"strings"
+	"text/template"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+//go:embed kubeadm.yaml
+var configTemplate string
+
+const (
+	configPath = "/etc/firedrill/kubeadm.yaml"
+	adminConf  = "/etc/kubernetes/admin.conf"
+)
+
+// argument is kubeadm's Arg.
+type argument struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+// writeConfig writes kubeadm's configuration for a node.
+func (p *Provider) writeConfig(ctx context.Context, h harness.Host, version string) error {
+	var managerArgs, apiServerArgs []argument
+	for _, flag := range p.layout.Kubernetes.ManagerArgs {
+		name, value, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+		managerArgs = append(managerArgs, argument{name, cmp.Or(value, "true")})
+	}
+	if prefix := p.layout.Kubernetes.Prefix; prefix != layout.DefaultPrefix {
+		apiServerArgs = []argument{{"etcd-prefix", prefix}}
+	}
+	var aliases []string
+	for _, m := range p.layout.Members {
+		aliases = append(aliases, m.Aliases...)
+	}
+	asJSON := func(value any) (string, error) {
+		text, err := json.Marshal(value)
+		return string(text), err
+	}
+	var config bytes.Buffer
+	err := template.Must(template.New("").Funcs(template.FuncMap{"json": asJSON}).Parse(configTemplate)).Execute(&config, map[string]any{
+		"Name": p.nodeName(h), "Address": h.PeerAddress(), "DataDir": p.layoutOf(h).DataDir, "EtcdNames": aliases,
+		"Version": version, "Endpoint": net.JoinHostPort(realhost.ControlPlaneEndpoint, layout.APIServerPort),
+		"ServiceSubnet": p.layout.Kubernetes.ServiceSubnet, "APIServerArgs": apiServerArgs, "ManagerArgs": managerArgs,
+	})
+	if err != nil {
+		return err
+	}
+	return h.Upload(ctx, configPath, 0o644, &config)
+}
+
+// runPhases runs phases of kubeadm init on a node.
+func runPhases(ctx context.Context, h harness.Host, phases ...string) error {
+	for _, phase := range phases {
+		if _, err := run(ctx, h, "kubeadm init phase "+phase+" --config "+configPath); err != nil {
+			return err
+		}
+	}
+	return nil
+}

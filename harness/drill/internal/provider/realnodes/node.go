@@ -1,0 +1,113 @@
+package realnodes
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kubeobserve"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+)
+
+// node is a host during one wait for Kubernetes.
+type node struct {
+	host   harness.Host
+	name   string
+	api    *kubeobserve.APIServer // nil: see apiErr
+	apiErr error
+
+	active    time.Time            // when a container last started, or waited for its restart
+	able      map[string]time.Time // since when each program has had etcd, or its API server
+	failures  map[string]int       // of each program's containers that were created since then
+	lastWords map[string]string    // of the containers that have exited, by ID
+}
+
+func newNode(ctx context.Context, h harness.Host, name, kubeconfig string, began time.Time) *node {
+	n := &node{
+		host: h, name: name, active: began,
+		able: map[string]time.Time{programs.APIServer: began}, failures: map[string]int{}, lastWords: map[string]string{},
+	}
+	if err := n.connect(ctx, kubeconfig); err != nil {
+		n.apiErr = fmt.Errorf("cannot be asked with %s: %w", kubeconfig, err)
+	}
+	return n
+}
+
+func (n *node) connect(ctx context.Context, kubeconfig string) error {
+	text, err := download(ctx, n.host, kubeconfig)
+	if err != nil {
+		return err
+	}
+	config, err := kubeobserve.ClientConfig(text, dialAPIServer(n.host))
+	if err != nil {
+		return err
+	}
+	n.api, err = kubeobserve.NewAPIServer(config)
+	return err
+}
+
+func (n *node) close() {
+	if n.apiErr == nil {
+		n.api.Close()
+	}
+}
+
+// look returns the node's view, without the field Node.
+func (n *node) look(ctx context.Context, etcd clientv3.KV, prefix string) harness.NodeView {
+	view := harness.NodeView{Host: n.host.Name(), APIServer: textOf(n.tryAPIServer(ctx, etcd, prefix))}
+	containers, _ := listContainers(ctx, n.host) // without containerd no program is kept running
+	for _, program := range layout.Components {
+		if view.APIServer == "" && n.able[program].IsZero() {
+			n.able[program] = time.Now()
+		}
+		if down := n.follow(ctx, program, containers); down != nil {
+			view.Down = append(view.Down, *down)
+		}
+	}
+	return view
+}
+
+func (n *node) tryAPIServer(ctx context.Context, etcd clientv3.KV, prefix string) error {
+	if n.apiErr != nil {
+		return n.apiErr
+	}
+	if err := n.api.Ready(ctx); err != nil {
+		return err
+	}
+	return n.api.WritesTo(ctx, etcd, prefix)
+}
+
+// minUptime is how long a container must have run, because one with a wrong flag runs for a moment too.
+const minUptime = 3 * time.Second
+
+// follow notes the newest container of a program, and returns nil if that runs.
+func (n *node) follow(ctx context.Context, program string, containers []container) *harness.DownComponent {
+	down := &harness.DownComponent{Name: program}
+	at := slices.IndexFunc(containers, func(c container) bool { return c.Metadata.Name == program })
+	if at < 0 {
+		return down
+	}
+	c := containers[at]
+	created := time.Unix(0, c.CreatedAt)
+	if c.State == "CONTAINER_RUNNING" && time.Since(created) > minUptime {
+		return nil
+	}
+	n.active = time.Now()
+	if _, known := n.lastWords[c.ID]; !known && c.State == "CONTAINER_EXITED" {
+		n.lastWords[c.ID] = lastWords(ctx, n.host, c.ID)
+		if since, able := n.able[program]; able && created.After(since) {
+			n.failures[program]++
+		}
+	}
+	down.LastWords = n.lastWords[c.ID]
+	return down
+}
+
+func (n *node) keepsFailing() bool {
+	return slices.ContainsFunc(layout.Components, func(program string) bool { return n.failures[program] >= maxFailures })
+}

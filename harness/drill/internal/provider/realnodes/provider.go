@@ -1,0 +1,65 @@
+package realnodes
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realhosts"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Provider implements site.Provider.
+type Provider struct {
+	site.Provider // of real hosts
+
+	site   *site.Site
+	layout *layout.Cluster
+
+	mu     sync.Mutex
+	shared *shared // nil before the first node is set up
+}
+
+// New returns the provider of a site, and tells the site where Kubernetes has its keys.
+func New(s *site.Site, cluster *layout.Cluster) *Provider {
+	s.Cluster.KubernetesPrefix = cluster.Kubernetes.Prefix
+	return &Provider{Provider: realhosts.New(s, cluster), site: s, layout: cluster}
+}
+
+func (p *Provider) layoutOf(h harness.Host) layout.Member {
+	return p.layout.Members[slices.Index(p.site.Cluster.Initial, h.Name())]
+}
+
+// nodeName returns the name under which a host's kubelet registers.
+func (p *Provider) nodeName(h harness.Host) string { return strings.ToLower(p.layoutOf(h).Hostname) }
+
+// run runs a command on a host, and returns its output.
+func run(ctx context.Context, h harness.Host, command string) (string, error) {
+	out, err := h.Run(ctx, command)
+	if err == nil && out.ExitCode != 0 {
+		said, _, _ := strings.Cut(out.Stderr, "To see the stack trace")
+		err = fmt.Errorf("%q on %s exited with status %d: %s", command, h.Name(), out.ExitCode, words.LastLine(said))
+	}
+	return strings.TrimSpace(out.Stdout), err
+}
+
+func download(ctx context.Context, h harness.Host, file string) ([]byte, error) {
+	var content bytes.Buffer
+	err := h.Download(ctx, file, &content)
+	return content.Bytes(), err
+}
+
+// dialAPIServer returns a function that connects to the API server's port of a machine.
+func dialAPIServer(h harness.Host) func(context.Context) (net.Conn, error) {
+	return func(ctx context.Context) (net.Conn, error) {
+		return h.(optional.Dialer).Dial(ctx, net.JoinHostPort(h.PeerAddress(), layout.APIServerPort))
+	}
+}

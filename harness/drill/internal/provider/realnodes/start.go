@@ -1,0 +1,96 @@
+package realnodes
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kubeobserve"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// observers adds the version of the nodes to the record.
+type observers struct {
+	site.Observers
+	version string
+}
+
+func (o observers) Record(ctx context.Context) *harness.KubernetesRecord {
+	r := o.Observers.Record(ctx)
+	r.Version = o.version
+	return r
+}
+
+// StartKubernetes finishes kubeadm init, and starts the observers. They connect through the control-plane endpoint.
+func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (site.Observers, error) {
+	workstation, err := p.Workstation(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.finishInit(ctx); err != nil {
+		return nil, err
+	}
+	c.Say("Kubernetes %s works on %s", p.shared.version, words.Count(len(p.layout.Members), "node"))
+	kubeconfig, err := download(ctx, p.site.Hosts.Present()[0], adminConf)
+	if err != nil {
+		return nil, err
+	}
+	if err := workstation.Upload(ctx, adminConf, 0o600, bytes.NewReader(kubeconfig)); err != nil {
+		return nil, err
+	}
+	if err := p.installKubeconfig(ctx, workstation, adminConf); err != nil {
+		return nil, err
+	}
+	admin, err := kubeobserve.ClientConfig(kubeconfig, dialAPIServer(workstation))
+	if err != nil {
+		return nil, err
+	}
+	o, err := kubeobserve.New(kubeobserve.Config{
+		Client: admin, AuditLog: p.auditLog, Prefix: p.layout.Kubernetes.Prefix, Workers: []string{"simulated-1", "simulated-2"},
+		Endpoints: c.Endpoints, TLS: c.TLS, Now: c.Now, Say: c.Say, Broke: c.Broke,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := o.Start(ctx); err != nil {
+		return nil, errors.Join(err, o.Close())
+	}
+	o.FollowLeader()
+	return observers{o, p.shared.version}, nil
+}
+
+// finishInit waits until Kubernetes works, so that no later failure was there before. Then it runs the phases that need it.
+func (p *Provider) finishInit(ctx context.Context) error {
+	hosts := p.site.Hosts.Present()
+	// admin.conf gets its rights in the first phase below.
+	view := p.await(ctx, hosts, "/etc/kubernetes/super-admin.conf")
+	for _, c := range check.OfNodes() {
+		if result := c.Judge(&harness.Evidence{Nodes: []harness.NodesView{*view}}); !view.Works() && result.Verdict != harness.Held {
+			return hint.Add(errors.Join(errors.New(result.Detail), ctx.Err()),
+				"the manifests of --cluster %s must suit Kubernetes %s, and the cluster must have the files that they name", p.layout.Name, p.shared.version)
+		}
+	}
+	if err := runPhases(ctx, hosts[0], "upload-config all", "bootstrap-token"); err != nil {
+		return err
+	}
+	return p.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return runPhases(ctx, h, "mark-control-plane") })
+}
+
+// auditLog returns the whole lines in the audit logs of the nodes that are on.
+func (p *Provider) auditLog(ctx context.Context) (all []byte, err error) {
+	for _, h := range p.site.Hosts.PoweredOn(ctx) {
+		log, err := download(ctx, h, realhost.AuditLog)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+		all = append(all, log[:bytes.LastIndexByte(log, '\n')+1]...)
+	}
+	return all, nil
+}

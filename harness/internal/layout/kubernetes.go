@@ -1,0 +1,122 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// Kubernetes describes the control plane of real nodes.
+type Kubernetes struct {
+	Prefix        string // of the keys in etcd
+	ServiceSubnet string // "": kubeadm's default
+
+	// The drill sets these.
+	Programs    string   // their directory on this machine
+	ManagerArgs []string // more flags of kube-controller-manager
+}
+
+// kubeadm's defaults, which real nodes must have.
+const (
+	CertificatesDir = "/etc/kubernetes/pki"
+	APIServerPort   = "6443"
+)
+
+// DefaultPrefix is the default of kube-apiserver's --etcd-prefix.
+const DefaultPrefix = "/registry"
+
+// Components are the programs of the control plane.
+var Components = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
+
+// ofRealNode matches the programs and the settings that real nodes get from firedrill or from kubeadm.
+var ofRealNode = regexp.MustCompile(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
+	`^/etc/(crictl\.yaml|default/kubelet|kubernetes/[^/]+\.conf|kubernetes/pki/sa\.pub)$`)
+
+// isPlaceholder reports whether a file is a manifest of the built-in cluster that runs no program.
+func (f File) isPlaceholder() bool {
+	return strings.HasPrefix(f.text(), "# A placeholder: crictl lists this Pod")
+}
+
+// podContainer is a container of a static Pod.
+type podContainer struct {
+	Name, Image, ImagePullPolicy string
+	Command, Args                []string
+}
+
+// flag returns the last value of a flag, or "".
+func (c podContainer) flag(name string) (value string) {
+	for _, word := range slices.Concat(c.Command, c.Args) {
+		if given, ok := strings.CutPrefix(word, "--"+name+"="); ok {
+			value = given
+		}
+	}
+	return value
+}
+
+// isAlwaysPulled follows "Default image pull policy" in kubernetes.io/docs/concepts/containers/images.
+func (c podContainer) isAlwaysPulled() bool {
+	isLatest := strings.HasSuffix(c.Image, ":latest") || !strings.ContainsAny(path.Base(c.Image), ":@")
+	return c.ImagePullPolicy == "Always" || c.ImagePullPolicy == "" && isLatest
+}
+
+const withoutKubernetes = "leave out --kubernetes, or use --cluster kubeadm or the files of nodes that kubeadm has set up"
+
+// readControlPlane reads the static Pods of a real node, and refuses a host that cannot be one.
+func (n *node) readControlPlane() error {
+	switch {
+	case n.cluster.Kubernetes == nil:
+		return nil
+	case n.pod == nil:
+		return hint.Add(fmt.Errorf("--kubernetes cannot run on an etcd under systemd, and %s runs it as %s", n.Hostname, n.Unit), withoutKubernetes)
+	case path.Dir(n.Manifest) != path.Dir(harness.ManifestPath):
+		return hint.Add(fmt.Errorf("%s: --kubernetes needs the static Pods in %s", n.start, path.Dir(harness.ManifestPath)), withoutKubernetes)
+	case n.TLS.Cert != CertificatesDir+"/etcd/server.crt":
+		return hint.Add(n.errorf("cert-file", "--kubernetes needs an etcd with kubeadm's certificates, in %s/etcd", CertificatesDir), withoutKubernetes)
+	}
+	n.Components = map[string]string{}
+	for _, f := range n.Files {
+		if path.Dir(f.Path) != path.Dir(n.Manifest) || strings.HasPrefix(path.Base(f.Path), ".") {
+			continue
+		}
+		var pod struct {
+			Spec struct{ Containers []podContainer }
+		}
+		_ = yaml.Unmarshal(f.Content, &pod) // a kubelet skips such a file too
+		for _, c := range pod.Spec.Containers {
+			if err := n.readContainer(f, c); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (n *node) readContainer(f File, c podContainer) error {
+	at := func(word string) string { return n.cluster.place(f, f.lineOf(word)) }
+	program := path.Base(cmp.Or(c.Command...))
+	isEtcd := f.Path == n.Manifest && c.Name == n.pod.Container
+	switch port := c.flag("secure-port"); {
+	case !isEtcd && !slices.Contains(Components, program):
+		n.notes = append(n.notes, fmt.Sprintf("the container %s will not run, because the nodes lack its image %s", c.Name, c.Image))
+	case c.isAlwaysPulled():
+		return hint.Add(fmt.Errorf("%s: a kubelet would pull %s, and a drill has no registry", at("image"), c.Image), "set imagePullPolicy: IfNotPresent in this copy")
+	case isEtcd && (program != "etcd" || n.config.File != ""):
+		return hint.Add(fmt.Errorf("%s: --kubernetes needs etcd as the container's command, without a script or a configuration file", n.start), withoutKubernetes)
+	case program == Components[0] && port != "" && port != APIServerPort:
+		return hint.Add(fmt.Errorf("%s: the API server has the port %s", at("--secure-port"), port), "change it to %s in this copy, also in the probes", APIServerPort)
+	case !isEtcd:
+		k := n.cluster.Kubernetes
+		n.Components[program] = c.Image
+		k.Prefix = path.Join("/", cmp.Or(c.flag("etcd-prefix"), k.Prefix))
+		k.ServiceSubnet = cmp.Or(c.flag("service-cluster-ip-range"), k.ServiceSubnet)
+	}
+	return nil
+}

@@ -1,0 +1,40 @@
+package harness
+
+import (
+	"slices"
+	"time"
+)
+
+// NodesView is the state of Kubernetes on real nodes, when it worked or had stopped making progress.
+type NodesView struct {
+	AfterReboot bool          `json:"after_reboot,omitempty"` // or else it is of after the recovery
+	Waited      time.Duration `json:"waited_ns"`
+	Nodes       []NodeView    `json:"nodes"`
+	// Deployment says why a new Deployment has no scheduled pod; "" if it has, or if no API server works.
+	Deployment string `json:"deployment,omitempty"`
+	// Unsettled says why its problems may have been about to pass. They prove nothing then.
+	Unsettled string `json:"unsettled,omitempty"`
+}
+
+// NodeView is one node of the control plane.
+type NodeView struct {
+	Host string `json:"host"`
+	// APIServer says why the node's API server does not work; "" if it is ready, and writes to the recovered etcd.
+	APIServer string `json:"api_server,omitempty"`
+	// Node says why the node is not Ready; "" if it is, or if no API server works.
+	Node string `json:"node,omitempty"`
+	// Down has the programs of the control plane that do not run, or that keep exiting.
+	Down []DownComponent `json:"down,omitempty"`
+}
+
+// DownComponent is a program of the control plane that does not run.
+type DownComponent struct {
+	Name      string `json:"name"`
+	LastWords string `json:"last_words,omitempty"` // of its last container; "": it has none
+}
+
+// Works reports whether the view has nodes, and no problem.
+func (v NodesView) Works() bool {
+	hasProblem := func(n NodeView) bool { return n.APIServer != "" || n.Node != "" || len(n.Down) > 0 }
+	return len(v.Nodes) > 0 && v.Deployment == "" && !slices.ContainsFunc(v.Nodes, hasProblem)
+}

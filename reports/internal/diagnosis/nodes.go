@@ -1,0 +1,83 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// brokenNode returns the first node with a problem, or nil, and the words for the moment at which it was seen.
+func (d *drill) brokenNode(has func(harness.NodeView) bool) (_ *harness.NodeView, when string) {
+	for _, view := range d.Nodes {
+		n := lists.Find(view.Nodes, has)
+		if n != nil && view.AfterReboot {
+			return n, "After a reboot,"
+		} else if n != nil {
+			return n, "etcd is back, but"
+		}
+	}
+	return nil, ""
+}
+
+var (
+	mentionsFile = regexp.MustCompile(`(/[\w.-]+){3,}`)
+	changesFile  = regexp.MustCompile(`\b(rm|mv|cp|chmod|tee) |>|` + editsFile.String())
+)
+
+// changerOf returns the last line that changed a file on a host, or nil.
+func (d *drill) changerOf(host, file string) *line {
+	return lastOf(matching(d.on(host), changesFile), literal(path.Base(file)))
+}
+
+// manifestEditor returns the line that last changed the text of a component's manifest, or nil.
+func (d *drill) manifestEditor(host, component string) *line {
+	return d.editor(last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == host && strings.Contains(path.Base(e.Name), component) && e.Change != harness.ChangeRemoved && len(e.Added)+len(e.Removed) > 0
+	}), literal(component))
+}
+
+func componentExits(d *drill) *mistake {
+	n, when := d.brokenNode(func(n harness.NodeView) bool { return len(n.Down) > 0 && n.Down[0].LastWords != "" })
+	if n == nil {
+		return nil
+	}
+	c := n.Down[0]
+	m := &mistake{
+		text:   fmt.Sprintf("%s %s on %s keeps exiting: %s.", when, c.Name, n.Host, strings.TrimSuffix(c.LastWords, ".")),
+		remedy: "Leave its manifest, and the files that it names, fit for a start. `crictl logs` shows more.",
+		line:   d.manifestEditor(n.Host, c.Name),
+	}
+	if file := mentionsFile.FindString(c.LastWords); file != "" {
+		m.line = cmp.Or(d.changerOf(n.Host, file), m.line)
+	}
+	return m
+}
+
+func apiServerNotReady(d *drill) *mistake {
+	n, when := d.brokenNode(func(n harness.NodeView) bool { return n.APIServer != "" })
+	if n == nil {
+		return nil
+	}
+	return &mistake{
+		text:   fmt.Sprintf("%s kube-apiserver on %s %s.", when, n.Host, n.APIServer),
+		remedy: "Check its manifest and its certificates, and restart it after etcd serves.",
+		line:   d.manifestEditor(n.Host, "kube-apiserver"),
+	}
+}
+
+func nodeNotReady(d *drill) *mistake {
+	n, when := d.brokenNode(func(n harness.NodeView) bool { return n.Node != "" })
+	if n == nil {
+		return nil
+	}
+	return &mistake{
+		text:   fmt.Sprintf("%s the node %s %s.", when, n.Host, n.Node),
+		remedy: "Its kubelet must reach an API server by /etc/kubernetes/kubelet.conf. It registers the node only when it starts.",
+		line:   d.changerOf(n.Host, "kubelet.conf"),
+	}
+}
