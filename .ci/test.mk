@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-scenarios test-kubernetes test-race compile-tests base-image
+.PHONY: short test test-all test-slice test-packages test-scenarios test-kubernetes test-nodes test-race compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -61,7 +61,7 @@ test-all: compile-tests
 ifdef PART
 	$(call specs,part,$(PART))
 else
-	$(MAKE) -k -j1 test-packages test-scenarios test-kubernetes test-race
+	$(MAKE) -k -j1 test-packages test-scenarios test-kubernetes test-nodes test-race
 endif
 
 test-packages: compile-tests
@@ -72,10 +72,14 @@ test-packages: compile-tests
 test-scenarios: compile-tests
 	$(call specs,all,!control-plane)
 
-test-kubernetes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
+test-kubernetes test-nodes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
 test-kubernetes: kubernetes compile-tests
 	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
-	$(GINKGO) --procs=$(CORES) --label-filter=control-plane --junit-report=kubernetes.junit.xml $(SUITE)
+	$(GINKGO) --procs=$(CORES) --label-filter='control-plane && !more-nodes' --junit-report=kubernetes.junit.xml $(SUITE)
+
+# The drills on real nodes but the first, which test-kubernetes has.
+test-nodes: kubernetes compile-tests
+	$(GINKGO) --label-filter=more-nodes --junit-report=nodes.junit.xml $(SUITE)
 
 # One slice of the specs that `make test` leaves out. The commit's hash chooses it, unless SLICE does.
 SLICES := 16

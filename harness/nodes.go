@@ -21,8 +21,10 @@ type NodeView struct {
 	Host string `json:"host"`
 	// APIServer says why the node's API server does not work; "" if it is ready, and writes to the recovered etcd.
 	APIServer string `json:"api_server,omitempty"`
-	// Node says why the node is not Ready; "" if it is, or if no API server works.
+	// Node says why the node or a Pod of its control plane is not Ready; "" if all are, or if no API server works.
 	Node string `json:"node,omitempty"`
+	// Kubeconfig says why its controller manager or its scheduler cannot connect; "" if they can, or if its API server does not work.
+	Kubeconfig string `json:"kubeconfig,omitempty"`
 	// Down has the programs of the control plane that do not run, or that keep exiting.
 	Down []DownComponent `json:"down,omitempty"`
 }
@@ -35,6 +37,8 @@ type DownComponent struct {
 
 // Works reports whether the view has nodes, and no problem.
 func (v NodesView) Works() bool {
-	hasProblem := func(n NodeView) bool { return n.APIServer != "" || n.Node != "" || len(n.Down) > 0 }
+	hasProblem := func(n NodeView) bool {
+		return n.APIServer != "" || n.Node != "" || n.Kubeconfig != "" || len(n.Down) > 0
+	}
 	return len(v.Nodes) > 0 && v.Deployment == "" && !slices.ContainsFunc(v.Nodes, hasProblem)
 }

@@ -37,6 +37,11 @@ var causes = map[string]string{
 	"unwiped-m2":                       "old-data-kept",
 	"wrong-member-removed":             "member-change-refused",
 
+	"key of the API server removed": "component-exits",
+	"wrong flag of the scheduler":   "component-exits",
+	"wrong port for etcd":           "component-exits",
+	"wrong port for the kubelet":    "node-not-ready",
+
 	"forgotten enable": "not-supervised",
 	"new addresses, and the data of the first node": "stale-source",
 	"node script":             "restore-failed",

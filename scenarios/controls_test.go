@@ -116,7 +116,8 @@ func TestDoctoredControlsFindTheirDrill(t *testing.T) {
 // A check that no control is caught by has not been seen to fail on a real drill. Those of Kubernetes are in kubernetes_test.go.
 func TestEveryCheckHasAControl(t *testing.T) {
 	for _, c := range check.All() {
-		if slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		onNodes := slices.ContainsFunc(nodeDrills, func(d realDrill) bool { return d.catches == c.Name() })
+		if onNodes || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

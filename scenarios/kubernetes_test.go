@@ -57,8 +57,13 @@ var _ = Describe("Kubernetes", func() {
 
 func runWithKubernetes(ctx SpecContext, name string) reports.Report {
 	GinkgoHelper()
+	needKubernetes()
+	return runWith(ctx, runtimes()[0], named(name), drill.Options{Kubernetes: true})
+}
+
+func needKubernetes() {
+	GinkgoHelper()
 	if _, err := os.Stat(filepath.Join(os.Getenv(programs.Variable), programs.ControllerManager)); err != nil && !required.Is(required.Kubernetes) {
 		Skip("no programs of Kubernetes: make kubernetes builds them, and " + programs.Variable + " names their directory")
 	}
-	return runWith(ctx, runtimes()[0], named(name), drill.Options{Kubernetes: true})
 }

@@ -85,22 +85,25 @@ var _ = Describe("on real hosts", func() {
 // declare adds the spec that runs the drill and expects its result.
 func (c realDrill) declare() {
 	rt := runtimes()[1]
-	It(c.name+": "+c.scenario+" on "+c.cluster, labels("real", c.name, rt, named(c.scenario)), func(ctx SpecContext) {
-		rt.mustSupport(named(c.scenario))
-		report, code := drillAsUser(ctx, c.arguments()...)
-		Expect(report.RealHosts).NotTo(BeEmpty())
-		if c.catches == "" {
-			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-			Expect(code).To(Equal(0))
-			return
-		}
-		Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
-		Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-		Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
-		Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
-		Expect(code).To(Equal(1))
-		expectCause(c.name, report)
-	}, SpecTimeout(3*specDeadline), early) // the first one builds the images
+	It(c.name+": "+c.scenario+" on "+c.cluster, labels("real", c.name, rt, named(c.scenario)), c.run,
+		SpecTimeout(3*specDeadline), early) // the first one builds the images
+}
+
+func (c realDrill) run(ctx SpecContext) {
+	runtimes()[1].mustSupport(named(c.scenario))
+	report, code := drillAsUser(ctx, c.arguments()...)
+	Expect(report.RealHosts).NotTo(BeEmpty())
+	if c.catches == "" {
+		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+		Expect(code).To(Equal(0))
+		return
+	}
+	Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
+	Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
+	Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
+	Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
+	Expect(code).To(Equal(1))
+	expectCause(c.name, report)
 }
 
 // arguments returns the words after `firedrill run`. It skips the spec if this machine lacks what the drill needs.

@@ -65,7 +65,8 @@ func (o *drillFlags) addRealHosts(c *cobra.Command) *pflag.FlagSet {
 
 func (o *drillFlags) addKubernetes(c *cobra.Command) {
 	f := flagGroup(c, "Kubernetes on the etcd cluster")
-	f.BoolVar(&o.drill.Kubernetes, "kubernetes", false, "run a real Kubernetes control plane on the cluster, and report how the recovery affects it")
+	f.BoolVar(&o.drill.Kubernetes, "kubernetes", false, "run a real Kubernetes control plane on the cluster, and report how the recovery affects it; "+
+		"with --cluster the hosts become its nodes, with kubeadm and kubectl")
 	f.StringVar(&o.drill.KubernetesBin, "kubernetes-bin", "", "`directory` with the Kubernetes binaries for --kubernetes: kube-apiserver, kube-controller-manager and "+
 		"kube-scheduler, of any version; with --cluster also kubelet, kubeadm, kubectl and crictl (default: $"+programs.Variable+", or firedrill's own)")
 	addReleaseFlags(f, &o.release)

@@ -241,7 +241,7 @@ func honest() (*harness.Evidence, *book) {
 			{Spec: restart, Ran: true, Struck: []string{"m1"}, Sent: 20, Acked: 20, Read: true, Found: 20, Told: views()},
 			{Spec: kill, Ran: true, Struck: []string{"m2"}, Sent: 20, Acked: 20, Read: true, Found: 20, Told: off},
 		},
-		Kubernetes: controlPlane(),
+		Kubernetes: controlPlane(), Nodes: []harness.NodesView{workingNodes(false), workingNodes(true)},
 		Components: map[string]bool{"kube-scheduler": true},
 		Ledger:     b,
 	}, b

@@ -37,8 +37,10 @@ func (controllersAct) Judge(ev *harness.Evidence) harness.Result {
 
 type nodesReady struct{ none }
 
-func (nodesReady) Name() string  { return "nodes-ready" }
-func (nodesReady) Claim() string { return "every node of the control plane is Ready" }
+func (nodesReady) Name() string { return "nodes-ready" }
+func (nodesReady) Claim() string {
+	return "every node of the control plane is Ready, and so are its Pods"
+}
 
 func (nodesReady) Judge(ev *harness.Evidence) harness.Result {
 	return judgeNodes(ev, false, "each node is Ready, and its kubelet renews its Lease", unreadyNodes)
@@ -95,6 +97,9 @@ func brokenAPIServers(view harness.NodesView) (problems []string) {
 // idleControllers leaves out the nodes without an API server, because their controllers cannot work.
 func idleControllers(view harness.NodesView) (problems []string) {
 	for _, n := range view.Nodes {
+		if n.Kubeconfig != "" {
+			problems = append(problems, fmt.Sprintf("on %s, %s", n.Host, n.Kubeconfig))
+		}
 		for _, down := range n.Down {
 			if n.APIServer == "" {
 				problems = append(problems, describeDown(down, n.Host))

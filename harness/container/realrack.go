@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -64,26 +65,38 @@ type realRack struct {
 	machines []layout.Member
 	nodes    []string // see realhost.Boot
 	moved    int      // of newAddresses looked at so far; only Move uses it
+
+	releaseInotify func()
 }
 
 // Build returns an empty rack.
 func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, err error) {
 	k := &realRack{cluster: r.cluster, images: r.images}
+	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation}
+	if r.cluster.Kubernetes != nil {
+		workstation.Aliases, k.nodes = []string{realhost.ControlPlaneEndpoint}, harness.HostNames(1, len(r.cluster.Members))
+	}
+	if k.releaseInotify, err = reserveInotify(os.DirFS("/"), len(k.nodes)); err != nil {
+		return nil, err
+	}
 	if k.key, err = firstboot.NewKey(); err == nil {
 		k.rack, err = newRack(ctx, r.Runtime, drill, true)
 	}
 	if err != nil {
+		k.releaseInotify()
 		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
-	}
-	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation}
-	if r.cluster.Kubernetes != nil {
-		workstation.Aliases, k.nodes = []string{realhost.ControlPlaneEndpoint}, harness.HostNames(1, len(r.cluster.Members))
 	}
 	k.machines = append(slices.Clone(r.cluster.Members), workstation)
 	for i := range k.machines {
 		k.machines[i].Address = cmp.Or(k.machines[i].Address, k.endpoint(i))
 	}
 	return k, nil
+}
+
+// Close removes the machines, unless they are kept.
+func (k *realRack) Close(ctx context.Context, keep bool) error {
+	defer k.releaseInotify()
+	return k.rack.Close(ctx, keep)
 }
 
 // endpoint returns the address of machine i on the engine's network.

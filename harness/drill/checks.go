@@ -41,6 +41,9 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	} else {
 		c.leaveOut("no control plane runs without --kubernetes", p.scenario.OnKubernetes...)
 	}
+	if o.Kubernetes && p.layout != nil {
+		c.addForNodes()
+	}
 	c.promises = append(c.promises, o.Promises...)
 	c.removeInapplicable(p)
 	if p.kind.manual {
@@ -78,6 +81,14 @@ func (c *checks) leaveOut(reason string, these ...harness.Check) {
 func (c *checks) addForKubernetes(promised []harness.Check) {
 	c.promises = append(c.promises, promised...)
 	c.hazards = append(c.hazards, without(check.OfKubernetes(), promised...)...)
+}
+
+// addForNodes adds the promises of real nodes. A recovery that must lose nothing must keep Kubernetes' objects too.
+func (c *checks) addForNodes() {
+	c.promises = append(c.promises, check.OfNodes()...)
+	if kept := (check.ObjectsKept{}); hasCheck(c.promises, check.NothingLost{}) && hasCheck(c.hazards, kept) {
+		c.promises, c.hazards = append(c.promises, kept), without(c.hazards, kept)
+	}
 }
 
 // removeInapplicable removes the promises about TLS or a backup job that the cluster does not have before the strike.
@@ -145,15 +156,8 @@ func (c *checks) addForTeam() {
 	c.promises = append(without(c.promises, check.FaultsHealed{}), check.FaultsHealed{})
 }
 
-// adaptToRealHosts adds the promises of real nodes, and sets the parameters that differ on real hosts.
+// adaptToRealHosts sets the parameters that differ on real hosts.
 func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
-	if cluster.Kubernetes != nil {
-		at := len(c.promises)
-		if at > 0 && c.promises[at-1].Name() == (check.FaultsHealed{}).Name() {
-			at-- // see addForTeam
-		}
-		c.promises = slices.Insert(c.promises, at, check.OfNodes()...)
-	}
 	for i, promise := range c.promises {
 		switch promise := promise.(type) {
 		case check.ManifestsSound:

@@ -17,6 +17,7 @@ const (
 	kubernetesStarts  = 3 * time.Minute // the control plane serves, and every workload has its pods
 	kubernetesChanges = time.Minute     // objects are changed, and the pods are as asked for
 	kubernetesSteps   = time.Minute     // more for a procedure, whose steps restart the control plane and wait for it
+	kubernetesStall   = 2 * time.Second // a longer stall of this machine may cost a leader its lease
 )
 
 // startKubernetes starts a control plane on the cluster.
@@ -83,7 +84,6 @@ func (d *drill) recordNodesAfter(ctx context.Context, tried harness.TrialRecord)
 
 // recordNodes waits for the nodes, and reports whether they have no problem.
 func (d *drill) recordNodes(ctx context.Context, afterReboot bool) bool {
-	began := d.recorder.Now()
 	view := d.site.Provider.AwaitNodes(ctx, d.living(ctx))
 	if view == nil {
 		return true
@@ -91,7 +91,7 @@ func (d *drill) recordNodes(ctx context.Context, afterReboot bool) bool {
 	view.AfterReboot = afterReboot
 	if view.Works() {
 		d.recorder.Say(harness.KubernetesEvent, "", "API servers, controllers and nodes work")
-	} else if late := d.machine.LateSince(began); late > time.Second {
+	} else if late := d.machine.LateSince(d.recorder.Now() - time.Minute); late > kubernetesStall {
 		view.Unsettled = fmt.Sprintf("this machine stalled for %.1f s", late.Seconds())
 	}
 	d.recorder.AddNodes(*view)

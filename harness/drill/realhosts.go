@@ -102,7 +102,10 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	return err
 }
 
-// onRealNodes refuses the options that real nodes cannot have.
+// rateOnNodes is the default of writes per second beside Kubernetes' own. It leaves two cores time for three control planes.
+const rateOnNodes = 40
+
+// onRealNodes adapts the plan to real nodes, and refuses the options that they cannot have.
 func (p *plan) onRealNodes(o Options) error {
 	hasManager := func(m layout.Member) bool { return m.Components[programs.ControllerManager] != "" }
 	switch {
@@ -113,7 +116,7 @@ func (p *plan) onRealNodes(o Options) error {
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0])
 	}
-	p.layout.Kubernetes.ManagerArgs = o.ControllerManagerArgs
+	p.layout.Kubernetes.ManagerArgs, p.traffic.Rate = o.ControllerManagerArgs, min(p.traffic.Rate, rateOnNodes)
 	return nil
 }
 

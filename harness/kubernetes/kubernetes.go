@@ -71,7 +71,7 @@ func (k *Kubernetes) begin(ctx context.Context) error {
 func (k *Kubernetes) clients() (err error) {
 	k.observers, err = kubeobserve.New(kubeobserve.Config{
 		Client: k.config(), AuditLog: k.auditLog, Prefix: harness.KubernetesPrefix, Workers: []string{"node-1", "node-2"},
-		Endpoints: k.Endpoints, TLS: k.TLS, Now: k.Now, Say: k.Say, Broke: k.Broke,
+		Pause: 250 * time.Millisecond, Endpoints: k.Endpoints, TLS: k.TLS, Now: k.Now, Say: k.Say, Broke: k.Broke,
 	})
 	return err
 }

@@ -1,6 +1,7 @@
 package kubeobserve
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -49,25 +50,44 @@ func (s *APIServer) Close() { utilnet.CloseIdleConnectionsFor(s.http.Transport) 
 
 var failedCheck = regexp.MustCompile(`(?m)^\[-\](\S+) failed`)
 
-// Ready returns an error unless /readyz succeeds.
-func (s *APIServer) Ready(ctx context.Context) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+"/readyz", nil)
+func (s *APIServer) get(ctx context.Context, path string) (status int, body []byte, err error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+path, nil)
 	if err != nil {
-		return err
+		return 0, nil, err
 	}
 	response, err := s.http.Do(request)
 	if err != nil {
-		return fmt.Errorf("does not answer: %w", errors.Unwrap(err))
+		return 0, nil, fmt.Errorf("does not answer: %w", errors.Unwrap(err))
 	}
 	defer response.Body.Close()
-	if response.StatusCode == http.StatusOK {
-		return nil
+	body, err = io.ReadAll(io.LimitReader(response.Body, 1<<16))
+	return response.StatusCode, body, err
+}
+
+// SharesKeysWith returns an error unless both verify the tokens of service accounts with the same keys.
+func (s *APIServer) SharesKeysWith(ctx context.Context, other *APIServer) error {
+	const keys = "/openid/v1/jwks"
+	_, ours, err := s.get(ctx, keys)
+	if err != nil {
+		return err
 	}
-	body, _ := io.ReadAll(io.LimitReader(response.Body, 1<<16)) // the status says enough
+	_, theirs, err := other.get(ctx, keys)
+	if err == nil && !bytes.Equal(ours, theirs) {
+		return errors.New("has another sa.pub than the first node, so it refuses the tokens of service accounts")
+	}
+	return err
+}
+
+// Ready returns an error unless /readyz succeeds.
+func (s *APIServer) Ready(ctx context.Context) error {
+	status, body, err := s.get(ctx, "/readyz")
+	if err != nil || status == http.StatusOK {
+		return err
+	}
 	if failed := failedCheck.FindSubmatch(body); failed != nil {
 		return fmt.Errorf("is not ready: its check %s fails", failed[1])
 	}
-	return fmt.Errorf("is not ready: %s", response.Status)
+	return fmt.Errorf("is not ready: %s", http.StatusText(status))
 }
 
 // WritesTo returns an error unless a new object arrives below a prefix of this etcd.
@@ -118,6 +138,22 @@ func (s *APIServer) NodeReady(ctx context.Context, name string, since time.Time)
 		}
 	}
 	return errors.New("has no status")
+}
+
+// ContainerReady returns an error unless a container of a Pod in kube-system has passed its probes. Otherwise its kubelet
+// kills it some minutes later.
+func (s *APIServer) ContainerReady(ctx context.Context, pod, id string) error {
+	object, err := s.objects.Resource(kindOf("pod").resource).Namespace("kube-system").Get(ctx, pod, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("does not report its Pod %s: %w", pod, err)
+	}
+	statuses, _, _ := unstructured.NestedSlice(object.Object, "status", "containerStatuses")
+	for _, one := range statuses {
+		if c, _ := one.(map[string]any); c["ready"] == true && c["containerID"] == "containerd://"+id {
+			return nil
+		}
+	}
+	return fmt.Errorf("has the Pod %s, which does not pass its probes", pod)
 }
 
 // Schedules creates a Deployment unless it exists, and returns an error until its pod has a node.

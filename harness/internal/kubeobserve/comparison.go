@@ -35,14 +35,11 @@ type compared struct {
 	rec   harness.InformerRecord
 }
 
-// compareEvery is the pause between comparisons, and so the error of what is measured.
-const compareEvery = 250 * time.Millisecond
-
 // run compares until ctx ends.
-func (c *comparison) run(ctx context.Context) {
+func (c *comparison) run(ctx context.Context, pause time.Duration) {
 	for ctx.Err() == nil {
 		c.once(ctx)
-		_ = wait.For(ctx, compareEvery)
+		_ = wait.For(ctx, pause)
 	}
 }
 

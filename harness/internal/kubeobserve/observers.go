@@ -30,6 +30,9 @@ type Config struct {
 	AuditLog func(context.Context) ([]byte, error)
 	Prefix   string   // of the cluster's keys in etcd
 	Workers  []string // the names of the simulated nodes
+	// Pause is between comparisons of the informers with etcd, and so the error of their figures. The probe writes five
+	// times as often.
+	Pause time.Duration
 
 	Endpoints []string    // etcd's, as host:port
 	TLS       *tls.Config // nil: etcd does not use TLS
@@ -123,8 +126,8 @@ func (o *Observers) Start(ctx context.Context) error {
 	}}
 	o.ControllersRun(true)
 	o.watch(o.kubelets.run)
-	o.watch(o.probe.run)
-	o.watch(o.comparison.run)
+	o.watch(func(ctx context.Context) { o.probe.run(ctx, o.config.Pause/5) })
+	o.watch(func(ctx context.Context) { o.comparison.run(ctx, o.config.Pause) })
 	if err := o.objects.create(ctx); err != nil {
 		return err
 	}

@@ -28,7 +28,6 @@ type probe struct {
 
 const (
 	probeName    = "firedrill-probe"
-	probeEvery   = 50 * time.Millisecond
 	probeTimeout = time.Second
 )
 
@@ -45,9 +44,9 @@ func (p *probe) create(ctx context.Context) error {
 }
 
 // run writes until ctx ends.
-func (p *probe) run(ctx context.Context) {
+func (p *probe) run(ctx context.Context, every time.Duration) {
 	n := 0
-	wait.Repeat(ctx, probeEvery, func(ctx context.Context) {
+	wait.Repeat(ctx, every, func(ctx context.Context) {
 		n++
 		once, cancel := context.WithTimeout(ctx, probeTimeout)
 		_, err := p.client.Patch(once, probeName, types.MergePatchType, fmt.Appendf(nil, `{"data":{"n":"%d"}}`, n), metav1.PatchOptions{})

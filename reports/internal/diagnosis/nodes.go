@@ -77,7 +77,7 @@ func nodeNotReady(d *drill) *mistake {
 	}
 	return &mistake{
 		text:   fmt.Sprintf("%s the node %s %s.", when, n.Host, n.Node),
-		remedy: "Its kubelet must reach an API server by /etc/kubernetes/kubelet.conf. It registers the node only when it starts.",
+		remedy: "Check the address in kubelet.conf and in the manifests' probes. A kubelet registers its node only when it starts.",
 		line:   d.changerOf(n.Host, "kubelet.conf"),
 	}
 }

@@ -19,6 +19,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
+const crictl = "/usr/bin/crictl"
+
 // container is one run of etcd under containerd.
 type container struct {
 	id         string
@@ -45,7 +47,7 @@ type containerStatus struct {
 
 func (c *container) status(ctx context.Context) (containerStatus, error) {
 	var printed struct{ Status containerStatus }
-	text, err := exec.CommandContext(ctx, "/usr/bin/crictl", "inspect", "--quiet", c.id).Output()
+	text, err := exec.CommandContext(ctx, crictl, "inspect", "--quiet", c.id).Output()
 	if err == nil {
 		err = json.Unmarshal(text, &printed)
 	}

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -40,8 +41,12 @@ func (w *Watcher) answer(ctx context.Context, conn net.Conn) {
 		return
 	}
 	c.pid = r.PID
+	if !w.recordStart(c, began) {
+		c.closePorts()
+		_ = syscall.Kill(c.pid, syscall.SIGKILL) // it is still runc's own process
+		return
+	}
 	go c.followLog(ctx, w.log)
-	w.recordStart(c, began)
 	_ = out.Encode(r) // without the answer containerd removes the container, which is an exit
 }
 
@@ -90,14 +95,19 @@ func (w *Watcher) prepare(r *runc.Report) (*container, harness.EtcdStart) {
 	return c, began
 }
 
-func (w *Watcher) recordStart(c *container, began harness.EtcdStart) {
+// recordStart reports whether etcd may start. A hold may have begun while runc created its container.
+func (w *Watcher) recordStart(c *container, began harness.EtcdStart) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	if w.hold != nil {
+		return false
+	}
 	w.running, w.asked = append(w.running, c), false
 	w.History.Record(func(st *harness.EtcdState) {
 		w.describe(st)
 		st.Starts++
 	}, &harness.HostEvent{Kind: harness.EtcdStarted, Text: fmt.Sprintf("pid %d", c.pid), Start: &began})
+	return true
 }
 
 // recordExit is called with mu held.

@@ -3,12 +3,14 @@
 package kubelet
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"os/exec"
 	"slices"
 	"sync"
 	"syscall"
@@ -35,6 +37,7 @@ type Watcher struct {
 	declared    declared
 	changed     time.Time         // when the manifests last declared another etcd
 	invocations map[string]string // of the units; "": it does not run
+	images      map[string]bool   // whether the node has each that etcd's manifest has named
 	hold        *hold             // nil: etcd may start
 	asked       bool              // the next start is neither a restart nor follows a boot
 	data        supervised.Data
@@ -108,6 +111,9 @@ func (w *Watcher) look() {
 	if w.hold != nil && w.isReleased() {
 		w.hold, w.asked = nil, true
 	}
+	if w.hold == nil && w.declared.pod != nil {
+		_ = os.Remove(realhost.DormantPath) // only a new node has it
+	}
 	w.History.Update(w.describe, nil)
 }
 
@@ -119,6 +125,23 @@ func (w *Watcher) readManifests() {
 	was := w.wanted()
 	if w.declared = declaredBy(manifestFiles(w.config.ManifestDir)); w.wanted() != was {
 		w.changed, w.asked = time.Now(), true
+	}
+	if pod := w.declared.pod; pod != nil {
+		w.checkImage(pod.Images[pod.Container])
+	}
+}
+
+// checkImage reports an image that the kubelet would have to pull, because no drill can tell how that etcd behaves.
+func (w *Watcher) checkImage(name string) {
+	if len(w.images) == 0 {
+		w.images = map[string]bool{name: true} // the drill imports the first
+	}
+	if _, known := w.images[name]; known {
+		return
+	}
+	said, _ := exec.Command(crictl, "inspecti", "--quiet", "--", name).CombinedOutput() // it also fails while containerd is stopped
+	if w.images[name] = !bytes.Contains(said, []byte("no such image")); !w.images[name] {
+		w.History.Record(nil, &harness.HostEvent{Kind: harness.EtcdUnobserved, Text: "a drill has no registry, and the node lacks the image " + name})
 	}
 }
 
@@ -155,6 +178,9 @@ const replaceTimeout = time.Minute
 func (w *Watcher) describe(st *harness.EtcdState) {
 	is := situation{node: w.config.Node, declared: w.declared, held: w.hold != nil, etcdRuns: len(w.running) > 0}
 	is.unitRuns = func(name string) bool { return w.invocations[name] != "" }
+	if pod := w.declared.pod; pod != nil && !w.images[pod.Images[pod.Container]] {
+		is.declared.pod = nil // nobody must wait for it
+	}
 	is.describe(st)
 	st.PID, st.Paused, st.Outdated = 0, false, false
 	if len(w.running) > 0 {

@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"path"
+	"slices"
+	"strings"
 
 	specs "github.com/opencontainers/runtime-spec/specs-go"
 	"golang.org/x/sys/unix"
@@ -100,10 +102,23 @@ func (b *bundle) hostPaths() (mounts []staticpod.Mount) {
 
 // observeAPIServer has kube-apiserver log the deletions of pods, and leave etcd's history to the drill's checks.
 func (b *bundle) observeAPIServer() error {
+	if b.lacksFileOf("--audit-policy-file=") {
+		return nil // it must fail, as it would without our flags
+	}
 	dir := path.Dir(realhost.AuditLog)
 	policy := dir + "/audit.yaml"
 	b.bind(dir, dir, "rw")
 	b.Process.Args = append(b.Process.Args, "--audit-policy-file="+policy, "--audit-log-path="+realhost.AuditLog,
 		"--audit-log-format=json", "--audit-log-mode=blocking", "--etcd-compaction-interval=0")
 	return errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(policy, []byte(apiserverconfig.AuditPolicy), 0o644))
+}
+
+// lacksFileOf reports whether the process has a flag, and cannot see the file that it names.
+func (b *bundle) lacksFileOf(flag string) bool {
+	return slices.ContainsFunc(b.Process.Args, func(arg string) bool {
+		inside, given := strings.CutPrefix(arg, flag)
+		file, _ := staticpod.Pod{Mounts: b.hostPaths()}.OnHost(inside)
+		_, err := os.Stat(file)
+		return given && err != nil
+	})
 }

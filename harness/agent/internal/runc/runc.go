@@ -55,7 +55,8 @@ func run(args []string) error {
 		// Docker's seccomp profile denies pivot_root and keyctl.
 		return create(slices.Insert(args, at+1, "--no-pivot", "--no-new-keyring"))
 	}
-	if id := valueOf("kill", args); id != "" {
+	// With --all containerd cleans up after an exit, for which the agent may be waiting.
+	if id := valueOf("kill", args); id != "" && id != "--all" {
 		if agent, err := net.Dial("unix", Socket); err == nil {
 			_ = (&Report{ID: id}).exchange(agent) // the signal matters more
 		}

@@ -124,7 +124,7 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (
 	args := []string{sshUser, m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript
 	if m.Components != nil {
-		script += fmt.Sprintf("pause=%s programs=%s\n", podimage.Pause, realhost.ControlPlaneDir) + nodeScript
+		script += fmt.Sprintf("pause=%s programs=%s dormant=%s\n", podimage.Pause, realhost.ControlPlaneDir, realhost.DormantPath) + nodeScript
 	} else if m.Manifest != "" {
 		script += kubeletScript
 	}

@@ -1,5 +1,5 @@
 # node.sh follows firstboot.sh on a real node. It configures containerd and the kubelet's unit, which stays disabled.
-: "${pause:?}" "${programs:?}"
+: "${pause:?}" "${programs:?}" "${dormant:?}"
 mkdir -p /etc/containerd /etc/cni/net.d /usr/lib/systemd/system/containerd.service.d /var/cache/containerd
 
 # A disk that can fail covers /var/lib, and cannot carry an overlay.
@@ -27,7 +27,33 @@ echo '{"cniVersion": "1.0.0", "name": "none", "plugins": [{"type": "loopback"}]}
 # kubeadm's preflight asks for this setting, which belongs to the node's own network namespace.
 echo 'w /proc/sys/net/ipv4/ip_forward - - - - 1' >/usr/lib/tmpfiles.d/kubernetes.conf
 
-cat >/usr/lib/systemd/system/kubelet.service <<'END'
+# These settings outlast a kubeadm that rewrites config.yaml.
+mkdir -p "$programs/kubelet.conf.d"
+cat >"$programs/kubelet.conf.d/99-drill.conf" <<END
+# A node has no cgroup controllers, and shares the disk and the memory of its machine.
+apiVersion: kubelet.config.k8s.io/v1beta1
+kind: KubeletConfiguration
+featureGates: {KubeletInUserNamespace: true}
+cgroupDriver: cgroupfs
+cgroupsPerQOS: false
+enforceNodeAllocatable: [none]
+failSwapOn: false
+localStorageCapacityIsolation: false
+evictionHard: {memory.available: "0%"}
+imageGCHighThresholdPercent: 100
+# There is no kube-proxy, and the drill compares the firewall.
+makeIPTablesUtilChains: false
+END
+
+install -D /dev/null "$dormant"
+cat >"$programs/kubelet" <<END
+#!/bin/sh
+[ ! -e $dormant ] || echo "This node is new. It runs Pods once etcd's manifest is touched, its data are restored, or this unit is restarted."
+while [ -e $dormant ]; do sleep 0.2; done
+exec /usr/bin/kubelet "\$@"
+END
+
+cat >/usr/lib/systemd/system/kubelet.service <<END
 [Unit]
 Description=kubelet
 After=containerd.service
@@ -36,8 +62,9 @@ StartLimitIntervalSec=0
 [Service]
 EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
 EnvironmentFile=-/etc/default/kubelet
-ExecStart=/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf \
-    --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf $KUBELET_KUBEADM_ARGS $KUBELET_EXTRA_ARGS
+ExecStart=$programs/kubelet --config=/var/lib/kubelet/config.yaml --config-dir=$programs/kubelet.conf.d --kubeconfig=/etc/kubernetes/kubelet.conf \
+    --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \$KUBELET_KUBEADM_ARGS \$KUBELET_EXTRA_ARGS
+ExecStopPost=/bin/rm -f $dormant
 Restart=always
 RestartSec=10
 
@@ -56,4 +83,4 @@ case "\$* " in
 esac
 exec $programs/kubeadm "\$@"
 END
-chmod 755 /usr/local/sbin/runc /usr/bin/kubeadm
+chmod 755 /usr/local/sbin/runc /usr/bin/kubeadm "$programs/kubelet"

@@ -59,7 +59,7 @@ func (p *Provider) await(ctx context.Context, hosts []harness.Host, kubeconfig s
 		w.nodes = append(w.nodes, n)
 	}
 	var view harness.NodesView
-	err = wait.Until(ctx, time.Second, "Kubernetes works on the nodes", func(ctx context.Context) (bool, string) {
+	err = wait.Until(ctx, 2*time.Second, "Kubernetes works on the nodes", func(ctx context.Context) (bool, string) {
 		now := w.look(ctx)
 		if ctx.Err() != nil {
 			return false, ""
@@ -91,7 +91,10 @@ func (w *watch) look(ctx context.Context) harness.NodesView {
 	}
 	api, deployment := w.nodes[working].api, fmt.Sprint("firedrill-", w.began.UnixMilli())
 	for i, n := range w.nodes {
-		view.Nodes[i].Node = textOf(api.NodeReady(ctx, n.name, w.began))
+		view.Nodes[i].Node = textOf(n.tryKubelet(ctx, api, w.began))
+		if i > working && view.Nodes[i].APIServer == "" {
+			view.Nodes[i].APIServer = textOf(n.api.SharesKeysWith(ctx, api))
+		}
 	}
 	if view.Deployment = textOf(api.Schedules(ctx, deployment)); view.Works() {
 		_ = api.Undeploy(ctx, deployment) // it has done its work

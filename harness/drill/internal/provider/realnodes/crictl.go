@@ -17,6 +17,7 @@ import (
 type container struct {
 	ID, State string
 	CreatedAt int64 `json:",string"` // nanoseconds since 1970
+	Labels    map[string]string
 	Metadata  struct{ Name string }
 }
 

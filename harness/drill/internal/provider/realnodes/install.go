@@ -21,7 +21,7 @@ type shared struct {
 	images  []byte            // an archive
 }
 
-// Certify has kubeadm set a node up. The kubelet of a node that replaces a lost one starts at once.
+// Certify has kubeadm set a node up. Its kubelet stays dormant until etcd may start.
 func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err := p.Provider.Certify(ctx, h); err != nil {
 		return err
@@ -42,10 +42,13 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err := runPhases(ctx, h, phases...); err != nil {
 		return err
 	}
-	if err := p.installKubeconfig(ctx, h, adminConf); err != nil || !p.site.Recorder.Marked(harness.Provisioned) {
+	if err := p.installKubeconfig(ctx, h, adminConf); err != nil {
 		return err
 	}
-	return startKubelet(ctx, h)
+	if _, err := run(ctx, h, "systemctl enable --no-reload kubelet"); err != nil {
+		return err
+	}
+	return runPhases(ctx, h, "kubelet-start")
 }
 
 // share gives a node kubeadm's configuration, the shared keys and the images.
@@ -109,21 +112,6 @@ func (p *Provider) installKubeconfig(ctx context.Context, h harness.Host, file s
 		install -d -o "$user" "$dir" && install -o "$user" -m 600 %s "$dir/config" || exit
 	done`, words.Quote(p.layout.SSHUser), file))
 	return err
-}
-
-func startKubelet(ctx context.Context, h harness.Host) error {
-	if _, err := run(ctx, h, "systemctl enable --no-reload kubelet"); err != nil {
-		return err
-	}
-	return runPhases(ctx, h, "kubelet-start")
-}
-
-// StartFounders starts the kubelets only now, so that no API server has failed for want of etcd.
-func (p *Provider) StartFounders(ctx context.Context, founders []string, start func(context.Context, string) error) error {
-	if err := p.Provider.StartFounders(ctx, founders, start); err != nil {
-		return err
-	}
-	return p.site.Hosts.Everywhere(ctx, startKubelet)
 }
 
 // Journal returns the kubelet's last errors about etcd's Pod, or else its last lines.

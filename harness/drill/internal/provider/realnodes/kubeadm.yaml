@@ -19,18 +19,3 @@ etcd:
     dataDir: {{json .DataDir}}
     serverCertSANs: {{json .EtcdNames}}
     peerCertSANs: {{json .EtcdNames}}
----
-# A node has no cgroup controllers, and shares the disk and the memory of its machine.
-# See kubernetes.io/docs/tasks/administer-cluster/kubelet-in-userns.
-apiVersion: kubelet.config.k8s.io/v1beta1
-kind: KubeletConfiguration
-featureGates: {KubeletInUserNamespace: true}
-cgroupDriver: cgroupfs
-cgroupsPerQOS: false
-enforceNodeAllocatable: [none]
-failSwapOn: false
-localStorageCapacityIsolation: false
-evictionHard: {memory.available: "0%"}
-imageGCHighThresholdPercent: 100
-# There is no kube-proxy, and the drill compares the firewall.
-makeIPTablesUtilChains: false

@@ -1,6 +1,7 @@
 package realnodes
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/kubeobserve"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // node is a host during one wait for Kubernetes.
@@ -21,6 +23,8 @@ type node struct {
 	api    *kubeobserve.APIServer // nil: see apiErr
 	apiErr error
 
+	running   []container          // of the control plane, at the last look
+	connects  bool                 // the controllers' kubeconfigs were seen to work
 	active    time.Time            // when a container last started, or waited for its restart
 	able      map[string]time.Time // since when each program has had etcd, or its API server
 	failures  map[string]int       // of each program's containers that were created since then
@@ -61,6 +65,11 @@ func (n *node) close() {
 func (n *node) look(ctx context.Context, etcd clientv3.KV, prefix string) harness.NodeView {
 	view := harness.NodeView{Host: n.host.Name(), APIServer: textOf(n.tryAPIServer(ctx, etcd, prefix))}
 	containers, _ := listContainers(ctx, n.host) // without containerd no program is kept running
+	if view.APIServer == "" && !n.connects {
+		view.Kubeconfig = textOf(n.tryKubeconfigs(ctx))
+		n.connects = view.Kubeconfig == ""
+	}
+	n.running = nil
 	for _, program := range layout.Components {
 		if view.APIServer == "" && n.able[program].IsZero() {
 			n.able[program] = time.Now()
@@ -82,6 +91,30 @@ func (n *node) tryAPIServer(ctx context.Context, etcd clientv3.KV, prefix string
 	return n.api.WritesTo(ctx, etcd, prefix)
 }
 
+// tryKubeconfigs connects as the controllers do, because one that is not the leader shows no fault.
+func (n *node) tryKubeconfigs(ctx context.Context) error {
+	for _, file := range []string{"/etc/kubernetes/controller-manager.conf", "/etc/kubernetes/scheduler.conf"} {
+		out, err := n.host.Run(ctx, "kubectl --request-timeout=5s get --raw /api --kubeconfig "+file)
+		if err != nil || out.ExitCode != 0 {
+			return fmt.Errorf("%s does not work: %s", file, cmp.Or(textOf(err), words.LastLine(out.Stderr)))
+		}
+	}
+	return nil
+}
+
+// tryKubelet returns an error unless the node and the containers of its control plane are Ready.
+func (n *node) tryKubelet(ctx context.Context, api *kubeobserve.APIServer, since time.Time) error {
+	if err := api.NodeReady(ctx, n.name, since); err != nil {
+		return err
+	}
+	for _, c := range n.running {
+		if err := api.ContainerReady(ctx, c.Labels["io.kubernetes.pod.name"], c.ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // minUptime is how long a container must have run, because one with a wrong flag runs for a moment too.
 const minUptime = 3 * time.Second
 
@@ -95,6 +128,7 @@ func (n *node) follow(ctx context.Context, program string, containers []containe
 	c := containers[at]
 	created := time.Unix(0, c.CreatedAt)
 	if c.State == "CONTAINER_RUNNING" && time.Since(created) > minUptime {
+		n.running = append(n.running, c)
 		return nil
 	}
 	n.active = time.Now()

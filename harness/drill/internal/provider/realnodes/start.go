@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -54,7 +56,7 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	}
 	o, err := kubeobserve.New(kubeobserve.Config{
 		Client: admin, AuditLog: p.auditLog, Prefix: p.layout.Kubernetes.Prefix, Workers: []string{"simulated-1", "simulated-2"},
-		Endpoints: c.Endpoints, TLS: c.TLS, Now: c.Now, Say: c.Say, Broke: c.Broke,
+		Pause: time.Second, Endpoints: c.Endpoints, TLS: c.TLS, Now: c.Now, Say: c.Say, Broke: c.Broke,
 	})
 	if err != nil {
 		return nil, err
@@ -71,9 +73,12 @@ func (p *Provider) finishInit(ctx context.Context) error {
 	hosts := p.site.Hosts.Present()
 	// admin.conf gets its rights in the first phase below.
 	view := p.await(ctx, hosts, "/etc/kubernetes/super-admin.conf")
+	if ctx.Err() != nil {
+		return fmt.Errorf("wait for the nodes: %w; last seen: %+v", context.Cause(ctx), view.Nodes)
+	}
 	for _, c := range check.OfNodes() {
 		if result := c.Judge(&harness.Evidence{Nodes: []harness.NodesView{*view}}); !view.Works() && result.Verdict != harness.Held {
-			return hint.Add(errors.Join(errors.New(result.Detail), ctx.Err()),
+			return hint.Add(errors.New(result.Detail),
 				"the manifests of --cluster %s must suit Kubernetes %s, and the cluster must have the files that they name", p.layout.Name, p.shared.version)
 		}
 	}

@@ -88,6 +88,9 @@ var messages = []message{
 
 // In returns the thing that a line of output calls missing. Scope.Confirm decides whether that is a lack.
 func In(line string) (l harness.Lack, ok bool) {
+	if strings.Contains(line, "could not fetch a Kubernetes version") {
+		return l, false // kubeadm takes its own instead
+	}
 	for _, m := range messages {
 		if !strings.Contains(line, m.marker) {
 			continue

@@ -1,0 +1,32 @@
+package scenarios_test
+
+import . "github.com/onsi/ginkgo/v2"
+
+const oneNode = "--members 1 --on each"
+
+// nodeDrills run with --cluster kubeadm --kubernetes. The first is in CI.
+var nodeDrills = []realDrill{
+	{name: "restore of one node", scenario: "quorum-lost", runbook: "nodes-restore.sh", flags: oneNode},
+	{name: "two nodes join again", scenario: "quorum-lost", runbook: "nodes-rejoin.md"},
+	{name: "new address of a node", scenario: "addresses-changed", runbook: "nodes-new-addresses.sh", flags: oneNode},
+	{name: "full disk of a node", scenario: "disk-full", runbook: "nodes-free-disk-space.sh", flags: oneNode},
+
+	{name: "wrong port for etcd", scenario: "quorum-lost", runbook: "nodes-wrong-etcd-port.sh", flags: oneNode, catches: "api-servers-ready", says: "127.0.0.1:12379"},
+	{name: "wrong flag of the scheduler", scenario: "quorum-lost", runbook: "nodes-wrong-scheduler-flag.sh", flags: oneNode, catches: "controllers-act", says: "unknown flag"},
+	{name: "wrong port for the kubelet", scenario: "quorum-lost", runbook: "nodes-wrong-kubelet-port.sh", flags: oneNode, catches: "nodes-ready", says: "no heartbeat"},
+	{name: "key of the API server removed", scenario: "quorum-lost", runbook: "nodes-removes-key.sh", flags: oneNode, catches: "kubernetes-survives-reboot", says: "sa.pub"},
+}
+
+var _ = Describe("on real nodes", func() {
+	for i, c := range nodeDrills {
+		c.cluster, c.flags = "kubeadm", c.flags+" --kubernetes"
+		tier := "more-nodes"
+		if i == 0 {
+			tier = "first-node"
+		}
+		It(c.name+": "+c.scenario, Label("control-plane", tier), Serial, func(ctx SpecContext) {
+			needKubernetes()
+			c.run(ctx)
+		}, SpecTimeout(4*specDeadline))
+	}
+})
