@@ -47,7 +47,7 @@ const (
 var shared = []string{"ours/harness/hint", "ours/harness/words", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // realHosts are the packages that describe real hosts.
-var realHosts = []string{"ours/harness/internal/etcdstart", "ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/realhost", "ours/harness/internal/staticpod", "ours/harness/internal/supervisor"}
+var realHosts = []string{"ours/harness/internal/etcdstart", "ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/podimage", "ours/harness/internal/realhost", "ours/harness/internal/staticpod", "ours/harness/internal/supervisor"}
 
 var borders = []border{
 	{
@@ -191,7 +191,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/cluster", "ours/harness/internal/optional", "ours/harness/internal/pace", "ours/harness/internal/realstep", "ours/harness/internal/settings"}, realHosts...), never: []string{"ours/..."}, deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/cluster", "ours/harness/internal/kubeobserve", "ours/harness/internal/optional", "ours/harness/internal/pace", "ours/harness/internal/realstep", "ours/harness/internal/settings"}, realHosts...), never: []string{"ours/..."}, deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

@@ -38,6 +38,7 @@ const (
 	LacksPythonModule  LackKind = "python-module"
 	LacksAnsibleModule LackKind = "ansible-module" // or a collection, a plugin or a role of one
 	LacksUnit          LackKind = "unit"           // of systemd
+	LacksObject        LackKind = "object"         // of Kubernetes, on real nodes
 	LacksNetwork       LackKind = "network"        // a name or an address outside the drill
 	LacksPrivilege     LackKind = "privilege"      // the name is a program that cannot do its work in a container
 	LacksFile          LackKind = "file"           // the user has it, and the drill did not copy it

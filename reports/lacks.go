@@ -65,6 +65,8 @@ func (l Lack) text() string {
 		return fmt.Sprintf("The drill has no Python module %s on %s.", l.Name, where)
 	case harness.LacksAnsibleModule:
 		return fmt.Sprintf("The drill's Ansible has no %s.", l.Name)
+	case harness.LacksObject:
+		return fmt.Sprintf("The drill's Kubernetes has no %s.", l.Name)
 	case harness.LacksNetwork:
 		return fmt.Sprintf("The drill has no way from %s to %s.", where, l.Name)
 	case harness.LacksPrivilege:
@@ -96,6 +98,8 @@ func (l Lack) remedy() string {
 	switch l.Kind {
 	case harness.LacksAnsibleModule:
 		return "If the name is right, install its collection or the package ansible in " + image + "."
+	case harness.LacksObject:
+		return "If your cluster has it, " + skip + "."
 	case harness.LacksUnit:
 		return "If your nodes have this unit, add it in " + image + "."
 	case harness.LacksNetwork:

@@ -27,7 +27,7 @@ func (d *drill) startKubernetes(ctx context.Context) error {
 		return err
 	}
 	say := func(format string, args ...any) { d.recorder.Say(harness.KubernetesEvent, "", format, args...) }
-	d.kubernetes, err = d.site.Provider.StartKubernetes(ctx, kubernetes.Config{
+	d.kubernetes, err = d.site.Provider.ControlPlane().StartKubernetes(ctx, kubernetes.Config{
 		Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.Dir,
 		Endpoints: site.Endpoints(d.site.Hosts.Targets()), CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS,
 		Now: d.recorder.Now, Say: say, Broke: func(err error) { d.recorder.Broke("", err) },
@@ -60,7 +60,7 @@ func (d *drill) recordKubernetes(ctx context.Context) error {
 // awaitKubelets lets the last steps of a completed recovery take effect.
 func (d *drill) awaitKubelets(ctx context.Context) error {
 	if d.recorder.Evidence().Procedure.Completed {
-		d.site.Provider.AwaitKubelets(ctx, d.living(ctx))
+		d.site.Provider.ControlPlane().AwaitKubelets(ctx, d.living(ctx))
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (d *drill) recordNodesAfter(ctx context.Context, tried harness.TrialRecord)
 
 // recordNodes waits for the nodes, and reports whether they have no problem.
 func (d *drill) recordNodes(ctx context.Context, afterReboot bool) bool {
-	view := d.site.Provider.AwaitNodes(ctx, d.living(ctx))
+	view := d.site.Provider.ControlPlane().AwaitNodes(ctx, d.living(ctx))
 	if view == nil {
 		return true
 	}

@@ -43,12 +43,12 @@ func (d *drill) order(rt harness.Runtime) []part {
 		}
 	}
 	settling := []part{
-		{"wait for the kubelets", 0, d.awaitKubelets},
 		{"read the members' pace", paceDeadline, d.readPace},
 		{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle},
 	}
 	if d.opts.Kubernetes {
 		parts = slices.Insert(parts, 3, part{"start Kubernetes", kubernetesStarts, d.startKubernetes})
+		settling = slices.Insert(settling, 0, part{"wait for the kubelets", 0, d.awaitKubelets})
 		settling = append(settling, part{"see what Kubernetes makes of it", 0, d.recordKubernetes})
 	}
 	return slices.Concat(parts, settling, []part{

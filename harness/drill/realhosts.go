@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realhosts"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realnodes"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -142,11 +141,8 @@ func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ h
 
 // provider returns the provider of the plan's hosts.
 func (p *plan) provider(s *site.Site) site.Provider {
-	switch {
-	case p.layout == nil:
+	if p.layout == nil {
 		return plain.New(s)
-	case p.layout.Kubernetes != nil:
-		return realnodes.New(s, p.layout)
 	}
 	return realhosts.New(s, p.layout)
 }

@@ -40,14 +40,14 @@ func Start(ctx context.Context, c Config) (*Kubernetes, error) {
 }
 
 func (k *Kubernetes) begin(ctx context.Context) error {
-	if err := k.clients(); err != nil {
-		return err
-	}
 	version, err := exec.CommandContext(ctx, filepath.Join(k.Programs, programs.APIServer), "--version").Output()
 	if err != nil {
 		return fmt.Errorf("ask %s for its version: %w", programs.APIServer, err)
 	}
 	k.version = strings.TrimPrefix(strings.TrimSpace(string(version)), "Kubernetes ")
+	if err := k.clients(); err != nil {
+		return err
+	}
 	if err := k.writeFiles(); err != nil {
 		return err
 	}
@@ -70,7 +70,8 @@ func (k *Kubernetes) begin(ctx context.Context) error {
 // clients makes the clients, which ask nothing yet.
 func (k *Kubernetes) clients() (err error) {
 	k.observers, err = kubeobserve.New(kubeobserve.Config{
-		Client: k.config(), AuditLog: k.auditLog, Prefix: harness.KubernetesPrefix, Workers: []string{"node-1", "node-2"},
+		Version: k.version,
+		Client:  k.config(), AuditLog: k.auditLog, Prefix: harness.KubernetesPrefix, Workers: []string{"node-1", "node-2"},
 		Pause: 250 * time.Millisecond, Endpoints: k.Endpoints, TLS: k.TLS, Now: k.Now, Say: k.Say, Broke: k.Broke,
 	})
 	return err
@@ -147,7 +148,6 @@ func (k *Kubernetes) Settle(ctx context.Context) { k.observers.Settle(ctx) }
 // Record ends the observers, and returns their observations since the strike.
 func (k *Kubernetes) Record(ctx context.Context) *harness.KubernetesRecord {
 	r := k.observers.Record(ctx)
-	r.Version = k.version
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, e := range k.events {

@@ -3,4 +3,4 @@ ARG BASE
 FROM $BASE
 USER root
 COPY common.sh /setup/
-RUN sh /setup/common.sh containerd runc && rm -r /setup
+RUN sh /setup/common.sh containerd runc containernetworking-plugins && rm -r /setup

@@ -25,7 +25,8 @@ import (
 
 // Config describes a cluster to its observers.
 type Config struct {
-	Client *rest.Config // an administrator's
+	Version string       // for the record
+	Client  *rest.Config // an administrator's
 	// AuditLog returns the lines that all API servers have logged under apiserverconfig.AuditPolicy.
 	AuditLog func(context.Context) ([]byte, error)
 	Prefix   string   // of the cluster's keys in etcd
@@ -204,13 +205,13 @@ func (o *Observers) controllersAct(ctx context.Context) (bool, string) {
 // offset returns the offset of a moment by the wall clock.
 func (o *Observers) offset(at time.Time) time.Duration { return o.began + at.Sub(o.begun) }
 
-// Record ends the watch, and returns the observations since the strike, without Version and Components.
+// Record ends the watch, and returns the observations since the strike, without Components.
 func (o *Observers) Record(ctx context.Context) *harness.KubernetesRecord {
 	gaps := o.probe.since(o.struck) // before the probe ends, which is no gap
 	o.stop()
 	o.watching.Wait()
 	r := &harness.KubernetesRecord{
-		Gaps: gaps, ControllersBack: o.controllersBack, ReadyPods: len(o.ready),
+		Version: o.config.Version, Gaps: gaps, ControllersBack: o.controllersBack, ReadyPods: len(o.ready),
 		Changed: len(o.objects.told), Wrong: []harness.WrongObject{}, LeaderElection: o.election,
 	}
 	if r.Informers, r.EtcdBack = o.comparison.records(); r.EtcdBack < o.struck {

@@ -81,3 +81,21 @@ func nodeNotReady(d *drill) *mistake {
 		line:   d.changerOf(n.Host, "kubelet.conf"),
 	}
 }
+
+// missingInContainer matches the error of runc, which crictl quotes once more.
+var missingInContainer = regexp.MustCompile(`container process: exec: \\?"([^"\\]+)\\?": (executable file not found|stat )`)
+
+func notInImage(d *drill) *mistake {
+	if d.failure == nil {
+		return nil
+	}
+	found := missingInContainer.FindStringSubmatch(d.violated("procedure-completed").Detail) // the failure's own output is clipped
+	if found == nil {
+		return nil
+	}
+	return &mistake{
+		text:   fmt.Sprintf("The command runs in a container, and its image has no %s.", found[1]),
+		remedy: "Run it on the node. Recent images of etcd have only etcd's programs, and see only the paths that the Pod mounts.",
+		line:   d.failure.line,
+	}
+}

@@ -56,6 +56,7 @@ var table = []row{
 	{"firewall-rule-left", completed, "as-safe-as-before", firewallRuleLeft},
 	{"nothing-done", completed, broken + "faults-healed", nothingDone},
 	{"loop-input-read", anyStage, broken + "procedure-completed", loopInputRead},
+	{"not-in-image", anyStage, "procedure-completed", notInImage},
 	{"value-empty", anyStage, "procedure-completed", valueEmpty},
 
 	{"stop-failed", anyStage, broken + notLasting, stopFailed},

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
@@ -24,7 +23,7 @@ import (
 // answer answers the reports of one call of runc.
 func (w *Watcher) answer(ctx context.Context, conn net.Conn) {
 	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
-	var r runc.Report
+	var r supervised.RuncReport
 	if in.Decode(&r) != nil {
 		return
 	}
@@ -79,7 +78,7 @@ func (w *Watcher) awaitRelease(ctx context.Context) bool {
 }
 
 // prepare describes an etcd that is about to start, and sets the arguments and the variables that it must use.
-func (w *Watcher) prepare(r *runc.Report) (*container, harness.EtcdStart) {
+func (w *Watcher) prepare(r *supervised.RuncReport) (*container, harness.EtcdStart) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.declared = declaredBy(manifestFiles(w.config.ManifestDir)) // the files that the manifest names may have changed

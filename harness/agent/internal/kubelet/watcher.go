@@ -226,6 +226,9 @@ func (w *Watcher) StartEtcd(context.Context) error {
 	return nil
 }
 
+// gracePeriod is a Pod's default. etcd drains the API server's watches for 7 s at each of its client URLs.
+const gracePeriod = 30 * time.Second
+
 // StopEtcd holds etcd's Pod, and waits until etcd has ended. The manifest stays in place.
 func (w *Watcher) StopEtcd(ctx context.Context) error {
 	w.mu.Lock()
@@ -240,7 +243,7 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 		for _, c := range w.running { // a signal fails only if etcd has just ended
 			if !c.signalled {
 				c.signalled, _ = true, syscall.Kill(c.pid, syscall.SIGTERM)
-			} else if time.Since(began) > w.config.Grace {
+			} else if time.Since(began) > gracePeriod {
 				_ = syscall.Kill(c.pid, syscall.SIGKILL)
 			}
 		}

@@ -14,25 +14,14 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
 )
 
-// Socket is where the agent takes Reports, each as a line of JSON.
+// Socket is where the agent takes each supervised.RuncReport as a line of JSON.
 const Socket = realhost.RunDir + "/runc.sock"
 
 const program = "/usr/sbin/runc"
-
-// Report announces a signal to a container, or the creation of etcd's. The agent answers with the Report, whose Args and Env it
-// may have changed, or closes the connection to refuse it. A creation is reported again with the PID, before etcd runs.
-type Report struct {
-	ID        string
-	Args, Env []string // none: it gets a signal
-	Dir       string
-	Mounts    []staticpod.Mount
-	PID       int
-}
 
 // Main runs runc with the arguments that containerd gives it, and returns the exit status.
 func Main(args []string) int {
@@ -58,7 +47,7 @@ func run(args []string) error {
 	// With --all containerd cleans up after an exit, for which the agent may be waiting.
 	if id := valueOf("kill", args); id != "" && id != "--all" {
 		if agent, err := net.Dial("unix", Socket); err == nil {
-			_ = (&Report{ID: id}).exchange(agent) // the signal matters more
+			_ = exchange(agent, &supervised.RuncReport{ID: id}) // the signal matters more
 		}
 	}
 	return syscall.Exec(program, append([]string{"runc"}, args...), os.Environ())
@@ -80,7 +69,7 @@ func create(args []string) error {
 	b.fitToNode()
 	switch {
 	case !b.isOfKubelet():
-	case systemd.IsServer(b.Process.Args):
+	case supervised.IsServer(b.Process.Args):
 		return createEtcd(b, args)
 	case path.Base(b.Process.Args[0]) == "kube-apiserver":
 		if err := b.observeAPIServer(); err != nil {
@@ -96,8 +85,8 @@ func createEtcd(b *bundle, args []string) error {
 		return err
 	}
 	defer agent.Close()
-	r := Report{ID: args[len(args)-1], Args: b.Process.Args, Env: b.Process.Env, Dir: b.Process.Cwd, Mounts: b.hostPaths()}
-	if r.exchange(agent) != nil {
+	r := &supervised.RuncReport{ID: args[len(args)-1], Args: b.Process.Args, Env: b.Process.Env, Dir: b.Process.Cwd, Mounts: b.hostPaths()}
+	if exchange(agent, r) != nil {
 		return errors.New("the drill has stopped this etcd: it starts when its manifest is touched, or the kubelet is restarted")
 	}
 	b.Process.Args, b.Process.Env = r.Args, r.Env
@@ -111,11 +100,11 @@ func createEtcd(b *bundle, args []string) error {
 	if r.PID, err = strconv.Atoi(string(pid)); err != nil {
 		return err
 	}
-	return r.exchange(agent)
+	return exchange(agent, r)
 }
 
 // exchange replaces the report by the agent's answer.
-func (r *Report) exchange(agent net.Conn) error {
+func exchange(agent net.Conn, r *supervised.RuncReport) error {
 	if err := json.NewEncoder(agent).Encode(r); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package supervised
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 )
 
 // Forward may put a relay on the ports of an etcd that is about to start. It returns the arguments and the variables that
@@ -86,4 +88,13 @@ func (d *Data) Origin(walDir string, is harness.EtcdStart) harness.EtcdStart {
 	}
 	is.ClusterID, is.MemberID = log.ClusterID, log.MemberID
 	return is
+}
+
+// IsServer reports whether a command line starts an etcd server, or tries to.
+func IsServer(args []string) bool {
+	if !etcdstart.IsEtcd(args[0]) {
+		return false
+	}
+	_, err := etcdconfig.Read(etcdconfig.Process{Args: args, ReadFile: func(string) ([]byte, error) { return nil, nil }})
+	return !errors.Is(err, etcdconfig.ErrNoServer)
 }

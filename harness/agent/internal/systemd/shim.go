@@ -17,8 +17,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -38,7 +36,7 @@ func Shim(args []string) error {
 	const program = realhost.EtcdDir + "/etcd"
 	r := report{PID: os.Getpid(), Args: append([]string{program}, args...), Env: os.Environ()}
 	r.Dir, _ = os.Getwd()
-	if IsServer(r.Args) {
+	if supervised.IsServer(r.Args) {
 		_ = r.send()
 	}
 	if isFiredrill(program) { // it is etcd only under that name, and the unit may say etcd-v3.5.21
@@ -94,15 +92,6 @@ func (r *report) send() error {
 	return json.NewDecoder(conn).Decode(r)
 }
 
-// IsServer reports whether a command line starts an etcd server, or tries to.
-func IsServer(args []string) bool {
-	if !etcdstart.IsEtcd(args[0]) {
-		return false
-	}
-	_, err := etcdconfig.Read(etcdconfig.Process{Args: args, ReadFile: func(string) ([]byte, error) { return nil, nil }})
-	return !errors.Is(err, etcdconfig.ErrNoServer)
-}
-
 // unobservedPoll is how often the host's processes are searched for an etcd that the supervisor does not know.
 const unobservedPoll = 500 * time.Millisecond
 
@@ -112,7 +101,7 @@ func FindUnobserved(ctx context.Context, history *supervised.History, known func
 	wait.Repeat(ctx, unobservedPoll, func(context.Context) {
 		for _, p := range child.Processes() {
 			args := p.Args()
-			if known(p.PID) || !IsServer(args) {
+			if known(p.PID) || !supervised.IsServer(args) {
 				continue
 			}
 			if sightings[p.PID]++; sightings[p.PID] == 2 {

@@ -16,13 +16,16 @@ root = "/var/cache/containerd"
   disable_apparmor = true
   disable_hugetlb_controller = true
   restrict_oom_score_adj = true
+  cni.bin_dir = "/usr/lib/cni"
 END
 printf '%s\n' '[Service]' ExecStartPre= >/usr/lib/systemd/system/containerd.service.d/no-modules.conf
 echo 'runtime-endpoint: unix:///run/containerd/containerd.sock' >/etc/crictl.yaml
 echo 'timeout: 10' >>/etc/crictl.yaml
 
-# A node is Ready only if it has a network for Pods.
-echo '{"cniVersion": "1.0.0", "name": "none", "plugins": [{"type": "loopback"}]}' >/etc/cni/net.d/99-none.conflist
+# A node is Ready only if it has a network for Pods. This one reaches only the node.
+cat >/etc/cni/net.d/99-drill.conflist <<END
+{"cniVersion": "1.0.0", "name": "drill", "plugins": [{"type": "ptp", "ipam": {"type": "host-local", "subnet": "100.127.254.0/24"}}]}
+END
 
 # kubeadm's preflight asks for this setting, which belongs to the node's own network namespace.
 echo 'w /proc/sys/net/ipv4/ip_forward - - - - 1' >/usr/lib/tmpfiles.d/kubernetes.conf

@@ -16,9 +16,10 @@ type Provider interface {
 	Installer
 	Operator
 	Inspector
-	ControlPlane
 	disks.Provider
 
+	// ControlPlane returns the part that a drill with Kubernetes needs.
+	ControlPlane() ControlPlane
 	// Close ends the provider's work in the background, before the hosts are removed.
 	Close()
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
 
+// ControlPlane returns the provider itself.
+func (p *Provider) ControlPlane() site.ControlPlane { return p }
+
 // StartKubernetes starts a control plane on this machine, which a recovery can stop and start through the site.
 func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (site.Observers, error) {
 	k, err := kubernetes.Start(ctx, c)

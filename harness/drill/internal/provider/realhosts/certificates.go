@@ -70,7 +70,10 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err != nil {
 		return err
 	}
-	return p.site.GiveToEtcd(ctx, h, paths...)
+	if err := p.site.GiveToEtcd(ctx, h, paths...); err != nil {
+		return err
+	}
+	return p.nodes.SetUp(ctx, h)
 }
 
 func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error {

@@ -75,12 +75,15 @@ func (p *Provider) firewallOf(ctx context.Context, h harness.Host) (rules []stri
 	return settings.OfFirewall(out.Stdout), true
 }
 
-// Journal returns the last lines that systemd has logged for etcd's unit, "" if the host has no such unit or cannot be asked.
+// Journal returns the last lines that systemd or the kubelet has logged for etcd, "" if the host cannot be asked.
 func (p *Provider) Journal(ctx context.Context, host string, lines int) string {
 	m := p.layoutOf(host)
 	h := p.site.Hosts.Named(host)
-	if m.Unit == "" || h == nil {
+	if h == nil {
 		return ""
+	}
+	if m.Unit == "" {
+		return p.nodes.Journal(ctx, h, lines)
 	}
 	// etcd follows a wrong flag with its usage, whose lines are empty or indented.
 	out, _ := h.Run(ctx, fmt.Sprintf("journalctl --output=cat --lines=500 --unit=%s | grep -v -e '^$' -e '^  ' | tail -n %d", words.Quote(m.Unit), lines))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realnodes"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -16,6 +17,7 @@ import (
 type Provider struct {
 	site   *site.Site
 	layout *layout.Cluster
+	nodes  Nodes
 
 	workstation   realhost.Host               // is set when workstationUp has returned
 	workstationUp func(context.Context) error // nil before Install
@@ -35,7 +37,11 @@ func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	if job := &s.Backups.Job; job.Every > 0 {
 		s.Backups.AnyAge, job.Every = true, max(job.Every, minBackupInterval)
 	}
-	return &Provider{site: s, layout: cluster}
+	p := &Provider{site: s, layout: cluster, nodes: imitated{}}
+	if cluster.Kubernetes != nil {
+		p.nodes = realnodes.New(s, cluster)
+	}
+	return p
 }
 
 // backgroundLimit bounds the start of a machine in the background.

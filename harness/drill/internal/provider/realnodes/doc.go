@@ -1,2 +1,2 @@
-// Package realnodes is the provider of real hosts on which kubeadm sets up a control plane.
+// Package realnodes has kubeadm set up a control plane on real hosts, and waits for Kubernetes there.
 package realnodes

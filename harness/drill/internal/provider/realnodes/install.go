@@ -21,11 +21,8 @@ type shared struct {
 	images  []byte            // an archive
 }
 
-// Certify has kubeadm set a node up. Its kubelet stays dormant until etcd may start.
-func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
-	if err := p.Provider.Certify(ctx, h); err != nil {
-		return err
-	}
+// SetUp has kubeadm set a node up. Its kubelet stays dormant until etcd may start.
+func (p *Provider) SetUp(ctx context.Context, h harness.Host) error {
 	if err := p.share(ctx, h); err != nil {
 		return err
 	}
@@ -115,11 +112,7 @@ func (p *Provider) installKubeconfig(ctx context.Context, h harness.Host, file s
 }
 
 // Journal returns the kubelet's last errors about etcd's Pod, or else its last lines.
-func (p *Provider) Journal(ctx context.Context, host string, lines int) string {
-	h := p.site.Hosts.Named(host)
-	if h == nil {
-		return ""
-	}
+func (p *Provider) Journal(ctx context.Context, h harness.Host, lines int) string {
 	const journal = "journalctl --output=cat --lines=500 --unit=kubelet"
 	text, _ := run(ctx, h, fmt.Sprintf("{ %s | grep 'Error syncing pod.*etcd' || %[1]s; } | tail -n %d", journal, lines))
 	return text

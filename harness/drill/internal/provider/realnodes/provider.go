@@ -10,17 +10,14 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realhosts"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Provider implements site.Provider.
+// Provider implements realhosts.Nodes.
 type Provider struct {
-	site.Provider // of real hosts
-
 	site   *site.Site
 	layout *layout.Cluster
 
@@ -31,7 +28,7 @@ type Provider struct {
 // New returns the provider of a site, and tells the site where Kubernetes has its keys.
 func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	s.Cluster.KubernetesPrefix = cluster.Kubernetes.Prefix
-	return &Provider{Provider: realhosts.New(s, cluster), site: s, layout: cluster}
+	return &Provider{site: s, layout: cluster}
 }
 
 func (p *Provider) layoutOf(h harness.Host) layout.Member {

@@ -18,21 +18,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// observers adds the version of the nodes to the record.
-type observers struct {
-	site.Observers
-	version string
-}
-
-func (o observers) Record(ctx context.Context) *harness.KubernetesRecord {
-	r := o.Observers.Record(ctx)
-	r.Version = o.version
-	return r
-}
-
 // StartKubernetes finishes kubeadm init, and starts the observers. They connect through the control-plane endpoint.
 func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (site.Observers, error) {
-	workstation, err := p.Workstation(ctx)
+	workstation, err := p.site.Provider.Workstation(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +43,8 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 		return nil, err
 	}
 	o, err := kubeobserve.New(kubeobserve.Config{
-		Client: admin, AuditLog: p.auditLog, Prefix: p.layout.Kubernetes.Prefix, Workers: []string{"simulated-1", "simulated-2"},
+		Version: p.shared.version,
+		Client:  admin, AuditLog: p.auditLog, Prefix: p.layout.Kubernetes.Prefix, Workers: []string{"simulated-1", "simulated-2"},
 		Pause: time.Second, Endpoints: c.Endpoints, TLS: c.TLS, Now: c.Now, Say: c.Say, Broke: c.Broke,
 	})
 	if err != nil {
@@ -65,7 +54,7 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 		return nil, errors.Join(err, o.Close())
 	}
 	o.FollowLeader()
-	return observers{o, p.shared.version}, nil
+	return o, nil
 }
 
 // finishInit waits until Kubernetes works, so that no later failure was there before. Then it runs the phases that need it.

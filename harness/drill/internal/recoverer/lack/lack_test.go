@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
@@ -44,9 +45,12 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 		{"./r.sh: 4: cannot open /etc/nodes: No such file", "file /etc/nodes"},
 		{"ERROR! the role 'restore' was not found in", "file ../roles/restore"},
 		{"find: ‘/var/lib/containerd’: No such file or directory", "file /var/lib/containerd"},
+		{`Error from server (NotFound): deployments.apps "coredns" not found`, "object deployment/coredns"},
 		{"Authentication Enabled", "login a login for etcd"},
 		{"EOFError: EOF when reading a line", "answer input()"},
 
+		{`Error from server (NotFound): pods "etcd-m4" not found`, ""},
+		{"could not fetch a Kubernetes version from the internet: dial tcp: lookup dl.k8s.io: no such host", ""},
 		{"sudo: etcdclt: command not found", ""},
 		{"sudo: sytemctl: command not found", ""},
 		{"sudo: etcdutl: command not found", ""},
@@ -72,6 +76,20 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", c.line, got, c.want)
+		}
+	}
+}
+
+func TestRealNodesLackNeitherAnAPIServerNorKubeadmsFiles(t *testing.T) {
+	for _, l := range []harness.Lack{
+		{Kind: harness.LacksNetwork, Name: "m1:6443"},
+		{Kind: harness.LacksFile, Name: "/etc/kubernetes/admin.conf", Host: "m1"},
+	} {
+		for _, k := range []*layout.Kubernetes{nil, {}} {
+			scope := Scope{Cluster: &layout.Cluster{Supervisor: layout.Kubelet, Kubernetes: k, Members: []layout.Member{{Host: "m1"}}}, CopiedTo: "/opt/runbook"}
+			if _, got := scope.Confirm(l); got != (k == nil) {
+				t.Errorf("with real nodes %v, %s is a lack: %v", k != nil, l.Name, got)
+			}
 		}
 	}
 }

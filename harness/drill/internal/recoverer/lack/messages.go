@@ -75,6 +75,9 @@ var messages = []message{
 	means(harness.LacksPrivilege, "missing kernel module", "iptables"),
 	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 
+	// kubectl's. Nodes and static Pods are not among them, because the drill has those.
+	{harness.LacksObject, "(NotFound)", regexp.MustCompile(`\(NotFound\): (deployment|daemonset|statefulset|service|namespace)s\S* \\?"([\w.-]+)`), "$1/$2"},
+
 	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
 
 	means(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),

@@ -41,6 +41,8 @@ func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
 		return l, s.isLeftOut(l)
 	case harness.LacksAnsibleModule:
 		return l, !strings.HasPrefix(l.Name, "ansible.builtin.") && !misspells(l.Name, usualInAnsible)
+	case harness.LacksObject:
+		return l, !misspells(path.Base(l.Name), []string{"kube-system"})
 	case harness.LacksLogin:
 		return l, !s.HasAuth
 	case harness.LacksPythonModule:
@@ -97,12 +99,9 @@ func (s Scope) isOwnUnit(name string) bool {
 	return slices.Contains(units, name) || misspells(name, append(units, "kubelet", "containerd"))
 }
 
-// apiServerPort is kubeadm's default. On a drill's host the API server is listed as running, but runs no program.
-const apiServerPort = "6443"
-
 func (s Scope) network(l harness.Lack) (_ harness.Lack, ok bool) {
 	if host, port, err := net.SplitHostPort(l.Name); err == nil {
-		if port == apiServerPort {
+		if port == layout.APIServerPort && s.Cluster.Kubernetes == nil { // it is listed as running, but runs no program
 			l.Kind, l.Name = harness.LacksProgram, "kube-apiserver"
 			return l, true
 		}
@@ -137,7 +136,7 @@ func (s Scope) isLeftOut(l harness.Lack) bool {
 		return err == nil && l.Name != "." && !slices.ContainsFunc(s.Files.Files, func(f userdir.File) bool { return f.Name == l.Name })
 	}
 	switch {
-	case credentials.MatchString(l.Name), s.Cluster.Supervisor == layout.Kubelet && ofKubeadm.MatchString(l.Name):
+	case credentials.MatchString(l.Name), s.Cluster.Supervisor == layout.Kubelet && s.Cluster.Kubernetes == nil && ofKubeadm.MatchString(l.Name):
 		return true
 	case l.Host == "": // the files in all/ do not reach the workstation
 		return slices.ContainsFunc(s.Cluster.Members, func(m layout.Member) bool {
