@@ -69,15 +69,15 @@ func TestRealHostsHaveAFirewallBetweenEtcdAndItsClients(t *testing.T) {
 func TestRealHostsEnforceTheSandboxOfAUnit(t *testing.T) {
 	r, m1 := rootedHost(t, func(c *layout.Cluster) {
 		m := &c.Members[0]
-		m.SandboxPaths = []string{"/var/lib/etcd", "/run/audit", "/etc/passwd", "/srv"}
+		m.SandboxPaths = []string{"/var/lib/etcd", "/run/audit", "/etc/passwd", "/mnt"}
 		m.Files = append(m.Files, layout.File{Path: "/etc/systemd/system/etcd.service.d/sandbox.conf", Mode: 0o644, Content: []byte(
-			"[Service]\nProtectSystem=strict\nReadWritePaths=/var/lib/etcd /run/audit\nReadOnlyPaths=/etc/passwd /srv\n")})
+			"[Service]\nProtectSystem=strict\nReadWritePaths=/var/lib/etcd /run/audit\nReadOnlyPaths=/etc/passwd /mnt\n")})
 	})
 	const inSandbox = "nsenter -m -t $(systemctl show -P MainPID etcd) "
 	r.Expect(r.bash(m1, inSandbox+"touch /run/audit/file /var/lib/file")).To(MatchRegexp(`^touch: .*/var/lib/file.*Read-only file system$`))
-	r.Expect(r.bash(m1, "stat -c '%U %a' /var/lib/etcd /run/audit /etc/passwd /srv")).To(Equal("etcd 700\netcd 755\nroot 644\nroot 755"))
+	r.Expect(r.bash(m1, "stat -c '%U %a' /var/lib/etcd /run/audit /etc/passwd /mnt")).To(Equal("etcd 700\netcd 755\nroot 644\nroot 755"))
 
-	r.Expect(r.bash(m1, "rmdir /srv")).To(BeEmpty())
+	r.Expect(r.bash(m1, "rmdir /mnt")).To(BeEmpty())
 	r.Expect(m1.PowerOff(t.Context())).To(Succeed())
 	r.Expect(m1.PowerOn(t.Context())).To(Succeed())
 	r.Eventually(r.bash).WithArguments(m1, "journalctl -u etcd").Should(ContainSubstring("226/NAMESPACE"), "a reboot repairs no path")
