@@ -68,7 +68,7 @@ func (b *bundle) fitToNode() {
 	}
 	for i, m := range b.Mounts {
 		if m.Type == "bind" {
-			b.Mounts[i].Options = append(m.Options, lockedOptions(m.Source)...)
+			b.Mounts[i].Options = slices.Concat(m.Options, lockedOptions(m.Source))
 		}
 	}
 }
