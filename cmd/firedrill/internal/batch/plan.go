@@ -54,13 +54,20 @@ func numbered(jobs []Job, repeat int, shard Shard) []Job {
 	return jobs
 }
 
-// aboutDrill is how long a drill takes on two cores, without a large database.
-const aboutDrill = 30 * time.Second
+// How long a drill takes on two cores, without a large database.
+const (
+	aboutDrill        = 30 * time.Second
+	aboutDrillOnNodes = 5 * time.Minute
+)
 
 // Forecast describes the jobs for a dry run.
 func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 	rounds := (len(jobs) + parallel - 1) / parallel
-	plan := render.DrillsPlan{Takes: int64(rounds) * aboutDrill.Milliseconds()}
+	each := aboutDrill
+	if slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Kubernetes && j.Options.Cluster != "" }) {
+		each = aboutDrillOnNodes
+	}
+	plan := render.DrillsPlan{Takes: int64(rounds) * each.Milliseconds()}
 	for _, j := range jobs {
 		sc := j.Scenario.WithMembers(j.Options.Members)
 		if _, own := sc.Recover.(recovery.Runbook); own {

@@ -93,6 +93,9 @@ func (r *review) addToHosts() string {
 }
 
 func (r *review) warnOfProgram(c calls.Call, m machine, problem, hint string) {
+	if r.cluster.Supervisor == layout.Kubelet && (sought(c) == "kubectl" || sought(c) == "kubeadm" && m.isHost) {
+		hint = "add --kubernetes, which makes the hosts real nodes"
+	}
 	if m.image.Unseen != "" {
 		problem = "unless " + m.image.Unseen + " adds such programs, " + problem
 	}

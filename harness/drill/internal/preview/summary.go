@@ -34,6 +34,9 @@ func (r *review) summarizeCluster() {
 	ofNodes := slices.DeleteFunc(slices.Clone(c.LeftOut), func(f userdir.Omitted) bool { return !strings.Contains(f.Name, "/") })
 	r.summarize("cluster", fmt.Sprintf("%s: %s as %s on %s", c.Name, etcd, cmp.Or(c.Members[0].Unit, "a static Pod"), words.And(hosts)),
 		fmt.Sprintf("ssh user %s, newest backup at %s", c.SSHUser, c.Backup), notCopied(ofNodes))
+	if c.Kubernetes != nil {
+		r.summarize("Kubernetes", "the hosts are real nodes, with containerd, the kubelet, kubeadm and kubectl")
+	}
 	r.summarize("note", slices.DeleteFunc(slices.Clone(c.Notes), r.isAboutFirstStart)...)
 }
 
