@@ -71,7 +71,7 @@ func TestRealHostsEnforceTheSandboxOfAUnit(t *testing.T) {
 		m := &c.Members[0]
 		m.SandboxPaths = []string{"/var/lib/etcd", "/run/audit", "/etc/passwd", "/mnt"}
 		m.Files = append(m.Files, layout.File{Path: "/etc/systemd/system/etcd.service.d/sandbox.conf", Mode: 0o644, Content: []byte(
-			"[Service]\nProtectSystem=strict\nReadWritePaths=/var/lib/etcd /run/audit\nReadOnlyPaths=/etc/passwd /mnt\n")})
+			"[Service]\nProtectSystem=strict\nReadWritePaths=/var/lib/etcd /run/audit /mnt\nReadOnlyPaths=/etc/passwd\n")})
 	})
 	const inSandbox = "nsenter -m -t $(systemctl show -P MainPID etcd) "
 	r.Expect(r.bash(m1, inSandbox+"touch /run/audit/file /var/lib/file")).To(MatchRegexp(`^touch: .*/var/lib/file.*Read-only file system$`))
