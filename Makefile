@@ -41,6 +41,9 @@ include .ci/release.mk
 # make short, make test, make test-all and their parts.
 include .ci/test.mk
 
+# make test-engines.
+include .ci/engines.mk
+
 # The promises on speed and memory, as a table of ratios measured in this run.
 bench:
 	FIREDRILL_BENCH=full $(GO) test -count=1 -p 1 -timeout 120m -run '^$$' -bench . -benchtime 1x ./...
@@ -52,11 +55,12 @@ lint: api shellcheck
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml
 	$(GOLANGCI) run
 
-# The scripts that go to real hosts and to the workstation. sh runs those that set a machine up, so they have no "#!".
+# The scripts that go to real hosts, the workstation and the VM. sh runs those that set a machine up, so they have no "#!".
 RECOVERER := harness/drill/internal/recoverer
 shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh
 	$(SHELLCHECK) $(filter-out %.py %.cfg,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
+	$(SHELLCHECK) fixtures/engines/*.sh
 
 # Programs written against a released version must still compile. .ci/released holds the bin/today.api of the newest
 # release, which has the exported names of the older ones too.
