@@ -130,7 +130,7 @@ type buildLog struct {
 
 var (
 	unprintable = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]|[^\PC\n]`)
-	builderTalk = regexp.MustCompile(`^(--->|Removing intermediate|Successfully|$)`)
+	builderTalk = regexp.MustCompile(`^(---?>|Removing intermediate|Successfully|$)`)
 )
 
 func (l *buildLog) Write(p []byte) (int, error) {
