@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/onsi/gomega/gbytes"
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -159,10 +160,10 @@ func TestStuck(t *testing.T) {
 	}
 	d, unseen, tag := setApart(t)
 	environ, dir := env(t)
-	var out strings.Builder
+	out := gbytes.NewBuffer() // it has a lock, because nobody waits for the copier of a stuck program
 	w := watched{mark: deskMark(d.dir).ofProgram(1), apart: true, patience: guardLimit,
 		path: script(t, `: >"$DIR/up"; while ! test -e "$DIR/go"; do sleep 0.01; done; echo over; exit 6`)}
-	if err := w.start(Program{Env: environ, Unseen: unseen, Streams: harness.Streams{Out: &out}}, d.Work(), ""); err != nil {
+	if err := w.start(Program{Env: environ, Unseen: unseen, Streams: harness.Streams{Out: out}}, d.Work(), ""); err != nil {
 		t.Fatal(err)
 	}
 	await(t, "it is up", func() bool { return exists(filepath.Join(dir, "up")) })
@@ -183,8 +184,8 @@ func TestStuck(t *testing.T) {
 	}
 	begun := time.Now()
 	code, _, err := w.await(within(t))
-	if code != 6 || err == nil || !strings.Contains(err.Error(), "left what could not be") || !strings.Contains(err.Error(), "\nhint: ") || out.String() != "over\n" {
-		t.Errorf("%d, %v, it said %q", code, err, out.String())
+	if code != 6 || err == nil || !strings.Contains(err.Error(), "left what could not be") || !strings.Contains(err.Error(), "\nhint: ") || string(out.Contents()) != "over\n" {
+		t.Errorf("%d, %v, it said %q", code, err, out.Contents())
 	}
 	if took := time.Since(begun); took < outputLinger || took > 2*outputLinger {
 		t.Errorf("it took %v", took)
