@@ -70,7 +70,7 @@ func (w *Watcher) awaitRelease(ctx context.Context) bool {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.look()
-		now = fmt.Sprint(w.wanted(), w.invocations)
+		now = fmt.Sprint(w.podIdentity(), w.invocations)
 		first = cmp.Or(first, now)
 		return w.hold == nil || now != first, ""
 	})
@@ -84,7 +84,7 @@ func (w *Watcher) prepare(r *supervised.RuncReport) (*container, harness.EtcdSta
 	w.declared = declaredBy(manifestFiles(w.config.ManifestDir)) // the files that the manifest names may have changed
 	pod := staticpod.Pod{Argv: r.Args, Env: r.Env, Dir: r.Dir, Mounts: r.Mounts}
 	given, _ := pod.Config(readFile) // nil: etcd will report the mistake
-	c := &container{id: r.ID, pod: w.wanted(), settings: supervised.Settings(given), lastWords: make(chan string, 1)}
+	c := &container{id: r.ID, pod: w.podIdentity(), settings: supervised.Settings(given), lastWords: make(chan string, 1)}
 	c.dataDir, c.wal.Dir = dirsOf(pod)
 	// The container could not see a changed copy of a configuration file.
 	noFile := func(string) ([]byte, error) { return nil, os.ErrNotExist }

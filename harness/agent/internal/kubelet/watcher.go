@@ -122,8 +122,8 @@ func (w *Watcher) readManifests() {
 		return
 	}
 	w.read = stampsOf(w.config.ManifestDir)
-	was := w.wanted()
-	if w.declared = declaredBy(manifestFiles(w.config.ManifestDir)); w.wanted() != was {
+	was := w.podIdentity()
+	if w.declared = declaredBy(manifestFiles(w.config.ManifestDir)); w.podIdentity() != was {
 		w.changed, w.asked = time.Now(), true
 	}
 	if pod := w.declared.pod; pod != nil {
@@ -145,8 +145,8 @@ func (w *Watcher) checkImage(name string) {
 	}
 }
 
-// wanted returns the identity of the declared Pod, "" if there is none.
-func (w *Watcher) wanted() string {
+// podIdentity returns the identity of etcd's Pod. It is empty if no valid manifest runs etcd.
+func (w *Watcher) podIdentity() string {
 	if w.declared.pod == nil {
 		return ""
 	}
@@ -187,7 +187,7 @@ func (w *Watcher) describe(st *harness.EtcdState) {
 		c := w.running[0]
 		stat, _ := child.StatOf(c.pid)
 		st.PID, st.Paused, st.Settings, st.DataDir, st.WALDir = c.pid, stat.Paused, c.settings, c.dataDir, c.wal.Dir
-		st.Outdated = c.signalled || c.pod != w.wanted() && time.Since(w.changed) < replaceTimeout
+		st.Outdated = c.signalled || c.pod != w.podIdentity() && time.Since(w.changed) < replaceTimeout
 	}
 }
 

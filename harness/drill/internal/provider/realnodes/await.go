@@ -25,7 +25,7 @@ const (
 	maxFailures = 2
 )
 
-// AwaitKubelets waits until no etcd is about to be replaced, and each that waits for its start has had one.
+// AwaitKubelets waits until each kubelet has applied etcd's manifest, and has tried to start an etcd that was down.
 func (p *Provider) AwaitKubelets(ctx context.Context, hosts []harness.Host) {
 	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -77,11 +76,12 @@ func (p *Provider) finishInit(ctx context.Context) error {
 	return p.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return runPhases(ctx, h, "mark-control-plane") })
 }
 
-// auditLog returns the whole lines in the audit logs of the nodes that are on.
+// auditLog returns the whole lines in the audit logs of the nodes that are on. A missing log is an error, because an API
+// server creates it at its start (ensureLogFile in k8s.io/apiserver).
 func (p *Provider) auditLog(ctx context.Context) (all []byte, err error) {
 	for _, h := range p.site.Hosts.PoweredOn(ctx) {
 		log, err := download(ctx, h, realhost.AuditLog)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err != nil {
 			return nil, err
 		}
 		all = append(all, log[:bytes.LastIndexByte(log, '\n')+1]...)
