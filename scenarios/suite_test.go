@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +27,15 @@ func TestScenarios(t *testing.T) {
 	RegisterFailHandler(Fail)
 	RunSpecs(t, "scenarios and controls")
 }
+
+// Ginkgo's summary names the failed specs without their reasons, and a CI system may show only the end of a log.
+var _ = ReportAfterSuite("reasons of the failures", func(suite Report) {
+	for _, spec := range suite.SpecReports {
+		if spec.Failed() {
+			fmt.Printf("\n%s: %.1500s\n", spec.LeafNodeText, strings.Join(strings.Fields(spec.Failure.Message), " "))
+		}
+	}
+})
 
 // specDeadline bounds one spec: a drill's own deadlines are shorter.
 const specDeadline = 5 * time.Minute
