@@ -90,7 +90,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	o.runbook.expectations(f, "the team")
 	o.message.AddFlags(flagGroup(c, "Messages to a running game day"))
 	o.addRealHosts(c)
-	o.addCluster(c).BoolVar(&o.drill.Faultable.Network, "faulty-network", true, "put etcd behind a relay, so that the facilitator can break the network")
+	o.addCluster(c).BoolVar(&o.drill.Faultable.Network, "faulty-network", true, "give the hosts a network that the facilitator can break")
 	o.addKubernetes(c)
 	o.hosts.add(c, true)
 	a.addOutputFlags(c, &o.drillFlags)

@@ -22,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/linkfault"
 	"github.com/etcd-firedrill/firedrill/harness/agent/network"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -36,7 +37,7 @@ const (
 	FaultableChroot = child.FaultableVariable + "=chroot"
 )
 
-// faultable is the relay and the file system of a host. Both are set up when the first conditions arrive, and etcd does not
+// faultable is the network and the file system of a host. Both are set up when the first conditions arrive, and etcd does not
 // start before.
 type faultable struct {
 	ready   chan struct{}
@@ -47,9 +48,12 @@ type faultable struct {
 	fuse   func() (*os.File, error)
 	mount  func() (*disk.Disk, error)
 	dir    string // where the disk is mounted
-	relay  network.Relay
-	parts  harness.Faultable
 	disk   atomic.Pointer[disk.Disk]
+
+	newShapers func() ([]*linkfault.Shaper, error) // nil: the host cannot have any
+	shapers    []*linkfault.Shaper
+	relay      network.Relay
+	relayed    bool // the network can fail, and there are no shapers
 }
 
 func newFaultable(parent *Parent) *faultable {
@@ -87,7 +91,10 @@ func askForSender(runtime io.ReadWriter) func(net.Conn) (string, error) {
 func (f *faultable) apply(c conditions) error {
 	first := false
 	f.setUp.Do(func() {
-		first, f.parts = true, c.Parts
+		first = true
+		if c.Parts.Network {
+			f.setUpNetwork()
+		}
 		if c.Parts.Disk {
 			var d *disk.Disk
 			d, f.problem = f.mount()
@@ -101,10 +108,26 @@ func (f *faultable) apply(c conditions) error {
 		defer close(f.ready)
 	}
 	f.relay.Set(c.Address, c.Links)
+	for _, s := range f.shapers {
+		if err := s.Set(linkfault.Faults(c.Links)); err != nil {
+			return err
+		}
+	}
 	if d := f.disk.Load(); d != nil {
 		return d.Set(c.Disk)
 	}
 	return nil
+}
+
+// setUpNetwork prefers shapers to the relay, because they leave etcd its ports.
+func (f *faultable) setUpNetwork() {
+	if f.newShapers != nil {
+		var err error
+		if f.shapers, err = f.newShapers(); err != nil {
+			fmt.Fprintln(os.Stderr, "firedrill agent: a relay takes etcd's ports:", err)
+		}
+	}
+	f.relayed = len(f.shapers) == 0
 }
 
 // ownProgram is where runtimes put the agent. A chroot has no /proc/self/exe.
@@ -161,7 +184,7 @@ func (f *faultable) forward(p etcdconfig.Process) (args, env []string, closePort
 	overrides, _ := os.ReadFile(realhost.OverridesPath) // mostly there are none
 	changes := strings.FieldsFunc(string(overrides), func(c rune) bool { return c == '\n' })
 	for _, name := range []string{"listen-peer-urls", "listen-client-urls"} {
-		if f.parts.Network && config.Lookup(name).Source != etcdconfig.Default {
+		if f.relayed && config.Lookup(name).Source != etcdconfig.Default {
 			changes = append(changes, name+"="+f.forwardURLs(config.List(name), &ports))
 		}
 	}

@@ -48,9 +48,11 @@ func runReal(of realhost.Boot) error {
 	a.exec, a.shell.ToolDir, a.faultable.mount = shell.ExecProgram, realhost.EtcdDir, inheritedDisk
 	a.faultable.dir = of.Disk
 	if of.UserNamespace {
-		if a.dial, err = realboot.DialFromOutside(of); err != nil {
+		clients, err := realboot.ConnectClients(of)
+		if err != nil {
 			return fmt.Errorf("connect the clients: %w", err)
 		}
+		a.dial, a.faultable.newShapers = clients.Dial, clients.NewShapers
 		if err := realboot.KeepRoute(); err != nil {
 			return fmt.Errorf("watch eth0: %w", err)
 		}

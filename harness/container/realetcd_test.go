@@ -26,11 +26,15 @@ type watched struct {
 
 // newWatched returns when etcd serves for the first time.
 func newWatched(t *testing.T, parts harness.Faultable) watched {
-	w := watched{realTest: newRealTest(t, 1, func(*layout.Cluster) {}), events: make(chan harness.HostEvent, 1000), log: gbytes.NewBuffer()}
+	return watch(newRealTest(t, 1, func(*layout.Cluster) {}), parts)
+}
+
+func watch(r realTest, parts harness.Faultable) watched {
+	w := watched{realTest: r, events: make(chan harness.HostEvent, 1000), log: gbytes.NewBuffer()}
 	w.Host = w.provision(harness.HostSpec{Name: "m1", Faultable: parts, Log: w.log, Event: func(e harness.HostEvent) { w.events <- e }})
 	w.next(harness.HostPowered)
 	w.Expect(w.do("systemctl reset-failed etcd").Manifest).To(BeFalse(), "the unit is loaded, and stopped")
-	w.Expect(w.StartEtcd(t.Context())).To(Succeed())
+	w.Expect(w.StartEtcd(r.t.Context())).To(Succeed())
 	w.Expect(w.start()).To(Equal(harness.EtcdStart{Data: harness.NoData}))
 	w.awaitHealthy(w)
 	return w
@@ -161,8 +165,14 @@ func TestRealHostsFindAnEtcdThatTheUnitWouldNotStart(t *testing.T) {
 	w.next(harness.EtcdUnobserved)
 }
 
-func TestRealHostsRelayAnEtcdWithAConfigurationFileThroughAReboot(t *testing.T) {
-	w := newWatched(t, harness.Faultable{Network: true})
+func TestRealHostsCutOffAnEtcdWithAConfigurationFileThroughAReboot(t *testing.T) {
+	for name, opt := range map[string]Options{"by the kernel": {}, "by the relay": {NoUserNamespace: true}} {
+		t.Run(name, func(t *testing.T) { cutOffThroughAReboot(t, opt) })
+	}
+}
+
+func cutOffThroughAReboot(t *testing.T, opt Options) {
+	w := watch(newRealTestWith(t, opt, 1, func(*layout.Cluster) {}), harness.Faultable{Network: true})
 	const config = "name: m1\ndata-dir: /var/lib/etcd\nlisten-client-urls: http://0.0.0.0:2379\nadvertise-client-urls: http://m1:2379\n"
 	w.do("install -o etcd -m 600 /dev/null /etc/etcd.yml; echo ETCD_CONFIG_FILE=/etc/etcd.yml >/etc/default/etcd")
 	w.Expect(w.Upload(t.Context(), "/etc/etcd.yml", 0o600, strings.NewReader(config))).To(Succeed())

@@ -160,7 +160,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	b := realhost.Boot{Name: m.Host, Supervisor: runBy, Unit: m.Unit, Manifest: m.Manifest, Program: m.Program, Address: m.Address, Endpoint: k.endpoint(i)}
 	b.UserNamespace, b.Clients, b.Nodes = k.hasUserNamespace(i), nth(clientAddresses, 1+i), k.nodes
 	if etcd, err := url.Parse(m.ClientURL); err == nil {
-		b.ClientPort = etcd.Port()
+		b.ClientAddress = etcd.Host
 	}
 	for n := range k.machines {
 		if n != i {

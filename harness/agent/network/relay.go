@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/linkfault"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -93,22 +94,22 @@ type direction struct {
 	inbound bool
 }
 
-func (d direction) link() (link, error) {
+func (d direction) link() (linkfault.Link, error) {
 	f := d.relay.faults.Load()
 	if f == nil || f.none() {
 		return nil, nil
 	}
 	other, err := d.sender()
 	if d.inbound {
-		return f.link(other, f.address), err
+		return linkfault.Faults(f.Faults).Between(other, f.address), err
 	}
-	return f.link(f.address, other), err
+	return linkfault.Faults(f.Faults).Between(f.address, other), err
 }
 
 func (d direction) awaitOpen(ctx context.Context) error {
 	return wait.UntilOr(ctx, linkPoll, "the link is not cut", func(context.Context) (bool, string, error) {
 		l, err := d.link()
-		return !l.cut(time.Now()), "", err
+		return !l.IsCut(time.Now()), "", err
 	})
 }
 
@@ -146,7 +147,7 @@ func (d direction) read(ctx context.Context, from io.Reader, segments chan<- seg
 		n, err := from.Read(buffer)
 		l, _ := d.link() // copy gets the same error
 		select {
-		case segments <- segment{bytes.Clone(buffer[:n]), time.Now().Add(l.latency())}:
+		case segments <- segment{bytes.Clone(buffer[:n]), time.Now().Add(latency(l))}:
 		case <-ctx.Done():
 			return
 		}

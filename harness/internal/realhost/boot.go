@@ -39,9 +39,9 @@ type Boot struct {
 	Nodes []string
 
 	Address netip.Addr // of its eth0
-	// Clients is the address from which the drill connects to ClientPort, if the machine has a user namespace.
-	Clients    netip.Addr
-	ClientPort string
+	// Clients is the address from which the drill connects to etcd's ClientAddress, if the machine has a user namespace.
+	Clients       netip.Addr
+	ClientAddress string
 	// Endpoint is its address on the engine's network. Peers are those of the other machines.
 	Endpoint netip.Addr
 	Peers    []netip.Addr

@@ -4,12 +4,15 @@ package boot
 
 import (
 	"context"
+	"errors"
 	"net"
+	"net/netip"
 	"strconv"
 	"time"
 
 	"github.com/vishvananda/netlink"
 
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/linkfault"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
@@ -25,32 +28,69 @@ func DialLocally(ctx context.Context, address string) (net.Conn, error) {
 	return local.DialContext(ctx, "tcp", address)
 }
 
-// DialFromOutside returns a Dial for a host with a user namespace. It reaches etcd's client port from b.Clients through
-// eth0, so that a firewall treats it like a client on another machine.
-func DialFromOutside(b realhost.Boot) (Dial, error) {
+// Clients is the network namespace of the drill's clients on a host with a user namespace. They reach etcd's client port
+// through eth0, so that a firewall and a network fault treat them like clients on another machine.
+type Clients struct {
+	boot    realhost.Boot
+	network netNamespace
+}
+
+// ConnectClients creates the namespace, with the address b.Clients.
+func ConnectClients(b realhost.Boot) (*Clients, error) {
 	eth0, err := netlink.LinkByName("eth0")
 	if err != nil {
 		return nil, err
 	}
-	outside, err := newNetNamespace()
+	network, err := newNetNamespace()
 	if err != nil {
 		return nil, err
 	}
-	if err := addBranch(eth0, netlink.NsFd(outside.fd()), b.Clients); err != nil {
+	if err := addBranch(eth0, netlink.NsFd(network.fd()), b.Clients); err != nil {
 		return nil, err
 	}
-	if err := outside.do(func() error { return configure(branchName, b.Clients) }); err != nil {
+	return &Clients{b, network}, network.do(func() error { return configure(branchName, b.Clients) })
+}
+
+// Dial is a Dial. It reaches every other port locally.
+func (c *Clients) Dial(ctx context.Context, address string) (conn net.Conn, err error) {
+	if !c.crossesNetwork(address) {
+		return DialLocally(ctx, address)
+	}
+	to := netip.AddrPortFrom(c.boot.Address, c.port())
+	err = c.network.do(func() (err error) {
+		conn, err = (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp4", to.String())
+		return err
+	})
+	return conn, err
+}
+
+func (c *Clients) crossesNetwork(address string) bool {
+	to, err := net.ResolveTCPAddr("tcp4", address)
+	return err == nil && to.AddrPort().Addr().Unmap() == c.boot.Address && to.AddrPort().Port() == c.port()
+}
+
+func (c *Clients) port() uint16 {
+	_, port, _ := net.SplitHostPort(c.boot.ClientAddress)
+	number, _ := strconv.ParseUint(port, 10, 16)
+	return uint16(number)
+}
+
+// NewShapers returns the shapers of the host and of the clients. It fails if the kernel cannot break their links.
+func (c *Clients) NewShapers() ([]*linkfault.Shaper, error) {
+	if etcd, err := net.ResolveTCPAddr("tcp4", c.boot.ClientAddress); err == nil && etcd.IP.IsLoopback() {
+		return nil, errors.New("etcd advertises a loopback address, so its clients cross no link")
+	}
+	ofHost, err := linkfault.NewShaper(c.boot.Address, c.port())
+	if err != nil {
 		return nil, err
 	}
-	return func(ctx context.Context, address string) (conn net.Conn, err error) {
-		to, err := net.ResolveTCPAddr("tcp4", address)
-		if err != nil || to.AddrPort().Addr().Unmap() != b.Address || strconv.Itoa(to.Port) != b.ClientPort {
-			return DialLocally(ctx, address)
-		}
-		err = outside.do(func() (err error) {
-			conn, err = (&net.Dialer{Timeout: dialTimeout}).DialContext(ctx, "tcp4", to.String())
-			return err
-		})
-		return conn, err
-	}, nil
+	var ofClients *linkfault.Shaper
+	err = c.network.do(func() (err error) {
+		ofClients, err = linkfault.NewShaper(c.boot.Clients, c.port())
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return []*linkfault.Shaper{ofHost, ofClients}, nil
 }
