@@ -279,6 +279,9 @@ type RunbookRecord struct {
 	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a page that did not run
 	StandIns []PagePart    `json:"stand_ins,omitempty"` // the commands of its `run:` marks
 	Lacks    []Lack        `json:"lacks,omitempty"`     // absent in evidence of older versions
+
+	Tolerated []PagePart `json:"tolerated,omitempty"` // the lines of a page that failed, and did not end it
+	Repeated  []PagePart `json:"repeated,omitempty"`  // those that were typed several times
 }
 
 // RunbookFile is the file of a runbook on real hosts.
@@ -302,11 +305,12 @@ type RunbookNote struct {
 	Hosts []string `json:"hosts,omitempty"` // none: on the workstation
 }
 
-// PagePart is a block of a page, or a step in prose.
+// PagePart is a block or a line of a page, or a step in prose.
 type PagePart struct {
 	Place  string `json:"place"`
 	Text   string `json:"text"`
-	Reason string `json:"reason,omitempty"` // why it did not run
+	Reason string `json:"reason,omitempty"` // why it is listed
+	Host   string `json:"host,omitempty"`   // on which it failed or was repeated; "": the workstation
 }
 
 // LeftRunning is a program that a manual recovery left running.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -26,8 +27,9 @@ type ownRunbook struct {
 	members string
 	expect  check.Expectation
 
-	run drill.RunbookOptions // without Set
-	set []string             // as typed
+	run      drill.RunbookOptions // without Set and the sections
+	sections []string
+	set      []string // as typed
 }
 
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
@@ -41,14 +43,23 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.run.Args, "arg", nil, "pass this `argument` to the runbook; may be repeated")
 	f.StringArrayVar(&r.run.Input, "input", nil, "give the runbook this `line` on its standard input, as the answer to a question; may be repeated")
 	f.StringVar(&r.run.On, "on", "", "run the runbook as root on this `host`, or on \"each\" host at once (default: on the workstation)")
-	f.StringArrayVar(&r.set, "set", nil, "fill in the placeholder <NAME> of a page, given as `NAME=VALUE`; may be repeated")
-	f.StringVar(&r.run.Section, "section", "", "run only the part of a page below this `heading`")
+	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME> of a page, or any other text, given as `NAME=VALUE`; may be repeated")
+	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`; may be repeated")
+	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run the blocks of a page that have no language")
 }
+
+// assignment matches a value of --set. In its name, \= stands for an equals sign.
+var assignment = regexp.MustCompile(`^(?s)((?:\\=|[^=])+)=(.*)$`)
 
 // options returns the values of realHostFlags, and refuses them without real hosts or without a runbook.
 func (r *ownRunbook) options(cluster string) (drill.RunbookOptions, error) {
 	o := r.run
-	given := map[string]bool{"--arg": o.Args != nil, "--input": o.Input != nil, "--on": o.On != "", "--set": r.set != nil, "--section": o.Section != ""}
+	if len(r.sections) > 0 {
+		o.Section, o.MoreSections = r.sections[0], r.sections[1:]
+	}
+	given := map[string]bool{
+		"--arg": o.Args != nil, "--input": o.Input != nil, "--on": o.On != "", "--set": r.set != nil, "--section": o.Section != "", "--bare-blocks": o.BareBlocks,
+	}
 	for _, flag := range slices.Sorted(maps.Keys(given)) {
 		switch {
 		case !given[flag]:
@@ -59,10 +70,11 @@ func (r *ownRunbook) options(cluster string) (drill.RunbookOptions, error) {
 		}
 	}
 	for _, pair := range r.set {
-		name, value, ok := strings.Cut(pair, "=")
-		if !ok || name == "" {
+		parts := assignment.FindStringSubmatch(pair)
+		if parts == nil {
 			return o, hint.Add(fmt.Errorf("--set %q is not NAME=VALUE", pair), "--set BAD-SERVER=m3 fills in <BAD-SERVER>")
 		}
+		name, value := strings.ReplaceAll(parts[1], `\=`, "="), parts[2]
 		if _, twice := o.Set[name]; twice {
 			return o, hint.Add(fmt.Errorf("--set has two values for %q", name), "give one of them")
 		}

@@ -93,6 +93,9 @@ type RunbookOptions struct {
 	Set     map[string]string // the values of a page's placeholders
 	On      string            // the host that it runs on, or "each"; "": the workstation
 	Section string            // the heading of the part of a page that is run; "": the whole page
+
+	MoreSections []string // run after Section, in this order
+	BareBlocks   bool     // also run the blocks of a page that have no language
 }
 
 // Validate returns an error if the scenario cannot be run with these options. It starts nothing.

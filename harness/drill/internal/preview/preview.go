@@ -102,13 +102,28 @@ func (p *preview) runbook(r *workstation.Runbook, on string) {
 	}
 	p.leftOut(r.Files.Omitted)
 	for _, step := range r.Page.Steps {
-		name := fmt.Sprint("line ", step.Line)
-		p.add(name, "on "+cmp.Or(step.On, on)+":")
-		for line := range strings.Lines(password.Mask(step.Text)) {
-			p.add(name, strings.TrimSpace("| "+strings.ReplaceAll(line, "\t", "    ")))
-		}
+		p.step(step)
 	}
 	for _, block := range r.Page.Omitted {
 		p.add("not run", fmt.Sprintf("line %d, %s: %s", block.Line, block.Reason, password.Mask(block.Text)))
+	}
+}
+
+func (p *preview) step(step page.Step) {
+	name, where := fmt.Sprint("line ", step.Line), "on "+step.Shell.On
+	if step.Shell.User != "" {
+		where += " as " + step.Shell.User
+	}
+	p.add(name, where+":")
+	for line := range strings.Lines(password.Mask(step.Text)) {
+		p.add(name, strings.TrimSpace("| "+strings.ReplaceAll(line, "\t", "    ")))
+	}
+	for _, part := range step.Parts {
+		if part.Rule != page.MustPass {
+			p.add(name, fmt.Sprintf("line %d %s", part.Command().Line, part.Rule))
+		}
+	}
+	if slices.ContainsFunc(step.Parts, func(part page.Part) bool { return part.AsSSHUser }) {
+		p.add(name, "the ssh user types the lines with sudo")
 	}
 }

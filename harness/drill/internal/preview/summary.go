@@ -49,7 +49,7 @@ func (r *review) summarizeRunbook() {
 	rb, start := r.runbook, r.runbook.Invocation()
 	var places []string
 	for _, step := range rb.Page.Steps {
-		if place := machineName(cmp.Or(step.On, start.On)); !slices.Contains(places, place) {
+		if place := machineName(step.Shell.On); !slices.Contains(places, place) {
 			places = append(places, place)
 		}
 	}
@@ -84,7 +84,7 @@ func notCopied(files []userdir.Omitted) string {
 	return "not copied: " + words.Few(names, maxNamed, len(names))
 }
 
-func notRun(parts []page.Omitted) string {
+func notRun(parts []page.Excerpt) string {
 	if len(parts) == 0 {
 		return ""
 	}

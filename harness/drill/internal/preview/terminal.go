@@ -12,12 +12,17 @@ import (
 func (r *review) checkTerminal() {
 	terminal := reports.PlanWarning{Kind: "terminal", Problem: "a drill has no terminal for", Hint: "use commands that need none, such as sed -i or an until loop"}
 	endless := reports.PlanWarning{Kind: "endless", Problem: "nobody presses Ctrl-C to end", Hint: "use a form that ends by itself"}
-	if r.runbook.Kind == workstation.Page {
-		const skip = "<!-- firedrill: skip --> before a block leaves it out; or "
-		terminal.Hint, endless.Hint = skip+"use sed -i or a loop", skip+"use a form that ends"
+	isPage := r.runbook.Kind == workstation.Page
+	if isPage {
+		terminal.Hint = "<!-- firedrill: line=N run: sed -i … --> before a block replaces its line N"
+		endless.Hint = "<!-- firedrill: line=N skip --> before a block leaves out its line N"
 	}
 	for _, c := range r.found.Calls {
-		if name := needsTerminal(c.Program(), c.Argv[1:]); name != "" {
+		switch name := needsTerminal(c.Program(), c.Argv[1:]); {
+		case name == "watch" && isPage:
+			once := reports.PlanWarning{Kind: "terminal", Problem: "the drill runs the command only once in", Hint: "if the next lines must wait, use an until loop"}
+			r.warn(once, "`watch`", c.Place(name))
+		case name != "":
 			r.warn(terminal, "`"+name+"`", c.Place(c.Program()))
 		}
 		if name := neverEnds(c.Program(), c.Argv[1:]); name != "" && !c.Bounded {

@@ -246,9 +246,12 @@ func (r *Recorder) AddNote(host, place, text string) {
 	})
 }
 
-// SetPage records the parts of a page that did not run, and the commands that stood in for its prose.
-func (r *Recorder) SetPage(omitted, standIns []harness.PagePart) {
-	r.update(func(ev *harness.Evidence) { ev.Runbook.Omitted, ev.Runbook.StandIns = omitted, standIns })
+// SetPage records the parts of a page that did not run as they are written.
+func (r *Recorder) SetPage(page harness.RunbookRecord) {
+	r.update(func(ev *harness.Evidence) {
+		ev.Runbook.Omitted, ev.Runbook.StandIns = page.Omitted, page.StandIns
+		ev.Runbook.Tolerated, ev.Runbook.Repeated = page.Tolerated, page.Repeated
+	})
 }
 
 // SetLacks records the things that a runbook asked for, and that the machines do not have.

@@ -65,6 +65,7 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	ev.Runbook.Lacks = edited(ev.Runbook.Lacks, func(l *harness.Lack) { r.maskTexts(&l.Name) })
 	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
 	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
+	ev.Runbook.Tolerated, ev.Runbook.Repeated = edited(ev.Runbook.Tolerated, maskPart), edited(ev.Runbook.Repeated, maskPart)
 	ev.Site = edited(ev.Site, func(host *harness.SiteHost) { r.maskTexts(&host.Problem, &host.ByHand) })
 	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })
 	ev.Procedure.Failure = editedCopy(ev.Procedure.Failure, func(f *harness.StepFailure) { r.maskTexts(&f.Task, &f.Command, &f.Output) })

@@ -22,15 +22,25 @@ func notesOf(r harness.RunbookRecord) (s Section) {
 	return s
 }
 
-// pageOf returns the parts of a page that did not run, and the commands that ran in the place of its prose.
+// pageOf returns the parts of a page that did not run as they are written.
 func pageOf(r harness.RunbookRecord) []Section {
-	omitted := Section{Title: "Not run"}
-	for _, p := range r.Omitted {
-		omitted.List = append(omitted.List, p.Place+", "+p.Reason+": "+p.Text)
+	return []Section{
+		pageParts("Failed, and the page went on", r.Tolerated), pageParts("Repeated", r.Repeated),
+		pageParts("Not run", r.Omitted), pageParts("Run in the place of prose", r.StandIns),
 	}
-	standIns := Section{Title: "Run in the place of prose"}
-	for _, p := range r.StandIns {
-		standIns.List = append(standIns.List, p.Place+": "+p.Text)
+}
+
+func pageParts(title string, parts []harness.PagePart) Section {
+	s := Section{Title: title}
+	for _, p := range parts {
+		where := p.Place
+		if p.Host != "" {
+			where += " on " + p.Host
+		}
+		if p.Reason != "" {
+			where += ", " + p.Reason
+		}
+		s.List = append(s.List, where+": "+p.Text)
 	}
-	return []Section{omitted, standIns}
+	return s
 }

@@ -1,7 +1,6 @@
 package calls
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -107,7 +106,7 @@ func (r *reader) readPage(p page.Page) {
 	for _, onHost := range []bool{false, true} {
 		r.inShell(onHost, func() {
 			for _, step := range p.Steps {
-				if isHost(cmp.Or(step.On, r.start.On)) != onHost {
+				if isHost(step.Shell.On) != onHost {
 					continue
 				}
 				r.noteDefaults(step.Text)

@@ -121,12 +121,16 @@ func textOnlyLooks(text string) bool {
 		case *syntax.FuncDecl:
 			looks = false
 		case *syntax.Redirect:
-			writes := n.Op != syntax.RdrIn && n.Op != syntax.Hdoc && n.Op != syntax.DashHdoc && n.Op != syntax.WordHdoc && n.Op != syntax.DplOut && n.Op != syntax.DplIn
-			looks = looks && (!writes || n.Word.Lit() == "/dev/null")
+			looks = looks && !writesFile(n)
 		}
 		return looks
 	})
 	return looks
+}
+
+func writesFile(r *syntax.Redirect) bool {
+	harmless := []syntax.RedirOperator{syntax.RdrIn, syntax.Hdoc, syntax.DashHdoc, syntax.WordHdoc, syntax.DplOut, syntax.DplIn}
+	return !slices.Contains(harmless, r.Op) && r.Word.Lit() != "/dev/null"
 }
 
 // literals are the words of a command, "" for those that are not known before it runs.

@@ -40,43 +40,11 @@ func Runs(text string) bool {
 
 var notRunning = regexp.MustCompile(`^((for|case|select|local|declare|readonly|export|\[\[) |\(\()`)
 
-// opensShell matches a typed line that opens another shell. Its lines are steps of their own.
-var opensShell = regexp.MustCompile(`^(sudo( -[EHis]+| -i?u \w+)*)? ?(su( -l?)?( \w+)?|bash( -l)?)?$`)
-
-// OpensShell returns the first command of a script that opens a shell for a person to type in, with its line. Without such a
-// command, line is 0. Commands in a pipeline, or with a redirection, do not count.
-func OpensShell(script string) (line int, text string) {
-	file, err := syntax.NewParser().Parse(strings.NewReader(script), "")
-	if err != nil {
-		return 0, "" // bash reports it
-	}
-	for _, stmt := range file.Stmts {
-		call, ok := stmt.Cmd.(*syntax.CallExpr)
-		if !ok || len(call.Args) == 0 || len(stmt.Redirs) > 0 || stmt.Background {
-			continue
-		}
-		var argv []string
-		for _, word := range call.Args {
-			argv = append(argv, strings.Trim(script[word.Pos().Offset():word.End().Offset()], `"'`))
-		}
-		if text = strings.Join(argv, " "); argv[0] == "ssh" && logsIn(argv[1:]) || opensShell.MatchString(text) {
-			return int(stmt.Pos().Line()), text
-		}
-	}
-	return 0, ""
-}
-
 // The options of ssh(1) after which no shell reads the input, and those whose value is the next argument.
 var (
 	sshNoShell = regexp.MustCompile(`^-[46AaCgKkMqTtvXxYy]*[fGNnOQsVW]`)
 	sshValue   = regexp.MustCompile(`^-[46AaCfgKkMNnqTtvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]$`)
 )
-
-// logsIn reports whether the arguments of ssh name a host, and no command but a shell.
-func logsIn(args []string) bool {
-	rest, noShell := SSHOperands(args)
-	return !noShell && len(rest) > 0 && opensShell.MatchString(strings.Join(rest[1:], " "))
-}
 
 // SSHOperands returns the destination and the command among the arguments of ssh. With noShell, no shell reads its input.
 func SSHOperands(args []string) (rest []string, noShell bool) {

@@ -35,19 +35,3 @@ func TestStepsOnRealHostsThatOnlyLook(t *testing.T) {
 		}
 	}
 }
-
-func TestCommandsThatOpenAShellAreFound(t *testing.T) {
-	for want, commands := range map[int][]string{
-		2: {"ssh m1", `ssh -i key -qp 22 "ops@$h" # log in`, "ssh m1 -t", "ssh -t m1 'sudo -i'", "sudo -i", "sudo su -", "su", "su - etcd"},
-		0: {
-			"ssh m1 ls -t", `ssh m1 "$c"`, "ssh m1 <<E\nsu\nE", "ssh m1 bash <f", "echo ls | ssh m1", "ssh -fNL 1:a:2 m1", "ssh -O exit m1", "ssh -V",
-			"sudo -i ls", "su -c ls", "sudo su - <<<ls", "a=b", `f() { ssh "$@"; }`, "bash x.sh",
-		},
-	} {
-		for _, text := range commands {
-			if got, _ := OpensShell("true\n" + text + "\nls\n"); got != want {
-				t.Errorf("%q: line %d, want %d", text, got, want)
-			}
-		}
-	}
-}

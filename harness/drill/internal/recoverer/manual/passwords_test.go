@@ -101,7 +101,8 @@ func TestPasswordsAreNotRecorded(t *testing.T) {
 		"a failure, a job and a skipped block": {run: func(s session) {
 			const command = "etcdctl --user root:sesame watch k"
 			s.site.Recorder.SetOutcome(harness.ProcedureRecord{Failed: command}, harness.InterruptionRecord{})
-			s.site.Recorder.SetPage([]harness.PagePart{{Text: command}}, []harness.PagePart{{Text: command}})
+			parts := []harness.PagePart{{Text: command}}
+			s.site.Recorder.SetPage(harness.RunbookRecord{Omitted: parts, StandIns: parts, Tolerated: parts, Repeated: parts})
 			s.recovery.NoteLeft(s.Context(), []string{command})
 		}},
 		"a variable that etcd logs": {run: func(s session) {

@@ -1,4 +1,5 @@
-// Package page reads a Markdown page as a runbook. It returns the steps to run, and the blocks that do not run.
+// Package page reads a Markdown page as a person would type it: which lines run, where, as whom, and which of them may fail.
+// recovery/pages.md has the rules.
 //
-// It runs nothing, and knows no hosts.
+// It runs nothing.
 package page

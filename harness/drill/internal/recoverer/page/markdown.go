@@ -19,23 +19,23 @@ import (
 // maxBytes is the size of the largest page.
 const maxBytes = 1 << 20
 
-const marksHint = "a mark is <!-- firedrill: on=HOST -->, on=each, on=workstation or skip before a block, or <!-- firedrill: [on=HOST] run: COMMAND -->"
-
 var (
 	frontMatter = regexp.MustCompile(`\A---\n[\w-]+:(?s:.*?)\n---\n`)
 	language    = regexp.MustCompile(`^[{.\s]*([\w-]*)`) // also of {.bash} and bash{1,3}
 	comment     = regexp.MustCompile(`(?s)<!--(.*?)(-->|\z)`)
 	markStart   = regexp.MustCompile(`(?i)^[-\s]*firedrill(\s*:|\s+(on=|skip\b|run:))`)
-	mark        = regexp.MustCompile(`(?s)^\s*firedrill:\s*(?:on=((?:<[^<>]+>|[\w.,:-])+)(?:\s+|\z))?(?:(skip)\s*|run:\s*(\S.*))?\z`)
 	openMark    = regexp.MustCompile(`<!--\s*firedrill:`)
 	codeInHTML  = regexp.MustCompile("(?m)^ *(```|~~~)|<pre[ >]")
 )
 
-// block is a code block with its marks, or a `run:` mark.
+// block is a code block or inline code with its marks, or the command of a mark for a step in prose.
 type block struct {
-	step     Step
+	line     int    // of the first line of text
+	text     string // ends in a newline
 	language string
-	skip     bool
+	marks    marks
+	inline   bool
+	prose    bool
 }
 
 // isConsole reports whether a block's language says that it has prompts and output.
@@ -43,9 +43,9 @@ func (b block) isConsole() bool {
 	return slices.Contains([]string{"console", "shell-session", "shellsession", "sh-session", "bash-session", "terminal"}, b.language)
 }
 
-// isShell reports whether a block has commands. A block without a language has them if a mark says where they run.
+// isShell reports whether a block has commands. A block without a language has them if it has a mark.
 func (b block) isShell() bool {
-	return b.isConsole() || slices.Contains([]string{"bash", "sh", "shell", "shell-script", "shellscript"}, b.language) || b.language == "" && b.step.On != ""
+	return b.isConsole() || slices.Contains([]string{"bash", "sh", "shell", "shell-script", "shellscript"}, b.language) || b.language == "" && b.marks.line() != 0
 }
 
 type heading struct {
@@ -59,8 +59,8 @@ type reader struct {
 	source   []byte
 	blocks   []block
 	headings []heading
-	next     block // has the marks for the next block
-	marked   int   // the line of the last of them; 0: there are none
+	next     marks // for the next block
+	newlines []int // their offsets in the source
 }
 
 func read(name string, source []byte) ([]block, []heading, error) {
@@ -73,6 +73,11 @@ func read(name string, source []byte) ([]block, []heading, error) {
 	page := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(source), "\ufeff")) + "\n"
 	front := frontMatter.FindString(page)
 	r := reader{name: name, source: []byte(strings.Repeat("\n", strings.Count(front, "\n")) + page[len(front):])}
+	for offset, c := range r.source {
+		if c == '\n' {
+			r.newlines = append(r.newlines, offset)
+		}
+	}
 	err := ast.Walk(goldmark.DefaultParser().Parse(text.NewReader(r.source)), func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
@@ -94,6 +99,8 @@ func (r *reader) visit(node ast.Node) error {
 		return r.code(n.Lines(), strings.ToLower(language.FindStringSubmatch(string(n.Language(r.source)))[1]))
 	case *ast.CodeBlock:
 		return r.code(n.Lines(), "")
+	case *ast.CodeSpan:
+		return r.inlineCode(n)
 	case *ast.Text:
 		// Markdown takes a comment in a paragraph for text, unless it ends there.
 		if n.Parent().Kind() != ast.KindCodeSpan && openMark.Match(r.source[max(0, n.Segment.Start-1):n.Segment.Stop]) {
@@ -118,17 +125,51 @@ func (r *reader) text(lines *text.Segments) (line int, content string) {
 	return r.lineAt(lines.At(0).Start), string(lines.Value(r.source))
 }
 
-func (r *reader) lineAt(offset int) int { return 1 + bytes.Count(r.source[:offset], []byte("\n")) }
+func (r *reader) lineAt(offset int) int {
+	before, _ := slices.BinarySearch(r.newlines, offset)
+	return 1 + before
+}
 
 func (r *reader) code(lines *text.Segments, language string) error {
-	b, marked := r.next, r.marked
-	r.next, r.marked = block{}, 0
-	b.language = language
-	if b.step.Line, b.step.Text = r.text(lines); b.step.Line == 0 {
+	if r.next.whole.inline {
+		return r.dangling()
+	}
+	b := block{language: language}
+	b.line, b.text = r.text(lines)
+	return r.addMarked(b)
+}
+
+// inlineCode keeps code without a mark too, for the proposals.
+func (r *reader) inlineCode(span *ast.CodeSpan) error {
+	b := block{inline: true}
+	for child := span.FirstChild(); child != nil; child = child.NextSibling() {
+		if t, ok := child.(*ast.Text); ok {
+			b.line = cmp.Or(b.line, r.lineAt(t.Segment.Start))
+			b.text += string(t.Value(r.source))
+		}
+	}
+	b.text = strings.ReplaceAll(b.text, "\n", " ") + "\n"
+	if r.next.whole.inline {
+		return r.addMarked(b)
+	}
+	r.blocks = append(r.blocks, b)
+	return nil
+}
+
+// addMarked adds a block with the marks that wait for it.
+func (r *reader) addMarked(b block) error {
+	b.marks, r.next = r.next, marks{}
+	if b.line == 0 {
 		return nil
 	}
-	if b.step.On != "" && !b.skip && !b.isShell() {
-		return r.badMark(marked, "the mark on=%s is followed by a block of %s, which cannot be run", b.step.On, language)
+	if b.marks.line() != 0 && !b.marks.whole.skip && !b.isShell() {
+		return r.badMark(b.marks.line(), "the mark is followed by a block of %s, which cannot be run", b.language)
+	}
+	length := strings.Count(b.text, "\n")
+	for _, m := range b.marks.ofLines {
+		if m.last > length {
+			return r.badMark(m.line, "the mark names line %d, but its block has %s", m.last, words.Count(length, "line"))
+		}
 	}
 	r.blocks = append(r.blocks, b)
 	return nil
@@ -141,37 +182,55 @@ func (r *reader) html(line int, html string) error {
 		if !markStart.MatchString(body) {
 			continue
 		}
-		m := mark.FindStringSubmatch(body)
-		switch {
-		case at[4] == at[5]:
+		if at[4] == at[5] {
 			return r.badMark(line, "the mark does not end with -->")
-		case m == nil || m[1]+m[2]+m[3] == "":
-			return r.badMark(line, "unknown mark %q", words.Clip(strings.TrimSpace(body), 80))
 		}
-		on, skip, command := m[1], m[2] != "", m[3]
-		if on != "" && r.next.step.On != "" || command != "" && r.next.skip {
-			return r.dangling()
-		}
-		r.next.step.On, r.next.skip, r.marked = r.next.step.On+on, r.next.skip || skip, line
-		if command != "" {
-			line += strings.Count(strings.TrimSuffix(body, command), "\n")
-			r.blocks = append(r.blocks, block{step: Step{Line: line, On: r.next.step.On, Text: strings.TrimSpace(command) + "\n", Prose: true}})
-			r.next, r.marked = block{}, 0
+		if err := r.mark(line, body); err != nil {
+			return err
 		}
 	}
 	if codeInHTML.MatchString(comment.ReplaceAllString(html, "")) {
-		r.blocks = append(r.blocks, block{step: Step{Line: line, Text: html}, language: "html"})
+		r.blocks = append(r.blocks, block{line: line, text: html, language: "html"})
 		return r.dangling()
 	}
 	return nil
 }
 
-// dangling returns an error if a mark still waits for its block.
-func (r *reader) dangling() error {
-	if r.marked == 0 {
+// mark reads the text of a comment that is meant as a mark.
+func (r *reader) mark(line int, comment string) error {
+	m, ok := parseMark(comment)
+	m.line = line
+	switch {
+	case !ok:
+		return r.badMark(line, "unknown mark %q", words.Clip(strings.TrimSpace(comment), 80))
+	case m.first != 0 && strings.Contains(m.run, "\n"):
+		return r.badMark(line, "the command of a mark for lines must be one line")
+	case m.first != 0 && (m.hashPrompt || m.inline):
+		return r.badMark(line, "prompt=# and inline cannot be limited to lines")
+	case m.first != 0:
+		r.next.ofLines = append(r.next.ofLines, m)
+		return nil
+	case m.on != "" && r.next.whole.on != "", m.run != "" && (r.next.whole.skip || r.next.ofLines != nil):
+		return r.dangling()
+	}
+	command := m.run
+	m.run = ""
+	if r.next.whole = r.next.whole.with(m); command == "" {
 		return nil
 	}
-	return r.badMark(r.marked, "the mark is not followed by a code block")
+	line += strings.Count(comment[:strings.LastIndex(comment, command)], "\n")
+	return r.addMarked(block{line: line, text: command + "\n", prose: true})
+}
+
+// dangling returns an error if a mark still waits for its block.
+func (r *reader) dangling() error {
+	switch {
+	case r.next.line() == 0:
+		return nil
+	case r.next.whole.inline:
+		return r.badMark(r.next.line(), "the mark is not followed by inline code; if it begins a line, it must be alone there")
+	}
+	return r.badMark(r.next.line(), "the mark is not followed by a code block")
 }
 
 func (r *reader) badMark(line int, format string, args ...any) error {

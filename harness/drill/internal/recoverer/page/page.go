@@ -5,124 +5,155 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// The values of Step.On that are not names of hosts.
+// The values of Shell.On that are not names of hosts.
 const (
 	Workstation = "workstation"
 	Each        = "each"
 )
 
-// Page is a page that can be run. Both lists are in the page's order.
-type Page struct {
-	Steps   []Step
-	Omitted []Omitted
+// Options are the user's flags, and the facts of the cluster.
+type Options struct {
+	Sections   []string // none: the whole page
+	Set        map[string]string
+	BareBlocks bool
+	On         string
+
+	SSHUser string
+	Host    func(name string) string // returns one name for all names of a host, or "" if the cluster has no such host
 }
 
-// Step is a block of commands, or the command of a `run:` mark.
+// Page is a page that can be run.
+type Page struct {
+	Steps     []Step
+	Omitted   []Excerpt
+	Proposals []Proposal
+}
+
+// Step is the lines of a block that one shell gets in a row.
 type Step struct {
 	Line  int    // of the first line of Text
-	On    string // Workstation, Each, or hosts with commas between them; "": no mark names a place
 	Text  string // has one line for each line of the page, and ends in a newline
-	Prose bool   // it stands for a step in prose
+	Shell Shell
+	Parts []Part // Text, divided
+
+	StandIns []Excerpt // the commands in it that come from `run:` marks
 }
 
-// Omitted is a part of the page that does not run.
-type Omitted struct {
+// Shell is one bash on each of some machines.
+type Shell struct {
+	On    string // Workstation, Each, or hosts with commas between them
+	Login int    // counts the page's logins; 0: the machine's first shell
+	User  string // of a login
+}
+
+// Part is lines that are typed alike.
+type Part struct {
+	Line      int
+	Text      string
+	Rule      Rule
+	AsSSHUser bool   // although the shell is root's
+	Defines   bool   // it only defines a function
+	Login     *Login // the shell that it opens
+
+	purpose command.Purpose
+}
+
+// Login is a line that opens a shell.
+type Login struct {
+	Number  int // see Shell.Login
+	Command command.Login
+}
+
+// Excerpt is a text of the page.
+type Excerpt struct {
 	Line   int
-	Reason string
-	Text   string // its first line
+	Text   string
+	Reason string // why it does not run
 }
 
-// Parse reads a page. section is a heading, or "" for the whole page. set has the values of the placeholders.
-// name is for errors.
-func Parse(name string, source []byte, section string, set map[string]string) (Page, error) {
+// Parse reads a page. name is for errors.
+func Parse(name string, source []byte, o Options) (p Page, err error) {
 	blocks, headings, err := read(name, source)
 	if err != nil {
 		return Page{}, err
 	}
-	from, to, err := bounds(name, headings, section)
+	blocks, outside, err := inSections(name, blocks, headings, o.Sections)
 	if err != nil {
 		return Page{}, err
 	}
-	var p Page
-	for _, b := range blocks {
-		switch {
-		case b.step.Line < from || b.step.Line >= to:
-			p.omit(b.step.Line, "outside the section", b.step.Text)
-		case b.skip:
-			p.omit(b.step.Line, "skipped by a mark", b.step.Text)
-		case b.step.Prose:
-			p.omit(b.step.Line, "a step in prose, replaced by the command of its mark", b.step.Text)
-			p.Steps = append(p.Steps, b.step)
-		case !b.isShell():
-			p.omit(b.step.Line, "not a shell block ("+cmp.Or(b.language, "no language")+")", b.step.Text)
-		default:
-			p.addCommands(b)
+	for _, b := range outside {
+		if !b.inline {
+			p.omit(b.line, "outside the section", b.text)
 		}
 	}
-	if len(p.Steps) == 0 {
-		return Page{}, hint.Add(fmt.Errorf("%s has no commands to run, with %s left out", name, words.Count(len(p.Omitted), "block")),
-			"begin a block with ```bash, or put <!-- firedrill: on=workstation --> before a block without a language")
+	blocks = p.choose(blocks, o.BareBlocks)
+	values := newValues(name, o.Set, blocks)
+	var typed [][]line
+	for _, b := range blocks {
+		b.text = values.replaceText(b.text)
+		for i, m := range b.marks.ofLines {
+			b.marks.ofLines[i].run = values.replaceText(m.run)
+		}
+		lines := p.commandsOf(b)
+		values.fill(lines)
+		p.proposeForLines(b, lines, o)
+		typed = append(typed, lines)
 	}
-	if err := fill(name, p.Steps, set); err != nil {
+	if !slices.ContainsFunc(slices.Concat(typed...), line.isCommand) {
+		return Page{}, p.noCommands(name)
+	}
+	if err := values.check(); err != nil {
 		return Page{}, err
 	}
+	if p.Steps, err = typeAll(name, typed, o); err != nil {
+		return Page{}, err
+	}
+	if len(p.Steps) == 0 {
+		return Page{}, p.noCommands(name)
+	}
+	applyRules(p.Steps)
+	slices.SortStableFunc(p.Omitted, func(a, b Excerpt) int { return a.Line - b.Line })
 	return p, nil
 }
 
 func (p *Page) omit(line int, reason, text string) {
-	p.Omitted = append(p.Omitted, Omitted{Line: line, Reason: reason, Text: words.FirstLine(strings.TrimSpace(text))})
+	p.Omitted = append(p.Omitted, Excerpt{Line: line, Reason: reason, Text: words.FirstLine(strings.TrimSpace(text))})
 }
 
-// addCommands adds the commands of a shell block as a step, and its first line of output as omitted.
-func (p *Page) addCommands(b block) {
-	lines := slices.Collect(strings.Lines(b.step.Text))
-	commands := withoutPrompts(lines, b)
-	if !slices.ContainsFunc(commands, isCommand) {
-		p.omit(b.step.Line, "no commands, only output or comments", b.step.Text)
-		return
-	}
-	for i, line := range lines {
-		if commands[i] == "\n" && strings.TrimSpace(line) != "" {
-			p.omit(b.step.Line+i, "lines without a prompt are output", line)
-			break
+// choose returns the blocks that have commands, also those that a mark skips.
+func (p *Page) choose(blocks []block, bare bool) (chosen []block) {
+	for _, b := range blocks {
+		switch {
+		case b.isShell(), b.marks.whole.skip:
+			chosen = append(chosen, b)
+		case b.inline:
+			p.proposeInline(b)
+		case b.language != "" || !bare:
+			p.omit(b.line, "not a shell block ("+cmp.Or(b.language, "no language")+")", b.text)
+			p.proposeBare(b)
+		case looksLikeOutput(b.text):
+			p.omit(b.line, "no language, and it does not begin with a command", b.text)
+		default:
+			chosen = append(chosen, b)
 		}
 	}
-	b.step.Text = strings.Join(commands, "")
-	p.Steps = append(p.Steps, b.step)
+	return chosen
 }
 
-// bounds returns the first line of a section, and the first line after it and its subsections.
-func bounds(name string, headings []heading, section string) (from, to int, err error) {
-	to = maxBytes + 1
-	if section == "" {
-		return 0, to, nil
-	}
-	var found heading
-	var titles []string
-	for _, h := range headings {
-		titles = append(titles, fmt.Sprintf("%q", h.title))
-		switch match := letters(h.title) == letters(section); {
-		case match && found.line != 0:
-			return 0, 0, hint.Add(fmt.Errorf("%s:%d: the heading %q is also in line %d", name, h.line, h.title, found.line), "rename one, or choose the section above it")
-		case match:
-			found = h
-		case h.level <= found.level:
-			to = min(to, h.line)
-		}
-	}
-	if found.line == 0 {
-		return 0, 0, hint.Add(fmt.Errorf("%s has no section %q", name, section), "its headings: %s", cmp.Or(words.Few(titles, 20, len(titles)), "none"))
-	}
-	return found.line, to, nil
-}
+// maxHints keeps an error on one screen.
+const maxHints = 5
 
-// letters returns a title's letters and digits in lower case, so that the anchor of a heading names it too.
-func letters(title string) string {
-	return strings.Join(strings.FieldsFunc(strings.ToLower(title), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), "")
+func (p *Page) noCommands(name string) error {
+	err := fmt.Errorf("%s has no commands to run, with %s left out", name, words.Count(len(p.Omitted), "block"))
+	distinct := slices.CompactFunc(p.Proposals, func(a, b Proposal) bool { return a.Remedy == b.Remedy })
+	for _, proposal := range distinct[:min(len(distinct), maxHints)] {
+		err = hint.Add(err, "for line %d, %s", proposal.Line, proposal.Remedy)
+	}
+	return hint.Default(err, "begin a block with ```bash, or put <!-- firedrill: on=workstation --> before a block without a language")
 }

@@ -9,46 +9,75 @@ import (
 )
 
 var (
-	userPrompt = regexp.MustCompile(`^[ \t]*(\$|[\w.-]+@[\w.-]+(:\S*)? ?[$#]|\[[\w.-]+@[^\]]+\][$#]) +`) // also root@m1:~# and [root@m1 ~]#
-	rootPrompt = regexp.MustCompile(`^# +`)
+	// userPrompt matches "$ ", "root@m1:~# ", "[root@m1 ~]# ", "m1# " and "m1:~ # ".
+	userPrompt = regexp.MustCompile(`^[ \t]*(?:\$|(?:[\w.-]+@([\w.-]+)(?::\S*)? ?|\[[\w.-]+@([\w.-]*)[^\]]*\] ?|(\w[\w.-]*)(?::[~/]\S* ?)?)[$#]) +`)
+	rootPrompt = regexp.MustCompile(`^[ \t]*# +`)
+	anyPrompt  = regexp.MustCompile(userPrompt.String() + "|" + rootPrompt.String())
 )
 
-func isCommand(line string) bool {
-	line = strings.TrimSpace(line)
-	return line != "" && line[0] != '#'
+// prompt is the text of a shell before a command.
+type prompt struct {
+	host string
+	root bool
 }
 
-// withoutPrompts returns the lines of a block with the prompts cut off, and with empty lines in place of output.
-// "# " is a prompt only in a console block that has no other prompts. Elsewhere it begins a comment.
-func withoutPrompts(lines []string, b block) []string {
-	prompt := userPrompt
+// promptOf returns the pattern of a block's prompts, or nil if it has none. Without a mark, "# " is a prompt only in a console
+// block that has no other prompts. Elsewhere it begins a comment.
+func promptOf(b block, lines []string) *regexp.Regexp {
 	switch first := slices.IndexFunc(lines, isCommand); {
-	case !b.isConsole() && (first < 0 || !prompt.MatchString(lines[first])):
-		return lines
-	case slices.ContainsFunc(lines, prompt.MatchString):
-	case b.step.On != "" && !slices.ContainsFunc(lines, rootPrompt.MatchString):
-		return lines
-	default:
-		prompt = rootPrompt
+	case b.marks.whole.hashPrompt:
+		return anyPrompt
+	case !b.isConsole() && (first < 0 || !userPrompt.MatchString(lines[first])):
+		return nil
+	case slices.ContainsFunc(lines, userPrompt.MatchString):
+		return userPrompt
+	case b.marks.line() != 0 && !slices.ContainsFunc(lines, rootPrompt.MatchString):
+		return nil
 	}
-	commands := make([]string, len(lines))
+	return rootPrompt
+}
+
+// cutPrompts returns the lines of a block without prompts and output, and the first line of output.
+func cutPrompts(b block) (lines []line, output Excerpt) {
+	written := slices.Collect(strings.Lines(b.text))
+	pattern := promptOf(b, written)
 	command := "" // the lines of a command that has not ended yet
-	for i, line := range lines {
+	for i, text := range written {
+		l := line{number: b.line + i, text: "\n"}
 		switch {
-		case command != "" && line == ">\n":
-			commands[i] = "\n"
+		case pattern == nil:
+			l.text = text
+			lines = append(lines, l)
+			continue
+		case command != "" && text == ">\n":
 		case command != "":
-			commands[i] = strings.TrimPrefix(line, "> ")
-		case prompt.MatchString(line):
-			commands[i] = prompt.ReplaceAllString(line, "")
-		default:
-			commands[i] = "\n"
+			l.text = strings.TrimPrefix(text, "> ")
+		case pattern.MatchString(text):
+			match := pattern.FindStringSubmatch(text)
+			l.text = text[len(match[0]):]
+			l.prompt = prompt{host: strings.Join(match[1:], ""), root: strings.HasSuffix(strings.TrimSpace(match[0]), "#")}
+		case output.Line == 0 && strings.TrimSpace(text) != "":
+			output = Excerpt{Line: l.number, Text: text}
 		}
-		if command += commands[i]; !continues(command) {
+		if command += l.text; !continues(command) {
 			command = ""
 		}
+		lines = append(lines, l)
 	}
-	return commands
+	return lines, output
+}
+
+// commandStart matches the name of a program, or an assignment.
+var commandStart = regexp.MustCompile(`^\s*(?:[a-z./~$][\w./~${}-]*(?:\s|\(\))|[A-Za-z_]\w*=|\[\[? )`)
+
+// looksLikeOutput reports whether a block begins like a table, a log or a file, and not like a command.
+func looksLikeOutput(text string) bool {
+	for line := range strings.Lines(text) {
+		if isCommand(line) {
+			return !userPrompt.MatchString(line) && !commandStart.MatchString(line)
+		}
+	}
+	return false
 }
 
 // continues reports whether a shell would ask for another line.

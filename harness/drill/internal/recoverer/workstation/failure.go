@@ -109,7 +109,7 @@ func advice(kind Kind, s *shell) (said, note string) {
 	case s.endedFor != nil:
 		return "the drill ended it, because it waited for " + s.endedFor[0].Lack.Name, ""
 	case s.err == nil && kind == Page:
-		return "", "\na page ends at the first command that fails: if a person would go on, put <!-- firedrill: skip --> before its block"
+		return "", "\na page ends when a change or a test fails: if a person would go on, put <!-- firedrill: line=N may-fail --> before its block"
 	}
 	return "", ""
 }

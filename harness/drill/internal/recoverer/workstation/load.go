@@ -1,7 +1,6 @@
 package workstation
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -11,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -26,6 +24,9 @@ type Options struct {
 	Set     map[string]string
 	On      string
 	Section string
+
+	MoreSections []string
+	BareBlocks   bool
 }
 
 // Kind says how a runbook is run.
@@ -88,8 +89,8 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 		}
 	}
 	switch {
-	case len(o.Set) > 0 || o.Section != "":
-		return r, hint.Add(fmt.Errorf("--set and --section are for Markdown pages, and %s is a %s", r.name, r.Kind), "--arg gives it an argument")
+	case len(o.Set) > 0 || o.Section != "" || o.BareBlocks:
+		return r, hint.Add(fmt.Errorf("--set, --section and --bare-blocks are for Markdown pages, and %s is a %s", r.name, r.Kind), "--arg gives it an argument")
 	case r.Kind == Playbook && o.On != "":
 		return r, hint.Add(fmt.Errorf("--on is for scripts and pages, and %s is a playbook", r.name), "leave it out: a play names its own hosts")
 	case r.Kind == Playbook && len(o.Input) > 0:
@@ -105,17 +106,18 @@ func (r *Runbook) runsBy(names ...string) bool {
 }
 
 func (r *Runbook) readPage(source []byte, c *layout.Cluster) (err error) {
-	if r.Page, err = page.Parse(r.name, source, r.options.Section, r.options.Set); err != nil {
+	o := page.Options{
+		Set: r.options.Set, BareBlocks: r.options.BareBlocks, On: r.options.On, SSHUser: c.SSHUser,
+		Sections: slices.DeleteFunc(append([]string{r.options.Section}, r.options.MoreSections...), func(s string) bool { return s == "" }),
+		Host:     func(name string) string { return hostNamed(c, strings.Fields(name)...) },
+	}
+	if r.Page, err = page.Parse(r.name, source, o); err != nil {
 		return err
 	}
 	for _, step := range r.Page.Steps {
-		hosts, err := hostsOf(c, cmp.Or(step.On, r.options.On))
+		hosts, err := hostsOf(c, step.Shell.On)
 		if err != nil {
 			return fmt.Errorf("%s:%d: %w", r.name, step.Line, err)
-		}
-		if line, text := command.OpensShell(step.Text); line > 0 {
-			return hint.Add(fmt.Errorf("%s:%d: `%s` opens a shell, and the lines after it would not run in that shell", r.name, step.Line+line-1, quote(text)),
-				"give it a block of its own after <!-- firedrill: skip -->, and put <!-- firedrill: on=HOST --> before each block for that host: there it runs as root")
 		}
 		r.blocks = append(r.blocks, hosts)
 	}

@@ -1,6 +1,7 @@
 package workstation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,13 +14,11 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // runner is a recovery by a runbook.
@@ -57,8 +56,8 @@ func (r *runner) prepare(ctx context.Context) error {
 	maps.Copy(w.Files, observerFiles())
 	w.Files[tracedFile] = rb.traced
 	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)
-	for i, step := range rb.Page.Steps { // each command keeps its line
-		w.Files[rb.blockFile(i)] = strings.Repeat("\n", step.Line-1) + step.Text + "\n__firedrill_end\n"
+	if rb.Kind == Page {
+		maps.Copy(w.Files, rb.pageFiles())
 	}
 	if err := w.Equip(ctx); err != nil {
 		return err
@@ -73,13 +72,13 @@ func (r *runner) prepare(ctx context.Context) error {
 		if err := h.UploadTree(ctx, runbookDir, from); err != nil {
 			return fmt.Errorf("copy the directory of %s: %w", rb.name, err)
 		}
-		_, err := output(ctx, h, "sh", "-c", `chmod u+x "$1/$2" && chown -R "$0": "$1"`, r.user(host), runbookDir, rb.name)
+		owner := r.user(host)
+		if rb.typesAsSSHUser(host) {
+			owner = w.layout.SSHUser
+		}
+		_, err := output(ctx, h, "sh", "-c", `chmod u+x "$1/$2" && chown -R "$0": "$1"`, owner, runbookDir, rb.name)
 		return err
 	})
-}
-
-func (rb Runbook) blockFile(i int) string {
-	return fmt.Sprintf("%s/blocks/%d/%s", ownDir, i+1, rb.name)
 }
 
 // user returns the user who runs the runbook on a machine.
@@ -94,20 +93,21 @@ func (r *runner) user(host string) string {
 func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Output, error) {
 	r.procedure.Failure = recoverer.Failure{}
 	r.sightings.reset()
-	shells := map[string]*shell{}
-	on := func(hosts []string) (these []*shell) {
+	shells := map[session]*shell{}
+	on := func(hosts []string, of page.Shell) (these []*shell) {
 		for _, host := range hosts {
-			if shells[host] == nil {
-				shells[host] = r.start(ctx, host, printer)
+			s := session{host: host, login: of.Login, user: cmp.Or(of.User, r.user(host))}
+			if shells[s] == nil {
+				shells[s] = r.start(ctx, s, printer)
 			}
-			these = append(these, shells[host])
+			these = append(these, shells[s])
 		}
 		return these
 	}
 	if r.runbook.Kind == Page {
-		r.runPage(on)
+		r.runPage(ctx, on)
 	} else {
-		on(r.workstation.site.Hosts.Reachable(r.runbook.hosts))
+		on(r.workstation.site.Hosts.Reachable(r.runbook.hosts), page.Shell{})
 	}
 	all := slices.Collect(maps.Values(shells))
 	var errs []error
@@ -125,28 +125,4 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 		r.procedure.Recorder.SetLacks(r.lacks(ctx, first, all))
 	}
 	return first.output(), err
-}
-
-// runPage runs the blocks in order until one fails, or ends its shell. on returns the shells of hosts.
-func (r *runner) runPage(on func(hosts []string) []*shell) {
-	rb := r.runbook
-	place := func(line int) string { return fmt.Sprintf("%s:%d", rb.name, line) }
-	var omitted, standIns []harness.PagePart
-	for _, o := range rb.Page.Omitted {
-		omitted = append(omitted, harness.PagePart{Place: place(o.Line), Text: o.Text, Reason: o.Reason})
-	}
-	goesOn := true
-	for i, step := range rb.Page.Steps {
-		text := strings.TrimSpace(step.Text)
-		if !goesOn {
-			omitted = append(omitted, harness.PagePart{Place: place(step.Line), Reason: "the page ended before it", Text: words.FirstLine(text)})
-			continue
-		}
-		if step.Prose {
-			standIns = append(standIns, harness.PagePart{Place: place(step.Line), Text: text})
-		}
-		block := realstep.Step{Kind: realstep.Block, Place: place(step.Line), Command: text, Title: "the block at " + place(step.Line)}
-		goesOn = !slices.Contains(parallel.Map(on(rb.blocks[i]), func(s *shell) bool { return s.runBlock(block, rb.blockFile(i)) }), false)
-	}
-	r.procedure.Recorder.SetPage(omitted, standIns)
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -18,15 +19,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
+// session tells the shells of a run apart.
+type session struct {
+	host  string
+	login int // see page.Shell
+	user  string
+}
+
 // shell is the runbook's process on one machine.
 type shell struct {
 	runner  *runner
 	host    string // "": the workstation
+	login   int
+	user    string
 	trace   *trace
 	printed relay.Clip
 	replies *io.PipeWriter // leads to descriptor 250
-	idle    chan struct{}  // the shell of a page waits for a block
-	waits   bool           // a signal on idle was received, and no block was sent since
+	idle    chan int       // the shell of a page waits for a part, and the last one had this status
+	status  int            // the last one from idle
+	waits   bool           // a signal on idle was received, and no part was sent since
 	stop    context.CancelFunc
 	done    chan struct{} // closed when the rest is set
 
@@ -37,8 +48,9 @@ type shell struct {
 }
 
 // start starts the runbook on a machine.
-func (r *runner) start(ctx context.Context, host string, printer manual.Printer) *shell {
-	s := &shell{runner: r, host: host, idle: make(chan struct{}, 1), done: make(chan struct{})}
+func (r *runner) start(ctx context.Context, at session, printer manual.Printer) *shell {
+	host := at.host
+	s := &shell{runner: r, host: host, login: at.login, user: at.user, idle: make(chan int, 1), done: make(chan struct{})}
 	ctx, s.stop = context.WithCancel(ctx)
 	replies, reply := io.Pipe()
 	s.replies = reply
@@ -79,9 +91,14 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 	if err != nil {
 		return 0, err
 	}
-	argv := slices.Concat([]string{ownDir + "/run"}, as(s.runner.user(s.host), rb.name), []string{"BASH_ENV=" + ownDir + "/trace.bash", "PYTHONUNBUFFERED=1"})
+	argv := slices.Concat([]string{ownDir + "/run", strconv.Itoa(s.login)}, as(s.user, rb.name), []string{"BASH_ENV=" + ownDir + "/trace.bash", "PYTHONUNBUFFERED=1"})
 	if s.host == "" {
 		argv = append(argv, bastion.SocketVariable+"="+realhost.BastionSocket)
+	}
+	if s.login != 0 {
+		argv = append(argv, fmt.Sprint("FIREDRILL_LOGIN=", s.login))
+	} else if rb.typesAsSSHUser(s.host) {
+		argv = append(argv, "FIREDRILL_TYPIST="+s.runner.workstation.layout.SSHUser)
 	}
 	const enter = `command -v "$1" >/dev/null || { echo "the interpreter $1 is not installed on $(hostname)"; exit 127; }; cd "$0" && exec "$@"`
 	argv = slices.Concat(argv, []string{"sh", "-c", enter, runbookDir}, rb.argv, rb.options.Args)
@@ -92,7 +109,7 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 		defer kill()
 		limited, cancel := context.WithTimeout(running, stopLimit)
 		defer cancel()
-		_, _ = output(limited, h, ownDir+"/stop") // the end of Exec kills what is left
+		_, _ = output(limited, h, ownDir+"/stop", strconv.Itoa(s.login)) // the end of Exec kills what is left
 	})
 	if s.host != "" && rb.traced == "" && !rb.runsBy("bash") { // it is one step
 		s.trace.command(event{place: rb.name, text: "./" + rb.name})
@@ -125,11 +142,11 @@ func (s *shell) begin(step realstep.Step) (end func(*realstep.Result)) {
 	}
 }
 
-// awaitIdle waits until the shell of a page wants a block. It returns false if the shell has ended.
+// awaitIdle waits until the shell of a page wants a part. It returns false if the shell has ended.
 func (s *shell) awaitIdle() bool {
 	if !s.waits {
 		select {
-		case <-s.idle:
+		case s.status = <-s.idle:
 			s.waits = true
 		case <-s.done:
 		}
@@ -137,29 +154,15 @@ func (s *shell) awaitIdle() bool {
 	return s.waits
 }
 
-// runBlock runs a block of a page. It returns false if the shell has ended.
-func (s *shell) runBlock(block realstep.Step, file string) bool {
-	if !s.awaitIdle() {
-		return false
-	}
-	end := s.begin(block)
-	if end == nil {
-		return false
-	}
+// runPart runs a part of a page in a shell that waits, and returns its exit status unless the shell has ended.
+func (s *shell) runPart(m mode, user, file string) (status int) {
 	s.waits = false
-	_, _ = fmt.Fprintln(s.replies, file) // awaitIdle sees a shell that has ended
-	switch {
-	case s.awaitIdle():
-		end(&realstep.Result{})
-	case s.err == nil:
-		end(&realstep.Result{Code: s.code})
-	default:
-		end(nil)
-	}
-	return s.waits
+	_, _ = fmt.Fprintln(s.replies, m, user, file) // awaitIdle sees a shell that has ended
+	s.awaitIdle()
+	return s.status
 }
 
-// finish waits for the shell's end. It tells a page's shell that no block follows.
+// finish waits for the shell's end. It tells a page's shell that no part follows.
 func (s *shell) finish() {
 	if s.runner.runbook.Kind == Page && s.awaitIdle() {
 		_, _ = fmt.Fprintln(s.replies)

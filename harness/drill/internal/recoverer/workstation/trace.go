@@ -37,7 +37,7 @@ type event struct {
 // one of its level begins.
 type trace struct {
 	out   io.Writer
-	idle  chan<- struct{}
+	idle  chan<- int
 	begin func(realstep.Step) (end func(*realstep.Result)) // nil: commands are not recorded
 	reply io.Writer                                        // lets a command begin
 	host  string
@@ -85,7 +85,7 @@ func (t *trace) Write(p []byte) (int, error) {
 }
 
 // ownPaths matches our copies of a runbook in a shell's messages. Without them, a message names the user's file and line.
-var ownPaths = regexp.MustCompile(tracedFile + `: |` + ownDir + `/blocks/\d+/`)
+var ownPaths = regexp.MustCompile(tracedFile + `: |` + ownDir + `/blocks/[\d.]+/`)
 
 func (t *trace) print(p []byte) {
 	p = ownPaths.ReplaceAll(p, nil)
@@ -151,7 +151,7 @@ func (t *trace) event(fields []string) {
 	switch kind {
 	case "idle":
 		t.last = event{}
-		t.idle <- struct{}{}
+		t.idle <- status
 	case "again":
 		t.inTrap = t.inTrap || status != 0 && !t.last.function
 	case "command":

@@ -197,7 +197,7 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 }
 
 // copiedTo matches the directories in front of a runbook's files.
-var copiedTo = regexp.MustCompile(`^(` + runbookDir + `/|` + ownDir + `/blocks/\d+/)?(\./)*`)
+var copiedTo = regexp.MustCompile(`^(` + runbookDir + `/|` + ownDir + `/blocks/[\d.]+/)?(\./)*`)
 
 // calledFrom separates the frames of a place.
 const calledFrom = ", called from "

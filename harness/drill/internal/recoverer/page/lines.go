@@ -1,0 +1,64 @@
+package page
+
+import (
+	"slices"
+	"strings"
+)
+
+// line is a line of a block.
+type line struct {
+	number int    // on the page
+	text   string // without its prompt; only a newline if it is not typed
+	prompt prompt
+	mark   mark
+
+	standsIn bool // text is from a `run:` mark
+}
+
+func (l line) isCommand() bool { return isCommand(l.text) }
+
+func isCommand(text string) bool {
+	text = strings.TrimSpace(text)
+	return text != "" && text[0] != '#'
+}
+
+func textOf(lines []line) string {
+	var text strings.Builder
+	for _, l := range lines {
+		text.WriteString(l.text)
+	}
+	return text.String()
+}
+
+// commandsOf returns the lines of a block as its prompts and marks leave them, and records those that do not run.
+func (p *Page) commandsOf(b block) []line {
+	lines, output := cutPrompts(b)
+	switch {
+	case b.marks.whole.skip:
+		p.omit(b.line, "skipped by a mark", b.text)
+	case b.prose:
+		p.omit(b.line, "a step in prose, replaced by the command of its mark", b.text)
+	case !slices.ContainsFunc(lines, line.isCommand):
+		p.omit(b.line, "no commands, only output or comments", b.text)
+	case output.Line != 0:
+		p.omit(output.Line, "lines without a prompt are output", output.Text)
+	}
+	for i := range lines {
+		l := &lines[i]
+		l.mark = b.marks.at(i + 1)
+		l.standsIn = b.prose || l.mark.run != ""
+		switch isFirst := l.mark.first == i+1; {
+		case l.mark.skip:
+			if isFirst {
+				p.omit(l.number, "skipped by a mark", l.text)
+			}
+			l.text, l.mark.root = "\n", l.mark.root || becomesRoot(l.text)
+		case l.mark.run != "" && isFirst:
+			p.omit(l.number, "replaced by the command of its mark", l.text)
+			l.text = l.mark.run + "\n"
+		case l.mark.run != "":
+			l.text = "\n"
+		}
+	}
+	return lines
+}

@@ -1,0 +1,105 @@
+package page
+
+import (
+	"cmp"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+const marksHint = "a mark is <!-- firedrill: WORDS --> before a block; its words are on=HOST, on=each, on=workstation, lines=N-M, skip, may-fail, " +
+	"must-pass, root, prompt=#, inline, and last run: COMMAND"
+
+// mark is an HTML comment that says how to run the next block, or some of its lines.
+type mark struct {
+	line        int // on the page
+	first, last int // the lines of the block, counted from 1; 0: all
+	on          string
+	skip        bool
+	rule        Rule
+	root        bool   // the reader has become root
+	hashPrompt  bool   // "# " is a prompt
+	inline      bool   // it is for the next inline code
+	run         string // the command in the place of the lines, or else of prose
+}
+
+var markWord = regexp.MustCompile(`^(?s)(?:on=((?:<[^<>]+>|[\w.,:-])+)|lines?=([1-9]\d{0,5})(?:-(\d{1,6}))?|run:\s*(\S.*)|(\S+))(?:\s+|\z)`)
+
+// parseMark reads the text of a comment.
+func parseMark(comment string) (m mark, ok bool) {
+	rest, ok := strings.CutPrefix(strings.TrimSpace(comment), "firedrill:")
+	for rest = strings.TrimSpace(rest); ok && rest != ""; {
+		word := markWord.FindStringSubmatch(rest)
+		rest = rest[len(word[0]):]
+		switch on, first, last, run := word[1], word[2], word[3], word[4]; {
+		case on != "":
+			ok, m.on = m.on == "", on
+		case first != "":
+			ok = m.first == 0
+			m.first, _ = strconv.Atoi(first)
+			m.last, _ = strconv.Atoi(cmp.Or(last, first))
+		case run != "":
+			m.run = run
+		default:
+			ok = m.setFlag(word[5])
+		}
+	}
+	hasEffect := m != mark{first: m.first, last: m.last}
+	return m, ok && hasEffect && m.first <= m.last && (!m.skip || m.run == "")
+}
+
+func (m *mark) setFlag(word string) (known bool) {
+	switch word {
+	case "skip":
+		m.skip = true
+	case "may-fail":
+		m.rule = MayFail
+	case "must-pass":
+		m.rule = MustPass
+	case "root":
+		m.root = true
+	case "prompt=#":
+		m.hashPrompt = true
+	case "inline":
+		m.inline = true
+	default:
+		return false
+	}
+	return true
+}
+
+// with returns the effect of two marks. The second one wins.
+func (m mark) with(other mark) mark {
+	other.on, other.rule = cmp.Or(other.on, m.on), cmp.Or(other.rule, m.rule)
+	other.skip, other.root = other.skip || m.skip, other.root || m.root
+	other.hashPrompt, other.inline = other.hashPrompt || m.hashPrompt, other.inline || m.inline
+	if other.run == "" && m.run != "" {
+		other.run, other.first = m.run, m.first
+	}
+	return other
+}
+
+// marks are those before one block.
+type marks struct {
+	whole   mark
+	ofLines []mark
+}
+
+// at returns the effect on a line of the block, counted from 1.
+func (all marks) at(line int) mark {
+	effect := all.whole
+	for _, m := range all.ofLines {
+		if m.first <= line && line <= m.last {
+			effect = effect.with(m)
+		}
+	}
+	return effect
+}
+
+// line returns the page's line of one of the marks, or 0 if there are none.
+func (all marks) line() int {
+	if len(all.ofLines) > 0 {
+		return all.ofLines[0].line
+	}
+	return all.whole.line
+}

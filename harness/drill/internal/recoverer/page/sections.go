@@ -1,0 +1,61 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// inSections returns the blocks of these sections, in the order in which they are named, and the other blocks.
+func inSections(name string, blocks []block, headings []heading, sections []string) (inside, outside []block, err error) {
+	if len(sections) == 0 {
+		return blocks, nil, nil
+	}
+	for _, section := range sections {
+		from, to, err := bounds(name, headings, section)
+		if err != nil {
+			return nil, nil, err
+		}
+		outside = nil
+		for _, b := range blocks {
+			if from <= b.line && b.line < to {
+				inside = append(inside, b)
+			} else {
+				outside = append(outside, b)
+			}
+		}
+		blocks = outside
+	}
+	return inside, outside, nil
+}
+
+// bounds returns the first line of a section, and the first line after it and its subsections.
+func bounds(name string, headings []heading, section string) (from, to int, err error) {
+	to = maxBytes + 1
+	var found heading
+	var titles []string
+	for _, h := range headings {
+		titles = append(titles, fmt.Sprintf("%q", h.title))
+		switch match := letters(h.title) == letters(section); {
+		case match && found.line != 0:
+			return 0, 0, hint.Add(fmt.Errorf("%s:%d: the heading %q is also in line %d", name, h.line, h.title, found.line), "rename one, or choose the section above it")
+		case match:
+			found = h
+		case h.level <= found.level:
+			to = min(to, h.line)
+		}
+	}
+	if found.line == 0 {
+		return 0, 0, hint.Add(fmt.Errorf("%s has no section %q", name, section), "its headings: %s", cmp.Or(words.Few(titles, 20, len(titles)), "none"))
+	}
+	return found.line, to, nil
+}
+
+// letters returns a title's letters and digits in lower case, so that the anchor of a heading names it too.
+func letters(title string) string {
+	return strings.Join(strings.FieldsFunc(strings.ToLower(title), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }), "")
+}

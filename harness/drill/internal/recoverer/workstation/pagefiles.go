@@ -1,0 +1,73 @@
+package workstation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
+)
+
+// mode is how files/page runs a part.
+type mode string
+
+const (
+	strict  mode = "strict"  // a failure ends the shell
+	lenient mode = "lenient" // the shell reports the status
+	defines mode = "define"
+	logsIn  mode = "login" // without input, so that ssh logs out at once
+)
+
+func strictMode(part page.Part) mode {
+	switch {
+	case part.Login != nil:
+		return logsIn
+	case part.Defines:
+		return defines
+	}
+	return strict
+}
+
+func (rb Runbook) partFile(step, part int) string {
+	return fmt.Sprintf("%s/blocks/%d.%d/%s", ownDir, step+1, part+1, rb.name)
+}
+
+// pageFiles returns the files that the machines need for a page, by path.
+func (rb Runbook) pageFiles() map[string]string {
+	files := map[string]string{"/usr/local/bin/watch": embedded("watch")}
+	for _, program := range []string{"mkdir", "mktemp", "touch"} {
+		files[ownDir+"/typist/"+program] = embedded("typist")
+	}
+	for i, step := range rb.Page.Steps {
+		for n, part := range step.Parts { // each command keeps its line
+			files[rb.partFile(i, n)] = strings.Repeat("\n", part.Line-1) + scriptOf(part) + "\n__firedrill_end\n"
+		}
+	}
+	return files
+}
+
+// scriptOf returns the commands of a part. A login by ssh runs, so that a wrong user or option fails. One by sudo or su does
+// not, because it may ask for a password. The drill itself opens the shell for the next lines.
+func scriptOf(part page.Part) string {
+	if part.Login == nil || part.Login.Command.Host != "" {
+		return part.Text
+	}
+	inherits := "home"
+	switch l := part.Login.Command; {
+	case l.KeepsVariables:
+		inherits = "variables"
+	case l.KeepsDirectory:
+		inherits = "directory"
+	}
+	return fmt.Sprintln("__firedrill_open", part.Login.Number, inherits)
+}
+
+// typesAsSSHUser reports whether the ssh user types some lines of a page in root's shell on a host.
+func (rb Runbook) typesAsSSHUser(host string) bool {
+	for i, step := range rb.Page.Steps {
+		if slices.Contains(rb.blocks[i], host) && slices.ContainsFunc(step.Parts, func(p page.Part) bool { return p.AsSSHUser }) {
+			return true
+		}
+	}
+	return false
+}
