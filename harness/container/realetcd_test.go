@@ -183,6 +183,8 @@ func cutOffThroughAReboot(t *testing.T, opt Options) {
 	w.Expect(w.start()).To(Equal(harness.EtcdStart{Data: harness.OwnData, Unasked: true}))
 	w.awaitHealthy(w)
 
+	w.Expect(w.bash(w, "ss -Hltn sport = 22379") != "").To(Equal(opt.NoUserNamespace), "only the relay moves etcd's port")
+
 	impairable := w.Host.(harness.Impairable)
 	w.Expect(impairable.Impair(t.Context(), harness.Impairment{Link: &harness.LinkFault{Cut: true}})).To(Succeed())
 	w.Expect(health(w)).To(ContainSubstring("true"), "the drill's clients are no peers")

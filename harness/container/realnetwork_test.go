@@ -32,14 +32,15 @@ func TestRealHostsBreakLinksWhileEtcdOwnsItsPorts(t *testing.T) {
 		return r.bash(from, "curl -sm 2 -o /dev/null http://"+address+"/version; echo $?")
 	}
 
-	t.Log("a cut is silent, spares ssh and clients, and outlasts a reboot and a flush of the firewall")
+	t.Log("a cut is silent, spares ssh and the workstation, and outlasts a reboot and a flush of the firewall")
 	impair(harness.LinkFault{Cut: true, Direction: harness.Outbound})
 	r.Expect(m1.PowerOff(ctx)).To(Succeed())
 	r.Expect(m1.PowerOn(ctx)).To(Succeed())
 	r.Expect(r.bash(m1, "nft list ruleset; nft flush ruleset")).To(BeEmpty())
 	r.Expect(get(m1, "m2:2380")).To(Equal(timedOut))
 	r.Expect(r.bash(m1, "ssh m2 hostname")).To(Equal("m2"))
-	r.Expect(get(workstation, "m2:2379")).To(Equal(answered))
+	r.Expect(r.bash(workstation, "ping -c 1 m1")).To(ContainSubstring(" 1 received"))
+	r.Expect(r.bash(m1, "tc qdisc del dev eth0 clsact")).To(BeEmpty(), "the next fault must work all the same")
 
 	t.Log("a cut of the clients spares the peers")
 	impair(harness.LinkFault{Cut: true, Clients: true})

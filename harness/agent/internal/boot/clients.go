@@ -77,8 +77,8 @@ func (c *Clients) port() uint16 {
 
 // NewShapers returns the shapers of the host and of the clients. It fails if the kernel cannot break their links.
 func (c *Clients) NewShapers() ([]*linkfault.Shaper, error) {
-	if etcd, err := net.ResolveTCPAddr("tcp4", c.boot.ClientAddress); err == nil && etcd.IP.IsLoopback() {
-		return nil, errors.New("etcd advertises a loopback address, so its clients cross no link")
+	if etcd, err := net.ResolveTCPAddr("tcp4", c.boot.ClientAddress); err == nil && (etcd.IP.IsLoopback() || etcd.IP.IsUnspecified()) {
+		return nil, errors.New("etcd advertises no address of eth0, so its clients cross no link")
 	}
 	ofHost, err := linkfault.NewShaper(c.boot.Address, c.port())
 	if err != nil {

@@ -42,7 +42,7 @@ const loopback = 1
 type filters struct {
 	kernel   *netlink.Handle
 	index    int
-	priority uint16 // of the rules that are in force; 0: there are none
+	priority uint16 // of the rules that are in force: 1 or 2
 }
 
 // newFilters prepares an interface of the thread's network namespace. It fails if the kernel cannot divert packets.
@@ -55,20 +55,20 @@ func newFilters(name string) (*filters, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &filters{kernel: kernel, index: device.Attrs().Index}
-	err = kernel.QdiscAdd(&netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{
-		LinkIndex: f.index, Parent: netlink.HANDLE_CLSACT, Handle: netlink.MakeHandle(0xffff, 0),
-	}})
-	if err != nil {
-		return nil, fmt.Errorf("add a queue of the kernel's module sch_ingress: %w", err)
-	}
+	f := &filters{kernel: kernel, index: device.Attrs().Index, priority: 1}
 	return f, errors.Join(f.replace([]rule{{match: toPort(0), divert: true}}), f.replace(nil))
 }
 
-// replace adds the new rules before it removes the old ones, so that no packet crosses a link that stays cut.
+// replace adds the new rules before it removes the old ones, so that no packet crosses a link that stays cut. Root on the host
+// may have removed the queue or the old rules.
 func (f *filters) replace(rules []rule) error {
-	old, next := f.priority, f.priority%2+1
-	f.priority = 0
+	err := f.kernel.QdiscAdd(&netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{
+		LinkIndex: f.index, Parent: netlink.HANDLE_CLSACT, Handle: netlink.MakeHandle(0xffff, 0),
+	}})
+	if err != nil && !errors.Is(err, unix.EEXIST) {
+		return fmt.Errorf("add a queue of the kernel's module sch_ingress: %w", err)
+	}
+	next := f.priority%2 + 1
 	for _, r := range rules {
 		filter := f.filter(next)
 		filter.Sel = &netlink.TcU32Sel{Flags: netlink.TC_U32_TERMINAL, Keys: r.match}
@@ -78,12 +78,10 @@ func (f *filters) replace(rules []rule) error {
 		if err := f.kernel.FilterAdd(filter); err != nil {
 			return fmt.Errorf("add a filter of the kernel's modules cls_u32 and act_mirred: %w", err)
 		}
-		f.priority = next
 	}
-	if old == 0 {
-		return nil
-	}
-	return f.kernel.FilterDel(f.filter(old))
+	_ = f.kernel.FilterDel(f.filter(f.priority)) // there may be none
+	f.priority = next
+	return nil
 }
 
 func (f *filters) filter(priority uint16) *netlink.U32 {
