@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
@@ -12,6 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
+
+// leasesTimeout is how long a member that has given its keys is asked for its leases.
+const leasesTimeout = 10 * time.Second
 
 // dumpFile writes the dump and remembers its write error, because that is the harness's fault and a read error may be the
 // member's.
@@ -60,7 +64,9 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 	for _, l := range ev.LeasesBefore {
 		ids = append(ids, l.ID)
 	}
-	if got.Leases, err = observe.Leases(ctx, source, ids, ev.TrafficPrefix, d.recorder.Now); err != nil {
+	ctx, cancel := context.WithTimeout(ctx, leasesTimeout)
+	defer cancel()
+	if got.Leases, err = d.askForLeases(ctx, source, ids); err != nil {
 		d.recorder.Say(harness.WarningEvent, source.Host, "the leases could not be read: %v", err)
 	}
 	return got, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -87,13 +88,20 @@ func (d *drill) askMembers(ctx context.Context) (views []harness.MemberView, err
 	return views, err
 }
 
-// readLeases returns the traffic's leases, and marks the one that the traffic does not renew. A member that answers late
-// is asked again.
-func (d *drill) readLeases(ctx context.Context, source observe.Target) (leases []harness.LeaseView, err error) {
-	err = wait.Until(ctx, wait.Often, "the leases are read before the strike", func(ctx context.Context) (bool, string) {
-		leases, err = observe.Leases(ctx, source, d.traffic.LeaseIDs(), d.recorder.Evidence().TrafficPrefix, d.recorder.Now)
-		return err == nil, fmt.Sprint(err)
+// askForLeases asks again if the member answers late.
+func (d *drill) askForLeases(ctx context.Context, source observe.Target, ids []int64) (leases []harness.LeaseView, err error) {
+	err = wait.UntilOr(ctx, wait.Often, "the leases are read", func(ctx context.Context) (ok bool, seen string, err error) {
+		if leases, err = observe.Leases(ctx, source, ids, d.recorder.Evidence().TrafficPrefix, d.recorder.Now); cluster.Denied(err) {
+			return false, "", err
+		}
+		return err == nil, fmt.Sprint(err), nil
 	})
+	return leases, err
+}
+
+// readLeases returns the traffic's leases, and marks the one that the traffic does not renew.
+func (d *drill) readLeases(ctx context.Context, source observe.Target) ([]harness.LeaseView, error) {
+	leases, err := d.askForLeases(ctx, source, d.traffic.LeaseIDs())
 	for i := range leases {
 		leases[i].Unrenewed = d.traffic.Unrenewed(leases[i].ID)
 	}

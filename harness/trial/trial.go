@@ -75,7 +75,7 @@ func (t KillOneMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 		record.Reason = "there is only one host"
 		return record, nil
 	}
-	victims, err := r.Select(ctx, harness.Leader)
+	victims, err := awaitLeader(ctx, r)
 	if err != nil {
 		record.Reason = "no leader could be chosen: " + err.Error()
 		return record, nil
@@ -98,6 +98,19 @@ func (t KillOneMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 	writeThrough(ctx, r, &record, through)
 	record.Ran = true // whether or not the victim comes back
 	return record, victim.PowerOn(ctx)
+}
+
+// leaderTimeout allows for an election, or for a member that answers late once.
+const leaderTimeout = 5 * time.Second
+
+func awaitLeader(ctx context.Context, r harness.Recovered) (leader []harness.Host, err error) {
+	retries, cancel := context.WithTimeout(ctx, limit(r, leaderTimeout))
+	defer cancel()
+	for {
+		if leader, err = r.Select(ctx, harness.Leader); err == nil || wait.For(retries, wait.Often) != nil {
+			return leader, err
+		}
+	}
 }
 
 func (t KillOneMember) knows(h harness.Host) bool {

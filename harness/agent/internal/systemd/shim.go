@@ -95,13 +95,14 @@ func (r *report) send() error {
 // unobservedPoll is how often the host's processes are searched for an etcd that the supervisor does not know.
 const unobservedPoll = 500 * time.Millisecond
 
-// FindUnobserved reports each etcd that is unknown in two searches. In the first, its start may not be recorded yet.
+// FindUnobserved reports each etcd that is unknown in two searches in a row. One may fall just after its start, or at its exit.
 func FindUnobserved(ctx context.Context, history *supervised.History, known func(pid int) bool) {
 	sightings := map[int]int{}
 	wait.Repeat(ctx, unobservedPoll, func(context.Context) {
 		for _, p := range child.Processes() {
 			args := p.Args()
 			if known(p.PID) || !supervised.IsServer(args) {
+				delete(sightings, p.PID)
 				continue
 			}
 			if sightings[p.PID]++; sightings[p.PID] == 2 {
