@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -96,6 +97,7 @@ func (c realDrill) run(ctx SpecContext) {
 	if c.catches == "" {
 		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 		Expect(code).To(Equal(0))
+		expectSettingsOfAllRestarted(report)
 		return
 	}
 	Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
@@ -104,6 +106,17 @@ func (c realDrill) run(ctx SpecContext) {
 	Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
 	Expect(code).To(Equal(1))
 	expectCause(c.name, report)
+}
+
+// expectSettingsOfAllRestarted fails if a setting that takes effect at a restart could have passed unseen on some host.
+func expectSettingsOfAllRestarted(report reports.Report) {
+	GinkgoHelper()
+	ev, done, err := drill.OpenEvidence(report.Directory)
+	Expect(err).NotTo(HaveOccurred())
+	Expect(done()).To(Succeed())
+	if slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool { return len(t.Restarts) > 0 }) {
+		Expect(ev.Settings.Restarted.Members).To(HaveLen(len(ev.Settings.After.Members)))
+	}
 }
 
 // arguments returns the words after `firedrill run`. It skips the spec if this machine lacks what the drill needs.

@@ -82,13 +82,24 @@ func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []str
 }
 
 // recordRestartedSettings reads the settings after the trials, because a file that was edited under a running etcd
-// takes effect only at its next start.
+// takes effect only at its next start. A host that does not tell keeps those that were read before.
 func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	ev := d.recorder.Evidence()
 	if !slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool { return t.Ran }) {
 		return nil
 	}
 	hosts := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(ev.Hosts, h.Name()) })
-	d.recorder.SetSettingsRestarted(d.readSettings(ctx, hosts, ev.After, nil))
+	now, before := d.readSettings(ctx, hosts, ev.After, nil), ev.Settings.Restarted
+	now.Members, now.Hosts = overlaid(before.Members, now.Members), overlaid(before.Hosts, now.Hosts)
+	d.recorder.SetSettingsRestarted(now)
 	return nil
+}
+
+func overlaid[V any](older, newer map[string]V) map[string]V {
+	if older == nil {
+		return newer
+	}
+	both := maps.Clone(older)
+	maps.Copy(both, newer)
+	return both
 }

@@ -44,6 +44,11 @@ func (d *drill) try(ctx context.Context) error {
 		if tried.Reason == "" {
 			tried.Reason = d.awaitUnchanged(ctx)
 		}
+		if tried.Reason == "" && spec == (trial.KillOneMember{}).Spec() { // its victim may still boot when the drill ends
+			if err := wait.Within(ctx, collectDeadline, d.recordRestartedSettings); err != nil {
+				return err
+			}
+		}
 		begun := d.recorder.Now()
 		if tried.Reason == "" {
 			d.recorder.Say(harness.TrialEvent, "", "trial: %s", t)
