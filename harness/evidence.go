@@ -286,7 +286,8 @@ type RunbookRecord struct {
 
 // RunbookFile is the file of a runbook on real hosts.
 type RunbookFile struct {
-	Path          string         `json:"path"` // the places of steps are relative to its directory
+	Path          string         `json:"path"`                 // the places of steps are relative to its directory, or to its project's root
+	InProject     string         `json:"in_project,omitempty"` // its path from that root; "": it ran from its own directory
 	HereDocuments []HereDocument `json:"here_documents,omitempty"`
 	Continued     []int          `json:"continued_lines,omitempty"` // the lines that end in a backslash
 }

@@ -87,7 +87,7 @@ var (
 )
 
 func (l Lack) remedy() string {
-	image := "an image of Debian 12, and name that with --base-image"
+	image := "workstation/Dockerfile of your --cluster directory, or in a --base-image"
 	if len(l.Hosts) > 0 && l.Kind != harness.LacksAnsibleModule {
 		image = "a Dockerfile in your --cluster directory, or in a --base-image"
 	}
@@ -97,7 +97,7 @@ func (l Lack) remedy() string {
 	}
 	switch l.Kind {
 	case harness.LacksAnsibleModule:
-		return "If the name is right, install its collection or the package ansible in " + image + "."
+		return "If the name is right, install its collection in " + image + "."
 	case harness.LacksObject:
 		return "If your cluster has it, " + skip + "."
 	case harness.LacksUnit:
@@ -108,13 +108,13 @@ func (l Lack) remedy() string {
 		return "Either " + skip + ", or put a script of that name in " + image + "."
 	case harness.LacksFile:
 		if !strings.HasPrefix(l.Name, "/") {
-			return "Put it into the runbook's own directory, and replace a private key by an empty file. --dry-run shows what is copied."
+			return "Put it into the runbook's directory, or name a directory above with --project-root. Private keys are left out. --dry-run shows what is copied."
 		}
 		return "If your machine has it, add it in " + image + "."
 	case harness.LacksLogin:
 		return "If your cluster has authentication, " + skip + ". Otherwise this step locks your clients out."
 	case harness.LacksAnswer:
-		return "Give the answer with --input. A playbook needs a variable instead, which --arg=-eNAME=VALUE sets."
+		return "Give the answer with --input."
 	default:
 		if slices.Contains(onRealNodes, l.Name) && (len(l.Hosts) > 0 || l.Name == "kubectl") {
 			return "With --kubernetes, kubeadm's hosts are real nodes, which have it. Otherwise " + skip + ", or put a stand-in in " + image + "."

@@ -19,8 +19,8 @@ var _ = Describe("on machines that lack something", func() {
 		{realDrill{name: "tolerated.sh"}, harness.Held, "", "in-pipe, /opt/bin/by-path, by-sudo, by-env, by-xargs, by-timeout, by-ssh, by-sudo-bash, by-dash, " +
 			"patroni, modprobe, mount, by-python, by_import, hooks.invalid, backups.invalid, a package repository"},
 		{realDrill{name: "loop.sh", flags: "--on db-1"}, harness.Inconclusive, "kubectl", ""},
-		{realDrill{name: "play.yml"}, harness.Inconclusive, "kubectl", "by-command, by-shell, json_query, community.general.counter, hooks.invalid"},
-		{realDrill{name: "collection.yml"}, harness.Inconclusive, "community.general.ini_file", ""},
+		{realDrill{name: "play.yml"}, harness.Inconclusive, "kubectl", "by-command, by-shell, example.absent.counter, hooks.invalid"},
+		{realDrill{name: "collection.yml"}, harness.Inconclusive, "example.absent.ini_file", ""},
 		{realDrill{name: "pause.yml"}, harness.Inconclusive, "pause", ""},
 		{realDrill{name: "module.py", flags: "--on db-1"}, harness.Inconclusive, "docopt", ""},
 		{realDrill{name: "auth.sh", flags: "--on db-1"}, harness.Inconclusive, "a login for etcd", ""},

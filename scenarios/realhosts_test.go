@@ -56,6 +56,7 @@ var realDrills = []realDrill{
 	{name: "page with marks", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-with-marks.md"},
 	{name: "clients fenced", scenario: "quorum-lost", cluster: "systemd", runbook: "fence-clients.sh"},
 	{name: "no user namespace", scenario: "quorum-lost", cluster: "systemd", runbook: "fresh-snapshot.sh", flags: "--no-user-namespace"},
+	{name: "tools from the image", scenario: "data-lost", cluster: "kubeadm", runbook: "image-tools.sh", flags: "--members 1 --on m1"},
 	{name: "crictl", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-crictl.sh"},
 
 	{name: "TLS and addresses", scenario: "quorum-lost", cluster: "tls", runbook: "restore.sh"},

@@ -55,8 +55,8 @@ func (r *Runtime) buildOurs(ctx context.Context, role, baseID string) (string, e
 	return tag, nil
 }
 
-// buildTheirs returns the tag of the image that the Dockerfile in dir makes of our host image.
-func (r *Runtime) buildTheirs(ctx context.Context, dir, host string) (string, error) {
+// buildTheirs returns the tag of the image that the Dockerfile in dir makes of one of our images.
+func (r *Runtime) buildTheirs(ctx context.Context, dir, ours string) (string, error) {
 	name := filepath.Join(dir, "Dockerfile")
 	files, err := userdir.List(dir)
 	if err != nil {
@@ -67,13 +67,13 @@ func (r *Runtime) buildTheirs(ctx context.Context, dir, host string) (string, er
 		return "", err
 	}
 	if line := foreignBase(text); line > 0 {
-		return "", hint.Add(fmt.Errorf("%s:%d: the image does not extend the host image", name, line), "begin the Dockerfile with the lines ARG BASE and FROM $BASE")
+		return "", hint.Add(fmt.Errorf("%s:%d: the image does not extend firedrill's image", name, line), "begin the Dockerfile with the lines ARG BASE and FROM $BASE")
 	}
 	var content bytes.Buffer
 	if err := files.WriteTar(&content); err != nil {
 		return "", err
 	}
-	tag, err := r.build(ctx, "cluster", name, host, content.Bytes())
+	tag, err := r.build(ctx, "cluster", name, ours, content.Bytes())
 	for _, file := range files.Omitted {
 		if err != nil && strings.Contains(err.Error(), file.Name) {
 			return "", hint.Add(err, "the build does not get %s: %s", file.Name, file.Reason)

@@ -38,7 +38,7 @@ func (o Options) Inspect(ctx context.Context, of *layout.Cluster, look func(real
 		r.engine = e
 		defer e.close()
 	}
-	images := realhost.Images{Host: r.inspect(ctx, "host", of.BuildDir), Workstation: r.inspect(ctx, "workstation", "")}
+	images := realhost.Images{Host: r.inspect(ctx, "host", of), Workstation: r.inspect(ctx, "workstation", of)}
 	images.Etcd = r.inspectEtcd(ctx, images.Host, of)
 	look(images)
 }
@@ -52,8 +52,12 @@ func (r *Runtime) present(ctx context.Context, ref string) (image client.ImageIn
 	return image, err == nil
 }
 
-// inspect returns the image of a role, with those layers of imagesOf that exist. buildDir has the user's Dockerfile.
-func (r *Runtime) inspect(ctx context.Context, role, buildDir string) realhost.Image {
+// inspect returns the image of a role, with those layers of imagesOf that exist.
+func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) realhost.Image {
+	build, buildDir := r.buildHost, of.BuildDir
+	if role == "workstation" {
+		build, buildDir = r.buildWorkstation, of.Workstation.BuildDir
+	}
 	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test reads both
 	_, names, _ := strings.Cut(string(list), "\n\n")
 	image := realhost.Image{Programs: strings.Fields(names)}
@@ -68,10 +72,7 @@ func (r *Runtime) inspect(ctx context.Context, role, buildDir string) realhost.I
 		}
 		return image
 	}
-	tag, err := r.buildOurs(ctx, role, base.ID)
-	if err == nil && buildDir != "" {
-		tag, err = r.buildTheirs(ctx, buildDir, tag)
-	}
+	tag, err := build(ctx, base.ID, of)
 	if err == nil {
 		image.Built, image.Unseen = true, ""
 	} else {

@@ -39,7 +39,7 @@ type realImages struct {
 // imagesOf returns the images of a cluster, and builds those that are missing. Each tag is a hash of the image's inputs,
 // so two drills that build at once get equal images.
 //
-// Our Dockerfiles extend the base image, and the cluster's Dockerfile extends our host image. That takes minutes. The last
+// Our Dockerfiles extend the base image, and the cluster's Dockerfiles extend ours. That takes minutes. The last
 // layer has our binary and etcd's programs, and takes seconds.
 func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images realImages, err error) {
 	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
@@ -47,15 +47,10 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 	if err != nil {
 		return images, baseImageError(ref, err)
 	}
-	if images.host, err = r.buildOurs(ctx, "host", base.ID); err != nil {
+	if images.host, err = r.buildHost(ctx, base.ID, of); err != nil {
 		return images, err
 	}
-	if of.BuildDir != "" {
-		if images.host, err = r.buildTheirs(ctx, of.BuildDir, images.host); err != nil {
-			return images, err
-		}
-	}
-	if images.workstation, err = r.buildOurs(ctx, "workstation", base.ID); err != nil {
+	if images.workstation, err = r.buildWorkstation(ctx, base.ID, of); err != nil {
 		return images, err
 	}
 	if of.Kubernetes != nil {
@@ -68,6 +63,36 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 		}
 	}
 	return r.addPrograms(ctx, images, of)
+}
+
+func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
+	tag, err := r.buildOurs(ctx, "host", baseID)
+	if err != nil || of.BuildDir == "" {
+		return tag, err
+	}
+	return r.buildTheirs(ctx, of.BuildDir, tag)
+}
+
+// buildWorkstation goes on without Ansible's collections if there is no mirror, because most playbooks need none.
+func (r *Runtime) buildWorkstation(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
+	tag, err := r.buildOurs(ctx, "workstation", baseID)
+	if err != nil {
+		return "", err
+	}
+	if of.Workstation.Collections {
+		switch extended, err := r.buildOurs(ctx, "ansible", tag); {
+		case err == nil:
+			tag = extended
+		case r.buildsNothing, ctx.Err() != nil:
+			return "", err
+		default:
+			r.say("warning: the workstation gets no collections of Ansible: %v", err)
+		}
+	}
+	if of.Workstation.BuildDir == "" {
+		return tag, nil
+	}
+	return r.buildTheirs(ctx, of.Workstation.BuildDir, tag)
 }
 
 func (r *Runtime) say(format string, args ...any) { fmt.Fprintf(r.opt.Progress, format+"\n", args...) }

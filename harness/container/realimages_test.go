@@ -159,7 +159,7 @@ func TestRealHostsImagesSayWhyTheyCannotBeBuilt(t *testing.T) {
 	it := newImageTest(t, Options{})
 	it.runtime.opt.Progress = io.Discard
 	for dockerfile, want := range map[string]string{
-		"FROM debian:12\n":                          "Dockerfile:1: the image does not extend the host image",
+		"FROM debian:12\n":                          "Dockerfile:1: the image does not extend firedrill's image",
 		extendsHost + "INSTALL jq\n":                "line 3: unknown instruction",
 		extendsHost + "RUN echo no $((6*7)); false": "\n  no 42",
 	} {

@@ -72,7 +72,7 @@ type realRack struct {
 // Build returns an empty rack.
 func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, err error) {
 	k := &realRack{cluster: r.cluster, images: r.images}
-	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation}
+	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
 	if r.cluster.Kubernetes != nil {
 		workstation.Aliases, k.nodes = []string{realhost.ControlPlaneEndpoint}, harness.HostNames(1, len(r.cluster.Members))
 	}

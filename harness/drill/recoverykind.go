@@ -49,7 +49,7 @@ func (p *plan) loadRunbook(o Options) error {
 	for _, s := range p.steps {
 		if program, ok := s.Do.(harness.Executable); ok && p.layout != nil {
 			loaded, err := workstation.Load(program.Path, p.layout, workstation.Options(o.Runbook), o.Out)
-			p.runbook = &loaded
+			p.runbook, p.layout.Workstation.Collections = &loaded, err == nil && loaded.UsesAnsible()
 			return err
 		}
 	}

@@ -17,7 +17,8 @@ type Cluster struct {
 	SSHUser    string // logs in on every host, and may use sudo
 	Backup     string // the path of the newest backup, on the workstation and on the hosts
 	// BuildDir is the directory of the user's Dockerfile for the hosts, or "" without one.
-	BuildDir string
+	BuildDir    string
+	Workstation Workstation
 	// Operator has the paths at which the workstation gets a client's certificates: CA, ClientCert and ClientKey.
 	Operator harness.TLSFiles
 	Members  []Member // in the order of the initial cluster

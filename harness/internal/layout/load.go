@@ -60,7 +60,7 @@ const (
 	startSize = 16 << 10
 )
 
-// list returns the files of the user's directory. They have no Path yet.
+// list returns the files of the user's directory, without the workstation's. They have no Path yet.
 func (c *Cluster) list() (files []File, err error) {
 	dir, err := userdir.List(c.Name)
 	if err != nil {
@@ -86,7 +86,7 @@ func (c *Cluster) list() (files []File, err error) {
 			c.BuildDir = dir.Dir
 		}
 	}
-	return files, nil
+	return c.takeWorkstation(dir.Dir, files), nil
 }
 
 func (c *Cluster) read(files []File) (*Cluster, error) {

@@ -5,7 +5,10 @@ import (
 	"crypto/x509"
 	"errors"
 	"io"
+	"os"
+	"path"
 	"regexp"
+	"slices"
 )
 
 var (
@@ -66,4 +69,38 @@ func searchKeys(file io.Reader, window []byte) error {
 			return err
 		}
 	}
+}
+
+// keyFile matches the beginning of a file that is one key.
+var keyFile = regexp.MustCompile(`\A\s*-----BEGIN (\w+ )?PRIVATE KEY-----`)
+
+// SSHKeys returns the omitted files that are keys for ssh: those in OpenSSH's format, and other keys without a certificate
+// in their directory.
+func (c Copy) SSHKeys() (names []string) {
+	for _, o := range c.Omitted {
+		if o.Reason != errPrivateKey.Error() {
+			continue
+		}
+		start := c.start(o.Name)
+		kind := keyFile.FindSubmatch(start)
+		if kind != nil && !bytes.Contains(start, certificate) && (string(kind[1]) == "OPENSSH " || !c.hasCertificateIn(path.Dir(o.Name))) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}
+
+var certificate = []byte("-----BEGIN CERTIFICATE-----")
+
+func (c Copy) hasCertificateIn(dir string) bool {
+	return slices.ContainsFunc(c.Files, func(f File) bool { return path.Dir(f.Name) == dir && bytes.Contains(c.start(f.Name), certificate) })
+}
+
+// start returns the beginning of a file, or nothing if it cannot be read.
+func (c Copy) start(name string) (content []byte) {
+	_ = c.withFile(name, func(file *os.File) (err error) {
+		content, err = io.ReadAll(io.LimitReader(file, windowOverlap))
+		return err
+	})
+	return content
 }

@@ -32,7 +32,7 @@ type Copy struct {
 	Files   []File
 	Omitted []Omitted
 	Bytes   int64
-	Note    string // why only one file is copied; "": the directory is
+	Note    string // why less is copied than a user may expect
 }
 
 // File is a regular file or a directory. A link to a file inside the directory is listed as that file.
@@ -48,7 +48,7 @@ type Omitted struct{ Name, Reason string }
 
 // List lists dir. Links to directories are omitted.
 func List(dir string) (Copy, error) {
-	resolved, err := resolve(dir)
+	resolved, err := Resolve(dir)
 	if err != nil {
 		return Copy{}, err
 	}
@@ -61,23 +61,29 @@ func List(dir string) (Copy, error) {
 // Around lists the directory of a file, or only the file if its directory is too wide. It fails if the file is omitted.
 // Links to directories inside stay links. omit names directories of evidence, which need not exist.
 func Around(file string, omit ...string) (Copy, error) {
-	dir, err := resolve(filepath.Dir(file))
+	return Holding(filepath.Dir(file), filepath.Base(file), omit...)
+}
+
+// Holding is Around for any directory above the file. name is relative to dir.
+func Holding(dir, name string, omit ...string) (Copy, error) {
+	file, start, note := filepath.Join(dir, name), ".", ""
+	dir, err := Resolve(dir)
 	if err != nil {
 		return Copy{}, err
 	}
-	name, start, note := filepath.Base(file), ".", ""
 	if tooWide(dir) {
 		start, note = name, fmt.Sprintf("only %s is copied from %s: %v", name, dir, ErrTooWide)
 	}
 	c, err := list(dir, start, omit, true)
-	if at := slices.IndexFunc(c.Omitted, func(o Omitted) bool { return o.Name == name }); at >= 0 {
+	if at := slices.IndexFunc(c.Omitted, func(o Omitted) bool { return within(o.Name, name) }); at >= 0 {
 		return Copy{}, hint.Add(fmt.Errorf("%s is not copied: %s", file, c.Omitted[at].Reason), "name the file itself, and keep keys out of it")
 	}
 	c.Note = note
 	return c, err
 }
 
-func resolve(name string) (string, error) {
+// Resolve returns an absolute path without links.
+func Resolve(name string) (string, error) {
 	name, err := filepath.Abs(name)
 	if err != nil {
 		return "", err
@@ -100,7 +106,7 @@ func tooWide(dir string) bool {
 	}
 	return slices.Contains([]string{"/home", "/Users"}, filepath.Dir(dir)) || slices.Contains(credentials, filepath.Base(dir)) ||
 		slices.ContainsFunc(wide, func(other string) bool {
-			resolved, err := resolve(other)
+			resolved, err := Resolve(other)
 			return other != "" && err == nil && within(dir, resolved)
 		})
 }
@@ -165,7 +171,7 @@ func inspect(dir, name string, evidence []string) (info fs.FileInfo, reason stri
 		reason = "it usually holds credentials"
 	case named(".git", ".hg", ".svn"):
 		reason = "the history of a repository"
-	case info.IsDir() && (named("firedrill-runs") || slices.ContainsFunc(evidence, func(e string) bool { e, _ = resolve(e); return e == target })):
+	case info.IsDir() && (named("firedrill-runs") || slices.ContainsFunc(evidence, func(e string) bool { e, _ = Resolve(e); return e == target })):
 		reason = "the evidence of drills"
 	case !info.IsDir() && !info.Mode().IsRegular():
 		reason = "not a regular file"

@@ -85,7 +85,7 @@ func (d *drill) split(s *harness.StepRecord, text string, input bool) (lines []*
 	for one := range strings.Lines(strings.ReplaceAll(text, "\\\n", " ")) {
 		l := &line{step: s, text: strings.Join(strings.Fields(one), " "), place: s.Place}
 		if number > 0 {
-			l.place = fmt.Sprintf("%s:%d", filepath.Base(d.RunbookFile.Path), number)
+			l.place = fmt.Sprintf("%s:%d", nameOf(d.RunbookFile), number)
 			for slices.Contains(d.RunbookFile.Continued, number) {
 				number++
 			}
@@ -107,7 +107,7 @@ func (d *drill) firstLine(s *harness.StepRecord, input bool) int {
 		file, number := splitPlace(frame)
 		for _, doc := range d.RunbookFile.HereDocuments {
 			switch {
-			case file != filepath.Base(d.RunbookFile.Path) || doc.Command != number:
+			case file != nameOf(d.RunbookFile) || doc.Command != number:
 			case input == (doc.Input > doc.Command):
 				return doc.Input
 			case !input && strings.Contains(s.Command, "<<"): // the trace of a script on a host includes the document
@@ -269,7 +269,13 @@ func FileAndLine(runbook harness.RunbookFile, place string) (string, int) {
 	if number <= 0 || runbook.Path == "" || path.IsAbs(file) {
 		return "", 0
 	}
-	return filepath.Join(filepath.Dir(runbook.Path), file), number
+	toRoot := strings.Repeat("../", strings.Count(runbook.InProject, "/"))
+	return filepath.Join(filepath.Dir(runbook.Path), toRoot, file), number
+}
+
+// nameOf returns the name that a runbook has in places.
+func nameOf(runbook harness.RunbookFile) string {
+	return cmp.Or(runbook.InProject, filepath.Base(runbook.Path))
 }
 
 // ownFrame returns the innermost frame of a line's place that is not in a helper. A helper is called from several lines.

@@ -27,3 +27,13 @@ rm -f /usr/bin/crictl /usr/local/bin/crictl
 printf '%s\n' '#!/bin/sh' 'exec /.firedrill/firedrill agent crictl "$@"' >/usr/bin/crictl
 chmod 755 /usr/bin/crictl
 ln -s /usr/bin/crictl /usr/local/bin
+
+# A node without etcd's tools finds them in the unpacked image.
+unpacked=/var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/1/fs/usr/local/bin
+mkdir -p $unpacked
+for tool in etcdctl etcdutl; do
+    if [ -e /.firedrill/bin/$tool ]; then
+        printf '%s\n' '#!/bin/sh' "exec /.firedrill/bin/$tool \"\$@\"" >$unpacked/$tool
+        chmod 755 $unpacked/$tool
+    fi
+done

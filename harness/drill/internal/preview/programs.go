@@ -47,6 +47,7 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 		m.add("/usr/bin", "kubectl")
 	}
 	if !isHost {
+		m.addFiles(r.cluster.Workstation.Files)
 		return m
 	}
 	m.add("/usr/local/bin", "etcd")
@@ -60,14 +61,18 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 	}
 	for _, member := range r.cluster.Members {
 		m.add(path.Dir(member.Program), path.Base(member.Program), "etcdctl", "etcdutl")
-		for _, f := range member.Files {
-			if dir := path.Dir(f.Path); f.Mode&0o111 != 0 || strings.HasSuffix(dir, "bin") {
-				m.add(dir, path.Base(f.Path))
-			}
-			m.has[f.Path] = true
-		}
+		m.addFiles(member.Files)
 	}
 	return m
+}
+
+func (m machine) addFiles(files []layout.File) {
+	for _, f := range files {
+		if dir := path.Dir(f.Path); f.Mode&0o111 != 0 || strings.HasSuffix(dir, "bin") {
+			m.add(dir, path.Base(f.Path))
+		}
+		m.has[f.Path] = true
+	}
 }
 
 // checkPrograms finds the programs that the runbook calls, and that their machine lacks.

@@ -60,6 +60,12 @@ func (r *review) summarizeRunbook() {
 	files := slices.DeleteFunc(slices.Clone(rb.Files.Files), func(f userdir.File) bool { return f.Mode.IsDir() })
 	r.summarize("runbook", fmt.Sprintf("%s: %s; %s copied", start.Name, runs, words.Count(len(files), "file")),
 		cmp.Or(rb.Files.Note, notCopied(rb.Files.Omitted)), notRun(rb.Page.Omitted))
+	if strings.Contains(start.Name, "/") {
+		r.summarize("project root", rb.Files.Dir)
+	}
+	if keys := rb.Files.SSHKeys(); len(keys) > 0 {
+		r.summarize("ssh keys", "a key of the drill replaces "+words.Few(keys, maxNamed, len(keys)))
+	}
 }
 
 // machineName returns a value of --on as a part of a sentence.

@@ -27,6 +27,7 @@ type Options struct {
 
 	MoreSections []string
 	BareBlocks   bool
+	Root         string
 }
 
 // Kind says how a runbook is run.
@@ -39,10 +40,20 @@ const (
 	Page     Kind = "page"
 )
 
+func kindOf(file string) Kind {
+	switch strings.ToLower(path.Ext(file)) {
+	case ".md", ".markdown":
+		return Page
+	case ".yml", ".yaml":
+		return Playbook
+	}
+	return Script
+}
+
 // Runbook is a runbook that can be run on a cluster.
 type Runbook struct {
 	Kind  Kind
-	Files userdir.Copy // its directory
+	Files userdir.Copy // its project, or its own directory
 	Page  page.Page    // of a page
 
 	file    harness.RunbookFile
@@ -56,13 +67,13 @@ type Runbook struct {
 
 // Load reads a runbook. omit are directories that are not copied with it.
 func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook, err error) {
-	r = Runbook{Kind: Script, name: filepath.Base(file), options: o}
+	r = Runbook{Kind: kindOf(file), name: filepath.Base(file), options: o}
 	if info, err := os.Stat(file); err != nil {
 		return r, fmt.Errorf("read the runbook: %w", err)
 	} else if !info.Mode().IsRegular() {
 		return r, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "name a script, a playbook or a page: its directory is copied with it")
 	}
-	if r.Files, err = userdir.Around(file, omit...); err != nil {
+	if err = r.listProject(file, omit); err != nil {
 		return r, err
 	}
 	source, err := r.Files.Read(r.name)
@@ -70,15 +81,18 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 		return r, err
 	}
 	r.file = runbookFile(file, string(source))
+	if path.Dir(r.name) != "." {
+		r.file.InProject = r.name
+	}
 	if r.hosts, err = hostsOf(c, o.On); err != nil {
 		return r, fmt.Errorf("--on: %w", err)
 	}
-	switch strings.ToLower(path.Ext(r.name)) {
-	case ".md", ".markdown":
-		r.Kind, r.argv = Page, []string{"/bin/bash", ownDir + "/page"}
+	switch r.Kind {
+	case Page:
+		r.argv = []string{"/bin/bash", ownDir + "/page"}
 		return r, r.readPage(source, c)
-	case ".yml", ".yaml":
-		r.Kind, r.argv = Playbook, []string{"ansible-playbook", "./" + r.name}
+	case Playbook:
+		r.argv = []string{"ansible-playbook", "./" + r.name}
 	default:
 		r.argv, err = commandOf(r.name, source)
 		if r.runsBy("sh", "dash") {
@@ -93,8 +107,6 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 		return r, hint.Add(fmt.Errorf("--set, --section and --bare-blocks are for Markdown pages, and %s is a %s", r.name, r.Kind), "--arg gives it an argument")
 	case r.Kind == Playbook && o.On != "":
 		return r, hint.Add(fmt.Errorf("--on is for scripts and pages, and %s is a playbook", r.name), "leave it out: a play names its own hosts")
-	case r.Kind == Playbook && len(o.Input) > 0:
-		return r, hint.Add(fmt.Errorf("--input cannot answer the prompts of the playbook %s: Ansible asks only at a terminal", r.name), "give a prompt's variable with --arg=-eNAME=VALUE")
 	}
 	return r, err
 }

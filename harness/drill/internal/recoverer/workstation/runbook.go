@@ -48,6 +48,9 @@ func (rb Runbook) Hooks(p *recoverer.Procedure, cluster *layout.Cluster) recover
 	return hooks
 }
 
+// finishCopy takes the owner, the directory, the runbook, and the files that become the drill's ssh key.
+const finishCopy = `set -e; cd "$1"; chmod u+x "./$2"; shift 2; for key; do cp /root/.ssh/id_ed25519 "./$key"; done; chown -R "$0": .`
+
 // prepare equips the machines, and copies the runbook's directory to those on which it runs.
 func (r *runner) prepare(ctx context.Context) error {
 	rb, w := r.runbook, r.workstation
@@ -62,6 +65,10 @@ func (r *runner) prepare(ctx context.Context) error {
 	if err := w.Equip(ctx); err != nil {
 		return err
 	}
+	if rb.file.InProject != "" {
+		r.procedure.Recorder.Say(harness.DrillEvent, "", "%s runs from the root of its project, %s", rb.name, filepath.Base(rb.Files.Dir))
+	}
+	keys := rb.Files.SSHKeys()
 	return w.everywhere(ctx, func(host string, h realhost.Host) error {
 		if !slices.Contains(slices.Concat(append(rb.blocks, rb.hosts)...), host) {
 			return nil
@@ -76,7 +83,7 @@ func (r *runner) prepare(ctx context.Context) error {
 		if rb.typesAsSSHUser(host) {
 			owner = w.layout.SSHUser
 		}
-		_, err := output(ctx, h, "sh", "-c", `chmod u+x "$1/$2" && chown -R "$0": "$1"`, owner, runbookDir, rb.name)
+		_, err := output(ctx, h, append([]string{"sh", "-c", finishCopy, owner, runbookDir, rb.name}, keys...)...)
 		return err
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"path"
 	"slices"
 	"strconv"
 	"time"
@@ -91,7 +92,7 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 	if err != nil {
 		return 0, err
 	}
-	argv := slices.Concat([]string{ownDir + "/run", strconv.Itoa(s.login)}, as(s.user, rb.name), []string{"BASH_ENV=" + ownDir + "/trace.bash", "PYTHONUNBUFFERED=1"})
+	argv := slices.Concat([]string{ownDir + "/run", strconv.Itoa(s.login)}, as(s.user, path.Base(rb.name)), []string{"BASH_ENV=" + ownDir + "/trace.bash", "PYTHONUNBUFFERED=1"})
 	if s.host == "" {
 		argv = append(argv, bastion.SocketVariable+"="+realhost.BastionSocket)
 	}
@@ -128,7 +129,7 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 func (s *shell) begin(step realstep.Step) (end func(*realstep.Result)) {
 	ours, theirs := net.Pipe()
 	go s.runner.workstation.answer(theirs, s.host)
-	report, _ := realstep.Begin(ours, s.runner.runbook.name, step)
+	report, _ := realstep.Begin(ours, path.Base(s.runner.runbook.name), step)
 	if report == nil {
 		s.stop()
 		return nil

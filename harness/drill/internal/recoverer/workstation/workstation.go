@@ -77,8 +77,9 @@ func (w *Workstation) ownFiles() map[string]string {
 		"/usr/local/bin/ssh":       embedded("ssh"),
 		"/etc/ansible/ansible.cfg": embedded("ansible.cfg"),
 		"/etc/ansible/hosts":       inventory(w.layout),
-		// Ansible searches this directory whatever its configuration says.
-		"/usr/lib/python3/dist-packages/ansible/plugins/callback/firedrill.py": embedded("firedrill.py"),
+
+		ownDir + "/callback/firedrill.py":       embedded("firedrill.py"),
+		ownDir + "/callback/firedrill_input.py": embedded("firedrill_input.py"),
 	}
 }
 

@@ -1,0 +1,37 @@
+package layout
+
+import (
+	"path"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+)
+
+// Workstation is what the workstation has beside our image.
+type Workstation struct {
+	Files       []File
+	BuildDir    string // of the user's Dockerfile for it, or "" without one
+	Collections bool   // those of Debian's package ansible
+}
+
+// workstationDir has the workstation's files in a cluster's directory.
+const workstationDir = "workstation"
+
+// takeWorkstation moves the workstation's files to c, and returns the others. dir is the cluster's directory.
+func (c *Cluster) takeWorkstation(dir string, files []File) (others []File) {
+	for _, f := range files {
+		below, ok := strings.CutPrefix(f.From, workstationDir+"/")
+		switch name := merged("/" + below); {
+		case !ok:
+			others = append(others, f)
+		case below == "Dockerfile":
+			c.Workstation.BuildDir = path.Join(dir, workstationDir)
+		case hostsOwn.MatchString(name):
+			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "the drill's workstation has its own"})
+		default:
+			f.Path = name
+			c.Workstation.Files = append(c.Workstation.Files, f)
+		}
+	}
+	return others
+}

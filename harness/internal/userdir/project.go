@@ -1,0 +1,37 @@
+package userdir
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+// projectFiles are at the top of a project in "Sample Ansible setup" of Ansible's manual.
+var projectFiles = []string{"roles", "group_vars", "inventory", "inventories", "inventory.ini", "inventory.yml", "inventory.yaml"}
+
+// ProjectRoot returns the directory from which the files of dir are run. That is the nearest one with ansible.cfg, or else the
+// nearest that has roles or an inventory, or else the repository that has dir as bin, scripts or playbooks, or else dir.
+func ProjectRoot(dir string) string {
+	var candidates []string
+	for at := dir; !tooWide(at); at = filepath.Dir(at) {
+		if candidates = append(candidates, at); hasAny(at, ".git") {
+			break
+		}
+	}
+	for _, names := range [][]string{{"ansible.cfg"}, projectFiles} {
+		if at := slices.IndexFunc(candidates, func(dir string) bool { return hasAny(dir, names...) }); at >= 0 {
+			return candidates[at]
+		}
+	}
+	if len(candidates) == 2 && hasAny(candidates[1], ".git") && slices.Contains([]string{"bin", "scripts", "playbooks"}, filepath.Base(dir)) {
+		return candidates[1]
+	}
+	return dir
+}
+
+func hasAny(dir string, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	})
+}
