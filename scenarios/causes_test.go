@@ -46,6 +46,7 @@ var causes = map[string]string{
 	"new addresses, and the data of the first node": "stale-source",
 	"node script":             "restore-failed",
 	"parked controllers":      "component-stopped",
+	"star behind sudo":        "data-not-removed",
 	"static Pod":              "separate-clusters",
 	"stopped kubelet":         "not-stopped",
 	"the newest backup":       "wrong-backup",

@@ -18,10 +18,14 @@ func ProjectRoot(dir string) string {
 			break
 		}
 	}
-	for _, names := range [][]string{{"ansible.cfg"}, projectFiles} {
-		if at := slices.IndexFunc(candidates, func(dir string) bool { return hasAny(dir, names...) }); at >= 0 {
-			return candidates[at]
-		}
+	if at := slices.IndexFunc(candidates, func(dir string) bool { return hasAny(dir, "ansible.cfg") }); at >= 0 {
+		return candidates[at]
+	}
+	if n := len(candidates); n > 2 && !hasAny(candidates[n-1], ".git") {
+		candidates = candidates[:2] // further up, such a name may be chance
+	}
+	if at := slices.IndexFunc(candidates, func(dir string) bool { return hasAny(dir, projectFiles...) }); at >= 0 {
+		return candidates[at]
 	}
 	if len(candidates) == 2 && hasAny(candidates[1], ".git") && slices.Contains([]string{"bin", "scripts", "playbooks"}, filepath.Base(dir)) {
 		return candidates[1]

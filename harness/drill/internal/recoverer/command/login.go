@@ -19,11 +19,11 @@ type Login struct {
 
 // opensShell matches a typed line that opens another shell on the same machine.
 var opensShell = regexp.MustCompile(`^(?P<sudo>sudo(?: -[EHis]+| --login| --shell| -[is]?u (?P<sudoUser>[\w-]+))*)? ?` +
-	`(?:(?P<su>su(?: -l?| --login)?(?: (?P<suUser>\w[\w-]*))?(?: -)?)|(?:/bin/)?bash(?: -l)?)?$`)
+	`(?:(?P<su>(?:/bin/)?su(?: -l?| --login| -s \S+)*(?: (?P<suUser>\w[\w-]*))?(?: -)?)|(?:/bin/)?(?:ba)?sh(?: -l)?)?$`)
 
 // The options of sudo(8) and su(1) that ask for a login shell, and the one of sudo that preserves the environment.
 var (
-	loginOption    = regexp.MustCompile(`^sudo.* -[EHs]*i|\bsu\b.* -|--login`)
+	loginOption    = regexp.MustCompile(`^sudo.* -[EHs]*i|\bsu\b.* -l?( |$)|--login`)
 	preserveOption = regexp.MustCompile(` -[His]*E`)
 )
 
@@ -34,6 +34,9 @@ func LoginOf(script string, stmt *syntax.Stmt) (l Login, ok bool) {
 		return l, false
 	}
 	argv := asTyped(script, call.Args)
+	if len(argv) > 2 && argv[0] == "sudo" && argv[1] == "ssh" {
+		argv, l.User = argv[1:], "root"
+	}
 	if argv[0] != "ssh" {
 		return localLogin(strings.Join(argv, " "))
 	}
@@ -49,7 +52,7 @@ func LoginOf(script string, stmt *syntax.Stmt) (l Login, ok bool) {
 		user = argv[at+1]
 	}
 	then, ok := localLogin(strings.Join(operands[1:], " "))
-	return Login{Host: host, User: cmp.Or(then.User, user)}, ok
+	return Login{Host: host, User: cmp.Or(then.User, user, l.User)}, ok
 }
 
 func localLogin(line string) (l Login, ok bool) {

@@ -19,10 +19,10 @@ func TestLoginsNameTheirHostAndUser(t *testing.T) {
 	for want, commands := range map[Login][]string{
 		{Host: "m1"}:                         {"ssh m1", "ssh m1 -t"},
 		{Host: "$h", User: "ops"}:            {`ssh -i key -qp 22 "ops@$h" # log in`, `ssh -l ops "$h"`},
-		{Host: "m1", User: "root"}:           {"ssh -t ops@m1 'sudo -i'", "ssh root@m1"},
+		{Host: "m1", User: "root"}:           {"ssh -t ops@m1 'sudo -i'", "ssh root@m1", "sudo ssh m1"},
 		{User: "root"}:                       {"sudo -i", "sudo su -", "su --login", "sudo su - root"},
-		{User: "etcd"}:                       {"su - etcd", "sudo -iu etcd", "sudo -u etcd -i"},
-		{User: "root", KeepsDirectory: true}: {"sudo su", "sudo -s", "sudo /bin/bash"},
+		{User: "etcd"}:                       {"su - etcd", "su - -s /bin/bash etcd", "sudo -iu etcd", "sudo -u etcd -i"},
+		{User: "root", KeepsDirectory: true}: {"sudo su", "sudo -s", "sudo sh", "sudo /bin/bash"},
 
 		{User: "root", KeepsDirectory: true, KeepsVariables: true}: {"su", "sudo -E bash"},
 		{KeepsDirectory: true, KeepsVariables: true}:               {"bash"},

@@ -14,17 +14,21 @@ type Purpose int
 
 // The purposes.
 const (
-	Look       Purpose = iota // it shows something
-	Query                     // it shows the cluster, and fails until the cluster serves
-	HealthTest                // it tells whether the cluster serves
-	Guard                     // later lines depend on it: a test, an assignment, cd
-	Change                    // also every command that is not known
+	Look        Purpose = iota // it shows something
+	Query                      // it shows the cluster, and fails until the cluster serves
+	HealthTest                 // it tells whether the cluster serves
+	Guard                      // later lines depend on it: a test, an assignment, cd
+	Preparation                // it changes something, but cannot start etcd
+	Change                     // also every command that is not known
 )
+
+// maxLook is the length in bytes above which a script counts as a change.
+const maxLook = 4096
 
 // PurposeOf returns the purpose of a script.
 func PurposeOf(script string) (purpose Purpose) {
 	file, err := syntax.NewParser().Parse(strings.NewReader(script), "")
-	if err != nil {
+	if err != nil || len(script) > maxLook {
 		return Change
 	}
 	var filtered bool
@@ -32,7 +36,15 @@ func PurposeOf(script string) (purpose Purpose) {
 		switch n := node.(type) {
 		case *syntax.CallExpr:
 			purpose = max(purpose, purposeOfCall(asTyped(script, n.Args)))
+		case *syntax.Stmt:
+			if n.Negated {
+				purpose = max(purpose, Guard)
+			}
 		case *syntax.BinaryCmd:
+			if filtersHealthTest(script, n) {
+				purpose = max(purpose, HealthTest)
+				return false
+			}
 			filtered = filtered || n.Op == syntax.Pipe
 		case *syntax.Redirect:
 			if writesFile(n) {
@@ -52,6 +64,14 @@ func PurposeOf(script string) (purpose Purpose) {
 	return purpose
 }
 
+// filtersHealthTest reports whether a test of health is piped into a program that judges or keeps its output.
+func filtersHealthTest(script string, pipe *syntax.BinaryCmd) bool {
+	test, ok := pipe.X.Cmd.(*syntax.CallExpr)
+	filter, isCall := pipe.Y.Cmd.(*syntax.CallExpr)
+	return pipe.Op == syntax.Pipe && ok && isCall && len(filter.Args) > 0 &&
+		slices.Contains([]string{"grep", "jq", "tee"}, filter.Args[0].Lit()) && purposeOfCall(asTyped(script, test.Args)) == HealthTest
+}
+
 // These match the words of a command, with blanks between them. They find etcdctl's subcommands behind any name, because pages
 // call it by a function, a variable or `kubectl exec`.
 var (
@@ -59,7 +79,8 @@ var (
 	query      = regexp.MustCompile(` (endpoint (status|hashkv)|member list|alarm list)( |$)|^kubectl( -\S+( [^- ]\S*)?)* (get|cluster-info)( |$)`)
 	look       = regexp.MustCompile(`^kubectl( -\S+( [^- ]\S*)?)* (describe|logs|top|version)( |$)|^(docker|podman|nerdctl) (ps|logs|images|inspect)( |$)|` +
 		`^kubeadm (certs check-expiration|version)|^service \S+ status|^(egrep|lsof|tree|column|uniq)( |$)`)
-	guard = regexp.MustCompile(`^(\[|test|false|cmp|exit|return|cd|pushd|popd|read|set|shopt|trap|wait|alias|source|\.)( |$)|` +
+	preparation = regexp.MustCompile(`^(mkdir|touch|chmod|tar|cp|scp|rsync|wget|apt|apt-get) | snapshot save `)
+	guard       = regexp.MustCompile(`^(\[|test|false|cmp|exit|return|cd|pushd|popd|read|set|shopt|trap|wait|alias|source|\.)( |$)|` +
 		`^(e?grep|diff|systemctl) (.* )?(-[a-zA-Z]*q|--quiet)|^\w+sum (.* )?(-c|--check)|^jq (.* )?-e| snapshot status( |$)`)
 )
 
@@ -81,7 +102,7 @@ func purposeOfCall(argv []string) Purpose {
 		}
 		return Change
 	}
-	if n := len(argv); n > 2 && argv[n-2] == "-c" && slices.Contains([]string{"sh", "bash"}, path.Base(argv[n-3])) {
+	if n := len(argv); n > 2 && slices.Contains([]string{"-c", "-ec"}, argv[n-2]) && slices.Contains([]string{"sh", "bash"}, path.Base(argv[n-3])) {
 		return PurposeOf(argv[n-1])
 	}
 	line := name
@@ -89,6 +110,10 @@ func purposeOfCall(argv []string) Purpose {
 		line += " " + strings.Join(strings.Fields(arg), "_")
 	}
 	switch {
+	case strings.ContainsAny(line, ";&") && !onlyLooks(argv), (name == "." || name == "source") && !onlyLooks(argv):
+		return Change // it may pass several commands on
+	case preparation.MatchString(line) && !strings.Contains(line, "manifests"):
+		return Preparation
 	case guard.MatchString(line):
 		return Guard
 	case healthTest.MatchString(line):

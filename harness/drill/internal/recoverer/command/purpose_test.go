@@ -12,16 +12,18 @@ func TestPurposesOfLines(t *testing.T) {
 		Query: {"kubectl --kubeconfig /etc/admin.conf get nodes", "ectl member list -w table", "watch kubectl get pods"},
 		HealthTest: {
 			"sudo ETCDCTL_API=3 etcdctl endpoint health --cluster", "$CTL endpoint health 2>&1 | grep healthy", "curl -sf http://m1:2379/health",
-			"kubectl exec etcd-m1 -- sh -c 'etcdctl endpoint health'", "kubectl get --raw=/readyz",
+			"kubectl exec etcd-m1 -- sh -c 'etcdctl endpoint health'", "kubectl get --raw=/readyz", "etcdctl endpoint health | grep -q healthy",
 		},
 		Guard: {
 			"test -s $f", "[[ -s $f ]]", "grep -q a f", "sha256sum -c sums", "etcdutl snapshot status f", "cd /var/lib/etcd", "ls f || exit 1",
-			"id=$(etcdctl member list | grep m3)", "export A=b", "ssh m1 test -d d", "f() { rm x; }",
+			"id=$(etcdctl member list | grep m3)", "export A=b", "ssh m1 test -d d", "f() { rm x; }", "! pgrep etcd",
 		},
+		Preparation: {"mkdir -p /tmp/a", "sudo cp -a /var/lib/etcd /root"},
 		Change: {
 			"rm f", "cat a >b", "ls | xargs rm", "ssh m1 'ls; rm f'", "ssh m1 <script", `ssh m1 "$c"`, "unknown", "sed -i s/a/b/ f", "if",
 			"etcdctl endpoint health && rm f", "on m1 'rm f; etcdctl endpoint health'", "kubectl delete pod get", "echo $(rm f)",
 			"etcdctl member remove $(etcdctl member list | cut -d, -f1)", "cat a | sudo tee b",
+			"cp etcd.yaml /etc/kubernetes/manifests", "source ./restore.sh", `$SSH m2 rm f \&\& etcdctl endpoint health`,
 		},
 	} {
 		for _, line := range lines {

@@ -50,7 +50,7 @@ func onlyLooks(argv []string) bool {
 		rest := slices.DeleteFunc(slices.Clone(argv[1:]), func(word string) bool { return strings.Contains(word, "=") && !strings.HasPrefix(word, "-") })
 		return len(rest) == 0
 	case "find":
-		return !slices.Contains(argv, "-exec") && !slices.Contains(argv, "-delete")
+		return !slices.Contains(argv, "-exec") && !slices.Contains(argv, "-execdir") && !slices.Contains(argv, "-delete")
 	case "date", "hostname": // both can set what they tell
 		return len(argv) == 1 || strings.HasPrefix(argv[1], "+") || strings.HasPrefix(argv[1], "-")
 	}

@@ -60,7 +60,7 @@ func statementsOf(text string) []*syntax.Stmt {
 
 // login returns the shell that the entry opens.
 func (e entry) login() (command.Login, bool) {
-	for _, stmt := range e.stmts {
+	for _, stmt := range commandsIn(e.stmts...) {
 		if l, ok := command.LoginOf(e.text, stmt); ok {
 			return l, true
 		}
@@ -68,7 +68,42 @@ func (e entry) login() (command.Login, bool) {
 	return command.Login{}, false
 }
 
-// logsOut reports whether the entry is only `exit`. With a status, that ends the page.
+// commandsIn divides statements at && and ||.
+func commandsIn(stmts ...*syntax.Stmt) (commands []*syntax.Stmt) {
+	for len(stmts) > 0 {
+		stmt := stmts[0]
+		stmts = stmts[1:len(stmts):len(stmts)]
+		if list, ok := stmt.Cmd.(*syntax.BinaryCmd); ok && (list.Op == syntax.AndStmt || list.Op == syntax.OrStmt) {
+			stmts = append(stmts, list.X, list.Y)
+		} else {
+			commands = append(commands, stmt)
+		}
+	}
+	return commands
+}
+
+// startsJob reports whether the entry leaves a job that only its own shell can wait for.
+func (e entry) startsJob() (starts bool) {
+	syntax.Walk(&syntax.File{Stmts: e.stmts}, func(node syntax.Node) bool {
+		if stmt, ok := node.(*syntax.Stmt); ok && stmt.Background {
+			starts = true
+		}
+		return !starts
+	})
+	return starts
+}
+
+// innerMark returns a line inside the command at which a mark would move it or change its rule, or 0.
+func (e entry) innerMark() int {
+	for _, l := range e.lines {
+		if l.isCommand() && l.mark.first > e.first.mark.first && (l.mark.on != e.first.mark.on || l.mark.rule != e.first.mark.rule) {
+			return l.number
+		}
+	}
+	return 0
+}
+
+// logsOut reports whether the entry is only `exit`.
 func (e entry) logsOut() bool {
 	if len(e.stmts) != 1 {
 		return false

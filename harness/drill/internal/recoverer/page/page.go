@@ -129,6 +129,9 @@ func (p *Page) omit(line int, reason, text string) {
 // choose returns the blocks that have commands, also those that a mark skips.
 func (p *Page) choose(blocks []block, bare bool) (chosen []block) {
 	for _, b := range blocks {
+		if b.isConsole() && b.marks.line() == 0 && !slices.ContainsFunc(slices.Collect(strings.Lines(b.text)), anyPrompt.MatchString) {
+			b.language = "" // it may be commands or output
+		}
 		switch {
 		case b.isShell(), b.marks.whole.skip:
 			chosen = append(chosen, b)

@@ -36,7 +36,10 @@ type spelling struct {
 	pattern *regexp.Regexp
 }
 
-// newValues finds each name in the first of these forms that the blocks have: <NAME>, {{ NAME }}, $NAME, and the name itself.
+// assignment is the form of a line that sets a variable. Its group is kept.
+const assignment = `(?m)((?:^|[$#] |export )[ \t]*%s=)(?:"[^"\n]*"|'[^'\n]*'|\$\(.*\)|\S)*`
+
+// newValues finds each name in the first of these forms that the blocks have: <NAME>, {{ NAME }}, NAME=, $NAME, and the name itself.
 func newValues(page string, set map[string]string, blocks []block) *values {
 	v := &values{page: page, set: set, used: map[string]bool{}}
 	var all strings.Builder
@@ -52,7 +55,7 @@ func newValues(page string, set map[string]string, blocks []block) *values {
 		if angled := "<" + name + ">"; placeholder.FindString(angled) == angled && strings.Contains(all.String(), angled) {
 			continue
 		}
-		for _, form := range []string{`<%s>`, `\{\{ *%s *\}\}`, `\$\{%[1]s\}|\$%[1]s\b`, `%s`} {
+		for _, form := range []string{`<%s>`, `\{\{ *%s *\}\}`, assignment, `\$\{%[1]s\}|\$%[1]s\b`, `%s`} {
 			pattern, err := regexp.Compile(fmt.Sprintf(form, regexp.QuoteMeta(name)))
 			if err == nil && pattern.MatchString(all.String()) {
 				v.texts = append(v.texts, spelling{name, pattern})
@@ -74,7 +77,10 @@ func (v *values) replace(text string, forms []spelling) string {
 	}
 	var replaced strings.Builder
 	done := 0
-	for _, at := range forms[0].pattern.FindAllStringIndex(text, -1) {
+	for _, at := range forms[0].pattern.FindAllStringSubmatchIndex(text, -1) {
+		if len(at) > 2 {
+			at[0] = at[3]
+		}
 		if !isInNumber(text, at[0]) && !isInNumber(text, at[1]) {
 			replaced.WriteString(v.replace(text[done:at[0]], forms[1:]) + v.set[forms[0].name])
 			done, v.used[forms[0].name] = at[1], true

@@ -19,6 +19,7 @@ var (
 type prompt struct {
 	host string
 	root bool
+	user bool // it names another user than root
 }
 
 // promptOf returns the pattern of a block's prompts, or nil if it has none. Without a mark, "# " is a prompt only in a console
@@ -56,6 +57,7 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 			match := pattern.FindStringSubmatch(text)
 			l.text = text[len(match[0]):]
 			l.prompt = prompt{host: strings.Join(match[1:], ""), root: strings.HasSuffix(strings.TrimSpace(match[0]), "#")}
+			l.prompt.user = strings.Contains(match[0], "@") && !strings.Contains(match[0], "root@")
 		case output.Line == 0 && strings.TrimSpace(text) != "":
 			output = Excerpt{Line: l.number, Text: text}
 		}

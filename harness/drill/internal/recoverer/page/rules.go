@@ -2,6 +2,7 @@ package page
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,33 +25,31 @@ const RepeatTimeout = 90 * time.Second
 
 // applyRules gives each part its rule, and each step its text.
 func applyRules(steps []Step) {
-	var changesBefore, changesLeft int
-	for _, step := range steps {
-		for _, part := range step.Parts {
-			if part.purpose == command.Change {
-				changesLeft++
-			}
+	isChange := func(p Part) bool { return p.purpose == command.Change }
+	lastChanging, afterChange := -1, false
+	for i, step := range steps {
+		if slices.ContainsFunc(step.Parts, isChange) {
+			lastChanging = i
 		}
 	}
 	for i, step := range steps {
 		for n, part := range step.Parts {
-			step.Parts[n].Rule = cmp.Or(part.Rule, ruleOf(part.purpose, changesBefore > 0, changesLeft > 0))
-			if part.purpose == command.Change {
-				changesBefore, changesLeft = changesBefore+1, changesLeft-1
-			}
+			guards := slices.ContainsFunc(step.Parts[n+1:], isChange) || afterChange && i < lastChanging
+			step.Parts[n].Rule = cmp.Or(part.Rule, ruleOf(part.purpose, afterChange, guards))
+			afterChange = afterChange || isChange(part)
 		}
 		steps[i].Text, steps[i].Parts = join(step.Parts).Text, merge(step.Parts)
 	}
 }
 
-func ruleOf(purpose command.Purpose, afterChange, beforeChange bool) Rule {
+func ruleOf(purpose command.Purpose, afterChange, guards bool) Rule {
 	switch {
 	case purpose >= command.Guard:
 		return MustPass
+	case purpose == command.HealthTest && guards:
+		return RepeatedTest
 	case purpose == command.Look, !afterChange: // at first a page looks at the disaster
 		return MayFail
-	case purpose == command.HealthTest && beforeChange:
-		return RepeatedTest
 	}
 	return Repeated
 }

@@ -26,7 +26,9 @@ type typist struct {
 	open        []session // the logins without an exit
 	logins      int
 	block       int
-	isRoot      bool              // in the hosts' first shells
+	isRoot      bool // in the hosts' first shells
+	entries     int
+	errexit     map[Shell]bool    // the page has said `set -e`
 	sudo        map[string]bool   // sudo, and the page's functions that call it
 	variables   map[string]string // the last value of each, for `ssh $HOST`
 	prompts     map[string]string // where each name that the cluster lacks was first seen in a prompt
@@ -41,7 +43,10 @@ type session struct {
 
 // typeAll returns the steps of the blocks. Their parts have a rule only if the page gives one.
 func typeAll(name string, blocks [][]line, o Options) ([]Step, error) {
-	t := typist{name: name, options: o, sudo: map[string]bool{"sudo": true}, variables: map[string]string{}, prompts: map[string]string{}}
+	t := typist{
+		name: name, errexit: map[Shell]bool{}, options: o, sudo: map[string]bool{"sudo": true},
+		variables: map[string]string{}, prompts: map[string]string{},
+	}
 	hosts := map[string]bool{}
 	for _, l := range slices.Concat(blocks...) {
 		hosts[o.Host(l.prompt.host)] = true
@@ -58,32 +63,30 @@ func typeAll(name string, blocks [][]line, o Options) ([]Step, error) {
 }
 
 var (
-	errexit = regexp.MustCompile(`^\s*set +(-[a-z]*e|-o errexit)`)
+	errexit = regexp.MustCompile(`^\s*set +([-+])([a-z]*e|o errexit)`)
 	// processState matches the uses of a state that only the shell of the line before has.
 	processState = regexp.MustCompile(`\$!|\bPIPESTATUS\b`)
 )
 
 func (t *typist) typeBlock(lines []line) error {
-	var ofBlock Rule
 	joins := false // the next part may join the last step
 	for _, e := range entriesOf(lines) {
 		t.noteRoot(e.lines[:e.first.number-e.lines[0].number+1])
 		at, shell := t.shellOf(e.first)
-		if e.logsOut() {
+		if e.logsOut() && (at >= 0 || e.first.prompt.host != "") {
 			if at >= 0 {
 				t.open = slices.Delete(t.open, at, at+1)
 			}
 			joins = false
 			continue
 		}
-		if errexit.MatchString(e.first.text) {
-			ofBlock = MustPass
+		if option := errexit.FindStringSubmatch(e.first.text); option != nil {
+			t.errexit[shell] = option[1] == "-"
 		}
 		part, err := t.partOf(e, shell)
 		if err != nil {
 			return fmt.Errorf("%s:%d: %w", t.name, e.first.number, err)
 		}
-		part.Rule = cmp.Or(e.first.mark.rule, ofBlock)
 		if !joins || t.steps[len(t.steps)-1].Shell != shell {
 			t.steps = append(t.steps, Step{Line: part.Line, Shell: shell})
 		}
@@ -96,8 +99,8 @@ func (t *typist) typeBlock(lines []line) error {
 }
 
 func (s *Step) add(part Part, e entry) {
-	if e.first.standsIn {
-		s.StandIns = append(s.StandIns, Excerpt{Line: e.first.number, Text: strings.TrimSpace(e.text)})
+	if own := slices.DeleteFunc(slices.Clone(e.lines), func(l line) bool { return !l.standsIn || !l.isCommand() }); len(own) > 0 {
+		s.StandIns = append(s.StandIns, Excerpt{Line: own[0].number, Text: strings.TrimSpace(textOf(own))})
 	}
 	if !processState.MatchString(e.first.text) || len(s.Parts) == 0 {
 		s.Parts = append(s.Parts, part)
@@ -143,14 +146,27 @@ func (t *typist) isSame(a, b string) bool {
 	return cmp.Or(t.options.Host(a), a) == cmp.Or(t.options.Host(b), b)
 }
 
+// maxEntries bounds the files that the machines get for a page.
+const maxEntries = 2000
+
 func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
-	part = Part{Line: e.lines[0].number, Text: e.text, purpose: command.PurposeOf(e.text)}
+	if t.entries++; t.entries > maxEntries {
+		return part, hint.Add(fmt.Errorf("the page has more than %d commands", maxEntries), "choose a part by --section")
+	}
+	if inner := e.innerMark(); inner != 0 {
+		return part, hint.Add(fmt.Errorf("a mark names line %d, which is inside this command", inner), "let the mark begin at the command's first line")
+	}
+	part = Part{Line: e.lines[0].number, Text: e.text, Rule: e.first.mark.rule, purpose: command.PurposeOf(e.text)}
+	if t.errexit[shell] {
+		part.Rule = cmp.Or(part.Rule, MustPass)
+	}
 	if login, ok := e.login(); ok {
 		part.purpose = command.Guard
 		part.Login, err = t.logIn(e, login, shell)
 		return part, err
 	}
-	mayBeUser := shell.Login == 0 && shell.On != Workstation && !t.isRoot && !e.first.prompt.root && t.options.SSHUser != "root"
+	mayBeUser := shell.Login == 0 && shell.On != Workstation && !t.isRoot && !e.first.prompt.root && t.options.SSHUser != "root" && !e.startsJob()
+	part.AsSSHUser = mayBeUser && e.first.prompt.user && part.purpose >= command.Preparation
 	for _, stmt := range e.stmts {
 		t.noteVariables(e.text, stmt)
 		if function, ok := stmt.Cmd.(*syntax.FuncDecl); ok {
@@ -179,7 +195,7 @@ func (t *typist) expand(text string) string {
 
 // logIn opens a shell from another one.
 func (t *typist) logIn(e entry, l command.Login, from Shell) (*Login, error) {
-	if len(e.stmts) > 1 {
+	if len(commandsIn(e.stmts...)) > 1 {
 		return nil, hint.Add(errors.New("the line opens a shell, and its other commands would not run in that shell"), "give the login a line of its own")
 	}
 	t.logins++

@@ -49,7 +49,10 @@ func TestLinesGoToTheirShell(t *testing.T) {
 			page: marked("on=each") + bash("sudo -i\na") + bash("b") + marked("on=each") + bash("sudo c"),
 			want: "@each: sudo -i · root@each: a · @: b · root@each: sudo c",
 		},
-		"exit without a login": {page: bash("a\nexit\nb\nexit 1"), want: "@: a · @: b · @: exit 1"},
+		"exit without a login": {page: bash("m1# exit") + bash("a\nexit"), want: "@: a · @: exit"},
+		"a job":                {page: bash("sudo a &\nwait"), o: Options{On: "m1"}, want: "@m1: sudo a & · @m1: wait"},
+		"a user's prompt":      {page: bash("ops@m1:~$ rm a"), want: "(ops)@m1: rm a"},
+		"a variable":           {page: bash("export A=\"/a b\" # ours\nls $A"), o: Options{Set: map[string]string{"A": "c"}}, want: "@: export A=c # ours · @: ls $A"},
 		"a here-document":      {page: bash("a <<E\nssh m1\nexit\nE\nb"), want: "@: a <<E · @: ssh m1 · @: exit · @: E · @: b"},
 		"sudo": {
 			page: bash("a\nx=$(sudo b)\nf() { sudo c; }\nf\necho sudo\nssh m2 sudo d"), o: Options{On: "m1"},
@@ -89,9 +92,11 @@ func TestLinesGoToTheirShell(t *testing.T) {
 func TestRulesDependOnTheChangesAroundALine(t *testing.T) {
 	const health = "etcdctl endpoint health\n"
 	for source, want := range map[string][]Rule{
-		bash(health + "rm a\n" + health + "rm b\n" + health):             {MayFail, MustPass, RepeatedTest, MustPass, Repeated},
+		bash(health + "rm a"):                                            {RepeatedTest, MustPass},
+		bash("mkdir a\n"+health) + bash("rm b"):                          {MustPass, MayFail, MustPass},
+		bash(health) + bash("rm a\n"+health) + bash("rm b\n"+health):     {MayFail, MustPass, RepeatedTest, MustPass, Repeated},
 		bash("test -f a\nrm a\nps | grep etcd\nkubectl get nodes\nrm b"): {MustPass, MayFail, Repeated, MustPass},
-		bash("set -eu\nls") + bash("ls"):                                 {MustPass, MayFail},
+		bash("set -eu") + bash("ls\nset +e\nls"):                         {MustPass, MustPass, MayFail},
 		marked("line=2 may-fail") + bash("rm a\nrm b\nrm c"):             {MustPass, MayFail, MustPass},
 		marked("must-pass") + bash("ls a"):                               {MustPass},
 	} {

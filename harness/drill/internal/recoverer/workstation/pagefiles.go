@@ -14,6 +14,7 @@ type mode string
 const (
 	strict  mode = "strict"  // a failure ends the shell
 	lenient mode = "lenient" // the shell reports the status
+	tried   mode = "try"     // the same, for the first failure in a subshell
 	defines mode = "define"
 	logsIn  mode = "login" // without input, so that ssh logs out at once
 )

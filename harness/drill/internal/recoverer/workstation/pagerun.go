@@ -91,10 +91,14 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 		return
 	}
 	began, timeout, tries := time.Now(), p.timeoutOf(part.Rule), 1
-	status := s.runPart(lenient, user, file)
+	m := tried
+	if part.Rule == page.MayFail {
+		m = lenient
+	}
+	status := s.runPart(m, user, file)
 	for ; s.waits && status != 0 && status != exitNotFound && time.Since(began) < timeout; tries++ {
 		_ = wait.For(ctx, repeatInterval) // the end of ctx also ends the shell
-		status = s.runPart(lenient, user, file)
+		status = s.runPart(m, user, file)
 	}
 	if tries > 1 {
 		p.setGaveUp(status != 0)

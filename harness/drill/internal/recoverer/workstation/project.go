@@ -26,10 +26,10 @@ func (r *Runbook) listProject(file string, omit []string) (err error) {
 		return nil
 	}
 	root := userdir.ProjectRoot(r.Files.Dir)
-	if root == r.Files.Dir {
+	if root == r.Files.Dir || !r.reachesUp(root) {
 		return nil
 	}
-	if name := r.neighbourMissingIn(root); name != "" {
+	if name := r.neighbour(); name != "" {
 		r.Files.Note = fmt.Sprintf("it runs from its own directory, because it names %s there; --project-root %s changes that", name, words.Quote(root))
 	} else if err := r.widen(root, omit); err != nil {
 		r.Files.Note = "only its own directory is copied: " + words.FirstLine(err.Error())
@@ -60,27 +60,53 @@ var (
 	// pathInScript matches a word that may be a relative path.
 	pathInScript = regexp.MustCompile(`[\s=<@]["']?([\w.][\w./-]*)`)
 	comments     = regexp.MustCompile(`(?m)^\s*#.*`)
+	// upward matches a path to a parent directory.
+	upward = regexp.MustCompile(`[\s/="']\.\.[/\s"')]|dirname.*dirname|\.parent\.parent`)
 )
 
-// neighbourMissingIn returns a file beside the runbook that it would not find from another directory, or "". A playbook
-// finds its own neighbours from anywhere.
-func (r *Runbook) neighbourMissingIn(root string) string {
-	var matches [][]string
+// code returns the text of a script or a page without its comments. A playbook has none, because it finds its own files from
+// any directory.
+func (r *Runbook) code() string {
+	if r.Kind == Playbook {
+		return ""
+	}
+	source, _ := r.Files.Read(r.name) // Load reports the error
+	return comments.ReplaceAllString(string(source), "")
+}
+
+// namedPaths returns the words of the arguments and of the code that may be paths from the working directory.
+func (r *Runbook) namedPaths() (names []string) {
+	relative := strings.NewReplacer(runbookDir+"/", "./", "$PWD/", "./", "${PWD}/", "./", "$(pwd)/", "./")
 	for _, arg := range r.options.Args {
-		matches = append(matches, pathInArgument.FindAllStringSubmatch(arg, 1)...)
+		if m := pathInArgument.FindStringSubmatch(relative.Replace(arg)); m != nil {
+			names = append(names, m[1])
+		}
 	}
-	if source, err := r.Files.Read(r.name); err == nil && kindOf(r.name) != Playbook {
-		matches = append(matches, pathInScript.FindAllStringSubmatch(comments.ReplaceAllString(string(source), ""), -1)...)
+	for _, m := range pathInScript.FindAllStringSubmatch(relative.Replace(r.code()), -1) {
+		names = append(names, m[1])
 	}
+	return names
+}
+
+// reachesUp reports whether the runbook may need the files of a directory above its own.
+func (r *Runbook) reachesUp(root string) bool {
+	return r.UsesAnsible() || upward.MatchString(r.code()) || slices.ContainsFunc(r.namedPaths(), func(name string) bool {
+		info, err := os.Stat(filepath.Join(root, name))
+		return err == nil && info.Mode().IsRegular() && path.Base(name) != r.name
+	})
+}
+
+// neighbour returns a file beside the runbook that it names from there, or "". A program needs its ./ for that.
+func (r *Runbook) neighbour() string {
 	neighbours := map[string]bool{}
 	for _, f := range r.Files.Files {
-		neighbours[f.Name] = f.Name != r.name
+		if f.Name != r.name {
+			neighbours["./"+f.Name], neighbours[f.Name] = true, f.Mode.IsDir() || f.Mode&0o111 == 0 || strings.ContainsAny(f.Name, "./")
+		}
 	}
-	for _, m := range matches {
-		if name := path.Clean(m[1]); neighbours[name] {
-			if _, err := os.Stat(filepath.Join(root, name)); err != nil {
-				return name
-			}
+	for _, name := range r.namedPaths() {
+		if neighbours[strings.TrimSuffix(name, "/")] {
+			return name
 		}
 	}
 	return ""

@@ -180,7 +180,7 @@ func TestAFailureSaysWhatToDo(t *testing.T) {
 func TestAShellsMessageNamesTheUsersFile(t *testing.T) {
 	var got strings.Builder
 	tr := &trace{out: &got, seen: newSightings()}
-	fmt.Fprintf(tr, "./r.sh: 3: %s: X: parameter not set\n%s: line 9: X: unbound variable\n", tracedFile, Runbook{name: "r.md"}.blockFile(1))
+	fmt.Fprintf(tr, "./r.sh: 3: %s: X: parameter not set\n%s: line 9: X: unbound variable\n", tracedFile, Runbook{name: "r.md"}.partFile(1, 0))
 	if want := "./r.sh: 3: X: parameter not set\nr.md: line 9: X: unbound variable\n"; got.String() != want {
 		t.Errorf("got %q, want %q", &got, want)
 	}
