@@ -169,7 +169,7 @@ func TestAFailureSaysWhatToDo(t *testing.T) {
 		kind Kind
 		code int
 		want string
-	}{{Page, 3, "firedrill: skip"}, {Script, 3, ""}} {
+	}{{Page, 3, "line=N may-fail"}, {Script, 3, ""}} {
 		said, note := advice(c.kind, &shell{code: c.code})
 		if got := said + note; !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("a %s that exits with %d: %q, want %q", c.kind, c.code, got, c.want)
