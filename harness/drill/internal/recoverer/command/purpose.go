@@ -16,7 +16,7 @@ type Purpose int
 const (
 	Look        Purpose = iota // it shows something
 	Query                      // it shows the cluster, and fails until the cluster serves
-	HealthTest                 // it tells whether the cluster serves
+	HealthTest                 // it checks that the cluster is healthy
 	Guard                      // later lines depend on it: a test, an assignment, cd
 	Preparation                // it changes something, but cannot start etcd
 	Change                     // also every command that is not known

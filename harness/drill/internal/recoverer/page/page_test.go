@@ -113,7 +113,7 @@ func TestBadPagesAreRefusedWithTheirLine(t *testing.T) {
 		{page: "<!-- firedrill: lines=2-1 skip -->\n" + bash("a\nb"), want: "p.md:1: unknown mark"},
 		{page: "<!-- firedrill: line=1 -->\n" + bash("a"), want: "p.md:1: unknown mark"},
 		{page: "<!-- firedrill: inline -->\n" + bash("a"), want: "p.md:1: the mark is not followed by inline code"},
-		{page: bash("a\nssh ops@$NODE"), want: "p.md:3: ssh logs in to '$NODE', which is no host"},
+		{page: bash("a\nssh ops@$NODE"), want: "p.md:3: ssh logs in to '$NODE', but the cluster has no such host"},
 		{page: bash("sudo -i; a"), want: "p.md:2: the line opens a shell"},
 		{page: bash("m1# exit"), want: "no commands to run"},
 		{page: bash("ssh m1 && sudo -i"), want: "p.md:2: the line opens a shell"},

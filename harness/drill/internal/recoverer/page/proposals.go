@@ -57,7 +57,7 @@ func (p *Page) proposeForLines(b block, lines []line, o Options) {
 			continue
 		}
 		if host := l.prompt.host; host != "" && o.Host(host) == "" && o.On == "" {
-			p.propose(l.number, "a prompt names no host of the cluster:", host, "if it is one, add --set NAME=HOST")
+			p.propose(l.number, "a prompt names an unknown host:", host, "if it is one, add --set NAME=HOST")
 		}
 		if placeIn(l.text, o) != "" {
 			comments = append(comments, i)

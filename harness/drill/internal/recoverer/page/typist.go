@@ -203,7 +203,7 @@ func (t *typist) logIn(e entry, l command.Login, from Shell) (*Login, error) {
 	if l.Host != "" {
 		to.On, to.User = t.expand(l.Host), cmp.Or(t.expand(l.User), t.options.SSHUser)
 		if t.options.Host(to.On) == "" {
-			return nil, hint.Add(fmt.Errorf("ssh logs in to %s, which is no host of the cluster", words.Quote(l.Host)), "add --set %s=HOST", words.Quote(l.Host))
+			return nil, hint.Add(fmt.Errorf("ssh logs in to %s, but the cluster has no such host", words.Quote(l.Host)), "add --set %s=HOST", words.Quote(l.Host))
 		}
 	}
 	t.open = append(t.open, session{shell: to, block: t.block, from: e.first.mark.on})

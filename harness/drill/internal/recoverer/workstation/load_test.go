@@ -29,7 +29,7 @@ func TestLoadChoosesTheInterpreterAndTheHosts(t *testing.T) {
 		{"r.sh", "true\n", Options{Section: "Restore"}, "are for Markdown pages"},
 		{"r.yml", "- hosts: all\n", Options{On: "m1"}, "r.yml is a playbook"},
 		{"r.yml", "- hosts: all\n", Options{Input: []string{"yes"}}, "[ansible-playbook ./r.yml]"},
-		{"r.md", "```console\n$ true\n$ ssh m7\n$ ls\n```\n", Options{}, "r.md:3: ssh logs in to m7, which is no host"},
+		{"r.md", "```console\n$ true\n$ ssh m7\n$ ls\n```\n", Options{}, "r.md:3: ssh logs in to m7, but the cluster has no such host"},
 		{"r.md", "<!-- firedrill: skip -->\n```sh\nssh m1\n```\n```sh\nls\n```\n", Options{}, "[/bin/bash " + ownDir + "/page]"},
 		{"r.md", "<!-- firedrill: on=m9 -->\n```sh\ntrue\n```\n", Options{}, "r.md:3: the cluster has no host m9"},
 	} {
