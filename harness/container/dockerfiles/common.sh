@@ -11,10 +11,13 @@ if [ -n "$missing" ]; then
     if ! { apt-get update -q --error-on=any && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends $missing; }; then
         # Without a mirror, a base image may lack these. A drill tells if a runbook calls them.
         for package in $missing; do
-            case $package in iptables | nftables) ;; *) exit 1 ;; esac
+            case $package in iptables | nftables | tmux | net-tools) ;; *) exit 1 ;; esac
         done
     fi
 fi
+# The full vim would add 40 MB. If a later layer installs it, its higher priority wins.
+update-alternatives --quiet --install /usr/bin/vim vim /usr/bin/vim.tiny 10
+
 # Each host gets a copy of /var, so keep it small.
 rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/debconf/*-old /var/lib/dpkg/*-old
 [ -L /var/lib/dpkg ] || { mv /var/lib/dpkg /usr/lib/dpkg-database && ln -s /usr/lib/dpkg-database /var/lib/dpkg; }
