@@ -14,8 +14,8 @@ type GameDayRecord struct {
 	// FalseAlarms are the reports of a disaster that came before the strike. They got the same reply as a correct one.
 	FalseAlarms []Deed        `json:"false_alarms,omitempty"`
 	Alarm       time.Duration `json:"alarm_ns,omitempty"` // the wall's alarm rang: service was seen to be lost
-	Noticed     Deed          `json:"noticed"`            // the team's first sign that it knows, from the strike on: somebody said so, or typed anything
-	Decided     Deed          `json:"decided"`            // the first thing that somebody did which changes a host or where clients go
+	Noticed     Deed          `json:"noticed"`            // the team's report of the disaster, or else its first reaction
+	Decided     Deed          `json:"decided"`            // the first command that changed the cluster
 	Ended       Deed          `json:"ended"`              // somebody said that it is done, or stopped it
 	// Left: the team said that it leaves the cluster as it is, because there is nothing to recover, or nothing may be
 	// touched.
@@ -34,6 +34,9 @@ type GameDayRecord struct {
 type Deed struct {
 	By string        `json:"by,omitempty"`
 	At time.Duration `json:"at_ns,omitempty"`
+	// Command and Host say what was typed, and where. Both are absent for a button, and in evidence of older versions.
+	Command string `json:"command,omitempty"`
+	Host    string `json:"host,omitempty"`
 }
 
 // ShellRecord is one shell of the team.

@@ -72,6 +72,7 @@ const (
 	Join    = "join"
 	Shell   = "shell"    // runs a shell on the workstation of real hosts, with the call's streams; in a terminal, unless TERM is ""
 	Resize  = "resize"   // sets the size of the caller's terminal there
+	Shells  = "shells"   // prints the names of the open shells, one on each line
 	Notice  = "notice"   // reports on a game day that something is wrong
 	Done    = "done"     // reports that the team has recovered the cluster, which ends the game day
 	Leave   = "leave"    // reports that the team leaves the cluster as it is, which ends the game day

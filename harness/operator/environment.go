@@ -75,6 +75,10 @@ type Kit struct {
 	Set map[string]string `json:"set"` // variables, but PATH
 	// Workstation: the hosts are real ones, and a shell runs on their workstation instead of this machine.
 	Workstation bool `json:"workstation,omitempty"`
+	// Greeting describes the cluster to a person who joins a game day.
+	Greeting string `json:"greeting,omitempty"`
+	// News is the socket at which a call to join prints the news of a game day, up to its verdict.
+	News string `json:"news,omitempty"`
 }
 
 // Kit makes the desk's kit of these facts.

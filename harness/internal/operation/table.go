@@ -144,6 +144,7 @@ var Table = []Operation{
 	{Verb: "join", Args: "WHO", Check: CheckLine, Effect: Reads, GameDay: true, Command: "shell --name"},
 	{Verb: "shell", Args: "ROWS COLUMNS TERM", Check: checkSize, Effect: Reads, GameDay: true, Command: "shell"},
 	{Verb: "resize", Args: "ROWS COLUMNS", Check: checkSize, Effect: Reads, GameDay: true, Command: "shell"},
+	{Verb: "shells", Effect: Reads, GameDay: true, Command: "gameday"},
 	{Verb: "notice", Effect: Reads, GameDay: true, Command: "gameday --notice"},
 	{Verb: "done", Effect: Reads, GameDay: true, Command: "gameday --done"},
 	{Verb: "leave", Effect: Reads, GameDay: true, Command: "gameday --leave-it"},

@@ -26,6 +26,7 @@ type calls struct {
 var handlers = map[string]func(context.Context, request) error{
 	bastion.Join:    func(ctx context.Context, r request) error { return r.calls.join(ctx, r.args[0], r.streams) },
 	bastion.Shell:   runShell,
+	bastion.Shells:  listShells,
 	bastion.Resize:  func(ctx context.Context, r request) error { return r.runScript(ctx, resizeTerminal) },
 	bastion.Notice:  func(_ context.Context, r request) error { return r.calls.state.Notice(r.by) },
 	bastion.Done:    func(_ context.Context, r request) error { return r.calls.state.Done(r.by) },

@@ -60,6 +60,12 @@ func reserved(name string) bool {
 	return strings.TrimSpace(name) != name || name == "" || strings.EqualFold(name, facilitator) || name == bastion.ByCompletion
 }
 
+// listShells prints the names of the open shells.
+func listShells(_ context.Context, r request) error {
+	_, err := fmt.Fprintln(r.streams.Out, strings.Join(r.calls.state.wall().Shells, "\n"))
+	return err
+}
+
 // join lets somebody take part for as long as the call lasts.
 func (t calls) join(ctx context.Context, name string, s harness.Streams) error {
 	leave, err := t.state.enter(name)
