@@ -216,10 +216,14 @@ func (e *engine) withContainer(ctx context.Context, image string, entrypoint []s
 	return use(made.GetContainerID())
 }
 
-// commit makes an image of a container.
+// commitTimeout is long, because some storage drivers compare every file, and Ansible's collections have very many.
+const commitTimeout = 10 * time.Minute
+
+// commit makes an image of a container. When ctx ends it goes on for makingLimit: see unbroken.
 func (e *engine) commit(ctx context.Context, id, tag string) error {
-	making, cancel := unbroken(ctx)
+	making, cancel := context.WithTimeout(context.WithoutCancel(ctx), commitTimeout)
 	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(makingLimit, cancel) })()
 	// The container's labels would become the image's, and the image is no drill's.
 	none := map[string]string{imageLabel: "derived", drillLabel: "", ownerLabel: "", machineLabel: "", mountsLabel: ""}
 	_, err := e.api.ContainerCommit(making, id, client.ContainerCommitOptions{
