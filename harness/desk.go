@@ -29,6 +29,7 @@ type Desk struct {
 	Explain bool
 	Token   string
 	TLS     TLSFiles            // where every host has its certificates; zero: none
+	User    string              // etcdctl's --user; "": none
 	Peers   map[string]string   // peer URL by host
 	Clients map[string]string   // client URL by host, as the hosts themselves reach it
 	Flags   map[string][]string // etcd's flags by host, "name=value" without dashes, in order
@@ -91,6 +92,9 @@ func (d *Desk) etcdctl(hosts ...string) (string, error) {
 			cert, key = d.TLS.ClientCert, d.TLS.ClientKey
 		}
 		text += " --cacert=" + d.TLS.CA + " --cert=" + cert + " --key=" + key
+	}
+	if d.User != "" {
+		text += " --user=" + d.User
 	}
 	return text, err
 }

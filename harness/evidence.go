@@ -151,6 +151,8 @@ type Evidence struct {
 	Components map[string]bool `json:"components,omitempty"`
 	// ComponentHosts has the host of each of the Components that runs on a real host. Absent in evidence of older versions.
 	ComponentHosts map[string]string `json:"component_hosts,omitempty"`
+	// Disabled has the units among the Components that were enabled before the recovery, and are not at the end.
+	Disabled []string `json:"disabled,omitempty"`
 	// Kubernetes is nil if no control plane ran on the cluster, and in evidence of older versions.
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`
 	// Nodes is absent unless the hosts were real nodes.

@@ -43,7 +43,9 @@ const (
 	LacksPrivilege     LackKind = "privilege"      // the name is a program that cannot do its work in a container
 	LacksFile          LackKind = "file"           // the user has it, and the drill did not copy it
 	LacksAnswer        LackKind = "answer"         // the name is the command or the task that asked
-	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which a cluster's files cannot describe
+	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which cluster.yaml does not have
+	LacksPassword      LackKind = "password"       // etcd refused one, and cluster.yaml has none
+	LacksSSHPort       LackKind = "ssh-port"
 )
 
 // FatalLacks returns the lacks that may have kept the runbook from its work.

@@ -73,6 +73,10 @@ func (l Lack) text() string {
 		return fmt.Sprintf("The drill cannot run %s on %s, because its machines are containers.", l.Name, where)
 	case harness.LacksLogin:
 		return "The runbook enabled authentication. The drill's cluster began without it, and its clients have no login."
+	case harness.LacksPassword:
+		return "etcd refused the runbook's password, because cluster.yaml has no passwords."
+	case harness.LacksSSHPort:
+		return fmt.Sprintf("The drill's hosts have no sshd on port %s.", l.Name)
 	case harness.LacksAnswer:
 		return fmt.Sprintf("The drill had no answer for `%s`.", l.Name)
 	default:
@@ -101,9 +105,9 @@ func (l Lack) remedy() string {
 	case harness.LacksObject:
 		return "If your cluster has it, " + skip + "."
 	case harness.LacksUnit:
-		return "If your nodes have this unit, add it in " + image + "."
+		return "If your nodes have this unit, copy its file into your --cluster directory, or list it below `units` in cluster.yaml."
 	case harness.LacksNetwork:
-		return "If it is one of your nodes, give it as an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
+		return "If it is one of your nodes, give it as a host or an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
 	case harness.LacksPrivilege:
 		return "Either " + skip + ", or put a script of that name in " + image + "."
 	case harness.LacksFile:
@@ -112,7 +116,11 @@ func (l Lack) remedy() string {
 		}
 		return "If your machine has it, add it in " + image + "."
 	case harness.LacksLogin:
-		return "If your cluster has authentication, " + skip + ". Otherwise this step locks your clients out."
+		return "If your cluster has authentication, write `auth: password` or `auth: certificate` in cluster.yaml. Otherwise this step locks your clients out."
+	case harness.LacksPassword:
+		return "Make a password up, give it to the runbook, and write it in cluster.yaml: `passwords: {root: made-up}`."
+	case harness.LacksSSHPort:
+		return "If your nodes do, write `ssh-port: " + l.Name + "` in cluster.yaml."
 	case harness.LacksAnswer:
 		return "Give the answer with --input."
 	default:

@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+	"github.com/rogpeppe/go-internal/txtar"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -34,6 +36,7 @@ type realDrill struct {
 	runbook  string // in that directory, or else in fixtures/runbooks/real; "": the documented procedure
 	flags    string
 	etcd34   bool
+	added    string // a txtar archive, whose files are appended to those of a copy of the cluster
 	// catches is the check that must be Violated; "": the drill must hold. says is a part of its detail, or of the diagnosis.
 	catches, says string
 	detail        string // a part of that check's own detail
@@ -125,6 +128,9 @@ func (c realDrill) arguments() []string {
 	cluster, runbook := c.cluster, realRunbook(c.runbook)
 	if cluster != "systemd" && cluster != "kubeadm" {
 		cluster = filepath.Join(fixtures, "clusters", cluster)
+		if c.added != "" {
+			cluster = copyWith(cluster, c.added)
+		}
 		runbook = filepath.Join(cluster, c.runbook)
 	}
 	args := []string{c.scenario, "--cluster", cluster, "--base-image", debian.BaseImage(GinkgoT()), "--preload-keys", "200"}
@@ -135,6 +141,19 @@ func (c realDrill) arguments() []string {
 		args = append(args, "--etcd-bin", debian.Etcd34(GinkgoT()))
 	}
 	return append(args, strings.Fields(c.flags)...)
+}
+
+// copyWith returns a copy of a directory, to whose files those of an archive are appended.
+func copyWith(dir, archive string) string {
+	copied := GinkgoT().TempDir()
+	Expect(os.CopyFS(copied, os.DirFS(dir))).To(Succeed())
+	for _, f := range txtar.Parse([]byte(archive)).Files {
+		name := filepath.Join(copied, f.Name)
+		old, _ := os.ReadFile(name) // it may be new
+		Expect(os.MkdirAll(filepath.Dir(name), 0o755)).To(Succeed())
+		Expect(os.WriteFile(name, append(old, f.Data...), 0o644)).To(Succeed())
+	}
+	return copied
 }
 
 func detailOf(report reports.Report, check string) string {

@@ -58,7 +58,7 @@ func runReal(of realhost.Boot) error {
 		}
 	}
 	switch {
-	case of.Supervisor == layout.Systemd:
+	case of.Supervisor == layout.Systemd && of.Unit != "":
 		shims, err := listenForAll(systemd.Socket)
 		if err != nil {
 			return err
@@ -209,10 +209,10 @@ func (a *Agent) runUntilShutdown(signals <-chan os.Signal) {
 	os.Exit(0)
 }
 
-// noEtcd is the supervisor of the workstation.
+// noEtcd is the supervisor of the workstation, and of a host without etcd or static Pods.
 type noEtcd struct{}
 
-var errNoEtcd = errors.New("the workstation has no etcd")
+var errNoEtcd = errors.New("this machine has no etcd")
 
 func (noEtcd) Run(_, _ context.Context)                     {}
 func (noEtcd) BeginWrite(context.Context) (func(), error)   { return func() {}, nil }

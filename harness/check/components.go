@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// ComponentsRunning holds when no component is left stopped.
+// ComponentsRunning holds when no component is left stopped or disabled.
 type ComponentsRunning struct{ none }
 
 // Name is components-running.
@@ -34,7 +34,7 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	var stopped, exited []string
 	for _, name := range slices.Sorted(maps.Keys(ev.Components)) {
 		switch host := componentHost(ev, name); {
-		case runs[name], host != "" && !slices.Contains(ev.Hosts, host): // the host has left the cluster
+		case runs[name], slices.Contains(ev.BornHosts, host) && !slices.Contains(ev.Hosts, host): // the host has left the cluster
 		case ev.Components[name]:
 			exited = append(exited, name+" was started again, but has exited")
 		default:
@@ -43,6 +43,9 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	}
 	if len(stopped) > 0 {
 		return violated(nil, "the recovery left %s stopped", words.And(stopped))
+	}
+	if len(ev.Disabled) > 0 {
+		return violated(nil, "the recovery left %s disabled", words.And(slices.Sorted(slices.Values(ev.Disabled))))
 	}
 	return conclude(nil, exited, "no component was left stopped")
 }

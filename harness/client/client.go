@@ -11,6 +11,8 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 )
 
 const (
@@ -71,6 +73,9 @@ func stock(endpoints []string, tls *tls.Config) clientv3.Config {
 func open(config clientv3.Config) (*clientv3.Client, error) {
 	if len(config.Endpoints) == 0 {
 		return nil, fmt.Errorf("dial etcd: no endpoint was given")
+	}
+	if config.Username == "" {
+		config.DialOptions = append(config.DialOptions, keyring.DialOptions(config.Endpoints[0])...)
 	}
 	c, err := clientv3.New(config)
 	if err != nil {

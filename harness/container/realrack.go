@@ -61,7 +61,7 @@ type realRack struct {
 	cluster *layout.Cluster
 	images  realImages
 	key     firstboot.Key
-	// machines are the members and then the workstation, each with its first Address. Their order is that of their endpoints.
+	// machines are the hosts and then the workstation, each with its first Address. Their order is that of their endpoints.
 	machines []layout.Member
 	nodes    []string // see realhost.Boot
 	moved    int      // of newAddresses looked at so far; only Move uses it
@@ -86,9 +86,13 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 		k.releaseInotify()
 		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
 	}
-	k.machines = append(slices.Clone(r.cluster.Members), workstation)
+	k.machines = append(r.cluster.Hosts(), workstation)
+	hasIPv6 := slices.ContainsFunc(k.machines, func(m layout.Member) bool { return m.IPv6 != nil })
 	for i := range k.machines {
-		k.machines[i].Address = cmp.Or(k.machines[i].Address, k.endpoint(i))
+		m := &k.machines[i]
+		if m.Address = cmp.Or(m.Address, k.endpoint(i)); hasIPv6 && m.IPv6 == nil {
+			m.IPv6 = []netip.Addr{ownIPv6(i)}
+		}
 	}
 	return k, nil
 }
@@ -102,6 +106,11 @@ func (k *realRack) Close(ctx context.Context, keep bool) error {
 // endpoint returns the address of machine i on the engine's network.
 func (k *realRack) endpoint(i int) netip.Addr { return nth(k.subnet, 2+i) }
 
+// ownIPv6 returns an address from which machine i reaches listeners on IPv6. It is a unique local address (RFC 4193).
+func ownIPv6(i int) netip.Addr {
+	return netip.AddrFrom16([16]byte{0xfd, 0x1e, 0xd2, 0x11, 15: byte(1 + i)})
+}
+
 // clientAddresses has one address for the clients of each host. It is the end of the shared address space of RFC 6598.
 var clientAddresses = netip.MustParsePrefix("100.127.255.0/24")
 
@@ -112,9 +121,9 @@ func (k *realRack) hasUserNamespace(i int) bool {
 	return k.WhyConfined() == "" && k.machines[i].Host != realhost.Workstation
 }
 
-// Provision boots the host of a member.
+// Provision boots a host of the cluster.
 func (k *realRack) Provision(ctx context.Context, spec harness.HostSpec) (harness.Host, error) {
-	i := slices.IndexFunc(k.cluster.Members, func(m layout.Member) bool { return m.Host == spec.Name })
+	i := slices.IndexFunc(k.cluster.Hosts(), func(m layout.Member) bool { return m.Host == spec.Name })
 	if i < 0 {
 		return nil, fmt.Errorf("provision %s: the cluster %s has no such host", spec.Name, k.cluster.Name)
 	}
@@ -123,7 +132,7 @@ func (k *realRack) Provision(ctx context.Context, spec harness.HostSpec) (harnes
 
 // Workstation boots the workstation.
 func (k *realRack) Workstation(ctx context.Context) (realhost.Host, error) {
-	return k.provision(ctx, harness.HostSpec{Name: realhost.Workstation}, len(k.cluster.Members))
+	return k.provision(ctx, harness.HostSpec{Name: realhost.Workstation}, len(k.machines)-1)
 }
 
 func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) (realhost.Host, error) {
@@ -141,7 +150,7 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 			return nil, err
 		}
 		return bringUp(ctx, spec, power, func(ctx context.Context, _ *agent.Host) error {
-			return finishFirstBoot(ctx, *power.host.Load(), power.member)
+			return finishFirstBoot(ctx, *power.host.Load(), power.member, k.cluster.SSHPort)
 		})
 	})
 	if err != nil {
@@ -153,12 +162,15 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 // request describes the container of machine i. Its entrypoint is in harness/agent/internal/boot.
 func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	machines := k.current()
-	m, image, runBy := machines[i], k.images.host, k.cluster.Supervisor
+	m, image, runBy := machines[i], k.images.host, machines[i].Supervisor()
 	if m.Host == realhost.Workstation {
 		image, runBy = k.images.workstation, ""
 	}
 	b := realhost.Boot{Name: m.Host, Supervisor: runBy, Unit: m.Unit, Manifest: m.Manifest, Program: m.Program, Address: m.Address, Endpoint: k.endpoint(i)}
-	b.UserNamespace, b.Clients, b.Nodes = k.hasUserNamespace(i), nth(clientAddresses, 1+i), k.nodes
+	b.UserNamespace, b.Clients, b.IPv6, b.SSHPort = k.hasUserNamespace(i), nth(clientAddresses, 1+i), m.IPv6, k.cluster.SSHPort
+	if m.Host == realhost.Workstation || slices.Contains(k.nodes, m.Host) {
+		b.Nodes = k.nodes
+	}
 	if etcd, err := url.Parse(m.ClientURL); err == nil {
 		b.ClientAddress = etcd.Host
 	}
@@ -172,7 +184,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		b.Disk, diskErr = diskOf(m)
 	}
 	boot, bootErr := json.Marshal(b)
-	files, filesErr := firstboot.Setup(m, machines, k.cluster.SSHUser, k.key)
+	files, filesErr := firstboot.Setup(m, machines, firstboot.SSH{User: k.cluster.SSHUser, Port: k.cluster.SSHPort, Key: k.key})
 	setup, setupErr := json.Marshal(files)
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
 	return request{attach: []string{realhost.Program, "agent", "enter"}, ContainerRequest: testcontainers.ContainerRequest{
@@ -204,14 +216,14 @@ func diskOf(m layout.Member) (string, error) {
 const bootLimit = 2 * time.Minute
 
 // finishFirstBoot waits for sshd, and enables etcd's unit. By then systemd has chosen the units that this boot starts.
-func finishFirstBoot(ctx context.Context, h realhost.Host, m layout.Member) error {
+func finishFirstBoot(ctx context.Context, h realhost.Host, m layout.Member, sshPort uint16) error {
 	if m.Host == realhost.Workstation {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, bootLimit)
 	defer cancel()
-	err := wait.UntilOr(ctx, 50*time.Millisecond, "sshd listens on port 22", func(ctx context.Context) (bool, string, error) {
-		conn, err := h.Dial(ctx, "127.0.0.1:22")
+	err := wait.UntilOr(ctx, 50*time.Millisecond, fmt.Sprint("sshd listens on port ", sshPort), func(ctx context.Context) (bool, string, error) {
+		conn, err := h.Dial(ctx, fmt.Sprint("127.0.0.1:", sshPort))
 		if errors.Is(err, harness.ErrAgentLost) {
 			return false, "", err
 		}

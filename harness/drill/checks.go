@@ -156,8 +156,11 @@ func (c *checks) addForTeam() {
 	c.promises = append(without(c.promises, check.FaultsHealed{}), check.FaultsHealed{})
 }
 
-// adaptToRealHosts sets the parameters that differ on real hosts.
+// adaptToRealHosts sets the parameters that differ on real hosts, and adds the checks of their authentication.
 func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
+	if cluster.Auth != nil && !hasCheck(c.promises, check.ProcedureRefused{}) {
+		c.promises, c.hazards = append(c.promises, check.UsersBind{}), append(c.hazards, check.OldTokensWork{})
+	}
 	for i, promise := range c.promises {
 		switch promise := promise.(type) {
 		case check.ManifestsSound:

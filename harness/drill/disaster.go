@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -91,7 +91,7 @@ func (d *drill) askMembers(ctx context.Context) (views []harness.MemberView, err
 // askForLeases asks again if the member answers late.
 func (d *drill) askForLeases(ctx context.Context, source observe.Target, ids []int64) (leases []harness.LeaseView, err error) {
 	err = wait.UntilOr(ctx, wait.Often, "the leases are read", func(ctx context.Context) (ok bool, seen string, err error) {
-		if leases, err = observe.Leases(ctx, source, ids, d.recorder.Evidence().TrafficPrefix, d.recorder.Now); cluster.Denied(err) {
+		if leases, err = observe.Leases(ctx, source, ids, d.recorder.Evidence().TrafficPrefix, d.recorder.Now); keyring.Denied(err) {
 			return false, "", err
 		}
 		return err == nil, fmt.Sprint(err), nil

@@ -86,7 +86,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if why != "" {
 		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
 	}
-	s.Given.Grown, p.mayLack = false, p.kind.manual
+	s.Given.Grown, s.Given.Auth, p.mayLack = false, p.layout.Auth != nil, p.kind.manual
 	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"

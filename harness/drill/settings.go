@@ -10,7 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -70,7 +70,7 @@ func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []str
 	ctx, cancel := context.WithTimeout(ctx, authPatience)
 	defer cancel()
 	err := wait.UntilOr(ctx, wait.Often, "the users and roles are read", func(ctx context.Context) (ok bool, seen string, err error) {
-		if auth, err = observe.Auth(ctx, source); cluster.Denied(err) {
+		if auth, err = observe.Auth(ctx, source); keyring.Denied(err) {
 			return false, "", err
 		}
 		return err == nil, fmt.Sprint(err), nil

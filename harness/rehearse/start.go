@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -114,7 +115,7 @@ func awaitRead(ctx context.Context, client cluster.Client, m *member, verb strin
 		}
 		return err
 	})
-	if cluster.Denied(err) && !errors.Is(err, rpctypes.ErrAuthFailed) {
+	if keyring.Denied(err) && !errors.Is(err, rpctypes.ErrAuthFailed) {
 		return nil
 	}
 	return err

@@ -8,7 +8,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -80,7 +80,7 @@ func writeResult(err error) harness.Result {
 	switch {
 	case err == nil:
 		return result(harness.Held, "a test key was written, read on every member, and deleted")
-	case cluster.Denied(err):
+	case keyring.Denied(err):
 		return result(harness.Inconclusive, "etcd refused the user: %s", words.FirstLine(err.Error()))
 	}
 	return result(harness.Violated, "%s", words.FirstLine(err.Error()))

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"slices"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
@@ -66,7 +66,7 @@ func (c Client) Retry(ctx context.Context, condition string, hosts []harness.Hos
 		switch {
 		case err == nil:
 			return true, "", nil
-		case Denied(err) || errors.Is(err, rpctypes.ErrNoSpace) || errors.Is(err, rpctypes.ErrCorrupt):
+		case keyring.Denied(err) || errors.Is(err, rpctypes.ErrNoSpace) || errors.Is(err, rpctypes.ErrCorrupt):
 			return false, err.Error(), err
 		case giveUp != nil:
 			return false, err.Error(), giveUp(err)
@@ -84,10 +84,4 @@ func (c Client) dial(hosts []harness.Host) (*clientv3.Client, error) {
 		return client.New(endpoints, c.TLS)
 	}
 	return client.NewUser(endpoints, c.TLS, c.As.Name, c.As.Password, loginTimeout)
-}
-
-// Denied reports whether etcd refused a request because of its user.
-func Denied(err error) bool {
-	denials := []error{rpctypes.ErrUserEmpty, rpctypes.ErrPermissionDenied, rpctypes.ErrInvalidAuthToken, rpctypes.ErrAuthFailed, rpctypes.ErrAuthOldRevision}
-	return slices.ContainsFunc(denials, func(denial error) bool { return errors.Is(err, denial) })
 }

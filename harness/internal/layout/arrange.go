@@ -1,6 +1,7 @@
 package layout
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ func (n *node) lists(other *node) bool {
 }
 
 // arrange checks that the nodes are one cluster, orders them, and names their hosts.
-func arrange(nodes []*node) error {
+func arrange(nodes, others []*node) error {
 	if err := checkMembers(nodes); err != nil {
 		return err
 	}
@@ -43,21 +44,29 @@ func arrange(nodes []*node) error {
 			nodes[i], nodes[at] = nodes[at], nodes[i]
 		}
 	}
-	owners := map[string]*node{}
 	for i, n := range nodes {
 		n.Host = fmt.Sprint("m", i+1)
+	}
+	nameOthers(others)
+	prepareBirth(nodes, founder, initial)
+	return checkNames(slices.Concat(nodes, others))
+}
+
+// checkNames refuses a name or an address that two nodes have.
+func checkNames(nodes []*node) error {
+	owners := map[string]*node{}
+	for _, n := range nodes {
 		names := n.Names()
 		if n.Address.IsValid() {
 			names = append(names, n.Address.String())
 		}
 		for _, name := range names {
 			if other := owners[name]; other != nil && other != n {
-				return fmt.Errorf("%s: %s is both %s and %s", n.placeOf(name), name, other.Hostname, n.Hostname)
+				return fmt.Errorf("%s: %s is both %s and %s", cmp.Or(n.placeOf(name), n.cluster.Name), name, other.Hostname, n.Hostname)
 			}
 			owners[name] = n
 		}
 	}
-	prepareBirth(nodes, founder, initial)
 	return nil
 }
 

@@ -15,19 +15,27 @@ type Cluster struct {
 	Name       string // "systemd", "kubeadm" or a directory, as the user gave it
 	Supervisor Supervisor
 	SSHUser    string // logs in on every host, and may use sudo
+	SSHPort    uint16
 	Backup     string // the path of the newest backup, on the workstation and on the hosts
+	// EtcdVersion is that of the user's nodes, or "" if cluster.yaml does not have it.
+	EtcdVersion string
+	Auth        *Auth // nil: etcd has no authentication
 	// BuildDir is the directory of the user's Dockerfile for the hosts, or "" without one.
 	BuildDir    string
 	Workstation Workstation
 	// Operator has the paths at which the workstation gets a client's certificates: CA, ClientCert and ClientKey.
 	Operator harness.TLSFiles
 	Members  []Member // in the order of the initial cluster
+	Others   []Member // the hosts without etcd
 	// Kubernetes is nil unless the hosts are real nodes.
 	Kubernetes *Kubernetes
 	// Notes tell where the hosts differ from the user's nodes.
 	Notes   []string
 	LeftOut []userdir.Omitted // the user's files that no host gets
 }
+
+// Hosts returns the members, and then the hosts without etcd.
+func (c *Cluster) Hosts() []Member { return slices.Concat(c.Members, c.Others) }
 
 // Supervisor is the program that keeps etcd running.
 type Supervisor string
@@ -38,16 +46,17 @@ const (
 	Kubelet Supervisor = "kubelet"
 )
 
-// Member is one host and its etcd. All paths are the host's.
+// Member is one host and its etcd, if it has one. All paths are the host's.
 type Member struct {
-	Host     string     // the drill's name for it: m1, m2 and so on
-	Hostname string     // what `hostname` prints
-	Aliases  []string   // other names that resolve to it
-	Address  netip.Addr // zero: the files name none, and the runtime chooses it
-	Files    []File     // are copied to the host before its first boot
+	Host     string       // the drill's name for it: m1, m2 and so on for the hosts of members
+	Hostname string       // what `hostname` prints
+	Aliases  []string     // other names that resolve to it
+	Address  netip.Addr   // zero: the files name none, and the runtime chooses it
+	IPv6     []netip.Addr // further addresses, at which etcd listens
+	Files    []File       // are copied to the host before its first boot
 
 	Unit        string // of etcd, such as etcd.service. Systemd only
-	Manifest    string // the path of etcd's static Pod. Kubelet only
+	Manifest    string // the path of etcd's static Pod, even if the host has only others. Kubelet only
 	Image       string // that the static Pod names for etcd. Kubelet only
 	Program     string // the path by which the unit starts etcd. Systemd only
 	User, Group string // own etcd's data and keys
@@ -62,8 +71,10 @@ type Member struct {
 	SandboxPaths []string
 	// BindTargets are the paths that the unit's BindPaths= makes writable. Systemd only
 	BindTargets []string
-	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything. Systemd only
+	// StandIns has the node's units, such as kubelet.service, that run on the host without doing anything.
 	StandIns []string
+	// Services has the node's other units that run all the time.
+	Services []Service
 
 	// Components has the images of the control plane's static Pods in Files, by program. Real nodes only
 	Components map[string]string
@@ -90,6 +101,14 @@ type Setting struct {
 	Name  string // of its flag, without dashes
 	Word  string // as it is written, such as --data-dir, ETCD_DATA_DIR or data-dir
 	Place string // its file and line, below the cluster's directory
+}
+
+// Supervisor returns Kubelet for a host with static Pods, and else Systemd.
+func (m Member) Supervisor() Supervisor {
+	if m.Manifest != "" {
+		return Kubelet
+	}
+	return Systemd
 }
 
 // Names returns the names that resolve to the host, its hostname first.

@@ -87,7 +87,7 @@ func (n *node) chooseFiles() {
 		} else {
 			n.Files = append(n.Files, f)
 		}
-		if unit := nodeUnit.FindStringSubmatch(name); unit != nil && n.pod == nil && !slices.Contains(n.StandIns, unit[1]) {
+		if unit := nodeUnit.FindStringSubmatch(name); unit != nil && n.Manifest == "" && !slices.Contains(n.StandIns, unit[1]) {
 			n.StandIns = append(n.StandIns, unit[1])
 		}
 	}
@@ -100,15 +100,15 @@ func (n *node) whyLeftOut(f File) string {
 		return "the drill's hosts have their own"
 	case n.cluster.Kubernetes != nil && (isUnit || ofRealNode.MatchString(f.Path) || f.isPlaceholder()):
 		return "the drill's nodes have their own"
-	case (isUnit || isProgram) && n.pod != nil:
+	case (isUnit || isProgram) && n.Manifest != "":
 		return "the drill's hosts imitate the kubelet, containerd and crictl"
 	case isUnit:
 		return "the host gets a unit of this name that does nothing"
 	case isProgram:
 		return "the drill's hosts run no containers"
 	case enablement.MatchString(f.Path):
-		return "the drill enables etcd's unit, and no other"
-	case n.isData(f):
+		return "the drill enables the units itself"
+	case n.config != nil && n.isData(f):
 		return "the drill's cluster has its own data"
 	case etcdTool.MatchString(f.Path) && bytes.HasPrefix(f.Content, []byte("\x7fELF")):
 		return "--image or --etcd-bin chooses etcd's programs"

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
@@ -34,11 +35,9 @@ type node struct {
 	needsDomain bool       // a script has asked for the host's full name
 }
 
-func (n *node) supervisor() Supervisor {
-	if n.pod != nil {
-		return Kubelet
-	}
-	return Systemd
+// scratch returns a node with the same files, for reading a unit that is not etcd's.
+func (n *node) scratch() *node {
+	return &node{Member: Member{Hostname: n.Hostname}, cluster: n.cluster, files: n.files}
 }
 
 // onHost returns where a path of etcd's lies on the host.
@@ -51,26 +50,33 @@ func (n *node) onHost(name string) string {
 
 // findEtcd reads the unit or the static Pod that runs etcd.
 func (n *node) findEtcd(given settings) error {
-	const manifest = "/etc/kubernetes/manifests/etcd.yaml"
-	_, hasPod := n.file(manifest)
-	switch {
-	case given.Unit != "":
-		return n.readUnit(strings.TrimSuffix(given.Unit, ".service") + ".service")
-	case given.Manifest != "" || hasPod:
-		return n.readPod(path.Clean(cmp.Or(given.Manifest, manifest)))
+	switch unit, manifest := n.etcdSource(given); {
+	case unit != "":
+		return n.readUnit(unit)
+	case manifest != "":
+		return n.readPod(manifest)
 	}
-	var units []File
-	for _, pattern := range inUnitDirs("*[^@].service") {
-		units = append(units, n.glob(pattern)...)
-	}
-	for _, f := range units {
-		if name := path.Base(f.Path); name == "etcd.service" || len(units) == 1 {
-			return n.readUnit(name)
-		}
-	}
-	return hint.Add(fmt.Errorf("%s has neither etcd.service nor %s", path.Join(n.cluster.Name, n.Hostname), manifest),
+	return hint.Add(fmt.Errorf("%s has neither etcd.service nor %s", path.Join(n.cluster.Name, n.Hostname), harness.ManifestPath),
 		"copy the files that `systemctl cat etcd` names on the node, with their paths; `unit:` or `manifest:` in %s names another", settingsFile)
 }
+
+// etcdSource returns the unit or the manifest that should run etcd, or neither.
+func (n *node) etcdSource(given settings) (unit, manifest string) {
+	_, hasPod := n.file(harness.ManifestPath)
+	switch units := n.unitNames(); {
+	case given.Unit != "":
+		return serviceName(given.Unit), ""
+	case given.Manifest != "" || hasPod:
+		return "", path.Clean(cmp.Or(given.Manifest, harness.ManifestPath))
+	case slices.Contains(units, etcdUnit):
+		return etcdUnit, ""
+	case len(units) == 1:
+		return units[0], ""
+	}
+	return "", ""
+}
+
+const etcdUnit = "etcd.service"
 
 func (n *node) readPod(name string) error {
 	f, err := n.use(name)

@@ -94,24 +94,24 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.SSHUser, c.Backup = given.SSHUser, given.Backup
-	nodes, err := c.nodes(files, given)
+	c.SSHUser, c.SSHPort, c.Backup, c.EtcdVersion = given.SSHUser, given.port(), given.Backup, strings.TrimPrefix(given.EtcdVersion, "v")
+	all, err := c.nodes(files, given)
 	if err != nil {
 		return nil, err
 	}
-	for _, n := range nodes {
-		if err := n.read(given); err != nil {
-			return nil, err
-		}
+	nodes, others, err := readNodes(all, given)
+	if err != nil {
+		return nil, err
 	}
-	if err := arrange(nodes); err != nil {
+	if err := arrange(nodes, others); err != nil {
 		return nil, err
 	}
 	for _, n := range nodes {
-		if c.Supervisor = nodes[0].supervisor(); n.supervisor() != c.Supervisor {
-			return nil, n.errorf("", "%s runs etcd on %s, but %s does on %s", n.supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname)
+		if c.Supervisor = nodes[0].Supervisor(); n.Supervisor() != c.Supervisor {
+			return nil, n.errorf("", "%s runs etcd on %s, but %s does on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname)
 		}
 		n.chooseFiles()
+		n.chooseServices(given)
 		if err := n.readControlPlane(); err != nil {
 			return nil, err
 		}
@@ -122,6 +122,12 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 		c.Operator = first.Clients[0]
 	} else if first.TLS.Cert != "" {
 		c.Operator = harness.TLSFiles{CA: first.TLS.CA, ClientCert: first.TLS.Cert, ClientKey: first.TLS.Key}
+	}
+	for _, n := range others {
+		c.addOther(n, given)
+	}
+	if err := c.readAuth(given, nodes[0]); err != nil {
+		return nil, err
 	}
 	slices.Sort(c.Notes)
 	slices.SortFunc(c.LeftOut, func(a, b userdir.Omitted) int { return strings.Compare(a.Name, b.Name) })
@@ -173,12 +179,15 @@ func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error)
 		}
 	}
 	for _, dir := range slices.Sorted(maps.Keys(byDir)) {
-		if dir != shared {
-			n := &node{cluster: c, Member: Member{Hostname: dir}, files: map[string]File{}}
-			maps.Copy(n.files, byDir[shared])
-			maps.Copy(n.files, byDir[dir])
-			nodes = append(nodes, n)
+		if dir == shared {
+			continue
 		}
+		if !hostName.MatchString(dir) {
+			return nil, hint.Add(fmt.Errorf("%s: %q is not a valid host name", c.Name, dir), "name the directory as `hostname` on the node does")
+		}
+		n := &node{cluster: c, Member: given.member(dir), files: maps.Clone(byDir[shared])}
+		maps.Copy(n.files, byDir[dir])
+		nodes = append(nodes, n)
 	}
 	if len(nodes) == 0 {
 		return nil, hint.Add(fmt.Errorf("%s has no directory of a node", c.Name), form)

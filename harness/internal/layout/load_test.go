@@ -204,7 +204,7 @@ func TestErrorsNameFileAndLine(t *testing.T) {
 		{member("a", ab, "") + member("b", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://b:1"), "c/b/etc/e:3: the initial cluster lacks b=http://b:1"},
 		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1") + member("b", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1"), "c/b/etc/e:4: 192.0.2.1 is both a and b"},
 		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://192.0.2.1:1,http://192.0.2.2:1"), "c/a/etc/e:4: a has the addresses"},
-		{member("a", ab, "ETCD_LISTEN_PEER_URLS=http://[2001:db8::1]:1"), `c/a/etc/e:4: "2001:db8::1" is not an IPv4 address`},
+		{member("a", ab, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://[2001:db8::1]:1"), `c/a/etc/e:4: "2001:db8::1" is not an IPv4 address`},
 		{member("a", ab, "ETCD_ADVERTISE_CLIENT_URLS=http://${IP}:2379"), "c/a/etc/e:4: advertise-client-urls has"},
 		{member("a", ab, "ETCD_ADVERTISE_CLIENT_URLS=https://a:2379"), "c/a/etc/e:4: clients use https://a:2379, but etcd lacks"},
 		{member("a", ab, "ETCD_FORCE_NEW_CLUSTER=true"), "c/a/etc/e:4: force-new-cluster cannot be drilled"},

@@ -2,7 +2,6 @@ package layout
 
 import (
 	"cmp"
-	"fmt"
 	"net/netip"
 	"net/url"
 	"path"
@@ -10,15 +9,10 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // read fills in the member from the node's files.
 func (n *node) read(given settings) error {
-	if !hostName.MatchString(n.Hostname) {
-		return hint.Add(fmt.Errorf("%s: %q is not a valid host name", n.cluster.Name, n.Hostname), "name the directory as `hostname` on the node does")
-	}
-	n.Aliases = slices.Clone(given.Hosts[n.Hostname].Aliases)
 	for again := true; again; again = n.learnDomain() {
 		if err := n.findEtcd(given); err != nil {
 			return err
@@ -30,7 +24,7 @@ func (n *node) read(given settings) error {
 	if err := n.readFlags(); err != nil {
 		return err
 	}
-	if err := n.readNetwork(given); err != nil {
+	if err := n.readNetwork(); err != nil {
 		return err
 	}
 	if err := n.readCertificates(given); err != nil {
@@ -85,9 +79,8 @@ func (n *node) readFlags() error {
 	return nil
 }
 
-// readNetwork finds the host's address and names in cluster.yaml and in etcd's URLs.
-func (n *node) readNetwork(given settings) (err error) {
-	n.Address, _ = netip.ParseAddr(given.Hosts[n.Hostname].Address) // it was checked, or is empty
+// readNetwork finds the host's address and names in etcd's URLs.
+func (n *node) readNetwork() (err error) {
 	if n.PeerURL, err = n.readURLs("initial-advertise-peer-urls"); err != nil {
 		return err
 	}
@@ -104,7 +97,7 @@ func (n *node) readNetwork(given settings) (err error) {
 
 // readURLs returns a setting's first URL that is not local, or else its first. A later one may name a load balancer.
 func (n *node) readURLs(setting string) (string, error) {
-	var local, remote string
+	var local, remote, ipv6 string
 	for _, text := range n.config.List(setting) {
 		u, err := url.Parse(text)
 		if err == nil && strings.HasPrefix(u.Scheme, "unix") && strings.HasPrefix(setting, "listen-") {
@@ -122,6 +115,11 @@ func (n *node) readURLs(setting string) (string, error) {
 			if remote == "" && !n.isNamed(host) {
 				n.Aliases = append(n.Aliases, host)
 			}
+		case ip.Is6() && ip.IsGlobalUnicast() && setting != "initial-advertise-peer-urls":
+			if ipv6 = host; !slices.Contains(n.IPv6, ip) {
+				n.IPv6 = append(n.IPv6, ip)
+			}
+			continue
 		case !isAddress(host):
 			return "", n.errorf(setting, "%q is not an IPv4 address that a host can have", host)
 		case n.Address.IsValid() && ip != n.Address:
@@ -130,6 +128,9 @@ func (n *node) readURLs(setting string) (string, error) {
 			n.Address = ip
 		}
 		remote = cmp.Or(remote, text)
+	}
+	if ipv6 != "" && remote == "" && setting == "advertise-client-urls" {
+		return "", n.errorf(setting, "%q is not an IPv4 address, and a drill's clients need one beside it", ipv6)
 	}
 	return cmp.Or(remote, local), nil
 }
@@ -148,28 +149,35 @@ func (n *node) readCertificates(given settings) error {
 	if strings.HasPrefix(n.ClientURL, "https:") && (n.TLS.Cert == "" || n.TLS.Key == "") {
 		return n.errorf("advertise-client-urls", "clients use %s, but etcd lacks cert-file or key-file", n.ClientURL)
 	}
-	add := func(ca, cert, key string) {
-		client := harness.TLSFiles{CA: cmp.Or(ca, n.TLS.CA), ClientCert: cert, ClientKey: key}
-		if n.TLS.Cert != "" && path.IsAbs(cert) && path.IsAbs(key) && !slices.Contains(n.Clients, client) {
-			n.Clients = append(n.Clients, client)
-		}
-	}
-	named := strings.NewReplacer("%H", n.Hostname).Replace
-	for _, c := range given.Clients {
-		add(named(c.CA), named(c.Cert), named(c.Key))
-		n.OperatorKeys = append(n.OperatorKeys, named(c.Key))
-	}
+	n.addGivenClients(given, n.TLS)
 	env := map[string]string{}
 	for _, variable := range n.process.Env {
 		name, value, _ := strings.Cut(variable, "=")
 		env[name] = n.onHost(value)
 	}
-	add(env["ETCDCTL_CACERT"], env["ETCDCTL_CERT"], env["ETCDCTL_KEY"])
+	n.addClient(n.TLS, env["ETCDCTL_CACERT"], env["ETCDCTL_CERT"], env["ETCDCTL_KEY"])
 	// kubeadm keeps two more: kubernetes.io/docs/setup/best-practices/certificates, "Certificate paths".
 	if pki, ok := strings.CutSuffix(n.TLS.Cert, "/etcd/server.crt"); ok && strings.HasSuffix(pki, "/pki") {
 		for _, name := range []string{"/etcd/healthcheck-client", "/apiserver-etcd-client"} {
-			add("", pki+name+".crt", pki+name+".key")
+			n.addClient(n.TLS, "", pki+name+".crt", pki+name+".key")
 		}
 	}
 	return nil
+}
+
+// addGivenClients adds the certificates that cluster.yaml names.
+func (n *node) addGivenClients(given settings, server harness.TLSFiles) {
+	named := strings.NewReplacer("%H", n.Hostname).Replace
+	for _, c := range given.Clients {
+		n.addClient(server, named(c.CA), named(c.Cert), named(c.Key))
+		n.OperatorKeys = append(n.OperatorKeys, named(c.Key))
+	}
+}
+
+// addClient adds the certificate of a client, if the server has TLS.
+func (n *node) addClient(server harness.TLSFiles, ca, cert, key string) {
+	client := harness.TLSFiles{CA: cmp.Or(ca, server.CA), ClientCert: cert, ClientKey: key}
+	if server.Cert != "" && path.IsAbs(cert) && path.IsAbs(key) && !slices.Contains(n.Clients, client) {
+		n.Clients = append(n.Clients, client)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -21,18 +22,46 @@ const settingsFile = "cluster.yaml"
 // settings is cluster.yaml. It has the facts that the nodes' files do not tell.
 type settings struct {
 	SSHUser                string `yaml:"ssh-user"`
+	SSHPort                string `yaml:"ssh-port"`
+	EtcdVersion            string `yaml:"etcd-version"`
 	Backup, Unit, Manifest string
+	Units                  []string
+	Auth                   string
+	Passwords              map[string]string
 	Clients                []struct{ CA, Cert, Key string } `yaml:"client-certificates"`
 	Hosts                  map[string]struct {
 		Address string
 		Aliases []string
+		Etcd    *bool
+		Units   []string
 	}
 }
 
+const settingsKeys = "its keys are ssh-user, ssh-port, backup, etcd-version, unit, manifest, units, auth, passwords (by user), " +
+	"client-certificates (a list, with ca, cert and key) and hosts (by name, with address, aliases, etcd and units)"
+
+// port returns the port of ssh, or 0 if it is invalid.
+func (s settings) port() uint16 {
+	port, err := strconv.ParseUint(s.SSHPort, 10, 16)
+	if err != nil {
+		return 0
+	}
+	return uint16(port)
+}
+
+// member returns a host with the address and the aliases that cluster.yaml gives it.
+func (s settings) member(hostname string) Member {
+	address, _ := netip.ParseAddr(s.Hosts[hostname].Address) // it was checked, or is empty
+	return Member{Hostname: hostname, Address: address, Aliases: slices.Clone(s.Hosts[hostname].Aliases)}
+}
+
 var (
-	userName = regexp.MustCompile(`^\w[\w.-]{0,31}$`)
-	filePath = regexp.MustCompile(`^/.*[^/]$`)
-	hostName = regexp.MustCompile(`^\w[\w.-]{0,252}$`)
+	userName   = regexp.MustCompile(`^\w[\w.-]{0,31}$`)
+	filePath   = regexp.MustCompile(`^/.*[^/]$`)
+	hostName   = regexp.MustCompile(`^\w[\w.-]{0,252}$`)
+	unitName   = regexp.MustCompile(`^\w[\w:@.-]*$`)
+	notService = regexp.MustCompile(`\.(timer|socket|mount|target|path)$`)
+	version    = regexp.MustCompile(`^(v?\d+\.\d+[\w.+-]*)?$`)
 )
 
 // isAddress reports whether a host of a drill can have this address.
@@ -41,8 +70,12 @@ func isAddress(text string) bool {
 	return a.Is4() && a.IsGlobalUnicast()
 }
 
+func isAuth(text string) bool { return text == "" || text == byPassword || text == byCertificate }
+
+func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
+
 func (c *Cluster) readSettings(files []File) (s settings, err error) {
-	s = settings{SSHUser: "ops", Backup: "/var/backups/etcd/latest.db"}
+	s = settings{SSHUser: "ops", SSHPort: "22", Backup: "/var/backups/etcd/latest.db"}
 	at := slices.IndexFunc(files, func(f File) bool { return f.From == settingsFile || f.From == "cluster.yml" })
 	if at < 0 {
 		return s, nil
@@ -51,7 +84,7 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	d := yaml.NewDecoder(strings.NewReader(f.text()))
 	d.KnownFields(true)
 	if err := d.Decode(&s); err != nil && !errors.Is(err, io.EOF) {
-		return s, hint.Add(c.yamlError(f, err), "its keys are ssh-user, backup, unit, manifest, client-certificates (a list, with ca, cert and key) and hosts (by name, with address and aliases)")
+		return s, hint.Add(c.yamlError(f, err), settingsKeys)
 	}
 	check := func(valid func(string) bool, noun string, values ...string) {
 		for _, value := range values {
@@ -62,11 +95,19 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	}
 	check(userName.MatchString, "a valid user name", s.SSHUser)
 	check(filePath.MatchString, "the absolute path of a file", s.Backup)
+	check(func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
+	check(version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
+	check(isAuth, "a way to log in: write "+byPassword+" or "+byCertificate, s.Auth)
+	check(isService, "the name of a service", s.Units...)
+	for user := range s.Passwords {
+		check(func(string) bool { return user != "" && s.Passwords[user] != "" }, "a user with a password", user)
+	}
 	for _, client := range s.Clients {
 		check(filePath.MatchString, "the absolute path of a certificate or a key", client.Cert, client.Key, cmp.Or(client.CA, client.Cert))
 	}
 	for _, host := range s.Hosts {
 		check(hostName.MatchString, "a valid host name", host.Aliases...)
+		check(isService, "the name of a service", host.Units...)
 		check(isAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
 	}
 	return s, err

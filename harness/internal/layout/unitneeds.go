@@ -36,7 +36,7 @@ func (n *node) checkNeeds() error {
 		return err
 	}
 	n.notePrefixes()
-	s, other := n.service, &node{cluster: n.cluster, files: n.files} // the files that other reads are not added to n.Sources
+	s, other := n.service, n.scratch()
 	for _, key := range slices.Sorted(maps.Keys(s)) {
 		switch line := s.last(key).onHost + ": " + key + "=" + s.last(key).value; {
 		case privileged.MatchString(key):
@@ -58,7 +58,7 @@ func (n *node) checkNeeds() error {
 		note(a, "a drill's hosts mount nothing for %s, so etcd does not start if the files have a mount unit for it", a.value)
 	}
 	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStartPost"]) {
-		program := strings.Trim(strings.Fields(a.value)[0], `"'@:+!`)
+		program := a.program()
 		if _, ok := n.file(program); !ok && !strings.HasPrefix(program, "-") && !debianProgram.MatchString(merged(program)) {
 			note(a, missing, program)
 		}

@@ -14,6 +14,9 @@ type assignment struct {
 	place, onHost string // its file and line in the cluster's directory, and on the host
 }
 
+// program returns the first word of a command. It keeps the "-" of a command that may fail.
+func (a assignment) program() string { return strings.Trim(strings.Fields(a.value)[0], `"'@:+!`) }
+
 // assignments returns those of a file (systemd.syntax(7)). go-systemd's reader tells no lines.
 func (c *Cluster) assignments(f File) (all []assignment) {
 	section, joined, first := "", "", 0

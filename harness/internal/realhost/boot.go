@@ -38,7 +38,9 @@ type Boot struct {
 	// Nodes has the names of the cluster's hosts if they are real nodes.
 	Nodes []string
 
-	Address netip.Addr // of its eth0
+	Address netip.Addr   // of its eth0
+	IPv6    []netip.Addr // likewise
+	SSHPort uint16
 	// Clients is the address from which the drill connects to etcd's ClientAddress, if the machine has a user namespace.
 	Clients       netip.Addr
 	ClientAddress string

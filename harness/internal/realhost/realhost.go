@@ -32,7 +32,8 @@ type Runtime interface {
 }
 
 // Rack is the real hosts of one cluster. Provision takes the Host of a member, and returns a Host that has booted with the
-// member's files. Its sshd listens, its etcd is enabled but stopped, and its data directory is empty.
+// member's files. Its sshd listens, its etcd is enabled but stopped, and its data directory is empty. Provision also takes
+// the hosts without etcd.
 type Rack interface {
 	harness.Rack
 	// Workstation starts the machine from which runbooks and people reach the hosts. It has the cluster's SSHUser, who can

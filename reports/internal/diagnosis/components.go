@@ -15,10 +15,16 @@ import (
 
 func componentStopped(d *drill) *mistake {
 	stopped := lists.Filter(slices.Sorted(maps.Keys(d.Components)), func(name string) bool { return !d.Components[name] })
+	const shown = 2
+	if stopped == nil && d.Disabled != nil {
+		return &mistake{
+			text:   fmt.Sprintf("After a reboot %s would not start.", words.Few(d.Disabled, shown, len(d.Disabled))),
+			remedy: "At the end, enable every unit that the recovery disabled.",
+		}
+	}
 	if stopped == nil {
 		return nil
 	}
-	const shown = 2
 	m := &mistake{
 		text:   fmt.Sprintf("The recovery stopped %s, and did not start them again.", words.Few(stopped, shown, len(stopped))),
 		remedy: "At the end, put back every manifest and start every component that the recovery stopped.",
@@ -27,7 +33,10 @@ func componentStopped(d *drill) *mistake {
 		m.text = fmt.Sprintf("The recovery stopped %s, and did not start it again.", stopped[0])
 	}
 	host := d.ComponentHosts[stopped[0]]
-	if e := d.parkedManifest(host); e != nil {
+	unit := regexp.QuoteMeta(strings.TrimSuffix(stopped[0], " on "+host))
+	if lines := matching(d.on(host), regexp.MustCompile(`(stop|--now) .*`+unit)); lines != nil {
+		m.line = lines[0]
+	} else if e := d.parkedManifest(host); e != nil {
 		m.remedy, m.line = "This step took manifests away: put every one of them back at the end.", d.lineOf(e, parksPods)
 	} else if lines := matching(d.on(host), parksPods); lines != nil {
 		m.line = lines[0]

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/vishvananda/netlink"
@@ -22,9 +23,12 @@ type Dial func(ctx context.Context, address string) (net.Conn, error)
 // dialTimeout ends an attempt whose packet a firewall has dropped. The kernel's own retries would make an outage longer.
 const dialTimeout = time.Second
 
-// DialLocally dials from 127.0.0.1. So the relay counts it as a client, and it cannot reach another machine.
+// DialLocally dials from a loopback address. So the relay counts it as a client, and it cannot reach another machine.
 func DialLocally(ctx context.Context, address string) (net.Conn, error) {
 	local := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
+	if strings.HasPrefix(address, "[") && !strings.HasPrefix(address, "[::]") {
+		local.LocalAddr = &net.TCPAddr{IP: net.IPv6loopback}
+	}
 	return local.DialContext(ctx, "tcp", address)
 }
 
@@ -80,13 +84,13 @@ func (c *Clients) NewShapers() ([]*linkfault.Shaper, error) {
 	if etcd, err := net.ResolveTCPAddr("tcp4", c.boot.ClientAddress); err == nil && (etcd.IP.IsLoopback() || etcd.IP.IsUnspecified()) {
 		return nil, errors.New("etcd advertises no address of eth0, so its clients cross no link")
 	}
-	ofHost, err := linkfault.NewShaper(c.boot.Address, c.port())
+	ofHost, err := linkfault.NewShaper(c.boot.Address, c.port(), c.boot.SSHPort)
 	if err != nil {
 		return nil, err
 	}
 	var ofClients *linkfault.Shaper
 	err = c.network.do(func() (err error) {
-		ofClients, err = linkfault.NewShaper(c.boot.Clients, c.port())
+		ofClients, err = linkfault.NewShaper(c.boot.Clients, c.port(), c.boot.SSHPort)
 		return err
 	})
 	if err != nil {

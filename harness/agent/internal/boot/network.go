@@ -41,7 +41,7 @@ func enterTunnel(b realhost.Boot) error {
 	if err := netlink.LinkSetHardwareAddr(t.link, hardwareAddress(b.Endpoint)); err != nil {
 		return err
 	}
-	return configure(t.link.Attrs().Name, b.Address)
+	return configure(t.link.Attrs().Name, b.Address, b.IPv6...)
 }
 
 // tunnel is a VXLAN link to the drill's other machines, alone in a network namespace.
@@ -115,7 +115,7 @@ func hardwareAddress(id netip.Addr) net.HardwareAddr {
 }
 
 // configure makes a link the eth0 of the thread's network namespace.
-func configure(name string, address netip.Addr) error {
+func configure(name string, address netip.Addr, ipv6 ...netip.Addr) error {
 	link, err := netlink.LinkByName(name)
 	if err != nil {
 		return err
@@ -126,7 +126,22 @@ func configure(name string, address netip.Addr) error {
 		netlink.LinkSetUp(link),
 		netlink.AddrAdd(link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice())}),
 		addDefaultRoute(link),
+		addIPv6(link, ipv6),
 	)
+}
+
+// addIPv6 gives a link further addresses, which can be used at once, and has all others looked for on it.
+func addIPv6(link netlink.Link, addresses []netip.Addr) error {
+	if len(addresses) == 0 {
+		return nil
+	}
+	for _, address := range addresses {
+		if err := netlink.AddrAdd(link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice()), Flags: unix.IFA_F_NODAD}); err != nil {
+			return fmt.Errorf("add the address %s, which needs a kernel with IPv6: %w", address, err)
+		}
+	}
+	everywhere := &net.IPNet{IP: net.IPv6zero, Mask: net.CIDRMask(0, 128)}
+	return netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Dst: everywhere})
 }
 
 // addDefaultRoute has all addresses looked for on the link. Scripts and Ansible find a host's own address by this route.

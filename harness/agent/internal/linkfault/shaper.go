@@ -14,6 +14,7 @@ import (
 type Shaper struct {
 	address    string
 	clientPort uint16
+	sshPort    uint16 // always works, like a console
 	socket     packetSocket
 
 	mu      sync.Mutex
@@ -22,8 +23,8 @@ type Shaper struct {
 }
 
 // NewShaper returns the shaper of the thread's network namespace, which has this address. It lasts as long as the process.
-func NewShaper(address netip.Addr, clientPort uint16) (s *Shaper, err error) {
-	s = &Shaper{address: address.String(), clientPort: clientPort}
+func NewShaper(address netip.Addr, clientPort, sshPort uint16) (s *Shaper, err error) {
+	s = &Shaper{address: address.String(), clientPort: clientPort, sshPort: sshPort}
 	if s.filters, err = newFilters("eth0"); err != nil {
 		return nil, err
 	}
@@ -34,12 +35,9 @@ func NewShaper(address netip.Addr, clientPort uint16) (s *Shaper, err error) {
 	return s, nil
 }
 
-// sshPort always works, like a console.
-const sshPort = 22
-
 // Set puts faults in force, on open connections too.
 func (s *Shaper) Set(faults Faults) error {
-	rules := []rule{{match: fromPort(sshPort)}, {match: toPort(sshPort)}}
+	rules := []rule{{match: fromPort(s.sshPort)}, {match: toPort(s.sshPort)}}
 	for host := range faults {
 		address, err := netip.ParseAddr(host)
 		if err != nil {

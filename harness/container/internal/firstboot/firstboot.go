@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"golang.org/x/crypto/ssh"
+	"golang.org/x/crypto/ssh/knownhosts"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/podimage"
@@ -59,17 +60,12 @@ PrivateUsers=no
 TemporaryFileSystem=
 `
 
-// standIn is a unit that a runbook can stop and start, in the place of one that cannot run on a real host.
-const standIn = `[Unit]
-Description=%N (a stand-in that does nothing)
-
-[Service]
-ExecStart=/bin/sleep infinity
-Restart=always
-
-[Install]
-WantedBy=multi-user.target
-`
+// SSH says how the machines of a drill log in to each other.
+type SSH struct {
+	User string
+	Port uint16
+	Key  Key
+}
 
 // Key is the ssh key of one drill, in OpenSSH's formats. All its machines and their users share it.
 type Key struct{ private, public string }
@@ -89,11 +85,14 @@ func NewKey() (Key, error) {
 }
 
 // Setup returns the setup of m, which is one of the machines. Our files replace those of the user at the same paths.
-func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (realhost.Setup, error) {
+func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup, error) {
+	key := login.Key
 	hosts, known := "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n", "*"
 	for _, other := range machines {
 		hosts += fmt.Sprintln(other.Address, strings.Join(fullNameFirst(other), " "))
-		known += "," + strings.Join(append(fullNameFirst(other), other.Address.String()), ",") // Paramiko knows no patterns
+		for _, name := range append(fullNameFirst(other), other.Address.String()) { // Paramiko knows no patterns
+			known += "," + knownhosts.Normalize(fmt.Sprint(name, ":", login.Port))
+		}
 	}
 	var files []layout.File
 	for _, f := range m.Files {
@@ -110,18 +109,19 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (
 	add("/etc/hosts", 0o644, hosts)
 	add("/etc/resolv.conf", 0o644, "# A drill has no name server.\n")
 	add("/etc/ssh/ssh_known_hosts", 0o644, known+" "+key.public)
+	add("/etc/ssh/ssh_config.d/firedrill-port.conf", 0o644, fmt.Sprintln("Port", login.Port))
 	add("/root/.ssh/known_hosts", 0o644, known+" "+key.public)
 	add("/root/.ssh/id_ed25519", 0o600, key.private)
-	add("/etc/sudoers.d/firedrill-user", 0o440, fmt.Sprintf("%q ALL=(ALL:ALL) NOPASSWD: ALL\n", sshUser))
+	add("/etc/sudoers.d/firedrill-user", 0o440, fmt.Sprintf("%q ALL=(ALL:ALL) NOPASSWD: ALL\n", login.User))
 	if m.Host != realhost.Workstation {
 		add("/etc/ssh/ssh_host_ed25519_key", 0o600, key.private)
-		add("/etc/ssh/sshd_config.d/00-firedrill.conf", 0o644, sshdConfig)
+		add("/etc/ssh/sshd_config.d/00-firedrill.conf", 0o644, fmt.Sprintln("Port", login.Port)+sshdConfig)
 		add("/etc/pam.d/sshd", 0o644, sshdPAM)
 	}
 	if len(m.Unenforced) > 0 {
 		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m))
 	}
-	args := []string{sshUser, m.Unit, cmp.Or(m.User, "root"), m.Group}
+	args := []string{login.User, m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript
 	if m.Components != nil {
 		script += fmt.Sprintf("pause=%s programs=%s dormant=%s\n", podimage.Pause, realhost.ControlPlaneDir, realhost.DormantPath) + nodeScript
@@ -133,10 +133,7 @@ func Setup(m layout.Member, machines []layout.Member, sshUser string, key Key) (
 	if atEachBoot != "" {
 		add("/usr/lib/tmpfiles.d/zz-sandbox.conf", 0o644, atEachBoot)
 	}
-	for _, unit := range m.StandIns {
-		add("/usr/lib/systemd/system/"+unit, 0o644, standIn)
-		script += "systemctl --quiet --root=/ enable " + unit + "\n"
-	}
+	script += standIns(m)
 	return realhost.Setup{Files: files, Script: script, Args: append(args, ownedBy(m)...)}, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 
@@ -15,11 +16,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 const (
-	// appUser is the user, and its role, of the client that logs in.
-	appUser = "app"
 	// logEntries is how many entries the log has before clients come: more than that of a restored cluster at the
 	// end. A token carries the log's index, and in a real cluster that is in the millions.
 	logEntries = 100 * inFlight
@@ -47,6 +47,12 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 		return nil
 	}
 	prefix := c.Site.Recorder.Evidence().TrafficPrefix + "app/"
+	admins := map[string]string{site.Root: ""}
+	maps.Copy(admins, c.Site.Cluster.Admins)
+	appUser := "app" // and its role
+	if _, taken := admins[appUser]; taken {
+		appUser = "firedrill-app"
+	}
 	c.app = &app{user: observe.User{Name: appUser, Password: rand.Text(), Prefix: prefix, Elsewhere: c.Site.Recorder.Evidence().TrafficPrefix + "others"}}
 	to, err := client.New(site.Endpoints(c.Site.Hosts.Targets()), c.Site.Certificates.TLS)
 	if err != nil {
@@ -57,11 +63,7 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 		return fmt.Errorf("let the log grow: %w", err)
 	}
 	for _, do := range []func() error{
-		func() error {
-			_, err := to.UserAddWithOptions(ctx, site.Root, "", &clientv3.UserAddOptions{NoPassword: true})
-			return err
-		},
-		func() error { _, err := to.UserGrantRole(ctx, site.Root, site.Root); return err },
+		func() error { return addAdmins(ctx, to, admins) },
 		func() error { _, err := to.RoleAdd(ctx, appUser); return err },
 		func() error {
 			all := clientv3.PermissionType(clientv3.PermReadWrite)
@@ -76,7 +78,21 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 			return fmt.Errorf("enable authentication: %w", err)
 		}
 	}
-	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "authentication is enabled: users %s and %s", site.Root, appUser)
+	c.Site.LogIn()
+	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "authentication is enabled: users %s", words.And(append(slices.Sorted(maps.Keys(admins)), appUser)))
+	return nil
+}
+
+// addAdmins adds users with the role root.
+func addAdmins(ctx context.Context, c *clientv3.Client, passwords map[string]string) error {
+	for user, password := range passwords {
+		if _, err := c.UserAddWithOptions(ctx, user, password, &clientv3.UserAddOptions{NoPassword: password == ""}); err != nil {
+			return fmt.Errorf("add the user %s: %w", user, err)
+		}
+		if _, err := c.UserGrantRole(ctx, user, site.Root); err != nil {
+			return fmt.Errorf("give %s the role root: %w", user, err)
+		}
+	}
 	return nil
 }
 
@@ -102,7 +118,7 @@ func (c *Cluster) LogIn(ctx context.Context) error {
 		return err
 	}
 	c.app.held, view.At = held, at
-	c.Site.Recorder.SetLogin(&harness.LoginRecord{User: appUser, Prefix: c.app.user.Prefix, Before: view})
+	c.Site.Recorder.SetLogin(&harness.LoginRecord{User: c.app.user.Name, Prefix: c.app.user.Prefix, Before: view})
 	return nil
 }
 
@@ -127,7 +143,7 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	login.After, login.Held = &fresh, &told
 	c.Site.Recorder.SetLogin(&login)
 	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
-		appUser, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))
+		login.User, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))
 	return ctx.Err()
 }
 

@@ -72,7 +72,7 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return c.Site.Provider.ForgetBirth(ctx)
+	return c.Site.Provider.FinishBirth(ctx)
 }
 
 // ErrNoStart is wrapped by the error of Boot if an etcd has ended, and its supervisor does not start it again.

@@ -18,7 +18,7 @@ import (
 
 // Copies looks for databases of etcd on every host and on the workstation, all at once.
 func (s *Searcher) Copies(ctx context.Context) []harness.DataCopy {
-	machines := s.hosts.Present()
+	machines := s.hosts.WithOthers()
 	if workstation, err := s.provider.Workstation(ctx); err == nil {
 		machines = append(machines, workstation)
 	}

@@ -26,6 +26,7 @@ type Searcher struct {
 // Hosts is the part of site.Hosts that a Searcher needs.
 type Hosts interface {
 	Present() []harness.Host
+	WithOthers() []harness.Host
 	Named(name string) harness.Host
 	DataDir(host string) DataDir
 	Etcdutl() string

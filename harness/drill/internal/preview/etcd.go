@@ -18,10 +18,21 @@ var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
 // chooseEtcd returns the hint that names the user's own etcd.
 func (r *review) chooseEtcd() string {
 	image := r.cluster.Members[0].Image
+	if version := r.cluster.EtcdVersion; image == "" && strings.Count(version, ".") == 2 {
+		image = "gcr.io/etcd-development/etcd:v" + version
+	}
 	if !strings.ContainsAny(path.Base(image), ":@") || strings.Contains(image, r.etcd.Version) {
 		return "if your nodes run another etcd, give it by --image REF or --etcd-bin DIR"
 	}
 	return "give the etcd of your nodes: --image " + words.Quote(image) + ", or --etcd-bin DIR"
+}
+
+// checkVersion warns if the nodes run another minor version of etcd, because commands and flags differ between those.
+func (r *review) checkVersion() {
+	minor := func(version string) []string { return strings.SplitN(version+".", ".", 3)[:2] }
+	if theirs := r.cluster.EtcdVersion; theirs != "" && r.etcd.Version != "" && !slices.Equal(minor(theirs), minor(r.etcd.Version)) {
+		r.warn(reports.PlanWarning{Kind: "etcd-version", Problem: "the drill runs etcd " + r.etcd.Version + ", but your nodes run", Hint: r.chooseEtcd()}, theirs, "cluster.yaml")
+	}
 }
 
 // checkSettings finds the settings in the cluster's files that etcd lacks. It refuses such a flag, but ignores such a

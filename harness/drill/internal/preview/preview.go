@@ -25,7 +25,7 @@ func Of(c *layout.Cluster, runbook *workstation.Runbook, on string) []reports.Pl
 	shown.add("Dockerfile in", c.BuildDir)
 	shown.leftOut(c.LeftOut)
 	shown.add("note", c.Notes...)
-	for _, m := range c.Members {
+	for _, m := range c.Hosts() {
 		shown.host(m)
 	}
 	if runbook != nil {
@@ -68,8 +68,16 @@ func (p *preview) host(m layout.Member) {
 	if m.Address.IsValid() {
 		p.add("address", m.Address.String())
 	}
-	p.add("member", m.Name)
-	p.add("started by", m.Unit, m.Manifest)
+	for _, address := range m.IPv6 {
+		p.add("address", address.String())
+	}
+	if m.Name != "" {
+		p.add("member", m.Name)
+		p.add("started by", m.Unit, m.Manifest)
+	}
+	for _, s := range m.Services {
+		p.add("also runs", s.Unit)
+	}
 	p.add("user", m.User)
 	p.add("settings from", m.Sources...)
 	p.add("data", m.DataDir)

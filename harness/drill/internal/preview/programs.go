@@ -51,7 +51,7 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 		return m
 	}
 	m.add("/usr/local/bin", "etcd")
-	if r.cluster.Supervisor == layout.Kubelet {
+	if slices.ContainsFunc(r.cluster.Hosts(), func(h layout.Member) bool { return h.Supervisor() == layout.Kubelet }) {
 		m.add("/usr/bin", "crictl")
 		m.add("/usr/local/bin", "crictl")
 	}
@@ -59,7 +59,7 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 		m.add("/usr/bin", "kubeadm", "kubelet", "containerd", "ctr")
 		m.add("/usr/sbin", "runc")
 	}
-	for _, member := range r.cluster.Members {
+	for _, member := range r.cluster.Hosts() {
 		m.add(path.Dir(member.Program), path.Base(member.Program), "etcdctl", "etcdutl")
 		m.addFiles(member.Files)
 	}
@@ -136,12 +136,18 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 		}
 		missing, names = append(missing, c), append(names, name)
 	}
-	if len(missing) == 0 || m.image.Run == nil {
-		return missing
+	absent := r.absentFrom(ctx, m.image, names)
+	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, sought(c)) })
+}
+
+// absentFrom returns those of the programs that an image lacks. One that cannot be run lacks all.
+func (r *review) absentFrom(ctx context.Context, image realhost.Image, names []string) []string {
+	if len(names) == 0 || image.Run == nil {
+		return names
 	}
 	const printFound = `for name; do if command -v "$name" >/dev/null; then echo "$name"; fi; done`
-	slices.Sort(names)
-	found, code, err := m.image.Run(ctx, realhost.Command{Argv: append([]string{"/bin/sh", "-c", printFound, "sh"}, slices.Compact(names)...)})
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
+	found, code, err := image.Run(ctx, realhost.Command{Argv: append([]string{"/bin/sh", "-c", printFound, "sh"}, names...)})
 	if err == nil && code != 0 {
 		err = fmt.Errorf("exit status %d: %s", code, words.LastLine(found))
 	}
@@ -149,7 +155,7 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 		r.unchecked("the programs in an image: %v", err)
 		return nil
 	}
-	return slices.DeleteFunc(missing, func(c calls.Call) bool { return slices.Contains(strings.Split(found, "\n"), sought(c)) })
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(strings.Split(found, "\n"), name) })
 }
 
 // runbookBrings reports whether the runbook installs a call's program, or has it among its files.

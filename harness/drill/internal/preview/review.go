@@ -34,6 +34,8 @@ type review struct {
 func Review(ctx context.Context, c *layout.Cluster, runbook *workstation.Runbook, images realhost.Images) reports.PlanReview {
 	r := &review{cluster: c, runbook: runbook, images: images, etcd: etcdhelp.New(ctx, images.Etcd)}
 	r.summarizeCluster()
+	r.summarizeServices(ctx)
+	r.checkVersion()
 	r.checkSettings(ctx)
 	if runbook != nil {
 		r.found = calls.Of(runbook, c)

@@ -3,11 +3,13 @@ package preview
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -22,9 +24,9 @@ func (r *review) summarize(name string, values ...string) {
 
 func (r *review) summarizeCluster() {
 	c := r.cluster
-	var hosts []string
-	for _, m := range c.Members {
-		hosts = append(hosts, m.Hostname)
+	login := c.SSHUser
+	if c.SSHPort != 22 {
+		login += fmt.Sprint(" on port ", c.SSHPort)
 	}
 	etcd := "etcd"
 	if r.etcd.Version != "" {
@@ -32,12 +34,38 @@ func (r *review) summarizeCluster() {
 	}
 	// A file beside the nodes' directories is usually the runbook, which is copied on its own.
 	ofNodes := slices.DeleteFunc(slices.Clone(c.LeftOut), func(f userdir.Omitted) bool { return !strings.Contains(f.Name, "/") })
-	r.summarize("cluster", fmt.Sprintf("%s: %s as %s on %s", c.Name, etcd, cmp.Or(c.Members[0].Unit, "a static Pod"), words.And(hosts)),
-		fmt.Sprintf("ssh user %s, newest backup at %s", c.SSHUser, c.Backup), notCopied(ofNodes))
+	r.summarize("cluster", fmt.Sprintf("%s: %s as %s on %s", c.Name, etcd, cmp.Or(c.Members[0].Unit, "a static Pod"), hostnames(c.Members)),
+		fmt.Sprintf("ssh user %s, newest backup at %s", login, c.Backup), notCopied(ofNodes))
+	if len(c.Others) > 0 {
+		r.summarize("without etcd", hostnames(c.Others))
+	}
+	if c.Auth != nil {
+		r.summarize("authentication", logins(c.Auth))
+	}
 	if c.Kubernetes != nil {
 		r.summarize("Kubernetes", "the hosts are real nodes, with containerd, the kubelet, kubeadm and kubectl")
 	}
 	r.summarize("note", slices.DeleteFunc(slices.Clone(c.Notes), r.isAboutFirstStart)...)
+}
+
+func hostnames(hosts []layout.Member) string {
+	var names []string
+	for _, m := range hosts {
+		names = append(names, m.Hostname)
+	}
+	return words.And(names)
+}
+
+// logins says how a runbook can log in to etcd.
+func logins(auth *layout.Auth) string {
+	var ways []string
+	if auth.ByCertificate {
+		ways = append(ways, "by any client's certificate")
+	}
+	if len(auth.Passwords) > 0 {
+		ways = append(ways, "by password as "+words.And(slices.Sorted(maps.Keys(auth.Passwords))))
+	}
+	return cmp.Or(words.And(ways), "the runbook cannot log in, because cluster.yaml has no passwords")
 }
 
 // isAboutFirstStart reports whether a note names a setting of the cluster's first start, which no runbook meets.

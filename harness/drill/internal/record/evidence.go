@@ -279,10 +279,15 @@ func (r *Recorder) AddNodes(v harness.NodesView) {
 	r.update(func(ev *harness.Evidence) { ev.Nodes = append(ev.Nodes, v) })
 }
 
-// SetHostComponent records whether a container of a static Pod, or the kubelet, runs on a host.
+// SetHostComponent records whether a container of a static Pod, or a unit beside etcd's, runs on a host.
 func (r *Recorder) SetHostComponent(component, host string, runs bool) {
 	name := component + " on " + host
 	r.update(func(ev *harness.Evidence) { ev.Components[name], ev.ComponentHosts[name] = runs, host })
+}
+
+// AddDisabled records a unit beside etcd's that the recovery has left disabled.
+func (r *Recorder) AddDisabled(component, host string) {
+	r.update(func(ev *harness.Evidence) { ev.Disabled = append(ev.Disabled, component+" on "+host) })
 }
 
 // SetComponent records whether a component of Kubernetes runs.

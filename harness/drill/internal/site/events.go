@@ -35,6 +35,8 @@ func (hs *Hosts) note(e harness.HostEvent) {
 	switch e.Kind {
 	case harness.AgentLost:
 		hs.recorder.Broke(e.Host, fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host))
+	case harness.EtcdStarted, harness.EtcdExited, harness.HostUnpowered, harness.HostDestroyed:
+		hs.keyring.DropToken(hs.Reached(e.Host))
 	case harness.HostPowered:
 		if l, err := hs.recorder.Log(e.Host); err == nil {
 			l.CameUp()

@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/cluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -31,10 +32,12 @@ type Hosts struct {
 	provider     Provider
 	rack         harness.Rack
 	installed    Installation
+	keyring      keyring.Keyring
 	over         atomic.Bool // the hosts are being removed
 
 	mu          sync.Mutex               // guards the rest
 	byName      map[string]harness.Host  // nil: the host of this name is gone
+	others      map[string]harness.Host  // those without etcd
 	reached     map[string]string        // where its etcd is, or was, reached from here
 	moves       map[string]AddressChange // of the hosts that got a new address
 	templates   harness.Desk             // URLs and flags, and the facts that steps have printed
@@ -46,7 +49,7 @@ func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates
 	return &Hosts{
 		recorder: recorder, cluster: of, certificates: certificates,
 		byName: map[string]harness.Host{}, reached: map[string]string{}, forGood: map[harness.Host]bool{},
-		moves: map[string]AddressChange{}, unreachable: map[harness.Host]bool{},
+		moves: map[string]AddressChange{}, unreachable: map[harness.Host]bool{}, others: map[string]harness.Host{},
 		templates: harness.Desk{
 			Token: cmp.Or(of.Given.Token, "etcd-cluster"), TLS: of.Given.TLS,
 			Peers: map[string]string{}, Clients: map[string]string{}, Flags: map[string][]string{}, Known: map[string]string{},
@@ -59,7 +62,12 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 	if hs.rack, err = rt.Build(ctx, hs.recorder.ID); err != nil {
 		return err
 	}
-	errs := parallel.Map(hs.cluster.Initial, func(name string) error { return hs.provision(ctx, name) })
+	errs := parallel.Map(slices.Concat(hs.cluster.Initial, hs.cluster.Others), func(name string) error {
+		if slices.Contains(hs.cluster.Others, name) {
+			return hs.provisionOther(ctx, name)
+		}
+		return hs.provision(ctx, name)
+	})
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
@@ -136,6 +144,7 @@ func (hs *Hosts) noteAddresses(h harness.Host) {
 	defer hs.mu.Unlock()
 	hs.byName[name], hs.reached[name] = h, h.ClientAddress()
 	hs.templates.Peers[name], hs.templates.Clients[name] = peer, client
+	hs.keyring.Add(h.ClientAddress())
 }
 
 // TearDown removes the hosts. With keep, those stay that can outlive the drill.
@@ -144,6 +153,7 @@ func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 		return nil
 	}
 	hs.provider.Close()
+	hs.keyring.Close()
 	if !keep {
 		hs.recorder.Quiet()
 		hs.recorder.SayRoutine(harness.DrillEvent, "", "the drill is over: its hosts are removed")
@@ -154,7 +164,7 @@ func (hs *Hosts) TearDown(ctx context.Context, keep bool) error {
 
 // HowToEnter tells a person how to get onto each host.
 func (hs *Hosts) HowToEnter() (how []string) {
-	for _, h := range hs.Present() {
+	for _, h := range hs.WithOthers() {
 		how = append(how, hs.rack.HowToEnter(h.Name()))
 	}
 	for _, name := range hs.installed.OtherMachines {

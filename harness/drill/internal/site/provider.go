@@ -46,8 +46,8 @@ type Installer interface {
 	Install(ctx context.Context, rack harness.Rack) (Installation, error)
 	// StartFounders calls start for the hosts that found the cluster, in the order that their supervisor needs.
 	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error
-	// ForgetBirth lets later starts of etcd go without Member.Birth.
-	ForgetBirth(ctx context.Context) error
+	// FinishBirth is called when the cluster first serves. Later starts of etcd go without Member.Birth.
+	FinishBirth(ctx context.Context) error
 }
 
 // Operator changes the hosts of a Provider, from the strike to the end of the recovery.

@@ -45,6 +45,8 @@ type Site struct {
 type Cluster struct {
 	Given     harness.ClusterSpec
 	Initial   []string          // names of its hosts
+	Others    []string          // names of the hosts without etcd
+	Admins    map[string]string // with Given.Auth: further users with the role root, and their passwords, if they have any
 	Args      []string          // etcd's flags beside the usual ones, without dashes
 	Faultable harness.Faultable // of every host
 	Pace      pace.Pace         // by the members' settings

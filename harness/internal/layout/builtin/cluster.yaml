@@ -9,6 +9,7 @@
 
 # The user that logs in on the nodes. It may use sudo.
 ssh-user: ops
+# ssh-port: 2222
 
 # The path of the newest backup, on the workstation and on the nodes.
 backup: /var/backups/etcd/latest.db
@@ -23,8 +24,13 @@ backup: /var/backups/etcd/latest.db
 #     cert: /etc/etcd/pki/admin.pem
 #     key: /etc/etcd/pki/admin-key.pem
 
+# If etcd has authentication: how your runbook logs in, by password or by certificate. Make the passwords up.
+# auth: password
+# passwords: {root: made-up}
+
 # Addresses and names that your runbook uses, and that etcd's URLs do not have.
 # hosts:
 #   m1:
 #     address: 192.0.2.11
 #     aliases: [etcd-1.example]
+#   worker-1: {etcd: false, units: [kubelet]}

@@ -53,7 +53,7 @@ func newReader(rb *workstation.Runbook, c *layout.Cluster) *reader {
 		hostFiles: map[string]layout.File{}, shown: map[string]string{}, defaulted: map[string]bool{},
 	}
 	r.shown[path.Join(r.start.Dir, r.start.Name)] = r.start.Name
-	for _, m := range slices.Backward(c.Members) {
+	for _, m := range slices.Backward(c.Hosts()) {
 		for _, f := range m.Files {
 			r.hostFiles[f.Path] = f
 		}
@@ -228,7 +228,7 @@ func (r *reader) ssh(args []string) {
 
 func (r *reader) isDestination(word string) bool {
 	host := word[strings.LastIndex(word, "@")+1:]
-	return slices.ContainsFunc(r.cluster.Members, func(m layout.Member) bool {
+	return slices.ContainsFunc(r.cluster.Hosts(), func(m layout.Member) bool {
 		return slices.Contains(m.Names(), host) || m.Address.String() == host
 	})
 }

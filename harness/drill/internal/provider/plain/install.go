@@ -102,5 +102,5 @@ func (p *Provider) StartFounders(ctx context.Context, founders []string, start f
 	return nil
 }
 
-// ForgetBirth does nothing, because no member has such flags.
-func (*Provider) ForgetBirth(context.Context) error { return nil }
+// FinishBirth does nothing, because no member has such flags.
+func (*Provider) FinishBirth(context.Context) error { return nil }

@@ -107,8 +107,8 @@ func (p *Provider) TryBackup(ctx context.Context, hosts []harness.Host, serving 
 	refused := cmp.Or(parallel.Map(hosts, func(h harness.Host) *harness.Backup {
 		m := p.layoutOf(h.Name())
 		for _, c := range m.Clients {
-			switch out, err := h.Run(ctx, fmt.Sprintf("etcdctl --dial-timeout=5s --endpoints=%s --cacert=%s --cert=%s --key=%s get health",
-				words.Quote(endpoint), words.Quote(cmp.Or(c.CA, ownTLS.CA)), words.Quote(c.ClientCert), words.Quote(c.ClientKey))); {
+			switch out, err := h.Run(ctx, fmt.Sprintf("etcdctl --dial-timeout=5s --endpoints=%s --cacert=%s --cert=%s --key=%s%s get health",
+				words.Quote(endpoint), words.Quote(cmp.Or(c.CA, ownTLS.CA)), words.Quote(c.ClientCert), words.Quote(c.ClientKey), p.loginFlag())); {
 			case err != nil:
 				return &harness.Backup{Host: h.Name()}
 			case out.ExitCode != 0:

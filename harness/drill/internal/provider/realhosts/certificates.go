@@ -41,6 +41,9 @@ func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error
 	// We reach the hosts through ports on our 127.0.0.1. A certificate that a runbook issues need not have that name.
 	c.TLS.InsecureSkipVerify = true
 	c.TLS.VerifyConnection = func(s tls.ConnectionState) error { return c.Verify(s.PeerCertificates, "") }
+	if p.layout.Auth != nil {
+		c.AppTLS = c.TLS // a token counts before the certificate
+	}
 	return nil
 }
 
@@ -48,8 +51,13 @@ func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error
 func (p *Provider) pairFor(m layout.Member, names ...string) (pki.Pair, error) {
 	config := etcdconfig.Of(m.Flags)
 	first := func(flag string) string { return cmp.Or(config.List(flag)...) }
-	all := append(slices.Clone(names), "localhost", "127.0.0.1", first("peer-cert-allowed-hostname"), first("client-cert-allowed-hostname"))
-	return p.site.Certificates.Authority.IssueAs(cmp.Or(first("peer-cert-allowed-cn"), names[0]), time.Now(), slices.DeleteFunc(all, func(name string) bool { return name == "" })...)
+	all := append(slices.Clone(names), "localhost", "127.0.0.1", "::1", first("peer-cert-allowed-hostname"), first("client-cert-allowed-hostname"))
+	return p.site.Certificates.Authority.IssueAs(commonName(m, names[0]), time.Now(), slices.DeleteFunc(all, func(name string) bool { return name == "" })...)
+}
+
+// commonName returns the common name of a machine's certificate: the one that a member demands of peers, or else its name.
+func commonName(m layout.Member, machine string) string {
+	return cmp.Or(append(etcdconfig.Of(m.Flags).List("peer-cert-allowed-cn"), machine)...)
 }
 
 // Certify puts certificates at every path that a real host's etcd and its runbooks expect.
@@ -66,7 +74,11 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 		places = append(places, ownTLS)
 	}
 	readable := slices.Concat(m.OperatorKeys, p.layout.Members[0].OperatorKeys)
-	paths, err := p.placePair(ctx, h, m, namesOf(m, h), places, func(key string) bool { return !slices.Contains(readable, key) })
+	names := namesOf(m, h)
+	for _, address := range m.IPv6 {
+		names = append(names, address.String())
+	}
+	paths, err := p.placePair(ctx, h, m, names, places, func(key string) bool { return !slices.Contains(readable, key) })
 	if err != nil {
 		return err
 	}
@@ -74,6 +86,14 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 		return err
 	}
 	return p.nodes.SetUp(ctx, h)
+}
+
+// issueToOther gives a host without etcd the certificates of a client.
+func (p *Provider) issueToOther(ctx context.Context, h harness.Host) error {
+	m := p.layoutOf(h.Name())
+	isPrivate := func(key string) bool { return !slices.Contains(m.OperatorKeys, key) }
+	_, err := p.placePair(ctx, h, p.layout.Members[0], namesOf(m, h), append(slices.Clone(m.Clients), p.layout.Operator), isPrivate)
+	return err
 }
 
 func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error {

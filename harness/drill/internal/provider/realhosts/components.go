@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,10 +14,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// RecordComponents records the static Pods and the kubelets that run.
+// RecordComponents records the static Pods, the kubelets and the services that run.
 func (p *Provider) RecordComponents(ctx context.Context, hosts []harness.Host) error {
 	_ = p.notePods(ctx, true) // a Pod that is not listed counts as stopped, because the recovery may have stopped containerd
-	return p.noteKubelets(ctx, hosts)
+	return onEach(ctx, slices.Concat(hosts, p.site.Hosts.Others()), p.recordServices)
 }
 
 // podsTimeout is how long a kubelet may take to start a Pod whose manifest the last step has moved back.
@@ -25,11 +26,8 @@ const podsTimeout = 10 * time.Second
 // notePods records the running containers of static Pods, except etcd's. Before the recovery it records them as stopped,
 // so that only those count as running that are seen again at collection.
 func (p *Provider) notePods(ctx context.Context, runs bool) error {
-	if p.layout.Supervisor != layout.Kubelet {
-		return nil
-	}
-	return p.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
-		if site.IsOff(ctx, h) {
+	return onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
+		if p.layoutOf(h.Name()).Supervisor() != layout.Kubelet || site.IsOff(ctx, h) {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(ctx, podsTimeout)
@@ -71,20 +69,4 @@ func containerNames(printed string) (names []string, err error) {
 		}
 	}
 	return names, nil
-}
-
-// noteKubelets records whether the kubelet runs on the hosts that have it beside etcd's unit.
-func (p *Provider) noteKubelets(ctx context.Context, hosts []harness.Host) error {
-	for _, h := range hosts {
-		if !p.hasKubeletStandIn(h.Name()) || site.IsOff(ctx, h) {
-			continue
-		}
-		out, err := h.Run(ctx, "systemctl is-active kubelet")
-		if err != nil {
-			return fmt.Errorf("ask for the kubelet on %s: %w", h.Name(), err)
-		}
-		state := strings.TrimSpace(out.Stdout)
-		p.site.Recorder.SetHostComponent("kubelet", h.Name(), state == "active" || state == "activating")
-	}
-	return nil
 }

@@ -34,7 +34,12 @@ func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Install
 		installed.Etcdutl = "etcdctl" // before etcd 3.5
 	}
 	p.startWorkstation(ctx, machines)
-	return installed, nil
+	return installed, onEach(ctx, p.site.Hosts.Others(), p.issueToOther)
+}
+
+// onEach does something on several hosts at once.
+func onEach(ctx context.Context, hosts []harness.Host, do func(context.Context, harness.Host) error) error {
+	return errors.Join(parallel.Map(hosts, func(h harness.Host) error { return do(ctx, h) })...)
 }
 
 // introduce says which host is which, and which lines of their units have no effect.
@@ -98,7 +103,10 @@ func (*Provider) StartFounders(ctx context.Context, founders []string, start fun
 	return errors.Join(parallel.Map(founders, func(host string) error { return start(ctx, host) })...)
 }
 
-// ForgetBirth lets the next etcd of each host start with its own settings.
-func (p *Provider) ForgetBirth(ctx context.Context) error {
-	return p.site.Hosts.Everywhere(ctx, supervisor.Restore)
+// FinishBirth lets the next etcd of each host start with its own settings, and starts the other services.
+func (p *Provider) FinishBirth(ctx context.Context) error {
+	if err := p.site.Hosts.Everywhere(ctx, supervisor.Restore); err != nil {
+		return err
+	}
+	return onEach(ctx, p.site.Hosts.WithOthers(), p.startServices)
 }

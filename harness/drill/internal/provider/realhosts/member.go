@@ -15,8 +15,10 @@ const kubeletUnit = "kubelet.service"
 
 // layoutOf returns the layout of a host, or the zero value for any other name.
 func (p *Provider) layoutOf(host string) layout.Member {
-	if at := slices.Index(p.site.Cluster.Initial, host); at >= 0 {
-		return p.layout.Members[at]
+	for _, m := range p.layout.Hosts() {
+		if m.Host == host {
+			return m
+		}
 	}
 	return layout.Member{}
 }
@@ -27,6 +29,9 @@ func (p *Provider) Member(host string) site.Member {
 	manifest, units := harness.ManifestPath, []string{m.Unit}
 	if m.Unit == "" {
 		manifest, units = m.Manifest, []string{kubeletUnit, "containerd.service"}
+	}
+	for _, s := range m.Services {
+		units = append(units, s.Unit)
 	}
 	return site.Member{
 		Name: m.Name, Names: namesOf(m, p.site.Hosts.Named(host)),

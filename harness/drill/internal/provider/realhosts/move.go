@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"regexp"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
@@ -28,14 +29,14 @@ func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string
 	if err := supervisor.Run(ctx, workstation, edit+" /etc/hosts"); err != nil {
 		return err
 	}
-	return errors.Join(parallel.Map(hosts, func(h harness.Host) error {
-		return errors.Join(supervisor.Run(ctx, h, edit+" /etc/hosts"), awaitSSH(ctx, h))
+	return errors.Join(parallel.Map(slices.Concat(hosts, p.site.Hosts.Others()), func(h harness.Host) error {
+		return errors.Join(supervisor.Run(ctx, h, edit+" /etc/hosts"), p.awaitSSH(ctx, h))
 	})...)
 }
 
 // awaitSSH waits until a real host's sshd listens at the host's address.
-func awaitSSH(ctx context.Context, h harness.Host) error {
-	address := net.JoinHostPort(h.PeerAddress(), "22")
+func (p *Provider) awaitSSH(ctx context.Context, h harness.Host) error {
+	address := net.JoinHostPort(h.PeerAddress(), fmt.Sprint(p.layout.SSHPort))
 	return wait.Until(ctx, wait.Often, "sshd on "+h.Name()+" listens at "+address, func(ctx context.Context) (bool, string) {
 		conn, err := h.(optional.Dialer).Dial(ctx, address)
 		if err != nil {

@@ -23,6 +23,7 @@ type Provider struct {
 	workstationUp func(context.Context) error // nil before Install
 	replaced      func(context.Context) error // waits for the hosts that replace lost ones; nil before AfterStrike
 	placed        map[string]string           // the paths of the backups, by name: see placeBackups
+	services      map[string]services         // by host, before the recovery
 	nftWorks      atomic.Bool
 
 	mu         sync.Mutex
@@ -38,6 +39,12 @@ func New(s *site.Site, cluster *layout.Cluster) *Provider {
 		s.Backups.AnyAge, job.Every = true, max(job.Every, minBackupInterval)
 	}
 	p := &Provider{site: s, layout: cluster, nodes: imitated{}}
+	for _, m := range cluster.Others {
+		s.Cluster.Others = append(s.Cluster.Others, m.Host)
+	}
+	if cluster.Auth != nil {
+		p.chooseAdmins()
+	}
 	if cluster.Kubernetes != nil {
 		p.nodes = realnodes.New(s, cluster)
 	}

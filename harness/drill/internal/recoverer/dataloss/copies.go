@@ -66,7 +66,7 @@ func (m *Detector) elsewhere(ctx context.Context, h harness.Host, was data) bool
 	case err != nil:
 		return true
 	default:
-		machines = append(m.site.Hosts.Present(), workstation)
+		machines = append(m.site.Hosts.WithOthers(), workstation)
 	}
 	return slices.ContainsFunc(machines, func(on harness.Host) bool { return m.hasCopy(ctx, on, was, least, on.Name() != h.Name()) })
 }

@@ -79,6 +79,8 @@ var messages = []message{
 	{harness.LacksObject, "(NotFound)", regexp.MustCompile(`\(NotFound\): (deployment|daemonset|statefulset|service|namespace)s\S* \\?"([\w.-]+)`), "$1/$2"},
 
 	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
+	means(harness.LacksPassword, "authentication failed, invalid user ID or password", "a password for etcd"),
+	says(harness.LacksSSHPort, "Connection refused", `ssh: connect to host \S+ port (\d+)`),
 
 	means(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),
 	means(harness.LacksAnswer, "Not prompting as we are not in interactive mode", "vars_prompt"),

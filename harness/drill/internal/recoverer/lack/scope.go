@@ -19,7 +19,6 @@ import (
 type Scope struct {
 	Cluster   *layout.Cluster
 	Addresses []string     // that the hosts have, or had
-	HasAuth   bool         // the cluster began with authentication
 	Files     userdir.Copy // the runbook's directory
 	CopiedTo  string       // its path on the machines
 	Source    string       // the runbook's text
@@ -44,7 +43,11 @@ func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
 	case harness.LacksObject:
 		return l, !misspells(path.Base(l.Name), []string{"kube-system"})
 	case harness.LacksLogin:
-		return l, !s.HasAuth
+		return l, s.Cluster.Auth == nil
+	case harness.LacksPassword:
+		return l, s.Cluster.Auth != nil && len(s.Cluster.Auth.Passwords) == 0
+	case harness.LacksSSHPort:
+		return l, s.Cluster.SSHPort == 22 && l.Name != "22"
 	case harness.LacksPythonModule:
 		return l, !misspells(l.Name, usualInPython)
 	default:
@@ -111,7 +114,7 @@ func (s Scope) network(l harness.Lack) (_ harness.Lack, ok bool) {
 		return l, !address.IsLoopback() && !address.IsUnspecified() && !slices.Contains(s.Addresses, l.Name)
 	}
 	names := []string{"", "localhost", "sudo"} // the last follows an empty variable in `ssh $HOST sudo …`
-	for _, m := range s.Cluster.Members {
+	for _, m := range s.Cluster.Hosts() {
 		names = append(names, m.Names()...)
 	}
 	return l, !slices.Contains(names, l.Name) && !misspells(l.Name, names)

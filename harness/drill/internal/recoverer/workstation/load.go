@@ -181,13 +181,13 @@ func hostsOf(c *layout.Cluster, on string) (hosts []string, err error) {
 // hostNamed returns the drill's name of the host that has one of these names or addresses, or "". The user's names come first.
 func hostNamed(c *layout.Cluster, names ...string) string {
 	for _, name := range names {
-		for _, m := range c.Members {
+		for _, m := range c.Hosts() {
 			if name == m.Hostname || slices.Contains(m.Aliases, name) || name == m.Address.String() {
 				return m.Host
 			}
 		}
-		for _, m := range c.Members {
-			if name == m.Host || name == m.Name {
+		for _, m := range c.Hosts() {
+			if name == m.Host || name == m.Name && name != "" {
 				return m.Host
 			}
 		}

@@ -136,11 +136,14 @@ func (r recorded) sighting() sighting {
 func (r *runner) scope() lack.Scope {
 	site := r.workstation.site
 	source, _ := r.runbook.Files.Read(r.runbook.name) // without it, its functions are not known
-	scope := lack.Scope{Cluster: r.workstation.layout, HasAuth: site.Cluster.Given.Auth, Files: r.runbook.Files, CopiedTo: runbookDir, Source: string(source)}
+	scope := lack.Scope{Cluster: r.workstation.layout, Files: r.runbook.Files, CopiedTo: runbookDir, Source: string(source)}
 	for _, m := range scope.Cluster.Members {
 		scope.Addresses = append(scope.Addresses, m.Address.String())
+		for _, address := range m.IPv6 {
+			scope.Addresses = append(scope.Addresses, address.String())
+		}
 	}
-	for _, h := range site.Hosts.Present() {
+	for _, h := range site.Hosts.WithOthers() {
 		scope.Addresses = append(scope.Addresses, h.PeerAddress())
 	}
 	return scope

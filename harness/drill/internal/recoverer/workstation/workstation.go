@@ -88,15 +88,17 @@ func (w *Workstation) machine(ctx context.Context, host string) (realhost.Host, 
 	if host == "" {
 		return w.site.Provider.Workstation(ctx)
 	}
-	if h, ok := w.site.Hosts.Named(host).(realhost.Host); ok {
-		return h, nil
+	for _, h := range w.site.Hosts.WithOthers() {
+		if h, ok := h.(realhost.Host); ok && h.Name() == host {
+			return h, nil
+		}
 	}
 	return nil, fmt.Errorf("%s: %w", host, harness.ErrHostGone)
 }
 
 // everywhere does something on the workstation and on each host that is on, at once.
 func (w *Workstation) everywhere(ctx context.Context, do func(host string, h realhost.Host) error) error {
-	return errors.Join(parallel.Map(append([]string{""}, w.site.Hosts.EverKnown()...), func(host string) error {
+	return errors.Join(parallel.Map(slices.Concat([]string{""}, w.site.Hosts.EverKnown(), w.site.Cluster.Others), func(host string) error {
 		h, err := w.machine(ctx, host)
 		if err == nil {
 			err = do(host, h)

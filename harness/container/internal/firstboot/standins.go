@@ -1,0 +1,28 @@
+package firstboot
+
+import (
+	_ "embed" // for the script
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+//go:embed standins.sh
+var standInScript string
+
+// standIns returns the commands that install a host's stand-ins.
+func standIns(m layout.Member) string {
+	script := standInScript
+	for _, unit := range m.StandIns {
+		script += "enable_stand_in " + unit + "\n"
+	}
+	for _, s := range m.Services {
+		script += "stand_in_if_absent"
+		for _, word := range append([]string{s.Unit, s.Program, strings.Join(s.Dependencies, "\n")}, s.DropIns...) {
+			script += " " + words.Quote(word)
+		}
+		script += "\n"
+	}
+	return script
+}

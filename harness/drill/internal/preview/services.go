@@ -1,0 +1,40 @@
+package preview
+
+import (
+	"context"
+	"path"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// summarizeServices names the units beside etcd's, and those that are stand-ins.
+func (r *review) summarizeServices(ctx context.Context) {
+	var running, standIns, unknown []string
+	var services []layout.Service
+	for _, m := range r.cluster.Hosts() {
+		services = append(services, m.Services...)
+		for _, unit := range m.StandIns {
+			standIns = append(standIns, unit+", because the hosts run no containers")
+		}
+	}
+	hosts := r.newMachine(r.images.Host, true)
+	for _, s := range services {
+		if s.Program != "" && !hosts.has[s.Program] && (hosts.image.Built || !r.dockerfileNames(path.Base(s.Program))) {
+			unknown = append(unknown, s.Program)
+		}
+	}
+	absent := r.absentFrom(ctx, hosts.image, unknown)
+	for _, s := range services {
+		switch {
+		case s.Program == "":
+			standIns = append(standIns, s.Unit+", unless the hosts' image has this unit")
+		case slices.Contains(absent, s.Program):
+			standIns = append(standIns, s.Unit+", because the hosts lack "+s.Program)
+		default:
+			running = append(running, s.Unit)
+		}
+	}
+	r.summarize("also running", slices.Compact(slices.Sorted(slices.Values(running)))...)
+	r.summarize("stand-ins", slices.Compact(slices.Sorted(slices.Values(standIns)))...)
+}

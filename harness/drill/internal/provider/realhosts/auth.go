@@ -1,0 +1,36 @@
+package realhosts
+
+import (
+	"crypto/rand"
+	"maps"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// chooseAdmins sets the users of a cluster with authentication, and has their passwords masked.
+func (p *Provider) chooseAdmins() {
+	admins, first := map[string]string{}, p.layout.Members[0]
+	if p.layout.Auth.ByCertificate {
+		admins[commonName(first, realhost.Workstation)] = ""
+		for _, m := range p.layout.Hosts() {
+			admins[commonName(first, m.Hostname)] = ""
+		}
+	}
+	admins[site.Root] = rand.Text() // so that a wrong password gets etcd's usual answer
+	maps.Copy(admins, p.layout.Auth.Passwords)
+	admins[site.OwnUser] = rand.Text()
+	for _, password := range admins {
+		p.site.Recorder.Passwords.Learn("etcdctl --password=" + words.Quote(password))
+	}
+	p.site.Cluster.Admins = admins
+}
+
+// loginFlag returns the flag by which the drill's etcdctl logs in, or "".
+func (p *Provider) loginFlag() string {
+	if p.layout.Auth == nil {
+		return ""
+	}
+	return " --user=" + site.OwnUser + ":" + p.site.Cluster.Admins[site.OwnUser]
+}

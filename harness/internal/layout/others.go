@@ -1,0 +1,105 @@
+package layout
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// maxOthers limits the hosts without etcd, because each is a container with its own systemd.
+const maxOthers = 9
+
+// readNodes reads the nodes that have an etcd, and returns those without one apart.
+func readNodes(all []*node, given settings) (members, others []*node, err error) {
+	absent := map[*node]error{}
+	for _, n := range all {
+		declared := given.Hosts[n.Hostname].Etcd
+		if declared != nil && !*declared {
+			others = append(others, n)
+			continue
+		}
+		unread := *n
+		switch err := n.read(given); {
+		case err == nil:
+			members = append(members, n)
+		case declared == nil && unread.lacksEtcd(given):
+			others, absent[&unread] = append(others, &unread), err
+		case len(given.Hosts) > 0 && declared == nil && n.hasOnlySharedSources():
+			return nil, nil, hint.Add(err, "if %s runs no etcd, give it `etcd: false` below `hosts` in %s", n.Hostname, settingsFile)
+		default:
+			return nil, nil, err
+		}
+	}
+	for _, n := range others {
+		if err := absent[n]; err != nil && (len(members) == 0 || slices.ContainsFunc(members, n.isPeerOf)) {
+			return nil, nil, err // its files were forgotten
+		}
+	}
+	switch name := all[0].cluster.Name; {
+	case len(members) == 0:
+		return nil, nil, errors.New(path.Join(name, settingsFile) + ": every node has `etcd: false`")
+	case len(others) > maxOthers:
+		return nil, nil, hint.Add(fmt.Errorf("%s has %d nodes without etcd, and the limit is %d", name, len(others), maxOthers), "keep a few of each kind")
+	}
+	return members, others, nil
+}
+
+// lacksEtcd reports whether the node has no unit or manifest that is meant to run etcd.
+func (n *node) lacksEtcd(given settings) bool {
+	unit, manifest := n.etcdSource(given)
+	if unit == "" {
+		_, found := n.file(manifest)
+		return !found
+	}
+	if _, err := n.scratch().readService(unit); err != nil {
+		return true
+	}
+	return given.Unit == "" && unit != etcdUnit && !n.runsEtcd(unit)
+}
+
+func (n *node) hasOnlySharedSources() bool {
+	return !slices.ContainsFunc(n.Sources, func(name string) bool { return !strings.HasPrefix(name, shared+"/") })
+}
+
+// isPeerOf reports whether a member's initial cluster has the node.
+func (n *node) isPeerOf(member *node) bool {
+	return slices.ContainsFunc(member.config.List("initial-cluster"), func(entry string) bool {
+		name, peer, _ := strings.Cut(entry, "=")
+		u, err := url.Parse(peer)
+		return n.isNamed(name) || err == nil && (n.isNamed(u.Hostname()) || u.Hostname() == n.Address.String())
+	})
+}
+
+// nameOthers gives each host without etcd its short host name, or a number if the drill cannot use that.
+func nameOthers(others []*node) {
+	taken := map[string]bool{workstationDir: true}
+	for i, n := range others {
+		if n.Host, _, _ = strings.Cut(strings.ToLower(n.Hostname), "."); !harness.ValidHostName(n.Host) || taken[n.Host] {
+			n.Host = fmt.Sprint("other-", i+1)
+		}
+		taken[n.Host] = true
+	}
+}
+
+// addOther adds a host without etcd. It gets the certificates of a client, and no unit or Pod of etcd from all/.
+func (c *Cluster) addOther(n *node, given settings) {
+	first := c.Members[0]
+	maps.DeleteFunc(n.files, func(_ string, f File) bool { return slices.Contains(first.Sources, f.From) })
+	if n.Manifest = first.Manifest; n.Manifest == "" && len(n.glob(path.Dir(harness.ManifestPath)+"/*")) > 0 {
+		n.Manifest = harness.ManifestPath
+	}
+	n.Clients = slices.Clone(first.Clients)
+	n.addGivenClients(given, first.TLS)
+	n.chooseFiles()
+	n.chooseServices(given)
+	if c.Others = append(c.Others, n.Member); c.Kubernetes != nil {
+		c.Notes = append(c.Notes, n.Hostname+" does not join Kubernetes, and its kubelet is an imitation")
+	}
+}
