@@ -136,3 +136,12 @@ func ScriptOf(args []string) (s Script) {
 	s.Params = slices.Concat(s.Params, []string{"--"}, args)
 	return s
 }
+
+// FileOf returns the program that a command line runs, or the file that it gives to a shell. It is "" for `sh -c`.
+func FileOf(args []string) string {
+	p, _ := withoutPrefixes(etcdconfig.Process{Args: args})
+	if isShell(p.Args[0]) {
+		return ScriptOf(p.Args[1:]).File
+	}
+	return p.Args[0]
+}

@@ -15,6 +15,11 @@ import (
 
 func (f File) isScript() bool { return bytes.HasPrefix(f.Content, []byte("#!")) }
 
+// isShim reports whether a file stands in the place of etcd's program on a drill's host.
+func (f File) isShim() bool {
+	return f.isScript() && bytes.Contains(f.Content, []byte("firedrill agent etcd"))
+}
+
 func (f File) isBinary() bool { return bytes.IndexByte(f.Content, 0) >= 0 }
 
 func (f File) hasCertificate() bool {
@@ -33,6 +38,9 @@ func merged(name string) string { return splitUsr.ReplaceAllString(path.Clean(na
 
 // file returns a file of the node. On a running host, a program and the shim of etcd have no content.
 func (n *node) file(name string) (File, bool) {
+	if n.fetch != nil {
+		n.fetch(name)
+	}
 	f, ok := n.files[merged(name)]
 	if n.root == "" {
 		return f, ok
@@ -45,7 +53,7 @@ func (n *node) file(name string) (File, bool) {
 	if info.Size() < 1<<20 {
 		f.Content, err = os.ReadFile(path.Join(n.root, name))
 	}
-	if f.isScript() && bytes.Contains(f.Content, []byte("firedrill agent etcd")) {
+	if f.isShim() {
 		f.Content = nil
 	}
 	return f, err == nil
@@ -53,6 +61,9 @@ func (n *node) file(name string) (File, bool) {
 
 // glob returns the node's files that match a pattern, by name.
 func (n *node) glob(pattern string) (files []File) {
+	if n.fetch != nil {
+		n.fetch(pattern)
+	}
 	names := slices.Sorted(maps.Keys(n.files))
 	if pattern = merged(pattern); n.root != "" {
 		names, _ = fs.Glob(os.DirFS(n.root), strings.TrimPrefix(pattern, "/")) // a bad pattern matches nothing

@@ -21,6 +21,7 @@ type node struct {
 	cluster *Cluster
 	files   map[string]File // by Path
 	root    string          // the directory of a running host, which is read in the place of files; "": none
+	fetch   func(string)    // adds the files that match a pattern to files. Survey only
 
 	process etcdconfig.Process
 	pod     *staticpod.Pod // nil: systemd runs etcd

@@ -39,7 +39,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir() {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
-			"name %s, or a directory with the files of your nodes; `firedrill cluster new DIR` writes one", strings.Join(Builtins, " or "))
+			"name %s, or a directory with the files of your nodes; `firedrill cluster import HOST…` or `firedrill cluster new DIR` writes one", strings.Join(Builtins, " or "))
 	}
 	if len(etcdArgs) > 0 {
 		return nil, hint.Add(fmt.Errorf("etcd flag %s cannot be given: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files")

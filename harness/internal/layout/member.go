@@ -120,7 +120,7 @@ func (n *node) readURLs(setting string) (string, error) {
 				n.IPv6 = append(n.IPv6, ip)
 			}
 			continue
-		case !isAddress(host):
+		case !IsAddress(host):
 			return "", n.errorf(setting, "%q is not an IPv4 address that a host can have", host)
 		case n.Address.IsValid() && ip != n.Address:
 			return "", n.errorf(setting, "%s has the addresses %s and %s, and a host of a drill has only one", n.Hostname, n.Address, ip)

@@ -64,8 +64,8 @@ var (
 	version    = regexp.MustCompile(`^(v?\d+\.\d+[\w.+-]*)?$`)
 )
 
-// isAddress reports whether a host of a drill can have this address.
-func isAddress(text string) bool {
+// IsAddress reports whether a host of a drill can have this address.
+func IsAddress(text string) bool {
 	a, _ := netip.ParseAddr(text)
 	return a.Is4() && a.IsGlobalUnicast()
 }
@@ -108,7 +108,7 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	for _, host := range s.Hosts {
 		check(hostName.MatchString, "a valid host name", host.Aliases...)
 		check(isService, "the name of a service", host.Units...)
-		check(isAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
+		check(IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
 	}
 	return s, err
 }

@@ -9,6 +9,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 var (
@@ -29,6 +30,20 @@ var keys = []*regexp.Regexp{
 	regexp.MustCompile(`PrivateKey *= *[A-Za-z0-9+/]{43}=`),             // WireGuard
 	// "PRIVATE KEY-----" in base64 at each of the three offsets, as in a Secret.
 	regexp.MustCompile(`UFJJVkFURSBLRVktLS0t`), regexp.MustCompile(`BSSVZBVEUgS0VZLS0tL`), regexp.MustCompile(`QUklWQVRFIEtFWS0tLS`),
+}
+
+// KeyCues returns texts for a search by grep. Each private key in a text file has one of them.
+func KeyCues() (cues []string) {
+	for _, key := range keys {
+		cue, _ := key.LiteralPrefix()
+		cues = append(cues, cue)
+	}
+	return cues
+}
+
+// HoldsCredentials reports whether programs keep keys or passwords at a path.
+func HoldsCredentials(name string) bool {
+	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool { return slices.Contains(credentials, part) })
 }
 
 // HasPrivateKey reports whether content has a private key. It does not look into compressed files.
