@@ -26,8 +26,8 @@ func (a *app) clusterCommand() *cobra.Command {
 		Use:     "cluster",
 		Short:   "describe your own cluster, for --cluster",
 		Long:    "Describe your own cluster by a directory with files from its nodes. --cluster DIR makes real hosts that have these files.",
-		Example: clusterExample,
-	}, a.newClusterCommand())
+		Example: importExample + "\n\n" + clusterExample,
+	}, a.importClusterCommand(), a.newClusterCommand())
 }
 
 func (a *app) newClusterCommand() *cobra.Command {

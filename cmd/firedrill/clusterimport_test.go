@@ -1,0 +1,70 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+)
+
+// A kept drill is imported, and its runbook holds on the new directory.
+func TestRealHostsAreImported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts hosts")
+	}
+	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
+	const samples = "../../fixtures/clusters/"
+	for _, c := range []struct{ name, cluster, hosts, found string }{
+		{"unit", "testdata/wrapped", "ops@db-1", "etcd.service"},
+		{"static Pod", "kubeadm-tls", "ops@cp-1 ops@cp-2 ops@cp-3", "/etc/kubernetes/manifests/etcd.yaml"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			drill := []string{"run", "quorum-lost", "--runbook", samples + c.cluster + "/restore.sh", "--on", "each", "--within", "5m", "--out", t.TempDir()}
+			useSSHOfKeptDrill(t, slices.Concat(drill, []string{"--cluster", samples + c.cluster, "--keep"}))
+			dir := t.TempDir()
+			wantOutput(t, `: etcd 3\.\d+\.\d+ by `+c.found, append([]string{"cluster", "import", "--dir", dir}, strings.Fields(c.hosts)...))
+			wantOutput(t, `(?m)^HELD `, slices.Concat(drill, []string{"--cluster", dir}))
+		})
+	}
+}
+
+func wantOutput(t *testing.T, pattern string, args []string) {
+	t.Helper()
+	output, err := exec.Command("firedrill", args...).CombinedOutput()
+	t.Logf("%s", output)
+	if err != nil || !regexp.MustCompile(pattern).Match(output) {
+		t.Fatalf("firedrill %s ended with %v, want success and %s", args, err, pattern)
+	}
+}
+
+// useSSHOfKeptDrill runs a drill with --keep, and puts its workstation's ssh on the PATH. That reaches only the drill's hosts.
+func useSSHOfKeptDrill(t *testing.T, args []string) {
+	t.Helper()
+	tmp, err := os.MkdirTemp("", "") // t.TempDir is too long for sockets
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(tmp) })
+	t.Setenv("TMPDIR", tmp)
+	output, err := exec.Command("firedrill", args...).CombinedOutput()
+	kept := regexp.MustCompile(`docker exec -it (firedrill-\w+)-workstation (.*) bash`).FindStringSubmatch(string(output))
+	if kept == nil {
+		t.Fatalf("the drill ended with %v, want a kept workstation:\n%s", err, output)
+	}
+	t.Cleanup(func() {
+		const remove = `docker rm -fv $(docker ps -aq --filter "name=$0-") && docker network rm "$0"`
+		if output, err := exec.Command("sh", "-c", remove, kept[1]).CombinedOutput(); err != nil {
+			t.Errorf("remove the kept drill: %v: %s", err, output)
+		}
+	})
+	ssh := "#!/bin/sh\nexec docker exec -i " + kept[1] + "-workstation " + kept[2] + ` ssh "$@"`
+	if err := os.WriteFile(filepath.Join(tmp, "ssh"), []byte(ssh), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", tmp+":"+os.Getenv("PATH"))
+}

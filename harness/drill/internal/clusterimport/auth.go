@@ -1,0 +1,41 @@
+package clusterimport
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+)
+
+// findAuth asks etcd for a key without a login. With authentication and client-cert-auth, its gateway refuses any
+// certificate that has a name (accessController in server/embed/serve.go).
+func (n *node) findAuth() {
+	switch answer := n.askEtcd(askAuth, askAuthTLS); {
+	case strings.Contains(answer, `"header"`):
+		return
+	case strings.Contains(answer, "CommonName of client"):
+		n.auth = "certificate"
+	case strings.Contains(answer, "user name is empty"), strings.Contains(answer, "permission denied"):
+		n.auth = "password"
+	default:
+		n.note("etcd did not tell curl whether it has authentication; if it has, write `auth` in %s", settingsFile)
+		return
+	}
+	n.note("etcd has authentication, but its users were not seen; fit `auth: %s` and `passwords` in %s to your runbook", n.auth, settingsFile)
+}
+
+// redactedLogin matches a login of etcdctl in a copy. Its group is the user.
+var redactedLogin = regexp.MustCompile(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):` + password.Redacted)
+
+// passwords returns root and the users of the copied files, with the password that the copies have.
+func passwords(nodes []*node) map[string]string {
+	users := map[string]string{"root": password.Redacted}
+	for _, n := range nodes {
+		for _, f := range n.survey.Files() {
+			for _, found := range redactedLogin.FindAllSubmatch(f.Content, -1) {
+				users[string(found[1])] = password.Redacted
+			}
+		}
+	}
+	return users
+}

@@ -1,0 +1,53 @@
+package clusterimport
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// client is an entry of client-certificates in cluster.yaml.
+type client struct {
+	CA        string `yaml:"ca,omitempty"`
+	Cert, Key string
+}
+
+var (
+	keyName   = regexp.MustCompile(`^(.*)(-key\.pem|\.key)$`)
+	authority = regexp.MustCompile(`\bca\b`)
+)
+
+// clients returns the further certificates beside etcd's whose keys the ssh user can read on every member. Other keys
+// are left out, because a drill lets every user read those of cluster.yaml.
+func clients(members []*node) (all []client) {
+	first := members[0]
+	hostname := regexp.MustCompile(`\b` + regexp.QuoteMeta(first.hostname) + `\b`)
+	isFurther := func(pattern string) bool {
+		return !slices.ContainsFunc(members, func(n *node) bool {
+			name := strings.ReplaceAll(pattern, "%H", n.hostname)
+			return !slices.Contains(n.readable, name) || slices.ContainsFunc(members, func(other *node) bool { return other.names(name) })
+		})
+	}
+	for _, name := range slices.Sorted(slices.Values(first.readable)) {
+		if !isPath(name) || !keyName.MatchString(name) || authority.MatchString(path.Base(name)) {
+			continue
+		}
+		key := path.Join(path.Dir(name), hostname.ReplaceAllString(path.Base(name), "%H"))
+		for _, extension := range []string{".pem", ".crt"} {
+			if cert := keyName.ReplaceAllString(key, "${1}"+extension); isFurther(key) && isFurther(cert) {
+				all = append(all, client{first.member.TLS.CA, cert, key})
+				break
+			}
+		}
+	}
+	return all
+}
+
+// names reports whether the node's files name a certificate or a key, so that a drill issues it anyway.
+func (n *node) names(file string) bool {
+	return slices.ContainsFunc(n.member.Flags, func(flag string) bool { return strings.HasSuffix(flag, "="+file) }) ||
+		slices.ContainsFunc(n.member.Clients, func(c harness.TLSFiles) bool { return c.ClientKey == file })
+}

@@ -1,0 +1,103 @@
+package clusterimport
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// command is a line for a node's shell. Each <NAME> in it stands for one quoted word.
+type command struct {
+	line, purpose string
+	maySudo       bool // it is repeated with sudo if it lacks a permission
+}
+
+const (
+	curl    = "curl -q -sS -g -m 5 --noproxy '*'"
+	curlTLS = " --cacert <CA> --cert <CERT> --key <KEY>"
+	// countKey is a request for etcd's gateway. It is serializable, so the member answers it alone.
+	countKey = ` -d '{"key":"Lw==","count_only":true,"serializable":true}'`
+)
+
+var (
+	showName       = command{line: "uname -n", purpose: "the host's name"}
+	showFullName   = command{line: "hostname -f", purpose: "its name with the domain"}
+	showUser       = command{line: "id -un", purpose: "the ssh user"}
+	showConnection = command{line: "printenv SSH_CONNECTION", purpose: "the address and the port of sshd"}
+	listProcesses  = command{line: "pgrep -l '^etcd'", purpose: "etcd's processes"}
+	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit of such a process"}
+	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
+	showUnit       = command{line: "systemctl show -p LoadState -p NeedDaemonReload -p DropInPaths -- <UNIT>", purpose: "whether etcd's unit is as its files say"}
+	listReadable   = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
+	showVersion    = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if that does not answer"}
+
+	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods and scripts", true}
+	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and where its links lead", true}
+	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "its mode and its size", true}
+	showOwner   = command{"stat -c '%U %m' -- <DIR>", "the owner and the mount point of the data directory", true}
+	countText   = command{"grep -c -I '' -- <PATH>", "whether it is text", true}
+	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether it may hold a key", true}
+	readFile    = command{"cat -- <PATH>", "its content, if it is text without a key", true}
+
+	askVersion    = command{line: curl + " <URL>/version", purpose: "the version of the running etcd"}
+	askAuth       = command{line: curl + countKey + " <URL>/v3/kv/range", purpose: "whether etcd demands a login to count the key /"}
+	askVersionTLS = command{curl + curlTLS + " <URL>/version", askVersion.purpose + ", with TLS", true}
+	askAuthTLS    = command{curl + curlTLS + countKey + " <URL>/v3/kv/range", askAuth.purpose + ", with TLS", true}
+
+	commands = []command{
+		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, showVersion,
+		listDir, resolvePath, showStatus, countText, countKeys, readFile, showOwner, askVersionTLS, askAuthTLS,
+	}
+
+	// keyCues also finds the keys with which an API server encrypts Secrets.
+	keyCues     = strings.Join(append(userdir.KeyCues(), "EncryptionConfig"), "|")
+	placeholder = regexp.MustCompile(`<[A-Z]+>`)
+)
+
+// with returns the line with a value for each placeholder.
+func (c command) with(values ...string) string {
+	return placeholder.ReplaceAllStringFunc(c.line, func(string) string {
+		value := values[0]
+		values = values[1:]
+		return quote(value)
+	})
+}
+
+var plainWord = regexp.MustCompile(`^[\w/.:@-]+$`)
+
+// quote returns any text as one word of a shell. words.Quote is for display: it puts unprintable text in double quotes.
+func quote(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// plan returns the text of a dry run.
+func plan(o Options) string {
+	var text strings.Builder
+	text.WriteString("firedrill would log in once on each host:\n\n")
+	for _, host := range o.Hosts {
+		text.WriteString("  ssh")
+		for _, arg := range sshArgs(host, o) {
+			text.WriteString(" " + quote(arg))
+		}
+		text.WriteString("\n")
+	}
+	list := func(heading string, maySudo bool) {
+		fmt.Fprintf(&text, "\n%s\n\n", heading)
+		for _, c := range commands {
+			if c.maySudo == maySudo {
+				fmt.Fprintf(&text, "  # %s\n  %s\n", c.purpose, c.line)
+			}
+		}
+	}
+	list("There it would run only the following commands. Earlier answers fill in each <NAME>, and --verbose shows that.", false)
+	list("These are repeated with `sudo -n` if the ssh user lacks a permission:", true)
+	fmt.Fprintf(&text, "\nThe shell gets each command in this line, which marks the end of its output:\n\n  %s\n", framed("<COMMAND>", "<MARK>"))
+	fmt.Fprintf(&text, "Then it would write %s. Nothing was run or written.\n", words.Quote(o.Dir))
+	return text.String()
+}

@@ -1,0 +1,89 @@
+package clusterimport
+
+import (
+	"cmp"
+	"net/url"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// readEtcd adds the files of the node's etcd, and finds the facts that they do not tell.
+func (n *node) readEtcd() {
+	n.member = n.survey.AddEtcd(n.etcd.unit, n.etcd.manifest)
+	n.findVersion()
+	n.findAuth()
+	if n.etcd.unit != "" {
+		n.compareUnit()
+	}
+	if isPath(n.member.DataDir) {
+		n.compareDataDir()
+	}
+	if isPath(n.member.TLS.Cert) {
+		a, _ := n.shell.try(listReadable, path.Dir(n.member.TLS.Cert)) // it fails after one closed directory, too
+		n.readable = strings.Split(a.text(), "\n")
+	}
+}
+
+// askEtcd returns etcd's answer to one of two commands, which its URL chooses. It is "" if etcd does not answer.
+func (n *node) askEtcd(plain, withTLS command) string {
+	u, err := url.Parse(n.member.ClientURL)
+	if err != nil || u.Host == "" {
+		return ""
+	}
+	if u.Scheme == "http" {
+		return n.shell.ask(plain, "http://"+u.Host)
+	}
+	own := n.member.TLS
+	client := cmp.Or(cmp.Or(n.member.Clients...), harness.TLSFiles{CA: own.CA, ClientCert: own.Cert, ClientKey: own.Key})
+	return n.shell.ask(withTLS, cmp.Or(client.CA, own.Cert), client.ClientCert, client.ClientKey, "https://"+u.Host)
+}
+
+// versionIn matches the version in etcd's answer, in the output of its program, and in the tag of an image.
+var versionIn = regexp.MustCompile(`(?:"etcdserver":"|etcd Version: |:v?)(3\.\d+\.\d+)`)
+
+func (n *node) findVersion() {
+	found := versionIn.FindStringSubmatch(n.askEtcd(askVersion, askVersionTLS) + " " + n.member.Image)
+	if found == nil && n.files[n.member.Program].program { // a script might start etcd
+		found = versionIn.FindStringSubmatch(n.shell.ask(showVersion, n.member.Program))
+	}
+	if found == nil {
+		n.note("the version of etcd was not seen; write it as etcd-version in %s", settingsFile)
+		return
+	}
+	n.version = found[1]
+}
+
+// compareUnit notes where the unit that systemd runs differs from the copied files.
+func (n *node) compareUnit() {
+	properties := n.properties(n.etcd.unit)
+	if properties["NeedDaemonReload"] == "yes" {
+		n.note("the files of %s have changed since systemd read them, so the running etcd may differ", n.etcd.unit)
+	}
+	for name := range strings.FieldsSeq(properties["DropInPaths"]) {
+		if !n.survey.Has(name) {
+			n.note("the drill's %s lacks the drop-in %s", n.etcd.unit, name)
+		}
+	}
+}
+
+// compareDataDir notes where the data directory differs from a drill's in a way that runbooks notice.
+func (n *node) compareDataDir() {
+	dir := n.member.DataDir
+	target := n.shell.ask(resolvePath, dir)
+	owner, mount, seen := strings.Cut(n.shell.ask(showOwner, cmp.Or(target, dir)), " ")
+	if !seen {
+		n.note("the owner and the mount point of %s were not seen", dir)
+		return
+	}
+	if owner != n.member.User {
+		n.note("%s belongs to %s, but in a drill to %s", dir, owner, n.member.User)
+	}
+	if target != dir {
+		n.note("%s leads to %s by a link, but not in a drill", dir, target)
+	} else if mount == dir {
+		n.note("%s is a mount point, so a runbook cannot move or remove it; in a drill it can", dir)
+	}
+}

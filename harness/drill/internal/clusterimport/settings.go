@@ -1,0 +1,85 @@
+package clusterimport
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const settingsFile = "cluster.yaml"
+
+// settings has the keys of cluster.yaml that an import writes.
+type settings struct {
+	SSHUser   string            `yaml:"ssh-user"`
+	SSHPort   int               `yaml:"ssh-port,omitempty"`
+	Version   string            `yaml:"etcd-version,omitempty"`
+	Backup    string            `yaml:"backup,omitempty"`
+	Unit      string            `yaml:"unit,omitempty"`
+	Manifest  string            `yaml:"manifest,omitempty"`
+	Auth      string            `yaml:"auth,omitempty"`
+	Passwords map[string]string `yaml:"passwords,omitempty"`
+	Clients   []client          `yaml:"client-certificates,omitempty"`
+	Hosts     map[string]host   `yaml:"hosts"`
+}
+
+type host struct {
+	Address string   `yaml:"address,omitempty"`
+	Aliases []string `yaml:"aliases,omitempty,flow"`
+	Etcd    *bool    `yaml:"etcd,omitempty"`
+}
+
+// settingsOf returns cluster.yaml. members are the nodes with etcd.
+func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
+	etcd := common(members, "etcd's unit or Pod", func(n *node) supervised { return n.etcd })
+	s := settings{
+		SSHUser: common(nodes, "the ssh user", func(n *node) string { return n.user }),
+		SSHPort: common(nodes, "the ssh port", func(n *node) int { return n.port }),
+		Version: common(members, "the version of etcd", func(n *node) string { return n.version }),
+		Backup:  backup, Unit: etcd.unit, Manifest: etcd.manifest, Clients: clients(members), Hosts: map[string]host{},
+	}
+	if s.Auth = common(members, "the authentication", func(n *node) string { return n.auth }); s.Auth != "" {
+		s.Passwords = passwords(nodes)
+	}
+	for _, n := range nodes {
+		s.Hosts[n.hostname] = n.entry(nodes)
+	}
+	text := bytes.NewBufferString("# `firedrill cluster import` wrote this file. It has the facts that the nodes' files do not tell.\n")
+	encoder := yaml.NewEncoder(text)
+	encoder.SetIndent(2)
+	err := encoder.Encode(s)
+	return text.Bytes(), err
+}
+
+// common returns the first value that a node has, and notes the nodes with another.
+func common[T comparable](nodes []*node, noun string, of func(*node) T) (first T) {
+	var unknown T
+	for _, n := range nodes {
+		if first = cmp.Or(first, of(n)); of(n) != first && of(n) != unknown {
+			n.note("%s is %v here, but %s has %v for all nodes", noun, of(n), settingsFile, first)
+		}
+	}
+	return first
+}
+
+// entry returns the node's entry in hosts. It lacks the names and the address that nodes share, as they do behind NAT.
+func (n *node) entry(nodes []*node) (h host) {
+	isShared := func(name string) bool {
+		return slices.ContainsFunc(nodes, func(other *node) bool {
+			return other != n && (name == other.hostname || name == other.address || slices.Contains(other.aliases, name))
+		})
+	}
+	if !n.hasEtcd() {
+		h.Etcd = new(false)
+	}
+	h.Aliases = slices.DeleteFunc(slices.Clone(n.aliases), isShared)
+	switch inURLs := n.member.Address; {
+	case n.address == "", isShared(n.address):
+	case !inURLs.IsValid():
+		h.Address = n.address
+	case inURLs.String() != n.address:
+		n.note("ssh has reached it at %s, but in a drill it has only etcd's address %s", n.address, inURLs)
+	}
+	return h
+}

@@ -1,0 +1,40 @@
+#!/bin/sh
+# This is ssh, and each program of a node, by the name of its link. A node is a directory below $NODES, and its
+# directory "says" has the answers of programs. Only root can read a path with "closed" in it.
+fakes=${0%/*} program=${0##*/} PATH=/usr/bin:/bin
+says() { cat "$root/says/$1" 2>/dev/null; }
+
+case $program in
+ssh)
+    echo "$*" >>"$NODES/logins"
+    shift $(($# - 2))
+    export root="$NODES/${1#*@}"
+    [ -d "$root" ] || { echo "ssh: Could not resolve hostname $1" >&2; exit 255; }
+    echo 'Welcome!'
+    cd "$NODES" && PATH=$fakes LC_ALL=C /bin/sh | tee -a "$NODES/sent"
+    ;;
+sudo)
+    ! says sudo >&2 || exit 1
+    echo 'sudo: unable to resolve host' >&2
+    shift
+    PATH=$fakes is_root=1 "$@"
+    ;;
+uname) says uname || echo "${root##*/}" ;;
+id) echo admin ;;
+hostname | printenv | pgrep) says "$program" ;;
+systemctl) says "$1" ;;
+curl)
+    shift $(($# - 1))
+    says "${1##*/}"
+    ;;
+*)
+    for arg; do
+        shift
+        case $arg in /*closed*) [ -n "${is_root-}" ] || { echo "$program: $arg: Permission denied" >&2; exit 1; } ;; esac
+        case $arg in /*) arg=$root$arg ;; esac
+        set -- "$@" "$arg"
+    done
+    [ "$program" = realpath ] || [ "$program" = find ] || exec "$program" "$@"
+    paths=$("$program" "$@") && printf '%s\n' "$paths" | sed "s|^$root||"
+    ;;
+esac
