@@ -171,7 +171,7 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 	switch inner, n := e.level > t.last.level, len(t.recent); {
 	case afterFailure && inHandler || t.exiting:
 		t.exiting = true
-	case inner && (t.inTrap || e.place == t.last.place):
+	case inner && (t.inTrap || t.last.hasArgument(e)):
 	case e.piped && n > 0:
 		t.last.text += " | " + e.text
 		t.recent[n-1].event = t.last
@@ -182,6 +182,14 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 		t.last, t.recent, t.inTrap = e, t.recent.with(e), false
 	}
 }
+
+// hasArgument reports whether a command in a subshell computes an argument of e. The commands of a function do not if e calls
+// it or only assigns its output, because e then fails by them.
+func (e event) hasArgument(inner event) bool {
+	return inner.place == e.place || !e.function && command.Runs(e.text) && substitution.MatchString(e.text) && isWithin(inner.place, e.place)
+}
+
+var substitution = regexp.MustCompile("[$<]\\(|`")
 
 // command begins a step. It returns false if the drill refuses it.
 func (t *trace) command(e event) bool {

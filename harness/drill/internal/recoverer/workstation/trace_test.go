@@ -103,6 +103,22 @@ func TestAFailureNamesItsCommand(t *testing.T) {
 	}
 }
 
+func TestAFailureNamesTheCommandAroundAFunction(t *testing.T) {
+	const head = "set -e\nid() { basename /a; }\nbroken() { ls /absent; }\n"
+	for line, want := range map[string]string{
+		`test "$(id)" = b`:             `test "$(id)" = b`,
+		`f() { ls "$(id)" $(id); }; f`: `ls "$(id)" $(id)`,
+		`x=$(broken)`:                  "ls /absent",
+		`broken "$(id)"`:               "ls /absent",
+	} {
+		for _, interpreter := range []string{"bash", "sh"} {
+			if _, tr := runScript(t, interpreter, head+line+"\ntrue\n"); tr.last.text != want {
+				t.Errorf("%s in %s: it names %+v, want %s", line, interpreter, tr.last, want)
+			}
+		}
+	}
+}
+
 func TestAFailureNamesNoBackgroundJob(t *testing.T) {
 	if _, tr := runScript(t, "bash", "mkfifo fifo$$\n(cat fifo$$; true) &\nsh -c 'echo >fifo$PPID; sleep 0.2; exit 1'\n"); tr.last.place != "s.sh:3" {
 		t.Errorf("it names %+v", tr.last)
