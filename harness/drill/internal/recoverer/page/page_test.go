@@ -114,6 +114,8 @@ func TestBadPagesAreRefusedWithTheirLine(t *testing.T) {
 		{page: "<!-- firedrill: line=1 -->\n" + bash("a"), want: "p.md:1: unknown mark"},
 		{page: "<!-- firedrill: inline -->\n" + bash("a"), want: "p.md:1: the mark is not followed by inline code"},
 		{page: bash("a\nssh ops@$NODE"), want: "p.md:3: ssh logs in to '$NODE', but the cluster has no such host"},
+		{page: bash("ssh a\nssh m1\nssh root@a\nssh b"), want: "no such host; p.md:5: ssh logs in to b"},
+		{page: bash("ssh a\nssh a\nssh b"), want: "add --set a=HOST --set b=HOST"},
 		{page: bash("sudo -i; a"), want: "p.md:2: the line opens a shell"},
 		{page: bash("m1# exit"), want: "no commands to run"},
 		{page: bash("ssh m1 && sudo -i"), want: "p.md:2: the line opens a shell"},

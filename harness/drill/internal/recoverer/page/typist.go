@@ -32,6 +32,7 @@ type typist struct {
 	sudo        map[string]bool   // sudo, and the page's functions that call it
 	variables   map[string]string // the last value of each, for `ssh $HOST`
 	prompts     map[string]string // where each name that the cluster lacks was first seen in a prompt
+	unknown     []Excerpt         // the first login to each host that the cluster lacks
 }
 
 // session is a login.
@@ -59,7 +60,20 @@ func typeAll(name string, blocks [][]line, o Options) ([]Step, error) {
 			return nil, err
 		}
 	}
-	return t.steps, nil
+	return t.steps, t.checkHosts()
+}
+
+// checkHosts refuses the logins to hosts that the cluster lacks.
+func (t *typist) checkHosts() error {
+	if len(t.unknown) == 0 {
+		return nil
+	}
+	var problems, flags []string
+	for _, host := range t.unknown {
+		problems = append(problems, fmt.Sprintf("%s:%d: ssh logs in to %s, but the cluster has no such host", t.name, host.Line, words.Quote(host.Text)))
+		flags = append(flags, "--set "+words.Quote(host.Text)+"=HOST")
+	}
+	return hint.Add(errors.New(strings.Join(problems, "; ")), "add %s", strings.Join(flags, " "))
 }
 
 var (
@@ -202,8 +216,8 @@ func (t *typist) logIn(e entry, l command.Login, from Shell) (*Login, error) {
 	to := Shell{On: from.On, Login: t.logins, User: cmp.Or(l.User, from.User)}
 	if l.Host != "" {
 		to.On, to.User = t.expand(l.Host), cmp.Or(t.expand(l.User), t.options.SSHUser)
-		if t.options.Host(to.On) == "" {
-			return nil, hint.Add(fmt.Errorf("ssh logs in to %s, but the cluster has no such host", words.Quote(l.Host)), "add --set %s=HOST", words.Quote(l.Host))
+		if t.options.Host(to.On) == "" && !slices.ContainsFunc(t.unknown, func(host Excerpt) bool { return host.Text == l.Host }) {
+			t.unknown = append(t.unknown, Excerpt{Line: e.first.number, Text: l.Host})
 		}
 	}
 	t.open = append(t.open, session{shell: to, block: t.block, from: e.first.mark.on})
