@@ -15,7 +15,7 @@ var _ = Describe("pages on real hosts", func() {
 	}.declare()
 	realDrill{
 		name: "state of the shells", scenario: disaster, cluster: "systemd", runbook: "../../../scenarios/testdata/shells.md",
-		flags: "--members 1 --on m1 --input one --input two", catches: completed, says: "shells.md:35, called from shells.md:37",
+		flags: "--members 1 --on m1 --input one --input two", catches: completed, says: "shells.md:50, called from shells.md:52",
 	}.declare()
 
 	asTyped := realDrill{name: "logins, looks and a test of health", scenario: disaster, cluster: "systemd", runbook: "as-typed.md", flags: "--members 1"}

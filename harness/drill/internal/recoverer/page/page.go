@@ -58,6 +58,7 @@ type Part struct {
 	Text      string
 	Rule      Rule
 	AsSSHUser bool   // although the shell is root's
+	StartsJob bool   // by &
 	Defines   bool   // it only defines a function
 	Login     *Login // the shell that it opens
 

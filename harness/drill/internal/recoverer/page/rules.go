@@ -56,7 +56,7 @@ func ruleOf(purpose command.Purpose, afterChange, guards bool) Rule {
 
 // merge joins the neighbours that must pass, and that the same user types.
 func merge(parts []Part) (merged []Part) {
-	isPlain := func(p Part) bool { return p.Rule == MustPass && p.Login == nil && !p.Defines }
+	isPlain := func(p Part) bool { return p.Rule == MustPass && p.Login == nil && !p.Defines && !p.StartsJob }
 	for len(parts) > 0 {
 		n := 1
 		for n < len(parts) && isPlain(parts[0]) && isPlain(parts[n]) && parts[n].AsSSHUser == parts[0].AsSSHUser {

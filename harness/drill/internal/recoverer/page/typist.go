@@ -179,7 +179,8 @@ func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
 		part.Login, err = t.logIn(e, login, shell)
 		return part, err
 	}
-	mayBeUser := shell.Login == 0 && shell.On != Workstation && !t.isRoot && !e.first.prompt.root && t.options.SSHUser != "root" && !e.startsJob()
+	mayBeUser := shell.Login == 0 && shell.On != Workstation && !t.isRoot && !e.first.prompt.root && t.options.SSHUser != "root"
+	part.StartsJob = e.startsJob()
 	part.AsSSHUser = mayBeUser && e.first.prompt.user && part.purpose >= command.Preparation
 	for _, stmt := range e.stmts {
 		t.noteVariables(e.text, stmt)

@@ -50,7 +50,7 @@ func TestLinesGoToTheirShell(t *testing.T) {
 			want: "@each: sudo -i · root@each: a · @: b · root@each: sudo c",
 		},
 		"exit without a login": {page: bash("m1# exit") + bash("a\nexit"), want: "@: a · @: exit"},
-		"a job":                {page: bash("sudo a &\nwait"), o: Options{On: "m1"}, want: "@m1: sudo a & · @m1: wait"},
+		"a job":                {page: bash("sudo a &\nwait"), o: Options{On: "m1"}, want: "(ops)@m1: sudo a & · @m1: wait"},
 		"a user's prompt":      {page: bash("ops@m1:~$ rm a"), want: "(ops)@m1: rm a"},
 		"a variable":           {page: bash("export A=\"/a b\" # ours\nls $A"), o: Options{Set: map[string]string{"A": "c"}}, want: "@: export A=c # ours · @: ls $A"},
 		"a here-document":      {page: bash("a <<E\nssh m1\nexit\nE\nb"), want: "@: a <<E · @: ssh m1 · @: exit · @: E · @: b"},

@@ -84,6 +84,9 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 	user := "-"
 	if part.AsSSHUser {
 		user = p.sshUser
+		if part.StartsJob {
+			user += "&"
+		}
 	}
 	if part.Rule == page.MustPass || part.Login != nil {
 		p.setGaveUp(false)
