@@ -44,7 +44,7 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.run.Input, "input", nil, "give the runbook this `line` on its standard input, as the answer to a question; may be repeated")
 	f.StringVar(&r.run.On, "on", "", "run the runbook as root on this `host`, or on \"each\" host at once (default: on the workstation)")
 	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME> of a page, or any other text, given as `NAME=VALUE`; may be repeated")
-	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`; may be repeated")
+	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`, or in lines N-M; may be repeated")
 	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: the nearest with ansible.cfg, roles or an inventory, or else its own)")
 	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run the blocks of a page that have no language")
 }

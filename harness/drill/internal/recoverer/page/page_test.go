@@ -61,6 +61,7 @@ func TestPagesGiveStepsAndOmittedParts(t *testing.T) {
 		"commands of several lines": {page: "´´´console\n$ cat <<E\n$ x\nE\n$ for i in 1; do\n> a |\n> b\n> done\nit's out\n´´´",
 			want: []string{"2@ cat <<E\n$ x\nE\nfor i in 1; do\na |\nb\ndone\n\n", "9 lines without a prompt are output: it's out"}},
 		"a section by its title":  {page: sections, section: "2. restore etcd", want: inSection},
+		"a section by its lines":  {page: sections, section: "6-11", want: inSection},
 		"a section by its anchor": {page: sections, section: "#2-restore-etcd", want: inSection},
 	} {
 		got, err := parse(c.page, c.section, nil)

@@ -49,10 +49,14 @@ func bounds(name string, headings []heading, section string) (from, to int, err 
 			to = min(to, h.line)
 		}
 	}
-	if found.line == 0 {
-		return 0, 0, hint.Add(fmt.Errorf("%s has no section %q", name, section), "its headings: %s", cmp.Or(words.Few(titles, 20, len(titles)), "none"))
+	if found.line != 0 {
+		return found.line, to, nil
 	}
-	return found.line, to, nil
+	if _, err := fmt.Sscanf(section+"\n", "%d-%d\n", &from, &to); err == nil && from <= to {
+		return from, to + 1, nil
+	}
+	err = hint.Add(fmt.Errorf("%s has no section %q", name, section), "its headings: %s", cmp.Or(words.Few(titles, 20, len(titles)), "none"))
+	return 0, 0, hint.Add(err, "a part without a heading is named by its lines, as in --section 40-95")
 }
 
 // letters returns a title's letters and digits in lower case, so that the anchor of a heading names it too.
