@@ -41,7 +41,7 @@ func (p *Page) commandsOf(b block) []line {
 	case !slices.ContainsFunc(lines, line.isCommand):
 		p.omit(b.line, "no commands, only output or comments", b.text)
 	case output.Line != 0:
-		p.omit(output.Line, "lines without a prompt are output", output.Text)
+		p.omit(output.Line, output.Reason, output.Text)
 	}
 	for i := range lines {
 		l := &lines[i]

@@ -42,14 +42,13 @@ func promptOf(b block, lines []string) *regexp.Regexp {
 func cutPrompts(b block) (lines []line, output Excerpt) {
 	written := slices.Collect(strings.Lines(b.text))
 	pattern := promptOf(b, written)
+	if pattern == nil {
+		return cutOutput(b)
+	}
 	command := "" // the lines of a command that has not ended yet
 	for i, text := range written {
 		l := line{number: b.line + i, text: "\n"}
 		switch {
-		case pattern == nil:
-			l.text = text
-			lines = append(lines, l)
-			continue
 		case command != "" && text == ">\n":
 		case command != "":
 			l.text = strings.TrimPrefix(text, "> ")
@@ -59,7 +58,7 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 			l.prompt = prompt{host: strings.Join(match[1:], ""), root: strings.HasSuffix(strings.TrimSpace(match[0]), "#")}
 			l.prompt.user = strings.Contains(match[0], "@") && !strings.Contains(match[0], "root@")
 		case output.Line == 0 && strings.TrimSpace(text) != "":
-			output = Excerpt{Line: l.number, Text: text}
+			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are output"}
 		}
 		if command += l.text; !continues(command) {
 			command = ""
@@ -67,19 +66,6 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 		lines = append(lines, l)
 	}
 	return lines, output
-}
-
-// commandStart matches the name of a program, or an assignment.
-var commandStart = regexp.MustCompile(`^\s*(?:[a-z./~$][\w./~${}-]*(?:\s|\(\))|[A-Za-z_]\w*=|\[\[? )`)
-
-// looksLikeOutput reports whether a block begins like a table, a log or a file, and not like a command.
-func looksLikeOutput(text string) bool {
-	for line := range strings.Lines(text) {
-		if isCommand(line) {
-			return !userPrompt.MatchString(line) && !commandStart.MatchString(line)
-		}
-	}
-	return false
 }
 
 // continues reports whether a shell would ask for another line.

@@ -80,7 +80,13 @@ func TestLinesGoToTheirShell(t *testing.T) {
 			o:    Options{Set: map[string]string{"DIR": "/b", "YYYYMMDD": "$IP", "IP": "i", "10.0.0.1": "m1", "节点": "m3"}},
 			want: "@: a /b/$IP i i $IPS m1 10.0.0.12 m3",
 		},
-		"a syntax error": {page: bash("ssh m1\na (\nb"), want: "@: ssh m1 · ops@m1: a ( · ops@m1: b"},
+		"pasted output": {
+			page: bash("a\n+-----+\n| ID |\n+-----+\nb\n\n1f2e3d4c5b6a7988, started, m1\nc\nNAME   READY   AGE\nm1   <none>   3d\nrm  -r  d") +
+				bash("Member 1f2e added to cluster 3d4c\n\nETCD_NAME=\"m3\""),
+			want: "@: a · @: b · @: c · @: rm  -r  d",
+		},
+		"text like output": {page: bash("a <<E\nError: b\nE\nc \\\nOK"), want: "@: a <<E · @: Error: b · @: E · @: c \\ · @: OK"},
+		"a syntax error":   {page: bash("ssh m1\na (\nb"), want: "@: ssh m1 · ops@m1: a ( · ops@m1: b"},
 	} {
 		p, err := parseWith(c.page, c.o)
 		if got := strings.Join(typed(p), " · "); err != nil || got != c.want {

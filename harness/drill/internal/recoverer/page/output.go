@@ -1,0 +1,49 @@
+package page
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	// commandStart matches the name of a program, or an assignment.
+	commandStart = regexp.MustCompile(`^\s*(?:[a-z./~$][\w./~${}-]*(?:\s|\(\))|[A-Za-z_]\w*=|\[\[? )`)
+	// knownOutput matches the lines of etcdctl, kubectl and logs that cannot be commands.
+	knownOutput = regexp.MustCompile(`^\s*(?:\+-{3}|\{"level":|\d{4}-\d\d-\d\d[ T]\d|[\da-f]{7,16}, |\S+:\d+(?:, | is (?:un)?healthy)|` +
+		`Member +[\da-f]+ |Snapshot saved |Finished defragmenting |(?:Error|Deprecated): |[A-Z]+ {2,}[A-Z]+\b|OK\s*$)`)
+	// furtherOutput matches the lines that may follow those: the rows of tables, and the settings after `member add`.
+	furtherOutput = regexp.MustCompile(`^\s*(?:\||\S+ {2,}\S+ {2,}\S|ETCD_\w+="[^"]*"\s*$)`)
+)
+
+// looksLikeOutput reports whether a block begins like a table, a log or a file, and not like a command.
+func looksLikeOutput(text string) bool {
+	for line := range strings.Lines(text) {
+		if isCommand(line) {
+			return !userPrompt.MatchString(line) && !commandStart.MatchString(line)
+		}
+	}
+	return false
+}
+
+// cutOutput returns the lines of a block that has no prompts, without the output that was pasted into it, and the first line of that.
+func cutOutput(b block) (lines []line, first Excerpt) {
+	var commands strings.Builder // since the last output
+	inOutput := false
+	for text := range strings.Lines(b.text) {
+		l := line{number: b.line + len(lines), text: text}
+		if l.isCommand() {
+			goesOn := inOutput && furtherOutput.MatchString(text) && !usualCommand.MatchString(text)
+			inOutput = goesOn || knownOutput.MatchString(text) && !continues(commands.String())
+		}
+		if inOutput && l.isCommand() {
+			if first.Line == 0 {
+				first = Excerpt{Line: l.number, Text: text, Reason: "output, and no command"}
+			}
+			l.text = "\n"
+			commands.Reset()
+		}
+		commands.WriteString(l.text)
+		lines = append(lines, l)
+	}
+	return lines, first
+}
