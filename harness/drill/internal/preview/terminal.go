@@ -3,6 +3,7 @@ package preview
 import (
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -15,7 +16,7 @@ func (r *review) checkTerminal() {
 	isPage := r.runbook.Kind == workstation.Page
 	if isPage {
 		terminal.Hint = "<!-- firedrill: line=N run: sed -i … --> before a block replaces its line N"
-		endless.Hint = "<!-- firedrill: line=N skip --> before a block leaves out its line N"
+		endless.Hint = "the drill leaves out a line that only watches; <!-- firedrill: line=N skip --> leaves out any other"
 	}
 	for _, c := range r.found.Calls {
 		switch name := needsTerminal(c.Program(), c.Argv[1:]); {
@@ -25,7 +26,7 @@ func (r *review) checkTerminal() {
 		case name != "":
 			r.warn(terminal, "`"+name+"`", c.Place(c.Program()))
 		}
-		if name := neverEnds(c.Program(), c.Argv[1:]); name != "" && !c.Bounded {
+		if name := command.NeverEnds(c.Program(), c.Argv[1:]); name != "" && !c.Bounded {
 			r.warn(endless, "`"+name+"`", c.Place(c.Program()))
 		}
 	}
@@ -47,33 +48,6 @@ func needsTerminal(program string, args []string) string {
 	case "systemctl", "kubectl":
 		if slices.Contains(args, "edit") {
 			return program + " edit"
-		}
-	}
-	return ""
-}
-
-// neverEnds returns the short form of a command that runs until it is interrupted, or "".
-func neverEnds(program string, args []string) string {
-	follows := shellscan.HasShort(args, 'f') || slices.Contains(args, "--follow")
-	switch program {
-	case "journalctl":
-		if follows {
-			return "journalctl -f"
-		}
-	case "tail":
-		if (follows || shellscan.HasShort(args, 'F')) && shellscan.Values(args, "--pid") == nil {
-			return "tail -f"
-		}
-	case "crictl", "docker", "kubectl":
-		if follows && slices.Contains(args, "logs") {
-			return program + " logs -f"
-		}
-		if slices.Contains(args, "get") && (slices.Contains(args, "-w") || slices.Contains(args, "--watch")) && !slices.Contains(args, "exec") {
-			return program + " get --watch"
-		}
-	case "ping":
-		if !shellscan.HasShort(args, 'c') && !shellscan.HasShort(args, 'w') {
-			return program
 		}
 	}
 	return ""

@@ -119,12 +119,23 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 		return Page{}, p.noCommands(name)
 	}
 	applyRules(p.Steps)
+	p.omitWatchers()
 	slices.SortStableFunc(p.Omitted, func(a, b Excerpt) int { return a.Line - b.Line })
 	return p, nil
 }
 
 func (p *Page) omit(line int, reason, text string) {
 	p.Omitted = append(p.Omitted, Excerpt{Line: line, Reason: reason, Text: words.FirstLine(strings.TrimSpace(text))})
+}
+
+func (p *Page) omitWatchers() {
+	for _, step := range p.Steps {
+		for _, part := range step.Parts {
+			if part.Rule == LeftOut {
+				p.omit(part.Command().Line, "it only watches until Ctrl-C", part.Command().Text)
+			}
+		}
+	}
 }
 
 // choose returns the blocks that have commands, also those that a mark skips.

@@ -18,6 +18,7 @@ const (
 	MayFail      Rule = "may fail"
 	Repeated     Rule = "is repeated, and may fail"
 	RepeatedTest Rule = "is repeated, and must pass"
+	LeftOut      Rule = "is left out, because it only watches until Ctrl-C"
 )
 
 // RepeatTimeout is how long a part is repeated.

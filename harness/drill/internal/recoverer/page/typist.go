@@ -116,7 +116,7 @@ func (s *Step) add(part Part, e entry) {
 	if own := slices.DeleteFunc(slices.Clone(e.lines), func(l line) bool { return !l.standsIn || !l.isCommand() }); len(own) > 0 {
 		s.StandIns = append(s.StandIns, Excerpt{Line: own[0].number, Text: strings.TrimSpace(textOf(own))})
 	}
-	if !processState.MatchString(e.first.text) || len(s.Parts) == 0 {
+	if !processState.MatchString(e.first.text) || len(s.Parts) == 0 || s.Parts[len(s.Parts)-1].Rule == LeftOut {
 		s.Parts = append(s.Parts, part)
 		return
 	}
@@ -171,6 +171,9 @@ func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
 		return part, hint.Add(fmt.Errorf("a mark names line %d, which is inside this command", inner), "let the mark begin at the command's first line")
 	}
 	part = Part{Line: e.lines[0].number, Text: e.text, Rule: e.first.mark.rule, purpose: command.PurposeOf(e.text)}
+	if command.OnlyWatches(e.text) {
+		part.Rule = LeftOut
+	}
 	if t.errexit[shell] {
 		part.Rule = cmp.Or(part.Rule, MustPass)
 	}

@@ -98,13 +98,15 @@ func TestLinesGoToTheirShell(t *testing.T) {
 func TestRulesDependOnTheChangesAroundALine(t *testing.T) {
 	const health = "etcdctl endpoint health\n"
 	for source, want := range map[string][]Rule{
-		bash(health + "rm a"):                                            {RepeatedTest, MustPass},
-		bash("mkdir a\n"+health) + bash("rm b"):                          {MustPass, MayFail, MustPass},
-		bash(health) + bash("rm a\n"+health) + bash("rm b\n"+health):     {MayFail, MustPass, RepeatedTest, MustPass, Repeated},
-		bash("test -f a\nrm a\nps | grep etcd\nkubectl get nodes\nrm b"): {MustPass, MayFail, Repeated, MustPass},
-		bash("set -eu") + bash("ls\nset +e\nls"):                         {MustPass, MustPass, MayFail},
-		marked("line=2 may-fail") + bash("rm a\nrm b\nrm c"):             {MustPass, MayFail, MustPass},
-		marked("must-pass") + bash("ls a"):                               {MustPass},
+		bash(health + "rm a"):                                             {RepeatedTest, MustPass},
+		bash("mkdir a\n"+health) + bash("rm b"):                           {MustPass, MayFail, MustPass},
+		bash(health) + bash("rm a\n"+health) + bash("rm b\n"+health):      {MayFail, MustPass, RepeatedTest, MustPass, Repeated},
+		bash("test -f a\nrm a\nps | grep etcd\nkubectl get nodes\nrm b"):  {MustPass, MayFail, Repeated, MustPass},
+		bash("set -eu") + bash("ls\nset +e\nls"):                          {MustPass, MustPass, MayFail},
+		marked("line=2 may-fail") + bash("rm a\nrm b\nrm c"):              {MustPass, MayFail, MustPass},
+		bash("sudo journalctl -fu etcd | grep a\nssh m1 tail -f a"):       {LeftOut, LeftOut},
+		bash("timeout 5 tail -f a\ntail -f a | grep -m1 b\nrm a; ping b"): {MayFail, MayFail, MustPass},
+		marked("must-pass") + bash("ls a"):                                {MustPass},
 	} {
 		p, err := parseWith(source, Options{})
 		var got []Rule

@@ -81,6 +81,9 @@ func (p *pageRun) runStep(ctx context.Context, s *shell, index int) bool {
 const repeatInterval = time.Second
 
 func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file string) {
+	if part.Rule == page.LeftOut {
+		return
+	}
 	user := "-"
 	if part.AsSSHUser {
 		user = p.sshUser
