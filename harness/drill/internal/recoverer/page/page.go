@@ -37,10 +37,11 @@ type Page struct {
 
 // Step is the lines of a block that one shell gets in a row.
 type Step struct {
-	Line  int    // of the first line of Text
-	Text  string // has one line for each line of the page, and ends in a newline
-	Shell Shell
-	Parts []Part // Text, divided
+	Line   int    // of the first line of Text
+	Text   string // has one line for each line of the page, and ends in a newline
+	Shell  Shell
+	Parts  []Part // Text, divided
+	AtHome bool   // its first prompt shows the directory ~
 
 	StandIns []Excerpt // the commands in it that come from `run:` marks
 }

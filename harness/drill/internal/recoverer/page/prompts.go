@@ -19,6 +19,7 @@ var (
 type prompt struct {
 	host string
 	root bool
+	home bool // it shows the directory ~
 	user bool // it names another user than root
 }
 
@@ -56,6 +57,7 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 			match := pattern.FindStringSubmatch(text)
 			l.text = text[len(match[0]):]
 			l.prompt = prompt{host: strings.Join(match[1:], ""), root: strings.HasSuffix(strings.TrimSpace(match[0]), "#")}
+			l.prompt.home = strings.HasSuffix(strings.TrimRight(match[0], "]$# "), "~")
 			l.prompt.user = strings.Contains(match[0], "@") && !strings.Contains(match[0], "root@")
 		case output.Line == 0 && strings.TrimSpace(text) != "":
 			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are output"}

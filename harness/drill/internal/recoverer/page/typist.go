@@ -102,7 +102,7 @@ func (t *typist) typeBlock(lines []line) error {
 			return fmt.Errorf("%s:%d: %w", t.name, e.first.number, err)
 		}
 		if !joins || t.steps[len(t.steps)-1].Shell != shell {
-			t.steps = append(t.steps, Step{Line: part.Line, Shell: shell})
+			t.steps = append(t.steps, Step{Line: part.Line, Shell: shell, AtHome: e.first.prompt.home})
 		}
 		t.steps[len(t.steps)-1].add(part, e)
 		joins = true

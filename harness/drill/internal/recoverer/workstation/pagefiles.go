@@ -72,3 +72,14 @@ func (rb Runbook) typesAsSSHUser(host string) bool {
 	}
 	return false
 }
+
+// beginsAtHome reports whether a machine's first shell begins in the home directory, as its prompt shows. It does not if the
+// page needs the files of its project.
+func (rb Runbook) beginsAtHome(host string) bool {
+	for i, step := range rb.Page.Steps {
+		if step.Shell.Login == 0 && slices.Contains(rb.blocks[i], host) {
+			return step.AtHome && rb.neighbour() == ""
+		}
+	}
+	return false
+}
