@@ -47,6 +47,7 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`, or in lines N-M; may be repeated")
 	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: the nearest with ansible.cfg, roles or an inventory, or else its own)")
 	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run the blocks of a page that have no language")
+	f.BoolVar(&r.run.FollowText, "follow-text", false, "run a page's lines on the hosts that its comments and sentences name")
 }
 
 // assignment matches a value of --set. In its name, \= stands for an equals sign.
@@ -60,6 +61,7 @@ func (r *ownRunbook) options(cluster string) (drill.RunbookOptions, error) {
 	}
 	given := map[string]bool{
 		"--arg": o.Args != nil, "--input": o.Input != nil, "--on": o.On != "", "--set": r.set != nil, "--section": o.Section != "", "--bare-blocks": o.BareBlocks,
+		"--follow-text":  o.FollowText,
 		"--project-root": o.Root != "",
 	}
 	for _, flag := range slices.Sorted(maps.Keys(given)) {

@@ -36,6 +36,7 @@ type block struct {
 	marks    marks
 	inline   bool
 	prose    bool
+	leadIn   []Excerpt // see reader.leadIn
 }
 
 // isConsole reports whether a block's language says that it has prompts and output.
@@ -96,9 +97,9 @@ func (r *reader) visit(node ast.Node) error {
 		}
 		return r.dangling()
 	case *ast.FencedCodeBlock:
-		return r.code(n.Lines(), strings.ToLower(language.FindStringSubmatch(string(n.Language(r.source)))[1]))
+		return r.code(n, strings.ToLower(language.FindStringSubmatch(string(n.Language(r.source)))[1]))
 	case *ast.CodeBlock:
-		return r.code(n.Lines(), "")
+		return r.code(n, "")
 	case *ast.CodeSpan:
 		return r.inlineCode(n)
 	case *ast.Text:
@@ -130,13 +131,34 @@ func (r *reader) lineAt(offset int) int {
 	return 1 + before
 }
 
-func (r *reader) code(lines *text.Segments, language string) error {
+func (r *reader) code(node ast.Node, language string) error {
 	if r.next.whole.inline {
 		return r.dangling()
 	}
-	b := block{language: language}
-	b.line, b.text = r.text(lines)
+	b := block{language: language, leadIn: r.leadIn(node)}
+	b.line, b.text = r.text(node.Lines())
 	return r.addMarked(b)
+}
+
+// maxLeadIn is how many nodes before a block are read for its lead-in.
+const maxLeadIn = 60
+
+// leadIn returns the paragraphs before a block in its list items and its section, and the headings above it. The nearest is first.
+func (r *reader) leadIn(node ast.Node) (texts []Excerpt) {
+	level := 0 // of the last heading among them
+	for range maxLeadIn {
+		if node = cmp.Or(node.PreviousSibling(), node.Parent()); node == nil {
+			break
+		}
+		if h, ok := node.(*ast.Heading); ok && (level == 0 || h.Level < level) {
+			level = h.Level
+		} else if level != 0 || node.Kind() != ast.KindParagraph && node.Kind() != ast.KindTextBlock {
+			continue
+		}
+		line, content := r.text(node.Lines())
+		texts = append(texts, Excerpt{Line: line, Text: content})
+	}
+	return texts
 }
 
 // inlineCode keeps code without a mark too, for the proposals.

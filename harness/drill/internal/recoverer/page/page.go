@@ -22,9 +22,11 @@ type Options struct {
 	Sections   []string // none: the whole page
 	Set        map[string]string
 	BareBlocks bool
+	FollowText bool
 	On         string
 
 	SSHUser string
+	OneHost bool
 	Host    func(name string) string // returns one name for all names of a host, or "" if the cluster has no such host
 }
 
@@ -97,6 +99,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	blocks = p.choose(blocks, o.BareBlocks)
 	values := newValues(name, o.Set, blocks)
 	var typed [][]line
+	var directions []direction
 	for _, b := range blocks {
 		b.text = values.replaceText(b.text)
 		for i, m := range b.marks.ofLines {
@@ -104,7 +107,14 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 		}
 		lines := p.commandsOf(b)
 		values.fill(lines)
-		p.proposeForLines(b, lines, o)
+		for _, d := range directionsOf(b, lines, values.hostNames(o.Host)) {
+			if o.FollowText {
+				d.follow()
+			} else {
+				directions = append(directions, d)
+			}
+		}
+		p.proposeForLines(lines, o)
 		typed = append(typed, lines)
 	}
 	if !slices.ContainsFunc(slices.Concat(typed...), line.isCommand) {
@@ -121,6 +131,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	}
 	applyRules(p.Steps)
 	p.omitWatchers()
+	p.proposeDirections(directions, o)
 	slices.SortStableFunc(p.Omitted, func(a, b Excerpt) int { return a.Line - b.Line })
 	return p, nil
 }

@@ -148,3 +148,17 @@ func needsValue(line string, at int) bool {
 	redirects := strings.HasSuffix(before, "<") || strings.HasSuffix(before, " ") && redirections.MatchString(line[at:])
 	return !commented.MatchString(before) && !redirects && !strings.HasSuffix(before, "(?") && !strings.HasSuffix(before, "(?P")
 }
+
+// hostNames returns a function that gives the host that a word of the page stands for, or "".
+func (v *values) hostNames(host func(string) string) func(word string) string {
+	return func(word string) string {
+		if value := v.set[word]; host(value) != "" {
+			v.used[word] = true
+			return value
+		}
+		if host(word) != "" {
+			return word
+		}
+		return ""
+	}
+}

@@ -3,6 +3,7 @@ package page
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
@@ -19,8 +20,6 @@ type Proposal struct {
 var (
 	// usualCommand matches a call of a program that recoveries use.
 	usualCommand = regexp.MustCompile(`^(\w+=\S+ +)*(sudo|ssh|scp|systemctl|etcdctl|etcdutl|kubectl|kubeadm|crictl|mv|cp|rm|mkdir|chown|sed) +\S+ +\S`)
-	// placeComment matches "# On m1" and "# Run this on all nodes".
-	placeComment = regexp.MustCompile(`(?i)^\s*#+ *(?:\w+ +){0,2}on +(?:the +)?(?:(each|every|all)\b|([\w.-]*\w))`)
 	// template matches placeholders that a shell accepts.
 	template = regexp.MustCompile(`\{\{ *[A-Z][A-Z\d_]* *\}\}|YYYY-?MM-?DD(?:[-_T]?HH-?MM(?:-?SS)?)?`)
 )
@@ -42,9 +41,8 @@ func (p *Page) proposeBare(b block) {
 	}
 }
 
-func (p *Page) proposeForLines(b block, lines []line, o Options) {
-	var comments []int // the indexes of those that name a place
-	for i, l := range lines {
+func (p *Page) proposeForLines(lines []line, o Options) {
+	for _, l := range lines {
 		if comment, ok := strings.CutPrefix(l.text, "# "); ok && usualCommand.MatchString(comment) {
 			p.propose(l.number, "comments do not run:", l.text, `if "# " is a prompt, put <!-- firedrill: prompt=# --> before the block`)
 		}
@@ -59,31 +57,23 @@ func (p *Page) proposeForLines(b block, lines []line, o Options) {
 		if host := l.prompt.host; host != "" && o.Host(host) == "" && o.On == "" {
 			p.propose(l.number, "a prompt names an unknown host:", host, "if it is one, add --set NAME=HOST")
 		}
-		if placeIn(l.text, o) != "" {
-			comments = append(comments, i)
-		}
-	}
-	for n, first := range comments {
-		end := len(lines)
-		if n+1 < len(comments) {
-			end = comments[n+1]
-		}
-		if place := placeIn(lines[first].text, o); place != o.On && !strings.Contains(textOf(lines[first:end]), "ssh ") {
-			remedy := fmt.Sprintf("put <!-- firedrill: lines=%d-%d on=%s --> before the block", first+1, end, place)
-			p.propose(b.line+first, "a comment does not move its lines:", lines[first].text, remedy)
-		}
 	}
 }
 
-// placeIn returns the machines that a comment names, or "".
-func placeIn(comment string, o Options) string {
-	switch m := placeComment.FindStringSubmatch(comment); {
-	case m == nil:
-		return ""
-	case m[1] != "":
-		return Each
-	case o.Host(m[2]) != "":
-		return m[2]
+// proposeDirections proposes to follow the directions whose lines run elsewhere.
+func (p *Page) proposeDirections(directions []direction, o Options) {
+	for _, d := range directions {
+		first := d.lines[slices.IndexFunc(d.lines, line.isCommand)].number
+		elsewhere := slices.ContainsFunc(p.Steps, func(s Step) bool {
+			return s.Line <= first && first < s.Line+strings.Count(s.Text, "\n") && !o.isSame(s.Shell.On, d.place)
+		})
+		switch {
+		case !elsewhere:
+		case d.first == 0:
+			p.propose(d.words.Line, "a sentence does not move its blocks:", d.words.Text, "add --follow-text, or put <!-- firedrill: on=HOST --> before each")
+		default:
+			remedy := fmt.Sprintf("put <!-- firedrill: lines=%d-%d on=%s --> before the block, or add --follow-text", d.first, d.first+len(d.lines)-1, d.place)
+			p.propose(d.words.Line, "a comment does not move its lines:", d.words.Text, remedy)
+		}
 	}
-	return ""
 }

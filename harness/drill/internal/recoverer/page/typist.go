@@ -146,7 +146,7 @@ func (t *typist) shellOf(l line) (at int, shell Shell) {
 	at, shell = -1, Shell{On: cmp.Or(place, t.options.On, Workstation)}
 	for i, s := range t.open {
 		follows := s.from == l.mark.on && (place == "" || l.mark.on != "" && s.block == t.block)
-		if follows || t.isSame(s.shell.On, shell.On) {
+		if follows || t.options.isSame(s.shell.On, shell.On) {
 			at, shell = i, s.shell
 		}
 	}
@@ -156,8 +156,12 @@ func (t *typist) shellOf(l line) (at int, shell Shell) {
 	return at, shell
 }
 
-func (t *typist) isSame(a, b string) bool {
-	return cmp.Or(t.options.Host(a), a) == cmp.Or(t.options.Host(b), b)
+// isSame reports whether two values of Shell.On are the same machines.
+func (o Options) isSame(a, b string) bool {
+	if o.OneHost && a != Workstation && b != Workstation && (a == Each || b == Each) {
+		return true
+	}
+	return cmp.Or(o.Host(a), a) == cmp.Or(o.Host(b), b)
 }
 
 // maxEntries bounds the files that the machines get for a page.

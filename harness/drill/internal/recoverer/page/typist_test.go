@@ -134,9 +134,9 @@ func TestMarksAreProposed(t *testing.T) {
 		"3 add --bare-blocks",
 		"9 --set 'TEXT=VALUE' replaces any text",
 		`10 if "# " is a prompt, put <!-- firedrill: prompt=# --> before the block`,
-		"6 put <!-- firedrill: lines=1-2 on=m1 --> before the block",
-		"8 put <!-- firedrill: lines=3-5 on=each --> before the block",
 		"13 if it is one, add --set NAME=HOST",
+		"6 put <!-- firedrill: lines=1-2 on=m1 --> before the block, or add --follow-text",
+		"8 put <!-- firedrill: lines=3-5 on=each --> before the block, or add --follow-text",
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)

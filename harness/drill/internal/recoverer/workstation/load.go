@@ -27,6 +27,7 @@ type Options struct {
 
 	MoreSections []string
 	BareBlocks   bool
+	FollowText   bool
 	Root         string
 }
 
@@ -103,8 +104,8 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 		}
 	}
 	switch {
-	case len(o.Set) > 0 || o.Section != "" || o.BareBlocks:
-		return r, hint.Add(fmt.Errorf("--set, --section and --bare-blocks are for Markdown pages, and %s is a %s", r.name, r.Kind), "--arg gives it an argument")
+	case len(o.Set) > 0 || o.Section != "" || o.BareBlocks || o.FollowText:
+		return r, hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text are for Markdown pages, and %s is a %s", r.name, r.Kind), "--arg gives it an argument")
 	case r.Kind == Playbook && o.On != "":
 		return r, hint.Add(fmt.Errorf("--on is for scripts and pages, and %s is a playbook", r.name), "leave it out: a play names its own hosts")
 	}
@@ -119,7 +120,8 @@ func (r *Runbook) runsBy(names ...string) bool {
 
 func (r *Runbook) readPage(source []byte, c *layout.Cluster) (err error) {
 	o := page.Options{
-		Set: r.options.Set, BareBlocks: r.options.BareBlocks, On: r.options.On, SSHUser: c.SSHUser,
+		Set: r.options.Set, BareBlocks: r.options.BareBlocks, FollowText: r.options.FollowText, On: r.options.On,
+		SSHUser: c.SSHUser, OneHost: len(c.Members) == 1,
 		Sections: slices.DeleteFunc(append([]string{r.options.Section}, r.options.MoreSections...), func(s string) bool { return s == "" }),
 		Host:     func(name string) string { return hostNamed(c, strings.Fields(name)...) },
 	}

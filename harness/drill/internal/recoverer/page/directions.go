@@ -1,0 +1,112 @@
+package page
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// direction is a comment or a sentence that says where some lines of a block are typed.
+type direction struct {
+	words Excerpt
+	place string // see Shell.On; "": it names no host of the cluster
+	first int    // the comment's line in the block, counted from 1; 0: it is a sentence before the block
+	lines []line
+}
+
+// The parts of the patterns below.
+const (
+	hostName = `\w(?:[\w.-]*\w)?`
+	hostList = `(` + hostName + `(?:(?:,? and |, ?|/| & |、)` + hostName + `)*)`
+	machine  = `(?:node|host|server|machine|master|member|control[ -]?plane)s?\b`
+)
+
+var (
+	// namedPlaces match "on m1 and m2", "on a healthy node (m1)", "ssh to m1", "# m1:", and the Chinese for "on m1".
+	namedPlaces = []*regexp.Regexp{
+		regexp.MustCompile(`(?i)\b(?:on|(?:ssh|log ?in|log|connect) (?:in)?to) (?:the )?(?:` + machine + ` )?` + hostList),
+		regexp.MustCompile(`(?i)\b(?:on|from)(?: [\w-]+){1,5}(?: \(|,? \(?e\.g\.,? )` + hostList),
+		regexp.MustCompile(`^[-#= ]*` + hostList + `[-#=: ]*$`),
+		regexp.MustCompile(hostList + ` ?\p{Han}{0,2}(?:上|执行|操作)`),
+	}
+	// everyPlace matches "on all three etcd nodes", but not "on all other nodes".
+	everyPlace = regexp.MustCompile(`(?i)\bon (?:each|every|all)(?: of| the| your| three| five| \d| etcd| cluster)* ` + machine)
+	// somePlace matches "on the broken node".
+	somePlace = regexp.MustCompile(`(?i)\b(?:on|from)(?: [\w-]+){1,4} ` + machine)
+	ownPlace  = regexp.MustCompile(`(?i)\b(?:on|from) (?:your|the)(?: local| admin)? (?:workstation|laptop|bastion|jump ?host)\b`)
+	emphasis  = strings.NewReplacer("`", "", "*", "", "<", "", ">", "", "\n", " ")
+	listed    = regexp.MustCompile(hostName)
+	// travels matches the commands that reach hosts by themselves.
+	travels = regexp.MustCompile(`(?m)^[^#\n]*\b(?:ssh|pdsh|ansible|ansible-playbook) `)
+)
+
+// directionIn reads a comment or a paragraph. Its last words on a place count. host returns the host that a word names, or "".
+func directionIn(e Excerpt, host func(string) string) (d direction, ok bool) {
+	text, last := strings.TrimSpace(emphasis.Replace(e.Text)), -1
+	found := func(at []int, place string) {
+		if at[0] >= last {
+			last, d = at[0], direction{words: Excerpt{Line: e.Line, Text: text[at[0]:at[1]]}, place: place}
+		}
+	}
+	for _, kind := range []struct {
+		pattern *regexp.Regexp
+		place   string
+	}{{somePlace, ""}, {everyPlace, Each}, {ownPlace, Workstation}} {
+		for _, at := range kind.pattern.FindAllStringIndex(text, -1) {
+			found(at, kind.place)
+		}
+	}
+	for _, pattern := range namedPlaces {
+		for _, at := range pattern.FindAllStringSubmatchIndex(text, -1) {
+			if place := hostsIn(text[at[2]:at[3]], host); place != "" {
+				found(at, place)
+			}
+		}
+	}
+	return d, last >= 0
+}
+
+func hostsIn(list string, host func(string) string) string {
+	var hosts []string
+	for _, word := range listed.FindAllString(list, -1) {
+		if name := host(word); name != "" {
+			hosts = append(hosts, name)
+		}
+	}
+	return strings.Join(hosts, ",")
+}
+
+// directionsOf returns the directions for the lines of a block. A comment applies up to the next one that names a place, and the
+// block's lead-in up to the first.
+func directionsOf(b block, lines []line, host func(string) string) []direction {
+	all := make([]direction, 1)
+	for _, text := range b.leadIn {
+		if d, ok := directionIn(text, host); ok {
+			all[0] = d
+			break
+		}
+	}
+	from := 0
+	for i, text := range slices.Collect(strings.Lines(b.text)) {
+		if isCommand(text) || lines[i].isCommand() {
+			continue
+		}
+		if d, ok := directionIn(Excerpt{Line: b.line + i, Text: text}, host); ok && !continues(textOf(lines[from:i])) {
+			d.first, d.words.Text = i+1, text
+			all[len(all)-1].lines = lines[from:i]
+			all, from = append(all, d), i
+		}
+	}
+	all[len(all)-1].lines = lines[from:]
+	hasPlace := func(l line) bool { return l.mark.on != "" || host(l.prompt.host) != "" }
+	return slices.DeleteFunc(all, func(d direction) bool {
+		return d.place == "" || !slices.ContainsFunc(d.lines, line.isCommand) || slices.ContainsFunc(d.lines, hasPlace) || travels.MatchString(textOf(d.lines))
+	})
+}
+
+// follow moves the lines, as a mark would.
+func (d direction) follow() {
+	for i := range d.lines {
+		d.lines[i].mark.on = d.place
+	}
+}
