@@ -9,14 +9,19 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // posixTracer is trace.bash for sh, which has no DEBUG trap and no descriptors above 9. Its arguments are the last status, the
 // place, the command and the flags. It returns that status, so the script finds $? as it was.
 const posixTracer = `__firedrill() { [ ! /dev/stdin -ef ` + ownDir + `/input ] || set -- "$1" "$2" "$3" "i$4"; ` +
-	`command printf '\036firedrill\037command\037%s\037100\037%s\037%s\037%s\n' "$1" "$2" "$4" "$3" >/dev/fd/251 && ` +
+	`set -- "$1" "$2${__firedrill_caller-}" "$3" "$4"; ` +
+	`command printf '\036firedrill\037command\037%s\037%s\037%s\037%s\037%s\n' "$1" "${__firedrill_level-100}" "$2" "$4" "$3" >/dev/fd/251 && ` +
 	`{ [ -n "${FIREDRILL_BASTION-}" ] || command read -r __firedrill </dev/fd/250; }; export FIREDRILL_AT="$2"; return "$1"; }; `
+
+// posixArgument begins a substitution among a command's arguments. It takes the last status, and that command's place.
+const posixArgument = `__firedrill_argument() { __firedrill_level=101 __firedrill_caller="` + newline + `$2${__firedrill_caller-}"; return "$1"; }; `
 
 // tracedFile has the result of tracedPOSIX.
 const tracedFile = ownDir + "/traced.sh"
@@ -63,11 +68,31 @@ func tracedPOSIX(name string, source []byte) string {
 		return true
 	})
 	observePOSIX(file, calls)
-	traced, done := []string{posixTracer, posixObserver}, uint(0)
+	for at, line := range functionsInArguments(file, functions) {
+		calls[at] = fmt.Sprintf(`{ __firedrill_argument $? %s && :; } 2>/dev/null && :; `, singleQuoted(fmt.Sprint(name, ":", line))) + calls[at]
+	}
+	traced, done := []string{posixTracer, posixArgument, posixObserver}, uint(0)
 	for _, at := range slices.Sorted(maps.Keys(calls)) {
 		traced, done = append(traced, string(source[done:at]), calls[at]), at
 	}
 	return strings.Join(append(traced, string(source[done:])), "")
+}
+
+// functionsInArguments returns the offset of each substitution that calls a function for a command's argument, with that command's line.
+func functionsInArguments(file *syntax.File, functions map[string]bool) map[uint]uint {
+	lines := map[uint]uint{}
+	for node := range syntax.Preorder(file) {
+		call, ok := node.(*syntax.CallExpr)
+		if !ok || len(call.Args) == 0 {
+			continue
+		}
+		for part := range syntax.Preorder(call) {
+			if s, ok := part.(*syntax.CmdSubst); ok && len(s.Stmts) > 0 && command.Calls(s.Stmts[0], functions) {
+				lines[s.Stmts[0].Pos().Offset()] = call.Pos().Line()
+			}
+		}
+	}
+	return lines
 }
 
 // trapHandlers returns the first words of a script's traps.

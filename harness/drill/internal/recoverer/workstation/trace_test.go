@@ -57,6 +57,7 @@ func TestTracingChangesNothingThatAScriptSees(t *testing.T) {
 	for _, script := range []string{
 		"set -u\nX=1 env >/dev/null; ! ls -d / >&2; 2>&1 ls -d /; echo `basename /a` $(ls -d / # x\n)\nsort <<E | uniq\n$(basename /b)\nE\n(exit 3); expr $? + 1",
 		"absent-tool 2>/dev/null; echo $?; command -v absent-tool || echo none; [ ! -f none ] && ls -d \\\n / # x",
+		"f() { echo $? $1; }; false; echo \"$(f a)\" `f b`",
 		"false; echo $?; (exit 7); echo $?",
 		"set -eu\nfalse || echo $?\n! true\nif false; then echo no; else echo $?; fi\nfalse\necho not reached",
 		"trap 'echo bye $?' EXIT\nf() { return 3; }\nf || echo $?\nf",
