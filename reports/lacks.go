@@ -90,6 +90,9 @@ var (
 	needKubernetes = []string{"helm", "oc", "kube-apiserver"}
 )
 
+// editors need a person at a terminal.
+var editors = []string{"vi", "nano", "systemctl edit"}
+
 func (l Lack) remedy() string {
 	image := "workstation/Dockerfile of your --cluster directory, or in a --base-image"
 	if len(l.Hosts) > 0 && l.Kind != harness.LacksAnsibleModule {
@@ -122,6 +125,9 @@ func (l Lack) remedy() string {
 	case harness.LacksSSHPort:
 		return "If your nodes do, write `ssh-port: " + l.Name + "` in cluster.yaml."
 	case harness.LacksAnswer:
+		if slices.Contains(editors, l.Name) {
+			return "Make the change by a command. On a page, <!-- firedrill: line=N run: sed -i … --> before the block replaces its line N."
+		}
 		return "Give the answer with --input."
 	default:
 		if slices.Contains(onRealNodes, l.Name) && (len(l.Hosts) > 0 || l.Name == "kubectl") {
