@@ -69,3 +69,8 @@ func watches(argv []string) bool {
 		return NeverEnds(name, args) != ""
 	}
 }
+
+var startsEtcd = regexp.MustCompile(`(?m)^[^#\n]*\b(systemctl (start|restart|enable --now) etcd|service etcd (re)?start)`)
+
+// StartsEtcd reports whether a script starts etcd's unit, which may wait until the cluster has a quorum.
+func StartsEtcd(script string) bool { return startsEtcd.MatchString(script) }

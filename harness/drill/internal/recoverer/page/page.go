@@ -45,7 +45,8 @@ type Step struct {
 	Parts  []Part // Text, divided
 	AtHome bool   // its first prompt shows the directory ~
 
-	StandIns []Excerpt // the commands in it that come from `run:` marks
+	NextStart int       // if its last change starts etcd: the index of the next such step, or 0
+	StandIns  []Excerpt // the commands in it that come from `run:` marks
 }
 
 // Shell is one bash on each of some machines.
@@ -129,6 +130,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	if len(p.Steps) == 0 {
 		return Page{}, p.noCommands(name)
 	}
+	linkStarts(p.Steps)
 	applyRules(p.Steps)
 	p.omitWatchers()
 	p.proposeDirections(directions, o)

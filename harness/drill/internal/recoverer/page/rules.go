@@ -43,6 +43,28 @@ func applyRules(steps []Step) {
 	}
 }
 
+// linkStarts sets NextStart, unless a third machine changes something between the two steps.
+func linkStarts(steps []Step) {
+	next := 0
+	for i, step := range slices.Backward(steps) {
+		switch change := step.lastChange(); {
+		case step.Shell.On != Workstation && command.StartsEtcd(change):
+			steps[i].NextStart, next = next, i
+		case change != "" && step.Shell.On != steps[next].Shell.On:
+			next = 0
+		}
+	}
+}
+
+func (s Step) lastChange() string {
+	for _, part := range slices.Backward(s.Parts) {
+		if part.purpose == command.Change {
+			return part.Text
+		}
+	}
+	return ""
+}
+
 func ruleOf(purpose command.Purpose, afterChange, guards bool) Rule {
 	switch {
 	case purpose >= command.Guard:

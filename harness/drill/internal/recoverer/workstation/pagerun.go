@@ -33,9 +33,9 @@ func (r *runner) runPage(ctx context.Context, on func(hosts []string, s page.She
 	for _, o := range rb.Page.Omitted {
 		p.record.Omitted = append(p.record.Omitted, rb.pagePart(o))
 	}
-	goesOn := true
+	var open terminals
 	for i, step := range rb.Page.Steps {
-		if !goesOn {
+		if !open.awaitBefore(i, rb.blocks[i]) {
 			first := page.Excerpt{Line: step.Line, Reason: "the page ended before it", Text: words.FirstLine(strings.TrimSpace(step.Text))}
 			p.record.Omitted = append(p.record.Omitted, rb.pagePart(first))
 			continue
@@ -43,8 +43,15 @@ func (r *runner) runPage(ctx context.Context, on func(hosts []string, s page.She
 		for _, standIn := range step.StandIns {
 			p.record.StandIns = append(p.record.StandIns, rb.pagePart(standIn))
 		}
-		goesOn = !slices.Contains(parallel.Map(on(rb.blocks[i], step.Shell), func(s *shell) bool { return p.runStep(ctx, s, i) }), false)
+		shells := on(rb.blocks[i], step.Shell)
+		done := open.begin(rb.blocks[i], func() bool {
+			return !slices.Contains(parallel.Map(shells, func(s *shell) bool { return p.runStep(ctx, s, i) }), false)
+		})
+		if r.awaitStep(ctx, step, shells, done) {
+			open.until = step.NextStart
+		}
 	}
+	open.crew.Wait()
 	r.procedure.Recorder.SetPage(p.record)
 }
 

@@ -117,6 +117,12 @@ func (t *trace) sighting(kind harness.LackKind, name string) sighting {
 	return sighting{Lack: harness.Lack{Kind: kind, Name: name, Host: t.host, Place: place}, line: place}
 }
 
+func (t *trace) lastCommand() event {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.last
+}
+
 // inTrapAt reports whether the script's last command had ended at some time, and a trap ran.
 func (t *trace) inTrapAt(at time.Duration) bool { return (t.inTrap || t.exiting) && at > t.trapped }
 

@@ -1,0 +1,79 @@
+package workstation
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/page"
+)
+
+// terminals runs the steps of a page. Several run while one member's start waits for the next member.
+type terminals struct {
+	crew  crew.Crew
+	steps []begunStep
+	until int // the index of the last step that may begin beside others
+	ended atomic.Bool // a step has ended the page
+}
+
+type begunStep struct {
+	hosts []string
+	done chan struct{}
+}
+
+// begin runs a step, which returns false if it ends the page. The channel is closed at its end.
+func (t *terminals) begin(hosts []string, run func() bool) <-chan struct{} {
+	done := make(chan struct{})
+	t.steps = append(t.steps, begunStep{hosts, done})
+	t.crew.Go(func() {
+		defer close(done)
+		if !run() {
+			t.ended.Store(true)
+		}
+	})
+	return done
+}
+
+// awaitBefore waits for the steps that must end before this one. It returns false if the page has ended.
+func (t *terminals) awaitBefore(index int, hosts []string) bool {
+	for _, step := range t.steps {
+		if index > t.until || slices.ContainsFunc(hosts, func(host string) bool { return slices.Contains(step.hosts, host) }) {
+			<-step.done
+		}
+	}
+	return !t.ended.Load()
+}
+
+// quorumTimeout is how long a person watches a start of etcd before they turn to the next host.
+const quorumTimeout = 10 * time.Second
+
+// awaitStep waits for a step's end. It returns earlier if the step hangs in etcd's start, and the page starts a stopped member next.
+func (r *runner) awaitStep(ctx context.Context, step page.Step, shells []*shell, done <-chan struct{}) (hangs bool) {
+	for since := time.Now(); ; {
+		select {
+		case <-done:
+			return false
+		case <-time.After(time.Second):
+		}
+		switch last := shells[0].trace.lastCommand(); {
+		case step.NextStart == 0 || !command.StartsEtcd(last.text):
+			since = time.Now()
+		case time.Since(since) > quorumTimeout && r.runsEtcd(ctx, shells[0].host) && !r.runsEtcd(ctx, r.runbook.blocks[step.NextStart][0]):
+			r.procedure.Recorder.Say(harness.DrillEvent, shells[0].host, "%s still waits for etcd, so the page goes on in the next terminal", placeOf(last.place))
+			return true
+		}
+	}
+}
+
+func (r *runner) runsEtcd(ctx context.Context, host string) bool {
+	h, err := r.workstation.machine(ctx, host)
+	if err != nil {
+		return false
+	}
+	state, err := h.Etcd(ctx)
+	return err == nil && state.PID != 0
+}
