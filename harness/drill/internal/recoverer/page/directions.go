@@ -32,7 +32,7 @@ var (
 	// everyPlace matches "on all three etcd nodes", but not "on all other nodes".
 	everyPlace = regexp.MustCompile(`(?i)\bon (?:each|every|all)(?: of| the| your| three| five| \d| etcd| cluster)* ` + machine)
 	// somePlace matches "on the broken node".
-	somePlace = regexp.MustCompile(`(?i)\b(?:on|from)(?: [\w-]+){1,4} ` + machine)
+	somePlace = regexp.MustCompile(`(?i)\b(?:on [\w-]+|from (?:an?|any|one))(?: [\w-]+){0,3} ` + machine)
 	ownPlace  = regexp.MustCompile(`(?i)\b(?:on|from) (?:your|the)(?: local| admin)? (?:workstation|laptop|bastion|jump ?host)\b`)
 	emphasis  = strings.NewReplacer("`", "", "*", "", "<", "", ">", "", "\n", " ")
 	listed    = regexp.MustCompile(hostName)

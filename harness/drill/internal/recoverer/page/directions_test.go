@@ -7,17 +7,17 @@ import (
 
 func TestFollowedTextMovesLines(t *testing.T) {
 	for source, want := range map[string]string{
-		bash("a\n# On m1\nb\n# Remove m3\nc\n# --- m2 ---\nd") + bash("e"): "@: a · @m1: b · @m1: c · @m2: d · @: e",
-		bash("# on m2 and m3:\n$ a\n# 在m1节点上\n$ b"): "@m2,m3: a · @m1: b",
-		bash("# On all three nodes\na\n# On all other nodes\nb"): "@each: a · @: b",
-		bash("# On m1\nssh m1 a"): "@: ssh m1 a",
-		bash("a <<E\n# on m1\nE\nb"): "@: a <<E · @: E · @: b",
-		"On m1:\n" + marked("on=m2") + bash("a") + bash("m3# b"): "@m2: a · @m3: b",
-		"On **a good node** (´m2´), drop m3:\n" + bash("a") + "Then:\n" + bash("b"): "@m2: a · @m2: b",
-		"On m1:\n" + bash("a") + "On the bad node:\n" + bash("b"): "@m1: a · @: b",
-		"- On m1:\n  ~~~sh\n  a\n  ~~~\n- Then:\n  ~~~sh\n  b\n  ~~~\n": "@m1: a · @: b",
-		"# On m1\n## A\nOn m2.\n## B\n" + bash("a") + "# C\n" + bash("b"): "@m1: a · @: b",
-		bash("ssh m1\n# On m1\na\n# From your laptop\nb"): "@: ssh m1 · ops@m1: a · @: b",
+		bash("a\n# On m1\nb\n# Remove m3\nc\n# --- m2 ---\nd") + bash("e"):                                  "@: a · @m1: b · @m1: c · @m2: d · @: e",
+		bash("# on m2 and m3:\n$ a\n# 在m1节点上\n$ b"):                                                         "@m2,m3: a · @m1: b",
+		bash("# On all three nodes\na\n# On all other nodes\nb"):                                            "@each: a · @: b",
+		bash("# On m1\nssh m1 a"):                                                                           "@: ssh m1 a",
+		bash("a <<E\n# on m1\nE\nb"):                                                                        "@: a <<E · @: E · @: b",
+		"On m1:\n" + marked("on=m2") + bash("a") + bash("m3# b"):                                            "@m2: a · @m3: b",
+		"On **a good node** (´m2´), drop m3:\n" + bash("a") + "Take it from the member list:\n" + bash("b"): "@m2: a · @m2: b",
+		"On m1:\n" + bash("a") + "On the bad node:\n" + bash("b"):                                           "@m1: a · @: b",
+		"- On m1:\n  ~~~sh\n  a\n  ~~~\n- Then:\n  ~~~sh\n  b\n  ~~~\n":                                     "@m1: a · @: b",
+		"# On m1\n## A\nOn m2.\n## B\n" + bash("a") + "# C\n" + bash("b"):                                   "@m1: a · @: b",
+		bash("ssh m1\n# On m1\na\n# From your laptop\nb"):                                                   "@: ssh m1 · ops@m1: a · @: b",
 	} {
 		p, err := parseWith(source, Options{FollowText: true})
 		if got := strings.Join(typed(p), " · "); err != nil || got != want {
