@@ -72,16 +72,21 @@ func filtersHealthTest(script string, pipe *syntax.BinaryCmd) bool {
 		slices.Contains([]string{"grep", "jq", "tee"}, filter.Args[0].Lit()) && purposeOfCall(asTyped(script, test.Args)) == HealthTest
 }
 
+// kubectl matches that program or a usual alias, and the flags before its subcommand.
+const kubectl = `^(k|kubectl(-\w+)?)( -\S+( [^- ]\S*)?)*`
+
 // These match the words of a command, with blanks between them. They find etcdctl's subcommands behind any name, because pages
 // call it by a function, a variable or `kubectl exec`.
 var (
 	healthTest = regexp.MustCompile(` endpoint health( |$)| cluster-health( |$)|^(curl|kubectl) .*/(healthz?|readyz|livez)\b`)
-	query      = regexp.MustCompile(` (endpoint (status|hashkv)|member list|alarm list)( |$)|^kubectl( -\S+( [^- ]\S*)?)* (get|cluster-info)( |$)`)
-	look       = regexp.MustCompile(`^kubectl( -\S+( [^- ]\S*)?)* (describe|logs|top|version)( |$)|^(docker|podman|nerdctl) (ps|logs|images|inspect)( |$)|` +
-		`^kubeadm (certs check-expiration|version)|^service \S+ status|^(egrep|lsof|tree|column|uniq)( |$)`)
+	query      = regexp.MustCompile(` (endpoint (status|hashkv)|member list|alarm list)( |$)|` + kubectl + ` (get|cluster-info)( |$)`)
+	look       = regexp.MustCompile(kubectl + ` (describe|logs|top|version|api-resources|config (view|get-\w+|current-context))( |$)|^(docker|podman|nerdctl) (ps|logs|images|inspect)( |$)|` +
+		`^kubeadm ((alpha )?certs check-expiration|token list|version)|^service \S+ status|^\S+ --version$|^nc -\w*z|^ip (a|addr|r|route)( show.*)?$|` +
+		`^(column|dig|dmesg|egrep|findmnt|iostat|ll|lsblk|lsof|nslookup|numfmt|telnet|tree|uniq|vmstat)( |$)|^openssl (s_client|x509 (.* )?-noout)`)
 	preparation = regexp.MustCompile(`^(mkdir|touch|chmod|tar|cp|scp|rsync|wget|apt|apt-get) | snapshot save `)
 	guard       = regexp.MustCompile(`^(\[|test|false|cmp|exit|return|cd|pushd|popd|read|set|shopt|trap|wait|alias|source|\.)( |$)|` +
-		`^(e?grep|diff|systemctl) (.* )?(-[a-zA-Z]*q|--quiet)|^\w+sum (.* )?(-c|--check)|^jq (.* )?-e| snapshot status( |$)`)
+		`^(e?grep|diff|systemctl) (.* )?(-[a-zA-Z]*q|--quiet)|^\w+sum (.* )?(-c|--check)|^jq (.* )?-e|` +
+		`^openssl (verify|.* -check)| snapshot status( |$)`)
 )
 
 func purposeOfCall(argv []string) Purpose {

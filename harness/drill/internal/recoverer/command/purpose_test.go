@@ -8,6 +8,7 @@ func TestPurposesOfLines(t *testing.T) {
 			"crictl ps | grep etcd # nothing", "sudo systemctl status etcd", "watch -n 1 'crictl ps | grep etcd'", "ls -l /var/lib/etcd",
 			`ssh "ops@$h" 'sudo systemctl is-active etcd'`, "kubectl get pods | grep -v Running", `echo "now endpoint health"`,
 			"for h in m1 m2; do ssh $h pgrep etcd; done", "kubectl -n kube-system logs etcd-m1",
+			"openssl x509 -in a.crt -noout -text | grep After", "nc -zv m3 2380", "dmesg | grep -i error", "k config get-contexts", "etcd --version",
 		},
 		Query: {"kubectl --kubeconfig /etc/admin.conf get nodes", "ectl member list -w table", "watch kubectl get pods"},
 		HealthTest: {
@@ -17,12 +18,13 @@ func TestPurposesOfLines(t *testing.T) {
 		Guard: {
 			"test -s $f", "[[ -s $f ]]", "grep -q a f", "sha256sum -c sums", "etcdutl snapshot status f", "cd /var/lib/etcd", "ls f || exit 1",
 			"id=$(etcdctl member list | grep m3)", "export A=b", "ssh m1 test -d d", "f() { rm x; }", "! pgrep etcd",
+			"openssl x509 -noout -checkend 60 -in a.crt", "openssl verify a.crt",
 		},
 		Preparation: {"mkdir -p /tmp/a", "sudo cp -a /var/lib/etcd /root"},
 		Change: {
 			"rm f", "cat a >b", "ls | xargs rm", "ssh m1 'ls; rm f'", "ssh m1 <script", `ssh m1 "$c"`, "unknown", "sed -i s/a/b/ f", "if",
 			"etcdctl endpoint health && rm f", "on m1 'rm f; etcdctl endpoint health'", "kubectl delete pod get", "echo $(rm f)",
-			"etcdctl member remove $(etcdctl member list | cut -d, -f1)", "cat a | sudo tee b",
+			"etcdctl member remove $(etcdctl member list | cut -d, -f1)", "cat a | sudo tee b", "openssl x509 -req -out a.crt", "ip addr add a",
 			"cp etcd.yaml /etc/kubernetes/manifests", "source ./restore.sh", `$SSH m2 rm f \&\& etcdctl endpoint health`,
 		},
 	} {

@@ -25,7 +25,7 @@ var (
 // Programs and subcommands that cannot be a part of etcd's recovery.
 var (
 	notifies   = regexp.MustCompile(`mail|notif|slack|alert|pager|report|announce`)
-	viewers    = strings.Fields("dig figlet host htop iostat netstat nslookup tree")
+	viewers    = strings.Fields("dig figlet host htop iostat ll netstat nslookup telnet tree")
 	onlyLooks  = regexp.MustCompile(`\b(check-expiration|info|list|logs|ls|ps|status|version)([\s'"]|$)`)
 	apiClients = strings.Fields("kubectl oc helm kube-apiserver")
 	entersPod  = regexp.MustCompile(`\b(exec|cp|debug|rsh)\b`)
