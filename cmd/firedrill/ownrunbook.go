@@ -47,7 +47,7 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`, or in lines N-M; may be repeated")
 	f.StringVar(&r.run.Root, "project-root", "", "copy this `directory`, and run the runbook from there (default: the nearest with ansible.cfg, roles or an inventory, or else its own)")
 	f.BoolVar(&r.run.BareBlocks, "bare-blocks", false, "also run the blocks of a page that have no language")
-	f.BoolVar(&r.run.FollowText, "follow-text", false, "run a page's lines on the hosts that its comments and sentences name")
+	f.BoolVar(&r.run.FollowText, "follow-text", false, "obey a page's comments and sentences that name a host, or say to wait")
 }
 
 // assignment matches a value of --set. In its name, \= stands for an equals sign.

@@ -96,7 +96,7 @@ type RunbookOptions struct {
 
 	MoreSections []string // run after Section, in this order
 	BareBlocks   bool     // also run the blocks of a page that have no language
-	FollowText   bool     // run a page's lines on the hosts that its comments and sentences name
+	FollowText   bool     // obey a page's comments and sentences that name a host, or say to wait
 	Root         string   // the directory that is copied, and from which it runs; "": the root of its project
 }
 

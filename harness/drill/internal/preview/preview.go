@@ -127,6 +127,9 @@ func (p *preview) step(step page.Step) {
 		p.add(name, strings.TrimSpace("| "+strings.ReplaceAll(line, "\t", "    ")))
 	}
 	for _, part := range step.Parts {
+		if part.Pause > 0 {
+			p.add(name, fmt.Sprintf("line %d follows a pause of %s", part.Command().Line, part.Pause))
+		}
 		if part.Rule != page.MustPass {
 			p.add(name, fmt.Sprintf("line %d %s", part.Command().Line, part.Rule))
 		}

@@ -3,6 +3,7 @@ package page
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // line is a line of a block.
@@ -11,6 +12,7 @@ type line struct {
 	text   string // without its prompt; only a newline if it is not typed
 	prompt prompt
 	mark   mark
+	pause  time.Duration // before it is typed
 
 	standsIn bool // text is from a `run:` mark
 }

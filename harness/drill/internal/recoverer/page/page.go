@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -61,10 +62,11 @@ type Part struct {
 	Line      int
 	Text      string
 	Rule      Rule
-	AsSSHUser bool   // although the shell is root's
-	StartsJob bool   // by &
-	Defines   bool   // it only defines a function
-	Login     *Login // the shell that it opens
+	Pause     time.Duration // before it is typed
+	AsSSHUser bool          // although the shell is root's
+	StartsJob bool          // by &
+	Defines   bool          // it only defines a function
+	Login     *Login        // the shell that it opens
 
 	purpose command.Purpose
 }
@@ -101,6 +103,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	values := newValues(name, o.Set, blocks)
 	var typed [][]line
 	var directions []direction
+	var pauses pauseReader
 	for _, b := range blocks {
 		b.text = values.replaceText(b.text)
 		for i, m := range b.marks.ofLines {
@@ -115,6 +118,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 				directions = append(directions, d)
 			}
 		}
+		pauses.read(b, lines)
 		p.proposeForLines(lines, o)
 		typed = append(typed, lines)
 	}
@@ -124,6 +128,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	if err := values.check(); err != nil {
 		return Page{}, err
 	}
+	p.applyPauses(pauses.found, o.FollowText)
 	if p.Steps, err = typeAll(name, typed, o); err != nil {
 		return Page{}, err
 	}
@@ -131,6 +136,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 		return Page{}, p.noCommands(name)
 	}
 	linkStarts(p.Steps)
+	pauseBeforeMemberChanges(p.Steps)
 	applyRules(p.Steps)
 	p.omitWatchers()
 	p.proposeDirections(directions, o)

@@ -82,7 +82,7 @@ func merge(parts []Part) (merged []Part) {
 	isPlain := func(p Part) bool { return p.Rule == MustPass && p.Login == nil && !p.Defines && !p.StartsJob }
 	for len(parts) > 0 {
 		n := 1
-		for n < len(parts) && isPlain(parts[0]) && isPlain(parts[n]) && parts[n].AsSSHUser == parts[0].AsSSHUser {
+		for n < len(parts) && isPlain(parts[0]) && isPlain(parts[n]) && parts[n].Pause == 0 && parts[n].AsSSHUser == parts[0].AsSSHUser {
 			n++
 		}
 		merged, parts = append(merged, join(parts[:n])), parts[n:]

@@ -174,7 +174,7 @@ func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
 	if inner := e.innerMark(); inner != 0 {
 		return part, hint.Add(fmt.Errorf("a mark names line %d, which is inside this command", inner), "let the mark begin at the command's first line")
 	}
-	part = Part{Line: e.lines[0].number, Text: e.text, Rule: e.first.mark.rule, purpose: command.PurposeOf(e.text)}
+	part = Part{Line: e.lines[0].number, Text: e.text, Rule: e.first.mark.rule, Pause: e.first.pause, purpose: command.PurposeOf(e.text)}
 	if command.OnlyWatches(e.text) {
 		part.Rule = LeftOut
 	}

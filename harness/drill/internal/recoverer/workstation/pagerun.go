@@ -91,6 +91,10 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 	if part.Rule == page.LeftOut {
 		return
 	}
+	if part.Pause > 0 {
+		s.runner.procedure.Recorder.Say(harness.DrillEvent, s.host, "the page waits %s before line %d", part.Pause, part.Command().Line)
+		_ = wait.For(ctx, part.Pause) // the end of ctx also ends the shell
+	}
 	user := "-"
 	if part.AsSSHUser {
 		user = p.sshUser
