@@ -20,6 +20,8 @@ type Proposal struct {
 var (
 	// usualCommand matches a call of a program that recoveries use.
 	usualCommand = regexp.MustCompile(`^(\w+=\S+ +)*(sudo|ssh|scp|systemctl|etcdctl|etcdutl|kubectl|kubeadm|crictl|mv|cp|rm|mkdir|chown|sed) +\S+ +\S`)
+	// containerShell matches a command that opens a shell in a container.
+	containerShell = regexp.MustCompile(`^[^#|]*\b(kubectl|crictl|docker) .*\bexec .*[ /](ba)?sh\s*$`)
 	// template matches placeholders that a shell accepts.
 	template = regexp.MustCompile(`\{\{ *[A-Z][A-Z\d_]* *\}\}|YYYY-?MM-?DD(?:[-_T]?HH-?MM(?:-?SS)?)?`)
 )
@@ -50,6 +52,9 @@ func (p *Page) proposeForLines(lines []line, o Options) {
 			for _, text := range template.FindAllString(l.text, -1) {
 				p.propose(l.number, "this may be a placeholder:", text, "--set 'TEXT=VALUE' replaces any text")
 			}
+		}
+		if containerShell.MatchString(l.text) {
+			p.propose(l.number, "the next lines do not run in the container of", l.text, "give each command its own exec, or skip this line to run them on the host")
 		}
 		if l.mark.on != "" || l.mark.skip {
 			continue

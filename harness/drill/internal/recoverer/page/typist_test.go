@@ -123,7 +123,8 @@ func TestRulesDependOnTheChangesAroundALine(t *testing.T) {
 
 func TestMarksAreProposed(t *testing.T) {
 	source := "Run ´systemctl restart kubelet´, and see ´systemctl status kubelet´ or ´/var/lib/etcd´.\n´´´\nhostname\n´´´\n" +
-		bash("# On m1\na\n# Run on all nodes\nb etcd-YYYYMMDD.db\n# mv a b") + bash("root@master:~# c") + bash("# On m2\nssh m2 d")
+		bash("# On m1\na\n# Run on all nodes\nb etcd-YYYYMMDD.db\n# mv a b") + bash("root@master:~# c") + bash("# On m2\nssh m2 d") +
+		bash("kubectl exec -it etcd-m1 -- sh")
 	p, err := parseWith(source, Options{})
 	var got []string
 	for _, proposal := range p.Proposals {
@@ -135,6 +136,7 @@ func TestMarksAreProposed(t *testing.T) {
 		"9 --set 'TEXT=VALUE' replaces any text",
 		`10 if "# " is a prompt, put <!-- firedrill: prompt=# --> before the block`,
 		"13 if it is one, add --set NAME=HOST",
+		"20 give each command its own exec, or skip this line to run them on the host",
 		"6 put <!-- firedrill: lines=1-2 on=m1 --> before the block, or add --follow-text",
 		"8 put <!-- firedrill: lines=3-5 on=each --> before the block, or add --follow-text",
 	}
