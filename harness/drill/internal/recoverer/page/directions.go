@@ -87,12 +87,12 @@ func directionsOf(b block, lines []line, host func(string) string) []direction {
 		}
 	}
 	from := 0
-	for i, text := range slices.Collect(strings.Lines(b.text)) {
-		if isCommand(text) || lines[i].isCommand() {
+	for i, l := range lines {
+		if l.comment == "" {
 			continue
 		}
-		if d, ok := directionIn(Excerpt{Line: b.line + i, Text: text}, host); ok && !continues(textOf(lines[from:i])) {
-			d.first, d.words.Text = i+1, text
+		if d, ok := directionIn(Excerpt{Line: l.number, Text: l.comment}, host); ok && !continues(textOf(lines[from:i])) {
+			d.first, d.words.Text = i+1, l.comment
 			all[len(all)-1].lines = lines[from:i]
 			all, from = append(all, d), i
 		}

@@ -8,11 +8,12 @@ import (
 
 // line is a line of a block.
 type line struct {
-	number int    // on the page
-	text   string // without its prompt; only a newline if it is not typed
-	prompt prompt
-	mark   mark
-	pause  time.Duration // before it is typed
+	number  int    // on the page
+	text    string // without its prompt; only a newline if it is not typed
+	comment string // the whole line if it is one, also among prompts
+	prompt  prompt
+	mark    mark
+	pause   time.Duration // before it is typed
 
 	standsIn bool // text is from a `run:` mark
 }
@@ -45,8 +46,11 @@ func (p *Page) commandsOf(b block) []line {
 	case output.Line != 0:
 		p.omit(output.Line, output.Reason, output.Text)
 	}
-	for i := range lines {
+	for i, written := range slices.Collect(strings.Lines(b.text)) {
 		l := &lines[i]
+		if !isCommand(written) && !l.isCommand() {
+			l.comment = strings.TrimSpace(written)
+		}
 		l.mark = b.marks.at(i + 1)
 		l.standsIn = b.prose || l.mark.run != ""
 		switch isFirst := l.mark.first == i+1; {

@@ -103,7 +103,6 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	values := newValues(name, o.Set, blocks)
 	var typed [][]line
 	var directions []direction
-	var pauses pauseReader
 	for _, b := range blocks {
 		b.text = values.replaceText(b.text)
 		for i, m := range b.marks.ofLines {
@@ -118,7 +117,6 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 				directions = append(directions, d)
 			}
 		}
-		pauses.read(b, lines)
 		p.proposeForLines(lines, o)
 		typed = append(typed, lines)
 	}
@@ -128,7 +126,7 @@ func Parse(name string, source []byte, o Options) (p Page, err error) {
 	if err := values.check(); err != nil {
 		return Page{}, err
 	}
-	p.applyPauses(pauses.found, o.FollowText)
+	p.applyPauses(pausesIn(blocks, typed), o.FollowText)
 	if p.Steps, err = typeAll(name, typed, o); err != nil {
 		return Page{}, err
 	}

@@ -12,21 +12,21 @@ import (
 
 const (
 	usualPause = 20 * time.Second // for a text without a time: the kubelet's fileCheckFrequency
-	maxPause = time.Minute
+	maxPause   = time.Minute
 	// memberPause is longer than the 5 s for which etcd refuses to change its members after one has connected.
 	memberPause = 6 * time.Second
 )
 
 var (
-	saysWait = regexp.MustCompile(`(?im)(?:^|[#.,(*]|then|and|now) *(wait\b[^.\n)]*)`)
-	duration = regexp.MustCompile(`(\d{1,4}) ?(s|sec|second|min|minute)s?\b`)
-	waitsItself = regexp.MustCompile(`\b(sleep|until|while|wait|rollout status)\b`)
+	saysWait       = regexp.MustCompile(`(?im)(?:^|[#.,(*]|then|and|now) *(wait\b[^.\n)]*)`)
+	duration       = regexp.MustCompile(`(\d{1,4}) ?(s|sec|second|min|minute)s?\b`)
+	waitsItself    = regexp.MustCompile(`\b(sleep|until|while|wait|rollout status)\b`)
 	changesMembers = regexp.MustCompile(`\bmember (add|remove|promote)\b`)
 )
 
 // pause is a comment or a sentence that tells the reader to wait, although no command does.
 type pause struct {
-	words Excerpt
+	words  Excerpt
 	before *line
 }
 
@@ -45,16 +45,24 @@ func (p pause) length() time.Duration {
 // pauseReader finds the pauses between the commands of a page.
 type pauseReader struct {
 	found []pause
-	last int // the line of the last command
+	last  int     // the line of the last command
 	words Excerpt // that say to wait, and that no command has obeyed yet
+}
+
+func pausesIn(blocks []block, lines [][]line) []pause {
+	var r pauseReader
+	for i, b := range blocks {
+		r.read(b, lines[i])
+	}
+	return r.found
 }
 
 func (r *pauseReader) read(b block, lines []line) {
 	texts := slices.Clone(b.leadIn)
 	slices.Reverse(texts)
-	for i, text := range slices.Collect(strings.Lines(b.text)) {
-		if !isCommand(text) && !lines[i].mark.skip {
-			texts = append(texts, Excerpt{Line: b.line + i, Text: text})
+	for _, l := range lines {
+		if l.comment != "" && !l.mark.skip {
+			texts = append(texts, Excerpt{Line: l.number, Text: l.comment})
 		}
 	}
 	for _, e := range entriesOf(lines) {
