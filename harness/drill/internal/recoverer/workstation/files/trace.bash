@@ -14,6 +14,7 @@ __firedrill_send() {
 __firedrill_trace() {
     local - IFS=' ' place='' flags='' frame words
     builtin set +eux
+    [[ -z ${__firedrill_job-} || $__firedrill_jobs == *" $!" ]] || __firedrill_jobs+=" $!" # for "page": bash forgets a job that has ended
     [[ ${FUNCNAME[1]} == __firedrill_* || ${FUNCNAME[1]} == command_not_found_handle || ${BASH_SOURCE[1]} == /usr/local/lib/firedrill/page ]] && return 0
     for ((frame = 1; frame < ${#BASH_SOURCE[@]} && frame < 4; frame++)); do
         place+=${place:+$'\035'}${BASH_SOURCE[frame]}:${BASH_LINENO[frame - 1]}
