@@ -85,8 +85,7 @@ var messages = []message{
 	means(harness.LacksAnswer, "Not waiting for response to prompt", "pause"),
 	means(harness.LacksAnswer, "Not prompting as we are not in interactive mode", "vars_prompt"),
 	means(harness.LacksAnswer, "EOFError: EOF when reading a line", "input()"),
-	means(harness.LacksAnswer, "Vim: Warning: Input is not from a terminal", "vi"),
-	means(harness.LacksAnswer, "Too many errors from stdin", "nano"),
+	means(harness.LacksAnswer, "Vim: Error reading input", "vi"),
 	means(harness.LacksAnswer, "Standard input is not a terminal", "nano"),
 	means(harness.LacksAnswer, "Cannot edit units if not on a tty", "systemctl edit"),
 

@@ -35,7 +35,7 @@ func (rb Runbook) partFile(step, part int) string {
 
 // pageFiles returns the files that the machines need for a page, by path.
 func (rb Runbook) pageFiles() map[string]string {
-	files := map[string]string{"/usr/local/bin/watch": embedded("watch")}
+	files := map[string]string{"/usr/local/bin/watch": embedded("watch"), "/usr/local/bin/vi": embedded("vi"), "/usr/local/bin/vim": embedded("vi")}
 	for _, program := range []string{"mkdir", "mktemp", "touch"} {
 		files[ownDir+"/typist/"+program] = embedded("typist")
 	}
