@@ -7,14 +7,14 @@ import (
 
 func TestPausesComeBeforeTheNextChange(t *testing.T) {
 	for source, want := range map[string]string{
-		bash("a\n# Let it stop (wait 10-15 seconds)\nls\nb\nc"): "15s b;",
+		bash("a\n# Let it stop (wait 10-15 seconds)\nls\nb\nc"):      "15s b;",
 		bash("a") + "Wait until it stops.\n" + bash("b") + bash("c"): "20s b;",
-		bash("a\n# Wait 5 min") + bash("b"): "1m0s b;",
-		bash("a\n# Wait\nsleep 3\nb"): "",
-		bash("a\n# Do not wait\nb"): "",
-		"Wait for approval.\n" + bash("a"): "",
-		bash("m2# systemctl start etcd\nm1# ctl member add m3"): "6s ctl member add m3;",
-		bash("systemctl start etcd\nctl member add m3"): "",
+		bash("a\n# Wait 5 min") + bash("b"):                          "1m0s b;",
+		bash("a\n# Wait\nsleep 3\nb"):                                "",
+		bash("a\n# Do not wait\nb"):                                  "",
+		"Wait for approval.\n" + bash("a"):                           "",
+		bash("m2# systemctl start etcd\nm1# ctl member add m3"):      "6s ctl member add m3;",
+		bash("systemctl start etcd\nctl member add m3"):              "",
 	} {
 		p, err := parseWith(source, Options{FollowText: true})
 		got := ""

@@ -16,13 +16,13 @@ import (
 type terminals struct {
 	crew  crew.Crew
 	steps []begunStep
-	until int // the index of the last step that may begin beside others
+	until int         // the index of the last step that may begin beside others
 	ended atomic.Bool // a step has ended the page
 }
 
 type begunStep struct {
 	hosts []string
-	done chan struct{}
+	done  chan struct{}
 }
 
 // begin runs a step, which returns false if it ends the page. The channel is closed at its end.
