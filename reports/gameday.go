@@ -21,8 +21,8 @@ type GameDay struct {
 	// FalseAlarms are reports of a problem before the strike. They got the same reply as a
 	// correct report.
 	FalseAlarms []Deed `json:"false_alarms,omitempty"`
-	Noticed     *Deed  `json:"noticed,omitempty"` // the team's first sign that it knew
-	Decided     *Deed  `json:"decided,omitempty"` // the first thing done that changes a host or where clients go
+	Noticed     *Deed  `json:"noticed,omitempty"` // the team's report of the disaster, or else its first reaction
+	Decided     *Deed  `json:"decided,omitempty"` // the first command that changed the cluster
 	Ended       *Deed  `json:"ended,omitempty"`   // somebody said that it is done, or stopped it
 	// Left: the person who ended it said that the team leaves the cluster as it is.
 	Left bool `json:"left,omitempty"`
@@ -51,8 +51,10 @@ type Shell struct {
 
 // Deed is an action of a person.
 type Deed struct {
-	By string `json:"by,omitempty"`
-	At int64  `json:"at_ms"`
+	By      string `json:"by,omitempty"`
+	At      int64  `json:"at_ms"`
+	Command string `json:"command,omitempty"` // as it was typed; absent for a button, and in older reports
+	Host    string `json:"host,omitempty"`    // on which the command ran
 }
 
 // Time is how long something took people.
@@ -186,7 +188,7 @@ func deedOf(d harness.Deed) *Deed {
 	if d == (harness.Deed{}) {
 		return nil
 	}
-	return &Deed{By: d.By, At: d.At.Milliseconds()}
+	return &Deed{By: d.By, At: d.At.Milliseconds(), Command: boundedCommand(d.Command), Host: d.Host}
 }
 
 // typedAt is what was typed as this step; "" if it is not known.

@@ -88,6 +88,9 @@ func (g *fakeEstate) Do(ctx context.Context, c bastion.Call, s harness.Streams) 
 		return 0, nil
 	case bastion.Notice, bastion.CallOff:
 		return 0, bastion.Refuse("nothing is wrong")
+	case bastion.Shells:
+		_, err := fmt.Fprintln(s.Out, "ann\nbob\ncarl")
+		return 0, err
 	case bastion.Resume:
 		return 0, nil
 	case bastion.Done, bastion.Leave:

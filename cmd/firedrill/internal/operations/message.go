@@ -1,18 +1,24 @@
 package operations
 
 import (
+	"bufio"
 	"cmp"
+	"context"
 	"errors"
+	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/term"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // Message is a message of the team to a running game day, as the flags of `firedrill gameday` give it.
@@ -25,7 +31,7 @@ type Message struct {
 // AddFlags adds the flags that set the message.
 func (m *Message) AddFlags(f *pflag.FlagSet) {
 	f.BoolVar(&m.notice, "notice", false, "tell the running game day that you have noticed a problem")
-	f.BoolVar(&m.done, "done", false, "tell the running game day that you have recovered the cluster")
+	f.BoolVar(&m.done, "done", false, "tell the running game day that you have recovered the cluster; on a terminal, asks before it closes the shells of others")
 	f.BoolVar(&m.leave, "leave-it", false, "tell the running game day that you leave the cluster as it is: it needs no recovery, or must not be touched")
 	f.BoolVar(&m.resume, "resume", false, "continue the running game day after a pause")
 	f.StringVar(&m.stop, "stop", "", "end the running game day early, and record this `reason`")
@@ -67,7 +73,36 @@ func (cl Client) Tell(c *cobra.Command, m Message, args []string) error {
 		return err
 	}
 	resetSignals()
+	if (m.done || m.leave) && isTerminal(cl.In) && isTerminal(cl.Console.Err) {
+		if others := otherShells(c.Context(), socket, call.By); len(others) > 0 && !cl.confirmEnd(others) {
+			cl.Console.Say("The game day goes on.")
+			return cl.finish(bastion.CodeRefused, nil)
+		}
+	}
 	return cl.finish(bastion.Do(c.Context(), socket, call, harness.Streams{Out: cl.Console.Out, Err: cl.Console.Err}))
+}
+
+func isTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && term.IsTerminal(int(f.Fd()))
+}
+
+// otherShells returns the names of the open shells, except one.
+func otherShells(ctx context.Context, socket, own string) []string {
+	var names strings.Builder
+	_, _ = bastion.Do(ctx, socket, bastion.Call{By: own, Verb: bastion.Shells}, harness.Streams{Out: &names}) // the message itself reports it
+	return slices.DeleteFunc(strings.Split(names.String(), "\n"), func(name string) bool { return name == "" || name == own })
+}
+
+// confirmEnd asks whether the shells of other people may be closed.
+func (cl Client) confirmEnd(others []string) bool {
+	shells := "shell"
+	if len(others) > 1 {
+		shells = "shells"
+	}
+	fmt.Fprintf(cl.Console.Err, "This ends the game day, and closes the %s of %s. End it? [y/N] ", shells, harness.Printable(words.And(others)))
+	answer, _ := bufio.NewReader(cl.In).ReadString('\n') // the end of the input means no
+	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(answer)))
 }
 
 // userName returns the name of the current user.

@@ -32,8 +32,9 @@ func (cl Client) ShellCommand() *cobra.Command {
 			"programs are recorded under NAME; other commands are not.\n\n" +
 			"On a game day with --cluster, the shell is bash on the workstation. There `ssh m2` reaches a host, and each line that\n" +
 			"you type is recorded under NAME.\n\n" +
-			"The shell ends when you leave it, or when the game day is over. Exit codes: the shell's own; 0 if the game day\n" +
-			"ended it; 1 if NAME is taken; 3 if there is no game day, it failed, or the command was wrong.",
+			"The shell shows the alarm and the facilitator's hints. It ends when you leave it, or with the verdict of the game day.\n\n" +
+			"Exit codes: the shell's own; 0 if the game day ended it; 1 if NAME is taken; 3 if there is no game day, it failed, or\n" +
+			"the command was wrong.",
 		Example: indent("# Join the game day that runs on this machine\nfiredrill shell --name ann"),
 		Args:    usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -89,23 +90,37 @@ func (cl Client) shell(ctx context.Context, name, socket string) error {
 		return cl.finish(code, callErr)
 	}
 	cl.Console.Say("%s takes part in the game day; `exit` leaves it", name)
+	if !kit.Workstation {
+		cl.Console.Say("once hosts are lost, `eval \"$(firedrill env)\"` updates this shell")
+	}
+	cl.Console.Say("\n%s", harness.Printable(kit.Greeting))
+	following, unfollow := context.WithCancel(ctx)
+	defer unfollow()
+	verdict := followNews(following, kit.News, call, errs)
 	var shellCode int
 	if kit.Workstation {
 		shellCode, err = workstationShell{socket: socket, name: name, in: in, out: out, err: errs}.run(shellCtx)
 	} else {
-		cl.Console.Say("once hosts are lost, `eval \"$(firedrill env)\"` updates this shell")
 		shellCode, err = operator.Shell{
 			Path: cmp.Or(os.Getenv("SHELL"), defaultShell), Env: kit.Environment(os.Environ()), In: in, Out: out, Err: errs,
 		}.Run(shellCtx)
 	}
 	leave()
 	<-over
+	if why.Len() > 0 {
+		cl.awaitVerdict(why.String(), verdict)
+	}
 	if !errors.Is(err, bastion.ErrGone) {
 		*cl.ExitCode = shellCode
 		return err
 	}
-	if callErr == nil {
-		cl.Console.Say("firedrill: %s", strings.TrimSpace(why.String()))
-	}
 	return cl.finish(code, callErr)
+}
+
+// awaitVerdict says why the game day is over, and then its verdict.
+func (cl Client) awaitVerdict(why string, verdict <-chan string) {
+	resetSignals()
+	cl.Console.Say("firedrill: %s", harness.Printable(strings.TrimSpace(why)))
+	cl.Console.Say("The checks run now. Wait here for the verdict, or leave with Ctrl-C.\n")
+	cl.Console.Say("%s", cmp.Or(strings.TrimSpace(<-verdict), "No verdict has come. See the facilitator's terminal."))
 }

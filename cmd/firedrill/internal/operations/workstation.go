@@ -42,8 +42,9 @@ func (s workstationShell) run(ctx context.Context) (int, error) {
 	return code, err
 }
 
-// resetModes undoes the modes of a line editor or a pager that was cut off: bracketed paste, keypad and hidden cursor.
-const resetModes = "\x1b[?2004l\x1b[?1l\x1b>\x1b[?25h\r\n"
+// resetModes undoes the modes of a line editor, a pager or tmux that was cut off: the second screen and its scrolling region,
+// the mouse, bracketed paste, keypad and hidden cursor. It enters the second screen first, because leaving it moves the cursor.
+const resetModes = "\x1b[?1049h\x1b[r\x1b[?1049l\x1b[?1000l\x1b[?1002l\x1b[?2004l\x1b[?1l\x1b>\x1b[?25h\r\n"
 
 // followSize passes each change of the terminal's size on, until stop is called.
 func (s workstationShell) followSize(ctx context.Context) (stop func()) {

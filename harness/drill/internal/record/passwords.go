@@ -70,6 +70,7 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })
 	ev.Procedure.Failure = editedCopy(ev.Procedure.Failure, func(f *harness.StepFailure) { r.maskTexts(&f.Task, &f.Command, &f.Output) })
 	ev.Interruption = editedCopy(ev.Interruption, func(i *harness.InterruptionRecord) { r.maskTexts(&i.Name) })
+	ev.GameDay = editedCopy(ev.GameDay, func(g *harness.GameDayRecord) { r.maskTexts(&g.Noticed.Command, &g.Decided.Command) })
 	ev.EtcdArgs = edited(ev.EtcdArgs, r.maskSetting)
 	for _, s := range []*harness.Settings{&ev.Settings.Before, &ev.Settings.After, &ev.Settings.Restarted} {
 		s.Members = maps.Clone(s.Members)

@@ -105,7 +105,7 @@ func (c course) times() Section {
 			t.AddRow(what, "–", "", "", none)
 			return
 		}
-		add(what, d.At, shortName(d.By), about)
+		add(what, d.At, shortName(d.By), withCommand(d, about))
 	}
 	g := c.GameDay
 	mistaken := ""
@@ -113,8 +113,7 @@ func (c course) times() Section {
 		mistaken = "after " + words.Count(n, "false alarm")
 	}
 	did("noticed", g.Noticed, mistaken, "nobody noticed")
-	look, command := c.firstLook()
-	did("first look", look, command, "nobody typed a new command")
+	did("first look", c.firstLook(), "", "nobody typed a new command")
 	did("first change", g.Decided, "", "nobody changed anything")
 	switch back := c.Phases.Recovered; {
 	case back > 0:
@@ -143,8 +142,20 @@ func (c course) times() Section {
 	return t.compact()
 }
 
+// withCommand puts the command of a deed, if it has one, before a remark.
+func withCommand(d *reports.Deed, remark string) string {
+	command := oneLine(d.Command, 60)
+	if d.Host != "" && !strings.HasPrefix(command, "firedrill ") { // which names its host
+		command = "on " + oneLine(d.Host, 60) + ": " + command
+	}
+	if command != "" && remark != "" {
+		return command + ", " + remark
+	}
+	return command + remark
+}
+
 // firstLook is the first command after the strike. A command that was repeated before the strike too, perhaps in a loop, does not count.
-func (c course) firstLook() (by *reports.Deed, command string) {
+func (c course) firstLook() *reports.Deed {
 	type habit struct{ by, command string }
 	habits := map[habit]bool{}
 	for _, s := range c.Typed() {
@@ -152,10 +163,10 @@ func (c course) firstLook() (by *reports.Deed, command string) {
 		if s.At < c.struck {
 			habits[is] = true
 		} else if !habits[is] {
-			return &reports.Deed{By: s.By, At: s.At}, oneLine(is.command, 60)
+			return &reports.Deed{By: s.By, At: s.At, Command: is.command, Host: s.Host}
 		}
 	}
-	return nil, ""
+	return nil
 }
 
 // crew lists the people at the shells.

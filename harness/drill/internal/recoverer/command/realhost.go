@@ -17,12 +17,15 @@ func stepChanges(s realstep.Step) bool {
 	case realstep.Note:
 		return false
 	case realstep.Typed:
-		return !opensShell.MatchString(s.Command) && !textOnlyLooks(s.Command)
+		return !opensShell.MatchString(s.Command) && !opensTmux.MatchString(s.Command) && !textOnlyLooks(s.Command)
 	case realstep.ModuleTask:
 		return !slices.Contains(lookingModules, strings.TrimPrefix(path.Ext("."+s.Command), "."))
 	}
 	return !textOnlyLooks(s.Command)
 }
+
+// opensTmux matches a call of tmux that starts no command but a shell, whose lines are steps of their own.
+var opensTmux = regexp.MustCompile(`^(sudo )?tmux( [a-z-]+)?( -[A-Za-z]*[nst] [\w:.-]+| -[A-Za-z]+)*$`)
 
 // Runs reports whether a command, as bash's DEBUG trap shows it, runs a program or a builtin. An assignment and the head of a
 // loop do not.

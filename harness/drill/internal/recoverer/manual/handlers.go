@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
+	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
 // handlers carry out the operations of operation.Table, except those of a game day, which package team handles. The caller
@@ -37,7 +38,7 @@ var handlers = map[string]func(context.Context, *request) error{
 	bastion.GetTree:  func(ctx context.Context, r *request) error { return r.host.DownloadTree(ctx, r.args[1], r.out) },
 	bastion.Off:      func(ctx context.Context, r *request) error { return r.host.PowerOff(ctx) },
 	bastion.Announce: func(ctx context.Context, r *request) error { return r.recovery.announce(ctx, r.args) },
-	bastion.Env:      func(ctx context.Context, r *request) error { return r.api.Kit(ctx, r.by, r.out) },
+	bastion.Env:      printKit,
 	bastion.Status: func(ctx context.Context, r *request) error {
 		return bastion.PrintHost(r.out, r.recovery.Look(ctx, r.host), r.option)
 	},
@@ -115,16 +116,24 @@ func (a HostAPI) host(name string) (harness.Host, error) {
 	return nil, hint.Add(fmt.Errorf("%w: there is no host %s", site.ErrMistake, name), "firedrill host ls lists them")
 }
 
-// Kit writes the current environment for the shell or runbook of this name.
-func (a HostAPI) Kit(ctx context.Context, by string, to io.Writer) error {
+func printKit(ctx context.Context, r *request) error {
+	kit, err := r.api.Kit(ctx, r.by)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(r.out).Encode(kit)
+}
+
+// Kit returns the current environment for the shell or runbook of this name.
+func (a HostAPI) Kit(ctx context.Context, by string) (operator.Kit, error) {
 	if a.recovery.Observer != nil {
 		if err := a.recovery.Observer.AwaitBegun(ctx); err != nil {
-			return err
+			return operator.Kit{}, err
 		}
 	}
 	desk := a.recovery.Desk()
 	if desk == nil {
-		return fmt.Errorf("%w: %s", site.ErrMistake, a.recovery.noDesk)
+		return operator.Kit{}, fmt.Errorf("%w: %s", site.ErrMistake, a.recovery.noDesk)
 	}
-	return json.NewEncoder(to).Encode(desk.Kit(a.recovery.facts(ctx, desk, a.socket, by)))
+	return desk.Kit(a.recovery.facts(ctx, desk, a.socket, by)), nil
 }

@@ -3,9 +3,8 @@ package team
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"errors"
-	"strings"
+	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
@@ -20,6 +19,9 @@ type calls struct {
 	api   manual.HostAPI
 	state *state
 	seat  seat
+
+	greeting string
+	news     string // the path of its socket
 }
 
 // handlers carry out the operations that work only on a game day.
@@ -28,7 +30,7 @@ var handlers = map[string]func(context.Context, request) error{
 	bastion.Shell:   runShell,
 	bastion.Shells:  listShells,
 	bastion.Resize:  func(ctx context.Context, r request) error { return r.runScript(ctx, resizeTerminal) },
-	bastion.Notice:  func(_ context.Context, r request) error { return r.calls.state.Notice(r.by) },
+	bastion.Notice:  takeNotice,
 	bastion.Done:    func(_ context.Context, r request) error { return r.calls.state.Done(r.by) },
 	bastion.Leave:   func(_ context.Context, r request) error { return r.calls.state.Leave(r.by) },
 	bastion.Resume:  func(_ context.Context, r request) error { return r.calls.state.resume(r.by) },
@@ -57,6 +59,11 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	}
 	handle := handlers[c.Verb]
 	if handle == nil {
+		if t.seat.needsPreparing(c) {
+			if err := t.state.awaitBegun(ctx); err != nil {
+				return 0, err
+			}
+		}
 		if err := t.state.admit(ctx, c); err != nil {
 			return 0, err
 		}
@@ -72,6 +79,15 @@ func (t calls) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code 
 	return code, err
 }
 
+// takeNotice records a report of the disaster. The answer is the same before the strike.
+func takeNotice(_ context.Context, r request) error {
+	if err := r.calls.state.noticeBy(r.by, command.Typed(bastion.Call{Verb: bastion.Notice})); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintf(r.streams.Out, "Noted: %s has seen that something is wrong.\nWhen the cluster is recovered, type: firedrill gameday --done\n", r.by)
+	return err
+}
+
 // checkName refuses names that others could take for the facilitator's, or a shell's.
 func checkName(by string) error {
 	if reserved(by) {
@@ -80,12 +96,12 @@ func checkName(by string) error {
 	return nil
 }
 
-// admit lets a call of the team through, and records what it is a sign of. Between the strike and the
+// admit lets a call of the team through. Between the strike and the
 // beginning of the recovery the drill collects evidence of the disaster. A call that would change that
 // waits until it has.
 func (e *state) admit(ctx context.Context, c bastion.Call) error {
 	change := command.Changes(c)
-	for typed := true; ; typed = false {
+	for {
 		e.mu.Lock()
 		switch {
 		case e.isOverLocked():
@@ -95,11 +111,7 @@ func (e *state) admit(ctx context.Context, c bastion.Call) error {
 			e.mu.Unlock()
 			return hint.Add(bastion.Refuse("the game day is paused by %s", facilitator), "the wall shows when it goes on; the team's clock stands still until then")
 		}
-		if typed {
-			e.signs(c, change)
-		}
-		// A real host that replaces a lost one cannot record a session until then.
-		wait := (change || strings.Contains(command.Typed(c), "ssh ")) && e.struck > 0 && !e.hasBegun()
+		wait := change && e.struck > 0 && !e.hasBegun()
 		e.mu.Unlock()
 		if !wait {
 			return nil
@@ -116,31 +128,6 @@ func (e *state) hasBegun() bool {
 		return true
 	default:
 		return false
-	}
-}
-
-// habit is a call as one shell makes it: its hash, for a call may be megabytes.
-type habit [sha256.Size]byte
-
-// mostHabits is how many different calls before the strike are remembered.
-const mostHabits = 10_000
-
-// signs records what a call is a sign of; e.mu is held. A command that the shell also ran before the
-// strike, perhaps every few seconds, does not show that somebody noticed.
-func (e *state) signs(c bastion.Call, change bool) {
-	is := habit(sha256.Sum256([]byte(c.By + "\x00" + command.Typed(c))))
-	if e.struck == 0 {
-		if len(e.habits) < mostHabits && !change {
-			e.habits[is] = true
-		}
-		return
-	}
-	deed := harness.Deed{By: cmp.Or(c.By, nobody), At: e.clock()}
-	if e.kept.Noticed.By == "" && !e.habits[is] {
-		e.kept.Noticed = deed
-	}
-	if e.kept.Decided.By == "" && change {
-		e.kept.Decided = deed
 	}
 }
 

@@ -146,7 +146,7 @@ func (e *state) watchService() {
 	if e.struck == 0 || e.isOverLocked() || e.kept.Alarm != 0 || !s.Known || s.Serving || e.clock()-s.Since < confirmed {
 		return
 	}
-	e.ring()
+	e.ring("etcd acknowledges no writes")
 	e.change()
 }
 

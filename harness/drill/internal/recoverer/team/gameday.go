@@ -50,6 +50,7 @@ type GameDay struct {
 	ordered   sync.WaitGroup  // faults that the facilitator ordered
 	server    *bastion.Server
 	served    chan error // how the bastion ended
+	news      *news      // nil before open
 
 	watchers    sync.WaitGroup  // look at the cluster
 	watching    context.Context // ends when the game day is closed
@@ -86,10 +87,13 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 		g.losses.Learn(v.Host, v.Revision, g.recorder.Now())
 	}
 	g.recovery.Begin(nobody)
+	if g.news, err = openNews(g.recovery.Desk().Dir(), g.state, g.recovered()); err != nil {
+		return err
+	}
 	if g.server, err = bastion.ListenToTeam(g.recovery.Desk().Dir()); err != nil {
 		return err
 	}
-	rules := &calls{api: g.recovery.API(g.server.Path()), state: g.state, seat: g.seat}
+	rules := &calls{api: g.recovery.API(g.server.Path()), state: g.state, seat: g.seat, greeting: g.greeting(), news: g.news.server.Path()}
 	err = g.seat.open(ctx, rules)
 	g.served = make(chan error, 1)
 	go func() {
@@ -263,7 +267,9 @@ func (g *GameDay) shut() (err error) {
 	if g.plan.Surprise {
 		g.recorder.Say(harness.DrillEvent, "", "%s: %s", g.plan.Scenario.Name, g.plan.Scenario.Summary)
 	}
-	g.recorder.SetGameDay(g.state.record())
+	game, ev := g.state.record(), g.recorder.Evidence()
+	credit(&game, &ev, g.state.StruckAt())
+	g.recorder.SetGameDay(game)
 	return err
 }
 
@@ -273,17 +279,19 @@ func (g *GameDay) close() error { return errors.Join(g.shut(), g.recovery.CloseD
 // AwaitBegun waits until the spare hosts are there, if the cluster was struck.
 func (g *GameDay) AwaitBegun(ctx context.Context) error { return g.state.awaitBegun(ctx) }
 
-// judged shows the verdict on the pages, and where the after-action report is.
+// judged shows the verdict on the pages and in the shells, and where the after-action report is.
 func (g *GameDay) judged(report *reports.Report) {
-	if report == nil {
-		g.state.concluded("", "")
-		return
+	verdict, path, text := "", "", noVerdict
+	if report != nil {
+		if g.plan.WriteReport != nil {
+			path = g.plan.WriteReport(*report)
+		}
+		verdict, text = report.Verdict.String(), verdictText(g.plan.Scenario, report, path)
 	}
-	path := ""
-	if g.plan.WriteReport != nil {
-		path = g.plan.WriteReport(*report)
+	g.state.concluded(verdict, path)
+	if g.news != nil {
+		g.news.conclude(text)
 	}
-	g.state.concluded(report.Verdict.String(), path)
 }
 
 // Quiet chooses how long nothing happens between two bounds. It does not use the drill's own random

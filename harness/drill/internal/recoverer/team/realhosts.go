@@ -4,12 +4,13 @@ import (
 	"context"
 	"crypto/sha256"
 	_ "embed"
-	"encoding/json"
 	"fmt"
-	"io"
+	"path"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -38,6 +39,12 @@ func (w *atWorkstation) open(ctx context.Context, rules *calls) error {
 // prepare equips the hosts that have replaced the lost ones.
 func (w *atWorkstation) prepare(ctx context.Context) error { return w.workstation.Equip(ctx) }
 
+// needsPreparing is true for ssh and for a look at the backups. Until then a new host records no session, and no backup is in place.
+func (w *atWorkstation) needsPreparing(c bastion.Call) bool {
+	line := command.Typed(c)
+	return strings.Contains(line, "ssh ") || strings.Contains(line, path.Dir(w.layout.Backup))
+}
+
 func (w *atWorkstation) equipNewHost(ctx context.Context) error { return w.workstation.Equip(ctx) }
 
 func (*atWorkstation) admit(c bastion.Call) error {
@@ -47,8 +54,8 @@ func (*atWorkstation) admit(c bastion.Call) error {
 	return nil
 }
 
-func (*atWorkstation) writeKit(_ context.Context, _ manual.HostAPI, _ string, to io.Writer) error {
-	return json.NewEncoder(to).Encode(operator.Kit{Workstation: true})
+func (*atWorkstation) kit(context.Context, manual.HostAPI, string) (operator.Kit, error) {
+	return operator.Kit{Workstation: true}, nil
 }
 
 func (w *atWorkstation) exec(ctx context.Context, by string, argv []string, s harness.Streams) (int, error) {
@@ -56,13 +63,14 @@ func (w *atWorkstation) exec(ctx context.Context, by string, argv []string, s ha
 }
 
 // hangUp hangs up on the processes of every terminal, and waits for their end. The end of an ssh session is not enough,
-// because `sudo su` outlives it.
+// because `sudo su` and tmux outlive it.
 const hangUp = `ptys=$(ls -d /dev/pts/[0-9]* | cut -d/ -f3- | paste -sd,)
 pkill -HUP -t "$ptys"
 pkill -KILL -fx '(sudo )?su( -l?)?( [a-z]+)?'
-timeout 2 pidwait -t "$ptys"`
+timeout 2 pidwait -t "$ptys"
+pkill -KILL -x 'tmux: server'`
 
-// close ends the team's sessions on the hosts, which would count as background jobs, and then its calls.
+// close ends the team's sessions, which would count as background jobs, and then its calls.
 func (w *atWorkstation) close(ctx context.Context) error {
 	if w.workstation == nil {
 		return nil
@@ -74,6 +82,9 @@ func (w *atWorkstation) close(ctx context.Context) error {
 		_, _ = h.Exec(ctx, []string{"sh", "-c", hangUp}, harness.Streams{})
 		return nil
 	})
+	if h, err := w.site.Provider.Workstation(ctx); err == nil {
+		_, _ = h.Exec(ctx, []string{"sh", "-c", hangUp}, harness.Streams{})
+	}
 	return w.workstation.Close()
 }
 

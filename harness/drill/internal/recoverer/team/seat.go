@@ -2,12 +2,13 @@ package team
 
 import (
 	"context"
-	"io"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
 // seat is the place from which the team works: a desk on this machine, or the workstation of real hosts.
@@ -16,12 +17,16 @@ type seat interface {
 	open(ctx context.Context, rules *calls) error
 	// prepare makes it ready for the recovery, after the strike.
 	prepare(ctx context.Context) error
+	// needsPreparing reports whether a call after the strike must wait for that.
+	needsPreparing(c bastion.Call) bool
 	// admit returns an error for a call that makes no sense there.
 	admit(c bastion.Call) error
 	// equipNewHost is called after the team has ordered a host.
 	equipNewHost(ctx context.Context) error
-	// writeKit tells a person's shell how to work there.
-	writeKit(ctx context.Context, api manual.HostAPI, by string, to io.Writer) error
+	// guide tells a person how to work there.
+	guide() guide
+	// kit tells a person's shell how to work there.
+	kit(ctx context.Context, api manual.HostAPI, by string) (operator.Kit, error)
 	// exec runs a person's command there.
 	exec(ctx context.Context, by string, argv []string, s harness.Streams) (code int, err error)
 	// close ends the team's sessions, also if the seat was never opened.
@@ -35,20 +40,24 @@ func newSeat(p *recoverer.Procedure, plan Plan) (seat, *manual.Recovery) {
 		return &atWorkstation{site: p.Site, layout: plan.Layout, recovery: recovery}, recovery
 	}
 	recovery := manual.New(p)
-	return atDesk{recovery: recovery}, recovery
+	return atDesk{site: p.Site, recovery: recovery}, recovery
 }
 
 // atDesk is the seat of a team whose shells run on this machine.
-type atDesk struct{ recovery *manual.Recovery }
+type atDesk struct {
+	site     *site.Site
+	recovery *manual.Recovery
+}
 
 func (atDesk) open(context.Context, *calls) error  { return nil }
 func (d atDesk) prepare(ctx context.Context) error { return d.recovery.PrepareDesk(ctx) }
+func (atDesk) needsPreparing(bastion.Call) bool    { return false }
 func (atDesk) admit(bastion.Call) error            { return nil }
 func (atDesk) equipNewHost(context.Context) error  { return nil }
 func (atDesk) close(context.Context) error         { return nil }
 
-func (atDesk) writeKit(ctx context.Context, api manual.HostAPI, by string, to io.Writer) error {
-	return api.Kit(ctx, by, to)
+func (atDesk) kit(ctx context.Context, api manual.HostAPI, by string) (operator.Kit, error) {
+	return api.Kit(ctx, by)
 }
 
 func (atDesk) exec(context.Context, string, []string, harness.Streams) (int, error) {

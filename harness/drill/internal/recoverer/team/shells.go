@@ -2,6 +2,7 @@ package team
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -79,7 +80,12 @@ func (t calls) join(ctx context.Context, name string, s harness.Streams) error {
 			t.state.say("%s has left", name)
 		}
 	}()
-	if err := t.seat.writeKit(ctx, t.api, name, s.Out); err != nil {
+	kit, err := t.seat.kit(ctx, t.api, name)
+	if err != nil {
+		return err
+	}
+	kit.Greeting, kit.News = t.greeting, t.news
+	if err := json.NewEncoder(s.Out).Encode(kit); err != nil {
 		return err
 	}
 	select {

@@ -31,7 +31,7 @@ const (
 // longestPause is how long a pause lasts before the game day goes on by itself. The facilitator may have left.
 const longestPause = 30 * time.Minute
 
-// state is the rules of a game day: who may do what when, what counts as noticed and decided, and
+// state is the rules of a game day: who may do what when, the alarm, and
 // the clock that pauses stop. It knows no host.
 type state struct {
 	clock   func() time.Duration
@@ -46,10 +46,9 @@ type state struct {
 	changed chan struct{} // anything changed; replaced each time
 	turned  chan struct{} // a pause began or ended; replaced each time
 
-	mu     sync.Mutex // guards the rest
-	kept   harness.GameDayRecord
-	notice harness.Deed   // somebody reported that something is wrong
-	habits map[habit]bool // what shells did before the strike
+	mu    sync.Mutex // guards the rest
+	kept  harness.GameDayRecord
+	alarm string // why it rang
 
 	planned  time.Duration // when strikeAt was decided
 	strikeAt time.Duration // without the pauses since then
@@ -73,8 +72,8 @@ func newState(surprise bool, within time.Duration, clock func() time.Duration, s
 	return &state{
 		clock: clock, say: say, within: within, longest: longestPause,
 		started: make(chan struct{}), over: make(chan struct{}), changed: make(chan struct{}), turned: make(chan struct{}),
-		kept:   harness.GameDayRecord{Surprise: surprise, Shells: []harness.ShellRecord{}, FalseAlarms: []harness.Deed{}, Pauses: []harness.PauseRecord{}, Hints: []harness.HintRecord{}, WrongMoves: []harness.WrongMove{}},
-		habits: map[habit]bool{}, hosts: []gameday.Inside{},
+		kept:  harness.GameDayRecord{Surprise: surprise, Shells: []harness.ShellRecord{}, FalseAlarms: []harness.Deed{}, Pauses: []harness.PauseRecord{}, Hints: []harness.HintRecord{}, WrongMoves: []harness.WrongMove{}},
+		hosts: []gameday.Inside{},
 	}
 }
 
@@ -119,36 +118,45 @@ func (e *state) Changed() <-chan struct{} {
 // Notice is called when somebody reports that something is wrong. A report from before the strike gets
 // the same reply as a correct one. Otherwise a team could find the moment of the strike by reporting
 // repeatedly. It is recorded as a false alarm.
-func (e *state) Notice(by string) error {
+func (e *state) Notice(by string) error { return e.noticeBy(by, "") }
+
+// noticeBy is Notice by a typed command.
+func (e *state) noticeBy(by, typed string) error {
 	if err := checkName(by); err != nil {
 		return err
 	}
 	return e.act(func() (string, error) {
-		deed := harness.Deed{By: by, At: e.clock()}
+		deed := harness.Deed{By: by, At: e.clock(), Command: typed}
 		switch {
-		case e.notice.By != "", e.struck == 0 && len(e.kept.FalseAlarms) >= mostFalseAlarms:
+		case e.kept.Noticed.By != "", e.struck == 0 && len(e.kept.FalseAlarms) >= mostFalseAlarms:
 			return "", nil
 		case e.struck == 0:
 			e.kept.FalseAlarms = append(e.kept.FalseAlarms, deed)
 		default:
-			e.notice, e.kept.Noticed = deed, cmp.Or(e.kept.Noticed, deed)
-			e.ring()
+			e.kept.Noticed = deed
+			e.ring(by + " has seen that something is wrong")
 		}
 		return by + " has seen that something is wrong", nil
 	})
 }
 
 // ring rings the alarm, once; e.mu is held.
-func (e *state) ring() {
+func (e *state) ring(why string) {
 	if e.kept.Alarm == 0 {
-		e.kept.Alarm = e.clock()
+		e.kept.Alarm, e.alarm = e.clock(), why
 	}
+}
+
+func (e *state) whyAlarm() string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.alarm
 }
 
 // raise rings the alarm, and tells everybody why, unless the game day is over.
 func (e *state) raise(why string) {
 	_ = e.act(func() (string, error) {
-		e.ring()
+		e.ring(why)
 		return why, nil
 	})
 }
@@ -173,8 +181,7 @@ func (e *state) endBy(by string, left bool, said string) error {
 		case e.paused():
 			return "", hint.Add(refused("the game day is paused"), "resume it with firedrill gameday --resume")
 		}
-		deed := harness.Deed{By: by, At: e.clock()}
-		e.kept.Noticed, e.kept.Ended, e.kept.Left = cmp.Or(e.kept.Noticed, deed), deed, left
+		e.kept.Ended, e.kept.Left = harness.Deed{By: by, At: e.clock()}, left
 		e.finishLocked(by + " said that " + said)
 		return by + " says that " + said, nil
 	})

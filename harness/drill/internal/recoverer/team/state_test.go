@@ -6,8 +6,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
@@ -15,7 +17,8 @@ import (
 // rules is a game day whose clock a test sets.
 type rules struct {
 	*state
-	now atomic.Int64
+	now   atomic.Int64
+	typed []harness.StepRecord
 }
 
 func newRules() *rules {
@@ -51,7 +54,8 @@ func TestChangesWaitForTheRecoveryToBegin(t *testing.T) {
 		"it is over":       func(r *rules) { _ = r.Stop("enough") },
 		"the caller hangs": nil,
 	} {
-		t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			t.Log(name)
 			r := newRules()
 			r.strikes()
 			if err := r.admit(t.Context(), exec("ann", "ls", "/")); err != nil {
@@ -61,9 +65,7 @@ func TestChangesWaitForTheRecoveryToBegin(t *testing.T) {
 			defer hangUp()
 			admitted := make(chan error, 1)
 			go func() { admitted <- r.admit(ctx, wipe) }()
-			for r.record().Decided.By == "" { // it was not typed yet
-				<-time.After(time.Millisecond)
-			}
+			synctest.Wait()
 			select {
 			case err := <-admitted:
 				t.Fatalf("it did not wait: %v", err)

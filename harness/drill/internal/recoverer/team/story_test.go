@@ -2,6 +2,7 @@ package team
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 )
 
 // TestStories tells game days in testdata/gameday. A line of a story is what happens: when, by whom, and
@@ -74,19 +76,22 @@ func (r *rules) types(t *testing.T, by string, what []string) (err error) {
 	case bastion.CallOff:
 		err = r.stop(c.By, strings.Join(c.Args, " "))
 	case bastion.Notice, bastion.Done, bastion.Leave, bastion.Resume:
-		_, err = calls{state: r.state, seat: atDesk{}}.Do(t.Context(), c, harness.Streams{})
+		_, err = calls{state: r.state, seat: atDesk{}}.Do(t.Context(), c, harness.Streams{Out: io.Discard})
 	default:
-		err = r.admit(t.Context(), c)
+		if err = r.admit(t.Context(), c); err == nil {
+			r.typed = append(r.typed, harness.StepRecord{By: c.By, At: r.clock(), Host: command.Host(c), Command: command.Typed(c), Looks: !command.Changes(c)})
+		}
 	}
 	return err
 }
 
 func (r *rules) summary() string {
 	w, rec := r.wall(), r.record()
+	credit(&rec, &harness.Evidence{Steps: r.typed}, r.StruckAt())
 	lines := []string{fmt.Sprintf("phase %s, clock %v, left %v", w.Phase, w.Clock, w.Left)}
 	add := func(what string, d harness.Deed) {
 		if d.By != "" {
-			lines = append(lines, fmt.Sprintf("%s by %s at %v", what, d.By, d.At))
+			lines = append(lines, strings.TrimSuffix(fmt.Sprintf("%s by %s at %v: %s", what, d.By, d.At, d.Command), ": "))
 		}
 	}
 	for _, d := range rec.FalseAlarms {

@@ -43,7 +43,7 @@ func (e *state) wall() gameday.Wall {
 	w := gameday.Wall{
 		Phase: gameday.Waiting, Now: now, Alarm: e.kept.Alarm, Within: e.within, Paused: e.paused() && !e.isOverLocked(),
 		Since: e.service.Since, Traffic: e.figures.seconds(now), Hosts: []gameday.Host{}, Backups: []gameday.Backup{},
-		Hints: slices.Clone(e.kept.Hints), Shells: []string{}, Noticed: e.notice.By,
+		Hints: slices.Clone(e.kept.Hints), Shells: []string{}, Noticed: e.kept.Noticed.By,
 	}
 	for _, h := range e.hosts {
 		if !slices.Contains(e.unused, h.Name) {

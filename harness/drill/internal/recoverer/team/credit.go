@@ -1,0 +1,111 @@
+package team
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+)
+
+// credit fills in who noticed the disaster, and who changed the cluster first. The steps must be in the order of their numbers.
+func credit(game *harness.GameDayRecord, ev *harness.Evidence, struck time.Duration) {
+	if struck == 0 {
+		return
+	}
+	game.Decided = firstChange(ev, struck)
+	if game.Decided.By != "" && game.Decided.At < game.Noticed.At { // the report came late
+		game.Noticed = harness.Deed{}
+	}
+	game.Noticed = cmp.Or(game.Noticed, firstReaction(ev.Steps, struck, game.Decided))
+	if game.Stopped == "" {
+		game.Noticed = cmp.Or(game.Noticed, game.Ended)
+	}
+}
+
+func deedOf(s harness.StepRecord) harness.Deed {
+	return harness.Deed{By: s.By, At: s.At, Command: s.Command, Host: s.Host}
+}
+
+// firstReaction returns the first command after the strike by the author of the first change, or by anybody if there was no
+// change. A command that its author also ran before the strike, perhaps in a loop, is no reaction.
+func firstReaction(steps []harness.StepRecord, struck time.Duration, change harness.Deed) harness.Deed {
+	type habit struct{ by, command string }
+	habits := map[habit]bool{}
+	for _, s := range steps {
+		switch {
+		case s.At < struck:
+			habits[habit{s.By, s.Command}] = true
+		case s.By == "", change.By != "" && s.By != change.By:
+		case !habits[habit{s.By, s.Command}], deedOf(s) == change:
+			return deedOf(s)
+		}
+	}
+	return harness.Deed{}
+}
+
+// firstChange returns the command whose effect on the cluster was seen first. If no effect was seen, it returns the first
+// successful command whose words name a repair.
+func firstChange(ev *harness.Evidence, struck time.Duration) harness.Deed {
+	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By == "" || s.Looks || s.At < struck })
+	if seen := seenChanges(ev, steps); len(seen) > 0 {
+		return deedOf(slices.MinFunc(seen, func(a, b seenChange) int { return cmp.Compare(a.at, b.at) }).step)
+	}
+	for _, s := range steps {
+		if succeeded(s) && command.NamesRepair(s.Host, s.Command) {
+			return deedOf(s)
+		}
+	}
+	return harness.Deed{}
+}
+
+func succeeded(s harness.StepRecord) bool { return s.Error == "" && s.Output.ExitCode == 0 }
+
+// seenChange is a change of the cluster, with the step that made it.
+type seenChange struct {
+	at   time.Duration
+	step harness.StepRecord
+}
+
+// seenChanges returns the changes by these steps: the drill's own operations, effects on etcd's files and members, and the
+// starts and stops of etcd.
+func seenChanges(ev *harness.Evidence, steps []harness.StepRecord) (seen []seenChange) {
+	for _, s := range steps {
+		if succeeded(s) && command.Operates(s.Command) {
+			seen = append(seen, seenChange{s.At, s})
+		}
+		if i := slices.IndexFunc(ev.Effects, func(e harness.StepEffect) bool { return e.Step == s.Number }); i >= 0 {
+			seen = append(seen, seenChange{ev.Effects[i].At, s})
+		}
+	}
+	for _, start := range ev.Starts {
+		if s, ok := causeOf(steps, start.Host, start.At); ok && start.EtcdStart != nil && !start.Unasked {
+			seen = append(seen, seenChange{start.At, s})
+		}
+	}
+	for _, exit := range ev.Exits {
+		if s, ok := causeOf(steps, exit.Host, exit.At); ok && (exit.Asked || exit.Signal != "") {
+			seen = append(seen, seenChange{exit.At, s})
+		}
+	}
+	return seen
+}
+
+// supervisorLag is how long after its command a start or a stop of etcd may be seen.
+const supervisorLag = 2 * time.Second
+
+// causeOf returns the step that started or stopped etcd at a moment: the latest one that ran on its host. Steps that name a
+// repair go first, because somebody else may have an editor open.
+func causeOf(steps []harness.StepRecord, host string, at time.Duration) (cause harness.StepRecord, found bool) {
+	for _, s := range slices.Backward(steps) {
+		switch {
+		case s.Host != host || at < s.At || at > s.At+s.Took+supervisorLag:
+		case command.NamesRepair(s.Host, s.Command):
+			return s, true
+		case !found:
+			cause, found = s, true
+		}
+	}
+	return cause, found
+}

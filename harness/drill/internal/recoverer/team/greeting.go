@@ -1,0 +1,71 @@
+package team
+
+import (
+	"fmt"
+	"strings"
+)
+
+// guide tells a newcomer how to reach the cluster from a seat.
+type guide struct {
+	hosts, endpoints []string
+	login            string   // a command that reaches the first host
+	etcdctl          []string // the lines of a command that reaches etcd
+	backups          []string // lines that say where they are
+}
+
+// greeting returns the text with which a shell opens. It must be made before the strike, or it could reveal the fault.
+func (g guide) greeting() string {
+	var text strings.Builder
+	row := func(name string, lines ...string) {
+		for _, line := range lines {
+			fmt.Fprintf(&text, "  %-10s %s\n", name, line)
+			name = ""
+		}
+	}
+	row("hosts", strings.Join(g.hosts, " "))
+	row("endpoints", strings.Join(g.endpoints, ","))
+	row("backups", g.backups...)
+	row("try", append([]string{g.login}, g.etcdctl...)...)
+	row("report",
+		"firedrill gameday --notice     something is wrong",
+		"firedrill gameday --done       the cluster is recovered",
+		"firedrill gameday --leave-it   the cluster is best left as it is")
+	return text.String()
+}
+
+func (g *GameDay) greeting() string {
+	guide := g.seat.guide()
+	if g.site.Backups.Job.Every == 0 {
+		guide.backups = []string{"none are taken"}
+	}
+	return guide.greeting()
+}
+
+func (d atDesk) guide() guide {
+	hosts := d.site.Cluster.Initial
+	g := guide{
+		hosts:   hosts,
+		login:   "firedrill host exec " + hosts[0] + " -- ls /",
+		etcdctl: []string{"etcdctl endpoint status"},
+		backups: []string{"`firedrill backups` lists them"},
+	}
+	for _, host := range hosts {
+		g.endpoints = append(g.endpoints, d.site.Cluster.Given.TLS.Scheme()+"://"+d.site.Hosts.Reached(host))
+	}
+	return g
+}
+
+func (w *atWorkstation) guide() guide {
+	g := guide{backups: []string{w.layout.Backup + ", and older ones beside it", "They are put here and on each host after the disaster."}}
+	for _, m := range w.layout.Members {
+		_, endpoint := w.site.Hosts.URLs(m.Host)
+		g.hosts, g.endpoints = append(g.hosts, m.Hostname), append(g.endpoints, endpoint)
+	}
+	g.login = "ssh " + g.hosts[0]
+	line := "etcdctl endpoint status --endpoints " + g.endpoints[0]
+	if tls := w.layout.Operator; tls.CA != "" {
+		line += fmt.Sprintf(" \\\n  --cacert %s \\\n  --cert %s \\\n  --key %s", tls.CA, tls.ClientCert, tls.ClientKey)
+	}
+	g.etcdctl = strings.Split(line, "\n")
+	return g
+}

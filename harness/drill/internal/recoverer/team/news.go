@@ -1,0 +1,140 @@
+package team
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// news tells the shells about changes on the wall. It has a socket of its own, because the team's is closed before the checks run.
+type news struct {
+	state   *state
+	goal    []string // of the recovery
+	server  *bastion.Server
+	served  chan error
+	readers atomic.Int64
+
+	verdict string
+	judged  chan struct{} // closed once verdict is set
+}
+
+// openNews takes calls at a socket in dir, until conclude is called.
+func openNews(dir string, e *state, goal []string) (*news, error) {
+	server, err := bastion.Listen(dir)
+	if err != nil {
+		return nil, err
+	}
+	n := &news{state: e, goal: goal, server: server, served: make(chan error, 1), judged: make(chan struct{})}
+	go func() { n.served <- crew.Surely(func() error { return server.Serve(n) }) }()
+	return n, nil
+}
+
+// Do prints the news on standard output until the game day is over, and then the verdict on standard error.
+func (n *news) Do(ctx context.Context, _ bastion.Call, s harness.Streams) (code int, err error) {
+	n.readers.Add(1)
+	defer n.readers.Add(-1)
+	if err := n.follow(ctx, s.Out); err != nil {
+		return 0, err
+	}
+	select {
+	case <-n.judged:
+		_, err = io.WriteString(s.Err, n.verdict)
+		return 0, err
+	case <-ctx.Done():
+		return 0, context.Cause(ctx)
+	}
+}
+
+func (n *news) follow(ctx context.Context, to io.Writer) error {
+	var told gameday.Wall
+	for changed := n.state.Changed(); !n.state.IsOver(); changed = n.state.Changed() {
+		wall := n.state.wall()
+		for _, line := range n.between(told, wall) {
+			if _, err := fmt.Fprintln(to, line); err != nil {
+				return err
+			}
+		}
+		told = wall
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+	return nil
+}
+
+// between returns the news between two views of the wall.
+func (n *news) between(before, now gameday.Wall) (lines []string) {
+	if before.Alarm == 0 && now.Alarm > 0 {
+		lines = append(lines, fmt.Sprintf("ALARM: %s. The team has %s left. The goal:", n.state.whyAlarm(), words.Roughly(now.Left)))
+		for _, condition := range n.goal {
+			lines = append(lines, "  "+condition)
+		}
+	}
+	for _, h := range now.Hints[len(before.Hints):] {
+		lines = append(lines, "A hint from the facilitator: "+h.Text)
+	}
+	switch {
+	case now.Paused && !before.Paused:
+		lines = append(lines, "The game day is paused: commands are refused, and the team's clock stands still.")
+	case before.Paused && !now.Paused:
+		lines = append(lines, "The pause is over.")
+	}
+	return lines
+}
+
+// conclude tells the shells the verdict, and closes the socket. Its errors are dropped, because the drill has ended.
+func (n *news) conclude(verdict string) {
+	n.verdict = verdict
+	close(n.judged)
+	ctx, cancel := context.WithTimeout(context.Background(), leaving)
+	defer cancel()
+	_ = wait.Until(ctx, wait.Often, "the shells have the verdict", func(context.Context) (bool, string) { return n.readers.Load() == 0, "" })
+	_ = n.server.Close()
+	<-n.served
+}
+
+const noVerdict = "There is no verdict. The facilitator's terminal says why.\n"
+
+// maxFindings is how many findings a shell shows with the verdict.
+const maxFindings = 3
+
+// verdictText returns the result for the shells. path is that of the after-action report, "" if there is none.
+func verdictText(s harness.Scenario, r *reports.Report, path string) string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "%s  %s: %s\n", strings.ToUpper(r.Verdict.String()), s.Name, s.Summary)
+	failed := slices.DeleteFunc(slices.Clone(r.Findings), func(f harness.Finding) bool { return f.Verdict == harness.Held || f.Kind == harness.Hazard })
+	if r.Verdict == harness.Violated {
+		failed = slices.DeleteFunc(failed, func(f harness.Finding) bool { return f.Verdict != harness.Violated })
+	}
+	for _, f := range failed[:min(len(failed), maxFindings)] {
+		fmt.Fprintf(&text, "  %s: %s\n", f.Check, words.FirstLine(f.Detail))
+	}
+	if more := len(failed) - maxFindings; more > 0 {
+		fmt.Fprintf(&text, "  and %d more\n", more)
+	}
+	if r.Cause != nil {
+		fmt.Fprintf(&text, "  cause: %s\n", r.Cause.Text)
+	}
+	if back := time.Duration(r.Phases.Recovered) * time.Millisecond; back > 0 {
+		fmt.Fprintf(&text, "  service was back %s after the strike\n", words.Roughly(back))
+	}
+	if absolute, err := filepath.Abs(path); err == nil && path != "" { // a shell has another working directory
+		fmt.Fprintf(&text, "  after-action report: %s\n", absolute)
+	}
+	return text.String()
+}
