@@ -203,7 +203,10 @@ func (c course) commands() Section {
 	}}
 	for i, s := range c.Typed() {
 		exit, note := fmt.Sprint(s.ExitCode), wrong[s.Number]
-		if s.Error != "" {
+		switch ended := c.GameDay.Ended; {
+		case s.ExitUnknown && ended != nil && s.At+s.Took >= ended.At:
+			exit, note = "–", "; still running at the end"+note
+		case s.Error != "":
 			exit, note = "–", "; not run to its end: "+s.Error+note
 		}
 		t.AddRow(fmt.Sprint(s.Number), cmp.Or(c.since(s.At), "before it"), shortName(s.By), commandOf(s), human(s.Took), exit, strings.TrimPrefix(note, "; "))

@@ -77,14 +77,15 @@ func (w *atWorkstation) close(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, orderDeadline)
 	defer cancel()
+	// The workstation goes first, or an open ssh there would be recorded as failed.
+	if h, err := w.site.Provider.Workstation(ctx); err == nil {
+		_, _ = h.Exec(ctx, []string{"sh", "-c", hangUp}, harness.Streams{})
+	}
 	// A host that is off has no sessions, and the report lists any that are left.
 	_ = w.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		_, _ = h.Exec(ctx, []string{"sh", "-c", hangUp}, harness.Streams{})
 		return nil
 	})
-	if h, err := w.site.Provider.Workstation(ctx); err == nil {
-		_, _ = h.Exec(ctx, []string{"sh", "-c", hangUp}, harness.Streams{})
-	}
 	return w.workstation.Close()
 }
 
