@@ -76,6 +76,24 @@ func TestWarningsNameTheLine(t *testing.T) {
 	}
 }
 
+func TestSkippedTagsGetNoWarning(t *testing.T) {
+	withoutEngine(t)
+	enter(t, `-- book/run.yml --
+- {hosts: etcd, tags: [apps], tasks: [command: helm list]}
+- hosts: etcd
+  roles: [{role: fetch, tags: "early, download"}]
+  tasks:
+    - {block: [command: dnf upgrade], tags: os}
+    - {command: zstd -d a.zst, tags: restore}
+-- book/roles/fetch/tasks/main.yml --
+- command: aws s3 ls
+`)
+	o := workstation.Options{Args: []string{"--skip-tags=apps,download", "--skip-tags", "os"}}
+	if got, want := warnings(t, container.Options{}, "./cluster", "book/run.yml", o), "the hosts lack zstd: run.yml:6\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestSoundSamplesGetNoWarning(t *testing.T) {
 	withoutEngine(t)
 	for name, o := range map[string]workstation.Options{

@@ -18,6 +18,7 @@ type playbook struct {
 	reader    *reader
 	variables variables
 	seen      map[string]bool // files, by name
+	skipped   tags
 	tasks     []task
 }
 
@@ -37,7 +38,7 @@ type task struct {
 }
 
 func readPlaybook(r *reader) {
-	p := &playbook{reader: r, variables: variables{}, seen: map[string]bool{}}
+	p := &playbook{reader: r, variables: variables{}, seen: map[string]bool{}, skipped: skippedTags(r.start.Args)}
 	p.plays(r.start.Name)
 	for _, f := range r.files.Files {
 		if strings.Contains(f.Name, "group_vars/") || strings.Contains(f.Name, "host_vars/") {
@@ -74,6 +75,9 @@ func (p *playbook) variablesIn(names ...string) {
 func (p *playbook) plays(name string) {
 	plays, s := p.load(scope{base: path.Dir(name)}, name)
 	for _, play := range plays.Content {
+		if p.skipped.match(play) {
+			continue
+		}
 		if imported := field(play, "import_playbook").Value; imported != "" {
 			p.plays(path.Join(s.dir, imported))
 		}
@@ -110,6 +114,9 @@ func (p *playbook) role(s scope, entry *yaml.Node) {
 			p.variablesIn(f.Name)
 		}
 	}
+	if p.skipped.match(entry) { // its variables still count
+		return
+	}
 	meta, _ := p.load(s, names("meta", "main")...)
 	for _, dependency := range field(meta, "dependencies").Content {
 		p.role(s, dependency)
@@ -139,6 +146,9 @@ func (p *playbook) include(s scope, names ...string) {
 
 func (p *playbook) list(outer scope, tasks *yaml.Node) {
 	for _, node := range tasks.Content {
+		if p.skipped.match(node) {
+			continue
+		}
 		s := outer
 		if to := field(node, "delegate_to").Value; to != "" {
 			s.onHost = !isLocal(to)
