@@ -21,11 +21,8 @@ import (
 // hostSocket is the bastion on real hosts and on the workstation: realhost.BastionSocket.
 const hostSocket = "/run/firedrill/bastion.sock"
 
-// The variables that ssh carries to a real host, beside ByVariable.
-const (
-	placeVariable = "FIREDRILL_AT"   // the line of the runbook that runs
-	taskVariable  = "FIREDRILL_TASK" // set by Ansible's plugin, which records tasks in the place of their commands
-)
+// placeVariable has the line of the runbook that runs. ssh carries it to a real host, beside ByVariable.
+const placeVariable = "FIREDRILL_AT"
 
 // record runs `firedrill record KIND ARG…`, which only real hosts and the workstation call. ran is false for other arguments.
 func record(args []string) (code int, ran bool) {
@@ -98,7 +95,7 @@ func recordSSH(socket string) (code int) {
 		argv = []string{"-" + filepath.Base(shell)}
 	}
 	terminal := os.Getenv("SSH_TTY") != ""
-	if os.Getenv(taskVariable) != "" || text == "" && terminal {
+	if text == "" && terminal {
 		return become(shell, argv...)
 	}
 	step, stderr := realstep.Step{Kind: realstep.SSH, Command: cmp.Or(text, shell)}, io.Writer(os.Stderr)

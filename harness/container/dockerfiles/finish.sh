@@ -48,8 +48,11 @@ ln -sf /.firedrill/firedrill /usr/local/bin/firedrill
 # A drill's network has no name server, and each look-up would wait for one. The build of a user's Dockerfile needs one.
 sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 
-# sshd reports each command to the drill.
-[ $# = 0 ] || printf '%s\n' 'ForceCommand /.firedrill/firedrill record ssh' 'AcceptEnv FIREDRILL_*' >/etc/ssh/sshd_config.d/20-record.conf
+# sshd reports each command to the drill. Ansible's plugin reports whole tasks, so their commands do not wait for firedrill to start.
+[ $# = 0 ] || cat >/etc/ssh/sshd_config.d/20-record.conf <<'END'
+ForceCommand [ -n "$FIREDRILL_TASK" ] || exec /.firedrill/firedrill record ssh; set -- "${SSH_ORIGINAL_COMMAND:-exec $0 -l}"; unset SSH_ORIGINAL_COMMAND; exec "$0" -c "$1"
+AcceptEnv FIREDRILL_*
+END
 
 # A program cannot start if its file asks for NET_RAW, which a machine lacks. ping needs none, and a copy asks for none.
 [ ! -e /usr/bin/ping ] || { cp /usr/bin/ping /usr/bin/ping.new && mv /usr/bin/ping.new /usr/bin/ping; }

@@ -48,7 +48,8 @@ func newHost(t *testing.T, file etcdfiles.File) *host {
 
 func (h *host) begin(looks bool) (end func()) {
 	h.steps++
-	return h.tracker.Begin(context.Background(), Step{Record: harness.StepRecord{Number: h.steps, Host: "m1", Place: "a.sh:1", Looks: looks}})
+	ended := h.tracker.Begin(context.Background(), Step{Record: harness.StepRecord{Number: h.steps, Host: "m1", Place: "a.sh:1", Looks: looks}})
+	return func() { ended(true) }
 }
 
 // step runs a step that leaves this file.
@@ -158,4 +159,16 @@ func TestCompareMembers(t *testing.T) {
 	if got, want := strings.Join(changes, ", "), "2 removed, 3 promoted, 4 updated, 5 added"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func TestASkippedTaskIsNotFollowedByALook(t *testing.T) {
+	h := newHost(t, config("a"))
+	h.tracker.Begin(t.Context(), Step{Record: harness.StepRecord{Host: "m1"}})(false)
+	if h.inspections != 1 {
+		t.Errorf("got %d inspections, want only the one before the first step", h.inspections)
+	}
+	end := h.begin(true)
+	h.file = config("b")
+	end()
+	h.expect(t, "1 modified +[b] -[a]")
 }

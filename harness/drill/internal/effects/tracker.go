@@ -55,11 +55,11 @@ func New(s *site.Site) *Tracker {
 // Close ends the connections to the members.
 func (t *Tracker) Close() { t.members.close() }
 
-// Begin is called before a step may run, and end before the next one may.
-func (t *Tracker) Begin(ctx context.Context, s Step) (end func()) {
+// Begin is called before a step may run, and end before the next one may. ran is false for a task that Ansible has skipped.
+func (t *Tracker) Begin(ctx context.Context, s Step) (end func(ran bool)) {
 	ctx = context.WithoutCancel(ctx) // the step's caller may hang up
 	if !t.admit(&s) {
-		return func() {}
+		return func(bool) {}
 	}
 	t.onHostsOf(s, func(h harness.Host, last *hostFiles) []harness.StepEffect {
 		if !t.isCurrent(h, last) {
@@ -70,7 +70,14 @@ func (t *Tracker) Begin(ctx context.Context, s Step) (end func()) {
 	if !s.Record.Looks {
 		t.members.connect()
 	}
-	return func() { t.end(ctx, &s) }
+	return func(ran bool) {
+		if ran {
+			t.end(ctx, &s)
+		}
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.running = slices.DeleteFunc(t.running, func(other *Step) bool { return other == &s })
+	}
 }
 
 // admit notes that a step runs, unless it needs no look.
@@ -106,7 +113,6 @@ func (t *Tracker) end(ctx context.Context, s *Step) {
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.running = slices.DeleteFunc(t.running, func(other *Step) bool { return other == s })
 	if s.Record.Looks && s.Record.Place != "" && len(found) == 0 {
 		t.idle[line{s.Record.Host, s.Record.Place}]++
 	}

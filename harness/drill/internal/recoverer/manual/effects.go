@@ -8,11 +8,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
 
-// trackEffects is called before a step runs. end records its effects.
-func (r *Recovery) trackEffects(ctx context.Context, step harness.StepRecord, kind realstep.Kind) (end func()) {
+// trackEffects is called before a step runs. end records its effects, if it ran.
+func (r *Recovery) trackEffects(ctx context.Context, step harness.StepRecord, kind realstep.Kind) (end func(ran bool)) {
 	isTask := kind == realstep.ShellTask || kind == realstep.ModuleTask
 	if kind == realstep.Block || isTask && step.Looks { // the commands of a block are steps of their own
-		return func() {}
+		return func(bool) {}
 	}
 	return r.effects.Begin(ctx, effects.Step{Record: step, AnyHost: isTask})
 }

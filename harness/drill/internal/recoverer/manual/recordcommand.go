@@ -78,7 +78,10 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	}
 	_, _ = outKept.Close(), errKept.Close() // a Clip takes everything
 	step.Took = a.recorder.Now() - step.At
-	recordEffects()
+	recordEffects(!result.Skipped)
+	if result.Skipped { // it explains no outage, and is no point for an interruption
+		step.Looks, step.Change = true, 0
+	}
 	step.DataVanished = a.site.Disks.Vanished(ctx, host)
 	step.Input, step.InputDropped = fed.kept()
 	step.Input = a.recovery.redact(step.Input)

@@ -5,11 +5,14 @@ import json
 import os
 import socket
 
+from ansible import context
 from ansible.plugins.callback import CallbackBase
 
 SOCKET = "/run/firedrill/bastion.sock"
 COMMAND_MODULES = ("command", "shell", "raw")
 MOST_OUTPUT = 8192
+DEFAULT_INVENTORY = "/usr/local/lib/firedrill/inventory"
+EXCERPT = "\n\nThe error appears to be in "  # follows an error, and quotes the playbook
 
 
 def call(kind, host, place, command, title, key):
@@ -49,13 +52,20 @@ class CallbackModule(CallbackBase):
         os.environ["FIREDRILL_TASK"] = "1"  # the ssh commands of a task are no steps
         self.running = {}
         self.plays = 0
+        self.unmatched = []  # the patterns of plays without a host
 
     def v2_playbook_on_play_start(self, play):
         self.play, self.plays = play, self.plays + 1
 
     def v2_playbook_on_no_hosts_matched(self):
-        call("note", "", "", "", "The play \"%s\" did not run, because no host matches \"%s\". Name your inventory with --arg=-iFILE."
-             % (self.play.get_name(), ",".join(self.play.hosts)), "")
+        self.unmatched += self.play.hosts
+
+    def v2_playbook_on_stats(self, stats):
+        if self.unmatched:
+            note = "Ansible left out the plays for %s, because no host matches." % ", ".join(dict.fromkeys(self.unmatched))
+            if all(os.path.realpath(source) == DEFAULT_INVENTORY for source in context.CLIARGS["inventory"]):
+                note += " Name your inventory with --arg=-iFILE."
+            call("note", "", "", "", note, "")
 
     def v2_runner_on_start(self, host, task):
         module = task.action.rsplit(".", 1)[-1]
@@ -72,11 +82,11 @@ class CallbackModule(CallbackBase):
         said = result._result  # Ansible has censored the result of a task with no_log
         failed_items = [item for item in said.get("results") or [] if isinstance(item, dict) and item.get("failed")]
         parts = ("stdout", "module_stderr", "stderr", "msg")
-        lines = [outcome] + [str(one[name]).strip() for one in failed_items or [said] for name in parts if one.get(name)]
+        lines = [outcome] + [str(one[name]).partition(EXCERPT)[0].strip() for one in failed_items or [said] for name in parts if one.get(name)]
         if "urlopen error" in lines[-1]:  # its message does not name the host
             lines[-1] += " " + json.dumps({"url": said.get("url", "")})
         try:
-            conn.sendall(json.dumps({"Code": code, "Stdout": "\n".join(lines)[-MOST_OUTPUT:] + "\n"}).encode())
+            conn.sendall(json.dumps({"Code": code, "Skipped": outcome == "skipped", "Stdout": "\n".join(lines)[-MOST_OUTPUT:] + "\n"}).encode())
             conn.recv(1)  # until it is recorded
         except OSError:
             pass
