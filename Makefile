@@ -59,7 +59,7 @@ lint: api shellcheck
 RECOVERER := harness/drill/internal/recoverer
 shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh
-	$(SHELLCHECK) $(filter-out %.py %.cfg,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
+	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
 	$(SHELLCHECK) fixtures/engines/*.sh
 
 # Programs written against a released version must still compile. .ci/released holds the bin/today.api of the newest

@@ -27,8 +27,9 @@ func (rb Runbook) Invocation() Invocation {
 // CheckSyntax runs Ansible's syntax check of a playbook in the workstation's image. It returns Ansible's error and its
 // place, or "" if the playbook loads.
 func (rb Runbook) CheckSyntax(ctx context.Context, c *layout.Cluster, image realhost.Image) (message, place string, err error) {
-	const enter = `mkdir -p /etc/ansible && echo "$1" >/etc/ansible/hosts && shift && cd "$0" && exec "$@"`
-	argv := slices.Concat([]string{"/bin/sh", "-c", enter, runbookDir, inventory(c)}, rb.argv, []string{"--syntax-check"}, rb.options.Args)
+	const enter = `set -e; bash -c "$1" link "$2"; mkdir -p /etc/ansible; [ -e /etc/ansible/hosts ] || echo "$3" >/etc/ansible/hosts
+		shift 3; cd "$0"; exec "$@"`
+	argv := slices.Concat([]string{"/bin/sh", "-c", enter, runbookDir, embedded("link"), rb.home(), inventory(c)}, rb.argv, []string{"--syntax-check"}, rb.options.Args)
 	printed, code, err := image.Run(ctx, realhost.Command{Argv: argv, Dir: runbookDir, Files: rb.Files.WriteTar})
 	if err != nil || code == 0 {
 		return "", "", err

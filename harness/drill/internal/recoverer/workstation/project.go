@@ -115,6 +115,5 @@ func (r *Runbook) neighbour() string {
 // UsesAnsible reports whether the runbook is a playbook, calls Ansible, or lies in a project of Ansible.
 func (r *Runbook) UsesAnsible() bool {
 	source, _ := r.Files.Read(r.name) // Load has read it
-	return r.Kind == Playbook || strings.Contains(string(source), "ansible") ||
-		slices.ContainsFunc(r.Files.Files, func(f userdir.File) bool { return f.Name == "ansible.cfg" })
+	return r.Kind == Playbook || strings.Contains(string(source), "ansible") || r.has("ansible.cfg")
 }

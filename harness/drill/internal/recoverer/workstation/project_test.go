@@ -1,6 +1,7 @@
 package workstation
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -71,5 +72,20 @@ func TestOnlyKeysWithoutACertificateCountAsKeysForSSH(t *testing.T) {
 	r, err := Load("r", &layout.Cluster{}, Options{})
 	if got := r.Files.SSHKeys(); err != nil || !slices.Equal(got, []string{"ops.key"}) {
 		t.Errorf("got %q, %v, want ops.key", got, err)
+	}
+}
+
+func TestAProjectIsAtHomeWhereItsConfigurationExpectsItsRoles(t *testing.T) {
+	for rolesPath, want := range map[string]string{ // "": its path on this machine
+		"/etc/site/roles ":            "/etc/site",
+		"/etc/site/roles/:/srv/roles": "/etc/site",
+		"roles:/usr/share/roles":      "",
+		"/srv/galaxy":                 "",
+	} {
+		enterProject(t, map[string]string{"r.yml": "", "roles/a": "", "ansible.cfg": "[defaults]\n#roles_path = /x/roles\nroles_path = " + rolesPath})
+		r, err := Load("r.yml", &layout.Cluster{}, Options{})
+		if got, want := r.home(), cmp.Or(want, r.Files.Dir); err != nil || got != want {
+			t.Errorf("%s: got %q, %v, want %q", rolesPath, got, err, want)
+		}
 	}
 }

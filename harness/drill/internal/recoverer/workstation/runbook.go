@@ -84,6 +84,9 @@ func (r *runner) prepare(ctx context.Context) error {
 			owner = w.layout.SSHUser
 		}
 		_, err := output(ctx, h, append([]string{"sh", "-c", finishCopy, owner, runbookDir, rb.name}, keys...)...)
+		if err == nil && host == "" {
+			_, err = output(ctx, h, ownDir+"/link", rb.home())
+		}
 		return err
 	})
 }

@@ -74,12 +74,13 @@ func embedded(name string) string {
 // ownFiles returns the files that only the workstation gets.
 func (w *Workstation) ownFiles() map[string]string {
 	return map[string]string{
-		"/usr/local/bin/ssh":       embedded("ssh"),
-		"/etc/ansible/ansible.cfg": embedded("ansible.cfg"),
-		"/etc/ansible/hosts":       inventory(w.layout),
+		"/usr/local/bin/ssh":  embedded("ssh"),
+		ownDir + "/link":      embedded("link"),
+		ownDir + "/inventory": inventory(w.layout),
 
-		ownDir + "/callback/firedrill.py":       embedded("firedrill.py"),
-		ownDir + "/callback/firedrill_input.py": embedded("firedrill_input.py"),
+		ownDir + "/callback/firedrill.py":          embedded("firedrill.py"),
+		ownDir + "/callback/firedrill_defaults.py": embedded("firedrill_defaults.py"),
+		ownDir + "/callback/firedrill_input.py":    embedded("firedrill_input.py"),
 	}
 }
 
