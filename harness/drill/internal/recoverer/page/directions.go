@@ -76,16 +76,26 @@ func hostsIn(list string, host func(string) string) string {
 	return strings.Join(hosts, ",")
 }
 
-// directionsOf returns the directions for the lines of a block. A comment applies up to the next one that names a place, and the
-// block's lead-in up to the first.
-func directionsOf(b block, lines []line, host func(string) string) []direction {
-	all := make([]direction, 1)
+// leadingDirection returns the nearest direction before a block. "On a healthy node" means the host that was given for those words before.
+func leadingDirection(b block, host func(string) string) (nearest direction) {
 	for _, text := range b.leadIn {
-		if d, ok := directionIn(text, host); ok {
-			all[0] = d
+		d, ok := directionIn(text, host)
+		if nearest.words.Line == 0 {
+			nearest = d
+		} else if _, role, _ := strings.Cut(nearest.words.Text, " "); ok && strings.Contains(d.words.Text, " "+role) {
+			nearest.place = d.place
+		}
+		if nearest.place != "" {
 			break
 		}
 	}
+	return nearest
+}
+
+// directionsOf returns the directions for the lines of a block. A comment applies up to the next one that names a place, and the
+// block's lead-in up to the first.
+func directionsOf(b block, lines []line, host func(string) string) []direction {
+	all := []direction{leadingDirection(b, host)}
 	from := 0
 	for i, l := range lines {
 		if l.comment == "" {
