@@ -59,6 +59,15 @@ func TestStepsAfterATypoAreNotBlamed(t *testing.T) {
 	g.Expect(Find(r.Evidence, r.Findings, nil)).To(HaveField("ID", "command-failed"))
 }
 
+func TestARestoreMustNameASeparateWriteAheadLog(t *testing.T) {
+	g := NewWithT(t)
+	for walDir, want := range map[string]string{"/srv/wal": "wal-not-restored", "/var/lib/etcd/member/wal": "restored-elsewhere"} {
+		r := read(g, "testdata/data-dir-typo.json.gz")
+		r.Evidence.Settings.After.Members = map[string][]string{"m1": {"data-dir=/var/lib/etcd-restored", "wal-dir=" + walDir}}
+		g.Expect(Find(r.Evidence, r.Findings, nil)).To(HaveField("ID", want))
+	}
+}
+
 // Evidence of older versions lacks many fields.
 func TestNoDiagnosisPanicsOnOtherEvidence(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.json.gz")

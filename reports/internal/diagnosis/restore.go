@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -190,6 +191,24 @@ func notStopped(d *drill) *mistake {
 		m.line, m.remedy = l, moveManifestFirst
 	}
 	return m
+}
+
+// walNotRestored fits a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
+func walNotRestored(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		l, walDir := d.unusedRestore(host), setting(d.Settings.After, host, "wal-dir")
+		_, dir := restoredPaths(l)
+		if dir == "" || walDir == "" || strings.HasSuffix(walDir, "/member/wal") || !d.startedSince(host, l.step.At) || d.origin(host).Joins && d.serves(host) {
+			continue
+		}
+		if strings.Contains(printed(l.step), path.Join(dir, "member/wal")) {
+			return &mistake{
+				fmt.Sprintf("etcd on %s reads its write-ahead log from %s, but the restore wrote the new one below %s.", host, walDir, dir),
+				fmt.Sprintf("Move %s aside too, restore with --wal-dir %[1]s, and give that directory to etcd's user.", walDir), l,
+			}
+		}
+	}
+	return nil
 }
 
 func restoredElsewhere(d *drill) *mistake {

@@ -70,6 +70,7 @@ var table = []row{
 	{"temporary-etcd-left", waited, "manifests-sound", temporaryEtcdLeft},
 	{"not-stopped", waited, broken + notLasting, notStopped},
 	{"kubelet-stopped", anyStage, "procedure-completed", waitsForExit},
+	{"wal-not-restored", anyStage, broken, walNotRestored},
 	{"restored-elsewhere", anyStage, broken, restoredElsewhere},
 	{"old-address-left", waited, "old-addresses-unused", oldAddressLeft},
 	{"joined-as-new", anyStage, broken, joinedAsNew},
