@@ -83,7 +83,7 @@ const (
 // failure says where a shell failed or ran out of time, and what the hosts' journals say.
 func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 	r.mu.Lock()
-	at := r.last
+	at := r.unfinished()
 	if !s.hung() {
 		at = r.failed
 	}
@@ -101,6 +101,21 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 		return r.lastWords(ctx, m, m.Host == cmp.Or(host, at.record.Host))
 	}), "")
 	return f
+}
+
+// unfinished returns the step at which a runbook hangs. That is the last one, unless it is a task that has ended there and
+// not on another host. The caller holds r.mu.
+func (r *runner) unfinished() recorded {
+	for _, m := range r.workstation.layout.Members {
+		task, runs := r.running[m.Host]
+		if !runs {
+			task = r.done[m.Host]
+		}
+		if task.isTask() && task.step.Key == r.last.step.Key && (runs || task.record.ExitUnknown) {
+			return task
+		}
+	}
+	return r.last
 }
 
 // advice returns why a shell failed if the drill may be the cause, or else a line that follows its output.

@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
 
 func TestAFailedCommandHasOnlyItsOwnOutput(t *testing.T) {
@@ -69,5 +71,17 @@ func TestAPlaybookThatDoesNotLoadIsReportedByItsError(t *testing.T) {
 		if message, place, _ := rb.loadError(output); [2]string{message, place} != want {
 			t.Errorf("got %q at %q, want %q", message, place, want)
 		}
+	}
+}
+
+func TestATaskHangsOnTheHostWhereItHasNotEnded(t *testing.T) {
+	task := realstep.Step{Kind: realstep.ModuleTask, Key: "start"}
+	cutOff, ended := recorded{task, harness.StepRecord{Host: "m1", ExitUnknown: true}}, recorded{task, harness.StepRecord{Host: "m2"}}
+	r := &runner{
+		workstation: &Workstation{layout: &layout.Cluster{Members: []layout.Member{{Host: "m1"}, {Host: "m2"}}}},
+		last:        ended, done: map[string]recorded{"m1": cutOff, "m2": ended},
+	}
+	if got := r.unfinished().record.Host; got != "m1" {
+		t.Errorf("got %s, want m1", got)
 	}
 }
