@@ -74,7 +74,8 @@ func (h scriptHost) Output(args []string) string {
 // fullName returns the host's name with its domain. A running host has it first in its line of /etc/hosts (hostname(1)).
 func (h scriptHost) fullName() string {
 	h.node.needsDomain = true
-	if hosts, _ := h.node.file("/etc/hosts"); h.node.root != "" {
+	if h.node.root != "" {
+		hosts, _ := h.node.file("/etc/hosts")
 		for line := range strings.Lines(hosts.text()) {
 			if names := strings.Fields(line); slices.Index(names, h.node.Hostname) > 0 {
 				return names[1]

@@ -30,7 +30,7 @@ var (
 	listProcesses  = command{line: "pgrep -l '^etcd'", purpose: "etcd's processes"}
 	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit of such a process"}
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
-	showUnit       = command{line: "systemctl show -p LoadState -p NeedDaemonReload -p DropInPaths -- <UNIT>", purpose: "whether etcd's unit is as its files say"}
+	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>", purpose: "etcd's unit, and those that stop with it"}
 	listReadable   = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
 	showVersion    = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if that does not answer"}
 

@@ -11,12 +11,14 @@ import (
 )
 
 // readEtcd adds the files of the node's etcd, and finds the facts that they do not tell.
-func (n *node) readEtcd() {
+func (n *node) readEtcd(units map[string]string) {
 	n.member = n.survey.AddEtcd(n.etcd.unit, n.etcd.manifest)
 	n.findVersion()
 	n.findAuth()
 	if n.etcd.unit != "" {
-		n.compareUnit()
+		properties := n.properties(n.etcd.unit)
+		n.compareUnit(properties)
+		n.addDependents(properties, units)
 	}
 	if isPath(n.member.DataDir) {
 		n.compareDataDir()
@@ -56,9 +58,19 @@ func (n *node) findVersion() {
 	n.version = found[1]
 }
 
+// addDependents adds the running services that stop with etcd's unit, because a runbook must start them again.
+func (n *node) addDependents(properties, units map[string]string) {
+	for _, relation := range []string{"RequiredBy", "BoundBy", "ConsistsOf"} {
+		for unit := range strings.FieldsSeq(properties[relation]) {
+			if units[unit] == "active" {
+				n.survey.AddUnit(unit)
+			}
+		}
+	}
+}
+
 // compareUnit notes where the unit that systemd runs differs from the copied files.
-func (n *node) compareUnit() {
-	properties := n.properties(n.etcd.unit)
+func (n *node) compareUnit(properties map[string]string) {
 	if properties["NeedDaemonReload"] == "yes" {
 		n.note("the files of %s have changed since systemd read them, so the running etcd may differ", n.etcd.unit)
 	}

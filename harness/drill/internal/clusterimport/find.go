@@ -41,6 +41,8 @@ func (n *node) findEtcd(o Options, units map[string]string) supervised {
 		usual := n.ifPresent(supervised{unit: usualUnit})
 		if runs && usual.unit == "" {
 			n.note("an etcd runs here, but its unit or static Pod was not found; if it is a member, %s", nameEtcd)
+		} else if usual.unit != "" && units[usualUnit] != "active" {
+			n.note("%s is not running; if the node is no member, give it `etcd: false` in %s", usualUnit, settingsFile)
 		}
 		return usual
 	}

@@ -54,7 +54,7 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	n.survey = layout.NewSurvey(n.hostname, n.aliases, n.fetch)
 	units := n.units()
 	if n.etcd = n.findEtcd(o, units); n.hasEtcd() {
-		n.readEtcd()
+		n.readEtcd(units)
 	}
 	n.addKubernetes(units)
 	n.addNamed(o.Add)

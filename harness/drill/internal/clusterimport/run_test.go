@@ -92,7 +92,10 @@ const unitNode = `
 -- a/says/list-units --
 kv@main.service loaded active running The store
 etcd-backup.service loaded inactive dead Its backup
+app.service loaded active running Its client
+-- a/etc/systemd/system/app.service --
 -- a/says/show --
+RequiredBy=app.service
 LoadState=loaded
 NeedDaemonReload=yes
 DropInPaths=/run/systemd/system/kv@main.service.d/b.conf
@@ -135,7 +138,7 @@ func TestImportFollowsARunningUnit(t *testing.T) {
 	fakeNodes(t, unitNode)
 	text, err := run(t, Options{SSHArgs: []string{"-p2222"}, Backup: "/srv/a.db"}, "admin@a")
 	must(t, err)
-	wantFiles(t, "out/a", "etc/closed/main.env etc/kv.yaml etc/root.pw etc/systemd/system/kv@main.service.d/a.conf opt/prepare opt/start usr/lib/systemd/system/kv@.service")
+	wantFiles(t, "out/a", "etc/closed/main.env etc/kv.yaml etc/root.pw etc/systemd/system/app.service etc/systemd/system/kv@main.service.d/a.conf opt/prepare opt/start usr/lib/systemd/system/kv@.service")
 	wantIn(t, content("out/cluster.yaml"), "ssh-user: admin", "ssh-port: 2222", "etcd-version: 3.5.21", "unit: kv@main.service", "address: 192.0.2.7", "aliases: [a.example]", "backup: /srv/a.db")
 	wantIn(t, text, "a: etcd 3.5.21 by kv@main.service", "main.env:2: a secret was replaced", "since systemd read them", "lacks the drop-in /run/",
 		"--add /usr/local/sbin/restore-etcd --add etcd-backup.service", "--cluster ./out --runbook FILE --dry-run")
@@ -211,6 +214,21 @@ ETCDCTL_USER=app:hunter22
 	wantIn(t, text, "b: no etcd", "a: --add app.service has copied nothing")
 	wantFiles(t, "out/b", "etc/app.env etc/systemd/system/app.service etc/systemd/system/kubelet.service opt/app")
 	wantIn(t, content("out/cluster.yaml"), "auth: password\npasswords:\n  app: REDACTED\n  root: REDACTED\n", "b:\n    etcd: false")
+}
+
+func TestImportReadsAStoppedUnit(t *testing.T) {
+	fakeNodes(t, `
+-- a/says/show --
+LoadState=loaded
+-- a/etc/systemd/system/etcd.service --
+[Service]
+ExecStart=/usr/bin/etcd
+[Install]
+WantedBy=multi-user.target
+`)
+	text, err := run(t, Options{}, "a")
+	must(t, err)
+	wantIn(t, text, "a: etcd by etcd.service", "etcd.service is not running", "the version of etcd was not seen")
 }
 
 func TestKeysDoNotLeaveTheNode(t *testing.T) {
