@@ -1,0 +1,38 @@
+#!/bin/bash
+# pairs.sh N: restores the cluster, and then times tasks.yml with and without the recording. The benchmark adds ssh-restore.sh.
+set -e
+echo yes | bash ssh-restore.sh /var/backups/etcd/latest.db
+
+recording() {
+    for host in m1 m2 m3; do
+        ssh $host sudo bash -s "$1" <switch
+    done
+    sudo bash -s "$1" <switch
+    hash -r
+}
+
+# play NAME [COMMAND...]
+play() {
+    for shared in ~/.ansible/cp/*; do # a connection keeps the old settings of sshd
+        [[ ! -S $shared ]] || ssh -q -S "$shared" -O exit m1
+    done
+    TIMEFORMAT="$1 took %R"
+    time "${@:2}" ansible-playbook tasks.yml >/tmp/played
+}
+
+bare() {
+    recording off
+    play bare env -i HOME="$HOME" PATH="$PATH" LANG="$LANG"
+    recording on
+}
+
+play warm-up
+for ((pair = 0; pair < $1; pair++)); do
+    if ((pair % 2)); then
+        bare
+        play recorded
+    else
+        play recorded
+        bare
+    fi
+done
