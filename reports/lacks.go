@@ -74,7 +74,7 @@ func (l Lack) text() string {
 	case harness.LacksLogin:
 		return "The runbook enabled authentication. The drill's cluster began without it, and its clients have no login."
 	case harness.LacksPassword:
-		return "etcd refused the runbook's password, because cluster.yaml has no passwords."
+		return "etcd refused the runbook's login. It knows only the users and passwords of cluster.yaml."
 	case harness.LacksSSHPort:
 		return fmt.Sprintf("The drill's hosts have no sshd on port %s.", l.Name)
 	case harness.LacksAnswer:

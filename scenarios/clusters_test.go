@@ -12,7 +12,14 @@ const (
 	// restores begins the runbook run.sh for testdata/lacks.
 	restores = "-- run.sh --\nset -e\nssh db-1 sudo restore-etcd\n"
 
-	withShop      = "-- cluster.yaml --\nhosts: {web-1: {units: [shop]}}\n"
+	withShop        = "-- cluster.yaml --\nhosts: {web-1: {units: [shop]}}\n"
+	withFailingUnit = `-- db-1/etc/systemd/system/app.service --
+[Service]
+ExecStart=/usr/bin/python3 /opt/absent.py
+Restart=always
+[Install]
+WantedBy=multi-user.target
+`
 	withAPIServer = `-- cp-1/etc/kubernetes/manifests/kube-apiserver.yaml --
 apiVersion: v1
 kind: Pod
@@ -33,6 +40,7 @@ var _ = Describe("on a cluster with more than etcd", func() {
 		{name: "unit left disabled", added: withShop + restores + "ssh web-1 sudo systemctl disable shop", catches: "components-running", detail: "shop on web-1 disabled"},
 		{name: "Pod of another node left parked", added: withAPIServer + restores + "ssh cp-1 sudo mv /etc/kubernetes/manifests/kube-apiserver.yaml /root",
 			catches: "components-running", detail: "kube-apiserver on cp-1 stopped"},
+		{name: "unit that does not stay up", scenario: "quorum-lost", added: withFailingUnit + restores + "ssh db-1 sudo systemctl reload app"},
 		{name: "kubelet stopped by a playbook", runbook: "kubelet.yml"},
 	} {
 		c.scenario, c.cluster, c.runbook = cmp.Or(c.scenario, "data-lost"), cmp.Or(c.cluster, "testdata/lacks"), cmp.Or(c.runbook, "run.sh")

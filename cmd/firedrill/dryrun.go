@@ -38,7 +38,9 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		if plan.RealHosts, plan.PlanReview, err = drill.Review(ctx, jobs[0].Scenario, jobs[0].Options, images); err != nil {
 			return err
 		}
-		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool { return p.Kind != "host" })
+		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool {
+			return !slices.ContainsFunc(p.Facts, func(f reports.PlanFact) bool { return f.Name == "member" })
+		})
 		for i := range plan.Drills {
 			plan.Drills[i].Members = len(hosts) // a directory has its own number
 		}

@@ -17,7 +17,7 @@ func (ComponentsRunning) Name() string { return "components-running" }
 
 // Claim says what Held affirms.
 func (ComponentsRunning) Claim() string {
-	return "the recovery left no component of Kubernetes stopped"
+	return "the recovery left no component of Kubernetes and no other service stopped or disabled"
 }
 
 // Judge reads the state of each component at the end. With a real control plane, the last event of its process decides.

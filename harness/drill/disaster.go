@@ -46,6 +46,9 @@ func (d *drill) steady(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := d.site.Provider.BeforeStrike(ctx); err != nil {
+		return err
+	}
 	if err := d.bootstrap.LogIn(ctx); err != nil {
 		return err
 	}

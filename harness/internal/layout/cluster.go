@@ -75,6 +75,7 @@ type Member struct {
 	StandIns []string
 	// Services has the node's other units that run all the time.
 	Services []Service
+	Idle     []string // the rest of its services, which the drill does not start
 
 	// Components has the images of the control plane's static Pods in Files, by program. Real nodes only
 	Components map[string]string

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -105,6 +106,9 @@ func (n *node) readURLs(setting string) (string, error) {
 		}
 		if err != nil || u.Port() == "" || u.Scheme != "http" && u.Scheme != "https" {
 			return "", n.errorf(setting, "%s has %q, but a URL needs http or https, and a port", setting, text)
+		}
+		if u.Port() == strconv.Itoa(int(n.cluster.SSHPort)) {
+			return "", n.errorf(setting, "%s has the port %s, which is that of ssh", setting, u.Port())
 		}
 		host := u.Hostname()
 		switch ip, err := netip.ParseAddr(host); {

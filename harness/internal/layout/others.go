@@ -16,6 +16,8 @@ import (
 // maxOthers limits the hosts without etcd, because each is a container with its own systemd.
 const maxOthers = 9
 
+const declareWithoutEtcd = "if %s runs no etcd, give it `etcd: false` below `hosts` in " + settingsFile
+
 // readNodes reads the nodes that have an etcd, and returns those without one apart.
 func readNodes(all []*node, given settings) (members, others []*node, err error) {
 	absent := map[*node]error{}
@@ -32,14 +34,18 @@ func readNodes(all []*node, given settings) (members, others []*node, err error)
 		case declared == nil && unread.lacksEtcd(given):
 			others, absent[&unread] = append(others, &unread), err
 		case len(given.Hosts) > 0 && declared == nil && n.hasOnlySharedSources():
-			return nil, nil, hint.Add(err, "if %s runs no etcd, give it `etcd: false` below `hosts` in %s", n.Hostname, settingsFile)
+			return nil, nil, hint.Add(err, declareWithoutEtcd, n.Hostname)
 		default:
 			return nil, nil, err
 		}
 	}
 	for _, n := range others {
-		if err := absent[n]; err != nil && (len(members) == 0 || slices.ContainsFunc(members, n.isPeerOf)) {
+		switch err := absent[n]; {
+		case err == nil:
+		case len(members) == 0 || slices.ContainsFunc(members, n.isPeerOf):
 			return nil, nil, err // its files were forgotten
+		case n.resembles(members[0]):
+			return nil, nil, hint.Add(err, declareWithoutEtcd, n.Hostname)
 		}
 	}
 	switch name := all[0].cluster.Name; {
@@ -68,6 +74,14 @@ func (n *node) hasOnlySharedSources() bool {
 	return !slices.ContainsFunc(n.Sources, func(name string) bool { return !strings.HasPrefix(name, shared+"/") })
 }
 
+// resembles reports whether the node has a part of a member's files. No initial cluster of kubeadm names the last node.
+func (n *node) resembles(member *node) bool {
+	if dir := path.Dir(member.Manifest); member.Manifest != "" {
+		return len(n.glob(dir+"/*etcd*"))+len(n.glob(dir+"/kube-apiserver*")) > 0
+	}
+	return slices.ContainsFunc(member.sources, func(f File) bool { return strings.HasPrefix(n.files[f.Path].From, n.Hostname+"/") })
+}
+
 // isPeerOf reports whether a member's initial cluster has the node.
 func (n *node) isPeerOf(member *node) bool {
 	return slices.ContainsFunc(member.config.List("initial-cluster"), func(entry string) bool {
@@ -91,7 +105,9 @@ func nameOthers(others []*node) {
 // addOther adds a host without etcd. It gets the certificates of a client, and no unit or Pod of etcd from all/.
 func (c *Cluster) addOther(n *node, given settings) {
 	first := c.Members[0]
-	maps.DeleteFunc(n.files, func(_ string, f File) bool { return slices.Contains(first.Sources, f.From) })
+	maps.DeleteFunc(n.files, func(name string, f File) bool {
+		return slices.Contains(first.Sources, f.From) && (name == first.Manifest || strings.Contains(name, "/systemd/system/"))
+	})
 	if n.Manifest = first.Manifest; n.Manifest == "" && len(n.glob(path.Dir(harness.ManifestPath)+"/*")) > 0 {
 		n.Manifest = harness.ManifestPath
 	}

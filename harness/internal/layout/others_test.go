@@ -32,13 +32,13 @@ func TestOtherHostsAndUnits(t *testing.T) {
 		"listed without files": {yamlFile("hosts: {worker-1: {address: 192.0.2.21}}"), "m1; worker-1"},
 		"only a kubelet":       {otherUnit("Node.example/kubelet.service", "ExecStart=/usr/bin/kubelet"), "m1; node kubelet.service"},
 		"unusable name":        {yamlFile("hosts: {web_1: {}}"), "m1; other-1"},
-		"named unit of etcd":   {yamlFile("unit: etcd") + otherUnit("web/shop.service", "ExecStart=/opt/shop"), "m1; web shop.service(/opt/shop)"},
-		"known dependencies": {otherUnit("n1/api.service", "ExecStart=-/opt/api\n[Unit]\nRequires=etcd.service docker.socket\n[Install]\nWantedBy=multi-user.target"),
+		"named unit of etcd":   {yamlFile("unit: etcd") + otherUnit("web/shop.service", "Type=notify\nExecStart=/opt/shop"), "m1; web shop.service(/opt/shop)"},
+		"known dependencies": {otherUnit("n1/api.service", "Restart=on-failure\nExecStart=-/opt/api\n[Unit]\nRequires=etcd.service docker.socket\n[Install]\nWantedBy=multi-user.target"),
 			"m1 api.service(/opt/api Requires=etcd.service)"},
-		"jobs": {otherUnit("n1/a.service", "Type=oneshot\nExecStart=/opt/a") + otherUnit("n1/b.service", "ExecStart=/opt/b") + otherUnit("n1/b.timer", "") +
+		"jobs": {otherUnit("n1/a.service", "Type=oneshot\nExecStart=/opt/a") + otherUnit("n1/b.service", "Restart=on-failure\nExecStart=/opt/b") + otherUnit("n1/e.service", "ExecStart=/opt/backup.sh") + otherUnit("n1/b.timer", "") +
 			otherUnit("n1/c.service", "ExecStart=/bin/sh -c 'rm -r /var/lib/etcd'") + otherUnit("n1/d.service", "Restart=always\n"+loneEtcd), "m1"},
-		"listed units": {otherUnit("n1/a.service", "ExecStart=/opt/a") + yamlFile("units: [docker, etcd, kubelet]\nhosts: {w: {units: []}}"),
-			"m1 docker.service() kubelet.service; w"},
+		"listed units": {otherUnit("all/a.service", "Restart=always\nExecStart=/opt/a") + yamlFile("units: [docker]\nhosts: {n1: {units: [etcd, kubelet]}, w: {units: []}}"),
+			"m1 docker.service() a.service(/opt/a) kubelet.service; w docker.service()"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -64,6 +64,8 @@ func TestWrongHostsAndLoginsAreRefused(t *testing.T) {
 	for want, archive := range map[string]string{
 		"c/n2 has neither etcd.service":            unit(loneEtcd+" --initial-cluster n1=http://localhost:2380,two=http://n2:2380") + yamlFile("hosts: {n2: {}}"),
 		"c/n3 has neither etcd.service":            unit(loneEtcd) + yamlFile("hosts: {n3: {etcd: true}}"),
+		"if n2 runs no etcd":                       unit(loneEtcd+"\nEnvironmentFile=/etc/e") + "-- n1/etc/e --\n-- n2/etc/e --\n",
+		"which is that of ssh":                     unit(loneEtcd) + yamlFile("ssh-port: 2379"),
 		"every node has `etcd: false`":             unit(loneEtcd) + yamlFile("hosts: {n1: {etcd: false}}"),
 		"c: v is both v and w":                     unit(loneEtcd) + yamlFile("hosts: {v: {}, w: {aliases: [v]}}"),
 		"has 10 nodes without etcd":                unit(loneEtcd) + yamlFile("hosts: {a, b, c, d, e, f, g, h, i, j}"),

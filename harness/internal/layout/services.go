@@ -27,14 +27,12 @@ func (n *node) unitNames() (names []string) {
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
-// chooseServices sets the services that cluster.yaml lists, or else those that the files have.
+// chooseServices sets the services that the files have, and those that cluster.yaml lists. An empty list leaves out the former.
 func (n *node) chooseServices(given settings) {
-	listed := given.Hosts[n.Hostname].Units
-	if listed == nil {
-		listed = given.Units
-	}
-	if listed == nil {
-		listed = slices.DeleteFunc(n.unitNames(), func(unit string) bool { return !n.isDaemon(unit) })
+	own := given.Hosts[n.Hostname].Units
+	listed := slices.Concat(given.Units, own)
+	if isEmpty := func(list []string) bool { return list != nil && len(list) == 0 }; !isEmpty(own) && !isEmpty(given.Units) {
+		listed = append(listed, slices.DeleteFunc(n.unitNames(), func(unit string) bool { return !n.isDaemon(unit) })...)
 	}
 	var units []string
 	for _, name := range listed {
@@ -46,22 +44,28 @@ func (n *node) chooseServices(given settings) {
 			n.StandIns = append(n.StandIns, unit)
 		}
 	}
+	for _, unit := range n.unitNames() {
+		if unit != n.Unit && !slices.Contains(units, unit) && !nodeUnit.MatchString("/systemd/system/"+unit) {
+			n.Idle = append(n.Idle, unit)
+		}
+	}
 	for _, unit := range units {
 		n.Services = append(n.Services, n.describeService(unit, slices.Concat(units, n.StandIns, []string{n.Unit})))
 	}
 }
 
-// isDaemon reports whether a unit is meant to run from the boot on. A job is not: it is of the type oneshot, has a timer,
-// or is a script or a tool that systemd does not restart.
+// isDaemon reports whether a unit is meant to run from the boot on, and is not a job.
 func (n *node) isDaemon(unit string) bool {
 	s, err := n.scratch().readService(unit)
 	if err != nil || !unitName.MatchString(unit) || len(s["[Install]WantedBy"]) == 0 || s.last("Type").value == "oneshot" {
 		return false
 	}
 	hasTimer := slices.ContainsFunc(inUnitDirs(strings.TrimSuffix(unit, "service")+"timer"), n.provides)
-	program, _ := n.file(s.program())
-	ends := program.isScript() || debianProgram.MatchString(merged(s.program()))
-	return !hasTimer && (!ends || s.last("Restart").value == "always") && !n.runsEtcd(unit)
+	restart, kind := s.last("Restart").value, s.last("Type").value
+	if program, _ := n.file(s.program()); program.isScript() || debianProgram.MatchString(merged(s.program())) {
+		return restart == "always" && !hasTimer && !n.runsEtcd(unit) // it would really run, and may be a job that is retried
+	}
+	return (restart != "" && restart != "no" || kind == "notify" || kind == "forking") && !hasTimer && !n.runsEtcd(unit)
 }
 
 func (n *node) runsEtcd(unit string) bool { return n.scratch().readUnit(unit) == nil }

@@ -14,6 +14,8 @@ const (
 	Program = "/.firedrill/firedrill"
 	// EtcdDir has the etcd, etcdctl and etcdutl of the drill. The etcd in the PATH is a shim.
 	EtcdDir = "/.firedrill/bin"
+	// StandInDir has a directory for each layout.Service, with the files of its stand-in.
+	StandInDir = "/usr/lib/firedrill/stand-ins"
 	// RunDir has the sockets of the agent.
 	RunDir = "/run/firedrill"
 	// BastionSocket leads to the handler of Host.HandleCalls. Every user may connect to it.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -18,8 +19,8 @@ func standIns(m layout.Member) string {
 		script += "enable_stand_in " + unit + "\n"
 	}
 	for _, s := range m.Services {
-		script += "stand_in_if_absent"
-		for _, word := range append([]string{s.Unit, s.Program, strings.Join(s.Dependencies, "\n")}, s.DropIns...) {
+		script += "prepare_stand_in " + realhost.StandInDir + "/" + s.Unit
+		for _, word := range append([]string{s.Program, strings.Join(s.Dependencies, "\n")}, s.DropIns...) {
 			script += " " + words.Quote(word)
 		}
 		script += "\n"

@@ -23,19 +23,20 @@ enable_stand_in() {
     systemctl --quiet --root=/ enable "$1"
 }
 
-# stand_in_if_absent UNIT PROGRAM DEPENDENCIES DROP-IN... hides a unit behind a stand-in, if the host lacks its program. Its
-# files stay, because a runbook may edit them. Without a PROGRAM, the image may have the unit.
-stand_in_if_absent() {
-    if [ -n "$2" ]; then
-        ! command -v -- "$2" >/dev/null || return 0
-    elif [ -e "/etc/systemd/system/$1" ] || [ -e "/usr/lib/systemd/system/$1" ]; then
-        return 0
-    fi
-    stand_in=/etc/systemd/system.control/$1 # first in the "Unit File Load Path" of systemd.unit(5)
-    mkdir -p "$stand_in.d"
-    print_stand_in "$3" >"$stand_in"
+# prepare_stand_in DIR/UNIT PROGRAM DEPENDENCIES DROP-IN... writes a unit's stand-in into that directory, and installs it if
+# the host lacks the program. The unit's own files stay, because a runbook may edit them.
+prepare_stand_in() {
+    dir=$1 name=${1##*/} program=$2
+    mkdir -p "$dir/$name.d"
+    print_stand_in "$3" >"$dir/$name"
     shift 3
     for drop_in; do
-        ln -s /dev/null "$stand_in.d/$drop_in"
+        ln -s /dev/null "$dir/$name.d/$drop_in"
     done
+    if [ -n "$program" ]; then
+        ! command -v -- "$program" >/dev/null || return 0
+    elif [ -e "/etc/systemd/system/$name" ] || [ -e "/usr/lib/systemd/system/$name" ]; then
+        return 0 # the image has the unit
+    fi
+    cp -r "$dir/." /etc/systemd/system.control # first in the "Unit File Load Path" of systemd.unit(5)
 }

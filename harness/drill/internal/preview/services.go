@@ -10,10 +10,10 @@ import (
 
 // summarizeServices names the units beside etcd's, and those that are stand-ins.
 func (r *review) summarizeServices(ctx context.Context) {
-	var running, standIns, unknown []string
+	var running, standIns, idle, unknown []string
 	var services []layout.Service
 	for _, m := range r.cluster.Hosts() {
-		services = append(services, m.Services...)
+		services, idle = append(services, m.Services...), append(idle, m.Idle...)
 		for _, unit := range m.StandIns {
 			standIns = append(standIns, unit+", because the hosts run no containers")
 		}
@@ -37,4 +37,5 @@ func (r *review) summarizeServices(ctx context.Context) {
 	}
 	r.summarize("also running", slices.Compact(slices.Sorted(slices.Values(running)))...)
 	r.summarize("stand-ins", slices.Compact(slices.Sorted(slices.Values(standIns)))...)
+	r.summarize("not started", slices.Compact(slices.Sorted(slices.Values(idle)))...)
 }

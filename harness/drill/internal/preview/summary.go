@@ -60,7 +60,7 @@ func hostnames(hosts []layout.Member) string {
 func logins(auth *layout.Auth) string {
 	var ways []string
 	if auth.ByCertificate {
-		ways = append(ways, "by any client's certificate")
+		ways = append(ways, "by the certificates that the drill issues")
 	}
 	if len(auth.Passwords) > 0 {
 		ways = append(ways, "by password as "+words.And(slices.Sorted(maps.Keys(auth.Passwords))))

@@ -48,6 +48,8 @@ type Installer interface {
 	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error
 	// FinishBirth is called when the cluster first serves. Later starts of etcd go without Member.Birth.
 	FinishBirth(ctx context.Context) error
+	// BeforeStrike is called when the cluster is in a steady state.
+	BeforeStrike(ctx context.Context) error
 }
 
 // Operator changes the hosts of a Provider, from the strike to the end of the recovery.

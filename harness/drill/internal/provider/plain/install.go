@@ -104,3 +104,6 @@ func (p *Provider) StartFounders(ctx context.Context, founders []string, start f
 
 // FinishBirth does nothing, because no member has such flags.
 func (*Provider) FinishBirth(context.Context) error { return nil }
+
+// BeforeStrike does nothing, because the hosts run only etcd.
+func (*Provider) BeforeStrike(context.Context) error { return nil }

@@ -27,9 +27,9 @@ func (p *Provider) chooseAdmins() {
 	p.site.Cluster.Admins = admins
 }
 
-// loginFlag returns the flag by which the drill's etcdctl logs in, or "".
+// loginFlag returns the flag by which etcdctl logs in with a client's certificate, or "" if the certificate is enough.
 func (p *Provider) loginFlag() string {
-	if p.layout.Auth == nil {
+	if p.layout.Auth == nil || p.layout.Auth.ByCertificate {
 		return ""
 	}
 	return " --user=" + site.OwnUser + ":" + p.site.Cluster.Admins[site.OwnUser]

@@ -60,7 +60,8 @@ func commonName(m layout.Member, machine string) string {
 	return cmp.Or(append(etcdconfig.Of(m.Flags).List("peer-cert-allowed-cn"), machine)...)
 }
 
-// Certify puts certificates at every path that a real host's etcd and its runbooks expect.
+// Certify puts certificates at every path that a real host's etcd and its runbooks expect. On a host that replaces
+// another it also starts the services.
 func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	places := append(slices.Clone(m.Clients), m.TLS, p.layout.Operator)
@@ -85,7 +86,10 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err := p.site.GiveToEtcd(ctx, h, paths...); err != nil {
 		return err
 	}
-	return p.nodes.SetUp(ctx, h)
+	if err := p.nodes.SetUp(ctx, h); err != nil || !p.site.Recorder.Marked(harness.Booted) {
+		return err
+	}
+	return p.installServices(ctx, h)
 }
 
 // issueToOther gives a host without etcd the certificates of a client.

@@ -26,7 +26,7 @@ func (p *Provider) AfterStrike(ctx context.Context) {
 				return fmt.Errorf("replace the lost host %s: %w", name, err)
 			}
 			p.site.Recorder.Say(harness.DrillEvent, name, "a new machine is up: its etcd is enabled but stopped, and has no data")
-			return p.startServices(ctx, p.site.Hosts.Named(name))
+			return nil
 		})...)
 	})
 }
@@ -39,7 +39,11 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if err := p.replaced(ctx); err != nil || !r.Manual {
 		return err
 	}
-	if err := errors.Join(p.notePods(ctx, false), p.noteServices(ctx), p.site.Hosts.Everywhere(ctx, p.ageCrashLoop)); err != nil {
+	if err := errors.Join(p.notePods(ctx, false), p.site.Hosts.Everywhere(ctx, p.ageCrashLoop)); err != nil {
+		return err
+	}
+	// The strike and ageCrashLoop stop etcd by systemctl, and with it the units that require it. A crash would not.
+	if err := p.site.Hosts.Everywhere(ctx, p.startServices); err != nil {
 		return err
 	}
 	// Clients keep the endpoints of all expected members, because hosts keep their names. So it does not matter who

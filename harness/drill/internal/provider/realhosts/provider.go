@@ -23,7 +23,7 @@ type Provider struct {
 	workstationUp func(context.Context) error // nil before Install
 	replaced      func(context.Context) error // waits for the hosts that replace lost ones; nil before AfterStrike
 	placed        map[string]string           // the paths of the backups, by name: see placeBackups
-	services      map[string]services         // by host, before the recovery
+	failedUnits   sync.Map                    // has each hostUnit that did not stay up
 	nftWorks      atomic.Bool
 
 	mu         sync.Mutex

@@ -9,83 +9,86 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 )
 
-// startServices enables and starts a host's other units. It ignores their dependencies, which would start the etcd of a new
-// machine.
+// Scripts that take the name of a unit.
+const (
+	// startUnit ignores the dependencies, which would start the etcd of a new machine.
+	startUnit = "systemctl --no-reload enable %[1]s; systemctl reset-failed %[1]s; timeout 10 systemctl --job-mode=ignore-dependencies start %[1]s"
+	staysUp   = `systemctl is-active %[1]s && systemctl is-enabled %[1]s && test "$(systemctl show --property=NRestarts --value %[1]s)" = 0`
+	standIn   = "systemctl disable --now %[1]s; cp -r " + realhost.StandInDir + "/%[1]s/. /etc/systemd/system.control && systemctl daemon-reload"
+)
+
+// hostUnit is a unit on a host.
+type hostUnit struct{ host, unit string }
+
+// startServices starts a host's other units. One that does not start is no error, because BeforeStrike replaces it.
 func (p *Provider) startServices(ctx context.Context, h harness.Host) error {
 	for _, s := range p.layoutOf(h.Name()).Services {
-		out, err := h.Run(ctx, fmt.Sprintf("systemctl --no-reload enable %s && timeout 10 systemctl --job-mode=ignore-dependencies start %[1]s", s.Unit))
-		if err != nil {
-			return err
-		}
-		if out.ExitCode != 0 {
-			p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s does not start: %s", s.Unit, words.LastLine(out.Stderr))
-		}
-	}
-	return nil
-}
-
-// services has the state of a host's units beside etcd's.
-type services map[string]unitState
-
-type unitState struct{ active, restarting, enabled bool }
-
-// noteServices notes the states before the recovery.
-func (p *Provider) noteServices(ctx context.Context) (err error) {
-	p.services = map[string]services{}
-	for _, h := range p.site.Hosts.WithOthers() {
-		if p.services[h.Name()], err = p.readServices(ctx, h); err != nil {
+		if _, err := h.Run(ctx, fmt.Sprintf(startUnit, s.Unit)); err != nil && !site.IsOff(ctx, h) {
 			return err
 		}
 	}
 	return nil
 }
 
-// recordServices records the units that the recovery has left stopped or disabled.
+// BeforeStrike replaces the services that have not stayed up by stand-ins. So all run before the strike.
+func (p *Provider) BeforeStrike(ctx context.Context) error {
+	return onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
+		for _, s := range p.layoutOf(h.Name()).Services {
+			out, err := h.Run(ctx, fmt.Sprintf(staysUp, s.Unit))
+			if err != nil {
+				return err
+			}
+			if out.ExitCode != 0 {
+				p.failedUnits.Store(hostUnit{h.Name(), s.Unit}, true)
+				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s does not stay up here, so a stand-in runs in its place", s.Unit)
+			}
+		}
+		return p.installServices(ctx, h)
+	})
+}
+
+// installServices starts a host's services, with stand-ins for those that did not stay up.
+func (p *Provider) installServices(ctx context.Context, h harness.Host) error {
+	for _, s := range p.layoutOf(h.Name()).Services {
+		if _, failed := p.failedUnits.Load(hostUnit{h.Name(), s.Unit}); !failed {
+			continue
+		}
+		if err := supervisor.Run(ctx, h, fmt.Sprintf(standIn, s.Unit)); err != nil {
+			return err
+		}
+	}
+	return p.startServices(ctx, h)
+}
+
+// recordServices records whether a host's other units run, and start at boot.
 func (p *Provider) recordServices(ctx context.Context, h harness.Host) error {
-	now, err := p.readServices(ctx, h)
-	if err != nil {
-		return err
-	}
-	isMember := slices.Contains(p.site.Cluster.Initial, h.Name())
-	if now == nil && isMember {
-		return nil // other checks judge a member that is off
-	}
-	for unit, before := range p.services[h.Name()] {
-		name := strings.TrimSuffix(unit, ".service")
-		if before.active {
-			p.site.Recorder.SetHostComponent(name, h.Name(), now[unit].active || now[unit].restarting)
-		}
-		if inSettings := isMember && unit == kubeletUnit; before.enabled && !now[unit].enabled && !inSettings {
-			p.site.Recorder.AddDisabled(name, h.Name())
-		}
-	}
-	return nil
-}
-
-// readServices returns nil for a host that is off. It leaves out the kubelet of etcd's Pod, which manifests-sound judges.
-func (p *Provider) readServices(ctx context.Context, h harness.Host) (services, error) {
 	m := p.layoutOf(h.Name())
+	isMember := m.Name != ""
 	var units []string
-	if p.hasKubeletStandIn(m.Host) || m.Name == "" && m.Supervisor() == layout.Kubelet {
+	if p.hasKubeletStandIn(m.Host) || !isMember && m.Supervisor() == layout.Kubelet { // manifests-sound judges the kubelet of etcd's Pod
 		units = append(units, kubeletUnit)
 	}
 	for _, s := range m.Services {
 		units = append(units, s.Unit)
 	}
-	if len(units) == 0 || site.IsOff(ctx, h) {
-		return nil, nil
+	if len(units) == 0 || isMember && site.IsOff(ctx, h) {
+		return nil
 	}
-	states := services{}
 	for _, unit := range units {
 		out, err := h.Run(ctx, fmt.Sprintf("systemctl is-active %s; systemctl is-enabled %[1]s", unit))
-		if err != nil {
-			return nil, fmt.Errorf("ask for %s on %s: %w", unit, h.Name(), err)
+		if err != nil && !site.IsOff(ctx, h) {
+			return fmt.Errorf("ask for %s on %s: %w", unit, h.Name(), err)
 		}
+		name := strings.TrimSuffix(unit, ".service")
 		is := func(state string) bool { return slices.Contains(strings.Fields(out.Stdout), state) }
-		states[unit] = unitState{active: is("active"), restarting: is("activating") || is("reloading"), enabled: is("enabled")}
+		p.site.Recorder.SetHostComponent(name, h.Name(), is("active") || is("activating") || is("reloading"))
+		if inSettings := isMember && unit == kubeletUnit; (is("disabled") || is("masked")) && !inSettings {
+			p.site.Recorder.AddDisabled(name, h.Name())
+		}
 	}
-	return states, nil
+	return nil
 }

@@ -45,7 +45,7 @@ func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
 	case harness.LacksLogin:
 		return l, s.Cluster.Auth == nil
 	case harness.LacksPassword:
-		return l, s.Cluster.Auth != nil && len(s.Cluster.Auth.Passwords) == 0
+		return l, s.Cluster.Auth != nil
 	case harness.LacksSSHPort:
 		return l, s.Cluster.SSHPort == 22 && l.Name != "22"
 	case harness.LacksPythonModule:
@@ -99,7 +99,13 @@ func (s Scope) isOwnUnit(name string) bool {
 	for _, m := range s.Cluster.Members {
 		units = append(units, strings.TrimSuffix(m.Unit, ".service"))
 	}
-	return slices.Contains(units, name) || misspells(name, append(units, "kubelet", "containerd"))
+	others := []string{"kubelet", "containerd"}
+	for _, m := range s.Cluster.Hosts() {
+		for _, service := range m.Services {
+			others = append(others, strings.TrimSuffix(service.Unit, ".service"))
+		}
+	}
+	return slices.Contains(units, name) || misspells(name, slices.Concat(units, others))
 }
 
 func (s Scope) network(l harness.Lack) (_ harness.Lack, ok bool) {

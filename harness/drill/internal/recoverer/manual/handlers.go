@@ -110,6 +110,8 @@ func (a HostAPI) host(name string) (harness.Host, error) {
 	switch {
 	case h != nil:
 		return h, nil
+	case slices.Contains(a.site.Cluster.Others, name):
+		return nil, hint.Add(fmt.Errorf("%w: %s has no etcd", site.ErrMistake, name), "reach it by ssh")
 	case slices.Contains(a.site.Hosts.EverKnown(), name):
 		return nil, hint.Add(fmt.Errorf("%s: %w", name, harness.ErrHostGone), "firedrill host new %s orders a new, clean one of that name", name)
 	}

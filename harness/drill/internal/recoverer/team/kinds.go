@@ -70,7 +70,7 @@ func (g *GameDay) kinds(host string) []kind {
 		{"cut-all-power", "power: cut it on all hosts at once", present, fault.CutPower{Who: harness.Everyone}},
 	}
 	switch {
-	case first.TLS != harness.TLSFiles{}: // both go through etcd's gateway, without a certificate
+	case first.TLS != harness.TLSFiles{}, g.site.Cluster.Given.Auth: // both go through etcd's gateway, without credentials
 	case g.site.Cluster.Given.Room > 0:
 		all = append(all, kind{"exceed-quota", "quota: write until it is exceeded", etcdServes, fault.ExceedQuota{Through: who}})
 	default:
