@@ -51,8 +51,11 @@ bench:
 # The measured tables of the manual.
 include .ci/tables.mk
 
+# The files of firedrill init.
+EXAMPLE := cmd/firedrill/internal/planfile/example
+
 lint: api shellcheck
-	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml
+	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml $(EXAMPLE)/github.yml
 	$(GOLANGCI) run
 
 # The scripts that go to real hosts, the workstation and the VM. sh runs those that set a machine up, so they have no "#!".
@@ -60,7 +63,7 @@ RECOVERER := harness/drill/internal/recoverer
 shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
-	$(SHELLCHECK) fixtures/engines/*.sh
+	$(SHELLCHECK) fixtures/engines/*.sh $(EXAMPLE)/*.sh
 
 # Programs written against a released version must still compile. .ci/released holds the bin/today.api of the newest
 # release, which has the exported names of the older ones too.

@@ -61,8 +61,8 @@ func expectCause(name string, report reports.Report) {
 	}
 }
 
-// withoutMistake are the controls that follow etcd's own procedure, and show a weakness of etcd.
-var withoutMistake = []string{"lease-times-started-anew", "old-tokens-hang"}
+// withoutMistake are the controls that follow etcd's own procedure, and show a weakness of etcd or a limit.
+var withoutMistake = []string{"lease-times-started-anew", "old-tokens-hang", "outage-too-long"}
 
 // expectAnyCause fails if a control with a mistake is violated, and gets no diagnosis.
 func expectAnyCause(name string, report reports.Report) {

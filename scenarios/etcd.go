@@ -231,6 +231,8 @@ func carelessReplacements() []Control {
 			Scenario: hurried(withMistakes(dcosPodReplace(), after("remove the lost member", harness.Step{Name: "stop etcd on m2 for a while", On: harness.Hosts("m2"),
 				Do: harness.Script("mkdir -p /root && mv " + harness.ManifestPath + " /root/etcd.yaml\n" +
 					"while pidof etcd; do sleep 0.2; done\nsleep 20\nmv /root/etcd.yaml " + harness.ManifestPath)})), 90*time.Second)},
+		{Name: "outage-too-long", Summary: "the outage of a sound restore may last only a tenth of a second",
+			Catches: "outage-within-limit", Scenario: withinOutage(etcdSnapshotRestore(), 100*time.Millisecond)},
 		{Name: "wrong-member-removed", Summary: "the member of m2, which is fine, is to be removed instead of that of m3, and etcd refuses",
 			Catches: "procedure-completed", Says: "(remove the lost member)",
 			Scenario: withMistakes(etcdMemberReplace(), misread("find the member on m3", "m3, ", "m2, "),

@@ -204,6 +204,12 @@ func died(s harness.Scenario, after int) harness.Scenario {
 	return withinPolicy(s)
 }
 
+// withinOutage promises that service is down for no longer than this.
+func withinOutage(s harness.Scenario, limit time.Duration) harness.Scenario {
+	s.Promises = append(slices.Clone(s.Promises), check.OutageWithinLimit{Limit: limit})
+	return s
+}
+
 // withinPolicy promises that no more is lost than the backup job's interval explains.
 func withinPolicy(s harness.Scenario) harness.Scenario {
 	s.Promises = append(slices.Clone(s.Promises), check.LossWithinPolicy{Interval: s.Backups.Every})

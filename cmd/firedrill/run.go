@@ -6,15 +6,18 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // runOptions are the flags of run.
@@ -25,6 +28,7 @@ type runOptions struct {
 	skip         []string // steps of the documented procedure
 	interrupt    string
 	complication string
+	maxOutage    time.Duration
 	repeat       int
 	shard        batch.Shard
 	parallel     int
@@ -86,6 +90,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	usage.Complete(c, "interrupt", everyStep)
 	complicationFlag(c, &o.complication, everyComplication)
 	f.DurationVar(&o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
+	f.DurationVar(&o.maxOutage, "max-outage", 0, "fail the drill if service is down for longer than this `time`, such as 2m")
 	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present")
 
 	o.runbook.realHostFlags(o.addRealHosts(c))
@@ -121,6 +126,8 @@ func (o *runOptions) validate() (err error) {
 		return hint.Add(fmt.Errorf("--repeat must be at least 1, got %d", o.repeat), "firedrill run --help lists the flags")
 	case o.parallel < 1:
 		return hint.Add(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill run --help lists the flags")
+	case o.maxOutage <= 0 && o.hosts.flags.Changed("max-outage"):
+		return hint.Add(fmt.Errorf("--max-outage must be positive, got %s", o.maxOutage), "a pause of up to %s is not counted as an outage", harness.GapThreshold)
 	case o.drill.S3Endpoint != "" && o.drill.Store == "":
 		return hint.Add(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
 	case o.interrupt == everyStep && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
@@ -175,12 +182,17 @@ func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error
 	if o.interrupt == everyStep && !a.console.JSON() {
 		a.console.Print("\n" + a.console.Style.Interruptions(reports.CountInterrupted(batch.Reports(outcomes))))
 	}
+	return a.conclude(o.files, outcomes, planned)
+}
+
+// conclude sets the exit code, and writes the output files.
+func (a *app) conclude(files drillFiles, outcomes []render.Outcome, planned int) error {
 	a.judge(outcomes)
 	if len(outcomes) < planned {
 		a.console.Say("firedrill: %d of %d drills were not run", planned-len(outcomes), planned)
 		a.code = exitBroke
 	}
-	return a.writeDrillFiles(o.files, outcomes)
+	return a.writeDrillFiles(files, outcomes)
 }
 
 // planJobs returns the drills that the flags and arguments ask for.
@@ -205,6 +217,11 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	}
 	if chosen, err = o.runbook.instead(chosen, o.drill.Cluster, a.console.Say); err != nil {
 		return nil, err
+	}
+	for i := 0; i < len(chosen) && o.maxOutage > 0; i++ {
+		chosen[i] = chosen[i].Changed(func(sc *harness.Scenario) {
+			sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage})
+		})
 	}
 	jobs, err := batch.Plan(chosen, o.drill, o.repeat, o.shard)
 	if o.drill.Keep && len(jobs) > 1 {

@@ -272,6 +272,8 @@ func honestChecks() []harness.Check {
 			checks[i] = check.CutAtSurvivor{Host: "m1"}
 		case check.LossWithinPolicy:
 			checks[i] = bounded
+		case check.OutageWithinLimit:
+			checks[i] = patient
 		case check.MembersAre:
 			checks[i] = check.MembersAre{Who: harness.Everyone, Or: harness.Hosts("m1", "m4")}
 		case check.ManifestsSound:

@@ -40,12 +40,24 @@ func (NoOutageBeyondElection) Claim() string {
 
 // Judge compares the longest gap with the bound.
 func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
-	_, ended := ev.At(harness.ProcedureEnded)
-	_, over := ev.At(harness.TrafficEnded)
-	switch {
-	case ev.ElectionTimeout <= 0:
+	if ev.ElectionTimeout <= 0 {
 		return notSeen("the members' election time-out is not known")
-	case !ended || !over:
+	}
+	return judgeOutage(ev, func(probes outage.Service) harness.Result {
+		if result := exceeded(ev, probes); result != nil {
+			return *result
+		}
+		if len(probes.Gaps) == 0 {
+			return held("no gap of more than %v among %d acknowledged probes", harness.GapThreshold, probes.Since)
+		}
+		return held("%d gaps of more than %v, the longest of %s", len(probes.Gaps), harness.GapThreshold, words.Seconds(longest(probes.Gaps).Length()))
+	})
+}
+
+// judgeOutage lets judge decide on the probes. It holds only if the outage was watched from its start to its end.
+func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result) harness.Result {
+	_, ended := ev.At(harness.ProcedureEnded)
+	if _, over := ev.At(harness.TrafficEnded); !ended || !over {
 		return notSeen("traffic was not watched until after the procedure")
 	}
 	seen, err := outage.Of(ev)
@@ -59,8 +71,9 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 	case seen.Probes.Acks == 0:
 		return notSeen("no probe was ever acknowledged, so no service was seen that could be lost")
 	}
-	if result := exceeded(ev, seen.Probes); result != nil {
-		return *result
+	result := judge(seen.Probes)
+	if result.Verdict != harness.Held {
+		return result
 	}
 	_, settled := ev.At(harness.Settled)
 	switch {
@@ -70,10 +83,8 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("after the procedure there were no 2 s without a gap, so the outage was not watched to its end")
 	case seen.Probes.Since < minimum:
 		return notSeen("only %d probes were acknowledged after the strike, and %d are needed", seen.Probes.Since, minimum)
-	case len(seen.Probes.Gaps) == 0:
-		return held("no gap of more than %v among %d acknowledged probes", harness.GapThreshold, seen.Probes.Since)
 	}
-	return held("%d gaps of more than %v, the longest of %s", len(seen.Probes.Gaps), harness.GapThreshold, words.Seconds(longest(seen.Probes.Gaps).Length()))
+	return result
 }
 
 // exceeded returns the result if a gap is longer than the bound, else nil.

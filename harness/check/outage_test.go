@@ -72,7 +72,14 @@ func late(worst, total, fsync time.Duration) func(*harness.Evidence, *book) {
 	}
 }
 
+var patient, impatient = check.OutageWithinLimit{Limit: time.Minute}, check.OutageWithinLimit{Limit: 2 * time.Second}
+
 var outageCases = []judged{
+	{patient, "within the limit", normal(), harness.Held},
+	{impatient, "beyond the limit", normal(), harness.Violated},
+	{impatient, "beyond the limit on a busy machine", normal(func(ev *harness.Evidence, _ *book) { ev.Machine.Unfit = "timers were late" }), harness.Inconclusive},
+	{patient, "service never came back", out(), harness.Inconclusive},
+	{check.OutageWithinLimit{}, "no limit", normal(), harness.Inconclusive},
 	{elected, "honest", normal(), harness.Held},
 	{elected, "no gap at all", normal(served(bornID, 1500*time.Millisecond, 6*time.Second)), harness.Held},
 	{elected, "two gaps, each short enough", normal(inPlace, served(bornID, 2900*time.Millisecond, 3*time.Second)), harness.Held},

@@ -80,6 +80,10 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 		total += o.Took.Seconds()
 		suite.Cases = append(append(suite.Cases, c), notTried(o, c.Class)...)
 	}
+	for _, disaster := range sections.WithoutRunbook(legibleOutcomes(outcomes)) {
+		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for it"}
+		suite.Cases = append(suite.Cases, junitCase{junitID: junitID{Name: disaster, Class: suite.Cases[0].Class}, Time: seconds(0), Skipped: skipped})
+	}
 	suite.Time = seconds(total)
 	return writeJUnit(w, suite)
 }

@@ -74,7 +74,7 @@ func HTML(w io.Writer, drills []Outcome) error {
 }
 
 func drillsOf(drills []Outcome, out sections.Output) sections.Result {
-	if len(drills) == 1 {
+	if len(drills) == 1 && sections.WithoutRunbook(legibleOutcomes(drills)) == nil {
 		return sections.Drill(legibleOutcomes(drills)[0], "drill-1", out)
 	}
 	return sections.Drills(legibleOutcomes(drills), out)

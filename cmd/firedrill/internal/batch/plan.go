@@ -26,18 +26,28 @@ type Job struct {
 
 // Plan returns the jobs of a shard. Every scenario runs once, and then again with the next seed.
 func Plan(scenarios []harness.Scenario, options drill.Options, repeat int, shard Shard) ([]Job, error) {
+	var round []Job
+	for _, sc := range scenarios {
+		round = append(round, Job{Scenario: sc, Options: options})
+	}
+	jobs, err := Deal(round, repeat, shard)
+	if err == nil && len(round)*repeat == 1 {
+		jobs[0].Options.Batch = nil
+	}
+	return jobs, err
+}
+
+// Deal repeats a round of jobs, each time with the next seed, and returns those of a shard.
+func Deal(round []Job, repeat int, shard Shard) ([]Job, error) {
 	var jobs []Job
-	for range repeat {
-		for _, sc := range scenarios {
-			jobs = append(jobs, Job{Scenario: sc, Options: options})
+	for n := range repeat {
+		for _, j := range round {
+			j.Options.Seed += int64(n)
+			jobs = append(jobs, j)
 		}
-		options.Seed++
 	}
 	if shard.of > len(jobs) {
 		return nil, hint.Add(fmt.Errorf("--shard %s: %d drills cannot be split into %d shards", &shard, len(jobs), shard.of), "no shard may be empty")
-	}
-	if len(jobs) < 2 {
-		return jobs, nil
 	}
 	return slices.DeleteFunc(numbered(jobs, repeat, shard), func(j Job) bool {
 		return shard.of > 0 && shardOf(j.Options.Batch.Drill, shard.of) != shard.number
@@ -50,6 +60,9 @@ func numbered(jobs []Job, repeat int, shard Shard) []Job {
 	for i, j := range jobs {
 		names[i%len(names)] = j.Scenario.Name
 		jobs[i].Options.Batch = &harness.Batch{ID: id, Scenarios: names, Repeat: repeat, Drill: i + 1, Shard: shard.number, Shards: shard.of}
+		if before := j.Options.Batch; before != nil {
+			jobs[i].Options.Batch.NotTried = before.NotTried
+		}
 	}
 	return jobs
 }

@@ -132,6 +132,15 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 	return nil
 }
 
+// Set sets a flag of c by the key of a file. from is its line.
+func Set(c *cobra.Command, flag string, values []string, from string) error {
+	s := setting{values: values, from: from}
+	if s.isEmpty() && !slices.Contains(harmlessIfEmpty, flag) {
+		return fmt.Errorf("%s: %w", from, EmptyError("the value of "+flag))
+	}
+	return s.apply(c, c.Flags().Lookup(flag))
+}
+
 // Given reports whether a flag was typed or set by a variable, and so was not taken from the file.
 func Given(f *pflag.Flag) bool {
 	_, file := f.Annotations[inFile]

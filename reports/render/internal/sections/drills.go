@@ -75,7 +75,26 @@ func indexOf(drills []Outcome) Section {
 		t.AddRow(o.Name(), seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()))
 		t.Rows[i].Link = drillID(i)
 	}
+	for _, disaster := range WithoutRunbook(drills) {
+		t.AddRow(disaster, "", "no runbook", "", "", "", "")
+	}
 	return t
+}
+
+// WithoutRunbook returns the disasters that the drills' plan leaves out, unless one of the drills is of that disaster.
+func WithoutRunbook(drills []Outcome) (disasters []string) {
+	seen := map[string]bool{}
+	for _, o := range drills {
+		seen[o.Scenario] = true
+	}
+	for _, o := range drills {
+		for _, name := range cmp.Or(o.Report.Batch, &harness.Batch{}).WithoutRunbook {
+			if !seen[name] {
+				disasters, seen[name] = append(disasters, name), true
+			}
+		}
+	}
+	return disasters
 }
 
 func drillID(i int) string { return fmt.Sprintf("drill-%d", i+1) }

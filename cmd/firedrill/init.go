@@ -1,0 +1,41 @@
+package main
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+func (a *app) initCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "init [DIR]",
+		Short: "write an example for firedrill test",
+		Long: "Write a working firedrill.yaml with its schema, a cluster, two runbooks and a workflow for GitHub Actions, here or into DIR.\n" +
+			"It overwrites nothing.",
+		Example: `  # Write the example, and run its drills
+  firedrill init
+  firedrill test`,
+		Args: usage.Args(0, 1, "takes at most one directory"),
+		RunE: func(_ *cobra.Command, args []string) error {
+			dir, next := cmp.Or(append(args, ".")...), "firedrill test"
+			schema, err := a.planSchema()
+			if err != nil {
+				return err
+			}
+			written, err := planfile.WriteExample(dir, schema)
+			if err != nil {
+				return err
+			}
+			if dir != "." {
+				next = "cd " + words.Quote(dir) + " && " + next
+			}
+			a.console.Say("wrote:\n  %s\nrun its drills, and then replace the cluster and the runbooks by your own:\n  %s", strings.Join(written, "\n  "), next)
+			return nil
+		},
+	}
+}

@@ -1,0 +1,20 @@
+# yaml-language-server: $schema=firedrill.schema.json
+# `firedrill test` runs these drills. The keys are flags of `firedrill run`, and paths begin at this file.
+
+# The files of your nodes. `firedrill cluster import` copies them.
+cluster: ./cluster
+
+# `firedrill list` shows all disasters.
+disasters:
+  quorum-lost:
+    runbook: runbooks/restore.sh
+    arg: [/var/backups/etcd/latest.db]
+    expect-loss: snapshot
+    max-outage: 5m
+    complication: [backup-damaged]
+
+  member-lost:
+    runbook: runbooks/replace-member.sh
+    arg: [m3, m1]
+    expect-loss: none
+    max-outage: 30s

@@ -1,0 +1,30 @@
+package planfile
+
+import "slices"
+
+// Name is the usual name of the file.
+const Name = "firedrill.yaml"
+
+// Every key but disasters is a flag of `firedrill run`.
+var (
+	// hostKeys stand only at the top, because all drills share their hosts' images.
+	hostKeys = []string{"cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
+	// sharedKeys stand at the top, or below a disaster.
+	sharedKeys = []string{
+		"max-outage", "within", "strict", "expect-setting", "project-root",
+		"members", "etcd-arg", "preload-keys", "preload-from", "writers", "rate", "value-size", "maintenance",
+	}
+	// runbookKeys stand only below a disaster.
+	runbookKeys = []string{"runbook", "arg", "input", "on", "set", "section", "bare-blocks", Complication, "expect-loss", "expect-members", "expect-cluster-id"}
+
+	topKeys      = slices.Concat(hostKeys, sharedKeys)
+	disasterKeys = slices.Concat(runbookKeys, sharedKeys)
+
+	// pathKeys have paths, which begin at the file's directory.
+	pathKeys = []string{"cluster", "runbook", "project-root", "etcd-bin", "kubernetes-bin", "preload-from"}
+)
+
+const disastersKey = "disasters"
+
+// Complication is the only key that differs from its flag: it takes a list, and adds a drill for each entry.
+const Complication = "complication"

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+// withDisasters runs a command line with drills that hold at once.
+func withDisasters(t *testing.T, line string) (*testApp, int) {
+	s := newTestApp(t)
+	s.disasters = scenarios.Disasters()
+	return s, s.execute(t.Context(), strings.Fields(line)...)
+}
+
+// enterExample changes to a new directory with the files of firedrill init.
+func enterExample(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if s, code := withDisasters(t, "init"); code != exitHeld {
+		t.Fatalf("init: exit %d: %s", code, s.stderr.String())
+	}
+}
+
+// drillsOfPlan returns the flags of each drill of a plan, or the error.
+func drillsOfPlan(t *testing.T, plan, flags string) (text string) {
+	t.Helper()
+	if err := os.WriteFile("runbooks/plan.yaml", []byte(plan), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s, code := withDisasters(t, "test --plan runbooks/plan.yaml "+flags)
+	if code != exitHeld {
+		return fmt.Sprintf("exit %d after %d drills: %s", code, len(s.options), s.stderr.String())
+	}
+	for _, o := range s.options {
+		text += fmt.Sprintln(o.Batch.Scenario(o.Batch.Drill), strings.Join(o.Flags[4:], " ")) // without the runtime and the seed
+	}
+	return text
+}
+
+const samplePlan = `cluster: ../cluster
+rate: 50
+disasters:
+  quorum-lost: &restore
+    runbook: restore.sh
+    input: [yes, 007]
+  data-lost:
+    <<: *restore
+    input: no
+    rate: 60
+    complication: backup-missing
+`
+
+func TestAPlanGivesTheSameDrillsAsPeopleSaveIt(t *testing.T) {
+	enterExample(t)
+	const want = `quorum-lost --cluster cluster --input yes --input 007 --rate 50 --runbook runbooks/restore.sh
+data-lost --cluster cluster --input no --rate 60 --runbook runbooks/restore.sh
+data-lost --cluster cluster --input no --rate 60 --runbook runbooks/restore.sh --complication backup-missing
+`
+	for name, plan := range map[string]string{
+		"plain":           samplePlan,
+		"CRLF and BOM":    "\ufeff" + strings.ReplaceAll(samplePlan, "\n", "\r\n"),
+		"quoted number":   strings.Replace(samplePlan, "50", `"50"`, 1),
+		"tab after a key": strings.ReplaceAll(samplePlan, "rate: ", "rate:\t"),
+	} {
+		if got := drillsOfPlan(t, plan, ""); got != want {
+			t.Errorf("%s: got\n%swant\n%s", name, got, want)
+		}
+	}
+	if got := drillsOfPlan(t, samplePlan, "data-lost --cluster kubeadm --shard 1/2"); !regexp.MustCompile(`^data-lost --cluster kubeadm .*restore.sh\n$`).MatchString(got) {
+		t.Errorf("got %s, want only the plain drill of data-lost, on kubeadm", got)
+	}
+}
+
+func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
+	enterExample(t)
+	for _, c := range []struct{ old, wrong, want string }{
+		{"    rate: 60", "\trate: 60", "line 10 is indented by a tab"},
+		{"rate: 60", "rat: 60", "line 10: there is no key \"rat\"\nhint: did you mean rate?"},
+		{"rate: 60", "max-outage: 60", "line 10: invalid argument"},
+		{"rate: 60", "max-outage:", "line 10: the value of max-outage is empty"},
+		{"rate: 60", "max-outage: 0s", "line 7: --max-outage must be positive"},
+		{"rate: 60", "image: etcd", "line 10: image is the same for all disasters"},
+		{"rate: 60", "set: {A: b}", "line 10: set takes a value or a list"},
+		{"rate: 60", "runbook: absent.sh", "line 7: "},
+		{"rate: 50", "on: each", "line 2: on belongs to one disaster"},
+		{"data-lost", "data-loss", "line 7: there is no disaster"},
+		{"<<: *restore", "", "line 7: data-lost has no runbook"},
+		{"backup-missing", "rain", "line 11: --complication"},
+		{"cluster: ../cluster", "", "the plan names no cluster"},
+		{samplePlan, "", "has no disaster"},
+	} {
+		got := drillsOfPlan(t, strings.Replace(samplePlan, c.old, c.wrong, 1), "")
+		if !strings.HasPrefix(got, "exit 3 after 0 drills") || !strings.Contains(got, c.want) {
+			t.Errorf("%q: got %s, want a refusal with %q", c.wrong, got, c.want)
+		}
+	}
+}
+
+func TestTheExampleFitsItsSchemaAndIsNotOverwritten(t *testing.T) {
+	enterExample(t)
+	schema, err := jsonschema.NewCompiler().Compile("firedrill.schema.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example, err := os.ReadFile("firedrill.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]bool{string(example): true, samplePlan: true, samplePlan + "rat: 1": false, "disasters: {data-lost: {}}": false} {
+		var plan any
+		if err := yaml.Unmarshal([]byte(text), &plan); err != nil {
+			t.Fatal(err)
+		}
+		if err := schema.Validate(plan); (err == nil) != want {
+			t.Errorf("got %v, want valid = %t, for\n%s", err, want, text)
+		}
+	}
+	if s, code := withDisasters(t, "init"); code != exitBroke || !strings.Contains(s.stderr.String(), "nothing was written") {
+		t.Errorf("a second init: exit %d, %s", code, s.stderr.String())
+	}
+}

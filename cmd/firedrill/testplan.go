@@ -1,0 +1,92 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// plannedDisaster is an entry of a plan as a command line of run.
+type plannedDisaster struct {
+	options *runOptions
+	jobs    []batch.Job // the plain drill, and then one for each complication
+}
+
+// ofBatch are the flags of test that apply to all drills together.
+var ofBatch = []string{"repeat", "shard"}
+
+func (a *app) planDisaster(test *cobra.Command, d planfile.Disaster) (p plannedDisaster, err error) {
+	ctx := test.Context()
+	if p.options, err = a.optionsOf(test, d); err != nil {
+		return p, err
+	}
+	if p.options.drill.Cluster == "" {
+		return p, hint.Add(errors.New("the plan names no cluster, and its runbooks run only on real hosts"), "write `cluster: systemd`, `cluster: kubeadm` or `cluster: DIR` at its top")
+	}
+	if p.jobs, err = a.planJobs(ctx, p.options, []string{d.Name}); err == nil {
+		err = a.checkJobs(&p.options.drillFlags, p.jobs)
+	}
+	if err != nil {
+		return p, fmt.Errorf("%s: %w", d.Place, err)
+	}
+	complications := d.Settings[planfile.Complication]
+	more, err := a.complicated(ctx, p, complications.Values)
+	if err != nil {
+		return p, fmt.Errorf("%s: %w", complications.Place, err)
+	}
+	p.jobs = append(p.jobs, more...)
+	return p, nil
+}
+
+// optionsOf sets the flags of run. Those of test win over the plan, unless they come from the configuration file.
+func (a *app) optionsOf(test *cobra.Command, d planfile.Disaster) (*runOptions, error) {
+	o, settings := &runOptions{}, maps.Clone(d.Settings)
+	run := a.flagsOfRun(o)
+	delete(settings, planfile.Complication)
+	test.Flags().Visit(func(f *pflag.Flag) {
+		if run.Flags().Lookup(f.Name) == nil || f.Value.Type() == "boolfunc" || slices.Contains(ofBatch, f.Name) || config.IsEmpty(f.Value.String()) {
+			return
+		}
+		if _, inPlan := settings[f.Name]; !inPlan || config.Given(f) {
+			settings[f.Name] = planfile.Setting{Values: []string{f.Value.String()}, Place: "--" + f.Name}
+		}
+	})
+	for _, key := range slices.Sorted(maps.Keys(settings)) {
+		if err := config.Set(run, key, settings[key].Values, settings[key].Place); err != nil {
+			return nil, err
+		}
+	}
+	o.complete(run.Flags())
+	return o, nil
+}
+
+// complicated returns a job for each of the complications.
+func (a *app) complicated(ctx context.Context, p plannedDisaster, names []string) (jobs []batch.Job, err error) {
+	j, possible := p.jobs[0], a.possible(ctx, p.options)
+	if slices.Equal(names, []string{everyComplication}) {
+		return batch.Complicated(j, possible, a.console.Say), nil
+	}
+	for _, name := range names {
+		if config.IsEmpty(name) {
+			return nil, config.EmptyError("a complication")
+		}
+		if j.Options.Complication, err = parseComplication(name); err != nil {
+			return nil, err
+		}
+		if err := possible(j); err != nil {
+			return nil, err
+		}
+		jobs = append(jobs, j)
+	}
+	return jobs, nil
+}
