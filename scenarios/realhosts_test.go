@@ -101,6 +101,7 @@ func (c realDrill) run(ctx SpecContext) {
 	if c.catches == "" {
 		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 		Expect(code).To(Equal(0))
+		Expect(report.Diagnosis).To(ContainSubstring(c.says))
 		expectSettingsOfAllRestarted(report)
 		return
 	}
