@@ -11,7 +11,8 @@ type Batch struct {
 	Shards    int      `json:"shards,omitempty"` // absent: the process was to run all drills
 	// NotTried has the complications that the command asked for and that cannot be had, with the reasons.
 	NotTried map[Complication]string `json:"not_tried,omitempty"`
-	// WithoutRunbook has the disasters for which the plan of `firedrill test` has no runbook.
+	// Plan identifies the plan of `firedrill test`, and WithoutRunbook has the disasters that it leaves out.
+	Plan           string   `json:"plan,omitempty"`
 	WithoutRunbook []string `json:"without_runbook,omitempty"`
 }
 

@@ -32,7 +32,8 @@ func (a *app) initCommand() *cobra.Command {
 				return err
 			}
 			if dir != "." {
-				next = "cd " + words.Quote(dir) + " && " + next
+				next = "cd " + words.Quote(dir) + " && " + next +
+					"\nGitHub reads .github only at the top of a repository; from there, give its command --plan"
 			}
 			a.console.Say("wrote:\n  %s\nrun its drills, and then replace the cluster and the runbooks by your own:\n  %s", strings.Join(written, "\n  "), next)
 			return nil

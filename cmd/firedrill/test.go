@@ -59,9 +59,12 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 	f := flagGroup(c, "Choosing drills")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
 	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) error { o.schema = value == "true"; return nil })
-	share("seed", "repeat", "parallel", "shard", "dry-run", "strict")
+	share("seed", "repeat", "parallel", "shard", "dry-run")
+	flagGroup(c, "For all drills")
+	share(except(planfile.SharedKeys, []string{"project-root"})...)
 	flagGroup(c, "Real hosts")
-	share("cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes-bin", "kubernetes-mirror", "crictl-mirror")
+	share(planfile.HostKeys...)
+	share("kubernetes-mirror", "crictl-mirror")
 	o.run.files = drillFiles{} // those of run are never set
 	a.addOutputFlags(c, &o.run.drillFlags)
 	a.quietFlag(c)
@@ -109,7 +112,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 		return err
 	}
 	for _, j := range jobs {
-		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
+		j.Options.Batch.Plan, j.Options.Batch.WithoutRunbook = planfile.Digest(disasters), except(names(a.disasters), listed)
 	}
 	if o.run.dryRun {
 		return a.forecastPlan(c.Context(), planned, jobs)

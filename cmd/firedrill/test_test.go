@@ -59,9 +59,9 @@ disasters:
 
 func TestAPlanGivesTheSameDrillsAsPeopleSaveIt(t *testing.T) {
 	enterExample(t)
-	const want = `quorum-lost --cluster cluster --input yes --input 007 --rate 50 --runbook runbooks/restore.sh
-data-lost --cluster cluster --input no --rate 60 --runbook runbooks/restore.sh
-data-lost --cluster cluster --input no --rate 60 --runbook runbooks/restore.sh --complication backup-missing
+	const want = `quorum-lost --cluster ./cluster --input yes --input 007 --rate 50 --runbook runbooks/restore.sh
+data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh
+data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh --complication backup-missing
 `
 	for name, plan := range map[string]string{
 		"plain":           samplePlan,
@@ -78,6 +78,15 @@ data-lost --cluster cluster --input no --rate 60 --runbook runbooks/restore.sh -
 	}
 }
 
+func TestAVariableWinsOverThePlan(t *testing.T) {
+	enterExample(t)
+	t.Setenv("FIREDRILL_MAX_OUTAGE", "7s")
+	t.Setenv("FIREDRILL_RATE", "70")
+	if got := drillsOfPlan(t, samplePlan, ""); strings.Count(got, "--max-outage 7s --rate 70") != 3 {
+		t.Errorf("got %s, want both variables in all three drills", got)
+	}
+}
+
 func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 	enterExample(t)
 	for _, c := range []struct{ old, wrong, want string }{
@@ -85,13 +94,15 @@ func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 		{"rate: 60", "rat: 60", "line 10: there is no key \"rat\"\nhint: did you mean rate?"},
 		{"rate: 60", "max-outage: 60", "line 10: invalid argument"},
 		{"rate: 60", "max-outage:", "line 10: the value of max-outage is empty"},
-		{"rate: 60", "max-outage: 0s", "line 7: --max-outage must be positive"},
+		{"rate: 60", "max-outage: 0s", "line 7 (data-lost): --max-outage must be positive"},
 		{"rate: 60", "image: etcd", "line 10: image is the same for all disasters"},
 		{"rate: 60", "set: {A: b}", "line 10: set takes a value or a list"},
-		{"rate: 60", "runbook: absent.sh", "line 7: "},
+		{"rate: 60", "runbook: absent.sh", "line 7 (data-lost): "},
 		{"rate: 50", "on: each", "line 2: on belongs to one disaster"},
 		{"data-lost", "data-loss", "line 7: there is no disaster"},
 		{"<<: *restore", "", "line 7: data-lost has no runbook"},
+		{"backup-missing", "", "line 11: the value of complication is empty"},
+		{"../cluster", "../kubeadm", "neither built in nor a directory"},
 		{"backup-missing", "rain", "line 11: --complication"},
 		{"cluster: ../cluster", "", "the plan names no cluster"},
 		{samplePlan, "", "has no disaster"},

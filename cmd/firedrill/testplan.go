@@ -37,9 +37,12 @@ func (a *app) planDisaster(test *cobra.Command, d planfile.Disaster) (p plannedD
 		err = a.checkJobs(&p.options.drillFlags, p.jobs)
 	}
 	if err != nil {
-		return p, fmt.Errorf("%s: %w", d.Place, err)
+		return p, fmt.Errorf("%s (%s): %w", d.Place, d.Name, err)
 	}
-	complications := d.Settings[planfile.Complication]
+	complications, given := d.Settings[planfile.Complication]
+	if !given {
+		return p, nil
+	}
 	more, err := a.complicated(ctx, p, complications.Values)
 	if err != nil {
 		return p, fmt.Errorf("%s: %w", complications.Place, err)
@@ -57,8 +60,12 @@ func (a *app) optionsOf(test *cobra.Command, d planfile.Disaster) (*runOptions, 
 		if run.Flags().Lookup(f.Name) == nil || f.Value.Type() == "boolfunc" || slices.Contains(ofBatch, f.Name) || config.IsEmpty(f.Value.String()) {
 			return
 		}
+		values := []string{f.Value.String()}
+		if list, many := f.Value.(pflag.SliceValue); many {
+			values = list.GetSlice()
+		}
 		if _, inPlan := settings[f.Name]; !inPlan || config.Given(f) {
-			settings[f.Name] = planfile.Setting{Values: []string{f.Value.String()}, Place: "--" + f.Name}
+			settings[f.Name] = planfile.Setting{Values: values, Place: "--" + f.Name}
 		}
 	})
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
@@ -76,10 +83,13 @@ func (a *app) complicated(ctx context.Context, p plannedDisaster, names []string
 	if slices.Equal(names, []string{everyComplication}) {
 		return batch.Complicated(j, possible, a.console.Say), nil
 	}
+	if slices.Contains(names, everyComplication) {
+		return nil, hint.Add(errors.New("the list has all, and further complications"), "write `complication: all`")
+	}
+	if len(names) == 0 || slices.ContainsFunc(names, config.IsEmpty) {
+		return nil, config.EmptyError("the value of complication")
+	}
 	for _, name := range names {
-		if config.IsEmpty(name) {
-			return nil, config.EmptyError("a complication")
-		}
 		if j.Options.Complication, err = parseComplication(name); err != nil {
 			return nil, err
 		}

@@ -91,7 +91,7 @@ func commandOf(r reports.Report) string {
 	if r.Batch.Shards == 0 {
 		return r.Batch.ID
 	}
-	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, r.Runtime)
+	return fmt.Sprint(r.Batch.Shards, r.Batch.Repeat, r.Batch.Scenarios, r.Batch.Plan, r.Runtime)
 }
 
 // completed returns the outcome of every drill of a command, with an error in place of each missing report.

@@ -7,18 +7,18 @@ const Name = "firedrill.yaml"
 
 // Every key but disasters is a flag of `firedrill run`.
 var (
-	// hostKeys stand only at the top, because all drills share their hosts' images.
-	hostKeys = []string{"cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
-	// sharedKeys stand at the top, or below a disaster.
-	sharedKeys = []string{
+	// HostKeys stand only at the top, because all drills share their hosts' images.
+	HostKeys = []string{"cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
+	// SharedKeys stand at the top, or below a disaster.
+	SharedKeys = []string{
 		"max-outage", "within", "strict", "expect-setting", "project-root",
 		"members", "etcd-arg", "preload-keys", "preload-from", "writers", "rate", "value-size", "maintenance",
 	}
 	// runbookKeys stand only below a disaster.
-	runbookKeys = []string{"runbook", "arg", "input", "on", "set", "section", "bare-blocks", Complication, "expect-loss", "expect-members", "expect-cluster-id"}
+	runbookKeys = []string{"runbook", "arg", "input", "on", "set", "section", "bare-blocks", "follow-text", Complication, "expect-loss", "expect-members", "expect-cluster-id"}
 
-	topKeys      = slices.Concat(hostKeys, sharedKeys)
-	disasterKeys = slices.Concat(runbookKeys, sharedKeys)
+	topKeys      = slices.Concat(HostKeys, SharedKeys)
+	disasterKeys = slices.Concat(runbookKeys, SharedKeys)
 
 	// pathKeys have paths, which begin at the file's directory.
 	pathKeys = []string{"cluster", "runbook", "project-root", "etcd-bin", "kubernetes-bin", "preload-from"}

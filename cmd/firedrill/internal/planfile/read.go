@@ -2,6 +2,7 @@ package planfile
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -30,6 +31,19 @@ type Disaster struct {
 type Setting struct {
 	Values []string
 	Place  string
+
+	written []string // with the paths as the file has them
+}
+
+// Digest identifies the disasters of a plan with their settings.
+func Digest(disasters []Disaster) string {
+	sum := sha256.New()
+	for _, d := range disasters {
+		for _, key := range slices.Sorted(maps.Keys(d.Settings)) {
+			fmt.Fprintf(sum, "%s %s %q\n", d.Name, key, d.Settings[key].written)
+		}
+	}
+	return fmt.Sprintf("%.8x", sum.Sum(nil))
 }
 
 // Reader reads a plan.
@@ -114,7 +128,7 @@ func (r Reader) readSettings(entries []entry, known []string, into map[string]Se
 	for _, e := range entries {
 		switch {
 		case slices.Contains(known, e.key):
-		case slices.Contains(hostKeys, e.key):
+		case slices.Contains(HostKeys, e.key):
 			return hint.Add(fmt.Errorf("%s: %s is the same for all disasters", e.place, e.key), "move it to the top of the file")
 		case slices.Contains(runbookKeys, e.key):
 			return hint.Add(fmt.Errorf("%s: %s belongs to one disaster", e.place, e.key), "indent it below that disaster")
@@ -125,7 +139,11 @@ func (r Reader) readSettings(entries []entry, known []string, into map[string]Se
 		if err != nil {
 			return err
 		}
-		into[e.key] = Setting{Values: values, Place: e.place}
+		s := Setting{Place: e.place, written: values}
+		for _, value := range values {
+			s.Values = append(s.Values, r.resolve(e.key, value))
+		}
+		into[e.key] = s
 	}
 	return nil
 }
@@ -142,7 +160,7 @@ func (r Reader) values(e entry) (values []string, err error) {
 		if item = cmp.Or(item.Alias, item); item.Kind != yaml.ScalarNode {
 			return nil, hint.Add(fmt.Errorf("%s: %s takes a value or a list of values", r.place(item), e.key), "write each as for --%s, and quote one that has a colon or a brace", e.key)
 		}
-		values = append(values, r.resolve(e.key, item.Value))
+		values = append(values, item.Value)
 	}
 	return values, nil
 }
@@ -153,7 +171,10 @@ func (r Reader) resolve(key, value string) string {
 	if !slices.Contains(pathKeys, key) || isBuiltIn || dir == "." || filepath.IsAbs(value) || strings.TrimSpace(value) == "" {
 		return value
 	}
-	return filepath.Join(dir, value)
+	if value = filepath.Join(dir, value); key == "cluster" && filepath.IsLocal(value) {
+		return "./" + value // it may be called kubeadm
+	}
+	return value
 }
 
 // entry is a key with its value.

@@ -1,9 +1,8 @@
-# Runs the drills of firedrill.yaml for each change of the plan, and once a week.
+# Runs the drills of firedrill.yaml for each pull request, and once a week.
 name: firedrill
 
 on:
   pull_request:
-    paths: [firedrill.yaml, "cluster/**", "runbooks/**", .github/workflows/firedrill.yml]
   schedule:
     - cron: "23 4 * * 1"
   workflow_dispatch:
