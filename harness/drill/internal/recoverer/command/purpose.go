@@ -81,12 +81,12 @@ var (
 	healthTest = regexp.MustCompile(` endpoint health( |$)| cluster-health( |$)|^(curl|kubectl) .*/(healthz?|readyz|livez)\b`)
 	query      = regexp.MustCompile(` (endpoint (status|hashkv)|member list|alarm list)( |$)|` + kubectl + ` (get|cluster-info)( |$)`)
 	look       = regexp.MustCompile(kubectl + ` (describe|logs|top|version|api-resources|config (view|get-\w+|current-context))( |$)|^(docker|podman|nerdctl) (ps|logs|images|inspect)( |$)|` +
-		`^kubeadm ((alpha )?certs check-expiration|token list|version)|^service \S+ status|^\S+ --version$|^nc -\w*z|^ip (a|addr|r|route)( show.*)?$|` +
-		`^(column|dig|dmesg|egrep|findmnt|iostat|ll|lsblk|lsof|nslookup|numfmt|telnet|tree|uniq|vmstat)( |$)|^openssl (s_client|x509 (.* )?-noout)`)
+		`^kubeadm ((alpha )?certs check-expiration|token list|version)|^service \S+ status|^\S+ --version$|^ip (a|addr|r|route)( show.*)?$|` +
+		`^(column|dig|dmesg|egrep|iostat|ll|lsblk|lsof|nslookup|numfmt|telnet|tree|uniq|vmstat)( |$)|^openssl (s_client|x509 (.* )?-noout)`)
 	preparation = regexp.MustCompile(`^(mkdir|touch|chmod|tar|cp|scp|rsync|wget|apt|apt-get) | snapshot save `)
 	guard       = regexp.MustCompile(`^(\[|test|false|cmp|exit|return|cd|pushd|popd|read|set|shopt|trap|wait|alias|source|\.)( |$)|` +
 		`^(e?grep|diff|systemctl) (.* )?(-[a-zA-Z]*q|--quiet)|^\w+sum (.* )?(-c|--check)|^jq (.* )?-e|` +
-		`^openssl (verify|.* -check)| snapshot status( |$)`)
+		`^nc -\w*z|^findmnt( |$)|^openssl (verify|.* -check)| snapshot status( |$)`)
 )
 
 func purposeOfCall(argv []string) Purpose {

@@ -8,7 +8,7 @@ func TestPurposesOfLines(t *testing.T) {
 			"crictl ps | grep etcd # nothing", "sudo systemctl status etcd", "watch -n 1 'crictl ps | grep etcd'", "ls -l /var/lib/etcd",
 			`ssh "ops@$h" 'sudo systemctl is-active etcd'`, "kubectl get pods | grep -v Running", `echo "now endpoint health"`,
 			"for h in m1 m2; do ssh $h pgrep etcd; done", "kubectl -n kube-system logs etcd-m1",
-			"openssl x509 -in a.crt -noout -text | grep After", "nc -zv m3 2380", "dmesg | grep -i error", "k config get-contexts", "etcd --version",
+			"openssl x509 -in a.crt -noout -text | grep After", "dmesg | grep -i error", "k config get-contexts", "etcd --version",
 		},
 		Query: {"kubectl --kubeconfig /etc/admin.conf get nodes", "ectl member list -w table", "watch kubectl get pods"},
 		HealthTest: {
@@ -18,7 +18,7 @@ func TestPurposesOfLines(t *testing.T) {
 		Guard: {
 			"test -s $f", "[[ -s $f ]]", "grep -q a f", "sha256sum -c sums", "etcdutl snapshot status f", "cd /var/lib/etcd", "ls f || exit 1",
 			"id=$(etcdctl member list | grep m3)", "export A=b", "ssh m1 test -d d", "f() { rm x; }", "! pgrep etcd",
-			"openssl x509 -noout -checkend 60 -in a.crt", "openssl verify a.crt",
+			"openssl x509 -noout -checkend 60 -in a.crt", "openssl verify a.crt", "nc -z m3 2380", "findmnt /var/lib/etcd",
 		},
 		Preparation: {"mkdir -p /tmp/a", "sudo cp -a /var/lib/etcd /root"},
 		Change: {

@@ -36,6 +36,8 @@ var (
 	ownPlace  = regexp.MustCompile(`(?i)\b(?:on|from) (?:your|the)(?: local| admin)? (?:workstation|laptop|bastion|jump ?host)\b`)
 	emphasis  = strings.NewReplacer("`", "", "*", "", "<", "", ">", "", "\n", " ")
 	listed    = regexp.MustCompile(hostName)
+	// exclusion matches the words that turn a place around, as in "on all nodes except m1" and "never on m1".
+	exclusion = regexp.MustCompile(`(?i)\b(?:except|other than|apart from|` + machine + `,? but)\b|(?:\bnot|\bnever|n't)(?: [\w-]+){0,3} on\b|除了|不要`)
 	// travels matches the commands that reach hosts by themselves.
 	travels = regexp.MustCompile(`(?m)^[^#\n]*\b(?:ssh|pdsh|ansible|ansible-playbook) `)
 )
@@ -62,6 +64,9 @@ func directionIn(e Excerpt, host func(string) string) (d direction, ok bool) {
 				found(at, place)
 			}
 		}
+	}
+	if exclusion.MatchString(text) {
+		d.place = ""
 	}
 	return d, last >= 0
 }

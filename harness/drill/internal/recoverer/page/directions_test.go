@@ -11,6 +11,7 @@ func TestFollowedTextMovesLines(t *testing.T) {
 		bash("# on m2 and m3:\n$ a\n# 在m1节点上\n$ b"):                                                         "@m2,m3: a · @m1: b",
 		bash("# On all three nodes\na\n# On all other nodes\nb"):                                            "@each: a · @: b",
 		"On a good node, e.g. m1.\n\nOn m2.\n\nFrom a good node:\n" + bash("a"):                             "@m1: a",
+		bash("# On all nodes except m1\na\n# Never run this on m1\nb"):                                      "@: a · @: b",
 		bash("# On m1\nssh m1 a"):                                                                           "@: ssh m1 a",
 		bash("a <<E\n# on m1\nE\nb"):                                                                        "@: a <<E · @: E · @: b",
 		"On m1:\n" + marked("on=m2") + bash("a") + bash("m3# b"):                                            "@m2: a · @m3: b",

@@ -12,7 +12,7 @@ var (
 	knownOutput = regexp.MustCompile(`^\s*(?:\+-{3}|\{"level":|\d{4}-\d\d-\d\d[ T]\d|[\da-f]{7,16}, |\S+:\d+(?:, | is (?:un)?healthy)|` +
 		`Member +[\da-f]+ |Snapshot saved |Finished defragmenting |(?:Error|Deprecated): |[A-Z]+ {2,}[A-Z]+\b|OK\s*$)`)
 	// furtherOutput matches the lines that may follow those: the rows of tables, and the settings after `member add`.
-	furtherOutput = regexp.MustCompile(`^\s*(?:\||\S+ {2,}\S+ {2,}\S|ETCD_\w+="[^"]*"\s*$)`)
+	furtherOutput = regexp.MustCompile(`^\s*(?:\||\S+ {2,}\S+ {2,}\S|ETCD_(?:NAME|INITIAL_\w+)="[^"]*"\s*$)`)
 )
 
 // looksLikeOutput reports whether a block begins like a table, a log or a file, and not like a command.
@@ -34,6 +34,8 @@ func cutOutput(b block) (lines []line, first Excerpt) {
 		if l.isCommand() {
 			goesOn := inOutput && furtherOutput.MatchString(text) && !usualCommand.MatchString(text)
 			inOutput = goesOn || knownOutput.MatchString(text) && !continues(commands.String())
+		} else if strings.TrimSpace(text) != "" {
+			inOutput = false // a comment introduces commands
 		}
 		if inOutput && l.isCommand() {
 			if first.Line == 0 {

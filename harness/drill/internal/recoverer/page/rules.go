@@ -49,11 +49,27 @@ func linkStarts(steps []Step) {
 	for i, step := range slices.Backward(steps) {
 		switch change := step.lastChange(); {
 		case step.Shell.On != Workstation && command.StartsEtcd(change):
-			steps[i].NextStart, next = next, i
+			if !step.endsWithTest() {
+				steps[i].NextStart = next
+			}
+			next = i
 		case change != "" && step.Shell.On != steps[next].Shell.On:
 			next = 0
 		}
 	}
+}
+
+// endsWithTest reports whether a line after the step's last change must pass before its reader goes on.
+func (s Step) endsWithTest() bool {
+	for _, part := range slices.Backward(s.Parts) {
+		if part.purpose == command.Change {
+			break
+		}
+		if part.Rule == RepeatedTest || part.Rule == MustPass {
+			return true
+		}
+	}
+	return false
 }
 
 func (s Step) lastChange() string {

@@ -3,12 +3,16 @@ package page
 import (
 	"cmp"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
+
+var lineRange = regexp.MustCompile(`^\d+-\d+$`)
 
 // inSections returns the blocks of these sections, in the order in which they are named, and the other blocks.
 func inSections(name string, blocks []block, headings []heading, sections []string) (inside, outside []block, err error) {
@@ -19,6 +23,9 @@ func inSections(name string, blocks []block, headings []heading, sections []stri
 		from, to, err := bounds(name, headings, section)
 		if err != nil {
 			return nil, nil, err
+		}
+		if lineRange.MatchString(section) && !slices.ContainsFunc(blocks, func(b block) bool { return from <= b.line && b.line < to }) {
+			return nil, nil, hint.Add(fmt.Errorf("%s has no further block in the lines %s", name, section), "if the page was edited, correct --section")
 		}
 		outside = nil
 		for _, b := range blocks {

@@ -176,7 +176,7 @@ func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
 	}
 	part = Part{Line: e.lines[0].number, Text: e.text, Rule: e.first.mark.rule, Pause: e.first.pause, purpose: command.PurposeOf(e.text)}
 	if command.OnlyWatches(e.text) {
-		part.Rule = LeftOut
+		part.Rule = cmp.Or(part.Rule, LeftOut)
 	}
 	if t.errexit[shell] {
 		part.Rule = cmp.Or(part.Rule, MustPass)

@@ -147,10 +147,11 @@ func TestMarksAreProposed(t *testing.T) {
 
 func TestStartsOfEtcdAreLinked(t *testing.T) {
 	for source, want := range map[string]int{
-		"m1# START\nm1# ls\nm2# rm a\nm2# START": 1,
-		"m1# START\nm3# ls\nm2# START":           2,
-		"m1# START\nm3# rm a\nm2# START":         0,
-		"m1# START\nm1# rm a\nm2# START":         0,
+		"m1# START\nm1# ls\nm2# rm a\nm2# START":            1,
+		"m1# START\nm1# etcdctl endpoint health\nm2# START": 0,
+		"m1# START\nm3# ls\nm2# START":                      2,
+		"m1# START\nm3# rm a\nm2# START":                    0,
+		"m1# START\nm1# rm a\nm2# START":                    0,
 	} {
 		p, err := parseWith(bash(strings.ReplaceAll(source, "START", "systemctl start etcd")), Options{})
 		if err != nil || p.Steps[0].NextStart != want {
