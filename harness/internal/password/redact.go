@@ -15,7 +15,7 @@ const quotedValue = `"(?:\\.|[^"\\])*"|'[^']*'`
 var (
 	anyName = regexp.MustCompile(`[\w-]+`)
 	// secretName matches further names of secrets, unless publicName does.
-	secretName = regexp.MustCompile(`(?i)(token|(\w[_-]|api|access|secret)key|access.key.id|dsn|connection.string)$|webhook(_url)?$|(password|secret|token)_`)
+	secretName = regexp.MustCompile(`^KEY$|(?i)(token|(\w[_-]|api|access|secret)key|access.key.id|dsn|connection.string)$|webhook(_url)?$|(password|secret|token)_`)
 	publicName = regexp.MustCompile(`(?i)cluster.?token$|^(etcd_|-*)auth.token$|[_-](file|path|dir|ttl|name)$`)
 	// publicValue matches the values that only look like secrets: switches, and the names of files.
 	publicValue = regexp.MustCompile(`^((?i:true|false|yes|no)|\{\}?|[|>][+-]?|(/[a-z._-]+|\$\w+|%\w)/[\w./%@${}-]*|\S+\.(pem|key|crt))?$`)
@@ -30,7 +30,9 @@ var (
 	}
 	// lineSetting is like settings, for files other than scripts. There a value ends with its line.
 	lineSetting = regexp.MustCompile(`(?m)^[ \t#]*(\w[\w-]*)(?:=|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)
-	yamlBlock   = regexp.MustCompile(`^[|>][+-]?\n *`)
+	// opensslKey matches a key or a password among the arguments of openssl-enc(1).
+	opensslKey = regexp.MustCompile(`\bopenssl (?:\\\n|[^|;\n])*? -(?:[kK] +["']?|pass +["']?pass:)([^\s"']+)`)
+	yamlBlock  = regexp.MustCompile(`^[|>][+-]?\n *`)
 )
 
 // Redact returns the text of a file without its passwords and tokens, and the numbers of the changed lines. Unlike Mask,
@@ -63,6 +65,9 @@ func findSecrets(text string) []span {
 	}
 	m.learn(text)
 	spans, patterns := find(text, m.variables), settings
+	for _, match := range opensslKey.FindAllStringSubmatchIndex(text, -1) {
+		spans = append(spans, span{match[2], match[3], whole})
+	}
 	if !strings.HasPrefix(text, "#!") {
 		patterns = append(slices.Clone(patterns), lineSetting)
 	}

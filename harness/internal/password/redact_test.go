@@ -14,6 +14,7 @@ func TestRedactReplacesOnlySecrets(t *testing.T) {
 		"# OLD_PASSWORD='«$ecret»'",
 		"PASSWORD='«a$(b»'",
 		"export CONSUL_HTTP_TOKEN=\"«one\ntwo»\"\nA=b",
+		"#!/bin/sh\nKEY=«9f3a»\nopenssl enc -d -k «s3cret» -in a\nopenssl enc -K \"$KEY\"",
 		"AWS_SECRET_ACCESS_KEY=«/aB3/x+Yz»\nAZURE_STORAGE_KEY=«abc==»\nSLACK_WEBHOOK_URL=«https://hooks.example/a»",
 		"HTTPS_PROXY=http://me:«pw»@proxy.example:3128",
 		`Environment="A=b" "DB_PASSWORD=«a b»" "API_KEY=«c d»" "C=d"`,

@@ -44,12 +44,14 @@ var (
 
 	askVersion    = command{line: curl + " <URL>/version", purpose: "the version of the running etcd"}
 	askAuth       = command{line: curl + countKey + " <URL>/v3/kv/range", purpose: "whether etcd demands a login to count the key /"}
+	askMembers    = command{line: curl + " -d '{}' <URL>/v3/cluster/member/list", purpose: "the names of all members"}
+	askMembersTLS = command{curl + curlTLS + " -d '{}' <URL>/v3/cluster/member/list", askMembers.purpose + ", with TLS", true}
 	askVersionTLS = command{curl + curlTLS + " <URL>/version", askVersion.purpose + ", with TLS", true}
 	askAuthTLS    = command{curl + curlTLS + countKey + " <URL>/v3/kv/range", askAuth.purpose + ", with TLS", true}
 
 	commands = []command{
-		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, showVersion,
-		listDir, resolvePath, showStatus, countText, countKeys, readFile, showOwner, askVersionTLS, askAuthTLS,
+		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
+		listDir, resolvePath, showStatus, countText, countKeys, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
 	}
 
 	// keyCues also finds the keys with which an API server encrypts Secrets.

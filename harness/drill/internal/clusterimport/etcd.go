@@ -15,6 +15,7 @@ func (n *node) readEtcd(units map[string]string) {
 	n.member = n.survey.AddEtcd(n.etcd.unit, n.etcd.manifest)
 	n.findVersion()
 	n.findAuth()
+	n.findPeers()
 	if n.etcd.unit != "" {
 		properties := n.properties(n.etcd.unit)
 		n.compareUnit(properties)

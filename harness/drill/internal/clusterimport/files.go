@@ -87,7 +87,7 @@ func (n *node) read(name string) (f file, why string) {
 		return f, ""
 	case layout.IsHostsOwn(name), layout.IsHostsOwn(target):
 		return f, "the drill's hosts have their own " + target
-	case userdir.HoldsCredentials(name), userdir.HoldsCredentials(target), path.Ext(target) == ".key":
+	case userdir.HoldsCredentials(name), userdir.HoldsCredentials(target), keyFile.MatchString(name), keyFile.MatchString(target):
 		return f, "it usually holds credentials"
 	case s.size > maxFileSize, s.size > 0 && !n.shell.need(countText, target).ok():
 		if s.mode&0o111 != 0 {
@@ -107,6 +107,7 @@ func (n *node) read(name string) (f file, why string) {
 }
 
 var (
+	keyFile    = regexp.MustCompile(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)
 	secretFile = regexp.MustCompile(`(?i)pass|secret|token|cred|\b(pwd?|key)\b`)
 	// structured matches a script, or a file with settings.
 	structured = regexp.MustCompile(`(?m)\A#!|^\s*(export +)?["\w-]+(=[^=\n]|: )`)

@@ -33,6 +33,7 @@ type node struct {
 	member   layout.Member
 	version  string
 	auth     string   // as cluster.yaml has it
+	peers    []string // the names in its list of members
 	readable []string // the files beside etcd's certificate that the ssh user can read
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	typed "github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
@@ -41,9 +42,9 @@ func (o Options) checked() (Options, error) {
 	if o.Unit != "" {
 		o.Unit = strings.TrimSuffix(o.Unit, ".service") + ".service"
 	}
-	switch {
-	case len(o.SSHArgs) > 0 && !strings.HasPrefix(o.SSHArgs[0], "-"): // ssh would take it for the host
-		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an option of ssh", o.SSHArgs[0]), "write it as in --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
+	switch operands, _ := typed.SSHOperands(o.SSHArgs); {
+	case len(operands) > 0: // ssh would take it for the host
+		return o, hint.Add(fmt.Errorf("--ssh-arg %q is not an option of ssh", operands[0]), "write it as in --ssh-arg=-p2222 or --ssh-arg=-oProxyJump=bastion")
 	case o.Unit != "" && o.Manifest != "":
 		return o, errors.New("--unit does not go with --manifest")
 	case o.Unit != "" && !unitName.MatchString(o.Unit):

@@ -45,6 +45,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err), "after a change, check it by: %s", next)
 	}
 	text += fmt.Sprintf("\nwrote %s, with %s. Look through its files for secrets before you share them.\n", words.Quote(o.Dir), words.Count(len(cluster.Members), "member"))
+	text += forgotten(members)
 	if o.Backup == "" {
 		text += fmt.Sprintf("A drill puts the backup at %s; `backup` in %s names another path.\n", cluster.Backup, settingsFile)
 	}

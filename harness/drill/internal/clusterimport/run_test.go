@@ -231,6 +231,13 @@ WantedBy=multi-user.target
 	wantIn(t, text, "a: etcd by etcd.service", "etcd.service is not running", "the version of etcd was not seen")
 }
 
+func TestImportNamesAForgottenMember(t *testing.T) {
+	fakeNodes(t, podNode+"\n-- a/says/list --\n"+`{"members":[{"name":"cp-9"},{}]}`)
+	text, err := run(t, Options{}, "a")
+	must(t, err)
+	wantIn(t, text, "members also include cp-9. ")
+}
+
 func TestKeysDoNotLeaveTheNode(t *testing.T) {
 	fakeNodes(t, podNode+`
 -- a/opt/script --
@@ -240,6 +247,10 @@ key='-----BEGIN EC PRIVATE KEY-----CANARY'
 -- a/opt/encryption.yaml --
 kind: EncryptionConfiguration # CANARY
 -- a/opt/backup.key --
+CANARY
+-- a/opt/backup_key --
+CANARY
+-- a/opt/keyfile --
 CANARY
 -- a/root/.aws/config --
 CANARY

@@ -1,0 +1,35 @@
+package clusterimport
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// findPeers asks etcd for its members, because kubeadm's manifests name only those that joined earlier.
+func (n *node) findPeers() {
+	var list struct{ Members []struct{ Name string } }
+	_ = json.Unmarshal([]byte(n.askEtcd(askMembers, askMembersTLS)), &list) // then it stays empty
+	for _, m := range list.Members {
+		n.peers = append(n.peers, m.Name)
+	}
+}
+
+// forgotten returns a line about the members that were not imported, or "".
+func forgotten(members []*node) string {
+	var listed []string
+	for _, n := range members {
+		listed = append(listed, n.peers...)
+	}
+	if len(listed) == 0 {
+		return "etcd did not list its members, so check that you have named them all.\n"
+	}
+	missing := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(listed))), func(name string) bool {
+		return name == "" || slices.ContainsFunc(members, func(n *node) bool { return n.member.Name == name })
+	})
+	if len(missing) == 0 {
+		return ""
+	}
+	return "WARNING: etcd's members also include " + words.And(missing) + ". Import again with all hosts, or your drills have too few.\n"
+}
