@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"slices"
+	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -58,7 +59,10 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 	}
 	f := flagGroup(c, "Choosing drills")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
-	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) error { o.schema = value == "true"; return nil })
+	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // no variable can set such a flag
+		o.schema, err = strconv.ParseBool(value)
+		return err
+	})
 	share("seed", "repeat", "parallel", "shard", "dry-run")
 	flagGroup(c, "For all drills")
 	share(except(planfile.SharedKeys, []string{"project-root"})...)

@@ -13,8 +13,6 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
-
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
 const (
@@ -50,7 +48,7 @@ func (k *Keyring) attempt(l *login, endpoint string) {
 	ctx, cancel := context.WithTimeout(context.Background(), loginTimeout)
 	defer cancel()
 	if l.token, l.err = k.user.Load().authenticate(ctx, endpoint); l.err != nil {
-		_ = wait.For(ctx, retryPause) // a login that timed out needs no pause
+		<-time.After(retryPause)
 		k.logins.CompareAndDelete(endpoint, l)
 	}
 }

@@ -262,8 +262,8 @@ CANARY
 	text, err := run(t, Options{Add: []string{"/opt/*", "/root/.aws/config"}}, "a")
 	must(t, err)
 	wantFiles(t, "out/a", podFiles)
-	if got := strings.Count(text, "stays on the node"); got != 7 || strings.Contains(content("sent"), "CANARY") {
-		t.Errorf("%d files stayed, want 7; the node sent:\n%s", got, content("sent"))
+	if got := strings.Count(text, "stays on the node"); got != 9 || strings.Contains(content("sent"), "CANARY") {
+		t.Errorf("%d files stayed, want 9; the node sent:\n%s", got, content("sent"))
 	}
 }
 

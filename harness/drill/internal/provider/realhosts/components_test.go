@@ -15,7 +15,7 @@ func TestPodsThatCannotBeListedBeforeTheRecoveryAreAnError(t *testing.T) {
 	defer cancel()
 	on, off := sitetest.New("m1"), sitetest.New("m2")
 	s := sitetest.Build(t, 0, on, off)
-	p := New(s.Site, &layout.Cluster{Supervisor: layout.Kubelet})
+	p := New(s.Site, &layout.Cluster{Members: []layout.Member{{Host: "m1", Manifest: harness.ManifestPath}, {Host: "m2", Manifest: harness.ManifestPath}}})
 	off.Off = true
 	on.Answers = func(string) (harness.Output, error) { return harness.Output{Stdout: `{"containers":[]}`}, nil }
 	if err := p.notePods(ctx, false); err != nil {

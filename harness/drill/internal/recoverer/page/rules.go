@@ -65,7 +65,7 @@ func (s Step) endsWithTest() bool {
 		if part.purpose == command.Change {
 			break
 		}
-		if part.Rule == RepeatedTest || part.Rule == MustPass {
+		if isTest := part.purpose == command.HealthTest || part.purpose == command.Guard; part.Rule == MustPass || isTest && part.Rule == "" {
 			return true
 		}
 	}

@@ -63,7 +63,7 @@ func (w *atWorkstation) guide() guide {
 	}
 	g.login = "ssh " + g.hosts[0]
 	line := "etcdctl endpoint status --endpoints " + g.endpoints[0]
-	if tls := w.layout.Operator; tls.CA != "" {
+	if tls := w.site.Provider.Member("m1").Operator; tls.CA != "" {
 		line += fmt.Sprintf(" \\\n  --cacert %s \\\n  --cert %s \\\n  --key %s", tls.CA, tls.ClientCert, tls.ClientKey)
 	}
 	g.etcdctl = strings.Split(line, "\n")
