@@ -30,5 +30,7 @@ var _ = Describe("a project of Ansible", func() {
 		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
 		Expect(report.Lacks).To(BeEmpty())
 		Expect(os.ReadFile(filepath.Join(report.Directory, "transcript.txt"))).To(ContainSubstring("roles/restore/tasks/main.yml:12"))
+		Expect(os.ReadFile(filepath.Join(report.Directory, "transcript.txt"))).NotTo(MatchRegexp(`(?m)^\s*\^ here$`))
+		Expect(os.ReadFile(filepath.Join(report.Directory, "report.json"))).To(ContainSubstring(`plays for workers, proxies, because no host matches."`))
 	}, SpecTimeout(3*specDeadline), early)
 })
