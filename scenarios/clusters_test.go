@@ -31,6 +31,8 @@ spec: {containers: [{name: kube-apiserver, image: kube-apiserver, command: [kube
 var _ = Describe("on a cluster with more than etcd", func() {
 	for _, c := range []realDrill{
 		{name: "passwords, other units, IPv6 and an ssh port", scenario: "quorum-lost", cluster: "auth", runbook: "restore.sh"},
+		{name: "ssh to a host that is cut off", scenario: "etcd-partition-minority", cluster: "auth", flags: "--within 90s",
+			added: "-- run.sh --\nset -e\nssh db-1 ssh db-3 true\nfiredrill host heal m3"},
 		{name: "users by certificate", scenario: "quorum-lost", cluster: "tls", runbook: "restore.sh", added: "-- cluster.yaml --\nauth: certificate\n"},
 		{name: "authentication was on already", runbook: "auth.sh", flags: "--on db-1", added: withAuth},
 		{name: "authentication left off", added: withPassword + restores + "ssh db-1 etcdctl --user root:made-up-7 auth disable",
@@ -46,7 +48,6 @@ var _ = Describe("on a cluster with more than etcd", func() {
 		c.scenario, c.cluster, c.runbook = cmp.Or(c.scenario, "data-lost"), cmp.Or(c.cluster, "testdata/lacks"), cmp.Or(c.runbook, "run.sh")
 		c.declare()
 	}
-	realDrill{name: "partition with authentication", scenario: "etcd-partition-minority", cluster: "auth"}.declare()
 })
 
 var _ = Describe("runbooks for one node", func() {

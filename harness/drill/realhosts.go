@@ -72,6 +72,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	switch {
 	case s.Recover != nil && !ok && !p.kind.manual:
 		why = "its documented procedure is not written for them"
+	case ok && p.layout.Auth != nil:
+		why = "its documented procedure is not written for a cluster with authentication"
 	case s.AtBirth:
 		why = "it strikes while the cluster is created"
 	case s.TwoVersions:
