@@ -105,7 +105,7 @@ func (n *news) conclude(verdict string) {
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the shells have the verdict", func(context.Context) (bool, string) { return n.readers.Load() == 0, "" })
 	_ = n.server.Close()
-	<-n.served
+	_ = <-n.served // the verdict is stored, and a shell that missed it cannot change that
 }
 
 const noVerdict = "There is no verdict. The facilitator's terminal says why.\n"

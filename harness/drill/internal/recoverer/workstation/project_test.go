@@ -77,7 +77,7 @@ func TestOnlyKeysWithoutACertificateCountAsKeysForSSH(t *testing.T) {
 
 func TestAProjectIsAtHomeWhereItsConfigurationExpectsItsRoles(t *testing.T) {
 	for rolesPath, want := range map[string]string{ // "": its path on this machine
-		"/etc/site/roles ":            "/etc/site",
+		"/etc/site/roles ; a":         "/etc/site",
 		"/etc/site/roles/:/srv/roles": "/etc/site",
 		"roles:/usr/share/roles":      "",
 		"/srv/galaxy":                 "",
