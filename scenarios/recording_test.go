@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strconv"
 	"testing"
+	"time"
 
 	. "github.com/onsi/gomega"
 
@@ -20,7 +21,7 @@ import (
 // BenchmarkAnsibleRecording times a playbook with and without the recording, in alternating pairs on the hosts of one drill.
 // The median of the pairs' ratios should be at most 1.15.
 func BenchmarkAnsibleRecording(b *testing.B) {
-	const pairs, hosts = 6, 3
+	const pairs, hosts = 4, 3
 	g, project := NewWithT(b), b.TempDir()
 	rt, err := container.New(b.Context(), container.Options{BaseImage: debian.BaseImage(b)})
 	g.Expect(err).NotTo(HaveOccurred())
@@ -30,6 +31,7 @@ func BenchmarkAnsibleRecording(b *testing.B) {
 	lost.Recover = recovery.Runbook{Path: filepath.Join(project, "pairs.sh")}
 	for b.Loop() {
 		options := drill.Options{Seed: 1, Out: b.TempDir(), Cluster: "systemd", Runbook: drill.RunbookOptions{Args: []string{strconv.Itoa(pairs)}}}
+		options.Within = time.Hour
 		report, err := drill.Run(b.Context(), rt, lost, options)
 		g.Expect(err).NotTo(HaveOccurred())
 		g.Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))

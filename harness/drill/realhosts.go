@@ -89,6 +89,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
 	}
 	s.Given.Grown, s.Given.Auth, p.mayLack = false, p.layout.Auth != nil, p.kind.manual
+	if usesAnsible := p.layout.Workstation.Collections; usesAnsible {
+		p.traffic.Rate = min(p.traffic.Rate, lightRate)
+	}
 	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
@@ -103,8 +106,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	return err
 }
 
-// rateOnNodes is the default of writes per second beside Kubernetes' own. It leaves two cores time for three control planes.
-const rateOnNodes = 40
+// lightRate is the default of writes per second on real nodes, and with Ansible. It leaves two cores time for them.
+const lightRate = 40
 
 // onRealNodes adapts the plan to real nodes, and refuses the options that they cannot have.
 func (p *plan) onRealNodes(o Options) error {
@@ -117,7 +120,7 @@ func (p *plan) onRealNodes(o Options) error {
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0])
 	}
-	p.layout.Kubernetes.ManagerArgs, p.traffic.Rate = o.ControllerManagerArgs, min(p.traffic.Rate, rateOnNodes)
+	p.layout.Kubernetes.ManagerArgs, p.traffic.Rate = o.ControllerManagerArgs, min(p.traffic.Rate, lightRate)
 	return nil
 }
 

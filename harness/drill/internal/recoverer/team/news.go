@@ -24,7 +24,7 @@ type news struct {
 	state   *state
 	goal    []string // of the recovery
 	server  *bastion.Server
-	served  chan error
+	served  chan struct{}
 	readers atomic.Int64
 
 	verdict string
@@ -37,8 +37,11 @@ func openNews(dir string, e *state, goal []string) (*news, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := &news{state: e, goal: goal, server: server, served: make(chan error, 1), judged: make(chan struct{})}
-	go func() { n.served <- crew.Surely(func() error { return server.Serve(n) }) }()
+	n := &news{state: e, goal: goal, server: server, served: make(chan struct{}), judged: make(chan struct{})}
+	go func() {
+		defer close(n.served)
+		_ = crew.Surely(func() error { return server.Serve(n) }) // the game day goes on without news
+	}()
 	return n, nil
 }
 
@@ -105,7 +108,7 @@ func (n *news) conclude(verdict string) {
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the shells have the verdict", func(context.Context) (bool, string) { return n.readers.Load() == 0, "" })
 	_ = n.server.Close()
-	_ = <-n.served // the verdict is stored, and a shell that missed it cannot change that
+	<-n.served
 }
 
 const noVerdict = "There is no verdict. The facilitator's terminal says why.\n"
