@@ -15,7 +15,7 @@ const (
 	withShop        = "-- cluster.yaml --\nhosts: {web-1: {units: [shop]}}\n"
 	withFailingUnit = `-- db-1/etc/systemd/system/app.service --
 [Service]
-ExecStart=/usr/bin/python3 /opt/absent.py
+ExecStart=/usr/bin/python3 /opt/app.py
 Restart=always
 [Install]
 WantedBy=multi-user.target
@@ -39,6 +39,8 @@ var _ = Describe("on a cluster with more than etcd", func() {
 			catches: "users-bind", detail: "authentication is off"},
 
 		{name: "unit left stopped", added: withShop + restores + "ssh web-1 sudo systemctl stop shop", catches: "components-running", detail: "shop on web-1 stopped"},
+		{name: "unit left in a crash loop", added: withFailingUnit + "[Service]\nRestartSec=60\n-- db-1/opt/app.py --\nimport signal; signal.pause()\n" +
+			restores + "ssh db-1 'sudo rm /opt/app.py; sudo systemctl restart app'", catches: "components-running", detail: "app on m1 stopped"},
 		{name: "unit left disabled", added: withShop + restores + "ssh web-1 sudo systemctl disable shop", catches: "components-running", detail: "shop on web-1 disabled"},
 		{name: "Pod of another node left parked", added: withAPIServer + restores + "ssh cp-1 sudo mv /etc/kubernetes/manifests/kube-apiserver.yaml /root",
 			catches: "components-running", detail: "kube-apiserver on cp-1 stopped"},

@@ -19,6 +19,9 @@ const (
 	startUnit = "systemctl --no-reload enable %[1]s; systemctl reset-failed %[1]s; timeout 10 systemctl --job-mode=ignore-dependencies start %[1]s"
 	staysUp   = `systemctl is-active %[1]s && systemctl is-enabled %[1]s && test "$(systemctl show --property=NRestarts --value %[1]s)" = 0`
 	standIn   = "systemctl disable --now %[1]s; cp -r " + realhost.StandInDir + "/%[1]s/. /etc/systemd/system.control && systemctl daemon-reload"
+	// showState gives a unit that starts 20 s. One in a crash loop is still activating then.
+	showState = `for _ in $(seq 20); do test "$(systemctl is-active %[1]s)" = activating || break; sleep 1; done
+systemctl is-active %[1]s; systemctl is-enabled %[1]s`
 )
 
 // hostUnit is a unit on a host.
@@ -79,13 +82,13 @@ func (p *Provider) recordServices(ctx context.Context, h harness.Host) error {
 		return nil
 	}
 	for _, unit := range units {
-		out, err := h.Run(ctx, fmt.Sprintf("systemctl is-active %s; systemctl is-enabled %[1]s", unit))
+		out, err := h.Run(ctx, fmt.Sprintf(showState, unit))
 		if err != nil && !site.IsOff(ctx, h) {
 			return fmt.Errorf("ask for %s on %s: %w", unit, h.Name(), err)
 		}
 		name := strings.TrimSuffix(unit, ".service")
 		is := func(state string) bool { return slices.Contains(strings.Fields(out.Stdout), state) }
-		p.site.Recorder.SetHostComponent(name, h.Name(), is("active") || is("activating") || is("reloading"))
+		p.site.Recorder.SetHostComponent(name, h.Name(), is("active") || is("reloading"))
 		if inSettings := isMember && unit == kubeletUnit; (is("disabled") || is("masked")) && !inSettings {
 			p.site.Recorder.AddDisabled(name, h.Name())
 		}
