@@ -106,7 +106,7 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 // unfinished returns the step at which a runbook hangs. That is the last one, unless it is a task that has ended there and
 // not on another host. The caller holds r.mu.
 func (r *runner) unfinished() recorded {
-	for _, m := range r.workstation.layout.Members {
+	for _, m := range r.workstation.layout.Hosts() {
 		task, runs := r.running[m.Host]
 		if !runs {
 			task = r.done[m.Host]

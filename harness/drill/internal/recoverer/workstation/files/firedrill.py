@@ -59,13 +59,17 @@ class CallbackModule(CallbackBase):
 
     def v2_playbook_on_no_hosts_matched(self):
         self.unmatched += self.play.hosts
+        if all(os.path.realpath(source) == DEFAULT_INVENTORY for source in context.CLIARGS["inventory"]):
+            self.note_unmatched(" Name your inventory with --arg=-iFILE.")  # at once, because a later play may hang
 
     def v2_playbook_on_stats(self, stats):
+        self.note_unmatched("")
+
+    def note_unmatched(self, advice):
         if self.unmatched:
             note = "Ansible left out the plays for %s, because no host matches." % ", ".join(dict.fromkeys(self.unmatched))
-            if all(os.path.realpath(source) == DEFAULT_INVENTORY for source in context.CLIARGS["inventory"]):
-                note += " Name your inventory with --arg=-iFILE."
-            call("note", "", "", "", note, "")
+            call("note", "", "", "", note + advice, "")
+        self.unmatched = []
 
     def v2_runner_on_start(self, host, task):
         module = task.action.rsplit(".", 1)[-1]
