@@ -32,7 +32,8 @@ func (cl Client) ShellCommand() *cobra.Command {
 			"programs are recorded under NAME; other commands are not.\n\n" +
 			"On a game day with --cluster, the shell is bash on the workstation. There `ssh m2` reaches a host, and each line that\n" +
 			"you type is recorded under NAME.\n\n" +
-			"The shell shows the alarm and the facilitator's hints. It ends when you leave it, or with the verdict of the game day.\n\n" +
+			"The shell shows the alarm and the facilitator's hints. It ends when you leave it, or with the game day.\n" +
+			"On a terminal the verdict follows.\n\n" +
 			"Exit codes: the shell's own; 0 if the game day ended it; 1 if NAME is taken; 3 if there is no game day, it failed, or\n" +
 			"the command was wrong.",
 		Example: indent("# Join the game day that runs on this machine\nfiredrill shell --name ann"),
@@ -117,10 +118,13 @@ func (cl Client) shell(ctx context.Context, name, socket string) error {
 	return cl.finish(code, callErr)
 }
 
-// awaitVerdict says why the game day is over, and then its verdict.
+// awaitVerdict says why the game day is over. On a terminal it then waits for the verdict.
 func (cl Client) awaitVerdict(why string, verdict <-chan string) {
 	resetSignals()
 	cl.Console.Say("firedrill: %s", harness.Printable(strings.TrimSpace(why)))
+	if !isTerminal(cl.In) {
+		return
+	}
 	cl.Console.Say("The checks run now. Wait here for the verdict, or leave with Ctrl-C.\n")
 	cl.Console.Say("%s", cmp.Or(strings.TrimSpace(<-verdict), "No verdict has come. See the facilitator's terminal."))
 }

@@ -3,6 +3,7 @@ package team
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -76,7 +77,7 @@ func seenChanges(ev *harness.Evidence, steps []harness.StepRecord) (seen []seenC
 			seen = append(seen, seenChange{s.At, s})
 		}
 		if i := slices.IndexFunc(ev.Effects, func(e harness.StepEffect) bool { return e.Step == s.Number }); i >= 0 {
-			seen = append(seen, seenChange{ev.Effects[i].At, s})
+			seen = append(seen, seenChange{ev.Effects[i].At, authorOf(ev.Effects[i], s, steps)})
 		}
 	}
 	for _, start := range ev.Starts {
@@ -90,6 +91,18 @@ func seenChanges(ev *harness.Evidence, steps []harness.StepRecord) (seen []seenC
 		}
 	}
 	return seen
+}
+
+// authorOf returns the step that made an effect, which was seen after step s. A file may also have been saved in an editor that
+// is still open.
+func authorOf(e harness.StepEffect, s harness.StepRecord, steps []harness.StepRecord) harness.StepRecord {
+	for _, other := range append([]harness.StepRecord{s}, steps...) {
+		runs := other.Number == s.Number || other.At <= e.At && e.At <= other.At+other.Took
+		if runs && other.Host == e.Host && e.Name != "" && strings.Contains(other.Command, e.Name) {
+			return other
+		}
+	}
+	return s
 }
 
 // supervisorLag is how long after its command a start or a stop of etcd may be seen.

@@ -18,6 +18,7 @@ func TestFirstChangeGoesToTheCommandThatMadeIt(t *testing.T) {
 		{Number: 6, At: 30 * s, By: "bob", Host: "m1", Command: "sudo systemctl stop etcd", Took: 7 * s},
 		{Number: 7, At: 32 * s, By: "ann", Host: "m1", Command: "sudo vim /etc/default/etcd", Took: 60 * s},
 		{Number: 8, At: 40 * s, By: "bob", Host: "m3", Command: "./fix.sh"},
+		{Number: 9, At: 50 * s, By: "bob", Host: "m1", Command: "sudo lsof -i"},
 	}
 	edit := harness.StepEffect{Step: 7, At: 92 * s}
 	for name, c := range map[string]struct {
@@ -28,6 +29,7 @@ func TestFirstChangeGoesToTheCommandThatMadeIt(t *testing.T) {
 		"an effect before the strike":        {harness.Evidence{Effects: []harness.StepEffect{{Step: 1, At: 5 * s}}}, 5},
 		"an edit":                            {harness.Evidence{Effects: []harness.StepEffect{edit}}, 7},
 		"an effect before the edit is saved": {harness.Evidence{Effects: []harness.StepEffect{{Step: 8, At: 40 * s}, edit}}, 8},
+		"a look after the edit is saved":     {harness.Evidence{Effects: []harness.StepEffect{{Step: 9, At: 50 * s, Host: "m1", Name: "/etc/default/etcd"}}}, 7},
 		"a stop beside an editor":            {harness.Evidence{Exits: []harness.HostExit{{Host: "m1", At: 37 * s, EtcdExit: harness.EtcdExit{Asked: true}}}}, 6},
 		"a start just after a script":        {harness.Evidence{Starts: []harness.HostStart{{Host: "m3", At: 41 * s, EtcdStart: &harness.EtcdStart{}}}}, 8},
 		"a crash loop": {harness.Evidence{

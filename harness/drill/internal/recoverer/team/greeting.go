@@ -61,6 +61,9 @@ func (w *atWorkstation) guide() guide {
 		_, endpoint := w.site.Hosts.URLs(m.Host)
 		g.hosts, g.endpoints = append(g.hosts, m.Hostname), append(g.endpoints, endpoint)
 	}
+	for _, m := range w.layout.Others {
+		g.hosts = append(g.hosts, m.Hostname)
+	}
 	g.login = "ssh " + g.hosts[0]
 	line := "etcdctl endpoint status --endpoints " + g.endpoints[0]
 	if tls := w.site.Provider.Member("m1").Operator; tls.CA != "" {

@@ -125,7 +125,7 @@ func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 		failed = slices.DeleteFunc(failed, func(f harness.Finding) bool { return f.Verdict != harness.Violated })
 	}
 	for _, f := range failed[:min(len(failed), maxFindings)] {
-		fmt.Fprintf(&text, "  %s: %s\n", f.Check, words.FirstLine(f.Detail))
+		fmt.Fprintf(&text, "  %s: %s\n", f.Check, r.WithHostNames(words.FirstLine(f.Detail)))
 	}
 	if more := len(failed) - maxFindings; more > 0 {
 		fmt.Fprintf(&text, "  and %d more\n", more)
