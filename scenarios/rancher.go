@@ -117,7 +117,7 @@ func carelessRancher() []Control {
 	return []Control{
 		{Name: "disaster-in-a-healthy-cluster", Summary: "nobody asks whether the cluster is healthy, and disaster is run on m1",
 			Catches:  "procedure-refused",
-			Scenario: hurried(withMistakes(rancherHealthyStop(), skip("check that the cluster is unhealthy")), 8*time.Second)},
+			Scenario: hurried(withMistakes(rancherHealthyStop(), skip("check that the cluster is unhealthy")), 25*time.Second)},
 		{Name: "stopped-before-asking", Summary: "etcd on m1 is stopped before anybody asks whether the cluster is healthy",
 			Catches: "nothing-changed", Says: "etcd on m1",
 			Scenario: withMistakes(rancherHealthyStop(), first(stop),

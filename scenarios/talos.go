@@ -147,7 +147,7 @@ func carelessTalos() []Control {
 			Scenario: withMistakes(talosRecoverDBCopy(), rewrite("bootstrap m1 from the snapshot", " --skip-hash-check", ""))},
 		{Name: "talos-init-not-asked-for", Summary: "nobody looks for nodes of type init, and one is recovered",
 			Catches:  "procedure-refused",
-			Scenario: hurried(withMistakes(talosInitNode(), skip("check that no node is of type init")), 8*time.Second)},
+			Scenario: hurried(withMistakes(talosInitNode(), skip("check that no node is of type init")), 25*time.Second)},
 		{Name: "talos-wiped-before-the-check", Summary: "the data directory is removed under a running etcd before the node's machine type is checked",
 			// It is gone, or, where half a minute had gone by since etcd was started, another is
 			// in its place: etcd looks for old files then, ends where there are none, and begins anew.
