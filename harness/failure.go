@@ -44,7 +44,7 @@ const (
 	LacksFile          LackKind = "file"           // the user has it, and the drill did not copy it
 	LacksAnswer        LackKind = "answer"         // the name is the command or the task that asked
 	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which cluster.yaml does not have
-	LacksPassword      LackKind = "password"       // etcd refused one, and cluster.yaml has none
+	LacksPassword      LackKind = "password"       // etcd refused a login that cluster.yaml does not list
 	LacksSSHPort       LackKind = "ssh-port"
 )
 

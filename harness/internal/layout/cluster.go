@@ -17,7 +17,7 @@ type Cluster struct {
 	SSHUser    string // logs in on every host, and may use sudo
 	SSHPort    uint16
 	Backup     string // the path of the newest backup, on the workstation and on the hosts
-	// EtcdVersion is that of the user's nodes, or "" if cluster.yaml does not have it.
+	// EtcdVersion is the version on the user's nodes, or "" if cluster.yaml does not have it.
 	EtcdVersion string
 	Auth        *Auth // nil: etcd has no authentication
 	// BuildDir is the directory of the user's Dockerfile for the hosts, or "" without one.

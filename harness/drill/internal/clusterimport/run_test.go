@@ -41,7 +41,7 @@ func fakeNodes(t *testing.T, archive string) {
 	}
 }
 
-// run imports into "out". It returns all that the user is told.
+// run imports into "out". It returns the result, the progress lines and the error as one text.
 func run(t *testing.T, o Options, hosts ...string) (string, error) {
 	lines := make(chan string, maxCommands)
 	o.Hosts, o.Dir, o.Verbose, o.Progress = hosts, "out", true, func(line string) { lines <- line }

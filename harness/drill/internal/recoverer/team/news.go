@@ -116,7 +116,7 @@ const noVerdict = "There is no verdict. The facilitator's terminal says why.\n"
 // maxFindings is how many findings a shell shows with the verdict.
 const maxFindings = 3
 
-// verdictText returns the result for the shells. path is that of the after-action report, "" if there is none.
+// verdictText returns the result for the shells. It names the after-action report, unless path is empty.
 func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s  %s: %s\n", strings.ToUpper(r.Verdict.String()), s.Name, s.Summary)
