@@ -15,6 +15,6 @@
 //	Check      a pure function from evidence to a result
 //	Verdict    Held, Violated or Inconclusive
 //
-// Every package imports harness, and harness imports the standard library alone. So a procedure, which is written against
-// Site, cannot see the ledger, and a check, which is written against Evidence, can be repeated years later.
+// This package has the shared types, and depends on no implementation. So a procedure, which is written against Site,
+// cannot see the ledger, and a check, which is written against Evidence, can be repeated years later.
 package harness

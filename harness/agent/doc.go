@@ -18,6 +18,6 @@
 // On a real host (realhost.Host) the same agent has another supervisor: internal/systemd, which watches an etcd that it
 // does not start. Its session also carries connections to the host (Dial) and calls from it (HandleCalls).
 //
-// The package is apart from the runtimes because both use it. It does not import them, the
+// The package is apart from the runtimes because they all use it. It does not import them, the
 // ledger, or an etcd client: whether etcd serves is for clients to say.
 package agent

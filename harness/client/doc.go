@@ -1,6 +1,4 @@
 // Package client is the only place that dials etcd, because a client's settings decide how
 // long an outage is for it. Clients of New see etcd's outage, and those of NewStock see that
 // of an application with clientv3's own settings.
-//
-// It imports clientv3 and nothing of ours.
 package client

@@ -20,7 +20,5 @@
 // Networks and containers are created by testcontainers-go, one of the libraries that the
 // project is built on. The engine's client does what the library does not offer.
 //
-// It is apart because it is the only package that speaks to an engine. Besides these two it
-// imports harness, harness/agent, harness/crew, harness/internal, harness/owner,
-// harness/operator (to sweep what a drill's programs left) and fixtures/embedded.
+// It is apart because it is the only package that speaks to an engine.
 package container

@@ -6,6 +6,5 @@
 // sinks or callbacks belongs to a Crew, whose Wait panics instead, or uses Caught, which returns
 // an error. Either way the drill ends as a fault of the harness.
 //
-// The package is separate because drills, their traffic, observers, faults and hosts all start
-// goroutines. It imports only the standard library.
+// The package is separate because drills, their traffic, observers, faults and hosts all start goroutines.
 package crew

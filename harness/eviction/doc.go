@@ -5,6 +5,5 @@
 // Processes that are started meanwhile are found by the next look. End returns when a look
 // finds none.
 //
-// It is apart because hosts that are processes and the operator's own programs both end
-// like this. It needs Linux, and imports the standard library and golang.org/x/sys/unix.
+// It is apart because hosts that are processes and the operator's own programs both end like this. It needs Linux.
 package eviction

@@ -2,6 +2,5 @@
 // does. Inject returns once the damage has taken effect, and nothing here repairs it. (If a killed etcd restarts, its host's
 // supervisor did that.)
 //
-// It imports harness, crew and wait. It reaches hosts and their etcd only through harness.Host and by HTTP, never through a
-// runtime.
+// It reaches hosts and their etcd only through harness.Host and by HTTP, never through a runtime.
 package fault

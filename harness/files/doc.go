@@ -6,6 +6,5 @@
 // neither by an entry's name, nor through a link in the archive, nor through one that
 // lies there already.
 //
-// It is apart because the agent on a host, the command line and the ledger all use it. It
-// imports the standard library alone.
+// It is apart because the agent on a host, the command line and the ledger all use it.
 package files

@@ -4,6 +4,4 @@
 // Both are written and read as streams, in the order that a check needs, so memory grows neither with the number of writes
 // nor with the number of keys. Both have checksums and a seal. A file that was cut off or altered is an error that names the
 // place, never a shorter or different history.
-//
-// It imports harness, files and xxhash, and nothing else of firedrill.
 package ledger

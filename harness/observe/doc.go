@@ -4,6 +4,5 @@
 // It does not share clients with the traffic: each question uses a new one, so that no old connection affects the answer.
 // Each request has a time-out, and what could not be asked is recorded as not seen.
 //
-// It only reads. It imports harness, harness/ledger (whose final record it writes), client, crew and clientv3, and no host,
-// fault or procedure.
+// It only reads from the cluster, and writes the ledger's final record. It knows no host, fault or procedure.
 package observe

@@ -1,14 +1,12 @@
 // Package operator runs the operator's own programs, such as a runbook, on the operator's
 // machine, and gives them a desk to work at.
 //
-// A Desk is a private directory of a drill, with tools (bin), certificates (pki), backups
-// and a working directory. It lies in the directory that harness/owner keeps for the drill,
-// so `firedrill clean` removes it after a SIGKILL. What a program gets from us (descriptors,
-// working directory, parent) does not lead to the drill's evidence. The caller's environment
-// may, for example if the evidence is kept below HOME. Where the system allows it, the
-// program therefore finds that directory empty (Program.Unseen): it gets its own mount
-// namespace. There this machine's /var/lib/etcd and /etc/kubernetes are read-only. This is
-// not a lock, because a program that may create such a namespace may also leave it.
+// A Desk is a private directory of a drill, with tools (bin), certificates (pki), backups and a working directory. It lies
+// in the directory that harness/owner keeps for the drill, so `firedrill clean` removes it after a SIGKILL. A program's
+// descriptors, working directory and parent do not lead to the drill's evidence. The caller's environment may, for example
+// if the evidence is kept below HOME. Where the system allows it, the program therefore finds that directory empty
+// (Program.Unseen): it gets its own mount namespace. There this machine's /var/lib/etcd and /etc/kubernetes are read-only.
+// This is not a lock, because a program that may create such a namespace may also leave it.
 //
 // Nothing that a program starts outlives it. Between us and the program is a guard, which
 // is our own binary again:
@@ -36,14 +34,12 @@
 // outside. ps, kill and $$ work; a number that the program hands to a service outside, as
 // systemd-run --scope may, means another process there.
 //
-// What a program asks others to start (a container engine, systemd-run, at, another
-// machine) is not its descendant, and is not ended.
+// A process that a program asks others to start (a container engine, systemd-run, at, another machine) is not its
+// descendant, and is not ended.
 //
-// The shell of a game day is different (Shell). It runs in a terminal of the user, with the
-// environment that the drill hands over (Kit). It is hung up on when the drill is over, and
-// what the user started in it goes on.
+// The shell of a game day is different (Shell). It runs in a terminal of the user, with the environment that the drill
+// hands over (Kit). It is hung up on when the drill is over, and the user's background jobs keep running.
 //
-// The package is apart from harness/process because that links etcd, and from harness/agent
-// because hosts are not the operator's machine. It knows neither hosts nor the ledger. It
-// imports harness, harness/crew, harness/eviction, harness/owner and golang.org/x/sys/unix.
+// The package is apart from harness/process because that links etcd, and from harness/agent because hosts are not the
+// operator's machine. It knows neither hosts nor the ledger.
 package operator

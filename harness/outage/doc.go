@@ -1,4 +1,4 @@
 // Package outage finds the gaps in which clients were not served, in a drill's evidence.
 //
-// Reports show the gaps, and a check compares them with an election, so both use this package. It imports only harness.
+// Reports show the gaps, and a check compares them with an election, so both use this package.
 package outage

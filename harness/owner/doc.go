@@ -6,6 +6,5 @@
 // networks, volumes. What the lock says tells a drill that was killed from one that was kept
 // on purpose: see Fate.
 //
-// It is apart because both runtimes use the same rule and the same directory. It imports
-// the standard library alone.
+// It is apart because the process and container runtimes use the same rule and the same directory.
 package owner

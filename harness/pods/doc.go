@@ -8,6 +8,5 @@
 // Each drill has a Job, which owns everything else. Its pod ends when it does not hear from the harness any more. Then
 // Kubernetes removes the Job, and with it all that it owns: nothing has to be swept.
 //
-// It is apart because only this package runs drills on a Kubernetes cluster. It imports client-go, harness,
-// harness/agent, harness/crew, harness/eviction and harness/internal.
+// It is apart because only this package runs drills on a Kubernetes cluster.
 package pods

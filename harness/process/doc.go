@@ -16,8 +16,6 @@
 // A chroot does not hold a hostile program of root's. It need not: hosts run etcd, its tools
 // and the agent's own commands. The fence makes paths, links and `rm -rf` mean the host's disk.
 //
-// The package is apart from harness/container because it does the same by other means. It
-// knows no containers, clients or scenarios, and imports harness, harness/agent,
-// harness/crew, harness/eviction, harness/owner, harness/operator (to sweep what a drill's
-// programs left) and fixtures/embedded.
+// The package is apart from harness/container because it does the same by other means. It knows no containers, clients or
+// scenarios.
 package process

@@ -2,8 +2,8 @@
 // hosts' etcdutl restores it, every member serves the same data, and the cluster accepts writes, survives restarts and
 // survives the loss of a member.
 //
-// It is apart from drill because there is no disaster and no traffic. Once the cluster serves, it runs the drills'
-// trials (trials.go) and their checks (judge.go).
+// It is apart from drill because there is no disaster and no traffic. Once the cluster serves, it runs the drills' trials
+// and their checks.
 //
 // The source is opened for reading only. Hosts get a copy without a name, which
 // disappears with this process however that ends. Values are never kept or reported,

@@ -16,7 +16,6 @@
 // reader slows the command down. Because both sides always read the connection, a
 // caller can hang up although nobody reads the input or the output.
 //
-// The package is apart from the agent because the bastion, the way from an operator's
-// machine to a drill, uses it too. It knows no host and no drill, and imports only the
-// nouns and what catches a panic.
+// The package is apart from the agent because the bastion, the way from an operator's machine to a drill, uses it too. It
+// knows no host and no drill.
 package relay

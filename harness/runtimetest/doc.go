@@ -1,9 +1,8 @@
 // Package runtimetest is the conformance suite that every runtime passes. It holds what a
 // host promises (see harness.Host).
 //
-// It is apart from the runtimes so that neither can have its own idea of a host. It is the
-// only package outside tests that imports Ginkgo and Gomega. It reaches hosts through
-// harness alone and etcd through harness/client, and imports no runtime.
+// It is apart from the runtimes so that none can have its own idea of a host. It reaches hosts through harness alone and
+// etcd through harness/client, and knows no runtime.
 //
 // A runtime's own test package needs two calls:
 //

@@ -3,7 +3,7 @@
 // goes to the ledger; the caches are compared with the cluster at the end.
 //
 // Like real clients, they do not know what happens to the cluster. They are given endpoints (Announce), and told when to
-// use new keys (NextGeneration). The package imports no faults, hosts or procedures.
+// use new keys (NextGeneration).
 //
 // Three rules keep its evidence sound:
 //   - keys that were written before the strike are never written after it;

@@ -6,5 +6,5 @@
 // It is apart from render because its output is run, not read. A test compares the script
 // with the steps, command by command.
 //
-// It runs nothing, reads no file, and of this module imports harness alone.
+// It runs nothing and reads no file.
 package outline

@@ -6,6 +6,6 @@
 // are normal: quantiles are figures that were measured, intervals and tests go by rank. The
 // mathematics is that of gonum, montanaflynn/stats and Go's own benchmark tools.
 //
-// It is apart so that policies and trends count in the same way, and so that its results
-// can be compared with published ones. It imports nothing of this module.
+// It is apart so that policies and trends count in the same way, and so that its results can be compared with published
+// ones.
 package statistics

@@ -7,7 +7,6 @@
 //	Row      one phase of one subject: its figures in every file, and the test's result for the first and the last
 //	Trend    all recoveries and rows, the verdict, and the conditions that differ between the first and the last file
 //
-// It is apart from reports/policy because it compares results of different sweeps, of
-// single drills and of rehearsals. It imports that package, harness, reports and
-// statistics, and reads no file and no clock.
+// It is apart from reports/policy because it compares results of different sweeps, of single drills and of rehearsals. It
+// reads no file and no clock.
 package trend
