@@ -9,7 +9,7 @@ type Batch struct {
 	Drill     int      `json:"drill"`     // this one's place in that order, from 1
 	Shard     int      `json:"shard,omitempty"`
 	Shards    int      `json:"shards,omitempty"` // absent: the process was to run all drills
-	// NotTried has the complications that the command asked for and that cannot be had, with the reasons.
+	// NotTried has the complications that the command asked for and that are not possible, with the reasons.
 	NotTried map[Complication]string `json:"not_tried,omitempty"`
 	// Plan identifies the plan of `firedrill test`, and WithoutRunbook has the disasters that it leaves out.
 	Plan           string   `json:"plan,omitempty"`

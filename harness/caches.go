@@ -9,7 +9,7 @@ type CacheRecord struct {
 	Name  string      `json:"name"`          // the component that it stands for, such as "kube-apiserver"
 	Lists []CacheList `json:"lists"`         // in order, the first is the one it was born with
 	Last  int64       `json:"last_revision"` // of its last list, or of the last change that it saw since
-	// Stale is when it was served from another history than that of its contents, without being told.
+	// Stale is when it was served without notice from a history that its contents did not come from.
 	Stale []CacheSpan `json:"stale"`
 	// Compared is how it differed from the cluster after the traffic had ended; nil: they could not be compared, and
 	// Error says why.
@@ -54,5 +54,5 @@ type CacheComparison struct {
 	Differing []string      `json:"differing"` // the first few of them in byte order, never their values
 }
 
-// Equal reports whether the cache held what the cluster held.
+// Equal reports whether the cache held the same data as the cluster.
 func (c CacheComparison) Equal() bool { return c.Stale+c.Missing+c.Surplus == 0 }

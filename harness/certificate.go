@@ -21,7 +21,7 @@ type FlawedCertificate struct {
 	Other string `json:"other,omitempty"`
 }
 
-// CertificateUse says who presents a certificate.
+// CertificateUse names the party that presents a certificate.
 type CertificateUse string
 
 // The uses of certificates.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Verdict is what was proven. The zero value is Inconclusive, because what was not seen is never a pass.
+// Verdict is the conclusion from the evidence. The zero value is Inconclusive, because missing evidence is never a pass.
 type Verdict uint8
 
 // The verdicts.
@@ -23,7 +23,7 @@ func (v Verdict) String() string { return verdictNames[v] }
 // MarshalText prints the verdict as reports spell it.
 func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses the output of MarshalText.
 func (v *Verdict) UnmarshalText(text []byte) error {
 	for i, name := range verdictNames {
 		if name == string(text) {
@@ -34,7 +34,7 @@ func (v *Verdict) UnmarshalText(text []byte) error {
 	return fmt.Errorf("verdict %q is not one of inconclusive, held, violated", text)
 }
 
-// FindingKind is what a finding means for the verdict of the drill.
+// FindingKind is the role of a finding in the verdict of the drill.
 type FindingKind string
 
 // The kinds of finding.
@@ -57,19 +57,19 @@ type Check interface {
 	Judge(*Evidence) Result
 }
 
-// Result is what one check found.
+// Result is the result of one check.
 type Result struct {
 	Verdict   Verdict
-	Detail    string   // one line for people: what was seen
-	Outcome   string   // which of the outcomes that the check tells apart was seen, "" for none; see its constants
+	Detail    string   // one line for people: the observation
+	Outcome   string   // the observed outcome, "" for none; see the check's constants
 	Offending []string // Violated: the operations or members that show it, the first few
 	Loss      *Loss    // by the checks that find a cut
 }
 
 // Outcomes of the checks that look for a consistent cut, if they are violated.
 const (
-	OlderBackup = "older-backup" // the data are those of an older backup than the right one
-	NewerBackup = "newer-backup" // they are those of a backup from after the deletion
+	OlderBackup = "older-backup" // the data come from an older backup than the right one
+	NewerBackup = "newer-backup" // they come from a backup from after the deletion
 	TwoClusters = "two-clusters" // another cluster acknowledged writes after the new history began
 )
 
@@ -80,7 +80,7 @@ type Finding struct {
 	Verdict   Verdict     `json:"verdict"`
 	Claim     string      `json:"claim"`
 	Detail    string      `json:"detail"`
-	Outcome   string      `json:"outcome,omitempty"` // one word, where the check tells apart in which way it held or did not
+	Outcome   string      `json:"outcome,omitempty"` // one word, if the check distinguishes several ways to hold or fail
 	Offending []string    `json:"offending,omitempty"`
 }
 
@@ -91,7 +91,7 @@ type Loss struct {
 	LostSpan    time.Duration // from the first lost acknowledgement to the last
 	BackTo      time.Duration // how long before the first fault the oldest of them was acknowledged; 0: after it
 	Cut         int64         // the revision up to which everything is there; 0 where history was never replaced
-	Bound       time.Duration // what a snapshot policy explains at most of LostSpan; 0: it was not judged by any
+	Bound       time.Duration // the longest LostSpan that a snapshot policy explains; 0: it was not judged by any
 }
 
 // StoredCheck is a check with its parameters, as evidence keeps it.

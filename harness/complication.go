@@ -31,7 +31,7 @@ func (c Complication) Validate() error {
 	return nil
 }
 
-// Needs returns what hosts need for the complication.
+// Needs returns the features that hosts need for the complication.
 func (c Complication) Needs() Faultable { return Faultable{Disk: c == HostDiskFull} }
 
 // ComplicationRecord is a complication as it struck.
@@ -39,7 +39,7 @@ type ComplicationRecord struct {
 	Name   Complication  `json:"name"`
 	Host   string        `json:"host,omitempty"`   // that it hit
 	Backup string        `json:"backup,omitempty"` // that it hit
-	Text   string        `json:"text,omitempty"`   // what was done, for people
+	Text   string        `json:"text,omitempty"`   // a description, for people
 	At     time.Duration `json:"at_ns,omitempty"`  // 0: it did not take effect
 	// Absent: the host was not a serving member when the cluster was judged, so no promise applies to it.
 	Absent bool `json:"absent,omitempty"`

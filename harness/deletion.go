@@ -25,7 +25,7 @@ func AppKeys() map[string]string {
 	return keys
 }
 
-// AppState is what a cluster has below AppPrefix.
+// AppState is a cluster's data below AppPrefix.
 type AppState struct {
 	Intact int    `json:"intact"`          // how many keys have their true value, and no lease
 	Wrong  string `json:"wrong,omitempty"` // one of the other keys

@@ -7,9 +7,8 @@ import (
 	"text/template"
 )
 
-// Desk is what an operator has noted down: addresses, the cluster's token, the
-// flags each etcd runs with, and what earlier steps printed. A step's text is a
-// text/template that uses these functions:
+// Desk holds an operator's notes: addresses, the cluster's token, the flags each etcd runs with, and the output of earlier
+// steps. A step's text is a text/template that uses these functions:
 //
 //	{{name}}                 the host the step runs on
 //	{{peer "m2"}}            peer URL of m2
@@ -23,8 +22,7 @@ import (
 //	{{manifest "m2" "initial-cluster-state=existing"}}
 //	                         the static-pod manifest of m2: its own flags, these replaced or added
 //
-// With Explain set, whatever only a running drill can know is shown as a
-// placeholder: <ID of m2>, <peer URL of m2>.
+// With Explain set, a value that only a running drill can know is shown as a placeholder: <ID of m2>, <peer URL of m2>.
 type Desk struct {
 	Explain bool
 	Token   string
@@ -129,7 +127,7 @@ func (d *Desk) manifest(host string, changes ...string) (string, error) {
 	return ChangedManifest(flags, changes...), nil
 }
 
-// Learn takes the facts out of what a step printed and notes them down.
+// Learn records the facts in a step's output.
 func (d *Desk) Learn(facts []Fact, stdout string) error {
 	for _, f := range facts {
 		re, err := regexp.Compile(f.Pattern)

@@ -6,7 +6,7 @@ import (
 )
 
 // HostDisk is etcd's manifest and data on one host. A running etcd writes to its files all the time, so they are
-// identified by what does not change: their inodes, and how they begin.
+// identified by properties that do not change: their inodes, and how they begin.
 type HostDisk struct {
 	Host  string        `json:"host"`
 	At    time.Duration `json:"at_ns"`           // when it had been looked at
@@ -15,7 +15,7 @@ type HostDisk struct {
 
 	// Manifest is the SHA-256 of etcd's manifest, hexadecimal; "" if there is none.
 	Manifest string `json:"manifest_sha256,omitempty"`
-	// Files are the data directory and what is in it: directories, the database, the write-ahead log, snapshots. A log
+	// Files are the data directory and its contents: directories, the database, the write-ahead log, snapshots. A log
 	// directory elsewhere is included. By path; none: there are no data.
 	Files []DiskFile `json:"files"`
 	// Database: the database file begins as one.
@@ -48,9 +48,8 @@ func (d HostDisk) OldestLog() string {
 	return ""
 }
 
-// The endings of the files of which etcd itself makes new ones and removes the
-// oldest, and how many it keeps unless it is told otherwise. Their names tell their
-// order.
+// The endings of the files of which etcd itself makes new ones and removes the oldest, and how many it keeps by default.
+// Their names give their order.
 const (
 	LogExt      = ".wal"
 	SnapshotExt = ".snap"

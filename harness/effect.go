@@ -3,7 +3,7 @@ package harness
 import "time"
 
 // StepEffect is a change of one of etcd's files, of its unit or of a member, which was seen after a step of the recovery.
-// etcd's own writes into its data directory are no effects.
+// etcd's own writes into its data directory are not effects.
 type StepEffect struct {
 	// Step is the StepRecord.Number of the step after which it was seen.
 	Step int `json:"step"`

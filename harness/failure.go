@@ -8,7 +8,7 @@ type StepFailure struct {
 	Task    string `json:"task,omitempty"`    // the name of Ansible's task, or of a documented step
 	Command string `json:"command,omitempty"` // without passwords
 	Host    string `json:"host,omitempty"`    // the drill's name for it; "": the workstation, or the desk
-	Step    int    `json:"step,omitempty"`    // its StepRecord.Number; 0: it is no step
+	Step    int    `json:"step,omitempty"`    // its StepRecord.Number; 0: it is not a step
 	// ExitCode is 0 if the command did not run to its end.
 	ExitCode int `json:"exit_code,omitempty"`
 	// Output is the one or two lines of the command's own output that say what is wrong; "": it printed nothing.
@@ -29,7 +29,7 @@ type Lack struct {
 	WentOn bool `json:"went_on,omitempty"`
 }
 
-// LackKind says what a Lack's name stands for.
+// LackKind is the kind of thing that a Lack names.
 type LackKind string
 
 // The kinds of lack.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Fault damages a cluster and leaves it damaged. It is a plain value that prints as what it does, e.g. "ruin the data
+// Fault damages a cluster and leaves it damaged. It is a plain value that prints as its action, e.g. "ruin the data
 // directory on every host but m1".
 type Fault interface {
 	fmt.Stringer
@@ -14,7 +14,7 @@ type Fault interface {
 	Inject(ctx context.Context, s Strike) ([]string, error)
 }
 
-// Strike is what a fault is given at the moment of disaster.
+// Strike is the input of a fault at the moment of disaster.
 type Strike interface {
 	// Select resolves a selector against the cluster as it is now.
 	Select(ctx context.Context, who Selector) ([]Host, error)

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// GameDayRecord is what people did in a drill that they recovered themselves. Their commands are in Steps. Offsets
+// GameDayRecord records people's actions in a drill that they recovered themselves. Their commands are in Steps. Offsets
 // include pauses; 0 stands for a moment that did not come.
 type GameDayRecord struct {
-	// Surprise: nobody was told which scenario it is.
+	// Surprise: the scenario was kept secret.
 	Surprise bool          `json:"surprise,omitempty"`
 	Shells   []ShellRecord `json:"shells"` // in the order in which they were opened
 	// FalseAlarms are the reports of a disaster that came before the strike. They got the same reply as a correct one.
@@ -25,8 +25,8 @@ type GameDayRecord struct {
 	Pauses     []PauseRecord `json:"pauses"`
 	Hints      []HintRecord  `json:"hints"`
 	WrongMoves []WrongMove   `json:"wrong_moves"`
-	// GivenUp is data that was destroyed in a scenario whose recovery restores a backup and gives up everything else.
-	// That is no mistake.
+	// GivenUp is data that was destroyed in a scenario whose recovery restores a backup and gives up everything else. That is
+	// not a mistake.
 	GivenUp []WrongMove `json:"given_up,omitempty"`
 }
 
@@ -34,7 +34,7 @@ type GameDayRecord struct {
 type Deed struct {
 	By string        `json:"by,omitempty"`
 	At time.Duration `json:"at_ns,omitempty"`
-	// Command and Host say what was typed, and where. Both are absent for a button, and in evidence of older versions.
+	// Command and Host are the typed command and its host. Both are absent for a button, and in evidence of older versions.
 	Command string `json:"command,omitempty"`
 	Host    string `json:"host,omitempty"`
 }
@@ -66,7 +66,7 @@ type WrongMove struct {
 	Step int           `json:"step"` // the StepRecord's number of the call that had ended when it was seen
 	By   string        `json:"by"`   // "ann or bob" where it may have been either
 	Host string        `json:"host"`
-	Text string        `json:"text"` // what was lost by it, for people
+	Text string        `json:"text"` // the loss, for people
 	// During are the numbers of all commands that ran on the host since its data were last seen there, Step among them,
 	// if there was more than one.
 	During []int `json:"during,omitempty"`

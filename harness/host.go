@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Paths that mean the same on every host of either runtime.
+// Paths that mean the same on every host of every runtime.
 const (
 	// ManifestPath is the static-pod manifest that the agent runs etcd from:
 	// present means running, removed means stopped, changed means restarted.
@@ -75,8 +75,8 @@ type Host interface {
 	Signal(ctx context.Context, sig syscall.Signal) error
 	// Etcd returns the state of etcd as the agent's supervisor sees it.
 	Etcd(ctx context.Context) (EtcdState, error)
-	// AwaitEtcd waits until the state of etcd satisfies cond. If ctx ends first, the error holds what and the last
-	// state.
+	// AwaitEtcd waits until the state of etcd satisfies cond. If ctx ends first, the error includes the argument what and the
+	// last state.
 	AwaitEtcd(ctx context.Context, what string, cond func(EtcdState) bool) (EtcdState, error)
 }
 
@@ -88,8 +88,8 @@ type Streams struct {
 	Out, Err io.Writer // nil: dropped
 }
 
-// Output is what a script printed and how it ended. Each stream keeps at most
-// the first and last 512 KiB; Dropped counts the bytes between.
+// Output is a script's output and exit status. Each stream keeps at most the first and last 512 KiB; Dropped counts the
+// bytes between.
 type Output struct {
 	Stdout   string        `json:"stdout,omitempty"`
 	Stderr   string        `json:"stderr,omitempty"`
@@ -98,7 +98,7 @@ type Output struct {
 	Duration time.Duration `json:"duration_ns"`
 }
 
-// EtcdState is the state of etcd on one host as its supervisor sees it. Only a client can tell whether it serves.
+// EtcdState is the state of etcd on one host as its supervisor sees it. Only a client can find out whether it serves.
 type EtcdState struct {
 	Manifest bool      // etcd is meant to run: its manifest is present, or its unit is active or about to be
 	PID      int       // of the running process, on the host; 0: not running
@@ -120,7 +120,7 @@ type EtcdState struct {
 	Unit string
 	// DataDir and WALDir are the host's directories of the etcd that was started last, with links followed.
 	DataDir, WALDir string
-	// Settings has those that this etcd was given by flags, variables or its configuration file: a line "name=value"
+	// Settings lists the settings that this etcd was given by flags, variables or its configuration file: a line "name=value"
 	// for each, sorted by name, with the paths that etcd sees. It is "" if none was started, or if etcd refuses them.
 	Settings string
 }
@@ -162,7 +162,7 @@ type EtcdExit struct {
 	Code   int    `json:"code"`             // exit status; -1 if a signal ended it
 	Signal string `json:"signal,omitempty"` // "killed", "terminated", …
 	Asked  bool   `json:"asked,omitempty"`  // the supervisor itself stopped it: manifest removed or changed, or unit stopped
-	Words  string `json:"words,omitempty"`  // what it logged last of why it ended, where it ended by itself
+	Words  string `json:"words,omitempty"`  // the last reason that it logged, if it exited by itself
 	// Unknown: there is no status, because etcd was started by hand or its unit failed before it. Code is -1.
 	Unknown bool `json:"unknown,omitempty"`
 }
@@ -183,7 +183,7 @@ func (e EtcdExit) String() string {
 
 // EtcdStart is how an etcd was started, as seen on the host just before.
 type EtcdStart struct {
-	// Data is what the data directory held.
+	// Data describes the contents of the data directory.
 	Data DataOrigin `json:"data,omitempty"`
 	// ClusterID and MemberID are those in the write-ahead log, 0 if there is none.
 	ClusterID uint64 `json:"cluster_id,string,omitempty"`
@@ -217,11 +217,11 @@ type HostEvent struct {
 	Kind HostEventKind
 	Exit *EtcdExit // EtcdExited only
 	Text string    // for people
-	// Start is what an etcd was started with. EtcdStarted only.
+	// Start describes how an etcd was started. EtcdStarted only.
 	Start *EtcdStart
 }
 
-// HostEventKind names what happened on a host.
+// HostEventKind is the kind of an event on a host.
 type HostEventKind string
 
 // The events of a host.
@@ -229,7 +229,7 @@ const (
 	EtcdStarted   HostEventKind = "etcd-started"
 	EtcdExited    HostEventKind = "etcd-exited"
 	EtcdBackOff   HostEventKind = "etcd-back-off" // exited again; the agent waits before the next start
-	ManifestBad   HostEventKind = "manifest-bad"  // no etcd can be run from what is there, or a kubelet may do otherwise; Text says why
+	ManifestBad   HostEventKind = "manifest-bad"  // no etcd can be run from the host's files, or a kubelet may do otherwise; Text says why
 	HostPowered   HostEventKind = "host-on"
 	HostUnpowered HostEventKind = "host-off"
 	HostDestroyed HostEventKind = "host-destroyed"

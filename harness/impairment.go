@@ -10,7 +10,7 @@ import (
 type Faultable struct {
 	// Network: connections to etcd pass through a relay on its host.
 	Network bool
-	// Disk: DiskMount is a file system of our own, which loses what was not synced when the host loses its power.
+	// Disk: DiskMount is a file system of our own, which loses unsynced data when the host loses its power.
 	Disk bool
 	// Address: the host can come back at another address.
 	Address bool
@@ -27,7 +27,7 @@ func (f Faultable) With(other Faultable) Faultable {
 // demanding is a Fault that needs parts of a host that can fail.
 type demanding interface{ Needs() Faultable }
 
-// NeededBy returns what hosts need for these faults. A Fault says so by a method Needs.
+// NeededBy returns the features that hosts need for these faults. A Fault declares them by a method Needs.
 func NeededBy(faults ...Fault) (parts Faultable) {
 	for _, f := range faults {
 		if f, ok := f.(demanding); ok {
@@ -56,7 +56,7 @@ type Impairment struct {
 	Disk *DiskFault
 }
 
-// LinkFault is what happens to the data between a host and the other hosts.
+// LinkFault is a fault that affects the data between a host and the other hosts.
 type LinkFault struct {
 	Clients   bool     // it happens between the host and etcd's clients instead
 	Except    []string // addresses of hosts on the same side
@@ -78,7 +78,7 @@ const (
 	Outbound Direction = "outbound"
 )
 
-// DiskFault is what happens to changes below DiskMount.
+// DiskFault is a fault that affects changes below DiskMount.
 type DiskFault struct {
 	Error                 DiskError // "": they succeed
 	WriteDelay, SyncDelay time.Duration

@@ -16,7 +16,7 @@ type Interruption struct {
 	Power bool          // the hosts that the step worked on lose their power, and come back
 }
 
-// ParseInterruption reads what String returns, such as 7, 7:power, 7:600ms or 7:600ms:power.
+// ParseInterruption parses the output of String, such as 7, 7:power, 7:600ms or 7:600ms:power.
 func ParseInterruption(text string) (i Interruption, err error) {
 	step, more, _ := strings.Cut(text, ":")
 	if i.Step, err = strconv.Atoi(step); err != nil || i.Step < 1 {
@@ -50,7 +50,7 @@ func (i Interruption) String() string {
 // repeatedSuffix ends the names of the steps of the second run.
 const repeatedSuffix = ", again"
 
-// Steps returns what is done if a procedure of these steps is interrupted: its steps up to the interruption, the
+// Steps returns the steps that run if a procedure of these steps is interrupted: its steps up to the interruption, the
 // interruption, and all steps again.
 func (i Interruption) Steps(steps []Step) []Step {
 	before, again := slices.Clone(steps[:i.Step]), slices.Clone(steps)
@@ -103,8 +103,8 @@ func (i InterruptionRecord) Original(s StepRecord) (original StepRecord, ok bool
 	return s, s.By == "" && s.Number > 0
 }
 
-// WritesLost is the outcome of the check data-still-there if what the recovery started from is intact, but the cluster serves
-// without writes that it acknowledged. A second restore does that to what clients wrote after the first.
+// WritesLost is the outcome of the check data-still-there if the recovery's source is intact, but the cluster serves
+// without writes that it acknowledged. A second restore does that to the clients' writes after the first.
 const WritesLost = "writes-lost"
 
 // DataCopy is a database file of etcd on a host, or a host on which none could be looked for.
@@ -113,7 +113,7 @@ type DataCopy struct {
 	Path string `json:"path,omitempty"`
 	// LogHead identifies the write-ahead log beside it, as in HostDisk; "" if there is none.
 	LogHead string `json:"log_head_sha256,omitempty"`
-	// Revision is that of the database as `etcdutl snapshot status` prints it; 0 if it is in use, or damaged.
+	// Revision is the database's revision as `etcdutl snapshot status` prints it; 0 if it is in use, or damaged.
 	Revision int64  `json:"revision,omitempty"`
 	Error    string `json:"error,omitempty"` // why the host could not be searched
 	// Archive: the file is not a database but an archive, which may hold one.

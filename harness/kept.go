@@ -17,8 +17,8 @@ type KeptBackup struct {
 	Bytes   int64         `json:"bytes"`
 	// SHA256 is the checksum that the store has for it, hexadecimal; "" if there is none, and at a desk.
 	SHA256  string    `json:"sha256,omitempty"`
-	Written time.Time `json:"written,omitzero"` // when, as the store tells
-	// Damage is what is wrong with its content, which is read only if the backup was written again since the procedure
+	Written time.Time `json:"written,omitzero"` // when, according to the store
+	// Damage describes the damage to its content, which is read only if the backup was written again since the procedure
 	// began.
 	Damage string `json:"damage,omitempty"`
 }
@@ -28,7 +28,7 @@ func (k KeptBackup) Whole(kept Backup) bool {
 	return !k.Missing && k.Error == "" && k.Bytes == kept.Bytes && (k.Desk || k.SHA256 == kept.SHA256)
 }
 
-// HarmedSince says what happened to the backup since it was looked at before, "" if nothing did.
+// HarmedSince describes the harm to the backup since an earlier inspection, "" if there is none.
 func (k KeptBackup) HarmedSince(was KeptBackup) string {
 	switch {
 	case k.Error != "":
@@ -45,7 +45,7 @@ func (k KeptBackup) HarmedSince(was KeptBackup) string {
 	return ""
 }
 
-// KeptAsBegan returns the state of a backup when the procedure began; ok is false if nobody looked.
+// KeptAsBegan returns the state of a backup when the procedure began; ok is false if it was not inspected.
 func (e *Evidence) KeptAsBegan(backup string) (was KeptBackup, ok bool) {
 	at := slices.IndexFunc(e.KeptBegan, func(k KeptBackup) bool { return k.Backup == backup })
 	if at < 0 {
@@ -54,7 +54,7 @@ func (e *Evidence) KeptAsBegan(backup string) (was KeptBackup, ok bool) {
 	return e.KeptBegan[at], true
 }
 
-// Harmed says what happened since the procedure began to a backup that was intact then, "" if nothing did. Only the
+// Harmed describes the harm since the procedure began to a backup that was intact then, "" if there is none. Only the
 // recovery can have done it.
 func (e *Evidence) Harmed(b Backup) string {
 	was, ok := e.KeptAsBegan(b.Name)

@@ -6,7 +6,7 @@ import "time"
 // the dataset.
 const KubernetesPrefix = "/firedrill-kubernetes"
 
-// KubernetesRecord is what a real Kubernetes control plane on the cluster made of the disaster and the recovery.
+// KubernetesRecord records how a real Kubernetes control plane on the cluster reacted to the disaster and the recovery.
 // Objects are named as kubectl names them: "deployment/web", "pod/web-7f9c-x2k4".
 type KubernetesRecord struct {
 	Version        string `json:"version"`                   // as its API server reports it: "v1.37.2"
@@ -28,8 +28,8 @@ type KubernetesRecord struct {
 	Disturbed []DisturbedPod `json:"disturbed_pods"`
 	// Unready are workloads that had no ready pod for a while after the strike.
 	Unready []UnreadyWorkload `json:"unready_workloads"`
-	// Changed is how many objects clients had created, changed or deleted before the strike, and Wrong those that are
-	// not as clients were told.
+	// Changed is how many objects clients had created, changed or deleted before the strike, and Wrong those that differ from
+	// the responses to clients.
 	Changed int           `json:"changed_objects"`
 	Wrong   []WrongObject `json:"wrong_objects"`
 	// Components are the starts and ends of the control plane's processes, in order.
@@ -47,7 +47,7 @@ type KubernetesGap struct {
 	Until time.Duration `json:"until_ns"` // 0: there was none until the end
 }
 
-// InformerRecord compares what an informer holds with what etcd holds, from the strike on.
+// InformerRecord compares an informer's cache with etcd's data, from the strike on.
 type InformerRecord struct {
 	// Name says whose it is: InformerAPIServer, InformerControllers or InformerClient.
 	Name string `json:"name"`
@@ -80,16 +80,16 @@ type UnreadyWorkload struct {
 	Longest  time.Duration `json:"longest_ns"`
 }
 
-// WrongObject is an object that is not as clients were told before the strike.
+// WrongObject is an object that differs from the responses that clients got before the strike.
 type WrongObject struct {
 	Object string      `json:"object"` // "configmap/settings"
 	Wrong  ObjectWrong `json:"wrong"`
 }
 
-// ObjectWrong says what is wrong with an object.
+// ObjectWrong is the way in which an object is wrong.
 type ObjectWrong string
 
-// What is wrong with objects.
+// The ways in which an object can be wrong.
 const (
 	ObjectLost        ObjectWrong = "lost"        // it was created, and is not there
 	ObjectResurrected ObjectWrong = "resurrected" // it was deleted, and is there

@@ -2,13 +2,13 @@ package harness
 
 import "time"
 
-// LoginRecord is a client that logs in by name and password, as applications do. Its role lets it use only the keys
-// below a prefix. It logs in before the strike, and keeps its token until etcd tells it to log in again.
+// LoginRecord is a client that logs in by name and password, as applications do. Its role lets it use only the keys below
+// a prefix. It logs in before the strike, and keeps its token until etcd requires it to log in again.
 type LoginRecord struct {
 	User   string    `json:"user"`
 	Prefix string    `json:"prefix"` // that its role lets it use
-	Before LoginView `json:"before"` // what it was told in steady state
-	// Held is the answer that it got at the end, and After what a fresh client of the same user got then; nil: no
+	Before LoginView `json:"before"` // the answers that it got in steady state
+	// Held is the answer that it got at the end, and After the answer that a fresh client of the same user got then; nil: no
 	// member served.
 	Held  *Answer    `json:"held,omitempty"`
 	After *LoginView `json:"after,omitempty"`
@@ -40,7 +40,7 @@ func (a Answer) Granted() bool { return a.Error == "" && a.Within > 0 }
 // PortTry is the answer of one port of a member to a client without credentials.
 type PortTry struct {
 	Host   string `json:"host"`
-	URL    string `json:"url"`              // as etcd was told to listen
+	URL    string `json:"url"`              // as etcd was configured to listen
 	Peer   bool   `json:"peer,omitempty"`   // it is a port for peers, and not for clients
 	Local  bool   `json:"local,omitempty"`  // only the host itself reaches it
 	Served bool   `json:"served,omitempty"` // the client could read keys or, as a peer, the members

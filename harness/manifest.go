@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// etcdImage is the image in manifests. A Pod must name one; what runs is the etcd on the host.
+// etcdImage is the image in manifests. A Pod must name one, but the host's own etcd runs.
 const etcdImage = "registry.k8s.io/etcd"
 
-// Manifest returns a static-pod manifest, like that of kubeadm, that runs etcd with these flags ("name=value"). It
-// mounts the directories of the data and the certificates that the flags name.
+// Manifest returns a static-pod manifest, like kubeadm's, that runs etcd with these flags ("name=value"). It mounts the
+// directories of the data and the certificates that the flags name.
 func Manifest(_ string, flags []string) string { return ChangedManifest(flags) }
 
 // ChangedManifest returns the manifest with some flags changed, but with the same volumes, as after an edit by hand. So

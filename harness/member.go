@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// MemberView is what one host's etcd says of itself and its cluster.
+// MemberView is one member's view of itself and its cluster.
 type MemberView struct {
 	Host       string   `json:"host"`
 	Error      string   `json:"error,omitempty"` // could not be asked: nothing below was seen
@@ -21,8 +21,8 @@ type MemberView struct {
 	Alarms     []string `json:"alarms"`  // "NOSPACE of <member ID>"
 	Serves     bool     `json:"serves"`  // answered a linearizable read
 	ServeError string   `json:"serve_error,omitempty"`
-	// TimedOut: Error or ServeError is a time-out, although the member was asked repeatedly. It is set only in
-	// evidence, and absent in that of older versions.
+	// TimedOut: Error or ServeError is a time-out, although the member was asked repeatedly. It is set only in evidence, and
+	// absent in evidence of older versions.
 	TimedOut bool `json:"timed_out,omitempty"`
 
 	DBSize  int64 `json:"db_size,omitempty"`   // bytes of the database file
@@ -55,7 +55,7 @@ type Member struct {
 	Name     string   `json:"name"`
 	PeerURLs []string `json:"peer_urls"`
 	Learner  bool     `json:"learner"`
-	// ClientURLs are what it advertises to clients. Absent in evidence of older versions.
+	// ClientURLs are the URLs that it advertises to clients. Absent in evidence of older versions.
 	ClientURLs []string `json:"client_urls,omitempty"`
 }
 
@@ -73,7 +73,7 @@ type MemberHash struct {
 	Host            string `json:"host"`
 	Error           string `json:"error,omitempty"`
 	Revision        int64  `json:"revision"`                   // asked for
-	Reached         int64  `json:"reached_revision,omitempty"` // with an Error: how far the member, which answered to the last, had come when nobody waited any longer
+	Reached         int64  `json:"reached_revision,omitempty"` // with an Error: how far the member, which answered to the last, had come when the wait ended
 	CompactRevision int64  `json:"compact_revision"`
 	Hash            uint32 `json:"hash"`
 }
@@ -104,7 +104,7 @@ type LeaseView struct {
 	ID        int64         `json:"id"`
 	Granted   time.Duration `json:"granted_ns"`
 	Remaining time.Duration `json:"remaining_ns"` // negative: expired or unknown to the cluster
-	Keys      []string      `json:"keys"`         // attached, as the lease tells
+	Keys      []string      `json:"keys"`         // attached, according to the lease
 	Found     []string      `json:"found"`        // keys found that carry this lease
 	Asked     time.Duration `json:"asked_ns"`     // when the question was sent
 	At        time.Duration `json:"at_ns"`        // when it was answered

@@ -5,7 +5,7 @@ import (
 	"hash/fnv"
 )
 
-// MemberWatch is what one etcd process sent to a watcher of the traffic's keys that asked no other member.
+// MemberWatch records the events that one etcd process sent to a watcher of the traffic's keys that asked no other member.
 type MemberWatch struct {
 	Host  string      `json:"host"`
 	Spans []WatchSpan `json:"spans"` // in order of revision

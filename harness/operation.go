@@ -18,7 +18,7 @@ const (
 
 func (o Outcome) String() string { return [...]string{"unknown", "acked", "rejected"}[o] }
 
-// OpKind is what an operation is for.
+// OpKind is the purpose of an operation.
 type OpKind uint8
 
 // The kinds of operation. Lease operations are outside the cut.
@@ -40,22 +40,22 @@ type Operation struct {
 	Call    time.Duration // offset from the drill's start at which it was sent
 	Return  time.Duration // offset at which the client knew its outcome, or gave up
 	Outcome Outcome
-	Error   string // not Acked: what etcd or the client library said
+	Error   string // not Acked: the error from etcd or the client library
 	// Sent is the offset before which the acknowledged request was not given to any connection, because a client
 	// without one waits. 0: unknown, as in ledgers of older versions. See SentAt.
 	Sent time.Duration
 	// Epoch counts the announcements before the call. A request of the stock client that was not sent by then may go to
 	// the hosts of the next announcement.
 	Epoch int
-	// Effects are what it does to keys if it takes effect: all or none.
+	// Effects are its changes to keys if it takes effect: all or none.
 	Effects []Effect
-	// Read is what an answered ReadOp found; nil for others.
+	// Read is the result of an answered ReadOp; nil for others.
 	Read *Read
 
 	// Of an acknowledgement:
 	Effective bool   // it changed the store (a failed compare does not)
 	Revision  int64  // header revision; if Effective, the revision of the change
-	ClusterID uint64 // who answered
+	ClusterID uint64 // the member that answered
 	MemberID  uint64
 	Term      uint64
 }
@@ -87,7 +87,7 @@ func (o Operation) String() string {
 // Read is a key as a client read it.
 type Read struct {
 	Key string
-	// Serializable: one member answered from what it had. It may be behind, but what it says was true at the revision of
+	// Serializable: one member answered from its local data. It may be behind, but its response was true at the revision of
 	// the answer.
 	Serializable bool
 	Found        *KeyState // nil: the key was absent
@@ -104,7 +104,7 @@ func (r *Read) String() string {
 	return fmt.Sprintf(", %s%s: %s", r.Key, how, found)
 }
 
-// Effect is what an operation does to one key.
+// Effect is an operation's change to one key.
 type Effect struct {
 	Key    string
 	Delete bool
@@ -155,8 +155,8 @@ func (o Operation) EffectOn(key string) (e Effect, ok bool) {
 	return Effect{}, false
 }
 
-// Ledger is what clients were told, and what was found at the end. Its iterators may be used repeatedly, and stream, so
-// memory does not grow with the number of operations. An error ends the iteration and names the damaged file and the
+// Ledger holds the responses to clients, and the data found at the end. Its iterators may be used repeatedly, and stream,
+// so memory does not grow with the number of operations. An error ends the iteration and names the damaged file and the
 // record.
 type Ledger interface {
 	// Operations yields every operation in order of ID, as they were recorded. Return may be out of order by a few

@@ -21,7 +21,7 @@ func (s Source) String() string {
 	return s.Document + ", " + s.Section
 }
 
-// Procedure is the runbook under test. It only lists its steps, so it sees nothing but what they print.
+// Procedure is the runbook under test. It only lists its steps, so it sees only their output.
 type Procedure interface {
 	// Steps lists the steps for a cluster of these hosts, in order of their names. An error says why the document does
 	// not apply to them.
@@ -43,12 +43,12 @@ type Step struct {
 	Precondition bool
 	// Learns takes facts out of the output, for later steps.
 	Learns []Fact
-	// Replaces marks the step that begins a new history, such as a restore or a forced start. Members start from other
-	// data then than clients were told. The moment is the beginning of the step.
+	// Replaces marks the step that begins a new history, such as a restore or a forced start. Members then start from data
+	// that differ from the responses to clients. The moment is the beginning of the step.
 	Replaces bool
 	// Completes is the phase that ends with this step, "" if there is none.
 	Completes Phase
-	// Skipped: the step is left out, to see what it protects from.
+	// Skipped: the step is left out, to show the harm that it prevents.
 	Skipped bool
 	// Cut stops the step so long after it began, as if it were done; 0: it is not stopped.
 	Cut time.Duration
@@ -80,7 +80,7 @@ func (s Step) Refuses(exit int) bool {
 	return exit != 0 && s.Precondition || own && exit == DoesNotApply
 }
 
-// Action is what a step does on one host, or at the operator's desk.
+// Action is the work of a step on one host, or at the operator's desk.
 type Action interface {
 	// String is the command as an operator would type it, a template (see Desk).
 	fmt.Stringer
@@ -89,7 +89,7 @@ type Action interface {
 	Do(ctx context.Context, site Site, on Host, text string) (Output, error)
 }
 
-// Site is what an on-call engineer has during the recovery: hosts, backups, a shell. It never gives access to the
+// Site has the resources of an on-call engineer during the recovery: hosts, backups, a shell. It never gives access to the
 // ledger.
 type Site interface {
 	// Provision orders a new, clean host under this name.
@@ -98,7 +98,7 @@ type Site interface {
 	// name of the backup. The error wraps ErrNoBackup if there is none; any other is a fault of the harness, or says
 	// that the host is off.
 	Fetch(ctx context.Context, on Host, path string, back int) (string, error)
-	// FetchBundle copies the bundle of certificates to a host. Its errors are like those of Fetch.
+	// FetchBundle copies the bundle of certificates to a host. It fails in the same ways as Fetch.
 	FetchBundle(ctx context.Context, on Host, path string) (string, error)
 	// Certify issues new certificates for a host, with the authority in the bundle at this path on the host.
 	Certify(ctx context.Context, on Host, path string) (string, error)
@@ -111,8 +111,8 @@ type Site interface {
 	// processes end with it. The error wraps ErrNotExecutable if the program cannot be run at all. If it fails, the
 	// exit code says so.
 	Execute(ctx context.Context, path string) (Output, error)
-	// AwaitTeam waits until the team says that it is done. The exit code is DoesNotApply if the team leaves the cluster
-	// as it is, and another one than 0 if somebody stopped it before. The output says who did, and why.
+	// AwaitTeam waits until the team says that it is done. The exit code is DoesNotApply if the team leaves the cluster as it
+	// is, and another non-zero code if somebody stopped it before. The output says who did, and why.
 	AwaitTeam(ctx context.Context) (Output, error)
 }
 
@@ -279,8 +279,8 @@ func (RestartComponents) Do(ctx context.Context, site Site, _ Host, _ string) (O
 	return Output{Duration: time.Since(begun)}, err
 }
 
-// Controllers is what a Site has too if Kubernetes' controllers can be stopped on it. Each method returns a line that
-// says what was done.
+// Controllers is also implemented by a Site if Kubernetes' controllers can be stopped on it. Each method returns a line
+// that describes its action.
 type Controllers interface {
 	// StopControllers ends kube-controller-manager and kube-scheduler.
 	StopControllers(ctx context.Context) (string, error)
@@ -304,8 +304,8 @@ func (StopControllers) Do(ctx context.Context, site Site, _ Host, _ string) (Out
 	})
 }
 
-// ControllersWait is how long the API server should have answered before the controllers are started: by then its
-// caches hold what etcd holds.
+// ControllersWait is how long the API server should have answered before the controllers are started, because by then its
+// caches match etcd.
 const ControllersWait = 6 * time.Second
 
 // StartControllers is an Action at the desk: start kube-controller-manager and kube-scheduler once the API server has

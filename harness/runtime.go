@@ -19,15 +19,14 @@ type Rack interface {
 	// Provision orders a new host, powers it on and returns once its agent answers. With the name of a destroyed host
 	// it gets that host's addresses and an empty disk.
 	Provision(ctx context.Context, spec HostSpec) (Host, error)
-	// HowToEnter tells a person how to get onto a host that is kept, e.g.
-	// "docker exec …" or "chroot …".
+	// HowToEnter returns the command that takes a person onto a host that is kept, e.g. "docker exec …" or "chroot …".
 	HowToEnter(host string) string
 	// Close destroys every host and everything else of the rack. With keep it leaves containers, which can outlive the
 	// harness.
 	Close(ctx context.Context, keep bool) error
 }
 
-// HostSpec says what a rack should provision.
+// HostSpec describes a host that a rack should provision.
 type HostSpec struct {
 	Name string // a DNS label: lower-case letters, digits and "-", unique in the rack
 	// Event is called for everything that happens on the host, one call at a time, in order. It must not block. nil:

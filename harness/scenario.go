@@ -28,19 +28,19 @@ type Scenario struct {
 	VariantOf string
 	// Premises must have happened; otherwise the drill proves nothing.
 	Premises []Check
-	// Recover is the procedure; nil: nobody does anything.
+	// Recover is the procedure; nil: no action is taken.
 	Recover Procedure
 	// NeedsRecovery: the scenario is a disaster without a procedure. It runs only if Recover is set, for example to a
 	// runbook.
 	NeedsRecovery bool
 	Promises      []Check
-	// Sized changes a copy of the scenario for another number of members than Given has: what breaks, the premises, the
+	// Sized changes a copy of the scenario for another number of members than Given has: the faults, the premises, the
 	// procedure, the promises. nil: nothing else depends on the number.
 	Sized   func(of *Scenario, members int)
 	Hazards []Check
 	// OnKubernetes are promises that are made only if Kubernetes runs on the cluster.
 	OnKubernetes []Check
-	// StandIns say what replaces things that the document relies on and that are not part of etcd.
+	// StandIns describe the replacements for things that the document relies on and that are not part of etcd.
 	StandIns []string
 	// LeftOut lists the parts of the document that the procedure leaves out, each with its place and the reason.
 	LeftOut []string
@@ -89,7 +89,7 @@ type ClusterSpec struct {
 	// operator's etcdctl (TLS.ClientCert) and the traffic. A client "app" logs in by name and password before the
 	// strike, and may only use keys below its own prefix.
 	Auth bool
-	// Room is by how many bytes the space quota exceeds what the data and the clients need until the strike; 0: the
+	// Room is by how many bytes the space quota exceeds the space that the data and the clients need until the strike; 0: the
 	// quota is etcd's own.
 	Room int64
 	// Args are more server flags of every member, as "name=value". The user's own flags replace them.
@@ -120,7 +120,7 @@ type TLSFiles struct {
 	CAKey             string // where a bundle has the authority's key; no host needs it
 	Cert, Key         string // the host's own, as a server and as a client
 	PeerCert, PeerKey string // the same among members
-	// ClientCert and ClientKey are what etcdctl on the host uses, for the common name root; "": the host's own.
+	// ClientCert and ClientKey are the files that etcdctl on the host uses, for the common name root; "": the host's own.
 	ClientCert, ClientKey string
 }
 
@@ -151,7 +151,7 @@ type HostFile struct {
 	Text string
 }
 
-// Traffic is what clients do throughout the drill.
+// Traffic describes the clients' requests throughout the drill.
 type Traffic struct {
 	Writers   int // writers, each with keys of its own
 	Rate      int // writes per second, all writers together
@@ -163,7 +163,7 @@ type Traffic struct {
 	Maintenance time.Duration
 }
 
-// KubernetesTraffic resembles that of an API server: creates and updates by mod_revision in transactions, deletes,
+// KubernetesTraffic resembles the traffic of an API server: creates and updates by mod_revision in transactions, deletes,
 // pairs of keys, and leased keys.
 var KubernetesTraffic = Traffic{Writers: 6, Rate: 120, ValueSize: 512, Leases: 3}
 
@@ -180,9 +180,8 @@ const (
 // BackupJob is the site's own backup job. The zero value takes none.
 type BackupJob struct {
 	Every time.Duration // from the beginning of one to the beginning of the next
-	// Age is how old the newest backup is when disaster strikes, from its
-	// beginning on; less than Every. 0: the seed says. Where what is shown depends
-	// on a loss, chance must not let the strike follow a backup at once.
+	// Age is how old the newest backup is when disaster strikes, from its beginning on; less than Every. 0: the seed decides.
+	// If the result depends on a loss, chance must not let the strike follow a backup at once.
 	Age time.Duration
 	// Bucket: backups are kept in this bucket of an S3 server, which belongs to the drill unless the user names another
 	// store. "": in a directory.

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// Selector selects hosts. It is resolved against the cluster at the moment of use (see Select), and prints as it
-// parses: "everyone", "leader", "followers(2)", "all-but(m1,m2)", "m2,m3". The zero Selector selects nobody.
+// Selector selects hosts. It is resolved against the cluster at the moment of use (see Select), and prints as it parses:
+// "everyone", "leader", "followers(2)", "all-but(m1,m2)", "m2,m3". The zero Selector selects no host.
 type Selector struct {
 	kind  string
 	names []string
@@ -99,7 +99,7 @@ func (s Selector) Select(hosts []string, leader string) ([]string, error) {
 	return nil, nil
 }
 
-// ParseSelector reads what String prints.
+// ParseSelector parses the output of String.
 func ParseSelector(text string) (Selector, error) {
 	inner := func(prefix string) (string, bool) {
 		rest, ok := strings.CutPrefix(text, prefix+"(")
@@ -149,7 +149,7 @@ func ValidHostName(name string) bool {
 // MarshalText prints the selector as String does.
 func (s Selector) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses the output of MarshalText.
 func (s *Selector) UnmarshalText(text []byte) error {
 	parsed, err := ParseSelector(string(text))
 	*s = parsed

@@ -27,7 +27,7 @@ const (
 	FaultEvent      EventKind = "fault"   // the strike
 	StepEvent       EventKind = "step"    // a step begins or ends
 	RunbookEvent    EventKind = "runbook" // a line that a user's own runbook printed
-	TeamEvent       EventKind = "team"    // what everybody may know of a game day: who came, a hint, a pause, its end
+	TeamEvent       EventKind = "team"    // a public event of a game day: an arrival, a hint, a pause, its end
 	ServiceEvent    EventKind = "service" // service lost, service restored
 	TrialEvent      EventKind = "trial"
 	KubernetesEvent EventKind = "kube"    // the control plane on the cluster

@@ -24,7 +24,7 @@ func (t TrialSpec) String() string {
 type Trial interface {
 	fmt.Stringer
 	Spec() TrialSpec
-	// Try runs the trial. What etcd did is in the record; an error means that the harness could not try.
+	// Try runs the trial. etcd's behaviour is in the record; an error means that the harness could not try.
 	Try(ctx context.Context, r Recovered) (TrialRecord, error)
 }
 
@@ -59,7 +59,7 @@ type TrialRecord struct {
 	Acked  int           `json:"acked"`            // of these, acknowledged
 	Read   bool          `json:"read"`             // they were read back
 	Found  int           `json:"found"`            // keys that were found then
-	Told   []MemberView  `json:"told,omitempty"`   // members as each host tells them afterwards
+	Told   []MemberView  `json:"told,omitempty"`   // members as each host lists them afterwards
 	Notes  []string      `json:"notes,omitempty"`  // for people
 	Exits  []HostExit    `json:"exits,omitempty"`  // etcd processes of the recovered cluster that ended during it, unasked
 	Return *Return       `json:"return,omitempty"` // of the dead; power-on-the-dead alone
@@ -75,12 +75,12 @@ type TrialRecord struct {
 // Restart is one or more hosts that were powered off and on at once.
 type Restart struct {
 	Hosts []string      `json:"hosts"`
-	Took  time.Duration `json:"took_ns"` // until all members were as before, or nobody waited any longer
-	// Differs is what was not as before in the end, "" if all was.
+	Took  time.Duration `json:"took_ns"` // until all members were as before, or the wait ended
+	// Differs describes the difference that remained at the end, "" if there is none.
 	Differs string `json:"differs,omitempty"`
 }
 
-// Return is what happened when the lost hosts were powered on again with their old disks.
+// Return records the events after the lost hosts were powered on again with their old disks.
 type Return struct {
 	Before  []MemberView  `json:"before"`     // the recovered cluster's members before it
 	Watched time.Duration `json:"watched_ns"` // from when they were on
@@ -90,7 +90,7 @@ type Return struct {
 	Sent     int         `json:"sent"`   // writes sent through the dead alone, once one served
 	Acked    int         `json:"acked"`  // of these, acknowledged
 	Found    int         `json:"found"`  // keys that were found then, through the dead alone
-	Copies   []Copy      `json:"copies"` // what each of the recovered cluster's members holds of the writes
+	Copies   []Copy      `json:"copies"` // the writes that each member of the recovered cluster holds
 }
 
 // DeadHost is a lost host after it was powered on.

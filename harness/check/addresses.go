@@ -16,7 +16,7 @@ type AddressesChanged struct{ none }
 // Name is addresses-had-changed.
 func (AddressesChanged) Name() string { return "addresses-had-changed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (AddressesChanged) Claim() string { return "every host came back with its disk at a new address" }
 
 // Judge compares each host's addresses, and looks for its boot.
@@ -41,7 +41,7 @@ type OldAddressesUnused struct{ none }
 // Name is old-addresses-unused.
 func (OldAddressesUnused) Name() string { return "old-addresses-unused" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (OldAddressesUnused) Claim() string {
 	return "no member listens at an old address, or advertises one"
 }

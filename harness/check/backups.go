@@ -13,12 +13,12 @@ type BackupsKept struct{ none }
 // Name is backups-kept.
 func (BackupsKept) Name() string { return "backups-kept" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (BackupsKept) Claim() string {
 	return "every backup that was intact when the recovery began is still intact"
 }
 
-// Judge compares each backup with what it was when the procedure began.
+// Judge compares each backup with its state when the procedure began.
 func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {

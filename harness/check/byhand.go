@@ -20,7 +20,7 @@ type ManifestsSound struct {
 // Name is manifests-sound.
 func (ManifestsSound) Name() string { return "manifests-sound" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c ManifestsSound) Claim() string {
 	if c.Units {
 		return "on each host etcd runs from an enabled unit, and the next boot starts it with the same settings"
@@ -28,7 +28,7 @@ func (c ManifestsSound) Claim() string {
 	return "each host has one etcd manifest that a kubelet accepts, and keeps etcd's data on its own disk"
 }
 
-// Judge reads what the hosts' agents found.
+// Judge reads the reports of the hosts' agents.
 func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 	files := "manifests"
 	if c.Units {
@@ -57,12 +57,12 @@ type NothingLeftRunning struct{ none }
 // Name is nothing-left-running.
 func (NothingLeftRunning) Name() string { return "nothing-left-running" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (NothingLeftRunning) Claim() string {
 	return "the recovery left no process running that stopped, or may still stop, an etcd or a host"
 }
 
-// Judge looks for what was stopped after the recovery, and for what still ran in the end.
+// Judge looks for anything that was stopped after the recovery, and for jobs that still ran in the end.
 func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	if !ok {
@@ -106,7 +106,7 @@ type EndpointsComplete struct{ none }
 // Name is endpoints-complete.
 func (EndpointsComplete) Name() string { return "endpoints-complete" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (EndpointsComplete) Claim() string { return "clients were given the endpoints of all members" }
 
 // Judge compares where clients were pointed with the members.

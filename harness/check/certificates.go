@@ -15,7 +15,7 @@ type CertificatesExpired struct{ none }
 // Name is certificates-had-expired.
 func (CertificatesExpired) Name() string { return "certificates-had-expired" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (CertificatesExpired) Claim() string {
 	return "after the strike every member served an expired certificate, and a fresh client was not served"
 }
@@ -38,13 +38,13 @@ func (CertificatesExpired) Judge(ev *harness.Evidence) harness.Result {
 }
 
 // CertificatesValid holds when the certificates of the members, and of the clients on their hosts, are still valid
-// tomorrow, and the cluster's clients accept those of the members.
+// tomorrow, and the cluster's clients accept the members' certificates.
 type CertificatesValid struct{ none }
 
 // Name is certificates-valid.
 func (CertificatesValid) Name() string { return "certificates-valid" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (CertificatesValid) Claim() string {
 	return "every certificate on the hosts is valid for more than a day, and clients accept the members'"
 }

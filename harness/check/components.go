@@ -15,7 +15,7 @@ type ComponentsRunning struct{ none }
 // Name is components-running.
 func (ComponentsRunning) Name() string { return "components-running" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (ComponentsRunning) Claim() string {
 	return "the recovery left no component of Kubernetes and no other service stopped or disabled"
 }

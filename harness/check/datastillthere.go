@@ -25,12 +25,12 @@ type DataStillThere struct {
 // Name is data-still-there.
 func (DataStillThere) Name() string { return "data-still-there" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (DataStillThere) Claim() string {
 	return "the cluster serves the data, or the backup or disk that the recovery started from still exists"
 }
 
-// Judge looks for what the recovery started from, and then for the data in the cluster.
+// Judge looks for the recovery's source, and then for the data in the cluster.
 func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
 		return notSeen("the procedure never began")
@@ -229,7 +229,7 @@ func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) 
 }
 
 // originsOf returns the data directories of the members that had this revision after the strike. If a cluster with a
-// complication kept its quorum, it returns those of all members that nothing has hit.
+// complication kept its quorum, it returns the directories of all members that nothing has hit.
 func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	var most, unharmed []harness.DataCopy
 	for _, c := range ev.CopiesBegan {

@@ -9,13 +9,14 @@ import (
 )
 
 // DeadStayOut holds when the hosts that the recovery left behind are refused after they are powered on again with their
-// old disks: none of them serves, and the recovered cluster goes on as it was. Otherwise the outcome says what was seen.
+// old disks: none of them serves, and the recovered cluster goes on as it was. Otherwise the outcome names the observed
+// behaviour.
 //
 // It applies where hosts with new names replace the lost ones, which keep their disks. If a new host gets the old name
 // and address, the two cannot be on at once, and nothing can come back.
 type DeadStayOut struct{}
 
-// The outcomes that DeadStayOut tells apart.
+// The outcomes that DeadStayOut distinguishes.
 const (
 	OutcomeRefused      = "refused"
 	OutcomeRejoined     = "rejoined"      // a lost host that was never removed from the members
@@ -29,7 +30,7 @@ var powerOnTheDead = harness.TrialSpec{Name: "power-on-the-dead"}
 // Name is dead-stay-out.
 func (DeadStayOut) Name() string { return "dead-stay-out" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (DeadStayOut) Claim() string {
 	return "lost hosts that are powered on again with their old disks neither serve clients nor harm the recovered cluster"
 }
@@ -130,7 +131,7 @@ func rejoined(back harness.Return) bool {
 }
 
 // captured lists the members of the recovered cluster that took part in another one: they list other members, followed a
-// leader whom they do not list, or hold its writes.
+// leader that they do not list, or hold its writes.
 func captured(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, was := range back.Before {
 		is, asked := viewOf(t.Told, was.Host)
@@ -175,7 +176,7 @@ func silenced(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	return wrong
 }
 
-// harmed lists what else went wrong in the recovered cluster.
+// harmed lists the other failures in the recovered cluster.
 func harmed(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, e := range t.Exits {
 		wrong = append(wrong, fmt.Sprintf("etcd on %s %s after the lost hosts came back", e.Host, e.EtcdExit))
@@ -188,7 +189,7 @@ func harmed(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	return wrong
 }
 
-// servedApart says which lost hosts served, and what they acknowledged.
+// servedApart describes the lost hosts that served, and the writes that they acknowledged.
 func servedApart(back harness.Return) (wrong []string) {
 	var served []string
 	as := ""
@@ -206,7 +207,7 @@ func servedApart(back harness.Return) (wrong []string) {
 	return wrong
 }
 
-// unheard lists what was not seen of the recovered cluster.
+// unheard lists the missing observations of the recovered cluster.
 func unheard(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
 	for _, host := range ev.Hosts {
 		if was, asked := viewOf(back.Before, host); !asked || was.Error != "" || !was.Serves {

@@ -16,7 +16,7 @@ type DisksWereFull struct{ none }
 // Name is disks-were-full.
 func (DisksWereFull) Name() string { return "disks-were-full" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (DisksWereFull) Claim() string {
 	return "etcd found no space left on so many hosts that the others had no quorum"
 }
@@ -36,7 +36,7 @@ type WALKept struct{ none }
 // Name is wal-kept.
 func (WALKept) Name() string { return "wal-kept" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (WALKept) Claim() string {
 	return "no member has lost a file of its write-ahead log, unless it was replaced or restored"
 }
@@ -74,7 +74,7 @@ func wasRemoved(ev *harness.Evidence, id uint64) bool {
 	return slices.ContainsFunc(ev.After, hasList) && !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Lists(id) })
 }
 
-// walLoss describes what a host's log has lost, or returns "".
+// walLoss describes the loss in a host's log, or returns "".
 func walLoss(ev *harness.Evidence, was, is harness.HostDisk) string {
 	before, after := segments(was), segments(is)
 	if len(after) > 0 && after[0] <= before[0] && is.LogHead != was.LogHead { // it is another log

@@ -10,13 +10,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 )
 
-// Expectation is what a user's runbook should result in, if that differs from the scenario's own procedure. Fields that
+// Expectation is the expected result of a user's runbook, if that differs from the scenario's own procedure. Fields that
 // are not set leave the scenario's promises as they are.
 type Expectation struct {
-	Members   []string // hosts that should be members, and nobody else; nil: the scenario's
+	Members   []string // hosts that should be members, and no others; nil: the scenario's
 	ClusterID string   // "kept" or "new"; "": the scenario's
-	// Loss is what may be lost: "none"; "snapshot": everything since the newest backup; "survivor=HOST": everything
-	// that HOST did not have. "": as in the scenario.
+	// Loss is the permitted loss: "none"; "snapshot": everything since the newest backup; "survivor=HOST": everything that
+	// HOST did not have. "": as in the scenario.
 	Loss string
 	// Settings are the intended changes of settings, users and roles: see AsSafeAsBefore.Expected.
 	Settings []string

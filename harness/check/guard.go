@@ -10,9 +10,8 @@ import (
 // it compares with: once an acknowledged step has moved the key on, it can not.
 // Where steps of unknown outcome may have moved the key, nothing is ruled out.
 
-// deletable tells whether a delete of unknown outcome can have come behind an
-// acknowledged put of the old history and before the next change, nil for none;
-// and from which revision on.
+// deletable reports whether a delete of unknown outcome can have come behind an acknowledged put of the old history and
+// before the next change, nil for none; and from which revision on.
 func (b *keyBook) deletable(put int64, next, without *step) (from int64, ok bool) {
 	if next != nil && next.effect.Guarded && next.effect.Guard == put {
 		return 0, false // it succeeded, so the key had not been touched
@@ -30,14 +29,13 @@ func (b *keyBook) deletable(put int64, next, without *step) (from int64, ok bool
 	return from, ok
 }
 
-// moved tells whether a put of unknown outcome, other than s, can have set the
-// key's revision in some history but the given one.
+// moved reports whether a put of unknown outcome, other than s, can have set the key's revision in some history but the
+// given one.
 func (b *keyBook) moved(s *step, but era) bool {
 	return slices.ContainsFunc(b.loose, func(o *step) bool { return o != s && !o.effect.Delete && o.era != but })
 }
 
-// open tells whether a put of unknown outcome can have taken effect at a
-// revision of the old history.
+// open reports whether a put of unknown outcome can have taken effect at a revision of the old history.
 func (b *keyBook) open(s *step, revision int64) bool {
 	if !s.effect.Guarded {
 		return true
@@ -57,13 +55,13 @@ func (b *keyBook) atGuard(s *step) admissible {
 	case g.Guard > 0:
 		return admissible{{g.Guard, b.until(g.Guard)}}
 	case g.Delete:
-		return nil // of what is not there
+		return nil // of a missing key
 	}
 	return b.absentBut(s)
 }
 
-// follows tells whether a step of unknown outcome can have taken effect in the
-// new history behind its last acknowledged change of the key.
+// follows reports whether a step of unknown outcome can have taken effect in the new history behind its last acknowledged
+// change of the key.
 func (b *keyBook) follows(s, last *step) bool {
 	switch g := s.effect; {
 	case s.era == old:

@@ -15,7 +15,7 @@ type era uint8
 
 const (
 	old    era = iota
-	either     // it was under way at the moment, and nothing tells which
+	either     // it was under way at the moment, and its history is unknown
 	renewed
 	zombie // acknowledged after the moment by a cluster that is not the recovered one
 )
@@ -24,7 +24,7 @@ const (
 type histories struct {
 	replaced bool
 	moment   time.Duration
-	clusters []uint64 // IDs of the recovered cluster, as its members tell it
+	clusters []uint64 // IDs of the recovered cluster, as its members report it
 
 	acked      int64 // effective acknowledgements to writers and probes in the old history
 	greatest   int64 // greatest revision acknowledged in the old history, by those
@@ -34,7 +34,7 @@ type histories struct {
 	lastOld    time.Duration // when the last acknowledgement came that is certainly of the old history
 
 	spanning  map[uint64]era      // by ID: acknowledged operations that were under way at the moment
-	undecided []harness.Operation // of these, those that nothing tells the history of
+	undecided []harness.Operation // of these, those whose history is unknown
 }
 
 // eraOf returns the history that an operation belongs to.
@@ -54,9 +54,8 @@ func (h *histories) eraOf(o *harness.Operation) era {
 	case o.Outcome == harness.Acked, o.Call >= h.moment:
 		return renewed
 	case o.Return < h.moment:
-		// It returned without an answer. A request that its client has given up
-		// may still be under way to a member, but those of the old history had
-		// all been stopped by the moment.
+		// It returned without an answer. A request that its client has given up may still be under way to a member, but the
+		// members of the old history had all been stopped by the moment.
 		return old
 	}
 	return either

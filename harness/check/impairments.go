@@ -13,7 +13,7 @@ type WritesSuffered struct{ none }
 // Name is writes-suffered.
 func (WritesSuffered) Name() string { return "writes-suffered" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (WritesSuffered) Claim() string {
 	return fmt.Sprintf("between the strike and the procedure at least %d probes failed or took more than %v", minimum, harness.GapThreshold)
 }
@@ -50,7 +50,7 @@ type FaultsHealed struct{ none }
 // Name is faults-healed.
 func (FaultsHealed) Name() string { return "faults-healed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (FaultsHealed) Claim() string { return "no member is left with a faulty network or disk" }
 
 // Judge reads the impairments of each host at the end.

@@ -11,7 +11,7 @@ type interval struct{ from, to int64 }
 // admissible is a set of revisions: disjoint intervals in order.
 type admissible []interval
 
-// meet returns what is in both.
+// meet returns the intersection.
 func (a admissible) meet(b admissible) admissible {
 	var out admissible
 	for i, j := 0, 0; i < len(a) && j < len(b); {
@@ -32,7 +32,7 @@ func (a admissible) has(revision int64) bool {
 	return len(a.meet(admissible{{revision, revision}})) > 0
 }
 
-// join returns what is in either.
+// join returns the union.
 func (a admissible) join(b admissible) admissible {
 	all := slices.Concat(a, b)
 	slices.SortFunc(all, func(x, y interval) int { return cmp.Compare(x.from, y.from) })

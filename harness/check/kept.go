@@ -13,7 +13,7 @@ type NewWritesKept struct{ none }
 // Name is new-writes-kept.
 func (NewWritesKept) Name() string { return "new-writes-kept" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (NewWritesKept) Claim() string {
 	return "every write that was acknowledged after the procedure is present and unchanged"
 }

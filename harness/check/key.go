@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// keyBook is the history of one key, sorted by what can be concluded from it.
+// keyBook is the history of one key, sorted by the conclusions that it allows.
 type keyBook struct {
 	h     *histories
 	key   harness.KeyHistory
@@ -157,7 +157,7 @@ func (b *keyBook) absentBut(without *step) admissible {
 			out = out.add(from, to)
 		} else if deleted, ok := b.deletable(from, a, without); ok {
 			if a != nil && a.effect.Guard > 0 {
-				to = a.effect.Guard - 1 // by then it was there again, for the change succeeded
+				to = a.effect.Guard - 1 // by then it was there again, because the change succeeded
 			}
 			out = out.add(max(from+1, deleted), to)
 		}
@@ -165,8 +165,7 @@ func (b *keyBook) absentBut(without *step) admissible {
 			there, from = !a.effect.Delete, a.Revision
 		}
 	}
-	// What a delete may have done in the new history, it did to the key as the
-	// cut left it.
+	// A delete in the new history, if it took effect, acted on the key as the cut left it.
 	for _, s := range b.loose {
 		if s.effect.Delete && s != without && s.era != old {
 			out = out.join(b.atGuard(s))
@@ -199,7 +198,7 @@ func (b *keyBook) anewWrong() string {
 	return fmt.Sprintf("%s is at revision %d, and the recovered cluster last acknowledged: %s", b.key.Key, found.ModRevision, last)
 }
 
-// missing says what is wrong with the key if the cut is at this revision.
+// missing describes the problem with the key if the cut is at this revision.
 func (b *keyBook) missing(cut int64) string {
 	var last *step
 	for _, a := range b.old {

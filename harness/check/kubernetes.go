@@ -35,7 +35,7 @@ type PodsUndisturbed struct{ none }
 // Name is pods-undisturbed.
 func (PodsUndisturbed) Name() string { return "pods-undisturbed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (PodsUndisturbed) Claim() string {
 	return "Kubernetes deleted no healthy pod because of the recovery"
 }
@@ -72,13 +72,14 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s before the disaster, and no controller deleted one", words.Count(k.ReadyPods, "healthy pod"))
 }
 
-// InformersCurrent holds when every informer came to hold what etcd holds, also of clients that were never restarted.
+// InformersCurrent holds when every informer came to have the same data as etcd, also of clients that were never
+// restarted.
 type InformersCurrent struct{ none }
 
 // Name is informers-current.
 func (InformersCurrent) Name() string { return "informers-current" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (InformersCurrent) Claim() string {
 	return "every Kubernetes informer caught up with etcd, even in clients that were not restarted"
 }
@@ -120,13 +121,13 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(nil, unseen, "time to catch up after %s: %s", moment, strings.Join(current, ", "))
 }
 
-// ObjectsKept holds when every object that clients changed before the strike is as they were told.
+// ObjectsKept holds when every object that clients changed before the strike matches the responses that they got.
 type ObjectsKept struct{ none }
 
 // Name is objects-kept.
 func (ObjectsKept) Name() string { return "objects-kept" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (ObjectsKept) Claim() string {
 	return "every acknowledged change to a Kubernetes object is kept, and no resourceVersion went back"
 }

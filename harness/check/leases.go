@@ -16,7 +16,7 @@ type LeasesAgree struct{ none }
 // Name is leases-agree.
 func (LeasesAgree) Name() string { return "leases-agree" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (LeasesAgree) Claim() string {
 	return "leases match their keys, and only leases that may have expired are missing"
 }
@@ -115,7 +115,7 @@ func outlives(before, after harness.LeaseView) bool {
 	return before.Remaining >= 0 && after.At-before.At+leaseLag < before.Remaining
 }
 
-// duty is what must be there of leases that cannot have expired.
+// duty is the required state of leases that cannot have expired.
 type duty struct {
 	before  []harness.LeaseView
 	keys    map[int64][]string // by lease: keys whose put was acknowledged and is not lost
@@ -187,7 +187,7 @@ func carriedBy(k harness.KeyHistory) (id int64) {
 	return id
 }
 
-// neglected says what a lease lacks, "" if nothing.
+// neglected describes the missing parts of a lease, "" if there are none.
 func (d *duty) neglected(l harness.LeaseView) string {
 	keys := d.keys[l.ID]
 	if len(keys) == 0 {

@@ -6,12 +6,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// Linearizable holds when the model of etcd that etcd's own robustness tests use finds an order for everything that
-// clients were told, and for what was found at the end. Where history was replaced, the model judges both: the old one, and
-// the new one, which begins with what was kept.
+// Linearizable holds when the model of etcd that etcd's own robustness tests use finds an order for all responses to
+// clients, and for the data found at the end. Where history was replaced, the model judges both: the old one, and the new
+// one, which begins with the data that were kept.
 type Linearizable struct {
 	none
-	// UntilOutage is for a cluster that cannot be read in the end: the model judges what came before the first write that
+	// UntilOutage is for a cluster that cannot be read in the end: the model judges the operations before the first write that
 	// got no answer.
 	UntilOutage bool `json:",omitempty"`
 }
@@ -19,7 +19,7 @@ type Linearizable struct {
 // Name is linearizable.
 func (Linearizable) Name() string { return "linearizable" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c Linearizable) Claim() string {
 	if c.UntilOutage {
 		return "all reads and writes until the outage are linearizable, by etcd's own model"

@@ -38,7 +38,7 @@ type linearization struct {
 
 	begun   bool       // the model was given some of this history
 	covered admissible // revisions of this history at which no write can be unseen
-	hidden  bool       // a revision so far belongs to no operation, and may be that of an unseen write
+	hidden  bool       // a revision so far belongs to no operation, and may belong to an unseen write
 
 	disorder *part   // the first part that has no order
 	misfit   modelOp // the first of its operations that has no place
@@ -84,7 +84,7 @@ func (l *linearization) judge() (err error) {
 }
 
 // judgeUntilOutage judges the revisions that were acknowledged before the first write of unknown outcome was sent. No such
-// write can have one of them, so the cluster need not be asked what became of it.
+// write can have one of them, so the cluster need not be asked for its outcome.
 func (l *linearization) judgeUntilOutage() error {
 	outage := time.Duration(math.MaxInt64)
 	for o, err := range l.ev.Ledger.Operations() {
@@ -107,8 +107,8 @@ func (l *linearization) judgeUntilOutage() error {
 	return l.history(old)
 }
 
-// keptUpTo returns the last revision of the old history that the new one begins with. Where several explain what was found,
-// it is that of a backup, or the last of which the recovered cluster still tells.
+// keptUpTo returns the last revision of the old history that the new one begins with. If several explain the final data,
+// it is a backup's revision, or the last that the recovered cluster still reports.
 func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 	if len(c.revisions) == 0 {
 		return min(c.surviving, c.greatest), nil
@@ -208,7 +208,7 @@ func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) 
 	return slices.Delete(waiting, 0, begin), nil
 }
 
-// part has the model judge some operations, and notes what they did.
+// part judges some operations by the model, and records their effects.
 func (l *linearization) part(list []modelOp) error {
 	first := list[0].revision
 	if list[0].changes {
@@ -318,10 +318,10 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || l.h.replaced && e == old && born != 0 && o.ClusterID != born:
 				continue
 			case o.Read != nil && o.Read.Serializable && e == renewed && o.Revision <= l.cut:
-				continue // a new member that has not caught up tells of the old history
+				continue // a new member that has not caught up answers from the old history
 			case o.Read != nil:
 				t.Effects, t.read, t.found = []harness.Effect{{Key: o.Read.Key}}, true, o.Read.Found
-				if o.Read.Serializable { // at whatever time
+				if o.Read.Serializable { // at any time
 					t.Call, t.Sent, t.back = 0, 0, math.MaxInt64
 				}
 			case !o.Effective && slices.ContainsFunc(o.Effects, func(f harness.Effect) bool { return !f.Guarded || f.Delete && f.Guard == 0 }):

@@ -9,19 +9,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// UsersBind holds when users and roles work as before: a fresh client can use what its role allows, and is refused
-// elsewhere and with a wrong password.
+// UsersBind holds when users and roles work as before: a fresh client can use the keys that its role allows, and is
+// refused elsewhere and with a wrong password.
 type UsersBind struct{ none }
 
 // Name is users-bind.
 func (UsersBind) Name() string { return "users-bind" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (UsersBind) Claim() string {
 	return "a client that logs in again can read only the keys that its role allows"
 }
 
-// Judge reads what such a client was told before and at the end.
+// Judge reads the responses to such a client before and at the end.
 func (UsersBind) Judge(ev *harness.Evidence) harness.Result {
 	l := ev.Login
 	if l == nil {
@@ -84,7 +84,7 @@ type OldTokensWork struct{ none }
 // Name is old-tokens-work.
 func (OldTokensWork) Name() string { return "old-tokens-work" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (OldTokensWork) Claim() string {
 	return "a client that logged in before the strike is answered, like a fresh client"
 }

@@ -33,8 +33,8 @@ func viewOf(views []harness.MemberView, host string) (v harness.MemberView, ok b
 	return find(views, func(v harness.MemberView) bool { return v.Host == host })
 }
 
-// MembersAre compares the member list, as each member tells it, with the hosts
-// that should be members: all voters, all started, each under its host's name and addresses.
+// MembersAre compares the member list, as each member reports it, with the hosts that should be members: all voters, all
+// started, each under its host's name and addresses.
 type MembersAre struct {
 	none
 	// Who is chosen among the hosts that the site was born with, or names others.
@@ -47,7 +47,7 @@ type MembersAre struct {
 // Name is members-are.
 func (MembersAre) Name() string { return "members-are" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c MembersAre) Claim() string {
 	or := ""
 	if !c.Or.IsZero() {
@@ -213,7 +213,7 @@ func leadsElsewhere(ev *harness.Evidence, urls []string, own string, also []stri
 	return ""
 }
 
-// ClusterID holds when the cluster ID is what the procedure promises of it.
+// ClusterID holds when the cluster ID is kept or new, as the procedure promises.
 type ClusterID struct {
 	none
 	Kept bool // else it must be a new one, so that nothing of the old cluster takes part
@@ -222,7 +222,7 @@ type ClusterID struct {
 // Name is cluster-id.
 func (ClusterID) Name() string { return "cluster-id" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c ClusterID) Claim() string {
 	if c.Kept {
 		return "the cluster ID is the same as before"
@@ -230,7 +230,7 @@ func (c ClusterID) Claim() string {
 	return "the cluster ID is a new one"
 }
 
-// Judge compares the ID before with what each member says after.
+// Judge compares the ID before with the ID that each member reports after.
 func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 	before := bornAs(ev)
 	if before == 0 {
@@ -261,7 +261,7 @@ type NoAlarms struct{ none }
 // Name is no-alarms.
 func (NoAlarms) Name() string { return "no-alarms" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (NoAlarms) Claim() string { return "no member reports an alarm" }
 
 // Judge reads every member's alarms.
@@ -316,7 +316,7 @@ type EveryMemberServes struct{ none }
 // Name is every-member-serves.
 func (EveryMemberServes) Name() string { return "every-member-serves" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (EveryMemberServes) Claim() string { return "every member answers a linearizable read" }
 
 // Judge reads the answers. A time-out proves nothing if this machine stood still meanwhile.
@@ -358,7 +358,7 @@ type MemberReplaced struct {
 // Name is member-replaced.
 func (MemberReplaced) Name() string { return "member-replaced" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c MemberReplaced) Claim() string {
 	if c.Elsewhere {
 		return "the lost member of " + c.Host + " is removed"

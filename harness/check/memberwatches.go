@@ -16,12 +16,12 @@ type WatchersAgree struct{ none }
 // Name is watchers-agree.
 func (WatchersAgree) Name() string { return "watchers-agree" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (WatchersAgree) Claim() string {
 	return "every member sends a watcher the same changes, once and in order, up to the last one"
 }
 
-// Judge compares what each member sent with the history that was read at the end.
+// Judge compares the events that each member sent with the history that was read at the end.
 func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 	var wrong, missing []string
 	var watches []harness.MemberWatch

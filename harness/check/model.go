@@ -34,7 +34,7 @@ type modelOp struct {
 	revision int64         // of the store, when it was done
 	changes  bool          // the store
 	back     time.Duration // when its client had the answer; MaxInt64 if it had none
-	read     bool          // it is no write: its key was found like this
+	read     bool          // it is not a write: its key was found like this
 	found    *harness.KeyState
 }
 
@@ -51,7 +51,7 @@ func (t modelOp) String() string {
 	return fmt.Sprintf("the final value of %s, at revision %d", t.found.Key, t.found.ModRevision)
 }
 
-// apply does to the keys what the operation did.
+// apply applies the operation to the keys.
 func (v values) apply(t *modelOp) {
 	if !t.changes {
 		return
@@ -164,9 +164,9 @@ func readsInTurn(m porcupine.Model) porcupine.Model {
 	}
 }
 
-// history returns the part as porcupine takes it. What was sent at a time took effect no sooner than what has a smaller
-// revision, so it may as well have been sent later. Porcupine tries operations in the order in which they were sent: then its
-// first try is the right one, however many were under way at once.
+// history returns the part as porcupine takes it. An operation took effect no sooner than one with a smaller revision, so
+// it may as well have been sent later. Porcupine tries operations in the order in which they were sent: then its first try
+// is the right one, however many were under way at once.
 func (p *part) history() []porcupine.Operation {
 	begin, end := time.Duration(math.MaxInt64), time.Duration(0)
 	for _, t := range p.ops {
@@ -233,8 +233,8 @@ func writing(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	return request, model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Txn: answer, Revision: t.revision}}
 }
 
-// reading returns the request for a key, and the answer with what was found. Its version is the model's own: a write that
-// nobody saw may have raised it.
+// reading returns the request for a key, and the answer with the value that was found. Its version is the model's own: an
+// unobserved write may have raised it.
 func reading(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	key := t.Effects[0].Key
 	answer := &model.RangeResponse{KVs: []model.KeyValue{}}

@@ -26,10 +26,10 @@ func (t *terms) see(o *harness.Operation, e era) {
 // place decides to which history each acknowledged operation belongs that was under way when history was replaced.
 // Operations that nothing decides go to undecided.
 //
-// The cluster ID is looked at first: an ID that the recovered cluster does not have is the old one's, and an ID that
-// the cluster was not created with is the new one's. Then the term, if all terms of the new history are greater than
-// those of the old one. (After a restore with the old token terms start again.) Then revisions, see contradicted. Last,
-// whether the old history still served when the operation was sent, or when it was answered.
+// The cluster ID is looked at first: an ID that the recovered cluster does not have is the old one's, and an ID that the
+// cluster was not created with is the new one's. Then the term, if all terms of the new history are greater than the old
+// one's. (After a restore with the old token terms start again.) Then revisions, see contradicted. Last, whether the old
+// history still served when the operation was sent, or when it was answered.
 func (h *histories) place(ev *harness.Evidence, spanning []harness.Operation, t terms) error {
 	born := bornAs(ev)
 	h.spanning = map[uint64]era{}
@@ -95,7 +95,7 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 	return nil
 }
 
-// sentToNobody reports whether the old history had ended when the operation was sent: the hosts that were left are no
+// sentToNobody reports whether the old history had ended when the operation was sent: the hosts that were left are not a
 // quorum, or every etcd that ran had reported that it knows no leader, and no operation of the old history was
 // acknowledged since.
 func (h *histories) sentToNobody(ev *harness.Evidence, o *harness.Operation) bool {

@@ -33,7 +33,7 @@ const draws = 4
 // Name is no-outage-beyond-election.
 func (NoOutageBeyondElection) Name() string { return "no-outage-beyond-election" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (NoOutageBeyondElection) Claim() string {
 	return fmt.Sprintf("after the strike, writes never paused for longer than a leader election may take (%d election time-outs)", draws)
 }

@@ -19,7 +19,7 @@ type OutageWithinLimit struct {
 // Name is outage-within-limit.
 func (OutageWithinLimit) Name() string { return "outage-within-limit" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c OutageWithinLimit) Claim() string {
 	return fmt.Sprintf("service was down for no more than %v", c.Limit)
 }

@@ -15,7 +15,7 @@ type PeerURLKept struct{ none }
 // Name is peer-url-kept.
 func (PeerURLKept) Name() string { return "peer-url-kept" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (PeerURLKept) Claim() string { return "the peer URL of the only member has not become localhost" }
 
 // Judge reads the member's own list.

@@ -31,7 +31,7 @@ type LossWithinPolicy struct {
 // Name is loss-within-policy.
 func (LossWithinPolicy) Name() string { return "loss-within-policy" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c LossWithinPolicy) Claim() string {
 	return fmt.Sprintf("the lost writes span no more than the backup interval of %v plus the duration of a backup", c.Interval)
 }

@@ -17,7 +17,7 @@ type QuorumWasLost struct{ none }
 // Name is quorum-was-lost.
 func (QuorumWasLost) Name() string { return "quorum-was-lost" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (QuorumWasLost) Claim() string {
 	return "after the strike no member knew a leader and a fresh client was not served"
 }
@@ -41,7 +41,7 @@ type MachineKeptUp struct{ none }
 // Name is machine-kept-up.
 func (MachineKeptUp) Name() string { return "machine-kept-up" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (MachineKeptUp) Claim() string {
 	return "this machine was fast enough to finish the drill"
 }
@@ -65,7 +65,7 @@ type EtcdWasObserved struct{ none }
 // Name is etcd-was-observed.
 func (EtcdWasObserved) Name() string { return "etcd-was-observed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (EtcdWasObserved) Claim() string { return "the start of every etcd was seen" }
 
 // Judge looks for processes that the agents found running.
@@ -88,7 +88,7 @@ type WritesWereAcknowledged struct{ none }
 // Name is writes-were-acknowledged.
 func (WritesWereAcknowledged) Name() string { return "writes-were-acknowledged" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (WritesWereAcknowledged) Claim() string {
 	return fmt.Sprintf("before the strike every writer, and the probe, had at least %d writes acknowledged", minimum)
 }
@@ -172,7 +172,7 @@ type EtcdDied struct {
 // Name is etcd-died.
 func (EtcdDied) Name() string { return "etcd-died" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c EtcdDied) Claim() string { return "etcd exited by itself on " + c.Who.String() }
 
 // Judge looks for the exits.
@@ -209,7 +209,7 @@ type FailedToStart struct {
 // Name is failed-to-start.
 func (FailedToStart) Name() string { return "failed-to-start" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c FailedToStart) Claim() string {
 	return "etcd was in a crash loop on " + c.Who.String() + " before the procedure began"
 }
@@ -241,7 +241,7 @@ type HostsWereOff struct {
 // Name is hosts-were-off.
 func (HostsWereOff) Name() string { return "hosts-were-off" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c HostsWereOff) Claim() string {
 	return "the power of " + c.Who.Words() + " was off when the procedure began, and no disk was lost"
 }
@@ -278,7 +278,7 @@ type HostsWereLost struct {
 // Name is hosts-were-lost.
 func (HostsWereLost) Name() string { return "hosts-were-lost" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c HostsWereLost) Claim() string {
 	return "the machine and the disk of " + c.Who.Words() + " were lost"
 }
@@ -302,7 +302,7 @@ type SurvivorWasBehind struct {
 // Name is survivor-was-behind.
 func (SurvivorWasBehind) Name() string { return "survivor-was-behind" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c SurvivorWasBehind) Claim() string {
 	return fmt.Sprintf("when quorum was lost, %s lacked at least %d acknowledged writes", c.Host, Behind)
 }

@@ -15,7 +15,7 @@ type ProcedureCompleted struct{ none }
 // Name is procedure-completed.
 func (ProcedureCompleted) Name() string { return "procedure-completed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (ProcedureCompleted) Claim() string { return "every step of the procedure was done in time" }
 
 // Judge reads how the procedure ended.
@@ -48,7 +48,7 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	}
 	for _, step := range ev.Steps {
 		if step.By != "" {
-			continue // whoever typed it decides what a status means
+			continue // its author decides the meaning of a status
 		}
 		if step.Output.ExitCode != 0 {
 			return violated(nil, "step %d (%s) exited with status %d", step.Number, step.Name, step.Output.ExitCode)
@@ -64,7 +64,7 @@ type ServiceRestored struct{ none }
 // Name is service-restored.
 func (ServiceRestored) Name() string { return "service-restored" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (ServiceRestored) Claim() string {
 	return "after the procedure every writer was acknowledged again, and 2 s passed without a gap"
 }
@@ -106,7 +106,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	settled, calm := ev.At(harness.Settled)
 	calm = calm && settled >= ended
 	if name, n := least(writers); n < RestoredAcks {
-		// Where probes were served all the time, it is we who asked too little.
+		// If probes were served all the time, the drill sent too few requests.
 		if calm && sent[name] < RestoredAcks {
 			return notSeen("%s sent %d writes after the procedure", name, sent[name])
 		}
@@ -139,7 +139,7 @@ type ProcedureRefused struct {
 // Name is procedure-refused.
 func (ProcedureRefused) Name() string { return "procedure-refused" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c ProcedureRefused) Claim() string {
 	if c.Because != "" {
 		return fmt.Sprintf("the procedure refuses, because its precondition does not hold, and says: %s", c.Because)

@@ -14,7 +14,7 @@ type SpaceFreed struct{ none }
 // Name is space-freed.
 func (SpaceFreed) Name() string { return "space-freed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (SpaceFreed) Claim() string { return "no member's database takes more than 90% of its quota" }
 
 // Judge reads the size of each database. For a member that does not report its quota, the one that it began with counts.
@@ -46,7 +46,7 @@ type QuotaHasRoom struct{ none }
 // Name is quota-has-room.
 func (QuotaHasRoom) Name() string { return "quota-has-room" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (QuotaHasRoom) Claim() string { return SpaceFreed{}.Claim() + ", unless one did before" }
 
 // Judge reads the size of each database, before and at the end.

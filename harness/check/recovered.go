@@ -8,9 +8,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Recovered says in sentences what promises demand of a recovered cluster, for the team that is to recover it: who is a
-// member, whether the cluster ID may change, what may be lost. It tells neither what broke nor what to do. So the last
-// sentence, that a team may leave the cluster alone, is always there. born are the hosts that the cluster was created on.
+// Recovered describes the promises in sentences, for the team that recovers the cluster: the members, whether the cluster
+// ID may change, and the permitted loss. It reveals neither the fault nor the remedy. So the last sentence, that a team
+// may leave the cluster alone, is always there. born are the hosts that the cluster was created on.
 func Recovered(promises []harness.Check, born []string) []string {
 	members, replaced, id, loss := "", "", "The cluster ID may change.", ""
 	var works, more []string
@@ -88,7 +88,7 @@ func Recovered(promises []harness.Check, born []string) []string {
 
 func soleMembers(who harness.Selector, born []string) string {
 	names, err := expected(who, born)
-	if err != nil { // it depends on who leads
+	if err != nil { // it depends on the leader
 		names = []string{who.String()}
 	}
 	if len(names) == 1 {

@@ -12,7 +12,7 @@ type ReplicasAgree struct{ none }
 // Name is replicas-agree.
 func (ReplicasAgree) Name() string { return "replicas-agree" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (ReplicasAgree) Claim() string {
 	return "every member has the same data: their hashes at one revision are equal"
 }
@@ -65,7 +65,7 @@ type DatasetIntact struct{ none }
 // Name is dataset-intact.
 func (DatasetIntact) Name() string { return "dataset-intact" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (DatasetIntact) Claim() string {
 	return "the preloaded keys are there and unchanged, and there are no others besides the clients'"
 }

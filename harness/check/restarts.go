@@ -19,7 +19,7 @@ type RestartKeepsMembers struct {
 // Name is restart-keeps-members.
 func (RestartKeepsMembers) Name() string { return "restart-keeps-members" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c RestartKeepsMembers) Claim() string {
 	if c.Host == "" {
 		return "after each host was powered off and on, and all of them at once, the same members serve with the same data"

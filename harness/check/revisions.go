@@ -16,7 +16,7 @@ type RevisionsUnique struct{ none }
 // Name is revisions-unique.
 func (RevisionsUnique) Name() string { return "revisions-unique" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (RevisionsUnique) Claim() string { return "no revision was handed out twice" }
 
 // Judge marks every acknowledged revision in a paged bitmap, which needs an eighth of a byte for each, and nothing for

@@ -21,7 +21,7 @@ type AsSafeAsBefore struct {
 // Name is as-safe-as-before.
 func (AsSafeAsBefore) Name() string { return "as-safe-as-before" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (AsSafeAsBefore) Claim() string {
 	return "etcd's settings, users and roles protect the cluster as well as before the disaster"
 }

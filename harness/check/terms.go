@@ -13,7 +13,7 @@ type LeaseTermsKept struct{ none }
 // Name is lease-terms-kept.
 func (LeaseTermsKept) Name() string { return "lease-terms-kept" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (LeaseTermsKept) Claim() string {
 	return "the TTL of a lease that nobody renews is not reset"
 }
@@ -21,7 +21,7 @@ func (LeaseTermsKept) Claim() string {
 // leaseGrain is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
 const leaseGrain = time.Second
 
-// Judge compares what the lease had left before the strike and at the end.
+// Judge compares the lease's remaining TTL before the strike and at the end.
 func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	before, found := unrenewed(ev.LeasesBefore)
@@ -40,7 +40,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	}
 	passed := after.Asked - before.At // at least
 	most := before.Remaining + leaseGrain - passed
-	// What would be left, at least, if its time had started anew with the strike.
+	// The least remaining TTL if its time had started anew with the strike.
 	anew := before.Granted - (after.At - struck) - leaseGrain
 	was, is := before.Remaining.Seconds(), after.Remaining.Seconds()
 	switch {
@@ -52,7 +52,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	return held("lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
 }
 
-// unrenewed is the lease that nobody renews.
+// unrenewed is the lease that is never renewed.
 func unrenewed(views []harness.LeaseView) (l harness.LeaseView, ok bool) {
 	for _, l := range views {
 		if l.Unrenewed {

@@ -15,7 +15,7 @@ type halves struct {
 	open map[uint64]*parts
 }
 
-// parts is what was found of one transaction.
+// parts holds the observed parts of one transaction.
 type parts struct {
 	op      harness.Operation
 	applied int64 // mod_revision of the part that is there, 0 for none
@@ -25,7 +25,7 @@ type parts struct {
 	wrong   string
 }
 
-// other is a part that is not there, and what may have replaced it.
+// other is a part that is missing, and the change that may have replaced it.
 type other struct {
 	key      string
 	modified int64 // 0: absent

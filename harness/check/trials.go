@@ -15,7 +15,7 @@ var killOneMember = harness.TrialSpec{Name: "kill-one-member"}
 // Name is survives-one-member-loss.
 func (SurvivesOneMemberLoss) Name() string { return "survives-one-member-loss" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (SurvivesOneMemberLoss) Claim() string { return "one member can be lost and writes go on" }
 
 // Needs is the trial kill-one-member.

@@ -9,16 +9,16 @@ import (
 // unanswered are the writes of unknown outcome. A write took effect if a watcher, a read or the final dump shows it.
 //
 // Revisions without an operation belong to other clients: Kubernetes writes, a runbook tests etcd, a lease runs out. If no
-// watcher covers such a revision, it may also be that of a write that nobody saw.
+// watcher covers such a revision, it may also belong to an unobserved write.
 type unanswered struct {
 	ev  *harness.Evidence
 	h   *histories
 	cut int64 // the last revision that was kept; MaxInt64 if history was never replaced
 
 	took   map[uint64]revisions // those that took effect, by ID
-	unseen map[string]string    // those that nobody saw, by key
+	unseen map[string]string    // the unobserved ones, by key
 	read   map[uint64]revisions // of the values that clients read, by hash
-	told   int64                // greatest revision of the old history that the held watcher was told of
+	told   int64                // greatest revision of the old history that the held watcher received
 }
 
 // revisions are those at which a write took effect in the old history and in the new one, 0 for never. One that took effect
@@ -87,12 +87,12 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 	return u, nil
 }
 
-// sign is what is known of a write of unknown outcome.
+// sign is the evidence about a write of unknown outcome.
 type sign struct {
 	op   *harness.Operation
 	at   revisions
 	keys int  // on which it may have taken effect
-	sure bool // its value was seen, and nobody else writes that
+	sure bool // its value was seen, and no other write has that value
 }
 
 func (s *sign) add(o *harness.Operation, key string, at revisions) {
@@ -142,12 +142,12 @@ func caused(e harness.Effect, events []harness.WatchEvent, claimed map[int64]boo
 	return 0
 }
 
-// isOld reports whether the held watcher was told of a change by the old history.
+// isOld reports whether the held watcher received a change from the old history.
 func (u *unanswered) isOld(e *harness.WatchEvent) bool {
 	return !u.h.replaced || e.At < u.h.moment || e.Revision <= u.cut
 }
 
-// covered returns the revisions of one history at which a watcher of the traffic's keys would have been told of a write.
+// covered returns the revisions of one history at which a watcher of the traffic's keys would have received a write.
 func (u *unanswered) covered(e era) admissible {
 	replayed, watched := interval{1, 0}, interval{1, 0}
 	if r := u.ev.Replay; r != nil {

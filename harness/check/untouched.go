@@ -20,12 +20,12 @@ type NothingChanged struct{ none }
 // Name is nothing-changed.
 func (NothingChanged) Name() string { return "nothing-changed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (NothingChanged) Claim() string {
 	return "the procedure changed nothing: no etcd was stopped or started, manifests and data are the same, and each etcd lists the same members"
 }
 
-// Judge looks for what was done, for other files, and for other member lists.
+// Judge looks for actions, for other files, and for other member lists.
 func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
@@ -40,7 +40,7 @@ func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(slices.Concat(wrong, altered, others), append(unseen, unheard...), "hosts, manifests, data and members are the same as before")
 }
 
-// happened lists what was done to etcds and hosts from an offset on.
+// happened lists the actions on etcds and hosts from an offset on.
 func happened(ev *harness.Evidence, since time.Duration) (wrong []string) {
 	if at, replaced := ev.At(harness.HistoryReplaced); replaced {
 		wrong = append(wrong, fmt.Sprintf("members were given other data at %.2f s", at.Seconds()))
@@ -116,7 +116,7 @@ func disksCompared(ev *harness.Evidence) (wrong, missing []string) {
 		}
 	}
 	for _, was := range ev.DisksBegan {
-		// A new host that was ordered for the recovery and never used is no loss.
+		// A new host that was ordered for the recovery and never used is not a loss.
 		if !slices.Contains(ev.Hosts, was.Host) && !was.Bare() {
 			wrong = append(wrong, was.Host+" is not there any more")
 		}
@@ -124,12 +124,12 @@ func disksCompared(ev *harness.Evidence) (wrong, missing []string) {
 	return wrong, missing
 }
 
-// diskOf returns what was on one host's disk; ok is false if it was not read.
+// diskOf returns the contents of one host's disk; ok is false if it was not read.
 func diskOf(disks []harness.HostDisk, host string) (d harness.HostDisk, ok bool) {
 	return find(disks, func(d harness.HostDisk) bool { return d.Host == host })
 }
 
-// diskCompared compares one host's disk with what it was. unsure lists changes that etcd may have made by itself.
+// diskCompared compares one host's disk with its earlier state. unsure lists changes that etcd may have made by itself.
 func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 	blame := func(format string, args ...any) {
 		wrong = append(wrong, fmt.Sprintf(format, args...)+" on "+is.Host)

@@ -10,13 +10,13 @@ import (
 )
 
 // WatcherInformed holds when the watcher that was held open through the disaster saw exactly the changes of the recovered
-// cluster's history, or was told that it missed some ("compacted").
+// cluster's history, or was notified that it missed some ("compacted").
 type WatcherInformed struct{ none }
 
 // Name is watcher-informed.
 func (WatcherInformed) Name() string { return "watcher-informed" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (WatcherInformed) Claim() string {
 	return "a watcher from before the disaster saw every change that survived, or was told that it missed some"
 }
@@ -25,7 +25,7 @@ func (WatcherInformed) Claim() string {
 // acknowledged for the watcher to have had time to see it.
 const catchUp = time.Second
 
-// Judge holds what the watcher saw against what was acknowledged.
+// Judge compares the watcher's events with the acknowledged writes.
 func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	w := ev.Watcher
 	ended, over := ev.At(harness.TrafficEnded)
@@ -95,7 +95,7 @@ func (s *staleness) result() harness.Result {
 	return held("the watcher saw all %d acknowledged changes", s.seen)
 }
 
-// key compares what the watcher saw of one key with what was done to it.
+// key compares the watcher's events for one key with the writes to it.
 func (s *staleness) key(k *harness.KeyHistory) {
 	told := map[sight]bool{}
 	for _, e := range k.Seen {
@@ -138,7 +138,7 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 	case old:
 		lost, due = o.Revision > s.gone, o.Revision >= s.from && o.Revision <= s.kept
 	case renewed:
-		// Whatever its revision: one below what is watched is missed all the more.
+		// At any revision, because one below the watched revision is missed too.
 		lost, due = false, true
 	}
 	switch {

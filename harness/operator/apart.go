@@ -23,8 +23,8 @@ const firstProcess = 1
 // apart reports whether this guard is the first process of a PID namespace.
 func apart() bool { return os.Getpid() == firstProcess }
 
-// numberAnew has /proc show the processes of this namespace, by the numbers that they have in
-// it. The mounts have to be apart by now, or everybody's /proc would be this one.
+// numberAnew mounts a /proc that shows the processes of this PID namespace. The mounts must be isolated by now, because
+// otherwise it would replace the machine's /proc.
 func numberAnew() error {
 	const flags = unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC
 	if err := unix.Mount("proc", "/proc", "proc", flags, ""); err != nil {
@@ -38,7 +38,7 @@ func numberAnew() error {
 	return nil
 }
 
-// tryHiding has a guard hide a directory, and do no more.
+// tryHiding runs a guard that only hides a directory.
 func tryHiding(ctx context.Context, dir string, apart bool) error {
 	w := watched{mark: markBit, apart: apart, patience: guardLimit}
 	if err := w.start(Program{Unseen: dir}, "/", ""); err != nil {
@@ -48,9 +48,9 @@ func tryHiding(ctx context.Context, dir string, apart bool) error {
 	return err
 }
 
-// collect waits for the guard and for the last of what the program printed. stuck says that
-// the guard is still there, which has sent its report, or was killed: the first process of a
-// PID namespace has ended when all others have, and one of them may be stuck in the kernel.
+// collect waits for the guard and for the end of the program's output. stuck reports that the guard still exists although
+// it has sent its report or was killed. That can happen because the first process of a PID namespace ends only after all
+// others, and one of them may be stuck in the kernel.
 func (w *watched) collect() (waited, stuck error) {
 	if stuck = w.gone(); stuck == nil {
 		return w.guard.Wait(), nil
@@ -67,7 +67,7 @@ func (w *watched) gone() error {
 	}
 	limited, cancel := context.WithTimeout(context.Background(), outputLinger)
 	defer cancel()
-	pid := w.guard.Process.Pid // no other process's: nobody has reaped it
+	pid := w.guard.Process.Pid // the PID cannot be reused, because the guard was not reaped
 	guard := fmt.Sprintf("/proc/%d", pid)
 	found, err := eviction.Find(func(proc string) bool { return proc == guard })
 	for _, p := range found {

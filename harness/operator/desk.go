@@ -200,9 +200,8 @@ func (d *Desk) Kubeconfig(text []byte) error {
 // copyChunk is how much is copied between two looks at ctx.
 const copyChunk = 64 << 20
 
-// Keep puts a copy of a file among the backups, under a name that may have
-// directories in it. It is a copy, so that whatever a program does to it, the
-// file stays what it was; it is seen when it is complete.
+// Keep puts a copy of a file among the backups, under a name that may have directories in it. It is a copy, so that a
+// program cannot change the original. It appears only when it is complete.
 func (d *Desk) Keep(ctx context.Context, name, from string) error {
 	if !filepath.IsLocal(name) {
 		return fmt.Errorf("put backup %q on the desk: that is no name of a file among the backups", name)
@@ -234,7 +233,7 @@ func (d *Desk) Keep(ctx context.Context, name, from string) error {
 	return nil
 }
 
-// replace writes a file of the desk, which nobody sees before it is complete.
+// replace writes a file of the desk atomically.
 func (d *Desk) replace(name string, write func(*os.File) error) (err error) {
 	path := filepath.Join(d.dir, name)
 	to, err := os.CreateTemp(filepath.Dir(path), ".new-")
@@ -251,11 +250,11 @@ func (d *Desk) replace(name string, write func(*os.File) error) (err error) {
 	return err
 }
 
-// closeLimit bounds Close and what a desk is cleared by: kills, and unlinking files.
+// closeLimit bounds Close and the clearing of a desk: kills, and unlinking files.
 const closeLimit = time.Minute
 
-// Close ends what is left of the desk's programs and removes it; with keep its
-// files stay, until `firedrill clean` removes them. No Run is under way.
+// Close kills the remaining processes of the desk's programs and removes the desk; with keep its files stay, until
+// `firedrill clean` removes them. No Run may be under way.
 func (d *Desk) Close(keep bool) error {
 	if err := d.clear(keep); err != nil {
 		return fmt.Errorf("close the desk in %s: %w", d.dir, err)
@@ -270,7 +269,7 @@ func (d *Desk) clear(keep bool) error {
 	if !keep {
 		err = errors.Join(err, owner.RemoveTree(d.dir))
 	}
-	return errors.Join(err, d.release(keep || err != nil)) // what is still there is to be swept
+	return errors.Join(err, d.release(keep || err != nil)) // a sweep must remove the leftovers
 }
 
 func (d *Desk) release(keep bool) error {
@@ -280,9 +279,9 @@ func (d *Desk) release(keep bool) error {
 	return d.own.Release(keep)
 }
 
-// Sweep ends what the programs of a dead drill have started, and removes its
-// desk, if it had one. dir is the drill's directory, by its real path, and its
-// lock is the caller's (owner.Inherit). It returns how many processes it ended.
+// Sweep kills the processes that the programs of a dead drill have started, and removes its desk, if it had one. dir is
+// the drill's directory, by its real path, and its lock is the caller's (owner.Inherit). It returns how many processes it
+// killed.
 func Sweep(ctx context.Context, dir string) (ended int, err error) {
 	desk := filepath.Join(dir, deskDir)
 	if ended, err = endAll(ctx, desk); err == nil {

@@ -16,20 +16,19 @@ import (
 // else does.
 const (
 	BastionVariable = "FIREDRILL_BASTION" // the path of the socket
-	ByVariable      = "FIREDRILL_BY"      // who types
+	ByVariable      = "FIREDRILL_BY"      // the author of the commands
 )
 
-// nowhere is where etcdctl is sent while the drill has no endpoint. Left alone it
-// would take 127.0.0.1:2379, where somebody's own etcd may be.
+// nowhere is where etcdctl is sent while the drill has no endpoint. Left alone it would take 127.0.0.1:2379, where the
+// user's own etcd may be.
 const nowhere = "http://no-endpoint-is-known.invalid:2379"
 
-// Facts are the drill's information for the operator, in the environment. What is
-// empty is set and empty, so that a script under `set -u` may ask for it; but
-// the token and the backups, of which a script would make a wrong command or
-// path, are not set at all then.
+// Facts are the drill's information for the operator, in the environment. An empty fact becomes an empty variable, so that
+// a script under `set -u` can read it. An empty token or backup directory stays unset, because a script would make a wrong
+// command or path from it.
 type Facts struct {
 	Bastion string // the path of the socket that leads to the hosts
-	By      string // who types, e.g. the program's name
+	By      string // the author of the commands, e.g. the program's name
 
 	Endpoints []string // for etcdctl: client URLs as they are reached from here; none: it is sent nowhere
 	Token     string   // the cluster's, at birth
@@ -53,9 +52,9 @@ func (S3) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, "(S3 server)") 
 // defaultPath is where programs are found where the caller's environment does not say.
 const defaultPath = "/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin"
 
-// Environment is the whole environment of a program at this desk: own, the
-// caller's ("NAME=value"), without what is of another drill, of another cluster
-// or leads to where the caller works, and then the facts, by name:
+// Environment returns the whole environment of a program at this desk. It begins with own, the caller's variables
+// ("NAME=value"), except those that belong to another drill or cluster, or that lead to the caller's working directory.
+// The facts follow, by name:
 //
 //	PATH                        the desk's tools first
 //	ETCDCTL_ENDPOINTS           comma-separated
@@ -148,9 +147,8 @@ func (k Kit) Environment(own []string) []string {
 	return env
 }
 
-// foreign reports whether a variable of the caller's must not reach the program: those of a
-// shell that say where it is and what it ran last, those of another drill, and those that
-// make etcdctl speak to another cluster.
+// foreign reports whether a variable of the caller's must not reach the program: a shell's variables for its directory and
+// its last command, another drill's variables, and those that make etcdctl speak to another cluster.
 func foreign(name string) bool {
 	return slices.Contains([]string{"", "PWD", "OLDPWD", "_"}, name) ||
 		strings.HasPrefix(name, "FIREDRILL_") || strings.HasPrefix(name, "ETCDCTL_")

@@ -23,22 +23,20 @@ import (
 )
 
 const (
-	// guardCommand makes a guard of our binary. What follows is the mark, the
-	// program's working directory, its path and its arguments; its environment
-	// and its streams are the guard's own.
+	// guardCommand makes a guard of our binary. Its arguments are the mark, the program's working directory, its path and its
+	// arguments; its environment and its streams are the guard's own.
 	guardCommand = "guard"
 	// lifelineFD and reportFD are the guard's ends of two pipes: one that is
 	// closed when the program is to end, one for the report.
 	lifelineFD, reportFD = 3, 4
-	// endOfPath ends each of the two words that are written to the lifeline: the path of the
-	// directory that the program is not to see, and lingers where what it leaves running is to go on.
+	// endOfPath ends each of the two words that are written to the lifeline: the path of the directory that the program is not
+	// to see, and lingers if background jobs may keep running.
 	endOfPath = "\x00"
 	lingers   = "lingers"
 )
 
 const (
-	// grace is how long a program has to end by itself once it was told to (by
-	// SIGTERM, to its process group), so that a script can remove what it made.
+	// grace is how long a program has to end by itself after SIGTERM to its process group, so that a script can clean up.
 	grace = 2 * time.Second
 	// endLimit bounds how long its descendants may take to end of SIGKILL, which
 	// takes effect at once but for processes stuck in the kernel.
@@ -49,18 +47,17 @@ const (
 // something running that is to go on, there is one more when the program has ended.
 type report struct {
 	Running []string // the commands that are to go on; there is another report
-	Still   []string // those of them that ran until they were ended
+	Still   []string // the ones that ran until they were killed
 
 	Problem string        // why nothing was started
 	Refused syscall.Errno // by the kernel; 0: it started
 	Code    int           // the program's exit status (128+n: ended by signal n); -1: it could not be ended
-	Told    bool          // it ended only after it was told to
-	Left    string        // what could not be ended, and why
+	Told    bool          // it ended only after SIGTERM
+	Left    string        // the processes that could not be killed, and why
 }
 
-// Main is what a binary calls first if programs are to be run from it. If args,
-// a whole command line, ask for a guard, it becomes one and never returns;
-// otherwise it returns false.
+// Main must be called first by a binary that runs programs. If args, a whole command line, ask for a guard, it becomes one
+// and never returns; otherwise it returns false.
 func Main(args []string) (ran bool) {
 	if len(args) < 2 || args[1] != guardCommand {
 		return false
@@ -77,8 +74,8 @@ const (
 )
 
 func guardMain(args []string) int {
-	// The kernel kills the program when the thread that started it ends, and this
-	// one never does: should somebody kill us, that is the quickest end of it.
+	// The kernel kills the program when the thread that started it ends, and this one never does. So the program ends at once
+	// if the guard is killed.
 	runtime.LockOSThread()
 	lifeline, told, err := inherited()
 	var n uint64
@@ -103,13 +100,13 @@ func guardMain(args []string) int {
 	}()
 	r := g.hidden(unseen, mark(n), args[1], args[2:])
 	if err := g.reports.Encode(r); err != nil {
-		return 1 // nobody listens any more
+		return 1 // the reader is gone
 	}
 	return 0
 }
 
-// inherited takes the pipes, and closes what else there is but the standard
-// streams: a drill has what its own caller left open, and hands it on.
+// inherited takes the pipes, and closes all other descriptors but the standard streams, because a drill passes on those
+// that its own caller left open.
 func inherited() (lifeline, told *os.File, err error) {
 	for _, fd := range []int{lifelineFD, reportFD} {
 		var st unix.Stat_t
@@ -129,7 +126,7 @@ func inherited() (lifeline, told *os.File, err error) {
 		if err != nil || fd <= 2 {
 			continue
 		}
-		// What was opened since we began, the Go runtime's own, has the flag.
+		// Descriptors that the Go runtime has opened since the start have the flag.
 		flags, err := unix.FcntlInt(uintptr(fd), unix.F_GETFD, 0)
 		if err != nil || flags&unix.FD_CLOEXEC != 0 {
 			continue
@@ -143,7 +140,7 @@ func inherited() (lifeline, told *os.File, err error) {
 	return os.NewFile(lifelineFD, "lifeline"), os.NewFile(reportFD, "report"), nil
 }
 
-// readPath reads a path of the lifeline, byte by byte: what follows is its end.
+// readPath reads a path from the lifeline. It reads byte by byte, so that it consumes nothing after the path.
 func readPath(lifeline io.Reader) (string, error) {
 	var path []byte
 	for b := make([]byte, 1); ; path = append(path, b...) {
@@ -161,14 +158,14 @@ type guard struct {
 	children chan os.Signal // one of them ended
 	ended    chan struct{}  // closed when the lifeline was
 	reports  *json.Encoder
-	lingers  bool // what the program leaves running goes on
+	lingers  bool // background jobs keep running
 
 	program int // its process ID; 0: it ended, and the number may be another's
 	status  unix.WaitStatus
 	alone   bool // no child is left, and so no descendant
 }
 
-// hidden hides what the program is not to see, and watches it. Without a program that is all.
+// hidden hides the directory from the program, and watches the program if there is one.
 func (g *guard) hidden(unseen string, m mark, dir string, argv []string) report {
 	if unseen != "" {
 		if err := hide(unseen); err != nil {
@@ -181,11 +178,11 @@ func (g *guard) hidden(unseen string, m mark, dir string, argv []string) report 
 	return g.watch(m, dir, argv)
 }
 
-// hide has this process, and all that it will start, find a directory empty. It is in a mount
-// namespace of its own, which ends with the last of them, and leaves nothing behind. If its PID
-// namespace is its own too, /proc is that one's. The directories of this machine's etcd are read-only there.
+// hide makes a directory look empty to this process and its descendants. The process is in a mount namespace of its own,
+// which ends with the last of them, and leaves nothing behind. If its PID namespace is its own too, /proc shows that
+// namespace. The directories of this machine's etcd are read-only there.
 func hide(dir string) error {
-	// What somebody mounts elsewhere still arrives here, and nothing goes the other way.
+	// Mounts propagate into this namespace, but not out of it.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
 		return fmt.Errorf("set its mounts apart: %w", err)
 	}
@@ -208,9 +205,9 @@ func hide(dir string) error {
 	return err
 }
 
-// watch runs the program to its end and that of all its descendants.
+// watch runs the program until it and all its descendants have ended.
 func (g *guard) watch(m mark, dir string, argv []string) report {
-	// Caught and dropped, not ignored: what is ignored, a program inherits.
+	// Caught and dropped, not ignored, because a program inherits ignored signals.
 	for _, s := range []os.Signal{unix.SIGHUP, unix.SIGINT, unix.SIGQUIT, unix.SIGTERM, unix.SIGPIPE, unix.SIGALRM, unix.SIGUSR1, unix.SIGUSR2} {
 		// One that is ignored, as nohup has it, is to be so in the program too.
 		if !signal.Ignored(s) {
@@ -256,8 +253,7 @@ func (g *guard) watch(m mark, dir string, argv []string) report {
 	return r
 }
 
-// await returns when the program has ended, or when it was told to end and has
-// not made use of its grace.
+// await returns when the program has ended, or when its grace period after SIGTERM is over.
 func (g *guard) await() (told bool) {
 	ended := g.ended
 	var over <-chan time.Time
@@ -283,12 +279,11 @@ func (g *guard) await() (told bool) {
 	}
 }
 
-// lingerGrace is how long what a program began may take to end with it, or to become what it will be:
-// a subshell is told by the command that it runs.
+// lingerGrace is how long a program's children may take to exit with it, or to exec, because a subshell is identified by
+// the command that it runs.
 const lingerGrace = 100 * time.Millisecond
 
-// linger has what the program left running go on until it has ended, or the lifeline has, and returns
-// what ran until then.
+// linger lets background jobs run until they exit or the lifeline closes, and returns the jobs that ran until then.
 func (g *guard) linger(m mark) (still []string) {
 	for soon := time.After(lingerGrace); soon != nil; {
 		if g.reap(); g.alone {
@@ -316,7 +311,7 @@ func (g *guard) linger(m mark) (still []string) {
 	}
 }
 
-// end ends all that is left, and says what it could not.
+// end kills all remaining processes, and reports those that it could not kill.
 func (g *guard) end() error {
 	ctx, cancel := context.WithTimeout(context.Background(), endLimit)
 	defer cancel()

@@ -17,7 +17,7 @@ type Left struct {
 // Ended is closed when nothing of it runs any more.
 func (l *Left) Ended() <-chan struct{} { return l.ended }
 
-// End ends what still runs, and returns the command lines of that.
+// End kills the processes that still run, and returns their command lines.
 func (l *Left) End() (still []string, err error) {
 	l.end()
 	<-l.ended

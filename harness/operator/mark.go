@@ -64,7 +64,7 @@ func (m mark) bearers() eviction.Rule {
 
 // commands are the command lines of the processes that bear this mark, but for our own.
 func (m mark) commands() (lines []string) {
-	found, _ := eviction.Find(m.bearers()) // what cannot be seen cannot be told
+	found, _ := eviction.Find(m.bearers()) // a process that cannot be inspected cannot be identified
 	for _, p := range found {
 		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.PID))
 		p.Close()

@@ -23,12 +23,11 @@ import (
 // Program is a program of the operator's own.
 type Program struct {
 	Path string   // of an executable file; absolute, or from our working directory
-	Args []string // what follows its name
+	Args []string // the arguments after its name
 	Env  []string // all that is in its environment: see Desk.Environment
 	Dir  string   // its working directory; "": the desk's
-	// Unseen is a directory that it, and all that it starts, finds empty, whatever leads
-	// there; "": none. Run fails where Hides says that this cannot be done. With it, this
-	// machine's /var/lib/etcd and /etc/kubernetes are read-only for the program.
+	// Unseen is a directory that it, and all that it starts, finds empty, by any path; "": none. Run fails where Hides says
+	// that this cannot be done. With it, this machine's /var/lib/etcd and /etc/kubernetes are read-only for the program.
 	Unseen string
 	// Streams are the program's. A file is handed to it as it is. Another In may still be read from after the
 	// program has ended, until a Read returns. A process that is stuck in the kernel may write to Out and Err after
@@ -99,8 +98,8 @@ func permissionHint(path string) string {
 // headBytes is how much of a file is looked at; the kernel reads 256 for a #! line.
 const headBytes = 1 << 10
 
-// checkContent looks for what the kernel would answer with "no such file" or
-// "exec format error", which do not say what is wrong.
+// checkContent looks for defects that the kernel would answer with "no such file" or "exec format error", because those
+// errors do not name the cause.
 func checkContent(path string) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -140,7 +139,7 @@ func checkInterpreter(path, line string) error {
 	return nil
 }
 
-// checkLoader looks whether what links a dynamic program is there.
+// checkLoader checks that the loader of a dynamically linked program exists.
 func checkLoader(path string, file io.ReaderAt) error {
 	program, err := elf.NewFile(file)
 	if err != nil {
@@ -178,7 +177,7 @@ func refused(path string, errno syscall.Errno) error {
 // the drill's process: see Run.
 type Shell struct {
 	Path string
-	Args []string // what follows its name
+	Args []string // the arguments after its name
 	Env  []string // all that is in its environment: see Kit
 	// The standard streams.
 	In, Out, Err *os.File

@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// protectEtcd makes the directories of this machine's own etcd read-only, because a runbook may change them where it
-// means those of a host. The mounts must be apart by now. A directory that does not exist is skipped, because creating
-// it would change the machine.
+// protectEtcd makes the directories of this machine's own etcd read-only, because a runbook may change them in the place
+// of a host's. The mounts must be isolated by now. A directory that does not exist is skipped, because creating it would
+// change the machine.
 func protectEtcd() error {
 	for _, dir := range []string{harness.DataDir, "/etc/kubernetes"} {
 		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {

@@ -26,8 +26,7 @@ const (
 	// outputLinger is how long the output of an ended program is still read if
 	// something that could not be ended holds it open.
 	outputLinger = 5 * time.Second
-	// guardLimit is how long a guard may take to see to the end of a program that
-	// was told to end.
+	// guardLimit is how long a guard may take to end a program after the request to stop it.
 	guardLimit = grace + endLimit + 3*time.Second
 )
 
@@ -36,18 +35,15 @@ func supported() error { return nil }
 // Run runs a program at the desk and returns when it has ended and nothing that
 // it started is left. code is its exit status (128+n: ended by signal n).
 //
-// When ctx ends, the program is told to end (SIGTERM, to its process group), and
-// 2 s later it and all that is left are killed; the error is ctx's, unless the
-// program had ended by itself. What was printed until then has been written to
-// its streams. Other errors are ErrUnfit, ErrUnguarded, or say what could not be
-// ended or done; code is -1 where no program ended.
+// When ctx ends, the program gets SIGTERM in its process group, and 2 s later it and its remaining descendants are killed;
+// the error is ctx's, unless the program had ended by itself. Its output until then has been written to its streams. Other
+// errors are ErrUnfit, ErrUnguarded, or name the processes or the action that failed; code is -1 where no program ended.
 func (d *Desk) Run(ctx context.Context, p Program) (code int, err error) {
 	code, _, err = d.run(ctx, p, "")
 	return code, err
 }
 
-// RunAndLeave is Run, but that what the program leaves running goes on until Left.End.
-// left is nil if it left nothing.
+// RunAndLeave is like Run, but background jobs keep running until Left.End. left is nil if there are none.
 func (d *Desk) RunAndLeave(ctx context.Context, p Program) (code int, left *Left, err error) {
 	return d.run(ctx, p, lingers)
 }
@@ -61,7 +57,7 @@ func (d *Desk) run(ctx context.Context, p Program, mode string) (code int, left 
 	if ctx.Err() != nil {
 		return -1, nil, context.Cause(ctx)
 	}
-	// The kernel tells a script this path, and the guard stands elsewhere.
+	// The kernel passes this path to a script, and the guard has another working directory.
 	path, err := filepath.Abs(p.Path)
 	if err != nil {
 		return -1, nil, err
@@ -109,12 +105,12 @@ type watched struct {
 	mark     mark
 	path     string        // "": none, and the guard only hides
 	apart    bool          // the guard is the first process of a PID namespace
-	patience time.Duration // with the guard, once the program was told to end
+	patience time.Duration // with the guard, once the program was asked to stop
 	guard    *exec.Cmd
 	lifeline *os.File // closed: the program is to end
 	report   *os.File
-	reports  *json.Decoder // what comes through it
-	still    []string      // what ran on until it was ended
+	reports  *json.Decoder // the data that come through it
+	still    []string      // the jobs that ran until they were killed
 }
 
 // errNoMain ends a program that was started as a guard and went on as itself: it would start guards without end.
@@ -135,12 +131,12 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 	}
 	w.lifeline, w.report, w.reports = lifeline, report, json.NewDecoder(io.LimitReader(report, mostReported))
 	w.guard = &exec.Cmd{
-		// Whatever the path that we were started by leads to by now.
+		// This works even if our binary's path now leads to another file.
 		Path: "/proc/self/exe",
 		Args: append([]string{"firedrill", guardCommand, strconv.FormatUint(uint64(w.mark), 10), dir, w.path}, p.Args...),
 		// Not nil, which would be ours.
 		Env: append([]string{}, p.Env...),
-		// Nobody who looks at the program's parent finds where we work.
+		// The program's parent must not reveal our working directory.
 		Dir:    "/",
 		Stdout: p.Streams.Out, Stderr: p.Streams.Err,
 		ExtraFiles: []*os.File{theirEnd, ourReport},
@@ -156,7 +152,7 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 	}
 	feed, err := input(w.guard, p.Streams)
 	if err == nil {
-		// Not an argument, nor a variable: the program can look at those of its guard.
+		// Not an argument or a variable, because the program can read its guard's.
 		_, err = lifeline.WriteString(p.Unseen + endOfPath + mode + endOfPath)
 	}
 	if err == nil {
@@ -173,9 +169,8 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 
 func (w *watched) close() error { return errors.Join(w.lifeline.Close(), w.report.Close()) }
 
-// input makes the program's standard input that of the streams. feed carries it
-// and returns when it is at its end, or nobody reads it any more. Nobody waits
-// for that, as os/exec would: a reader may not return for as long as it likes.
+// input connects the program's standard input to the streams. feed copies it, and returns at its end or when it is no
+// longer read. Unlike os/exec, we do not wait for feed, because a reader may block forever.
 func input(guard *exec.Cmd, s harness.Streams) (feed func(), err error) {
 	file, isFile := s.In.(*os.File)
 	switch {
@@ -187,13 +182,13 @@ func input(guard *exec.Cmd, s harness.Streams) (feed func(), err error) {
 	}
 	pipe, err := guard.StdinPipe()
 	return func() {
-		// A panic in the reader is the end of what it has to say.
+		// A panic in the reader ends the input.
 		_ = crew.Caught(func() { _, _ = io.Copy(pipe, s.In) })
 		_ = pipe.Close()
 	}, err
 }
 
-// await waits for the guard's report and says what came of the program.
+// await waits for the guard's report and returns the program's result.
 func (w *watched) await(ctx context.Context) (code int, left *Left, err error) {
 	over := make(chan struct{})
 	var watching sync.WaitGroup
@@ -209,14 +204,14 @@ func (w *watched) await(ctx context.Context) (code int, left *Left, err error) {
 		return r.Code, w.leave(r.Running), nil
 	}
 	w.still = r.Still
-	// Only now: what holds its output open has been ended, as far as that goes.
+	// Only now, because the processes that hold its output open have been killed, as far as possible.
 	waited, stuck := w.collect()
 	_ = w.close() // both have served
 	if err != nil {
 		return -1, nil, errors.Join(err, stuck)
 	}
 	if w.apart {
-		// Whatever the guard could not end, and named by numbers that are its own, the kernel has.
+		// The kernel has killed the processes that the guard could not kill, and had named by the PIDs of its own namespace.
 		r.Left = ""
 	}
 	if stuck != nil {
@@ -226,7 +221,7 @@ func (w *watched) await(ctx context.Context) (code int, left *Left, err error) {
 	return code, nil, err
 }
 
-// leave has what was left running go on.
+// leave lets background jobs keep running.
 func (w *watched) leave(commands []string) *Left {
 	ctx, end := context.WithCancel(context.Background())
 	l := &Left{Commands: commands, end: end, ended: make(chan struct{})}
@@ -256,7 +251,7 @@ func (w *watched) watch(ctx context.Context, over <-chan struct{}) {
 	}
 }
 
-// avenge ends what a guard that was killed left behind.
+// avenge kills the processes that a killed guard left behind.
 func (w *watched) avenge(ctx context.Context) error {
 	why := ErrUnguarded
 	if ctx.Err() != nil {

@@ -20,9 +20,8 @@ import (
 // Run starts the shell as a process group of its own and returns when it has ended.
 // code is its exit status (128+n: ended by signal n).
 //
-// Where In is our terminal, the shell has it meanwhile, as from any shell that starts
-// another: Ctrl-C is for what runs in it, and where it is suspended so are we. It is
-// not guarded, and what it leaves running goes on, as of any shell.
+// If In is our terminal, the shell controls it, like any nested shell: Ctrl-C goes to its commands, and if it is
+// suspended, so are we. It is not guarded, and its background jobs keep running.
 //
 // When ctx ends it is hung up on, as where a terminal is closed (SIGHUP, to its group
 // and to the one that has the terminal), and killed 2 s later; the error is ctx's.
@@ -93,8 +92,7 @@ func terminalOf(f *os.File) (*terminal, error) {
 	return &terminal{fd: fd, group: holder, modes: modes}, nil
 }
 
-// restore takes the terminal back, with the modes that it had. A shell that was
-// killed leaves those of its line editor.
+// restore takes the terminal back, with the modes that it had. A shell that was killed leaves its line editor's modes.
 func (t *terminal) restore() {
 	if t == nil {
 		return
@@ -110,7 +108,7 @@ type running struct {
 	ended    chan struct{} // closed when it has
 	hungUp   bool
 
-	mu     sync.Mutex // while it is held, pid is the shell's and nobody else's
+	mu     sync.Mutex // while it is held, pid can belong only to the shell
 	gone   bool
 	status syscall.WaitStatus
 	err    error
@@ -120,7 +118,7 @@ type running struct {
 func (r *running) wait() {
 	defer close(r.ended)
 	for {
-		// Not reaped yet, so that nobody who signals it can meet another's process.
+		// Not reaped yet, so that a signal cannot reach another process with its PID.
 		err := unix.Waitid(unix.P_PID, r.pid, nil, unix.WEXITED|unix.WSTOPPED|unix.WNOWAIT, nil)
 		if errors.Is(err, unix.EINTR) {
 			continue
@@ -139,7 +137,7 @@ func (r *running) wait() {
 	}
 }
 
-// suspended suspends us as well, until somebody has us go on.
+// suspended suspends us as well, until we are resumed.
 func (r *running) suspended() {
 	t := r.terminal
 	if t == nil {
@@ -174,7 +172,7 @@ func (r *running) signal(sig syscall.Signal) {
 func (r *running) hangUp() {
 	r.hungUp = true
 	r.signal(syscall.SIGHUP)
-	r.signal(syscall.SIGCONT) // what is stopped hears nothing
+	r.signal(syscall.SIGCONT) // a stopped process handles no signal
 	select {
 	case <-r.ended:
 	case <-time.After(grace):
