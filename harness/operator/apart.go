@@ -28,7 +28,7 @@ func apart() bool { return os.Getpid() == firstProcess }
 func numberAnew() error {
 	const flags = unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC
 	if err := unix.Mount("proc", "/proc", "proc", flags, ""); err != nil {
-		return fmt.Errorf("mount the /proc of its own processes: %w", err)
+		return fmt.Errorf("mount /proc for its PID namespace: %w", err)
 	}
 	// A script that names a file by $$ counts on no earlier run of it having had that number,
 	// and here all would count from 2. Not every kernel lets us choose.
@@ -75,7 +75,7 @@ func (w *watched) gone() error {
 		p.Close()
 	}
 	if err != nil {
-		return hint.Add(err, "it waits for what this lists: pgrep -a . --nslist pid --ns %d", pid)
+		return hint.Add(err, "list the processes that it waits for: pgrep -a . --nslist pid --ns %d", pid)
 	}
 	return nil
 }

@@ -184,7 +184,7 @@ func TestStuck(t *testing.T) {
 	}
 	begun := time.Now()
 	code, _, err := w.await(within(t))
-	if code != 6 || err == nil || !strings.Contains(err.Error(), "left what could not be") || !strings.Contains(err.Error(), "\nhint: ") || string(out.Contents()) != "over\n" {
+	if code != 6 || err == nil || !strings.Contains(err.Error(), "these processes could not be killed") || !strings.Contains(err.Error(), "\nhint: ") || string(out.Contents()) != "over\n" {
 		t.Errorf("%d, %v, it said %q", code, err, out.Contents())
 	}
 	if took := time.Since(begun); took < outputLinger || took > 2*outputLinger {

@@ -204,7 +204,7 @@ const copyChunk = 64 << 20
 // program cannot change the original. It appears only when it is complete.
 func (d *Desk) Keep(ctx context.Context, name, from string) error {
 	if !filepath.IsLocal(name) {
-		return fmt.Errorf("put backup %q on the desk: that is no name of a file among the backups", name)
+		return fmt.Errorf("put backup %q on the desk: that is not a valid name for a backup file", name)
 	}
 	in, err := os.Open(from)
 	if err != nil {

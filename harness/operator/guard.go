@@ -184,7 +184,7 @@ func (g *guard) hidden(unseen string, m mark, dir string, argv []string) report 
 func hide(dir string) error {
 	// Mounts propagate into this namespace, but not out of it.
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
-		return fmt.Errorf("set its mounts apart: %w", err)
+		return fmt.Errorf("isolate its mounts: %w", err)
 	}
 	if apart() {
 		if err := numberAnew(); err != nil {
@@ -200,7 +200,7 @@ func hide(dir string) error {
 	}
 	entries, err := os.ReadDir(dir)
 	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("%s is seen in it all the same", entries[0].Name())
+		err = fmt.Errorf("%s is still visible in it", entries[0].Name())
 	}
 	return err
 }
@@ -333,7 +333,7 @@ func (g *guard) end() error {
 		case <-g.children:
 		case <-time.After(again):
 		case <-ctx.Done():
-			return errors.New("some of what the program started is still there, and cannot be seen in /proc")
+			return errors.New("some of the program's processes still run, but are not visible in /proc")
 		}
 	}
 }

@@ -20,11 +20,11 @@ func Living(base string) (desks []string, err error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("look for drills that live: %w", err)
+		return nil, fmt.Errorf("list running drills: %w", err)
 	}
 	entries, err := os.ReadDir(base)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the last of them may just have ended
-		return nil, fmt.Errorf("look for drills that live: %w", err)
+		return nil, fmt.Errorf("list running drills: %w", err)
 	}
 	for _, e := range entries {
 		desk := filepath.Join(base, e.Name(), deskDir)

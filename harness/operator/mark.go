@@ -45,7 +45,7 @@ func (m mark) ofProgram(n uint64) mark { return m | mark(n&programMask) }
 func (m mark) put() error {
 	var limit unix.Rlimit
 	if err := unix.Prlimit(0, unix.RLIMIT_LOCKS, nil, &limit); err != nil {
-		return fmt.Errorf("look at the limit on file locks: %w", err)
+		return fmt.Errorf("read the limit on file locks: %w", err)
 	}
 	if limit.Max < uint64(m) {
 		return hint.Add(fmt.Errorf("mark the program by its limit on file locks: the hard limit is %d here", limit.Max), "ulimit -Hx must be unlimited; the process that started firedrill has lowered it")

@@ -259,14 +259,14 @@ func (w *watched) avenge(ctx context.Context) error {
 	}
 	if w.apart {
 		_ = w.guard.Process.Kill() // should its report be all that ended
-		return hint.Add(fmt.Errorf("%w (process %d); the kernel ended all that it had started", why, w.guard.Process.Pid), "the program crashed it, somebody killed it, or memory ran out (see dmesg)")
+		return hint.Add(fmt.Errorf("%w (process %d); the kernel killed all its descendants", why, w.guard.Process.Pid), "the program crashed it, somebody killed it, or memory ran out (see dmesg)")
 	}
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), endLimit)
 	defer cancel()
 	ended, err := eviction.End(limited, w.mark.bearers())
-	told := fmt.Errorf("%w (process %d); what was left of what it had started, %d processes, was ended", why, w.guard.Process.Pid, ended)
+	told := fmt.Errorf("%w (process %d); %d remaining processes were killed", why, w.guard.Process.Pid, ended)
 	if err != nil {
-		return fmt.Errorf("%w, but not all: %w", told, err)
+		return fmt.Errorf("%w, but others were not: %w", told, err)
 	}
 	return hint.Add(told, "the program killed its parent, or memory ran out (see dmesg)")
 }
@@ -279,14 +279,14 @@ func (w *watched) judge(ctx context.Context, r report, waited error) (code int, 
 		return -1, refused(w.path, r.Refused)
 	}
 	if r.Left != "" {
-		err = fmt.Errorf("it ended, and left what could not be: %s", r.Left)
+		err = fmt.Errorf("it exited, but these processes could not be killed: %s", r.Left)
 	}
 	if r.Told {
 		return r.Code, errors.Join(context.Cause(ctx), err)
 	}
 	var exit *exec.ExitError
 	if err == nil && waited != nil && !errors.As(waited, &exit) {
-		err = fmt.Errorf("take its output: %w", waited)
+		err = fmt.Errorf("copy its output: %w", waited)
 	}
 	return r.Code, err
 }

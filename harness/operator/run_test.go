@@ -280,7 +280,7 @@ func TestNobodyTakesItsOutput(t *testing.T) {
 	environ, _ := env(t)
 	out := counter{most: 1 << 20}
 	code, err := d.Run(within(t), Program{Path: script(t, "exec cat /dev/zero"), Env: environ, Streams: harness.Streams{Out: &out}})
-	if code != 128+int(unix.SIGPIPE) || !errors.Is(err, errFull) || !strings.Contains(err.Error(), "run restore.sh: take its output: ") {
+	if code != 128+int(unix.SIGPIPE) || !errors.Is(err, errFull) || !strings.Contains(err.Error(), "run restore.sh: copy its output: ") {
 		t.Errorf("%d, %v", code, err)
 	}
 }

@@ -84,7 +84,7 @@ func terminalOf(f *os.File) (*terminal, error) {
 	}
 	modes, err := unix.IoctlGetTermios(fd, unix.TCGETS)
 	if err != nil {
-		return nil, fmt.Errorf("look at the terminal: %w", err)
+		return nil, fmt.Errorf("inspect the terminal: %w", err)
 	}
 	if holder != unix.Getpgrp() {
 		return nil, hint.Add(errors.New("it needs the terminal, and this runs in the background"), "type it without &")
