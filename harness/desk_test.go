@@ -38,7 +38,7 @@ func TestRender(t *testing.T) {
 
 // What is not known at a step must stop it: an empty peer URL in a command
 // would be run, and mean something else.
-func TestRenderRefusesWhatIsNotKnown(t *testing.T) {
+func TestRenderRefusesUnknownValues(t *testing.T) {
 	for _, text := range []string{`{{peer "m9"}}`, `{{client "m9"}}`, `{{known "ID of m2"}}`, `{{manifest "m2"}}`, `{{endpoints "m1" "m9"}}`, `{{name}}`, `{{nothing}}`, `{{`} {
 		if got, err := desk().Render(text, ""); err == nil {
 			t.Errorf("%s was rendered as %q", text, got)
@@ -57,7 +57,7 @@ func TestManifestChangesFlagsInPlace(t *testing.T) {
 	}
 }
 
-func TestLearnSaysWhatItDidNotFind(t *testing.T) {
+func TestLearnNamesTheMissingFact(t *testing.T) {
 	err := desk().Learn([]harness.Fact{{Name: "ID of m2", Pattern: `Member ([0-9a-f]+) added`}}, "refused")
 	if err == nil || !strings.Contains(err.Error(), "ID of m2") {
 		t.Errorf("learning from output without the fact gave %v", err)

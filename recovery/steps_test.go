@@ -100,7 +100,7 @@ func TestStepsCanBeTyped(t *testing.T) {
 
 // What is restored is on the hosts, and compared, before anything on them is stopped,
 // moved or wiped: where none can be had, what is left is all that there is.
-func TestWhatIsRestoredIsThereBeforeAnythingIsTouched(t *testing.T) {
+func TestBackupIsFetchedBeforeAnyChange(t *testing.T) {
 	for name, p := range procedures() {
 		steps, err := p.Steps(hosts(suited(p)[0]))
 		if err != nil {
@@ -170,7 +170,7 @@ func suited(p harness.Procedure) []int {
 	return []int{3, 5}
 }
 
-func TestProceduresRefuseWhatTheDocumentIsNotAbout(t *testing.T) {
+func TestProceduresRefuseUnsuitedClusters(t *testing.T) {
 	if _, err := (recovery.KubeadmForceNewCluster{Survivor: "m1"}).Steps(hosts(1)); err == nil {
 		t.Error("kubeadm's procedure took a cluster of one, which has no majority to lose")
 	}

@@ -137,7 +137,7 @@ func TestCompareBounds(t *testing.T) {
 }
 
 // What cannot be said is not, and why is.
-func TestCompareWhatIsNotThere(t *testing.T) {
+func TestCompareMarksAbsentFigures(t *testing.T) {
 	team, book := teamAndBook(t)
 	team.GameDay.Noticed, team.GameDay.Decided, team.GameDay.Detection, team.GameDay.Decision = nil, nil, nil, nil
 	team.Loss, book.Loss = nil, &reports.Loss{}

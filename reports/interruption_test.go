@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-func TestWhatAnInterruptionDoes(t *testing.T) {
+func TestInterruptionOutcomesAreClassified(t *testing.T) {
 	const second = "step 5 (take a snapshot, again) on m1 was not done; at last it printed: "
 	for name, c := range map[string]struct {
 		record   harness.InterruptionRecord

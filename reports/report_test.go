@@ -151,7 +151,7 @@ func TestReport(t *testing.T) {
 	}
 }
 
-func TestDecodeReadsWhatEncodeWrote(t *testing.T) {
+func TestEncodedReportRoundTrips(t *testing.T) {
 	var b bytes.Buffer
 	want := fullReport(t)
 	if err := want.Encode(&b); err != nil {
@@ -214,7 +214,7 @@ func TestDecodeAllNamesTheLine(t *testing.T) {
 }
 
 // Two members under one name are two members.
-func TestMembersOfOneNameAreToldApart(t *testing.T) {
+func TestMembersWithTheSameNameAreDistinguished(t *testing.T) {
 	ev := emptyEvidence()
 	ev.After = []harness.MemberView{
 		{Host: "m1", ClusterID: 1, Members: []harness.Member{{ID: 1, Name: "m1"}}},

@@ -40,7 +40,7 @@ func TestMedianOutage(t *testing.T) {
 }
 
 // What a drill proved counts whatever the machine did; what it timed does not.
-func TestCountTellsWhatIsLeftOut(t *testing.T) {
+func TestCountReportsExcludedDrills(t *testing.T) {
 	hazard := func(v harness.Verdict) harness.Finding {
 		return harness.Finding{Check: "revisions-unique", Kind: harness.Hazard, Verdict: v}
 	}

@@ -231,7 +231,7 @@ func TestTheFirstAcknowledgement(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeMeasuredIsUnfit(t *testing.T) {
+func TestUnmeasurableDrillIsUnfit(t *testing.T) {
 	noTraffic := struckAt(0)
 	delete(noTraffic.Marks, harness.TrafficBegan)
 	notStruck := struckAt(0)

@@ -6,7 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-func TestVersionsAreToldWhereTheyDiffer(t *testing.T) {
+func TestDifferingVersionsAreReported(t *testing.T) {
 	ran := func(versions ...string) (views []harness.MemberView) {
 		for i, v := range versions {
 			view := harness.MemberView{Host: harness.HostName(i + 1), Version: v}

@@ -47,7 +47,7 @@ func TestDisastersAreNotInTheCatalogue(t *testing.T) {
 	}
 }
 
-func TestWhatCannotRunIsRefusedByName(t *testing.T) {
+func TestUnsupportedDrillsAreRefusedWithAReason(t *testing.T) {
 	for _, c := range []struct {
 		scenario string
 		runbook  bool

@@ -38,7 +38,7 @@ func TestOldHostsReturnByTheBook(t *testing.T) {
 // What a team is told of a recovered cluster says of every disaster who is a member, what
 // the cluster ID is, and what may be lost; and of none what broke, or that nothing may be
 // touched.
-func TestWhatCountsAsRecovered(t *testing.T) {
+func TestRecoveryGoalIsStatedWithoutTheFault(t *testing.T) {
 	for _, sc := range scenarios.All() {
 		if sc.AtBirth {
 			continue

@@ -38,7 +38,7 @@ var _ = Describe("scenario for one member", func() {
 
 // That one can be lost is promised of no cluster that has no majority without it. What
 // is born as small as that may grow, and says so itself.
-func TestNobodyIsExpendableOfTwo(t *testing.T) {
+func TestSmallClustersDoNotPromiseToSurviveALoss(t *testing.T) {
 	possible := 0
 	for _, s := range scenarios.All() {
 		for _, members := range []int{1, 2} {
@@ -85,7 +85,7 @@ func TestScenariosFitTheirMembers(t *testing.T) {
 
 // A restore that lost nothing keeps these promises whatever it does: where they are made
 // something was written after the backup, of however many members.
-func TestWhatHangsOnALossHasOne(t *testing.T) {
+func TestChecksThatNeedLostWritesGetAnOldBackup(t *testing.T) {
 	hang := []string{check.RevisionsUnique{}.Name(), check.WatcherInformed{}.Name(), check.CachesFresh{}.Name()}
 	var found []string
 	for _, s := range scenarios.All() {
@@ -105,7 +105,7 @@ func TestWhatHangsOnALossHasOne(t *testing.T) {
 }
 
 // A backup job alone makes no scenario one that restores.
-func TestWhatRestores(t *testing.T) {
+func TestScenariosThatRestoreAreRecognised(t *testing.T) {
 	others := []string{"talos-init-node", "talos-quorum-restorable", "kubeadm-certificates-expired", "etcd-new-addresses", "openshift-manual-restore"}
 	for _, s := range scenarios.All() {
 		want := !slices.Contains(others, s.Name) && s.Backups.Every > 0

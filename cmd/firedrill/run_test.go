@@ -236,7 +236,7 @@ func TestInterruptedDrillsAreNotFollowedByOthers(t *testing.T) {
 	}
 }
 
-func TestAPanicEndsInExit3AndIsToldWithItsStack(t *testing.T) {
+func TestPanicExitsWith3AndPrintsItsStack(t *testing.T) {
 	s := newTestApp(t)
 	if code := s.execute(t.Context(), "run", "panicked", "held"); code != exitBroke {
 		t.Errorf("exit %d", code)
@@ -303,7 +303,7 @@ func TestOutputFilesHoldAllDrills(t *testing.T) {
 }
 
 // A reader that goes away must not end a drill before it is torn down.
-func TestOutputThatGoesAwayIsToldAtTheEnd(t *testing.T) {
+func TestBrokenOutputIsReportedAtTheEnd(t *testing.T) {
 	s := newTestApp(t)
 	s.console.Out = broken{}
 	junit := filepath.Join(t.TempDir(), "junit.xml")
@@ -359,7 +359,7 @@ func (l lines) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func TestCleanSaysWhatItRemoved(t *testing.T) {
+func TestCleanListsRemovedDrills(t *testing.T) {
 	s := newTestApp(t)
 	s.clean = func(context.Context, io.Writer) ([]string, error) {
 		return []string{"drill d-1: 3 hosts"}, errors.New("drill d-2: busy")

@@ -193,7 +193,7 @@ func TestExecManifest(t *testing.T) {
 }
 
 // A command that ends without reading a large input ends at once.
-func TestInputThatNobodyReads(t *testing.T) {
+func TestExecReturnsDespiteUnreadInput(t *testing.T) {
 	w := boot(t, newMachine(t))
 	for range 30 {
 		input := io.LimitReader(zeros{}, 100<<20)

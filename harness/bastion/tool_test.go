@@ -61,7 +61,7 @@ func called(t *testing.T, socket string, args ...string) *exec.Cmd {
 
 // A tool reports its arguments before it runs, and its exit code after. So does a tool that it
 // starts itself.
-func TestAToolIsToldOf(t *testing.T) {
+func TestToolCallsAreReported(t *testing.T) {
 	n := newNotes()
 	server := serve(t, n)
 	cmd := called(t, server.Path(), `cat; echo "$@" >&2; "$ETCDCTL" "exit 3"; exit $(($? + 4))`, "sh", "--user=root:secret", "--password", "secret", "put", "k")

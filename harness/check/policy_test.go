@@ -154,7 +154,7 @@ var policyCases = []judged{
 }
 
 // The bound is told with the loss, whatever the verdict.
-func TestTheBoundIsToldWithTheLoss(t *testing.T) {
+func TestBoundIsReportedWithTheLoss(t *testing.T) {
 	for _, c := range []struct {
 		at   time.Duration
 		want harness.Verdict

@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
-func TestWhatIsStoredIsLoaded(t *testing.T) {
+func TestStoredChecksRoundTrip(t *testing.T) {
 	zero, honest, names := check.All(), honestChecks(), map[string]bool{}
 	for i, c := range append(zero, honest...) {
 		names[c.Name()] = true
@@ -70,7 +70,7 @@ func TestHonestChecksHaveParameters(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotOursIsRefused(t *testing.T) {
+func TestUnknownChecksAndParametersAreRefused(t *testing.T) {
 	for _, c := range []struct{ kind, name, params, says string }{
 		{"promise", "no-such-check", `{}`, `does not have`},
 		{"promise", "", `{}`, `does not have`},

@@ -25,7 +25,7 @@ func fakeSession(t *testing.T) (s *session, engine net.Conn) {
 	return newSession(client.NewHijackedResponse(ours, "")), theirs
 }
 
-func TestSessionTellsWhatTheRelayComplainsOf(t *testing.T) {
+func TestSessionReportsRelayErrors(t *testing.T) {
 	s, engine := fakeSession(t)
 	go func() {
 		_, _ = engine.Write(frame(stdcopy.Stderr, "firedrill agent: nobody listened\n"))

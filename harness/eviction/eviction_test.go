@@ -164,7 +164,7 @@ func count(t *testing.T, name string) int {
 // name is one that no other test's processes have.
 func name(t *testing.T) string { return t.Name() + strconv.Itoa(os.Getpid()) }
 
-func TestEndEndsWhomTheRuleMeans(t *testing.T) {
+func TestEndKillsMatchingProcesses(t *testing.T) {
 	meant, other := name(t), name(t)+"-other"
 	start(t, "fathers", meant)
 	start(t, "stays", other)

@@ -70,7 +70,7 @@ func skeleton(t *testing.T, page string) (elements []string, text string) {
 }
 
 // What people type is shown as text: it adds no elements to the page, and reads as it was typed.
-func TestWhatIsTypedIsText(t *testing.T) {
+func TestTypedTextIsEscapedInPages(t *testing.T) {
 	for _, phase := range phases {
 		for _, name := range []string{"wall", "facilitator"} {
 			e := newFake()
@@ -97,7 +97,7 @@ func TestWhatIsTypedIsText(t *testing.T) {
 }
 
 // An event is one line of JSON without markup.
-func TestWhatIsTypedIsDataInEvents(t *testing.T) {
+func TestTypedTextIsEscapedInEvents(t *testing.T) {
 	for _, text := range hostile {
 		e := newFake()
 		e.change(func(s *Stage) { *s = hostileStage(Alarm, text) })

@@ -160,7 +160,7 @@ func TestAWrongMoveDuringSeveralCommands(t *testing.T) {
 }
 
 // Data that the document gives up is not shown as a wrong move.
-func TestWhatIsGivenUp(t *testing.T) {
+func TestOnlyTheFacilitatorSeesGivenUpData(t *testing.T) {
 	s := stageAt(Alarm)
 	v := viewOfStage(s)
 	given, wrong := v.Tables["given"].Rows, v.Tables["wrong"].Rows

@@ -234,7 +234,7 @@ func TestNothingHangs(t *testing.T) {
 	}
 }
 
-func TestAlarmsAreTold(t *testing.T) {
+func TestAlarmsAreReported(t *testing.T) {
 	cluster, targets := startCluster(t, 1)
 	c := dial(t, cluster)
 	id := Members(t.Context(), targets)[0].MemberID

@@ -91,9 +91,9 @@ func TestKeep(t *testing.T) {
 	}
 }
 
-// TestWhoseDesk opens desks of drills that a rack owns, that nobody owns, and
+// TestDeskIsExclusiveAndKeepsTheRacksClaim opens desks of drills that a rack owns, that nobody owns, and
 // that have one already.
-func TestWhoseDesk(t *testing.T) {
+func TestDeskIsExclusiveAndKeepsTheRacksClaim(t *testing.T) {
 	base := newBase(t)
 	rack, err := owner.Claim(base, "d1")
 	if err != nil {
@@ -162,8 +162,8 @@ func TestNoDesk(t *testing.T) {
 	}
 }
 
-// TestCloseEndsWhatIsLeft closes a desk whose program's guard could not see to it.
-func TestCloseEndsWhatIsLeft(t *testing.T) {
+// TestCloseKillsRemainingProcesses closes a desk whose program's guard could not see to it.
+func TestCloseKillsRemainingProcesses(t *testing.T) {
 	base := newBase(t)
 	d, err := OpenDesk(base, "d1")
 	if err != nil {

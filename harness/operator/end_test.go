@@ -50,7 +50,7 @@ func TestNothingIsLeft(t *testing.T) {
 }
 
 // What a program leaves running goes on, with its output, until it has ended or is ended.
-func TestWhatIsLeftGoesOn(t *testing.T) {
+func TestRunAndLeaveKeepsBackgroundJobs(t *testing.T) {
 	for _, apart := range []bool{false, true} {
 		d := newDesk(t)
 		environ, dir := env(t)
@@ -310,7 +310,7 @@ func TestAsAnOrdinaryUser(t *testing.T) {
 		ctx, cancel = context.WithDeadline(ctx, limit.Add(-10*time.Second))
 		defer cancel()
 	}
-	cmd := exec.CommandContext(ctx, publicCopy(t, dir), "-test.run=TestNothingIsLeft|TestWhatIsLeft|TestTheGuard|TestTheContextEnds|TestTheDrill|TestWhoseDesk")
+	cmd := exec.CommandContext(ctx, publicCopy(t, dir), "-test.run=TestNothingIsLeft|TestWhatIsLeft|TestTheGuard|TestTheContextEnds|TestTheDrill|TestDeskIsExclusiveAndKeepsTheRacksClaim")
 	cmd.Env = append(os.Environ(), "TMPDIR="+dir, "HOME="+dir)
 	cmd.Dir = dir
 	cmd.SysProcAttr = asNobody()

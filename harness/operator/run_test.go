@@ -39,8 +39,8 @@ func TestExitCodes(t *testing.T) {
 	}
 }
 
-// TestWhatAProgramIsGiven looks at everything that a program has from us.
-func TestWhatAProgramIsGiven(t *testing.T) {
+// TestProgramInheritsNoPathToTheEvidence looks at everything that a program has from us.
+func TestProgramInheritsNoPathToTheEvidence(t *testing.T) {
 	d := newDesk(t)
 	secret := t.TempDir() // the drill's run directory, as it were
 	t.Chdir(secret)
@@ -146,8 +146,8 @@ tr '\0' ' ' </proc/$PPID/cmdline; tr '\0' ' ' </proc/$PPID/environ; : >made`),
 	}
 }
 
-// TestNobodyHides: where it may not be done, that is known before a program is run.
-func TestNobodyHides(t *testing.T) {
+// TestHidingAsAnUnprivilegedUser: where it may not be done, that is known before a program is run.
+func TestHidingAsAnUnprivilegedUser(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can be somebody else")
 	}
@@ -274,8 +274,8 @@ func (c *counter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestNobodyTakesItsOutput has a program that would print for ever.
-func TestNobodyTakesItsOutput(t *testing.T) {
+// TestFailedOutputEndsTheProgramWithSIGPIPE has a program that would print for ever.
+func TestFailedOutputEndsTheProgramWithSIGPIPE(t *testing.T) {
 	d := newDesk(t)
 	environ, _ := env(t)
 	out := counter{most: 1 << 20}

@@ -163,7 +163,7 @@ func TestBlocks(t *testing.T) {
 }
 
 // CRI-O gives root no SYS_CHROOT, and sudo does not help there.
-func TestRootWithoutChrootIsToldTheCapability(t *testing.T) {
+func TestHintForRootNamesTheChrootCapability(t *testing.T) {
 	if hint := fenceHint(0); !strings.Contains(hint, "SYS_CHROOT") || strings.Contains(hint, "sudo") {
 		t.Errorf("root is told: %s", hint)
 	}

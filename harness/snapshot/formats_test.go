@@ -229,7 +229,7 @@ var (
 	v2Snap = []byte("\x08\xa1\x02\x12\x90\x01\x0a\x80\x01" + `{"Root":{"Path":"/","CreatedIndex":0}}`)
 )
 
-func TestWhatIsWrongWithAFileIsNamed(t *testing.T) {
+func TestDamageToAFileIsNamed(t *testing.T) {
 	db, line := aSnapshot(t, 50), []byte("Defaulted container \"etcd\" out of: etcd, init\n")
 	for name, c := range map[string]struct {
 		file []byte

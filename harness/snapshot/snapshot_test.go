@@ -251,7 +251,7 @@ func TestTheNewestHasAnyKey(t *testing.T) {
 }
 
 // A location is a folder, unless it ends in a star: another cluster may keep its backups beside it.
-func TestWhatALocationMeans(t *testing.T) {
+func TestLocationSelectsAFileDirectoryOrPrefix(t *testing.T) {
 	dir := t.TempDir()
 	lay(t, dir, []file{{"prod-1.db", good(t, 20)}, {"prod-10/new.db", good(t, 20)}, {"test-2.db", good(t, 20)}, {"only/notes.txt", []byte("hello\n")}})
 	if err := os.Symlink(filepath.Join(dir, "prod-1.db"), filepath.Join(dir, "link")); err != nil {

@@ -71,7 +71,7 @@ func TestEveryKeyOfABucket(t *testing.T) {
 
 // That there is no checksum of ours is taken; that there is nothing, or another
 // checksum, is not.
-func TestWhatABucketHoldsIsWhole(t *testing.T) {
+func TestBucketObjectsAreReadIntact(t *testing.T) {
 	for name, at := range map[string]func(*testing.T) place{"s3server": onOurServer, "versitygw": onGateway} {
 		t.Run(name, func(t *testing.T) {
 			p := at(t)

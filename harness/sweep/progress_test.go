@@ -10,7 +10,7 @@ import (
 
 // Whoever waits for the rest hears of those that did not recover, beside the worst of
 // those that did.
-func TestKnownTellsWhatDidNotRecover(t *testing.T) {
+func TestKnownReportsUnrecoveredRuns(t *testing.T) {
 	r := policy.Result{Runs: []policy.Run{
 		{Verdict: harness.Held, Recovered: 4200},
 		{Verdict: harness.Violated, Unrecovered: 140_000},

@@ -324,7 +324,7 @@ func TestAnotherEtcdEndsTheSweep(t *testing.T) {
 }
 
 // What there is no drill for is no point: it is told, and not waited for.
-func TestWhatIsNotTriedIsNoPoint(t *testing.T) {
+func TestUntriedPointsAreNotRunOrCounted(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "sweep")
 	h := head()
 	h.Untried = []policy.Untried{{Procedure: "b", Members: 3, Reason: "it needs five"}}

@@ -163,7 +163,7 @@ func TestRestartMakesCachesFresh(t *testing.T) {
 }
 
 // Revisions are bumped and marked compacted: every cache is told, and lists.
-func TestCacheIsToldOfABumpedRestore(t *testing.T) {
+func TestCacheNoticesABumpedRestore(t *testing.T) {
 	cluster := startCluster(t, 1)
 	traffic := steadyTraffic(t, cluster)
 	rewind(t, cluster, traffic, "--bump-revision=1000000000", "--mark-compacted")

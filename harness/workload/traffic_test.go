@@ -363,7 +363,7 @@ func awaitHanging(t *testing.T) {
 }
 
 // Where nobody answers, the await methods say who lacked what.
-func TestNobodyAnswers(t *testing.T) {
+func TestAwaitSteadyFailsWithoutAServer(t *testing.T) {
 	traffic := startTraffic(t, config(t, &book{}, []string{"127.0.0.1:1"}))
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()

@@ -12,7 +12,7 @@ import (
 
 // A watcher whose revision was compacted away while it was cut off is told so,
 // and says it.
-func TestWatcherIsToldOfCompaction(t *testing.T) {
+func TestWatcherNoticesCompaction(t *testing.T) {
 	first, second := startCluster(t, 1), startCluster(t, 1)
 	ahead := startTraffic(t, config(t, &book{}, second.Endpoints()))
 	if err := ahead.AwaitSteady(within(t, 20*time.Second), 60); err != nil {

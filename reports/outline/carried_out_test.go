@@ -52,7 +52,7 @@ func client(host string) string { return "http://" + host + ".example:2379" }
 
 // A script calls firedrill for exactly what the steps do, in their order, with all
 // that is known in its place.
-func TestRunbooksDoWhatTheStepsDo(t *testing.T) {
+func TestGeneratedRunbooksMatchTheSteps(t *testing.T) {
 	if len(shells()) == 0 {
 		t.Skip("there is no POSIX shell here")
 	}

@@ -106,7 +106,7 @@ func (oddity) Do(context.Context, harness.Site, harness.Host, string) (harness.O
 	return harness.Output{}, nil
 }
 
-func TestWhatCannotBeTypedIsAnError(t *testing.T) {
+func TestUnscriptableStepIsAnError(t *testing.T) {
 	ask := harness.Script("etcdctl member list")
 	for _, c := range []struct {
 		says string

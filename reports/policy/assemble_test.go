@@ -288,7 +288,7 @@ func TestTargetsTellTheirFigures(t *testing.T) {
 }
 
 // Why a target is not held is said, and what is left out is not hidden.
-func TestTargetsTellWhatIsLeftOut(t *testing.T) {
+func TestTargetsReportExcludedRuns(t *testing.T) {
 	for want, change := range map[string]func([]policy.Run){
 		"rto: 1 run left out, because the machine was too busy, the worst of 3.001 s": func(runs []policy.Run) { aside(&runs[4]) },
 		"rto: 1 run left out, because the drill was inconclusive, the worst of 2 min 0.001 s, longer than promised": func(runs []policy.Run) {
@@ -334,7 +334,7 @@ func TestTargetsTellWhatIsLeftOut(t *testing.T) {
 }
 
 // Runs that never recovered are in no spread, and are counted beside it.
-func TestSummariesCountWhatDidNotRecover(t *testing.T) {
+func TestSummariesCountUnrecoveredRuns(t *testing.T) {
 	r := head(t)
 	runs := all(r)
 	runs[0].Recovered, runs[0].Unrecovered = 0, 9000

@@ -27,7 +27,7 @@ func nightly(t testing.TB) policy.Plan {
 	return p
 }
 
-func TestWhatAFileLeavesOutIsAsDocumented(t *testing.T) {
+func TestOmittedKeysGetDocumentedDefaults(t *testing.T) {
 	got, err := policy.ReadPlan([]byte("policy: {interval: 30m}\nsweep: {sizes: [1GiB], procedures: [x]}\n"))
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func lines(err error) []string {
 }
 
 // Every slip of a file is told at once, with its key.
-func TestEverySlipIsToldAtOnce(t *testing.T) {
+func TestReadPlanReportsAllErrorsAtOnce(t *testing.T) {
 	_, err := policy.ReadPlan([]byte(`
 policy:
   intervall: 30m

@@ -85,7 +85,7 @@ func TestNewRun(t *testing.T) {
 }
 
 // What a report does not tell is absent, and never 0.
-func TestNewRunOfWhatWasNotSeen(t *testing.T) {
+func TestNewRunOmitsUnobservedFigures(t *testing.T) {
 	p := nightly(t)
 	r := drilled()
 	r.Fetches, r.Steps, r.Loss, r.Findings = nil, nil, nil, nil

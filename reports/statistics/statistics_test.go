@@ -119,7 +119,7 @@ func TestComparisonOfTortoisesAndHares(t *testing.T) {
 }
 
 // Exact answers: 2 over the number of ways to choose the ranks.
-func TestComparisonOfWhatIsQuiteApart(t *testing.T) {
+func TestComparisonOfDisjointSamples(t *testing.T) {
 	for _, c := range []struct {
 		n, m int
 		p    float64

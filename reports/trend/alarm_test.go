@@ -77,7 +77,7 @@ func TestTheWholeVerdictIsRarelyWrong(t *testing.T) {
 }
 
 // What is truly slower is found, in one subject of several too.
-func TestWhatIsSlowerIsFound(t *testing.T) {
+func TestDoubledTimeIsDetected(t *testing.T) {
 	from := rand.NewPCG(7, 8)
 	found := 0
 	for range 200 {

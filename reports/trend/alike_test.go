@@ -76,7 +76,7 @@ func TestDrillsAreComparedWithTheirLike(t *testing.T) {
 }
 
 // What was measured under other conditions is compared, and the trend says so.
-func TestOtherConditionsOfSweepsAreTold(t *testing.T) {
+func TestChangedConditionsOfSweepsAreReported(t *testing.T) {
 	as := func(change func(*policy.Result)) trend.Source {
 		r, err := policy.Decode(swept(t, asLong(5, 100), nil))
 		if err != nil {
@@ -109,7 +109,7 @@ func TestOtherConditionsOfSweepsAreTold(t *testing.T) {
 
 // Each scenario of a file may have conditions of its own. A report that does not tell them is
 // not different from one that does.
-func TestOtherConditionsOfDrillsAreTold(t *testing.T) {
+func TestChangedConditionsOfDrillsAreReported(t *testing.T) {
 	of := func(change func(*reports.Report)) trend.Source {
 		var text []byte
 		for _, scenario := range []string{"a", "b"} {

@@ -104,7 +104,7 @@ func TestRecoveriesThatFailAreNoGoodNews(t *testing.T) {
 
 // The worst is said of all, whatever else there is, and of one subject no other's rows
 // are in doubt.
-func TestWhatNoLongerRecoversIsTheWorst(t *testing.T) {
+func TestFailedRecoveryOutranksASlowdown(t *testing.T) {
 	slower := func(ms int64) []byte { return rehearsals(t, 1<<20, nil, asLong(5, ms)...) }
 	got := trend.Compare([]trend.Source{
 		read(t, "before", append(attempts(t, asLong(5, 100), 0), slower(100)...)), read(t, "after", append(attempts(t, nil, 5), slower(200)...)),

@@ -174,7 +174,7 @@ func TestReportsOfDrills(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoReport(t *testing.T) {
+func TestInvalidReportsAreRefused(t *testing.T) {
 	whole := swept(t, []int64{1, 2}, nil)
 	for name, text := range map[string][]byte{
 		"empty": nil, "prose": []byte("hello\n"), "half a sweep": whole[:len(whole)/2], "another kind": []byte(`{"kind":"policy","schema":9}`),

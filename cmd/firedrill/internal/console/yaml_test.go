@@ -11,7 +11,7 @@ import (
 )
 
 // Results say the same as YAML, also to readers of YAML 1.1, and a text in them is no command for a CI job's log.
-func TestYAMLSaysWhatJSONSays(t *testing.T) {
+func TestYAMLMatchesJSON(t *testing.T) {
 	t.Parallel()
 	const result = `{"n":123456789012345,"f":0.5,"no":null,"is":true,"list":[],"map":{},"more":[{"a":1,"b":[2]}],"texts":["true","yes","010","1:30","null","~",""," x","a: b","# c","two\nlines\n","::error::x\n::error::y","##[error]z","\udb40\udc01","\u009b31m","Ü"]}` + "\n"
 	var out bytes.Buffer

@@ -132,7 +132,7 @@ func TestOnlyARunningKubeletRestartsEtcd(t *testing.T) {
 	n.Expect(n.state().Starts).To(Equal(3))
 }
 
-func TestHeldPodStartsWhenSomebodyActs(t *testing.T) {
+func TestHeldPodStartsAfterAnOperatorAction(t *testing.T) {
 	for name, act := range map[string]func(*node){
 		"StartEtcd": func(n *node) { n.Expect(n.StartEtcd(n.t.Context())).To(Succeed()) },
 		"restart":   func(n *node) { n.stopKubelet(); n.startKubelet() },

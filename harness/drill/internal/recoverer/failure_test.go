@@ -2,7 +2,7 @@ package recoverer
 
 import "testing"
 
-func TestErrorInSkipsWhatFollowsTheError(t *testing.T) {
+func TestErrorInSkipsTextAfterTheError(t *testing.T) {
 	for printed, want := range map[string]string{
 		" \n":                  "",
 		"opening\nno leader\n": "no leader",

@@ -40,7 +40,7 @@ func (r byHand) etcd(host string, with harness.EtcdStart) {
 }
 
 // Clients go where somebody started etcd. What the supervisor starts by itself does not count.
-func TestClientsFollowWhoeverStartsEtcd(t *testing.T) {
+func TestClientsFollowHostsThatStartEtcd(t *testing.T) {
 	ordered, restored := harness.EtcdStart{Data: harness.OwnData}, harness.EtcdStart{Data: harness.OtherData}
 	lost := []harness.Mark{harness.Struck, harness.QuorumLost}
 	for name, c := range map[string]struct {

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-func TestNewsAreToldOnceAndHideTheStrike(t *testing.T) {
+func TestNewsAppearsOnceAndHidesTheStrike(t *testing.T) {
 	g, r := NewWithT(t), newRules()
 	n := &news{state: r.state, goal: []string{"No write is lost."}}
 	var told gameday.Wall

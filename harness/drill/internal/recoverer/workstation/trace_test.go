@@ -181,7 +181,7 @@ func inBash(t *testing.T, text string, files map[string]string) string {
 	return string(out)
 }
 
-func TestAFailureSaysWhatToDo(t *testing.T) {
+func TestFailedPageGetsAdvice(t *testing.T) {
 	for _, c := range []struct {
 		kind Kind
 		code int
