@@ -310,7 +310,7 @@ func TestAsAnOrdinaryUser(t *testing.T) {
 		ctx, cancel = context.WithDeadline(ctx, limit.Add(-10*time.Second))
 		defer cancel()
 	}
-	cmd := exec.CommandContext(ctx, publicCopy(t, dir), "-test.run=TestNothingIsLeft|TestWhatIsLeft|TestTheGuard|TestTheContextEnds|TestTheDrill|TestDeskIsExclusiveAndKeepsTheRacksClaim")
+	cmd := exec.CommandContext(ctx, publicCopy(t, dir), "-test.run=TestNothingIsLeft|TestRunAndLeaveKeepsBackgroundJobs|TestTheGuard|TestTheContextEnds|TestTheDrill|TestDeskIsExclusiveAndKeepsTheRacksClaim")
 	cmd.Env = append(os.Environ(), "TMPDIR="+dir, "HOME="+dir)
 	cmd.Dir = dir
 	cmd.SysProcAttr = asNobody()
