@@ -60,8 +60,10 @@ lint: api shellcheck
 
 # The scripts that go to real hosts, the workstation and the VM. sh runs those that set a machine up, so they have no "#!".
 RECOVERER := harness/drill/internal/recoverer
+USERJOB   := harness/drill/internal/provider/userjob/files
 shellcheck:
-	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh
+	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh $(USERJOB)/*.sh
+	$(SHELLCHECK) --shell=bash $(USERJOB)/*.bash
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
 	$(SHELLCHECK) fixtures/engines/*.sh $(EXAMPLE)/*.sh
 

@@ -17,12 +17,11 @@ type Backup struct {
 	Keys     int64         `json:"keys"`
 	Hash     uint32        `json:"hash"`
 	SHA256   string        `json:"sha256"`     // of the file, as it was kept
-	Size     int64         `json:"total_size"` // of the database, as etcdutl tells it: Bytes without the trailer
+	Size     int64         `json:"total_size"` // of the database, as etcdutl reports it: Bytes without the trailer
 
 	// Unverified: it was kept without a check of its trailer hash.
 	Unverified bool `json:"unverified,omitempty"`
-	// What Took is made of, one after another. 0: it did not come to that, or the
-	// evidence is of an older version.
+	// The parts of Took, in order. 0: the part was not reached, or the evidence is of an older version.
 	Snapshot time.Duration `json:"snapshot_ns,omitempty"` // saved on its host, and pulled off it
 	Verify   time.Duration `json:"verify_ns,omitempty"`   // its trailer hash computed
 	Upload   time.Duration `json:"upload_ns,omitempty"`   // put where backups are kept
@@ -31,6 +30,15 @@ type Backup struct {
 	Status time.Duration `json:"status_ns,omitempty"`
 	// Removed is when it was removed from the store, because there were newer ones; 0: it was not.
 	Removed time.Duration `json:"removed_ns,omitempty"`
+	// Run numbers the run of the user's own job that took it, from 1; 0: the drill's job took it. With a Run, Keys and
+	// Hash are unknown, and Bytes and SHA256 are of the unpacked snapshot.
+	Run int `json:"run,omitempty"`
+}
+
+// SameRun reports whether one run of the job took both backups. A job that runs on several hosts takes several at once, and
+// each of them counts as the newest.
+func (b Backup) SameRun(other Backup) bool {
+	return b.Name == other.Name || b.Run != 0 && b.Run == other.Run
 }
 
 // Busy is how long the job was busy with the backup, so that it could not begin another.

@@ -28,7 +28,7 @@ const (
 	ProcedureBegan  Mark = "procedure-began"  //
 	Fetched         Mark = "fetched"          // backup and keys are on the hosts
 	Restored        Mark = "restored"         // data directories are ready
-	HistoryReplaced Mark = "history-replaced" // members start from other data than clients were told
+	HistoryReplaced Mark = "history-replaced" // members start from data that differ from the responses to clients
 	ProcedureEnded  Mark = "procedure-ended"  // completed, refused or failed
 	Redundant       Mark = "redundant"        // every expected voter healthy, caught up, hashes equal; often before ProcedureEnded
 	Settled         Mark = "settled"          // 2 s without a gap after the procedure ended
@@ -36,14 +36,14 @@ const (
 	Collected       Mark = "collected"
 )
 
-// Evidence is all that a drill observed. Its JSON form is evidence.json; the ledger is stored beside it. What could not
-// be observed is absent or has an error text, and counts as not seen.
+// Evidence is all that a drill observed. Its JSON form is evidence.json; the ledger is stored beside it. A fact that could
+// not be observed is absent or has an error text, and counts as not seen.
 type Evidence struct {
 	Schema        int       `json:"schema"`
 	Drill         string    `json:"drill"`
 	Scenario      string    `json:"scenario"`
 	Runtime       string    `json:"runtime"`
-	EtcdVersion   string    `json:"etcd_version"` // as the first member told it
+	EtcdVersion   string    `json:"etcd_version"` // as the first member reported it
 	Firedrill     string    `json:"firedrill_version"`
 	Seed          int64     `json:"seed"`
 	Strict        bool      `json:"strict"`
@@ -138,6 +138,8 @@ type Evidence struct {
 	PortsBefore []PortTry `json:"ports_before,omitempty"`
 	PortsAfter  []PortTry `json:"ports_after,omitempty"`
 	BackupAfter *Backup   `json:"backup_after,omitempty"`
+	// BackupJob is nil unless the user's own job took the backups.
+	BackupJob *BackupJobRecord `json:"backup_job,omitempty"`
 	// CertificatesStruck has one that each member served after the strike. CertificatesAfter has all that the cluster needs,
 	// at collection. Absent if no check needs them.
 	CertificatesStruck []Certificate `json:"certificates_struck,omitempty"`
@@ -275,7 +277,7 @@ type ProcedureRecord struct {
 	Within    time.Duration `json:"within_ns"`              // its deadline
 }
 
-// RunbookRecord is what a reader must know about a manual recovery on real hosts, beside its steps.
+// RunbookRecord has the facts about a manual recovery on real hosts, beside its steps.
 type RunbookRecord struct {
 	Notes    []RunbookNote `json:"notes,omitempty"`
 	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a page that did not run
@@ -284,6 +286,16 @@ type RunbookRecord struct {
 
 	Tolerated []PagePart `json:"tolerated,omitempty"` // the lines of a page that failed, and did not end it
 	Repeated  []PagePart `json:"repeated,omitempty"`  // those that were typed several times
+
+	Times []LineTime `json:"times,omitempty"` // in the order in which the lines first ran; absent in evidence of older versions
+}
+
+// LineTime is the time that a runbook spent in one line or task.
+type LineTime struct {
+	Place   string        `json:"place"`
+	Command string        `json:"command"`
+	Took    time.Duration `json:"took_ns"`         // in all its rounds; hosts that run it at once count once
+	Sleep   string        `json:"sleep,omitempty"` // its fixed sleep, such as "sleep 30"
 }
 
 // RunbookFile is the file of a runbook on real hosts.
@@ -330,7 +342,7 @@ func (l LeftRunning) String() string {
 	return l.Command + " on " + l.Host
 }
 
-// SurvivorRead is what a serializable read of a host returned between the strike and the procedure.
+// SurvivorRead is the result of a serializable read of a host between the strike and the procedure.
 type SurvivorRead struct {
 	Host      string        `json:"host"`
 	At        time.Duration `json:"at_ns"`
@@ -338,13 +350,13 @@ type SurvivorRead struct {
 	HasLeader bool          `json:"has_leader"`
 }
 
-// SiteHost is where a host's etcd is reached, and what is wrong with the host's manifests.
+// SiteHost has the address of a host's etcd, and the problems of the host's manifests.
 type SiteHost struct {
 	Host      string `json:"host"`
 	PeerURL   string `json:"peer_url"`
 	ClientURL string `json:"client_url"`
 	Problem   string `json:"problem,omitempty"` // see EtcdState.Problem
-	// ProblemKind and ByHand are those of EtcdState. Absent in evidence of older versions.
+	// ProblemKind and ByHand are copied from EtcdState. Absent in evidence of older versions.
 	ProblemKind ProblemKind `json:"problem_kind,omitempty"`
 	ByHand      string      `json:"by_hand,omitempty"`
 	// Impairments describes the faults of its network and of the disk with etcd's data, "" if none is in force.
@@ -382,7 +394,7 @@ type WatcherRecord struct {
 	Progress int64         `json:"progress_revision"` // at the end: revision up to which the watch is known to be complete; 0 unknown
 }
 
-// ReplayRecord is the recovered cluster's own history of the traffic's keys, as a new watcher was told it after the
+// ReplayRecord is the recovered cluster's own history of the traffic's keys, as a new watcher received it after the
 // traffic. It shows which writes of unknown outcome took effect, and when.
 type ReplayRecord struct {
 	From int64 `json:"from_revision"` // first revision of which every change is there: later than asked for after a compaction
@@ -397,7 +409,7 @@ type MachineRecord struct {
 	// Stalls are the worst of each second, in order. Absent in evidence of older versions.
 	Stalls     []Stall       `json:"stalls,omitempty"`
 	FsyncWorst time.Duration `json:"fsync_worst_ns"`  // of a small file beside the hosts' disks
-	Unfit      string        `json:"unfit,omitempty"` // it was too busy, at whatever time: what was late may be its doing
+	Unfit      string        `json:"unfit,omitempty"` // it was too busy, at any time, which may have caused delays
 	// GaveUp says why the drill was given up, if this machine was too busy for it.
 	GaveUp string `json:"gave_up,omitempty"`
 	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for

@@ -38,7 +38,7 @@ func complicationOf(ev *harness.Evidence, r Report) *Complication {
 	c := &Complication{Name: was.Name, Host: was.Host, Backup: was.Backup, Text: cmp.Or(was.Text, string(was.Name))}
 	lost := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == "data-still-there" && f.Verdict == harness.Violated })
 	switch {
-	case r.Verdict == harness.Inconclusive:
+	case r.Verdict == harness.Inconclusive, ev.BackupJob != nil && ev.BackupJob.Failure != nil:
 		c.Outcome = ComplicationNotSeen
 	case r.Verdict == harness.Held && ev.Procedure.Completed:
 		c.Outcome = ComplicationRecovered

@@ -117,7 +117,8 @@ func TestDoctoredControlsFindTheirDrill(t *testing.T) {
 func TestEveryCheckHasAControl(t *testing.T) {
 	for _, c := range check.All() {
 		onNodes := slices.ContainsFunc(nodeDrills, func(d realDrill) bool { return d.catches == c.Name() })
-		if onNodes || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		byJob := slices.ContainsFunc(jobDrills, func(d jobDrill) bool { return d.catches == c.Name() })
+		if onNodes || byJob || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

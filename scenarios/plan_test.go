@@ -10,6 +10,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/harness/sweep"
 )
 
 var _ = Describe("the example of firedrill init", func() {
@@ -19,9 +20,7 @@ var _ = Describe("the example of firedrill init", func() {
 		dir := GinkgoT().TempDir()
 		firedrill := func(args ...string) string {
 			GinkgoHelper()
-			cmd := exec.CommandContext(ctx, command, args...)
-			cmd.Dir, cmd.WaitDelay, cmd.Cancel = dir, tearDown, func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-			out, err := cmd.CombinedOutput()
+			out, err := firedrillIn(ctx, dir, args...)
 			Expect(err).NotTo(HaveOccurred(), "%s", out)
 			return string(out)
 		}
@@ -32,3 +31,34 @@ var _ = Describe("the example of firedrill init", func() {
 		Expect(os.ReadFile(filepath.Join(dir, "junit.xml"))).To(ContainSubstring("the plan has no runbook for it"))
 	}, SpecTimeout(5*specDeadline), early)
 })
+
+var _ = Describe("a policy with a runbook", func() {
+	const name = "times its lines beside a documented procedure"
+	It(name, labels("real", name, runtimes()[1], named("data-lost")), func(ctx SpecContext) {
+		runtimes()[1].mustSupport(named("data-lost"))
+		dir := copyWith(filepath.Join(fixtures, "clusters/testdata/lacks"), `-- slow.sh --
+#!/bin/bash
+sleep 2
+ssh "$1" sudo restore-etcd
+-- policy.yaml --
+policy: {interval: 4s}
+sweep:
+  {sizes: [2MiB], members: [1], runs: 1, procedures: [etcd-snapshot-restore], runbook: {file: slow.sh, cluster: ., arg: [db-1]}}
+`)
+		elsewhere := GinkgoT().TempDir()
+		out, err := firedrillIn(ctx, elsewhere, "policy", filepath.Join(dir, "policy.yaml"), "--out", "sweep", "--base-image", debian.BaseImage(GinkgoT()))
+		Expect(err).To(MatchError("exit status 2"), "one run is too few for a verdict:\n%s", out)
+		result, err := sweep.Read(filepath.Join(elsewhere, "sweep"))
+		Expect(err).NotTo(HaveOccurred())
+		Expect(result.Runs).To(HaveExactElements(HaveField("Lines", BeEmpty()), HaveField("Lines", ContainElements(
+			And(HaveField("Place", "slow.sh:2"), HaveField("Sleep", "sleep 2")), And(HaveField("Place", "slow.sh:3"), HaveField("Sleep", "")),
+		))), "%s", out)
+	}, SpecTimeout(3*specDeadline))
+})
+
+// firedrillIn runs the command in a directory, and returns both its outputs.
+func firedrillIn(ctx SpecContext, dir string, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, command, args...)
+	cmd.Dir, cmd.WaitDelay, cmd.Cancel = dir, tearDown, func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	return cmd.CombinedOutput()
+}

@@ -18,7 +18,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -58,8 +57,7 @@ func (o *drillFlags) addRealHosts(c *cobra.Command) *pflag.FlagSet {
 	f := flagGroup(c, "Real hosts, with systemd, ssh and sudo")
 	f.StringVar(&o.hosts.Cluster, "cluster", "", "run on real hosts of this `kind`: systemd, kubeadm, or a directory with the files of your nodes; needs a Docker engine")
 	usage.CompleteFunc(c, "cluster", cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault))
-	f.StringVar(&o.hosts.BaseImage, "base-image", "", "build the hosts and the workstation from this `image` of Debian (default: "+container.DefaultBaseImage+", which is pulled once)")
-	f.BoolVar(&o.hosts.NoUserNamespace, "no-user-namespace", false, "give the hosts no user namespace; their root then cannot mount or use a firewall")
+	o.hosts.addRealHosts(f)
 	return f
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -52,6 +53,22 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 
 func (h *hostFlags) addEtcdArg(f *pflag.FlagSet) {
 	f.StringArrayVar(&h.etcdArgs, "etcd-arg", nil, "pass this `flag` to every etcd member, as --name=value; may be repeated")
+}
+
+func (h *hostFlags) addRealHosts(f *pflag.FlagSet) {
+	f.StringVar(&h.BaseImage, "base-image", "", "build the hosts and the workstation from this `image` of Debian (default: "+container.DefaultBaseImage+", which is pulled once)")
+	f.BoolVar(&h.NoUserNamespace, "no-user-namespace", false, "give the hosts no user namespace; their root then cannot mount or use a firewall")
+}
+
+// realHostWords returns the flags of addRealHosts that are set, for a command that uses the same hosts again.
+func (h *hostFlags) realHostWords() (line []string) {
+	if h.Cluster != "" && h.BaseImage != "" {
+		line = append(line, "--base-image", words.Quote(h.BaseImage))
+	}
+	if h.Cluster != "" && h.NoUserNamespace {
+		line = append(line, "--no-user-namespace")
+	}
+	return line
 }
 
 // s3EndpointHelp describes --s3-endpoint.

@@ -60,7 +60,10 @@ func (a *app) policyCommand() *cobra.Command {
   firedrill policy --interval 1h --sizes 64MiB,256MiB --procedures etcd-snapshot-restore --time-scale 600 --out hourly
 
   # Continue that sweep after an interruption
-  firedrill policy --resume hourly`,
+  firedrill policy --resume hourly
+
+  # Measure your own runbook, line by line
+  firedrill policy --interval 1h --sizes 100MiB,1GiB --time-scale 120 --cluster systemd --runbook restore.sh`,
 		Args: usage.Args(0, 1, "takes one argument at most"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
@@ -73,13 +76,14 @@ func (a *app) policyCommand() *cobra.Command {
 	}
 	o.plan.add(flagGroup(c, "The policy"), "policy.")
 	o.plan.add(flagGroup(c, "The sweep"), "sweep.")
+	o.plan.add(flagGroup(c, "Your runbook"), runbookKeys)
+	o.hosts.addRealHosts(flagGroup(c, "Real hosts, with --cluster"))
 	f := flagGroup(c, "Running the sweep")
 	f.StringVar(&o.resume, "resume", "", "continue the sweep in this `directory`, with the drills that are missing")
 	f.BoolVar(&o.keep, "keep-backups", false, "leave the drills' backups in the policy's store instead of removing them")
 	o.hosts.addEtcdArg(f)
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the policy as it was read, list the drills and estimate their duration, but start nothing")
 	o.hosts.add(c, false)
-	refuseCluster(c)
 
 	flagGroup(c, "Output")
 	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
@@ -110,7 +114,10 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 		Plan: plan, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
 		Dir: cmp.Or(o.resume, o.out, newDir), Resume: stored != nil, Console: &a.console, Validate: a.validate, Drill: a.run,
 	}
-	if err := cmp.Or(s.Choose(a.scenarios()), o.hosts.validate()); err != nil {
+	if s.Runbook, err = a.sweptRunbook(plan.Sweep.Runbook); err != nil {
+		return err
+	}
+	if err := cmp.Or(s.Choose(a.scenarios()), o.validateHosts(plan.Sweep)); err != nil {
 		return err
 	}
 	if o.dryRun {
@@ -159,12 +166,12 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 	for _, w := range s.Plan.Warnings() {
 		a.console.Say("warning: %s", w)
 	}
-	rt, err := a.newRuntime(ctx, &o.hosts)
+	rt, err := a.runtimeOfProcedures(ctx, o, s)
 	if err != nil {
 		return err
 	}
 	s.Rerun = func(plan policy.Plan) string { return o.command(plan, rt.Name()) }
-	result, err := s.Run(ctx, rt, strings.Join(append([]string{"firedrill policy --resume", words.Quote(s.Dir)}, o.hosts.podWords()...), " "))
+	result, err := s.Run(ctx, rt, strings.Join(slices.Concat([]string{"firedrill policy --resume", words.Quote(s.Dir)}, o.hosts.podWords(), o.hosts.realHostWords()), " "))
 	if result == nil {
 		return err
 	}
@@ -180,7 +187,16 @@ func (o *policyOptions) command(plan policy.Plan, runtime string) string {
 		}
 	}
 	for _, f := range o.plan.keys {
-		add(f.flag, plan.Get(f.key), policy.Defaults().Get(f.key))
+		switch value := plan.Get(f.key); {
+		case f.repeated:
+			for one := range strings.Lines(value) {
+				line = append(line, "--"+f.flag, words.Quote(strings.TrimSuffix(one, "\n")))
+			}
+		case f.kind == "bool" && value == "true":
+			line = append(line, "--"+f.flag)
+		default:
+			add(f.flag, value, policy.Defaults().Get(f.key))
+		}
 	}
 	add("runtime", runtime, "")
 	add("image", o.hosts.Image, "")
@@ -191,7 +207,7 @@ func (o *policyOptions) command(plan policy.Plan, runtime string) string {
 	if o.keep {
 		line = append(line, "--keep-backups")
 	}
-	return strings.Join(append(line, o.hosts.podWords()...), " ")
+	return strings.Join(slices.Concat(line, o.hosts.podWords(), o.hosts.realHostWords()), " ")
 }
 
 // showSweep prints a result, writes the files, and sets the exit code.

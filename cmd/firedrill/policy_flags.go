@@ -21,6 +21,7 @@ import (
 type planFlag struct {
 	key, flag, kind, usage string
 	value                  string
+	repeated               bool // its key has policy.Words
 }
 
 // planFlags are the sources of a policy: its file, and a flag for each key.
@@ -52,14 +53,26 @@ func newPlanFlags() planFlags {
 		{key: "sweep.within", flag: "within", kind: "duration", usage: "give each recovery this much time (default: the scenario's deadline or the RTO, and more for large databases)"},
 		{key: "sweep.writers", flag: "writers", kind: "n", usage: "run n clients that write (default: set by the scenario)"},
 		{key: "sweep.rate", flag: "rate", kind: "n", usage: "send n writes per second in total (default: set by the scenario)"},
+		{key: runbookKeys + "file", flag: "runbook", kind: "file", usage: "measure this script, playbook or page, beside the procedures; it must restore the newest backup"},
+		{key: runbookKeys + "cluster", flag: "cluster", kind: "cluster", usage: "run it on real hosts of this cluster: systemd, kubeadm or a directory"},
+		{key: runbookKeys + "disaster", flag: "disaster", kind: "name", usage: "let it recover from data-lost or quorum-lost (default: data-lost)"},
+		flagOfRun("arg"), flagOfRun("input"), flagOfRun("on"), flagOfRun("set"), flagOfRun("section"), flagOfRun("project-root"),
+		flagOfRun("bare-blocks"), flagOfRun("follow-text"), flagOfRun("expect-setting"),
 	}}
 }
 
 // add adds the flags for one section of the file.
 func (pf planFlags) add(flags *pflag.FlagSet, section string) {
 	for _, f := range pf.keys {
-		if strings.HasPrefix(f.key, section) {
-			flags.Var(f, f.flag, f.usage)
+		if !strings.HasPrefix(f.key, section) || strings.HasPrefix(f.key, runbookKeys) != (section == runbookKeys) {
+			continue
+		}
+		added := flags.VarPF(f, f.flag, "", f.usage)
+		if f.kind == "bool" {
+			added.NoOptDefVal = "true"
+		}
+		if section == runbookKeys { // a default for run must not add a runbook to every sweep
+			config.MarkTypedOnly(added)
 		}
 	}
 }
@@ -71,6 +84,10 @@ func (f *planFlag) Type() string { return f.kind }
 
 // Set checks and keeps a value.
 func (f *planFlag) Set(value string) error {
+	if f.repeated {
+		f.value += value + "\n"
+		return nil
+	}
 	if value == "" {
 		return errors.New("the value is empty")
 	}
@@ -115,6 +132,7 @@ func (pf planFlags) read(stored *policy.Result, flags *pflag.FlagSet) (policy.Pl
 		if err := p.Read(text); err != nil {
 			return p, pf.explain(err)
 		}
+		resolvePaths(&p.Sweep.Runbook, filepath.Dir(pf.file))
 		if p.Policy.Name == policy.Defaults().Policy.Name {
 			p.Policy.Name = strings.TrimSuffix(filepath.Base(pf.file), filepath.Ext(pf.file))
 		}
@@ -123,6 +141,9 @@ func (pf planFlags) read(stored *policy.Result, flags *pflag.FlagSet) (policy.Pl
 	}
 	if err := set(true); err != nil {
 		return p, err
+	}
+	if p.Sweep.Procedures == nil {
+		p.Sweep.Procedures = []string{} // sweep.json has a list
 	}
 	if err := p.Validate(); err != nil {
 		return p, pf.explain(err)

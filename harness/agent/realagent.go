@@ -22,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/balancer"
 	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/buckets"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
@@ -83,6 +84,11 @@ func runReal(of realhost.Boot) error {
 	default:
 		a.supervisor, a.history = noEtcd{}, supervised.NewHistory()
 		if err := balanceAPIServers(a.power, of.Nodes); err != nil {
+			return err
+		}
+	}
+	if of.S3 != nil {
+		if err := buckets.Start(*of.S3); err != nil {
 			return err
 		}
 	}

@@ -12,7 +12,7 @@ type ComplicationStruck struct{ none }
 // Name is complication-struck.
 func (ComplicationStruck) Name() string { return "complication-struck" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (ComplicationStruck) Claim() string {
 	return "the complication was in effect when the recovery began"
 }
@@ -33,7 +33,9 @@ func (ComplicationStruck) Judge(ev *harness.Evidence) harness.Result {
 
 // spoiled reports whether a complication has hit this backup.
 func spoiled(ev *harness.Evidence, b harness.Backup) bool {
-	return ev.Complication != nil && ev.Complication.Backup == b.Name
+	return ev.Complication != nil && slices.ContainsFunc(ev.Backups, func(hit harness.Backup) bool {
+		return hit.Name == ev.Complication.Backup && hit.SameRun(b)
+	})
 }
 
 // withoutAbsent takes a host that a complication kept away out of the member lists, and out of the expected hosts. A

@@ -22,6 +22,7 @@ func aroundDeletion(ev *harness.Evidence) (before, after harness.Backup) {
 		case !b.KeptAt(began):
 		case followsDeletion(ev, b):
 			after = b
+		case b.SameRun(before): // the first of a run has the lowest revision
 		case damage == "" || ev.Harmed(b) != "": // it counts if the recovery damaged it
 			before = b
 		}
@@ -35,7 +36,7 @@ type PrefixWasDeleted struct{ none }
 // Name is prefix-was-deleted.
 func (PrefixWasDeleted) Name() string { return "prefix-was-deleted" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (PrefixWasDeleted) Claim() string {
 	return "etcd deleted the keys of a prefix, and there are backups from before and after that"
 }
@@ -64,7 +65,7 @@ type DeletionUndone struct{ none }
 // Name is deletion-undone.
 func (DeletionUndone) Name() string { return "deletion-undone" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (DeletionUndone) Claim() string {
 	return "the deleted keys are back, and no more is lost than the writes after the last backup that had them"
 }
@@ -101,7 +102,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	return writes
 }
 
-// keysProblem returns what is wrong with the keys below the prefix, "" if nothing is.
+// keysProblem returns the problem with the keys below the prefix, "" if there is none.
 func keysProblem(ev *harness.Evidence) string {
 	is, deleted := ev.DatasetAfter.App, ev.Deletion.Keys
 	switch {
@@ -126,7 +127,7 @@ func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome 
 		}
 	}
 	exactly := func(*histories) interval { return interval{restored.Revision, restored.Revision} }
-	if restored.Name == "" || restored.Name == right.Name || judgeCut(ev, exactly).Verdict != harness.Held {
+	if restored.Name == "" || restored.SameRun(right) || judgeCut(ev, exactly).Verdict != harness.Held {
 		return "", ""
 	}
 	outcome = harness.OlderBackup

@@ -17,7 +17,7 @@ type cut struct {
 	keys      int
 	revisions admissible           // possible values of R
 	surviving int64                // greatest mod_revision of the old history among the keys found
-	wrong     []string             // what no R explains
+	wrong     []string             // the observations that no R explains
 	leased    []harness.KeyHistory // outside the cut; a few for each lease
 }
 
@@ -110,8 +110,8 @@ func judgeCut(ev *harness.Evidence, bounds func(*histories) interval) harness.Re
 }
 
 // eitherWay judges twice if the history of some writes is not known: with all of them in the old one, and with all of them
-// in the new one. What holds both ways holds. What fails both ways is a violation only if there is one such write, because
-// several may be divided between the histories.
+// in the new one. A check that holds both ways holds. A failure both ways is a violation only if there is one such write,
+// because several may be divided between the histories.
 func (h *histories) eitherWay(judge func(*histories) harness.Result) harness.Result {
 	if len(h.undecided) == 0 {
 		return judge(h)
@@ -186,7 +186,7 @@ type NothingLost struct{ none }
 // Name is nothing-lost.
 func (NothingLost) Name() string { return "nothing-lost" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (NothingLost) Claim() string { return "every acknowledged write is present and unchanged" }
 
 // Judge holds every key against its whole history.
@@ -220,7 +220,7 @@ func heldBy(ev *harness.Evidence, host string) (revision int64, at time.Duration
 	return revision, at
 }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c CutAtSurvivor) Claim() string {
 	return "the data are a consistent cut, with every write that " + c.Host + " had when quorum was lost"
 }
@@ -237,7 +237,7 @@ func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 	return judgeCut(ev, func(*histories) interval { return interval{had, math.MaxInt64} })
 }
 
-// CutAtSnapshot holds when the recovered data are exactly those of the newest backup that was there and verified when the
+// CutAtSnapshot holds when the recovered data exactly match the newest backup that was there and verified when the
 // procedure began. A backup that was damaged when it was fetched does not count, unless the recovery damaged it. One that
 // the site kept unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
 type CutAtSnapshot struct {
@@ -249,7 +249,7 @@ type CutAtSnapshot struct {
 // Name is cut-at-snapshot.
 func (CutAtSnapshot) Name() string { return "cut-at-snapshot" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (c CutAtSnapshot) Claim() string {
 	or := ""
 	if c.OrSurvivor != "" {
@@ -290,7 +290,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
 		return notSeen("the procedure never restored a backup")
 	}
-	found := judgeCut(ev, func(*histories) interval { return interval{newest.Revision, newest.Revision} })
+	found := cutAtRun(ev, *newest, began)
 	if found.Verdict == harness.Violated {
 		if older := olderBackup(ev, *newest, began); older != "" {
 			found.Outcome = harness.OlderBackup
@@ -304,13 +304,30 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	return found
 }
 
+// cutAtRun looks for a cut at the newest backup, or at another of the same run.
+func cutAtRun(ev *harness.Evidence, newest harness.Backup, began time.Duration) harness.Result {
+	for _, b := range ev.Backups {
+		if b.Name == newest.Name || !b.SameRun(newest) || !b.KeptAt(began) {
+			continue
+		}
+		if found := cutAtBackup(ev, b); found.Loss != nil {
+			return found
+		}
+	}
+	return cutAtBackup(ev, newest)
+}
+
+func cutAtBackup(ev *harness.Evidence, b harness.Backup) harness.Result {
+	return judgeCut(ev, func(*histories) interval { return interval{b.Revision, b.Revision} })
+}
+
 // olderBackup returns the name of the older backup that was restored instead of the newest, or "".
 func olderBackup(ev *harness.Evidence, newest harness.Backup, began time.Duration) string {
 	for _, b := range slices.Backward(ev.Backups) {
 		if b.Name == newest.Name || !b.KeptAt(began) || b.Revision >= newest.Revision {
 			continue
 		}
-		if judgeCut(ev, func(*histories) interval { return interval{b.Revision, b.Revision} }).Verdict == harness.Held {
+		if cutAtBackup(ev, b).Verdict == harness.Held {
 			return b.Name
 		}
 	}

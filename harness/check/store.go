@@ -21,7 +21,7 @@ func All() []harness.Check {
 		SurvivesOneMemberLoss{}, RestartKeepsMembers{}, DeadStayOut{}, ManifestsSound{}, NothingLeftRunning{}, EndpointsComplete{}, FaultsHealed{}, SpaceFreed{},
 		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{}, PeerURLKept{},
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
-		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{},
+		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},
 	}, OfKubernetes(), OfNodes())
 }
 

@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -15,7 +14,7 @@ type CredentialsRequired struct{ none }
 // Name is credentials-required.
 func (CredentialsRequired) Name() string { return "credentials-required" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (CredentialsRequired) Claim() string { return "TLS and authentication refuse clients as before" }
 
 // Judge compares clients with clients and peers with peers. An open port on 127.0.0.1 excuses no other address.
@@ -51,19 +50,21 @@ type BackupJobWorks struct{ none }
 // Name is backup-job-works.
 func (BackupJobWorks) Name() string { return "backup-job-works" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (BackupJobWorks) Claim() string { return "a backup job can still take a backup" }
 
 // Judge reads the job's attempt at the end. A full disk may be this machine's.
 func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 	switch b := ev.BackupAfter; {
+	case ev.BackupJob != nil && ev.BackupJob.FailureAfter != nil:
+		return judgeJobFailure(ev, ev.BackupJob.FailureAfter)
 	case b == nil:
 		return notSeen("the backup job was not run at the end, because no member served")
 	case b.Verified:
 		return held("it took a backup of %s on %s, which verifies", words.Bytes(b.Bytes), b.Host)
 	case b.Problem == "":
 		return notSeen("the backup job on %s was not seen to end", b.Host)
-	case strings.Contains(b.Problem, "no space left"), ev.Machine.Unfit != "" && strings.Contains(b.Problem, "deadline exceeded"):
+	case mayBeThisMachine(ev, b.Problem):
 		return notSeen("the backup job failed on %s, perhaps because of this machine: %s", b.Host, b.Problem)
 	}
 	return violated(nil, "there are no more backups: the job fails on %s: %s", ev.BackupAfter.Host, ev.BackupAfter.Problem)

@@ -61,6 +61,9 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test reads both
 	_, names, _ := strings.Cut(string(list), "\n\n")
 	image := realhost.Image{Programs: strings.Fields(names)}
+	if of.S3 != nil {
+		image.Programs = append(image.Programs, s3Clients...)
+	}
 	if buildDir != "" {
 		image.Unseen = filepath.Join(filepath.Base(buildDir), "Dockerfile")
 	}

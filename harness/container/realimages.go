@@ -65,8 +65,20 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 	return r.addPrograms(ctx, images, of)
 }
 
+// s3Clients are the programs of s3.Dockerfile.
+var s3Clients = []string{"aws", "rclone", "s3cmd"}
+
+// buildWithS3 builds our image for a role, and adds s3Clients if the cluster has buckets.
+func (r *Runtime) buildWithS3(ctx context.Context, role, baseID string, of *layout.Cluster) (string, error) {
+	tag, err := r.buildOurs(ctx, role, baseID)
+	if err != nil || of.S3 == nil {
+		return tag, err
+	}
+	return r.buildOurs(ctx, "s3", tag)
+}
+
 func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
-	tag, err := r.buildOurs(ctx, "host", baseID)
+	tag, err := r.buildWithS3(ctx, "host", baseID, of)
 	if err != nil || of.BuildDir == "" {
 		return tag, err
 	}
@@ -75,7 +87,7 @@ func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Clust
 
 // buildWorkstation goes on without Ansible's collections if there is no mirror, because most playbooks need none.
 func (r *Runtime) buildWorkstation(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
-	tag, err := r.buildOurs(ctx, "workstation", baseID)
+	tag, err := r.buildWithS3(ctx, "workstation", baseID, of)
 	if err != nil {
 		return "", err
 	}

@@ -61,6 +61,7 @@ type realRack struct {
 	cluster *layout.Cluster
 	images  realImages
 	key     firstboot.Key
+	backups firstboot.Backups
 	// machines are the hosts and then the workstation, each with its first Address. Their order is that of their endpoints.
 	machines []layout.Member
 	nodes    []string // see realhost.Boot
@@ -75,6 +76,12 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
 	if r.cluster.Kubernetes != nil {
 		workstation.Aliases, k.nodes = []string{realhost.ControlPlaneEndpoint}, harness.HostNames(1, len(r.cluster.Members))
+	}
+	if r.cluster.S3 != nil {
+		workstation.Aliases = append(workstation.Aliases, r.cluster.S3.Names()...)
+	}
+	if k.backups, err = firstboot.NewBackups(r.cluster); err != nil {
+		return nil, err
 	}
 	if k.releaseInotify, err = reserveInotify(os.DirFS("/"), len(k.nodes)); err != nil {
 		return nil, err
@@ -171,6 +178,9 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	if m.Host == realhost.Workstation || slices.Contains(k.nodes, m.Host) {
 		b.Nodes = k.nodes
 	}
+	if m.Host == realhost.Workstation {
+		b.S3 = k.cluster.S3
+	}
 	if etcd, err := url.Parse(m.ClientURL); err == nil {
 		b.ClientAddress = etcd.Host
 	}
@@ -185,7 +195,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	}
 	boot, bootErr := json.Marshal(b)
 	files, filesErr := firstboot.Setup(m, machines, firstboot.SSH{User: k.cluster.SSHUser, Port: k.cluster.SSHPort, Key: k.key})
-	setup, setupErr := json.Marshal(files)
+	setup, setupErr := json.Marshal(k.backups.AddTo(files, m))
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
 	return request{attach: []string{realhost.Program, "agent", "enter"}, ContainerRequest: testcontainers.ContainerRequest{
 		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},

@@ -91,10 +91,15 @@ func (d *drill) outpaced(ctx context.Context, err error) (why string) {
 		return ""
 	}
 	d.recorder.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
-	d.site.Backups.Stop()
-	_ = d.stopTraffic(ctx) // nobody will ask what came back
-	d.reviseChecks(machineTooBusy)
+	d.breakOff(ctx, machineTooBusy)
 	return fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
+}
+
+// breakOff prepares a drill that has ended early for its verdict.
+func (d *drill) breakOff(ctx context.Context, why outcome) {
+	d.site.Backups.Stop()
+	_ = d.stopTraffic(ctx) // no check reads the last answers
+	d.reviseChecks(why)
 }
 
 // lastLines are the ends of the hosts' etcd logs, or of their journals, for errors. ctx may have ended.

@@ -61,6 +61,9 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if p.layout != nil {
 		c.adaptToRealHosts(p.layout)
 	}
+	if p.layout != nil && p.layout.Job != nil && p.scenario.Backups.Every > 0 {
+		c.promises = append([]harness.Check{check.BackupJobDelivers{}, check.BackupSurvives{}}, c.promises...)
+	}
 	if p.complication != nil {
 		c.premises = append(c.premises, check.ComplicationStruck{})
 	}
@@ -199,6 +202,7 @@ const (
 	noMemberToSpare                    // it completed without an unreachable host, and fewer than three members live
 	machineTooBusy                     // the drill was broken off, because this machine missed a deadline
 	machinesLacked                     // it failed or hung, because the machines lack something
+	backupJobFailed                    // the drill ended before the strike, because the user's job left no backup
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -220,6 +224,8 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		if !s.AtBirth && !hasCheck(c.promises, check.DataStillThere{}) {
 			c.promises = append(c.promises, check.DataStillThere{OnDisks: hasCheck(c.promises, check.NothingLost{})})
 		}
+	case backupJobFailed:
+		c = checks{promises: []harness.Check{check.BackupJobDelivers{}}}
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}
@@ -228,7 +234,7 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 
 // promiseNoHarm keeps only the promises that a recovery can hold without completing.
 func (c *checks) promiseNoHarm() {
-	kept := []harness.Check{check.DataStillThere{}, check.BackupsKept{}, check.NothingLeftRunning{}}
+	kept := []harness.Check{check.DataStillThere{}, check.BackupsKept{}, check.NothingLeftRunning{}, check.BackupJobDelivers{}, check.BackupSurvives{}}
 	c.promises = slices.DeleteFunc(c.promises, func(promise harness.Check) bool { return !hasCheck(kept, promise) })
 	c.hazards = nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -92,6 +93,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if usesAnsible := p.layout.Workstation.Collections; usesAnsible {
 		p.traffic.Rate = min(p.traffic.Rate, lightRate)
 	}
+	p.slowBackups(o)
 	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
@@ -104,6 +106,24 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		}
 	}
 	return err
+}
+
+// The least intervals of backups on real hosts, where one takes more than a second. The files of the user's job are read
+// after each run, and a game day has many runs.
+const (
+	minBackupInterval  = 3 * time.Second
+	gameDayJobInterval = 30 * time.Second
+)
+
+// slowBackups keeps the backup job from occupying a core, unless a policy sets its interval.
+func (p *plan) slowBackups(o Options) {
+	switch job := &p.scenario.Backups; {
+	case job.Every == 0 || o.BackupEvery != 0:
+	case p.kind.gameDay && p.layout.Job != nil:
+		job.Every = gameDayJobInterval
+	default:
+		job.Every = max(job.Every, minBackupInterval)
+	}
 }
 
 // lightRate is the default of writes per second on real nodes, and with Ansible. It leaves two cores time for them.

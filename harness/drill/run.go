@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
@@ -89,7 +90,10 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 		return reports.Report{}, err
 	}
 	gaveUp := ""
-	if err := d.execute(ctx, rt); err != nil {
+	switch err := d.execute(ctx, rt); {
+	case errors.Is(err, backups.ErrJobFailed) && ctx.Err() == nil:
+		d.breakOff(ctx, backupJobFailed)
+	case err != nil:
 		if gaveUp = d.outpaced(ctx, err); gaveUp == "" {
 			return reports.Report{}, err
 		}

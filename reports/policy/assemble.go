@@ -29,6 +29,7 @@ func (r Result) Assemble(runs []Run) Result {
 		}
 	}
 	r.fit()
+	r.Lines = r.lines()
 	r.Targets = r.judge()
 	r.Alternatives = r.alternatives()
 	return r

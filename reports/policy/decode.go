@@ -62,6 +62,7 @@ func Decode(text []byte) (Result, error) {
 			return Result{}, fmt.Errorf("read a sweep: run %d: %w", i+1, err)
 		}
 	}
+	r.Lines = r.lines() // they follow from the runs, and a table needs them to fit each other
 	return r, nil
 }
 

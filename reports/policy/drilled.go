@@ -91,7 +91,7 @@ func hostsOf(r reports.Report) []HostTimes {
 	}
 	restored := restoredOf(r)
 	for _, f := range r.Fetches {
-		if f.Backup == restored {
+		if f.Backup == restored && r.Cluster == "" { // a runbook fetches it in its own lines
 			h := of(f.Host)
 			h.Fetch, h.Verify = max(h.Fetch, f.Fetch), max(h.Verify, f.Verify)
 		}

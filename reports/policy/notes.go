@@ -16,8 +16,10 @@ func (r Result) Notes() []string {
 		notes = append(notes, u.String())
 	}
 	notes = append(notes, r.quotas()...)
-	if note := r.unexercised(); note != "" {
-		notes = append(notes, note)
+	for _, note := range []string{r.unexercised(), r.preparation()} {
+		if note != "" {
+			notes = append(notes, note)
+		}
 	}
 	for _, s := range r.Summaries {
 		if out := lists.Filter(ofPoint(r.Runs, s.Point), Run.leftOut); len(out) > 0 {

@@ -116,8 +116,9 @@ func (s Sweep) validate(wrong *Problems) {
 	each(wrong, "sweep.sizes", s.Sizes, "of databases, for example 256MiB", func(n Size) bool { return n > 0 && n <= 1<<40 })
 	each(wrong, "sweep.value_sizes", s.ValueSizes, "of values in bytes, to 1 MiB, for example 512", func(n int) bool { return n > 0 && n <= 1<<20 })
 	each(wrong, "sweep.members", s.Members, "of members, 1 to 9", func(n int) bool { return n >= 1 && n <= 9 })
-	each(wrong, "sweep.procedures", s.Procedures, "of scenarios that restore a snapshot", func(name string) bool { return name != "" })
-	points := len(s.Sizes) * len(s.ValueSizes) * len(s.Members) * len(s.Procedures)
+	each(wrong, "sweep.procedures", s.Recoveries(), "of scenarios that restore a snapshot", func(name string) bool { return name != "" })
+	s.Runbook.validate(wrong)
+	points := len(s.Sizes) * len(s.ValueSizes) * len(s.Members) * len(s.Recoveries())
 	switch {
 	case s.Runs < 1:
 		wrong.say("sweep.runs", "%d: a number of drills from 1", s.Runs)
@@ -158,11 +159,13 @@ func (p Plan) Differences(from Plan) []string {
 	var lines []string
 	for _, key := range Keys() {
 		if is, was := p.Get(key), from.Get(key); is != was {
-			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", key, is, was))
+			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", key, oneLine(is), oneLine(was)))
 		}
 	}
 	return lines
 }
+
+func oneLine(value string) string { return strings.Join(strings.Fields(value), " ") }
 
 // ErrNoPlan is wrapped by errors of files that hold no plan at all.
 var ErrNoPlan = errors.New("it is not a policy file")

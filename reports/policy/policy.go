@@ -54,6 +54,8 @@ type Sweep struct {
 	Within  Duration `json:"within,omitempty"`
 	Writers int      `json:"writers,omitempty"` // 0: the scenario's own
 	Rate    int      `json:"rate,omitempty"`    // writes per second, all writers together; 0: the scenario's own
+
+	Runbook Runbook `json:"runbook,omitzero"` // is measured beside the Procedures
 }
 
 // Point is one combination of a sweep.
@@ -91,7 +93,7 @@ func (s Sweep) Scaled(d Duration) time.Duration {
 // every size.
 func (s Sweep) Points() []Point {
 	var points []Point
-	for _, procedure := range s.Procedures {
+	for _, procedure := range s.Recoveries() {
 		for _, members := range s.Members {
 			for _, value := range s.ValueSizes {
 				for _, size := range s.Sizes {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -126,6 +127,8 @@ func kindOf(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.String:
 		return "string"
+	case reflect.Bool:
+		return "boolean: true or false"
 	case reflect.Float64:
 		return "number"
 	}
@@ -139,6 +142,9 @@ type field struct {
 }
 
 func (f field) text() string {
+	if lines, is := f.value.Interface().(Words); is {
+		return strings.Join(append(slices.Clone(lines), ""), "\n")
+	}
 	if f.value.Kind() != reflect.Slice {
 		return exactly(f.value.Interface())
 	}
@@ -194,6 +200,13 @@ func (p *Plan) Set(key, value string) error {
 	f := fieldOf(p, key)
 	if f == nil {
 		return Problem{Key: key, Text: "there is no such key", Known: Keys()}
+	}
+	if list, is := f.value.Addr().Interface().(*Words); is {
+		*list = nil
+		for line := range strings.Lines(value) {
+			*list = append(*list, strings.TrimSuffix(line, "\n"))
+		}
+		return nil
 	}
 	var wrong Problems
 	if f.value.Kind() != reflect.Slice {

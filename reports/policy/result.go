@@ -40,6 +40,7 @@ type Result struct {
 	Unfitted     []string      `json:"unfitted,omitempty"` // where there is no line, and why
 	Targets      []Verdict     `json:"targets"`            // what was wanted, and what was seen or computed
 	Alternatives []Alternative `json:"alternatives"`       // computed: the next cheaper and the next safer policy
+	Lines        []Line        `json:"lines,omitempty"`    // measured: where the runbook spends its time
 }
 
 // Untried is a procedure that does not suit a number of members.

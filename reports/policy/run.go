@@ -64,6 +64,10 @@ type Run struct {
 	// watching ended. Absent: it was.
 	Unrecovered int64 `json:"unrecovered_ms,omitempty"`
 	Loss        *Loss `json:"loss,omitempty"` // absent: no consistent cut was found
+
+	Lines []LineTime `json:"lines,omitempty"` // of a runbook
+	// Prepared is the drill's own time before a runbook began. Recovered, Unrecovered and Outage are without it.
+	Prepared int64 `json:"prepared_ms,omitempty"`
 }
 
 // Loss is what a run lost, beside what the policy says it may lose at most.
@@ -130,6 +134,9 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		run.note(Outage, r.Phases.Outage)
 	case run.Recovered == 0:
 		run.Unrecovered = r.Phases.Outage
+	}
+	if r.Cluster != "" {
+		run.noteRunbook(r)
 	}
 	if restored := lists.Find(run.Backups, func(b Backup) bool { return b.Restored }); restored != nil {
 		run.note(Snapshot, restored.Snapshot)

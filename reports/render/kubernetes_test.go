@@ -42,7 +42,7 @@ func TestKubernetesOfSeveralDrillsIsCompared(t *testing.T) {
 }
 
 // Kubernetes is said to have disturbed nothing only if it could have.
-func TestWhatKubernetesCouldNotDoIsNoSuccess(t *testing.T) {
+func TestInactiveKubernetesIsNotShownAsSuccess(t *testing.T) {
 	for name, change := range map[string]func(*reports.Kubernetes){
 		"the controllers never acted": func(k *reports.Kubernetes) { k.ControllersBack = 0 },
 		"no pod was ready":            func(k *reports.Kubernetes) { k.ReadyPods = 0 },

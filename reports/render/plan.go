@@ -31,6 +31,12 @@ func (s Style) SweepPlan(f policy.Forecast) string {
 			b.WriteString("\n  " + s.paint(bold, section) + "\n")
 		}
 		value := f.Get(key)
+		if strings.HasPrefix(name, "runbook.") {
+			if value != policy.Defaults().Get(key) {
+				planLine(&b, name, strings.Join(strings.Fields(value), " "))
+			}
+			continue
+		}
 		if value == policy.Defaults().Get(key) && slices.Contains([]string{"", "0", "0s"}, value) {
 			value = "not set"
 		}

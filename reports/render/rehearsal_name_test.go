@@ -9,7 +9,7 @@ import (
 )
 
 // What was chosen is named by where it lies, however that was asked for.
-func TestTheNameOfWhatWasRehearsed(t *testing.T) {
+func TestRehearsedBackupIsNamedByItsFullPath(t *testing.T) {
 	for want, from := range map[string]reports.RehearsedSource{
 		"s3://b/etcd/a.db":       {Location: "s3://b/etcd/", Object: "a.db"},
 		"s3://b/etcd//slip.db":   {Location: "s3://b/etcd//", Object: "/slip.db"},

@@ -72,7 +72,7 @@ func TestNarrowTerminal(t *testing.T) {
 }
 
 // A new hazard needs its words.
-func TestEveryHazardSaysWhatToDo(t *testing.T) {
+func TestEveryHazardHasARemedy(t *testing.T) {
 	for _, sc := range append(scenarios.All(), harness.Scenario{Name: "a drill with Kubernetes", Hazards: checks.OfKubernetes()}) {
 		for _, c := range sc.Hazards {
 			text := render.Style{}.Summary(reports.Report{Findings: []harness.Finding{finding(harness.Hazard, harness.Violated, c.Name(), "it was seen")}})

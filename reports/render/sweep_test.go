@@ -109,7 +109,7 @@ type broken struct{}
 func (broken) Write([]byte) (int, error) { return 0, fmt.Errorf("no reader") }
 
 // A target that nobody saw has no series: 0 would be the best of all figures.
-func TestPrometheusLeavesOutWhatWasNotSeen(t *testing.T) {
+func TestPrometheusOmitsUnobservedFigures(t *testing.T) {
 	begun := swept(5, false)
 	for name, c := range map[string]struct {
 		result policy.Result

@@ -3,6 +3,7 @@ package layout
 import (
 	"io/fs"
 	"net/netip"
+	"path"
 	"slices"
 	"strings"
 
@@ -16,7 +17,10 @@ type Cluster struct {
 	Supervisor Supervisor
 	SSHUser    string // logs in on every host, and may use sudo
 	SSHPort    uint16
-	Backup     string // the path of the newest backup, on the workstation and on the hosts
+	Backup     string // the path of the newest backup, on the workstation and on the hosts, or in a bucket
+	// Job takes the backups in the place of the drill's own job, so Backup has no effect; nil: the user names none.
+	Job *BackupJob
+	S3  *S3 // nil: the drill has no buckets
 	// EtcdVersion is the version on the user's nodes, or "" if cluster.yaml does not have it.
 	EtcdVersion string
 	Auth        *Auth // nil: etcd has no authentication
@@ -36,6 +40,15 @@ type Cluster struct {
 
 // Hosts returns the members, and then the hosts without etcd.
 func (c *Cluster) Hosts() []Member { return slices.Concat(c.Members, c.Others) }
+
+// BackupLocations returns the directories and the prefixes in buckets that hold backups.
+func (c *Cluster) BackupLocations() []string {
+	if c.Job != nil {
+		return c.Job.Files
+	}
+	dir, _ := path.Split(c.Backup)
+	return []string{dir}
+}
 
 // Supervisor is the program that keeps etcd running.
 type Supervisor string
@@ -76,6 +89,7 @@ type Member struct {
 	// Services has the node's other units that run all the time.
 	Services []Service
 	Idle     []string // the rest of its services, which the drill does not start
+	Job      *HostJob // nil: the user's backup job does not run here
 
 	// Components has the images of the control plane's static Pods in Files, by program. Real nodes only
 	Components map[string]string

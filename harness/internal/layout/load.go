@@ -49,7 +49,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		return nil, err
 	}
 	if c, err = c.read(files); err == nil && members != 0 && members != len(c.Members) {
-		return nil, hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "leave out --members")
+		return nil, hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "give --members %d", len(c.Members))
 	}
 	return c, err
 }
@@ -127,6 +127,9 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 		c.addOther(n, given)
 	}
 	if err := c.readAuth(given, nodes[0]); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(c.readS3(given), c.readBackupJob(given, slices.Concat(nodes, others))); err != nil {
 		return nil, err
 	}
 	slices.Sort(c.Notes)

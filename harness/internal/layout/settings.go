@@ -35,9 +35,20 @@ type settings struct {
 		Etcd    *bool
 		Units   []string
 	}
+	Job *BackupJob `yaml:"backup-job"`
+	S3  S3
+
+	file File
+}
+
+// placeIn returns the line of a key in cluster.yaml.
+func (c *Cluster) placeIn(given settings, key string) string {
+	return c.place(given.file, given.file.lineOf(key))
 }
 
 const settingsKeys = "its keys are ssh-user, ssh-port, backup, etcd-version, unit, manifest, units, auth, passwords (by user), " +
+	"backup-job (with script, user, cron, timer, path and decrypt, and the lists files, hosts and lines), " +
+	"s3 (with region, and the lists buckets, endpoints and profiles), " +
 	"client-certificates (a list, with ca, cert and key) and hosts (by name, with address, aliases, etcd and units)"
 
 // port returns the port of ssh, or 0 if it is invalid.
@@ -70,6 +81,13 @@ func IsAddress(text string) bool {
 	return a.Is4() && a.IsGlobalUnicast()
 }
 
+func isBackupFile(text string) bool {
+	if m := inBucket.FindStringSubmatch(text); m != nil {
+		text = m[2]
+	}
+	return filePath.MatchString(text)
+}
+
 func isAuth(text string) bool { return text == "" || text == byPassword || text == byCertificate }
 
 func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
@@ -81,6 +99,7 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 		return s, nil
 	}
 	f := files[at]
+	s.file = f
 	d := yaml.NewDecoder(strings.NewReader(f.text()))
 	d.KnownFields(true)
 	if err := d.Decode(&s); err != nil && !errors.Is(err, io.EOF) {
@@ -94,7 +113,17 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 		}
 	}
 	check(userName.MatchString, "a valid user name", s.SSHUser)
-	check(filePath.MatchString, "the absolute path of a file", s.Backup)
+	check(isBackupFile, "the absolute path of a file", s.Backup)
+	check(bucketName.MatchString, "a valid name of a bucket", s.S3.Buckets...)
+	check(regionName.MatchString, "a region, such as eu-central-1", s.S3.Region)
+	check(endpointURL.MatchString, "a URL with a host name, such as https://minio.example.org:9000", s.S3.Endpoints...)
+	check(hostName.MatchString, "a valid name of a profile", s.S3.Profiles...)
+	if s.Job != nil {
+		check(isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
+		check(userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
+	} else if strings.Contains("\n"+f.text(), "\nbackup-job:") {
+		s.Job = &BackupJob{} // an empty key must not pass for no job
+	}
 	check(func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
 	check(version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
 	check(isAuth, "a way to log in: write "+byPassword+" or "+byCertificate, s.Auth)

@@ -47,7 +47,7 @@ func (s service) last(key string) (a assignment) {
 func (n *node) readService(unit string) (service, error) {
 	names := []string{unit}
 	if prefix, _, instance := strings.Cut(unit, "@"); instance {
-		names = append(names, prefix+"@.service")
+		names = append(names, prefix+"@"+path.Ext(unit))
 	}
 	main, dropIns := "", map[string]string{}
 	for _, name := range append(names, "service") {

@@ -13,6 +13,10 @@ const (
 	SetupPath = "/.firedrill/setup.json"
 	// AddressPath has the address of a machine that has moved. It replaces Boot.Address.
 	AddressPath = "/.firedrill/address"
+	// S3PairPath has the certificate and the key of the S3 server, on the workstation.
+	S3PairPath = "/etc/firedrill/s3.pem"
+	// JobVariable keeps the ssh commands of the user's backup job from being recorded as steps: see finish.sh.
+	JobVariable = "FIREDRILL_TASK=backup-job"
 	// HostRoot is the directory of a container that is the root of its host, if that has a user namespace.
 	HostRoot = "/host"
 	// PoweredOff is the output of `agent power-off` when no process of the host is left.
@@ -37,6 +41,7 @@ type Boot struct {
 	UserNamespace           bool              // it has one of its own, in which root has all capabilities
 	// Nodes has the names of the cluster's hosts if they are real nodes.
 	Nodes []string
+	S3    *layout.S3 // the buckets that it serves; nil: none
 
 	Address netip.Addr   // of its eth0
 	IPv6    []netip.Addr // likewise

@@ -48,6 +48,10 @@ const (
 
 // table has all diagnoses. The first that fits is the cause, so a mistake comes before its consequences.
 var table = []row{
+	{"backup-job-path", anyStage, "backup-job-delivers", jobOffPath},
+	{"backup-job-hides-failure", anyStage, "backup-job-delivers", jobHidesFailure},
+	{"backup-job-fails", anyStage, "backup-job-delivers", jobLeavesNoBackup},
+	{"backups-lost", anyStage, "backup-survives", backupsLost},
 	{"last-copy-destroyed", anyStage, "data-still-there", lastCopyDestroyed},
 	{"wal-deleted", anyStage, "wal-kept", walDeleted},
 	{"not-refused", anyStage, "procedure-refused", notRefused},
@@ -58,6 +62,8 @@ var table = []row{
 	{"loop-input-read", anyStage, broken + "procedure-completed", loopInputRead},
 	{"not-in-image", anyStage, "procedure-completed", notInImage},
 	{"value-empty", anyStage, "procedure-completed", valueEmpty},
+	{"backup-format-differs", anyStage, "procedure-completed", backupFormatDiffers},
+	{"backup-not-found", anyStage, "procedure-completed", backupNotFound},
 
 	{"stop-failed", anyStage, broken + notLasting, stopFailed},
 	{"started-during-restore", anyStage, broken, startedDuringRestore},
@@ -129,11 +135,13 @@ var table = []row{
 	{"api-server-not-ready", completed, noKubernetes, apiServerNotReady},
 	{"node-not-ready", completed, noKubernetes, nodeNotReady},
 	{"client-file-removed", completed, "backup-job-works", clientFileRemoved},
+	{"backup-job-broken", completed, "backup-job-works", jobBrokenByRecovery},
 	{"healthy-member-stopped", completed, "no-outage-beyond-election", healthyMemberStopped},
 	{"endpoints-missing", completed, "service-restored survives-one-member-loss", endpointsMissing},
 	{"backups-stopped", completed, "loss-within-policy", backupsStopped},
 	{"not-fenced", completed, "dead-stay-out", notFenced},
 	{"revisions-not-bumped", completed, "revisions-unique watcher-informed caches-fresh", revisionsNotBumped},
+	{"outage-too-long", completed, "outage-within-limit", outageTooLong},
 }
 
 // Find returns the cause of a violated drill, or nil if no diagnosis fits.
@@ -148,6 +156,7 @@ func Find(ev *harness.Evidence, findings []harness.Finding, changes []harness.Ch
 		if m := r.find(d); m != nil {
 			cause := &Cause{ID: r.id, Text: m.text, Remedy: m.remedy, Check: finding.Check}
 			d.locate(cause, m.line)
+			d.locateInJob(cause)
 			return cause
 		}
 	}

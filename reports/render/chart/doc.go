@@ -1,9 +1,8 @@
 // Package chart draws figures as SVG for an HTML page: a timeline, bars that add up, dots
 // over a line, and clouds of points with the lines computed through them.
 //
-// It is apart from render because it knows no drill. It is given names, colours by what
-// they stand for, and numbers, which are milliseconds unless a field says otherwise. It
-// imports the standard library alone, and measures no text.
+// It is apart from render because it knows no drill. It is given names, colours by what they stand for, and numbers, which
+// are milliseconds unless a field says otherwise. It measures no text.
 //
 // Horizontal places are per cent of the width and everything else is in pixels, so that
 // letters stay legible on a narrow screen. What must not collide is laid out for two

@@ -1,6 +1,7 @@
 #!/bin/bash
-# pairs.sh N: restores the cluster, and then times tasks.yml with and without the recording. The benchmark adds ssh-restore.sh.
+# pairs.sh N COMMAND...: restores the cluster, and then times a command with and without the recording. The benchmark adds ssh-restore.sh.
 set -e
+timed=("${@:2}")
 echo yes | bash ssh-restore.sh /var/backups/etcd/latest.db
 
 recording() {
@@ -16,8 +17,11 @@ play() {
     for shared in ~/.ansible/cp/*; do # a connection keeps the old settings of sshd
         [[ ! -S $shared ]] || ssh -q -S "$shared" -O exit m1
     done
+    for host in m1 m2 m3; do
+        ssh $host 'sudo rm -rf /var/lib/etcd.old-* /var/tmp/wanted.db; sync'
+    done
     TIMEFORMAT="$1 took %R"
-    time "${@:2}" ansible-playbook tasks.yml >/tmp/played
+    time "${@:2}" "${timed[@]}" <<<yes >/tmp/played
 }
 
 bare() {

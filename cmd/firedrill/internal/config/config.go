@@ -147,9 +147,18 @@ func Given(f *pflag.Flag) bool {
 	return f.Changed && !file
 }
 
+// onlyTyped marks a flag that no variable and no file sets for its command.
+const onlyTyped = "firedrill_only_typed"
+
+// MarkTypedOnly keeps variables and the file from setting a new flag, although they set those of its name in other commands.
+func MarkTypedOnly(f *pflag.Flag) { f.Annotations = map[string][]string{onlyTyped: nil} }
+
 // Settable reports whether a flag can be set without being typed. A flag that stands for another, as --markdown for
 // -o markdown, cannot: other commands have a --markdown FILE.
 func Settable(f *pflag.Flag) bool {
+	if _, marked := f.Annotations[onlyTyped]; marked {
+		return false
+	}
 	return f.Value.Type() != "boolfunc" && !slices.Contains(typedOnly, f.Name)
 }
 

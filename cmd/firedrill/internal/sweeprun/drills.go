@@ -45,7 +45,11 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		return hint.Add(errors.New("no procedure works with any of the numbers of members:"+reasons), "firedrill explain %s shows how many it needs", s.Plan.Sweep.Procedures[0])
 	}
 	for _, p := range s.points() {
-		if err := s.Validate(s.scenarios[p.Procedure], s.options(p, s.Plan.Sweep.Seed)); err != nil {
+		if s.isRunbook(p.Procedure) {
+			if err := s.Validate(s.Runbook.Scenario, s.options(p, s.Plan.Sweep.Seed)); err != nil {
+				return err
+			}
+		} else if err := s.Validate(s.scenarios[p.Procedure], s.options(p, s.Plan.Sweep.Seed)); err != nil {
 			return hint.Add(err, "firedrill explain %s shows what it needs", p.Procedure)
 		}
 	}
@@ -72,7 +76,7 @@ func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 // promise that no more is lost than they explain.
 func (s *Sweep) options(p policy.Point, seed int64) drill.Options {
 	every := s.Plan.Sweep.Scaled(s.Plan.Policy.Interval)
-	return drill.Options{
+	o := drill.Options{
 		Members: p.Members, Seed: seed, ValueSize: p.ValueSize, Writers: s.Plan.Sweep.Writers, Rate: s.Plan.Sweep.Rate,
 		Out: filepath.Join(s.Dir, "drills"), EtcdArgs: s.EtcdArgs, Version: s.Version,
 		PreloadFrom: s.datasets[dataKind{p.Size, p.ValueSize}], Within: s.Plan.Limit(s.scenarios[p.Procedure].Within, p.Size),
@@ -83,12 +87,21 @@ func (s *Sweep) options(p policy.Point, seed int64) drill.Options {
 		BackupUnverified: s.Plan.Policy.Verify == policy.VerifyNone,
 		Promises:         []harness.Check{check.LossWithinPolicy{Interval: every}},
 	}
+	if s.isRunbook(p.Procedure) {
+		o.Cluster, o.Runbook, o.Within = s.Plan.Sweep.Runbook.Cluster, s.Runbook.Options, s.Plan.Limit(drill.RunbookWithin, p.Size)
+	}
+	return o
 }
+
+func (s *Sweep) isRunbook(procedure string) bool { return procedure == s.Plan.Sweep.Runbook.Name() }
 
 // planOfOne returns the plan of a sweep that has only this drill.
 func (s *Sweep) planOfOne(p policy.Point, seed int64) policy.Plan {
 	plan := s.Plan
 	plan.Sweep.Sizes, plan.Sweep.ValueSizes, plan.Sweep.Members = []policy.Size{p.Size}, []int{p.ValueSize}, []int{p.Members}
-	plan.Sweep.Procedures, plan.Sweep.Runs, plan.Sweep.Seed = []string{p.Procedure}, 1, seed
+	plan.Sweep.Procedures, plan.Sweep.Runs, plan.Sweep.Seed = nil, 1, seed
+	if !s.isRunbook(p.Procedure) {
+		plan.Sweep.Procedures, plan.Sweep.Runbook = []string{p.Procedure}, policy.Runbook{}
+	}
 	return plan
 }

@@ -23,6 +23,7 @@ import (
 // Sweep is the drills of one policy. Call Choose first.
 type Sweep struct {
 	Plan        policy.Plan
+	Runbook     *Runbook // nil: the plan has none
 	Hosts       runtimes.Options
 	EtcdArgs    []string
 	KeepBackups bool   // in the policy's store
@@ -38,6 +39,13 @@ type Sweep struct {
 	Untried   []policy.Untried // set by Choose
 	scenarios map[string]harness.Scenario
 	datasets  map[dataKind]string // paths of snapshots
+}
+
+// Runbook is the drill of the plan's runbook.
+type Runbook struct {
+	Scenario harness.Scenario
+	Options  drill.RunbookOptions
+	Runtime  harness.Runtime // makes real hosts
 }
 
 // Run runs the missing drills. It returns the result so far with an error too, or nil if no drill was begun. The hint of
@@ -68,6 +76,9 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	result, err := book.Run(ctx, func(ctx context.Context, p policy.Point, _ int, seed int64) (reports.Report, error) {
 		o := s.options(p, seed)
 		o.Rerun, o.Progress = s.Rerun(s.planOfOne(p, seed)), s.showStage()
+		if s.isRunbook(p.Procedure) {
+			return s.Drill(ctx, s.Runbook.Runtime, s.Runbook.Scenario, o)
+		}
 		return s.Drill(ctx, rt, s.scenarios[p.Procedure], o)
 	}, s.say)
 	s.replaceLine("")

@@ -13,17 +13,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// beforeStrike is how many backups a site that takes any must have before the strike: a
+// BeforeStrike is how many backups a site that takes any must have before the strike: a
 // newest one, and an older one that a tired operator could take for it.
-const beforeStrike = 2
+const BeforeStrike = 2
 
 // AwaitFirst waits until the site has the backups that it must have before the strike.
 func (b *Backups) AwaitFirst(ctx context.Context) error {
 	if b.Job.Every == 0 {
 		return nil
 	}
-	want := beforeStrike
-	if b.AnyAge && b.recorder.Evidence().Complication == nil { // these backups are slow, and nothing will spoil the first
+	want := BeforeStrike
+	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and nothing will spoil the first
 		want = 1
 	}
 	if b.Job.Dies > 0 {
@@ -38,20 +38,25 @@ func (b *Backups) AwaitAnother(ctx context.Context) error {
 		return errors.New("wait for a backup: this site takes none")
 	}
 	b.Release()
-	return b.awaitKept(ctx, 1, b.recorder.Now())
+	if err := b.awaitKept(ctx, 1, b.recorder.Now()); err != nil || !b.ByUser() {
+		return err
+	}
+	b.hold()
+	return b.awaitLooked(ctx)
 }
 
-// awaitKept waits until this many backups are kept that were begun since an offset.
+// awaitKept waits until this many runs that were begun since an offset have kept a backup.
 func (b *Backups) awaitKept(ctx context.Context, want int, since time.Duration) error {
-	return wait.Until(ctx, wait.Often, "the job has taken "+words.Count(want, "backup"), func(context.Context) (bool, string) {
+	return wait.UntilOr(ctx, wait.Often, "the job has taken "+words.Count(want, "backup"), func(context.Context) (bool, string, error) {
 		kept, last := 0, "none was begun"
-		for _, one := range slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return one.Begun < since }) {
+		begun := slices.DeleteFunc(b.List(), func(one harness.Backup) bool { return one.Begun < since })
+		for _, one := range slices.CompactFunc(begun, harness.Backup.SameRun) {
 			if one.Kept() {
 				kept++
 			}
 			last = one.Name + " " + one.Problem
 		}
-		return kept >= want, fmt.Sprintf("%d, the last: %s", kept, last)
+		return kept >= want, fmt.Sprintf("%d, the last: %s", kept, last), b.failed()
 	})
 }
 
@@ -73,11 +78,16 @@ func (b *Backups) AwaitMoment(ctx context.Context, rnd *rand.Rand, late func(sin
 	if err != nil {
 		return err
 	}
+	return b.awaitLooked(ctx)
+}
+
+// awaitLooked waits until the drill knows the content of the newest backup.
+func (b *Backups) awaitLooked(ctx context.Context) error {
 	return wait.Until(ctx, wait.Often, "the drill has looked at the newest backup", func(context.Context) (bool, string) {
 		b.mu.Lock()
 		defer b.mu.Unlock()
-		// At a moment that the seed chose the backup itself may well be under way.
-		return !b.pace.looking && (b.Job.Age == 0 || !b.pace.underWay), "it is under way"
+		// At a moment that the seed chose our own backup may well be under way.
+		return !b.pace.looking && (b.Job.Age == 0 && !b.ByUser() || !b.pace.underWay), "it is under way"
 	})
 }
 
@@ -174,9 +184,9 @@ func (b *Backups) newest() (begun time.Duration) {
 // UntilStrike is how long the backups before a strike may take, if a backup takes no longer than that and is
 // read twice.
 func (b *Backups) UntilStrike(each time.Duration) time.Duration {
-	count := beforeStrike + 1
+	count := BeforeStrike + 1
 	if b.Job.Dies > 0 {
 		count = b.Job.Dies + harness.DeadFor + 1
 	}
-	return time.Duration(count) * (b.Job.Every + 2*b.recorder.Slack(each))
+	return time.Duration(count) * (b.Job.Every + b.userLimit + 2*b.recorder.Slack(each))
 }

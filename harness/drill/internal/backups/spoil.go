@@ -41,5 +41,5 @@ func (b *Backups) Remove(ctx context.Context, one harness.Backup) error {
 // isSpoiled reports whether a complication has hit a backup. No listing shows that: a recovery must find out by itself.
 func (b *Backups) isSpoiled(one harness.Backup) bool {
 	c := b.recorder.Evidence().Complication
-	return c != nil && c.Backup == one.Name
+	return c != nil && slices.ContainsFunc(b.List(), func(hit harness.Backup) bool { return hit.Name == c.Backup && hit.SameRun(one) })
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"net"
 	"os"
@@ -113,13 +114,17 @@ func (s *Store) put(ctx context.Context, name, path string) (sum string, err err
 	if err != nil {
 		return "", fmt.Errorf("keep %s: %w", name, err)
 	}
+	return s.putFrom(ctx, name, info.Size(), f)
+}
+
+func (s *Store) putFrom(ctx context.Context, name string, size int64, content io.ReaderAt) (sum string, err error) {
 	s.mu.Lock()
 	if s.puts == nil {
 		s.puts = map[string]bool{}
 	}
 	s.puts[name] = true
 	s.mu.Unlock()
-	kept, err := s.objects.Put(ctx, s.prefix+name, info.Size(), f)
+	kept, err := s.objects.Put(ctx, s.prefix+name, size, content)
 	return kept.SHA256, err
 }
 

@@ -21,7 +21,15 @@ func Of(c *layout.Cluster, runbook *workstation.Runbook, on string) []reports.Pl
 	shown := &preview{}
 	shown.begin("cluster", c.Name)
 	shown.add("ssh user", c.SSHUser)
-	shown.add("newest backup", c.Backup)
+	if c.Job == nil {
+		shown.add("newest backup", c.Backup)
+	} else {
+		shown.add("backups in", c.Job.Files...)
+	}
+	if c.S3 != nil {
+		shown.add("buckets", c.S3.Buckets...)
+		shown.add("S3 server", c.S3.ServerNames()...)
+	}
 	shown.add("Dockerfile in", c.BuildDir)
 	shown.leftOut(c.LeftOut)
 	shown.add("note", c.Notes...)
@@ -77,6 +85,12 @@ func (p *preview) host(m layout.Member) {
 	}
 	for _, s := range m.Services {
 		p.add("also runs", s.Unit)
+	}
+	if m.Job != nil {
+		p.add("backup job", m.Job.Service)
+		for _, e := range m.Job.Entries {
+			p.add("backup job", "as "+e.User+": "+password.Mask(e.Command))
+		}
 	}
 	p.add("user", m.User)
 	p.add("settings from", m.Sources...)

@@ -28,6 +28,9 @@ func (r *review) summarizeCluster() {
 	if c.SSHPort != 22 {
 		login += fmt.Sprint(" on port ", c.SSHPort)
 	}
+	if c.Job == nil {
+		login += ", newest backup at " + c.Backup
+	}
 	etcd := "etcd"
 	if r.etcd.Version != "" {
 		etcd += " " + r.etcd.Version
@@ -35,7 +38,14 @@ func (r *review) summarizeCluster() {
 	// A file beside the nodes' directories is usually the runbook, which is copied on its own.
 	ofNodes := slices.DeleteFunc(slices.Clone(c.LeftOut), func(f userdir.Omitted) bool { return !strings.Contains(f.Name, "/") })
 	r.summarize("cluster", fmt.Sprintf("%s: %s as %s on %s", c.Name, etcd, cmp.Or(c.Members[0].Unit, "a static Pod"), hostnames(c.Members)),
-		fmt.Sprintf("ssh user %s, newest backup at %s", login, c.Backup), notCopied(ofNodes))
+		"ssh user "+login, notCopied(ofNodes))
+	if c.Job != nil {
+		hosts := slices.DeleteFunc(c.Hosts(), func(m layout.Member) bool { return m.Job == nil })
+		r.summarize("backup job", fmt.Sprintf("%s on %s, with its files in %s", c.Job.Name(), hostnames(hosts), words.And(c.Job.Files)))
+	}
+	if c.S3 != nil {
+		r.summarize("buckets", words.And(c.S3.Buckets)+", inside the drill")
+	}
 	if len(c.Others) > 0 {
 		r.summarize("without etcd", hostnames(c.Others))
 	}

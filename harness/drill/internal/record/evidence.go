@@ -259,6 +259,16 @@ func (r *Recorder) SetLacks(lacks []harness.Lack) {
 	r.update(func(ev *harness.Evidence) { ev.Runbook.Lacks = lacks })
 }
 
+// SetLineTimes records the time that a runbook spent in each line.
+func (r *Recorder) SetLineTimes(times []harness.LineTime) {
+	r.update(func(ev *harness.Evidence) { ev.Runbook.Times = times })
+}
+
+// SetBackupJob records the state of the user's own backup job.
+func (r *Recorder) SetBackupJob(job harness.BackupJobRecord) {
+	r.update(func(ev *harness.Evidence) { ev.BackupJob = &job })
+}
+
 // SetRunbookFile records the file of a runbook on real hosts.
 func (r *Recorder) SetRunbookFile(file harness.RunbookFile) {
 	r.update(func(ev *harness.Evidence) { ev.RunbookFile = file })

@@ -66,6 +66,11 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
 	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
 	ev.Runbook.Tolerated, ev.Runbook.Repeated = edited(ev.Runbook.Tolerated, maskPart), edited(ev.Runbook.Repeated, maskPart)
+	ev.Runbook.Times = edited(ev.Runbook.Times, func(line *harness.LineTime) { r.maskTexts(&line.Command) })
+	maskFailure := func(f *harness.JobFailure) { r.maskTexts(&f.Command, &f.Output, &f.Problem) }
+	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) {
+		job.Failure, job.FailureAfter = editedCopy(job.Failure, maskFailure), editedCopy(job.FailureAfter, maskFailure)
+	})
 	ev.Site = edited(ev.Site, func(host *harness.SiteHost) { r.maskTexts(&host.Problem, &host.ByHand) })
 	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })
 	ev.Procedure.Failure = editedCopy(ev.Procedure.Failure, func(f *harness.StepFailure) { r.maskTexts(&f.Task, &f.Command, &f.Output) })

@@ -2,6 +2,7 @@ package site
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -14,13 +15,13 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c har
 	c.Name = name
 	begun, hit := s.Recorder.Now(), []string{}
 	if name == harness.BackupDamaged || name == harness.BackupMissing {
-		kept, _ := s.Backups.NewestFirst() // the plan has seen that the site takes some
-		if len(kept) < 2 {
+		kept, _ := s.Backups.NewestFirst()                          // the plan has seen that the site takes some
+		if len(kept) == 0 || len(kept) < 2 && !s.Backups.ByUser() { // the user's job may keep only one
 			c.Text = "the site has fewer than two backups"
 			return c, nil
 		}
 		c.Backup = kept[0].Name
-		c.Text, err = s.spoil(ctx, name, kept[0])
+		c.Text, err = s.spoil(ctx, name, kept)
 	} else {
 		on := s.Hosts.PoweredOn(ctx)
 		if len(on) == 0 {
@@ -49,21 +50,25 @@ func (s *Site) victim(name harness.Complication, on []harness.Host) harness.Host
 	return on[len(on)-1]
 }
 
-// spoil damages or removes a backup, wherever a recovery may take it from.
-func (s *Site) spoil(ctx context.Context, name harness.Complication, newest harness.Backup) (text string, err error) {
-	var script string
-	if name == harness.BackupMissing {
-		text, script, err = "is missing", "rm -f", s.Backups.Remove(ctx, newest)
-	} else {
-		size := newest.Bytes / 2
-		text = fmt.Sprintf("is cut off after %s of %s bytes", words.Number(size), words.Number(newest.Bytes))
-		script, err = fmt.Sprint("truncate --no-create --size ", size), s.Backups.Truncate(ctx, newest, size)
+// spoil damages or removes the backups of the newest run, wherever a recovery may take them from. kept has the newest first.
+func (s *Site) spoil(ctx context.Context, name harness.Complication, kept []harness.Backup) (text string, err error) {
+	for _, one := range kept {
+		switch {
+		case !one.SameRun(kept[0]):
+		case name == harness.BackupMissing:
+			err = errors.Join(err, s.Backups.Remove(ctx, one))
+		default:
+			err = errors.Join(err, s.Backups.Truncate(ctx, one, one.Bytes/2))
+		}
 	}
 	if err != nil {
 		return "", err
 	}
-	file, err := s.Provider.SpoilCopies(ctx, newest, script)
-	return fmt.Sprintf("the newest backup, %s, %s", file, text), err
+	file, size, err := s.Provider.SpoilCopies(ctx, kept[0], name)
+	if name == harness.BackupMissing {
+		return fmt.Sprintf("the newest backup, %s, is missing", file), err
+	}
+	return fmt.Sprintf("the newest backup, %s, is cut off after %s of %s bytes", file, words.Number(size/2), words.Number(size)), err
 }
 
 // hamper fills a host's disk, or takes the host out of reach.

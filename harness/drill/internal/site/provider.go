@@ -60,9 +60,9 @@ type Operator interface {
 	AfterStrike(ctx context.Context)
 	// BeforeRecovery waits for that work, and prepares the hosts.
 	BeforeRecovery(ctx context.Context, r Recovery) error
-	// SpoilCopies runs a command on each copy of the newest backup that BeforeRecovery has placed. It returns the name by
-	// which the recovery knows that backup.
-	SpoilCopies(ctx context.Context, newest harness.Backup, command string) (string, error)
+	// SpoilCopies removes each copy of the newest backup, or cuts it in half. It returns the name and the size by which the
+	// recovery knows that backup.
+	SpoilCopies(ctx context.Context, newest harness.Backup, how harness.Complication) (name string, size int64, err error)
 	// CheckNewHost returns an error if there can be no host of this name.
 	CheckNewHost(name string) error
 	// StartEtcd starts etcd with changes to its flags. It reports whether etcd was seen to run like this already.

@@ -9,7 +9,7 @@ import (
 )
 
 // harm are the checks whose violation the rest of a runbook could not have undone.
-var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name()}
+var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
 
 // excuseLacks returns the findings of a runbook that could not do its work, because the drill's machines lack something. Only harm
 // stays violated. The drill cannot hold either, even if the runbook was free to stop or to refuse.

@@ -14,6 +14,11 @@ ssh-user: ops
 # The path of the newest backup, on the workstation and on the nodes.
 backup: /var/backups/etcd/latest.db
 
+# Your own backup job instead: a cron file, a timer or a script among the files, and where it leaves backups.
+# backup-job:
+#   cron: /etc/cron.d/etcd-backup
+#   files: [s3://etcd-backups/prod]
+
 # The unit or the static Pod of etcd, if the files have several.
 # unit: etcd.service
 # manifest: /etc/kubernetes/manifests/etcd.yaml

@@ -258,7 +258,7 @@ func sweepExercise(r policy.Result) exercise {
 	e := exercise{
 		RTO: unwanted, RPO: unwanted,
 		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
-		Followed: strings.Join(r.Sweep.Procedures, ", "), Failure: "loss of members",
+		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: "loss of members",
 		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
 	}

@@ -19,6 +19,9 @@ func headline(r reports.Report) string {
 	if busy := finding(r, "machine-kept-up"); busy != nil && busy.Verdict != harness.Held {
 		return "The drill was broken off, because this machine was too busy."
 	}
+	if job := finding(r, "backup-job-delivers"); job != nil && job.Verdict != harness.Held {
+		return "The drill ended before the disaster, because it had no backup. The recovery was not tried."
+	}
 	if c := r.Complication; c != nil {
 		return strings.TrimSpace(complicationHeadline(*c) + " " + r.Diagnosis)
 	}

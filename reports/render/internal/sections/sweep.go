@@ -27,6 +27,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	}
 	for _, g := range groups {
 		measured.Sections = append(measured.Sections, g.overview(), g.spreads())
+		measured.Sections = append(measured.Sections, g.runbookLines(r)...)
 		lines.Sections = append(lines.Sections, g.fits(r))
 		runs.Sections = append(runs.Sections, g.everyRun())
 	}

@@ -36,6 +36,7 @@ func sweepHead(r policy.Result) []Fact {
 		{"policy", policyWords(r.Policy)},
 		{"tried over", joined(
 			Fact{"databases of", tried("sizes")}, Fact{"value sizes in bytes", tried("value_sizes")}, Fact{"members", tried("members")}, Fact{"procedures", tried("procedures")},
+			Fact{"the runbook", r.Sweep.Runbook.Name()}, Fact{"on the cluster", r.Sweep.Runbook.Cluster},
 			Fact{"seeds from", tried("seed")}, Fact{"writers", tried("writers")}, Fact{"writes per second", tried("rate")},
 		)},
 		{"time scale", fmt.Sprintf("%g: %s", max(r.Sweep.TimeScale, 1), scaleWords(r))},

@@ -37,8 +37,8 @@ func (*Provider) AfterStrike(context.Context) {}
 func (*Provider) BeforeRecovery(context.Context, site.Recovery) error { return nil }
 
 // SpoilCopies returns the backup's name in the store. The hosts have no copies.
-func (*Provider) SpoilCopies(_ context.Context, newest harness.Backup, _ string) (string, error) {
-	return newest.Name, nil
+func (*Provider) SpoilCopies(_ context.Context, newest harness.Backup, _ harness.Complication) (string, int64, error) {
+	return newest.Name, newest.Bytes, nil
 }
 
 // CheckNewHost accepts every name.

@@ -36,9 +36,19 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	if p.replaced == nil {
 		return nil
 	}
-	if err := p.replaced(ctx); err != nil || !r.Manual {
+	if err := p.replaced(ctx); err != nil {
 		return err
 	}
+	if r.Manual {
+		if err := p.prepareManual(ctx, r); err != nil {
+			return err
+		}
+	}
+	return p.backups.BeforeRecovery(ctx, r)
+}
+
+// prepareManual leaves the hosts and the clients as an engineer on call would find them.
+func (p *Provider) prepareManual(ctx context.Context, r site.Recovery) error {
 	if err := errors.Join(p.notePods(ctx, false), p.site.Hosts.Everywhere(ctx, p.ageCrashLoop)); err != nil {
 		return err
 	}
@@ -48,10 +58,7 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 	}
 	// Clients keep the endpoints of all expected members, because hosts keep their names. So it does not matter who
 	// starts etcd: the recovery, or a reboot.
-	if err := p.site.Announce(ctx, r.Members); err != nil {
-		return err
-	}
-	return p.placeBackups(ctx)
+	return p.site.Announce(ctx, r.Members)
 }
 
 // quickRestart is the longest RestartSec= with which a unit that keeps failing reaches systemd's default start limit of 5

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realnodes"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -15,14 +16,14 @@ import (
 
 // Provider implements site.Provider.
 type Provider struct {
-	site   *site.Site
-	layout *layout.Cluster
-	nodes  Nodes
+	site    *site.Site
+	layout  *layout.Cluster
+	nodes   Nodes
+	backups backupSource
 
 	workstation   realhost.Host               // is set when workstationUp has returned
 	workstationUp func(context.Context) error // nil before Install
 	replaced      func(context.Context) error // waits for the hosts that replace lost ones; nil before AfterStrike
-	placed        map[string]string           // the paths of the backups, by name: see placeBackups
 	failedUnits   sync.Map                    // has each hostUnit that did not stay up
 	nftWorks      atomic.Bool
 
@@ -30,15 +31,13 @@ type Provider struct {
 	background []func() // each ends some work, and waits for it
 }
 
-// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second here.
-const minBackupInterval = 3 * time.Second
-
-// New returns the provider of a site, and slows the site's backup job.
+// New returns the provider of a site.
 func New(s *site.Site, cluster *layout.Cluster) *Provider {
-	if job := &s.Backups.Job; job.Every > 0 {
-		s.Backups.AnyAge, job.Every = true, max(job.Every, minBackupInterval)
-	}
 	p := &Provider{site: s, layout: cluster, nodes: imitated{}}
+	s.Backups.AnyAge, p.backups = true, &placedBackups{provider: p}
+	if cluster.Job != nil && s.Backups.Job.Every > 0 {
+		p.backups = userjob.New(s, cluster)
+	}
 	for _, m := range cluster.Others {
 		s.Cluster.Others = append(s.Cluster.Others, m.Host)
 	}

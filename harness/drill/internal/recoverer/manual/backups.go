@@ -16,8 +16,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
+var errUsersJob = hint.Add(fmt.Errorf("%w: the drill takes none, because cluster.yaml names your backup job", harness.ErrNoBackup), "use the files of that job")
+
 // listBackups prints the backups, newest first, with their current state in the store.
 func listBackups(ctx context.Context, r *request) error {
+	if r.site.Backups.ByUser() {
+		return errUsersJob
+	}
 	r.site.Backups.Look(ctx)
 	kept, err := r.site.Backups.Inventory()
 	if err != nil {
@@ -38,6 +43,9 @@ func listBackups(ctx context.Context, r *request) error {
 // fetchBackup verifies a backup again, and prints it. It refuses one that was removed or changed since the recovery
 // began, because in a real outage there would be no second copy.
 func fetchBackup(ctx context.Context, r *request) error {
+	if r.site.Backups.ByUser() {
+		return errUsersJob
+	}
 	name := r.args[0]
 	kept, err := r.site.Backups.NewestFirst()
 	if err != nil {

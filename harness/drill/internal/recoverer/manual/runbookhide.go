@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 )
 
-// hide shows the program an empty directory in programDir of the evidence. If the system does not let us, a warning
+// hide shows the program an empty directory over the evidence. If the system does not let us, a warning
 // before the strike names the variables and directories that lead there.
 func (r *runbook) hide(ctx context.Context) {
 	dir := resolvedDir(r.recorder.Dir)

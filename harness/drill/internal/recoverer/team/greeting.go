@@ -3,6 +3,8 @@ package team
 import (
 	"fmt"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // guide tells a newcomer how to reach the cluster from a seat.
@@ -57,6 +59,9 @@ func (d atDesk) guide() guide {
 
 func (w *atWorkstation) guide() guide {
 	g := guide{backups: []string{w.layout.Backup + ", and older ones beside it", "They are put here and on each host after the disaster."}}
+	if w.layout.Job != nil || harness.InS3(w.layout.Backup) {
+		g.backups = w.layout.BackupLocations()
+	}
 	for _, m := range w.layout.Members {
 		_, endpoint := w.site.Hosts.URLs(m.Host)
 		g.hosts, g.endpoints = append(g.hosts, m.Hostname), append(g.endpoints, endpoint)

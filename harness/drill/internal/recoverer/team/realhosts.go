@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	_ "embed"
 	"fmt"
-	"path"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -42,7 +42,8 @@ func (w *atWorkstation) prepare(ctx context.Context) error { return w.workstatio
 // needsPreparing is true for ssh and for a look at the backups. Until then a new host records no session, and no backup is in place.
 func (w *atWorkstation) needsPreparing(c bastion.Call) bool {
 	line := command.Typed(c)
-	return strings.Contains(line, "ssh ") || strings.Contains(line, path.Dir(w.layout.Backup))
+	names := func(location string) bool { return strings.Contains(line, strings.TrimSuffix(location, "/")) }
+	return strings.Contains(line, "ssh ") || slices.ContainsFunc(w.layout.BackupLocations(), names)
 }
 
 func (w *atWorkstation) equipNewHost(ctx context.Context) error { return w.workstation.Equip(ctx) }

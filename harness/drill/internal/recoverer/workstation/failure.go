@@ -24,12 +24,17 @@ func (r *runner) StepBegins(c bastion.Call, record harness.StepRecord) {
 	r.last.step, _ = realstep.Of(c)
 	r.last.record = record
 	r.running[record.Host] = r.last
+	r.leaveStep[record.Number] = r.timeStep(r.last)
 }
 
 // StepEnds keeps the last step that failed, until a later one succeeds on its host.
 func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if leave := r.leaveStep[record.Number]; leave != nil {
+		leave()
+		delete(r.leaveStep, record.Number)
+	}
 	step, _ := realstep.Of(c)
 	this, before := recorded{step, record}, r.done[record.Host]
 	r.done[record.Host] = this

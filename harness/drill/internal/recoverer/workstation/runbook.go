@@ -29,11 +29,14 @@ type runner struct {
 	sightings   sightings
 	programs    sync.Map // the answers of hasProgram
 
+	lineProfile, stepProfile *profile
+
 	mu            sync.Mutex
 	last, failed  recorded            // see StepBegins and StepEnds
 	beforeFailed  recorded            // the step before failed, on its host
 	running, done map[string]recorded // the last such step of each host
 	changed       bool                // a task has changed something
+	leaveStep     map[int]func()      // stops the clock of each step that runs, by number
 }
 
 // Hooks returns the recovery by the runbook.
@@ -41,6 +44,7 @@ func (rb Runbook) Hooks(p *recoverer.Procedure, cluster *layout.Cluster) recover
 	recovery := manual.NewFromWorkstation(p)
 	r := &runner{runbook: rb, procedure: p, workstation: New(p.Site, cluster, recovery.API(realhost.BastionSocket))}
 	r.running, r.done = map[string]recorded{}, map[string]recorded{}
+	r.lineProfile, r.stepProfile, r.leaveStep = newProfile(p.Recorder.Now), newProfile(p.Recorder.Now), map[int]func(){}
 	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
 	recovery.Observer, recovery.Left = r, r.workstation.Left
 	hooks := recovery.RunbookHooks(r.run)
@@ -133,6 +137,7 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 	}
 	if !errors.Is(err, context.Canceled) {
 		r.procedure.Recorder.SetLacks(r.lacks(ctx, first, all))
+		r.procedure.Recorder.SetLineTimes(r.lineTimes())
 	}
 	return first.output(), err
 }

@@ -55,7 +55,7 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 	ctx, s.stop = context.WithCancel(ctx)
 	replies, reply := io.Pipe()
 	s.replies = reply
-	s.trace = &trace{out: printer(host, &s.printed), host: host, seen: &r.sightings, idle: s.idle, rounds: map[string]int{}}
+	s.trace = &trace{out: printer(host, &s.printed), host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
 	if host != "" { // at the workstation, the steps are the ssh commands
 		s.trace.begin, s.trace.reply = s.begin, reply
 	}

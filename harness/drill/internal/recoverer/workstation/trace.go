@@ -43,6 +43,9 @@ type trace struct {
 	host  string
 	seen  *sightings
 
+	profile *profile // nil: lines are not timed
+	leave   func()   // stops the clock of the line that runs
+
 	mu              sync.Mutex    // guards the rest while the runbook runs
 	line            []byte        // the beginning of a line of output
 	trapped         time.Duration // when the last command ended, and a trap began
@@ -157,6 +160,7 @@ func (t *trace) event(fields []string) {
 	switch kind {
 	case "idle":
 		t.last = event{}
+		t.timeLine(t.last)
 		t.idle <- status
 	case "again":
 		t.inTrap = t.inTrap || status != 0 && !t.last.function
@@ -164,6 +168,7 @@ func (t *trace) event(fields []string) {
 		background := strings.Contains(flags, "b")
 		if !background {
 			t.blame(e, status != 0, strings.Contains(flags, "t"))
+			t.timeLine(t.last)
 		}
 		if t.begin != nil && (e.function || !command.Runs(e.text) || t.command(e)) && !background {
 			_, _ = fmt.Fprintln(t.reply) // the shell may have ended
@@ -232,6 +237,7 @@ func (t *trace) ended(level, status int) {
 // end is called when the runbook has ended: with this status, or by force.
 func (t *trace) end(status int, exited bool) {
 	t.print(t.pending)
+	t.timeLine(event{})
 	if exited {
 		t.ended(0, status)
 	}

@@ -1,0 +1,41 @@
+package harness
+
+// BackupJobRecord describes the user's own backup job on real hosts.
+type BackupJobRecord struct {
+	Name      string   `json:"name"`      // of its script, its timer or its cron file
+	Locations []string `json:"locations"` // the directories and buckets of its files
+	// Delivered counts the runs before the recovery that left a new, usable backup in every location.
+	Delivered int `json:"delivered"`
+	// Failure is of one of its first runs, and FailureAfter of its run on the recovered cluster.
+	Failure      *JobFailure `json:"failure,omitempty"`
+	FailureAfter *JobFailure `json:"failure_after,omitempty"`
+	// Files are its usable files at the strike, the newest first; nil: they were not listed after the strike.
+	Files []BackupFile `json:"files,omitzero"`
+}
+
+// BackupFile is a file of the user's backup job that holds a snapshot.
+type BackupFile struct {
+	Host   string `json:"host,omitempty"` // "": it is in a bucket
+	Path   string `json:"path"`
+	Packed string `json:"packed,omitempty"` // its wrappings from the outside in, such as "gzip, tar"
+	Lost   bool   `json:"lost,omitempty"`   // by the strike
+}
+
+// JobFailure is a run of the user's backup job that failed.
+type JobFailure struct {
+	Host     string `json:"host"`
+	ExitCode int    `json:"exit_code"`
+	Problem  string `json:"problem"` // completes a sentence that begins with "the job"
+	// Unscheduled: its timer or cron would not start it.
+	Unscheduled bool `json:"unscheduled,omitempty"`
+	// Doubt says why the drill may be the cause; "": it is not.
+	Doubt string `json:"doubt,omitempty"`
+
+	// The line that failed, or else the line that starts the job. File is on the user's machine.
+	File    string `json:"file,omitempty"`
+	Line    int    `json:"line,omitempty"`
+	Command string `json:"command,omitempty"`
+	Output  string `json:"output,omitempty"`
+	InPipe  bool   `json:"in_pipe,omitempty"`  // a later command of its pipeline succeeded
+	OffPath string `json:"off_path,omitempty"` // a program that the host has, and that the job did not find
+}

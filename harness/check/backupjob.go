@@ -1,0 +1,83 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// BackupJobDelivers holds when the first runs of the user's own backup job each leave a new, usable backup in every location.
+type BackupJobDelivers struct{ none }
+
+// Name is backup-job-delivers.
+func (BackupJobDelivers) Name() string { return "backup-job-delivers" }
+
+// Claim says what Held affirms.
+func (BackupJobDelivers) Claim() string {
+	return "the backup job leaves a usable backup of the current data"
+}
+
+// Judge reads the job's runs before the strike.
+func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
+	switch job := ev.BackupJob; {
+	case job != nil && job.Failure != nil:
+		return judgeJobFailure(ev, job.Failure)
+	case job == nil || job.Delivered == 0:
+		return notSeen("the backup job was not seen to end")
+	default:
+		return held("%s of %s left a usable backup in %s", words.Count(job.Delivered, "run"), job.Name, words.And(job.Locations))
+	}
+}
+
+func judgeJobFailure(ev *harness.Evidence, f *harness.JobFailure) harness.Result {
+	text := fmt.Sprintf("the job on %s %s", f.Host, f.Problem)
+	if f.Output != "" {
+		text += "; it printed: " + f.Output
+	}
+	switch {
+	case f.Doubt != "":
+		return notSeen("%s; %s", f.Doubt, text)
+	case mayBeThisMachine(ev, text):
+		return notSeen("this machine may be the cause: %s", text)
+	}
+	return violated(nil, "%s", text)
+}
+
+// mayBeThisMachine reports whether a full disk or the load of this machine can explain the problem of a backup.
+func mayBeThisMachine(ev *harness.Evidence, problem string) bool {
+	return strings.Contains(strings.ToLower(problem), "no space left") || ev.Machine.Unfit != "" && strings.Contains(problem, "deadline exceeded")
+}
+
+// BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.
+type BackupSurvives struct{ none }
+
+// Name is backup-survives.
+func (BackupSurvives) Name() string { return "backup-survives" }
+
+// Claim says what Held affirms.
+func (BackupSurvives) Claim() string { return "the disaster leaves a backup" }
+
+// Judge counts the files that were lost.
+func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
+	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
+		return notSeen("no file of the backup job was seen at the strike")
+	}
+	var lostOn []string
+	for _, f := range ev.BackupJob.Files {
+		if f.Lost {
+			lostOn = append(lostOn, cmp.Or(f.Host, "S3"))
+		}
+	}
+	all, hosts := len(ev.BackupJob.Files), words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
+	switch len(lostOn) {
+	case 0:
+		return held("none of %s is lost", words.Count(all, "file"))
+	case all:
+		return violated(nil, "every backup is lost, because they lay only on %s", hosts)
+	}
+	return held("%d of %d files are lost, because they lay on %s", len(lostOn), all, hosts)
+}

@@ -1,0 +1,46 @@
+package backups
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// ErrJobFailed is the error of a Run after which the drill cannot go on, because the user's job gives it no backup.
+var ErrJobFailed = errors.New("the backup job left no usable backup")
+
+// UseJob replaces the drill's job by the user's own, which removes its old backups itself. The store then has unpacked copies
+// for the checks, and no recovery gets them. limit bounds one run on a small database.
+func (b *Backups) UseJob(run Run, limit time.Duration) {
+	b.run, b.userLimit, b.Job.Keep = run, limit, harness.Retention{}
+}
+
+// ByUser reports whether UseJob was called.
+func (b *Backups) ByUser() bool { return b.userLimit > 0 }
+
+// Keep puts the verified snapshot of a backup into the store.
+func (b *Backups) Keep(ctx context.Context, one *harness.Backup, content io.ReaderAt) (err error) {
+	if one.SHA256, err = b.Store.putFrom(ctx, one.Name, one.Bytes, content); err == nil {
+		one.Verified = true
+		b.justKept(ctx, one.Name)
+	}
+	return err
+}
+
+// Scratch returns a directory for files on their way.
+func (b *Backups) Scratch() string { return b.Store.scratch }
+
+func (b *Backups) fail(err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.failure = err
+}
+
+func (b *Backups) failed() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.failure
+}

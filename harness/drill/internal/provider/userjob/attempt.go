@@ -1,0 +1,165 @@
+package userjob
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// attempt is one start of the job on all its hosts.
+type attempt struct {
+	asked       time.Duration // when the drill began to prepare it
+	begun, took time.Duration
+	results     []result
+	written     []file // are new or changed
+	fresh       []file // those of them that hold the current data, the newest first
+	failure     *harness.JobFailure
+}
+
+// origin returns the host that a file is from, as far as that is known.
+func (a attempt) origin(f file) string { return cmp.Or(f.host, a.results[0].host) }
+
+// formats returns the wrappings of the fresh files.
+func (a attempt) formats() (all []string) {
+	for _, f := range a.fresh {
+		all = append(all, f.content.packed)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
+// deliver runs the job, and judges its files.
+//
+// A drill's runs are seconds apart, so a job that names its file by the day may find that name taken. If a later run fails or
+// leaves other formats, it is repeated without the last run's files, and passes if it then writes one of their names. That is
+// tried twice, because the minute in a name may change in between.
+func (j *Job) deliver(ctx context.Context) (first attempt, err error) {
+	for range 2 {
+		last := j.last
+		if first, err = j.try(ctx); err != nil || !first.mayCollideWith(last) {
+			return first, err
+		}
+		if err := j.catalog.remove(ctx, slices.Concat(last.written, first.written)); err != nil {
+			return first, err
+		}
+		again, err := j.try(ctx)
+		if err != nil || again.failure != nil || first.failure == nil || again.rewrites(last) {
+			return again, err
+		}
+		j.last = again
+	}
+	return first, nil
+}
+
+func (a attempt) mayCollideWith(last attempt) bool {
+	switch {
+	case len(last.fresh) == 0:
+		return false
+	case a.failure != nil:
+		return !a.failure.Unscheduled && a.failure.Doubt == ""
+	}
+	return !slices.Equal(a.formats(), last.formats())
+}
+
+// rewrites reports whether the attempt gave a backup the path of one of an earlier attempt.
+func (a attempt) rewrites(earlier attempt) bool {
+	return slices.ContainsFunc(a.fresh, func(f file) bool {
+		return slices.ContainsFunc(earlier.fresh, func(old file) bool { return old.path == f.path })
+	})
+}
+
+// catchUp is the time in which every member's database file gets a revision that the member has applied. It also puts two
+// runs into different seconds.
+const catchUp = time.Second
+
+// try starts the job once.
+func (j *Job) try(ctx context.Context) (a attempt, err error) {
+	now := j.site.Recorder.Now
+	a.asked = now()
+	current := j.lowestRevision(ctx)
+	if err := wait.For(ctx, catchUp); err != nil {
+		return a, err
+	}
+	if j.catalog.files == nil || j.site.Recorder.Marked(harness.ProcedureBegan) {
+		if err := j.catalog.scan(ctx); err != nil {
+			return a, err
+		}
+	}
+	before := j.catalog.files
+	a.begun = now()
+	a.results = parallel.Map(j.hosts(ctx), func(h jobHost) result { return j.start(ctx, h, "") })
+	a.took = now() - a.begun
+	for _, r := range a.results {
+		err = errors.Join(err, r.err)
+	}
+	if err := errors.Join(err, j.catalog.scan(ctx)); err != nil {
+		return a, err
+	}
+	a.written = slices.DeleteFunc(slices.Clone(j.catalog.files), func(f file) bool { return slices.Contains(before, f) })
+	a.fresh = slices.DeleteFunc(slices.Clone(a.written), func(f file) bool { return f.content.problem != "" || f.content.revision < current })
+	a.failure = j.judge(a, current)
+	return a, nil
+}
+
+// lowestRevision returns the revision that every serving member has, or 0 if none serves.
+func (j *Job) lowestRevision(ctx context.Context) (lowest int64) {
+	for _, v := range j.site.Hosts.Client().Look(ctx, j.site.Hosts.PoweredOn(ctx)) {
+		if v.Serves && (lowest == 0 || v.Revision < lowest) {
+			lowest = v.Revision
+		}
+	}
+	return lowest
+}
+
+// judge returns the failure of an attempt, or nil. A job may leave the work to one of its hosts, such as the leader. But it
+// must not begin to fail on a host.
+func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
+	if len(a.results) == 0 {
+		return &harness.JobFailure{Host: "its hosts", Problem: "did not run", Doubt: "no host of the job is on"}
+	}
+	for _, r := range a.results {
+		switch {
+		case r.unscheduled != "":
+			return &harness.JobFailure{Host: r.host, Problem: "would not run, because " + r.unscheduled, Unscheduled: true}
+		case r.timedOut:
+			return &harness.JobFailure{Host: r.host, Problem: "did not end in time", Doubt: "a drill cannot wait for a job that sleeps, or that retries a server outside it"}
+		}
+	}
+	blamed := a.results[max(0, slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 }))]
+	for _, location := range j.cluster.Job.Files {
+		if f := a.judgeLocation(location, current); f != nil {
+			f.Host, f.ExitCode, f.Problem = blamed.host, blamed.code, fmt.Sprintf("exited with status %d, and %s", blamed.code, f.Problem)
+			return f
+		}
+	}
+	for _, r := range a.results {
+		if r.code != 0 && slices.ContainsFunc(j.last.results, func(was result) bool { return was.host == r.host && was.code == 0 }) {
+			return &harness.JobFailure{Host: r.host, ExitCode: r.code, Problem: fmt.Sprint("exited with status ", r.code)}
+		}
+	}
+	if current == 0 {
+		return &harness.JobFailure{Host: blamed.host, Problem: "left a backup of unknown age", Doubt: "no member gave its revision"}
+	}
+	return nil
+}
+
+// judgeLocation returns a failure if a location got no fresh file. It describes the new file that is most like a backup.
+func (a attempt) judgeLocation(location string, current int64) *harness.JobFailure {
+	there := func(f file) bool { return f.location == location }
+	if slices.ContainsFunc(a.fresh, there) {
+		return nil
+	}
+	at := slices.IndexFunc(a.written, there)
+	if at < 0 {
+		return &harness.JobFailure{Problem: "left no new file in " + location}
+	}
+	f := a.written[at]
+	problem := cmp.Or(f.content.problem, fmt.Sprintf("it has revision %d, and every member had %d before the job began", f.content.revision, current))
+	return &harness.JobFailure{Problem: fmt.Sprintf("%s is not a usable backup: %s", f.path, problem), Doubt: f.content.doubt}
+}

@@ -1,0 +1,131 @@
+package userjob
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+)
+
+// file is a file in one of the job's locations.
+type file struct {
+	location string
+	host     string       // "": it is in a bucket
+	machine  harness.Host // that reaches it
+	path     string
+	content  *content
+}
+
+// content describes the bytes of a file.
+type content struct {
+	size     int64
+	packed   string
+	revision int64
+	problem  string // why they are not a usable snapshot
+	doubt    string // why they may be one all the same
+}
+
+func (f file) holds(b harness.Backup) bool {
+	return f.content.problem == "" && f.content.revision == b.Revision
+}
+
+// catalog has the files of the job, as the last scan found them.
+type catalog struct {
+	site     *site.Site
+	cluster  *layout.Cluster
+	files    []file                  // the newest snapshot first, and then the other files by size
+	contents map[string]*content     // by SHA-256
+	unpacked map[int64]snapshot.Copy // the snapshots that were read since the last release, by revision
+}
+
+func newCatalog(s *site.Site, cluster *layout.Cluster) *catalog {
+	return &catalog{site: s, cluster: cluster, contents: map[string]*content{}, unpacked: map[int64]snapshot.Copy{}}
+}
+
+func (c *catalog) usable() []file {
+	return slices.DeleteFunc(slices.Clone(c.files), func(f file) bool { return f.content.problem != "" })
+}
+
+func (c *catalog) has(b harness.Backup) bool {
+	return slices.ContainsFunc(c.files, func(f file) bool { return f.holds(b) })
+}
+
+// release frees the disk space of the unpacked snapshots.
+func (c *catalog) release() {
+	for _, copied := range c.unpacked {
+		_ = copied.File.Close() // its content is not needed any more
+	}
+	clear(c.unpacked)
+}
+
+// scan lists every location, and reads each content that is new. A host that is off keeps its files.
+func (c *catalog) scan(ctx context.Context) error {
+	workstation, err := c.site.Provider.Workstation(ctx)
+	if err != nil {
+		return err
+	}
+	found := []file{}
+	for _, location := range c.cluster.Job.Files {
+		machines := c.site.Hosts.WithOthers()
+		if harness.InS3(location) {
+			machines = []harness.Host{workstation}
+		}
+		for _, h := range machines {
+			files, err := c.list(ctx, h, location)
+			switch {
+			case errors.Is(err, harness.ErrHostOff):
+				files = slices.DeleteFunc(slices.Clone(c.files), func(f file) bool { return f.location != location || f.machine != h })
+			case err != nil && !errors.Is(err, harness.ErrHostGone):
+				return err
+			}
+			found = append(found, files...)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b file) int {
+		return cmp.Or(cmp.Compare(b.content.revision, a.content.revision), cmp.Compare(b.content.size, a.content.size), cmp.Compare(a.path, b.path))
+	})
+	c.files = found
+	return nil
+}
+
+// maxDepth is enough for a directory for each year, month, day and host.
+const maxDepth = 8
+
+func (c *catalog) list(ctx context.Context, h harness.Host, location string) (files []file, err error) {
+	host, liveData := "", ""
+	if !harness.InS3(location) {
+		host, liveData = h.Name(), c.site.Provider.Member(h.Name()).DataDir+"/member"
+	}
+	sums, err := backupfiles.List(ctx, h, location, maxDepth, liveData)
+	if err != nil {
+		return nil, err
+	}
+	for name, sum := range sums {
+		if c.contents[sum] == nil {
+			if c.contents[sum], err = c.read(ctx, h, name); err != nil {
+				return nil, err
+			}
+		}
+		files = append(files, file{location: location, host: host, machine: h, path: name, content: c.contents[sum]})
+	}
+	return files, nil
+}
+
+// remove removes those of the files that are still there.
+func (c *catalog) remove(ctx context.Context, files []file) error {
+	for _, f := range files {
+		if !slices.Contains(c.files, f) {
+			continue
+		}
+		if err := backupfiles.Remove(ctx, f.machine, f.location, f.path); err != nil && !errors.Is(err, harness.ErrHostOff) {
+			return err
+		}
+	}
+	return c.scan(ctx)
+}

@@ -1,0 +1,194 @@
+package userjob
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// Job is the user's backup job. A drill calls its methods one at a time.
+type Job struct {
+	site    *site.Site
+	cluster *layout.Cluster
+	record  harness.BackupJobRecord
+	catalog *catalog
+	last    attempt // the last that delivered
+}
+
+// New makes the cluster's job the site's.
+func New(s *site.Site, cluster *layout.Cluster) *Job {
+	j := &Job{site: s, cluster: cluster, catalog: newCatalog(s, cluster)}
+	j.record = harness.BackupJobRecord{Name: cluster.Job.Name(), Locations: cluster.Job.Files}
+	for _, m := range cluster.Hosts() {
+		if m.Job == nil {
+			continue
+		}
+		s.Recorder.Passwords.Learn(m.Job.Command)
+		for _, script := range m.Job.Scripts {
+			s.Recorder.Passwords.Learn(string(script.Content))
+		}
+	}
+	s.Backups.UseJob(j.run, runTimeout)
+	return j
+}
+
+// run is the job's backups.Run. Only the first runs are judged, because a team may disturb the later ones.
+func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error) {
+	defer j.catalog.release()
+	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
+	a, err := j.deliver(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("run the backup job %s: %w", j.record.Name, err)
+	}
+	if len(a.fresh) > 0 && (a.failure == nil || n > backups.BeforeStrike) {
+		taken, err = j.keep(ctx, a, n)
+	}
+	if err := errors.Join(err, j.forgetRemoved(ctx)); err != nil {
+		return nil, err
+	}
+	if a.failure == nil {
+		j.warnOfErrors(a)
+		j.last = a
+		j.record.Delivered++
+		return taken, nil
+	}
+	j.site.Recorder.Say(harness.BackupEvent, a.failure.Host, "the backup job %s", a.failure.Problem)
+	if n > backups.BeforeStrike {
+		return taken, nil
+	}
+	if err := j.explain(ctx, a); err != nil {
+		return nil, err
+	}
+	j.record.Failure = a.failure
+	return nil, backups.ErrJobFailed
+}
+
+// keep records one backup for each revision among an attempt's new files, the lowest first.
+func (j *Job) keep(ctx context.Context, a attempt, run int) (taken []harness.Backup, err error) {
+	known := j.site.Backups.List()
+	for _, f := range slices.Backward(a.fresh) {
+		unpacked, ok := j.catalog.unpacked[f.content.revision]
+		if !ok || slices.ContainsFunc(taken, f.holds) {
+			continue
+		}
+		one := harness.Backup{
+			Name: path.Base(f.path), Run: run, Host: a.origin(f), Revision: f.content.revision, Bytes: unpacked.Bytes,
+			Begun: a.begun, Took: a.took, Snapshot: a.took, Status: j.site.Recorder.Now() - a.asked - a.took,
+		}
+		if slices.ContainsFunc(slices.Concat(known, taken), func(other harness.Backup) bool { return other.Name == one.Name }) {
+			one.Name += fmt.Sprint("@", one.Revision)
+		}
+		if err := j.site.Backups.Keep(ctx, &one, unpacked.File); err != nil {
+			return nil, err
+		}
+		j.site.Recorder.SayRoutine(harness.BackupEvent, f.host, "backup %s: revision %d, %d bytes", f.path, one.Revision, f.content.size)
+		taken = append(taken, one)
+	}
+	return taken, nil
+}
+
+// warnOfErrors notes the hosts on which the first run failed, although it left backups.
+func (j *Job) warnOfErrors(a attempt) {
+	for _, r := range a.results {
+		if r.code != 0 && j.record.Delivered == 0 {
+			j.note(r.host, fmt.Sprintf("There are usable backups, but the backup job exited with status %d: %s", r.code, cmp.Or(lastLine(r.output), "it printed nothing")))
+		}
+	}
+}
+
+// note adds a warning to the timeline and to the result.
+func (j *Job) note(host, text string) {
+	j.site.Recorder.Say(harness.WarningEvent, host, "%s", text)
+	j.site.Recorder.AddNote(host, "", text)
+}
+
+// forgetRemoved removes the backups that no file holds any more.
+func (j *Job) forgetRemoved(ctx context.Context) error {
+	kept, err := j.site.Backups.NewestFirst()
+	for _, one := range kept {
+		if !j.catalog.has(one) {
+			err = errors.Join(err, j.site.Backups.Remove(ctx, one))
+		}
+	}
+	return err
+}
+
+// BeforeRecovery records which files the disaster has left.
+func (j *Job) BeforeRecovery(ctx context.Context, _ site.Recovery) error {
+	defer j.catalog.release()
+	before := j.catalog.usable()
+	if err := j.catalog.scan(ctx); err != nil {
+		return fmt.Errorf("list the files of the backup job: %w", err)
+	}
+	j.record.Files = []harness.BackupFile{}
+	for _, f := range before {
+		lost := !slices.Contains(j.catalog.files, f)
+		j.record.Files = append(j.record.Files, harness.BackupFile{Host: f.host, Path: f.path, Packed: f.content.packed, Lost: lost})
+		if lost && !j.catalog.has(harness.Backup{Revision: f.content.revision}) {
+			j.site.Recorder.AddNote(f.host, "", "The disaster took backups that lay only in "+f.location+".")
+		}
+	}
+	j.site.Recorder.SetBackupJob(j.record)
+	if err := j.forgetRemoved(ctx); err != nil {
+		return err
+	}
+	kept, err := j.site.Backups.NewestFirst()
+	if len(kept) > 0 {
+		j.site.Recorder.AddFetch(harness.FetchRecord{Backup: kept[0].Name, At: j.site.Recorder.Now(), Bytes: kept[0].Bytes, Brought: true})
+	}
+	return err
+}
+
+// SpoilCopies spoils every file of the newest run.
+func (j *Job) SpoilCopies(ctx context.Context, newest harness.Backup, how harness.Complication) (name string, size int64, err error) {
+	ofRun := slices.DeleteFunc(j.site.Backups.List(), func(one harness.Backup) bool { return !one.SameRun(newest) })
+	for _, f := range slices.Backward(j.catalog.usable()) {
+		if slices.ContainsFunc(ofRun, f.holds) && !site.IsOff(ctx, f.machine) {
+			name, size, err = f.path, f.content.size, errors.Join(err, backupfiles.Spoil(ctx, f.machine, f.path, f.content.size, how))
+		}
+	}
+	return name, size, err
+}
+
+// InspectCopies marks each backup that no file holds any more. A recovery may rename or unpack a file in its location.
+func (j *Job) InspectCopies(ctx context.Context, kept []harness.KeptBackup) {
+	defer j.catalog.release()
+	err := j.catalog.scan(ctx)
+	for _, one := range j.site.Backups.List() {
+		switch at := slices.IndexFunc(kept, func(k harness.KeptBackup) bool { return k.Backup == one.Name }); {
+		case at < 0:
+		case err != nil:
+			kept[at].Error = err.Error()
+		case !j.catalog.has(one):
+			kept[at].Missing = true
+		}
+	}
+}
+
+// TryBackup runs the job on the recovered cluster. It records a failure, and then returns no backup.
+func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harness.Backup, error) {
+	defer j.catalog.release()
+	a, err := j.deliver(ctx)
+	if err == nil && a.failure != nil {
+		err = j.explain(ctx, a)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("run the backup job %s after the recovery: %w", j.record.Name, err)
+	}
+	if a.failure != nil {
+		j.record.FailureAfter = a.failure
+		j.site.Recorder.SetBackupJob(j.record)
+		return nil, nil
+	}
+	f := a.fresh[0]
+	return &harness.Backup{Name: path.Base(f.path), Host: a.origin(f), Begun: a.begun, Took: a.took, Bytes: f.content.size, Revision: f.content.revision, Verified: true}, nil
+}

@@ -1,0 +1,134 @@
+package userjob
+
+import (
+	"context"
+	_ "embed" // for the script
+	"errors"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+//go:embed files/trace.bash
+var traceScript string
+
+// traceDir can be written in a unit's sandbox too. files/trace.bash knows it.
+const traceDir = "/dev/shm/firedrill-job"
+
+// Scripts that take the paths of the job's scripts. The first takes traceScript before them.
+const (
+	readTracer  = ". " + traceDir + "/trace.bash"
+	insertTrace = `mkdir -p ` + traceDir + ` && cd ` + traceDir + ` && printf %s "$1" >trace.bash && install -m 666 /dev/null log || exit
+shift; for script; do sed -i '1a ` + readTracer + `' "$script"; done`
+	removeTrace = `for script; do sed -i '\|^` + readTracer + `$|d' "$script"; done; cat ` + traceDir + `/log; rm -r ` + traceDir
+)
+
+// trace runs the job once more on a host, with a line in its scripts that logs each command. It returns the log.
+func (j *Job) trace(ctx context.Context, h jobHost) (string, error) {
+	var scripts []string
+	for _, f := range h.job.Scripts {
+		scripts = append(scripts, f.Path)
+	}
+	if _, _, err := h.sh(ctx, insertTrace, append([]string{traceScript}, scripts...)...); err != nil {
+		return "", err
+	}
+	if err := wait.For(ctx, catchUp); err != nil {
+		return "", err
+	}
+	r := j.start(ctx, h, readTracer+"; ")
+	logged, _, err := h.sh(ctx, removeTrace, scripts...)
+	return logged, errors.Join(r.err, err)
+}
+
+// tracedLine is one execution of a line.
+type tracedLine struct {
+	script   layout.File // zero: the line is cron's own command
+	number   int
+	statuses []string // of its last pipeline
+	printed  string
+}
+
+// parseTrace returns the lines in a log, in order.
+func parseTrace(logged string, scripts []layout.File) (lines []tracedLine) {
+	for _, event := range strings.Split(logged, "\036")[1:] {
+		head, printed, _ := strings.Cut(event, "\n")
+		fields := strings.Split(head, "\037")
+		if len(fields) != 3 {
+			continue
+		}
+		next := tracedLine{printed: printed}
+		at := slices.IndexFunc(scripts, func(f layout.File) bool { return path.Base(f.Path) == path.Base(fields[1]) })
+		if at >= 0 {
+			number, _ := strconv.Atoi(fields[2])
+			next.script, next.number = scripts[at], number-1 // without the inserted line
+		}
+		n := len(lines) - 1
+		switch inLibrary := at < 0 && fields[1] != ""; {
+		case n < 0:
+			lines = append(lines, next)
+		case inLibrary || lines[n].script.Path == next.script.Path && lines[n].number == next.number:
+			lines[n].printed += printed
+		default:
+			lines[n].statuses = strings.Fields(fields[0])
+			lines = append(lines, next)
+		}
+	}
+	return lines
+}
+
+// source returns the first line of the command, and its whole text.
+func (l tracedLine) source() (first int, text string) {
+	all := strings.Split(string(l.script.Content), "\n")
+	if l.number < 1 || l.number > len(all) {
+		return 0, ""
+	}
+	goesOn := func(number int) bool {
+		return strings.HasSuffix(all[number-1], `\`) || strings.HasSuffix(all[number-1], "|")
+	}
+	first, last := l.number, l.number
+	for first > 1 && goesOn(first-1) {
+		first--
+	}
+	for last < len(all) && goesOn(last) {
+		last++
+	}
+	return first, strings.Join(strings.Fields(strings.ReplaceAll(strings.Join(all[first-1:last], "\n"), "\\\n", " ")), " ")
+}
+
+func (l tracedLine) failed() bool {
+	const brokenPipe = "141"
+	return slices.ContainsFunc(l.statuses, func(status string) bool { return status != "0" && status != brokenPipe })
+}
+
+// hiddenByPipe reports whether the line failed, and its status was 0 all the same.
+func (l tracedLine) hiddenByPipe() bool { return l.failed() && l.statuses[len(l.statuses)-1] == "0" }
+
+var (
+	// tests matches a line whose status may be an answer.
+	tests   = regexp.MustCompile(`(^|[\s(])(\[\[?|\(\(|test|grep|ls|read|type|which|command -v|getopts) `)
+	removes = regexp.MustCompile(`\b(rm|del|delete)\b`)
+)
+
+// culprit returns the first line of a script that failed with a message, or else the first that failed. If none failed and
+// the backup is gone, it returns the last line that removes files.
+func culprit(lines []tracedLine, gone bool) (found tracedLine, ok bool) {
+	var failed []tracedLine
+	for _, l := range lines {
+		switch _, text := l.source(); {
+		case text == "":
+		case l.failed() && (!tests.MatchString(text) || strings.Contains(l.printed, "command not found")):
+			failed = append(failed, l)
+		case gone && removes.MatchString(text):
+			found, ok = l, true
+		}
+	}
+	if len(failed) == 0 {
+		return found, ok
+	}
+	return failed[max(0, slices.IndexFunc(failed, func(l tracedLine) bool { return l.printed != "" }))], true
+}

@@ -1,0 +1,86 @@
+package crontab
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// DefaultPath is the PATH that Debian's cron gives to a command.
+const DefaultPath = "/usr/bin:/bin"
+
+// SystemPath is the PATH of Debian's /etc/crontab, and so of the scripts in /etc/cron.daily.
+const SystemPath = "/usr/local/sbin:/usr/local/bin:/sbin:/bin:/usr/sbin:/usr/bin"
+
+// Entry is a command that cron runs again and again.
+type Entry struct {
+	Line    int
+	User    string
+	Command string   // up to its first unescaped %
+	Input   string   // the rest, with a newline for each further %
+	Env     []string // "name=value", from the lines above it
+}
+
+var (
+	variable = regexp.MustCompile(`^([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*$`)
+	schedule = regexp.MustCompile(`^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)[ \t]+|([-\d*,/~]+[ \t]+){3}(([-\d*,/~]|[A-Za-z]{3})+[ \t]+){2})`)
+	withUser = regexp.MustCompile(`^(\w[\w.-]*)[ \t]+(\S.*)$`)
+	periodic = regexp.MustCompile(`^/etc/cron\.(hourly|daily|weekly|monthly)/`)
+)
+
+// Parse returns the entries of the cron file at a path, without those for @reboot. An error begins with the line's number.
+func Parse(file, text string) (entries []Entry, err error) {
+	if periodic.MatchString(file) {
+		return []Entry{{Line: 1, User: "root", Command: words.Quote(file), Env: []string{"PATH=" + SystemPath}}}, nil
+	}
+	var env []string
+	for i, line := range strings.Split(text, "\n") {
+		line = strings.TrimLeft(line, " \t")
+		if strings.TrimSpace(line) == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "@reboot") {
+			continue
+		}
+		if m := variable.FindStringSubmatch(line); m != nil {
+			env = append(slices.Clip(env), m[1]+"="+unquoted(m[2]))
+			continue
+		}
+		times := schedule.FindString(line)
+		if times == "" {
+			return nil, fmt.Errorf("%d: the line is neither a variable nor a schedule with a command", i+1)
+		}
+		user, command := path.Base(file), line[len(times):]
+		if !strings.HasPrefix(file, "/var/spool/cron/") {
+			m := withUser.FindStringSubmatch(command)
+			if m == nil {
+				return nil, fmt.Errorf("%d: cron needs a user between the schedule and the command, except below /var/spool/cron", i+1)
+			}
+			user, command = m[1], m[2]
+		}
+		command, input, _ := strings.Cut(percents.Replace(command), "\n")
+		entries = append(entries, Entry{Line: i + 1, User: user, Command: command, Input: input, Env: env})
+	}
+	return entries, nil
+}
+
+var percents = strings.NewReplacer(`\\`, `\`, `\%`, "%", "%", "\n")
+
+// Environment returns the variables of /etc/environment that reach a command. cron sets the others itself.
+func Environment(text string) (env []string) {
+	for line := range strings.Lines(text) {
+		m := variable.FindStringSubmatch(strings.TrimPrefix(strings.TrimSpace(line), "export "))
+		if m != nil && !slices.Contains([]string{"PATH", "SHELL", "HOME", "LOGNAME"}, m[1]) {
+			env = append(env, m[1]+"="+unquoted(m[2]))
+		}
+	}
+	return env
+}
+
+func unquoted(value string) string {
+	if n := len(value); n >= 2 && value[0] == value[n-1] && (value[0] == '"' || value[0] == '\'') {
+		return value[1 : n-1]
+	}
+	return value
+}

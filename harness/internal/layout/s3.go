@@ -1,0 +1,86 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// S3 describes the buckets that exist inside a drill. The workstation serves them.
+type S3 struct {
+	Buckets   []string
+	Region    string
+	Endpoints []string // URLs of the user's own servers, beside Amazon's
+	Profiles  []string // the names of aws's profiles, and of rclone's remotes
+}
+
+// DefaultRegion is the region of S3's global endpoint.
+const DefaultRegion = "us-east-1"
+
+// ServerNames returns the host names of the server ("Virtual hosting of general purpose buckets" in Amazon S3's user guide).
+func (s S3) ServerNames() []string {
+	names := []string{"s3.amazonaws.com"}
+	for _, region := range []string{DefaultRegion, s.Region} {
+		names = append(names, "s3."+region+".amazonaws.com", "s3-"+region+".amazonaws.com")
+	}
+	for _, endpoint := range s.Endpoints {
+		names = append(names, endpointURL.FindStringSubmatch(endpoint)[2])
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+// Names returns ServerNames, and the name of each bucket below each of them.
+func (s S3) Names() (names []string) {
+	for _, server := range s.ServerNames() {
+		names = append(names, server)
+		for _, bucket := range s.Buckets {
+			names = append(names, bucket+"."+server)
+		}
+	}
+	return names
+}
+
+// Ports returns the scheme of each port of the server.
+func (s S3) Ports() map[string]string {
+	ports := map[string]string{"80": "http", "443": "https"}
+	for _, endpoint := range s.Endpoints {
+		if m := endpointURL.FindStringSubmatch(endpoint); m[3] != "" {
+			ports[m[3]] = m[1]
+		}
+	}
+	return ports
+}
+
+const bucketPattern = `[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]`
+
+var (
+	bucketName  = regexp.MustCompile(`^` + bucketPattern + `$`)
+	inBucket    = regexp.MustCompile(`^s3://(` + bucketPattern + `)(/.*)?$`)
+	regionName  = regexp.MustCompile(`^[a-z0-9-]*$`)
+	endpointURL = regexp.MustCompile(`^(https?)://([\w.-]*[A-Za-z][\w-]*)(?::([1-9]\d{0,4}))?/?$`)
+)
+
+// readS3 sets the buckets: those of the key s3, and those in which backups lie.
+func (c *Cluster) readS3(given settings) error {
+	s3, locations := given.S3, []string{given.Backup}
+	if given.Job != nil {
+		locations = given.Job.Files
+	}
+	for _, location := range locations {
+		if m := inBucket.FindStringSubmatch(location); m != nil && !slices.Contains(s3.Buckets, m[1]) {
+			s3.Buckets = append(s3.Buckets, m[1])
+		}
+	}
+	if len(s3.Buckets) == 0 {
+		return nil
+	}
+	s3.Region = cmp.Or(s3.Region, DefaultRegion)
+	for _, name := range s3.ServerNames() {
+		if name == "localhost" || slices.ContainsFunc(c.Hosts(), func(m Member) bool { return slices.Contains(m.Names(), name) }) {
+			return fmt.Errorf("%s: the S3 server cannot have the name %s, because that is a node", c.placeIn(given, "endpoints"), name)
+		}
+	}
+	c.S3 = &s3
+	return nil
+}

@@ -1,0 +1,154 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// lineOfJob returns the line of the user's backup job that failed.
+func lineOfJob(f *harness.JobFailure) *line {
+	if f.File == "" {
+		return nil
+	}
+	return &line{step: &harness.StepRecord{Host: f.Host}, text: f.Command, place: fmt.Sprint(path.Base(f.File), ":", f.Line)}
+}
+
+// locateInJob sets the file of a cause whose line is the job's, and so not among the runbook's files.
+func (d *drill) locateInJob(c *Cause) {
+	if d.BackupJob == nil {
+		return
+	}
+	if f := cmp.Or(d.BackupJob.Failure, d.BackupJob.FailureAfter); f != nil && f.File != "" && c.Place == lineOfJob(f).place {
+		c.File, c.Line = f.File, f.Line
+	}
+}
+
+func jobOffPath(d *drill) *mistake {
+	f := d.BackupJob.Failure
+	if f.OffPath == "" {
+		return nil
+	}
+	dir, program := path.Split(f.OffPath)
+	return &mistake{
+		fmt.Sprintf("The backup job does not find %s, because its PATH lacks %s. So there is no backup.", program, path.Clean(dir)),
+		"Set PATH in the cron file or in the script. If your cron has a longer PATH than Debian's, give it as backup-job.path in cluster.yaml.", lineOfJob(f),
+	}
+}
+
+func jobHidesFailure(d *drill) *mistake {
+	f := d.BackupJob.Failure
+	if !f.InPipe {
+		return nil
+	}
+	return &mistake{
+		"The backup job exits 0 without a usable backup, because a pipe hides the failure of a command" + endingWith(f.Output),
+		"Correct the command, and begin the script with `set -euo pipefail` under bash, so that the job fails with it.", lineOfJob(f),
+	}
+}
+
+func jobLeavesNoBackup(d *drill) *mistake {
+	f := d.BackupJob.Failure
+	return &mistake{
+		"The backup job " + f.Problem + ".",
+		"Correct the line. Let the job check its file with `etcdutl snapshot status` before it removes older ones.", lineOfJob(f),
+	}
+}
+
+// endingWith returns the end of a sentence that may quote a message.
+func endingWith(message string) string {
+	if message == "" {
+		return "."
+	}
+	return ": " + quote(message)
+}
+
+// pausesJob matches the commands by which a recovery keeps the backup job from running.
+var pausesJob = regexp.MustCompile(`\b(stop|disable|mask|mv|rm|sed)\b.*(\.timer\b|\bcron)`)
+
+func jobBrokenByRecovery(d *drill) *mistake {
+	if d.BackupJob == nil || d.BackupJob.FailureAfter == nil {
+		return nil
+	}
+	f := d.BackupJob.FailureAfter
+	text := fmt.Sprintf("After the recovery, the backup job on %s %s", f.Host, f.Problem)
+	if f.Unscheduled {
+		return &mistake{text + ".", "Start and enable the job again at the end of the runbook.", lastOf(d.on(f.Host), pausesJob)}
+	}
+	return &mistake{text + endingWith(f.Output), "End the runbook with a run of the job, and give it back the paths, owners and members that it needs.", lineOfJob(f)}
+}
+
+func backupsLost(d *drill) *mistake {
+	return &mistake{
+		text:   words.Capital(d.violated("backup-survives").Detail) + ".",
+		remedy: "Let the job copy each backup to a bucket, or to a machine outside the cluster.",
+	}
+}
+
+var (
+	// The messages of etcdutl, and of the programs that unpack, for a file of another format.
+	notASnapshot = regexp.MustCompile(`invalid database|snapshot missing hash|expected sha256|file size too small`)
+	notAnArchive = regexp.MustCompile(`not in gzip format|not look like a tar|File format not recognized|unknown suffix`)
+	// notThere matches the messages of coreutils, etcdutl and S3's clients for a missing file.
+	notThere = regexp.MustCompile(`(?i)no such file|does not exist|NoSuchKey`)
+)
+
+// failedOnBackup returns the job's newest file that the disaster left, and the output of the command that failed. A
+// complication explains such a failure by itself.
+func (d *drill) failedOnBackup() (newest *harness.BackupFile, output string) {
+	if d.BackupJob == nil || d.failure == nil || d.Complication != nil {
+		return nil, ""
+	}
+	return lists.Find(d.BackupJob.Files, func(f harness.BackupFile) bool { return !f.Lost }), d.failure.output + "\n" + d.outputOf(d.failure.line)
+}
+
+func backupFormatDiffers(d *drill) *mistake {
+	const remedy = "Make the runbook unpack exactly as the job packs."
+	switch newest, output := d.failedOnBackup(); {
+	case newest == nil:
+		return nil
+	case newest.Packed != "" && notASnapshot.MatchString(output):
+		return &mistake{fmt.Sprintf("The runbook expects a plain snapshot, but the backup job packs it (%s), as in %s.", newest.Packed, path.Base(newest.Path)), remedy, d.failure.line}
+	case notAnArchive.MatchString(output):
+		format := cmp.Or(newest.Packed, "a plain snapshot")
+		return &mistake{fmt.Sprintf("The runbook expects another format than the backup job writes (%s), as in %s.", format, path.Base(newest.Path)), remedy, d.failure.line}
+	}
+	return nil
+}
+
+func backupNotFound(d *drill) *mistake {
+	newest, _ := d.failedOnBackup()
+	if newest == nil || !notThere.MatchString(d.failure.output) || !slices.ContainsFunc(d.BackupJob.Locations, func(location string) bool {
+		return strings.Contains(d.failure.output+d.failure.text, strings.TrimSuffix(location, "/"))
+	}) {
+		return nil
+	}
+	where := newest.Path
+	if newest.Host != "" {
+		where += " on " + newest.Host
+	}
+	return &mistake{
+		fmt.Sprintf("The runbook looks for a backup that is not there: %s The job's newest file is %s.", quote(d.failure.output), where),
+		"Take the backup by the name that the job gives it, from a place that outlasts the disaster.", d.failure.line,
+	}
+}
+
+// outageTooLong names the line that took longest.
+func outageTooLong(d *drill) *mistake {
+	if len(d.Runbook.Times) == 0 {
+		return nil
+	}
+	slowest := slices.MaxFunc(d.Runbook.Times, func(a, b harness.LineTime) int { return cmp.Compare(a.Took, b.Took) })
+	return &mistake{
+		fmt.Sprintf("%s. The slowest line took %s.", words.Capital(d.violated("outage-within-limit").Detail), words.Seconds(slowest.Took)),
+		"Shorten the runbook, or raise the limit: firedrill policy shows the time of each line.",
+		&line{step: &harness.StepRecord{}, text: slowest.Command, place: slowest.Place},
+	}
+}

@@ -1,0 +1,99 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// LineTime is the time that one run spent in a line of the runbook.
+type LineTime struct {
+	Place   string `json:"place"`
+	Command string `json:"command"`
+	Sleep   string `json:"sleep,omitempty"` // its fixed sleep
+	Took    int64  `json:"took_ms"`
+}
+
+// Line is a line of the runbook over the sizes of a sweep.
+type Line struct {
+	Members   int    `json:"members"`
+	ValueSize int    `json:"value_size"`
+	Place     string `json:"place"`
+	Command   string `json:"command"`
+	Sleep     string `json:"sleep,omitempty"`
+	// Sizes are those with a run that counts, the smallest first. Took has the median of each.
+	Sizes []Size  `json:"sizes_bytes"`
+	Took  []int64 `json:"took_ms"`
+	// PerGiB is computed from the smallest and the largest size. Absent: the line was not seen to grow.
+	PerGiB int64 `json:"ms_per_gib,omitempty"`
+}
+
+// A line grows if every run of the largest size took longer than every run of the smallest, and the medians differ by this much.
+const (
+	minGrowthFactor = 1.5
+	minGrowthMS     = 250
+)
+
+// noteRunbook adds the times of a runbook on real hosts. Between the alarm and its start, the drill replaces hosts, places
+// backups and reads the disks. That time is taken out, because it is not the runbook's.
+func (r *Run) noteRunbook(report reports.Report) {
+	r.Lines = lists.Map(report.Runbook.Times, func(l harness.LineTime) LineTime {
+		return LineTime{Place: l.Place, Command: l.Command, Sleep: l.Sleep, Took: l.Took.Milliseconds()}
+	})
+	at := func(mark harness.Mark) int64 { return report.Moments[string(mark)] }
+	r.Prepared = max(0, at(harness.ProcedureBegan)-max(at(harness.TookEffect), at(harness.Detected), at(harness.QuorumLost)))
+	r.Recovered, r.Unrecovered = max(0, r.Recovered-r.Prepared), max(0, r.Unrecovered-r.Prepared)
+	r.note(Outage, r.Phases[Outage]-r.Prepared)
+}
+
+// lines returns the lines of the runs that held, because a runbook that fails skips some.
+func (r Result) lines() (lines []Line) {
+	timed := lists.Filter(r.Runs, func(run Run) bool { return run.Counts() && run.held() && len(run.Lines) > 0 })
+	for _, curve := range lists.Distinct(timed, func(run Run) Point { return run.withoutSize() }) {
+		runs := lists.Filter(timed, func(run Run) bool { return run.withoutSize() == curve })
+		seen := map[string]bool{}
+		for _, run := range slices.Backward(runs) { // the largest database has the most lines
+			for _, l := range run.Lines {
+				if !seen[l.Place] {
+					seen[l.Place], lines = true, append(lines, lineOver(runs, l))
+				}
+			}
+		}
+	}
+	return lines
+}
+
+// lineOver sums up a line in runs that differ only in their size.
+func lineOver(runs []Run, l LineTime) Line {
+	line := Line{Members: runs[0].Members, ValueSize: runs[0].ValueSize, Place: l.Place, Command: l.Command, Sleep: l.Sleep, Sizes: sizesOf(runs)}
+	slices.Sort(line.Sizes)
+	times := map[Size][]int64{}
+	for _, run := range runs {
+		in := cmp.Or(lists.Find(run.Lines, func(other LineTime) bool { return other.Place == l.Place }), &LineTime{})
+		times[run.Size] = append(times[run.Size], in.Took)
+	}
+	line.Took = lists.Map(line.Sizes, func(size Size) int64 { return SpreadOf(times[size]).P50 })
+	last := len(line.Sizes) - 1
+	small, large, growth := line.Sizes[0], line.Sizes[last], line.Took[last]-line.Took[0]
+	if slices.Min(times[large]) > slices.Max(times[small]) && growth >= minGrowthMS && float64(line.Took[last]) >= minGrowthFactor*float64(line.Took[0]) {
+		line.PerGiB = int64(float64(growth) * gib / float64(large-small))
+	}
+	return line
+}
+
+// preparation says how much of the drill's own time the figures leave out; "" if none.
+func (r Result) preparation() string {
+	var longest int64
+	for _, run := range r.Runs {
+		longest = max(longest, run.Prepared)
+	}
+	if longest == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the times of %s leave out up to %.1f s in which the drill prepared hosts and backups; add the time that your team needs to begin",
+		r.Sweep.Runbook.Name(), float64(longest)/1000)
+}

@@ -1,0 +1,51 @@
+package policy_test
+
+import (
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+func runbookPlan(g Gomega) policy.Plan {
+	p, err := policy.ReadPlan([]byte("policy: {interval: 1h}\nsweep: {sizes: [2GiB, 1GiB], runs: 3, runbook: {file: dr/a.sh, cluster: systemd, arg: ['m1,m2', ''], input: [yes]}}"))
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(p.Validate()).To(Succeed())
+	return p
+}
+
+func TestArgumentsOfARunbookKeepTheirCommas(t *testing.T) {
+	g := NewWithT(t)
+	var copied policy.Plan
+	g.Expect(copied.Set("sweep.runbook.arg", runbookPlan(g).Get("sweep.runbook.arg"))).To(Succeed())
+	g.Expect(copied.Sweep.Runbook.Arg).To(Equal(policy.Words{"m1,m2", ""}))
+}
+
+func TestOnlyLinesThatAreAlwaysSlowerGrow(t *testing.T) {
+	g := NewWithT(t)
+	p := runbookPlan(g)
+	var runs []policy.Run
+	for _, point := range p.Sweep.Points() {
+		for n := 1; n <= 3; n++ {
+			perGiB := time.Duration(point.Size>>30) * time.Second
+			r := reports.Report{Verdict: harness.Held, Cluster: "systemd", Moments: map[string]int64{"took-effect": 1000, "quorum-lost": 2000, "procedure-began": 9000}}
+			r.Phases.Recovered = 50_000
+			r.Runbook.Times = []harness.LineTime{
+				{Place: "restores", Took: 4 * perGiB}, {Place: "varies", Took: time.Duration(n) * perGiB}, {Place: "sleeps", Took: 30 * time.Second, Sleep: "sleep 30"},
+			}
+			runs = append(runs, p.NewRun(point, n, r, time.Minute))
+		}
+	}
+	result := policy.Result{Policy: p.Policy, Sweep: p.Sweep}.Assemble(runs)
+	g.Expect(result.Lines).To(HaveExactElements(
+		And(HaveField("Took", []int64{4000, 8000}), HaveField("PerGiB", int64(4000))),
+		HaveField("PerGiB", BeZero()),
+		And(HaveField("Sleep", "sleep 30"), HaveField("PerGiB", BeZero())),
+	))
+	g.Expect(result.Runs).To(HaveEach(HaveField("Recovered", int64(43_000))), "the drill's preparation is not the runbook's time")
+	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh leave out up to 7.0 s")))
+}

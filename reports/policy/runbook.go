@@ -1,0 +1,57 @@
+package policy
+
+import (
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// Runbook is the user's own recovery, which a sweep runs on real hosts. Its keys are flags of `firedrill run`.
+type Runbook struct {
+	File          string `json:"file,omitempty"`
+	Cluster       string `json:"cluster,omitempty"`  // systemd, kubeadm or a directory
+	Disaster      string `json:"disaster,omitempty"` // "": data-lost
+	Arg           Words  `json:"arg,omitempty"`
+	Input         Words  `json:"input,omitempty"`
+	On            string `json:"on,omitempty"`
+	Set           Words  `json:"set,omitempty"`
+	Section       Words  `json:"section,omitempty"`
+	ProjectRoot   string `json:"project_root,omitempty"`
+	BareBlocks    bool   `json:"bare_blocks,omitempty"`
+	FollowText    bool   `json:"follow_text,omitempty"`
+	ExpectSetting Words  `json:"expect_setting,omitempty"`
+}
+
+// Words is a list whose values may have commas. For Plan.Get and Plan.Set, each value is a line.
+type Words []string
+
+// Name returns the Procedure of the runbook's points, or "" without a runbook.
+func (r Runbook) Name() string {
+	if r.File == "" {
+		return ""
+	}
+	if name := filepath.Base(r.File); strings.Contains(name, ".") {
+		return name
+	}
+	return "./" + filepath.Base(r.File) // it may have the name of a scenario
+}
+
+// Recoveries returns the Procedures, and then the runbook's name.
+func (s Sweep) Recoveries() []string {
+	if s.Runbook.File == "" {
+		return s.Procedures
+	}
+	return append(slices.Clone(s.Procedures), s.Runbook.Name())
+}
+
+func (r Runbook) validate(wrong *Problems) {
+	switch {
+	case r.File == "" && !reflect.ValueOf(r).IsZero():
+		wrong.say("sweep.runbook.file", "it is missing: the cluster and the other keys of this section are for a runbook of yours")
+	case r.File != "" && r.Cluster == "":
+		wrong.say("sweep.runbook.cluster", "it is missing: systemd, kubeadm, or the directory of your cluster")
+	case !slices.Contains([]string{"", "data-lost", "quorum-lost"}, r.Disaster):
+		wrong.say("sweep.runbook.disaster", "%q: data-lost or quorum-lost, because a policy is tested by a restore", r.Disaster)
+	}
+}

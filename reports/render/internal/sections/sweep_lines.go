@@ -1,0 +1,80 @@
+package sections
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+// The table of lines has those that take this share of the time at some size, and so many characters of each.
+const (
+	minLineShare   = 0.02
+	maxLineCommand = 56
+)
+
+// runbookLines shows where the group's runbook spends its time. It is empty for a documented procedure.
+func (g group) runbookLines(r policy.Result) []Section {
+	lines := lists.Filter(r.Lines, func(l policy.Line) bool {
+		return g.Procedure == r.Sweep.Runbook.Name() && l.Members == g.Members && l.ValueSize == g.ValueSize
+	})
+	if len(lines) == 0 {
+		return nil
+	}
+	t := Section{Title: "Time in each line of " + g.title(), Columns: []Column{{"line", WordCell}}}
+	t.About = "Medians of the runs that held. The growth for each GiB is computed from the smallest and the largest size."
+	for _, size := range lines[0].Sizes {
+		t.Columns = append(t.Columns, Column{size.String(), NumberCell})
+	}
+	t.Columns = append(t.Columns, Column{"why", WordCell}, Column{"command", TextCell})
+	add := func(name string, times []int64, why, command string) {
+		t.AddRow(slices.Concat([]string{name}, lists.Map(times, cell), []string{why, command})...)
+	}
+	total := totalOf(lines)
+	var rest []policy.Line
+	for _, l := range lines {
+		if !isNotable(l, total) {
+			rest = append(rest, l)
+			continue
+		}
+		add(l.Place, l.Took, whySlow(l), words.Clip(l.Command, maxLineCommand))
+	}
+	if len(rest) > 0 {
+		add(words.Count(len(rest), "other line"), totalOf(rest), "", "")
+	}
+	add("all lines", total, "", "")
+	return []Section{t}
+}
+
+// totalOf returns the sum of the lines at each size.
+func totalOf(lines []policy.Line) []int64 {
+	total := make([]int64, len(lines[0].Took))
+	for _, l := range lines {
+		for i, ms := range l.Took {
+			total[i] += ms
+		}
+	}
+	return total
+}
+
+func isNotable(l policy.Line, total []int64) bool {
+	for i, ms := range l.Took {
+		if float64(ms) >= minLineShare*float64(total[i]) {
+			return true
+		}
+	}
+	return whySlow(l) != ""
+}
+
+func whySlow(l policy.Line) string {
+	var reasons []string
+	if l.PerGiB > 0 {
+		reasons = append(reasons, "grows by "+human(l.PerGiB)+" per GiB")
+	}
+	if l.Sleep != "" {
+		reasons = append(reasons, "fixed "+l.Sleep)
+	}
+	return strings.Join(reasons, ", ")
+}

@@ -1,0 +1,94 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// jobDrill is a drill with a backup job or a bucket of the user's.
+type jobDrill struct {
+	name     string
+	files    string // an archive in testdata/backupjobs, which is written over the cluster; "": none
+	sample   bool   // the cluster is the sample backup-job, and not the one with a single member
+	disaster string // "": data-lost
+	flags    string
+
+	verdict      harness.Verdict
+	cause, place string
+	catches      string // the check of the cause, if this drill is its control
+	says         string // a part of the cause, a finding or a note
+}
+
+var jobDrills = []jobDrill{
+	{name: "uploads a tar.gz", sample: true, disaster: "quorum-lost", verdict: harness.Held},
+	{name: "has its newest object damaged", sample: true, flags: "--complication backup-damaged", verdict: harness.Held, says: ".tar.gz, is cut off"},
+	{name: "runs on every host", files: "every-host", sample: true, verdict: harness.Held},
+	{name: "loses some files with their hosts", files: "every-host", sample: true, disaster: "quorum-lost", verdict: harness.Held, says: "lay only in /srv/backups"},
+	{name: "names its file by the day", files: "daily-name", verdict: harness.Held},
+	{name: "sends encrypted files by ssh", files: "vault", disaster: "quorum-lost", verdict: harness.Held},
+	{name: "has its newest file removed", files: "local", flags: "--complication backup-missing", verdict: harness.Held, says: "writes are lost"},
+	{name: "is ours, and each client of S3 reaches its bucket", files: "clients", verdict: harness.Held},
+
+	{name: "writes another format", files: "other-format", verdict: harness.Violated, cause: "backup-format-differs", place: "recover.sh:5", says: "gzip, tar"},
+	{name: "uses another name", files: "other-name", verdict: harness.Violated, cause: "backup-not-found", place: "recover.sh:4"},
+	{name: "hides its failure in a pipe", files: "pipe", verdict: harness.Violated, cause: "backup-job-hides-failure", place: "backup.sh:4"},
+	{name: "needs a PATH that cron lacks", files: "path", verdict: harness.Violated, cause: "backup-job-path",
+		catches: "backup-job-delivers", place: "backup.sh:2", says: "lacks /usr/local/bin"},
+	{name: "prunes the new backup", files: "prunes", verdict: harness.Violated, cause: "backup-job-fails", place: "backup.sh:3"},
+	{name: "saves old data", files: "stale", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "before the job began"},
+	{name: "keeps backups only on the lost host", files: "local", disaster: "quorum-lost", verdict: harness.Violated, cause: "backups-lost",
+		catches: "backup-survives", says: "only on db-1"},
+	{name: "stops working after the recovery", files: "member-id", verdict: harness.Violated, cause: "backup-job-broken", place: "backup:2", says: "no new file"},
+	{name: "is left stopped", files: "timer-stopped", verdict: harness.Violated, cause: "backup-job-broken", place: "recover.sh:4", says: "backup.timer is inactive"},
+
+	{name: "needs a program that the hosts lack", files: "lacks-program", verdict: harness.Inconclusive, says: "lack gsutil"},
+	{name: "encrypts", files: "encrypted", verdict: harness.Inconclusive, says: "a command to decrypt"},
+}
+
+var _ = Describe("the user's backup job", func() {
+	for _, c := range jobDrills {
+		c.disaster = cmp.Or(c.disaster, "data-lost")
+		It(c.name, labels("real", c.name, runtimes()[1], named(c.disaster)), Label("backup-job"), c.run, SpecTimeout(3*specDeadline))
+	}
+})
+
+func (c jobDrill) run(ctx SpecContext) {
+	runtimes()[1].mustSupport(named(c.disaster))
+	report, _ := drillAsUser(ctx, c.arguments()...)
+	Expect(report.Verdict).To(Equal(c.verdict), "%s", explain(report))
+	cause := cmp.Or(report.Cause, &reports.Cause{})
+	Expect(cause).To(And(HaveField("ID", c.cause), HaveField("Place", c.place)), "%s", explain(report))
+	Expect(fmt.Sprint(cause.Text, report.Findings, report.Runbook.Notes)).To(ContainSubstring(c.says))
+	Expect(cause.Check).To(HavePrefix(c.catches))
+	if c.place != "" {
+		Expect(cause.File).To(BeARegularFile())
+	}
+}
+
+func (c jobDrill) arguments() []string {
+	from, runbook, flags := "testdata/lacks", "restore.sh", c.flags+" --on db-1"
+	if c.sample {
+		from, flags = "backup-job", c.flags
+	}
+	cluster := copyWith(filepath.Join(fixtures, "clusters", from), "")
+	if c.files != "" {
+		archive, err := txtar.ParseFile(filepath.Join(fixtures, "../scenarios/testdata/backupjobs", c.files+".txtar"))
+		Expect(err).NotTo(HaveOccurred())
+		Expect(os.RemoveAll(filepath.Join(cluster, "cluster.yaml"))).To(Succeed())
+		Expect(txtar.Write(archive, cluster)).To(Succeed())
+		runbook = "recover.sh"
+	}
+	args := []string{c.disaster, "--cluster", cluster, "--runbook", filepath.Join(cluster, runbook), "--base-image", debian.BaseImage(GinkgoT()), "--preload-keys", "200"}
+	return append(args, strings.Fields(flags)...)
+}
