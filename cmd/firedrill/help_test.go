@@ -67,6 +67,9 @@ func parseExample(line []*syntax.Word) (string, error) {
 	if err == nil {
 		err = c.ValidateArgs(args)
 	}
+	if err == nil && c.Name() == "explain" && checksByArgument()[args[0]] != "" {
+		return c.CommandPath(), nil
+	}
 	if err == nil && len(args) > 0 && slices.Contains([]string{"run", "explain", "gameday"}, c.Name()) && !strings.HasPrefix(args[0], "-") {
 		_, err = a.named(args[0])
 	}

@@ -89,9 +89,9 @@ func findingOf(f harness.Finding, strict bool) Finding {
 	if f.Kind != harness.Hazard {
 		return shown
 	}
-	shown.Subject = hazards[f.Check].is
+	shown.Subject = hazardSubjects[f.Check]
 	if f.Verdict == harness.Violated {
-		shown.Todo = hazards[f.Check].todo
+		shown.Todo = hazardRemedy(f.Check)
 		if !strict {
 			shown.Tone = harness.Inconclusive.String() // worth knowing, but not a violation
 		}

@@ -1,0 +1,42 @@
+package render
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/checkdoc"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// ExplainedChecks returns the names that ExplainCheck knows: the checks of drills and rehearsals, and the targets of policies.
+func ExplainedChecks() []string {
+	return lists.Map(checkdoc.All(), func(e checkdoc.Entry) string { return e.Check })
+}
+
+// ExplainCheck returns the meaning of a check, and the remedy if it does not hold.
+func (s Style) ExplainCheck(name string) (string, error) {
+	e, err := checkEntry(name)
+	if err != nil {
+		return "", err
+	}
+	facts := s.headerFact("holds if", e.HoldsIf) + s.headerFact("otherwise", e.Remedy)
+	return s.paint(bold, e.Check) + "\n" + facts + "\n" + s.paragraph(2, e.Note), nil
+}
+
+// ExplainCheckJSON writes the texts of ExplainCheck as one line of JSON.
+func ExplainCheckJSON(w io.Writer, name string) error {
+	e, err := checkEntry(name)
+	if err != nil {
+		return err
+	}
+	return reports.NewEncoder(w).Encode(e)
+}
+
+func checkEntry(name string) (checkdoc.Entry, error) {
+	e, ok := checkdoc.Find(name)
+	if !ok {
+		return e, fmt.Errorf("there is no check %q", name)
+	}
+	return e, nil
+}
