@@ -34,18 +34,24 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 		if k.kind == harness.Hazard && strict {
 			s.About = "Weaknesses of the procedure. This drill was strict, so they count as promises."
 		}
-		var held []Finding
+		var held, inherent []Finding
 		for _, f := range findings {
 			switch {
 			case f.Kind != k.kind:
 			case f.Verdict == harness.Held:
 				f.Offending = nil
 				held = append(held, findingOf(f, strict))
+			case isInherent(f) && !strict && out != Text:
+				inherent = append(inherent, inherentFinding(f))
 			default:
 				f.Offending = examples(f.Offending, out)
 				s.Findings = append(s.Findings, findingOf(f, strict))
 			}
 		}
+		if out == Screen && len(s.Findings) == 0 { // an inherent hazard alone gets no heading
+			s.Title, s.About = "", ""
+		}
+		s.Findings = append(s.Findings, inherent...)
 		all, word := len(held)+len(s.Findings), findingWord(k.kind, harness.Held)
 		if !short {
 			s.Tag, s.Findings = fmt.Sprintf("%d of %d %s", len(held), all, word), append(s.Findings, held...)
@@ -97,6 +103,19 @@ func findingOf(f harness.Finding, strict bool) Finding {
 		}
 	}
 	return shown
+}
+
+func isInherent(f harness.Finding) bool {
+	return f.Kind == harness.Hazard && inherentHazards[f.Check] != ""
+}
+
+// inherentFinding returns one line for an inherent hazard that is present, or was not seen.
+func inherentFinding(f harness.Finding) Finding {
+	detail := inherentHazards[f.Check]
+	if f.Verdict == harness.Inconclusive {
+		detail = "whether " + detail
+	}
+	return Finding{Word: findingWord(f.Kind, f.Verdict), Tone: harness.Inconclusive.String(), Check: f.Check, Detail: detail}
 }
 
 // findingWord returns the word for a verdict. A hazard is present or absent, because nobody promised it.

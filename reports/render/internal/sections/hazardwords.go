@@ -31,3 +31,8 @@ func hazardRemedy(check string) string {
 	first, _, _ := strings.Cut(e.Remedy+" ", ". ")
 	return strings.ToLower(first[:1]) + first[1:]
 }
+
+// inherentHazards are the hazards that etcd has regardless of the procedure. Each text fits beside its check in 80 columns.
+var inherentHazards = map[string]string{
+	"lease-terms-kept": "etcd itself resets the TTL of leases",
+}
