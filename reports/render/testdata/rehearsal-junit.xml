@@ -8,7 +8,7 @@
         <property name="verdict" value="violated"></property>
       </properties>
       <failure type="violated" message="it is compressed by gzip, not an etcd snapshot">every member holds the same data&#xA;it is compressed by gzip, not an etcd snapshot</failure>
-      <system-out>VIOLATED  /var/backups/etcd.db.gz on process, etcd of unknown version, 3 members&#xA;  because     snapshot-whole: it is compressed by gzip, not an etcd snapshot&#xA;&#xA;  file        4.9 KiB, last modified 60 min ago, at 2026-01-02 02:04:05 UTC&#xA;  recovered   not seen that every member served the same data&#xA;&#xA;  promises: 0 of 2 held&#xA;    They must hold after the recovery.&#xA;    VIOLATED     snapshot-whole: it is compressed by gzip, not an etcd snapshot&#xA;    INCONCLUSIVE hashes-equal: not tried: the file is not a whole snapshot&#xA;&#xA;  note        hint: unpack it first, and rehearse what comes out&#xA;</system-out>
+      <system-out>VIOLATED  /var/backups/etcd.db.gz on process, etcd of unknown version, 3 members&#xA;  because     snapshot-whole: it is compressed by gzip, not an etcd snapshot&#xA;&#xA;  file        4.9 KiB, last modified 60 min ago, at 2026-01-02 02:04:05 UTC&#xA;  recovered   not seen that every member served the same data&#xA;&#xA;  promises: 0 of 2 held&#xA;    They must hold after the recovery.&#xA;    VIOLATED     snapshot-whole: it is compressed by gzip, not an etcd snapshot&#xA;    INCONCLUSIVE hashes-equal: not tried: the file is not a whole snapshot&#xA;&#xA;  note        hint: unpack it first, and rehearse what comes out&#xA;  help        firedrill explain snapshot-whole&#xA;</system-out>
     </testcase>
     <testcase name="hashes-equal" classname="firedrill.rehearse.process" time="0.000">
       <properties>

@@ -105,6 +105,9 @@ func evidenceOf(r reports.Report, out Output) Section {
 	if out > Text || r.Verdict != harness.Held {
 		s.Verbatim = append(s.Verbatim, Fact{"run again", r.Rerun})
 	}
+	if out <= Text {
+		s.Verbatim = append(s.Verbatim, explainCommand(decisiveOf(r))...)
+	}
 	s.Verbatim = slices.DeleteFunc(s.Verbatim, func(f Fact) bool { return f.Value == "" })
 	if out > Text {
 		s.Title, s.About = "Look closer, or run it again", "The evidence has the ledger, the transcript, the timeline and each host's etcd log."

@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/checkdoc"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -129,4 +130,15 @@ func findingWord(kind harness.FindingKind, v harness.Verdict) string {
 // promised reports whether a finding counts for the verdict as a promise.
 func promised(f harness.Finding, strict bool) bool {
 	return f.Kind == harness.Promise || f.Kind == harness.Hazard && strict
+}
+
+// explainCommand returns the command that explains a decisive finding, if there is one and the manual has its check.
+func explainCommand(decisive *harness.Finding) []Fact {
+	if decisive == nil {
+		return nil
+	}
+	if _, ok := checkdoc.Find(decisive.Check); !ok {
+		return nil
+	}
+	return []Fact{{"help", "firedrill explain " + decisive.Check}}
 }

@@ -23,6 +23,7 @@ func Rehearsal(r reports.Rehearsal) Result {
 	for _, note := range r.Notes {
 		notes.addFact("note", note)
 	}
+	notes.Verbatim = explainCommand(decisiveFinding(r.Verdict, r.Findings, false))
 	return Result{
 		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
 		Setting:  fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
