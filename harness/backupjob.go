@@ -28,6 +28,8 @@ type JobFailure struct {
 	Problem  string `json:"problem"` // completes a sentence that begins with "the job"
 	// Unscheduled: its timer or cron would not start it.
 	Unscheduled bool `json:"unscheduled,omitempty"`
+	// InOutage: etcdctl was made to fail, and the job destroyed the older backups.
+	InOutage bool `json:"in_outage,omitempty"`
 	// Doubt says why the drill may be the cause; "": it is not.
 	Doubt string `json:"doubt,omitempty"`
 

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -90,6 +91,11 @@ var (
 	needKubernetes = []string{"helm", "oc", "kube-apiserver"}
 )
 
+var (
+	s3Clients = []string{"aws", "s3cmd", "rclone"}
+	namesS3   = regexp.MustCompile(`(?i)\b(s3|minio)\b`)
+)
+
 // editors need a person at a terminal.
 var editors = []string{"vi", "nano", "systemctl edit"}
 
@@ -110,6 +116,9 @@ func (l Lack) remedy() string {
 	case harness.LacksUnit:
 		return "If your nodes have this unit, copy its file into your --cluster directory, or list it below `units` in cluster.yaml."
 	case harness.LacksNetwork:
+		if namesS3.MatchString(l.Name) {
+			return "If it is yours, list it below `s3` in cluster.yaml, which has buckets, region, endpoints and profiles."
+		}
 		return "If it is one of your nodes, give it as a host or an alias in cluster.yaml. Otherwise " + skip + ", or put its files in " + image + "."
 	case harness.LacksPrivilege:
 		return "Either " + skip + ", or put a script of that name in " + image + "."
@@ -132,6 +141,9 @@ func (l Lack) remedy() string {
 	default:
 		if slices.Contains(onRealNodes, l.Name) && (len(l.Hosts) > 0 || l.Name == "kubectl") {
 			return "With --kubernetes, kubeadm's hosts are real nodes, which have it. Otherwise " + skip + ", or put a stand-in in " + image + "."
+		}
+		if slices.Contains(s3Clients, l.Name) {
+			return "The machines get it if cluster.yaml names a bucket, as in `backup: s3://BUCKET/KEY`. Otherwise install it in " + image + "."
 		}
 		if slices.Contains(needKubernetes, l.Name) {
 			return "It needs the API server of --kubernetes. Either " + skip + ", or put it or a stand-in in " + image + "."

@@ -46,6 +46,8 @@ var jobDrills = []jobDrill{
 	{name: "needs a PATH that cron lacks", files: "path", verdict: harness.Violated, cause: "backup-job-path",
 		catches: "backup-job-delivers", place: "backup.sh:2", says: "lacks /usr/local/bin"},
 	{name: "prunes the new backup", files: "prunes", verdict: harness.Violated, cause: "backup-job-fails", place: "backup.sh:3"},
+	{name: "prunes the only good copy", files: "removes-first", verdict: harness.Violated, cause: "backup-job-broken", place: "backup:2", says: "while etcd is down"},
+	{name: "works only once", files: "fixed-name", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "no new file"},
 	{name: "saves old data", files: "stale", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "before the job began"},
 	{name: "keeps backups only on the lost host", files: "local", disaster: "quorum-lost", verdict: harness.Violated, cause: "backups-lost",
 		catches: "backup-survives", says: "only on db-1"},

@@ -75,7 +75,7 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	all, hosts := len(ev.BackupJob.Files), words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
 	switch len(lostOn) {
 	case 0:
-		return held("none of %s is lost", words.Count(all, "file"))
+		return held("it left %s, and took none", words.Count(all, "file"))
 	case all:
 		return violated(nil, "every backup is lost, because they lay only on %s", hosts)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -93,11 +94,17 @@ func (d *drill) collect(ctx context.Context) error {
 		var job crew.Crew
 		var backup *harness.Backup
 		var jobErr error
-		if d.judges(check.BackupJobWorks{}) {
-			job.Go(func() { backup, jobErr = d.site.Provider.TryBackup(ctx, living, source.Host) })
+		tryJob := sync.OnceFunc(func() {
+			if d.judges(check.BackupJobWorks{}) {
+				backup, jobErr = d.site.Provider.TryBackup(ctx, living, source.Host)
+			}
+		})
+		if !d.site.Backups.ByUser() { // the user's job may also compact, or stop a member
+			job.Go(tryJob)
 		}
 		contents, err := d.readContents(ctx, source, living, views)
 		d.recorder.SetContents(contents)
+		tryJob()
 		job.Wait()
 		d.recorder.SetTries(d.ports, ports, backup)
 		if err := errors.Join(err, jobErr); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
@@ -33,12 +34,18 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.traffic.AwaitSteady(ctx, steadyAcks); err != nil {
 		return err
 	}
-	if err := d.site.Backups.AwaitFirst(ctx); err != nil {
-		return err
+	jobErr := d.site.Backups.AwaitFirst(ctx)
+	if jobErr != nil && !errors.Is(jobErr, backups.ErrJobFailed) {
+		return jobErr
 	}
 	members, err := d.askMembers(ctx)
 	if err != nil {
 		return err
+	}
+	if jobErr != nil { // its result still names etcd's version and the hosts
+		d.recorder.SetSteadyState(members[0].Version, nil, nil)
+		d.recorder.SetRecovered(nil, nil, d.site.HostEvidence(ctx))
+		return jobErr
 	}
 	d.ports = d.tryMembers(ctx, d.site.Hosts.Present(), members)
 	leases, err := d.readLeases(ctx, d.site.Hosts.Targets()[0])

@@ -68,6 +68,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if err := p.lacksTLS(); err != nil {
 		return err
 	}
+	if p.layout.Job != nil && o.Store != "" {
+		return hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "leave out the store")
+	}
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
@@ -93,7 +96,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if usesAnsible := p.layout.Workstation.Collections; usesAnsible {
 		p.traffic.Rate = min(p.traffic.Rate, lightRate)
 	}
-	p.slowBackups(o)
+	if s.Backups.Every > 0 && o.BackupEvery == 0 {
+		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
+	}
 	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
@@ -108,23 +113,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	return err
 }
 
-// The least intervals of backups on real hosts, where one takes more than a second. The files of the user's job are read
-// after each run, and a game day has many runs.
-const (
-	minBackupInterval  = 3 * time.Second
-	gameDayJobInterval = 30 * time.Second
-)
-
-// slowBackups keeps the backup job from occupying a core, unless a policy sets its interval.
-func (p *plan) slowBackups(o Options) {
-	switch job := &p.scenario.Backups; {
-	case job.Every == 0 || o.BackupEvery != 0:
-	case p.kind.gameDay && p.layout.Job != nil:
-		job.Every = gameDayJobInterval
-	default:
-		job.Every = max(job.Every, minBackupInterval)
-	}
-}
+// minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second on real hosts.
+const minBackupInterval = 3 * time.Second
 
 // lightRate is the default of writes per second on real nodes, and with Ansible. It leaves two cores time for them.
 const lightRate = 40

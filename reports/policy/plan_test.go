@@ -79,7 +79,7 @@ swep: {}
 		`line 10: sweep.members: a list is wanted, written [3]`,
 		`line 11: sweep.runs: "2.5" is not a whole number`,
 		`line 12: sweep.time_scale: "quick" is not a number`,
-		`line 13: sweep.sises: there is no such key: there are sizes, value_sizes, members, procedures, runs, seed, time_scale, within, writers, rate`,
+		`line 13: sweep.sises: there is no such key: there are sizes, value_sizes, members, procedures, runs, seed, time_scale, within, writers, rate, runbook`,
 		`line 14: swep: there is no such key: there are policy, sweep`,
 	}, lines(err)); diff != "" {
 		t.Error(diff)

@@ -5,6 +5,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -32,12 +33,14 @@ var (
 	periodic = regexp.MustCompile(`^/etc/cron\.(hourly|daily|weekly|monthly)/`)
 )
 
-// Parse returns the entries of the cron file at a path, without those for @reboot. An error begins with the line's number.
+// Parse returns the entries of the cron file at a path, in the order of the day, without those for @reboot.
+// An error begins with the line's number.
 func Parse(file, text string) (entries []Entry, err error) {
 	if periodic.MatchString(file) {
 		return []Entry{{Line: 1, User: "root", Command: words.Quote(file), Env: []string{"PATH=" + SystemPath}}}, nil
 	}
 	var env []string
+	starts := map[int]int{} // by line
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimLeft(line, " \t")
 		if strings.TrimSpace(line) == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "@reboot") {
@@ -48,8 +51,8 @@ func Parse(file, text string) (entries []Entry, err error) {
 			continue
 		}
 		times := schedule.FindString(line)
-		if times == "" {
-			return nil, fmt.Errorf("%d: the line is neither a variable nor a schedule with a command", i+1)
+		if times == "" || !inRange(times) {
+			return nil, fmt.Errorf("%d: the line is neither a variable nor a valid schedule with a command", i+1)
 		}
 		user, command := path.Base(file), line[len(times):]
 		if !strings.HasPrefix(file, "/var/spool/cron/") {
@@ -61,8 +64,36 @@ func Parse(file, text string) (entries []Entry, err error) {
 		}
 		command, input, _ := strings.Cut(percents.Replace(command), "\n")
 		entries = append(entries, Entry{Line: i + 1, User: user, Command: command, Input: input, Env: env})
+		starts[i+1] = firstMinute(times)
 	}
+	slices.SortStableFunc(entries, func(a, b Entry) int { return starts[a.Line] - starts[b.Line] })
 	return entries, nil
+}
+
+var (
+	number = regexp.MustCompile(`\d+`)
+	step   = regexp.MustCompile(`/\d+`)
+	// maxima are those of a schedule's fields.
+	maxima = []int{59, 23, 31, 12, 7}
+)
+
+func inRange(times string) bool {
+	for i, field := range strings.Fields(step.ReplaceAllString(times, "")) {
+		for _, digits := range number.FindAllString(field, -1) {
+			if n, err := strconv.Atoi(digits); err != nil || n > maxima[i] {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// firstMinute returns the minute of the day at which a schedule first runs.
+func firstMinute(times string) int {
+	fields := append(strings.Fields(step.ReplaceAllString(times, "")), "")
+	minute, _ := strconv.Atoi(number.FindString(fields[0])) // a star begins at 0
+	hour, _ := strconv.Atoi(number.FindString(fields[1]))
+	return 60*hour + minute
 }
 
 var percents = strings.NewReplacer(`\\`, `\`, `\%`, "%", "%", "\n")

@@ -20,12 +20,16 @@ func TestAnUnescapedPercentEndsTheCommand(t *testing.T) {
 	}))
 }
 
+func TestEntriesAreInTheOrderOfTheDay(t *testing.T) {
+	NewWithT(t).Expect(Parse("/etc/crontab", "30 2 * * * root upload\n45 1 * * * root save\n")).To(HaveExactElements(HaveField("Line", 2), HaveField("Line", 1)))
+}
+
 func TestAPeriodicScriptRunsAsRoot(t *testing.T) {
 	NewWithT(t).Expect(Parse("/etc/cron.daily/etcd", "#!/bin/sh\nsave\n")).To(ConsistOf(And(HaveField("User", "root"), HaveField("Command", "/etc/cron.daily/etcd"))))
 }
 
 func TestBadLinesAreNamed(t *testing.T) {
-	for line, want := range map[string]string{"0 3 * * * /opt/save": "2: cron needs a user", "0 3 * * root /opt/save": "2: the line is neither"} {
+	for line, want := range map[string]string{"0 3 * * * /opt/save": "2: cron needs a user", "0 25 * * * root save": "2: the line is neither"} {
 		_, err := Parse("/etc/crontab", "\n"+line+"\n")
 		NewWithT(t).Expect(err).To(MatchError(HavePrefix(want)))
 	}

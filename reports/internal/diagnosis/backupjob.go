@@ -31,20 +31,25 @@ func (d *drill) locateInJob(c *Cause) {
 	}
 }
 
+// jobFailure returns the failure of the user's job before the strike, or a zero one.
+func (d *drill) jobFailure() *harness.JobFailure {
+	return cmp.Or(cmp.Or(d.BackupJob, &harness.BackupJobRecord{}).Failure, &harness.JobFailure{})
+}
+
 func jobOffPath(d *drill) *mistake {
-	f := d.BackupJob.Failure
+	f := d.jobFailure()
 	if f.OffPath == "" {
 		return nil
 	}
 	dir, program := path.Split(f.OffPath)
 	return &mistake{
 		fmt.Sprintf("The backup job does not find %s, because its PATH lacks %s. So there is no backup.", program, path.Clean(dir)),
-		"Set PATH in the cron file or in the script. If your cron has a longer PATH than Debian's, give it as backup-job.path in cluster.yaml.", lineOfJob(f),
+		"Set PATH in the cron file or in the script. If cron does find it on your nodes, add this directory to backup-job.path in cluster.yaml.", lineOfJob(f),
 	}
 }
 
 func jobHidesFailure(d *drill) *mistake {
-	f := d.BackupJob.Failure
+	f := d.jobFailure()
 	if !f.InPipe {
 		return nil
 	}
@@ -55,10 +60,10 @@ func jobHidesFailure(d *drill) *mistake {
 }
 
 func jobLeavesNoBackup(d *drill) *mistake {
-	f := d.BackupJob.Failure
+	f := d.jobFailure()
 	return &mistake{
 		"The backup job " + f.Problem + ".",
-		"Correct the line. Let the job check its file with `etcdutl snapshot status` before it removes older ones.", lineOfJob(f),
+		"Correct the line, or add the files that it needs to the cluster's directory. Let the job check its result, and fail without one.", lineOfJob(f),
 	}
 }
 
@@ -78,6 +83,9 @@ func jobBrokenByRecovery(d *drill) *mistake {
 		return nil
 	}
 	f := d.BackupJob.FailureAfter
+	if f.InOutage {
+		return &mistake{"The backup job " + f.Problem + ".", "Remove or overwrite a backup only after the new one is verified.", lineOfJob(f)}
+	}
 	text := fmt.Sprintf("After the recovery, the backup job on %s %s", f.Host, f.Problem)
 	if f.Unscheduled {
 		return &mistake{text + ".", "Start and enable the job again at the end of the runbook.", lastOf(d.on(f.Host), pausesJob)}

@@ -118,6 +118,9 @@ func (b *Backups) work(ctx context.Context) {
 	defer tick.Stop()
 	for n, kept := 1, 0; b.begin(ctx); n++ {
 		taken, err := b.run(ctx, n)
+		if b.ByUser() && n >= BeforeStrike && b.Job.Age > 0 {
+			b.hold() // the strike would have to wait for another run
+		}
 		b.Add(taken...)
 		switch {
 		case ctx.Err() != nil:

@@ -15,9 +15,7 @@ ssh-user: ops
 backup: /var/backups/etcd/latest.db
 
 # Your own backup job instead: a cron file, a timer or a script among the files, and where it leaves backups.
-# backup-job:
-#   cron: /etc/cron.d/etcd-backup
-#   files: [s3://etcd-backups/prod]
+# backup-job: {cron: /etc/cron.d/etcd-backup, files: [s3://etcd-backups/prod]}
 
 # The unit or the static Pod of etcd, if the files have several.
 # unit: etcd.service

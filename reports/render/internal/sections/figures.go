@@ -11,6 +11,9 @@ import (
 
 // figuresOf returns the figures of a drill. Phases that did not occur are left out.
 func figuresOf(r reports.Report) []Figure {
+	if endedWithoutBackup(r) {
+		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the drill had no backup"}}}
+	}
 	figures := []Figure{outageOf(r), lossOf(r.Loss)}
 	add := func(name string, ms int64, notes ...string) {
 		if ms > 0 {
@@ -29,6 +32,9 @@ func figuresOf(r reports.Report) []Figure {
 }
 
 func unfitOf(r reports.Report) (warnings []Fact) {
+	if endedWithoutBackup(r) {
+		return nil
+	}
 	for _, why := range r.Unfit {
 		warnings = append(warnings, Fact{"unfit", "the figures are unreliable, but verdicts on data are not affected: " + why})
 	}

@@ -19,7 +19,7 @@ func headline(r reports.Report) string {
 	if busy := finding(r, "machine-kept-up"); busy != nil && busy.Verdict != harness.Held {
 		return "The drill was broken off, because this machine was too busy."
 	}
-	if job := finding(r, "backup-job-delivers"); job != nil && job.Verdict != harness.Held {
+	if endedWithoutBackup(r) {
 		return "The drill ended before the disaster, because it had no backup. The recovery was not tried."
 	}
 	if c := r.Complication; c != nil {
@@ -72,6 +72,12 @@ func headline(r reports.Report) string {
 		text += " The drill could not show whether the recovery holds."
 	}
 	return text
+}
+
+// endedWithoutBackup reports whether the user's backup job ended a drill before its strike, so that it has no figures.
+func endedWithoutBackup(r reports.Report) bool {
+	job := finding(r, "backup-job-delivers")
+	return job != nil && job.Verdict != harness.Held
 }
 
 // latent are the checks whose failure does not show in data or service, so the headline begins with it.

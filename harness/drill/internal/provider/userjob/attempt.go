@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -36,7 +37,7 @@ func (a attempt) formats() (all []string) {
 
 // deliver runs the job, and judges its files.
 //
-// A drill's runs are seconds apart, so a job that names its file by the day may find that name taken. If a later run fails or
+// A drill's runs are seconds apart, so a job that names its file by the day may find that name taken. If its next run fails or
 // leaves other formats, it is repeated without the last run's files, and passes if it then writes one of their names. That is
 // tried twice, because the minute in a name may change in between.
 func (j *Job) deliver(ctx context.Context) (first attempt, err error) {
@@ -59,12 +60,35 @@ func (j *Job) deliver(ctx context.Context) (first attempt, err error) {
 
 func (a attempt) mayCollideWith(last attempt) bool {
 	switch {
-	case len(last.fresh) == 0:
+	case !last.isDated():
 		return false
 	case a.failure != nil:
 		return !a.failure.Unscheduled && a.failure.Doubt == ""
 	}
 	return !slices.Equal(a.formats(), last.formats())
+}
+
+// isDated reports whether a backup's path has today's day and month, in any time zone.
+func (a attempt) isDated() bool {
+	for _, f := range a.fresh {
+		for _, offset := range []time.Duration{-12 * time.Hour, 0, 14 * time.Hour} {
+			has := func(form string) bool { return strings.Contains(f.path, time.Now().UTC().Add(offset).Format(form)) }
+			if has("02") && (has("01") || has("Jan")) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// holders returns the hosts that got a fresh file.
+func (a attempt) holders() (hosts []string) {
+	for _, f := range a.fresh {
+		if !slices.Contains(hosts, f.host) {
+			hosts = append(hosts, f.host)
+		}
+	}
+	return hosts
 }
 
 // rewrites reports whether the attempt gave a backup the path of one of an earlier attempt.
@@ -93,7 +117,7 @@ func (j *Job) try(ctx context.Context) (a attempt, err error) {
 	}
 	before := j.catalog.files
 	a.begun = now()
-	a.results = parallel.Map(j.hosts(ctx), func(h jobHost) result { return j.start(ctx, h, "") })
+	a.results = parallel.Map(j.hosts(ctx), func(h jobHost) result { return j.start(ctx, h, conditions{}) })
 	a.took = now() - a.begun
 	for _, r := range a.results {
 		err = errors.Join(err, r.err)
@@ -141,6 +165,9 @@ func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
 	for _, r := range a.results {
 		if r.code != 0 && slices.ContainsFunc(j.last.results, func(was result) bool { return was.host == r.host && was.code == 0 }) {
 			return &harness.JobFailure{Host: r.host, ExitCode: r.code, Problem: fmt.Sprint("exited with status ", r.code)}
+		}
+		if was, are := j.last.holders(), a.holders(); len(are) < len(was) && slices.Contains(was, r.host) && !slices.Contains(are, r.host) {
+			return &harness.JobFailure{Host: r.host, ExitCode: r.code, Problem: "left no new, usable backup on this host"}
 		}
 	}
 	if current == 0 {

@@ -3,6 +3,7 @@ package userjob
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -51,6 +53,10 @@ func (c *catalog) examine(ctx context.Context, local *os.File) (*content, error)
 	if err == nil {
 		found.revision, err = c.adopt(ctx, copied)
 	}
+	if !snapshot.IsUnfit(err) && errors.As(err, new(*hint.Error)) { // a limit, or an archive with several snapshots
+		found.problem, found.doubt = words.FirstLine(err.Error()), "the drill cannot unpack the backup"
+		return found, nil
+	}
 	if !snapshot.IsUnfit(err) {
 		return found, err
 	}
@@ -87,7 +93,8 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, size int64) (
 	defer discard(plain)
 	var printed strings.Builder
 	streams := harness.Streams{In: io.NewSectionReader(encrypted, 0, size), Out: plain, Err: &printed}
-	code, err := hosts[0].machine.Exec(ctx, []string{"/bin/sh", "-c", c.cluster.Job.Decrypt}, streams)
+	limit := fmt.Sprint(c.site.Limit(runTimeout).Seconds())
+	code, err := hosts[0].machine.Exec(ctx, []string{"/usr/bin/timeout", limit, "/bin/sh", "-c", c.cluster.Job.Decrypt}, streams)
 	if err != nil {
 		return nil, err
 	}

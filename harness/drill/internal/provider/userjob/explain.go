@@ -28,10 +28,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	if err != nil {
 		return err
 	}
-	if colon := strings.LastIndex(h.job.Place, ":"); colon >= 0 {
-		f.File, f.Command = h.job.Place[:colon], h.job.Command
-		f.Line, _ = strconv.Atoi(h.job.Place[colon+1:])
-	}
+	h.locate(f)
 	if f.ExitCode != 0 {
 		f.Output = lastLine(output)
 	}
@@ -46,7 +43,17 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	return j.findLack(ctx, h, f, logged+output)
 }
 
+// locate gives a failure the line that starts the job.
+func (h jobHost) locate(f *harness.JobFailure) {
+	if colon := strings.LastIndex(h.job.Place, ":"); colon >= 0 {
+		f.File, f.Command = h.job.Place[:colon], h.job.Command
+		f.Line, _ = strconv.Atoi(h.job.Place[colon+1:])
+	}
+}
+
 var (
+	// needsMount matches a script's test for a mount, and systemd's message about such a condition.
+	needsMount = regexp.MustCompile(`\b(mountpoint|findmnt)\b|PathIsMountPoint|\.mount\b`)
 	// shellPrefix matches the beginning of bash's message, whose line counts the inserted one.
 	shellPrefix = regexp.MustCompile(`^(\S+: line \d+|bash): `)
 	// inaccessible matches the errors that a missing directory, owner or file of the user's nodes may cause.
@@ -80,7 +87,9 @@ func (j *Job) findLack(ctx context.Context, h jobHost, f *harness.JobFailure, ou
 			return nil
 		}
 	}
-	if f.ExitCode != 0 && inaccessible.MatchString(f.Output) {
+	if needsMount.MatchString(f.Command + output) {
+		f.Doubt = "the drill's hosts lack your mounts"
+	} else if f.ExitCode != 0 && inaccessible.MatchString(f.Output) {
 		f.Doubt = "your nodes may have a file or an owner that the cluster's directory lacks"
 	}
 	return nil

@@ -72,6 +72,9 @@ func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error
 	return nil, backups.ErrJobFailed
 }
 
+// pageMultiple divides the size of a database, unless a checksum follows it.
+const pageMultiple = 512
+
 // keep records one backup for each revision among an attempt's new files, the lowest first.
 func (j *Job) keep(ctx context.Context, a attempt, run int) (taken []harness.Backup, err error) {
 	known := j.site.Backups.List()
@@ -91,6 +94,9 @@ func (j *Job) keep(ctx context.Context, a attempt, run int) (taken []harness.Bac
 			return nil, err
 		}
 		j.site.Recorder.SayRoutine(harness.BackupEvent, f.host, "backup %s: revision %d, %d bytes", f.path, one.Revision, f.content.size)
+		if unpacked.Bytes%pageMultiple == 0 {
+			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. A copy from a running member can be torn, and a restore needs --skip-hash-check.")
+		}
 		taken = append(taken, one)
 	}
 	return taken, nil
@@ -180,6 +186,8 @@ func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harne
 	a, err := j.deliver(ctx)
 	if err == nil && a.failure != nil {
 		err = j.explain(ctx, a)
+	} else if err == nil {
+		a.failure, err = j.tryInOutage(ctx, a)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("run the backup job %s after the recovery: %w", j.record.Name, err)

@@ -70,14 +70,20 @@ func (h jobHost) sh(ctx context.Context, script string, args ...string) (output 
 	return string(text), code, err
 }
 
-// start runs the job on a host as its scheduler would. A prelude runs before each command of cron, in bash.
-func (j *Job) start(ctx context.Context, h jobHost, prelude string) (r result) {
+// conditions are the differences from an ordinary run.
+type conditions struct {
+	prelude string   // runs before each command of cron, in bash
+	env     []string // further variables
+}
+
+// start runs the job on a host as its scheduler would.
+func (j *Job) start(ctx context.Context, h jobHost, c conditions) (r result) {
 	limited, cancel := context.WithTimeout(ctx, j.site.Limit(runTimeout))
 	defer cancel()
 	if timer := j.cluster.Job.Timer; timer != "" {
-		r = h.startService(limited, timer)
+		r = h.startService(limited, timer, c)
 	} else {
-		r = h.startEntries(limited, j.cluster.Job, prelude)
+		r = h.startEntries(limited, j.cluster.Job, c)
 	}
 	r.host = h.machine.Name()
 	if limited.Err() != nil && ctx.Err() == nil || errors.Is(r.err, harness.ErrHostOff) || errors.Is(r.err, harness.ErrHostGone) {
@@ -96,15 +102,15 @@ func (h jobHost) whyIdle(ctx context.Context, unit string) (string, error) {
 	return unit + " is " + lastLine(state), err
 }
 
-func (h jobHost) startService(ctx context.Context, timer string) (r result) {
+func (h jobHost) startService(ctx context.Context, timer string, c conditions) (r result) {
 	if r.unscheduled, r.err = h.whyIdle(ctx, timer); r.unscheduled == "" && r.err == nil {
-		r.output, r.code, r.err = h.sh(ctx, timerScript, h.job.Service)
+		r.output, r.code, r.err = h.sh(ctx, timerScript, append([]string{h.job.Service}, c.env...)...)
 	}
 	return r
 }
 
 // startEntries runs the commands of a script or a cron file, one after another. The first that fails sets the status.
-func (h jobHost) startEntries(ctx context.Context, job *layout.BackupJob, prelude string) (r result) {
+func (h jobHost) startEntries(ctx context.Context, job *layout.BackupJob, c conditions) (r result) {
 	entries := h.job.Entries
 	if job.Cron != "" {
 		if entries, r.unscheduled, r.err = h.scheduled(ctx, job); r.unscheduled != "" || r.err != nil {
@@ -116,11 +122,14 @@ func (h jobHost) startEntries(ctx context.Context, job *layout.BackupJob, prelud
 		return result{err: err}
 	}
 	for _, e := range entries {
-		env := slices.Concat([]string{realhost.JobVariable, "SHELL=/bin/sh", "PATH=" + job.Path}, crontab.Environment(environment), e.Env)
-		if prelude != "" {
+		env := slices.Concat([]string{realhost.JobVariable, "SHELL=/bin/sh", "PATH=" + job.Path}, crontab.Environment(environment), e.Env, c.env)
+		if c.prelude != "" {
 			env = append(env, "SHELL=/bin/bash")
 		}
-		output, code, err := h.sh(ctx, cronScript, append([]string{e.User, prelude + e.Command, e.Input}, env...)...)
+		if strings.HasSuffix(strings.TrimSpace(e.Command), "&") {
+			e.Command += " wait"
+		}
+		output, code, err := h.sh(ctx, cronScript, append([]string{e.User, c.prelude + e.Command, e.Input}, env...)...)
 		r.output, r.code, r.err = r.output+output, cmp.Or(r.code, code), errors.Join(r.err, err)
 	}
 	return r

@@ -40,7 +40,7 @@ func (j *Job) trace(ctx context.Context, h jobHost) (string, error) {
 	if err := wait.For(ctx, catchUp); err != nil {
 		return "", err
 	}
-	r := j.start(ctx, h, readTracer+"; ")
+	r := j.start(ctx, h, conditions{prelude: readTracer + "; "})
 	logged, _, err := h.sh(ctx, removeTrace, scripts...)
 	return logged, errors.Join(r.err, err)
 }

@@ -27,7 +27,7 @@ const (
 	noFile     = "o such file"
 	repository = "a package repository"
 
-	unlistedProfile = "S3 by a profile that s3.profiles in cluster.yaml does not list"
+	unlistedProfile = "S3 by a profile that cluster.yaml does not list"
 )
 
 // messages are those of Debian 12's programs, and of ansible-core 2.14. The first that matches counts.
@@ -69,7 +69,7 @@ var messages = []message{
 	says(harness.LacksNetwork, "dial tcp: lookup", `dial tcp: lookup ([\w.-]+)`),
 	says(harness.LacksNetwork, "urlopen error", `urlopen error.*"url": "\w+://(?:[^@/"]*@)?([\w.:-]+)`), // Ansible's uri and get_url
 	says(harness.LacksNetwork, "the endpoint URL", `connect to the endpoint URL: "\w+://([\w.-]+)`),     // aws
-	means(harness.LacksNetwork, "NoSuchBucket", "a bucket that s3.buckets in cluster.yaml does not list"),
+	means(harness.LacksNetwork, "NoSuchBucket", "an S3 bucket that cluster.yaml does not list"),
 	means(harness.LacksNetwork, "The config profile (", unlistedProfile),               // aws
 	means(harness.LacksNetwork, "didn't find section in config file", unlistedProfile), // rclone
 
