@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
@@ -32,6 +33,9 @@ type Options struct {
 	PreloadFrom string        // where a snapshot of the user's is, with which the cluster begins: see snapshot.Locate
 	Store       string        // where backups are kept, a directory or s3://bucket/prefix; "": the drill's own
 	S3Endpoint  string        // URL of the S3 server; "": Amazon's
+	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file, which takes memory for
+	// each key.
+	PreloadInfo *dataset.Info
 	// StoreCleared: what the drill put into Store is removed when it ends.
 	StoreCleared bool
 

@@ -64,7 +64,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
-	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom}}
+	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo}}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
 	kept := false
 	defer func() {

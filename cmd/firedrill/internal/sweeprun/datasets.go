@@ -17,6 +17,12 @@ type dataKind struct {
 	valueSize int
 }
 
+// datasetFile is a snapshot that drills start from.
+type datasetFile struct {
+	path string
+	info *dataset.Info
+}
+
 // datasetSeed is the seed of every dataset, so that one drill can be repeated on the same data.
 const datasetSeed = 1
 
@@ -25,10 +31,10 @@ func (s *Sweep) datasetsDir() string { return filepath.Join(s.Dir, "datasets") }
 
 // makeDatasets writes a snapshot for each kind of database.
 func (s *Sweep) makeDatasets(ctx context.Context) error {
-	s.datasets = map[dataKind]string{}
+	s.datasets = map[dataKind]datasetFile{}
 	begun := time.Now()
 	for _, p := range s.points() {
-		if kind := (dataKind{p.Size, p.ValueSize}); s.datasets[kind] == "" {
+		if kind := (dataKind{p.Size, p.ValueSize}); s.datasets[kind].path == "" {
 			what := fmt.Sprintf("a database of %s with values of %d bytes", p.Size, p.ValueSize)
 			s.say("making " + what)
 			if err := s.makeDataset(ctx, kind); err != nil {
@@ -49,14 +55,15 @@ func (s *Sweep) makeDataset(ctx context.Context, kind dataKind) error {
 		return err
 	}
 	path := filepath.Join(s.datasetsDir(), fmt.Sprintf("%d-%d.db", int64(kind.size), kind.valueSize))
-	if _, err := dataset.Write(ctx, path, dataset.Spec{Keys: keys, ValueSize: kind.valueSize, Seed: datasetSeed}); err != nil {
+	info, err := dataset.Write(ctx, path, dataset.Spec{Keys: keys, ValueSize: kind.valueSize, Seed: datasetSeed})
+	if err != nil {
 		return err
 	}
 	bytes, err := dataset.InUse(path)
 	if err != nil {
 		return err
 	}
-	s.datasets[kind] = path
+	s.datasets[kind] = datasetFile{path, &info}
 	s.say(fmt.Sprintf("a database of %s: %d keys with values of %d bytes make %s", kind.size, keys, kind.valueSize, policy.Size(bytes)))
 	return nil
 }

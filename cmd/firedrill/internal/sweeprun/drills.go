@@ -76,10 +76,11 @@ func (s *Sweep) whyUnsuited(sc harness.Scenario, members int) string {
 // promise that no more is lost than they explain.
 func (s *Sweep) options(p policy.Point, seed int64) drill.Options {
 	every := s.Plan.Sweep.Scaled(s.Plan.Policy.Interval)
+	data := s.datasets[dataKind{p.Size, p.ValueSize}]
 	o := drill.Options{
 		Members: p.Members, Seed: seed, ValueSize: p.ValueSize, Writers: s.Plan.Sweep.Writers, Rate: s.Plan.Sweep.Rate,
 		Out: filepath.Join(s.Dir, "drills"), EtcdArgs: s.EtcdArgs, Version: s.Version,
-		PreloadFrom: s.datasets[dataKind{p.Size, p.ValueSize}], Within: s.Plan.Limit(s.scenarios[p.Procedure].Within, p.Size),
+		PreloadFrom: data.path, PreloadInfo: data.info, Within: s.Plan.Limit(s.scenarios[p.Procedure].Within, p.Size),
 
 		Store: s.Plan.Policy.Store, S3Endpoint: s.Plan.Policy.Endpoint, StoreCleared: !s.KeepBackups,
 		BackupEvery:      every,

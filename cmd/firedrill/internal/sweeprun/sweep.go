@@ -38,7 +38,7 @@ type Sweep struct {
 
 	Untried   []policy.Untried // set by Choose
 	scenarios map[string]harness.Scenario
-	datasets  map[dataKind]string // paths of snapshots
+	datasets  map[dataKind]datasetFile
 }
 
 // Runbook is the drill of the plan's runbook.

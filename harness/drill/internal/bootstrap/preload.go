@@ -23,8 +23,9 @@ import (
 
 // Preload is what the cluster has before its clients come.
 type Preload struct {
-	Generated dataset.Spec // keys that are made up
-	From      string       // where a snapshot of the user's is, instead; "": none
+	Generated dataset.Spec  // keys that are made up
+	From      string        // where a snapshot of the user's is, instead; "": none
+	Info      *dataset.Info // describes From; nil: it is not known
 }
 
 // Preload gives every host that the cluster is created on the same snapshot, if the user asked for one.
@@ -122,6 +123,9 @@ func (c *Cluster) SetQuota(written int64) error {
 const snapshotOnHost = "/root/born.db"
 
 func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
+	if c.Plan.From != "" && c.Plan.Info != nil {
+		return c.Plan.From, *c.Plan.Info, nil
+	}
 	if c.Plan.From != "" {
 		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence().TrafficPrefix)
 		return c.Plan.From, info, err
