@@ -36,7 +36,7 @@ func BenchmarkAnsibleRecording(b *testing.B) {
 
 // BenchmarkScriptRecording times ssh-restore.sh on two databases. The ratio should be at most 1.10.
 func BenchmarkScriptRecording(b *testing.B) {
-	const valueSize = 4096
+	const valueSize = 512
 	for _, mebibytes := range []int64{100, 1024} {
 		b.Run(fmt.Sprint(mebibytes, "MiB"), func(b *testing.B) {
 			keys, err := dataset.KeysFor(b.Context(), b.TempDir(), mebibytes<<20, valueSize)

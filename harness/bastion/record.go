@@ -98,16 +98,16 @@ func recordSSH(socket string) (code int) {
 	if text == "" && terminal {
 		return become(shell, argv...)
 	}
-	step, stderr := realstep.Step{Kind: realstep.SSH, Command: cmp.Or(text, shell)}, io.Writer(os.Stderr)
+	step, tap := realstep.Step{Kind: realstep.SSH, Command: cmp.Or(text, shell)}, tapStreams
 	if strings.TrimSpace(text) == sftpServer {
-		argv[2], step.Title, stderr = sftpServer+sftpLog, "copy files (scp or sftp)", io.Discard
+		argv[2], step.Title, tap = sftpServer+sftpLog, "copy files (scp or sftp)", tapLog
 	}
 	var status syscall.WaitStatus
 	code = recordStep(socket, step, func() (r realstep.Result) {
 		child := &exec.Cmd{Path: shell, Args: argv, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, SysProcAttr: &syscall.SysProcAttr{}}
 		finish := func(*realstep.Result) {}
 		if !terminal {
-			finish = tapStreams(child, stderr)
+			finish = tap(child)
 		}
 		state, err := runPassingSignals(child)
 		if err != nil {
@@ -127,12 +127,19 @@ func recordSSH(socket string) (code int) {
 // mostStream is how many bytes a Result has of each end of a stream.
 const mostStream = 8 << 10
 
+// tapLog keeps only a child's standard error, so that the files which sftp copies pass through no further pipe.
+func tapLog(child *exec.Cmd) (finish func(*realstep.Result)) {
+	logged := &relay.Clip{Most: mostStream}
+	child.Stderr = logged
+	return func(r *realstep.Result) { r.Stderr = r.Text(logged) }
+}
+
 // tapStreams puts pipes between a child and its streams, and keeps what passes. When the child has ended, finish fills in the
 // result. The child's Wait waits for the end of its output, as sshd does.
-func tapStreams(child *exec.Cmd, stderr io.Writer) (finish func(*realstep.Result)) {
+func tapStreams(child *exec.Cmd) (finish func(*realstep.Result)) {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // if the client is gone, that signal is for the child
 	in, out, errOut := &relay.Clip{Most: mostStream}, &relay.Clip{Most: mostStream}, &relay.Clip{Most: mostStream}
-	child.Stdin, child.Stdout, child.Stderr = nil, io.MultiWriter(out, os.Stdout), io.MultiWriter(errOut, stderr)
+	child.Stdin, child.Stdout, child.Stderr = nil, io.MultiWriter(out, os.Stdout), io.MultiWriter(errOut, os.Stderr)
 	if feed, err := child.StdinPipe(); err == nil {
 		go func() { // it may outlast the child, because a client need not close its input
 			_, _ = io.Copy(feed, io.TeeReader(os.Stdin, in))

@@ -17,9 +17,11 @@ play() {
     for shared in ~/.ansible/cp/*; do # a connection keeps the old settings of sshd
         [[ ! -S $shared ]] || ssh -q -S "$shared" -O exit m1
     done
-    for host in m1 m2 m3; do
-        ssh $host 'sudo rm -rf /var/lib/etcd.old-* /var/tmp/wanted.db; sync'
-    done
+    if [[ ${timed[*]} == *ssh-restore.sh* ]]; then # it begins as after the disaster
+        for host in m1 m2 m3; do
+            ssh $host 'sudo sh -c "systemctl kill -s KILL etcd; systemctl -q stop etcd; rm -rf /var/lib/etcd.old-* /var/tmp/wanted.db"; sync'
+        done
+    fi
     TIMEFORMAT="$1 took %R"
     time "${@:2}" "${timed[@]}" <<<yes >/tmp/played
 }
