@@ -31,6 +31,11 @@ func (*machine) PeerAddress() string { return "192.0.2.11" }
 
 func (m *machine) Run(context.Context, string) (harness.Output, error) { return m.answer, nil }
 
+func (m *machine) Exec(_ context.Context, _ []string, s harness.Streams) (int, error) {
+	_, err := io.WriteString(s.Out, m.answer.Stdout)
+	return m.answer.ExitCode, err
+}
+
 func (m *machine) Upload(_ context.Context, path string, mode fs.FileMode, content io.Reader) (err error) {
 	if mode == 0o600 {
 		m.private = append(m.private, path)
@@ -107,7 +112,7 @@ func TestTheBackupJobNeedsTheClientCertificatesOfTheLayout(t *testing.T) {
 }
 
 func TestHarmToThePlacedBackupIsSeen(t *testing.T) {
-	intact, other, gone := harness.Output{Stdout: "abc  latest.db\n"}, harness.Output{Stdout: "def  latest.db\n"}, harness.Output{ExitCode: 1}
+	intact, other, gone := harness.Output{Stdout: "abc  /b/latest.db\n"}, harness.Output{Stdout: "def  /b/latest.db\n"}, harness.Output{}
 	for name, c := range map[string]struct {
 		workstation, host harness.Output
 		harmed            bool
@@ -115,14 +120,14 @@ func TestHarmToThePlacedBackupIsSeen(t *testing.T) {
 		"intact":                         {workstation: intact, host: intact},
 		"removed on the workstation":     {workstation: gone, host: intact, harmed: true},
 		"overwritten on the workstation": {workstation: other, host: intact, harmed: true},
-		"renamed on the workstation":     {workstation: harness.Output{Stdout: "abc  kept.db\n"}, host: intact},
+		"renamed on the workstation":     {workstation: harness.Output{Stdout: "abc  /b/kept.db\n"}, host: intact},
 		"a host's copy is cleaned up":    {workstation: intact, host: gone},
 	} {
 		host := sitetest.New("m1")
 		host.Answers = func(string) (harness.Output, error) { return c.host, nil }
-		p := New(sitetest.Build(t, 0, host).Site, &layout.Cluster{})
+		p := New(sitetest.Build(t, 0, host).Site, &layout.Cluster{Backup: "/b/latest.db"})
 		p.workstation = &machine{answer: c.workstation}
-		p.placed = map[string]string{"new": "latest.db"}
+		p.backups = &placedBackups{provider: p, paths: map[string]string{"new": "/b/latest.db"}}
 		was := harness.KeptBackup{Backup: "new", SHA256: "abc"}
 		kept := []harness.KeptBackup{was}
 		p.InspectCopies(t.Context(), kept)
