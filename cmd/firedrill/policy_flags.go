@@ -84,12 +84,12 @@ func (f *planFlag) Type() string { return f.kind }
 
 // Set checks and keeps a value.
 func (f *planFlag) Set(value string) error {
+	if value == "" && !f.repeated || config.IsEmpty(value) && !config.HarmlessIfEmpty(f.flag) {
+		return errors.New("the value is empty")
+	}
 	if f.repeated {
 		f.value += value + "\n"
 		return nil
-	}
-	if value == "" {
-		return errors.New("the value is empty")
 	}
 	scratch := policy.Defaults()
 	if err := scratch.Set(f.key, value); err != nil {

@@ -155,7 +155,10 @@ func TestTheOptionsOfADrill(t *testing.T) {
 	}
 	got := th.options[1]
 	again := got.Rerun
-	got.Progress, got.Version, got.Rerun = nil, "", ""
+	if got.PreloadInfo == nil || got.PreloadInfo.Dataset.Keys == 0 {
+		t.Errorf("got the dataset's description %v, want one with keys, so that the drill need not read the file", got.PreloadInfo)
+	}
+	got.Progress, got.Version, got.Rerun, got.PreloadInfo = nil, "", "", nil
 	want := drill.Options{
 		Members: 1, Seed: 41, Within: 5*time.Minute + time.Second, Out: "here/drills", ValueSize: 2048, Writers: 2, Rate: 30, Store: "backups", EtcdArgs: []string{"--quota-backend-bytes=1"},
 		PreloadFrom: "here/datasets/4194304-2048.db", BackupEvery: 2 * time.Second, BackupKeep: harness.Retention{Count: 5, Age: 48 * time.Second},
@@ -173,7 +176,7 @@ func TestTheOptionsOfADrill(t *testing.T) {
 	if same.Rerun != again || th.births[2] != th.births[1] || !strings.HasPrefix(same.PreloadFrom, "again/") {
 		t.Errorf("run again by %q, from %s: %+v", same.Rerun, same.PreloadFrom, th.births[1:])
 	}
-	same.Out, same.PreloadFrom, same.Rerun, same.Progress, same.Version = got.Out, got.PreloadFrom, "", nil, ""
+	same.Out, same.PreloadFrom, same.Rerun, same.Progress, same.Version, same.PreloadInfo = got.Out, got.PreloadFrom, "", nil, "", nil
 	if diff := cmp.Diff(got, same, cmpopts.EquateComparable(check.LossWithinPolicy{})); diff != "" {
 		t.Errorf("run again: %s", diff)
 	}

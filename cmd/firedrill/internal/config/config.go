@@ -135,7 +135,7 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 // Set sets a flag of c by the key of a file. from is its line.
 func Set(c *cobra.Command, flag string, values []string, from string) error {
 	s := setting{values: values, from: from}
-	if s.isEmpty() && !slices.Contains(harmlessIfEmpty, flag) {
+	if s.isEmpty() && !HarmlessIfEmpty(flag) {
 		return fmt.Errorf("%s: %w", from, EmptyError("the value of "+flag))
 	}
 	return s.apply(c, c.Flags().Lookup(flag))

@@ -34,6 +34,9 @@ var harmlessIfEmpty = slices.Concat(
 	[]string{"listen", "socket", "after", "quiet-least", "quiet-most"},
 )
 
+// HarmlessIfEmpty reports whether a flag may be empty in every command.
+func HarmlessIfEmpty(flag string) bool { return slices.Contains(harmlessIfEmpty, flag) }
+
 // usedOnlyWith names, for a flag that has no effect alone, the flag that gives it one.
 var usedOnlyWith = map[string]string{
 	"base-image":         "cluster",
@@ -48,7 +51,7 @@ func mayBeEmpty(c *cobra.Command, flag string) bool {
 	if other := c.Flags().Lookup(usedOnlyWith[flag]); other != nil {
 		return other.Value.String() == other.DefValue
 	}
-	return slices.Contains(harmlessIfEmpty, flag) || flag == "label" && c.Name() == "list"
+	return HarmlessIfEmpty(flag) || flag == "label" && c.Name() == "list"
 }
 
 // IsEmpty reports whether a value has nothing but white space.
