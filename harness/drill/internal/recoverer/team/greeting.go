@@ -3,8 +3,6 @@ package team
 import (
 	"fmt"
 	"strings"
-
-	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // guide tells a newcomer how to reach the cluster from a seat.
@@ -54,26 +52,5 @@ func (d atDesk) guide() guide {
 	for _, host := range hosts {
 		g.endpoints = append(g.endpoints, d.site.Cluster.Given.TLS.Scheme()+"://"+d.site.Hosts.Reached(host))
 	}
-	return g
-}
-
-func (w *atWorkstation) guide() guide {
-	g := guide{backups: []string{w.layout.Backup + ", and older ones beside it", "They are put here and on each host after the disaster."}}
-	if w.layout.Job != nil || harness.InS3(w.layout.Backup) {
-		g.backups = w.layout.BackupLocations()
-	}
-	for _, m := range w.layout.Members {
-		_, endpoint := w.site.Hosts.URLs(m.Host)
-		g.hosts, g.endpoints = append(g.hosts, m.Hostname), append(g.endpoints, endpoint)
-	}
-	for _, m := range w.layout.Others {
-		g.hosts = append(g.hosts, m.Hostname)
-	}
-	g.login = "ssh " + g.hosts[0]
-	line := "etcdctl endpoint status --endpoints " + g.endpoints[0]
-	if tls := w.site.Provider.Member("m1").Operator; tls.CA != "" {
-		line += fmt.Sprintf(" \\\n  --cacert %s \\\n  --cert %s \\\n  --key %s", tls.CA, tls.ClientCert, tls.ClientKey)
-	}
-	g.etcdctl = strings.Split(line, "\n")
 	return g
 }

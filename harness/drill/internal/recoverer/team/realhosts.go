@@ -114,3 +114,24 @@ func (r request) runScript(ctx context.Context, script string) (err error) {
 	*r.exitCode, err = r.calls.seat.exec(ctx, r.by, append([]string{"bash", "-c", script, "shell", link}, r.args...), r.streams)
 	return err
 }
+
+func (w *atWorkstation) guide() guide {
+	g := guide{backups: []string{w.layout.Backup + ", and older ones beside it", "They are put here and on each host after the disaster."}}
+	if w.layout.Job != nil || harness.InS3(w.layout.Backup) {
+		g.backups = w.layout.BackupLocations()
+	}
+	for _, m := range w.layout.Members {
+		_, endpoint := w.site.Hosts.URLs(m.Host)
+		g.hosts, g.endpoints = append(g.hosts, m.Hostname), append(g.endpoints, endpoint)
+	}
+	for _, m := range w.layout.Others {
+		g.hosts = append(g.hosts, m.Hostname)
+	}
+	g.login = "ssh " + g.hosts[0]
+	line := "etcdctl endpoint status --endpoints " + g.endpoints[0]
+	if tls := w.site.Provider.Member("m1").Operator; tls.CA != "" {
+		line += fmt.Sprintf(" \\\n  --cacert %s \\\n  --cert %s \\\n  --key %s", tls.CA, tls.ClientCert, tls.ClientKey)
+	}
+	g.etcdctl = strings.Split(line, "\n")
+	return g
+}
