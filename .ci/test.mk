@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-scenarios test-kubernetes test-nodes test-race compile-tests base-image
+.PHONY: short test test-all test-slice test-packages test-scenarios test-real-hosts test-kubernetes test-nodes test-race compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -36,7 +36,7 @@ endef
 # $(call specs,NAME,FILTER) runs the specs whose labels match. A drill waits for much of its time, so two on processes
 # share a core. Of drills on containers and game days, three share two cores.
 SUITE  := scenarios/scenarios.test
-GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 75m --output-dir=bin
+GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 2h --output-dir=bin
 define specs
 $(GINKGO) --procs=$$((3 * $(CORES) / 2)) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE)
 $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE)
@@ -64,7 +64,7 @@ test-all: compile-tests
 ifdef PART
 	$(call specs,part,$(PART))
 else
-	$(MAKE) -k -j1 test-packages test-scenarios test-kubernetes test-nodes test-race
+	$(MAKE) -k -j1 test-packages test-scenarios test-real-hosts test-kubernetes test-nodes test-race
 endif
 
 test-packages: compile-tests
@@ -73,7 +73,11 @@ test-packages: compile-tests
 	$(call packages,$(NEED_NODE))
 
 test-scenarios: compile-tests
-	$(call specs,all,!control-plane)
+	$(call specs,all,!control-plane && !real)
+
+# A drill on real hosts needs a core of its own.
+test-real-hosts: compile-tests
+	$(GINKGO) --procs=$(CORES) --label-filter='real && !control-plane' --junit-report=real-hosts.junit.xml $(SUITE)
 
 test-kubernetes test-nodes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
 test-kubernetes: kubernetes compile-tests
