@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -293,6 +294,33 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 	}
 	if code := th.policy(t, "small.yaml", "--out", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "there is one already") {
 		t.Errorf("begun again: exit %d, %s", code, th.stderr.String())
+	}
+}
+
+// noContainers is a container runtime that makes no hosts.
+type noContainers struct{ nowhere }
+
+func (noContainers) Name() string { return "container" }
+
+func TestSweepIsNotResumedWithAnEditedRunbook(t *testing.T) {
+	const script = "#!/bin/sh\nssh m1 sudo restore\n"
+	th := newPolicyApp(t)
+	th.runtime = func(context.Context, runtimes.Options) (harness.Runtime, string, error) {
+		return noContainers{}, "because", nil
+	}
+	th.write(t, "restore.sh", script)
+	ctx, cancel := context.WithCancelCause(t.Context())
+	th.during = func(context.Context) { cancel(console.ErrInterrupted) }
+	th.execute(ctx, strings.Fields("policy --interval 1h --time-scale 3600 --sizes 1MiB --runs 3 --cluster systemd --runbook restore.sh --out s")...)
+	th.during = nil
+
+	th.write(t, "restore.sh", script+"sleep 5\n")
+	if code := th.policy(t, "--resume", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "the checksum of the runbook is") {
+		t.Errorf("edited: exit %d, %s", code, th.stderr.String())
+	}
+	th.write(t, "restore.sh", script)
+	if code := th.policy(t, "--resume", "s"); code != exitHeld {
+		t.Errorf("as before: exit %d, %s", code, th.stderr.String())
 	}
 }
 

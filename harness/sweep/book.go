@@ -219,6 +219,7 @@ func differences(is, was policy.Result) []string {
 			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", what, cmp.Or(is, "none"), cmp.Or(was, "none")))
 		}
 	}
+	say("the checksum of the runbook", is.RunbookSHA256, was.RunbookSHA256)
 	say("the runtime", is.Runtime, was.Runtime)
 	say("the image", is.Image, was.Image)
 	say("the directory of etcd's binaries", is.EtcdBin, was.EtcdBin)

@@ -18,6 +18,7 @@ import (
 // whole is a result with every key in it.
 func whole(t testing.TB) policy.Result {
 	r := head(t)
+	r.RunbookSHA256 = strings.Repeat("0f", 32)
 	r.Image, r.EtcdBin, r.EtcdArgs = "etcd:3.5", "/opt/etcd", []string{"--quota-backend-bytes=8589934592"}
 	r.Machine = reports.Machine{CPUs: 2, Model: "A Processor", Memory: 8 << 30, OS: "linux/amd64", Kernel: "6.1.0", Disk: "ext4"}
 	r.Policy.Store, r.Policy.Endpoint = "s3://bucket/prefix", "http://127.0.0.1:9000"

@@ -31,6 +31,8 @@ type Result struct {
 	EtcdArgs  []string        `json:"etcd_args,omitempty"` // more server flags of every member
 	Policy    Policy          `json:"policy"`
 	Sweep     Sweep           `json:"sweep"`
+	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, in hex.
+	RunbookSHA256 string `json:"runbook_sha256,omitempty"`
 	// Untried are combinations of the sweep for which there is no drill. They are not points.
 	Untried []Untried `json:"untried,omitempty"`
 

@@ -2,6 +2,7 @@ package sweeprun
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -59,9 +60,14 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	if s.Resume {
 		open = sweep.Resume
 	}
+	checksum, err := s.runbookChecksum()
+	if err != nil {
+		return nil, err
+	}
 	book, err := open(s.Dir, policy.Result{
 		Firedrill: s.Version, Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.Plan.Sweep, Untried: s.Untried,
+		RunbookSHA256: checksum,
 	})
 	if err != nil {
 		return nil, err
@@ -83,6 +89,18 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	}, s.say)
 	s.replaceLine("")
 	return &result, hint.Add(err, "the results so far are kept: %s continues the sweep", resume)
+}
+
+// runbookChecksum returns the SHA-256 of the runbook's file, or "" without a runbook.
+func (s *Sweep) runbookChecksum() (string, error) {
+	if s.Runbook == nil {
+		return "", nil
+	}
+	text, err := os.ReadFile(s.Plan.Sweep.Runbook.File)
+	if err != nil {
+		return "", fmt.Errorf("read the runbook: %w", err)
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(text)), nil
 }
 
 // say prints a line of progress that stays.
