@@ -42,13 +42,13 @@ func ourContext(role string, scripts ...string) ([]byte, error) {
 	return content.Bytes(), err
 }
 
-// buildOurs returns the tag of the image that our Dockerfile for a role makes of the base image.
-func (r *Runtime) buildOurs(ctx context.Context, role, baseID string) (string, error) {
+// buildOurs returns the tag of the image that our Dockerfile for a role makes of the base image. Messages call it what.
+func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (string, error) {
 	content, err := ourContext(role, "common.sh", "host.sh")
 	if err != nil {
 		return "", err
 	}
-	tag, err := r.build(ctx, role, "the "+role+" image", baseID, content)
+	tag, err := r.build(ctx, role, what, baseID, content)
 	if err != nil {
 		return "", hint.Add(err, "the build needs Debian 12 as its base, and Debian's mirror for the packages that the base lacks: name another base with --base-image")
 	}

@@ -54,7 +54,7 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 		return images, err
 	}
 	if of.Kubernetes != nil {
-		if images.host, err = r.buildOurs(ctx, "node", images.host); err != nil {
+		if images.host, err = r.buildOurs(ctx, "node", "the node image", images.host); err != nil {
 			return images, err
 		}
 		// Its tag also stands for the nodes' programs in the hash of the last layers.
@@ -70,11 +70,11 @@ var s3Clients = []string{"aws", "rclone", "s3cmd"}
 
 // buildWithS3 builds our image for a role, and adds s3Clients if the cluster has buckets.
 func (r *Runtime) buildWithS3(ctx context.Context, role, baseID string, of *layout.Cluster) (string, error) {
-	tag, err := r.buildOurs(ctx, role, baseID)
+	tag, err := r.buildOurs(ctx, role, "the "+role+" image", baseID)
 	if err != nil || of.S3 == nil {
 		return tag, err
 	}
-	return r.buildOurs(ctx, "s3", tag)
+	return r.buildOurs(ctx, "s3", "the "+role+" image with S3 clients", tag)
 }
 
 func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Cluster) (string, error) {
@@ -92,7 +92,7 @@ func (r *Runtime) buildWorkstation(ctx context.Context, baseID string, of *layou
 		return "", err
 	}
 	if of.Workstation.Collections {
-		switch extended, err := r.buildOurs(ctx, "ansible", tag); {
+		switch extended, err := r.buildOurs(ctx, "ansible", "the ansible image", tag); {
 		case err == nil:
 			tag = extended
 		case r.buildsNothing, ctx.Err() != nil:

@@ -76,7 +76,7 @@ func (it *imageTest) images(of *layout.Cluster) realImages {
 func (it *imageTest) ourHostImage() string {
 	base, err := it.runtime.fetch(it.t.Context(), it.runtime.opt.BaseImage)
 	it.Expect(err).NotTo(HaveOccurred())
-	tag, err := it.runtime.buildOurs(it.t.Context(), "host", base.ID)
+	tag, err := it.runtime.buildOurs(it.t.Context(), "host", "the host image", base.ID)
 	it.Expect(err).NotTo(HaveOccurred())
 	return tag
 }

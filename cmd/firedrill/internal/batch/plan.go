@@ -67,18 +67,22 @@ func numbered(jobs []Job, repeat int, shard Shard) []Job {
 	return jobs
 }
 
-// How long a drill takes on two cores, without a large database.
+// How long a drill takes on two cores, without a large database, and with its images built.
 const (
-	aboutDrill        = 30 * time.Second
-	aboutDrillOnNodes = 5 * time.Minute
+	aboutDrill            = 30 * time.Second
+	aboutDrillOnRealHosts = time.Minute
+	aboutDrillOnNodes     = 5 * time.Minute
 )
 
 // Forecast describes the jobs for a dry run.
 func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 	rounds := (len(jobs) + parallel - 1) / parallel
 	each := aboutDrill
-	if slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Kubernetes && j.Options.Cluster != "" }) {
+	switch {
+	case slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Kubernetes && j.Options.Cluster != "" }):
 		each = aboutDrillOnNodes
+	case slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Cluster != "" }):
+		each = aboutDrillOnRealHosts
 	}
 	plan := render.DrillsPlan{Takes: int64(rounds) * each.Milliseconds()}
 	for _, j := range jobs {
