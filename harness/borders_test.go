@@ -100,7 +100,7 @@ var borders = []border{
 		why: "what keeps a panic from ending the process imports the standard library alone, so that whoever starts goroutines may import it",
 	},
 	{
-		from: []string{"ours/harness/relay"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/crew"}, deep: true,
+		from: []string{"ours/harness/relay"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/crew", "ours/harness/internal/clip"}, deep: true,
 		why: "what carries a command's streams knows neither where it runs nor who wants it, so that every way to a host is made of it",
 	},
 	{
@@ -121,8 +121,12 @@ var borders = []border{
 		why: "what both ends of a copy and all of the command line use imports the standard library alone",
 	},
 	{
+		from: []string{"ours/harness/bastion/internal/wrapper"}, never: []string{"outside/...", "net", "os/exec", "path/filepath", "regexp"}, deep: true,
+		why: "every ssh command of a runbook waits until this package is initialized",
+	},
+	{
 		from: []string{"ours/harness/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/operation", "ours/harness/internal/password", "ours/harness/internal/realstep", "ours/harness/nearest", "ours/harness/relay"},
+		save: []string{"ours/harness", "ours/harness/bastion/...", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/clip", "ours/harness/internal/operation", "ours/harness/internal/password", "ours/harness/internal/realstep", "ours/harness/nearest", "ours/harness/relay"},
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{

@@ -26,7 +26,7 @@ func (l stepLog) Do(_ context.Context, c Call, s harness.Streams) (int, error) {
 	if step.Command == "refused" {
 		return 0, Refuse("the game day is paused")
 	}
-	result, err := realstep.Await(s)
+	result, err := realstep.Await(s.In, s.Out)
 	l.steps <- step
 	l.results <- result
 	return result.Code, err
@@ -40,7 +40,7 @@ func forced(t *testing.T, socket, command, input string) string {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), self, "record", "ssh")
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), SocketVariable + "=" + socket, placeVariable + "=r.sh:3", "SSH_ORIGINAL_COMMAND=" + command}
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), SocketVariable + "=" + socket, realstep.PlaceVariable + "=r.sh:3", "SSH_ORIGINAL_COMMAND=" + command}
 	var out, errOut strings.Builder
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errOut
 	if err := cmd.Run(); cmd.ProcessState == nil {
@@ -67,11 +67,21 @@ func TestAnSSHCommandIsRecordedAndRunsAsItWould(t *testing.T) {
 	large := strings.Repeat("\x00", 4*operation.MostLine)
 	for _, tt := range [][3]string{
 		{"kill -TERM $$", "", "||signal: terminated"},
+		{"(while kill -0 $$; do :; done 2>/dev/null; printf late) &", "", "late||exit status 0"},
 		{"refused", "", "|firedrill: the game day is paused\n|exit status 1"},
 		{"cat", large, large + "||exit status 0"},
 	} {
 		if got := forced(t, socket, tt[0], tt[1]); got != tt[2] {
 			t.Errorf("%s: got %.80q, want %.80q", tt[0], got, tt[2])
 		}
+	}
+}
+
+func TestAnSSHCommandDoesNotWaitForOtherPackages(t *testing.T) {
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "record", "ssh")
+	cmd.Env = []string{"GODEBUG=inittrace=1", "SSH_ORIGINAL_COMMAND=:", SocketVariable + "=" + filepath.Join(t.TempDir(), "no-drill")}
+	trace, err := cmd.CombinedOutput()
+	if err != nil || !strings.Contains(string(trace), "init os @") || strings.Contains(string(trace), "init net @") {
+		t.Errorf("want it to end after the init of os, and before that of net; got %v:\n%s", err, trace)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -19,6 +18,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion/internal/wrapper"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
 
@@ -71,7 +71,7 @@ func (t tool) run() (code int, ran bool) {
 	go func() {
 		defer close(over)
 		call := Call{By: os.Getenv(ByVariable), Verb: Tool, Args: append([]string{t.name}, Masked(t.args)...)}
-		call = realstep.WithPlace(call, os.Getenv(placeVariable))
+		call = realstep.WithPlace(call, os.Getenv(realstep.PlaceVariable))
 		_, ended = Do(context.Background(), t.socket, call, harness.Streams{In: ending, Out: &onFirst{then: sync.OnceFunc(func() { close(begins) })}})
 	}()
 	select {
@@ -88,7 +88,7 @@ func (t tool) run() (code int, ran bool) {
 	if err != nil {
 		return 0, false
 	}
-	code, status := exitOf(state)
+	code, status := wrapper.ExitOf(state)
 	_, _ = fmt.Fprintln(tell, code)
 	_ = tell.Close()
 	select {
@@ -96,21 +96,9 @@ func (t tool) run() (code int, ran bool) {
 	case <-time.After(tellLimit):
 	}
 	if status.Signaled() {
-		endBy(status.Signal())
+		wrapper.EndBy(status.Signal())
 	}
 	return code, true
-}
-
-// exitSignal is what a shell adds to the number of the signal that ended a program.
-const exitSignal = 128
-
-// exitOf returns how a program ended, and its exit code as a shell gives it.
-func exitOf(state *os.ProcessState) (code int, status syscall.WaitStatus) {
-	status, _ = state.Sys().(syscall.WaitStatus)
-	if status.Signaled() {
-		return exitSignal + int(status.Signal()), status
-	}
-	return state.ExitCode(), status
 }
 
 // onFirst calls then when something is written.
@@ -121,9 +109,6 @@ func (o *onFirst) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// passedOn are the signals that are sent on to the tool. It inherits those that are ignored.
-var passedOn = []os.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
-
 // passed runs the tool with the streams and the environment of this process.
 func (t tool) passed() (*os.ProcessState, error) {
 	child := &exec.Cmd{
@@ -131,47 +116,10 @@ func (t tool) passed() (*os.ProcessState, error) {
 		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, SysProcAttr: &syscall.SysProcAttr{},
 	}
 	defer dieTogether(child)()
-	return runPassingSignals(child)
-}
-
-// runPassingSignals runs a child to its end, and sends it the signals of passedOn.
-func runPassingSignals(child *exec.Cmd) (*os.ProcessState, error) {
-	signals := make(chan os.Signal, len(passedOn))
-	signal.Notify(signals, slices.DeleteFunc(slices.Clone(passedOn), signal.Ignored)...)
-	defer signal.Stop(signals)
-	if err := child.Start(); err != nil {
-		return nil, err
-	}
-	over, passing := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(passing)
-		for {
-			select {
-			case s := <-signals:
-				_ = child.Process.Signal(s) // it may have ended
-			case <-over:
-				return
-			}
-		}
-	}()
-	err := child.Wait()
-	close(over)
-	<-passing
-	if child.ProcessState == nil {
-		return nil, err
-	}
-	return child.ProcessState, nil
-}
-
-// endBy ends this process by the signal that ended the tool, so that a shell sees it.
-func endBy(sig syscall.Signal) {
-	if !slices.Contains([]syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE, syscall.SIGKILL}, sig) {
-		return // Go's runtime handles the others itself
-	}
-	signal.Reset(sig)
-	if syscall.Kill(os.Getpid(), sig) == nil {
-		<-time.After(time.Second) // for the kernel; it may be ignored
-	}
+	return wrapper.Run(func() (*os.Process, error) {
+		err := child.Start()
+		return child.Process, err
+	})
 }
 
 // AwaitTool answers Tool: it lets the tool start and returns its exit code.

@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/nearest"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -16,9 +17,9 @@ import (
 // The environment variables by which a program finds the drill that it runs in.
 const (
 	// SocketVariable holds the path of the Server's socket.
-	SocketVariable = "FIREDRILL_BASTION"
+	SocketVariable = realstep.SocketVariable
 	// ByVariable holds who types: "restore.sh", or the name of a shell on a game day.
-	ByVariable = "FIREDRILL_BY"
+	ByVariable = realstep.ByVariable
 	// BackupsVariable holds where the backups are: a directory, or s3://BUCKET/PREFIX.
 	BackupsVariable = "FIREDRILL_BACKUPS"
 )

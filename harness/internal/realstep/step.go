@@ -7,16 +7,20 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
-	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
 // Verb is the verb of the call that records a step.
 const Verb = "step"
+
+// The variables of a step's environment. ssh carries the last two to a real host.
+const (
+	SocketVariable = "FIREDRILL_BASTION" // the bastion's socket
+	ByVariable     = "FIREDRILL_BY"      // who runs the step
+	PlaceVariable  = "FIREDRILL_AT"      // the line of the runbook
+)
 
 // Step is something that runs on a real host or on the workstation. Its caller runs it, and the drill only records it.
 //
@@ -77,7 +81,7 @@ type Result struct {
 }
 
 // Text returns what a step printed, and adds the rest to Dropped. Output that is not text is dropped whole.
-func (r *Result) Text(printed *relay.Clip) string {
+func (r *Result) Text(printed interface{ Kept() ([]byte, int64) }) string {
 	text, dropped := printed.Kept()
 	if bytes.IndexByte(text, 0) >= 0 {
 		text, dropped = nil, dropped+int64(len(text))
@@ -91,7 +95,7 @@ const begin = "begin\n"
 
 // Begin announces a step on a connection to the bastion, and waits until it may begin. end reports its result, waits
 // until that is recorded, and closes the connection. end is nil if the drill refuses the step, or does not answer.
-func Begin(conn net.Conn, by string, s Step) (end func(Result), refusal string) {
+func Begin(conn io.ReadWriteCloser, by string, s Step) (end func(Result), refusal string) {
 	answer := ""
 	if operation.WriteCall(conn, s.Call(by)) == nil {
 		answer, _ = bufio.NewReader(conn).ReadString('\n')
@@ -112,9 +116,9 @@ func Begin(conn net.Conn, by string, s Step) (end func(Result), refusal string) 
 var ErrExitUnknown = errors.New("its exit code is unknown")
 
 // Await answers the call of a step: it lets the step begin, and returns its result.
-func Await(s harness.Streams) (r Result, err error) {
-	if _, err = io.WriteString(s.Out, begin); err == nil {
-		err = json.NewDecoder(io.LimitReader(s.In, operation.MostLine)).Decode(&r)
+func Await(in io.Reader, out io.Writer) (r Result, err error) {
+	if _, err = io.WriteString(out, begin); err == nil {
+		err = json.NewDecoder(io.LimitReader(in, operation.MostLine)).Decode(&r)
 	}
 	if err != nil {
 		return Result{}, fmt.Errorf("%w: %w", ErrExitUnknown, err)

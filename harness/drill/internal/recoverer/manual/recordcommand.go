@@ -69,7 +69,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	fed := &input{from: s.In}
 	var result realstep.Result
 	if isStep {
-		result, err = realstep.Await(s)
+		result, err = realstep.Await(s.In, s.Out)
 		code, fed.head, fed.total = result.Code, result.Input, int64(len(result.Input))+result.InputDropped
 		_, _ = io.WriteString(outKept, result.Stdout)
 		_, _ = io.WriteString(errKept, result.Stderr)

@@ -1,0 +1,87 @@
+//go:build unix
+
+package wrapper
+
+import (
+	"io"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/clip"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+)
+
+// mostStream is how many bytes a Result has of each end of a stream.
+const mostStream = 8 << 10
+
+// streams are the standard streams of a child. Each is that of this process, unless it is tapped by a pipe.
+type streams struct {
+	files           []*os.File // by descriptor
+	pipes           []*os.File // those of files that are taps
+	printing        sync.WaitGroup
+	in, out, errOut *clip.Clip
+}
+
+func newStreams() *streams {
+	return &streams{
+		files: []*os.File{os.Stdin, os.Stdout, os.Stderr},
+		in:    &clip.Clip{Most: mostStream}, out: &clip.Clip{Most: mostStream}, errOut: &clip.Clip{Most: mostStream},
+	}
+}
+
+// tapLog keeps only standard error, and does not pass it on. So the files that sftp copies go through no further pipe.
+func (s *streams) tapLog() { s.tapOutput(syscall.Stderr, s.errOut) }
+
+// tapAll keeps what passes on all three streams.
+func (s *streams) tapAll() {
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // if the client is gone, that signal is for the child
+	s.tapInput()
+	s.tapOutput(syscall.Stdout, io.MultiWriter(s.out, os.Stdout))
+	s.tapOutput(syscall.Stderr, io.MultiWriter(s.errOut, os.Stderr))
+}
+
+func (s *streams) tapInput() {
+	theirs, ours, err := os.Pipe()
+	if err != nil {
+		return // the command still runs
+	}
+	s.files[syscall.Stdin], s.pipes = theirs, append(s.pipes, theirs)
+	go func() { // it may outlast the child, because a client need not close its input
+		_, _ = io.Copy(ours, io.TeeReader(os.Stdin, s.in))
+		_ = ours.Close()
+	}()
+}
+
+func (s *streams) tapOutput(descriptor int, to io.Writer) {
+	ours, theirs, err := os.Pipe()
+	if err != nil {
+		return // the command still runs
+	}
+	s.files[descriptor], s.pipes = theirs, append(s.pipes, theirs)
+	s.printing.Go(func() {
+		_, _ = io.Copy(to, ours)
+		_ = ours.Close()
+	})
+}
+
+// start starts a child with these streams.
+func (s *streams) start(program string, argv []string) (*os.Process, error) {
+	child, err := os.StartProcess(program, argv, &os.ProcAttr{Files: s.files})
+	for _, pipe := range s.pipes {
+		_ = pipe.Close()
+	}
+	return child, err
+}
+
+// wait waits for the end of the output, as sshd does, and returns what was kept.
+func (s *streams) wait() (r realstep.Result) {
+	s.printing.Wait()
+	r.Input, r.InputDropped = s.in.Kept()
+	if r.InputDropped > 0 { // only its beginning is recorded
+		r.Input, r.InputDropped = r.Input[:mostStream], r.InputDropped+mostStream
+	}
+	r.Stdout, r.Stderr = r.Text(s.out), r.Text(s.errOut)
+	return r
+}

@@ -1,0 +1,2 @@
+// Package clip keeps both ends of a long stream.
+package clip
