@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -20,11 +21,14 @@ type host struct {
 	tracker     *Tracker
 	steps       int
 	inspections int
+	disk        sync.Mutex // an inspection waits for it
 }
 
 func (h *host) ClientAddress() string { return h.etcd.Addr().String() }
 
 func (h *host) Inspect(context.Context, etcdfiles.Query) (etcdfiles.State, error) {
+	h.disk.Lock()
+	defer h.disk.Unlock()
 	h.inspections++
 	if h.Off {
 		return etcdfiles.State{}, harness.ErrHostOff
@@ -171,4 +175,28 @@ func TestASkippedTaskIsNotFollowedByALook(t *testing.T) {
 	h.file = config("b")
 	end()
 	h.expect(t, "1 modified +[b] -[a]")
+}
+
+func TestALookInTheBackgroundEndsBeforeWhatFollows(t *testing.T) {
+	for _, follows := range []func(*Tracker){(*Tracker).Wait, (*Tracker).Close} {
+		h := newHost(t, config("a"))
+		end := h.tracker.Begin(t.Context(), Step{Record: harness.StepRecord{Number: 1, Host: "m1"}, Background: true})
+		h.file = config("b")
+		h.disk.Lock()
+		end(true)
+		h.disk.Unlock()
+		follows(h.tracker)
+		h.expect(t, "1 modified +[b] -[a]")
+	}
+}
+
+func TestAStepWithinAnotherWaitsForItsLook(t *testing.T) {
+	h := newHost(t, config("a"))
+	endOuter := h.begin(false)
+	end := h.tracker.Begin(t.Context(), Step{Record: harness.StepRecord{Number: 2, Host: "m1"}, Background: true})
+	h.file = config("b")
+	end(true)
+	h.file = config("c")
+	endOuter()
+	h.expect(t, "2 modified +[b] -[a]; 1 modified +[c] -[b]")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
@@ -18,12 +19,17 @@ type Step struct {
 	Record harness.StepRecord // as far as it is known at the beginning
 	// AnyHost says that it may act on other hosts than its own, as an Ansible task does with delegate_to.
 	AnyHost bool
+	// Background says that its end need not wait for the look, so that the next ssh command can log in meanwhile. It still
+	// waits if another step runs, because that may be its caller.
+	Background bool
 }
 
 // Tracker compares the hosts after each step. Its methods may be called by several goroutines.
 type Tracker struct {
 	site    *site.Site
 	members *members
+
+	background sync.Mutex // held during a look in the background
 
 	mu      sync.Mutex
 	running []*Step
@@ -52,8 +58,17 @@ func New(s *site.Site) *Tracker {
 	return &Tracker{site: s, members: newMembers(s), hosts: map[string]*hostFiles{}, idle: map[line]int{}}
 }
 
-// Close ends the connections to the members.
-func (t *Tracker) Close() { t.members.close() }
+// Wait waits for a look in the background. Call it before anything else changes a host.
+func (t *Tracker) Wait() {
+	t.background.Lock()
+	defer t.background.Unlock()
+}
+
+// Close waits for that look, and ends the connections to the members.
+func (t *Tracker) Close() {
+	t.Wait()
+	t.members.close()
+}
 
 // Begin is called before a step may run, and end before the next one may. ran is false for a task that Ansible has skipped.
 func (t *Tracker) Begin(ctx context.Context, s Step) (end func(ran bool)) {
@@ -71,12 +86,14 @@ func (t *Tracker) Begin(ctx context.Context, s Step) (end func(ran bool)) {
 		t.members.connect()
 	}
 	return func(ran bool) {
-		if ran {
+		switch {
+		case !ran:
+			t.forget(&s)
+		case s.Background && t.onlyOneRuns():
+			t.endInBackground(ctx, &s)
+		default:
 			t.end(ctx, &s)
 		}
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		t.running = slices.DeleteFunc(t.running, func(other *Step) bool { return other == &s })
 	}
 }
 
@@ -91,7 +108,32 @@ func (t *Tracker) admit(s *Step) bool {
 	return true
 }
 
+func (t *Tracker) onlyOneRuns() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.running) == 1
+}
+
+// forget notes that a step no longer runs.
+func (t *Tracker) forget(s *Step) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.running = slices.DeleteFunc(t.running, func(other *Step) bool { return other == s })
+}
+
+func (t *Tracker) endInBackground(ctx context.Context, s *Step) {
+	t.background.Lock()
+	go func() {
+		defer t.background.Unlock()
+		if crash := crew.Caught(func() { t.end(ctx, s) }); crash != nil {
+			t.site.Recorder.Broke(s.Record.Host, crash)
+		}
+	}()
+}
+
+// end records the effects of a step.
 func (t *Tracker) end(ctx context.Context, s *Step) {
+	defer t.forget(s)
 	found := t.onHostsOf(*s, func(h harness.Host, last *hostFiles) []harness.StepEffect {
 		changesHost := func(other *Step) bool { return other.Record.Host == h.Name() && !other.Record.Looks }
 		if !t.isCurrent(h, last) || t.yields(s, changesHost) {

@@ -14,5 +14,5 @@ func (r *Recovery) trackEffects(ctx context.Context, step harness.StepRecord, ki
 	if kind == realstep.Block || isTask && step.Looks { // the commands of a block are steps of their own
 		return func(bool) {}
 	}
-	return r.effects.Begin(ctx, effects.Step{Record: step, AnyHost: isTask})
+	return r.effects.Begin(ctx, effects.Step{Record: step, AnyHost: isTask, Background: kind == realstep.SSH})
 }

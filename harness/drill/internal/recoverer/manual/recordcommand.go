@@ -52,8 +52,9 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		a.recorder.AddNote(host, reported.Place, reported.Title)
 		return 0, nil
 	}
-	change := a.recovery.changes.number(c)
-	ended, err := a.recovery.interruption.Load().begins(ctx, shown, change)
+	change, interruption := a.recovery.changes.number(c), a.recovery.interruption.Load()
+	a.recovery.effects.Wait()
+	ended, err := interruption.begins(ctx, shown, change)
 	if err != nil {
 		return 0, err
 	}

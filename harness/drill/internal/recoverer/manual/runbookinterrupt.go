@@ -119,6 +119,7 @@ func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Out
 	i := &interruption{at: r.procedure.Interruption, end: end, gone: make(chan struct{})}
 	r.recovery.interruption.Store(i)
 	out, err = r.run(first, path)
+	r.recovery.effects.Wait()
 	r.recovery.interruption.Store(nil)
 	r.recovery.changes.restart()
 	close(i.gone)
