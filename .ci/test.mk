@@ -64,7 +64,7 @@ test-all: compile-tests
 ifdef PART
 	$(call specs,part,$(PART))
 else
-	$(MAKE) -k -j1 test-packages test-scenarios test-real-hosts test-kubernetes test-nodes test-race
+	$(MAKE) -k -j1 test-packages test-real-hosts test-kubernetes test-nodes test-race test-scenarios
 endif
 
 test-packages: compile-tests
