@@ -53,7 +53,7 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		return 0, nil
 	}
 	change, interruption := a.recovery.changes.number(c), a.recovery.interruption.Load()
-	a.recovery.effects.Wait()
+	a.recovery.effects.Wait() // an interruption may end meanwhile, and must still refuse this command
 	ended, err := interruption.begins(ctx, shown, change)
 	if err != nil {
 		return 0, err
