@@ -64,7 +64,7 @@ test-all: compile-tests
 ifdef PART
 	$(call specs,part,$(PART))
 else
-	$(MAKE) -k -j1 test-packages test-real-hosts test-kubernetes test-nodes test-race test-scenarios
+	$(MAKE) -k -j1 test-scenarios test-packages test-real-hosts test-race test-kubernetes test-nodes
 endif
 
 test-packages: compile-tests
@@ -84,9 +84,10 @@ test-kubernetes: kubernetes compile-tests
 	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
 	$(GINKGO) --procs=$(CORES) --label-filter='control-plane && !more-nodes' --junit-report=kubernetes.junit.xml $(SUITE)
 
-# The drills on real nodes but the first, which test-kubernetes has.
+# The drills on real nodes but the first, which test-kubernetes has. More than two at a time could reach the limit on
+# inotify instances.
 test-nodes: kubernetes compile-tests
-	$(GINKGO) --label-filter=more-nodes --junit-report=nodes.junit.xml $(SUITE)
+	$(GINKGO) --procs=2 --label-filter=more-nodes --junit-report=nodes.junit.xml $(SUITE)
 
 # One slice of the specs that `make test` leaves out. The commit's hash chooses it, unless SLICE does.
 SLICES := 16

@@ -8,6 +8,7 @@ import (
 
 const (
 	oneNode    = "--members 1 --on each"
+	singleNode = "testdata/one-node"
 	threeNodes = "testdata/three-nodes"
 )
 
@@ -21,7 +22,7 @@ var nodeDrills = []realDrill{
 	{name: "page that replaces a member", scenario: "member-lost", cluster: threeNodes, runbook: "kubeadm-replace-member.md"},
 	{name: "page that renews", scenario: "certificates-expired", cluster: threeNodes, runbook: "kubeadm-renew.md", flags: "--on each"},
 
-	{name: "page that breaks the API server", scenario: "data-lost", cluster: "testdata/one-node", runbook: "api-server-broken.md", flags: "--on cp-1",
+	{name: "page that breaks the API server", scenario: "data-lost", cluster: singleNode, runbook: "api-server-broken.md", flags: "--on cp-1",
 		catches: "api-servers-ready", says: "127.0.0.1:12379"},
 	{name: "wrong port for etcd", scenario: "quorum-lost", runbook: "nodes-wrong-etcd-port.sh", flags: oneNode, catches: "api-servers-ready", says: "127.0.0.1:12379"},
 	{name: "wrong flag of the scheduler", scenario: "quorum-lost", runbook: "nodes-wrong-scheduler-flag.sh", flags: oneNode, catches: "controllers-act", says: "unknown flag"},
@@ -31,12 +32,18 @@ var nodeDrills = []realDrill{
 
 var _ = Describe("on real nodes", func() {
 	for i, c := range nodeDrills {
-		c.cluster, c.flags = cmp.Or(c.cluster, "kubeadm"), c.flags+" --kubernetes"
-		tier := "more-nodes"
-		if i == 0 {
-			tier = "first-node"
+		// A node needs a core, so only the drills of one node run side by side.
+		var tier []any
+		switch {
+		case i == 0:
+			tier = []any{Label("first-node"), Serial}
+		case c.flags == oneNode || c.cluster == singleNode:
+			tier = []any{Label("more-nodes")}
+		default:
+			tier = []any{Label("more-nodes"), Serial}
 		}
-		It(c.name+": "+c.scenario, Label("control-plane", tier), Serial, func(ctx SpecContext) {
+		c.cluster, c.flags = cmp.Or(c.cluster, "kubeadm"), c.flags+" --kubernetes"
+		It(c.name+": "+c.scenario, Label("control-plane"), tier, func(ctx SpecContext) {
 			needKubernetes()
 			c.run(ctx)
 		}, SpecTimeout(4*specDeadline))
