@@ -71,7 +71,7 @@ func noneToRepeat(ev *harness.Evidence) string {
 	if err != nil {
 		return fmt.Sprintf("the ledger cannot be read: %v", err)
 	}
-	if !h.replaced {
+	if !h.replaced || usedNoBackup(ev) {
 		return ""
 	}
 	for _, b := range ev.Backups {
@@ -90,6 +90,12 @@ func noneToRepeat(ev *harness.Evidence) string {
 		}
 	}
 	return ""
+}
+
+// usedNoBackup reports whether the recovery certainly restored no backup, even if one has the same data. A procedure must
+// fetch it first. A runbook or a team can read it unseen, and evidence of older versions has no list of fetches.
+func usedNoBackup(ev *harness.Evidence) bool {
+	return ev.Fetches != nil && len(ev.Fetches) == 0 && !byHand(ev)
 }
 
 // bitmap is a set of revisions.

@@ -45,9 +45,22 @@ func bumped(by int64) func(*harness.Evidence, *book) {
 // withoutBackup is the drill of a site that takes none: it went on from a survivor.
 func withoutBackup(ev *harness.Evidence, _ *book) { ev.Backups = nil }
 
+// fetching is a drill whose recovery fetched only these backups.
+func fetching(backups ...string) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Fetches = []harness.FetchRecord{}
+		for _, name := range backups {
+			ev.Fetches = append(ev.Fetches, harness.FetchRecord{Backup: name, Host: "m1", At: beganAt, Brought: true})
+		}
+	}
+}
+
 var revisionCases = []judged{
 	{unique, "from a survivor", withoutBackup, harness.Held},
 	{unique, "nothing lay beyond the backup", nothing, harness.Inconclusive},
+	{unique, "nothing lay beyond the backup that was fetched", fetching("b1"), harness.Inconclusive},
+	{unique, "from a survivor, whose data a backup has too", fetching(), harness.Held},
+	{unique, "by a runbook, which may have read that backup", all(fetching(), func(ev *harness.Evidence, _ *book) { ev.Steps[1].By = "runbook" }), harness.Inconclusive},
 	{unique, "nothing came after it either", func(_ *harness.Evidence, b *book) {
 		b.ops = slices.DeleteFunc(b.ops, func(o harness.Operation) bool { return o.Call >= endedAt })
 		maps.DeleteFunc(b.final, func(key string, _ *harness.KeyState) bool { return strings.HasPrefix(key, "g2/") })
