@@ -29,11 +29,11 @@ func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
 		{recent, strings.Fields("etcdctl --key /var/lib/etcd/k --cert=/c put /registry/a b=/c"), "", `^--key /data/k --cert=/root/c put /registry/a b=/c\n<nil>`},
 		{older, []string{"bash"}, "", `^exec: "bash": executable file not found`},
 		{older, sh("/bin/tar cf a b; echo on"), "", `^sh: exec: "/bin/tar": executable file not found .*\nexit status 127$`},
-		{older, sh("cp -r /var/lib/etcd /tmp/a"), "", `copies one file.*\nexit status 1$`},
+		{older, sh("cp -r /var/lib/etcd /var/lib/etcd/copy"), "", `copies one file.*\nexit status 1$`},
 		{older, sh("cd /var/lib/etcd; cp db /new/db; read a </new/db; echo $a * /var/lib/etcd/d*"), "", `^data db /var/lib/etcd/db\n<nil>`},
 		{older, sh("umask 077; ETCDCTL_KEY=/var/lib/etcd/k etcdctl snapshot save /backup/a 2>/dev/null"), "", `^snapshot save /root/backup/a /data/k\n<nil>`},
 		{older, sh("test -r /var/lib/etcd/db; ! test -e /usr/bin/env && ! command -v cat"), "", `^<nil>`},
-		{older, sh("cp /etc/group /tmp/a"), "", `exit status 1: the Pod does not mount the host's /etc/group$`},
+		{older, sh("cp /etc/group /var/lib/etcd/copy"), "", `exit status 1: the Pod does not mount the host's /etc/group$`},
 		{older, []string{"sh"}, "etcdctl version\nexit 3\necho on\n", `^version\nexit status 3$`},
 		{"ours/store:1", []string{"cat", "/var/lib/etcd/db"}, "", `^data\n<nil>`},
 	} {
