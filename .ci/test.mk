@@ -29,8 +29,8 @@ any = '$(subst /,$$/^,$(subst $(space),|,$(patsubst %,^%$$,$(strip $(1)))))'
 
 # $(call packages,NAMES) runs all Go tests but these. Tests without hosts mostly wait, so three packages share a core.
 define packages
-$(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(REST)
-$(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS)
+$(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(REST); first=$$?; \
+$(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS) && exit $$first
 endef
 
 # $(call specs,NAME,FILTER) runs the specs whose labels match. A drill waits for much of its time, so two on processes
@@ -38,8 +38,8 @@ endef
 SUITE  := scenarios/scenarios.test
 GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 2h --output-dir=bin
 define specs
-$(GINKGO) --procs=$$((3 * $(CORES) / 2)) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE)
-$(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE)
+$(GINKGO) --procs=$$((3 * $(CORES) / 2)) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE); first=$$?; \
+$(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE) && exit $$first
 endef
 
 # Tests in a browser take a third of the time, so they wait for make test.
