@@ -91,10 +91,9 @@ func (d *drill) wiper(host string) *line {
 const fenceOldHosts = "Wipe the data of the other hosts before their etcd can start, and restore with a new --initial-cluster-token."
 
 // oldMembersReturned fits members that came up on their old data, and have the ID of the restored cluster.
-// The restored member then gets log entries about members that it does not know, and exits (UpdateAttributes in etcd's membership).
 func oldMembersReturned(d *drill) *mistake {
 	restored := d.hosts(d.restored)
-	if len(restored) != 1 || !strings.Contains(d.lastWords(restored[0]), "member unknown") {
+	if len(restored) != 1 || !d.followedAStranger(restored[0]) {
 		return nil
 	}
 	origin := d.origin(restored[0])
@@ -109,6 +108,14 @@ func oldMembersReturned(d *drill) *mistake {
 		fmt.Sprintf("%s came back on the old data, and pulled the restored member on %s into the old cluster.", words.And(old), restored[0]),
 		fenceOldHosts, cmp.Or(d.starter(old[0]), lastOf(d.lines, literal("host on "))),
 	}
+}
+
+// followedAStranger reports whether a host's etcd took a leader that it does not list as a member. It hangs then, or exits
+// at a log entry about a member that it does not know (UpdateAttributes in etcd's membership).
+func (d *drill) followedAStranger(host string) bool {
+	v := viewOf(d.After, host)
+	listed := slices.ContainsFunc(v.Members, func(m harness.Member) bool { return m.ID == v.Leader })
+	return v.Leader != 0 && len(v.Members) > 0 && !listed || strings.Contains(d.lastWords(host), "member unknown")
 }
 
 func notFenced(d *drill) *mistake {
