@@ -175,8 +175,7 @@ func (s *Searcher) unbumped(ctx context.Context, h harness.Host, f File, revisio
 	if _, ended := ev.At(harness.ProcedureEnded); !ended || ev.Complication == nil || revision == 0 {
 		return revision
 	}
-	isBackup := slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.Revision == revision })
-	if isBackup || f.Heads.LogWritten && !f.Heads.LogRestored {
+	if f.Heads.LogWritten && !f.Heads.LogRestored {
 		return revision
 	}
 	before, err := database.UnbumpedRevision(ctx, h, f.Path, s.recorder.Dir)
