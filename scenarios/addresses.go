@@ -19,7 +19,8 @@ func etcdNewAddresses() harness.Scenario {
 		Labels:  []string{"etcd", "survivor", "quorum-loss", "network"},
 		Given:   harness.ClusterSpec{Members: 3, TLS: etcdTLS},
 		Under:   harness.KubernetesTraffic,
-		Backups: harness.BackupJob{Every: time.Second, Bundle: "pki.bundle.tar.gz"},
+		// With an age, no backup is under way at the strike. Such a backup could end up with every write.
+		Backups: harness.BackupJob{Every: time.Second, Age: time.Second / 2, Bundle: "pki.bundle.tar.gz"},
 		Break:   []harness.Fault{fault.ChangeAddresses{}},
 		Premises: []harness.Check{
 			check.AddressesChanged{}, check.EtcdDied{Who: harness.Everyone}, check.QuorumWasLost{}, check.WritesWereAcknowledged{},

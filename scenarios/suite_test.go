@@ -86,7 +86,7 @@ var _ = Describe("scenario", func() {
 					Expect(report.Loss.LostWrites).To(BeNumerically(">=", check.Behind), "%s", explain(report))
 				}
 				// What is promised of revisions, watchers and caches hangs on a loss.
-				if s.Backups.Age > 0 {
+				if s.Backups.Age > 0 && !slices.Contains(s.Promises, harness.Check(check.NothingLost{})) {
 					Expect(report.Loss).NotTo(BeNil())
 					Expect(report.Loss.LostWrites).To(BeNumerically(">", 0), "%s", explain(report))
 				}

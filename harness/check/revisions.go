@@ -92,8 +92,8 @@ func noneToRepeat(ev *harness.Evidence) string {
 	return ""
 }
 
-// usedNoBackup reports whether the recovery certainly restored no backup, even if one has the same data. A procedure must
-// fetch it first. A runbook or a team can read it unseen, and evidence of older versions has no list of fetches.
+// usedNoBackup reports whether the recovery certainly restored none of the job's backups. A procedure must fetch one
+// first. A runbook or a team can read it unseen, and evidence of older versions has no list of fetches.
 func usedNoBackup(ev *harness.Evidence) bool {
 	return ev.Fetches != nil && len(ev.Fetches) == 0 && !byHand(ev)
 }
