@@ -24,6 +24,9 @@ type unit map[string]string
 const properties = "Id,LoadState,ActiveState,UnitFileState,WantedBy,RequiredBy,NeedDaemonReload,Job,InvocationID,Result,NRestarts," +
 	"MainPID,ExecMainCode,ExecMainStatus"
 
+// systemctl is the program itself. During a runbook, the PATH leads to the script "observe", which doubles the cost of a call.
+const systemctl = "/usr/bin/systemctl"
+
 // run runs one of systemd's programs, and returns its output.
 func run(ctx context.Context, argv ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, argv[0], argv[1:]...).Output()

@@ -197,7 +197,7 @@ func (w *Watcher) look(ctx context.Context) error {
 	w.looked = time.Now()
 	w.stale.Store(false)
 	exited := slices.DeleteFunc(slices.Clone(w.running), func(p *process) bool { return !p.exited() })
-	text, err := run(ctx, "systemctl", "show", "--property="+properties, "--", w.config.Unit)
+	text, err := run(ctx, systemctl, "show", "--property="+properties, "--", w.config.Unit)
 	if down, _ := ShuttingDown(); err != nil && !down {
 		return err
 	}
@@ -246,7 +246,7 @@ func (w *Watcher) recordExit(ctx context.Context, u unit, p *process) {
 
 // isStopping reports whether somebody has asked systemd to stop or to restart the unit.
 func (w *Watcher) isStopping(ctx context.Context) bool {
-	job, _ := run(ctx, "systemctl", "list-jobs", "--no-legend", "--", w.unit["Id"])
+	job, _ := run(ctx, systemctl, "list-jobs", "--no-legend", "--", w.unit["Id"])
 	return slices.ContainsFunc(strings.Fields(job), func(word string) bool { return word == "stop" || word == "restart" })
 }
 
@@ -348,14 +348,14 @@ func (w *Watcher) Settle(ctx context.Context) {
 
 // StartEtcd starts the unit, also if it has reached its start limit, and does not wait for etcd.
 func (w *Watcher) StartEtcd(ctx context.Context) error {
-	_, _ = run(ctx, "systemctl", "reset-failed", "--", w.config.Unit) // it fails if the unit is not loaded
-	_, err := run(ctx, "systemctl", "start", "--no-block", "--", w.config.Unit)
+	_, _ = run(ctx, systemctl, "reset-failed", "--", w.config.Unit) // it fails if the unit is not loaded
+	_, err := run(ctx, systemctl, "start", "--no-block", "--", w.config.Unit)
 	return err
 }
 
 // StopEtcd stops the unit and any etcd outside it, and waits until they have ended.
 func (w *Watcher) StopEtcd(ctx context.Context) error {
-	if _, err := run(ctx, "systemctl", "stop", "--", w.config.Unit); err != nil {
+	if _, err := run(ctx, systemctl, "stop", "--", w.config.Unit); err != nil {
 		return err
 	}
 	return wait.Until(ctx, processPoll, "etcd has ended", func(ctx context.Context) (bool, string) {
