@@ -181,7 +181,8 @@ const (
 type BackupJob struct {
 	Every time.Duration // from the beginning of one to the beginning of the next
 	// Age is how old the newest backup is when disaster strikes, from its beginning on; less than Every. 0: the seed decides.
-	// If the result depends on a loss, chance must not let the strike follow a backup at once.
+	// If the result depends on a loss, chance must not let the strike follow a backup at once. With an age, the strike
+	// also waits for a backup that is under way.
 	Age time.Duration
 	// Bucket: backups are kept in this bucket of an S3 server, which belongs to the drill unless the user names another
 	// store. "": in a directory.

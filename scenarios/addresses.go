@@ -19,7 +19,7 @@ func etcdNewAddresses() harness.Scenario {
 		Labels:  []string{"etcd", "survivor", "quorum-loss", "network"},
 		Given:   harness.ClusterSpec{Members: 3, TLS: etcdTLS},
 		Under:   harness.KubernetesTraffic,
-		// With an age, no backup is under way at the strike. Such a backup could end up with every write.
+		// Without an age, a backup could hold every write. The forced member would then look like a restore of it.
 		Backups: harness.BackupJob{Every: time.Second, Age: time.Second / 2, Bundle: "pki.bundle.tar.gz"},
 		Break:   []harness.Fault{fault.ChangeAddresses{}},
 		Premises: []harness.Check{

@@ -104,6 +104,15 @@ func TestChecksThatNeedLostWritesGetAnOldBackup(t *testing.T) {
 	}
 }
 
+// A forced member cannot be told from the restore of a backup that has every write.
+func TestNoBackupIsUnderWayWhenAddressesChange(t *testing.T) {
+	for _, name := range []string{"etcd-new-addresses", "addresses-changed"} {
+		if named(name).Backups.Age == 0 {
+			t.Errorf("%s leaves the age of its backup to the seed", name)
+		}
+	}
+}
+
 // A backup job alone makes no scenario one that restores.
 func TestScenariosThatRestoreAreRecognised(t *testing.T) {
 	others := []string{"talos-init-node", "talos-quorum-restorable", "kubeadm-certificates-expired", "etcd-new-addresses", "openshift-manual-restore"}
