@@ -84,8 +84,8 @@ test-kubernetes: kubernetes compile-tests
 	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
 	$(GINKGO) --procs=$(CORES) --label-filter='control-plane && !more-nodes' --junit-report=kubernetes.junit.xml $(SUITE)
 
-# The drills on real nodes but the first, which test-kubernetes has. The limit on inotify instances rules out a drill for
-# each core.
+# The drills on real nodes but the first, which test-kubernetes has. Two run at a time on any machine, because the usual
+# limit on inotify instances allows only three nodes.
 test-nodes: kubernetes compile-tests
 	$(GINKGO) --procs=2 --label-filter=more-nodes --junit-report=nodes.junit.xml $(SUITE)
 

@@ -93,7 +93,7 @@ const fenceOldHosts = "Wipe the data of the other hosts before their etcd can st
 // oldMembersReturned fits members that came up on their old data, and have the ID of the restored cluster.
 func oldMembersReturned(d *drill) *mistake {
 	restored := d.hosts(d.restored)
-	if len(restored) != 1 || !d.followedAStranger(restored[0]) {
+	if len(restored) != 1 || !d.followedUnlistedLeader(restored[0]) {
 		return nil
 	}
 	origin := d.origin(restored[0])
@@ -110,9 +110,9 @@ func oldMembersReturned(d *drill) *mistake {
 	}
 }
 
-// followedAStranger reports whether a host's etcd took a leader that it does not list as a member. It hangs then, or exits
+// followedUnlistedLeader reports whether a host's etcd took a leader that it does not list as a member. It hangs then, or exits
 // at a log entry about a member that it does not know (UpdateAttributes in etcd's membership).
-func (d *drill) followedAStranger(host string) bool {
+func (d *drill) followedUnlistedLeader(host string) bool {
 	v := viewOf(d.After, host)
 	listed := slices.ContainsFunc(v.Members, func(m harness.Member) bool { return m.ID == v.Leader })
 	return v.Leader != 0 && len(v.Members) > 0 && !listed || strings.Contains(d.lastWords(host), "member unknown")
