@@ -57,13 +57,13 @@ func (a *app) policyCommand() *cobra.Command {
   firedrill policy nightly.yaml --dry-run
 
   # Measure hourly snapshots of two databases, 600 times faster than real time
-  firedrill policy --interval 1h --sizes 64MiB,256MiB --procedures etcd-snapshot-restore --time-scale 600 --out hourly
+  firedrill policy --interval 1h --sizes 64MiB,256MiB --procedures etcd-snapshot-restore --time-scale 360 --out hourly
 
   # Continue that sweep after an interruption
   firedrill policy --resume hourly
 
   # Measure your own runbook, line by line
-  firedrill policy --interval 1h --sizes 100MiB,1GiB --time-scale 120 --cluster systemd --runbook restore.sh`,
+  firedrill policy --interval 1h --sizes 100MiB,1GiB --time-scale 20 --cluster systemd --runbook restore.sh`,
 		Args: usage.Args(0, 1, "takes one argument at most"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {

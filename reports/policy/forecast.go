@@ -52,7 +52,7 @@ func (p Plan) Warnings() Problems {
 		all.say("sweep.runs", "it is %d, and a verdict needs %d runs of each combination: the result will be inconclusive", p.Sweep.Runs, MinRuns)
 	}
 	if every := p.Sweep.Scaled(p.Policy.Interval); every > patience {
-		all.say("sweep.time_scale", "it is %g, so each drill waits %s to %s for its backups; %.0f makes the interval %s",
+		all.say("sweep.time_scale", "it is %g, so each drill waits %s to %s for its backups; %.0f makes the interval %s, which suits only backups that take less",
 			p.Sweep.TimeScale, Duration(every).Words(), Duration(2*every).Words(), math.Ceil(float64(p.Policy.Interval)/float64(brisk)), Duration(brisk).Words())
 	}
 	return all
