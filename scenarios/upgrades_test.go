@@ -16,7 +16,7 @@ import (
 )
 
 // It upgrades every member and takes all of them back. The other upgrades are made of the same steps.
-// It is in no slice, because it compiles etcd 3.6.
+// It is in no slice and runs alone, because it compiles etcd 3.6.
 var _ = Describe("upgrade", func() {
 	It("etcd-downgrade holds between 3.6 and 3.7", Label("process", "etcd", "upgrade", "etcd-downgrade"), func(ctx SpecContext) {
 		dir := GinkgoT().TempDir()
@@ -36,5 +36,5 @@ var _ = Describe("upgrade", func() {
 		downgrade := all[slices.IndexFunc(all, func(s harness.Scenario) bool { return s.Name == "etcd-downgrade" })]
 		report := run(ctx, versions, downgrade)
 		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-	}, SpecTimeout(2*specDeadline), early)
+	}, SpecTimeout(2*specDeadline), Serial)
 })
