@@ -34,12 +34,13 @@ $(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS) && exit $$fir
 endef
 
 # $(call specs,NAME,FILTER) runs the specs whose labels match. A drill waits for much of its time, so two on processes
-# share a core. Of drills on containers and game days, three share two cores.
+# share a core. Under SCHED_BATCH a thread that wakes preempts no other (sched(7)), which halves their context switches.
+# A drill on containers or a game day needs a core, because its clients send at a fixed rate however slow it gets.
 SUITE  := scenarios/scenarios.test
 GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 2h --output-dir=bin
 define specs
-$(GINKGO) --procs=$$((3 * $(CORES) / 2)) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE); first=$$?; \
-$(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE) && exit $$first
+$(GINKGO) --procs=$(CORES) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE); first=$$?; \
+chrt --batch 0 $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE) && exit $$first
 endef
 
 # Tests in a browser take a third of the time, so they wait for make test.
