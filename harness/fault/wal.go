@@ -53,35 +53,46 @@ func (f RemoveWALSegment) Inject(ctx context.Context, s harness.Strike) ([]strin
 	})
 }
 
-// damageWAL applies a verb of firedrill-damage to the last byte of the record in the middle.
+// damageWAL applies a verb of firedrill-damage to a record in the middle of the newest segment.
 func damageWAL(ctx context.Context, h harness.Host, verb string) error {
 	file, err := newest(ctx, h, pathsOn(ctx, h).segments())
 	if err != nil {
 		return err
 	}
-	var ends []int64
-	if err := read(ctx, h, file, func(r *bufio.Reader) { ends = recordEnds(r) }); err != nil {
+	var offsets []int64
+	if err := read(ctx, h, file, func(r *bufio.Reader) { offsets = damageOffsets(r) }); err != nil {
 		return err
 	}
-	if len(ends) == 0 {
+	if len(offsets) == 0 {
 		return fmt.Errorf("%s has no record", file)
 	}
-	return behindItsBack(ctx, h, damage(verb, file, ends[len(ends)/2]-1))
+	return behindItsBack(ctx, h, damage(verb, file, offsets[len(offsets)/2]))
 }
 
-// recordEnds returns the offset behind each record of a segment. A record follows its length in the low 56 bits of a
-// little-endian word, and is padded to 8 bytes (etcd's server/storage/wal/encoder.go). Zeros follow the last one.
-func recordEnds(r *bufio.Reader) (ends []int64) {
+// sectorSize is minSectorSize in etcd's server/storage/wal/decoder.go.
+const sectorSize = 512
+
+// damageOffsets returns the offset of the last byte of each record that lies within one sector. A damaged record that spans
+// sectors may have only zeros in one of them. etcd takes that for a torn write, cuts its log there, and starts (isTornEntry in
+// decoder.go).
+//
+// A record follows its length in the low 56 bits of a little-endian word, and is padded to 8 bytes (encoder.go). Zeros follow
+// the last one.
+func damageOffsets(r *bufio.Reader) (offsets []int64) {
 	for at := int64(0); ; {
 		var word uint64
 		if binary.Read(r, binary.LittleEndian, &word) != nil || word == 0 {
-			return ends
+			return offsets
 		}
 		size := int64(word << 8 >> 8)
 		padded := (size + 7) &^ 7
 		if _, err := r.Discard(int(padded)); err != nil {
-			return ends
+			return offsets
 		}
-		ends, at = append(ends, at+8+size), at+8+padded
+		first, last := at+8, at+8+size-1
+		if first/sectorSize == last/sectorSize {
+			offsets = append(offsets, last)
+		}
+		at = first + padded
 	}
 }
