@@ -44,8 +44,8 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 
 func (l *linearization) result() harness.Result {
 	switch {
-	case l.disorder != nil && l.doubt != "":
-		return notSeen("cannot linearize %s; but this operation may have taken effect unseen: %s", l.misfit, l.doubt)
+	case l.disorder != nil && len(l.suspects) > 0:
+		return notSeen("cannot linearize %s; but this operation may have taken effect unseen: %s", l.misfit, l.suspects[0])
 	case l.disorder != nil:
 		return violated([]string{l.misfit.String()}, "cannot linearize %s", l.misfit)
 	case l.operations < minimum:

@@ -38,11 +38,12 @@ type linearization struct {
 
 	begun   bool       // the model was given some of this history
 	covered admissible // revisions of this history at which no write can be unseen
+	gaps    admissible // revisions of this history so far that belong to no operation
 	hidden  bool       // a revision so far belongs to no operation, and may belong to an unseen write
 
-	disorder *part   // the first part that has no order
-	misfit   modelOp // the first of its operations that has no place
-	doubt    string  // an unseen write that might explain it
+	disorder *part                // the first part that has no order
+	misfit   modelOp              // the first of its operations that has no place
+	suspects []*harness.Operation // the unseen writes that might explain it
 }
 
 // judge ends at the first part that has no order. An error says why the ledger cannot be judged.
@@ -64,7 +65,7 @@ func (l *linearization) judge() (err error) {
 		return fmt.Errorf("the recovered data cannot be read: %w", err)
 	}
 	l.values = values{}
-	if err := l.history(old); err != nil || l.disorder != nil {
+	if err := l.oldHistory(); err != nil || l.disorder != nil {
 		return err
 	}
 	if l.h.replaced {
@@ -142,7 +143,7 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 
 // history judges one history. The ledger has its operations nearly in order of revision.
 func (l *linearization) history(e era) error {
-	l.begun, l.covered = false, l.unanswered.covered(e)
+	l.begun, l.covered, l.gaps = false, l.unanswered.covered(e), nil
 	greatest, late := int64(0), int64(0)
 	for t, err := range l.opsOf(e) {
 		if err != nil {
@@ -254,6 +255,7 @@ func (l *linearization) part(list []modelOp) error {
 
 // others notes revisions that belong to no operation.
 func (l *linearization) others(from, to int64) {
+	l.gaps = l.gaps.add(from, to)
 	gap := admissible{}.add(from, to)
 	l.hidden = l.hidden || !slices.Equal(gap.meet(l.covered), gap)
 }
@@ -267,7 +269,7 @@ func (l *linearization) order(p *part) error {
 	l.disorder, l.misfit = p, p.misfit()
 	if l.hidden {
 		for _, e := range l.misfit.Effects {
-			l.doubt = cmp.Or(l.doubt, l.unseen[e.Key])
+			l.suspects = append(l.suspects, l.unseen[e.Key]...)
 		}
 	}
 	return nil

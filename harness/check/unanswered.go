@@ -1,6 +1,7 @@
 package check
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -15,10 +16,10 @@ type unanswered struct {
 	h   *histories
 	cut int64 // the last revision that was kept; MaxInt64 if history was never replaced
 
-	took   map[uint64]revisions // those that took effect, by ID
-	unseen map[string]string    // the unobserved ones, by key
-	read   map[uint64]revisions // of the values that clients read, by hash
-	told   int64                // greatest revision of the old history that the held watcher received
+	took   map[uint64]revisions            // those that took effect, by ID
+	unseen map[string][]*harness.Operation // the unobserved ones, by key
+	read   map[uint64]revisions            // of the values that clients read, by hash
+	told   int64                           // greatest revision of the old history that the held watcher received
 }
 
 // revisions are those at which a write took effect in the old history and in the new one, 0 for never. One that took effect
@@ -33,7 +34,7 @@ func (r revisions) in(e era) int64 {
 }
 
 func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered, error) {
-	u := &unanswered{ev: ev, h: h, cut: cut, took: map[uint64]revisions{}, unseen: map[string]string{}}
+	u := &unanswered{ev: ev, h: h, cut: cut, took: map[uint64]revisions{}, unseen: map[string][]*harness.Operation{}}
 	u.read = map[uint64]revisions{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
@@ -75,13 +76,14 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 			signs[o.ID].add(o, k.Key, u.effect(&k, o, claimed))
 		}
 	}
-	for id, s := range signs {
+	for _, id := range slices.Sorted(maps.Keys(signs)) {
+		s := signs[id]
 		if s.sure || s.keys == len(s.op.Effects) {
 			u.took[id] = s.at
 			continue
 		}
 		for _, e := range s.op.Effects {
-			u.unseen[e.Key] = s.op.String()
+			u.unseen[e.Key] = append(u.unseen[e.Key], s.op)
 		}
 	}
 	return u, nil

@@ -1,0 +1,93 @@
+package check
+
+import (
+	"iter"
+	"maps"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// maxPlacements bounds how often the old history is judged again.
+const maxPlacements = 64
+
+// oldHistory judges the history before the recovery.
+//
+// The recovered cluster cannot replay the revisions beyond the cut, and the held watcher misses them if its member hangs. So
+// a write of unknown outcome can take effect there unseen, and later responses can depend on it. Such writes are tried at the
+// lost revisions that belong to no operation. A placement counts only if the model then orders the whole history, so a wrong
+// one never causes a violation.
+func (l *linearization) oldHistory() error {
+	if err := l.history(old); err != nil {
+		return err
+	}
+	tries := maxPlacements
+	if ordered := l.placeUnseen(&tries); ordered != nil {
+		*l = *ordered
+	}
+	return nil
+}
+
+// placeUnseen returns the old history with the unseen writes that give it an order, or nil if it finds none.
+func (l *linearization) placeUnseen(tries *int) *linearization {
+	if l.disorder == nil {
+		return l
+	}
+	for write, revision := range l.placements() {
+		if *tries--; *tries < 0 {
+			return nil
+		}
+		next := l.withWriteAt(write, revision)
+		if next.history(old) != nil || !next.gotBeyond(l.misfit, write) {
+			continue
+		}
+		if ordered := next.placeUnseen(tries); ordered != nil {
+			return ordered
+		}
+	}
+	return nil
+}
+
+// placements yields the unseen writes that may explain the misfit, each with the revisions that it may have.
+func (l *linearization) placements() iter.Seq2[*harness.Operation, int64] {
+	return func(yield func(*harness.Operation, int64) bool) {
+		for _, write := range l.suspects {
+			if _, placed := l.took[write.ID]; placed || write.Call > l.misfit.Return {
+				continue
+			}
+			for _, gap := range l.gaps.meet(l.possibleRevisions(write)) {
+				for revision := gap.from; revision <= gap.to; revision++ {
+					if !l.covered.has(revision) && !yield(write, revision) {
+						return
+					}
+				}
+			}
+		}
+	}
+}
+
+// possibleRevisions returns the lost revisions before the misfit. If the misfit's compare succeeded, it names the revision.
+func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
+	if l.misfit.revision <= l.cut {
+		return nil
+	}
+	lost := admissible{}.add(l.cut+1, l.misfit.revision)
+	for _, e := range l.misfit.Effects {
+		if _, changed := write.EffectOn(e.Key); changed && l.misfit.changes && e.Guard > 0 {
+			return lost.meet(admissible{}.add(e.Guard, e.Guard))
+		}
+	}
+	return lost
+}
+
+// withWriteAt returns a linearization that has not begun, in which the write took effect at a revision of the old history.
+func (l *linearization) withWriteAt(write *harness.Operation, revision int64) *linearization {
+	u := *l.unanswered
+	u.took = maps.Clone(u.took)
+	u.took[write.ID] = revisions{old: revision}
+	return &linearization{ev: l.ev, h: l.h, unanswered: &u, values: values{}}
+}
+
+// gotBeyond reports whether both an earlier misfit and the write that was placed for it have their place now.
+func (l *linearization) gotBeyond(misfit modelOp, write *harness.Operation) bool {
+	return l.disorder == nil || l.misfit.revision >= misfit.revision && l.misfit.ID != misfit.ID && l.misfit.ID != write.ID
+}
