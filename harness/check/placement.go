@@ -14,8 +14,8 @@ const maxPlacements = 64
 //
 // The recovered cluster cannot replay the revisions beyond the cut, and the held watcher misses them if its member hangs. So
 // a write of unknown outcome can take effect there unseen, and later responses can depend on it. Such writes are tried at the
-// lost revisions that belong to no operation. A placement counts only if the model then orders the whole history, so a wrong
-// one never causes a violation.
+// lost revisions that belong to no operation. A placement counts only if the model then orders the whole old history. It
+// remains an assumption, so a misfit of the same key in the new history is still inconclusive.
 func (l *linearization) oldHistory() error {
 	if err := l.history(old); err != nil {
 		return err
@@ -65,12 +65,22 @@ func (l *linearization) placements() iter.Seq2[*harness.Operation, int64] {
 	}
 }
 
-// possibleRevisions returns the lost revisions before the misfit. If the misfit's compare succeeded, it names the revision.
+// possibleRevisions returns the lost revisions from the write's call up to the misfit. If the misfit compared the write's key
+// successfully, only the compared revision is possible.
 func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
 	if l.misfit.revision <= l.cut {
 		return nil
 	}
-	lost := admissible{}.add(l.cut+1, l.misfit.revision)
+	before := l.cut
+	for t, err := range l.opsOf(old) {
+		if err != nil {
+			return nil
+		}
+		if t.back < write.Call {
+			before = max(before, t.revision)
+		}
+	}
+	lost := admissible{}.add(before+1, l.misfit.revision)
 	for _, e := range l.misfit.Effects {
 		if _, changed := write.EffectOn(e.Key); changed && l.misfit.changes && e.Guard > 0 {
 			return lost.meet(admissible{}.add(e.Guard, e.Guard))
@@ -79,15 +89,15 @@ func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
 	return lost
 }
 
-// withWriteAt returns a linearization that has not begun, in which the write took effect at a revision of the old history.
+// withWriteAt returns a new linearization, in which the write took effect at a revision of the old history.
 func (l *linearization) withWriteAt(write *harness.Operation, revision int64) *linearization {
 	u := *l.unanswered
 	u.took = maps.Clone(u.took)
 	u.took[write.ID] = revisions{old: revision}
-	return &linearization{ev: l.ev, h: l.h, unanswered: &u, values: values{}}
+	return &linearization{ev: l.ev, h: l.h, unanswered: &u, values: values{}, hidden: l.hidden}
 }
 
-// gotBeyond reports whether both an earlier misfit and the write that was placed for it have their place now.
+// gotBeyond reports whether placing a write for a misfit led to an order, or to another misfit that is no earlier.
 func (l *linearization) gotBeyond(misfit modelOp, write *harness.Operation) bool {
 	return l.disorder == nil || l.misfit.revision >= misfit.revision && l.misfit.ID != misfit.ID && l.misfit.ID != write.ID
 }

@@ -45,6 +45,9 @@ func TestUnseenWritesBeyondTheCut(t *testing.T) {
 		{"the first revision belongs to the second write", ops{
 			unknown(deletion), unknown(put(created, 0)), absent(lastOld + 2), succeeded(lastOld+3, put(created, lastOld+1)),
 		}, harness.Held},
+		{"many revisions of other clients come before it", ops{
+			succeeded(lastOld+100, put(created, 0)), unknown(deletion), absent(lastOld + 101),
+		}, harness.Held},
 
 		{"two writes need one revision", ops{
 			unknown(deletion), unknown(put(created, 0)), absent(lastOld + 1), succeeded(lastOld+2, put(created, lastOld+1)),
@@ -69,6 +72,25 @@ func TestUnseenWritesBeyondTheCut(t *testing.T) {
 				t.Errorf("got %v, want %v: %s", r.Verdict, c.want, r.Detail)
 			}
 		})
+	}
+}
+
+// An unseen deletion leaves no revision in the final data, so the cut may be taken for earlier than it was.
+func TestUnseenDeletionThatWasKeptIsNoViolation(t *testing.T) {
+	const key = "g0/probe/k0"
+	ev, b := honest()
+	bumped(10)(ev, b)
+	ev.Backups, ev.Replay = nil, nil
+	b.add(harness.Operation{
+		Client: "writer-0", Call: struckAt, Return: struckAt + time.Millisecond,
+		Effects: []harness.Effect{{Key: key, Delete: true, Guarded: true, Guard: b.final[key].ModRevision}},
+	})
+	read := readOfNothing(lastOld+1, struckAt+10*time.Millisecond, false)
+	read.Read.Key = key
+	b.add(read)
+	delete(b.final, key)
+	if r := (check.Linearizable{}).Judge(ev); r.Verdict == harness.Violated {
+		t.Errorf("got a violation in a true history: %s", r.Detail)
 	}
 }
 

@@ -16,7 +16,7 @@ type unanswered struct {
 	h   *histories
 	cut int64 // the last revision that was kept; MaxInt64 if history was never replaced
 
-	took   map[uint64]revisions            // those that took effect, by ID
+	took   map[uint64]revisions            // those that took effect, or that placeUnseen assumes did, by ID
 	unseen map[string][]*harness.Operation // the unobserved ones, by key
 	read   map[uint64]revisions            // of the values that clients read, by hash
 	told   int64                           // greatest revision of the old history that the held watcher received
