@@ -34,7 +34,7 @@ $(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS) && exit $$fir
 endef
 
 # $(call specs,NAME,FILTER) runs the specs whose labels match. A drill waits for much of its time, so two on processes
-# share a core. Under SCHED_BATCH a thread that wakes preempts no other (sched(7)), which halves their context switches.
+# share a core. They end sooner under SCHED_BATCH, which disfavours a thread that wakes (sched(7)).
 # A drill on containers or a game day needs a core, because its clients send at a fixed rate however slow it gets.
 SUITE  := scenarios/scenarios.test
 GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 2h --output-dir=bin
@@ -54,6 +54,7 @@ NEED_STATIC := ./harness/process ./harness/container
 KNOWN_RACES := TestCutWhilePuttingParts TestCredentialsOfItsOwn
 test-race: export CGO_ENABLED = 1
 # Tests start their own binary many times, and by default each sleeps for a second at its exit (go.dev/doc/articles/race_detector).
+# Without the sleep, a race that happens only after main has returned goes unseen.
 test-race: export GORACE ?= atexit_sleep_ms=0
 test-race:
 	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,.*InABrowser.* $(KNOWN_RACES)) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
