@@ -53,9 +53,6 @@ NEED_STATIC := ./harness/process ./harness/container
 # Before a retry, minio-go 7.4 rewinds a part that net/http may still be reading. The second test prints a running http.Server.
 KNOWN_RACES := TestCutWhilePuttingParts TestCredentialsOfItsOwn
 test-race: export CGO_ENABLED = 1
-# Tests start their own binary many times, and by default each sleeps for a second at its exit (go.dev/doc/articles/race_detector).
-# Without the sleep, a race that happens only after main has returned goes unseen.
-test-race: export GORACE ?= atexit_sleep_ms=0
 test-race:
 	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,.*InABrowser.* $(KNOWN_RACES)) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
 
