@@ -3,8 +3,9 @@ package harness
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const (
@@ -55,7 +56,7 @@ func (a FetchBackupBefore) String() string {
 	return fmt.Sprintf(`firedrill host cp "$FIREDRILL_BACKUPS"/<newest finished before %s%s> {{name}}:%s`, a.Time, less, a.To)
 }
 
-var renderedTime = regexp.MustCompile(`\d{4}-\S+Z`)
+var renderedTime = lazyregexp.New(`\d{4}-\S+Z`)
 
 // datedBackups is a Site that knows when its backups were taken.
 type datedBackups interface {

@@ -31,6 +31,10 @@ var habits = []habit{
 		why: "poll a named condition and report the last observed state",
 	},
 	{
+		in: []string{"ours/..."}, but: []string{"ours/harness/lazyregexp"}, uses: []string{"regexp.MustCompile"},
+		why: "use lazyregexp.New, because each start of the program would compile the pattern of a package's variable",
+	},
+	{
 		in: []string{"ours/..."}, but: []string{"ours/harness/client", "ours/harness/runtimetest"}, uses: []string{"clientv3.New", "clientv3.NewFromURL", "clientv3.NewFromURLs"},
 		why: "one package dials etcd, so that every client has the same back-off",
 	},

@@ -1,17 +1,18 @@
 package harness
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // workflowCommands matches the commands that a CI runner would obey if our output stands in its log. GitHub's runner reads
 // `::name …::` at the beginning of a line, after white space, and `##[name …]` anywhere in a line (ActionCommand.cs in
 // actions/runner). A folded text may begin a line with any of its words. Azure Pipelines and TeamCity have a word between
 // ## and [.
-var workflowCommands = regexp.MustCompile(`(^|[\s\p{Z}])(::[A-Za-z])|(##\w*)(\[)`)
+var workflowCommands = lazyregexp.New(`(^|[\s\p{Z}])(::[A-Za-z])|(##\w*)(\[)`)
 
 // Printable returns a text of people, programs or files as it may be shown. Unprintable characters are escaped, such as a
 // terminal's sequences, so that nobody takes the text for something else. Line breaks and tabs stay. Text that a CI runner

@@ -2,10 +2,11 @@ package harness
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Selector selects hosts. It is resolved against the cluster at the moment of use (see Select), and prints as it parses:
@@ -136,7 +137,7 @@ func ParseSelector(text string) (Selector, error) {
 	return Selector{kind: kind, names: list}, nil
 }
 
-var dnsLabel = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`)
+var dnsLabel = lazyregexp.New(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`)
 
 // ValidHostName reports whether name is a DNS label in lower case, and not a word that selectors use.
 func ValidHostName(name string) bool {

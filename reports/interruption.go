@@ -3,11 +3,11 @@ package reports
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -86,7 +86,7 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 }
 
 // logged is a line of the log of etcd's tools, with its message. The time in it would make each reason another one.
-var logged = regexp.MustCompile(`\{"level":.*?"msg":"([^"]*)".*\}`)
+var logged = lazyregexp.New(`\{"level":.*?"msg":"([^"]*)".*\}`)
 
 // secondRun returns why a procedure ended. A step of the second run gets the number and the name that it has in the procedure.
 func secondRun(ev *harness.Evidence, detail string) string {
@@ -194,7 +194,7 @@ func (all *Interrupted) add(i Interruption) {
 }
 
 // incidental is what differs between drills that fail for the same reason.
-var incidental = regexp.MustCompile(`, after \d+ attempts?|(wget: )Get "[^"]*": dial tcp \S+ `)
+var incidental = lazyregexp.New(`, after \d+ attempts?|(wget: )Get "[^"]*": dial tcp \S+ `)
 
 // NoReturn says in words where the point of no return lies.
 func (all Interrupted) NoReturn() string {

@@ -2,11 +2,11 @@ package reports
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/diagnosis"
 )
@@ -93,7 +93,7 @@ var (
 
 var (
 	s3Clients = []string{"aws", "s3cmd", "rclone"}
-	namesS3   = regexp.MustCompile(`(?i)\b(s3|minio)\b`)
+	namesS3   = lazyregexp.New(`(?i)\b(s3|minio)\b`)
 )
 
 // editors need a person at a terminal.

@@ -1,10 +1,10 @@
 package reports
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // RealHost says which of the user's nodes a host of the drill stands for.
@@ -24,7 +24,7 @@ func realHostsOf(ev *harness.Evidence) (hosts []RealHost) {
 }
 
 // drillName matches the drill's name of a host as a word of a sentence, and not as a part of a path or a URL.
-var drillName = regexp.MustCompile(`(^|[ (])m\d+\b[-/=]?`)
+var drillName = lazyregexp.New(`(^|[ (])m\d+\b[-/=]?`)
 
 // WithHostNames returns a sentence with the user's host names in the place of m1, m2 and so on.
 func (r Report) WithHostNames(text string) string {

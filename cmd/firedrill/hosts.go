@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -28,7 +28,7 @@ type hostFlags struct {
 }
 
 // releasedVersion matches the versions for which there is an image.
-var releasedVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
+var releasedVersion = lazyregexp.New(`^v\d+\.\d+\.\d+$`)
 
 // add adds the flags. upgrades says that the command has scenarios which take a second --etcd-bin.
 func (h *hostFlags) add(c *cobra.Command, upgrades bool) {

@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 func (a *app) manCommand() *cobra.Command {
@@ -40,7 +40,7 @@ func (a *app) manCommand() *cobra.Command {
 }
 
 // special finds what Markdown would read as markup, and code, in which it reads none. Indented lines are code.
-var special = regexp.MustCompile("`[^`]*`|(?m:^(\t|  ).*)|[*_<]")
+var special = lazyregexp.New("`[^`]*`|(?m:^(\t|  ).*)|[*_<]")
 
 // asMarkdown escapes the texts of a command and of those below it, because cobra makes manual pages from Markdown.
 func asMarkdown(c *cobra.Command) {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
@@ -51,7 +51,7 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 }
 
 // assignment matches a value of --set. In its name, \= stands for an equals sign.
-var assignment = regexp.MustCompile(`^(?s)((?:\\=|[^=])+)=(.*)$`)
+var assignment = lazyregexp.New(`^(?s)((?:\\=|[^=])+)=(.*)$`)
 
 // options returns the values of realHostFlags, and refuses them without real hosts or without a runbook.
 func (r *ownRunbook) options(cluster string) (drill.RunbookOptions, error) {

@@ -2,12 +2,12 @@ package check
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Expectation is the expected result of a user's runbook, if that differs from the scenario's own procedure. Fields that
@@ -26,7 +26,7 @@ type Expectation struct {
 var losses = []string{NothingLost{}.Name(), CutAtSnapshot{}.Name(), CutAtSurvivor{}.Name()}
 
 // opensPorts matches the intended changes that let in clients without credentials.
-var opensPorts = regexp.MustCompile(`^-*(listen-(client|client-http|peer)-urls=.*http://|(peer-)?trusted-ca-file=$|((peer-)?client-cert-auth|auth)(=|=false)?$)`)
+var opensPorts = lazyregexp.New(`^-*(listen-(client|client-http|peer)-urls=.*http://|(peer-)?trusted-ca-file=$|((peer-)?client-cert-auth|auth)(=|=false)?$)`)
 
 // Of returns the promises of a scenario, changed by the expectation. The error names an invalid value.
 func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {

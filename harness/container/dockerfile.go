@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -83,8 +83,8 @@ func (r *Runtime) buildTheirs(ctx context.Context, dir, ours string) (string, er
 }
 
 var (
-	anyFrom = regexp.MustCompile(`(?i)^\W*FROM\s+(--\S+\s+)*\S+(\s+AS\s+\S+)?\s*$`)
-	ourFrom = regexp.MustCompile(`\s"?\$(BASE\b|\{BASE\b)`)
+	anyFrom = lazyregexp.New(`(?i)^\W*FROM\s+(--\S+\s+)*\S+(\s+AS\s+\S+)?\s*$`)
+	ourFrom = lazyregexp.New(`\s"?\$(BASE\b|\{BASE\b)`)
 )
 
 // foreignBase returns the line of a Dockerfile's last FROM, unless that names $BASE: then it returns 0.
@@ -129,8 +129,8 @@ type buildLog struct {
 }
 
 var (
-	unprintable = regexp.MustCompile(`\x1b\[[0-9;]*[a-zA-Z]|[^\PC\n]`)
-	builderTalk = regexp.MustCompile(`^(---?>|Removing intermediate|Successfully|$)`)
+	unprintable = lazyregexp.New(`\x1b\[[0-9;]*[a-zA-Z]|[^\PC\n]`)
+	builderTalk = lazyregexp.New(`^(---?>|Removing intermediate|Successfully|$)`)
 )
 
 func (l *buildLog) Write(p []byte) (int, error) {

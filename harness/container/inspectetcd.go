@@ -11,19 +11,19 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // etcdRunner is the type of realhost.Images.Etcd.
 type etcdRunner = func(ctx context.Context, argv ...string) (string, error)
 
 // installsEtcd matches a Dockerfile that may install etcd: by a package, a release, an image or a copy.
-var installsEtcd = regexp.MustCompile(`(?m)^[^#\n]*(etcd-(server|v|\$|io)|/etcd[:@]|bin/etcd\b[^-.]|(COPY|ADD)( --\S+)* etcd[* ])`)
+var installsEtcd = lazyregexp.New(`(?m)^[^#\n]*(etcd-(server|v|\$|io)|/etcd[:@]|bin/etcd\b[^-.]|(COPY|ADD)( --\S+)* etcd[* ])`)
 
 // inspectEtcd returns the runner for the etcd that chooseEtcd would choose.
 func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layout.Cluster) etcdRunner {

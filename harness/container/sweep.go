@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -121,7 +121,7 @@ func (e *engine) remains(ctx context.Context) (map[claim]*remains, error) {
 }
 
 // unnamed matches the names that an engine gives to volumes itself.
-var unnamed = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var unnamed = lazyregexp.New(`^[0-9a-f]{64}$`)
 
 // isOurs reports whether something has both the label and the name of a drill.
 func isOurs(name string, labels map[string]string) bool {

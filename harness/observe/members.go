@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"syscall"
@@ -19,6 +18,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // patience is for how long Views repeats requests that time out.
@@ -117,7 +117,7 @@ func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.Membe
 }
 
 // alarmText matches an alarm in a status's error. The spacing of a printed protobuf message varies on purpose.
-var alarmText = regexp.MustCompile(`^\s*(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)\s*$`)
+var alarmText = lazyregexp.New(`^\s*(?:memberID:\s*(\d+)\s+)?alarm:\s*(\w+)\s*$`)
 
 // noLeader is the only error beside alarms that members of 3.5 to 3.7 put into a status.
 const noLeader = "etcdserver: no leader"

@@ -8,10 +8,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // ErrAlive means that the drill has a living owner.
@@ -21,7 +21,7 @@ var ErrAlive = errors.New("the drill has a living owner")
 // it is no drill's.
 const LockFile = "owner.lock"
 
-var validDrill = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$`)
+var validDrill = lazyregexp.New(`^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$`)
 
 // What a lock's file says, before the process and its machine.
 const (

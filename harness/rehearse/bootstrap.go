@@ -9,14 +9,15 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
-	"regexp"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
 	// bootstrapKey is where K3s and RKE2 keep their authorities and their encryption configuration.
-	bootstrapKey = regexp.MustCompile(`^/bootstrap/[0-9a-f]{12}$`)
+	bootstrapKey = lazyregexp.New(`^/bootstrap/[0-9a-f]{12}$`)
 	// serverToken is PASSWORD or K10HASH::USER:PASSWORD (K3s: pkg/clientaccess/token.go).
-	serverToken = regexp.MustCompile(`^\s*(?:K10(?:[0-9a-f]{64})?::[^:]*:)?(\S.*?)\s*$`)
+	serverToken = lazyregexp.New(`^\s*(?:K10(?:[0-9a-f]{64})?::[^:]*:)?(\S.*?)\s*$`)
 )
 
 // openBootstrap returns the bootstrap data, or nil if the token's password does not fit (K3s: pkg/cluster/encrypt.go).

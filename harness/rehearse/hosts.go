@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -90,7 +90,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	return nil
 }
 
-var toolVersionLine = regexp.MustCompile(`(?m)^etcdutl version: *([0-9]\S*)`)
+var toolVersionLine = lazyregexp.New(`(?m)^etcdutl version: *([0-9]\S*)`)
 
 func toolVersion(ctx context.Context, on harness.Host) (string, error) {
 	out, err := on.Run(ctx, "etcdutl version")

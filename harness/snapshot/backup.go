@@ -6,10 +6,10 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"regexp"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/unwrap"
 )
 
@@ -145,6 +145,6 @@ func (b *backup) seriesHasBackup(ctx context.Context) bool {
 }
 
 var (
-	pemOrScript       = regexp.MustCompile(`^#!|(?m)^-----BEGIN [A-Z ]*(CERTIFICATE|KEY|SIGNATURE|SIGNED)`) // but no armored message
-	programOrDocument = regexp.MustCompile(`^(\x7fELF|SQLite format 3|%PDF-|.PNG)`)                         // a core dump is ELF too
+	pemOrScript       = lazyregexp.New(`^#!|(?m)^-----BEGIN [A-Z ]*(CERTIFICATE|KEY|SIGNATURE|SIGNED)`) // but no armored message
+	programOrDocument = lazyregexp.New(`^(\x7fELF|SQLite format 3|%PDF-|.PNG)`)                         // a core dump is ELF too
 )

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -92,7 +92,7 @@ const hintUnreadable = "a backup there may be the newest: let this user read it,
 
 // dataDirectory matches files of a member's data directory, and the folder that it is in. Kubespray copies one to each
 // snapshot, and where no snapshot was taken, the database in it may be all that there is.
-var dataDirectory = regexp.MustCompile(`^(.*/)?member/(snap|wal)/`)
+var dataDirectory = lazyregexp.New(`^(.*/)?member/(snap|wal)/`)
 
 // sorted returns the files that may be backups, the last modified first, and Gardener's deltas.
 func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {

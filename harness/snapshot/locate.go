@@ -9,13 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
@@ -122,7 +122,7 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 
 // unwanted matches paths that are never a complete backup of a cluster: a hidden file, a checksum, an upload that goes
 // on, a chunk of an upload by Gardener, and what a drill or fsck keeps.
-var unwanted = regexp.MustCompile(`(^|/)(\.[^/]*$|` + store.DrillPrefix + `|lost\+found/|(Full|Incr)-\d+-\d+-\d+[^/]*/)|\.(sha256|part)$`)
+var unwanted = lazyregexp.New(`(^|/)(\.[^/]*$|` + store.DrillPrefix + `|lost\+found/|(Full|Incr)-\d+-\d+-\d+[^/]*/)|\.(sha256|part)$`)
 
 func openFile(path string) (*Source, error) {
 	info, err := os.Stat(path)

@@ -2,30 +2,31 @@ package snapshot
 
 import (
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Names only suggest which files to compare, and tell an empty backup from a marker.
 var (
-	unixTime = regexp.MustCompile(`^(?:.*\D)?(1[4-9]\d{8})(?:\d{3})*(?:\D|$)`)
-	calendar = regexp.MustCompile(`^(?:.*\D)?(20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_./T ]?([0-2]\d)[-_.:]?([0-5]\d)[-_.:]?([0-5]\d)?)?`)
-	yearLast = regexp.MustCompile(`(^|\D)[0-3]\d[-_.][0-3]\d[-_.]20\d\d(\D|$)`) // the day or the month may come first
+	unixTime = lazyregexp.New(`^(?:.*\D)?(1[4-9]\d{8})(?:\d{3})*(?:\D|$)`)
+	calendar = lazyregexp.New(`^(?:.*\D)?(20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_./T ]?([0-2]\d)[-_.:]?([0-5]\d)[-_.:]?([0-5]\d)?)?`)
+	yearLast = lazyregexp.New(`(^|\D)[0-3]\d[-_.][0-3]\d[-_.]20\d\d(\D|$)`) // the day or the month may come first
 	// See ParseSnapshot in pkg/snapstore of Gardener's etcd-backup-restore.
-	gardener = regexp.MustCompile(`(?:^|/)(Full|Incr)-(\d{1,18})-(\d{1,18})-\d+[^/]*$`)
+	gardener = lazyregexp.New(`(?:^|/)(Full|Incr)-(\d{1,18})-(\d{1,18})-\d+[^/]*$`)
 
-	stamps = regexp.MustCompile(`(\d\d[-_.:]\d\d[-_.:]\d\d|\d{4})([-_./:T ]?\d|Z)*` +
+	stamps = lazyregexp.New(`(\d\d[-_.:]\d\d[-_.:]\d\d|\d{4})([-_./:T ]?\d|Z)*` +
 		`|\d*[-_ ]?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[-_ ]*\d+` +
 		`|(?i:mon|tues|wednes|thurs|fri|satur|sun)day|Mon|Tue|Wed|Thu|Fri|Sat|Sun`)
-	counter = regexp.MustCompile(`^(.*[-_./])?\d+([-_.][^/]*)?$`)
+	counter = lazyregexp.New(`^(.*[-_./])?\d+([-_.][^/]*)?$`)
 
-	wrappings    = regexp.MustCompile(`(\.(gz|zip|zst|xz|bz2|lz4|zlib|age|gpg|pgp|asc|enc))+$`)
-	backupEnding = regexp.MustCompile(`\.(db|snap|snapshot|backup|tar|tgz)\b`)
-	unfinished   = regexp.MustCompile(`\.(te?mp|partial|filepart)$`)
+	wrappings    = lazyregexp.New(`(\.(gz|zip|zst|xz|bz2|lz4|zlib|age|gpg|pgp|asc|enc))+$`)
+	backupEnding = lazyregexp.New(`\.(db|snap|snapshot|backup|tar|tgz)\b`)
+	unfinished   = lazyregexp.New(`\.(te?mp|partial|filepart)$`)
 	// companion matches the files that tools and people keep beside backups. The last two are in control/ of kOps.
-	companion = regexp.MustCompile(`(?i)(^|/)\.[^./]|(^|[-_./])(md5|sha\d+|(md5|sha\d+|check)?sums?|sig|json|ya?ml|meta|txt|md|sh|(kube)?conf(ig)?|` +
+	companion = lazyregexp.New(`(?i)(^|/)\.[^./]|(^|[-_./])(md5|sha\d+|(md5|sha\d+|check)?sums?|sig|json|ya?ml|meta|txt|md|sh|(kube)?conf(ig)?|` +
 		`(log|out|err|lock|pid|done|ok|success|completed?)([-_.#\d]*)|crt|key|pem|der|p12|thumbs\.db|etcd-cluster-(created|spec))$`)
 )
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -23,9 +24,9 @@ type remote struct{ name, parameters string }
 
 var (
 	// See "Connection strings" in rclone's manual. Two slashes after the colon are the rest of a URL that lacks its quotes.
-	remotePath = regexp.MustCompile(`(?s)^rclone:(:?[^,:/=]+)((?:,\w+(?:=(?:(?:'[^']*')+|(?:"[^"]*")+|[^'",:][^,:]*)?)?)*):(/?|/?[^/].*)$`)
-	longValue  = regexp.MustCompile(`=['"]?([^,'"]{8,})`)
-	quoted     = regexp.MustCompile(`\B"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error
+	remotePath = lazyregexp.New(`(?s)^rclone:(:?[^,:/=]+)((?:,\w+(?:=(?:(?:'[^']*')+|(?:"[^"]*")+|[^'",:][^,:]*)?)?)*):(/?|/?[^/].*)$`)
+	longValue  = lazyregexp.New(`=['"]?([^,'"]{8,})`)
+	quoted     = lazyregexp.New(`\B"(?:\\.|[^"\\])*[=@](?:\\.|[^"\\])*"`) // a connection string or a signed URL in an error
 )
 
 // Redacted returns a location without the parameters of rclone's connection string, so that it can be shown.

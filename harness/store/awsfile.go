@@ -3,9 +3,10 @@ package store
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // awsFile has the settings of an AWS file by section and name. A profile's section has the profile's name, and a nested
@@ -13,10 +14,10 @@ import (
 type awsFile map[string]map[string]string
 
 var (
-	sectionLine = regexp.MustCompile(`^\[([^\]]+)\]`)
-	settingLine = regexp.MustCompile(`^([^=:]+?)\s*[=:]\s*(.*)$`)
-	quotedValue = regexp.MustCompile(`^"([^"]*)"$|^'([^']*)'$`)
-	lineComment = regexp.MustCompile(`\s+[#;].*`)
+	sectionLine = lazyregexp.New(`^\[([^\]]+)\]`)
+	settingLine = lazyregexp.New(`^([^=:]+?)\s*[=:]\s*(.*)$`)
+	quotedValue = lazyregexp.New(`^"([^"]*)"$|^'([^']*)'$`)
+	lineComment = lazyregexp.New(`\s+[#;].*`)
 )
 
 // parseAWSFile reads a file as botocore's configloader.py does, with Python's RawConfigParser: the case of a setting's name

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Credentials are for an S3 server. They never print or encode their secret.
@@ -122,7 +122,7 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 		return p.ownKeys(), nil
 	}
 	chain = append(chain, p)
-	amazon := regexp.MustCompile(`^$|\.amazonaws\.com(\.cn)?(:443)?/?$`)
+	amazon := lazyregexp.New(`^$|\.amazonaws\.com(\.cn)?(:443)?/?$`)
 	source, sts := p.other(p.get("source_profile")), chain[0].server("sts")
 	keyIsAmazons := amazon.MatchString(s3) && amazon.MatchString(source.server("s3"))
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), chain[0].get("region"), "us-east-1")
@@ -164,7 +164,7 @@ func (r *role) RetrieveWithCredContext(c *credentials.CredContext) (credentials.
 	return r.STSAssumeRole.RetrieveWithCredContext(c)
 }
 
-var signatures = regexp.MustCompile(`Signature=[0-9a-f]+`)
+var signatures = lazyregexp.New(`Signature=[0-9a-f]+`)
 
 // scrub removes credentials and signatures from a text, because servers may quote requests.
 func scrub(text string, parts []string) string {

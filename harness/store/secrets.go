@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Secrets are the parts of credentials for S3 servers that must not be recorded
@@ -64,13 +66,13 @@ func (s Secrets) Writer(to io.Writer) io.WriteCloser {
 	for _, part := range s.parts {
 		quoted = append(quoted, regexp.QuoteMeta(part))
 	}
-	return &redacting{secrets: s, any: regexp.MustCompile(strings.Join(quoted, "|")), to: to}
+	return &redacting{secrets: s, any: lazyregexp.New(strings.Join(quoted, "|")), to: to}
 }
 
 // redacting takes writes from several goroutines, as what it writes to may.
 type redacting struct {
 	secrets Secrets
-	any     *regexp.Regexp // finds the first secret, and the longest of those that begin there
+	any     *lazyregexp.Regexp // finds the first secret, and the longest of those that begin there
 	to      io.Writer
 
 	mu   sync.Mutex

@@ -3,13 +3,13 @@ package outline
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // command returns the quoted words that carry out an action on the host at, or at the desk if at is "". An action whose
@@ -55,7 +55,7 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 
 // manifested is a script that writes a static-pod manifest by here-document, and
 // moves it to where etcd is run from if it ends so.
-var manifested = regexp.MustCompile(`(?s)^cat > (\S+) <<'EOF'\n(.*)EOF(\nmv (\S+) (\S+))?$`)
+var manifested = lazyregexp.New(`(?s)^cat > (\S+) <<'EOF'\n(.*)EOF(\nmv (\S+) (\S+))?$`)
 
 // script is what runs a script on a host: firedrill's own command where it writes a
 // manifest, whose other flags only firedrill knows; the command itself where it is

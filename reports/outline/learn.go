@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // everything is the pattern of a fact that is all that was printed, which a shell's
@@ -14,7 +16,7 @@ var (
 	classes = strings.NewReplacer(`\d`, "[0-9]", `\w`, "[0-9A-Z_a-z]", `\s`, "[[:space:]]", "/", `\/`)
 	// foreign is what POSIX does not have, or reads in another way: flags, lazy
 	// repetitions, choices and other escaped letters.
-	foreign = regexp.MustCompile(`\(\?|[*+?]\?|\||\\[0-9A-Za-z]`)
+	foreign = lazyregexp.New(`\(\?|[*+?]\?|\||\\[0-9A-Za-z]`)
 )
 
 // extended is a fact's pattern as a POSIX extended regular expression for one whole line,

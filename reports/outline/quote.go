@@ -1,10 +1,10 @@
 package outline
 
 import (
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -14,7 +14,7 @@ const (
 	shut = "\ue001"
 )
 
-var expansion = regexp.MustCompile(open + "[^" + shut + "]*" + shut)
+var expansion = lazyregexp.New(open + "[^" + shut + "]*" + shut)
 
 func inner(found string) string { return strings.TrimSuffix(strings.TrimPrefix(found, open), shut) }
 
@@ -22,9 +22,9 @@ func inner(found string) string { return strings.TrimSuffix(strings.TrimPrefix(f
 func words(texts ...string) []string { return lists.Map(texts, word) }
 
 // assigned is the name of an option whose value follows, which needs no quotes.
-var assigned = regexp.MustCompile(`^--[a-z-]+=`)
+var assigned = lazyregexp.New(`^--[a-z-]+=`)
 
-var plain = regexp.MustCompile(`^[A-Za-z0-9_./:=,@%+-]+$`)
+var plain = lazyregexp.New(`^[A-Za-z0-9_./:=,@%+-]+$`)
 
 // word is a text as one word of the shell's.
 func word(text string) string {

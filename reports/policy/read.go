@@ -4,12 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -111,7 +111,7 @@ func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 }
 
 // thousands finds 14.400 and 1.024MiB.
-var thousands = regexp.MustCompile(`^[0-9]{1,3}\.([0-9]{2}0|[0-9]{3}\D.*)$`)
+var thousands = lazyregexp.New(`^[0-9]{1,3}\.([0-9]{2}0|[0-9]{3}\D.*)$`)
 
 // emptyDatabase is the size of an etcd database without keys, in bytes.
 const emptyDatabase = 20 << 10

@@ -6,12 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // longest is how long a file may be, in bytes.
@@ -48,7 +49,7 @@ func ReadYAML(text []byte) (top *yaml.Node, err error) {
 }
 
 // curly finds a value in the quotes of a word processor.
-var curly = regexp.MustCompile(`[:,\[-]\s*[“”„‟‘’‚‛«»]`)
+var curly = lazyregexp.New(`[:,\[-]\s*[“”„‟‘’‚‛«»]`)
 
 // plainText returns a file as UTF-8 with plain spaces. Windows saves text as UTF-16 as well. What editors and
 // spreadsheets leave in a file and YAML reads otherwise than people is an error that names the line.

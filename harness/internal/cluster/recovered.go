@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -12,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -66,7 +66,7 @@ func (r Recovered) Hashes(ctx context.Context, revision int64) (hashes []harness
 	return hashes
 }
 
-var compacts = regexp.MustCompile(`(?m)^auto-compaction-retention=.*[1-9]`)
+var compacts = lazyregexp.New(`(?m)^auto-compaction-retention=.*[1-9]`)
 
 type discard struct{}
 

@@ -3,11 +3,11 @@ package crontab
 import (
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -27,10 +27,10 @@ type Entry struct {
 }
 
 var (
-	variable = regexp.MustCompile(`^([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*$`)
-	schedule = regexp.MustCompile(`^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)[ \t]+|([-\d*,/~]+[ \t]+){3}(([-\d*,/~]|[A-Za-z]{3})+[ \t]+){2})`)
-	withUser = regexp.MustCompile(`^(\w[\w.-]*)[ \t]+(\S.*)$`)
-	periodic = regexp.MustCompile(`^/etc/cron\.(hourly|daily|weekly|monthly)/`)
+	variable = lazyregexp.New(`^([A-Za-z_]\w*)[ \t]*=[ \t]*(.*?)\s*$`)
+	schedule = lazyregexp.New(`^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)[ \t]+|([-\d*,/~]+[ \t]+){3}(([-\d*,/~]|[A-Za-z]{3})+[ \t]+){2})`)
+	withUser = lazyregexp.New(`^(\w[\w.-]*)[ \t]+(\S.*)$`)
+	periodic = lazyregexp.New(`^/etc/cron\.(hourly|daily|weekly|monthly)/`)
 )
 
 // Parse returns the entries of the cron file at a path, in the order of the day, without those for @reboot.
@@ -71,8 +71,8 @@ func Parse(file, text string) (entries []Entry, err error) {
 }
 
 var (
-	number = regexp.MustCompile(`\d+`)
-	step   = regexp.MustCompile(`/\d+`)
+	number = lazyregexp.New(`\d+`)
+	step   = lazyregexp.New(`/\d+`)
 	// maxima are those of a schedule's fields.
 	maxima = []int{59, 23, 31, 12, 7}
 )

@@ -3,10 +3,11 @@ package etcdconfig
 import (
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // nested has the section and the key of the settings that the file keeps in a section. etcd ignores them at the top.
@@ -25,7 +26,7 @@ var nested = func() map[string][2]string {
 }()
 
 // flagOnly matches the flags for which the file has no key of the same name. etcd ignores such a key.
-var flagOnly = regexp.MustCompile(`^((client|peer)-crl-file|raft-(read|write)-timeout|socket-reuse-.*)$`)
+var flagOnly = lazyregexp.New(`^((client|peer)-crl-file|raft-(read|write)-timeout|socket-reuse-.*)$`)
 
 func (c *Config) readFile() error {
 	text, err := c.process.ReadFile(c.File)

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
@@ -49,8 +49,8 @@ type Start struct {
 const etcdName = `etcd([-_.]?v?\d[\d.]*)?`
 
 var (
-	etcdProgram  = regexp.MustCompile(`(^|/)` + etcdName + `$`)
-	etcdInScript = regexp.MustCompile(`(\s|bin/)` + etcdName + `(\s+[-"$\\]|\s*$)`)
+	etcdProgram  = lazyregexp.New(`(^|/)` + etcdName + `$`)
+	etcdInScript = lazyregexp.New(`(\s|bin/)` + etcdName + `(\s+[-"$\\]|\s*$)`)
 )
 
 // IsEtcd reports whether a program has a name of etcd, such as /usr/bin/etcd or etcd-v3.5.21.

@@ -2,18 +2,18 @@ package etcdstart
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
 	// tuners run the command in their arguments, and change neither its settings nor its user.
 	tuners = []string{"choom", "chrt", "flock", "ionice", "nice", "nohup", "numactl", "prlimit", "setsid", "stdbuf", "systemd-cat", "taskset"}
 	// tunerOption matches their options and the values of these.
-	tunerOption = regexp.MustCompile(`^([-+\d].*|none|realtime|best-effort|idle|all|L|[\da-fA-F]+)$`)
+	tunerOption = lazyregexp.New(`^([-+\d].*|none|realtime|best-effort|idle|all|L|[\da-fA-F]+)$`)
 )
 
 // withoutPrefixes returns the process that env and the tuners at the start of a command line run, and their own words.

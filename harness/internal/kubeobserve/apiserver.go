@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"path"
-	"regexp"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -21,6 +20,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // requestTimeout bounds a request that a healthy API server answers at once.
@@ -48,7 +48,7 @@ func NewAPIServer(config *rest.Config) (_ *APIServer, err error) {
 // Close closes the connections.
 func (s *APIServer) Close() { utilnet.CloseIdleConnectionsFor(s.http.Transport) }
 
-var failedCheck = regexp.MustCompile(`(?m)^\[-\](\S+) failed`)
+var failedCheck = lazyregexp.New(`(?m)^\[-\](\S+) failed`)
 
 func (s *APIServer) get(ctx context.Context, path string) (status int, body []byte, err error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+path, nil)

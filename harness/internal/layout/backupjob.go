@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/crontab"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // BackupJob is the user's own backup job, as cluster.yaml has it. It has one of Script, Cron and Timer.
@@ -117,7 +118,7 @@ func (j *BackupJob) complete() error {
 	return nil
 }
 
-var namesFiles = regexp.MustCompile(`[*?]|\.(db|gz|tgz|zip|xz|zst|tar|snap)$`)
+var namesFiles = lazyregexp.New(`[*?]|\.(db|gz|tgz|zip|xz|zst|tar|snap)$`)
 
 // isLocation reports whether a text names a directory or a prefix in a bucket.
 func isLocation(text string) bool {
@@ -136,7 +137,7 @@ func (n *node) fileOf(job *BackupJob) (File, bool) {
 	return reader.sources[0], true
 }
 
-var redirection = regexp.MustCompile(`(?:>\s*|\btee (?:-a )?)(/[\w./-]+)`)
+var redirection = lazyregexp.New(`(?:>\s*|\btee (?:-a )?)(/[\w./-]+)`)
 
 // readJob reads the job's file f. place is the job's line in cluster.yaml.
 func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err error) {
@@ -173,7 +174,7 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 // scriptsIn returns the node's shell scripts whose names the commands have.
 func (n *node) scriptsIn(commands string) (scripts []File) {
 	for _, f := range n.Files {
-		if shellScript.MatchString(f.text()) && regexp.MustCompile(`(^|[\s/'"])`+regexp.QuoteMeta(strings.ToValidUTF8(path.Base(f.Path), ""))+`[\s;'"]`).MatchString(commands) {
+		if shellScript.MatchString(f.text()) && lazyregexp.New(`(^|[\s/'"])`+regexp.QuoteMeta(strings.ToValidUTF8(path.Base(f.Path), ""))+`[\s;'"]`).MatchString(commands) {
 			scripts = append(scripts, f)
 		}
 	}

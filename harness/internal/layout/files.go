@@ -6,11 +6,11 @@ import (
 	"maps"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 func (f File) isScript() bool { return bytes.HasPrefix(f.Content, []byte("#!")) }
@@ -31,7 +31,7 @@ func (f File) text() string {
 	return strings.ReplaceAll(strings.TrimPrefix(string(f.Content), "\ufeff"), "\r\n", "\n")
 }
 
-var splitUsr = regexp.MustCompile(`^/(s?bin|lib|lib64)/`)
+var splitUsr = lazyregexp.New(`^/(s?bin|lib|lib64)/`)
 
 // merged returns a path as Debian has it, where /bin and /lib are links into /usr.
 func merged(name string) string { return splitUsr.ReplaceAllString(path.Clean(name), "/usr$0") }
@@ -80,13 +80,13 @@ func (n *node) glob(pattern string) (files []File) {
 }
 
 var (
-	hostsOwn = regexp.MustCompile(`^/(\.firedrill|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
+	hostsOwn = lazyregexp.New(`^/(\.firedrill|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
 		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$`)
 	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. Its group is the unit.
-	nodeUnit    = regexp.MustCompile(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)
-	nodeProgram = regexp.MustCompile(`/s?bin/(kubelet|crictl)$`)
-	etcdTool    = regexp.MustCompile(`/etcd(ctl|utl)?$`)
-	enablement  = regexp.MustCompile(`/systemd/system/[^/]+\.(wants|requires)/`)
+	nodeUnit    = lazyregexp.New(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)
+	nodeProgram = lazyregexp.New(`/s?bin/(kubelet|crictl)$`)
+	etcdTool    = lazyregexp.New(`/etcd(ctl|utl)?$`)
+	enablement  = lazyregexp.New(`/systemd/system/[^/]+\.(wants|requires)/`)
 )
 
 // chooseFiles sets the files that the host gets, and the units that it imitates.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Kubernetes describes the control plane of real nodes.
@@ -37,7 +37,7 @@ const DefaultPrefix = "/registry"
 var Components = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
 
 // ofRealNode matches the programs and the settings that real nodes get from firedrill or from kubeadm.
-var ofRealNode = regexp.MustCompile(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
+var ofRealNode = lazyregexp.New(`/s?bin/(kubelet|kubeadm|kubectl|crictl|ctr|containerd|runc)$|^/(etc/containerd|etc/cni|var/lib/kubelet)/|` +
 	`^/etc/(crictl\.yaml|default/kubelet|kubernetes/[^/]+\.conf|kubernetes/pki/sa\.pub)$`)
 
 // isPlaceholder reports whether a file is a manifest of the built-in cluster that runs no program.

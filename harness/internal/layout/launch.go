@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // node is a Member while its files are read.
@@ -160,7 +161,7 @@ func (c *Cluster) place(f File, line int) string {
 
 // lineOf returns the last line that has a word outside a comment, or 0 if no line has it.
 func (f File) lineOf(word string) int {
-	has := regexp.MustCompile(`^\s*([^#;\s][^#]*[^#\w-]|[^#;\w-])?` + regexp.QuoteMeta(strings.ToValidUTF8(word, "")) + `($|[^\w-])`)
+	has := lazyregexp.New(`^\s*([^#;\s][^#]*[^#\w-]|[^#;\w-])?` + regexp.QuoteMeta(strings.ToValidUTF8(word, "")) + `($|[^\w-])`)
 	for i, line := range slices.Backward(strings.Split(f.text(), "\n")) {
 		if has.MatchString(line) {
 			return i + 1

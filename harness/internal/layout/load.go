@@ -8,13 +8,13 @@ import (
 	"maps"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -142,15 +142,15 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 const shared = "all"
 
 var (
-	inSystemDir = regexp.MustCompile(`^[^./][^/]*/(etc|usr|opt|srv|var|lib/systemd)/`)
-	inAnyDir    = regexp.MustCompile(`^[^./][^/]*/[^/]+/`)
+	inSystemDir = lazyregexp.New(`^[^./][^/]*/(etc|usr|opt|srv|var|lib/systemd)/`)
+	inAnyDir    = lazyregexp.New(`^[^./][^/]*/[^/]+/`)
 )
 
 // nodeDirs returns the directories of nodes: those that cluster.yaml lists, and those with a directory such as etc. If
 // there are none, any directory in them counts, because etcd's settings may lie in /data or /home.
 func nodeDirs(files []File, given settings) []string {
 	dirs := slices.Collect(maps.Keys(given.Hosts))
-	for _, ofNode := range []*regexp.Regexp{inSystemDir, inAnyDir} {
+	for _, ofNode := range []*lazyregexp.Regexp{inSystemDir, inAnyDir} {
 		for _, f := range files {
 			if dir, _, _ := strings.Cut(f.From, "/"); dir != shared && !slices.Contains(dirs, dir) && ofNode.MatchString(f.From) {
 				dirs = append(dirs, dir)

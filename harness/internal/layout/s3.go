@@ -3,8 +3,9 @@ package layout
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // S3 describes the buckets that exist inside a drill. The workstation serves them.
@@ -55,10 +56,10 @@ func (s S3) Ports() map[string]string {
 const bucketPattern = `[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]`
 
 var (
-	bucketName  = regexp.MustCompile(`^` + bucketPattern + `$`)
-	inBucket    = regexp.MustCompile(`^s3://(` + bucketPattern + `)(/.*)?$`)
-	regionName  = regexp.MustCompile(`^[a-z0-9-]*$`)
-	endpointURL = regexp.MustCompile(`^(https?)://([\w.-]*[A-Za-z][\w-]*)(?::([1-9]\d{0,4}))?/?$`)
+	bucketName  = lazyregexp.New(`^` + bucketPattern + `$`)
+	inBucket    = lazyregexp.New(`^s3://(` + bucketPattern + `)(/.*)?$`)
+	regionName  = lazyregexp.New(`^[a-z0-9-]*$`)
+	endpointURL = lazyregexp.New(`^(https?)://([\w.-]*[A-Za-z][\w-]*)(?::([1-9]\d{0,4}))?/?$`)
 )
 
 // readS3 sets the buckets: those of the key s3, and those in which backups lie.

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/netip"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const settingsFile = "cluster.yaml"
@@ -67,12 +67,12 @@ func (s settings) member(hostname string) Member {
 }
 
 var (
-	userName   = regexp.MustCompile(`^\w[\w.-]{0,31}$`)
-	filePath   = regexp.MustCompile(`^/.*[^/]$`)
-	hostName   = regexp.MustCompile(`^\w[\w.-]{0,252}$`)
-	unitName   = regexp.MustCompile(`^\w[\w:@.-]*$`)
-	notService = regexp.MustCompile(`\.(timer|socket|mount|target|path)$`)
-	version    = regexp.MustCompile(`^(v?\d+\.\d+[\w.+-]*)?$`)
+	userName   = lazyregexp.New(`^\w[\w.-]{0,31}$`)
+	filePath   = lazyregexp.New(`^/.*[^/]$`)
+	hostName   = lazyregexp.New(`^\w[\w.-]{0,252}$`)
+	unitName   = lazyregexp.New(`^\w[\w:@.-]*$`)
+	notService = lazyregexp.New(`\.(timer|socket|mount|target|path)$`)
+	version    = lazyregexp.New(`^(v?\d+\.\d+[\w.+-]*)?$`)
 )
 
 // IsAddress reports whether a host of a drill can have this address.
@@ -143,9 +143,9 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 }
 
 var (
-	yamlLine    = regexp.MustCompile(`line (\d+): (.*)`)
-	yamlUnknown = regexp.MustCompile(`field (.*) not found in type .*`)
-	yamlType    = regexp.MustCompile(`cannot unmarshal !!(.*) into .*`)
+	yamlLine    = lazyregexp.New(`line (\d+): (.*)`)
+	yamlUnknown = lazyregexp.New(`field (.*) not found in type .*`)
+	yamlType    = lazyregexp.New(`cannot unmarshal !!(.*) into .*`)
 )
 
 // yamlError puts the line of a YAML library's error behind the name of the file.

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // UnitSettings returns the settings with which a unit would start etcd on the running host whose files lie below root. It
@@ -173,7 +173,7 @@ func (n *node) environment(s service) (map[string]string, error) {
 	return env, nil
 }
 
-var specifier = regexp.MustCompile(`%[%A-Za-z]`)
+var specifier = lazyregexp.New(`%[%A-Za-z]`)
 
 // specified replaces the specifiers in a value (systemd.unit(5), "Specifiers").
 func (n *node) specified(value string) (_ string, err error) {

@@ -4,26 +4,26 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // debianUnit and debianProgram match the usual needs of a unit that every host of a drill meets.
 var (
-	debianUnit    = regexp.MustCompile(`^((network(-online|-pre)?|(local|remote)-fs|time-sync|nss-lookup|basic|sysinit|multi-user)\.target|(ssh|systemd-journald)\.(service|socket))$`)
-	debianProgram = regexp.MustCompile(`^(/usr/(local/)?bin/)?((ba)?sh|cat|ch(grp|mod|own)|cp|curl|echo|env|etcd(ctl|utl)?|find|install|ionice|ln|logger|mkdir|mv|renice|rm|sed|sleep|systemctl|test|timeout|touch|true)$`)
+	debianUnit    = lazyregexp.New(`^((network(-online|-pre)?|(local|remote)-fs|time-sync|nss-lookup|basic|sysinit|multi-user)\.target|(ssh|systemd-journald)\.(service|socket))$`)
+	debianProgram = lazyregexp.New(`^(/usr/(local/)?bin/)?((ba)?sh|cat|ch(grp|mod|own)|cp|curl|echo|env|etcd(ctl|utl)?|find|install|ionice|ln|logger|mkdir|mv|renice|rm|sed|sleep|systemctl|test|timeout|touch|true)$`)
 )
 
 // privileged matches the settings of systemd.exec(5) and systemd.resource-control(5) that need a capability of this machine,
 // a cgroup controller, or paths and users of the user's nodes. systemd ignores some, and package firstboot resets the others.
-var privileged = regexp.MustCompile(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU|IO)Scheduling\w+|DynamicUser|Nice|NoExecPaths|OOMScoreAdjust|` +
+var privileged = lazyregexp.New(`^(AmbientCapabilities|Bind(ReadOnly)?Paths|(CPU|IO)Scheduling\w+|DynamicUser|Nice|NoExecPaths|OOMScoreAdjust|` +
 	`PrivateUsers|TemporaryFileSystem|IPAddressDeny|CPUQuota|Memory(High|Max|Limit))$`)
 
 // sandboxing matches the other settings of systemd.exec(5) that need namespaces.
-var sandboxing = regexp.MustCompile(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories))$`)
+var sandboxing = lazyregexp.New(`^(Private\w+|Protect\w+|(ReadOnly|Inaccessible)(Paths|Directories))$`)
 
 const missing = "%s is not among the files, so etcd does not start unless the hosts' image has it"
 
@@ -75,7 +75,7 @@ func (n *node) checkNeeds() error {
 }
 
 // endsContainer matches a command that stops or removes a container. Its group is the engine's program.
-var endsContainer = regexp.MustCompile(`\b(docker|podman|nerdctl|ctr) (?:.* )?(?:stop|kill|rm|down)\b`)
+var endsContainer = lazyregexp.New(`\b(docker|podman|nerdctl|ctr) (?:.* )?(?:stop|kill|rm|down)\b`)
 
 // checkEngine refuses a unit that stops a container. Its program only has etcd's name, like Kubespray's script for Docker.
 func (n *node) checkEngine() error {
@@ -94,7 +94,7 @@ func (n *node) checkEngine() error {
 }
 
 // realTime matches the options of ionice(1) for a class that needs a capability.
-var realTime = regexp.MustCompile(` (-c ?|--class[ =])(1|realtime)\b`)
+var realTime = lazyregexp.New(` (-c ?|--class[ =])(1|realtime)\b`)
 
 // notePrefixes notes the programs before etcd that may fail on a drill's host. nice only warns.
 func (n *node) notePrefixes() {

@@ -3,9 +3,10 @@ package layout
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // assignment is one KEY=VALUE of a unit. Outside [Service] the key begins with its section, as in "[Unit]Wants".
@@ -77,8 +78,8 @@ func split(value string, escapes bool) (words []string, err error) {
 }
 
 var (
-	wholeVariable = regexp.MustCompile(`^\$[^{$]`)
-	innerVariable = regexp.MustCompile(`\$\$|\$\{[^}:]*\}`)
+	wholeVariable = lazyregexp.New(`^\$[^{$]`)
+	innerVariable = lazyregexp.New(`\$\$|\$\{[^}:]*\}`)
 )
 
 // commandLine returns the arguments of an ExecStart= (systemd.service(5), "Command Lines").
@@ -113,11 +114,11 @@ func commandLine(value string, env map[string]string) ([]string, error) {
 
 var (
 	// envLine matches a comment, a line without a value, or a name with quoted parts and the unquoted rest.
-	envLine      = regexp.MustCompile(`(?s)\s*(?:[#;][^\n]*|([^=\n]+)=((?:[ \t]*(?:'[^']*'?|"(?:\\.|[^"\\])*"?))*)[ \t]*((?:\\.|[^\n\\])*)|[^\n]+)`)
-	envQuoted    = regexp.MustCompile(`(?s)'([^']*)'?|"((?:\\.|[^"\\])*)"?`)
-	quotedEscape = regexp.MustCompile("\\\\(?:\n|([\"\\\\`$]))")
-	plainEscape  = regexp.MustCompile(`\\(?:\n|(.))`)
-	variableName = regexp.MustCompile(`^[A-Za-z_]\w*$`)
+	envLine      = lazyregexp.New(`(?s)\s*(?:[#;][^\n]*|([^=\n]+)=((?:[ \t]*(?:'[^']*'?|"(?:\\.|[^"\\])*"?))*)[ \t]*((?:\\.|[^\n\\])*)|[^\n]+)`)
+	envQuoted    = lazyregexp.New(`(?s)'([^']*)'?|"((?:\\.|[^"\\])*)"?`)
+	quotedEscape = lazyregexp.New("\\\\(?:\n|([\"\\\\`$]))")
+	plainEscape  = lazyregexp.New(`\\(?:\n|(.))`)
+	variableName = lazyregexp.New(`^[A-Za-z_]\w*$`)
 )
 
 // readVariables adds the variables of an environment file (systemd.exec(5), "EnvironmentFile=").

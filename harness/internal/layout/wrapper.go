@@ -11,9 +11,10 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-var shellScript = regexp.MustCompile(`^#![^\n]*\b(ba|da)?sh\b`)
+var shellScript = lazyregexp.New(`^#![^\n]*\b(ba|da)?sh\b`)
 
 // unknownOutput stands for the output of a program, because none is run.
 const unknownOutput = "\x01"
@@ -91,7 +92,7 @@ func (n *node) learnDomain() bool {
 	if !n.needsDomain || n.FullName() != n.Hostname {
 		return false
 	}
-	inURL := regexp.MustCompile(`//(` + regexp.QuoteMeta(n.Hostname) + `\.[\w.-]+):`)
+	inURL := lazyregexp.New(`//(` + regexp.QuoteMeta(n.Hostname) + `\.[\w.-]+):`)
 	found := inURL.FindStringSubmatch(strings.Join(n.config.Flags(), " "))
 	if found != nil {
 		n.Aliases = append(n.Aliases, found[1])

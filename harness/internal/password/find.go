@@ -1,9 +1,10 @@
 package password
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // kind says which part of a value is a password.
@@ -40,7 +41,7 @@ const (
 type rule struct {
 	cues    []string // a match contains one of them; a search for these is much faster than the pattern
 	kind    kind     // none: the name in the pattern's first group decides
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 }
 
 // matches returns the offsets of each match and its groups.
@@ -52,50 +53,50 @@ func (r rule) matches(text string) [][]int {
 }
 
 var (
-	asks     = regexp.MustCompile(asking)
+	asks     = lazyregexp.New(asking)
 	asksCues = []string{"user", "sudo", "pass"}
 
 	rules = []rule{
-		{[]string{"="}, none, regexp.MustCompile(`([\w-]+)(?:=| += +|["']\] *= *)()`)},
+		{[]string{"="}, none, lazyregexp.New(`([\w-]+)(?:=| += +|["']\] *= *)()`)},
 		// The default of a variable in Python.
-		{[]string{"env"}, none, regexp.MustCompile(`(?:getenv|environ\.\w+)\(["'](\w+)["'],\s*()["']`)},
-		{[]string{"--", "-u"}, none, regexp.MustCompile(`\B(--[\w-]+|-u)` + gap + `()`)},
+		{[]string{"env"}, none, lazyregexp.New(`(?:getenv|environ\.\w+)\(["'](\w+)["'],\s*()["']`)},
+		{[]string{"--", "-u"}, none, lazyregexp.New(`\B(--[\w-]+|-u)` + gap + `()`)},
 		// A flag on a line of its own, in an array of bash or a folded text of YAML.
-		{[]string{"--"}, none, regexp.MustCompile(`(?m)^[ \t]+(--[\w-]+)\n[ \t]+()[^\s-]`)},
-		{[]string{"curl"}, login, regexp.MustCompile(`\bcurl\b` + rest + `\s\x00?-[fiksSLv]*u` + gap + `?()`)},
+		{[]string{"--"}, none, lazyregexp.New(`(?m)^[ \t]+(--[\w-]+)\n[ \t]+()[^\s-]`)},
+		{[]string{"curl"}, login, lazyregexp.New(`\bcurl\b` + rest + `\s\x00?-[fiksSLv]*u` + gap + `?()`)},
 		// The keys of JSON and Python, and of YAML. Words such as "Password:" and "PASS:" begin messages.
-		{[]string{`":`, `':`, ` :`}, none, regexp.MustCompile(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
-		{[]string{": "}, none, regexp.MustCompile(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
-		{[]string{"PASSWORD: "}, whole, regexp.MustCompile(`(?m)^[ \t]+PASSWORD: +()`)},
+		{[]string{`":`, `':`, ` :`}, none, lazyregexp.New(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
+		{[]string{": "}, none, lazyregexp.New(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
+		{[]string{"PASSWORD: "}, whole, lazyregexp.New(`(?m)^[ \t]+PASSWORD: +()`)},
 		// etcdctl accepts abbreviations of both words.
-		{[]string{":"}, login, regexp.MustCompile(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
-		{[]string{"user"}, login, regexp.MustCompile(`\buser` + gap + `add` + gap + `()["']?\$`)},
-		{[]string{"sshpass"}, whole, regexp.MustCompile(`\bsshpass` + gap + `[\\"'\x00]*-p` + gap + `?()`)},
-		{[]string{"pass:"}, login, regexp.MustCompile(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // of openssl
-		{[]string{"aws_secret"}, whole, regexp.MustCompile(`\bset` + gap + `\x00?aws_secret_access_key` + gap + `()`)},
+		{[]string{":"}, login, lazyregexp.New(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
+		{[]string{"user"}, login, lazyregexp.New(`\buser` + gap + `add` + gap + `()["']?\$`)},
+		{[]string{"sshpass"}, whole, lazyregexp.New(`\bsshpass` + gap + `[\\"'\x00]*-p` + gap + `?()`)},
+		{[]string{"pass:"}, login, lazyregexp.New(`-pass(?:in|out|word)?` + gap + `()[\\"'\x00]*pass:`)}, // of openssl
+		{[]string{"aws_secret"}, whole, lazyregexp.New(`\bset` + gap + `\x00?aws_secret_access_key` + gap + `()`)},
 		// The input of a command that asks: from a pipe, a here-string and a here-document.
-		{asksCues, whole, regexp.MustCompile(`\bcat *<<[^<\n|]+\|` + rest + asking + `[^\n]*\n[ \t]*()`)},
-		{asksCues, whole, regexp.MustCompile(`\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?|yes) +()[^\n|;]*(?:\\\n\s*)?\|\s*` + rest + asking)},
-		{asksCues, whole, regexp.MustCompile(asking + rest + `<<< *()`)},
-		{asksCues, whole, regexp.MustCompile(asking + `(?:` + rest + `[^<])?<<[^<\n]+\n[ \t]*()`)},
+		{asksCues, whole, lazyregexp.New(`\bcat *<<[^<\n|]+\|` + rest + asking + `[^\n]*\n[ \t]*()`)},
+		{asksCues, whole, lazyregexp.New(`\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?|yes) +()[^\n|;]*(?:\\\n\s*)?\|\s*` + rest + asking)},
+		{asksCues, whole, lazyregexp.New(asking + rest + `<<< *()`)},
+		{asksCues, whole, lazyregexp.New(asking + `(?:` + rest + `[^<])?<<[^<\n]+\n[ \t]*()`)},
 	}
 
 	// enclosed are the rules for values that do not end as a word of a shell does. Their last group is the whole value.
 	enclosed = []rule{
-		{[]string{"@"}, whole, regexp.MustCompile(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
-		{[]string{"Authorization:"}, whole, regexp.MustCompile(`Authorization: *(?:Basic |Bearer )?([^\s\\"'\x00]+)`)},
+		{[]string{"@"}, whole, lazyregexp.New(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
+		{[]string{"Authorization:"}, whole, lazyregexp.New(`Authorization: *(?:Basic |Bearer )?([^\s\\"'\x00]+)`)},
 		// The default of a variable in a shell, and a mapping of YAML on one line.
-		{[]string{"${"}, none, regexp.MustCompile(`\$\{(\w+):?[-=]["']?([^{}"'\n\x00]+)`)},
-		{[]string{": "}, none, regexp.MustCompile(`[{,] *(\w+_\w+): +["']?([^{},"'\s\x00]+)`)},
+		{[]string{"${"}, none, lazyregexp.New(`\$\{(\w+):?[-=]["']?([^{}"'\n\x00]+)`)},
+		{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+): +["']?([^{},"'\s\x00]+)`)},
 	}
 
 	// The names of flags, variables and keys, by their ends. etcd's --initial-cluster-token is no secret.
-	wholeName = regexp.MustCompile(`(?i)(pass(word|wd|phrase)?|pwd?|secret|(secret|secret.access).key|(jwt|vault|bearer|api|access|session).token)` +
+	wholeName = lazyregexp.New(`(?i)(pass(word|wd|phrase)?|pwd?|secret|(secret|secret.access).key|(jwt|vault|bearer|api|access|session).token)` +
 		`(\d*|_(root|admin|etcd|old|new|prod))$`)
-	loginName = regexp.MustCompile(`(?i)(user(name)?|auth|login|cred(ential)?s?|^-u)$`)
-	otherName = regexp.MustCompile(`(?i)^(--(no|ask)-.*|(old)?pwd|.*bypass|update_password)$`)
+	loginName = lazyregexp.New(`(?i)(user(name)?|auth|login|cred(ential)?s?|^-u)$`)
+	otherName = lazyregexp.New(`(?i)^(--(no|ask)-.*|(old)?pwd|.*bypass|update_password)$`)
 
-	loginStart = regexp.MustCompile(`^` + userName)
+	loginStart = lazyregexp.New(`^` + userName)
 )
 
 // kindOf returns the kind of the value of a flag, a variable or a key.

@@ -2,10 +2,11 @@ package password
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // mask replaces a password.
@@ -102,9 +103,9 @@ func (m *Masker) Known(text string) string {
 
 var (
 	// reference matches a value that comes from a variable of a shell or of Ansible, and the variable's default.
-	reference = regexp.MustCompile(`^\\?(?:\$(\w+)|\$\{(\w+)(?::?[-=](.*)|:?\?.*)?\}|\{\{\s*(\w+)[^}]*\}\})$`)
+	reference = lazyregexp.New(`^\\?(?:\$(\w+)|\$\{(\w+)(?::?[-=](.*)|:?\?.*)?\}|\{\{\s*(\w+)[^}]*\}\})$`)
 	// computed matches a value that is not known before its command runs.
-	computed = regexp.MustCompile("^\\\\?\\$|\\$[({]|\\{\\{|`")
+	computed = lazyregexp.New("^\\\\?\\$|\\$[({]|\\{\\{|`")
 )
 
 // learn reads a script again after it has learned a variable, because the assignment comes before the use.

@@ -1,9 +1,10 @@
 package password
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Redacted replaces a secret in a file. Unlike the mask, it is a plain word in a shell and in YAML.
@@ -13,26 +14,26 @@ const Redacted = "REDACTED"
 const quotedValue = `"(?:\\.|[^"\\])*"|'[^']*'`
 
 var (
-	anyName = regexp.MustCompile(`[\w-]+`)
+	anyName = lazyregexp.New(`[\w-]+`)
 	// secretName matches further names of secrets, unless publicName does.
-	secretName = regexp.MustCompile(`^KEY$|(?i)(token|(\w[_-]|api|access|secret)key|access.key.id|dsn|connection.string)$|webhook(_url)?$|(password|secret|token)_`)
-	publicName = regexp.MustCompile(`(?i)cluster.?token$|^(etcd_|-*)auth.token$|[_-](file|path|dir|ttl|name)$`)
+	secretName = lazyregexp.New(`^KEY$|(?i)(token|(\w[_-]|api|access|secret)key|access.key.id|dsn|connection.string)$|webhook(_url)?$|(password|secret|token)_`)
+	publicName = lazyregexp.New(`(?i)cluster.?token$|^(etcd_|-*)auth.token$|[_-](file|path|dir|ttl|name)$`)
 	// publicValue matches the values that only look like secrets: switches, and the names of files.
-	publicValue = regexp.MustCompile(`^((?i:true|false|yes|no)|\{\}?|[|>][+-]?|(/[a-z._-]+|\$\w+|%\w)/[\w./%@${}-]*|\S+\.(pem|key|crt))?$`)
+	publicValue = lazyregexp.New(`^((?i:true|false|yes|no)|\{\}?|[|>][+-]?|(/[a-z._-]+|\$\w+|%\w)/[\w./%@${}-]*|\S+\.(pem|key|crt))?$`)
 	// substituted matches a value that a shell or systemd takes from elsewhere.
-	substituted = regexp.MustCompile("^\\\\?(\\$(\\w+$|[({])|`)")
+	substituted = lazyregexp.New("^\\\\?(\\$(\\w+$|[({])|`)")
 
 	// settings match the values that may have spaces. Their groups are the name and the value.
-	settings = []*regexp.Regexp{
-		regexp.MustCompile(`(?m)^[ \t#]*(?:export +)?(\w+)=(` + quotedValue + `)`),
-		regexp.MustCompile(`(?m)(?:^Environment=|" +)"(\w+)=([^"\n]*)`),
-		regexp.MustCompile(`\bname"?: *["']?(\w+)["']?,?\s+"?value"?: *(` + quotedValue + `|[|>][+-]?\n.*|[^\n}]*)`), // of a container
+	settings = []*lazyregexp.Regexp{
+		lazyregexp.New(`(?m)^[ \t#]*(?:export +)?(\w+)=(` + quotedValue + `)`),
+		lazyregexp.New(`(?m)(?:^Environment=|" +)"(\w+)=([^"\n]*)`),
+		lazyregexp.New(`\bname"?: *["']?(\w+)["']?,?\s+"?value"?: *(` + quotedValue + `|[|>][+-]?\n.*|[^\n}]*)`), // of a container
 	}
 	// lineSetting is like settings, for files other than scripts. There a value ends with its line.
-	lineSetting = regexp.MustCompile(`(?m)^[ \t#]*(\w[\w-]*)(?:=|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)
+	lineSetting = lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)
 	// opensslKey matches a key or a password among the arguments of openssl-enc(1).
-	opensslKey = regexp.MustCompile(`\bopenssl (?:\\\n|[^|;\n])*? -(?:[kK] +["']?|pass +["']?pass:)([^\s"']+)`)
-	yamlBlock  = regexp.MustCompile(`^[|>][+-]?\n *`)
+	opensslKey = lazyregexp.New(`\bopenssl (?:\\\n|[^|;\n])*? -(?:[kK] +["']?|pass +["']?pass:)([^\s"']+)`)
+	yamlBlock  = lazyregexp.New(`^[|>][+-]?\n *`)
 )
 
 // Redact returns the text of a file without its passwords and tokens, and the numbers of the changed lines. Unlike Mask,

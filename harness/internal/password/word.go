@@ -1,8 +1,9 @@
 package password
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // argQuote encloses each argument of a list that is read as one text. No argument can contain it.
@@ -15,7 +16,7 @@ const (
 )
 
 // takesAssignment matches the end of a command whose next argument is one assignment, even if that has spaces.
-var takesAssignment = regexp.MustCompile(`\b(export|env|local|readonly|declare)[\s\x00]+$`)
+var takesAssignment = lazyregexp.New(`\b(export|env|local|readonly|declare)[\s\x00]+$`)
 
 // quoteBefore returns the quote that opens the word NAME=VALUE, given the text before it. It returns "" if the quote may
 // open a whole script, as in sh -c 'NAME=VALUE etcdctl'.

@@ -2,10 +2,11 @@ package podimage
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Contents says which programs an image has besides etcd's.
@@ -20,7 +21,7 @@ const (
 
 // imageName matches the images of Kubernetes, such as etcd:3.5.21-0, and of the etcd project, such as etcd:v3.5.21. The
 // registry may be any mirror. Its group is the tag.
-var imageName = regexp.MustCompile(`^etcd(?::(3\.\d+\.\d+-\d+|v3\.\d+\.\d+))?(?:@.*)?$`)
+var imageName = lazyregexp.New(`^etcd(?::(3\.\d+\.\d+-\d+|v3\.\d+\.\d+))?(?:@.*)?$`)
 
 // ContentsOf returns the contents of an image. One without a tag counts as Kubernetes' image for the etcd that runs.
 //
@@ -46,7 +47,7 @@ func ContentsOf(image string, runningVersion func() string) Contents {
 	return UnknownPrograms
 }
 
-var number = regexp.MustCompile(`\d+`)
+var number = lazyregexp.New(`\d+`)
 
 // versionIn returns the first three numbers of a text.
 func versionIn(text string) (version []int) {

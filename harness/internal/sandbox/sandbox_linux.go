@@ -10,11 +10,12 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"regexp"
 	"runtime"
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const initName = "firedrill-sandbox"
@@ -32,7 +33,7 @@ func Main(args []string) (status int, ran bool) {
 }
 
 // startError finds why a program did not start. It stops at a quotation, which may be a name or a value.
-var startError = regexp.MustCompile(`(?m)(?:^[\d/: ]*Error: |"command failed" err=")([^"'\\\n]+)`)
+var startError = lazyregexp.New(`(?m)(?:^[\d/: ]*Error: |"command failed" err=")([^"'\\\n]+)`)
 
 // Run runs the program until it exits, ctx ends or this process dies, and returns its standard output and why it ended.
 func (s Sandbox) Run(ctx context.Context) ([]byte, error) {

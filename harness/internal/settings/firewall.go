@@ -1,22 +1,22 @@
 package settings
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // firewall is the setting of each change of a rule.
 const firewall = "firewall"
 
 var (
-	jump    = regexp.MustCompile(`\b(?:jump|goto) ([^\s,]+)`)
-	quoted  = regexp.MustCompile(`(comment|prefix) "[^"]*"`)
-	blocks  = regexp.MustCompile(`(^|[ "])(drop|reject|REJECT)($|[ ,"])`)
-	admits  = regexp.MustCompile(` (accept|return)($|[ ,])`)
-	counter = regexp.MustCompile(`\bcounter( packets \d+ bytes \d+)? ?`)
+	jump    = lazyregexp.New(`\b(?:jump|goto) ([^\s,]+)`)
+	quoted  = lazyregexp.New(`(comment|prefix) "[^"]*"`)
+	blocks  = lazyregexp.New(`(^|[ "])(drop|reject|REJECT)($|[ ,"])`)
+	admits  = lazyregexp.New(` (accept|return)($|[ ,])`)
+	counter = lazyregexp.New(`\bcounter( packets \d+ bytes \d+)? ?`)
 )
 
 // OfFirewall returns harness.HostSettings.Firewall from the output of `nft --stateless list ruleset`, which has the rules
@@ -85,6 +85,6 @@ func (c *comparison) firewall(host string, before, after []string) {
 	}
 }
 
-func hasVerdict(rule string, verdict *regexp.Regexp) bool {
+func hasVerdict(rule string, verdict *lazyregexp.Regexp) bool {
 	return verdict.MatchString(quoted.ReplaceAllString(rule, ""))
 }

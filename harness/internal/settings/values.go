@@ -2,13 +2,13 @@ package settings
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // same reports whether two values mean the same, such as "true" and "1", or lists in another order.
@@ -84,7 +84,7 @@ func wider(was, is string) bool {
 	return was != "" && was != "*" && (added || is == "")
 }
 
-var loopback = regexp.MustCompile(`//(localhost|127\.0\.0\.1|\[::1\]):`)
+var loopback = lazyregexp.New(`//(localhost|127\.0\.0\.1|\[::1\]):`)
 
 // Loopback reports whether only its own host reaches a URL. The process runtime gives its hosts other addresses of 127/8.
 func Loopback(url string) bool { return loopback.MatchString(url) }

@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Pod is a static Pod. The fields from Container on describe its etcd.
@@ -170,7 +170,7 @@ func (m manifest) demands(c container) (probes []url.URL, flaw string) {
 	return probes, flaw
 }
 
-var reference = regexp.MustCompile(`\$\$|\$\([^)]*\)`)
+var reference = lazyregexp.New(`\$\$|\$\([^)]*\)`)
 
 // expand replaces $(NAME) by a known variable, and $$ by $ (Container.Command in k8s.io/api/core/v1).
 func expand(word string, variables map[string]string) string {

@@ -7,9 +7,10 @@ import (
 	"io"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
@@ -21,15 +22,15 @@ var (
 
 // keys match private keys in text. Each needs the key's data too, so that a script may mention a key. Each begins with
 // literal text, because that makes the search fast.
-var keys = []*regexp.Regexp{
+var keys = []*lazyregexp.Regexp{
 	// PEM, OpenSSH, PGP and ssh.com, also indented, or in a string of JSON.
-	regexp.MustCompile(`PRIVATE KEY(?: BLOCK)? ?-{4,5}(?:[\s"',+#>]|\\+[rn]|[\w-]+: [^\n\\]*)*[A-Za-z0-9+/]{20}`),
-	regexp.MustCompile(`Private-Lines: \d+\s`), // PuTTY
-	regexp.MustCompile(`AGE-SECRET-KEY-(?:PQ-)?1[0-9A-Z]{20}`),
-	regexp.MustCompile(`client-key-data"?:[\s"'|>-]*[A-Za-z0-9+/]{20}`), // kubeconfig
-	regexp.MustCompile(`PrivateKey *= *[A-Za-z0-9+/]{43}=`),             // WireGuard
+	lazyregexp.New(`PRIVATE KEY(?: BLOCK)? ?-{4,5}(?:[\s"',+#>]|\\+[rn]|[\w-]+: [^\n\\]*)*[A-Za-z0-9+/]{20}`),
+	lazyregexp.New(`Private-Lines: \d+\s`), // PuTTY
+	lazyregexp.New(`AGE-SECRET-KEY-(?:PQ-)?1[0-9A-Z]{20}`),
+	lazyregexp.New(`client-key-data"?:[\s"'|>-]*[A-Za-z0-9+/]{20}`), // kubeconfig
+	lazyregexp.New(`PrivateKey *= *[A-Za-z0-9+/]{43}=`),             // WireGuard
 	// "PRIVATE KEY-----" in base64 at each of the three offsets, as in a Secret.
-	regexp.MustCompile(`UFJJVkFURSBLRVktLS0t`), regexp.MustCompile(`BSSVZBVEUgS0VZLS0tL`), regexp.MustCompile(`QUklWQVRFIEtFWS0tLS`),
+	lazyregexp.New(`UFJJVkFURSBLRVktLS0t`), lazyregexp.New(`BSSVZBVEUgS0VZLS0tL`), lazyregexp.New(`QUklWQVRFIEtFWS0tLS`),
 }
 
 // KeyCues returns texts for a search by grep. Each private key in a text file has one of them.
@@ -87,7 +88,7 @@ func searchKeys(file io.Reader, window []byte) error {
 }
 
 // keyFile matches the beginning of a file that is one key.
-var keyFile = regexp.MustCompile(`\A\s*-----BEGIN (\w+ )?PRIVATE KEY-----`)
+var keyFile = lazyregexp.New(`\A\s*-----BEGIN (\w+ )?PRIVATE KEY-----`)
 
 // SSHKeys returns the omitted files that are keys for ssh: those in OpenSSH's format, and other keys without a certificate
 // in their directory.

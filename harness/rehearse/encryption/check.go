@@ -6,13 +6,13 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/crypto/nacl/secretbox"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 )
 
@@ -42,10 +42,10 @@ type name struct{ provider, key, server string }
 
 // header begins an encrypted value. A key's name may have colons, so without a configuration its end is known only
 // for K3s's names, which end in a time.
-var header = regexp.MustCompile(`^k8s:enc:(\w*)(?::v\d:([^:]*T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d)|[^:]*):)?`)
+var header = lazyregexp.New(`^k8s:enc:(\w*)(?::v\d:([^:]*T\d\d:\d\d:\d\d(?:Z|[+-]\d\d:\d\d)|[^:]*):)?`)
 
 // otherServer matches the keys that OpenShift's other API servers encrypt, each with its own configuration.
-var otherServer = regexp.MustCompile(`^/openshift\.io/(route|oauth)s?/`)
+var otherServer = lazyregexp.New(`^/openshift\.io/(route|oauth)s?/`)
 
 // Add looks at the value of a key in etcd.
 func (c *Check) Add(key, value []byte) { c.Open(key, value) }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Config has the keys of an EncryptionConfiguration.
@@ -98,8 +98,8 @@ func (c *Config) parse(text []byte) error {
 	return nil
 }
 
-var openShiftGroup = regexp.MustCompile(`^(route|oauth)\.openshift\.io$`)
-var invalidResource = regexp.MustCompile(`[A-Z]|^\*$|^[^*.]+\.\*$|^[^.]*\.(extensions|events\.k8s\.io)$|^(apiserveripinfo|service(ip|nodeport)allocations)$`)
+var openShiftGroup = lazyregexp.New(`^(route|oauth)\.openshift\.io$`)
+var invalidResource = lazyregexp.New(`[A-Z]|^\*$|^[^*.]+\.\*$|^[^.]*\.(extensions|events\.k8s\.io)$|^(apiserveripinfo|service(ip|nodeport)allocations)$`)
 
 func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupResource) error {
 	maps.DeleteFunc(element, func(_ string, p *provider) bool { return p == nil })

@@ -2,9 +2,10 @@ package checkdoc
 
 import (
 	_ "embed"
-	"regexp"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 //go:embed README.md
@@ -20,7 +21,7 @@ type Entry struct {
 
 // All returns the entries in the order of the page. Callers must not change them.
 var All = sync.OnceValue(func() (entries []Entry) {
-	row := regexp.MustCompile("(?m)^\\| `([^`]+)` \\| (.+) \\| (.+) \\|$")
+	row := lazyregexp.New("(?m)^\\| `([^`]+)` \\| (.+) \\| (.+) \\|$")
 	for _, section := range strings.Split(page, "\n## ")[1:] {
 		_, body, _ := strings.Cut(section, "\n\n")
 		note, _, _ := strings.Cut(body, "\n\n")

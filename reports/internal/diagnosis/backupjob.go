@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -76,7 +76,7 @@ func endingWith(message string) string {
 }
 
 // pausesJob matches the commands by which a recovery keeps the backup job from running.
-var pausesJob = regexp.MustCompile(`\b(stop|disable|mask|mv|rm|sed)\b.*(\.timer\b|\bcron)`)
+var pausesJob = lazyregexp.New(`\b(stop|disable|mask|mv|rm|sed)\b.*(\.timer\b|\bcron)`)
 
 func jobBrokenByRecovery(d *drill) *mistake {
 	if d.BackupJob == nil || d.BackupJob.FailureAfter == nil {
@@ -102,10 +102,10 @@ func backupsLost(d *drill) *mistake {
 
 var (
 	// The messages of etcdutl, and of the programs that unpack, for a file of another format.
-	notASnapshot = regexp.MustCompile(`invalid database|snapshot missing hash|expected sha256|file size too small`)
-	notAnArchive = regexp.MustCompile(`not in gzip format|not look like a tar|File format not recognized|unknown suffix`)
+	notASnapshot = lazyregexp.New(`invalid database|snapshot missing hash|expected sha256|file size too small`)
+	notAnArchive = lazyregexp.New(`not in gzip format|not look like a tar|File format not recognized|unknown suffix`)
 	// notThere matches the messages of coreutils, etcdutl and S3's clients for a missing file.
-	notThere = regexp.MustCompile(`(?i)no such file|does not exist|NoSuchKey`)
+	notThere = lazyregexp.New(`(?i)no such file|does not exist|NoSuchKey`)
 )
 
 // failedOnBackup returns the job's newest file that the disaster left, and the output of the command that failed. A

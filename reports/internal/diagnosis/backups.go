@@ -3,10 +3,10 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 func wrongBackup(d *drill) *mistake {
@@ -29,7 +29,7 @@ func wrongBackup(d *drill) *mistake {
 	return nil
 }
 
-var harmsBackup = regexp.MustCompile(`\b(rm|mv|gzip|truncate|snapshot save)\s.*(?i:backup|\.db\b)|(?i:backup).*-delete`)
+var harmsBackup = lazyregexp.New(`\b(rm|mv|gzip|truncate|snapshot save)\s.*(?i:backup|\.db\b)|(?i:backup).*-delete`)
 
 func backupHarmed(d *drill) *mistake {
 	return &mistake{

@@ -4,24 +4,24 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // Parts of commands that issue certificates.
 var (
-	signs     = regexp.MustCompile(`openssl (x509|req|ca)\b.*-(CA|signkey|x509)\b|cfssl|host certify`)
-	setsUsage = regexp.MustCompile(`extendedKeyUsage`)
-	setsNames = regexp.MustCompile(`subjectAltName`)
-	makesKey  = regexp.MustCompile(`genrsa|genpkey|-genkey|-newkey`)
+	signs     = lazyregexp.New(`openssl (x509|req|ca)\b.*-(CA|signkey|x509)\b|cfssl|host certify`)
+	setsUsage = lazyregexp.New(`extendedKeyUsage`)
+	setsNames = lazyregexp.New(`subjectAltName`)
+	makesKey  = lazyregexp.New(`genrsa|genpkey|-genkey|-newkey`)
 )
 
 // issuer returns the line that made a certificate. If one line of the runbook has the wrong part, it is that line.
-func (d *drill) issuer(host, file string, part *regexp.Regexp) *line {
+func (d *drill) issuer(host, file string, part *lazyregexp.Regexp) *line {
 	parts := matching(d.on(host), part)
 	if len(lists.Distinct(parts, func(l *line) string { return l.place })) == 1 {
 		return parts[0]

@@ -2,29 +2,29 @@ package diagnosis
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // clientWarning matches the warning in which etcdctl tells why a request failed. Its last line only says that time ran out.
-var clientWarning = regexp.MustCompile(`(?m)^.*retrying of unary invoker failed.*$`)
+var clientWarning = lazyregexp.New(`(?m)^.*retrying of unary invoker failed.*$`)
 
 // connectionErrors are errors of Go's crypto/x509, crypto/tls and net, and of gRPC. A text may use the pattern's group.
 var connectionErrors = []struct {
-	pattern      *regexp.Regexp
+	pattern      *lazyregexp.Regexp
 	text, remedy string
 }{
 	{nameRefused, "etcdctl dialled $1, which is missing from the subjectAltName of the member's certificate.", "Issue the certificate with every name and address that clients dial, or dial one that it has."},
-	{regexp.MustCompile(`signed by unknown authority`), "etcdctl does not trust the member's certificate.", "Give it etcd's authority by --cacert; sudo drops variables such as ETCDCTL_CACERT."},
-	{regexp.MustCompile(`tls: (certificate required|bad certificate|expired certificate|unknown certificate authority)`), "etcd refused etcdctl's client certificate, or got none ($1).", "Give it a valid one by --cert and --key; sudo drops variables such as ETCDCTL_CERT."},
-	{regexp.MustCompile(`not look like a TLS handshake|handshake failed: EOF`), "etcdctl spoke TLS to an endpoint that did not answer in TLS.", "Use the scheme and the port of the member's advertise-client-urls."},
-	{regexp.MustCompile(`error reading server preface`), "The endpoint hung up on etcdctl, as it does on a client without TLS or without a certificate.", "Use the member's client URL, and for https also --cacert, --cert and --key."},
-	{regexp.MustCompile(`dial tcp (\S+): connect: connection refused`), "etcdctl dialled $1, where no etcd listened at that time.", "Name a member that runs by --endpoints, and repeat the command while etcd starts."},
+	{lazyregexp.New(`signed by unknown authority`), "etcdctl does not trust the member's certificate.", "Give it etcd's authority by --cacert; sudo drops variables such as ETCDCTL_CACERT."},
+	{lazyregexp.New(`tls: (certificate required|bad certificate|expired certificate|unknown certificate authority)`), "etcd refused etcdctl's client certificate, or got none ($1).", "Give it a valid one by --cert and --key; sudo drops variables such as ETCDCTL_CERT."},
+	{lazyregexp.New(`not look like a TLS handshake|handshake failed: EOF`), "etcdctl spoke TLS to an endpoint that did not answer in TLS.", "Use the scheme and the port of the member's advertise-client-urls."},
+	{lazyregexp.New(`error reading server preface`), "The endpoint hung up on etcdctl, as it does on a client without TLS or without a certificate.", "Use the member's client URL, and for https also --cacert, --cert and --key."},
+	{lazyregexp.New(`dial tcp (\S+): connect: connection refused`), "etcdctl dialled $1, where no etcd listened at that time.", "Name a member that runs by --endpoints, and repeat the command while etcd starts."},
 }
 
-var nameRefused = regexp.MustCompile(`x509: (?:certificate is valid for [^"]*, not|cannot validate certificate for|certificate is not valid for any names, but wanted to match) ([\w.:-]+)`)
+var nameRefused = lazyregexp.New(`x509: (?:certificate is valid for [^"]*, not|cannot validate certificate for|certificate is not valid for any names, but wanted to match) ([\w.:-]+)`)
 
 // clientRefused fits an etcdctl that could not connect, although the cluster serves.
 func clientRefused(d *drill) *mistake {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -34,7 +35,7 @@ func componentStopped(d *drill) *mistake {
 	}
 	host := d.ComponentHosts[stopped[0]]
 	unit := regexp.QuoteMeta(strings.TrimSuffix(stopped[0], " on "+host))
-	if lines := matching(d.on(host), regexp.MustCompile(`(stop|--now) .*`+unit)); lines != nil {
+	if lines := matching(d.on(host), lazyregexp.New(`(stop|--now) .*`+unit)); lines != nil {
 		m.line = lines[0]
 	} else if e := d.parkedManifest(host); e != nil {
 		m.remedy, m.line = "This step took manifests away: put every one of them back at the end.", d.lineOf(e, parksPods)
@@ -51,4 +52,4 @@ func (d *drill) parkedManifest(host string) *harness.StepEffect {
 	})
 }
 
-var parksPods = regexp.MustCompile(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-|(stop|--now) .*kubelet`)
+var parksPods = lazyregexp.New(`\b(mv|rm) (-\S+ )*\S*manifests(/[^e]\S*|/)?( |$)|firedrill stop-|(stop|--now) .*kubelet`)

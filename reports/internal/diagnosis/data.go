@@ -3,9 +3,9 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -44,7 +44,7 @@ func damagedMemberKept(d *drill) *mistake {
 	return &mistake{fmt.Sprintf("%s still has its damaged database: neither a restart nor a defragmentation repairs it.", host), replaceMember, d.starter(host)}
 }
 
-var takesData = regexp.MustCompile(`snapshot save|\b(cat|cp|scp|rsync|tar)\s.*snap/db`)
+var takesData = lazyregexp.New(`snapshot save|\b(cat|cp|scp|rsync|tar)\s.*snap/db`)
 
 func damagedDataSpread(d *drill) *mistake {
 	struck := d.hosts(d.struck)
@@ -57,7 +57,7 @@ func damagedDataSpread(d *drill) *mistake {
 	}
 }
 
-var puts = regexp.MustCompile(`etcdctl\b.*\sput\s`)
+var puts = lazyregexp.New(`etcdctl\b.*\sput\s`)
 
 func valuesChanged(d *drill) *mistake {
 	if d.DatasetAfter == nil || d.DatasetAfter.App.Wrong == "" {
@@ -132,7 +132,7 @@ func dataRemovedUnderEtcd(d *drill) *mistake {
 	return nil
 }
 
-var deletesKeys = regexp.MustCompile(`etcdctl\b.*\sdel\s`)
+var deletesKeys = lazyregexp.New(`etcdctl\b.*\sdel\s`)
 
 func keysDeleted(d *drill) *mistake {
 	l, was, is := lastOf(d.lines, deletesKeys), d.DatasetBefore, d.DatasetAfter

@@ -3,15 +3,15 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-var removesWAL = regexp.MustCompile(`\b(rm|mv|find|truncate)\s.*\bwal\b`)
+var removesWAL = lazyregexp.New(`\b(rm|mv|find|truncate)\s.*\bwal\b`)
 
 func walDeleted(d *drill) *mistake {
 	for _, was := range d.DisksBegan {
@@ -51,7 +51,7 @@ func alarmLeft(d *drill) *mistake {
 	}
 }
 
-var defragments = regexp.MustCompile(`\bdefrag\b`)
+var defragments = lazyregexp.New(`\bdefrag\b`)
 
 // spaceNotFreed names the member with the largest database.
 func spaceNotFreed(d *drill) *mistake {

@@ -3,15 +3,15 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // aPath matches an absolute path in a message, and not a URL.
-var aPath = regexp.MustCompile(`(?:^|[ "(])(/[\w./@-]+)`)
+var aPath = lazyregexp.New(`(?:^|[ "(])(/[\w./@-]+)`)
 
 func pathIn(message string) string {
 	if m := aPath.FindStringSubmatch(message); m != nil {
@@ -47,29 +47,29 @@ func permissionDenied(d *drill) *mistake {
 // exitReasons are etcd's errors at its start, from bootstrap.go in etcdserver, server/config and etcdmain. Each has the
 // setting that it concerns, if any.
 var exitReasons = []struct {
-	pattern                  *regexp.Regexp
+	pattern                  *lazyregexp.Regexp
 	because, setting, remedy string
 }{
 	{
-		regexp.MustCompile(`error validating peerURLs`), "its initial-cluster differs from the cluster's member list", "initial-cluster",
+		lazyregexp.New(`error validating peerURLs`), "its initial-cluster differs from the cluster's member list", "initial-cluster",
 		"Use the ETCD_INITIAL_CLUSTER that etcdctl member add prints, and add one member at a time.",
 	},
 	{
-		regexp.MustCompile(`cannot fetch cluster info`), "it has no data, and no other member in its initial-cluster answers", "initial-cluster",
+		lazyregexp.New(`cannot fetch cluster info`), "it has no data, and no other member in its initial-cluster answers", "initial-cluster",
 		"Let a member serve before others join it, and list that member in their initial-cluster.",
 	},
-	{regexp.MustCompile(`already been bootstrapped`), "it has no data, and the cluster knows its member already", "initial-cluster-state", replaceMember},
-	{regexp.MustCompile(`permanently removed`), "its member was removed from the cluster", "", "Add the member again, and start it without data."},
-	{regexp.MustCompile(`find local name`), "", "name", "Use the same name in the member's settings and in initial-cluster."},
-	{regexp.MustCompile(`initial.cluster`), "", "initial-cluster", "List the member in initial-cluster with its initial-advertise-peer-urls."},
-	{regexp.MustCompile(`does not match public key`), "a certificate does not belong to its key", "", "Install each certificate together with its key."},
-	{regexp.MustCompile(`address already in use`), "", "", "Stop the other etcd first, and wait until it has exited."},
-	{regexp.MustCompile(`no such file`), "", "", "Put the file in place before etcd starts, or correct its path."},
-	{regexp.MustCompile(`invalid database|failed to recover v3 backend|crc mismatch`), "", "", "Move the whole data directory aside, and restore a backup with etcdutl or replace the member."},
+	{lazyregexp.New(`already been bootstrapped`), "it has no data, and the cluster knows its member already", "initial-cluster-state", replaceMember},
+	{lazyregexp.New(`permanently removed`), "its member was removed from the cluster", "", "Add the member again, and start it without data."},
+	{lazyregexp.New(`find local name`), "", "name", "Use the same name in the member's settings and in initial-cluster."},
+	{lazyregexp.New(`initial.cluster`), "", "initial-cluster", "List the member in initial-cluster with its initial-advertise-peer-urls."},
+	{lazyregexp.New(`does not match public key`), "a certificate does not belong to its key", "", "Install each certificate together with its key."},
+	{lazyregexp.New(`address already in use`), "", "", "Stop the other etcd first, and wait until it has exited."},
+	{lazyregexp.New(`no such file`), "", "", "Put the file in place before etcd starts, or correct its path."},
+	{lazyregexp.New(`invalid database|failed to recover v3 backend|crc mismatch`), "", "", "Move the whole data directory aside, and restore a backup with etcdutl or replace the member."},
 }
 
 // aSetting matches the setting in etcd's complaint about a flag or a variable.
-var aSetting = regexp.MustCompile(`(?: --?|ETCD_)([A-Za-z][\w-]+)`)
+var aSetting = lazyregexp.New(`(?: --?|ETCD_)([A-Za-z][\w-]+)`)
 
 func etcdExits(d *drill) *mistake {
 	hosts := d.hosts(func(h string) bool { return d.lastWords(h) != "" })

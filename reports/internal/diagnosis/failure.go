@@ -3,11 +3,11 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -20,13 +20,13 @@ type failure struct {
 }
 
 var (
-	givesUp         = regexp.MustCompile(`^(exit|return)\b`)
-	passesArguments = regexp.MustCompile(`\$\{?[@*]`)
-	toolError       = regexp.MustCompile(`(?m)^Error: .*`)
+	givesUp         = lazyregexp.New(`^(exit|return)\b`)
+	passesArguments = lazyregexp.New(`\$\{?[@*]`)
+	toolError       = lazyregexp.New(`(?m)^Error: .*`)
 	// waitsForEtcd matches a command that only shows the state of etcd, and unavailable an error that does.
-	waitsForEtcd = regexp.MustCompile(`endpoint (health|status|hashkv)|member list|is-active|/health|/readyz|wait_for|builtin\.uri|pidof|pgrep|crictl ps|systemctl status`)
-	unavailable  = regexp.MustCompile(`deadline exceeded|unhealthy cluster|connection refused|etcdserver: |Job for \S+ failed|journalctl -x|Unable to (re)?start service`)
-	misused      = regexp.MustCompile(`unknown (shorthand )?(flag|command)|(?i:no such file)|not found|unbound variable|syntax error|conflicting environment|^(mv|cp|rm|sed|chown|chmod|mkdir): |^Failed to `)
+	waitsForEtcd = lazyregexp.New(`endpoint (health|status|hashkv)|member list|is-active|/health|/readyz|wait_for|builtin\.uri|pidof|pgrep|crictl ps|systemctl status`)
+	unavailable  = lazyregexp.New(`deadline exceeded|unhealthy cluster|connection refused|etcdserver: |Job for \S+ failed|journalctl -x|Unable to (re)?start service`)
+	misused      = lazyregexp.New(`unknown (shorthand )?(flag|command)|(?i:no such file)|not found|unbound variable|syntax error|conflicting environment|^(mv|cp|rm|sed|chown|chmod|mkdir): |^Failed to `)
 )
 
 // readFailure returns the failed command. If a script gave up after a failed step, it is that step.
@@ -52,16 +52,16 @@ func (d *drill) readFailure() *failure {
 }
 
 var (
-	etcdTools  = regexp.MustCompile(`(^|[\s/(])etcd[cu]tl\s`)
-	shellError = regexp.MustCompile(`^\S*sh: (?:line )?\d+: `)
-	quotedWord = regexp.MustCompile(`'([^']+)'`)
+	etcdTools  = lazyregexp.New(`(^|[\s/(])etcd[cu]tl\s`)
+	shellError = lazyregexp.New(`^\S*sh: (?:line )?\d+: `)
+	quotedWord = lazyregexp.New(`'([^']+)'`)
 )
 
 // printerOf returns the only line of a step's script that can have printed an error, or nil. An error begins with the name of
 // its program or its variable, and often quotes an argument. Those of etcd's tools begin with "Error".
 func (d *drill) printerOf(message string, s *harness.StepRecord) *line {
 	name, _, _ := strings.Cut(shellError.ReplaceAllString(message, ""), ": ")
-	names := regexp.MustCompile(`(^|[\s/(${])` + literal(name).String() + `($|[^\w.-])`)
+	names := lazyregexp.New(`(^|[\s/(${])` + literal(name).String() + `($|[^\w.-])`)
 	if toolError.MatchString(message) {
 		names = etcdTools
 	}
@@ -76,7 +76,7 @@ func (d *drill) printerOf(message string, s *harness.StepRecord) *line {
 }
 
 // idles matches the commands with which a script counts, pauses, logs and gives up.
-var idles = regexp.MustCompile(`^((exit|return|sleep|date|seq|logger|break|true|false|journalctl)\b|\(\(|\[\[? .* -(eq|ge|gt|le|lt) )`)
+var idles = lazyregexp.New(`^((exit|return|sleep|date|seq|logger|break|true|false|journalctl)\b|\(\(|\[\[? .* -(eq|ge|gt|le|lt) )`)
 
 // lastWork returns the last line before the failure that did more than that, or nil.
 func (d *drill) lastWork() *line {
@@ -139,7 +139,7 @@ func (f *failure) waited() bool {
 const exitOfTimeout = 124
 
 // timeUp matches the messages of systemd and of Ansible for that.
-var timeUp = regexp.MustCompile(`timeout was exceeded|expected time frame|did not complete within`)
+var timeUp = lazyregexp.New(`timeout was exceeded|expected time frame|did not complete within`)
 
 // timedOut reports whether the command was ended by the drill's deadline or by its own.
 func (f *failure) timedOut() bool {

@@ -2,19 +2,19 @@ package diagnosis
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 var (
-	addsBlock   = regexp.MustCompile(`\bip6?tables\b.* (-[AIP]|--append|--insert|--policy) .*(DROP|REJECT)|\bnft\b.*\b(drop|reject)\b`)
-	addsAccept  = regexp.MustCompile(`\bip6?tables\b.* (-[AI]|--append|--insert) .*ACCEPT|\bnft\b.*\baccept\b`)
-	removesRule = regexp.MustCompile(`\bip6?tables\b.* (-[DF]|--delete|--flush)\b|\bnft\b.*\b(flush|delete)\b`)
-	blockedPort = regexp.MustCompile(`port (\d+)`)
+	addsBlock   = lazyregexp.New(`\bip6?tables\b.* (-[AIP]|--append|--insert|--policy) .*(DROP|REJECT)|\bnft\b.*\b(drop|reject)\b`)
+	addsAccept  = lazyregexp.New(`\bip6?tables\b.* (-[AI]|--append|--insert) .*ACCEPT|\bnft\b.*\baccept\b`)
+	removesRule = lazyregexp.New(`\bip6?tables\b.* (-[DF]|--delete|--flush)\b|\bnft\b.*\b(flush|delete)\b`)
+	blockedPort = lazyregexp.New(`port (\d+)`)
 )
 
 // firewallChange returns the first harmful change of a firewall.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -25,27 +26,27 @@ type line struct {
 
 // Commands that a diagnosis may point at.
 var (
-	anything        = regexp.MustCompile(``)
-	restores        = regexp.MustCompile(`\bsnapshot restore\b`)
-	starts          = regexp.MustCompile(`\b(systemctl|service)\b.*(start\b|enable.*--now)|host start\b`)
-	stops           = regexp.MustCompile(`\b(systemctl|service)\b.*\b(stop|disable|mask)\b|host stop\b`)
-	stopsOrRestarts = regexp.MustCompile(stops.String() + `|\brestart\b|\bmv .*manifests`)
-	removes         = regexp.MustCompile(`\b(rm|mv|truncate|shred)\s|-delete\b`)
-	moves           = regexp.MustCompile(`\b(mv|cp|rsync|install)\s`)
-	chowns          = regexp.MustCompile(`\b(chown|chgrp)\s`)
-	chmods          = regexp.MustCompile(`\bchmod\s`)
-	addsMember      = regexp.MustCompile(`\bmember add\b`)
-	removesMember   = regexp.MustCompile(`\bmember remove\b`)
-	onlyMentions    = regexp.MustCompile(`^(#|trap |(echo|printf) [^>|;&=]*$|(echo|printf) [^>|]*>&2$)`)
+	anything        = lazyregexp.New(``)
+	restores        = lazyregexp.New(`\bsnapshot restore\b`)
+	starts          = lazyregexp.New(`\b(systemctl|service)\b.*(start\b|enable.*--now)|host start\b`)
+	stops           = lazyregexp.New(`\b(systemctl|service)\b.*\b(stop|disable|mask)\b|host stop\b`)
+	stopsOrRestarts = lazyregexp.New(stops.String() + `|\brestart\b|\bmv .*manifests`)
+	removes         = lazyregexp.New(`\b(rm|mv|truncate|shred)\s|-delete\b`)
+	moves           = lazyregexp.New(`\b(mv|cp|rsync|install)\s`)
+	chowns          = lazyregexp.New(`\b(chown|chgrp)\s`)
+	chmods          = lazyregexp.New(`\bchmod\s`)
+	addsMember      = lazyregexp.New(`\bmember add\b`)
+	removesMember   = lazyregexp.New(`\bmember remove\b`)
+	onlyMentions    = lazyregexp.New(`^(#|trap |(echo|printf) [^>|;&=]*$|(echo|printf) [^>|]*>&2$)`)
 )
 
 // naming matches a setting as a flag, a key or a variable.
-func naming(name string) *regexp.Regexp {
-	return regexp.MustCompile(`(?i)` + strings.ReplaceAll(regexp.QuoteMeta(name), "-", "[-_]") + `([^-\w]|$)`)
+func naming(name string) *lazyregexp.Regexp {
+	return lazyregexp.New(`(?i)` + strings.ReplaceAll(regexp.QuoteMeta(name), "-", "[-_]") + `([^-\w]|$)`)
 }
 
-func literal(text string) *regexp.Regexp {
-	return regexp.MustCompile(regexp.QuoteMeta(strings.ToValidUTF8(text, "")))
+func literal(text string) *lazyregexp.Regexp {
+	return lazyregexp.New(regexp.QuoteMeta(strings.ToValidUTF8(text, "")))
 }
 
 // readLines returns the lines of all steps, in order.
@@ -64,8 +65,8 @@ func (d *drill) readLines() (lines []*line) {
 }
 
 var (
-	inPage     = regexp.MustCompile(`\.(md|markdown):\d+$`)
-	inPlaybook = regexp.MustCompile(`\.ya?ml:\d+$`)
+	inPage     = lazyregexp.New(`\.(md|markdown):\d+$`)
+	inPlaybook = lazyregexp.New(`\.ya?ml:\d+$`)
 )
 
 func isTask(s *harness.StepRecord) bool { return inPlaybook.MatchString(s.Place) }
@@ -125,7 +126,7 @@ func splitPlace(frame string) (file string, number int) {
 }
 
 // lastOf returns the last line that matches the first pattern which matches any, or nil.
-func lastOf(lines []*line, patterns ...*regexp.Regexp) *line {
+func lastOf(lines []*line, patterns ...*lazyregexp.Regexp) *line {
 	for _, pattern := range patterns {
 		if l := last(lines, func(l *line) bool { return pattern.MatchString(l.text) }); l != nil {
 			return *l
@@ -134,7 +135,7 @@ func lastOf(lines []*line, patterns ...*regexp.Regexp) *line {
 	return nil
 }
 
-func matching(lines []*line, pattern *regexp.Regexp) []*line {
+func matching(lines []*line, pattern *lazyregexp.Regexp) []*line {
 	return lists.Filter(lines, func(l *line) bool { return pattern.MatchString(l.text) })
 }
 
@@ -156,7 +157,7 @@ func (d *drill) after(l *line) []*line {
 }
 
 // within returns the line of a step that matches a pattern, or else the step as a whole.
-func (d *drill) within(step int, host string, patterns ...*regexp.Regexp) *line {
+func (d *drill) within(step int, host string, patterns ...*lazyregexp.Regexp) *line {
 	inStep := func(l *line) bool { return l.step.Number == step }
 	lines := lists.Filter(d.on(host), inStep)
 	if lines == nil {
@@ -184,7 +185,7 @@ func (d *drill) effectOn(host, file string, changes ...harness.EffectChange) *ha
 }
 
 // edit returns the last change of a host's configuration that added or removed a matching line, or nil.
-func (d *drill) edit(host string, pattern *regexp.Regexp) *harness.StepEffect {
+func (d *drill) edit(host string, pattern *lazyregexp.Regexp) *harness.StepEffect {
 	return last(d.Effects, func(e harness.StepEffect) bool {
 		parked := e.Change == harness.ChangeRemoved && d.effectOn(host, e.Name, harness.ChangeCreated) != nil
 		return e.Host == host && !parked && slices.ContainsFunc(slices.Concat(e.Added, e.Removed), pattern.MatchString)
@@ -192,7 +193,7 @@ func (d *drill) edit(host string, pattern *regexp.Regexp) *harness.StepEffect {
 }
 
 // lineOf returns the line that had an effect, which may be nil. The patterns choose among the lines of its step.
-func (d *drill) lineOf(e *harness.StepEffect, patterns ...*regexp.Regexp) *line {
+func (d *drill) lineOf(e *harness.StepEffect, patterns ...*lazyregexp.Regexp) *line {
 	if e == nil {
 		return nil
 	}
@@ -200,7 +201,7 @@ func (d *drill) lineOf(e *harness.StepEffect, patterns ...*regexp.Regexp) *line 
 }
 
 // setter returns the line that last set something in a host's configuration, or else the last that tried to; or nil.
-func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
+func (d *drill) setter(host string, pattern *lazyregexp.Regexp) *line {
 	if d.documented() {
 		return lastOf(d.on(host), pattern, literal("kind: Pod"))
 	}
@@ -208,13 +209,13 @@ func (d *drill) setter(host string, pattern *regexp.Regexp) *line {
 }
 
 var (
-	editsFile = regexp.MustCompile(`\b(sed|yq|perl) (\S+ )*-p?i`)
+	editsFile = lazyregexp.New(`\b(sed|yq|perl) (\S+ )*-p?i`)
 	// triesEdit also matches an edit that lacks -i, but not sed -n.
-	triesEdit = regexp.MustCompile(`(^|sudo |[;&] )(sed|yq|perl) (-[Eer] )*(-p?i|[^-])`)
+	triesEdit = lazyregexp.New(`(^|sudo |[;&] )(sed|yq|perl) (-[Eer] )*(-p?i|[^-])`)
 )
 
 // editor returns the line that changed a configuration file. A manifest is often edited elsewhere, and then moved back.
-func (d *drill) editor(e *harness.StepEffect, patterns ...*regexp.Regexp) *line {
+func (d *drill) editor(e *harness.StepEffect, patterns ...*lazyregexp.Regexp) *line {
 	patterns = append(patterns, editsFile)
 	l := d.lineOf(e, patterns...)
 	if l == nil || !moves.MatchString(l.text) {
@@ -226,7 +227,7 @@ func (d *drill) editor(e *harness.StepEffect, patterns ...*regexp.Regexp) *line 
 
 // during returns the line that started or stopped a host's etcd at a moment: the task that ran, the documented step that had
 // just changed a manifest, or the last line that matches the pattern.
-func (d *drill) during(host string, at time.Duration, pattern *regexp.Regexp) *line {
+func (d *drill) during(host string, at time.Duration, pattern *lazyregexp.Regexp) *line {
 	before := lists.Filter(d.on(host), func(l *line) bool { return l.step.At <= at })
 	if d.documented() {
 		return lastOf(before, literal("manifests"))

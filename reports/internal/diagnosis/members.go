@@ -3,11 +3,11 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -129,10 +129,10 @@ func memberNotAdded(d *drill) *mistake {
 	return nil
 }
 
-var changesMembers = regexp.MustCompile(`\bmember (add|remove|promote|update)\b`)
+var changesMembers = lazyregexp.New(`\bmember (add|remove|promote|update)\b`)
 
 // notReady matches etcd's errors for a change of members that may succeed later (mayAddMember and mayPromoteMember in etcdserver).
-var notReady = regexp.MustCompile(`etcdserver: (unhealthy cluster|can only promote a learner member which is in sync)`)
+var notReady = lazyregexp.New(`etcdserver: (unhealthy cluster|can only promote a learner member which is in sync)`)
 
 func memberChangeRefused(d *drill) *mistake {
 	f := d.failure

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -25,8 +25,8 @@ func (d *drill) brokenNode(has func(harness.NodeView) bool) (_ *harness.NodeView
 }
 
 var (
-	mentionsFile = regexp.MustCompile(`(/[\w.-]+){3,}`)
-	changesFile  = regexp.MustCompile(`\b(rm|mv|cp|chmod|tee) |>|` + editsFile.String())
+	mentionsFile = lazyregexp.New(`(/[\w.-]+){3,}`)
+	changesFile  = lazyregexp.New(`\b(rm|mv|cp|chmod|tee) |>|` + editsFile.String())
 )
 
 // changerOf returns the last line that changed a file on a host, or nil.
@@ -83,7 +83,7 @@ func nodeNotReady(d *drill) *mistake {
 }
 
 // missingInContainer matches the error of runc, which crictl quotes once more.
-var missingInContainer = regexp.MustCompile(`container process: exec: \\?"([^"\\]+)\\?": (executable file not found|stat )`)
+var missingInContainer = lazyregexp.New(`container process: exec: \\?"([^"\\]+)\\?": (executable file not found|stat )`)
 
 func notInImage(d *drill) *mistake {
 	if d.failure == nil {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -30,7 +30,7 @@ func (d *drill) restoreFor(host string) *line {
 }
 
 // The log line of a restore that succeeded (Restore in etcdutl/snapshot).
-var restoredLog = regexp.MustCompile(`restored snapshot.*"path": ?"([^"]*)".*"data-dir": ?"([^"]*)"`)
+var restoredLog = lazyregexp.New(`restored snapshot.*"path": ?"([^"]*)".*"data-dir": ?"([^"]*)"`)
 
 // restoredPaths returns the backup and the data directory that a restore has logged, or "".
 func restoredPaths(l *line) (backup, dir string) {
@@ -42,23 +42,23 @@ func restoredPaths(l *line) (backup, dir string) {
 	return "", ""
 }
 
-var inTheWay = regexp.MustCompile(`not empty|-dir "[^"]*" exists`)
+var inTheWay = lazyregexp.New(`not empty|-dir "[^"]*" exists`)
 
 // restoreErrors are the errors of a restore, from etcdutl/snapshot and VerifyBootstrap in server/config.
 var restoreErrors = []struct {
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 	remedy  string
 }{
 	{inTheWay, "Move the old data directory aside first, or restore into a new one."},
-	{regexp.MustCompile(`missing hash|expected sha256`), "Check the backup before anything is changed; only a copy of member/snap/db needs --skip-hash-check."},
-	{regexp.MustCompile(`initial.cluster`), "Give each host its own --name and --initial-advertise-peer-urls, exactly as --initial-cluster lists them."},
-	{regexp.MustCompile(`no such file`), "Correct the backup's path, and copy the backup to this host first."},
-	{regexp.MustCompile(`permission denied`), "Run the restore as a user who may read the backup and write the data directory."},
-	{regexp.MustCompile(`no space left`), "Make room for the restored data first."},
-	{regexp.MustCompile(`unknown flag|mark-compacted|requires exactly`), "Correct the arguments: etcdutl snapshot restore --help lists them."},
+	{lazyregexp.New(`missing hash|expected sha256`), "Check the backup before anything is changed; only a copy of member/snap/db needs --skip-hash-check."},
+	{lazyregexp.New(`initial.cluster`), "Give each host its own --name and --initial-advertise-peer-urls, exactly as --initial-cluster lists them."},
+	{lazyregexp.New(`no such file`), "Correct the backup's path, and copy the backup to this host first."},
+	{lazyregexp.New(`permission denied`), "Run the restore as a user who may read the backup and write the data directory."},
+	{lazyregexp.New(`no space left`), "Make room for the restored data first."},
+	{lazyregexp.New(`unknown flag|mark-compacted|requires exactly`), "Correct the arguments: etcdutl snapshot restore --help lists them."},
 }
 
-var restoresByEtcdctl = regexp.MustCompile(`etcdctl\b[^|;&]*snapshot restore`)
+var restoresByEtcdctl = lazyregexp.New(`etcdctl\b[^|;&]*snapshot restore`)
 
 // restoreError returns why a restore failed, and the remedy; "" if it was not seen to fail.
 func (d *drill) restoreError(l *line) (why, remedy string) {
@@ -100,7 +100,7 @@ func dataNotRemoved(d *drill) *mistake {
 
 // futileRemoval blames the last line that should have emptied a directory but left its data. It returns nil without one.
 func futileRemoval(lines []*line, dir, consequence string) *mistake {
-	l := lastOf(lines, regexp.MustCompile(`\b(rm|mv) (-\S+ )*["']?`+literal(dir).String()+`([/"' ]|$)`))
+	l := lastOf(lines, lazyregexp.New(`\b(rm|mv) (-\S+ )*["']?`+literal(dir).String()+`([/"' ]|$)`))
 	if dir == "" || l == nil {
 		return nil
 	}
@@ -149,7 +149,7 @@ func stopFailed(d *drill) *mistake {
 	return nil
 }
 
-var stopError = regexp.MustCompile(`(?m)^Failed to (stop e|connect to bus).*`)
+var stopError = lazyregexp.New(`(?m)^Failed to (stop e|connect to bus).*`)
 
 func startedDuringRestore(d *drill) *mistake {
 	for _, host := range d.Hosts {

@@ -2,11 +2,11 @@ package diagnosis
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -28,7 +28,7 @@ func restoredAsOneMember(d *drill) *mistake {
 // flagOf returns the value of a flag in a line, or "". Variables are expanded only if the command came through ssh.
 func flagOf(l *line, name string) string {
 	if l != nil {
-		if m := regexp.MustCompile(`--` + name + `[= ]["']?([^\s"']+)`).FindStringSubmatch(l.text); m != nil {
+		if m := lazyregexp.New(`--` + name + `[= ]["']?([^\s"']+)`).FindStringSubmatch(l.text); m != nil {
 			return m[1]
 		}
 	}

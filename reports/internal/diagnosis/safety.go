@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -24,10 +25,10 @@ func lessSafe(d *drill) *mistake {
 	}
 	switch {
 	case len(c.Members) == 0: // a user, a role, or authentication itself
-		m.line = lastOf(d.lines, regexp.MustCompile(`\b`+regexp.QuoteMeta(kind)+` (disable|add|delete|grant|revoke).*`+literal(name).String()), literal(kind+" add"))
+		m.line = lastOf(d.lines, lazyregexp.New(`\b`+regexp.QuoteMeta(kind)+` (disable|add|delete|grant|revoke).*`+literal(name).String()), literal(kind+" add"))
 	case kind == "mode", kind == "owner":
 		subject = fmt.Sprintf("the %s of %s", kind, name)
-		m.line = d.lineOf(cmp.Or(d.effectOn(c.Members[0], name, harness.EffectChange(kind)), d.effectOn(c.Members[0], name)), map[string]*regexp.Regexp{"mode": chmods, "owner": chowns}[kind])
+		m.line = d.lineOf(cmp.Or(d.effectOn(c.Members[0], name, harness.EffectChange(kind)), d.effectOn(c.Members[0], name)), map[string]*lazyregexp.Regexp{"mode": chmods, "owner": chowns}[kind])
 	default:
 		subject = cmp.Or(name, kind)
 		m.line = d.setter(c.Members[0], naming(subject))

@@ -3,11 +3,11 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -78,7 +78,7 @@ func emptyCluster(d *drill) *mistake {
 	}
 }
 
-var removesData = regexp.MustCompile(`\b(rm|mv) (-\S+ )*` + harness.DataDir + `(/member|/\*)?( |$)`)
+var removesData = lazyregexp.New(`\b(rm|mv) (-\S+ )*` + harness.DataDir + `(/member|/\*)?( |$)`)
 
 // wiper returns the line that last removed a host's data, or nil.
 func (d *drill) wiper(host string) *line {

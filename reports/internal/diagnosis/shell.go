@@ -2,12 +2,12 @@ package diagnosis
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -36,7 +36,7 @@ func (d *drill) listedHosts(text string) (hosts []string) {
 }
 
 // readsInput matches a command that is meant to get a standard input.
-var readsInput = regexp.MustCompile(`\b(tee|cat|xargs|read)\b|\b(ba)?sh( -[a-bd-z]+)*$`)
+var readsInput = lazyregexp.New(`\b(tee|cat|xargs|read)\b|\b(ba)?sh( -[a-bd-z]+)*$`)
 
 // loopInputRead fits an ssh in `while read host`, which passes the rest of the list to its command.
 func loopInputRead(d *drill) *mistake {
@@ -57,10 +57,10 @@ func loopInputRead(d *drill) *mistake {
 }
 
 // emptyFlag matches a flag whose value is empty, as the host received it.
-var emptyFlag = regexp.MustCompile(`\s'?(--[\w-]+)(?:[= ](?:""|'')|='?(?:\s|$))`)
+var emptyFlag = lazyregexp.New(`\s'?(--[\w-]+)(?:[= ](?:""|'')|='?(?:\s|$))`)
 
 // missesValue matches an error that quotes an empty value, or asks for one.
-var missesValue = regexp.MustCompile(`""|''|: ?$| : |empty string|not provided|no available endpoints`)
+var missesValue = lazyregexp.New(`""|''|: ?$| : |empty string|not provided|no available endpoints`)
 
 func valueEmpty(d *drill) *mistake {
 	f := d.failure

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -137,7 +137,7 @@ func startWaitsForQuorum(d *drill) *mistake {
 	}
 }
 
-var stopsKubelet = regexp.MustCompile(`(?i)\bstop (the )?kubelet`)
+var stopsKubelet = lazyregexp.New(`(?i)\bstop (the )?kubelet`)
 
 // kubeletStopper returns the line that stopped a host's kubelet, or nil. A module's arguments are not recorded, so a task is
 // known by its name.
@@ -171,7 +171,7 @@ func unitNotReloaded(d *drill) *mistake {
 	return &mistake{problemText(h), "Run systemctl daemon-reload after each change of the unit, and restart etcd.", d.lineOf(e)}
 }
 
-var runsEtcd = regexp.MustCompile(`(^|[ /])etcd --`)
+var runsEtcd = lazyregexp.New(`(^|[ /])etcd --`)
 
 func temporaryEtcdLeft(d *drill) *mistake {
 	h := d.withProblem(harness.ProblemByHand)
@@ -186,7 +186,7 @@ func temporaryEtcdLeft(d *drill) *mistake {
 	return &mistake{text + ".", "Stop a temporary etcd when its work is done, and run the member only by its unit.", lastOf(by, runsEtcd)}
 }
 
-var disables = regexp.MustCompile(`\b(disable|mask)\b`)
+var disables = lazyregexp.New(`\b(disable|mask)\b`)
 
 // disabler returns the line that last disabled or masked a unit of a host, or nil.
 func (d *drill) disabler(host string) *line {

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
-	"regexp"
 	"runtime"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // The official servers. Each has a directory for each version.
@@ -29,7 +29,7 @@ type Release struct {
 }
 
 // versionPattern captures the major and minor version.
-var versionPattern = regexp.MustCompile(`^v?(\d+\.\d+)\.\d+(?:-(?:alpha|beta|rc)\.\d+)?$`)
+var versionPattern = lazyregexp.New(`^v?(\d+\.\d+)\.\d+(?:-(?:alpha|beta|rc)\.\d+)?$`)
 
 // Validate returns an error if the version or a mirror is malformed, or if the programs cannot run on this system.
 func (r Release) Validate() error {

@@ -11,11 +11,11 @@ import (
 	"net/url"
 	"os"
 	"path"
-	"regexp"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -26,7 +26,7 @@ const (
 )
 
 // checksumPattern matches a SHA-256 checksum alone, or before a file's name.
-var checksumPattern = regexp.MustCompile(`^[0-9a-f]{64}\b`)
+var checksumPattern = lazyregexp.New(`^[0-9a-f]{64}\b`)
 
 // checksum returns the published SHA-256 checksum of the source.
 func (s source) checksum(ctx context.Context) (sum string, err error) {

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -150,6 +150,6 @@ func withoutDashes(args []string) []string {
 	return args
 }
 
-var nonEmptyLine = regexp.MustCompile(`(?m)^.+`)
+var nonEmptyLine = lazyregexp.New(`(?m)^.+`)
 
 func indent(example string) string { return nonEmptyLine.ReplaceAllString(example, "  $0") }

@@ -7,12 +7,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 
@@ -50,7 +50,7 @@ func (b *EtcdBin) Set(value string) error {
 // hostDir is the directory with the etcd of a host, or of all hosts if host is "".
 type hostDir struct{ host, dir string }
 
-var onHost = regexp.MustCompile(`^(m[1-9][0-9]*)=(.*)$`)
+var onHost = lazyregexp.New(`^(m[1-9][0-9]*)=(.*)$`)
 
 func (b EtcdBin) parts() (parts []hostDir) {
 	if _, err := os.Stat(string(b)); err == nil { // a comma may be part of its name
@@ -125,7 +125,7 @@ func (b EtcdBin) Fits(sc harness.Scenario, upgrade bool) error {
 	return err
 }
 
-var minorVersion = regexp.MustCompile(`^etcd Version: 3\.(\d+)\.`)
+var minorVersion = lazyregexp.New(`^etcd Version: 3\.(\d+)\.`)
 
 // minorIn returns the minor version of the etcd in a directory: 6 for 3.6.17.
 func minorIn(dir string) (int, error) {

@@ -1,19 +1,19 @@
 package terminal
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // crashLoop is how many crashes for the same reason are called a crash loop.
 const crashLoop = 2
 
 var (
-	digits = regexp.MustCompile(`[0-9]+`)
+	digits = lazyregexp.New(`[0-9]+`)
 	// infoLog matches the informational log lines of etcd's tools, of which one restore prints a dozen.
-	infoLog = regexp.MustCompile(`^\S+\tinfo\t|^\{"level":"info"`)
+	infoLog = lazyregexp.New(`^\S+\tinfo\t|^\{"level":"info"`)
 )
 
 // briefFilter chooses the events of a drill that a terminal shows without --verbose.

@@ -3,14 +3,14 @@ package firstboot
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-var emptiedAtBoot = regexp.MustCompile(`^/(run|var/run|tmp)/`)
+var emptiedAtBoot = lazyregexp.New(`^/(run|var/run|tmp)/`)
 
 // sandboxPaths returns the commands for firstboot.sh that create the missing paths of a unit's sandbox. Only paths that no
 // server keeps get lines of tmpfiles.d(5), so that a reboot does not repair one that a runbook has removed.

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -128,7 +128,7 @@ func (c *Cluster) grow(ctx context.Context, name string) error {
 	})
 }
 
-var addedMember = regexp.MustCompile(`Member +([0-9a-f]+) added`)
+var addedMember = lazyregexp.New(`Member +([0-9a-f]+) added`)
 
 // uploadFiles puts the scenario's own files on the hosts' disks.
 func (c *Cluster) uploadFiles(ctx context.Context) error {

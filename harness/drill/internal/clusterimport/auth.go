@@ -1,10 +1,10 @@
 package clusterimport
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // findAuth asks etcd for a key without a login. With authentication and client-cert-auth, its gateway refuses any
@@ -25,7 +25,7 @@ func (n *node) findAuth() {
 }
 
 // redactedLogin matches a login of etcdctl in a copy. Its group is the user.
-var redactedLogin = regexp.MustCompile(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):` + password.Redacted)
+var redactedLogin = lazyregexp.New(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):` + password.Redacted)
 
 // passwords returns root and the users of the copied files, with the password that the copies have.
 func passwords(nodes []*node) map[string]string {

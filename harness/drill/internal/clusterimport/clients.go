@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // client is an entry of client-certificates in cluster.yaml.
@@ -16,15 +17,15 @@ type client struct {
 }
 
 var (
-	keyName   = regexp.MustCompile(`^(.*)(-key\.pem|\.key)$`)
-	authority = regexp.MustCompile(`\bca\b`)
+	keyName   = lazyregexp.New(`^(.*)(-key\.pem|\.key)$`)
+	authority = lazyregexp.New(`\bca\b`)
 )
 
 // clients returns the further certificates beside etcd's whose keys the ssh user can read on every member. Other keys
 // are left out, because a drill lets every user read those of cluster.yaml.
 func clients(members []*node) (all []client) {
 	first := members[0]
-	hostname := regexp.MustCompile(`\b` + regexp.QuoteMeta(first.hostname) + `\b`)
+	hostname := lazyregexp.New(`\b` + regexp.QuoteMeta(first.hostname) + `\b`)
 	isFurther := func(pattern string) bool {
 		return !slices.ContainsFunc(members, func(n *node) bool {
 			name := strings.ReplaceAll(pattern, "%H", n.hostname)

@@ -2,10 +2,10 @@ package clusterimport
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -56,7 +56,7 @@ var (
 
 	// keyCues also finds the keys with which an API server encrypts Secrets.
 	keyCues     = strings.Join(append(userdir.KeyCues(), "EncryptionConfig"), "|")
-	placeholder = regexp.MustCompile(`<[A-Z]+>`)
+	placeholder = lazyregexp.New(`<[A-Z]+>`)
 )
 
 // with returns the line with a value for each placeholder.
@@ -68,7 +68,7 @@ func (c command) with(values ...string) string {
 	})
 }
 
-var plainWord = regexp.MustCompile(`^[\w/.:@-]+$`)
+var plainWord = lazyregexp.New(`^[\w/.:@-]+$`)
 
 // quote returns any text as one word of a shell. words.Quote is for display: it puts unprintable text in double quotes.
 func quote(word string) string {

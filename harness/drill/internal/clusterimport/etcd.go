@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"net/url"
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // readEtcd adds the files of the node's etcd, and finds the facts that they do not tell.
@@ -45,7 +45,7 @@ func (n *node) askEtcd(plain, withTLS command) string {
 }
 
 // versionIn matches the version in etcd's answer, in the output of its program, and in the tag of an image.
-var versionIn = regexp.MustCompile(`(?:"etcdserver":"|etcd Version: |:v?)(3\.\d+\.\d+)`)
+var versionIn = lazyregexp.New(`(?:"etcdserver":"|etcd Version: |:v?)(3\.\d+\.\d+)`)
 
 func (n *node) findVersion() {
 	found := versionIn.FindStringSubmatch(n.askEtcd(askVersion, askVersionTLS) + " " + n.member.Image)

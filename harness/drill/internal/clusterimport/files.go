@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -107,10 +107,10 @@ func (n *node) read(name string) (f file, why string) {
 }
 
 var (
-	keyFile    = regexp.MustCompile(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)
-	secretFile = regexp.MustCompile(`(?i)pass|secret|token|cred|\b(pwd?|key)\b`)
+	keyFile    = lazyregexp.New(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)
+	secretFile = lazyregexp.New(`(?i)pass|secret|token|cred|\b(pwd?|key)\b`)
 	// structured matches a script, or a file with settings.
-	structured = regexp.MustCompile(`(?m)\A#!|^\s*(export +)?["\w-]+(=[^=\n]|: )`)
+	structured = lazyregexp.New(`(?m)\A#!|^\s*(export +)?["\w-]+(=[^=\n]|: )`)
 )
 
 // redact replaces the secrets of a file. If its path is that of a secret and it has no settings, all of it is one.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -75,9 +75,9 @@ func (n *node) properties(unit string) map[string]string {
 }
 
 var (
-	process = regexp.MustCompile(`(?m)^(\d+) (.*)$`)
+	process = lazyregexp.New(`(?m)^(\d+) (.*)$`)
 	// systemdCgroup matches systemd's line of /proc/PID/cgroup, in both versions (cgroups(7)). Its group is the unit.
-	systemdCgroup = regexp.MustCompile(`(?m)^\d+:(?:name=systemd)?:.*/(.*)$`)
+	systemdCgroup = lazyregexp.New(`(?m)^\d+:(?:name=systemd)?:.*/(.*)$`)
 )
 
 // runningUnits returns the units with a process of etcd, and reports whether any such process runs.

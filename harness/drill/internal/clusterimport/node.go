@@ -6,7 +6,6 @@ import (
 	"net/netip"
 	"net/url"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -101,9 +101,9 @@ func (n *node) units() map[string]string {
 }
 
 var (
-	unitName       = regexp.MustCompile(`^\w[\w@:.-]*\.service$`)
-	kubernetesUnit = regexp.MustCompile(`^(kube.*|containerd|crio|rke2-(server|agent))\.service$`)
-	etcdTool       = regexp.MustCompile(`/etcd(ctl|utl)?$`)
+	unitName       = lazyregexp.New(`^\w[\w@:.-]*\.service$`)
+	kubernetesUnit = lazyregexp.New(`^(kube.*|containerd|crio|rke2-(server|agent))\.service$`)
+	etcdTool       = lazyregexp.New(`/etcd(ctl|utl)?$`)
 )
 
 // addKubernetes adds the running units and the static Pods of Kubernetes, because runbooks stop and start them.

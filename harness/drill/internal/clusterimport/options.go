@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	typed "github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Options are those of drill.ImportOptions.
@@ -30,7 +30,7 @@ func (o Options) say(format string, args ...any) {
 	}
 }
 
-var destination = regexp.MustCompile(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
+var destination = lazyregexp.New(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
 
 // checked returns the options in their full form, or their first mistake.
 func (o Options) checked() (Options, error) {

@@ -10,13 +10,13 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -174,8 +174,8 @@ func (s *shell) send(line string) answer {
 
 var (
 	// denied also matches curl's errors for a certificate or a key that it cannot read.
-	denied = regexp.MustCompile(`Permission denied|^curl: \((2|43|58|77)\)|^curl: .*does not exist`)
-	absent = regexp.MustCompile(`: (No such file or directory|Not a directory)$`)
+	denied = lazyregexp.New(`Permission denied|^curl: \((2|43|58|77)\)|^curl: .*does not exist`)
+	absent = lazyregexp.New(`: (No such file or directory|Not a directory)$`)
 )
 
 // try runs a command that may fail. It also returns the line that ran last.

@@ -2,13 +2,13 @@ package effects
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // files are etcd's files on one host. A file that is gone has no Identity, but keeps its last text, mode and owner, so that
@@ -93,7 +93,7 @@ func accessChanges(was, is etcdfiles.File) (found []harness.StepEffect) {
 }
 
 // podVariable matches a variable in a manifest. It becomes one line NAME=VALUE, because only its name shows a password.
-var podVariable = regexp.MustCompile(`- name: *["']?(\w+)["']?\s+value: *`)
+var podVariable = lazyregexp.New(`- name: *["']?(\w+)["']?\s+value: *`)
 
 // linesOf returns the trimmed lines of a file, without comments and passwords.
 func linesOf(text string) (lines []string) {

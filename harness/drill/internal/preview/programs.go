@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -107,7 +108,7 @@ func (r *review) warnOfProgram(c calls.Call, m machine, problem, hint string) {
 	r.warn(reports.PlanWarning{Kind: "program", Problem: problem, Hint: hint}, sought(c), c.Place(c.Program()))
 }
 
-var programName = regexp.MustCompile(`^\d?[A-Za-z_][\w.+-]*$`)
+var programName = lazyregexp.New(`^\d?[A-Za-z_][\w.+-]*$`)
 
 // sought returns the name or the path by which a machine must have a call's program. It returns "" for a program that
 // the runbook may unpack or compute.
@@ -176,5 +177,5 @@ func (r *review) dockerfileNames(program string) bool {
 		return false
 	}
 	text, _ := os.ReadFile(filepath.Join(r.cluster.BuildDir, "Dockerfile")) // the build reports an error
-	return regexp.MustCompile(`(?m)^[^#\n]*\b` + regexp.QuoteMeta(program) + `\b`).Match(text)
+	return lazyregexp.New(`(?m)^[^#\n]*\b` + regexp.QuoteMeta(program) + `\b`).Match(text)
 }

@@ -1,11 +1,11 @@
 package recoverer
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -87,7 +87,7 @@ func (p *Procedure) masked(text string) string {
 }
 
 // errorLine matches a line by which a tool reports its error. Usage, a trace or a summary may follow it.
-var errorLine = regexp.MustCompile(`^(?i:error|fatal|panic|failed)\b|^E: |^Job for |^\{"level":"(fatal|panic)"`)
+var errorLine = lazyregexp.New(`^(?i:error|fatal|panic|failed)\b|^E: |^Job for |^\{"level":"(fatal|panic)"`)
 
 // errorIn returns the lines of an output that say what is wrong: its last error, or else its last line. A line that ends in a
 // colon comes with the next.

@@ -2,11 +2,11 @@ package runbookscan
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const (
@@ -60,10 +60,10 @@ var etcdPaths = []string{
 }
 
 // otherDataDir matches a data directory on a disk of its own, as /data/etcd.
-var otherDataDir = regexp.MustCompile(`^(/(?:data|mnt|opt|srv)[^/]*/(?:[^/]+/)?etcd(?:[-_]data)?)(?:/|$)`)
+var otherDataDir = lazyregexp.New(`^(/(?:data|mnt|opt|srv)[^/]*/(?:[^/]+/)?etcd(?:[-_]data)?)(?:/|$)`)
 
 // remotePath matches HOST:PATH.
-var remotePath = regexp.MustCompile(`^[^/]+:`)
+var remotePath = lazyregexp.New(`^[^/]+:`)
 
 // judge reports a program that acts outside the drill with these arguments.
 func (s *scanner) judge(argv []string) {

@@ -7,13 +7,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/expand"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -88,7 +88,7 @@ func (s *scanner) Read(path string) (string, error) {
 }
 
 // setByDrill matches the variables whose value in a runbook is not the caller's.
-var setByDrill = regexp.MustCompile(`^(KUBECONFIG$|ETCDCTL_|FIREDRILL_(BASTION|BY|HOSTS|SPARES|BACKUPS|CLUSTER_TOKEN|PEER_URL|CLIENT_URL))`)
+var setByDrill = lazyregexp.New(`^(KUBECONFIG$|ETCDCTL_|FIREDRILL_(BASTION|BY|HOSTS|SPARES|BACKUPS|CLUSTER_TOKEN|PEER_URL|CLIENT_URL))`)
 
 // Inherited returns a variable as a drill passes it to the runbook.
 func (s *scanner) Inherited(name string) (value string, set bool) {

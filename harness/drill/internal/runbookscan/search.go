@@ -1,26 +1,26 @@
 package runbookscan
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
 	// comment matches a line's comment in most languages.
-	comment = regexp.MustCompile(`(^|\s)(#|//\s).*`)
+	comment = lazyregexp.New(`(^|\s)(#|//\s).*`)
 	// docstring matches Python's documentation, which begins a line.
-	docstring = regexp.MustCompile(`(?ms)^[ \t]*""".*?"""`)
+	docstring = lazyregexp.New(`(?ms)^[ \t]*""".*?"""`)
 	// message matches a line that only prints.
-	message = regexp.MustCompile(`^\s*(echo|printf?|puts|console\.log|log(ger|ging)?\.\w+)\b[^;|&]*;?$`)
+	message = lazyregexp.New(`^\s*(echo|printf?|puts|console\.log|log(ger|ging)?\.\w+)\b[^;|&]*;?$`)
 	// commandWord matches a word where a command may begin: at the start of a line or of a string, or after an operator.
-	commandWord = regexp.MustCompile("(?:^|[\"'`|;&({]|: )\\s*(?:sudo\\s+)?(?:[\\w./]*/)?([\\w.-]+)")
+	commandWord = lazyregexp.New("(?:^|[\"'`|;&({]|: )\\s*(?:sudo\\s+)?(?:[\\w./]*/)?([\\w.-]+)")
 	// library matches the use of a library that logs in to other machines.
-	library = regexp.MustCompile(`^\s*(?:import|from|use|require)\s+['"]?(paramiko|fabric|asyncssh|ansible_runner|Net::(?:Open)?SSH|net/ssh)\b`)
+	library = lazyregexp.New(`^\s*(?:import|from|use|require)\s+['"]?(paramiko|fabric|asyncssh|ansible_runner|Net::(?:Open)?SSH|net/ssh)\b`)
 	// firedrillWord matches the program's name, and not a longer name that has it.
-	firedrillWord = regexp.MustCompile(`(^|[^\w-])firedrill($|[^\w./-])`)
+	firedrillWord = lazyregexp.New(`(^|[^\w-])firedrill($|[^\w./-])`)
 )
 
 // ordinaryWords are names of programs that are also common in messages and as names of variables.

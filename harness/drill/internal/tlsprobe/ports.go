@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -19,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // portKind is a kind of etcd's ports, with a request that it serves (server/embed/serve.go and etcdhttp/peer.go).
@@ -29,7 +29,7 @@ var (
 	grpcPort    = portKind{"listen-client-urls", http.MethodPost, "/etcdserverpb.KV/Range", "\x00\x00\x00\x00\x05\x0a\x01\x00\x38\x01"}
 	gatewayPort = portKind{"listen-client-http-urls", http.MethodPost, "/v3/kv/range", `{"key":"AA==","serializable":true}`}
 	peerPort    = portKind{"listen-peer-urls", http.MethodGet, "/members", ""}
-	ownAddress  = regexp.MustCompile(`//(localhost|0\.0\.0\.0|\[::\]|):`)
+	ownAddress  = lazyregexp.New(`//(localhost|0\.0\.0\.0|\[::\]|):`)
 )
 
 // TryPorts tries each TCP port of a running etcd with these settings as a client without credentials.

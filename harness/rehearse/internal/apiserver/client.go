@@ -6,11 +6,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"regexp"
 	"sync/atomic"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Outcome is the result of reading an object.
@@ -30,9 +30,9 @@ const (
 
 // Errors of the API server that are not the fault of an object.
 var (
-	unknownType   = regexp.MustCompile(`is registered for version|error resolving resource`)
-	webhookFailed = regexp.MustCompile(`conversion webhook for`)
-	etcdFailed    = regexp.MustCompile(`etcdserver: |rpc error: |context (deadline exceeded|canceled)`)
+	unknownType   = lazyregexp.New(`is registered for version|error resolving resource`)
+	webhookFailed = lazyregexp.New(`conversion webhook for`)
+	etcdFailed    = lazyregexp.New(`etcdserver: |rpc error: |context (deadline exceeded|canceled)`)
 )
 
 const asMetadata = "g=meta.k8s.io;v=v1;as=PartialObjectMetadataList"

@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"regexp"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -19,7 +19,7 @@ type Resource struct {
 }
 
 // objectKey splits a key below the prefix into directory and object. A directory may begin with a group, which has a dot.
-var objectKey = regexp.MustCompile(`^((?:[^/]*\.[^/]*/|services/)?[^/]+)/(.+)`)
+var objectKey = lazyregexp.New(`^((?:[^/]*\.[^/]*/|services/)?[^/]+)/(.+)`)
 
 // ownRecords are the directories that the API server keeps for itself.
 var ownRecords = map[string]bool{"masterleases": true, "peerserverleases": true, "ranges": true}

@@ -11,16 +11,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/scratch"
 )
 
 // namedAsBackup matches files of an archive whose failure is the backup's. A snapshot is found whatever its name.
-var namedAsBackup = regexp.MustCompile(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.(gz|zip|zst|xz|bz2|lz4|age|asc|enc|gpg|pgp|b64|bin|part|tmp))*$|(etcd|backup)[^/]*\.(age|asc|enc|gpg|pgp)$`)
+var namedAsBackup = lazyregexp.New(`(?i)(^|[/.])(db|snap|snapshot|wal)(\.(gz|zip|zst|xz|bz2|lz4|age|asc|enc|gpg|pgp|b64|bin|part|tmp))*$|(etcd|backup)[^/]*\.(age|asc|enc|gpg|pgp)$`)
 
 // offer gives a database to take. In an archive, a snapshot comes before the database of a data directory.
 func (l *layer) offer(in io.Reader, head []byte) error {

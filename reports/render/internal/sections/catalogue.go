@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
@@ -121,7 +121,7 @@ func (c catalogue) conditions() string {
 }
 
 // pseudoVersion matches the version that Go gives to a commit without a tag.
-var pseudoVersion = regexp.MustCompile(`[-.]\d{14}-([0-9a-f]{7})[0-9a-f]{5}$`)
+var pseudoVersion = lazyregexp.New(`[-.]\d{14}-([0-9a-f]{7})[0-9a-f]{5}$`)
 
 // buildName returns a version of firedrill in a form that a reader can look up.
 func buildName(version string) string {

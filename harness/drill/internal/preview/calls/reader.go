@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // searchPath is the PATH of root on Debian.
@@ -125,7 +125,7 @@ func (r *reader) find(at string) (name string, content []byte) {
 	return "", nil
 }
 
-var withDefault = regexp.MustCompile(`\$\{(\w+):?[-=+]`)
+var withDefault = lazyregexp.New(`\$\{(\w+):?[-=+]`)
 
 func (r *reader) noteDefaults(script string) {
 	for _, match := range withDefault.FindAllStringSubmatch(script, -1) {

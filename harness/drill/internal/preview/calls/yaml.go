@@ -2,12 +2,12 @@ package calls
 
 import (
 	"iter"
-	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // shortName returns the name of a module of ansible-core without its collection.
@@ -73,8 +73,8 @@ func (v variables) define(mapping *yaml.Node) {
 }
 
 var (
-	extraVariable = regexp.MustCompile(`(?:^-e|^--extra-vars=|^|\s)(\w+)=(\S+)`)
-	expression    = regexp.MustCompile(`(?s)\{\{.*?\}\}|\{%.*%\}|\{#.*?#\}`)
+	extraVariable = lazyregexp.New(`(?:^-e|^--extra-vars=|^|\s)(\w+)=(\S+)`)
+	expression    = lazyregexp.New(`(?s)\{\{.*?\}\}|\{%.*%\}|\{#.*?#\}`)
 )
 
 // override sets the variables in the arguments of ansible-playbook, which win over all others.

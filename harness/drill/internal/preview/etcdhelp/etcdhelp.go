@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -24,10 +24,10 @@ type Programs struct {
 }
 
 var (
-	versionLine = regexp.MustCompile(`(?m)^etcd Version: (\S+)`)
-	plainName   = regexp.MustCompile(`^[a-z][\w-]*$`)
+	versionLine = lazyregexp.New(`(?m)^etcd Version: (\S+)`)
+	plainName   = lazyregexp.New(`^[a-z][\w-]*$`)
 	// commandList matches "COMMANDS:" up to etcd 3.6, and cobra's headings such as "Available Commands:".
-	commandList = regexp.MustCompile(`(?im)^(?:\w.*)?commands:?\n((?:[ \t]+\S.*\n)+)`)
+	commandList = lazyregexp.New(`(?im)^(?:\w.*)?commands:?\n((?:[ \t]+\S.*\n)+)`)
 )
 
 // New asks for the version. run is realhost.Images.Etcd.
@@ -134,7 +134,7 @@ func (p *Programs) subcommands(ctx context.Context, command []string) (names []s
 
 // hasFlag tries a flag unless the help lists it, because the help hides some.
 func (p *Programs) hasFlag(ctx context.Context, command []string, flag string) bool {
-	if regexp.MustCompile(`(?m)^\s*(-\w, )?` + flag + `[\s=\[]`).MatchString(p.ask(ctx, command, "--help")) {
+	if lazyregexp.New(`(?m)^\s*(-\w, )?` + flag + `[\s=\[]`).MatchString(p.ask(ctx, command, "--help")) {
 		return true
 	}
 	if command[0] == "etcd" { // package flag stops at --help, and the "=" keeps the flag from taking it as its value

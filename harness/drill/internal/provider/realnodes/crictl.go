@@ -5,11 +5,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -40,9 +40,9 @@ func lastWords(ctx context.Context, h harness.Host, id string) string {
 }
 
 var (
-	klogHeader = regexp.MustCompile(`^[IWEF]\d{4} [^\]]*\] `)
+	klogHeader = lazyregexp.New(`^[IWEF]\d{4} [^\]]*\] `)
 	// etcdRefusal matches gRPC's warning. The API server's own last line says only that its time is over.
-	etcdRefusal = regexp.MustCompile(`failed to connect to \{Addr: "([^"]+)".*: ([^:"]+)"`)
+	etcdRefusal = lazyregexp.New(`failed to connect to \{Addr: "([^"]+)".*: ([^:"]+)"`)
 )
 
 func reasonIn(log string) string {

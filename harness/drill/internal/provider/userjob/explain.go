@@ -5,7 +5,6 @@ import (
 	"context"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/crontab"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // explain adds the line to an attempt's failure, and the doubt if the hosts may be its cause.
@@ -53,11 +53,11 @@ func (h jobHost) locate(f *harness.JobFailure) {
 
 var (
 	// needsMount matches a script's test for a mount, and systemd's message about such a condition.
-	needsMount = regexp.MustCompile(`\b(mountpoint|findmnt)\b|PathIsMountPoint|\.mount\b`)
+	needsMount = lazyregexp.New(`\b(mountpoint|findmnt)\b|PathIsMountPoint|\.mount\b`)
 	// shellPrefix matches the beginning of bash's message, whose line counts the inserted one.
-	shellPrefix = regexp.MustCompile(`^(\S+: line \d+|bash): `)
+	shellPrefix = lazyregexp.New(`^(\S+: line \d+|bash): `)
 	// inaccessible matches the errors that a missing directory, owner or file of the user's nodes may cause.
-	inaccessible = regexp.MustCompile(`(?i)no such file|directory nonexistent|permission denied|can't cd|cannot open|failed at step|already exists|file exists`)
+	inaccessible = lazyregexp.New(`(?i)no such file|directory nonexistent|permission denied|can't cd|cannot open|failed at step|already exists|file exists`)
 )
 
 // findLack sets the program that is not on the job's PATH, or the doubt.

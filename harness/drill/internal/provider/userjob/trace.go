@@ -5,13 +5,13 @@ import (
 	_ "embed" // for the script
 	"errors"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 //go:embed files/trace.bash
@@ -110,8 +110,8 @@ func (l tracedLine) hiddenByPipe() bool { return l.failed() && l.statuses[len(l.
 
 var (
 	// tests matches a line whose status may be an answer.
-	tests   = regexp.MustCompile(`(^|[\s(])(\[\[?|\(\(|test|grep|ls|read|type|which|command -v|getopts) `)
-	removes = regexp.MustCompile(`\b(rm|del|delete)\b`)
+	tests   = lazyregexp.New(`(^|[\s(])(\[\[?|\(\(|test|grep|ls|read|type|which|command -v|getopts) `)
+	removes = lazyregexp.New(`\b(rm|del|delete)\b`)
 )
 
 // culprit returns the first line of a script that failed with a message, or else the first that failed. If none failed and

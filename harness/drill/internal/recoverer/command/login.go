@@ -2,11 +2,12 @@ package command
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Login is a command that opens a shell for a person to type in.
@@ -18,13 +19,13 @@ type Login struct {
 }
 
 // opensShell matches a typed line that opens another shell on the same machine.
-var opensShell = regexp.MustCompile(`^(?P<sudo>sudo(?: -[EHis]+| --login| --shell| -[is]?u (?P<sudoUser>[\w-]+))*)? ?` +
+var opensShell = lazyregexp.New(`^(?P<sudo>sudo(?: -[EHis]+| --login| --shell| -[is]?u (?P<sudoUser>[\w-]+))*)? ?` +
 	`(?:(?P<su>(?:/bin/)?su(?: -l?| --login| -s \S+)*(?: (?P<suUser>\w[\w-]*))?(?: -)?)|(?:/bin/)?(?:ba)?sh(?: -l)?)?$`)
 
 // The options of sudo(8) and su(1) that ask for a login shell, and the one of sudo that preserves the environment.
 var (
-	loginOption    = regexp.MustCompile(`^sudo.* -[EHs]*i|\bsu\b.* -l?( |$)|--login`)
-	preserveOption = regexp.MustCompile(` -[His]*E`)
+	loginOption    = lazyregexp.New(`^sudo.* -[EHs]*i|\bsu\b.* -l?( |$)|--login`)
+	preserveOption = lazyregexp.New(` -[His]*E`)
 )
 
 // LoginOf returns the shell that a statement of a script opens. A command in a pipeline, or with a redirection, opens none.

@@ -2,11 +2,12 @@ package command
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Purpose is why a person types a line. A line with several commands has the highest of their purposes.
@@ -78,13 +79,13 @@ const kubectl = `^(k|kubectl(-\w+)?)( -\S+( [^- ]\S*)?)*`
 // These match the words of a command, with blanks between them. They find etcdctl's subcommands behind any name, because pages
 // call it by a function, a variable or `kubectl exec`.
 var (
-	healthTest = regexp.MustCompile(` endpoint health( |$)| cluster-health( |$)|^(curl|kubectl) .*/(healthz?|readyz|livez)\b`)
-	query      = regexp.MustCompile(` (endpoint (status|hashkv)|member list|alarm list)( |$)|` + kubectl + ` (get|cluster-info)( |$)`)
-	look       = regexp.MustCompile(kubectl + ` (describe|logs|top|version|api-resources|config (view|get-\w+|current-context))( |$)|^(docker|podman|nerdctl) (ps|logs|images|inspect)( |$)|` +
+	healthTest = lazyregexp.New(` endpoint health( |$)| cluster-health( |$)|^(curl|kubectl) .*/(healthz?|readyz|livez)\b`)
+	query      = lazyregexp.New(` (endpoint (status|hashkv)|member list|alarm list)( |$)|` + kubectl + ` (get|cluster-info)( |$)`)
+	look       = lazyregexp.New(kubectl + ` (describe|logs|top|version|api-resources|config (view|get-\w+|current-context))( |$)|^(docker|podman|nerdctl) (ps|logs|images|inspect)( |$)|` +
 		`^kubeadm ((alpha )?certs check-expiration|token list|version)|^service \S+ status|^\S+ --version$|^ip (a|addr|r|route)( show.*)?$|` +
 		`^(column|dig|dmesg|egrep|iostat|ll|lsblk|lsof|nslookup|numfmt|telnet|tree|uniq|vmstat)( |$)|^openssl (s_client|x509 (.* )?-noout)`)
-	preparation = regexp.MustCompile(`^(mkdir|touch|chmod|tar|cp|scp|rsync|wget|apt|apt-get) | snapshot save `)
-	guard       = regexp.MustCompile(`^(\[|test|false|cmp|exit|return|cd|pushd|popd|read|set|shopt|trap|wait|alias|source|\.)( |$)|` +
+	preparation = lazyregexp.New(`^(mkdir|touch|chmod|tar|cp|scp|rsync|wget|apt|apt-get) | snapshot save `)
+	guard       = lazyregexp.New(`^(\[|test|false|cmp|exit|return|cd|pushd|popd|read|set|shopt|trap|wait|alias|source|\.)( |$)|` +
 		`^(e?grep|diff|systemctl) (.* )?(-[a-zA-Z]*q|--quiet)|^\w+sum (.* )?(-c|--check)|^jq (.* )?-e|` +
 		`^nc -\w*z|^findmnt( |$)|^openssl (verify|.* -check)| snapshot status( |$)`)
 )

@@ -2,13 +2,13 @@ package command
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // stepChanges reports whether a step on a real host may change something.
@@ -25,7 +25,7 @@ func stepChanges(s realstep.Step) bool {
 }
 
 // opensTmux matches a call of tmux that starts no command but a shell, whose lines are steps of their own.
-var opensTmux = regexp.MustCompile(`^(sudo )?tmux( [a-z-]+)?( -[A-Za-z]*[nst] [\w:.-]+| -[A-Za-z]+)*$`)
+var opensTmux = lazyregexp.New(`^(sudo )?tmux( [a-z-]+)?( -[A-Za-z]*[nst] [\w:.-]+| -[A-Za-z]+)*$`)
 
 // Runs reports whether a command, as bash's DEBUG trap shows it, runs a program or a builtin. An assignment and the head of a
 // loop do not.
@@ -41,12 +41,12 @@ func Runs(text string) bool {
 	return !ok || len(call.Args) > 0
 }
 
-var notRunning = regexp.MustCompile(`^((for|case|select|local|declare|readonly|export|\[\[) |\(\()`)
+var notRunning = lazyregexp.New(`^((for|case|select|local|declare|readonly|export|\[\[) |\(\()`)
 
 // The options of ssh(1) after which no shell reads the input, and those whose value is the next argument.
 var (
-	sshNoShell = regexp.MustCompile(`^-[46AaCgKkMqTtvXxYy]*[fGNnOQsVW]`)
-	sshValue   = regexp.MustCompile(`^-[46AaCfgKkMNnqTtvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]$`)
+	sshNoShell = lazyregexp.New(`^-[46AaCgKkMqTtvXxYy]*[fGNnOQsVW]`)
+	sshValue   = lazyregexp.New(`^-[46AaCfgKkMNnqTtvXxYy]*[BbcDEeFIiJLlmOoPpQRSWw]$`)
 )
 
 // SSHOperands returns the destination and the command among the arguments of ssh. With noShell, no shell reads its input.
@@ -82,12 +82,12 @@ var lookingVerbs = map[string][]string{
 }
 
 // writingOptions match the arguments by which a tool that usually looks changes something.
-var writingOptions = map[string]*regexp.Regexp{
-	"awk":        regexp.MustCompile(`^(-[if]|$)|system|print.*[>|]`),
-	"curl":       regexp.MustCompile(`^-[a-zA-Z]*[dFoOTX]|^--(data|form|json|output|remote-name|request|upload)`),
-	"journalctl": regexp.MustCompile(`^--(vacuum|rotate|flush)`),
-	"sed":        regexp.MustCompile(`^-[a-zA-Z]*[if]|^--(in-place|file)|\bw `),
-	"sort":       regexp.MustCompile(`^-[a-zA-Z]*o|^--output`),
+var writingOptions = map[string]*lazyregexp.Regexp{
+	"awk":        lazyregexp.New(`^(-[if]|$)|system|print.*[>|]`),
+	"curl":       lazyregexp.New(`^-[a-zA-Z]*[dFoOTX]|^--(data|form|json|output|remote-name|request|upload)`),
+	"journalctl": lazyregexp.New(`^--(vacuum|rotate|flush)`),
+	"sed":        lazyregexp.New(`^-[a-zA-Z]*[if]|^--(in-place|file)|\bw `),
+	"sort":       lazyregexp.New(`^-[a-zA-Z]*o|^--output`),
 }
 
 // toolOnlyLooks is onlyLooks for the tools of real hosts. known is false for other commands.

@@ -1,11 +1,11 @@
 package command
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/operation"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Operates reports whether a line is an operation by which the drill itself changes the cluster, such as `firedrill host heal`.
@@ -18,8 +18,8 @@ func Operates(line string) bool {
 
 // The commands that repair a cluster from any machine, and those that repair the host on which they run.
 var (
-	clusterRepair = regexp.MustCompile(`\betcd[cu]tl\b.* (alarm disarm|compact|compaction|defrag|del|member (add|promote|remove|update)|move-leader|put|txn)\b`)
-	hostRepair    = regexp.MustCompile(`\b(rm|mv|truncate|p?kill|killall|reboot)( |$)|` +
+	clusterRepair = lazyregexp.New(`\betcd[cu]tl\b.* (alarm disarm|compact|compaction|defrag|del|member (add|promote|remove|update)|move-leader|put|txn)\b`)
+	hostRepair    = lazyregexp.New(`\b(rm|mv|truncate|p?kill|killall|reboot)( |$)|` +
 		`\b(systemctl|service|crictl) .*\b(start|stop|restart)\b|\bip6?tables .*-[ADFI]\b|\bnft (add|delete|flush)\b|--vacuum`)
 )
 

@@ -2,13 +2,13 @@ package command
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // NeverEnds returns the short form of a command that runs until it is interrupted, or "".
@@ -39,7 +39,7 @@ func NeverEnds(program string, args []string) string {
 }
 
 // endsPipe matches the filters that end by themselves.
-var endsPipe = regexp.MustCompile(`\|\s*(head|sed|awk|grep .*-\w*m)`)
+var endsPipe = lazyregexp.New(`\|\s*(head|sed|awk|grep .*-\w*m)`)
 
 // OnlyWatches reports whether a script shows something until Ctrl-C, and does nothing else.
 func OnlyWatches(script string) bool {
@@ -70,7 +70,7 @@ func watches(argv []string) bool {
 	}
 }
 
-var startsEtcd = regexp.MustCompile(`(?m)^[^#\n]*\b(systemctl (start|restart|enable --now) etcd|service etcd (re)?start)`)
+var startsEtcd = lazyregexp.New(`(?m)^[^#\n]*\b(systemctl (start|restart|enable --now) etcd|service etcd (re)?start)`)
 
 // StartsEtcd reports whether a script starts etcd's unit, which may wait until the cluster has a quorum.
 func StartsEtcd(script string) bool { return startsEtcd.MatchString(script) }

@@ -1,26 +1,26 @@
 package lack
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // message is a program's way to say that something is missing.
 type message struct {
 	kind    harness.LackKind
 	marker  string // a part of each such line, which is quicker to find than the pattern
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 	name    string // a template for Regexp.Expand
 }
 
 func says(kind harness.LackKind, marker, pattern string) message {
-	return message{kind, marker, regexp.MustCompile(pattern), "$1"}
+	return message{kind, marker, lazyregexp.New(pattern), "$1"}
 }
 
 func means(kind harness.LackKind, marker, name string) message {
-	return message{kind, marker, regexp.MustCompile(""), name}
+	return message{kind, marker, lazyregexp.New(""), name}
 }
 
 const (
@@ -51,7 +51,7 @@ var messages = []message{
 	says(harness.LacksAnsibleModule, "lookup plugin", `lookup plugin \((\S+)\) not found`),
 	says(harness.LacksAnsibleModule, "Invalid callback", `Invalid callback for stdout specified: (\S+)`),
 	says(harness.LacksAnsibleModule, "the role", `the role '(\w+\.[\w.-]+)' was not found`),
-	{harness.LacksFile, "the role", regexp.MustCompile(`the role '([^']+)' was not found`), "../roles/$1"},
+	{harness.LacksFile, "the role", lazyregexp.New(`the role '([^']+)' was not found`), "../roles/$1"},
 
 	says(harness.LacksUnit, "Unit ", `Unit (?:file )?(\S+) (?:not found|not loaded|could not be found|does not exist)`),
 	says(harness.LacksUnit, "requested service", `Could not find the requested service ([^\s:]+)`),
@@ -82,7 +82,7 @@ var messages = []message{
 	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 
 	// kubectl's. Nodes and static Pods are not among them, because the drill has those.
-	{harness.LacksObject, "(NotFound)", regexp.MustCompile(`\(NotFound\): (deployment|daemonset|statefulset|service|namespace)s\S* \\?"([\w.-]+)`), "$1/$2"},
+	{harness.LacksObject, "(NotFound)", lazyregexp.New(`\(NotFound\): (deployment|daemonset|statefulset|service|namespace)s\S* \\?"([\w.-]+)`), "$1/$2"},
 
 	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
 	means(harness.LacksPassword, "authentication failed, invalid user ID or password", "a password for etcd"),

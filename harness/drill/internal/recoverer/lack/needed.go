@@ -2,33 +2,33 @@ package lack
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // The shell's ways to treat the result of a command.
 var (
-	ignoresFailure = regexp.MustCompile(`\|\|\s*(true\b|:)`)
-	usesOutput     = regexp.MustCompile(`(=\(?| in )"?(\$\(|` + "`" + `)|< <\(|\|\s*(while|xargs) `)
-	discardsOutput = regexp.MustCompile(`(>|-o)\s*(/dev/null|&\d)`)
+	ignoresFailure = lazyregexp.New(`\|\|\s*(true\b|:)`)
+	usesOutput     = lazyregexp.New(`(=\(?| in )"?(\$\(|` + "`" + `)|< <\(|\|\s*(while|xargs) `)
+	discardsOutput = lazyregexp.New(`(>|-o)\s*(/dev/null|&\d)`)
 )
 
 // The ways to reach another machine, other than to send it a message.
 var (
-	curlDownloads = regexp.MustCompile(`\bcurl\b.*( -\w*[oO]\b| --output| >| \| )`)
-	copiesOrRuns  = regexp.MustCompile(`\b(ssh|scp|sftp|rsync|wget) `)
+	curlDownloads = lazyregexp.New(`\bcurl\b.*( -\w*[oO]\b| --output| >| \| )`)
+	copiesOrRuns  = lazyregexp.New(`\b(ssh|scp|sftp|rsync|wget) `)
 )
 
 // Programs and subcommands that cannot be a part of etcd's recovery.
 var (
-	notifies   = regexp.MustCompile(`mail|notif|slack|alert|pager|report|announce`)
+	notifies   = lazyregexp.New(`mail|notif|slack|alert|pager|report|announce`)
 	viewers    = strings.Fields("dig figlet host htop iostat ll netstat nslookup telnet tree")
-	onlyLooks  = regexp.MustCompile(`\b(check-expiration|info|list|logs|ls|ps|status|version)([\s'"]|$)`)
+	onlyLooks  = lazyregexp.New(`\b(check-expiration|info|list|logs|ls|ps|status|version)([\s'"]|$)`)
 	apiClients = strings.Fields("kubectl oc helm kube-apiserver")
-	entersPod  = regexp.MustCompile(`\b(exec|cp|debug|rsh)\b`)
+	entersPod  = lazyregexp.New(`\b(exec|cp|debug|rsh)\b`)
 )
 
 // MayBeNeeded reports whether a recovery may have depended on a command that could not run. The effects of such a command

@@ -6,13 +6,13 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Scope is everything that the user has told a drill about their machines.
@@ -57,8 +57,8 @@ func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
 
 var (
 	// programName excludes a flag after a forgotten backslash, the X of "X = 1", and the like.
-	programName = regexp.MustCompile(`^[a-z][\w.+ -]*$`)
-	function    = regexp.MustCompile(`function +([\w-]+)|([\w-]+) *\(\)\s*[{(]`)
+	programName = lazyregexp.New(`^[a-z][\w.+ -]*$`)
+	function    = lazyregexp.New(`function +([\w-]+)|([\w-]+) *\(\)\s*[{(]`)
 
 	// etcdWords are tools that the user's own etcd lacks, and the subcommands that follow an empty "$ETCDCTL".
 	etcdWords = strings.Fields("etcdctl etcdutl snapshot member endpoint alarm defrag compact get put del")
@@ -132,9 +132,9 @@ func (s Scope) relative(name string) string {
 }
 
 var (
-	credentials = regexp.MustCompile(`/\.(ssh|aws|kube)/`)
+	credentials = lazyregexp.New(`/\.(ssh|aws|kube)/`)
 	// ofKubeadm are files that each node of kubeadm has: see "Implementation details" in its reference.
-	ofKubeadm = regexp.MustCompile(`^/var/lib/(containerd|kubelet)\b|^/etc/kubernetes/(` +
+	ofKubeadm = lazyregexp.New(`^/var/lib/(containerd|kubelet)\b|^/etc/kubernetes/(` +
 		`(admin|super-admin|kubelet|scheduler|controller-manager)\.conf|pki/(ca|sa|apiserver|apiserver-kubelet-client|front-proxy-\w+)\.\w+)$`)
 )
 

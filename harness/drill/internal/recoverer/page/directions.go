@@ -1,9 +1,10 @@
 package page
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // direction is a comment or a sentence that says where some lines of a block are typed.
@@ -23,23 +24,23 @@ const (
 
 var (
 	// namedPlaces match "on m1 and m2", "on a healthy node (m1)", "ssh to m1", "# m1:", and the Chinese for "on m1".
-	namedPlaces = []*regexp.Regexp{
-		regexp.MustCompile(`(?i)\b(?:on|(?:ssh|log ?in|log|connect) (?:in)?to) (?:the )?(?:` + machine + ` )?` + hostList),
-		regexp.MustCompile(`(?i)\b(?:on|from)(?: [\w-]+){1,5}(?: \(|,? \(?e\.g\.,? )` + hostList),
-		regexp.MustCompile(`^[-#= ]*` + hostList + `[-#=: ]*$`),
-		regexp.MustCompile(hostList + ` ?\p{Han}{0,2}(?:上|执行|操作)`),
+	namedPlaces = []*lazyregexp.Regexp{
+		lazyregexp.New(`(?i)\b(?:on|(?:ssh|log ?in|log|connect) (?:in)?to) (?:the )?(?:` + machine + ` )?` + hostList),
+		lazyregexp.New(`(?i)\b(?:on|from)(?: [\w-]+){1,5}(?: \(|,? \(?e\.g\.,? )` + hostList),
+		lazyregexp.New(`^[-#= ]*` + hostList + `[-#=: ]*$`),
+		lazyregexp.New(hostList + ` ?\p{Han}{0,2}(?:上|执行|操作)`),
 	}
 	// everyPlace matches "on all three etcd nodes", but not "on all other nodes".
-	everyPlace = regexp.MustCompile(`(?i)\bon (?:each|every|all)(?: of| the| your| three| five| \d| etcd| cluster)* ` + machine)
+	everyPlace = lazyregexp.New(`(?i)\bon (?:each|every|all)(?: of| the| your| three| five| \d| etcd| cluster)* ` + machine)
 	// somePlace matches "on the broken node".
-	somePlace = regexp.MustCompile(`(?i)\b(?:on [\w-]+|from (?:an?|any|one))(?: [\w-]+){0,3} ` + machine)
-	ownPlace  = regexp.MustCompile(`(?i)\b(?:on|from) (?:your|the)(?: local| admin)? (?:workstation|laptop|bastion|jump ?host)\b`)
+	somePlace = lazyregexp.New(`(?i)\b(?:on [\w-]+|from (?:an?|any|one))(?: [\w-]+){0,3} ` + machine)
+	ownPlace  = lazyregexp.New(`(?i)\b(?:on|from) (?:your|the)(?: local| admin)? (?:workstation|laptop|bastion|jump ?host)\b`)
 	emphasis  = strings.NewReplacer("`", "", "*", "", "<", "", ">", "", "\n", " ")
-	listed    = regexp.MustCompile(hostName)
+	listed    = lazyregexp.New(hostName)
 	// exclusion matches the words that turn a place around, as in "on all nodes except m1" and "never on m1".
-	exclusion = regexp.MustCompile(`(?i)\b(?:except|other than|apart from|` + machine + `,? but)\b|(?:\bnot|\bnever|n't)(?: [\w-]+){0,3} on\b|除了|不要`)
+	exclusion = lazyregexp.New(`(?i)\b(?:except|other than|apart from|` + machine + `,? but)\b|(?:\bnot|\bnever|n't)(?: [\w-]+){0,3} on\b|除了|不要`)
 	// travels matches the commands that reach hosts by themselves.
-	travels = regexp.MustCompile(`(?m)^[^#\n]*\b(?:ssh|pdsh|ansible|ansible-playbook) `)
+	travels = lazyregexp.New(`(?m)^[^#\n]*\b(?:ssh|pdsh|ansible|ansible-playbook) `)
 )
 
 // directionIn reads a comment or a paragraph. Its last words on a place count. host returns the host that a word names, or "".
@@ -51,7 +52,7 @@ func directionIn(e Excerpt, host func(string) string) (d direction, ok bool) {
 		}
 	}
 	for _, kind := range []struct {
-		pattern *regexp.Regexp
+		pattern *lazyregexp.Regexp
 		place   string
 	}{{somePlace, ""}, {everyPlace, Each}, {ownPlace, Workstation}} {
 		for _, at := range kind.pattern.FindAllStringIndex(text, -1) {

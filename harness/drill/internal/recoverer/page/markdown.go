@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/yuin/goldmark/text"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -20,12 +20,12 @@ import (
 const maxBytes = 1 << 20
 
 var (
-	frontMatter = regexp.MustCompile(`\A---\n[\w-]+:(?s:.*?)\n---\n`)
-	language    = regexp.MustCompile(`^[{.\s]*([\w-]*)`) // also of {.bash} and bash{1,3}
-	comment     = regexp.MustCompile(`(?s)<!--(.*?)(-->|\z)`)
-	markStart   = regexp.MustCompile(`(?i)^[-\s]*firedrill(\s*:|\s+(on=|skip\b|run:))`)
-	openMark    = regexp.MustCompile(`<!--\s*firedrill:`)
-	codeInHTML  = regexp.MustCompile("(?m)^ *(```|~~~)|<pre[ >]")
+	frontMatter = lazyregexp.New(`\A---\n[\w-]+:(?s:.*?)\n---\n`)
+	language    = lazyregexp.New(`^[{.\s]*([\w-]*)`) // also of {.bash} and bash{1,3}
+	comment     = lazyregexp.New(`(?s)<!--(.*?)(-->|\z)`)
+	markStart   = lazyregexp.New(`(?i)^[-\s]*firedrill(\s*:|\s+(on=|skip\b|run:))`)
+	openMark    = lazyregexp.New(`<!--\s*firedrill:`)
+	codeInHTML  = lazyregexp.New("(?m)^ *(```|~~~)|<pre[ >]")
 )
 
 // block is a code block or inline code with its marks, or the command of a mark for a step in prose.

@@ -2,9 +2,10 @@ package page
 
 import (
 	"cmp"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const marksHint = "a mark is <!-- firedrill: WORDS --> before a block; its words are on=HOST, on=each, on=workstation, lines=N-M, skip, may-fail, " +
@@ -23,7 +24,7 @@ type mark struct {
 	run         string // the command in the place of the lines, or else of prose
 }
 
-var markWord = regexp.MustCompile(`^(?s)(?:on=((?:<[^<>]+>|[\w.,:-])+)|lines?=([1-9]\d{0,5})(?:-(\d{1,6}))?|run:\s*(\S.*)|(\S+))(?:\s+|\z)`)
+var markWord = lazyregexp.New(`^(?s)(?:on=((?:<[^<>]+>|[\w.,:-])+)|lines?=([1-9]\d{0,5})(?:-(\d{1,6}))?|run:\s*(\S.*)|(\S+))(?:\s+|\z)`)
 
 // parseMark reads the text of a comment.
 func parseMark(comment string) (m mark, ok bool) {

@@ -1,18 +1,19 @@
 package page
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
 	// commandStart matches the name of a program, or an assignment.
-	commandStart = regexp.MustCompile(`^\s*(?:[a-z./~$][\w./~${}-]*(?:\s|\(\))|[A-Za-z_]\w*=|\[\[? )`)
+	commandStart = lazyregexp.New(`^\s*(?:[a-z./~$][\w./~${}-]*(?:\s|\(\))|[A-Za-z_]\w*=|\[\[? )`)
 	// knownOutput matches the lines of etcdctl, kubectl and logs that cannot be commands.
-	knownOutput = regexp.MustCompile(`^\s*(?:\+-{3}|\{"level":|\d{4}-\d\d-\d\d[ T]\d|[\da-f]{7,16}, |\S+:\d+(?:, | is (?:un)?healthy)|` +
+	knownOutput = lazyregexp.New(`^\s*(?:\+-{3}|\{"level":|\d{4}-\d\d-\d\d[ T]\d|[\da-f]{7,16}, |\S+:\d+(?:, | is (?:un)?healthy)|` +
 		`Member +[\da-f]+ |Snapshot saved |Finished defragmenting |(?:Error|Deprecated): |[A-Z]+ {2,}[A-Z]+\b|OK\s*$)`)
 	// furtherOutput matches the lines that may follow those: the rows of tables, and the settings after `member add`.
-	furtherOutput = regexp.MustCompile(`^\s*(?:\||\S+ {2,}\S+ {2,}\S|ETCD_(?:NAME|INITIAL_\w+)="[^"]*"\s*$)`)
+	furtherOutput = lazyregexp.New(`^\s*(?:\||\S+ {2,}\S+ {2,}\S|ETCD_(?:NAME|INITIAL_\w+)="[^"]*"\s*$)`)
 )
 
 // looksLikeOutput reports whether a block begins like a table, a log or a file, and not like a command.

@@ -1,13 +1,13 @@
 package page
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 const (
@@ -18,10 +18,10 @@ const (
 )
 
 var (
-	saysWait       = regexp.MustCompile(`(?im)(?:^|[#.,(*]|then|and|now) *(wait\b[^.\n)]*)`)
-	duration       = regexp.MustCompile(`(\d{1,4}) ?(s|sec|second|min|minute)s?\b`)
-	waitsItself    = regexp.MustCompile(`\b(sleep|until|while|wait|rollout status)\b`)
-	changesMembers = regexp.MustCompile(`\bmember (add|remove|promote)\b`)
+	saysWait       = lazyregexp.New(`(?im)(?:^|[#.,(*]|then|and|now) *(wait\b[^.\n)]*)`)
+	duration       = lazyregexp.New(`(\d{1,4}) ?(s|sec|second|min|minute)s?\b`)
+	waitsItself    = lazyregexp.New(`\b(sleep|until|while|wait|rollout status)\b`)
+	changesMembers = lazyregexp.New(`\bmember (add|remove|promote)\b`)
 )
 
 // pause is a comment or a sentence that tells the reader to wait, although no command does.

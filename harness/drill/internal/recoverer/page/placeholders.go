@@ -9,15 +9,16 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 var (
-	placeholder = regexp.MustCompile(`<\pL(?:[\pL\d_ .:/'-]*[\pL\d_])?>`)
+	placeholder = lazyregexp.New(`<\pL(?:[\pL\d_ .:/'-]*[\pL\d_])?>`)
 	// redirections matches "<in 2>log" and "<in>out".
-	redirections = regexp.MustCompile(`^<([^>]* 2>[^\s'"]|[a-z][^> ]*>(\pL|/dev/))`)
+	redirections = lazyregexp.New(`^<([^>]* 2>[^\s'"]|[a-z][^> ]*>(\pL|/dev/))`)
 	// commented matches a line up to the # that begins its comment.
-	commented = regexp.MustCompile(`^((?:[^'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*\s)?#`)
+	commented = lazyregexp.New(`^((?:[^'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*\s)?#`)
 )
 
 // values puts the values of --set into a page, as a person would paste them.

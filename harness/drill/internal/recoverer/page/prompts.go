@@ -1,18 +1,19 @@
 package page
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
 	// userPrompt matches "$ ", "root@m1:~# ", "[root@m1 ~]# ", "m1# " and "m1:~ # ".
-	userPrompt = regexp.MustCompile(`^[ \t]*(?:\$|(?:[\w.-]+@([\w.-]+)(?::\S*)? ?|\[[\w.-]+@([\w.-]*)[^\]]*\] ?|(\w[\w.-]*)(?::[~/]\S* ?)?)[$#]) +`)
-	rootPrompt = regexp.MustCompile(`^[ \t]*# +`)
-	anyPrompt  = regexp.MustCompile(userPrompt.String() + "|" + rootPrompt.String())
+	userPrompt = lazyregexp.New(`^[ \t]*(?:\$|(?:[\w.-]+@([\w.-]+)(?::\S*)? ?|\[[\w.-]+@([\w.-]*)[^\]]*\] ?|(\w[\w.-]*)(?::[~/]\S* ?)?)[$#]) +`)
+	rootPrompt = lazyregexp.New(`^[ \t]*# +`)
+	anyPrompt  = lazyregexp.New(userPrompt.String() + "|" + rootPrompt.String())
 )
 
 // prompt is the text of a shell before a command.
@@ -25,7 +26,7 @@ type prompt struct {
 
 // promptOf returns the pattern of a block's prompts, or nil if it has none. Without a mark, "# " is a prompt only in a console
 // block that has no other prompts. Elsewhere it begins a comment.
-func promptOf(b block, lines []string) *regexp.Regexp {
+func promptOf(b block, lines []string) *lazyregexp.Regexp {
 	switch first := slices.IndexFunc(lines, isCommand); {
 	case b.marks.whole.hashPrompt:
 		return anyPrompt

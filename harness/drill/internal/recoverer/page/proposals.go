@@ -2,11 +2,11 @@ package page
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // Proposal is a mark or a flag that a page may still need. It is a guess, so it changes nothing.
@@ -19,11 +19,11 @@ type Proposal struct {
 
 var (
 	// usualCommand matches a call of a program that recoveries use.
-	usualCommand = regexp.MustCompile(`^(\w+=\S+ +)*(sudo|ssh|scp|systemctl|etcdctl|etcdutl|kubectl|kubeadm|crictl|mv|cp|rm|mkdir|chown|sed) +\S+ +\S`)
+	usualCommand = lazyregexp.New(`^(\w+=\S+ +)*(sudo|ssh|scp|systemctl|etcdctl|etcdutl|kubectl|kubeadm|crictl|mv|cp|rm|mkdir|chown|sed) +\S+ +\S`)
 	// containerShell matches a command that opens a shell in a container.
-	containerShell = regexp.MustCompile(`^[^#|]*\b(kubectl|crictl|docker) .*\bexec .*[ /](ba)?sh\s*$`)
+	containerShell = lazyregexp.New(`^[^#|]*\b(kubectl|crictl|docker) .*\bexec .*[ /](ba)?sh\s*$`)
 	// template matches placeholders that a shell accepts.
-	template = regexp.MustCompile(`\{\{ *[A-Z][A-Z\d_]* *\}\}|YYYY-?MM-?DD(?:[-_T]?HH-?MM(?:-?SS)?)?`)
+	template = lazyregexp.New(`\{\{ *[A-Z][A-Z\d_]* *\}\}|YYYY-?MM-?DD(?:[-_T]?HH-?MM(?:-?SS)?)?`)
 )
 
 func (p *Page) propose(line int, problem, text, remedy string) {

@@ -3,16 +3,16 @@ package page
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-var lineRange = regexp.MustCompile(`^\d+-\d+$`)
+var lineRange = lazyregexp.New(`^\d+-\d+$`)
 
 // inSections returns the blocks of these sections, in the order in which they are named, and the other blocks.
 func inSections(name string, blocks []block, headings []heading, sections []string) (inside, outside []block, err error) {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -77,9 +77,9 @@ func (t *typist) checkHosts() error {
 }
 
 var (
-	errexit = regexp.MustCompile(`^\s*set +([-+])([a-z]*e|o errexit)`)
+	errexit = lazyregexp.New(`^\s*set +([-+])([a-z]*e|o errexit)`)
 	// processState matches the uses of a state that only the shell of the line before has.
-	processState = regexp.MustCompile(`\$!|\bPIPESTATUS\b`)
+	processState = lazyregexp.New(`\$!|\bPIPESTATUS\b`)
 )
 
 func (t *typist) typeBlock(lines []line) error {

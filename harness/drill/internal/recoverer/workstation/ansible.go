@@ -4,16 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"path"
-	"regexp"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // The parts of Ansible's message about an error outside of a task. From version 2.19 it begins with "[ERROR]:", and names the
 // place as "Origin".
 var (
-	ansibleError   = regexp.MustCompile(`(?m)^(?:ERROR!|\[ERROR\]:) .*(?:\n.+)*`)
-	ansiblePlace   = regexp.MustCompile(`The error appears to be in '([^']+)': line (\d+)|Origin: ([^:\n]+):(\d+)`)
-	ansibleMissing = regexp.MustCompile(`Could not find or access '([^']+)'`)
+	ansibleError   = lazyregexp.New(`(?m)^(?:ERROR!|\[ERROR\]:) .*(?:\n.+)*`)
+	ansiblePlace   = lazyregexp.New(`The error appears to be in '([^']+)': line (\d+)|Origin: ([^:\n]+):(\d+)`)
+	ansibleMissing = lazyregexp.New(`Could not find or access '([^']+)'`)
 )
 
 // loadError returns the error by which Ansible refused a playbook, and its place. ok is false if the output has none.
@@ -35,7 +36,7 @@ func (rb Runbook) loadError(output string) (message, place string, ok bool) {
 	return strings.Join(strings.Fields(message), " "), place, true
 }
 
-var yamlError = regexp.MustCompile(`Syntax Error while loading YAML\.\n.*`)
+var yamlError = lazyregexp.New(`Syntax Error while loading YAML\.\n.*`)
 
 // lineWith returns the first line of the runbook that has a text outside of a comment, "" if there is none.
 func (rb Runbook) lineWith(text string) string {

@@ -7,18 +7,19 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
-	probes   = regexp.MustCompile(`^(! )?(command -[vV]|type|hash|which) `)
-	ignores  = regexp.MustCompile(`(^|\|\| )(true|:)$`)
-	tests    = regexp.MustCompile(`^(! )?(\[|test |case )`)
-	looks    = regexp.MustCompile(` -[defrsx] |\$\([^(]|\$\{?[1-9#]`) // a test with a subject of its own
-	variable = regexp.MustCompile(`\$\{?#?([A-Za-z_]\w*)`)
+	probes   = lazyregexp.New(`^(! )?(command -[vV]|type|hash|which) `)
+	ignores  = lazyregexp.New(`(^|\|\| )(true|:)$`)
+	tests    = lazyregexp.New(`^(! )?(\[|test |case )`)
+	looks    = lazyregexp.New(` -[defrsx] |\$\([^(]|\$\{?[1-9#]`) // a test with a subject of its own
+	variable = lazyregexp.New(`\$\{?#?([A-Za-z_]\w*)`)
 	// toolError matches the way in which programs, unlike runbooks, word an error.
-	toolError = regexp.MustCompile(`^(([a-z/][\w./-]*|[\w.]*Error): |Job for |Failed to )`)
+	toolError = lazyregexp.New(`^(([a-z/][\w./-]*|[\w.]*Error): |Job for |Failed to )`)
 	// followsUp matches programs that complain after the program that feeds them.
-	followsUp = regexp.MustCompile(`^(scp|rsync|curl|jq|tar|gzip): `)
+	followsUp = lazyregexp.New(`^(scp|rsync|curl|jq|tar|gzip): `)
 )
 
 // decisive returns the commands that led a script to its last one: that one, the tests and messages before it, the command
@@ -115,7 +116,7 @@ func (r recent) missed(c ran, s sighting) bool {
 // explains reports whether a command that missed something has failed for that reason. It may be a whole script, as behind
 // ssh, which went on and failed later.
 func (s sighting) explains(command, output string) bool {
-	if regexp.MustCompile(regexp.QuoteMeta(path.Base(s.Lack.Name)) + `[^;\n]*\|\| *(true|:)`).MatchString(command) {
+	if lazyregexp.New(regexp.QuoteMeta(path.Base(s.Lack.Name)) + `[^;\n]*\|\| *(true|:)`).MatchString(command) {
 		return false
 	}
 	if s.isNamedIn(command) && !strings.ContainsAny(command, ";\n") {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -67,10 +67,10 @@ type recorded struct {
 }
 
 // traceback matches a line of Python's traceback in a file of the runbook.
-var traceback = regexp.MustCompile(`(?m)^  File "(?:` + runbookDir + `/)?(?:\./)?([^/"<][^"]*)", line (\d+)`)
+var traceback = lazyregexp.New(`(?m)^  File "(?:` + runbookDir + `/)?(?:\./)?([^/"<][^"]*)", line (\d+)`)
 
 // syntaxError matches bash's message about a command that it could not read, and so did not report.
-var syntaxError = regexp.MustCompile(`(?m)^(.+): line (\d+): (?:syntax error|unexpected EOF)`)
+var syntaxError = lazyregexp.New(`(?m)^(.+): line (\d+): (?:syntax error|unexpected EOF)`)
 
 // The exit statuses of a shell after a syntax error, and after a command that it did not find.
 const (

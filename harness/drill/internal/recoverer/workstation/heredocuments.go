@@ -1,15 +1,15 @@
 package workstation
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
-	opensDocument = regexp.MustCompile(`(^|[^<])<<-?\s*['"\\]?[A-Za-z_]`)
-	continues     = regexp.MustCompile(`\\\r?\n$`)
+	opensDocument = lazyregexp.New(`(^|[^<])<<-?\s*['"\\]?[A-Za-z_]`)
+	continues     = lazyregexp.New(`\\\r?\n$`)
 )
 
 // runbookFile finds the here-documents and the open quotes of a script or a page. They often hold a script for a host, and

@@ -2,14 +2,14 @@ package workstation
 
 import (
 	"path"
-	"regexp"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // absoluteRoles matches the first directory of roles_path in ansible.cfg, if it is absolute.
-var absoluteRoles = regexp.MustCompile(`(?m)^roles_path\s*[=:]\s*(/[^\s:]+)`)
+var absoluteRoles = lazyregexp.New(`(?m)^roles_path\s*[=:]\s*(/[^\s:]+)`)
 
 // home returns the absolute path by which a project may name its own files: where its ansible.cfg expects its roles, or else
 // its path on this machine. It returns "" without an ansible.cfg.

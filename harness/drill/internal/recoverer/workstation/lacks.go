@@ -3,12 +3,12 @@ package workstation
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -109,16 +109,16 @@ func (r recorded) failedFor(s sighting) bool {
 	return s.Lack.Step != 0 && (s.Lack.Step == r.record.Number || r.isTask() && s.Lack.Place == r.record.Place) && s.explains(r.step.Command, output)
 }
 
-var decidingModule = regexp.MustCompile(`(^|\.)(fail|assert|pause)$`)
+var decidingModule = lazyregexp.New(`(^|\.)(fail|assert|pause)$`)
 
 // onlyDecides reports whether a task fails only by the results of others, or by an answer.
 func (r recorded) onlyDecides() bool { return r.isTask() && decidingModule.MatchString(r.step.Command) }
 
 var (
-	probed = regexp.MustCompile(`^(?:sudo )?(?:command -v|which|type) ([\w.-]+)[^;\n]*$`)
+	probed = lazyregexp.New(`^(?:sudo )?(?:command -v|which|type) ([\w.-]+)[^;\n]*$`)
 	// silencedPipe matches a single pipeline whose first program's errors are redirected.
-	silencedPipe = regexp.MustCompile(`^([\w./-]+) [^;|\n]*2>[^;|\n]*(?:\|[^;|\n]+)*\s*$`)
-	lastProgram  = regexp.MustCompile(`(?:^|[;\n]|&&|sh -c ['"])\s*([\w./-]+)(?: [^;\n'"]*)?['"]?\s*$`)
+	silencedPipe = lazyregexp.New(`^([\w./-]+) [^;|\n]*2>[^;|\n]*(?:\|[^;|\n]+)*\s*$`)
+	lastProgram  = lazyregexp.New(`(?:^|[;\n]|&&|sh -c ['"])\s*([\w./-]+)(?: [^;\n'"]*)?['"]?\s*$`)
 )
 
 // silentlyMissed returns the program that a step may have missed without a message: in a probe, or in sh behind 2>/dev/null.

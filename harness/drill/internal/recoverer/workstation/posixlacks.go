@@ -1,11 +1,12 @@
 package workstation
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // posixObserver reports a missing program or file, because sh has no hook for a command that it does not find. Its arguments
@@ -14,7 +15,7 @@ const posixObserver = `__firedrill_needs() { case $3 in file) [ -e "${4-/}" ] ;;
 	`command printf '\036firedrill\037%s\037\037\037%s\037%.200s\037%.900s\n' "$2" "$3" "$4" "$*" >/dev/fd/251; return "$1"; }; `
 
 // plainWord matches a word that can be expanded twice without an effect.
-var plainWord = regexp.MustCompile(`^([\w./:=@~"-]|\$[\w@]|\$\{\w+\})+$`)
+var plainWord = lazyregexp.New(`^([\w./:=@~"-]|\$[\w@]|\$\{\w+\})+$`)
 
 // observerCall returns the call of posixObserver that comes before a command, "" if it needs none.
 func observerCall(call *syntax.CallExpr) string {
@@ -46,7 +47,7 @@ func observerCall(call *syntax.CallExpr) string {
 }
 
 // unset matches a variable. It gets a default, so that `set -u` fails in the command itself, with its message.
-var unset = regexp.MustCompile(`\$\{(\w+)\}|\$([A-Za-z_]\w*|\d)`)
+var unset = lazyregexp.New(`\$\{(\w+)\}|\$([A-Za-z_]\w*|\d)`)
 
 // observePOSIX adds the texts that put each command into a group with its observerCall, by their offsets in the script.
 func observePOSIX(file *syntax.File, inserts map[uint]string) {

@@ -3,13 +3,13 @@ package workstation
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -67,7 +67,7 @@ func (p *profile) times() (times []harness.LineTime) {
 	return times
 }
 
-var passesArguments = regexp.MustCompile(`\$\{?[@*]|"\$\d"$`)
+var passesArguments = lazyregexp.New(`\$\{?[@*]|"\$\d"$`)
 
 // timedPlace returns the line to which a command's time belongs. A function that only passes its arguments on, as to ssh,
 // counts for its caller.

@@ -5,12 +5,12 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -56,12 +56,12 @@ func (r *Runbook) widen(root string, omit []string) error {
 
 var (
 	// pathInArgument matches the file in -ihosts, -e@vars.yml and --inventory=hosts.
-	pathInArgument = regexp.MustCompile(`^(?:--[\w-]+=|-\w)?(?:\w+=)?@?(.+)`)
+	pathInArgument = lazyregexp.New(`^(?:--[\w-]+=|-\w)?(?:\w+=)?@?(.+)`)
 	// pathInScript matches a word that may be a relative path.
-	pathInScript = regexp.MustCompile(`[\s=<@]["']?([\w.][\w./-]*)`)
-	comments     = regexp.MustCompile(`(?m)^\s*#.*`)
+	pathInScript = lazyregexp.New(`[\s=<@]["']?([\w.][\w./-]*)`)
+	comments     = lazyregexp.New(`(?m)^\s*#.*`)
 	// upward matches a path to a parent directory.
-	upward = regexp.MustCompile(`[\s/="']\.\.[/\s"')]|dirname.*dirname|\.parent\.parent`)
+	upward = lazyregexp.New(`[\s/="']\.\.[/\s"')]|dirname.*dirname|\.parent\.parent`)
 )
 
 // code returns the text of a script or a page without its comments. A playbook has none, because it finds its own files from

@@ -1,9 +1,9 @@
 package workstation
 
 import (
-	"regexp"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -34,10 +34,10 @@ func (r recent) with(e event) recent {
 
 // Commands that do none of a runbook's work.
 var (
-	exits    = regexp.MustCompile(`^(exit|return)\b`)
-	prints   = regexp.MustCompile(`^(>&2 )?(echo|printf|logger|cat( >&2)? <<)`)
-	sleeps   = regexp.MustCompile(`^sleep\b`)
-	controls = regexp.MustCompile(`^((exit|return|break|continue|true|false|for|case|let|shift|local|test|date)\b|: |:$|\[|\(\(|\w+\+?=(\$\(\(.*\)\)|"?\$\((date|expr)\b.*|[^(` + "`" + `]*)$)`)
+	exits    = lazyregexp.New(`^(exit|return)\b`)
+	prints   = lazyregexp.New(`^(>&2 )?(echo|printf|logger|cat( >&2)? <<)`)
+	sleeps   = lazyregexp.New(`^sleep\b`)
+	controls = lazyregexp.New(`^((exit|return|break|continue|true|false|for|case|let|shift|local|test|date)\b|: |:$|\[|\(\(|\w+\+?=(\$\(\(.*\)\)|"?\$\((date|expr)\b.*|[^(` + "`" + `]*)$)`)
 )
 
 // works reports whether a command does more than to print, to wait, to count or to decide.

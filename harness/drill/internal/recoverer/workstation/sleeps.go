@@ -2,18 +2,19 @@ package workstation
 
 import (
 	"maps"
-	"regexp"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
-	sleepCall = regexp.MustCompile(`\bsleep ("?\$\{?\w+\}?"?|[\d.]+[smh]?)`)
-	polls     = regexp.MustCompile(`\b(while|until|break)\b`)
-	pauseTask = regexp.MustCompile(`: (ansible\.builtin\.)?pause$`)
+	sleepCall = lazyregexp.New(`\bsleep ("?\$\{?\w+\}?"?|[\d.]+[smh]?)`)
+	polls     = lazyregexp.New(`\b(while|until|break)\b`)
+	pauseTask = lazyregexp.New(`: (ansible\.builtin\.)?pause$`)
 	// leavesLoop matches a for loop that ends as soon as a condition holds.
-	leavesLoop = regexp.MustCompile(`\b(break|(exit|return)( 0| *[;}]))`)
+	leavesLoop = lazyregexp.New(`\b(break|(exit|return)( 0| *[;}]))`)
 )
 
 // sleepOfStep returns the fixed sleep in a task, or in a command that another shell reads; "" if it has none.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -88,7 +88,7 @@ func (t *trace) Write(p []byte) (int, error) {
 }
 
 // ownPaths matches our copies of a runbook in a shell's messages. Without them, a message names the user's file and line.
-var ownPaths = regexp.MustCompile(tracedFile + `: |` + ownDir + `/blocks/[\d.]+/`)
+var ownPaths = lazyregexp.New(tracedFile + `: |` + ownDir + `/blocks/[\d.]+/`)
 
 func (t *trace) print(p []byte) {
 	p = ownPaths.ReplaceAll(p, nil)
@@ -130,7 +130,7 @@ func (t *trace) lastCommand() event {
 func (t *trace) inTrapAt(at time.Duration) bool { return (t.inTrap || t.exiting) && at > t.trapped }
 
 // question matches a command that reads an answer.
-var question = regexp.MustCompile(`^(\w+=\S* )*(read|select)( [^<]*)?$`)
+var question = lazyregexp.New(`^(\w+=\S* )*(read|select)( [^<]*)?$`)
 
 // event takes the fields of a line: kind, the status of the last command, level, place, flags and command. The last three
 // fields of a lack or a probe are the kind of the missing thing, its name and its arguments.
@@ -200,7 +200,7 @@ func (e event) hasArgument(inner event) bool {
 	return inner.place == e.place || !e.function && command.Runs(e.text) && substitution.MatchString(e.text) && isWithin(inner.place, e.place)
 }
 
-var substitution = regexp.MustCompile("[$<]\\(|`")
+var substitution = lazyregexp.New("[$<]\\(|`")
 
 // command begins a step. It returns false if the drill refuses it.
 func (t *trace) command(e event) bool {

@@ -3,7 +3,6 @@ package workstation
 import (
 	"context"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // A loop is ended when it has missed the same thing so often, and for so long.
@@ -23,13 +23,13 @@ const (
 )
 
 var (
-	counts = regexp.MustCompile(`\bfor |\(\(|\b(let|expr|timeout) |SECONDS| -[lg][te] `)
+	counts = lazyregexp.New(`\bfor |\(\(|\b(let|expr|timeout) |SECONDS| -[lg][te] `)
 	// condition matches the head of a loop, with its condition.
-	condition = regexp.MustCompile(`\b(?:until|while) ([^;\n]*)`)
+	condition = lazyregexp.New(`\b(?:until|while) ([^;\n]*)`)
 	// awaitedProgram matches a loop that cannot end without a program.
-	awaitedProgram = regexp.MustCompile(`\b(?:until|while !) +([\w./-]+) [^;\n]*[;\n]\s*do\b`)
+	awaitedProgram = lazyregexp.New(`\b(?:until|while !) +([\w./-]+) [^;\n]*[;\n]\s*do\b`)
 	// mayProvide matches a script that may have commands of its own, may do without one, or only writes its loop to a file.
-	mayProvide = regexp.MustCompile(`\(\)|PATH=|\|\||<<|(^|\s)(function|source|if|\.) `)
+	mayProvide = lazyregexp.New(`\(\)|PATH=|\|\||<<|(^|\s)(function|source|if|\.) `)
 )
 
 // watchLoops ends a shell that waits for something that the machines lack. It returns when ctx ends.

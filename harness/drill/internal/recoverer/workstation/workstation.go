@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -23,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -201,7 +201,7 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 }
 
 // copiedTo matches the directories in front of a runbook's files.
-var copiedTo = regexp.MustCompile(`^(` + runbookDir + `/|` + ownDir + `/blocks/[\d.]+/)?(\./)*`)
+var copiedTo = lazyregexp.New(`^(` + runbookDir + `/|` + ownDir + `/blocks/[\d.]+/)?(\./)*`)
 
 // calledFrom separates the frames of a place.
 const calledFrom = ", called from "
