@@ -50,11 +50,9 @@ short:
 
 # The race detector needs cgo, and a program that is linked with the C library cannot run on a host.
 NEED_STATIC := ./harness/process ./harness/container
-# Before a retry, minio-go 7.4 rewinds a part that net/http may still be reading. The second test prints a running http.Server.
-KNOWN_RACES := TestCutWhilePuttingParts TestCredentialsOfItsOwn
 test-race: export CGO_ENABLED = 1
 test-race:
-	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,.*InABrowser.* $(KNOWN_RACES)) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
+	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,.*InABrowser.*) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
 
 test: compile-tests
 	$(call packages,$(NEED_NODE) $(SLOW))

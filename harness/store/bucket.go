@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"crypto/x509"
-	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -17,7 +16,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
@@ -40,8 +38,8 @@ const (
 	// An upload in one request carries a checksum of the whole, which the server
 	// verifies before there is an object; in parts, each has its own.
 	onePut   = 1 << 30
-	partSize = 64 << 20 // held in memory
-	attempts = 3        // for each request that is not answered, or with 503
+	partSize = 64 << 20
+	attempts = 3 // for each request that is not answered, or with 503
 	// Metadata that Get verifies.
 	metaSum   = "Firedrill-Sha256"
 	metaBytes = "Firedrill-Bytes"
@@ -144,84 +142,6 @@ func (b *bucket) Close() error {
 }
 
 func (b *bucket) on(doing, name string) (attempt, error) { return on(doing, b.String(), name) }
-
-func (b *bucket) Put(ctx context.Context, name string, size int64, content io.ReaderAt) (Object, error) {
-	a, err := b.on("put", name)
-	if err != nil {
-		return Object{}, err
-	}
-	sum, err := a.sumOf(ctx, size, content)
-	if err != nil {
-		return Object{}, err
-	}
-	if size > b.onePut {
-		err = b.putParts(ctx, a, name, size, content, sum)
-	} else {
-		err = b.putWhole(ctx, a, name, size, content, sum)
-	}
-	if own := (ownError{}); errors.As(err, &own) || errors.Is(err, ErrDamaged) {
-		return Object{}, a.failed(err)
-	}
-	if err != nil {
-		return Object{}, b.failed(ctx, a, err)
-	}
-	return Object{Name: name, Bytes: size, SHA256: sum, Modified: time.Now(), Checked: true}, nil
-}
-
-func metadata(size int64, sum string) map[string]string {
-	return map[string]string{metaSum: sum, metaBytes: strconv.FormatInt(size, 10)}
-}
-
-// putWhole sends everything in one request, and again if that is not answered.
-func (b *bucket) putWhole(ctx context.Context, a attempt, name string, size int64, content io.ReaderAt, sum string) error {
-	digest, _ := hex.DecodeString(sum) // sumOf has encoded it
-	options := minio.PutObjectOptions{DisableMultipart: true, UserMetadata: metadata(size, sum)}
-	options.UserMetadata["X-Amz-Checksum-Sha256"] = base64.StdEncoding.EncodeToString(digest)
-	for n := 1; ; n++ {
-		_, err := b.client.Client.PutObject(ctx, b.name, b.prefix+name, body(size, content), size, options)
-		if err == nil || n == attempts || !errors.Is(b.failed(ctx, a, err), ErrUnavailable) {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(time.Duration(n) * 200 * time.Millisecond):
-		}
-	}
-}
-
-// putParts sends parts, of which the server makes an object when all have arrived.
-func (b *bucket) putParts(ctx context.Context, a attempt, name string, size int64, content io.ReaderAt, sum string) error {
-	sent := sha256.New()
-	_, err := b.client.Client.PutObject(ctx, b.name, b.prefix+name, io.TeeReader(body(size, content), sent), size, minio.PutObjectOptions{
-		PartSize: uint64(b.part), SendContentMd5: true, UserMetadata: metadata(size, sum),
-	})
-	if err == nil && hex.EncodeToString(sent.Sum(nil)) != sum {
-		err = errors.Join(a.damaged("its content changed while it was sent"), b.client.RemoveObject(ctx, b.name, b.prefix+name, minio.RemoveObjectOptions{}))
-	}
-	return err
-}
-
-// body reads content from its beginning. It has no Seek, because minio-go would use that
-// to send the content again while the transport may still be reading it.
-func body(size int64, content io.ReaderAt) io.Reader {
-	return ownReader{io.NewSectionReader(content, 0, size)}
-}
-
-// ownReader marks errors of what is put: they are not the server's.
-type ownReader struct{ io.Reader }
-
-func (r ownReader) Read(p []byte) (int, error) {
-	n, err := r.Reader.Read(p)
-	if err != nil && !errors.Is(err, io.EOF) {
-		err = ownError{err}
-	}
-	return n, err
-}
-
-type ownError struct{ error }
-
-func (e ownError) Unwrap() error { return e.error }
 
 func (b *bucket) Get(ctx context.Context, name string, w io.Writer) (Object, error) {
 	a, err := b.on("get", name)
