@@ -122,6 +122,7 @@ type Phases struct {
 	Restore    int64 `json:"restore,omitempty"`
 	Outage     int64 `json:"outage,omitempty"`
 	OutageSpan int64 `json:"outage_span,omitempty"`
+	OutageOwn  int64 `json:"outage_own,omitempty"` // firedrill's own part of Outage
 	Redundancy int64 `json:"redundancy,omitempty"`
 	// FirstAck is from the procedure's beginning to the first acknowledged write
 	// probe of the cluster that it made; Recovered the same from the strike. Where
@@ -318,7 +319,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 func (r *Report) time(t Timings) {
 	r.Phases = Phases{
 		Detection: wholeMS(t.Detection), Fetch: wholeMS(t.Fetch), Restore: wholeMS(t.Restore),
-		Outage: wholeMS(t.Outage), OutageSpan: wholeMS(t.OutageSpan), Redundancy: wholeMS(t.Redundancy),
+		Outage: wholeMS(t.Outage), OutageSpan: wholeMS(t.OutageSpan), OutageOwn: wholeMS(t.OutageOwn), Redundancy: wholeMS(t.Redundancy),
 		FirstAck: wholeMS(t.FirstAck), Recovered: wholeMS(t.Recovered),
 	}
 	r.OutageOpen, r.OutageUnmeasured = t.OutageOpen, t.Unmeasured

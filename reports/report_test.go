@@ -132,7 +132,7 @@ func TestReport(t *testing.T) {
 			"redundant": 9500, "settled": 11010, "traffic-ended": 12500,
 		},
 		Strikes: []reports.Strike{{Fault: "ruin the data directory on all-but(m1)", Hosts: []string{"m2", "m3"}, At: 990, Took: 100}},
-		Phases:  reports.Phases{Detection: 40, Restore: 2, Outage: 7000, OutageSpan: 8000, Redundancy: 8000, FirstAck: 1500, Recovered: 2010},
+		Phases:  reports.Phases{Detection: 40, Restore: 2, Outage: 7000, OutageSpan: 8000, OutageOwn: 470, Redundancy: 8000, FirstAck: 1500, Recovered: 2010},
 		Gaps: []reports.Gap{
 			{From: 1000, To: 3000, MS: 2000, Cause: "ruin the data directory on all-but(m1)"},
 			{From: 4000, To: 9000, MS: 5000, Cause: "member add m2 (m1)"},

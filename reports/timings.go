@@ -23,6 +23,7 @@ type Timings struct {
 	// are 0 if there was no gap.
 	Outage     time.Duration
 	OutageSpan time.Duration
+	OutageOwn  time.Duration // firedrill's own part of Outage; see outage.Own
 	Gaps       []Silence
 	OutageOpen bool // the last gap had not ended when watching ended
 	// Unmeasured says why no outage could be measured; "" if it could. Gaps and both
@@ -68,6 +69,7 @@ func Measure(ev *harness.Evidence) (Timings, error) {
 		t.Unfit = append(t.Unfit, "no probe was ever acknowledged: outage is counted from the strike")
 	}
 	t.OutageOpen = seen.Probes.Open
+	t.OutageOwn = outage.Own(ev, seen.Probes.Gaps)
 	causes := causesOf(ev)
 	for _, g := range seen.Probes.Gaps {
 		t.Gaps = append(t.Gaps, Silence{From: g.From, To: g.To, Cause: causes.of(g.From, g.To), Open: g.Open})

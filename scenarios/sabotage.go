@@ -206,7 +206,7 @@ func died(s harness.Scenario, after int) harness.Scenario {
 
 // withinOutage promises that service is down for no longer than this.
 func withinOutage(s harness.Scenario, limit time.Duration) harness.Scenario {
-	s.Promises = append(slices.Clone(s.Promises), check.OutageWithinLimit{Limit: limit})
+	s.Promises = append(slices.Clone(s.Promises), check.OutageWithinLimit{Limit: limit, WithoutOwnTime: true})
 	return s
 }
 

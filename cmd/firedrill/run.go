@@ -220,7 +220,7 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	}
 	for i := 0; i < len(chosen) && o.maxOutage > 0; i++ {
 		chosen[i] = chosen[i].Changed(func(sc *harness.Scenario) {
-			sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage})
+			sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage, WithoutOwnTime: true})
 		})
 	}
 	jobs, err := batch.Plan(chosen, o.drill, o.repeat, o.shard)

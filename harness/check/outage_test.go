@@ -72,12 +72,17 @@ func late(worst, total, fsync time.Duration) func(*harness.Evidence, *book) {
 	}
 }
 
-var patient, impatient = check.OutageWithinLimit{Limit: time.Minute}, check.OutageWithinLimit{Limit: 2 * time.Second}
+var patient, impatient = check.OutageWithinLimit{Limit: time.Minute, WithoutOwnTime: true}, check.OutageWithinLimit{Limit: 2 * time.Second}
+
+var fair = check.OutageWithinLimit{Limit: impatient.Limit, WithoutOwnTime: true}
 
 var outageCases = []judged{
 	{patient, "within the limit", normal(), harness.Held},
 	{impatient, "beyond the limit", normal(), harness.Violated},
 	{impatient, "beyond the limit on a busy machine", normal(func(ev *harness.Evidence, _ *book) { ev.Machine.Unfit = "timers were late" }), harness.Inconclusive},
+	{fair, "beyond the limit without firedrill's own time", normal(mark(harness.ProcedureBegan, 2210*time.Millisecond)), harness.Violated},
+	{fair, "beyond the limit only by firedrill's own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Held},
+	{impatient, "stored by a version that counted its own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Violated},
 	{patient, "service never came back", out(), harness.Inconclusive},
 	{check.OutageWithinLimit{}, "no limit", normal(), harness.Inconclusive},
 	{elected, "honest", normal(), harness.Held},

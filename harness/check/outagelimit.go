@@ -14,6 +14,8 @@ import (
 type OutageWithinLimit struct {
 	none
 	Limit time.Duration
+	// WithoutOwnTime leaves out firedrill's own part of the outage; see outage.Own. --max-outage sets it.
+	WithoutOwnTime bool `json:",omitempty"`
 }
 
 // Name is outage-within-limit.
@@ -34,7 +36,12 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 		for _, gap := range probes.Gaps {
 			total += gap.Length()
 		}
-		said := fmt.Sprintf("service was down for %s, and the limit is %v", words.Seconds(total), c.Limit)
+		down := words.Seconds(total)
+		if own := outage.Own(ev, probes.Gaps); c.WithoutOwnTime && own > 0 {
+			total -= own
+			down = fmt.Sprintf("%s without firedrill's own %s", words.Seconds(total), words.Seconds(own))
+		}
+		said := fmt.Sprintf("service was down for %s, and the limit is %v", down, c.Limit)
 		switch {
 		case total <= c.Limit:
 			return held("%s", said)

@@ -161,8 +161,9 @@ func TestTargets(t *testing.T) {
 		change                  func(r *policy.Result) // whose runs all held
 		rto, rpo, bound, drills harness.Verdict
 	}{
-		"as promised":                                            {func(*policy.Result) {}, held, held, held, held},
-		"one recovery took longer":                               {func(r *policy.Result) { r.Runs[4].Recovered = 120_001 }, violated, held, held, held},
+		"as promised":              {func(*policy.Result) {}, held, held, held, held},
+		"one recovery took longer": {func(r *policy.Result) { r.Runs[4].Recovered = 120_001 }, violated, held, held, held},
+		"one took longer only by the drill's own time":           {func(r *policy.Result) { r.Runs[4].Recovered, r.Runs[4].Own = 120_001, 1 }, held, held, held, held},
 		"one recovery was not seen":                              {func(r *policy.Result) { r.Runs[4].Recovered = 0 }, inconclusive, held, held, held},
 		"one had not recovered when more time had passed":        {func(r *policy.Result) { r.Runs[4].Recovered, r.Runs[4].Unrecovered = 0, 120_001 }, violated, held, held, held},
 		"one had not recovered, and was not watched for so long": {func(r *policy.Result) { r.Runs[4].Recovered, r.Runs[4].Unrecovered = 0, 120_000 }, inconclusive, held, held, held},

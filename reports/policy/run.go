@@ -68,6 +68,8 @@ type Run struct {
 	Lines []LineTime `json:"lines,omitempty"` // of a runbook
 	// Prepared is the drill's own time before a runbook began. Recovered, Unrecovered and Outage are without it.
 	Prepared int64 `json:"prepared_ms,omitempty"`
+	// Own is the drill's own time that these figures still include, such as the strike. It does not count against the RTO.
+	Own int64 `json:"own_ms,omitempty"`
 }
 
 // Loss is what a run lost, beside what the policy says it may lose at most.
@@ -138,6 +140,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	if r.Cluster != "" {
 		run.noteRunbook(r)
 	}
+	run.Own = max(0, r.Phases.OutageOwn-run.Prepared)
 	if restored := lists.Find(run.Backups, func(b Backup) bool { return b.Restored }); restored != nil {
 		run.note(Snapshot, restored.Snapshot)
 		run.note(VerifyTaken, restored.Verify)

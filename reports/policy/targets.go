@@ -82,7 +82,7 @@ func (p Point) Title() string {
 
 func (r Result) judgeRTO(wanted int64) Verdict {
 	v := Verdict{Target: TargetRTO, Wanted: wanted}
-	seen, unseen, above := 0, 0, 0
+	var seen, unseen, above, excused int
 	for _, run := range r.Runs {
 		switch {
 		case !run.Counts():
@@ -92,15 +92,18 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 		default:
 			unseen++
 		}
-		if run.Recovered == 0 && run.Unrecovered <= wanted {
+		if run.Recovered == 0 && run.Unrecovered-run.Own <= wanted {
 			continue // it was not watched for so long
 		}
 		took := max(run.Recovered, run.Unrecovered)
 		if took > v.Worst || took == v.Worst && run.Recovered == 0 {
 			v.Worst, v.AtLeast = took, run.Recovered == 0
 		}
-		if took > wanted {
+		switch {
+		case took-run.Own > wanted:
 			above++
+		case took > wanted:
+			excused++
 		}
 	}
 	v.Detail = fmt.Sprintf("from the strike to the first acknowledged write of the recovered cluster, %s seen", words.Count(seen, "time"))
@@ -109,6 +112,9 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	}
 	if above > 0 {
 		v.Detail += fmt.Sprintf(", %s longer than promised", words.Count(above, "run"))
+	}
+	if excused > 0 {
+		v.Detail += fmt.Sprintf(", %s longer only by firedrill's own time", words.Count(excused, "run"))
 	}
 	out := lists.Filter(r.Runs, Run.leftOut)
 	aside := recoveriesOf(out)

@@ -50,7 +50,7 @@ func restored() reports.Report {
 			{Backup: "20261125T201416Z.db", Host: "m2", At: 21900, Fetch: 940, Verify: 95, Bytes: 47 << 20},
 			{Backup: "20261125T201416Z.db", Host: "m3", At: 21900, Fetch: 910, Verify: 95, Bytes: 47 << 20},
 		},
-		Phases: reports.Phases{Detection: 515, Fetch: 1560, Restore: 2680, Outage: 6840, OutageSpan: 8210, Redundancy: 6820, FirstAck: 5210, Recovered: 6490},
+		Phases: reports.Phases{Detection: 515, Fetch: 1560, Restore: 2680, Outage: 6840, OutageSpan: 8210, OutageOwn: 420, Redundancy: 6820, FirstAck: 5210, Recovered: 6490},
 		Gaps: []reports.Gap{
 			{From: 20135, To: 26630, MS: 6495, Cause: "lose the data directory on m2, m3"},
 			{From: 27990, To: 28335, MS: 345, Cause: "a leader was elected"},
@@ -109,6 +109,7 @@ func inconclusive() reports.Report {
 	r.Verdict, r.Tracks = harness.Inconclusive, nil
 	r.Findings[0] = finding(harness.Premise, harness.Inconclusive, "quorum-was-lost", "nobody was asked")
 	r.Procedure, r.Gaps, r.Phases.Outage, r.Phases.OutageSpan, r.StockOutage = reports.Procedure{Outcome: "none"}, nil, 0, 0, 0
+	r.Phases.OutageOwn = 0
 	r.Loss, r.Listed = &reports.Loss{AckedWrites: 1}, &reports.Listed{At: 5020, Took: 12, Answered: true}
 	r.MembersAfter, r.MemberIDsAfter, r.ClusterIDAfter = nil, nil, ""
 	return r

@@ -56,6 +56,9 @@ func outageOf(r reports.Report) Figure {
 	if r.OutageOpen {
 		f.Class, f.Notes = "bad", append(f.Notes, "service did not come back")
 	}
+	if own := r.Phases.OutageOwn; own > 0 {
+		f.Notes = append(f.Notes, "firedrill's own part: "+human(own))
+	}
 	if r.StockOutage > 0 {
 		f.Notes = append(f.Notes, "a client with default settings: "+bound(r.StockOutageOpen)+human(r.StockOutage))
 	}
