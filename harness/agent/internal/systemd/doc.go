@@ -4,5 +4,5 @@
 // becomes etcd with the same PID. A drop-in makes systemd wait for the Watcher after each exit too. So the Watcher reads the
 // data before etcd has touched them, and again before an operator can.
 //
-// All else comes from /proc, `systemctl show` and the journal.
+// All else comes from /proc, systemd's properties of the unit, and the journal.
 package systemd

@@ -36,15 +36,6 @@ func run(ctx context.Context, argv ...string) (string, error) {
 	return string(out), err
 }
 
-func parseUnit(text string) unit {
-	u := unit{}
-	for line := range strings.Lines(text) {
-		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
-		u[name] = value
-	}
-	return u
-}
-
 func (u unit) number(property string) int {
 	n, _ := strconv.Atoi(u[property])
 	return n

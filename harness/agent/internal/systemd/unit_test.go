@@ -11,6 +11,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 )
 
+func parseUnit(text string) unit {
+	u := unit{}
+	for line := range strings.Lines(text) {
+		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
+		u[name] = value
+	}
+	return u
+}
+
 func TestUnitThatWouldNotStartAfterARebootHasAProblem(t *testing.T) {
 	for shown, want := range map[string]string{
 		"LoadState=loaded\nUnitFileState=enabled\nNeedDaemonReload=no":       "",

@@ -25,8 +25,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// processPoll is how often etcd's process is looked at, which costs one read in /proc. unitPoll is how often systemctl is
-// run if nothing happens, because a file can change without a word in the journal.
+// processPoll is how often etcd's process is looked at, which costs one read in /proc. unitPoll is how often systemd is
+// asked if nothing happens, because a file can change without a word in the journal.
 const (
 	processPoll = 50 * time.Millisecond
 	unitPoll    = 2 * time.Second
@@ -112,8 +112,7 @@ func (w *Watcher) boot(ctx context.Context) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	err := wait.Until(ctx, wait.Often, "systemd answers", func(ctx context.Context) (bool, string) {
-		_, err := os.Stat("/run/systemd/private") // systemctl needs this socket
-		return err == nil && w.look(ctx) == nil, ""
+		return w.look(ctx) == nil, ""
 	})
 	if settings, err := w.unit.settings(); err == nil {
 		w.data.Remember(settings.WALDir())
@@ -197,11 +196,10 @@ func (w *Watcher) look(ctx context.Context) error {
 	w.looked = time.Now()
 	w.stale.Store(false)
 	exited := slices.DeleteFunc(slices.Clone(w.running), func(p *process) bool { return !p.exited() })
-	text, err := run(ctx, systemctl, "show", "--property="+properties, "--", w.config.Unit)
+	u, err := showUnit(ctx, w.config.Unit)
 	if down, _ := ShuttingDown(); err != nil && !down {
 		return err
 	}
-	u := parseUnit(text)
 	if err == nil {
 		w.unit = u
 	}
@@ -332,15 +330,15 @@ func (w *Watcher) Refresh(ctx context.Context) {
 	}
 }
 
-// lookAttempts is how often Settle runs systemctl, which `pkill -f etcd` may hit.
-const lookAttempts = 3
+// lookAttempts is how often Settle asks systemd, which hangs up at a `systemctl daemon-reexec`.
+const lookAttempts = 10
 
 // Settle returns when the history shows the unit as it is now.
 func (w *Watcher) Settle(ctx context.Context) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for range lookAttempts {
-		if w.look(context.WithoutCancel(ctx)) == nil {
+		if w.look(context.WithoutCancel(ctx)) == nil || wait.For(ctx, wait.Often) != nil {
 			return
 		}
 	}
