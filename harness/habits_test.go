@@ -47,8 +47,8 @@ var habits = []habit{
 // forbiddenNames say nothing about what a package is for.
 var forbiddenNames = []string{"util", "utils", "common", "helper", "helpers", "manager"}
 
-// runsBeforeMain is the only package with an init. Its doc.go has the reason.
-const runsBeforeMain = module + "/harness/bastion/internal/wrapper"
+// runBeforeMain are the only packages with an init. Each makes the program's start cheaper.
+var runBeforeMain = []string{"ours/harness/bastion/internal/wrapper", "ours/fixtures/embedded/..."}
 
 // breaches lists what a file of non-test code does against the habits.
 func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {
@@ -63,7 +63,7 @@ func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			if n.Recv == nil && n.Name.Name == "init" && importPath != runsBeforeMain {
+			if n.Recv == nil && n.Name.Name == "init" && !matches(runBeforeMain, importPath, nil) {
 				say(n.Pos(), "init: lists are explicit, and nothing happens because a package was imported")
 			}
 		case *ast.SelectorExpr:

@@ -2,11 +2,11 @@ package main
 
 import (
 	"context"
+	"crypto/x509"
 	"os"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
-	_ "golang.org/x/crypto/x509roots/fallback" // for S3 where there are no certificates, as in our image
 	"k8s.io/klog/v2"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
@@ -28,6 +28,7 @@ func main() {
 	if dispatched(os.Args) {
 		return
 	}
+	x509.SetFallbackRoots(bundledRoots())
 	klog.SetLogger(logr.Discard()) // client-go logs its retries there
 	os.Exit(firedrill(os.Args[1:]))
 }
