@@ -28,6 +28,7 @@ import (
 //	boot-inside           the first process of a host with a user namespace
 //	probe                 an entrypoint that tries whether a host can have a user namespace
 //	power-off             cuts the power of such a host
+//	erase                 also removes its disk
 //	real                  the agent
 //	enter …               what an engine's exec runs: a command, or the relay to the agent
 //	etcd …                the shim: reports to the agent, and becomes etcd
@@ -46,6 +47,8 @@ func realMain(mode string, args []string) (status int, ran bool) {
 		err = realboot.Probe()
 	case "power-off":
 		err = realboot.PowerOff()
+	case "erase":
+		err = realboot.Erase()
 	case "real":
 		err = withBoot(runReal)
 	case "enter":

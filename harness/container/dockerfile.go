@@ -22,14 +22,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-//go:embed dockerfiles/*.Dockerfile dockerfiles/common.sh dockerfiles/host.sh dockerfiles/shift.py
+//go:embed dockerfiles/*.Dockerfile dockerfiles/common.sh dockerfiles/host.sh
 var dockerfiles embed.FS
 
 // ourContext returns the build context of our Dockerfile for a role.
-func ourContext(role string, scripts ...string) ([]byte, error) {
+func ourContext(role string) ([]byte, error) {
 	var content bytes.Buffer
 	out := tar.NewWriter(&content)
-	for _, name := range append([]string{role + ".Dockerfile"}, scripts...) {
+	for _, name := range []string{role + ".Dockerfile", "common.sh", "host.sh"} {
 		text, err := dockerfiles.ReadFile("dockerfiles/" + name)
 		if name == role+".Dockerfile" {
 			name = "Dockerfile"
@@ -44,7 +44,7 @@ func ourContext(role string, scripts ...string) ([]byte, error) {
 
 // buildOurs returns the tag of the image that our Dockerfile for a role makes of the base image. Messages call it what.
 func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (string, error) {
-	content, err := ourContext(role, "common.sh", "host.sh")
+	content, err := ourContext(role)
 	if err != nil {
 		return "", err
 	}

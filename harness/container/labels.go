@@ -14,7 +14,7 @@ const (
 	ownerLabel   = "firedrill.owner"   // the base directory under which the drill's lock is
 	machineLabel = "firedrill.machine" // the machine that directory is on: engines are shared
 	mountsLabel  = "firedrill.mounts"  // the mount namespace in which that directory can be seen
-	imageLabel   = "firedrill.image"   // on images, which belong to no drill
+	imageLabel   = "firedrill.image"   // on images and shared volumes, which belong to no drill
 )
 
 // ourName is the name of a drill's network, and begins those of its containers.

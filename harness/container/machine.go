@@ -45,11 +45,12 @@ type place struct {
 
 // machine is one host's power and place (see agent.Power).
 type machine struct {
-	engine *engine
-	name   string // the container's
-	id     string
-	place  func() place
-	attach []string // see request
+	engine      *engine
+	name        string // the container's
+	id          string
+	place       func() place
+	attach      []string // see request
+	agentOnDisk bool     // likewise
 
 	mu     sync.Mutex
 	booted bool // at least once: the disk has had its own life since
@@ -59,12 +60,15 @@ type machine struct {
 // request is what differs between the containers of the two kinds of hosts.
 type request struct {
 	testcontainers.ContainerRequest
-	attach []string // the command that relays to the agent
+	attach      []string // the command that relays to the agent
+	agentOnDisk bool     // a runbook can remove the agent
+	emptyDisk   bool     // the volume gets no copy of the image's /var
+	settings    string   // of a real host: equal for requests that make equal containers
 }
 
 // plainRequest describes a host whose first process is the agent.
 func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
-	return request{attach: []string{agentPath, "agent", "attach", socketPath}, ContainerRequest: testcontainers.ContainerRequest{
+	return request{attach: []string{agentPath, "agent", "attach", socketPath}, agentOnDisk: true, ContainerRequest: testcontainers.ContainerRequest{
 		Image: k.runtime.image, Entrypoint: []string{agentPath, "agent", "socket", socketPath, spec.Name},
 		ExposedPorts:   []string{etcdPort.String()},
 		ConfigModifier: func(c *container.Config) { c.Hostname, c.Env = spec.Name, faultableEnv(spec.Faultable) },
@@ -91,7 +95,7 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 		// container's layer: there every write would pass through the engine's
 		// storage driver, and with FUSE through a process. It lives and goes with
 		// the container.
-		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: diskPath, VolumeOptions: &mount.VolumeOptions{Labels: k.labels()}}}
+		h.Mounts = []mount.Mount{{Type: mount.TypeVolume, Target: diskPath, VolumeOptions: &mount.VolumeOptions{NoCopy: kind.emptyDisk, Labels: k.labels()}}}
 		h.NetworkMode = container.NetworkMode(k.network)
 		kind.HostConfigModifier(h)
 	}
@@ -109,7 +113,7 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 		now, _ := k.hosts.Place(host)
 		return now
 	}
-	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: at, attach: kind.attach}, nil
+	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: at, attach: kind.attach, agentOnDisk: kind.agentOnDisk}, nil
 }
 
 func (m *machine) PeerAddress() string { return m.place().address.String() }
@@ -127,7 +131,7 @@ func (m *machine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 		return nil, harness.ErrHostGone
 	}
 	// An engine attaches to what it cannot run, too, so this is looked for first.
-	if m.booted && m.lacksAgent(ctx) {
+	if m.booted && m.agentOnDisk && m.lacksAgent(ctx) {
 		if err := m.engine.putAgent(ctx, m.id); err != nil {
 			return nil, err
 		}

@@ -172,6 +172,7 @@ func TestRealHostsWithoutAUserNamespaceGiveNoProcessSysAdmin(t *testing.T) {
 		r.Expect(r.bash(machine, capable)).To(BeEmpty())
 		r.Expect(r.bash(machine, "unshare --user true")).To(ContainSubstring("Operation not permitted"))
 		r.Expect(r.bash(machine, "rm -f /.firedrill/firedrill")).To(ContainSubstring("Read-only file system"))
+		r.Expect(r.bash(machine, "touch "+realhost.AddressPath)).To(ContainSubstring("Read-only file system"))
 		r.Expect(r.bash(machine, "mv /.firedrill /old")).To(ContainSubstring("busy"))
 		r.Expect(machine.PowerOff(t.Context())).To(Succeed())
 		r.Expect(machine.PowerOn(t.Context())).To(Succeed())
@@ -252,7 +253,7 @@ func TestRealHostsOfAKilledDrillAreSwept(t *testing.T) {
 		k, err := buildReal(t.Context(), Options{BaseImage: os.Getenv(killedBase)}, drill, 1, func(*layout.Cluster) {})
 		g.Expect(err).NotTo(HaveOccurred())
 		r := realTest{g, t, k}
-		r.provision(harness.HostSpec{Name: "m1"})
+		g.Expect(r.provision(harness.HostSpec{Name: "m1"}).Destroy(t.Context())).To(Succeed(), "its container stays")
 		r.workstation()
 		g.Expect(syscall.Kill(os.Getpid(), syscall.SIGKILL)).To(Succeed())
 	}

@@ -13,12 +13,13 @@ import (
 
 	. "github.com/onsi/gomega"
 
-	"github.com/moby/moby/api/pkg/stdcopy"
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/container/internal/firstboot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // imageTest builds images on the base image of tests.
@@ -63,12 +64,7 @@ func (it *imageTest) images(of *layout.Cluster) realImages {
 		theirs, err := it.runtime.buildTheirs(it.t.Context(), of.BuildDir, it.ourHostImage())
 		it.Expect(err).NotTo(HaveOccurred())
 		it.remove(theirs)
-		if images.whyConfined == "" {
-			shifted, err := it.runtime.buildShifted(it.t.Context(), theirs)
-			it.Expect(err).NotTo(HaveOccurred())
-			it.remove(shifted)
-		}
-		it.remove(images.host, images.workstation)
+		it.removeVolumes(images.programs, images.template)
 	}
 	return images
 }
@@ -91,19 +87,38 @@ func (it *imageTest) remove(images ...string) {
 	}
 }
 
-// run returns the output of a script in a container of the image, below the root that a machine would have.
-func (it *imageTest) run(image, script string) string {
+// removeVolumes removes volumes when the test is over.
+func (it *imageTest) removeVolumes(volumes ...sharedVolume) {
+	it.t.Cleanup(func() {
+		for _, v := range volumes {
+			if v.name != "" {
+				it.removeVolume(v.name)
+				it.removeVolume(v.receipt())
+			}
+		}
+	})
+}
+
+func (it *imageTest) removeVolume(name string) {
+	_, err := it.runtime.engine.api.VolumeRemove(context.Background(), name, client.VolumeRemoveOptions{Force: true})
+	it.Expect(err).NotTo(HaveOccurred())
+}
+
+// run returns the output of a script in the image of a cluster's machine, which is finished as at a first boot.
+func (it *imageTest) run(of *layout.Cluster, machine, script string) string {
 	ctx, e := it.t.Context(), it.runtime.engine
-	const asMachine = `[ -d /host ] || exec sh -c "$0"; cp -a /.firedrill /host && exec chroot /host sh -c "$0"`
+	images, err := it.runtime.imagesOf(ctx, of)
+	it.Expect(err).NotTo(HaveOccurred())
+	image := images.host
+	if machine == realhost.Workstation {
+		image = images.workstation
+	}
+	argv := append([]string{"sh", "-c", `"$@" && exec sh -c "$0"`, script}, firstboot.Finish(of, layout.Member{Host: machine}, false)...)
 	var out strings.Builder
-	it.Expect(e.withContainer(ctx, image, []string{"sh", "-c", asMachine, script}, func(id string) error {
-		streams, err := e.api.ContainerAttach(ctx, id, client.ContainerAttachOptions{Stream: true, Stdout: true, Stderr: true})
-		it.Expect(err).NotTo(HaveOccurred())
-		defer streams.Close()
-		it.Expect(e.api.ContainerStart(ctx, id, client.ContainerStartOptions{})).Error().NotTo(HaveOccurred())
-		_, err = stdcopy.StdCopy(&out, &out, streams.Reader)
+	it.Expect(e.withContainer(ctx, image, argv, func(id string) error {
+		_, err := e.runAttached(ctx, id, &out)
 		return err
-	})).To(Succeed())
+	}, images.programs.mountReadOnly)).To(Succeed())
 	return out.String()
 }
 
@@ -117,10 +132,10 @@ const extendsHost = "ARG BASE\nFROM $BASE\n"
 func TestRealHostsImagesAreBuiltOnce(t *testing.T) {
 	it := newImageTest(t, Options{})
 	images := it.images(&layout.Cluster{})
-	it.Expect(it.run(images.host, "etcdutl version; id etcd; id ops; ls /etc/ssh; grep ^hosts /etc/nsswitch.conf; tail -1 /usr/local/bin/etcd")).To(And(
+	it.Expect(it.run(&layout.Cluster{}, "m1", "etcdutl version; id etcd; id ops; ls /etc/ssh; grep ^hosts /etc/nsswitch.conf; tail -1 /usr/local/bin/etcd")).To(And(
 		ContainSubstring("etcdutl version: "+embedded.Version), ContainSubstring("(etcd)"), ContainSubstring("(ops)"),
 		Not(ContainSubstring("ssh_host_")), ContainSubstring("hosts: files\n"), ContainSubstring("agent etcd")))
-	it.Expect(it.run(images.workstation, "etcdctl version; command -v ansible-playbook etcd firedrill; etcd")).To(And(
+	it.Expect(it.run(&layout.Cluster{}, realhost.Workstation, "etcdctl version; command -v ansible-playbook etcd firedrill; etcd")).To(And(
 		ContainSubstring("etcdctl version: "+embedded.Version), ContainSubstring("/ansible-playbook"), ContainSubstring("etcd: not found")))
 
 	it.progress.Reset()
@@ -130,9 +145,8 @@ func TestRealHostsImagesAreBuiltOnce(t *testing.T) {
 
 func TestRealHostsGetDebiansEtcdAndNoEtcdutl(t *testing.T) {
 	it := newImageTest(t, Options{EtcdBin: debian.Etcd34(t)})
-	images := it.images(&layout.Cluster{})
-	for _, image := range []string{images.host, images.workstation} {
-		it.Expect(it.run(image, "etcdctl version; etcdutl")).To(And(ContainSubstring("etcdctl version: 3.4."), ContainSubstring("etcdutl: not found")))
+	for _, machine := range []string{"m1", realhost.Workstation} {
+		it.Expect(it.run(&layout.Cluster{}, machine, "etcdctl version; etcdutl")).To(And(ContainSubstring("etcdctl version: 3.4."), ContainSubstring("etcdutl: not found")))
 	}
 }
 
@@ -142,17 +156,16 @@ func TestRealHostsGetTheEtcdOfTheirDockerfileOrImage(t *testing.T) {
 	files["Dockerfile"] = extendsHost + "COPY . /srv/ours/\nRUN ln -s /srv/ours/etcd* /usr/bin && grep '^hosts:.*dns' /etc/nsswitch.conf\nUSER ops\n"
 	files["client.key"] = "-----BEGIN PRIVATE " + "KEY-----\n" + rand.Text()
 	cluster := it.cluster(files)
-	images := it.images(cluster)
-	it.Expect(it.run(images.host, "/.firedrill/bin/etcd; /opt/etcd/etcdctl; ls /srv/ours; grep -l agent /usr/bin/etcd /opt/etcd/etcd")).To(Equal(
+	it.images(cluster)
+	it.Expect(it.run(cluster, "m1", "/.firedrill/bin/etcd; /opt/etcd/etcdctl; ls /srv/ours; grep -l agent /usr/bin/etcd /opt/etcd/etcd")).To(Equal(
 		"etcd Version: 3.5.99\netcdctl version: 3.5.99\nDockerfile\netcd\netcdctl\n/usr/bin/etcd\n/opt/etcd/etcd\n"))
-	it.Expect(it.run(images.workstation, "etcdctl")).To(Equal("etcdctl version: 3.5.99\n"))
+	it.Expect(it.run(cluster, realhost.Workstation, "etcdctl")).To(Equal("etcdctl version: 3.5.99\n"))
 
 	var err error
 	it.runtime.opt.Image, err = it.runtime.buildTheirs(t.Context(), cluster.BuildDir, it.ourHostImage())
 	it.Expect(err).NotTo(HaveOccurred())
-	images = it.images(&layout.Cluster{})
-	it.remove(images.host, images.workstation)
-	it.Expect(it.run(images.host, "/.firedrill/bin/etcd; ls /srv")).To(Equal("etcd Version: 3.5.99\n"))
+	it.removeVolumes(it.images(&layout.Cluster{}).programs)
+	it.Expect(it.run(&layout.Cluster{}, "m1", "/.firedrill/bin/etcd; ls /srv")).To(Equal("etcd Version: 3.5.99\n"))
 }
 
 func TestRealHostsImagesSayWhyTheyCannotBeBuilt(t *testing.T) {

@@ -30,6 +30,8 @@ type realMachine struct {
 	host   atomic.Pointer[realhost.Host] // nil: its agent has not answered yet
 
 	hasUserNamespace bool
+	settings         string     // see request
+	vacancies        *vacancies // of its rack
 
 	refusals atomic.Int64 // counts the connections that etcd has refused
 	down     atomic.Bool  // it has refused the last one

@@ -67,6 +67,7 @@ type realRack struct {
 	nodes    []string // see realhost.Boot
 	moved    int      // of newAddresses looked at so far; only Move uses it
 
+	vacancies      vacancies
 	releaseInotify func()
 }
 
@@ -107,7 +108,7 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 // Close removes the machines, unless they are kept.
 func (k *realRack) Close(ctx context.Context, keep bool) error {
 	defer k.releaseInotify()
-	return k.rack.Close(ctx, keep)
+	return errors.Join(k.vacancies.close(ctx), k.rack.Close(ctx, keep))
 }
 
 // endpoint returns the address of machine i on the engine's network.
@@ -147,13 +148,14 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		p, err := port.Reserve()
 		return place{address: k.machines[i].Address, port: p}, err
 	}
-	power := &realMachine{member: k.machines[i], hasUserNamespace: k.hasUserNamespace(i)}
+	power := &realMachine{member: k.machines[i], hasUserNamespace: k.hasUserNamespace(i), vacancies: &k.vacancies}
 	_, err := k.hosts.Provision(ctx, spec, find, func(place) (*agent.Host, error) {
 		r, err := k.request(spec, i)
 		if err != nil {
 			return nil, err
 		}
-		if power.machine, err = k.create(ctx, spec.Name, k.endpoint(i), r); err != nil {
+		power.settings = r.settings
+		if power.machine, err = k.containerFor(ctx, i, r); err != nil {
 			return nil, err
 		}
 		return bringUp(ctx, spec, power, func(ctx context.Context, _ *agent.Host) error {
@@ -164,6 +166,15 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		return nil, err
 	}
 	return *power.host.Load(), nil
+}
+
+// containerFor returns the vacant container of machine i, or else creates one.
+func (k *realRack) containerFor(ctx context.Context, i int, r request) (*machine, error) {
+	host := k.machines[i].Host
+	if vacant, err := k.vacancies.take(ctx, host, r.settings); vacant != nil || err != nil {
+		return vacant, err
+	}
+	return k.create(ctx, host, k.endpoint(i), r)
 }
 
 // request describes the container of machine i. Its entrypoint is in harness/agent/internal/boot.
@@ -195,9 +206,12 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	}
 	boot, bootErr := json.Marshal(b)
 	files, filesErr := firstboot.Setup(m, machines, firstboot.SSH{User: k.cluster.SSHUser, Port: k.cluster.SSHPort, Key: k.key})
+	files.Finish = firstboot.Finish(k.cluster, m, b.UserNamespace)
 	setup, setupErr := json.Marshal(k.backups.AddTo(files, m))
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
-	return request{attach: []string{realhost.Program, "agent", "enter"}, ContainerRequest: testcontainers.ContainerRequest{
+	r := request{attach: []string{realhost.Program, "agent", "enter"}, emptyDisk: b.UserNamespace}
+	r.settings = shortHash(fmt.Appendln(nil, spec.Faultable, env, string(setup)))
+	r.ContainerRequest = testcontainers.ContainerRequest{
 		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},
 		Files: []testcontainers.ContainerFile{{Reader: bytes.NewReader(setup), ContainerFilePath: realhost.SetupPath, FileMode: 0o600}},
 		ConfigModifier: func(c *container.Config) {
@@ -206,8 +220,13 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		HostConfigModifier: func(h *container.HostConfig) {
 			equip(h, spec.Faultable)
 			allowBoot(h)
+			k.images.programs.mountReadOnly(h)
+			if b.UserNamespace {
+				k.images.template.mountReadOnly(h)
+			}
 		},
-	}}, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
+	}
+	return r, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }
 
 // diskOf returns the directory that becomes the failing disk of a host. It is above the data directory, because

@@ -66,11 +66,13 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 	return r, nil
 }
 
-// tidy removes images that are out of use. A drill does not need that, so tidy ignores errors and gives up on an engine that hangs.
+// tidy removes images and shared volumes that are out of use. A drill does not need that, so tidy ignores errors and
+// gives up on an engine that hangs.
 func (r *Runtime) tidy(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	_, _ = r.engine.pruneImages(ctx, imageLabel, imageAge)
+	_, _ = r.engine.pruneVolumes(ctx, imageLabel, imageAge)
 }
 
 // Name is "container".

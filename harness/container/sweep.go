@@ -36,7 +36,11 @@ func Sweep(ctx context.Context) ([]string, error) {
 	for _, name := range images {
 		lines = append(lines, fmt.Sprintf("image %s: removed", name))
 	}
-	if err := errors.Join(err, ierr, e.close()); err != nil {
+	volumes, verr := e.pruneVolumes(ctx, imageLabel, imageAge)
+	for _, name := range volumes {
+		lines = append(lines, fmt.Sprintf("volume %s: removed", name))
+	}
+	if err := errors.Join(err, ierr, verr, e.close()); err != nil {
 		return lines, fmt.Errorf("sweep: %w", err)
 	}
 	return lines, nil

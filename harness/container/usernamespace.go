@@ -7,17 +7,22 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
+	"path"
 	"strings"
 
 	"github.com/moby/moby/api/types/container"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-//go:embed dockerfiles/finish-shifted.sh
-var finishShiftedScript string
+//go:embed dockerfiles/template.sh
+var templateScript string
+
+//go:embed dockerfiles/shift.py
+var shiftScript string
 
 // allowBoot gives a container the rights that package boot needs. See https://systemd.io/CONTAINER_INTERFACE. Docker's
 // policies for AppArmor and SELinux deny all mounts.
@@ -28,17 +33,20 @@ func allowBoot(h *container.HostConfig) {
 }
 
 // whyConfined returns why hosts get no user namespace, or "" if they get one. It tries that in a container of
-// the workstation, which has our binary.
-func (r *Runtime) whyConfined(ctx context.Context, host, workstation string) (why string, err error) {
+// the workstation, unless the template exists: then the engine has passed before.
+func (r *Runtime) whyConfined(ctx context.Context, images realImages, template sharedVolume) (why string, err error) {
 	if r.opt.NoUserNamespace {
 		return "--no-user-namespace is set", nil
 	}
-	if image, ok := r.present(ctx, host); ok && image.Config != nil && len(image.Config.Volumes) > 0 {
+	if filled, err := r.engine.isFilled(ctx, template); filled || err != nil {
+		return "", err
+	}
+	if image, ok := r.present(ctx, images.host); ok && image.Config != nil && len(image.Config.Volumes) > 0 {
 		return "their image declares a VOLUME, whose owners cannot be changed for a user namespace", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, bootLimit)
 	defer cancel()
-	err = r.engine.withContainer(ctx, workstation, []string{realhost.Program, "agent", "probe"}, func(id string) error {
+	err = r.engine.withContainer(ctx, images.workstation, []string{realhost.Program, "agent", "probe"}, func(id string) error {
 		var complaint bounded
 		code, err := r.engine.runAttached(ctx, id, &complaint)
 		if code != 0 {
@@ -46,37 +54,53 @@ func (r *Runtime) whyConfined(ctx context.Context, host, workstation string) (wh
 			why = "this engine cannot give them a user namespace: " + cmp.Or(said, fmt.Sprint("exit status ", code))
 		}
 		return err
-	}, allowBoot)
+	}, allowBoot, images.programs.mountReadOnly)
 	if err != nil {
 		return "", fmt.Errorf("try a user namespace: %w", err)
 	}
 	return why, nil
 }
 
-// buildShifted returns the tag of a host image's copy for a user namespace.
-func (r *Runtime) buildShifted(ctx context.Context, host string) (string, error) {
-	content, err := ourContext("shifted", "shift.py")
-	if err != nil {
-		return "", err
+// templateOf returns the volume for the host image's copy. The volume need not exist.
+func templateOf(images realImages, of *layout.Cluster) sharedVolume {
+	inputs := fmt.Appendln(nil, images.host, templateScript, shiftScript)
+	if of.Kubernetes != nil {
+		inputs = append(inputs, images.workstation...)
 	}
-	tag, err := r.build(ctx, "shifted", "the host image for user namespaces", host, content)
+	return sharedVolume{name: "firedrill-template-" + shortHash(inputs), dir: path.Dir(realhost.TemplateDir)}
+}
+
+// ensureTemplate fills the template with the host image and the programs of real nodes, unless it is filled.
+func (r *Runtime) ensureTemplate(ctx context.Context, images realImages, of *layout.Cluster) error {
+	err := r.engine.ensureFilled(ctx, images.template, func(ctx context.Context) error {
+		r.say("copying the host image for user namespaces")
+		script := []string{"/bin/sh", "-c", templateScript, "template.sh", realhost.TemplateDir, shiftScript}
+		return r.engine.withContainer(ctx, images.host, script, func(id string) error {
+			if of.Kubernetes != nil {
+				if err := r.engine.putKubernetes(ctx, id, of.Kubernetes.Programs, nodeLayer); err != nil {
+					return err
+				}
+			}
+			return r.engine.runToEnd(ctx, id)
+		}, images.template.mountWritable)
+	})
 	if err != nil {
-		return "", hint.Add(err, "--no-user-namespace needs no such image")
+		return hint.Add(fmt.Errorf("copy the host image for user namespaces: %w", err), "--no-user-namespace needs no such copy")
 	}
-	return tag, nil
+	return nil
 }
 
 // PowerOff leaves the container of a host with a user namespace running, because the host then boots much faster.
 func (m *realMachine) PowerOff(ctx context.Context) error {
-	if m.hasUserNamespace && m.switchOff(ctx) == nil {
+	if m.hasUserNamespace && m.switchOff(ctx, "power-off") == nil {
 		return nil
 	}
 	return m.machine.PowerOff(ctx)
 }
 
-// switchOff asks the container's first process to kill the host. It fails if the container has ended.
-func (m *realMachine) switchOff(ctx context.Context) error {
-	s, err := attach(ctx, m.engine.api, m.id, []string{realhost.Program, "agent", "power-off"})
+// switchOff asks the container's first process to kill the host, by a mode of the agent. It fails if the container has ended.
+func (m *realMachine) switchOff(ctx context.Context, mode string) error {
+	s, err := attach(ctx, m.engine.api, m.id, []string{realhost.Program, "agent", mode})
 	if err != nil {
 		return err
 	}

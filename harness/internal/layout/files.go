@@ -80,7 +80,7 @@ func (n *node) glob(pattern string) (files []File) {
 }
 
 var (
-	hostsOwn = lazyregexp.New(`^/(\.firedrill|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
+	hostsOwn = lazyregexp.New(`^/(\.firedrill(-boot)?|proc|sys|dev|run|var/run|etc/ssh|etc/pam\.d)/|` +
 		`^/etc/(passwd|group|g?shadow|sudoers|hosts|hostname|resolv\.conf|nsswitch\.conf|machine-id|fstab)$`)
 	// nodeUnit matches the units of a Kubernetes node, and their drop-ins. Its group is the unit.
 	nodeUnit    = lazyregexp.New(`/systemd/system/((?:kubelet|containerd|crio)\.service)(?:\.d/|$)`)

@@ -9,17 +9,22 @@ import (
 const (
 	// BootVariable has a machine's Boot as JSON. An argument would not do, because `pkill -f etcd` must not match the agent.
 	BootVariable = "FIREDRILL_BOOT"
-	// SetupPath has a machine's Setup as JSON, until its first boot.
-	SetupPath = "/.firedrill/setup.json"
+	// BootDir has the files that a container's first process reads. Its machine cannot change them.
+	BootDir = "/.firedrill-boot"
+	// SetupPath has a machine's Setup as JSON. A confined machine removes it at its first boot.
+	SetupPath = BootDir + "/setup.json"
 	// AddressPath has the address of a machine that has moved. It replaces Boot.Address.
-	AddressPath = "/.firedrill/address"
+	AddressPath = BootDir + "/address"
 	// S3PairPath has the certificate and the key of the S3 server, on the workstation.
 	S3PairPath = "/etc/firedrill/s3.pem"
 	// JobVariable keeps the ssh commands of the user's backup job from being recorded as steps: see finish.sh.
 	JobVariable = "FIREDRILL_TASK=backup-job"
 	// HostRoot is the directory of a container that is the root of its host, if that has a user namespace.
 	HostRoot = "/host"
-	// PoweredOff is the output of `agent power-off` when no process of the host is left.
+	// TemplateDir has the directories root and var, with which the disk of each such host begins. They are a copy of the host
+	// image with shifted owners, in a read-only volume.
+	TemplateDir = "/.firedrill-template/host"
+	// PoweredOff is the output of `agent power-off` and `agent erase` when no process of the host is left.
 	PoweredOff = "the host is off"
 	// FirstBootPath exists until a machine boots for the second time.
 	FirstBootPath = RunDir + "/first-boot"
@@ -56,7 +61,9 @@ type Boot struct {
 
 // Setup is what a machine gets before its first boot.
 type Setup struct {
-	Files []layout.File
+	// Finish is a command that runs as root, before the files are written.
+	Finish []string
+	Files  []layout.File
 	// Script runs in sh, as root, after the files are written. Args are its arguments.
 	Script string
 	Args   []string

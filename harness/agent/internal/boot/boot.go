@@ -98,13 +98,21 @@ func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err e
 }
 
 // takeSetup returns the setup and removes its file. At later boots it returns nil.
-func takeSetup() (setup *realhost.Setup, err error) {
-	text, err := os.ReadFile(realhost.SetupPath)
+func takeSetup() (*realhost.Setup, error) {
+	setup, err := readSetup()
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+	return setup, os.Remove(realhost.SetupPath)
+}
+
+func readSetup() (setup *realhost.Setup, err error) {
+	text, err := os.ReadFile(realhost.SetupPath)
 	if err == nil {
-		err = errors.Join(json.Unmarshal(text, &setup), os.Remove(realhost.SetupPath))
+		err = json.Unmarshal(text, &setup)
 	}
 	return setup, err
 }
@@ -113,17 +121,24 @@ func apply(setup *realhost.Setup) error {
 	if setup == nil {
 		return nil
 	}
+	if err := runCommand(setup.Finish); err != nil {
+		return fmt.Errorf("add firedrill and etcd to the machine: %w", err)
+	}
 	for _, file := range setup.Files {
 		if err := write(file.Path, file.Content, file.Mode); err != nil {
 			return fmt.Errorf("set the machine up: %w", err)
 		}
 	}
-	script := exec.Command("/bin/sh", append([]string{"-c", setup.Script, "setup"}, setup.Args...)...)
-	script.Stderr = os.Stderr
-	if err := script.Run(); err != nil {
+	if err := runCommand(append([]string{"/bin/sh", "-c", setup.Script, "setup"}, setup.Args...)); err != nil {
 		return fmt.Errorf("set the machine up: %w", err)
 	}
 	return write(realhost.FirstBootPath, nil, 0o644)
+}
+
+func runCommand(argv []string) error {
+	command := exec.Command(argv[0], argv[1:]...)
+	command.Stderr = os.Stderr
+	return command.Run()
 }
 
 // write replaces a file, also if it is a link.

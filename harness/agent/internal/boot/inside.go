@@ -60,7 +60,7 @@ var kernelMounts = []fileSystem{
 	{"sysfs", "/sys", "sysfs", noPrograms | unix.MS_RDONLY, ""},
 }
 
-// hostMounts are those that https://systemd.io/CONTAINER_INTERFACE asks for, the container's volume, and our own directory.
+// hostMounts are those that https://systemd.io/CONTAINER_INTERFACE asks for, the host's /var, and our own directory.
 var hostMounts = slices.Concat(kernelMounts, []fileSystem{
 	{"cgroup2", cgroupDir, "cgroup2", noPrograms, ""},
 	{"tmpfs", "/run", "tmpfs", noSpecialFiles, "mode=755"},
@@ -68,7 +68,7 @@ var hostMounts = slices.Concat(kernelMounts, []fileSystem{
 	{"tmpfs", "/dev/shm", "tmpfs", noSpecialFiles, "mode=1777"},
 	{"devpts", "/dev/pts", "devpts", unix.MS_NOSUID | unix.MS_NOEXEC, "newinstance,ptmxmode=666,mode=620,gid=5"},
 	{"mqueue", "/dev/mqueue", "mqueue", noPrograms, ""},
-	{"/var", "/var", "", unix.MS_BIND | unix.MS_REC, ""},
+	{hostVar, "/var", "", unix.MS_BIND | unix.MS_REC, ""},
 	{path.Dir(realhost.Program), path.Dir(realhost.Program), "", unix.MS_BIND, ""},
 })
 

@@ -4,7 +4,6 @@ package boot
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/netip"
 	"os"
@@ -58,7 +57,7 @@ func Probe() error {
 	if err := prepareContainer(); err != nil {
 		return err
 	}
-	if err := errors.Join(os.MkdirAll(realhost.HostRoot, 0o755), os.Chown(realhost.HostRoot, realhost.FirstID, realhost.FirstID)); err != nil {
+	if err := makeHostDirs(realhost.HostRoot, hostVar); err != nil {
 		return fmt.Errorf("the engine's containers lack the user ID %d, as with a rootless engine: %w", realhost.FirstID, err)
 	}
 	unused := netip.MustParseAddr("192.0.2.1")

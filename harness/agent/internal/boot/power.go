@@ -28,6 +28,7 @@ const powerSocket = outerDir + "/power.sock"
 const (
 	requestOn    = "on"
 	requestOff   = "off"
+	requestErase = "erase" // off, and the next boot has a new disk
 	requestState = "state"
 )
 
@@ -55,6 +56,7 @@ type powerSwitch struct {
 
 	mu   sync.Mutex
 	host *host // nil: it is off
+	disk hostDisk
 }
 
 func (p *powerSwitch) answer(conn net.Conn) {
@@ -76,9 +78,12 @@ func (p *powerSwitch) set(request string) (pid int, err error) {
 	switch {
 	case request == requestOn && p.host == nil:
 		err = p.powerOn()
-	case request == requestOff && p.host != nil:
-		err = p.host.kill()
-		p.host = nil
+	case request == requestOff:
+		err = p.powerOff()
+	case request == requestErase:
+		if err = p.powerOff(); err == nil {
+			err = p.disk.erase()
+		}
 	}
 	if p.host != nil {
 		pid = p.host.first.Process.Pid
@@ -86,10 +91,25 @@ func (p *powerSwitch) set(request string) (pid int, err error) {
 	return pid, err
 }
 
+func (p *powerSwitch) powerOff() error {
+	h := p.host
+	if h == nil {
+		return nil
+	}
+	p.host = nil
+	return h.kill()
+}
+
 func (p *powerSwitch) powerOn() error {
-	setup, err := takeSetup()
+	isNew, err := p.disk.mount()
 	if err != nil {
 		return err
+	}
+	var setup *realhost.Setup
+	if isNew {
+		if setup, err = readSetup(); err != nil {
+			return err
+		}
 	}
 	if err := followMove(&p.boot); err != nil {
 		return err
@@ -140,8 +160,13 @@ func PowerOn() (root string, err error) {
 }
 
 // PowerOff kills all processes of the container's host, and prints realhost.PoweredOff when they have ended.
-func PowerOff() error {
-	if _, err := ask(requestOff); err != nil {
+func PowerOff() error { return switchOff(requestOff) }
+
+// Erase is like PowerOff, and also removes the host's disk. The next PowerOn boots a new host.
+func Erase() error { return switchOff(requestErase) }
+
+func switchOff(request string) error {
+	if _, err := ask(request); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintln(os.Stdout, realhost.PoweredOff)

@@ -1,0 +1,22 @@
+# try-etcd.sh fails with the reason unless etcd's programs can run in the image.
+set -eu
+own=/.firedrill/bin
+
+fail() { echo "$*" >&2; exit 1; }
+
+# try PROGRAM ARGUMENT sets $said to the program's output, or says why the program cannot run.
+try() {
+    said=$("$own/$1" "$2" 2>&1) && return
+    missing=$(ldd "$own/$1" 2>/dev/null | awk '/=> not found/ { printf " %s", $1 }')
+    [ -z "$missing" ] || fail "$1 needs libraries that the image lacks:$missing"
+    fail "$1 cannot run in the image: $said (it is: $(file -b "$own/$1" | cut -d, -f1-5))"
+}
+
+try etcd --version
+version=$(echo "$said" | sed -n 's/^etcd Version: //p')
+case $version in
+    "") fail "etcd --version prints no version of etcd: $said" ;;
+    [0-2].* | 3.[0-3].*) fail "etcd has version $version, and real hosts need 3.4 or later" ;;
+esac
+try etcdctl version
+[ ! -e $own/etcdutl ] || try etcdutl version
