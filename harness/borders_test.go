@@ -109,7 +109,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/agent/internal/..."}, but: []string{"ours/harness/agent/internal/boot", "ours/harness/agent/internal/crictl"}, never: []string{"ours/harness/agent/...", "ours/harness/relay", "github.com/hashicorp/yamux"},
-		save: []string{"ours/harness/agent/internal/child", "ours/harness/agent/internal/ctxio", "ours/harness/agent/internal/supervised"}, deep: true,
+		save: []string{"ours/harness/agent/internal/child", "ours/harness/agent/internal/ctxio", "ours/harness/agent/internal/shim", "ours/harness/agent/internal/supervised"}, deep: true,
 		why: "the shell and the supervisors know neither each other nor the session: the agent connects them",
 	},
 	{
@@ -125,12 +125,12 @@ var borders = []border{
 		why: "what both ends of a copy and all of the command line use imports the standard library alone",
 	},
 	{
-		from: []string{"ours/harness/bastion/internal/wrapper"}, never: []string{"outside/...", "net", "os/exec", "path/filepath", "regexp"}, deep: true,
-		why: "every ssh command of a runbook waits until this package is initialized",
+		from: []string{"ours/harness/bastion/internal/wrapper", "ours/harness/agent/internal/shim"}, never: []string{"outside/...", "net", "os/exec", "path/filepath", "regexp"}, deep: true,
+		why: "every ssh command of a runbook, and every start of etcd, waits until one of these packages is initialized",
 	},
 	{
 		from: []string{"ours/harness/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/bastion/...", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/clip", "ours/harness/internal/operation", "ours/harness/internal/password", "ours/harness/internal/realstep", "ours/harness/nearest", "ours/harness/relay"},
+		save: []string{"ours/harness", "ours/harness/bastion/...", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/clip", "ours/harness/internal/operation", "ours/harness/internal/password", "ours/harness/internal/realstep", "ours/harness/internal/unixsocket", "ours/harness/nearest", "ours/harness/relay"},
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{

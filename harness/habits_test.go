@@ -48,7 +48,7 @@ var habits = []habit{
 var forbiddenNames = []string{"util", "utils", "common", "helper", "helpers", "manager"}
 
 // runBeforeMain are the only packages with an init. Each makes the program's start cheaper.
-var runBeforeMain = []string{"ours/harness/bastion/internal/wrapper", "ours/fixtures/embedded/..."}
+var runBeforeMain = []string{"ours/harness/bastion/internal/wrapper", "ours/harness/agent/internal/shim", "ours/fixtures/embedded/..."}
 
 // breaches lists what a file of non-test code does against the habits.
 func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {

@@ -26,6 +26,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shim"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -60,7 +61,7 @@ func runReal(of realhost.Boot) error {
 	}
 	switch {
 	case of.Supervisor == layout.Systemd && of.Unit != "":
-		shims, err := listenForAll(systemd.Socket)
+		shims, err := listenForAll(shim.Socket)
 		if err != nil {
 			return err
 		}

@@ -18,11 +18,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/crictl"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
-	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
-// realMain runs the modes of `firedrill agent` on real hosts.
+// realMain runs the modes of `firedrill agent` on real hosts. Package shim has run two more before main.
 //
 //	boot                  the container's entrypoint
 //	boot-inside           the first process of a host with a user namespace
@@ -31,8 +30,6 @@ import (
 //	erase                 also removes its disk
 //	real                  the agent
 //	enter …               what an engine's exec runs: a command, or the relay to the agent
-//	etcd …                the shim: reports to the agent, and becomes etcd
-//	stopped               the unit's ExecStopPost: lets the agent see the exit
 //	kubelet, containerd   the programs of these units, which ignore their arguments
 //	crictl …
 //	runc …                the runc of a real node
@@ -53,10 +50,6 @@ func realMain(mode string, args []string) (status int, ran bool) {
 		err = withBoot(runReal)
 	case "enter":
 		err = withBoot(func(b realhost.Boot) error { return enter(b, args) })
-	case "etcd":
-		err = systemd.Shim(args)
-	case "stopped":
-		err = systemd.Hook()
 	case "kubelet", "containerd":
 		_ = os.WriteFile("/proc/self/comm", []byte(mode), 0) // for pgrep and pkill
 		err = kubelet.RunUnit(context.Background(), kubeletSocket, mode, os.Stdout)

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
-	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shim"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
@@ -62,7 +62,7 @@ func followMove(b *realhost.Boot) error {
 // start mounts the disk that can fail, calls restrict, applies the setup, starts the agent, and becomes systemd.
 func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err error) {
 	if b.Supervisor == layout.Systemd {
-		if err := systemd.InstallHook(b.Unit); err != nil {
+		if err := shim.InstallHook(b.Unit); err != nil {
 			return err
 		}
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shim"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -36,7 +37,7 @@ const (
 type Config struct {
 	Unit    string
 	Program string          // etcd's argv[0]
-	Shims   net.Listener    // at Socket
+	Shims   net.Listener    // at shim.Socket
 	Ready   <-chan struct{} // etcd does not start before it is closed
 	Forward supervised.Forward
 }
@@ -134,12 +135,12 @@ func (w *Watcher) read(e entry) {
 func (w *Watcher) accept(ctx context.Context) {
 	defer context.AfterFunc(ctx, func() { _ = w.config.Shims.Close() })()
 	realhost.Serve(w.config.Shims, func(conn net.Conn) {
-		var r report
+		var r shim.Report
 		if json.NewDecoder(conn).Decode(&r) != nil {
 			return
 		}
 		w.Settle(ctx)
-		if len(r.Args) > 0 {
+		if len(r.Args) > 0 && supervised.IsServer(r.Args) {
 			r.Args, r.Env = w.started(r)
 		}
 		_ = json.NewEncoder(conn).Encode(r) // a shim that was killed meanwhile is seen as an exit
@@ -147,7 +148,7 @@ func (w *Watcher) accept(ctx context.Context) {
 }
 
 // started records the start of an etcd, and returns the arguments and the variables that it must use.
-func (w *Watcher) started(r report) (args, env []string) {
+func (w *Watcher) started(r shim.Report) (args, env []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r.Args[0] = cmp.Or(w.config.Program, r.Args[0])

@@ -4,12 +4,11 @@ package wrapper
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"os"
-	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
+	"github.com/etcd-firedrill/firedrill/harness/internal/unixsocket"
 )
 
 // hostSocket is the bastion on real hosts and on the workstation: realhost.BastionSocket.
@@ -23,7 +22,7 @@ func Socket() string { return cmp.Or(os.Getenv(realstep.SocketVariable), hostSoc
 
 // Step runs a step, unless the drill refuses it. Without a drill it just runs.
 func Step(s realstep.Step, run func() realstep.Result) (code int) {
-	conn, err := dial(Socket())
+	conn, err := unixsocket.Dial(Socket())
 	if err != nil {
 		return run().Code
 	}
@@ -38,17 +37,4 @@ func Step(s realstep.Step, run func() realstep.Result) (code int) {
 		end(result)
 	}
 	return result.Code
-}
-
-// dial connects to a Unix socket.
-func dial(socket string) (*os.File, error) {
-	fd, err := syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
-	if err != nil {
-		return nil, err
-	}
-	syscall.CloseOnExec(fd)
-	if err := syscall.Connect(fd, &syscall.SockaddrUnix{Name: socket}); err != nil {
-		return nil, errors.Join(err, syscall.Close(fd))
-	}
-	return os.NewFile(uintptr(fd), socket), nil
 }

@@ -1,0 +1,64 @@
+//go:build linux
+
+package shim
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"syscall"
+)
+
+// These paths repeat package realhost, which is initialized too late.
+const (
+	// Socket is where the agent takes reports.
+	Socket     = "/run/firedrill/watcher.sock"
+	ownProgram = "/.firedrill/firedrill"
+	etcd       = "/.firedrill/bin/etcd"
+)
+
+func init() {
+	if len(os.Args) < 3 || os.Args[0] != ownProgram || os.Args[1] != "agent" {
+		return
+	}
+	var err error
+	switch os.Args[2] {
+	case "etcd":
+		err = becomeEtcd(os.Args[3:])
+	case "stopped":
+		err = new(Report).send()
+	default:
+		return
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "firedrill agent:", err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
+
+// becomeEtcd returns only if etcd cannot run. If the agent does not answer, etcd runs all the same, and is found unobserved.
+func becomeEtcd(args []string) error {
+	r := Report{PID: os.Getpid(), Args: append([]string{etcd}, args...), Env: os.Environ()}
+	r.Dir, _ = os.Getwd()
+	if !slices.ContainsFunc(args, onlyPrints) {
+		_ = r.send()
+	}
+	if isFiredrill(etcd) { // it is etcd only under that name, and the unit may say etcd-v3.5.21
+		r.Args[0] = path.Join(path.Dir(r.Args[0]), "etcd")
+	}
+	return fmt.Errorf("run %s: %w", etcd, syscall.Exec(etcd, r.Args, r.Env))
+}
+
+// onlyPrints reports whether a flag asks for the version or the help. Such a call must not wait for the agent, because a
+// host's setup may make it. For all other calls, the agent decides whether they start a server.
+func onlyPrints(flag string) bool {
+	return slices.Contains([]string{"--version", "-version", "--help", "-help", "-h"}, flag)
+}
+
+func isFiredrill(program string) bool {
+	info, err := os.Stat(program)
+	ours, ourErr := os.Stat(ownProgram)
+	return err == nil && ourErr == nil && os.SameFile(info, ours)
+}

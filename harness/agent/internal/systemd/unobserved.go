@@ -1,0 +1,35 @@
+//go:build linux
+
+package systemd
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/child"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// unobservedPoll is how often the host's processes are searched for an etcd that the supervisor does not know.
+const unobservedPoll = 500 * time.Millisecond
+
+// FindUnobserved reports each etcd that is unknown in two searches in a row. One may fall just after its start, or at its exit.
+func FindUnobserved(ctx context.Context, history *supervised.History, known func(pid int) bool) {
+	sightings := map[int]int{}
+	wait.Repeat(ctx, unobservedPoll, func(context.Context) {
+		for _, p := range child.Processes() {
+			args := p.Args()
+			if known(p.PID) || !supervised.IsServer(args) {
+				delete(sightings, p.PID)
+				continue
+			}
+			if sightings[p.PID]++; sightings[p.PID] == 2 {
+				text := fmt.Sprintf("%s (pid %d) runs, and firedrill did not see it start", args[0], p.PID)
+				history.Record(nil, &harness.HostEvent{Kind: harness.EtcdUnobserved, Text: text})
+			}
+		}
+	})
+}
