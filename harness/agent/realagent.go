@@ -23,6 +23,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/balancer"
 	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/buckets"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/handover"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
@@ -32,9 +33,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
-
-// realSocket is where the agent of a real host listens.
-const realSocket = realhost.RunDir + "/agent.sock"
 
 // runReal is the whole life of the agent of a real host or the workstation. It ends with the host's power.
 func runReal(of realhost.Boot) error {
@@ -93,13 +91,13 @@ func runReal(of realhost.Boot) error {
 			return err
 		}
 	}
-	sessions, err := listen(realSocket)
+	sessions, err := listen(realhost.AgentSocket)
 	if err != nil {
 		return err
 	}
 	go realhost.Serve(calls, a.forwardCall)
 	go a.runUntilShutdown(signals)
-	return accept(a.power, sessions, a)
+	return accept(a.power, handover.Listener{Listener: sessions}, a)
 }
 
 // kubeletSocket is for root alone, like containerd's, because the agent's umask lets nobody else write to it.

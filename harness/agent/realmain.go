@@ -11,11 +11,11 @@ import (
 	"os/signal"
 	"runtime"
 	"syscall"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	realboot "github.com/etcd-firedrill/firedrill/harness/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/crictl"
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/handover"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -42,13 +42,13 @@ func realMain(mode string, args []string) (status int, ran bool) {
 		err = withBoot(realboot.RunInside)
 	case "probe":
 		err = realboot.Probe()
-	case "power-off":
+	case realhost.ModePowerOff:
 		err = realboot.PowerOff()
-	case "erase":
+	case realhost.ModeErase:
 		err = realboot.Erase()
 	case "real":
 		err = withBoot(runReal)
-	case "enter":
+	case realhost.ModeEnter:
 		err = withBoot(func(b realhost.Boot) error { return enter(b, args) })
 	case "kubelet", "containerd":
 		_ = os.WriteFile("/proc/self/comm", []byte(mode), 0) // for pgrep and pkill
@@ -99,9 +99,6 @@ func enter(b realhost.Boot, argv []string) error {
 	return syscall.Exec(program, argv, os.Environ())
 }
 
-// bootLimit is how long a boot may take until the agent listens.
-const bootLimit = 2 * time.Minute
-
 // relayToAgent relays the standard streams to the agent. It first powers on a host with a user namespace.
 func relayToAgent(b realhost.Boot) (err error) {
 	runtime.GOMAXPROCS(1)                          // see runReal
@@ -112,5 +109,13 @@ func relayToAgent(b realhost.Boot) (err error) {
 			return err
 		}
 	}
-	return attachWithin(root+realSocket, bootLimit)
+	conn, err := dial(root+realhost.AgentSocket, realboot.AgentTimeout)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := handover.Keep(conn); err != nil {
+		return err
+	}
+	return relayStdio(conn)
 }

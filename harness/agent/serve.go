@@ -145,14 +145,16 @@ const attachLimit = 10 * time.Second
 
 // Attach relays standard input and output to the agent that listens at path,
 // until either ends. An engine's exec runs it inside the container.
-func Attach(path string) error { return attachWithin(path, attachLimit) }
-
-func attachWithin(path string, limit time.Duration) error {
-	conn, err := dial(path, limit)
+func Attach(path string) error {
+	conn, err := dial(path, attachLimit)
 	if err != nil {
-		return fmt.Errorf("attach to the agent at %s: %w", path, err)
+		return err
 	}
 	defer conn.Close()
+	return relayStdio(conn)
+}
+
+func relayStdio(conn *net.UnixConn) error {
 	go func() {
 		_, _ = io.Copy(conn, os.Stdin)
 		_ = conn.CloseWrite()
@@ -160,7 +162,7 @@ func attachWithin(path string, limit time.Duration) error {
 	// The process ends with this; the other direction may wait on a silent
 	// standard input for ever. Not through os.File.ReadFrom: it splices, and turns in a
 	// circle for as long as a pipe that blocks is full (internal/poll, splicePump).
-	_, err = io.Copy(struct{ io.Writer }{os.Stdout}, conn)
+	_, err := io.Copy(struct{ io.Writer }{os.Stdout}, conn)
 	return err
 }
 
@@ -174,7 +176,10 @@ func dial(path string, limit time.Duration) (conn *net.UnixConn, err error) {
 		}
 		return err == nil, "", err
 	})
-	return conn, err
+	if err != nil {
+		return nil, fmt.Errorf("attach to the agent at %s: %w", path, err)
+	}
+	return conn, nil
 }
 
 // Main runs the agent if args, a whole command line, ask for it, and returns

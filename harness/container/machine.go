@@ -49,8 +49,9 @@ type machine struct {
 	name        string // the container's
 	id          string
 	place       func() place
-	attach      []string // see request
-	agentOnDisk bool     // likewise
+	attach      []string      // see request
+	agentOnDisk bool          // likewise
+	direct      *directSocket // nil: the container has none
 
 	mu     sync.Mutex
 	booted bool // at least once: the disk has had its own life since
@@ -137,14 +138,10 @@ func (m *machine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
 		}
 	}
 	m.booted = true
-	s, err := m.boot(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return s, nil
+	return m.boot(ctx)
 }
 
-func (m *machine) boot(ctx context.Context) (*session, error) {
+func (m *machine) boot(ctx context.Context) (io.ReadWriteCloser, error) {
 	err := m.start(ctx)
 	if isPortTaken(err) {
 		// An engine that does not let a held address be reused: then without holding it.
@@ -156,7 +153,7 @@ func (m *machine) boot(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := attach(ctx, m.engine.api, m.id, m.attach)
+	s, err := m.callAgent(ctx, m.attach)
 	if err != nil {
 		if words := m.lastWords(ctx); words != "" {
 			err = fmt.Errorf("%w\nthe agent's last words:\n%s", err, words)
@@ -212,12 +209,16 @@ func (m *machine) powerOff(ctx context.Context) error {
 	if err != nil && !errdefs.IsConflict(err) { // a conflict: it does not run
 		return fmt.Errorf("kill the container %s: %w", m.name, err)
 	}
+	return m.awaitEnd(ctx)
+}
+
+func (m *machine) awaitEnd(ctx context.Context) error {
 	wait := m.engine.api.ContainerWait(ctx, m.id, client.ContainerWaitOptions{Condition: container.WaitConditionNotRunning})
 	select {
 	case <-wait.Result:
 		return nil
 	case err := <-wait.Error:
-		return fmt.Errorf("await the end of the container %s, which was killed: %w", m.name, err)
+		return fmt.Errorf("await the end of the container %s: %w", m.name, err)
 	}
 }
 

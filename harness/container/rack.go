@@ -154,7 +154,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 		all = append(all, at.port.Release())
 	}
 	if !keep {
-		all = append(all, k.runtime.engine.removeNetwork(ctx, k.network))
+		all = append(all, k.runtime.engine.removeNetwork(ctx, k.network), owner.RemoveTree(socketsDir(k.owner)))
 	}
 	if err := errors.Join(append(all, k.owner.Release(keep))...); err != nil {
 		return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "firedrill clean removes what is left")

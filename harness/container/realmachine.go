@@ -78,6 +78,7 @@ func (m *realMachine) awaitAgent(ctx context.Context, s io.ReadCloser) (io.Reade
 	fromAgent := bufio.NewReader(s)
 	_, err := fromAgent.Peek(1)
 	if err != nil {
+		_ = wait.Within(ctx, cleanupLimit, m.awaitEnd) // a direct socket closes before the engine has the container's last words
 		err = fmt.Errorf("the boot failed: %s", cmp.Or(m.lastWords(ctx), err.Error()))
 		if m.hasUserNamespace {
 			err = hint.Add(err, "try --no-user-namespace")

@@ -174,6 +174,9 @@ func (k *realRack) containerFor(ctx context.Context, i int, r request) (*machine
 	if vacant, err := k.vacancies.take(ctx, host, r.settings); vacant != nil || err != nil {
 		return vacant, err
 	}
+	if k.hasUserNamespace(i) {
+		return k.createDirect(ctx, host, k.endpoint(i), r)
+	}
 	return k.create(ctx, host, k.endpoint(i), r)
 }
 
@@ -209,7 +212,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	files.Finish = firstboot.Finish(k.cluster, m, b.UserNamespace)
 	setup, setupErr := json.Marshal(k.backups.AddTo(files, m))
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
-	r := request{attach: []string{realhost.Program, "agent", "enter"}, emptyDisk: b.UserNamespace}
+	r := request{attach: []string{realhost.Program, "agent", realhost.ModeEnter}, emptyDisk: b.UserNamespace}
 	r.settings = shortHash(fmt.Appendln(nil, spec.Faultable, env, string(setup)))
 	r.ContainerRequest = testcontainers.ContainerRequest{
 		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},

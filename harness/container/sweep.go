@@ -145,6 +145,7 @@ func (e *engine) sweepDrill(ctx context.Context, c claim, r *remains) (line stri
 	case err == nil:
 		// Held while we work, so that two sweeps do not meet.
 		_, unswept := operator.Sweep(ctx, heir.Dir())
+		unswept = errors.Join(unswept, owner.RemoveTree(socketsDir(heir)))
 		defer func() { err = errors.Join(err, unswept, heir.Release(unswept != nil)) }()
 	case errors.Is(err, fs.ErrNotExist) && c.mounts != "" && c.mounts != theseMounts(): // the lock may be where we cannot see it
 		return alone("it was started in a container, or by a service with a /tmp of its own, and may still run")

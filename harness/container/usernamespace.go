@@ -92,7 +92,7 @@ func (r *Runtime) ensureTemplate(ctx context.Context, images realImages, of *lay
 
 // PowerOff leaves the container of a host with a user namespace running, because the host then boots much faster.
 func (m *realMachine) PowerOff(ctx context.Context) error {
-	if m.hasUserNamespace && m.switchOff(ctx, "power-off") == nil {
+	if m.hasUserNamespace && m.switchOff(ctx, realhost.ModePowerOff) == nil {
 		return nil
 	}
 	return m.machine.PowerOff(ctx)
@@ -100,7 +100,7 @@ func (m *realMachine) PowerOff(ctx context.Context) error {
 
 // switchOff asks the container's first process to kill the host, by a mode of the agent. It fails if the container has ended.
 func (m *realMachine) switchOff(ctx context.Context, mode string) error {
-	s, err := attach(ctx, m.engine.api, m.id, []string{realhost.Program, "agent", mode})
+	s, err := m.callAgent(ctx, []string{realhost.Program, "agent", mode})
 	if err != nil {
 		return err
 	}

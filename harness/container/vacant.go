@@ -6,6 +6,8 @@ import (
 	"context"
 	"errors"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // vacancies has the containers of a rack whose hosts were destroyed. A new host of the same name boots in such a container,
@@ -18,7 +20,7 @@ type vacancies struct {
 
 // vacate kills a machine's host, erases its disk, and keeps its container. It reports whether that worked.
 func (v *vacancies) vacate(ctx context.Context, m *realMachine) bool {
-	if v.isClosed() || m.switchOff(ctx, "erase") != nil {
+	if v.isClosed() || m.switchOff(ctx, realhost.ModeErase) != nil {
 		return false
 	}
 	v.mu.Lock()

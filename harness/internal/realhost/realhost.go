@@ -18,6 +18,8 @@ const (
 	StandInDir = "/usr/lib/firedrill/stand-ins"
 	// RunDir has the sockets of the agent.
 	RunDir = "/run/firedrill"
+	// AgentSocket takes the sessions of the agent.
+	AgentSocket = RunDir + "/agent.sock"
 	// BastionSocket leads to the handler of Host.HandleCalls. Every user may connect to it.
 	BastionSocket = RunDir + "/bastion.sock"
 	// OverridesPath has settings ("name=value", one in each line) that each etcd gets in the place of its own.

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"strconv"
@@ -42,6 +43,7 @@ func Supervise(b realhost.Boot) error {
 	if err != nil {
 		return err
 	}
+	go serveDirect()
 	p := &powerSwitch{boot: b, failed: make(chan error, 1)}
 	if _, err := p.set(requestOn); err != nil {
 		return err
@@ -160,16 +162,16 @@ func PowerOn() (root string, err error) {
 }
 
 // PowerOff kills all processes of the container's host, and prints realhost.PoweredOff when they have ended.
-func PowerOff() error { return switchOff(requestOff) }
+func PowerOff() error { return switchOff(requestOff, os.Stdout) }
 
 // Erase is like PowerOff, and also removes the host's disk. The next PowerOn boots a new host.
-func Erase() error { return switchOff(requestErase) }
+func Erase() error { return switchOff(requestErase, os.Stdout) }
 
-func switchOff(request string) error {
+func switchOff(request string, out io.Writer) error {
 	if _, err := ask(request); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintln(os.Stdout, realhost.PoweredOff)
+	_, err := fmt.Fprintln(out, realhost.PoweredOff)
 	return err
 }
 

@@ -1,0 +1,72 @@
+//go:build linux
+
+package boot
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/agent/internal/handover"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+)
+
+// serveDirect answers at the direct socket. If it cannot listen there, the drill uses the engine's exec.
+func serveDirect() {
+	socket := path.Join(realhost.DirectDir, realhost.DirectSocket)
+	_ = os.Remove(socket) // of the container's last run
+	listener, err := net.Listen("unix", socket)
+	if err != nil {
+		return
+	}
+	_ = os.Chmod(socket, 0o666) // the drill need not be root, and its directory keeps others out
+	realhost.Serve(listener, func(drill net.Conn) {
+		if err := answerDirect(drill.(*net.UnixConn)); err != nil {
+			fmt.Fprintln(os.Stderr, "firedrill agent:", err)
+		}
+	})
+}
+
+func answerDirect(drill *net.UnixConn) error {
+	var mode string
+	if _, err := fmt.Fscanln(drill, &mode); err != nil {
+		return fmt.Errorf("read from the direct socket: %w", err)
+	}
+	switch mode {
+	case realhost.ModeEnter:
+		return passToAgent(drill)
+	case realhost.ModePowerOff:
+		return switchOff(requestOff, drill)
+	case realhost.ModeErase:
+		return switchOff(requestErase, drill)
+	}
+	return fmt.Errorf("the direct socket has no mode %q", mode)
+}
+
+// AgentTimeout is how long a boot may take until the agent listens.
+const AgentTimeout = 2 * time.Minute
+
+// passToAgent powers the host on, and makes the connection a session of its agent.
+func passToAgent(drill *net.UnixConn) error {
+	root, err := PowerOn()
+	if err != nil {
+		return nil // Supervise ends with the reason
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), AgentTimeout)
+	defer cancel()
+	var agent *net.UnixConn
+	err = wait.Until(ctx, 10*time.Millisecond, "the agent listens", func(context.Context) (bool, string) {
+		var refusal error
+		agent, refusal = net.DialUnix("unix", nil, &net.UnixAddr{Name: root + realhost.AgentSocket})
+		return refusal == nil, fmt.Sprint(refusal)
+	})
+	if err != nil {
+		return err
+	}
+	defer agent.Close()
+	return handover.Pass(agent, drill)
+}
