@@ -9,6 +9,9 @@ type BackupJobRecord struct {
 	// Failure is of one of its first runs, and FailureAfter of its run on the recovered cluster.
 	Failure      *JobFailure `json:"failure,omitempty"`
 	FailureAfter *JobFailure `json:"failure_after,omitempty"`
+	// Trace is nil unless the run of Failure was traced, and in evidence of older versions. If it is set, judging derives
+	// the failure's Doubt and OffPath from it.
+	Trace *JobTrace `json:"trace,omitempty"`
 	// Files are its usable files at the strike, the newest first; nil: they were not listed after the strike.
 	Files []BackupFile `json:"files,omitzero"`
 }

@@ -107,6 +107,9 @@ type Evidence struct {
 	CopiesAfter []DataCopy `json:"copies_after,omitempty"`
 	// RunbookFile is zero unless a runbook ran on real hosts, and in evidence of older versions.
 	RunbookFile RunbookFile `json:"runbook_file,omitzero"`
+	// RunbookTrace is nil unless a runbook on real hosts missed something, and in evidence of older versions. If it is set,
+	// judging derives Runbook.Lacks from it.
+	RunbookTrace *RunbookTrace `json:"runbook_trace,omitempty"`
 	// Interruption is nil if the recovery was not interrupted.
 	Interruption *InterruptionRecord `json:"interruption,omitempty"`
 	// Complication is nil if the drill had none.
@@ -415,6 +418,16 @@ type MachineRecord struct {
 	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for
 	// use.
 	FiguresFit bool `json:"figures_fit,omitempty"`
+	// BusyPeriods are the periods in which the machine was too busy, in order. Absent in evidence of older versions.
+	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
+}
+
+// BusyPeriod is about a second in which the machine was too busy. A stall makes it longer.
+type BusyPeriod struct {
+	From    time.Duration `json:"from_ns"`
+	To      time.Duration `json:"to_ns"`
+	Stalled time.Duration `json:"stalled_ns,omitempty"` // the sum of its stalls of more than 200 ms
+	Threads int           `json:"threads,omitempty"`    // that ran or waited for a CPU, on average
 }
 
 // Stall is a timer of 10 ms that fired late.

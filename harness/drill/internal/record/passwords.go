@@ -63,13 +63,15 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	ev.Procedure.Left = edited(ev.Procedure.Left, func(job *harness.LeftRunning) { r.maskTexts(&job.Command) })
 	ev.Runbook.Notes = edited(ev.Runbook.Notes, func(note *harness.RunbookNote) { r.maskTexts(&note.Text) })
 	ev.Runbook.Lacks = edited(ev.Runbook.Lacks, func(l *harness.Lack) { r.maskTexts(&l.Name) })
+	ev.RunbookTrace = r.maskTrace(ev.RunbookTrace, unchanged)
 	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
 	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
 	ev.Runbook.Tolerated, ev.Runbook.Repeated = edited(ev.Runbook.Tolerated, maskPart), edited(ev.Runbook.Repeated, maskPart)
 	ev.Runbook.Times = edited(ev.Runbook.Times, func(line *harness.LineTime) { r.maskTexts(&line.Command) })
-	maskFailure := func(f *harness.JobFailure) { r.maskTexts(&f.Command, &f.Output, &f.Problem) }
+	maskFailure := func(f *harness.JobFailure) { r.maskTexts(&f.Command, &f.Output, &f.Problem, &f.Doubt) }
 	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) {
 		job.Failure, job.FailureAfter = editedCopy(job.Failure, maskFailure), editedCopy(job.FailureAfter, maskFailure)
+		job.Trace = editedCopy(job.Trace, r.maskJobTrace)
 	})
 	ev.Site = edited(ev.Site, func(host *harness.SiteHost) { r.maskTexts(&host.Problem, &host.ByHand) })
 	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })

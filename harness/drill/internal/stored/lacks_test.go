@@ -32,3 +32,33 @@ func TestAFatalLackExcusesEverythingButHarm(t *testing.T) {
 		}
 	}
 }
+
+func TestSightingsOverruleTheStoredDecision(t *testing.T) {
+	aws := harness.Lack{Kind: harness.LacksProgram, Name: "aws"}
+	seen := []harness.Sighting{{Missing: aws, Confirmed: &aws}}
+	ev := &harness.Evidence{
+		Runbook:      harness.RunbookRecord{Lacks: []harness.Lack{aws}},
+		RunbookTrace: &harness.RunbookTrace{Shells: []harness.TracedShell{{Hung: true, Awaited: seen}}},
+		BackupJob:    &harness.BackupJobRecord{Failure: &harness.JobFailure{}, Trace: &harness.JobTrace{Sightings: seen}},
+	}
+	decided := withLacks(ev)
+	if got := decided.Runbook; len(got.FatalLacks()) != 1 {
+		t.Errorf("got the lacks %+v, want a fatal one", got.Lacks)
+	}
+	if got, want := decided.BackupJob.Failure.Doubt, "the drill's hosts lack aws"; got != want {
+		t.Errorf("got the doubt %q, want %q", got, want)
+	}
+	if len(ev.Runbook.FatalLacks()) > 0 || ev.BackupJob.Failure.Doubt != "" {
+		t.Error("judging changed the caller's evidence")
+	}
+}
+
+func TestEvidenceWithoutSightingsKeepsItsDecision(t *testing.T) {
+	got := withLacks(&harness.Evidence{
+		Runbook:   harness.RunbookRecord{Lacks: []harness.Lack{{Name: "aws", Fatal: true}}},
+		BackupJob: &harness.BackupJobRecord{Failure: &harness.JobFailure{Doubt: "stored"}},
+	})
+	if len(got.Runbook.FatalLacks()) != 1 || got.BackupJob.Failure.Doubt != "stored" {
+		t.Errorf("got %+v and %+v, want both as stored", got.Runbook.Lacks, got.BackupJob.Failure)
+	}
+}

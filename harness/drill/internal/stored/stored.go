@@ -114,6 +114,7 @@ func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err err
 
 // Judge runs the evidence's own checks over it.
 func Judge(ev *harness.Evidence) (reports.Report, error) {
+	ev = withLacks(ev)
 	found, loss, err := findings(ev)
 	if err != nil {
 		return reports.Report{}, err

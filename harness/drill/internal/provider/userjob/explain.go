@@ -10,7 +10,8 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/internal/crontab"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -40,7 +41,13 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	if j.site.Recorder.Marked(harness.Struck) {
 		return nil // it worked on these hosts before
 	}
-	return j.findLack(ctx, h, f, logged+output)
+	seen, err := j.sightings(ctx, h, logged+output)
+	if err != nil {
+		return err
+	}
+	j.record.Trace = &harness.JobTrace{Sightings: seen, TestsMount: needsMount.MatchString(f.Command + logged + output)}
+	f.Doubt, f.OffPath = lack.OfJob(*j.record.Trace, *f)
+	return nil
 }
 
 // locate gives a failure the line that starts the job.
@@ -56,41 +63,49 @@ var (
 	needsMount = lazyregexp.New(`\b(mountpoint|findmnt)\b|PathIsMountPoint|\.mount\b`)
 	// shellPrefix matches the beginning of bash's message, whose line counts the inserted one.
 	shellPrefix = lazyregexp.New(`^(\S+: line \d+|bash): `)
-	// inaccessible matches the errors that a missing directory, owner or file of the user's nodes may cause.
-	inaccessible = lazyregexp.New(`(?i)no such file|directory nonexistent|permission denied|can't cd|cannot open|failed at step|already exists|file exists`)
 )
 
-// findLack sets the program that is not on the job's PATH, or the doubt.
-func (j *Job) findLack(ctx context.Context, h jobHost, f *harness.JobFailure, output string) error {
-	scope := lack.Scope{Cluster: j.cluster}
+// maxSightings bounds the sightings of one kind, because a job may miss thousands of files.
+const maxSightings = 100
+
+// sightings returns the things that a job's output calls missing, in order.
+func (j *Job) sightings(ctx context.Context, h jobHost, output string) (seen []harness.Sighting, err error) {
+	known := scope.Scope{Cluster: j.cluster}
 	for _, machine := range j.site.Hosts.WithOthers() {
-		scope.Addresses = append(scope.Addresses, machine.PeerAddress())
+		known.Addresses = append(known.Addresses, machine.PeerAddress())
 	}
+	names := map[harness.LackKind][]string{}
 	for line := range strings.Lines(output) {
 		l, ok := lack.In(line)
-		if !ok || l.Kind == harness.LacksFile && !path.IsAbs(l.Name) {
+		if !ok || slices.Contains(names[l.Kind], l.Name) || len(names[l.Kind]) == maxSightings {
 			continue
 		}
-		if l.Kind == harness.LacksProgram && !strings.Contains(l.Name, "/") {
-			found, code, err := h.sh(ctx, `PATH=`+crontab.SystemPath+` command -v -- "$1"`, l.Name)
-			if code == 0 || err != nil {
-				f.OffPath = lastLine(found)
-				return err
-			}
+		names[l.Kind] = append(names[l.Kind], l.Name)
+		l.Host = h.machine.Name()
+		s, err := h.confirm(ctx, known, l)
+		if err != nil {
+			return nil, err
 		}
-		l.Host = f.Host
-		if l, ok = scope.Confirm(l); ok {
-			if l.Kind == harness.LacksNetwork {
-				l.Name = "a way to " + l.Name
-			}
-			f.Doubt = "the drill's hosts lack " + l.Name
-			return nil
+		seen = append(seen, s)
+	}
+	return seen, nil
+}
+
+// confirm returns the sighting of a missing thing.
+func (h jobHost) confirm(ctx context.Context, known scope.Scope, missing harness.Lack) (harness.Sighting, error) {
+	s := harness.Sighting{Missing: missing}
+	switch {
+	case missing.Kind == harness.LacksFile && !path.IsAbs(missing.Name):
+		return s, nil
+	case missing.Kind == harness.LacksProgram && !strings.Contains(missing.Name, "/"):
+		found, code, err := h.sh(ctx, `PATH=`+crontab.SystemPath+` command -v -- "$1"`, missing.Name)
+		if code == 0 || err != nil {
+			s.OffPath = lastLine(found)
+			return s, err
 		}
 	}
-	if needsMount.MatchString(f.Command + output) {
-		f.Doubt = "the drill's hosts lack your mounts"
-	} else if f.ExitCode != 0 && inaccessible.MatchString(f.Output) {
-		f.Doubt = "your nodes may have a file or an owner that the cluster's directory lacks"
+	if l, ok := known.Confirm(missing); ok {
+		s.Confirmed = &l
 	}
-	return nil
+	return s, nil
 }

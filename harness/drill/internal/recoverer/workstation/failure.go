@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -46,16 +47,13 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	}
 	r.changed = r.changed || this.isTask() && strings.HasPrefix(record.Output.Stdout, "changed\n")
 	switch {
-	case step.Kind == realstep.Block, strings.HasPrefix(record.Output.Stdout, ignored):
+	case step.Kind == realstep.Block, strings.HasPrefix(record.Output.Stdout, lack.IgnoredTask):
 	case record.Output.ExitCode != 0:
 		r.failed, r.beforeFailed = this, before
 	case record.Host == r.failed.record.Host:
 		r.failed = recorded{}
 	}
 }
-
-// ignored is the first line of the output of a task whose failure does not count: see files/firedrill.py.
-const ignored = "failed, and ignored\n"
 
 // AwaitBegun returns at once, because a runbook runs after the strike.
 func (r *runner) AwaitBegun(context.Context) error { return nil }
@@ -127,7 +125,7 @@ func (r *runner) unfinished() recorded {
 func advice(kind Kind, s *shell) (said, note string) {
 	switch {
 	case s.endedFor != nil:
-		return "the drill ended it, because it waited for " + s.endedFor[0].Lack.Name, ""
+		return "the drill ended it, because it waited for " + s.endedFor[0].Confirmed.Name, ""
 	case s.err == nil && kind == Page:
 		return "", "\na page ends when a change or a test fails: if a person would go on, put <!-- firedrill: line=N may-fail --> before its block"
 	}
@@ -177,9 +175,9 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 		c.Place, c.Output = placeOf(last[1]+":"+last[2]), c.Output[strings.LastIndex(c.Output, last[0]):]
 		return c, c.Place
 	}
-	if last, output := s.trace.recent.culprit(s.hung()); last.place != "" {
-		c.Place, c.Command, c.Output = placeOf(last.place), last.text, output
-		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.text))
+	if last, output := s.trace.recent.script().Culprit(s.hung()); last.Place != "" {
+		c.Place, c.Command, c.Output = last.Place, last.Text, output
+		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.Text))
 	}
 	return c, r.runbook.name
 }

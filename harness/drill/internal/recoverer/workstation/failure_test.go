@@ -23,7 +23,7 @@ func TestAFailedCommandHasOnlyItsOwnOutput(t *testing.T) {
 	} {
 		for _, interpreter := range []string{"bash", "sh"} {
 			_, tr := runScript(t, interpreter, head+script+"\n")
-			if _, got := tr.recent.culprit(false); got != want {
+			if _, got := tr.recent.script().Culprit(false); got != want {
 				t.Errorf("%s: %q printed %q, want %q", interpreter, script, got, want)
 			}
 		}
@@ -34,7 +34,7 @@ func TestALoopThatRanOutOfTimeNamesItsCondition(t *testing.T) {
 	const script = "n=0\nuntil sh -c 'echo unhealthy; exit 1'; do\n  echo waiting\n  n=$((n + 1))\n  [ $n -lt 3 ] || break\ndone\n"
 	for _, interpreter := range []string{"bash", "sh"} {
 		_, tr := runScript(t, interpreter, script)
-		if got, output := tr.recent[:len(tr.recent)-2].culprit(true); got.place != "s.sh:2" || output != "unhealthy\n" {
+		if got, output := tr.recent[:len(tr.recent)-2].script().Culprit(true); got.Place != "s.sh:2" || output != "unhealthy\n" {
 			t.Errorf("%s names %+v with %q, want line 2 with its output", interpreter, got, output)
 		}
 	}

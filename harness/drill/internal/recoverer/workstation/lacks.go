@@ -4,136 +4,69 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// lacks returns the lacks of a run that has ended. first is the shell that failed first, if one did.
-func (r *runner) lacks(ctx context.Context, first *shell, all []*shell) (lacks []harness.Lack) {
+// recordLacks records the sightings of a run that has ended. first is the shell that failed first, if one did. Judging
+// decides again which lacks are fatal. The drill needs that answer now, because it then looks for harm.
+func (r *runner) recordLacks(ctx context.Context, first *shell, all []*shell) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 	defer cancel()
-	seen := r.sightings.all()
-	fatal := r.confirmed(ctx, r.causes(first, seen))
-	for _, s := range all {
-		if len(fatal) > 0 && s != first { // otherwise the runbook had failed already
-			fatal = append(fatal, r.confirmed(ctx, r.causes(s, seen))...)
-		}
-	}
-	for _, s := range fatal {
-		if failure := r.procedure.Failure.Command; failure != nil && !strings.Contains(s.Lack.Place, ":") {
-			s.Lack.Place = cmp.Or(failure.Place, s.Lack.Place)
-		}
-		s.Lack.Fatal = true
-		lacks = s.addTo(lacks)
-	}
-	called := slices.DeleteFunc(slices.Clone(seen), func(s sighting) bool { return s.probe })
-	for _, s := range r.confirmed(ctx, called) {
-		locksOut := s.Lack.Kind == harness.LacksLogin && !first.failed()
-		if locksOut || slices.ContainsFunc(seen, s.starves) {
-			s.Lack.Fatal = true
-		} else if len(fatal) == 0 && r.mayHaveNeeded(s, first) {
-			s.Lack.Fatal, s.Lack.WentOn = true, true
-		}
-		lacks = s.addTo(lacks)
-	}
-	return lacks
+	others := slices.DeleteFunc(slices.Clone(all), func(s *shell) bool { return s == first })
+	recorder := r.procedure.Recorder
+	recorder.SetRunbookTrace(r.runbookTrace(ctx, append([]*shell{first}, others...)), r.procedure.Site.Backups.Store.Secrets.Redact)
+	ev := recorder.Evidence()
+	recorder.SetLacks(lack.OfRunbook(ev.RunbookTrace, ev.Steps))
 }
 
-// addTo adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
-func (s sighting) addTo(lacks []harness.Lack) []harness.Lack {
-	at := slices.IndexFunc(lacks, func(l harness.Lack) bool {
-		return l.Name == s.Lack.Name && (l.Host == s.Lack.Host || s.printed) && (l.Place == s.Lack.Place || s.Lack.Place == "" || s.probe)
-	})
-	if at < 0 {
-		return append(lacks, s.Lack)
-	}
-	if s.Lack.Fatal && !lacks[at].Fatal {
-		lacks[at] = s.Lack
-	}
-	return lacks
-}
+// maxShells bounds the shells in the evidence, because each login of a page has its own.
+const maxShells = 16
 
-// causes returns the sightings because of which a shell has failed or hung.
-func (r *runner) causes(s *shell, seen []sighting) []sighting {
-	switch {
-	case s.endedFor != nil:
-		return s.endedFor
-	case s.err != nil:
-		return s.awaited(false)
-	}
+// runbookTrace returns the observations from which lacks are judged, or nil if nothing was missing.
+func (r *runner) runbookTrace(ctx context.Context, shells []*shell) *harness.RunbookTrace {
 	r.mu.Lock()
-	failed, before, changed := r.failed, r.beforeFailed, r.changed
+	failed, before := r.failed, r.beforeFailed
+	changed := r.changed
 	r.mu.Unlock()
-	script := s.trace.recent
-	var isCause func(sighting) bool
+	t := &harness.RunbookTrace{Sightings: r.confirm(ctx, r.sightings.all()), NoChanges: r.runbook.Kind == Playbook && !changed}
+	if failure := r.procedure.Failure.Command; failure != nil {
+		t.FailedAt, t.FailedInTask = failure.Place, failure.Task != ""
+		t.FailedStep, t.StepBefore = r.tracedStep(ctx, failed), r.tracedStep(ctx, before)
+	}
+	seen := slices.Concat(t.Sightings, t.FailedStep.Silent, t.StepBefore.Silent)
+	for _, s := range shells[:min(len(shells), maxShells)] {
+		ended := r.tracedShell(ctx, s)
+		t.Shells = append(t.Shells, ended)
+		seen = append(seen, ended.Awaited...)
+	}
 	switch {
-	case !s.failed(): // a runbook may end quietly if nobody confirms
-		isCause = func(one sighting) bool {
-			return one.Lack.Kind == harness.LacksAnswer && (script.failedFor(one) || r.runbook.Kind == Playbook && !changed)
-		}
-	case failed.isTask() && r.procedure.Failure.Command != nil && r.procedure.Failure.Command.Task != "":
-		seen = slices.Concat(seen, failed.silentlyMissed(), before.silentlyMissed())
-		isCause = func(one sighting) bool { return failed.failedFor(one) || failed.onlyDecides() && before.failedFor(one) }
-	case len(script) > 0:
-		seen = slices.Concat(seen, failed.silentlyMissed())
-		isCause = func(one sighting) bool { return script.failedFor(one) && !s.trace.inTrapAt(one.Lack.At) }
-	default:
-		isCause = func(one sighting) bool {
-			gaveUp := one.probe && one.Lack.Kind != harness.LacksUnit // see files/firedrill_lacks.py
-			return gaveUp || one.endsOutput(s.output().Stdout) || s.host == "" && failed.failedFor(one)
-		}
+	case slices.ContainsFunc(seen, isConfirmed):
+		return t
+	case len(t.Sightings) > 0:
+		return &harness.RunbookTrace{Sightings: t.Sightings}
 	}
-	return slices.DeleteFunc(slices.Clone(seen), func(one sighting) bool { return !isCause(one) })
+	return nil
 }
 
-// endsOutput reports whether the last error of a program is about a missing thing.
-func (s sighting) endsOutput(output string) bool {
-	for line := range strings.Lines(cmp.Or(ansibleError.FindString(output), words.LastLine(output))) {
-		if l, _ := lack.In(line); l.Name == s.Lack.Name {
-			return true
-		}
+func (r *runner) tracedStep(ctx context.Context, s recorded) harness.TracedStep {
+	return harness.TracedStep{
+		Number: s.record.Number, Place: s.record.Place, Task: s.isTask(), Command: s.step.Command,
+		Output: s.record.Output.Stdout + s.record.Output.Stderr, Silent: r.confirm(ctx, s.silentlyMissed()),
 	}
-	return false
 }
 
-// failedFor reports whether a step has failed because something was missing.
-func (r recorded) failedFor(s sighting) bool {
-	if s.Lack.Kind == harness.LacksAnswer { // Ansible warns of it outside the task
-		return r.onlyDecides()
+func (r *runner) tracedShell(ctx context.Context, s *shell) harness.TracedShell {
+	awaited := s.endedFor
+	if awaited == nil && s.hung() {
+		awaited = r.confirm(ctx, s.awaited(false))
 	}
-	output := r.record.Output.Stdout + r.record.Output.Stderr
-	return s.Lack.Step != 0 && (s.Lack.Step == r.record.Number || r.isTask() && s.Lack.Place == r.record.Place) && s.explains(r.step.Command, output)
-}
-
-var decidingModule = lazyregexp.New(`(^|\.)(fail|assert|pause)$`)
-
-// onlyDecides reports whether a task fails only by the results of others, or by an answer.
-func (r recorded) onlyDecides() bool { return r.isTask() && decidingModule.MatchString(r.step.Command) }
-
-var (
-	probed = lazyregexp.New(`^(?:sudo )?(?:command -v|which|type) ([\w.-]+)[^;\n]*$`)
-	// silencedPipe matches a single pipeline whose first program's errors are redirected.
-	silencedPipe = lazyregexp.New(`^([\w./-]+) [^;|\n]*2>[^;|\n]*(?:\|[^;|\n]+)*\s*$`)
-	lastProgram  = lazyregexp.New(`(?:^|[;\n]|&&|sh -c ['"])\s*([\w./-]+)(?: [^;\n'"]*)?['"]?\s*$`)
-)
-
-// silentlyMissed returns the program that a step may have missed without a message: in a probe, or in sh behind 2>/dev/null.
-func (r recorded) silentlyMissed() []sighting {
-	m := probed.FindStringSubmatch(r.step.Command)
-	if m == nil && r.isTask() {
-		m = silencedPipe.FindStringSubmatch(r.step.Command)
+	printed := s.output().Stdout
+	return harness.TracedShell{
+		Host: s.host, Failed: s.failed(), Hung: s.hung(), Awaited: awaited,
+		Commands: s.trace.recent.script(), TrapAt: s.trace.trapAt(),
+		LastError: cmp.Or(ansibleError.FindString(printed), words.LastLine(printed)),
 	}
-	if m == nil && r.record.Output.ExitCode == exitNotFound {
-		m = lastProgram.FindStringSubmatch(r.step.Command)
-	}
-	if m == nil {
-		return nil
-	}
-	s := r.sighting()
-	s.Lack.Kind, s.Lack.Name, s.Lack.At, s.probe = harness.LacksProgram, m[1], r.record.At, true
-	return []sighting{s}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
 
@@ -35,6 +37,10 @@ func TestAFailureIsBlamedOnALackOnlyIfItFollowsFromIt(t *testing.T) {
 		"key=absent\nif [ ! -f \"$key\" ]; then die sorry; fi":                           true,
 		"sh -c 'ls -d /; absent'":                                                        true,
 
+		"PASSWORD=$(absent get | head)\nls -d /\nls --password \"$PASSWORD\"": true,
+		"test-absent | grep -q Ready":                                         true,
+
+		"absent get | head; ls /absent-minded":                  false,
 		"absent get || true\nexit 1":                            false,
 		"absent get | head\nls /none":                           false,
 		"absent get || true; ls /none":                          false,
@@ -46,15 +52,26 @@ func TestAFailureIsBlamedOnALackOnlyIfItFollowsFromIt(t *testing.T) {
 		"bye() { absent; }\ntrap bye EXIT\ngrep -q x /dev/null": false,
 	} {
 		for _, interpreter := range []string{"bash", "sh"} {
-			tr := traceOf(t, interpreter, head+script+"\n")
-			got := slices.ContainsFunc(tr.seen.all(), func(s sighting) bool {
-				return strings.HasSuffix(s.Lack.Name, "absent") && tr.recent.failedFor(s) && !tr.inTrapAt(s.Lack.At)
-			})
+			got := failedForAbsent(traceOf(t, interpreter, head+script+"\n"))
 			if got != want {
 				t.Errorf("%s: %q failed for the lack: %t, want %t", interpreter, script, got, want)
 			}
 		}
 	}
+}
+
+// failedForAbsent records the trace of a failed script, and reports whether the evidence blames a lack named "…absent".
+func failedForAbsent(tr *trace) bool {
+	seen := tr.seen.all()
+	for i, s := range seen {
+		if strings.HasSuffix(s.Missing.Name, "absent") {
+			seen[i].Confirmed = &s.Missing
+		}
+	}
+	ended := harness.TracedShell{Failed: true, Commands: tr.recent.script(), TrapAt: tr.trapAt()}
+	var recorder record.Recorder
+	recorder.SetRunbookTrace(&harness.RunbookTrace{Sightings: seen, Shells: []harness.TracedShell{ended}}, strings.Clone)
+	return slices.ContainsFunc(lack.OfRunbook(recorder.Evidence().RunbookTrace, nil), func(l harness.Lack) bool { return l.Fatal && !l.WentOn })
 }
 
 func traceOf(t *testing.T, interpreter, script string) *trace {
@@ -65,13 +82,13 @@ func traceOf(t *testing.T, interpreter, script string) *trace {
 
 func TestShReportsAProgramWhoseErrorIsDiscarded(t *testing.T) {
 	seen := traceOf(t, "sh", "command -v probed\nx=$(absent 2>/dev/null | head)\ntrue || unused\n").seen.all()
-	if len(seen) != 2 || !seen[0].probe || seen[1].probe || seen[1].Lack.Name != "absent" || seen[1].Lack.Place != "s.sh:2" {
+	if len(seen) != 2 || !seen[0].Probe || seen[1].Probe || seen[1].Missing.Name != "absent" || seen[1].Missing.Place != "s.sh:2" {
 		t.Errorf("got %+v, want a probe, and absent at line 2", seen)
 	}
 }
 
 func TestALoopIsEndedOnlyIfItWaitsForTheLack(t *testing.T) {
-	missing := sighting{Lack: harness.Lack{Kind: harness.LacksProgram, Name: "kubectl"}, line: "s.sh:1"}
+	missing := harness.Sighting{Missing: harness.Lack{Kind: harness.LacksProgram, Name: "kubectl"}, Line: "s.sh:1"}
 	for _, c := range []struct {
 		line, round string
 		want        time.Duration // 0: never
@@ -87,17 +104,8 @@ func TestALoopIsEndedOnlyIfItWaitsForTheLack(t *testing.T) {
 		for text := range strings.SplitSeq(c.round+";"+c.round, ";") {
 			script = script.with(event{place: "s.sh:1", text: text})
 		}
-		if got, waits := script.waitsFor(missing, c.line); waits != (c.want > 0) || waits && got != c.want {
+		if got, waits := waitsFor(script.script(), missing, c.line); waits != (c.want > 0) || waits && got != c.want {
 			t.Errorf("%s: waits %t, for %v, want %v", c.line, waits, got, c.want)
-		}
-	}
-}
-
-func TestAMissingDownloadExplainsOnlyItsOwnFile(t *testing.T) {
-	download := sighting{args: "s3 cp s3://backups/latest.db /tmp/snap.db"}
-	for file, want := range map[string]bool{"/tmp/snap.db": true, "/tmp/snpa.db": false} {
-		if got := download.starves(sighting{Lack: harness.Lack{Kind: harness.LacksFile, Name: file}}); got != want {
-			t.Errorf("%s: got %t, want %t", file, got, want)
 		}
 	}
 }

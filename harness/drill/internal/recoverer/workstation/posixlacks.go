@@ -6,6 +6,8 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -34,13 +36,13 @@ func observerCall(call *syntax.CallExpr) string {
 	switch {
 	case len(args) == 0 || slices.ContainsFunc(call.Assigns, func(a *syntax.Assign) bool { return a.Name.Value == "PATH" }):
 		return ""
-	case probes.MatchString(text):
+	case traced.Probes(text):
 		return needs("probe program", args[len(args)-1])
-	case tests.MatchString(text) && len(args) == 3 && args[1] == "-x":
+	case traced.Tests(text) && len(args) == 3 && args[1] == "-x":
 		return needs("probe program", args[2])
-	case tests.MatchString(text) && len(args) == 3 && looks.MatchString(" "+args[1]+" "):
+	case traced.Tests(text) && len(args) == 3 && slices.Contains([]string{"-d", "-e", "-f", "-r", "-s"}, args[1]):
 		return needs("probe file", args[2])
-	case !(event{text: text}).works() || slices.Contains([]string{"exec", "set", "trap", "export"}, args[0]):
+	case !traced.Works(harness.TracedCommand{Text: text}) || slices.Contains([]string{"exec", "set", "trap", "export"}, args[0]):
 		return ""
 	}
 	return needs("lack program", args...)

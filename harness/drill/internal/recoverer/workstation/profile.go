@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -72,7 +73,7 @@ var passesArguments = lazyregexp.New(`\$\{?[@*]|"\$\d"$`)
 // timedPlace returns the line to which a command's time belongs. A function that only passes its arguments on, as to ssh,
 // counts for its caller.
 func timedPlace(e event) string {
-	frames := strings.Split(placeOf(e.place), calledFrom)
+	frames := strings.Split(placeOf(e.place), traced.CalledFrom)
 	if len(frames) > 1 && passesArguments.MatchString(e.text) {
 		return frames[1]
 	}

@@ -136,7 +136,7 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 		r.procedure.Failure = r.failure(ctx, first)
 	}
 	if !errors.Is(err, context.Canceled) {
-		r.procedure.Recorder.SetLacks(r.lacks(ctx, first, all))
+		r.recordLacks(ctx, first, all)
 		r.procedure.Recorder.SetLineTimes(r.lineTimes())
 	}
 	return first.output(), err

@@ -42,7 +42,7 @@ type shell struct {
 	stop    context.CancelFunc
 	done    chan struct{} // closed when the rest is set
 
-	endedFor []sighting // the drill ended it, because it waited for these
+	endedFor []harness.Sighting // the drill ended it, because it waited for these
 	ended    time.Time
 	code     int
 	err      error

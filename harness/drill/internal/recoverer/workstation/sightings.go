@@ -9,71 +9,62 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 )
-
-// sighting is something that was missing on a machine. It may be a lack, or a mistake of the runbook.
-type sighting struct {
-	Lack    harness.Lack
-	line    string // the place of the script's command that ran; Place may be that of a task in it
-	args    string // of the call
-	probe   bool   // the runbook only asked for it, so it counts only if the runbook then gives up
-	inTask  bool   // of Ansible
-	printed bool   // it was read in the runbook's output, where it may have come from another machine
-
-	times int
-	last  time.Duration
-}
 
 // sightings collects the sightings of one run of a runbook.
 type sightings struct {
 	now func() time.Duration
 
 	mu   sync.Mutex
-	list []sighting
+	list []harness.Sighting
 }
 
 // maxSightings bounds the sightings of one kind, because a command may miss thousands of files.
 const maxSightings = 500
 
-func (ss *sightings) add(s sighting) {
+func (ss *sightings) add(s harness.Sighting) {
+	if s.Missing.Kind == harness.LacksNetwork && s.Missing.Name == "" { // Ansible calls ssh without a host
+		return
+	}
 	ss.mu.Lock()
 	defer ss.mu.Unlock()
 	ofKind := 0
 	for i, old := range ss.list {
-		if old.Lack.Kind != s.Lack.Kind {
+		if old.Missing.Kind != s.Missing.Kind {
 			continue
 		}
 		ofKind++
-		if old.Lack.Name == s.Lack.Name && old.Lack.Host == s.Lack.Host && old.Lack.Place == s.Lack.Place && old.args == s.args && old.probe == s.probe && old.printed == s.printed {
-			ss.list[i].times, ss.list[i].last, ss.list[i].Lack.Step = old.times+1, ss.now(), s.Lack.Step
+		if old.Missing.Name == s.Missing.Name && old.Missing.Host == s.Missing.Host && old.Missing.Place == s.Missing.Place && old.Args == s.Args && old.Probe == s.Probe && old.Printed == s.Printed {
+			ss.list[i].Times, ss.list[i].Last, ss.list[i].Missing.Step = old.Times+1, ss.now(), s.Missing.Step
 			return
 		}
 	}
 	if ofKind < maxSightings {
-		s.Lack.At, s.last, s.times = ss.now(), ss.now(), 1
+		s.Missing.At, s.Last, s.Times = ss.now(), ss.now(), 1
 		ss.list = append(ss.list, s)
 	}
 }
 
 // read adds a sighting for each message in an output. at says where it was printed.
-func (ss *sightings) read(output string, at sighting) {
+func (ss *sightings) read(output string, at harness.Sighting) {
 	for line := range strings.Lines(output) {
 		if l, ok := lack.In(line); ok {
-			at.Lack.Kind, at.Lack.Name = l.Kind, l.Name
+			at.Missing.Kind, at.Missing.Name = l.Kind, l.Name
 			ss.add(at)
 		}
 	}
 }
 
 // all returns the sightings, without those that only repeat another one in the runbook's output.
-func (ss *sightings) all() []sighting {
+func (ss *sightings) all() []harness.Sighting {
 	ss.mu.Lock()
 	defer ss.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(ss.list), func(s sighting) bool {
-		return s.printed && slices.ContainsFunc(ss.list, func(o sighting) bool {
-			return !o.printed && o.Lack.Name == s.Lack.Name && (s.line == "" || o.line == "" || s.line == o.line)
+	return slices.DeleteFunc(slices.Clone(ss.list), func(s harness.Sighting) bool {
+		return s.Printed && slices.ContainsFunc(ss.list, func(o harness.Sighting) bool {
+			return !o.Printed && o.Missing.Name == s.Missing.Name && (s.Line == "" || o.Line == "" || s.Line == o.Line)
 		})
 	})
 }
@@ -107,62 +98,67 @@ func (r *runner) reported(report realstep.Step) {
 	r.mu.Unlock()
 	s := during.sighting()
 	if report.Kind == realstep.Retry {
-		s.args = retried
+		s.Args = retried
 		r.sightings.read(report.Command, s)
 		for _, silent := range during.silentlyMissed() {
-			silent.args = retried
+			silent.Args = retried
 			r.sightings.add(silent)
 		}
 		return
 	}
-	s.Lack.Kind, s.Lack.Name, s.Lack.Host = harness.LackKind(report.Key), report.Title, report.Host
-	s.line, s.args, s.probe = cmp.Or(report.Place, s.line), report.Command, report.Kind == realstep.Probe
+	s.Missing.Kind, s.Missing.Name, s.Missing.Host = harness.LackKind(report.Key), report.Title, report.Host
+	s.Line, s.Args, s.Probe = cmp.Or(report.Place, s.Line), report.Command, report.Kind == realstep.Probe
 	if !during.isTask() {
-		s.Lack.Place = s.line
+		s.Missing.Place = s.Line
 	}
 	r.sightings.add(s)
 }
 
 // sighting returns a sighting during a step, without its kind and name.
-func (r recorded) sighting() sighting {
-	s := sighting{Lack: harness.Lack{Host: r.record.Host, Place: r.record.Place, Step: r.record.Number}, inTask: r.isTask()}
-	if !s.inTask {
-		s.line = s.Lack.Place
+func (r recorded) sighting() harness.Sighting {
+	s := harness.Sighting{Missing: harness.Lack{Host: r.record.Host, Place: r.record.Place, Step: r.record.Number}, InTask: r.isTask()}
+	if !s.InTask {
+		s.Line = s.Missing.Place
 	}
 	return s
 }
 
 // scope returns the facts that distinguish a lack from a mistake.
-func (r *runner) scope() lack.Scope {
+func (r *runner) scope() scope.Scope {
 	site := r.workstation.site
 	source, _ := r.runbook.Files.Read(r.runbook.name) // without it, its functions are not known
-	scope := lack.Scope{Cluster: r.workstation.layout, Files: r.runbook.Files, CopiedTo: runbookDir, Source: string(source)}
-	for _, m := range scope.Cluster.Members {
-		scope.Addresses = append(scope.Addresses, m.Address.String())
+	known := scope.Scope{Cluster: r.workstation.layout, Files: r.runbook.Files, CopiedTo: runbookDir, Source: string(source)}
+	for _, m := range known.Cluster.Members {
+		known.Addresses = append(known.Addresses, m.Address.String())
 		for _, address := range m.IPv6 {
-			scope.Addresses = append(scope.Addresses, address.String())
+			known.Addresses = append(known.Addresses, address.String())
 		}
 	}
 	for _, h := range site.Hosts.WithOthers() {
-		scope.Addresses = append(scope.Addresses, h.PeerAddress())
+		known.Addresses = append(known.Addresses, h.PeerAddress())
 	}
-	return scope
+	return known
 }
 
-// confirmed returns the sightings that are lacks.
-func (r *runner) confirmed(ctx context.Context, seen []sighting) (lacks []sighting) {
+// confirm returns the sightings, with Confirmed and Source set in those that are lacks.
+func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []harness.Sighting) {
 	if len(seen) == 0 {
 		return nil
 	}
-	scope := r.scope()
+	known := r.scope()
 	for _, s := range seen {
-		var ok bool
-		if s.Lack, ok = scope.Confirm(s.Lack); ok && (s.Lack.Kind != harness.LacksProgram || !r.hasProgram(ctx, s.Lack.Host, s.Lack.Name)) {
-			lacks = append(lacks, s)
+		if l, ok := known.Confirm(s.Missing); ok && (l.Kind != harness.LacksProgram || !r.hasProgram(ctx, l.Host, l.Name)) {
+			s.Confirmed = &l
+			s.Source = r.runbook.linesAt(s.Line)
+		} else {
+			s.Args = "" // no rule reads them
 		}
+		all = append(all, s)
 	}
-	return lacks
+	return all
 }
+
+func isConfirmed(s harness.Sighting) bool { return s.Confirmed != nil }
 
 // hasProgram reports whether root's bash knows a command. If the runbook missed it all the same, it had another PATH,
 // another shell, or was in etcd's container.

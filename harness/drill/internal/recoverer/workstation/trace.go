@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
@@ -108,16 +109,16 @@ func (t *trace) readMessages(p []byte) {
 	whole := bytes.LastIndexByte(t.line, '\n') + 1
 	if whole > 0 {
 		at := t.sighting("", "")
-		at.printed = true
+		at.Printed = true
 		t.seen.read(string(t.line[:whole]), at)
 	}
 	t.line = t.line[max(whole, len(t.line)-maxEvent):]
 }
 
 // sighting returns a sighting at the command that runs.
-func (t *trace) sighting(kind harness.LackKind, name string) sighting {
+func (t *trace) sighting(kind harness.LackKind, name string) harness.Sighting {
 	place := placeOf(t.last.place)
-	return sighting{Lack: harness.Lack{Kind: kind, Name: name, Host: t.host, Place: place}, line: place}
+	return harness.Sighting{Missing: harness.Lack{Kind: kind, Name: name, Host: t.host, Place: place}, Line: place}
 }
 
 func (t *trace) lastCommand() event {
@@ -126,11 +127,13 @@ func (t *trace) lastCommand() event {
 	return t.last
 }
 
-// inTrapAt reports whether the script's last command had ended at some time, and a trap ran.
-func (t *trace) inTrapAt(at time.Duration) bool { return (t.inTrap || t.exiting) && at > t.trapped }
-
-// question matches a command that reads an answer.
-var question = lazyregexp.New(`^(\w+=\S* )*(read|select)( [^<]*)?$`)
+// trapAt returns when a trap began after the script's last command, or 0.
+func (t *trace) trapAt() time.Duration {
+	if t.inTrap || t.exiting {
+		return t.trapped
+	}
+	return 0
+}
 
 // event takes the fields of a line: kind, the status of the last command, level, place, flags and command. The last three
 // fields of a lack or a probe are the kind of the missing thing, its name and its arguments.
@@ -141,7 +144,7 @@ func (t *trace) event(fields []string) {
 	kind, flags := fields[0], fields[4]
 	if kind == string(realstep.Lack) || kind == string(realstep.Probe) {
 		s := t.sighting(harness.LackKind(fields[3]), fields[4])
-		s.args, s.probe = fields[5], kind == string(realstep.Probe)
+		s.Args, s.Probe = fields[5], kind == string(realstep.Probe)
 		t.seen.add(s)
 		return
 	}
@@ -197,7 +200,7 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 // hasArgument reports whether a command in a subshell computes an argument of e. The commands of a function do not if e calls
 // it or only assigns its output, because e then fails by them.
 func (e event) hasArgument(inner event) bool {
-	return inner.place == e.place || !e.function && command.Runs(e.text) && substitution.MatchString(e.text) && isWithin(inner.place, e.place)
+	return inner.place == e.place || !e.function && command.Runs(e.text) && substitution.MatchString(e.text) && traced.IsWithin(placeOf(inner.place), placeOf(e.place))
 }
 
 var substitution = lazyregexp.New("[$<]\\(|`")
@@ -223,7 +226,7 @@ func (t *trace) command(e event) bool {
 
 // ended ends the steps of a level, and those below it.
 func (t *trace) ended(level, status int) {
-	if status != 0 && t.last.onInput && question.MatchString(t.last.text) {
+	if status != 0 && t.last.onInput && traced.Asks(t.last.text) {
 		t.seen.add(t.sighting(harness.LacksAnswer, quote(t.last.text)))
 	}
 	for n := len(t.running) - 1; n >= 0 && t.running[n].level >= level; n-- {

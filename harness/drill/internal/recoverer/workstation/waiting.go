@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -35,7 +37,8 @@ var (
 // watchLoops ends a shell that waits for something that the machines lack. It returns when ctx ends.
 func (s *shell) watchLoops(ctx context.Context) {
 	for wait.For(ctx, time.Second) == nil {
-		if awaited := s.runner.confirmed(ctx, s.awaited(true)); len(awaited) > 0 && ctx.Err() == nil {
+		awaited := slices.DeleteFunc(s.runner.confirm(ctx, s.awaited(true)), func(one harness.Sighting) bool { return !isConfirmed(one) })
+		if len(awaited) > 0 && ctx.Err() == nil {
 			s.endedFor = awaited
 			s.stop()
 		}
@@ -43,7 +46,7 @@ func (s *shell) watchLoops(ctx context.Context) {
 }
 
 // awaited returns the missing things for which the shell waits. With overdue, it must have waited long enough.
-func (s *shell) awaited(overdue bool) (found []sighting) {
+func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	r, now := s.runner, s.runner.sightings.now()
 	seen := r.sightings.all()
 	r.mu.Lock()
@@ -51,16 +54,17 @@ func (s *shell) awaited(overdue bool) (found []sighting) {
 	r.mu.Unlock()
 	s.trace.mu.Lock()
 	defer s.trace.mu.Unlock()
+	script := s.trace.recent.script()
 	for _, one := range seen {
-		stillMissed := one.times > 1 && now-one.last < 2*time.Second+2*(one.last-one.Lack.At)/time.Duration(one.times-1)
-		if overdue && (!stillMissed || one.times < minRounds) || s.host != "" && one.Lack.Host != s.host && one.line == "" {
+		stillMissed := one.Times > 1 && now-one.Last < 2*time.Second+2*(one.Last-one.Missing.At)/time.Duration(one.Times-1)
+		if overdue && (!stillMissed || one.Times < minRounds) || s.host != "" && one.Missing.Host != s.host && one.Line == "" {
 			continue
 		}
-		timeout, waits := s.trace.recent.waitsFor(one, r.runbook.lineAt(one.line))
+		timeout, waits := waitsFor(script, one, r.runbook.lineAt(one.Line))
 		if !waits && stillMissed {
-			timeout, waits = s.waitsInside(one, steps)
+			timeout, waits = s.waitsInside(script, one, steps)
 		}
-		if waits && (!overdue || one.last-one.Lack.At >= timeout) {
+		if waits && (!overdue || one.Last-one.Missing.At >= timeout) {
 			found = append(found, one)
 		}
 	}
@@ -72,7 +76,7 @@ func (s *shell) awaited(overdue bool) (found []sighting) {
 		}
 		if (s.host == "" || s.host == step.record.Host) && now-step.record.At >= timeoutOf(text) {
 			one := step.sighting()
-			one.Lack.Kind, one.Lack.Name, one.Lack.At = harness.LacksProgram, m[1], step.record.At
+			one.Missing.Kind, one.Missing.Name, one.Missing.At = harness.LacksProgram, m[1], step.record.At
 			found = append(found, one)
 		}
 	}
@@ -87,52 +91,60 @@ func timeoutOf(loop string) time.Duration {
 }
 
 // isCondition reports whether a missing thing is in the condition of a loop in a text.
-func (s sighting) isCondition(text string) bool {
-	return slices.ContainsFunc(condition.FindAllString(text, -1), s.isNamedIn)
+func isCondition(s harness.Sighting, text string) bool {
+	return slices.ContainsFunc(condition.FindAllString(text, -1), func(head string) bool { return lack.IsNamedIn(s, head) })
 }
 
 // waitsFor reports whether a script is in a loop that waits for a missing thing: that is its condition, or the loop does no
 // other work. line is the text of the line that missed it.
-func (r recent) waitsFor(s sighting, line string) (timeout time.Duration, waits bool) {
-	if len(r) == 0 {
+func waitsFor(script traced.Script, s harness.Sighting, line string) (timeout time.Duration, waits bool) {
+	if len(script) == 0 {
 		return 0, false
 	}
 	var loop string
 	var otherWork, repeats bool
-	for _, c := range r.round() {
-		loop += c.event.text + "\n"
-		repeats = repeats || sleeps.MatchString(c.event.text)
+	for _, c := range script.Round() {
+		loop += c.Text + "\n"
+		repeats = repeats || traced.Sleeps(c.Text)
 		switch {
-		case r.missed(c, s):
+		case lack.Missed(script, c, s):
 			waits = true
-		case c.event.works():
+		case traced.Works(c):
 			otherWork = true
 		}
 	}
-	if s.isCondition(line) {
+	if isCondition(s, line) {
 		return timeoutOf(loop), waits
 	}
 	// Without a pause it may be a list of hosts, each with a long command of which only a part is missing.
-	return timeoutOf(loop), waits && !otherWork && (repeats || s.Lack.Kind == harness.LacksAnswer) && s.explains(line, "")
+	return timeoutOf(loop), waits && !otherWork && (repeats || s.Missing.Kind == harness.LacksAnswer) && lack.Explains(s, line, "")
 }
 
 // waitsInside reports whether a single command, whose own commands are not traced, waits for a thing that it keeps missing.
-func (s *shell) waitsInside(one sighting, running []recorded) (timeout time.Duration, waits bool) {
+func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running []recorded) (timeout time.Duration, waits bool) {
 	var text string
-	recent := s.trace.recent
-	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Lack.Step }); at >= 0 {
+	if at := slices.IndexFunc(running, func(r recorded) bool { return r.isTask() && r.record.Number == one.Missing.Step }); at >= 0 {
 		text = running[at].step.Command
-	} else if n := len(recent); n > 0 && recent.missed(recent[n-1], one) && recent.round() == nil {
-		text = recent[n-1].event.text
+	} else if n := len(script); n > 0 && lack.Missed(script, script[n-1], one) && script.Round() == nil {
+		text = script[n-1].Text
 	} else if n > 0 || s.runner.runbook.Kind == Playbook {
 		return 0, false
 	} else {
-		text = s.runner.runbook.lineAt(one.line)
+		text = s.runner.runbook.lineAt(one.Line)
 	}
-	if one.isCondition(text) || one.args == retried {
+	if isCondition(one, text) || one.Args == retried {
 		return timeoutOf(text), true
 	}
-	return countingTimeout, one.explains(text, "") && !one.printed && one.times >= 2*minRounds
+	return countingTimeout, lack.Explains(one, text, "") && !one.Printed && one.Times >= 2*minRounds
+}
+
+// linesAt returns the line at a place, and the lines of its callers.
+func (rb Runbook) linesAt(place string) string {
+	var lines []string
+	for frame := range strings.SplitSeq(place, traced.CalledFrom) {
+		lines = append(lines, rb.lineAt(frame))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // lineAt returns the line of the runbook's files at a place, with those that continue it; "" if there is none.

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -203,9 +204,6 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 // copiedTo matches the directories in front of a runbook's files.
 var copiedTo = lazyregexp.New(`^(` + runbookDir + `/|` + ownDir + `/blocks/[\d.]+/)?(\./)*`)
 
-// calledFrom separates the frames of a place.
-const calledFrom = ", called from "
-
 // placeOf returns a line of the runbook with its callers, as in "restore.sh:9, called from restore.sh:35".
 func placeOf(frames string) string {
 	var places []string
@@ -214,7 +212,7 @@ func placeOf(frames string) string {
 			places = append(places, copiedTo.ReplaceAllString(frame, ""))
 		}
 	}
-	return strings.Join(places, calledFrom)
+	return strings.Join(places, traced.CalledFrom)
 }
 
 // maxJob is how many characters of a background job are reported.

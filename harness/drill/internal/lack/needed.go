@@ -22,19 +22,24 @@ var (
 	copiesOrRuns  = lazyregexp.New(`\b(ssh|scp|sftp|rsync|wget) `)
 )
 
-// Programs and subcommands that cannot be a part of etcd's recovery.
+// Programs and subcommands that cannot be a part of etcd's recovery. Only a whole name counts, because a program such as
+// restore-and-report may do anything.
 var (
-	notifies   = lazyregexp.New(`mail|notif|slack|alert|pager|report|announce`)
-	viewers    = strings.Fields("dig figlet host htop iostat ll netstat nslookup telnet tree")
-	onlyLooks  = lazyregexp.New(`\b(check-expiration|info|list|logs|ls|ps|status|version)([\s'"]|$)`)
-	apiClients = strings.Fields("kubectl oc helm kube-apiserver")
-	entersPod  = lazyregexp.New(`\b(exec|cp|debug|rsh)\b`)
+	mailers  = strings.Fields("mail mailx msmtp mutt notify-send sendmail")
+	viewers  = strings.Fields("dig figlet host htop iostat ll netstat nslookup telnet tree")
+	readOnly = strings.Fields("check-expiration info list logs ls ps status version --list --status --version")
 )
 
-// MayBeNeeded reports whether a recovery may have depended on a command that could not run. The effects of such a command
+// Clients of Kubernetes reach etcd only by these subcommands.
+var (
+	apiClients = strings.Fields("kubectl oc helm kube-apiserver")
+	entersPod  = strings.Fields("exec cp debug rsh")
+)
+
+// mayBeNeeded reports whether a recovery may have depended on a command that could not run. The effects of such a command
 // cannot be observed, so it counts unless its words show that it was harmless. args are its arguments, if they were seen,
 // and text is the lines that called it.
-func MayBeNeeded(l harness.Lack, args, text string) bool {
+func mayBeNeeded(l harness.Lack, args, text string) bool {
 	if ignoresFailure.MatchString(text) || ignoresFailure.MatchString(args) {
 		return false
 	}
@@ -42,11 +47,11 @@ func MayBeNeeded(l harness.Lack, args, text string) bool {
 	case harness.LacksProgram, harness.LacksPrivilege, harness.LacksPythonModule:
 		name := path.Base(l.Name)
 		if args == "" {
-			_, args, _ = strings.Cut(text, name)
+			args, _ = afterName(text, name)
 		}
 		return usesOutput.MatchString(text) || mayChangeHosts(name, args)
 	case harness.LacksNetwork:
-		if strings.Contains(text, "curl ") {
+		if _, byCurl := afterName(text, "curl"); byCurl {
 			return usesOutput.MatchString(text) || curlDownloads.MatchString(discardsOutput.ReplaceAllString(text, ""))
 		}
 		return l.Name != repository && copiesOrRuns.MatchString(text) // a package is missed again when its program is called
@@ -59,7 +64,13 @@ func MayBeNeeded(l harness.Lack, args, text string) bool {
 
 func mayChangeHosts(program, args string) bool {
 	if slices.Contains(apiClients, program) {
-		return entersPod.MatchString(args)
+		return hasWord(args, entersPod)
 	}
-	return !notifies.MatchString(program) && !slices.Contains(viewers, program) && !onlyLooks.MatchString(args)
+	return !slices.Contains(mailers, program) && !slices.Contains(viewers, program) && !hasWord(args, readOnly)
+}
+
+// hasWord reports whether a command of a shell or of Python has one of these words.
+func hasWord(command string, wanted []string) bool {
+	all := strings.FieldsFunc(command, func(r rune) bool { return strings.ContainsRune(" \t\n'\"`\\,;|&()[]", r) })
+	return slices.ContainsFunc(all, func(word string) bool { return slices.Contains(wanted, word) })
 }

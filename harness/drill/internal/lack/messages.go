@@ -100,7 +100,7 @@ var messages = []message{
 	says(harness.LacksFile, "Could not find or access", `Could not find or access '([^']+)'`),
 }
 
-// In returns the thing that a line of output calls missing. Scope.Confirm decides whether that is a lack.
+// In returns the thing that a line of output calls missing. Package scope decides whether that is a lack.
 func In(line string) (l harness.Lack, ok bool) {
 	if strings.Contains(line, "could not fetch a Kubernetes version") {
 		return l, false // kubeadm takes its own instead
@@ -114,4 +114,16 @@ func In(line string) (l harness.Lack, ok bool) {
 		}
 	}
 	return harness.Lack{}, false
+}
+
+// Describe returns the words for a lack that complete "the machines lack".
+func Describe(l harness.Lack) string {
+	switch l.Kind {
+	case harness.LacksNetwork:
+		return "a way to " + l.Name
+	case harness.LacksAnswer:
+		return "an answer for " + l.Name
+	default:
+		return l.Name
+	}
 }

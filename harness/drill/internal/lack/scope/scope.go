@@ -1,4 +1,4 @@
-package lack
+package scope
 
 import (
 	"net"
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -131,13 +132,6 @@ func (s Scope) relative(name string) string {
 	return path.Clean(strings.TrimPrefix(name, s.CopiedTo+"/"))
 }
 
-var (
-	credentials = lazyregexp.New(`/\.(ssh|aws|kube)/`)
-	// ofKubeadm are files that each node of kubeadm has: see "Implementation details" in its reference.
-	ofKubeadm = lazyregexp.New(`^/var/lib/(containerd|kubelet)\b|^/etc/kubernetes/(` +
-		`(admin|super-admin|kubelet|scheduler|controller-manager)\.conf|pki/(ca|sa|apiserver|apiserver-kubelet-client|front-proxy-\w+)\.\w+)$`)
-)
-
 // isLeftOut reports whether the user is known to have a file that a machine did not get.
 func (s Scope) isLeftOut(l harness.Lack) bool {
 	if !path.IsAbs(l.Name) {
@@ -145,7 +139,7 @@ func (s Scope) isLeftOut(l harness.Lack) bool {
 		return err == nil && l.Name != "." && !slices.ContainsFunc(s.Files.Files, func(f userdir.File) bool { return f.Name == l.Name })
 	}
 	switch {
-	case credentials.MatchString(l.Name), s.Cluster.Supervisor == layout.Kubelet && s.Cluster.Kubernetes == nil && ofKubeadm.MatchString(l.Name):
+	case lack.NamesCredentials(l.Name), s.Cluster.Supervisor == layout.Kubelet && s.Cluster.Kubernetes == nil && lack.IsKubeadmFile(l.Name):
 		return true
 	case l.Host == "": // the files in all/ do not reach the workstation
 		return slices.ContainsFunc(s.Cluster.Members, func(m layout.Member) bool {

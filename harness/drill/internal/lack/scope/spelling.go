@@ -1,4 +1,4 @@
-package lack
+package scope
 
 import (
 	"slices"

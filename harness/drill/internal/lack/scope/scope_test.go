@@ -1,4 +1,4 @@
-package lack
+package scope
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 )
@@ -21,7 +22,7 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := layout.Member{Host: "m1", Hostname: "db-1", Files: []layout.File{{Path: "/etc/nodes", From: "all/etc/nodes"}}}
-	scope := Scope{
+	s := Scope{
 		Cluster: &layout.Cluster{Supervisor: layout.Kubelet, Members: []layout.Member{node}}, Addresses: []string{"192.0.2.11"},
 		Files: files, CopiedTo: "/opt/runbook", Source: "stop_all() { :; }",
 	}
@@ -69,8 +70,8 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 		{`exec: "tar": executable file not found in $PATH`, ""},
 	} {
 		got := ""
-		if missing, ok := In(c.line); ok {
-			if l, ok := scope.Confirm(missing); ok {
+		if missing, ok := lack.In(c.line); ok {
+			if l, ok := s.Confirm(missing); ok {
 				got = string(l.Kind) + " " + l.Name
 			}
 		}
@@ -86,8 +87,8 @@ func TestRealNodesLackNeitherAnAPIServerNorKubeadmsFiles(t *testing.T) {
 		{Kind: harness.LacksFile, Name: "/etc/kubernetes/admin.conf", Host: "m1"},
 	} {
 		for _, k := range []*layout.Kubernetes{nil, {}} {
-			scope := Scope{Cluster: &layout.Cluster{Supervisor: layout.Kubelet, Kubernetes: k, Members: []layout.Member{{Host: "m1"}}}, CopiedTo: "/opt/runbook"}
-			if _, got := scope.Confirm(l); got != (k == nil) {
+			s := Scope{Cluster: &layout.Cluster{Supervisor: layout.Kubelet, Kubernetes: k, Members: []layout.Member{{Host: "m1"}}}, CopiedTo: "/opt/runbook"}
+			if _, got := s.Confirm(l); got != (k == nil) {
 				t.Errorf("with real nodes %v, %s is a lack: %v", k != nil, l.Name, got)
 			}
 		}

@@ -22,18 +22,22 @@ func TestACommandMayBeNeededUnlessItIsHarmless(t *testing.T) {
 		{network, "vault", "scp vault:latest.db /tmp/snap.db", true},
 		{network, "vault", `curl -fsS "$URL" >/tmp/snap.db`, true},
 		{harness.LacksFile, "../lib.sh", ". ../lib.sh", true},
+		{program, "restore-and-report", "restore-and-report", true},
+		{program, "notify-team", "notify-team done", true},
+		{program, "restore", "restore /etc/node-list", true},
 
 		{program, "restorecon", "restorecon -R /var/lib/etcd || true", false},
+		{program, "kubectl", "kubectl uncordon cp-1", false},
 		{program, "kubectl", "kubectl get pods -A | head", false},
 		{program, "kubectl", `subprocess.run(["kubectl", "uncordon", node])`, false},
 		{program, "kubeadm", "ssh cp-1 'kubeadm certs check-expiration'", false},
-		{program, "notify-team", "notify-team done", false},
+		{program, "mail", "mail -s done ops", false},
 		{network, "hooks", `curl -s -o /dev/null -d done "$HOOK" >/dev/null 2>&1`, false},
 		{network, repository, "ssh db-1 apt-get install tree", false},
 		{harness.LacksUnit, "patroni", "systemctl stop patroni", false},
 		{harness.LacksFile, "/etc/kubernetes/admin.conf", "cp /etc/kubernetes/admin.conf .", false},
 	} {
-		if got := MayBeNeeded(harness.Lack{Kind: c.kind, Name: c.name}, "", c.text); got != c.want {
+		if got := mayBeNeeded(harness.Lack{Kind: c.kind, Name: c.name}, "", c.text); got != c.want {
 			t.Errorf("%s: got %t, want %t", c.text, got, c.want)
 		}
 	}

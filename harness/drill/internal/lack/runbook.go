@@ -1,0 +1,68 @@
+package lack
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// OfRunbook returns the lacks of a runbook, once for each host and place, and decides which are fatal.
+func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks []harness.Lack) {
+	if trace == nil || len(trace.Shells) == 0 {
+		return nil
+	}
+	first := trace.Shells[0]
+	fatal := confirmed(causes(trace, first))
+	if len(fatal) > 0 { // otherwise the runbook had failed before the other shells did
+		for _, shell := range trace.Shells[1:] {
+			fatal = append(fatal, confirmed(causes(trace, shell))...)
+		}
+	}
+	for _, s := range fatal {
+		if !strings.Contains(s.Missing.Place, ":") {
+			s.Missing.Place = cmp.Or(trace.FailedAt, s.Missing.Place)
+		}
+		s.Missing.Fatal = true
+		lacks = addTo(s, lacks)
+	}
+	for _, s := range confirmed(trace.Sightings) {
+		if s.Probe {
+			continue
+		}
+		locksOut := s.Missing.Kind == harness.LacksLogin && !first.Failed
+		if locksOut || slices.ContainsFunc(trace.Sightings, func(later harness.Sighting) bool { return wasToMake(s, later) }) {
+			s.Missing.Fatal = true
+		} else if len(fatal) == 0 && mayHaveNeeded(s, first, steps) {
+			s.Missing.Fatal, s.Missing.WentOn = true, true
+		}
+		lacks = addTo(s, lacks)
+	}
+	return lacks
+}
+
+// confirmed returns the sightings that are lacks, in their usual spelling.
+func confirmed(seen []harness.Sighting) (lacks []harness.Sighting) {
+	for _, s := range seen {
+		if s.Confirmed != nil {
+			s.Missing = *s.Confirmed
+			lacks = append(lacks, s)
+		}
+	}
+	return lacks
+}
+
+// addTo adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
+func addTo(s harness.Sighting, lacks []harness.Lack) []harness.Lack {
+	at := slices.IndexFunc(lacks, func(l harness.Lack) bool {
+		return l.Name == s.Missing.Name && (l.Host == s.Missing.Host || s.Printed) && (l.Place == s.Missing.Place || s.Missing.Place == "" || s.Probe)
+	})
+	if at < 0 {
+		return append(lacks, s.Missing)
+	}
+	if s.Missing.Fatal && !lacks[at].Fatal {
+		lacks[at] = s.Missing
+	}
+	return lacks
+}

@@ -1,0 +1,76 @@
+package lack
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+)
+
+// mayHaveNeeded reports whether a runbook went on after a command that could not run, and may have depended on it.
+func mayHaveNeeded(s harness.Sighting, first harness.TracedShell, steps []harness.StepRecord) bool {
+	if first.Failed && (inTrap(first, s) || s.Missing.Host == first.Host && exitsAfter(first.Commands, s)) {
+		return false // it had failed already
+	}
+	var calls []string
+	for _, step := range steps {
+		if step.Number != s.Missing.Step || step.Host != s.Missing.Host {
+			continue
+		}
+		if s.InTask && mayFail(step) {
+			return false
+		}
+		if s.InTask || step.Host != first.Host { // otherwise the trace has the very line
+			calls = callsIn(s, step.Command+"\n"+step.Input)
+		}
+	}
+	if len(calls) == 0 {
+		return mayBeNeeded(s.Missing, s.Args, s.Source)
+	}
+	return slices.ContainsFunc(calls, func(call string) bool { return mayBeNeeded(s.Missing, s.Args, call+"\n"+s.Source) })
+}
+
+// IgnoredTask is the first line of the output of a task whose failure does not count: see the workstation's firedrill.py.
+const IgnoredTask = "failed, and ignored\n"
+
+// mayFail reports whether a playbook went on by its own choice after a task that missed something. Only a script of
+// several commands can hide a failure from Ansible.
+func mayFail(task harness.StepRecord) bool {
+	return strings.HasPrefix(task.Output.Stdout, IgnoredTask) || !strings.ContainsAny(strings.TrimSpace(task.Command), ";|\n")
+}
+
+// callsIn returns the lines of a script that name the missing thing, without comments and messages.
+func callsIn(s harness.Sighting, script string) (calls []string) {
+	for line := range strings.Lines(strings.ReplaceAll(script, "\\\n", " ")) {
+		line = strings.TrimSpace(line)
+		isMessage := traced.Prints(line) && !strings.ContainsAny(line, ";|&(")
+		if IsNamedIn(s, line) && !strings.HasPrefix(line, "#") && !isMessage {
+			calls = append(calls, line)
+		}
+	}
+	return calls
+}
+
+// exitsAfter reports whether a script did no more work between a command that missed something and its `exit`.
+func exitsAfter(script traced.Script, s harness.Sighting) bool {
+	for _, c := range slices.Backward(script) {
+		if traced.Works(c) {
+			return Missed(script, c, s) && traced.Exits(script[len(script)-1].Text)
+		}
+	}
+	return false
+}
+
+// wasToMake reports whether a command that could not run was to make a file that a later command did not find, as with a
+// backup that was not downloaded.
+func wasToMake(s, later harness.Sighting) bool {
+	if s.Probe || later.Missing.Kind != harness.LacksFile || later.Last < s.Missing.At {
+		return false
+	}
+	return slices.ContainsFunc(strings.Fields(s.Args), func(arg string) bool {
+		mounted := s.Missing.Kind == harness.LacksPrivilege && strings.HasPrefix(later.Missing.Name, path.Clean(arg)+"/")
+		return mounted || path.Base(arg) == path.Base(later.Missing.Name)
+	})
+}

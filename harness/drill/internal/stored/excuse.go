@@ -1,0 +1,35 @@
+package stored
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+)
+
+// harm are the checks whose violation the rest of a runbook could not have undone.
+var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
+
+// excuse returns the findings of a recovery that could not do its work, for a reason outside it. Only harm stays violated.
+// The drill cannot hold either, even if the recovery was free to stop or to refuse.
+func excuse(findings []harness.Finding, subject, reason string) []harness.Finding {
+	completed := check.ProcedureCompleted{}
+	var premises []harness.Finding
+	excused := []harness.Finding{{
+		Check: completed.Name(), Kind: harness.Promise, Claim: completed.Claim(),
+		Detail: subject + " could not do its work, because " + reason,
+	}}
+	for _, f := range findings {
+		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(harm, f.Check) {
+			f.Verdict, f.Outcome, f.Offending = harness.Inconclusive, "", nil
+			f.Detail = "not judged, because " + subject + " could not do its work: " + f.Detail
+		}
+		switch {
+		case f.Kind == harness.Premise:
+			premises = append(premises, f)
+		case f.Check != completed.Name():
+			excused = append(excused, f)
+		}
+	}
+	return append(premises, excused...)
+}

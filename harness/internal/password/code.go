@@ -1,0 +1,38 @@
+package password
+
+import "github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+
+var (
+	substitution  = lazyregexp.New("^(?:\\$\\(|`)(.+)[)`]$")
+	plainVariable = lazyregexp.New(`^\$(?:(\w+)|\{(\w+)\})$`)
+)
+
+// Code is Command for a command of a script, and still shows how values pass between commands. It keeps the brackets of
+// $(…), and a variable that the earlier commands set. Any other word with a dollar may be the password itself.
+func (m *Masker) Code(command, earlier string) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.learn(command)
+	var spans []span
+	for _, s := range find(command, m.variables) {
+		value := command[s.start:s.end]
+		if s.kind != whole || isSetIn(earlier, value) {
+			continue
+		}
+		if inside := substitution.FindStringSubmatchIndex(value); inside != nil {
+			s.start, s.end = s.start+inside[2], s.start+inside[3]
+		}
+		spans = append(spans, s)
+	}
+	return m.replaceSpans(command, spans)
+}
+
+// isSetIn reports whether a value is a variable that a script assigns or reads.
+func isSetIn(script, value string) bool {
+	parts := plainVariable.FindStringSubmatch(value)
+	if parts == nil {
+		return false
+	}
+	name := parts[1] + parts[2]
+	return lazyregexp.New(`\b` + name + `=|\bread\b.* ` + name + `\b`).MatchString(script)
+}

@@ -1,0 +1,74 @@
+package harness
+
+import "time"
+
+// Sighting is a thing that was missing on a machine. It is a lack of the machine, or a mistake of the runbook.
+type Sighting struct {
+	// Missing is the thing as the machine named it.
+	Missing Lack `json:"missing"`
+	// Confirmed is the same thing in its usual spelling, if the user's machines may have it; nil: they would miss it too.
+	Confirmed *Lack `json:"confirmed,omitempty"`
+
+	Line    string `json:"line,omitempty"`     // the place of the script's command; Missing.Place may be a task that it ran
+	Source  string `json:"source,omitempty"`   // the text of that line and of its callers, if Confirmed is set
+	Args    string `json:"args,omitempty"`     // of the call, if they were seen and Confirmed is set
+	Probe   bool   `json:"probe,omitempty"`    // the runbook only asked whether the thing is there
+	InTask  bool   `json:"in_task,omitempty"`  // of Ansible
+	Printed bool   `json:"printed,omitempty"`  // it was read in the runbook's output, which may come from another machine
+	OffPath string `json:"off_path,omitempty"` // the path of a program that a backup job did not find on its PATH
+
+	Times int           `json:"times,omitempty"`   // how often it was seen at this place
+	Last  time.Duration `json:"last_ns,omitempty"` // when it was last seen there
+}
+
+// RunbookTrace has the observations from which a runbook's lacks are judged. Unless a sighting is confirmed, it has only
+// Sightings.
+type RunbookTrace struct {
+	Sightings []Sighting `json:"sightings,omitempty"`
+	// Shells are the runbook's processes. The first one is the first that failed, if any did.
+	Shells []TracedShell `json:"shells,omitempty"`
+	// FailedStep is the last step that failed with no later success on its host, and StepBefore the previous step there.
+	FailedStep TracedStep `json:"failed_step,omitzero"`
+	StepBefore TracedStep `json:"step_before,omitzero"`
+
+	FailedAt     string `json:"failed_at,omitempty"`      // the place at which the runbook failed or refused
+	FailedInTask bool   `json:"failed_in_task,omitempty"` // that place is a task of Ansible
+	NoChanges    bool   `json:"no_changes,omitempty"`     // it is a playbook, and no task reported a change
+}
+
+// TracedShell describes the end of a runbook's process on one machine.
+type TracedShell struct {
+	Host      string          `json:"host,omitempty"` // "": the workstation
+	Failed    bool            `json:"failed,omitempty"`
+	Hung      bool            `json:"hung,omitempty"`       // the drill ended it
+	Awaited   []Sighting      `json:"awaited,omitempty"`    // the things for which a loop waited then
+	Commands  []TracedCommand `json:"commands,omitempty"`   // its last ones before any trap; none unless it is bash or sh
+	TrapAt    time.Duration   `json:"trap_at_ns,omitempty"` // when its final trap began; 0: it ran none
+	LastError string          `json:"last_error,omitempty"` // Ansible's error outside a task, or else the last line of its output
+}
+
+// TracedCommand is a command of a script.
+type TracedCommand struct {
+	Place    string `json:"place"`
+	Text     string `json:"text"`
+	Output   string `json:"output,omitempty"`   // the end of its own output
+	Function bool   `json:"function,omitempty"` // it calls a function
+	Failed   bool   `json:"failed,omitempty"`   // the next command found a status other than 0
+}
+
+// TracedStep is a step near a runbook's failure. Evidence.Steps may lack it, if the runbook has very many.
+type TracedStep struct {
+	Number  int    `json:"number"`
+	Place   string `json:"place,omitempty"`
+	Task    bool   `json:"task,omitempty"`   // of Ansible
+	Command string `json:"command"`          // or the name of the task's module
+	Output  string `json:"output,omitempty"` // its end
+	// Silent has the program that the step may have missed without a message.
+	Silent []Sighting `json:"silent,omitempty"`
+}
+
+// JobTrace has the observations from which the lacks of the user's backup job are judged.
+type JobTrace struct {
+	Sightings  []Sighting `json:"sightings,omitempty"`
+	TestsMount bool       `json:"tests_mount,omitempty"` // the failed line or the job's output has a test for a mount
+}
