@@ -418,16 +418,17 @@ type MachineRecord struct {
 	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for
 	// use.
 	FiguresFit bool `json:"figures_fit,omitempty"`
-	// BusyPeriods are the periods in which the machine was too busy, in order. Absent in evidence of older versions.
+	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
 	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
 }
 
-// BusyPeriod is about a second in which the machine was too busy. A stall makes it longer.
+// BusyPeriod is a stall of more than 200 ms, or about a second in which many threads waited for a CPU. Periods may overlap.
 type BusyPeriod struct {
 	From    time.Duration `json:"from_ns"`
 	To      time.Duration `json:"to_ns"`
-	Stalled time.Duration `json:"stalled_ns,omitempty"` // the sum of its stalls of more than 200 ms
-	Threads int           `json:"threads,omitempty"`    // that ran or waited for a CPU, on average
+	Stalled bool          `json:"stalled,omitempty"`
+	// Slowdown is the time that a short computation took at its end, divided by that computation's CPU time.
+	Slowdown int `json:"slowdown,omitempty"`
 }
 
 // Stall is a timer of 10 ms that fired late.

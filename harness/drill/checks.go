@@ -201,7 +201,7 @@ const (
 	completedOnFullDisk                // it completed although a disk was full
 	noMemberToSpare                    // it completed without an unreachable host, and fewer than three members live
 	machineTooBusy                     // the drill was broken off, because this machine missed a deadline
-	machinesLacked                     // it failed or hung, because the machines lack something
+	machinesLacked                     // it failed or hung, because the machines lack something or were starved
 	backupJobFailed                    // the drill ended before the strike, because the user's job left no backup
 )
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/internal/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
@@ -374,18 +374,11 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()
 	err := d.recoverer.Recover(ctx)
-	if len(d.recorder.Evidence().Runbook.FatalLacks()) > 0 {
+	ev := d.recorder.Evidence()
+	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.Starvation(&ev, d.machine.BusyPeriods()) != "" {
 		d.reviseChecks(machinesLacked)
 	}
-	if f := d.recorder.Evidence().Procedure.Failure; err == nil && loginTimedOut(f) && d.machine.Busy(d.recorder.Dir) != "" {
-		return fmt.Errorf("log in to %s for %s: %w", f.Host, f.Place, context.DeadlineExceeded)
-	}
 	return err
-}
-
-// loginTimedOut reports whether Ansible gave up on a host's sudo. That asks for no password, so it can only have been slow.
-func loginTimedOut(f *harness.StepFailure) bool {
-	return f != nil && strings.Contains(f.Output, "waiting for privilege escalation prompt")
 }
 
 // judges reports whether the scenario has this check.

@@ -41,12 +41,19 @@ func Begin(dir string, now func() time.Duration, broke func(error)) *Watch {
 	w := &Watch{stop: make(chan struct{}), done: make(chan struct{}), now: now, record: harness.MachineRecord{CPUs: runtime.NumCPU(), Stalls: []harness.Stall{}}}
 	go func() {
 		defer close(w.done)
-		if err := crew.Caught(w.stalls); err != nil {
+		if err := crew.Caught(w.measure); err != nil {
 			broke(fmt.Errorf("the watch of the machine panicked: %w", err))
 		}
 	}()
 	w.record.FsyncWorst = fsync(dir)
 	return w
+}
+
+func (w *Watch) measure() {
+	var measuring crew.Crew
+	measuring.Go(w.stalls)
+	measuring.Go(w.slowdowns)
+	measuring.Wait()
 }
 
 const (
@@ -93,6 +100,9 @@ func (w *Watch) note(s harness.Stall) {
 	defer w.mu.Unlock()
 	w.record.StallTotal += s.Late
 	w.record.StallWorst = max(w.record.StallWorst, s.Late)
+	if s.Late > StallLimit {
+		w.addPeriod(harness.BusyPeriod{From: s.At - s.Late, To: s.At, Stalled: true})
+	}
 	last := len(w.record.Stalls) - 1
 	if last < 0 || w.record.Stalls[last].At/time.Second != s.At/time.Second {
 		w.record.Stalls = append(w.record.Stalls, s)
@@ -131,7 +141,7 @@ func (w *Watch) Busy(dir string) string {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.queued > queueLimit*w.record.CPUs*w.samples {
+	if w.isCrowded(w.queued, w.samples) {
 		return fmt.Sprintf("the machine was too busy: on average %d threads wanted its %d CPUs", w.queued/w.samples, w.record.CPUs)
 	}
 	return ""

@@ -195,7 +195,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 			Check: c.Name(), Kind: stored.Kind, Verdict: result.Verdict, Claim: c.Claim(), Detail: result.Detail, Outcome: result.Outcome, Offending: result.Offending,
 		})
 	}
-	return excuseLacks(ev, all), loss, nil
+	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil
 }
 
 // lossOf returns the loss that the first check found, with the bound of the check that has the policy.

@@ -1,0 +1,115 @@
+package stored
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const (
+	// minSlowdown separates a starved machine from a busy one. A program that needs 0.1 s of CPU then misses etcdctl's dial
+	// timeout of 2 s.
+	minSlowdown = 20
+	// minStarved is the least starvation that can explain a timeout.
+	minStarved = time.Second
+)
+
+// A long command is judged by its last seconds, because the timeout passed there. These cover the default of etcdctl, and
+// those of Ansible.
+const (
+	shortTimeout = 5 * time.Second
+	longTimeout  = 15 * time.Second
+)
+
+// exitOfTimeout is the status with which timeout(1) exits when the time is up.
+const exitOfTimeout = 124
+
+// timeoutMessage matches the messages of etcdctl, ssh, curl, systemd and Ansible, but no flag such as --dial-timeout.
+var timeoutMessage = lazyregexp.New(`(?i)deadline ?exceeded|unhealthy cluster|timed out|i/o timeout|\btimeout (was|when|waiting|exceeded)|expected time frame`)
+
+// sudoTimeout is Ansible's message for a sudo that did not answer. The hosts' sudo asks for no password, so it was slow.
+const sudoTimeout = "waiting for privilege escalation prompt"
+
+// excuseStarvation excuses a recovery whose command failed because the machine was starved.
+func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
+	if reason := Starvation(ev, ev.Machine.BusyPeriods); reason != "" {
+		return excuse(findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
+	}
+	return findings
+}
+
+// Starvation returns how the machine was starved while a recovery ran out of time, or "" if the failure is the recovery's own.
+func Starvation(ev *harness.Evidence, busy []harness.BusyPeriod) string {
+	began, _ := ev.At(harness.ProcedureBegan)
+	ended, done := ev.At(harness.ProcedureEnded)
+	if !done || ev.Procedure.Failure == nil || ev.GameDay != nil {
+		return ""
+	}
+	// A running drill asks at this moment, and must get the same answer.
+	busy = slices.DeleteFunc(slices.Clone(busy), func(p harness.BusyPeriod) bool { return p.To > ended })
+	if ev.Procedure.TimedOut {
+		return starvedDuring(busy, max(began, ended-ev.Procedure.Within), ended)
+	}
+	failure := *ev.Procedure.Failure
+	timedOut := failure.ExitCode == exitOfTimeout || timeoutMessage.MatchString(failure.Output)
+	if step, ok := failedStep(ev.Steps, failure); ok {
+		began, ended = step.At, step.At+step.Took
+		timedOut = timedOut || mayHaveTimedOut(step)
+	}
+	switch {
+	case strings.Contains(failure.Output, sudoTimeout) && covered(busy, began, ended) > 0:
+		return "this machine was too busy"
+	case timedOut:
+		return cmp.Or(starvedDuring(busy, max(began, ended-longTimeout), ended), starvedDuring(busy, max(began, ended-shortTimeout), ended))
+	}
+	return ""
+}
+
+// failedStep returns the step of a failure. If a script gave up by `exit`, that is its last step, if that step failed.
+func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.StepRecord, ok bool) {
+	for _, step := range slices.Backward(steps) {
+		switch {
+		case !traced.Exits(f.Command):
+			if step.Number == f.Step && step.Host == f.Host {
+				return step, true
+			}
+		case step.By != "" && (f.Host == "" || step.Host == f.Host) && traced.Works(harness.TracedCommand{Text: step.Command}):
+			return step, step.Output.ExitCode != 0
+		}
+	}
+	return harness.StepRecord{}, false
+}
+
+// mayHaveTimedOut reports whether a failed step ends with the message of a timeout, or has discarded its messages.
+func mayHaveTimedOut(step harness.StepRecord) bool {
+	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
+	return step.Output.ExitCode != 0 && (printed == "" || timeoutMessage.MatchString(words.LastLine(printed)))
+}
+
+// starvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.
+func starvedDuring(busy []harness.BusyPeriod, from, to time.Duration) string {
+	severe := slices.DeleteFunc(slices.Clone(busy), func(p harness.BusyPeriod) bool { return !p.Stalled && p.Slowdown < minSlowdown })
+	starved := covered(severe, from, to)
+	if starved < max(minStarved, (to-from)/2) {
+		return ""
+	}
+	return fmt.Sprintf("this machine was starved for %.1f s of the %.1f s before the failure", starved.Seconds(), (to - from).Seconds())
+}
+
+// covered returns how much of the time between two moments lies in any of the periods.
+func covered(periods []harness.BusyPeriod, from, to time.Duration) (sum time.Duration) {
+	for _, p := range slices.SortedFunc(slices.Values(periods), func(a, b harness.BusyPeriod) int { return cmp.Compare(a.From, b.From) }) {
+		if begin, end := max(p.From, from), min(p.To, to); begin < end {
+			sum += end - begin
+			from = end
+		}
+	}
+	return sum
+}
