@@ -27,7 +27,7 @@ func releasedResults(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	var files []string
-	for _, commit := range []string{"17e04ad", "df77d88"} {
+	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd"} {
 		drills, err := filepath.Glob("../../harness/drill/testdata/released/" + commit + "-*.zip")
 		if err != nil || len(drills) == 0 {
 			t.Fatalf("no stored drills of %s: %v", commit, err)
@@ -145,9 +145,23 @@ func TestReleasedClustersAndPagesAreAccepted(t *testing.T) {
 	disasters := scenarios.Disasters()
 	lost := disasters[slices.IndexFunc(disasters, func(s harness.Scenario) bool { return s.Name == "quorum-lost" })]
 	lost.Recover = recovery.Runbook{Path: filepath.Join(dir, "restore-with-marks.md")}
-	for _, name := range []string{"config-file", "dockerfile", "kubeadm-tls", "tls"} {
+	for _, name := range []string{"config-file", "dockerfile", "kubeadm-tls", "tls", "auth", "backup-job"} {
 		if err := drill.Validate(lost, drill.Options{Cluster: filepath.Join(dir, "clusters", name)}); err != nil {
 			t.Errorf("cluster %s: %v", name, err)
+		}
+	}
+}
+
+// The files that firedrill init and firedrill cluster import wrote still give their drills.
+func TestReleasedPlansAndImportsGiveTheirDrills(t *testing.T) {
+	t.Chdir(filepath.Join(releasedResults(t), "results", "plan"))
+	for line, want := range map[string]int{
+		"test":                       3,
+		"test --plan more-keys.yaml": 2,
+		"run data-lost --cluster ../clusters/imported --runbook runbooks/restore.sh": 1,
+	} {
+		if s, code := withDisasters(t, line); code != exitHeld || len(s.options) != want {
+			t.Errorf("%s: exit %d after %d drills, want exit 0 after %d: %s", line, code, len(s.options), want, s.stderr.String())
 		}
 	}
 }
