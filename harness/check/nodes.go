@@ -73,6 +73,8 @@ func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ..
 	switch {
 	case len(wrong) > 0 && view.Unsettled != "":
 		return notSeen("%s, but %s", wrong[0], view.Unsettled)
+	case len(view.Nodes) == 0 && view.Unsettled != "":
+		return notSeen("%s", view.Unsettled)
 	case len(wrong) == 0 && !hasAPIServer(view):
 		return notSeen("no API server could be asked")
 	}

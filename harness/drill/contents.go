@@ -72,7 +72,7 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 	return got, nil
 }
 
-// hashable returns the members that are asked for their hash. The others are down, or are stuck without a leader
+// hashable returns the members that are asked for their hash. The others are down, or stay
 // before the source's revision: their records say so.
 func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (targets []observe.Target, others []harness.MemberHash) {
 	revision := views[slices.Index(cluster.Names(hosts), source.Host)].Revision
@@ -83,11 +83,25 @@ func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []har
 		case view.Error == "" && view.Leader == 0 && view.Revision < revision && slices.Contains(d.stuck, t.Host):
 			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)
 			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
+		case view.Serves && view.Revision < revision && d.staysBehind(ctx, hosts[i], revision):
+			behind := fmt.Sprintf("etcd on %s serves, and stays at revision %d", t.Host, view.Revision)
+			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
 		default:
 			targets = append(targets, t)
 		}
 	}
 	return targets, others
+}
+
+// staysBehind reports whether a member lacks a revision after a linearizable read. It has then applied all that its cluster
+// had committed, so it is not merely slow. The second look is needed because a view's revision is older than its read.
+func (d *drill) staysBehind(ctx context.Context, h harness.Host, revision int64) bool {
+	for range 2 {
+		if view := d.site.Hosts.Client().Look(ctx, []harness.Host{h})[0]; !view.Serves || view.Revision >= revision {
+			return false
+		}
+	}
+	return true
 }
 
 // replay reads every change of the traffic's keys. If etcd does not give them, it warns and returns nil.

@@ -19,18 +19,9 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
 	machine.GaveUp, machine.FiguresFit = gaveUp, figuresFit(machine, d.recorder.Evidence().Marks)
 	d.machine = nil
-	var checks []harness.StoredCheck
-	for _, list := range []struct {
-		kind   harness.FindingKind
-		checks []harness.Check
-	}{{harness.Premise, d.scenario.Premises}, {harness.Promise, d.scenario.Promises}, {harness.Hazard, d.scenario.Hazards}} {
-		for _, c := range list.checks {
-			entry, err := check.Store(list.kind, c)
-			if err != nil {
-				return reports.Report{}, err
-			}
-			checks = append(checks, entry)
-		}
+	checks, err := d.storedChecks()
+	if err != nil {
+		return reports.Report{}, err
 	}
 	d.recorder.Finish(d.site.Backups.List(), machine, checks)
 	if err := d.verifyFiles(); err != nil {
@@ -48,6 +39,24 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	}
 	d.recorder.SayRoutine(harness.DrillEvent, "", "verdict: %s", report.Verdict)
 	return report, stored.WriteReport(d.recorder.Dir, report)
+}
+
+// storedChecks returns the drill's checks as the evidence stores them.
+func (d *drill) storedChecks() ([]harness.StoredCheck, error) {
+	var checks []harness.StoredCheck
+	for _, list := range []struct {
+		kind   harness.FindingKind
+		checks []harness.Check
+	}{{harness.Premise, d.scenario.Premises}, {harness.Promise, d.scenario.Promises}, {harness.Hazard, d.scenario.Hazards}} {
+		for _, c := range list.checks {
+			entry, err := check.Store(list.kind, c)
+			if err != nil {
+				return nil, err
+			}
+			checks = append(checks, entry)
+		}
+	}
+	return checks, nil
 }
 
 // verifyFiles closes the ledger, and compares each file that a recovery could reach with what was written to it. If one was

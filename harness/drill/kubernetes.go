@@ -49,12 +49,28 @@ func (d *drill) recordKubernetes(ctx context.Context) error {
 		return nil
 	}
 	if d.recorder.Marked(harness.Struck) {
-		if !d.allStuck(ctx) {
-			d.settleKubernetes(ctx)
-		}
-		d.recorder.SetKubernetes(d.kubernetes.Record(ctx))
+		d.recorder.SetKubernetes(d.awaitKubernetes(ctx))
 	}
 	return d.closeKubernetes()
+}
+
+// awaitKubernetes returns the record of the control plane when that has settled. If the wait is needless, the record is
+// marked as incomplete, so that an informer that is only late violates nothing.
+func (d *drill) awaitKubernetes(ctx context.Context) *harness.KubernetesRecord {
+	if d.allStuck(ctx) {
+		return d.kubernetes.Record(ctx)
+	}
+	why := d.needlessNodes(ctx)
+	if why == "" {
+		d.settleKubernetes(ctx)
+		return d.kubernetes.Record(ctx)
+	}
+	why = "the drill did not wait for Kubernetes, because " + why
+	d.recorder.Say(harness.KubernetesEvent, "", "%s", why)
+	d.recorder.AddNodes(harness.NodesView{Unsettled: why})
+	record := d.kubernetes.Record(ctx)
+	record.Error = why
+	return record
 }
 
 // awaitKubelets lets the last steps of a completed recovery take effect.

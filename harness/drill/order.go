@@ -54,7 +54,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 	return slices.Concat(parts, settling, []part{
 		{"collect evidence", collectDeadline, d.collect},
 		{"try the recovered cluster", 0, d.try},
-		{"read the settings again", collectDeadline, d.recordRestartedSettings},
+		{"read the settings again", collectDeadline, d.recordFinalSettings},
 		{"end what was left running", 0, func(context.Context) error { return d.recoverer.Close() }},
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
 
 // authPatience is how long a member that serves may take to list its users and roles.
@@ -93,6 +94,19 @@ func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	now.Members, now.Hosts = overlaid(before.Members, now.Members), overlaid(before.Hosts, now.Hosts)
 	d.recorder.SetSettingsRestarted(now)
 	return nil
+}
+
+// recordFinalSettings is recordRestartedSettings after the last trial. It does not wait for the victim of kill-one-member
+// to boot if the settings were read before that trial, after a restart of every host.
+func (d *drill) recordFinalSettings(ctx context.Context) error {
+	ev := d.recorder.Evidence()
+	_, restarted := ev.Trial(trial.RestartEveryHost{}.Spec())
+	if restarted && d.noJobs(ctx) {
+		if last := ev.Trials[len(ev.Trials)-1]; last.Ran && last.Spec == (trial.KillOneMember{}).Spec() {
+			return nil
+		}
+	}
+	return d.recordRestartedSettings(ctx)
 }
 
 func overlaid[V any](older, newer map[string]V) map[string]V {

@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,10 @@ func (d *drill) try(ctx context.Context) error {
 	if ev.Interruption != nil && !ev.Procedure.Completed {
 		return nil // it is decided that the recovery does not converge, and many such drills follow each other
 	}
+	needless, err := d.needlessTrials()
+	if err != nil {
+		return err
+	}
 	specs := trialsOf(d.scenario)
 	for _, spec := range specs {
 		t, err := trial.For(spec, specs)
@@ -40,7 +45,7 @@ func (d *drill) try(ctx context.Context) error {
 			kill.Known = ev.Procedure.Announced
 			t = kill
 		}
-		tried := harness.TrialRecord{Spec: spec, Reason: brokenFor(spec, d.scenario.Promises, &ev)}
+		tried := harness.TrialRecord{Spec: spec, Reason: cmp.Or(brokenFor(spec, d.scenario.Promises, &ev), needless)}
 		if tried.Reason == "" {
 			tried.Reason = d.awaitUnchanged(ctx)
 		}

@@ -336,6 +336,15 @@ func (r *Recorder) AddTrial(t harness.TrialRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Trials = append(ev.Trials, t) })
 }
 
+// Preliminary returns a copy of the evidence that can be judged before Finish. Its passwords are not masked.
+func (r *Recorder) Preliminary(taken []harness.Backup, checks []harness.StoredCheck, ledger harness.Ledger) harness.Evidence {
+	ev := r.Evidence()
+	ev.Backups = taken
+	ev.Checks = checks
+	ev.Ledger = ledger
+	return ev
+}
+
 // Finish completes the evidence.
 func (r *Recorder) Finish(taken []harness.Backup, machine harness.MachineRecord, checks []harness.StoredCheck) {
 	r.update(func(ev *harness.Evidence) { ev.Backups, ev.Machine, ev.Checks = taken, machine, checks })

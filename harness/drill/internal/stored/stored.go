@@ -96,20 +96,29 @@ func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err err
 	if ev, err = read(dir); err != nil {
 		return nil, nil, err
 	}
+	opened, done, err := OpenLedger(dir, scratch)
+	if err != nil {
+		return nil, nil, err
+	}
+	if ev.DatasetAfter != nil && !opened.HasFinal() {
+		err := fmt.Errorf("%s: the evidence is damaged: the dump of the cluster's keys is missing", filepath.Join(dir, "final.bin"))
+		return nil, nil, errors.Join(err, done())
+	}
+	ev.Ledger = opened
+	return ev, done, nil
+}
+
+// OpenLedger is Open for the ledger alone.
+func OpenLedger(dir, scratch string) (opened *ledger.Reader, done func() error, err error) {
 	sorted, err := os.MkdirTemp(scratch, "firedrill-judge-")
 	if err != nil {
 		return nil, nil, fmt.Errorf("make room for judging: %w", err)
 	}
-	opened, err := ledger.Open(dir, sorted)
+	opened, err = ledger.Open(dir, sorted)
 	if err != nil {
 		return nil, nil, errors.Join(err, os.RemoveAll(sorted))
 	}
-	if ev.DatasetAfter != nil && !opened.HasFinal() {
-		err := fmt.Errorf("%s: the evidence is damaged: the dump of the cluster's keys is missing", filepath.Join(dir, "final.bin"))
-		return nil, nil, errors.Join(err, opened.Close(), os.RemoveAll(sorted))
-	}
-	ev.Ledger = opened
-	return ev, func() error { return errors.Join(opened.Close(), os.RemoveAll(sorted)) }, nil
+	return opened, func() error { return errors.Join(opened.Close(), os.RemoveAll(sorted)) }, nil
 }
 
 // Judge runs the evidence's own checks over it.

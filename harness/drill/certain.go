@@ -1,0 +1,72 @@
+package drill
+
+import (
+	"context"
+	"slices"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
+)
+
+// needlessTrials returns why a runbook's drill needs no trials, "" if it does. It closes the ledger, and judges the
+// collected evidence. It leaves errors of reading to the final judgement, which meets them again.
+func (d *drill) needlessTrials() (why string, err error) {
+	if d.plan.kind != runbook || len(trialsOf(d.scenario)) == 0 {
+		return "", nil
+	}
+	checks, err := d.storedChecks()
+	if err != nil {
+		return "", err
+	}
+	// No cause depends on the slowest check.
+	checks = slices.DeleteFunc(checks, func(c harness.StoredCheck) bool { return c.Name == check.Linearizable{}.Name() })
+	if err := d.ledger.Close(); err != nil {
+		return "", err
+	}
+	opened, done, err := stored.OpenLedger(d.recorder.Dir, d.scratch())
+	if err != nil {
+		return "", nil
+	}
+	if cause := stored.CertainCause(d.recorder.Preliminary(d.site.Backups.List(), checks, opened)); cause != nil {
+		why = cause.Check + " is violated already, and the cause is known"
+	}
+	return why, done()
+}
+
+// needlessNodes returns why Kubernetes on real nodes can change neither the verdict nor its cause, "" if it can.
+func (d *drill) needlessNodes(ctx context.Context) string {
+	ev := d.recorder.Evidence()
+	switch {
+	case !slices.ContainsFunc(check.OfNodes(), d.judges) || !d.noJobs(ctx):
+		return ""
+	case ev.Procedure.Failed != "" && hasCheck(d.scenario.Promises, check.ProcedureCompleted{}):
+		return "the recovery did not complete"
+	case foundedEmpty(&ev) && d.lostOldKeys(ctx):
+		return "etcd was started without its data"
+	}
+	return ""
+}
+
+// foundedEmpty reports whether a member began a new cluster without data after the strike.
+func foundedEmpty(ev *harness.Evidence) bool {
+	return slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
+		return s.At > ev.Marks[harness.Struck] && s.EtcdStart != nil && s.Data == harness.NoData && !s.Joins
+	})
+}
+
+// lostOldKeys reports whether the cluster answers that it has none of the keys that clients wrote before the strike.
+func (d *drill) lostOldKeys(ctx context.Context) (lost bool) {
+	ctx, cancel := context.WithTimeout(ctx, probePatience)
+	defer cancel()
+	firstGeneration := d.recorder.Evidence().TrafficPrefix + "g0/"
+	count := func(ctx context.Context, c *clientv3.Client) error {
+		found, err := c.Get(ctx, firstGeneration, clientv3.WithPrefix(), clientv3.WithCountOnly())
+		lost = err == nil && found.Count == 0
+		return err
+	}
+	_ = d.site.Hosts.Client().Retry(ctx, "the old keys are counted", d.living(ctx), count, nil) // without an answer the drill waits
+	return lost
+}

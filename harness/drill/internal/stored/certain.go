@@ -1,0 +1,44 @@
+package stored
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// CertainCause judges evidence that has no trials yet. It returns the cause of a violated drill if that stays the same
+// whether the trials pass or fail, and nil otherwise.
+func CertainCause(ev harness.Evidence) *reports.Cause {
+	// A background job may still act, and only a restart shows a --force-new-cluster that was left behind.
+	forced := func(s harness.HostStart) bool { return s.EtcdStart != nil && s.Forced }
+	if len(ev.Procedure.Left) > 0 || slices.ContainsFunc(ev.Starts, forced) {
+		return nil
+	}
+	report, err := Judge(&ev)
+	if err != nil || report.Cause == nil || ev.Procedure.Completed && slices.Contains(triedAnyway, report.Cause.Check) {
+		return nil
+	}
+	for i, f := range report.Findings {
+		if needsTrial(f.Check) {
+			report.Findings[i].Verdict = harness.Violated
+		}
+	}
+	if worst := reports.Diagnose(&ev, report); worst == nil || worst.ID != report.Cause.ID {
+		return nil
+	}
+	return report.Cause
+}
+
+// triedAnyway are the checks whose violation leaves the trials of a completed recovery in place.
+var triedAnyway = []string{
+	check.EveryMemberServes{}.Name(), // a trial shows the cost of the missing member
+	check.AsSafeAsBefore{}.Name(),    // more settings take effect at a restart
+	// The cluster itself is sound, and any failed trial would be the more important cause.
+	check.OutageWithinLimit{}.Name(), check.RevisionsUnique{}.Name(), check.WatcherInformed{}.Name(), check.CachesFresh{}.Name(),
+}
+
+func needsTrial(name string) bool {
+	return slices.ContainsFunc(check.All(), func(c harness.Check) bool { return c.Name() == name && len(c.Needs()) > 0 })
+}
