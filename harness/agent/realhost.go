@@ -25,6 +25,12 @@ func (h realHost) StopEtcd(ctx context.Context) error {
 	return err
 }
 
+func (h realHost) EtcdRuns() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.latest.State.PID != 0
+}
+
 func (h realHost) HandleCalls(handle func(net.Conn)) { h.calls.Store(&handle) }
 
 // acceptCalls passes on the streams that the agent opens, until the session ends.

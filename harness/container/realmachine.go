@@ -107,9 +107,23 @@ func (m *realMachine) dial(ctx context.Context, to string) net.Conn {
 		}
 	}
 	m.down.Store(true)
-	_ = wait.For(ctx, redialPause)
+	m.pauseDialling(ctx)
 	m.refusals.Add(1)
 	return nil
+}
+
+// maxRedialPauses bounds a pause, because a program that the agent does not know may listen at etcd's port.
+const maxRedialPauses = 5
+
+// pauseDialling waits for redialPause, and longer while the host has no process of etcd. That does not lengthen an outage,
+// because etcd reports its start before it listens.
+func (m *realMachine) pauseDialling(ctx context.Context) {
+	for range maxRedialPauses {
+		_ = wait.For(ctx, redialPause)
+		if host := m.host.Load(); host == nil || (*host).EtcdRuns() {
+			return
+		}
+	}
 }
 
 // realSession is a session that ends the clients' connections when it is closed.

@@ -54,6 +54,8 @@ type Host interface {
 	StartEtcd(context.Context) error
 	// StopEtcd has the supervisor stop etcd, as an operator would, and waits until it has ended.
 	StopEtcd(context.Context) error
+	// EtcdRuns reports whether the agent has last reported a process of etcd. It makes no request.
+	EtcdRuns() bool
 	// HandleCalls has handle called, in a goroutine of its own, for each connection to BastionSocket, also after a reboot.
 	// handle closes the connection. Without a handler, connections are closed at once.
 	HandleCalls(handle func(net.Conn))
