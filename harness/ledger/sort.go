@@ -29,6 +29,10 @@ func (e entry) compare(o entry) int {
 // for the slices that point into it, it stays far below 256 MiB.
 const sortMemory = 32 << 20
 
+// smallLedger is the size beyond which a sorter takes all its memory at once. Most ledgers are sorted sooner than that
+// memory is cleared.
+const smallLedger = 2 << 20
+
 // sorter sorts entries on disk: runs that fit into memory, then one merge.
 type sorter struct {
 	dir   string
@@ -48,8 +52,8 @@ func (s *sorter) entry(p span) entry {
 }
 
 func (s *sorter) add(key string, order uint64, encode func([]byte) []byte) error {
-	if s.arena == nil {
-		s.arena = make([]byte, 0, sortMemory+sortMemory/8)
+	if len(s.arena) > smallLedger && cap(s.arena) < sortMemory {
+		s.arena = slices.Grow(s.arena, sortMemory+sortMemory/8-len(s.arena))
 	}
 	p := span{key: len(s.arena), order: order}
 	s.arena = append(s.arena, key...)
