@@ -48,51 +48,75 @@ func (rb Runbook) Hooks(p *recoverer.Procedure, cluster *layout.Cluster) recover
 	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
 	recovery.Observer, recovery.Left = r, r.workstation.Left
 	hooks := recovery.RunbookHooks(r.run)
-	hooks.Prepare, hooks.Close = r.prepare, r.workstation.Close
+	hooks.AwaitStrike, hooks.Prepare, hooks.Close = r.awaitStrike, r.prepare, r.workstation.Close
 	return hooks
 }
 
 // finishCopy takes the owner, the directory, the runbook, and the files that become the drill's ssh key.
 const finishCopy = `set -e; cd "$1"; chmod u+x "./$2"; shift 2; for key; do cp /root/.ssh/id_ed25519 "./$key"; done; chown -R "$0": .`
 
-// prepare equips the machines, and copies the runbook's directory to those on which it runs.
-func (r *runner) prepare(ctx context.Context) error {
+// awaitStrike prepares the workstation first, so that this time is no part of the outage.
+func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) error) error {
 	rb, w := r.runbook, r.workstation
-	r.procedure.Recorder.SetRunbookFile(rb.file)
 	w.Files[ownDir+"/input"] = strings.Join(append(slices.Clone(rb.options.Input), ""), "\n")
 	maps.Copy(w.Files, observerFiles())
 	w.Files[tracedFile] = rb.traced
-	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)
 	if rb.Kind == Page {
 		maps.Copy(w.Files, rb.pageFiles())
 	}
-	if err := w.Equip(ctx); err != nil {
+	h, err := w.machine(ctx, "")
+	if err != nil {
 		return err
 	}
+	if err := r.install(ctx, "", h); err != nil {
+		return err
+	}
+	return ready(ctx)
+}
+
+// prepare prepares the hosts, which the user's backup job has had unchanged until the strike. On the workstation it links
+// the runbook's project to its home, where the backups may lie by now.
+func (r *runner) prepare(ctx context.Context) error {
+	rb := r.runbook
+	r.procedure.Recorder.SetRunbookFile(rb.file)
+	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)
 	if rb.file.InProject != "" {
 		r.procedure.Recorder.Say(harness.DrillEvent, "", "%s runs from the root of its project, %s", rb.name, filepath.Base(rb.Files.Dir))
 	}
-	keys := rb.Files.SSHKeys()
-	return w.everywhere(ctx, func(host string, h realhost.Host) error {
-		if !slices.Contains(slices.Concat(append(rb.blocks, rb.hosts)...), host) {
-			return nil
-		}
-		from, to := io.Pipe()
-		defer from.Close()
-		go func() { to.CloseWithError(crew.Surely(func() error { return rb.Files.WriteTar(to) })) }()
-		if err := h.UploadTree(ctx, runbookDir, from); err != nil {
-			return fmt.Errorf("copy the directory of %s: %w", rb.name, err)
-		}
-		owner := r.user(host)
-		if rb.typesAsSSHUser(host) {
-			owner = w.layout.SSHUser
-		}
-		_, err := output(ctx, h, append([]string{"sh", "-c", finishCopy, owner, runbookDir, rb.name}, keys...)...)
-		if err == nil && host == "" {
+	return r.workstation.everywhere(ctx, func(host string, h realhost.Host) (err error) {
+		switch {
+		case host != "":
+			err = r.install(ctx, host, h)
+		case rb.runsOn(host):
 			_, err = output(ctx, h, ownDir+"/link", rb.home())
 		}
 		return err
 	})
+}
+
+// runsOn reports whether a part of the runbook runs on a host, or on the workstation for "".
+func (rb Runbook) runsOn(host string) bool {
+	return slices.Contains(rb.hosts, host) || slices.Contains(slices.Concat(rb.blocks...), host)
+}
+
+// install equips a machine, and copies the runbook's directory to it if the runbook runs there.
+func (r *runner) install(ctx context.Context, host string, h realhost.Host) error {
+	rb, w := r.runbook, r.workstation
+	if err := w.equip(ctx, host, h); err != nil || !rb.runsOn(host) {
+		return err
+	}
+	from, to := io.Pipe()
+	defer from.Close()
+	go func() { to.CloseWithError(crew.Surely(func() error { return rb.Files.WriteTar(to) })) }()
+	if err := h.UploadTree(ctx, runbookDir, from); err != nil {
+		return fmt.Errorf("copy the directory of %s: %w", rb.name, err)
+	}
+	owner := r.user(host)
+	if rb.typesAsSSHUser(host) {
+		owner = w.layout.SSHUser
+	}
+	_, err := output(ctx, h, append([]string{"sh", "-c", finishCopy, owner, runbookDir, rb.name}, rb.Files.SSHKeys()...)...)
+	return err
 }
 
 // user returns the user who runs the runbook on a machine.

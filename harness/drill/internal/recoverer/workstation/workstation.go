@@ -114,30 +114,32 @@ func (w *Workstation) everywhere(ctx context.Context, do func(host string, h rea
 
 // Equip puts the files on each machine that has not got them yet, and takes its calls from then on.
 func (w *Workstation) Equip(ctx context.Context) error {
-	return w.everywhere(ctx, func(host string, h realhost.Host) error {
-		if _, done := w.equipped.LoadOrStore(h, true); done {
-			return nil
+	return w.everywhere(ctx, func(host string, h realhost.Host) error { return w.equip(ctx, host, h) })
+}
+
+func (w *Workstation) equip(ctx context.Context, host string, h realhost.Host) error {
+	if _, done := w.equipped.LoadOrStore(h, true); done {
+		return nil
+	}
+	h.HandleCalls(func(conn net.Conn) { w.answer(conn, host) })
+	all, install := maps.Clone(w.Files), []string{ownDir + "/install", "/usr/local/bin", "/usr/bin"}
+	if host == "" {
+		maps.Copy(all, w.ownFiles())
+	}
+	for _, m := range w.layout.Members {
+		install = append(install, path.Dir(m.Program))
+	}
+	for name, text := range all {
+		mode := fs.FileMode(0o644)
+		if strings.HasPrefix(text, "#!") {
+			mode = 0o755
 		}
-		h.HandleCalls(func(conn net.Conn) { w.answer(conn, host) })
-		all, install := maps.Clone(w.Files), []string{ownDir + "/install", "/usr/local/bin", "/usr/bin"}
-		if host == "" {
-			maps.Copy(all, w.ownFiles())
+		if err := h.Upload(ctx, name, mode, strings.NewReader(text)); err != nil {
+			return err
 		}
-		for _, m := range w.layout.Members {
-			install = append(install, path.Dir(m.Program))
-		}
-		for name, text := range all {
-			mode := fs.FileMode(0o644)
-			if strings.HasPrefix(text, "#!") {
-				mode = 0o755
-			}
-			if err := h.Upload(ctx, name, mode, strings.NewReader(text)); err != nil {
-				return err
-			}
-		}
-		_, err := output(ctx, h, install...)
-		return err
-	})
+	}
+	_, err := output(ctx, h, install...)
+	return err
 }
 
 // output runs one of our own commands as root, and returns what it printed.
