@@ -11,9 +11,10 @@
 // and a socket within the container: no port, no token.
 //
 // Real hosts have systemd as their first process, after harness/agent/internal/boot. Their network is closed, and carries
-// only a tunnel among them. The harness reaches their etcd through the agent.
+// only a tunnel among them. The harness reaches their etcd through the agent. Shared volumes hold our executable and the
+// template of their disks. Their containers can outlive them: see ReuseContainers.
 //
-// Everything that we make has the drill's ID as a label, and a lock says whether the
+// Everything that we make for a drill has the drill's ID as a label, and a lock says whether the
 // drill lives (see harness/owner). Sweep removes what dead drills left, and RemoveKilled, when a
 // drill begins, what killed ones left.
 //

@@ -64,7 +64,8 @@ type request struct {
 	attach      []string // the command that relays to the agent
 	agentOnDisk bool     // a runbook can remove the agent
 	emptyDisk   bool     // the volume gets no copy of the image's /var
-	settings    string   // of a real host: equal for requests that make equal containers
+	settings    string   // of a real host: equal for requests that make equal containers, apart from setup
+	setup       string   // of a real host: the content of realhost.SetupPath
 }
 
 // plainRequest describes a host whose first process is the agent.
@@ -110,11 +111,15 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 		// There may be a container although there is an error.
 		return nil, errors.Join(fmt.Errorf("make the container %s: %w", name, err), k.runtime.engine.removeContainer(making, name))
 	}
-	at := func() place {
+	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: k.placeOf(host), attach: kind.attach, agentOnDisk: kind.agentOnDisk}, nil
+}
+
+// placeOf returns a function that returns the present place of a host.
+func (k *rack) placeOf(host string) func() place {
+	return func() place {
 		now, _ := k.hosts.Place(host)
 		return now
 	}
-	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: at, attach: kind.attach, agentOnDisk: kind.agentOnDisk}, nil
 }
 
 func (m *machine) PeerAddress() string { return m.place().address.String() }

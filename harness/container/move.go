@@ -66,11 +66,11 @@ func (k *realRack) current() []layout.Member {
 	return machines
 }
 
-// putFile writes a file into a container, which need not run.
+// putFile writes a file for root into a container, which need not run.
 func (e *engine) putFile(ctx context.Context, container, path, text string) error {
 	content, stop := stream(func(w io.Writer) error {
 		out := tar.NewWriter(w)
-		headerErr := out.WriteHeader(&tar.Header{Name: "." + path, Mode: 0o644, Size: int64(len(text))})
+		headerErr := out.WriteHeader(&tar.Header{Name: "." + path, Mode: 0o600, Size: int64(len(text))})
 		_, err := io.WriteString(out, text)
 		return errors.Join(headerErr, err, out.Close())
 	})

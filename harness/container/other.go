@@ -45,6 +45,11 @@ func Sweep(context.Context) ([]string, error) { return nil, nil }
 // RemoveKilled finds nothing: nothing can have been started here.
 func (r *Runtime) RemoveKilled(context.Context) []string { return nil }
 
+// ReuseContainers does nothing, because there are no containers here.
+func (r *Runtime) ReuseContainers() (stop func(ctx context.Context) error) {
+	return func(context.Context) error { return nil }
+}
+
 // Inspect shows nothing, because there are no images here.
 func (Options) Inspect(context.Context, *layout.Cluster, func(realhost.Images)) {}
 

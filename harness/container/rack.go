@@ -53,6 +53,11 @@ func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rac
 	return k, nil
 }
 
+// withoutHosts returns an empty rack that takes over the network and the lock.
+func (k *rack) withoutHosts() *rack {
+	return &rack{runtime: k.runtime, base: k.base, drill: k.drill, owner: k.owner, network: k.network, subnet: k.subnet}
+}
+
 func (k *rack) labels() map[string]string { return labels(k.base, k.drill) }
 
 func (k *rack) containerName(host string) string { return k.network + "-" + host }
@@ -140,24 +145,38 @@ func closing(ctx context.Context) (context.Context, context.CancelFunc) {
 func (k *rack) Close(ctx context.Context, keep bool) error {
 	ctx, cancel := closing(ctx)
 	defer cancel()
+	again, err := k.closeHosts(ctx, keep)
+	if again {
+		return nil
+	}
+	return k.closeError(errors.Join(err, k.release(ctx, keep)))
+}
+
+// closeHosts destroys the hosts unless they are kept, and releases their ports. again is true if it was called before.
+func (k *rack) closeHosts(ctx context.Context, keep bool) (again bool, err error) {
 	places, again, err := k.hosts.Close(func(h *agent.Host) error {
 		if keep {
 			return nil
 		}
 		return h.Destroy(ctx)
 	})
-	if again {
+	for _, at := range places {
+		err = errors.Join(err, at.port.Release())
+	}
+	return again, err
+}
+
+// release removes the network and the sockets unless they are kept, and releases the lock.
+func (k *rack) release(ctx context.Context, keep bool) (err error) {
+	if !keep {
+		err = errors.Join(k.runtime.engine.removeNetwork(ctx, k.network), owner.RemoveTree(socketsDir(k.owner)))
+	}
+	return errors.Join(err, k.owner.Release(keep))
+}
+
+func (k *rack) closeError(err error) error {
+	if err == nil {
 		return nil
 	}
-	all := []error{err}
-	for _, at := range places {
-		all = append(all, at.port.Release())
-	}
-	if !keep {
-		all = append(all, k.runtime.engine.removeNetwork(ctx, k.network), owner.RemoveTree(socketsDir(k.owner)))
-	}
-	if err := errors.Join(append(all, k.owner.Release(keep))...); err != nil {
-		return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "firedrill clean removes what is left")
-	}
-	return nil
+	return hint.Add(fmt.Errorf("close the rack of drill %s: %w", k.drill, err), "firedrill clean removes what is left")
 }

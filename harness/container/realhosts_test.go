@@ -253,8 +253,9 @@ func TestRealHostsOfAKilledDrillAreSwept(t *testing.T) {
 		k, err := buildReal(t.Context(), Options{BaseImage: os.Getenv(killedBase)}, drill, 1, func(*layout.Cluster) {})
 		g.Expect(err).NotTo(HaveOccurred())
 		r := realTest{g, t, k}
-		g.Expect(r.provision(harness.HostSpec{Name: "m1"}).Destroy(t.Context())).To(Succeed(), "its container stays")
-		r.workstation()
+		r.reuseContainers()
+		r.provision(harness.HostSpec{Name: "m1"})
+		r.nextDrill().workstation() // beside the vacant container of m1
 		g.Expect(syscall.Kill(os.Getpid(), syscall.SIGKILL)).To(Succeed())
 	}
 	if testing.Short() {

@@ -31,6 +31,7 @@ type realMachine struct {
 
 	hasUserNamespace bool
 	settings         string     // see request
+	setup            string     // likewise
 	vacancies        *vacancies // of its rack
 
 	refusals atomic.Int64 // counts the connections that etcd has refused

@@ -15,6 +15,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/moby/moby/api/types/container"
@@ -67,7 +68,8 @@ type realRack struct {
 	nodes    []string // see realhost.Boot
 	moved    int      // of newAddresses looked at so far; only Move uses it
 
-	vacancies      vacancies
+	vacancies      *vacancies
+	closed         atomic.Bool
 	releaseInotify func()
 }
 
@@ -81,6 +83,7 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 	if r.cluster.S3 != nil {
 		workstation.Aliases = append(workstation.Aliases, r.cluster.S3.Names()...)
 	}
+	k.machines = append(r.cluster.Hosts(), workstation)
 	if k.backups, err = firstboot.NewBackups(r.cluster); err != nil {
 		return nil, err
 	}
@@ -88,13 +91,12 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 		return nil, err
 	}
 	if k.key, err = firstboot.NewKey(); err == nil {
-		k.rack, err = newRack(ctx, r.Runtime, drill, true)
+		err = k.open(ctx, r.Runtime, drill)
 	}
 	if err != nil {
 		k.releaseInotify()
 		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
 	}
-	k.machines = append(r.cluster.Hosts(), workstation)
 	hasIPv6 := slices.ContainsFunc(k.machines, func(m layout.Member) bool { return m.IPv6 != nil })
 	for i := range k.machines {
 		m := &k.machines[i]
@@ -107,7 +109,13 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 
 // Close removes the machines, unless they are kept.
 func (k *realRack) Close(ctx context.Context, keep bool) error {
+	if k.closed.Swap(true) {
+		return nil // the containers may be those of the next drill by now
+	}
 	defer k.releaseInotify()
+	if !keep && k.runtime.idle.areWanted() {
+		return k.handOver(ctx)
+	}
 	return errors.Join(k.vacancies.close(ctx), k.rack.Close(ctx, keep))
 }
 
@@ -148,13 +156,13 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		p, err := port.Reserve()
 		return place{address: k.machines[i].Address, port: p}, err
 	}
-	power := &realMachine{member: k.machines[i], hasUserNamespace: k.hasUserNamespace(i), vacancies: &k.vacancies}
+	power := &realMachine{member: k.machines[i], hasUserNamespace: k.hasUserNamespace(i), vacancies: k.vacancies}
 	_, err := k.hosts.Provision(ctx, spec, find, func(place) (*agent.Host, error) {
 		r, err := k.request(spec, i)
 		if err != nil {
 			return nil, err
 		}
-		power.settings = r.settings
+		power.settings, power.setup = r.settings, r.setup
 		if power.machine, err = k.containerFor(ctx, i, r); err != nil {
 			return nil, err
 		}
@@ -166,18 +174,6 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		return nil, err
 	}
 	return *power.host.Load(), nil
-}
-
-// containerFor returns the vacant container of machine i, or else creates one.
-func (k *realRack) containerFor(ctx context.Context, i int, r request) (*machine, error) {
-	host := k.machines[i].Host
-	if vacant, err := k.vacancies.take(ctx, host, r.settings); vacant != nil || err != nil {
-		return vacant, err
-	}
-	if k.hasUserNamespace(i) {
-		return k.createDirect(ctx, host, k.endpoint(i), r)
-	}
-	return k.create(ctx, host, k.endpoint(i), r)
 }
 
 // request describes the container of machine i. Its entrypoint is in harness/agent/internal/boot.
@@ -212,8 +208,8 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	files.Finish = firstboot.Finish(k.cluster, m, b.UserNamespace)
 	setup, setupErr := json.Marshal(k.backups.AddTo(files, m))
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
-	r := request{attach: []string{realhost.Program, "agent", realhost.ModeEnter}, emptyDisk: b.UserNamespace}
-	r.settings = shortHash(fmt.Appendln(nil, spec.Faultable, env, string(setup)))
+	r := request{attach: []string{realhost.Program, "agent", realhost.ModeEnter}, emptyDisk: b.UserNamespace, setup: string(setup)}
+	r.settings = shortHash(fmt.Appendln(nil, k.images, m.Hostname, spec.Faultable, env))
 	r.ContainerRequest = testcontainers.ContainerRequest{
 		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},
 		Files: []testcontainers.ContainerFile{{Reader: bytes.NewReader(setup), ContainerFilePath: realhost.SetupPath, FileMode: 0o600}},

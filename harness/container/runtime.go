@@ -18,6 +18,7 @@ type Runtime struct {
 	engine *engine
 	opt    Options
 	image  string // of hosts that are not real; "": the runtime makes only real ones
+	idle   idleRacks
 
 	buildsNothing bool // it serves a dry run, and its engine may be nil
 }

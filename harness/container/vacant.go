@@ -5,8 +5,11 @@ package container
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"sync"
 
+	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
@@ -28,9 +31,6 @@ func (v *vacancies) vacate(ctx context.Context, m *realMachine) bool {
 	if v.closed {
 		return false
 	}
-	if v.byHost == nil {
-		v.byHost = map[string]*realMachine{}
-	}
 	v.byHost[m.member.Host] = m
 	return true
 }
@@ -41,22 +41,13 @@ func (v *vacancies) isClosed() bool {
 	return v.closed
 }
 
-// take returns the vacant container of a host, or nil. It removes a container that was created for other settings, such as
-// another address.
-func (v *vacancies) take(ctx context.Context, host, settings string) (*machine, error) {
+// take returns the former machine in the vacant container of a host, or nil.
+func (v *vacancies) take(host string) *realMachine {
 	v.mu.Lock()
+	defer v.mu.Unlock()
 	former := v.byHost[host]
 	delete(v.byHost, host)
-	v.mu.Unlock()
-	switch {
-	case former == nil:
-		return nil, nil
-	case former.settings == settings:
-		return former.machine, nil
-	}
-	ctx, cancel := closing(ctx)
-	defer cancel()
-	return nil, former.machine.Destroy(ctx)
+	return former
 }
 
 // close removes the vacant containers, also when ctx has ended. From then on, vacate keeps none.
@@ -66,18 +57,50 @@ func (v *vacancies) close(ctx context.Context) error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.closed = true
-	var errs []error
-	for _, m := range v.byHost {
-		errs = append(errs, m.machine.Destroy(ctx))
-	}
+	machines := slices.Collect(maps.Values(v.byHost))
 	clear(v.byHost)
+	errs := make([]error, len(machines))
+	var removing crew.Crew
+	for i, m := range machines {
+		removing.Go(func() { errs[i] = m.machine.Destroy(ctx) })
+	}
+	removing.Wait()
 	return errors.Join(errs...)
 }
 
 // Destroy removes the host and its disk. The container of a host with a user namespace stays for its replacement.
 func (m *realMachine) Destroy(ctx context.Context) error {
-	if hasBooted := m.host.Load() != nil; hasBooted && m.hasUserNamespace && m.vacancies.vacate(ctx, m) {
+	hasBooted := m.host.Load() != nil
+	hasMoved := m.place().address != m.member.Address // its container would pass the new address on
+	if m.hasUserNamespace && hasBooted && !hasMoved && m.vacancies.vacate(ctx, m) {
 		return nil
 	}
 	return m.machine.Destroy(ctx)
+}
+
+// containerFor returns a container for machine i: its vacant one if that suits the request, or else a new one.
+func (k *realRack) containerFor(ctx context.Context, i int, r request) (*machine, error) {
+	host := k.machines[i].Host
+	if former := k.vacancies.take(host); former != nil {
+		if former.adaptTo(ctx, r) {
+			return &machine{engine: former.engine, name: former.name, id: former.id, place: k.placeOf(host), attach: r.attach, direct: former.direct}, nil
+		}
+		clean, cancel := closing(ctx)
+		defer cancel()
+		if err := former.machine.Destroy(clean); err != nil {
+			return nil, err
+		}
+	}
+	if k.hasUserNamespace(i) {
+		return k.createDirect(ctx, host, k.endpoint(i), r)
+	}
+	return k.create(ctx, host, k.endpoint(i), r)
+}
+
+// adaptTo gives a vacant container the setup of a request, and reports whether the container then suits the request.
+func (m *realMachine) adaptTo(ctx context.Context, r request) bool {
+	if m.settings != r.settings {
+		return false
+	}
+	return m.setup == r.setup || m.engine.putFile(ctx, m.id, realhost.SetupPath, r.setup) == nil
 }

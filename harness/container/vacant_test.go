@@ -3,6 +3,7 @@
 package container
 
 import (
+	"context"
 	"testing"
 
 	"github.com/moby/moby/client"
@@ -19,6 +20,24 @@ func (r realTest) containerID(host string) string {
 	return made.Container.ID
 }
 
+// reuseContainers begins a batch, which ends with the test at the latest.
+func (r realTest) reuseContainers() (stop func(context.Context) error) {
+	RegisterTestingT(r.t) // for leftovers and sweepOnly
+	stop = r.rack.runtime.ReuseContainers()
+	r.t.Cleanup(func() { r.Expect(stop(r.t.Context())).To(Succeed()) })
+	return stop
+}
+
+// nextDrill closes the rack, and builds another for the same cluster.
+func (r realTest) nextDrill() realTest {
+	r.t.Helper()
+	r.Expect(r.rack.Close(r.t.Context(), false)).To(Succeed())
+	k, err := realRuntime{r.rack.runtime, r.rack.cluster, r.rack.images}.Build(r.t.Context(), newDrill())
+	r.Expect(err).NotTo(HaveOccurred())
+	r.t.Cleanup(func() { r.Expect(k.Close(r.t.Context(), false)).To(Succeed()) })
+	return realTest{r.WithT, r.t, k.(*realRack)}
+}
+
 func TestRealHostsInheritNothingFromALostHostOrAnEarlierDrill(t *testing.T) {
 	const (
 		change = `touch {,/etc,/usr/bin,/var/lib/etcd,/var/tmp,/run,/dev/shm}/mark; rm /usr/bin/jq; echo mark >>/etc/debian_version
@@ -29,33 +48,49 @@ hostname; iptables -S | grep mark; pgrep -x sleep; systemctl is-enabled etcd; sy
 	)
 	spec := harness.HostSpec{Name: "m1"}
 	r := newRealTest(t, 1, func(*layout.Cluster) {})
+	stopReuse := r.reuseContainers()
 	lost := r.provision(spec)
 	container := r.containerID("m1")
+	key := r.bash(lost, "cat /root/.ssh/id_ed25519")
 	r.Expect(r.bash(lost, change)).To(BeEmpty())
 	r.Expect(r.bash(lost, describe)).To(ContainSubstring("/etc/mark"))
 
-	next := newRealTest(t, 1, func(*layout.Cluster) {})
-	r.Expect(next.bash(next.provision(spec), describe)).To(Equal(asNew), "the host of the next drill")
-
 	r.Expect(lost.Destroy(t.Context())).To(Succeed())
 	replacement := r.provision(spec)
-	r.Expect(r.containerID("m1")).To(Equal(container), "the replacement needs no new container")
 	r.Expect(r.bash(replacement, describe)).To(Equal(asNew), "the replacement")
 	r.Expect(lost.PowerOff(t.Context())).To(MatchError(harness.ErrHostGone))
+	r.Expect(r.bash(replacement, change)).To(BeEmpty())
 
-	r.Expect(replacement.Destroy(t.Context())).To(Succeed())
-	r.Expect(r.rack.Close(t.Context(), false)).To(Succeed())
-	RegisterTestingT(t) // for leftovers
+	next := r.nextDrill()
+	r.Expect(sweepOnly(t.Context(), r.rack.drill)).To(BeEmpty(), "the batch still runs")
+	m1 := next.provision(spec)
+	r.Expect(next.containerID("m1")).To(Equal(container), "all three hosts had one container")
+	r.Expect(next.bash(m1, describe)).To(Equal(asNew), "the host of the next drill")
+	r.Expect(next.bash(m1, "cat /root/.ssh/id_ed25519")).NotTo(Equal(key))
+
+	interrupted, cancel := context.WithCancel(t.Context())
+	cancel()
+	r.Expect(next.rack.Close(interrupted, false)).To(Succeed())
+	r.Expect(stopReuse(interrupted)).To(Succeed())
 	r.Expect(leftovers(r.rack.drill)).To(BeEmpty())
 }
 
-func TestRealHostsThatMovedAreReplacedAtTheirNewAddress(t *testing.T) {
+func TestRealHostsInheritNoAddressOrHostname(t *testing.T) {
+	spec := harness.HostSpec{Name: "m1"}
 	r := newRealTest(t, 1, func(*layout.Cluster) {})
-	lost := r.provision(harness.HostSpec{Name: "m1"})
-	r.Expect(lost.PowerOff(t.Context())).To(Succeed())
+	r.reuseContainers()
+	moved := r.provision(spec)
+	r.Expect(moved.PowerOff(t.Context())).To(Succeed())
 	r.Expect(r.rack.Move(t.Context(), "m1")).To(Succeed())
-	r.Expect(lost.PowerOn(t.Context())).To(Succeed())
-	r.Expect(r.bash(lost, "hostname -I")).To(Equal("203.0.113.1"))
-	r.Expect(lost.Destroy(t.Context())).To(Succeed())
-	r.Expect(r.bash(r.provision(harness.HostSpec{Name: "m1"}), "hostname -i")).To(Equal("203.0.113.1"))
+	r.Expect(moved.PowerOn(t.Context())).To(Succeed())
+	r.Expect(r.bash(moved, "hostname -I")).To(Equal("203.0.113.1"))
+
+	r = r.nextDrill()
+	r.Expect(r.bash(r.provision(spec), "hostname -I")).To(Equal(r.rack.endpoint(0).String()))
+
+	container := r.containerID("m1")
+	r.rack.cluster.Members[0].Hostname = "db1"
+	r = r.nextDrill()
+	r.Expect(r.bash(r.provision(spec), "hostname")).To(Equal("db1"))
+	r.Expect(r.containerID("m1")).NotTo(Equal(container))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -28,6 +29,14 @@ type Runner struct {
 // Run returns the outcomes in the order of the jobs. After ctx has ended it starts no more jobs, and returns when the
 // running ones are torn down.
 func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
+	if engine, ok := r.Runtime.(*container.Runtime); ok && len(jobs) > 1 {
+		stopReuse := engine.ReuseContainers()
+		defer func() {
+			if err := stopReuse(ctx); err != nil {
+				r.Console.Complain(err)
+			}
+		}()
+	}
 	outcomes, begun := make([]render.Outcome, len(jobs)), 0
 	slots := make(chan struct{}, r.Parallel)
 	var running crew.Crew

@@ -115,10 +115,25 @@ func startHost(b realhost.Boot, o orders) (*host, error) {
 	return h, json.NewEncoder(input).Encode(o)
 }
 
+// cgroupOf returns the cgroup of the host that has this first process.
+func cgroupOf(pid int) string { return fmt.Sprintf("%s/host-%d", cgroupDir, pid) }
+
+// removeCgroup removes an empty cgroup and its children, because a container may see hundreds of boots. It ignores errors,
+// because the engine removes the rest with the container.
+func removeCgroup(dir string) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if entry.IsDir() {
+			removeCgroup(path.Join(dir, entry.Name()))
+		}
+	}
+	_ = unix.Rmdir(dir)
+}
+
 // moveToNewCgroup moves a process into a new child of the container's cgroup, and delegates that to the host's root: see
 // "Delegation" in the kernel's Documentation/admin-guide/cgroup-v2.rst.
 func moveToNewCgroup(pid int) error {
-	dir := fmt.Sprintf("%s/host-%d", cgroupDir, pid)
+	dir := cgroupOf(pid)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -134,5 +149,6 @@ func moveToNewCgroup(pid int) error {
 func (h *host) kill() error {
 	_ = h.first.Process.Kill() // it may have ended
 	_ = h.wait()               // by this signal
+	removeCgroup(cgroupOf(h.first.Process.Pid))
 	return h.tunnel.remove()
 }
