@@ -30,6 +30,9 @@ func New(context.Context, Options) (*Runtime, error) { return nil, errSystem }
 // Name is "container".
 func (r *Runtime) Name() string { return "container" }
 
+// Close does nothing.
+func (r *Runtime) Close() error { return nil }
+
 // Build says that there is no such runtime here.
 func (r *Runtime) Build(context.Context, string) (harness.Rack, error) { return nil, errSystem }
 

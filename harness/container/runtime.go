@@ -79,6 +79,9 @@ func (r *Runtime) tidy(ctx context.Context) {
 // Name is "container".
 func (r *Runtime) Name() string { return "container" }
 
+// Close closes the idle connections to the engine. It removes no hosts.
+func (r *Runtime) Close() error { return r.engine.close() }
+
 // Build returns an empty rack: a network and the drill's lock.
 func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error) {
 	if r.image == "" {
