@@ -25,6 +25,7 @@ const (
 	TookEffect      Mark = "took-effect"      // the last fault has taken effect
 	Detected        Mark = "detected"         // a fresh client's probe failed
 	QuorumLost      Mark = "quorum-lost"      // seen: no member reports a leader, a fresh client is not served
+	ElectionAwaited Mark = "election-awaited" // the wait for a majority with a long election timeout has ended
 	ProcedureBegan  Mark = "procedure-began"  //
 	Fetched         Mark = "fetched"          // backup and keys are on the hosts
 	Restored        Mark = "restored"         // data directories are ready

@@ -22,6 +22,7 @@ func (d *drill) awaitElection(ctx context.Context) {
 	_ = wait.Until(ctx, 2*wait.Often, "the other members serve", func(ctx context.Context) (bool, string) {
 		return d.eachServes(ctx, others), ""
 	})
+	d.recorder.Mark(harness.ElectionAwaited)
 }
 
 // eachServes looks once whether the members on these hosts serve.

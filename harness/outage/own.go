@@ -16,7 +16,7 @@ func Own(ev *harness.Evidence, gaps []Silence) time.Duration {
 	}
 	struck := ev.Marks[harness.Struck]
 	tookEffect := max(struck, ev.Marks[harness.TookEffect])
-	detected := max(tookEffect, ev.Marks[harness.Detected], ev.Marks[harness.QuorumLost])
+	detected := max(tookEffect, ev.Marks[harness.Detected], ev.Marks[harness.QuorumLost], ev.Marks[harness.ElectionAwaited])
 	for _, gap := range gaps {
 		if gap.From < began && began <= gap.To {
 			return (gap.overlap(struck, tookEffect) + gap.overlap(detected, began)).Truncate(time.Millisecond)

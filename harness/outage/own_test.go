@@ -1,6 +1,7 @@
 package outage_test
 
 import (
+	"maps"
 	"testing"
 	"time"
 
@@ -15,6 +16,8 @@ func TestOwnTimeIsTheStrikeAndThePreparation(t *testing.T) {
 	}
 	steps := []harness.StepRecord{{Number: 1}}
 	runbook := &harness.Evidence{Marks: marks, Steps: steps}
+	elected := &harness.Evidence{Marks: maps.Clone(marks), Steps: steps}
+	elected.Marks[harness.ElectionAwaited] = 19 * s
 	for _, c := range []struct {
 		name           string
 		ev             *harness.Evidence
@@ -23,6 +26,7 @@ func TestOwnTimeIsTheStrikeAndThePreparation(t *testing.T) {
 		{"down from before the strike", runbook, 9 * s, 30 * s, 8 * s},
 		{"down from the preparation on", runbook, 18 * s, 30 * s, 2 * s},
 		{"an election that ends by itself", runbook, 10 * s, 15 * s, 0},
+		{"a slow election that the drill waits for", elected, 11 * s, 30 * s, s},
 		{"a gap that the runbook makes", runbook, 21 * s, 30 * s, 0},
 		{"no recovery", &harness.Evidence{Marks: marks}, 10 * s, 30 * s, 0},
 		{"a game day", &harness.Evidence{Marks: marks, Steps: steps, GameDay: &harness.GameDayRecord{}}, 10 * s, 30 * s, 0},
