@@ -30,7 +30,8 @@ func (d *drill) needlessTrials() (why string, err error) {
 	if err != nil {
 		return "", nil
 	}
-	if cause := stored.CertainCause(d.recorder.Preliminary(d.site.Backups.List(), checks, opened)); cause != nil {
+	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), checks, opened)
+	if cause := stored.CertainCause(ev); cause != nil {
 		why = cause.Check + " is violated already, and the cause is known"
 	}
 	return why, done()

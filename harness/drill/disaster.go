@@ -375,7 +375,8 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	defer d.watchAllServing(ctx)()
 	err := d.recoverer.Recover(ctx)
 	ev := d.recorder.Evidence()
-	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.Starvation(&ev, d.machine.BusyPeriods()) != "" {
+	ev.Machine = d.machine.SoFar(d.recorder.Dir)
+	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.Starvation(&ev) != "" {
 		d.reviseChecks(machinesLacked)
 	}
 	return err

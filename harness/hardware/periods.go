@@ -67,9 +67,13 @@ func (w *Watch) addPeriod(p harness.BusyPeriod) {
 	w.record.BusyPeriods = append(kept[max(0, len(kept)-maxPeriods+1):], p)
 }
 
-// BusyPeriods returns the periods in which the machine was too busy until now.
-func (w *Watch) BusyPeriods() []harness.BusyPeriod {
+// SoFar returns the measurements until now.
+func (w *Watch) SoFar(dir string) harness.MachineRecord {
+	unfit := w.unfit(dir)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Clone(w.record.BusyPeriods)
+	record := w.record
+	record.Unfit = unfit
+	record.BusyPeriods = slices.Clone(record.BusyPeriods)
+	return record
 }

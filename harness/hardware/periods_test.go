@@ -15,7 +15,7 @@ func TestOnlyALongStallIsABusyPeriod(t *testing.T) {
 	w.note(harness.Stall{At: time.Second, Late: StallLimit})
 	w.note(harness.Stall{At: 5 * time.Second, Late: 3 * time.Second})
 	want := []harness.BusyPeriod{{From: 2 * time.Second, To: 5 * time.Second, Stalled: true}}
-	if got := w.BusyPeriods(); !slices.Equal(got, want) {
+	if got := w.SoFar(t.TempDir()).BusyPeriods; !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
@@ -27,7 +27,7 @@ func TestACrowdedSecondHasItsSlowdown(t *testing.T) {
 		w.mu.Lock()
 		w.queued += 100 * w.record.CPUs
 		w.mu.Unlock()
-		return w.BusyPeriods()
+		return w.SoFar(t.TempDir()).BusyPeriods
 	}
 	gomega.NewWithT(t).Eventually(crowded, time.Minute).Should(gomega.ContainElement(gomega.HaveField("Slowdown", gomega.BeNumerically(">", 0))))
 }

@@ -337,9 +337,10 @@ func (r *Recorder) AddTrial(t harness.TrialRecord) {
 }
 
 // Preliminary returns a copy of the evidence that can be judged before Finish. Its passwords are not masked.
-func (r *Recorder) Preliminary(taken []harness.Backup, checks []harness.StoredCheck, ledger harness.Ledger) harness.Evidence {
+func (r *Recorder) Preliminary(taken []harness.Backup, machine harness.MachineRecord, checks []harness.StoredCheck, ledger harness.Ledger) harness.Evidence {
 	ev := r.Evidence()
 	ev.Backups = taken
+	ev.Machine = machine
 	ev.Checks = checks
 	ev.Ledger = ledger
 	return ev

@@ -19,6 +19,8 @@ const (
 	minSlowdown = 20
 	// minStarved is the least starvation that can explain a timeout.
 	minStarved = time.Second
+	// minTimeout is that dial timeout, the shortest of the usual tools.
+	minTimeout = 2 * time.Second
 )
 
 // A long command is judged by its last seconds, because the timeout passed there. These cover the default of etcdctl, and
@@ -39,21 +41,21 @@ const sudoTimeout = "waiting for privilege escalation prompt"
 
 // excuseStarvation excuses a recovery whose command failed because the machine was starved.
 func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
-	if reason := Starvation(ev, ev.Machine.BusyPeriods); reason != "" {
+	if reason := Starvation(ev); reason != "" {
 		return excuse(findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
 	}
 	return findings
 }
 
 // Starvation returns how the machine was starved while a recovery ran out of time, or "" if the failure is the recovery's own.
-func Starvation(ev *harness.Evidence, busy []harness.BusyPeriod) string {
+func Starvation(ev *harness.Evidence) string {
 	began, _ := ev.At(harness.ProcedureBegan)
 	ended, done := ev.At(harness.ProcedureEnded)
 	if !done || ev.Procedure.Failure == nil || ev.GameDay != nil {
 		return ""
 	}
 	// A running drill asks at this moment, and must get the same answer.
-	busy = slices.DeleteFunc(slices.Clone(busy), func(p harness.BusyPeriod) bool { return p.To > ended })
+	busy := slices.DeleteFunc(slices.Clone(ev.Machine.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended })
 	if ev.Procedure.TimedOut {
 		return starvedDuring(busy, max(began, ended-ev.Procedure.Within), ended)
 	}
@@ -64,7 +66,7 @@ func Starvation(ev *harness.Evidence, busy []harness.BusyPeriod) string {
 		timedOut = timedOut || mayHaveTimedOut(step)
 	}
 	switch {
-	case strings.Contains(failure.Output, sudoTimeout) && covered(busy, began, ended) > 0:
+	case strings.Contains(failure.Output, sudoTimeout) && (ev.Machine.Unfit != "" || covered(busy, began, ended) > 0):
 		return "this machine was too busy"
 	case timedOut:
 		return cmp.Or(starvedDuring(busy, max(began, ended-longTimeout), ended), starvedDuring(busy, max(began, ended-shortTimeout), ended))
@@ -87,10 +89,10 @@ func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.St
 	return harness.StepRecord{}, false
 }
 
-// mayHaveTimedOut reports whether a failed step ends with the message of a timeout, or has discarded its messages.
+// mayHaveTimedOut reports whether a failed step ends with the message of a timeout, or was silent for as long as one takes.
 func mayHaveTimedOut(step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	return step.Output.ExitCode != 0 && (printed == "" || timeoutMessage.MatchString(words.LastLine(printed)))
+	return step.Output.ExitCode != 0 && (printed == "" && step.Took >= minTimeout || timeoutMessage.MatchString(words.LastLine(printed)))
 }
 
 // starvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.

@@ -19,7 +19,7 @@ func failedWith(output string, busy ...harness.BusyPeriod) *harness.Evidence {
 			Output: harness.Output{ExitCode: 1, Stderr: output},
 		}},
 		Procedure: harness.ProcedureRecord{Within: 80 * time.Second, Failure: &harness.StepFailure{Step: 2, ExitCode: 1, Output: output}},
-		Machine:   harness.MachineRecord{Unfit: "too busy", BusyPeriods: busy},
+		Machine:   harness.MachineRecord{BusyPeriods: busy},
 	}
 }
 
@@ -43,6 +43,16 @@ func overdue(ev *harness.Evidence) *harness.Evidence {
 	return ev
 }
 
+func unfit(ev *harness.Evidence) *harness.Evidence {
+	ev.Machine.Unfit = "the disk was too busy"
+	return ev
+}
+
+func brief(ev *harness.Evidence) *harness.Evidence {
+	ev.Steps[0].Took = 1500 * time.Millisecond
+	return ev
+}
+
 func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 	const sudo = "Timeout (12s) waiting for privilege escalation prompt: "
 	for want, cases := range map[harness.Verdict]map[string]*harness.Evidence{
@@ -53,10 +63,12 @@ func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 			"a discarded message":           failedWith("", stalled(50, 60)),
 			"an exit after the timeout":     gaveUp(failedWith(deadline, stalled(50, 60))),
 			"sudo on a busy machine":        failedWith(sudo, slowed(5, 50, 60)),
+			"sudo on a slow disk":           unfit(failedWith(sudo)),
 			"overdue, mostly starved":       overdue(failedWith("", slowed(30, 10, 60))),
 		},
 		harness.Violated: {
-			"older evidence":            failedWith(deadline),
+			"older evidence":            unfit(failedWith(deadline)),
+			"a silent test that fails":  brief(failedWith("", stalled(30, 32))),
 			"a busy machine":            failedWith(deadline, slowed(10, 0, 80), stalled(58, 59)),
 			"stalls at other times":     failedWith(deadline, stalled(0, 45), stalled(60, 80)),
 			"one stall, measured twice": failedWith(deadline, stalled(58, 60), slowed(99, 58, 60)),
