@@ -108,7 +108,11 @@ func (e *engine) pruneVolumes(ctx context.Context, label string, age time.Durati
 			continue
 		}
 		gone, err := ifUnused(v.Name, age, func() error {
-			_, err := e.api.VolumeRemove(ctx, v.Name, client.VolumeRemoveOptions{})
+			// The receipt goes first, because a mount creates a missing volume again, empty.
+			_, err := e.api.VolumeRemove(ctx, sharedVolume{name: v.Name}.receipt(), client.VolumeRemoveOptions{})
+			if err == nil || errdefs.IsNotFound(err) {
+				_, err = e.api.VolumeRemove(ctx, v.Name, client.VolumeRemoveOptions{})
+			}
 			return err
 		})
 		switch {

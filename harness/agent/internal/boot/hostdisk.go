@@ -23,6 +23,8 @@ const (
 	layerDir = "/var/layer"
 	upperDir = layerDir + "/upper"
 	workDir  = layerDir + "/work"
+	// copiedFile exists if upperDir is a whole copy of the template.
+	copiedFile = layerDir + "/copied"
 )
 
 const (
@@ -80,11 +82,14 @@ func makeHostDirs(dirs ...string) error {
 // mountRoot mounts an overlay of the template. If the engine's volumes cannot carry one, the host gets a copy.
 func mountRoot(isNew bool) error {
 	const layers = "lowerdir=" + templateRoot + ",upperdir=" + upperDir + ",workdir=" + workDir
-	if unix.Mount("overlay", realhost.HostRoot, "overlay", 0, layers) == nil {
-		return nil
-	}
-	if isNew {
+	if _, err := os.Stat(copiedFile); err != nil {
+		if err := unix.Mount("overlay", realhost.HostRoot, "overlay", 0, layers); err == nil || !isNew {
+			return err
+		}
 		if err := copyTree(templateRoot, upperDir); err != nil {
+			return err
+		}
+		if err := os.WriteFile(copiedFile, nil, 0o600); err != nil {
 			return err
 		}
 	}
