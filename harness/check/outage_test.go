@@ -79,6 +79,7 @@ var fair = check.OutageWithinLimit{Limit: impatient.Limit, WithoutOwnTime: true}
 var outageCases = []judged{
 	{patient, "within the limit", normal(), harness.Held},
 	{impatient, "beyond the limit", normal(), harness.Violated},
+	{impatient, "beyond the limit by two gaps together", normal(inPlace, served(bornID, 2900*time.Millisecond, 3*time.Second)), harness.Violated},
 	{impatient, "beyond the limit on a busy machine", normal(func(ev *harness.Evidence, _ *book) { ev.Machine.Unfit = "timers were late" }), harness.Inconclusive},
 	{fair, "beyond the limit without firedrill's own time", normal(mark(harness.ProcedureBegan, 2210*time.Millisecond)), harness.Violated},
 	{fair, "beyond the limit only by firedrill's own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Held},

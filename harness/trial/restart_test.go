@@ -63,3 +63,48 @@ func TestRestartWaitsForTheInitialCheckAndForSlowMembers(t *testing.T) {
 		})
 	}
 }
+
+// forgetfulHost counts its power cuts.
+type forgetfulHost struct {
+	hostWithEtcd
+	cuts uint32
+}
+
+func (h *forgetfulHost) PowerOn(context.Context) error { return nil }
+
+func (h *forgetfulHost) PowerOff(context.Context) error {
+	h.cuts++
+	return nil
+}
+
+// forgetfulCluster has one member, whose hash changes at each power cut.
+type forgetfulCluster struct {
+	silentCluster
+	host *forgetfulHost
+}
+
+func (c forgetfulCluster) Select(context.Context, harness.Selector) ([]harness.Host, error) {
+	return []harness.Host{c.host}, nil
+}
+
+func (forgetfulCluster) Members(context.Context) []harness.MemberView { return serving }
+
+func (forgetfulCluster) Write(context.Context, string, int, []string) (int, error) {
+	return writes, nil
+}
+
+func (forgetfulCluster) Read(context.Context, string, []string) (int, error) { return writes, nil }
+
+func (c forgetfulCluster) Hashes(context.Context, int64) []harness.MemberHash {
+	return []harness.MemberHash{{Host: "m1", Hash: c.host.cuts}}
+}
+
+func TestRestartRecordsTheHashesBeforeAndAfterIt(t *testing.T) {
+	record, err := RestartEveryHost{}.Try(t.Context(), forgetfulCluster{host: &forgetfulHost{}})
+	if err != nil || !record.Ran {
+		t.Fatalf("got %+v and %v, want a trial that ran", record, err)
+	}
+	if before, after := record.HashesBefore[0].Hash, record.HashesAfter[0].Hash; before != 0 || after != 1 {
+		t.Errorf("got the hashes %d and %d, want 0 and 1", before, after)
+	}
+}

@@ -95,3 +95,12 @@ func TestManualNamesEveryDiagnosis(t *testing.T) {
 		}
 	}
 }
+
+func TestASecondForcedStartShowsAFlagThatWasLeft(t *testing.T) {
+	g := NewWithT(t)
+	r := read(g, "testdata/force-drop-in.json.gz")
+	ev := r.Evidence
+	ev.Settings.Restarted.Members = nil
+	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: ev.Marks[harness.ProcedureEnded], EtcdStart: &harness.EtcdStart{Data: harness.OwnData, Forced: true}})
+	g.Expect(Find(ev, r.Findings, nil)).To(HaveField("ID", "force-new-cluster-left"))
+}

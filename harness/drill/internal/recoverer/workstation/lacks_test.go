@@ -49,6 +49,7 @@ func TestAFailureIsBlamedOnALackOnlyIfItFollowsFromIt(t *testing.T) {
 		"sh -c 'absent; ls /none'":                              false,
 		"sh -c 'absent || true; false'":                         false,
 		"set +e\nls /none || { absent notify; exit 1; }":        false,
+		"bye() { absent; }; trap bye EXIT; grep -q x /dev/null": false,
 		"bye() { absent; }\ntrap bye EXIT\ngrep -q x /dev/null": false,
 	} {
 		for _, interpreter := range []string{"bash", "sh"} {
