@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
 // abortTimeout bounds the removal of the parts of a failed upload.
@@ -26,7 +27,8 @@ func (b *bucket) Put(ctx context.Context, name string, size int64, content io.Re
 	if err != nil {
 		return Object{}, err
 	}
-	if size > b.onePut {
+	// Like minio-go's PutObject, send no parts to Google Cloud Storage.
+	if size > b.onePut && !s3utils.IsGoogleEndpoint(*b.client.EndpointURL()) {
 		err = b.putParts(ctx, a, name, size, content, sum)
 	} else {
 		err = b.putWhole(ctx, a, name, size, content, sum)
