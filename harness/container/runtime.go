@@ -18,7 +18,7 @@ type Runtime struct {
 	engine *engine
 	opt    Options
 	image  string // of hosts that are not real; "": the runtime makes only real ones
-	idle   idleRacks
+	idle   *idleRacks
 
 	buildsNothing bool // it serves a dry run, and its engine may be nil
 }
@@ -51,7 +51,7 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 	if opt.Progress == nil {
 		opt.Progress = io.Discard
 	}
-	r := &Runtime{engine: e, opt: opt}
+	r := &Runtime{engine: e, opt: opt, idle: new(idleRacks)}
 	switch {
 	case opt.onlyRealHosts():
 		return r, nil
