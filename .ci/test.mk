@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-scenarios test-real-hosts test-kubernetes test-nodes test-race compile-tests base-image
+.PHONY: short test test-all test-slice test-packages test-recordings test-live test-kubernetes test-race soak recordings compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -33,15 +33,23 @@ $(GOTEST) -p $$((3 * $(CORES))) -timeout 15m -skip $(call any,$(1)) $(LONG) $(RE
 $(GOTEST) -p $(CORES) -timeout 45m -skip $(call any,$(1)) $(HOSTS) && exit $$first
 endef
 
-# $(call specs,NAME,FILTER) runs the specs whose labels match. A drill waits for much of its time, so two on processes
-# share a core. They end sooner under SCHED_BATCH, which disfavours a thread that wakes (sched(7)).
-# A drill on containers or a game day needs a core, because its clients send at a fixed rate however slow it gets.
+# $(call specs,NAME,FILTER) runs the drills without a control plane whose labels match. scenarios/tiers_test.go has the labels.
+# A drill waits for much of its time, so two on processes share a core. They end sooner under SCHED_BATCH, which disfavours a thread
+# that wakes (sched(7)). A drill on containers or a game day needs a core, because its clients send at a fixed rate however slow it gets.
 SUITE  := scenarios/scenarios.test
-GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 2h --output-dir=bin
+GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 3h --output-dir=bin
+LIGHT  := process && !gameday
+ginkgo  = $(GINKGO) --junit-report=$(1).junit.xml --procs=$(2) --label-filter='$(3)' $(SUITE) -- -test.run=^TestScenarios$$ $(SUITE_FLAGS)
 define specs
-$(GINKGO) --procs=$(CORES) --label-filter='($(2)) && (container || gameday)' --junit-report=$(1)-containers.junit.xml $(SUITE); first=$$?; \
-chrt --batch 0 $(GINKGO) --procs=$$((2 * $(CORES))) --label-filter='($(2)) && !container && !gameday && !control-plane' --junit-report=$(1)-processes.junit.xml $(SUITE) && exit $$first
+$(call ginkgo,$(1)-containers,$(CORES),drill && ($(2)) && !control-plane && !($(LIGHT))); first=$$?; \
+chrt --batch 0 $(call ginkgo,$(1)-processes,$$((2 * $(CORES))),drill && ($(2)) && !control-plane && $(LIGHT)) && exit $$first
 endef
+
+# $(call control-plane-specs,NAME,FILTER) runs the others. Two run at a time on any machine, because the usual limit on inotify
+# instances allows only three nodes.
+KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
+WITH_KUBERNETES    := KUBEBUILDER_ASSETS='$(KUBEBUILDER_ASSETS)'
+control-plane-specs = $(WITH_KUBERNETES) $(call ginkgo,$(1)-kubernetes,2,($(2)) && control-plane)
 
 # Tests in a browser take a third of the time, so they wait for make test.
 WITHOUT_HOSTS = -short $(LONG) $(HOSTS) ./scenarios $(REST)
@@ -54,46 +62,61 @@ test-race: export CGO_ENABLED = 1
 test-race:
 	$(GOTEST) -race -p $(CORES) -timeout 30m -skip $(call any,.*InABrowser.*) $(filter-out $(NEED_STATIC),$(WITHOUT_HOSTS))
 
-test: compile-tests
+test: test-recordings
 	$(call packages,$(NEED_NODE) $(SLOW))
 	$(call specs,core,core)
 
-# PART selects specs of ./scenarios by their labels, as in PART=talos or PART='control && container'.
+# PART selects drills of ./scenarios by their labels, as in PART=talos or PART='control && container'.
 test-all: compile-tests
 ifdef PART
 	$(call specs,part,$(PART))
+	$(call control-plane-specs,part,$(PART))
 else
-	$(MAKE) -k -j1 test-scenarios test-packages test-real-hosts test-race test-kubernetes test-nodes
+	$(MAKE) -k -j1 -o compile-tests test-recordings test-packages test-kubernetes test-live test-race
 endif
+
+test-recordings: compile-tests
+	cd scenarios && ../$(SUITE) -test.short
+	$(call ginkgo,recordings,$(CORES),replay)
 
 test-packages: compile-tests
 	$(COMPILE) build -C fixtures/versitygw -o /dev/null github.com/versity/versitygw/cmd/versitygw
 	$(COMPILE) build -C fixtures/etcd35 go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3
 	$(call packages,$(NEED_NODE))
 
-test-scenarios: compile-tests
-	$(call specs,all,!control-plane && !real)
-
-# A drill on real hosts needs a core of its own.
-test-real-hosts: compile-tests
-	$(GINKGO) --procs=$(CORES) --label-filter='real && !control-plane' --junit-report=real-hosts.junit.xml $(SUITE)
-
-test-kubernetes test-nodes: export KUBEBUILDER_ASSETS ?= $(CURDIR)/bin/kubernetes
 test-kubernetes: kubernetes compile-tests
-	$(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
-	$(GINKGO) --procs=$(CORES) --label-filter='control-plane && !more-nodes' --junit-report=kubernetes.junit.xml $(SUITE)
+	$(WITH_KUBERNETES) $(GOTEST) -p 1 -timeout 30m -run $(call any,$(NEED_NODE)) ./fixtures/onenode ./harness/pods ./harness/rehearse ./cmd/firedrill
+	$(call control-plane-specs,core,core)
 
-# The drills on real nodes but the first, which test-kubernetes has. Two run at a time on any machine, because the usual
-# limit on inotify instances allows only three nodes.
-test-nodes: kubernetes compile-tests
-	$(GINKGO) --procs=2 --label-filter=more-nodes --junit-report=nodes.junit.xml $(SUITE)
+test-live: kubernetes compile-tests
+	$(call specs,live,live)
+	$(call control-plane-specs,live,live && !core)
 
-# One slice of the specs that `make test` leaves out. The commit's hash chooses it, unless SLICE does.
-SLICES := 16
+# One slice of the live cases that `make test` leaves out. The commit's hash chooses it, unless SLICE does.
+SLICES := 8
 SLICE  ?= $(shell echo $$((0x$$(git rev-parse --short=7 HEAD | cut -c1-7) % $(SLICES))))
 test-slice: compile-tests
 	@echo "slice $(SLICE) of 0 to $$(($(SLICES) - 1)); to run it again: make test-slice SLICE=$(SLICE)"
 	$(call specs,slice,slice-$(SLICE))
+
+# Every case runs live on each of its kinds of host. A shard that has passed on this code does not run again.
+SHARDS := 16
+SHARD  ?= $(shell seq 0 $$(($(SHARDS) - 1)))
+SOAKED  = bin/soak/$(shell git rev-parse --short HEAD)-$(shell git diff HEAD | sha256sum | cut -c1-8)
+soak: export FIREDRILL_REQUIRE ?= container,kubernetes
+soak: kubernetes compile-tests
+	$(MAKE) -k -j1 $(SHARD:%=$(SOAKED)/shard-%)
+
+bin/soak/%:
+	$(call specs,$(@F),$(@F))
+	$(call control-plane-specs,$(@F),$(@F))
+	mkdir -p $(@D) && touch $@
+
+# Renews the recordings: all, or those that PART selects. PART=unrecorded makes the missing ones.
+recordings: SUITE_FLAGS = -record
+recordings: $(if $(PART),,kubernetes) compile-tests
+	$(call specs,recorded,recorded && ($(or $(PART),drill)))
+	$(call control-plane-specs,recorded,recorded && ($(or $(PART),drill)))
 
 # The image on which tests build real hosts. Without it those tests are skipped.
 BASE_IMAGE := fixtures/debian/base-image.sh

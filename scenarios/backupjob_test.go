@@ -58,23 +58,30 @@ var jobDrills = []jobDrill{
 	{name: "encrypts", files: "encrypted", verdict: harness.Inconclusive, says: "a command to decrypt"},
 }
 
-var _ = Describe("the user's backup job", func() {
+func backupJobCases() (cases []drillCase) {
 	for _, c := range jobDrills {
 		c.disaster = cmp.Or(c.disaster, "data-lost")
-		It(c.name, labels("real", c.name, runtimes()[1], named(c.disaster)), Label("backup-job"), c.run, SpecTimeout(3*specDeadline))
+		cases = append(cases, drillCase{kind: "backup-job", name: c.name, scenario: named(c.disaster), on: []place{onRealHosts}, run: c.run, expect: c.expect})
 	}
-})
+	return cases
+}
 
-func (c jobDrill) run(ctx SpecContext) {
-	runtimes()[1].mustSupport(named(c.disaster))
-	report, _ := drillAsUser(ctx, c.arguments()...)
-	Expect(report.Verdict).To(Equal(c.verdict), "%s", explain(report))
+func (c jobDrill) run(ctx SpecContext, _ place) reports.Report {
+	report := drillAsUser(ctx, c.arguments()...)
+	if c.place != "" {
+		Expect(report.Cause).To(HaveField("File", BeARegularFile()), "%s", explain(report))
+	}
+	return report
+}
+
+func (c jobDrill) expect(report reports.Report) {
+	expectVerdict(report, c.verdict)
 	cause := cmp.Or(report.Cause, &reports.Cause{})
 	Expect(cause).To(And(HaveField("ID", c.cause), HaveField("Place", c.place)), "%s", explain(report))
 	Expect(fmt.Sprint(cause.Text, report.Findings, report.Runbook.Notes)).To(ContainSubstring(c.says))
 	Expect(cause.Check).To(HavePrefix(c.catches))
 	if c.place != "" {
-		Expect(cause.File).To(BeARegularFile())
+		Expect(fmt.Sprint(cause.File, ":", cause.Line)).To(HaveSuffix("/" + c.place))
 	}
 }
 

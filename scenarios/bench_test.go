@@ -24,7 +24,7 @@ func BenchmarkOutageAgainstIndependentProbe(b *testing.B) {
 	for b.Loop() {
 		var apart []float64
 		for range 5 {
-			watched := &watchedRuntime{Runtime: runtimes()[0].mustFor(b)}
+			watched := &watchedRuntime{Runtime: onProcesses.mustFor(b)}
 			probe := startProbe(b.Context(), watched)
 			report := mustRun(b, watched, named("etcd-snapshot-restore"))
 			// As the report has it: the total of gaps, trials outside.
@@ -44,7 +44,7 @@ func BenchmarkOutageAgainstIndependentProbe(b *testing.B) {
 // starts, elections and health intervals: provisioning, collecting, judging,
 // tearing down.
 func BenchmarkOwnCost(b *testing.B) {
-	for _, rt := range runtimes() {
+	for _, rt := range []place{onProcesses, onContainers} {
 		b.Run(rt.name, func(b *testing.B) {
 			for b.Loop() {
 				var own, boot []float64
@@ -90,16 +90,6 @@ func mustRun(b *testing.B, rt harness.Runtime, s harness.Scenario) reports.Repor
 		b.Fatal(explain(report))
 	}
 	return report
-}
-
-func evidenceOf(b *testing.B, report reports.Report) *harness.Evidence {
-	b.Helper()
-	ev, done, err := drill.OpenEvidence(report.Directory)
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { _ = done() })
-	return ev
 }
 
 // watchedRuntime tells an outsider where the hosts' etcds can be reached.

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
+	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -22,11 +24,14 @@ var causes = map[string]string{
 	"corrupt-member-believed":          "damaged-data-spread",
 	"different-snapshot-on-one-member": "different-backups",
 	"flag-left-behind":                 "force-new-cluster-left",
+	"forced-during-a-partition":        "member-missing",
 	"lost-member-not-removed":          "dead-member-listed",
 	"manifest-from-an-old-template":    "less-safe",
 	"member-left-unstarted":            "not-started",
 	"old-token-and-old-disk":           "restored-on-some",
 	"older-backup-of-one":              "wrong-backup",
+	"old-token-kept":                   "old-token",
+	"outage-too-long":                  "outage-too-long",
 	"relaunched-and-not-started":       "not-started",
 	"replacement-as-a-new-cluster":     "joined-as-new",
 	"replacement-never-promoted":       "learner-not-promoted",
@@ -41,8 +46,10 @@ var causes = map[string]string{
 	"wrong flag of the scheduler":   "component-exits",
 	"wrong port for etcd":           "component-exits",
 	"wrong port for the kubelet":    "node-not-ready",
+	"wrong port of the API server":  "api-server-not-ready",
 
-	"forgotten enable": "not-supervised",
+	"forgotten enable":  "not-supervised",
+	"renewed for a day": "certificate-refused",
 	"new addresses, and the data of the first node": "stale-source",
 	"node script":             "restore-failed",
 	"parked controllers":      "component-stopped",
@@ -90,4 +97,32 @@ func runsDir() string {
 		return GinkgoT().TempDir()
 	}
 	return filepath.Join(parent, fmt.Sprintf("%.200s", notInFileName.ReplaceAllString(CurrentSpecReport().FullText(), "-")))
+}
+
+// A test of reports/internal/diagnosis holds that causes.md names every cause. That package has recorded mistakes of its own.
+func TestEveryCauseHasACase(t *testing.T) {
+	find := func(file, pattern string) (found []string) {
+		text, err := os.ReadFile(file)
+		NewWithT(t).Expect(err).NotTo(HaveOccurred())
+		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1) {
+			found = append(found, strings.Split(match[1], "`, `")...)
+		}
+		NewWithT(t).Expect(found).NotTo(BeEmpty(), "causes in %s", file)
+		return found
+	}
+	shown := find("../reports/internal/diagnosis/testdata/causes.txt", `(?m)^\S+\.json\.gz: (\S+)$`)
+	for _, c := range allCases() {
+		shown = append(shown, causes[c.name])
+	}
+	for _, c := range jobDrills {
+		shown = append(shown, c.cause)
+	}
+	for _, c := range mistakeCases() {
+		shown = append(shown, c.name)
+	}
+	for _, cause := range find("../reports/causes.md", "(?m)^\\|[^|]*\\| `([-a-z`, ]+)` \\|") {
+		if !slices.Contains(shown, cause) {
+			t.Errorf("no case expects the cause %s", cause)
+		}
+	}
 }

@@ -6,13 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	. "github.com/onsi/ginkgo/v2"
-
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-var _ = Describe("expired certificates on real hosts", func() {
+func certificateCases() (cases []drillCase) {
 	const disaster, valid = "certificates-expired", "certificates-valid"
 	for _, c := range []realDrill{
 		{name: "renewed", cluster: "systemd", runbook: "renew-certificates.sh"},
@@ -24,16 +22,10 @@ var _ = Describe("expired certificates on real hosts", func() {
 			flags: "--on each --arg etcd/server --arg etcd/peer --arg etcd/healthcheck-client", catches: valid, detail: "apiserver-etcd-client.crt has expired"},
 	} {
 		c.scenario = disaster
-		c.declare()
+		cases = append(cases, c.asCase())
 	}
-})
-
-var _ = Describe("expired certificates", func() {
-	const disaster = "certificates-expired"
-	It("are renewed by a team", labels("gameday", disaster, runtimes()[0], named(disaster)), func(ctx SpecContext) {
-		teamRecovers(ctx, disaster, filepath.Join(fixtures, "runbooks", "kubeadm-renew.sh"))
-	}, SpecTimeout(2*specDeadline))
-})
+	return append(cases, byTeam(disaster, sampleRunbook("kubeadm-renew.sh")))
+}
 
 func TestCertificatesExpireOnlyInAClusterWithTLS(t *testing.T) {
 	s := named("certificates-expired")

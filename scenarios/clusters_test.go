@@ -2,8 +2,6 @@ package scenarios_test
 
 import (
 	"cmp"
-
-	. "github.com/onsi/ginkgo/v2"
 )
 
 const (
@@ -28,7 +26,8 @@ spec: {containers: [{name: kube-apiserver, image: kube-apiserver, command: [kube
 `
 )
 
-var _ = Describe("on a cluster with more than etcd", func() {
+// clusterCases are on clusters with more than etcd.
+func clusterCases() (cases []drillCase) {
 	for _, c := range []realDrill{
 		{name: "passwords, other units, IPv6 and an ssh port", scenario: "quorum-lost", cluster: "auth", runbook: "restore.sh"},
 		{name: "ssh to a host that is cut off", scenario: "etcd-partition-minority", cluster: "auth", flags: "--within 90s",
@@ -48,11 +47,13 @@ var _ = Describe("on a cluster with more than etcd", func() {
 		{name: "kubelet stopped by a playbook", runbook: "kubelet.yml"},
 	} {
 		c.scenario, c.cluster, c.runbook = cmp.Or(c.scenario, "data-lost"), cmp.Or(c.cluster, "testdata/lacks"), cmp.Or(c.runbook, "run.sh")
-		c.declare()
+		cases = append(cases, c.asCase())
 	}
-})
+	return cases
+}
 
-var _ = Describe("runbooks for one node", func() {
+// oneNodeCases have runbooks for one node.
+func oneNodeCases() (cases []drillCase) {
 	const completed, pod, unit = "procedure-completed", "testdata/one-node", "testdata/lacks"
 	for _, c := range []realDrill{
 		{cluster: pod, runbook: "look.md", flags: "--on cp-1"},
@@ -62,6 +63,7 @@ var _ = Describe("runbooks for one node", func() {
 		{cluster: unit, runbook: "wrong-import.yml", catches: completed, detail: "pause.yaml"},
 	} {
 		c.name, c.scenario = c.runbook, cmp.Or(c.scenario, "data-lost")
-		c.declare()
+		cases = append(cases, c.asCase())
 	}
-})
+	return cases
+}

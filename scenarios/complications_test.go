@@ -1,14 +1,13 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"path/filepath"
-	"strings"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -51,42 +50,43 @@ var ownNights = []night{
 	{"etcd-snapshot-restore", "etcd.sh", "", false, harness.BackupMissing, reports.ComplicationRecovered, stillThere, "m1:/var/lib/etcd-old"},
 }
 
-var _ = Describe("with a complication", func() {
+func complicationCases() (cases []drillCase) {
 	for _, n := range realNights {
-		n.spec(runtimes()[1], func() []string {
-			return realDrill{scenario: n.scenario, cluster: "systemd", runbook: n.runbook, flags: n.flags, etcd34: n.etcd34}.arguments()
-		})
+		cases = append(cases, n.on(onRealHosts))
 	}
 	for _, n := range ownNights {
-		n.spec(runtimes()[0], func() []string {
-			args := []string{n.scenario, "--runtime", "process"}
-			if n.runbook != "" {
-				args = append(args, "--runbook", filepath.Join(fixtures, "runbooks", n.runbook))
-			}
-			return args
-		})
+		cases = append(cases, n.on(onProcesses))
 	}
-})
+	return cases
+}
 
-func (n night) spec(rt place, arguments func() []string) {
-	name := strings.TrimSpace(n.runbook + " " + n.scenario + " " + string(n.complication))
-	It(name+": "+string(n.outcome), labels("complication", name, rt, named(n.scenario)), func(ctx SpecContext) {
-		rt.must(ctx)
-		if n.complication == harness.HostDiskFull {
-			rt.mustSupport(harness.Scenario{Break: []harness.Fault{fault.FillDisk{}}})
-		}
-		report, code := drillAsUser(ctx, append(arguments(), "--complication", string(n.complication))...)
-		Expect(report.Complication.Outcome).To(Equal(n.outcome), "%s", explain(report))
-		Expect(detailOf(report, n.check)).To(ContainSubstring(n.says), "%s", explain(report))
-		if n.outcome == reports.ComplicationRecovered || n.outcome == reports.ComplicationStopped {
-			Expect(code).To(Equal(0))
-		} else {
-			Expect(verdictOf(report, n.check)).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(verdictOf(report, "backups-kept")).To(Equal(harness.Held), "%s", explain(report))
-			Expect(code).To(Equal(1))
-		}
-		again, err := drill.Rejudge(report.Directory)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(again.Complication).To(Equal(report.Complication))
-	}, SpecTimeout(3*specDeadline), early)
+func (n night) on(rt place) drillCase {
+	name := cmp.Or(n.runbook, n.scenario) + " " + string(n.complication)
+	return drillCase{kind: "complication", name: name, scenario: named(n.scenario), on: []place{rt}, run: n.run, expect: n.expect}
+}
+
+func (n night) run(ctx SpecContext, rt place) reports.Report {
+	if n.complication == harness.HostDiskFull {
+		rt.mustSupport(harness.Scenario{Break: []harness.Fault{fault.FillDisk{}}})
+	}
+	args := []string{n.scenario, "--runtime", rt.name}
+	if rt.name == onRealHosts.name {
+		args = realDrill{scenario: n.scenario, cluster: "systemd", runbook: n.runbook, flags: n.flags, etcd34: n.etcd34}.arguments()
+	} else if n.runbook != "" {
+		args = append(args, "--runbook", filepath.Join(fixtures, "runbooks", n.runbook))
+	}
+	return drillAsUser(ctx, append(args, "--complication", string(n.complication))...)
+}
+
+func (n night) expect(report reports.Report) {
+	Expect(report.Complication.Outcome).To(Equal(n.outcome), "%s", explain(report))
+	want := harness.Violated
+	if n.outcome == reports.ComplicationRecovered || n.outcome == reports.ComplicationStopped {
+		want = harness.Held
+	}
+	expectVerdict(report, want)
+	expectFinding(report, n.check, want, n.says)
+	if n.runbook != "" {
+		expectFinding(report, "backups-kept", harness.Held, "")
+	}
 }

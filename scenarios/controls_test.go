@@ -19,42 +19,39 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-var _ = Describe("control", func() {
-	for _, rt := range runtimes() {
-		sabotaged := func(c scenarios.Control) bool { return c.Doctor == nil && (rt.name == "process" || c.Containers) }
-		for _, group := range byDrill(sabotaged) {
-			var caught []string
-			priority := SpecPriority(0)
-			for _, c := range group {
-				caught = append(caught, c.Name+" is caught by "+c.Catches)
-				priority = max(priority, begins(c.Name))
-			}
-			It(strings.Join(caught, ", and ")+" on the "+rt.name+" runtime", labels("control", group[0].Name, rt, group[0].Scenario), func(ctx SpecContext) {
-				report := runBroken(ctx, rt, withoutIdleTrials(group))
+// controlCases have a sabotaged procedure. Controls with the same drill share a case.
+func controlCases() (cases []drillCase) {
+	for _, group := range byDrill(func(c scenarios.Control) bool { return c.Doctor == nil }) {
+		cases = append(cases, drillCase{
+			kind: "control", name: group[0].Name, scenario: group[0].Scenario,
+			on:  plainHosts(slices.ContainsFunc(group, func(c scenarios.Control) bool { return c.Containers })),
+			run: func(ctx SpecContext, rt place) reports.Report { return runBroken(ctx, rt, withoutIdleTrials(group)) },
+			expect: func(report reports.Report) {
 				for _, c := range group {
 					Expect(caughtBy(report, c)).To(Succeed(), "%s", explain(report))
 					expectAnyCause(c.Name, report)
 					expectCause(c.Name, report)
 				}
-			}, SpecTimeout(specDeadline), priority)
-		}
+			},
+		})
 	}
-})
+	return cases
+}
 
-// The history of a scenario that is drilled just as the catalogue has it is doctored in that scenario's spec.
-var _ = Describe("doctored history", func() {
+// doctoredCases have the drills that only doctored controls need. The others doctor the drill of their scenario's case.
+func doctoredCases() (cases []drillCase) {
 	ownDrill := func(c scenarios.Control) bool {
 		return c.Doctor != nil && !sameDrill(c.Scenario, named(c.Scenario.Name))
 	}
 	for _, group := range byDrill(ownDrill) {
-		s, rt := group[0].Scenario, runtimes()[0]
-		It("of "+s.Name+" is caught", labels("control", "doctored-"+s.Name, rt, s), func(ctx SpecContext) {
-			report := run(ctx, rt, s)
-			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+		s := group[0].Scenario
+		cases = append(cases, holds("doctored", s, onProcesses).expecting(func(report reports.Report) {
+			expectHeld(report)
 			catchDoctored(report, s)
-		}, SpecTimeout(specDeadline))
+		}))
 	}
-})
+	return cases
+}
 
 // catchDoctored alters the evidence of a drill of s that held, once for each control that doctors such a drill.
 func catchDoctored(report reports.Report, s harness.Scenario) {
@@ -90,6 +87,9 @@ func byDrill(wanted func(scenarios.Control) bool) (groups [][]scenarios.Control)
 
 // sameDrill reports whether two scenarios agree in their steps and in everything else that a drill uses.
 func sameDrill(a, b harness.Scenario) bool {
+	if a.Name != b.Name {
+		return false
+	}
 	var steps [2][]harness.Step
 	for i, s := range []*harness.Scenario{&a, &b} {
 		if s.Recover != nil {
@@ -141,9 +141,11 @@ func TestControlsSayWhereTheyEnd(t *testing.T) {
 // withoutIdleTrials returns the scenario of a group of controls, with only the trials that must catch one of them.
 func withoutIdleTrials(group []scenarios.Control) harness.Scenario {
 	s := group[0].Scenario
-	s.Promises = slices.DeleteFunc(slices.Clone(s.Promises), func(k harness.Check) bool {
-		return len(k.Needs()) > 0 && !slices.ContainsFunc(group, func(c scenarios.Control) bool { return c.Catches == k.Name() })
-	})
+	var asserted []string
+	for _, c := range group {
+		asserted = append(asserted, c.Catches)
+	}
+	s.Promises = withoutTrials(s.Promises, asserted)
 	s.Hazards = nil
 	return s
 }

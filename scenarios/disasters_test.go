@@ -7,37 +7,36 @@ import (
 	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
-	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/runbooks"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// The disasters on a runtime's own hosts. realhosts_test.go has them on real ones.
-var _ = Describe("disaster", func() {
-	rt := runtimes()[0]
+// disasterCases are on a runtime's own hosts. realhosts_test.go has them on real ones.
+func disasterCases() (cases []drillCase) {
 	for _, c := range []struct{ disaster, runbook, catches string }{
 		{"quorum-lost", "etcd.sh", "every-member-serves"},
 		{"data-lost", "etcd.sh", "every-member-serves"},
 		{"member-lost", "etcd-replace.sh", "survives-one-member-loss"},
 		{"member-corrupt", "etcd-corrupt.sh", "replicas-agree"},
 	} {
-		It(c.disaster+" holds with "+c.runbook, labels("disaster", c.disaster, rt, named(c.disaster)), func(ctx SpecContext) {
-			report, _ := drillBy(ctx, rt, runbooks.Runbook{Scenario: c.disaster, File: c.runbook})
-			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-		}, SpecTimeout(specDeadline))
-
-		It(c.disaster+" is violated if the runbook does nothing", labels("disaster", c.disaster+" ignored", rt, named(c.disaster)), func(ctx SpecContext) {
-			rt.must(ctx)
-			report, _ := drillAsUser(ctx, c.disaster, "--runbook", realRunbook("do-nothing.sh"), "--runtime", rt.name)
-			Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
-			Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-		}, SpecTimeout(specDeadline))
+		cases = append(cases, byRunbook("disaster", runbooks.Runbook{Name: c.disaster, Scenario: c.disaster, File: c.runbook}), drillCase{
+			kind: "disaster", name: c.disaster + " ignored", scenario: named(c.disaster), on: []place{onProcesses},
+			run: func(ctx SpecContext, rt place) reports.Report {
+				return drillBy(ctx, rt, c.disaster, realRunbook("do-nothing.sh"))
+			},
+			expect: func(report reports.Report) {
+				expectVerdict(report, harness.Violated)
+				expectFinding(report, c.catches, harness.Violated, "")
+			},
+		})
 	}
-})
+	return cases
+}
 
 func TestDisastersAreNotInTheCatalogue(t *testing.T) {
 	for _, s := range scenarios.Disasters() {

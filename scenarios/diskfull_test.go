@@ -1,12 +1,6 @@
 package scenarios_test
 
-import (
-	"path/filepath"
-
-	. "github.com/onsi/ginkgo/v2"
-)
-
-var _ = Describe("a full disk", func() {
+func diskFullCases() (cases []drillCase) {
 	disaster := named("disk-full")
 	for _, c := range []realDrill{
 		{name: "old logs deleted", cluster: "systemd", runbook: "free-disk-space.sh"},
@@ -14,11 +8,7 @@ var _ = Describe("a full disk", func() {
 		{name: "write-ahead log deleted", cluster: "systemd", runbook: "deletes-wal.sh", catches: "wal-kept", detail: "m3"},
 	} {
 		c.scenario = disaster.Name
-		c.declare()
+		cases = append(cases, c.asCase())
 	}
-
-	It("is freed by a team", labels("gameday", disaster.Name, runtimes()[0], disaster), func(ctx SpecContext) {
-		runtimes()[0].mustSupport(disaster)
-		teamRecovers(ctx, disaster.Name, filepath.Join(fixtures, "runbooks", "openshift-disk-full.sh"))
-	}, SpecTimeout(2*specDeadline))
-})
+	return append(cases, byTeam(disaster.Name, sampleRunbook("openshift-disk-full.sh")))
+}

@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/chromedp/chromedp"
@@ -36,116 +35,150 @@ done
 firedrill gameday --notice
 `
 
-var _ = Describe("game day", func() {
-	kubeadm := named("kubeadm-force-new-cluster")
+// kubeadmDay is the scenario that kubeadm.sh recovers.
+const kubeadmDay = "kubeadm-force-new-cluster"
 
-	It("is played by two shells, of which one recovers by the book", labels("gameday", "by-the-book", runtimes()[0], kubeadm), func(ctx SpecContext) {
-		day := openDoors(ctx)
-		ann, did := day.shell(ctx, "ann", onceItStruck+"echo bob \"is called\"\nsh "+day.book()+" </dev/null && firedrill gameday --done\nexit $?\n")
-		Eventually(ctx, did).Should(gbytes.Say("bob is called"))
-		bob, watched := day.shell(ctx, "bob", "while sleep 0.5; do firedrill host ls; done\n")
-		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
-		Eventually(ctx, bob).Should(gexec.Exit(0))
-		Expect(string(watched.Contents())).To(ContainSubstring("the game day is over: ann said that it is done"))
-		Expect(string(watched.Contents())).To(MatchRegexp(`(?s)hosts +m1 m2 m3\n.*ALARM: `))
-
-		report, record := day.after(ctx)
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+func gameDayCases() []drillCase {
+	byTheBook := gameDayCase("by the book", kubeadmDay, playByTheBook).expecting(func(report reports.Report) {
+		day := heldGameDay(report)
 		Expect(report.Rerun).To(HavePrefix("firedrill gameday kubeadm-force-new-cluster "))
-		Expect(record.Shells).To(HaveLen(2))
-		Expect(record.Noticed.By).To(Equal("ann"))
-		Expect(record.Decided.By).To(Equal("ann"))
-		Expect(record.Ended.By).To(Equal("ann"))
-		Expect(record.WrongMoves).To(BeEmpty())
-		Expect(record.FalseAlarms).To(BeEmpty())
-		for _, name := range []string{"after-action.html", "after-action.md"} {
-			Expect(os.ReadFile(filepath.Join(report.Directory, name))).To(ContainSubstring("None was seen on the hosts"))
-		}
-	}, SpecTimeout(specDeadline))
+		Expect(day.Shells).To(HaveLen(2))
+		Expect(day.Noticed.By).To(Equal("ann"))
+		Expect(day.Decided.By).To(Equal("ann"))
+		Expect(day.Ended.By).To(Equal("ann"))
+		Expect(day.WrongMoves).To(BeEmpty())
+		Expect(day.FalseAlarms).To(BeEmpty())
+	})
+	leftAlone := gameDayCase("left alone", "rancher-healthy-stop", playLeftAlone).expecting(func(report reports.Report) {
+		day := heldGameDay(report)
+		Expect(day.Left).To(BeTrue())
+		Expect(day.Decided.By).To(BeEmpty())
+	})
+	openShell := gameDayCase("open shell", kubeadmDay, playInAnOpenShell).expecting(func(report reports.Report) {
+		day := heldGameDay(report)
+		Expect(day.Shells).To(HaveLen(1))
+		Expect(day.Ended.By).To(Equal("ann"))
+		Expect(commandsOf(report, "ann")).To(ContainElements("firedrill env", "etcdctl '--command-timeout=2s' get quorum", "etcdctl member list"))
+	})
+	openShell.on = []place{onContainers}
+	pages := gameDayCase("pages", kubeadmDay, playOnPages).expecting(func(report reports.Report) {
+		day := heldGameDay(report)
+		Expect(day.Ended.By).To(Equal("ann"))
+		Expect(day.Hints).To(HaveLen(1))
+		Expect(day.Hints[0].Text).To(Equal("Who has data?"))
+	})
+	pages.decorators = []any{Label("browser")}
+	return []drillCase{byTheBook, leftAlone, openShell, pages}
+}
 
-	It("is Held where the team leaves alone what is not a disaster", labels("gameday", "left-alone", runtimes()[0], named("rancher-healthy-stop")), func(ctx SpecContext) {
-		day := openDoorsOf(ctx, "rancher-healthy-stop", time.Second)
-		ann, did := day.shell(ctx, "ann", `until firedrill host ls | grep '^m3 ' | grep -q gone; do sleep 0.2; done
+func gameDayCase(name, scenario string, play func(SpecContext, place) reports.Report) drillCase {
+	return drillCase{kind: "gameday", name: name, scenario: named(scenario), on: []place{onProcesses}, run: play, expect: expectHeld}
+}
+
+// heldGameDay returns the record of a game day, and fails unless it held.
+func heldGameDay(report reports.Report) *harness.GameDayRecord {
+	GinkgoHelper()
+	expectHeld(report)
+	return evidenceOf(GinkgoT(), report).GameDay
+}
+
+// playByTheBook opens two shells, of which one recovers the cluster.
+func playByTheBook(ctx SpecContext, rt place) reports.Report {
+	day := openDoors(ctx, rt, kubeadmDay, time.Second)
+	ann, did := day.shell(ctx, "ann", onceItStruck+"echo bob \"is called\"\nsh "+day.book()+" </dev/null && firedrill gameday --done\nexit $?\n")
+	Eventually(ctx, did).Should(gbytes.Say("bob is called"))
+	bob, watched := day.shell(ctx, "bob", "while sleep 0.5; do firedrill host ls; done\n")
+	Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
+	Eventually(ctx, bob).Should(gexec.Exit(0))
+	Expect(string(watched.Contents())).To(ContainSubstring("the game day is over: ann said that it is done"))
+	Expect(string(watched.Contents())).To(MatchRegexp(`(?s)hosts +m1 m2 m3\n.*ALARM: `))
+
+	report := day.after(ctx)
+	for _, name := range []string{"after-action.html", "after-action.md"} {
+		Expect(os.ReadFile(filepath.Join(report.Directory, name))).To(ContainSubstring("None was seen on the hosts"))
+	}
+	return report
+}
+
+// playLeftAlone leaves a fault alone that is no disaster.
+func playLeftAlone(ctx SpecContext, rt place) reports.Report {
+	day := openDoors(ctx, rt, "rancher-healthy-stop", time.Second)
+	ann, did := day.shell(ctx, "ann", `until firedrill host ls | grep '^m3 ' | grep -q gone; do sleep 0.2; done
 firedrill gameday --notice
 etcdctl endpoint health
 firedrill gameday --leave-it
 exit $?
 `)
-		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
-		report, record := day.after(ctx)
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-		Expect(record.Left).To(BeTrue())
-		Expect(record.Decided.By).To(BeEmpty())
-	}, SpecTimeout(specDeadline))
+	Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
+	return day.after(ctx)
+}
 
-	It("is played on containers, by a shell that was open before", labels("gameday", "open-shell", runtimes()[1], kubeadm), func(ctx SpecContext) {
-		day := openDoorsOn(ctx, runtimes()[1], "kubeadm-force-new-cluster", time.Second)
-		ann, did := day.shell(ctx, "ann", onceItStruck+`eval "$(firedrill env)"
+// playInAnOpenShell recovers the cluster from a shell that was open before the strike.
+func playInAnOpenShell(ctx SpecContext, rt place) reports.Report {
+	day := openDoors(ctx, rt, kubeadmDay, time.Second)
+	ann, did := day.shell(ctx, "ann", onceItStruck+`eval "$(firedrill env)"
 etcdctl --command-timeout=2s get quorum
 sh `+day.book()+" </dev/null && etcdctl member list && firedrill gameday --done\nexit $?\n")
-		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
-
-		report, record := day.after(ctx)
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-		Expect(record.Shells).To(HaveLen(1))
-		Expect(record.Ended.By).To(Equal("ann"))
-		Expect(commandsOf(report, "ann")).To(ContainElements("firedrill env", "etcdctl '--command-timeout=2s' get quorum", "etcdctl member list"))
-	}, SpecTimeout(specDeadline))
-
-	It("is followed on its pages, and ended there", labels("gameday", "pages", runtimes()[0], kubeadm), Label("browser"), func(ctx SpecContext) {
-		facilitator := browser.Open(GinkgoT())
-		wall := facilitator.Tab()
-		day := openDoorsOf(ctx, "kubeadm-force-new-cluster", pagesOpened)
-		live := func(w *browser.Window, name, address string) {
-			w.Do(browser.Wide(1280, 800), chromedp.Navigate(address))
-			w.See(name+", live", `document.querySelector('#live')?.innerText === 'live'`)
-		}
-		live(facilitator, "the facilitator's page", day.address("the facilitator's page"))
-		live(wall, "the wall", day.address("the wall, for all"))
-		wall.Reads(".state", "Serving")
-		wall.Reads(".clock", "no alarm so far")
-		facilitator.Reads(".strike", "Strike")
-
-		// It breaks. The wall shows that it does, and not what. On a busy machine service may
-		// pause before.
-		facilitator.ReadsWithin(recovered, ".faults", "ruin")
-		wall.Reads(".state", "Not serving")
-		Expect(wall.Text("body")).NotTo(ContainSubstring("ruin"))
-		wall.Reads(".recovered", "m1, m2 and m3 are the members")
-		wall.Shoot("drill-wall-alarm")
-		facilitator.Shoot("drill-facilitator-alarm")
-		facilitator.Do(browser.Fill("#text", "Who has data?"), browser.Click("form[action$=hint] button"))
-		wall.Reads(".hints", "Who has data?")
-
-		// The team recovers it, and says on the wall that it is done.
-		ann, did := day.shell(ctx, "ann", onceItStruck+"exec sh "+day.book()+" </dev/null\n")
-		facilitator.ReadsWithin(recovered, "[data-table=steps]", "member add m2")
-		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
-		wall.Reads(".state", "Serving")
-		wall.Shoot("drill-wall-recovered")
-		facilitator.Shoot("drill-facilitator-recovered")
-		wall.Do(browser.Fill("#by", "ann"), browser.Click("[data-ask=sure-done]"), browser.Click("#sure-done .danger"))
-		wall.ReadsWithin(recovered, ".outcome", "Held")
-		facilitator.ReadsWithin(recovered, ".outcome", "Held")
-		wall.Shoot("drill-wall-over")
-
-		report, record := day.after(ctx)
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-		Expect(record.Ended.By).To(Equal("ann"))
-		Expect(record.Hints).To(HaveLen(1))
-		Expect(record.Hints[0].Text).To(Equal("Who has data?"))
-	}, SpecTimeout(specDeadline), early)
-})
-
-// teamRecovers plays a game day on which one shell runs the runbook after the strike, and expects it to hold.
-func teamRecovers(ctx SpecContext, disaster, runbook string) {
-	GinkgoHelper()
-	day := openDoorsOf(ctx, disaster, time.Second)
-	ann, did := day.shell(ctx, "ann", onceItStruck+`eval "$(firedrill env)"
-sh `+runbook+" </dev/null && firedrill gameday --done\nexit $?\n")
 	Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
-	report, _ := day.after(ctx)
-	Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
+
+	return day.after(ctx)
+}
+
+// playOnPages follows the game day in a browser, and ends it there.
+func playOnPages(ctx SpecContext, rt place) reports.Report {
+	facilitator := browser.Open(GinkgoT())
+	wall := facilitator.Tab()
+	day := openDoors(ctx, rt, kubeadmDay, pagesOpened)
+	live := func(w *browser.Window, name, address string) {
+		w.Do(browser.Wide(1280, 800), chromedp.Navigate(address))
+		w.See(name+", live", `document.querySelector('#live')?.innerText === 'live'`)
+	}
+	live(facilitator, "the facilitator's page", day.address("the facilitator's page"))
+	live(wall, "the wall", day.address("the wall, for all"))
+	wall.Reads(".state", "Serving")
+	wall.Reads(".clock", "no alarm so far")
+	facilitator.Reads(".strike", "Strike")
+
+	// It breaks. The wall shows that it does, and not what. On a busy machine service may
+	// pause before.
+	facilitator.ReadsWithin(recovered, ".faults", "ruin")
+	wall.Reads(".state", "Not serving")
+	Expect(wall.Text("body")).NotTo(ContainSubstring("ruin"))
+	wall.Reads(".recovered", "m1, m2 and m3 are the members")
+	wall.Shoot("drill-wall-alarm")
+	facilitator.Shoot("drill-facilitator-alarm")
+	facilitator.Do(browser.Fill("#text", "Who has data?"), browser.Click("form[action$=hint] button"))
+	wall.Reads(".hints", "Who has data?")
+
+	// The team recovers it, and says on the wall that it is done.
+	ann, did := day.shell(ctx, "ann", onceItStruck+"exec sh "+day.book()+" </dev/null\n")
+	facilitator.ReadsWithin(recovered, "[data-table=steps]", "member add m2")
+	Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
+	wall.Reads(".state", "Serving")
+	wall.Shoot("drill-wall-recovered")
+	facilitator.Shoot("drill-facilitator-recovered")
+	wall.Do(browser.Fill("#by", "ann"), browser.Click("[data-ask=sure-done]"), browser.Click("#sure-done .danger"))
+	wall.ReadsWithin(recovered, ".outcome", "Held")
+	facilitator.ReadsWithin(recovered, ".outcome", "Held")
+	wall.Shoot("drill-wall-over")
+
+	return day.after(ctx)
+}
+
+// byTeam returns a game day on which one shell runs a runbook after the strike.
+func byTeam(disaster string, runbook func(SpecContext) string) drillCase {
+	return gameDayCase(disaster, disaster, func(ctx SpecContext, rt place) reports.Report {
+		file := runbook(ctx)
+		day := openDoors(ctx, rt, disaster, time.Second)
+		ann, did := day.shell(ctx, "ann", onceItStruck+`eval "$(firedrill env)"
+sh `+file+" </dev/null && firedrill gameday --done\nexit $?\n")
+		Eventually(ctx, ann).Should(gexec.Exit(0), func() string { return string(did.Contents()) })
+		return day.after(ctx)
+	})
+}
+
+func sampleRunbook(name string) func(SpecContext) string {
+	return func(SpecContext) string { return filepath.Join(fixtures, "runbooks", name) }
 }
 
 // pagesOpened is how long a browser may take to open both pages, on a busy machine too.
@@ -165,8 +198,7 @@ func commandsOf(report reports.Report, name string) []string {
 // recovered is how long a team may take, and the checks after it.
 const recovered = 2 * time.Minute
 
-// gameDay is a running game day; unless it says otherwise, of the scenario that kubeadm.sh
-// recovers.
+// gameDay is a running game day.
 type gameDay struct {
 	dir     string
 	session *gexec.Session
@@ -174,26 +206,13 @@ type gameDay struct {
 	told    *gbytes.Buffer // what people are told
 }
 
-// openDoors begins one on the process runtime, and returns when people may come.
-func openDoors(ctx SpecContext) *gameDay {
-	GinkgoHelper()
-	return openDoorsOf(ctx, "kubeadm-force-new-cluster", time.Second)
-}
-
-// openDoorsOf begins one that is quiet for so long at least, and not much longer.
-func openDoorsOf(ctx SpecContext, scenario string, quiet time.Duration) *gameDay {
-	GinkgoHelper()
-	return openDoorsOn(ctx, runtimes()[0], scenario, quiet)
-}
-
-func openDoorsOn(ctx SpecContext, rt place, scenario string, quiet time.Duration) *gameDay {
+// openDoors begins a game day that is quiet for so long at least, and returns when people may come.
+func openDoors(ctx SpecContext, rt place, scenario string, quiet time.Duration) *gameDay {
 	GinkgoHelper()
 	rt.must(ctx)
 	d := &gameDay{dir: GinkgoT().TempDir(), out: &bytes.Buffer{}, told: gbytes.NewBuffer()}
-	cmd := exec.CommandContext(ctx, command, "gameday", scenario, "--runtime", rt.name, "--quiet-least", quiet.String(), "--quiet-most", (quiet + time.Second).String(),
-		"--no-comparison", "--json", "--out", filepath.Join(d.dir, "runs"))
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
-	cmd.WaitDelay = tearDown
+	cmd := commandOf(ctx, "gameday", scenario, "--runtime", rt.name, "--quiet-least", quiet.String(), "--quiet-most", (quiet + time.Second).String(),
+		"--no-comparison", "--json", "--out", runsDir())
 	var err error
 	d.session, err = gexec.Start(cmd, d.out, d.told)
 	Expect(err).NotTo(HaveOccurred())
@@ -233,14 +252,10 @@ func (d *gameDay) book() string {
 	return path
 }
 
-// after is the report and the game day's own record, when it is over.
-func (d *gameDay) after(ctx SpecContext) (report reports.Report, record *harness.GameDayRecord) {
+// after returns the report when the game day is over.
+func (d *gameDay) after(ctx SpecContext) (report reports.Report) {
 	GinkgoHelper()
 	Eventually(ctx, d.session).Should(gexec.Exit(0), func() string { return string(d.told.Contents()) })
 	Expect(json.Unmarshal(d.out.Bytes(), &report)).To(Succeed(), "%s", d.out)
-	text, err := os.ReadFile(filepath.Join(report.Directory, "evidence.json"))
-	Expect(err).NotTo(HaveOccurred())
-	var evidence harness.Evidence
-	Expect(json.Unmarshal(text, &evidence)).To(Succeed())
-	return report, evidence.GameDay
+	return report
 }

@@ -19,46 +19,48 @@ import (
 // lists again first, and on which pods it picks.
 const chances = 5
 
-// Each check of Kubernetes is seen to hold and to fail on a real control plane.
-var _ = Describe("Kubernetes", func() {
+// kubernetesCases show that each check of Kubernetes holds and fails on a real control plane.
+func kubernetesCases() (cases []drillCase) {
 	const kept, disturbed = harness.Held, harness.Violated
 	for _, c := range []struct {
-		scenario, about string
+		name, scenario  string
 		pods, informers harness.Verdict
 	}{
-		{"etcd-snapshot-restore", "deletes healthy pods if its controllers run on", disturbed, kept},
-		{"etcd-snapshot-restore-controllers-stopped", "disturbs no pod if its controllers were stopped", kept, kept},
-		{"etcd-snapshot-restore-no-bump", "keeps outdated data without a revision bump", harness.Inconclusive, disturbed},
+		{"running controllers delete pods", "etcd-snapshot-restore", disturbed, kept},
+		{"stopped controllers disturb no pod", "etcd-snapshot-restore-controllers-stopped", kept, kept},
+		{"outdated data without a bump", "etcd-snapshot-restore-no-bump", harness.Inconclusive, disturbed},
 	} {
-		It(c.about+": "+c.scenario, Label("control-plane"), func(ctx SpecContext) {
-			var report reports.Report
-			for range chances {
-				report = seen(func() reports.Report { return runWithKubernetes(ctx, c.scenario) })
-				Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-				Expect(report.Kubernetes.LeaderElection).To(Equal("off"))
-				Expect(verdictOf(report, check.InformersCurrent{}.Name())).To(Equal(c.informers), "%s", explain(report))
-				Expect(verdictOf(report, check.ObjectsKept{}.Name())).To(Equal(disturbed), "a restore loses changes: %s", explain(report))
-				if c.pods != disturbed || verdictOf(report, check.PodsUndisturbed{}.Name()) != kept {
-					break
-				}
+		cases = append(cases, withKubernetes(c.name, c.scenario, c.pods == disturbed).expecting(func(report reports.Report) {
+			expectHeld(report)
+			Expect(report.Kubernetes.LeaderElection).To(Equal("off"))
+			expectFinding(report, check.InformersCurrent{}.Name(), c.informers, "")
+			expectFinding(report, check.ObjectsKept{}.Name(), disturbed, "") // a restore loses changes
+			if c.pods != harness.Inconclusive {                              // deaf controllers may do anything
+				expectFinding(report, check.PodsUndisturbed{}.Name(), c.pods, "")
 			}
-			if c.pods != harness.Inconclusive { // deaf controllers may do anything
-				Expect(verdictOf(report, check.PodsUndisturbed{}.Name())).To(Equal(c.pods), "%s", explain(report))
-			}
-		}, SpecTimeout(2*specDeadline), early)
+		}))
 	}
-	It("keeps all objects where no data is lost: etcd-member-replace", Label("control-plane"), func(ctx SpecContext) {
-		report := seen(func() reports.Report { return runWithKubernetes(ctx, "etcd-member-replace") })
+	return append(cases, withKubernetes("all objects kept", "etcd-member-replace", false).expecting(func(report reports.Report) {
 		for _, c := range check.OfKubernetes() {
-			Expect(verdictOf(report, c.Name())).To(Equal(kept), "%s: %s", c.Name(), explain(report))
+			expectFinding(report, c.Name(), kept, "")
 		}
-	}, SpecTimeout(specDeadline), early)
-})
+	}))
+}
 
-func runWithKubernetes(ctx SpecContext, name string) reports.Report {
-	GinkgoHelper()
-	needKubernetes()
-	return runWith(ctx, runtimes()[0], named(name), drill.Options{Kubernetes: true})
+// withKubernetes returns a case with a control plane. With untilDisturbed, a held drill that disturbs no pod is repeated.
+func withKubernetes(name, scenario string, untilDisturbed bool) drillCase {
+	c := drillCase{kind: "kubernetes", name: name, scenario: named(scenario), on: []place{onProcesses}, decorators: []any{Label("control-plane")}}
+	c.run = func(ctx SpecContext, rt place) (report reports.Report) {
+		needKubernetes()
+		for range chances {
+			report = seen(func() reports.Report { return runWith(ctx, rt, c.scenario, drill.Options{Kubernetes: true}) })
+			if !untilDisturbed || report.Verdict != harness.Held || findingOf(report, check.PodsUndisturbed{}.Name()).Verdict != harness.Held {
+				break
+			}
+		}
+		return report
+	}
+	return c
 }
 
 func needKubernetes() {

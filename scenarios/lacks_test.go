@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"strings"
 
-	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-var _ = Describe("on machines that lack something", func() {
+// lackCases are on machines that lack something.
+func lackCases() (cases []drillCase) {
 	for _, c := range []struct {
 		drill            realDrill
 		want             harness.Verdict
@@ -32,12 +33,10 @@ var _ = Describe("on machines that lack something", func() {
 		{realDrill{name: "typo.sh"}, harness.Violated, "", "kubectl"},
 		{realDrill{name: "harm.sh", scenario: "member-lost", cluster: "systemd", runbook: "../../clusters/testdata/lacks/harm.sh"}, harness.Violated, "aws", ""},
 	} {
-		d, rt := c.drill, runtimes()[1]
+		d := c.drill
 		d.scenario, d.cluster, d.runbook = cmp.Or(d.scenario, "data-lost"), cmp.Or(d.cluster, "testdata/lacks"), cmp.Or(d.runbook, d.name)
-		It(d.name+" is "+c.want.String(), labels("real", d.name, rt, named(d.scenario)), func(ctx SpecContext) {
-			rt.mustSupport(named(d.scenario))
-			report, _ := drillAsUser(ctx, d.arguments()...)
-			Expect(report.Verdict).To(Equal(c.want), "%s", explain(report))
+		lack := d.asCase().expecting(func(report reports.Report) {
+			expectVerdict(report, c.want)
 			byFatality := map[bool][]string{}
 			for _, l := range report.Lacks {
 				byFatality[l.Fatal] = append(byFatality[l.Fatal], l.Name)
@@ -45,6 +44,9 @@ var _ = Describe("on machines that lack something", func() {
 			}
 			Expect(strings.Join(byFatality[true], ", ")).To(Equal(c.fatal))
 			Expect(strings.Split(strings.Join(byFatality[false], ", "), ", ")).To(ConsistOf(strings.Split(c.tolerated, ", ")))
-		}, SpecTimeout(3*specDeadline), early)
+		})
+		lack.kind = "lack"
+		cases = append(cases, lack)
 	}
-})
+	return cases
+}

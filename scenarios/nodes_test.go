@@ -2,12 +2,10 @@ package scenarios_test
 
 import (
 	"cmp"
-
-	. "github.com/onsi/ginkgo/v2"
 )
 
-// Each name is a directory of fixtures/clusters/testdata, with the files that an installer or an upgrade leaves on nodes.
-var _ = Describe("on nodes as installers leave them", func() {
+// installerCases are named after a directory of fixtures/clusters/testdata, with the files that an installer or an upgrade leaves on nodes.
+func installerCases() (cases []drillCase) {
 	for _, c := range []realDrill{
 		{name: "slow-check"},
 		{name: "kubeadm-upgraded"},
@@ -18,6 +16,7 @@ var _ = Describe("on nodes as installers leave them", func() {
 		{name: "exec-shell", catches: "procedure-completed", says: `"sh": executable file not found`},
 	} {
 		c.scenario, c.cluster, c.runbook, c.flags = "quorum-lost", "testdata/"+c.name, cmp.Or(c.runbook, "restore.sh"), "--on each"
-		c.declare()
+		cases = append(cases, c.asCase())
 	}
-})
+	return cases
+}

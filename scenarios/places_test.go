@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// place is a runtime to run on.
+// place is a kind of host. Its name is a label.
 type place struct {
 	name     string
 	supports func(harness.Faultable) error
@@ -36,18 +36,27 @@ type place struct {
 // errNoEngine: containers cannot be had here.
 var errNoEngine = errors.New("no Docker engine answers")
 
-func runtimes() []place {
-	return []place{
-		{"process", process.Supports, func(context.Context) (harness.Runtime, error) { return process.New(process.Options{}) }},
-		{"container", container.Supports, func(ctx context.Context) (harness.Runtime, error) {
-			if !required.Is(required.Container) {
-				if _, err := container.Available(ctx); err != nil {
-					return nil, fmt.Errorf("%w: %w", errNoEngine, err)
-				}
-			}
-			return container.New(ctx, container.Options{})
-		}},
+var (
+	onProcesses  = place{"process", process.Supports, func(context.Context) (harness.Runtime, error) { return process.New(process.Options{}) }}
+	onContainers = place{"container", container.Supports, openContainers}
+	onRealHosts  = place{"real-hosts", container.Supports, openContainers}
+)
+
+func openContainers(ctx context.Context) (harness.Runtime, error) {
+	if !required.Is(required.Container) {
+		if _, err := container.Available(ctx); err != nil {
+			return nil, fmt.Errorf("%w: %w", errNoEngine, err)
+		}
 	}
+	return container.New(ctx, container.Options{})
+}
+
+// plainHosts returns the processes, and the containers too if they matter.
+func plainHosts(containers bool) []place {
+	if containers {
+		return []place{onProcesses, onContainers}
+	}
+	return []place{onProcesses}
 }
 
 // must opens the runtime for a spec. Where no Docker engine answers, container

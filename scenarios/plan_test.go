@@ -2,9 +2,7 @@ package scenarios_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
-	"syscall"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
@@ -14,9 +12,8 @@ import (
 )
 
 var _ = Describe("the example of firedrill init", func() {
-	const name = "holds, and shows the disasters without a runbook"
-	It(name, labels("real", name, runtimes()[1], named("quorum-lost")), func(ctx SpecContext) {
-		runtimes()[1].mustSupport(named("quorum-lost"))
+	It("holds, and shows the disasters without a runbook", Label("plan"), alwaysLive(onRealHosts), func(ctx SpecContext) {
+		onRealHosts.mustSupport(named("quorum-lost"))
 		dir := GinkgoT().TempDir()
 		firedrill := func(args ...string) string {
 			GinkgoHelper()
@@ -29,13 +26,12 @@ var _ = Describe("the example of firedrill init", func() {
 		Expect(firedrill("test", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")).To(MatchRegexp(table))
 		Expect(firedrill("report", "merge", "firedrill-runs")).To(MatchRegexp(table))
 		Expect(os.ReadFile(filepath.Join(dir, "junit.xml"))).To(ContainSubstring("the plan has no runbook for it"))
-	}, SpecTimeout(5*specDeadline), early)
+	})
 })
 
 var _ = Describe("a policy with a runbook", func() {
-	const name = "times its lines beside a documented procedure"
-	It(name, labels("real", name, runtimes()[1], named("data-lost")), func(ctx SpecContext) {
-		runtimes()[1].mustSupport(named("data-lost"))
+	It("times its lines beside a documented procedure", Label("plan"), alwaysLive(onRealHosts), func(ctx SpecContext) {
+		onRealHosts.mustSupport(named("data-lost"))
 		dir := copyWith(filepath.Join(fixtures, "clusters/testdata/lacks"), `-- slow.sh --
 #!/bin/bash
 sleep 2
@@ -53,12 +49,12 @@ sweep:
 		Expect(result.Runs).To(HaveExactElements(HaveField("Lines", BeEmpty()), HaveField("Lines", ContainElements(
 			And(HaveField("Place", "slow.sh:2"), HaveField("Sleep", "sleep 2")), And(HaveField("Place", "slow.sh:3"), HaveField("Sleep", "")),
 		))), "%s", out)
-	}, SpecTimeout(3*specDeadline))
+	})
 })
 
 // firedrillIn runs the command in a directory, and returns both its outputs.
 func firedrillIn(ctx SpecContext, dir string, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, command, args...)
-	cmd.Dir, cmd.WaitDelay, cmd.Cancel = dir, tearDown, func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd := commandOf(ctx, args...)
+	cmd.Dir = dir
 	return cmd.CombinedOutput()
 }

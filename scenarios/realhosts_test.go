@@ -40,13 +40,15 @@ type realDrill struct {
 	// catches is the check that must be Violated; "": the drill must hold. says is a part of its detail, or of the diagnosis.
 	catches, says string
 	detail        string // a part of that check's own detail
+	skips         string // a check for which the drill must not wait, because the verdict and its cause are certain
 }
 
 var realDrills = []realDrill{
 	{name: "ssh", scenario: "quorum-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes"},
 	{name: "ansible", scenario: "quorum-lost", cluster: "systemd", runbook: "ansible-restore.yml", flags: "--arg=-iinventory.ini --arg=-esnapshot=" + backup},
 	{name: "page", scenario: "member-corrupt", cluster: "systemd", runbook: "replace-member.md", flags: "--set BAD-SERVER=m3"},
-	{name: "node script", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", catches: "cut-at-snapshot", says: "an empty cluster"},
+	{name: "node script", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", catches: "cut-at-snapshot", says: "an empty cluster",
+		skips: "restart-keeps-members"},
 	{name: "node script with etcd 3.4", scenario: "quorum-lost", cluster: "systemd", runbook: "node-systemd.sh", flags: "--on each", etcd34: true},
 	{name: "static Pod", scenario: "data-lost", cluster: "kubeadm", runbook: "node-static-pod.sh", flags: "--on each", catches: "members-are", says: "three clusters of one"},
 
@@ -81,44 +83,41 @@ var realDrills = []realDrill{
 	{name: "power cut", scenario: "etcd-power-cut", cluster: "systemd"},
 }
 
-var _ = Describe("on real hosts", func() {
-	for _, c := range realDrills {
-		c.declare()
+func casesOf(drills ...realDrill) (cases []drillCase) {
+	for _, c := range drills {
+		cases = append(cases, c.asCase())
 	}
-})
-
-// declare adds the spec that runs the drill and expects its result.
-func (c realDrill) declare() {
-	rt := runtimes()[1]
-	It(c.name+": "+c.scenario+" on "+c.cluster, labels("real", c.name, rt, named(c.scenario)), c.run,
-		SpecTimeout(3*specDeadline), early) // the first one builds the images
+	return cases
 }
 
-func (c realDrill) run(ctx SpecContext) {
-	runtimes()[1].mustSupport(named(c.scenario))
-	report, code := drillAsUser(ctx, c.arguments()...)
+func (c realDrill) asCase() drillCase {
+	return drillCase{kind: "real", name: c.name, scenario: named(c.scenario), on: []place{onRealHosts}, run: c.run, expect: c.expect}
+}
+
+func (c realDrill) run(ctx SpecContext, _ place) reports.Report {
+	return drillAsUser(ctx, c.arguments()...)
+}
+
+func (c realDrill) expect(report reports.Report) {
 	Expect(report.RealHosts).NotTo(BeEmpty())
 	if c.catches == "" {
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-		Expect(code).To(Equal(0))
+		expectHeld(report)
 		Expect(report.Diagnosis).To(ContainSubstring(c.says))
 		expectSettingsOfAllRestarted(report)
 		return
 	}
-	Expect(report.Verdict).To(Equal(harness.Violated), "%s", explain(report))
-	Expect(verdictOf(report, c.catches)).To(Equal(harness.Violated), "%s", explain(report))
-	Expect(report.Diagnosis+"\n"+detailOf(report, c.catches)).To(ContainSubstring(c.says), "%s", explain(report))
-	Expect(detailOf(report, c.catches)).To(ContainSubstring(c.detail), "%s", explain(report))
-	Expect(code).To(Equal(1))
-	expectCause(c.name, report)
+	expectVerdict(report, harness.Violated)
+	expectFinding(report, c.catches, harness.Violated, c.detail)
+	if c.skips != "" {
+		expectFinding(report, c.skips, harness.Inconclusive, "")
+	}
+	Expect(report.Diagnosis+"\n"+findingOf(report, c.catches).Detail).To(ContainSubstring(c.says), "%s", explain(report))
 }
 
 // expectSettingsOfAllRestarted fails if a setting that takes effect at a restart could have passed unseen on some host.
 func expectSettingsOfAllRestarted(report reports.Report) {
 	GinkgoHelper()
-	ev, done, err := drill.OpenEvidence(report.Directory)
-	Expect(err).NotTo(HaveOccurred())
-	Expect(done()).To(Succeed())
+	ev := evidenceOf(GinkgoT(), report)
 	if slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool { return len(t.Restarts) > 0 }) {
 		Expect(ev.Settings.Restarted.Members).To(HaveLen(len(ev.Settings.After.Members)))
 	}
@@ -155,15 +154,6 @@ func copyWith(dir, archive string) string {
 		Expect(os.WriteFile(name, append(old, f.Data...), 0o644)).To(Succeed())
 	}
 	return copied
-}
-
-func detailOf(report reports.Report, check string) string {
-	for _, f := range report.Findings {
-		if f.Check == check {
-			return f.Detail
-		}
-	}
-	return ""
 }
 
 // BenchmarkRealHosts compares quorum-lost on real hosts with etcd-snapshot-restore on containers, both without the

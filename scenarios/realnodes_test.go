@@ -4,6 +4,8 @@ import (
 	"cmp"
 
 	. "github.com/onsi/ginkgo/v2"
+
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 const (
@@ -12,7 +14,7 @@ const (
 	threeNodes = "testdata/three-nodes"
 )
 
-// nodeDrills run with --kubernetes, by default on --cluster kubeadm. The first is in CI.
+// nodeDrills run with --kubernetes, by default on --cluster kubeadm.
 var nodeDrills = []realDrill{
 	{name: "restore of one node", scenario: "quorum-lost", runbook: "nodes-restore.sh", flags: oneNode},
 	{name: "two nodes join again", scenario: "quorum-lost", runbook: "nodes-rejoin.md"},
@@ -24,28 +26,29 @@ var nodeDrills = []realDrill{
 
 	{name: "page that breaks the API server", scenario: "data-lost", cluster: singleNode, runbook: "api-server-broken.md", flags: "--on cp-1",
 		catches: "api-servers-ready", says: "127.0.0.1:12379"},
+	{name: "empty etcd", scenario: "quorum-lost", runbook: "nodes-starts-empty.sh", flags: oneNode, catches: "cut-at-snapshot", skips: "nodes-ready"},
 	{name: "wrong port for etcd", scenario: "quorum-lost", runbook: "nodes-wrong-etcd-port.sh", flags: oneNode, catches: "api-servers-ready", says: "127.0.0.1:12379"},
+	{name: "wrong port of the API server", scenario: "quorum-lost", runbook: "nodes-wrong-api-port.sh", flags: oneNode, catches: "api-servers-ready"},
 	{name: "wrong flag of the scheduler", scenario: "quorum-lost", runbook: "nodes-wrong-scheduler-flag.sh", flags: oneNode, catches: "controllers-act", says: "unknown flag"},
 	{name: "wrong port for the kubelet", scenario: "quorum-lost", runbook: "nodes-wrong-kubelet-port.sh", flags: oneNode, catches: "nodes-ready", says: "no heartbeat"},
 	{name: "key of the API server removed", scenario: "quorum-lost", runbook: "nodes-removes-key.sh", flags: oneNode, catches: "kubernetes-survives-reboot", says: "sa.pub"},
 }
 
-var _ = Describe("on real nodes", func() {
-	for i, c := range nodeDrills {
-		// A node needs a core, so only the drills of one node run side by side.
-		var tier []any
-		switch {
-		case i == 0:
-			tier = []any{Label("first-node"), Serial}
-		case c.flags == oneNode || c.cluster == singleNode:
-			tier = []any{Label("more-nodes")}
-		default:
-			tier = []any{Label("more-nodes"), Serial}
+func nodeCases() (cases []drillCase) {
+	for _, d := range nodeDrills {
+		decorators := []any{Label("control-plane")}
+		if d.flags != oneNode && d.cluster != singleNode {
+			decorators = append(decorators, Serial) // because each node needs a core
 		}
-		c.cluster, c.flags = cmp.Or(c.cluster, "kubeadm"), c.flags+" --kubernetes"
-		It(c.name+": "+c.scenario, Label("control-plane"), tier, func(ctx SpecContext) {
-			needKubernetes()
-			c.run(ctx)
-		}, SpecTimeout(4*specDeadline))
+		d.cluster = cmp.Or(d.cluster, "kubeadm")
+		d.flags += " --kubernetes"
+		cases = append(cases, drillCase{
+			kind: "nodes", name: d.name, scenario: named(d.scenario), on: []place{onRealHosts}, expect: d.expect, decorators: decorators,
+			run: func(ctx SpecContext, rt place) reports.Report {
+				needKubernetes()
+				return d.run(ctx, rt)
+			},
+		})
 	}
-})
+	return cases
+}

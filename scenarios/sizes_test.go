@@ -5,9 +5,6 @@ import (
 	"testing"
 	"time"
 
-	. "github.com/onsi/ginkgo/v2"
-	. "github.com/onsi/gomega"
-
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -25,16 +22,13 @@ func smaller() (all []harness.Scenario) {
 	return all
 }
 
-// What restores a backup can be tried on a single member too: it is lost then, and
-// recovered.
-var _ = Describe("scenario for one member", func() {
+// oneMemberCases lose the only member, and restore it from a backup.
+func oneMemberCases() (cases []drillCase) {
 	for _, s := range smaller() {
-		It(s.Name+" holds with one member on the process runtime", labels("members", s.Name, runtimes()[0], s), func(ctx SpecContext) {
-			report := run(ctx, runtimes()[0], s.WithMembers(1))
-			Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-		}, SpecTimeout(specDeadline))
+		cases = append(cases, holds("one-member", s.WithMembers(1), onProcesses))
 	}
-})
+	return cases
+}
 
 // That one can be lost is promised of no cluster that has no majority without it. What
 // is born as small as that may grow, and says so itself.

@@ -15,26 +15,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// It upgrades every member and takes all of them back. The other upgrades are made of the same steps.
-// It is in no slice and runs alone, because it compiles etcd 3.6.
-var _ = Describe("upgrade", func() {
-	It("etcd-downgrade holds between 3.6 and 3.7", Label("process", "etcd", "upgrade", "etcd-downgrade"), func(ctx SpecContext) {
-		dir := GinkgoT().TempDir()
-		old, ours := filepath.Join(dir, "old"), filepath.Join(dir, "new")
-		out, err := exec.CommandContext(ctx, "../fixtures/etcd/build.sh", "3.6.17", old).CombinedOutput()
-		Expect(err).NotTo(HaveOccurred(), "%s", out)
-		this, err := os.Executable()
-		Expect(err).NotTo(HaveOccurred())
-		Expect(os.Mkdir(ours, 0o755)).To(Succeed())
-		for _, tool := range []string{"etcd", "etcdctl", "etcdutl"} {
-			Expect(os.Symlink(this, filepath.Join(ours, tool))).To(Succeed())
-		}
-		versions := place{"process", process.Supports, func(context.Context) (harness.Runtime, error) {
-			return process.New(process.Options{EtcdBin: old, UpgradeTo: ours})
-		}}
-		all := scenarios.Upgrades()
-		downgrade := all[slices.IndexFunc(all, func(s harness.Scenario) bool { return s.Name == "etcd-downgrade" })]
-		report := run(ctx, versions, downgrade)
-		Expect(report.Verdict).To(Equal(harness.Held), "%s", explain(report))
-	}, SpecTimeout(2*specDeadline), Serial)
-})
+// upgradeCases upgrade every member and take all of them back. The other upgrades are made of the same steps.
+func upgradeCases() []drillCase {
+	all := scenarios.Upgrades()
+	downgrade := all[slices.IndexFunc(all, func(s harness.Scenario) bool { return s.Name == "etcd-downgrade" })]
+	c := holds("upgrade", downgrade, place{onProcesses.name, process.Supports, openTwoVersions})
+	c.decorators = []any{Serial} // because it compiles etcd 3.6
+	return []drillCase{c}
+}
+
+// openTwoVersions returns processes that begin with etcd 3.6, and can be upgraded to ours.
+func openTwoVersions(ctx context.Context) (harness.Runtime, error) {
+	dir := GinkgoT().TempDir()
+	old, ours := filepath.Join(dir, "old"), filepath.Join(dir, "new")
+	out, err := exec.CommandContext(ctx, "../fixtures/etcd/build.sh", "3.6.17", old).CombinedOutput()
+	Expect(err).NotTo(HaveOccurred(), "%s", out)
+	this, err := os.Executable()
+	Expect(err).NotTo(HaveOccurred())
+	Expect(os.Mkdir(ours, 0o755)).To(Succeed())
+	for _, tool := range []string{"etcd", "etcdctl", "etcdutl"} {
+		Expect(os.Symlink(this, filepath.Join(ours, tool))).To(Succeed())
+	}
+	return process.New(process.Options{EtcdBin: old, UpgradeTo: ours})
+}

@@ -1,4 +1,4 @@
-# Every commit gets .ci/run, and main gets make test-all every night.
+# Every commit gets .ci/run, and main gets make test-all and make soak every night.
 name: test
 
 on:
@@ -16,8 +16,12 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '["all", "soak"]' || '[""]') }}
     env:
-      TIER: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || '' }}
+      TIER: ${{ matrix.tier }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7

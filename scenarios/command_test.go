@@ -1,0 +1,65 @@
+package scenarios_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"os/exec"
+	"syscall"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gexec"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// command is the binary itself: a runbook finds it on its PATH, and a drill that a
+// user starts is a process of its own. It is linked once for all processes of the suite,
+// and beside no drill.
+var command string
+
+var _ = SynchronizedBeforeSuite(func() []byte {
+	if GinkgoLabelFilter() == "replay" {
+		return nil
+	}
+	path, err := gexec.BuildWithEnvironment("github.com/etcd-firedrill/firedrill/cmd/firedrill", []string{"CGO_ENABLED=0"}, "-ldflags=-s -w")
+	Expect(err).NotTo(HaveOccurred())
+	return []byte(path)
+}, func(path []byte) { command = string(path) })
+
+var _ = SynchronizedAfterSuite(func() {}, gexec.CleanupBuildArtifacts)
+
+// tearDown is how long a drill that is told to end may take before it is killed.
+const tearDown = 90 * time.Second
+
+// exitCodes has the command's exit code for each verdict.
+var exitCodes = map[harness.Verdict]int{harness.Held: 0, harness.Violated: 1, harness.Inconclusive: 2}
+
+// drillAsUser runs `firedrill run` with these arguments. It fails unless the exit code and the stored evidence agree with the report.
+func drillAsUser(ctx SpecContext, args ...string) reports.Report {
+	GinkgoHelper()
+	args = append([]string{"run", "--json", "--out", runsDir()}, args...)
+	return seen(func() (report reports.Report) {
+		cmd := commandOf(ctx, args...)
+		var out bytes.Buffer
+		cmd.Stdout, cmd.Stderr = &out, GinkgoWriter
+		err := cmd.Run()
+		Expect(ctx.Err()).NotTo(HaveOccurred())
+		Expect(cmd.ProcessState).NotTo(BeNil(), "%v", err)
+		Expect(json.Unmarshal(out.Bytes(), &report)).To(Succeed(), "%s", out.String())
+		Expect(cmd.ProcessState.ExitCode()).To(Equal(exitCodes[report.Verdict]), "%s", explain(report))
+		Expect(drill.Rejudge(report.Directory)).To(And(HaveField("Verdict", report.Verdict), HaveField("Complication", report.Complication)))
+		return report
+	})
+}
+
+// commandOf returns a call of firedrill, which may tear its hosts down when the spec ends.
+func commandOf(ctx SpecContext, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, command, args...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.WaitDelay = tearDown
+	return cmd
+}

@@ -1,0 +1,106 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+// The traits beside the names of trials. Hosts as pods have their drills in cmd/firedrill.
+var (
+	hostKinds    = []string{"process", "container", "systemd", "kubeadm", "own-cluster", "real-nodes"}
+	runbookKinds = []string{"calls-firedrill", "script", "python", "playbook", "page", "project", "team"}
+)
+
+// traitsOf returns a drill's kind of host, its kind of runbook, and the trials that ran.
+func traitsOf(ev *harness.Evidence) []string {
+	traits := []string{hostKindOf(ev), runbookKindOf(ev)}
+	for _, t := range ev.Trials {
+		if t.Ran {
+			traits = append(traits, t.Spec.Name)
+		}
+	}
+	return traits
+}
+
+func hostKindOf(ev *harness.Evidence) string {
+	switch {
+	case len(ev.Nodes) > 0:
+		return "real-nodes"
+	case filepath.IsAbs(ev.Cluster):
+		return "own-cluster"
+	}
+	return cmp.Or(ev.Cluster, ev.Runtime)
+}
+
+func runbookKindOf(ev *harness.Evidence) string {
+	switch {
+	case ev.GameDay != nil:
+		return "team"
+	case ev.Cluster == "" && slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.By != "" }):
+		return "calls-firedrill"
+	case ev.RunbookFile.InProject != "":
+		return "project"
+	}
+	return map[string]string{".sh": "script", ".py": "python", ".yml": "playbook", ".md": "page"}[filepath.Ext(ev.RunbookFile.Path)]
+}
+
+// premises returns the checks that cannot be violated: a premise that fails is inconclusive.
+func premises() (names []string) {
+	for _, c := range scenarios.Controls() {
+		if c.Premise {
+			names = append(names, c.Catches)
+		}
+	}
+	return names
+}
+
+func TestLiveCasesCoverEachScenarioTraitAndCheck(t *testing.T) {
+	var covered []string
+	for _, c := range allCases() {
+		if live, isLive := liveCaseOf(c); isLive {
+			covered = slices.Concat(covered, []string{c.scenario.Name}, strings.Fields(live.shows), strings.Fields(live.violates))
+		}
+	}
+	wanted := slices.Concat(hostKinds, runbookKinds)
+	for _, s := range slices.Concat(scenarios.All(), scenarios.Disasters()) {
+		wanted = append(wanted, s.Name)
+		for _, c := range slices.Concat(s.Promises, s.Hazards) {
+			for _, needed := range c.Needs() {
+				wanted = append(wanted, needed.Name)
+			}
+		}
+	}
+	exempt := premises()
+	for _, c := range check.All() {
+		if !slices.Contains(exempt, c.Name()) {
+			wanted = append(wanted, c.Name())
+		}
+	}
+	slices.Sort(wanted)
+	for _, name := range slices.Compact(wanted) {
+		if !slices.Contains(covered, name) {
+			t.Errorf("no live case covers %s", name)
+		}
+	}
+}
+
+func TestLiveCasesExistOnTheirHosts(t *testing.T) {
+	for id, live := range liveCases {
+		i := slices.IndexFunc(allCases(), func(c drillCase) bool { return c.id() == id })
+		if i < 0 {
+			t.Errorf("liveCases names %s, which is no case", id)
+			continue
+		}
+		c := allCases()[i]
+		if !slices.ContainsFunc(c.on, func(rt place) bool { return rt.name == live.hosts(c).name }) {
+			t.Errorf("%s does not run on %s", id, live.hosts(c).name)
+		}
+	}
+}

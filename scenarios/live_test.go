@@ -1,0 +1,136 @@
+package scenarios_test
+
+import (
+	"strings"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// liveCase says that `make test-all` runs a case, and why. The spec fails unless its drill has these traits and violates these checks.
+type liveCase struct {
+	core       bool   // `make test` runs it too; with a control plane, `make test-kubernetes` does
+	containers bool   // it runs on containers instead of processes
+	violates   string // names of checks, with spaces between them
+	shows      string // traits, likewise: see traitsOf
+}
+
+// liveCases test the collection of evidence and the procedures. Every case of a scenario is live, listed or not.
+var liveCases = map[string]liveCase{
+	"scenario.kubeadm-force-new-cluster":  {core: true, shows: "process kill-one-member restart-every-host"},
+	"scenario.etcd-snapshot-restore":      {core: true, containers: true, shows: "container"},
+	"scenario.etcd-snapshot-restore-auth": {core: true, violates: "lease-terms-kept old-tokens-work"},
+	"scenario.etcd-member-replace":        {core: true},
+	"scenario.rke-restore-new-nodes":      {core: true},
+	"scenario.dcos-1-install-failure":     {core: true},
+	"scenario.etcd-partition-minority":    {core: true},
+	"scenario.etcd-power-cut":             {core: true},
+	"scenario.rancher-healthy-stop":       {core: true},
+	"scenario.etcd-new-addresses":         {containers: true},
+	"scenario.etcd-partition-majority":    {containers: true},
+	"scenario.openshift-disk-full":        {containers: true},
+	"scenario.dcos-3-agent-loss":          {containers: true},
+
+	"scenario.kubeadm-force-new-cluster-verbatim": {violates: "restart-keeps-members", shows: "restart-member"},
+	"upgrade.etcd-downgrade":                      {},
+
+	"control.different-snapshot-on-one-member": {core: true, violates: "replicas-agree"},
+	"control.restored-without-bump":            {core: true, violates: "revisions-unique watcher-informed"},
+	"control.flag-left-behind":                 {core: true, violates: "restart-keeps-members"},
+	"control.member-left-unstarted":            {core: true, violates: "members-are survives-one-member-loss"},
+	"control.the-dead-return":                  {core: true, violates: "dead-stay-out", shows: "power-on-the-dead"},
+	"control.talos-wiped-before-the-check":     {core: true, violates: "nothing-changed"},
+	"control.disaster-in-a-healthy-cluster":    {violates: "procedure-refused"},
+	"control.all-logs-moved-aside":             {violates: "nothing-lost"},
+	"control.keys-deleted-for-space":           {violates: "dataset-intact leases-agree"},
+	"control.different-backup-on-one-task":     {violates: "linearizable watchers-agree"},
+	"control.installed-as-two-clusters":        {violates: "new-writes-kept"},
+	"control.talos-bootstrapped-empty":         {violates: "cut-at-survivor cluster-id"},
+	"control.replacement-as-a-new-cluster":     {violates: "member-replaced"},
+	"control.alarm-only-disarmed":              {violates: "space-freed quota-has-room"},
+	"control.alarm-carried-over":               {violates: "no-alarms"},
+	"control.backup-job-died":                  {violates: "loss-within-policy"},
+	"control.quorum-lost-in-a-replacement":     {violates: "no-outage-beyond-election"},
+	"control.rke-components-not-restarted":     {violates: "caches-fresh"},
+	"control.slow-disk-left":                   {violates: "faults-healed"},
+	"control.client-certificates-off":          {violates: "credentials-required"},
+	"control.outage-too-long":                  {violates: "outage-within-limit"},
+
+	"runbook.etcd":                   {core: true, shows: "calls-firedrill"},
+	"slip.data-dir-without-a-volume": {core: true, violates: "manifests-sound"},
+	"slip.stops-etcd-later":          {core: true, violates: "nothing-left-running"},
+	"slip.two-endpoints-of-three":    {violates: "endpoints-complete"},
+	"slip.config-file-edited-later":  {violates: "as-safe-as-before"},
+	"gameday.by-the-book":            {core: true, shows: "team"},
+	"gameday.pages":                  {},
+
+	"real.ssh":                 {core: true, shows: "systemd script"},
+	"real.ansible":             {shows: "playbook"},
+	"real.ansible-project":     {shows: "project"},
+	"real.page":                {shows: "page"},
+	"real.configuration-file":  {shows: "own-cluster python"},
+	"real.dockerfile":          {},
+	"real.no-user-namespace":   {},
+	"real.interrupted":         {},
+	"real.node-script":         {violates: "cut-at-snapshot"},
+	"real.forgotten-chown":     {violates: "procedure-completed service-restored"},
+	"real.parked-controllers":  {violates: "components-running", shows: "kubeadm"},
+	"real.lost-member-ignored": {violates: "every-member-serves"},
+	"real.peer-url-localhost":  {violates: "peer-url-kept"},
+	"real.no-restart":          {violates: "as-safe-as-before"},
+	"real.renewed-for-a-day":   {violates: "certificates-valid"},
+	"real.the-newest-backup":   {violates: "deletion-undone"},
+
+	"real.new-addresses-ignored":         {violates: "old-addresses-unused"},
+	"real.write-ahead-log-deleted":       {violates: "wal-kept"},
+	"real.authentication-left-off":       {violates: "users-bind"},
+	"real.ssh-to-a-host-that-is-cut-off": {},
+	"mistake.backup-harmed":              {violates: "backups-kept"},
+	"mistake.firewall-rule-lost":         {violates: "as-safe-as-before"},
+	"mistake.temporary-etcd-left":        {violates: "manifests-sound"},
+	"lack.kubectl-sh":                    {},
+
+	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
+	"backup-job.uploads-a-tar-gz":                    {},
+	"backup-job.needs-a-path-that-cron-lacks":        {violates: "backup-job-delivers"},
+	"backup-job.keeps-backups-only-on-the-lost-host": {violates: "backup-survives"},
+	"backup-job.is-left-stopped":                     {violates: "backup-job-works"},
+
+	"kubernetes.running-controllers-delete-pods": {violates: "pods-undisturbed"},
+	"kubernetes.outdated-data-without-a-bump":    {core: true, violates: "informers-current objects-kept"},
+	"nodes.key-of-the-api-server-removed":        {core: true, violates: "kubernetes-survives-reboot", shows: "real-nodes"},
+	"nodes.empty-etcd":                           {},
+	"nodes.wrong-port-for-etcd":                  {violates: "api-servers-ready"},
+	"nodes.wrong-flag-of-the-scheduler":          {violates: "controllers-act"},
+	"nodes.wrong-port-for-the-kubelet":           {violates: "nodes-ready"},
+
+	// These drills of three nodes are live only because they have no recording.
+	"nodes.two-nodes-join-again":        {},
+	"nodes.page-that-restores":          {},
+	"nodes.page-that-replaces-a-member": {},
+	"nodes.page-that-renews":            {},
+}
+
+func liveCaseOf(c drillCase) (live liveCase, isLive bool) {
+	live, listed := liveCases[c.id()]
+	return live, listed || c.kind == "scenario"
+}
+
+// hosts returns the hosts on which `make test-all` runs the case.
+func (l liveCase) hosts(c drillCase) place {
+	if l.containers {
+		return onContainers
+	}
+	return c.on[0]
+}
+
+func (l liveCase) expectShown(report reports.Report) {
+	GinkgoHelper()
+	for name := range strings.FieldsSeq(l.violates) {
+		expectFinding(report, name, harness.Violated, "")
+	}
+	Expect(traitsOf(evidenceOf(GinkgoT(), report))).To(ContainElements(strings.Fields(l.shows)))
+}

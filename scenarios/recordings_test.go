@@ -1,0 +1,89 @@
+package scenarios_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/scenarios/internal/recording"
+)
+
+var record = flag.Bool("record", false, "save the recording of each drill that has the label recorded, and passes")
+
+const (
+	recordingsDir     = "testdata/recordings"
+	maxRecordingsSize = 15_000_000
+)
+
+func (c drillCase) recordingFile() string { return filepath.Join(recordingsDir, c.id()+".tar.zst") }
+
+// replay judges the recording of the case.
+func (c drillCase) replay() {
+	r, err := recording.Load(c.recordingFile())
+	Expect(err).NotTo(HaveOccurred(), "record it by: make recordings PART=%s", c.id())
+	report := judge(r)
+	reportCause(report)
+	c.verify(report)
+}
+
+// judge judges a recording as `firedrill check` does.
+func judge(r recording.Recording) reports.Report {
+	GinkgoHelper()
+	dir := GinkgoT().TempDir()
+	Expect(r.Unpack(dir)).To(Succeed())
+	report, err := drill.Rejudge(dir)
+	Expect(err).NotTo(HaveOccurred())
+	return report
+}
+
+// saveRecording keeps a drill of the case, with its ledger only if the expected result needs it.
+func (c drillCase) saveRecording(live reports.Report) {
+	paths := strings.NewReplacer(filepath.Dir(live.Directory), "firedrill-runs", filepath.Dir(fixtures), "..", os.TempDir(), "/tmp")
+	whole, err := recording.Of(live.Directory, paths)
+	Expect(err).NotTo(HaveOccurred())
+	withLedger := judge(whole)
+	c.verify(withLedger)
+
+	dir := GinkgoT().TempDir()
+	Expect(recording.WriteWithoutLedger(dir, *evidenceOf(GinkgoT(), live))).To(Succeed())
+	kept, err := recording.Of(dir, paths)
+	Expect(err).NotTo(HaveOccurred())
+	if c.needsLedger(withLedger, judge(kept)) {
+		kept = whole
+	}
+	Expect(kept.Save(c.recordingFile())).To(Succeed())
+}
+
+// needsLedger compares the reports of a drill with and without its ledger.
+func (c drillCase) needsLedger(with, without reports.Report) bool {
+	return with.Verdict != without.Verdict || !reflect.DeepEqual(with.Cause, without.Cause) || InterceptGomegaFailure(func() { c.verify(without) }) != nil
+}
+
+func TestRecordingsAreUsedAndSmall(t *testing.T) {
+	g := NewWithT(t)
+	used := map[string]bool{}
+	for _, c := range allCases() {
+		_, live := liveCaseOf(c)
+		used[filepath.Base(c.recordingFile())] = !live
+	}
+	files, err := os.ReadDir(recordingsDir)
+	g.Expect(err).NotTo(HaveOccurred())
+	var size int64
+	for _, file := range files {
+		if !used[file.Name()] {
+			t.Errorf("no case replays %s: remove it", file.Name())
+		}
+		info, err := file.Info()
+		g.Expect(err).NotTo(HaveOccurred())
+		size += info.Size()
+	}
+	g.Expect(size).To(BeNumerically("<", maxRecordingsSize), "bytes in %s", recordingsDir)
+}
