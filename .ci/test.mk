@@ -37,7 +37,7 @@ endef
 # A drill waits for much of its time, so two on processes share a core. They end sooner under SCHED_BATCH, which disfavours a thread
 # that wakes (sched(7)). A drill on containers or a game day needs a core, because its clients send at a fixed rate however slow it gets.
 SUITE  := scenarios/scenarios.test
-GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --timeout 3h --output-dir=bin
+GINKGO := $(GO) run github.com/onsi/ginkgo/v2/ginkgo --randomize-all --silence-skips --timeout 3h --output-dir=bin
 LIGHT  := process && !gameday
 ginkgo  = $(GINKGO) --junit-report=$(1).junit.xml --procs=$(2) --label-filter='$(3)' $(SUITE) -- -test.run=^TestScenarios$$ $(SUITE_FLAGS)
 define specs

@@ -29,9 +29,7 @@ func (c drillCase) recordingFile() string { return filepath.Join(recordingsDir, 
 func (c drillCase) replay() {
 	r, err := recording.Load(c.recordingFile())
 	Expect(err).NotTo(HaveOccurred(), "record it by: make recordings PART=%s", c.id())
-	report := judge(r)
-	reportCause(report)
-	c.verify(report)
+	c.verify(judge(r))
 }
 
 // judge judges a recording as `firedrill check` does.
