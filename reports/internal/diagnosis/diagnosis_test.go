@@ -101,6 +101,9 @@ func TestASecondForcedStartShowsAFlagThatWasLeft(t *testing.T) {
 	r := read(g, "testdata/force-drop-in.json.gz")
 	ev := r.Evidence
 	ev.Settings.Restarted.Members = nil
-	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: ev.Marks[harness.ProcedureEnded], EtcdStart: &harness.EtcdStart{Data: harness.OwnData, Forced: true}})
+	ev.Effects = []harness.StepEffect{{Change: harness.ChangeAdded, At: ev.Marks[harness.Redundant]}}
+	for _, at := range []harness.Mark{harness.HistoryReplaced, harness.ProcedureEnded} {
+		ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: ev.Marks[at], EtcdStart: &harness.EtcdStart{Data: harness.OwnData, Forced: true}})
+	}
 	g.Expect(Find(ev, r.Findings, nil)).To(HaveField("ID", "force-new-cluster-left"))
 }
