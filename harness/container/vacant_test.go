@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-func (r realTest) containerID(host string) string {
+func (r realTest) containerOfM1() string {
 	r.t.Helper()
-	made, err := r.rack.runtime.engine.api.ContainerInspect(r.t.Context(), r.rack.containerName(host), client.ContainerInspectOptions{})
+	made, err := r.rack.runtime.engine.api.ContainerInspect(r.t.Context(), r.rack.containerName("m1"), client.ContainerInspectOptions{})
 	r.Expect(err).NotTo(HaveOccurred())
 	return made.Container.ID
 }
@@ -50,7 +50,7 @@ hostname; iptables -S | grep mark; pgrep -x sleep; systemctl is-enabled etcd; sy
 	r := newRealTest(t, 1, func(*layout.Cluster) {})
 	stopReuse := r.reuseContainers()
 	lost := r.provision(spec)
-	container := r.containerID("m1")
+	container := r.containerOfM1()
 	key := r.bash(lost, "cat /root/.ssh/id_ed25519")
 	r.Expect(r.bash(lost, change)).To(BeEmpty())
 	r.Expect(r.bash(lost, describe)).To(ContainSubstring("/etc/mark"))
@@ -64,7 +64,7 @@ hostname; iptables -S | grep mark; pgrep -x sleep; systemctl is-enabled etcd; sy
 	next := r.nextDrill()
 	r.Expect(sweepOnly(t.Context(), r.rack.drill)).To(BeEmpty(), "the batch still runs")
 	m1 := next.provision(spec)
-	r.Expect(next.containerID("m1")).To(Equal(container), "all three hosts had one container")
+	r.Expect(next.containerOfM1()).To(Equal(container), "all three hosts had one container")
 	r.Expect(next.bash(m1, describe)).To(Equal(asNew), "the host of the next drill")
 	r.Expect(next.bash(m1, "cat /root/.ssh/id_ed25519")).NotTo(Equal(key))
 
@@ -88,9 +88,9 @@ func TestRealHostsInheritNoAddressOrHostname(t *testing.T) {
 	r = r.nextDrill()
 	r.Expect(r.bash(r.provision(spec), "hostname -I")).To(Equal(r.rack.endpoint(0).String()))
 
-	container := r.containerID("m1")
+	container := r.containerOfM1()
 	r.rack.cluster.Members[0].Hostname = "db1"
 	r = r.nextDrill()
 	r.Expect(r.bash(r.provision(spec), "hostname")).To(Equal("db1"))
-	r.Expect(r.containerID("m1")).NotTo(Equal(container))
+	r.Expect(r.containerOfM1()).NotTo(Equal(container))
 }

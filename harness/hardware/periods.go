@@ -63,8 +63,10 @@ const maxPeriods = 3600
 
 // addPeriod records a period. The caller holds w.mu.
 func (w *Watch) addPeriod(p harness.BusyPeriod) {
-	kept := w.record.BusyPeriods
-	w.record.BusyPeriods = append(kept[max(0, len(kept)-maxPeriods+1):], p)
+	if len(w.record.BusyPeriods) == maxPeriods {
+		w.record.BusyPeriods = w.record.BusyPeriods[1:]
+	}
+	w.record.BusyPeriods = append(w.record.BusyPeriods, p)
 }
 
 // SoFar returns the measurements until now.
