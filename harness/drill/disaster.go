@@ -374,8 +374,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()
 	err := d.recoverer.Recover(ctx)
-	ev := d.recorder.Evidence()
-	ev.Machine = d.machine.SoFar(d.recorder.Dir)
+	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
 	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.Starvation(&ev) != "" {
 		d.reviseChecks(machinesLacked)
 	}
