@@ -31,7 +31,6 @@ var causes = map[string]string{
 	"old-token-and-old-disk":           "restored-on-some",
 	"older-backup-of-one":              "wrong-backup",
 	"old-token-kept":                   "old-token",
-	"outage-too-long":                  "outage-too-long",
 	"relaunched-and-not-started":       "not-started",
 	"replacement-as-a-new-cluster":     "joined-as-new",
 	"replacement-never-promoted":       "learner-not-promoted",
