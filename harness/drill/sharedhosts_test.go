@@ -83,6 +83,9 @@ func (h sharedHosts) run(t *testing.T, path string, o workstation.Options) harne
 	recorder := h.site.Recorder
 	steps := []harness.Step{{Name: "run the runbook", Do: harness.Executable{Path: path}}}
 	hooks := loaded.Hooks(&recoverer.Procedure{Site: h.site, Recorder: recorder, Steps: steps, Within: 3 * time.Minute}, h.cluster)
+	if err := hooks.AwaitStrike(t.Context(), func(context.Context) error { return nil }); err != nil {
+		t.Fatal(err)
+	}
 	began := recorder.Now()
 	if err = hooks.Prepare(t.Context()); err == nil {
 		err = hooks.Recover(t.Context())
