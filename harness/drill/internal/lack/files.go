@@ -5,7 +5,7 @@ import "github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 var (
 	credentials = lazyregexp.New(`/\.(ssh|aws|kube)/`)
 	// ofKubeadm are files that each node of kubeadm has: see "Implementation details" in its reference.
-	ofKubeadm = lazyregexp.New(`^/var/lib/(containerd|kubelet)\b|^/etc/kubernetes/(` +
+	ofKubeadm = lazyregexp.New(`^/var/lib/(containerd|kubelet)(/|$)|^/etc/kubernetes/(` +
 		`(admin|super-admin|kubelet|scheduler|controller-manager)\.conf|pki/(ca|sa|apiserver|apiserver-kubelet-client|front-proxy-\w+)\.\w+)$`)
 )
 

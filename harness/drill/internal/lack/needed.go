@@ -56,7 +56,7 @@ func mayBeNeeded(l harness.Lack, args, text string) bool {
 		}
 		return l.Name != repository && copiesOrRuns.MatchString(text) // a package is missed again when its program is called
 	case harness.LacksFile:
-		return !credentials.MatchString(text) && !ofKubeadm.MatchString(l.Name)
+		return !credentials.MatchString(l.Name) && !ofKubeadm.MatchString(l.Name)
 	default:
 		return false
 	}

@@ -22,6 +22,8 @@ func TestACommandMayBeNeededUnlessItIsHarmless(t *testing.T) {
 		{network, "vault", "scp vault:latest.db /tmp/snap.db", true},
 		{network, "vault", `curl -fsS "$URL" >/tmp/snap.db`, true},
 		{harness.LacksFile, "../lib.sh", ". ../lib.sh", true},
+		{harness.LacksFile, "/var/lib/kubelet-backup/etcd.db", "cp /var/lib/kubelet-backup/etcd.db .", true},
+		{harness.LacksFile, "../latest.db", "scp -i ~/.ssh/key ../latest.db db-1:", true},
 		{program, "restore-and-report", "restore-and-report", true},
 		{program, "notify-team", "notify-team done", true},
 		{program, "restore", "restore /etc/node-list", true},
@@ -34,6 +36,7 @@ func TestACommandMayBeNeededUnlessItIsHarmless(t *testing.T) {
 		{program, "mail", "mail -s done ops", false},
 		{network, "hooks", `curl -s -o /dev/null -d done "$HOOK" >/dev/null 2>&1`, false},
 		{network, repository, "ssh db-1 apt-get install tree", false},
+		{harness.LacksFile, "/root/.kube/config", "cp ~/.kube/config .", false},
 		{harness.LacksUnit, "patroni", "systemctl stop patroni", false},
 		{harness.LacksFile, "/etc/kubernetes/admin.conf", "cp /etc/kubernetes/admin.conf .", false},
 	} {
