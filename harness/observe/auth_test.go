@@ -2,7 +2,6 @@ package observe
 
 import (
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -15,7 +14,7 @@ func TestAuthTellsWhetherItIsEnabled(t *testing.T) {
 	targets[0].As = Login{Name: "root", Password: "all"}
 	if auth, err := Auth(t.Context(), targets[0]); err != nil || !slices.Contains(auth, "auth=true") || !slices.Contains(auth, "user:app=app") {
 		t.Errorf("with authentication: %q, %v", auth, err)
-	} else if want := "role:app=readwrite:"; !strings.Contains(strings.Join(auth, " "), want) {
-		t.Errorf("got %q, want the permissions %s…", auth, want)
+	} else if want := `role:app=readwrite:"/app/".."/app0"`; !slices.Contains(auth, want) {
+		t.Errorf("got %q, want the permission %s", auth, want)
 	}
 }

@@ -450,3 +450,20 @@ func TestOperationIsSentWhenTheServerIsReachable(t *testing.T) {
 		t.Errorf("none of %d operations waited for a server", len(ops))
 	}
 }
+
+// The tuned client reconnects sooner, so it would make the stock client's outage too short.
+func TestStockWritesGoThroughTheStockClient(t *testing.T) {
+	traffic := startTraffic(t, config(t, &book{}, startCluster(t, 1).Endpoints()))
+	if err := traffic.AwaitSteady(within(t, 20*time.Second), 1); err != nil {
+		t.Fatal(err)
+	}
+	if err := traffic.stock.Close(); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "stock writes fail", func() error {
+		if s := traffic.Stats().Stock; s.Unknown+s.Rejected == 0 {
+			return fmt.Errorf("%+v", s)
+		}
+		return nil
+	})
+}

@@ -34,6 +34,7 @@ func TestOnlyLinesThatAreAlwaysSlowerGrow(t *testing.T) {
 			perGiB := time.Duration(point.Size>>30) * time.Second
 			r := reports.Report{Verdict: harness.Held, Cluster: "systemd", Moments: map[string]int64{"took-effect": 1000, "quorum-lost": 2000, "procedure-began": 9000}}
 			r.Phases.Recovered = 50_000
+			r.Phases.OutageOwn = 7500
 			r.Runbook.Times = []harness.LineTime{
 				{Place: "restores", Took: 4 * perGiB}, {Place: "varies", Took: time.Duration(n) * perGiB}, {Place: "sleeps", Took: 30 * time.Second, Sleep: "sleep 30"},
 			}
@@ -47,5 +48,6 @@ func TestOnlyLinesThatAreAlwaysSlowerGrow(t *testing.T) {
 		And(HaveField("Sleep", "sleep 30"), HaveField("PerGiB", BeZero())),
 	))
 	g.Expect(result.Runs).To(HaveEach(HaveField("Recovered", int64(43_000))), "the drill's preparation is not the runbook's time")
+	g.Expect(result.Runs).To(HaveEach(HaveField("Own", int64(500))), "the preparation is left out only once")
 	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh leave out up to 7.0 s")))
 }
