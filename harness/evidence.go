@@ -430,6 +430,8 @@ type BusyPeriod struct {
 	Stalled bool          `json:"stalled,omitempty"`
 	// Slowdown is the time that a short computation took at its end, divided by that computation's CPU time.
 	Slowdown int `json:"slowdown,omitempty"`
+	// Host is the host that was slow, or "" for firedrill's own process.
+	Host string `json:"host,omitempty"`
 }
 
 // Stall is a timer of 10 ms that fired late.

@@ -24,6 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/supervised"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -231,6 +232,8 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 		err = a.faultable.apply(*req.Conditions)
 	case verbDiskSpace:
 		err = a.faultable.measure(s.Out)
+	case verbSlowdown:
+		_, err = fmt.Fprint(s.Out, slowdown.Measure())
 	case verbInspect:
 		var state etcdfiles.State
 		if state, err = a.files.Inspect(ctx, req.Query); err == nil {

@@ -50,9 +50,10 @@ type Host struct {
 }
 
 var (
-	_ harness.Host    = (*Host)(nil)
-	_ optional.Dialer = (*Host)(nil)
-	_ optional.Placer = (*Host)(nil)
+	_ harness.Host           = (*Host)(nil)
+	_ optional.Dialer        = (*Host)(nil)
+	_ optional.Placer        = (*Host)(nil)
+	_ optional.SlowdownMeter = (*Host)(nil)
 )
 
 // NewHost powers a machine on and returns once its agent has answered. From then on

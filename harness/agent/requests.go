@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -147,6 +148,15 @@ func (h *Host) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	}
 	h.learn(n)
 	return n.State, nil
+}
+
+// Slowdown returns how many times longer than its CPU time a short computation takes on the host.
+func (h *Host) Slowdown(ctx context.Context) (factor int, err error) {
+	var text bytes.Buffer
+	if _, err := h.ask(ctx, "measure the slowdown of", request{Verb: verbSlowdown}, harness.Streams{Out: &text}); err != nil {
+		return 0, err
+	}
+	return strconv.Atoi(text.String())
 }
 
 // AwaitEtcd waits until etcd's state satisfies cond. It sees every state that

@@ -48,6 +48,7 @@ const (
 	verbConditions   verb = "conditions"
 	verbDiskSpace    verb = "disk-space" // outputs a diskspace.Usage as JSON
 	verbInspect      verb = "inspect"    // outputs an etcdfiles.State as JSON
+	verbSlowdown     verb = "slowdown"   // outputs the result of slowdown.Measure
 	verbLog          verb = "log"
 	verbStartEtcd    verb = "start-etcd"
 	verbStopEtcd     verb = "stop-etcd"

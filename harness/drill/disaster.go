@@ -373,9 +373,10 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	}
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()
+	defer inBackground(ctx, func(ctx context.Context) { d.machine.MeasureHosts(ctx, d.site.Hosts.Present) })()
 	err := d.recoverer.Recover(ctx)
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
-	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.Starvation(&ev) != "" {
+	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.WasStarved(&ev) {
 		d.reviseChecks(machinesLacked)
 	}
 	return err

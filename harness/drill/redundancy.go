@@ -29,12 +29,19 @@ type allServing struct {
 // watchAllServing looks at the members while they are recovered, until the returned function is called. A recovery may go
 // on for long after the last member is back: a runbook verifies, and a team talks.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
+	return inBackground(ctx, func(ctx context.Context) {
+		wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.allServe(ctx) })
+	})
+}
+
+// inBackground starts do. The returned function ends its context, and waits for it.
+func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	var watching crew.Crew
-	watching.Go(func() { wait.Repeat(ctx, servingEvery, func(ctx context.Context) { d.allServe(ctx) }) })
+	var running crew.Crew
+	running.Go(func() { do(ctx) })
 	return func() {
 		cancel()
-		watching.Wait()
+		running.Wait()
 	}
 }
 

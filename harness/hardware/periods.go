@@ -1,13 +1,15 @@
 package hardware
 
 import (
-	"runtime"
+	"context"
 	"slices"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
+	"github.com/etcd-firedrill/firedrill/harness/internal/slowdown"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
 // slowdowns records each second in which too many threads wanted a CPU. It then measures the slowdown, because the number of
@@ -22,7 +24,7 @@ func (w *Watch) slowdowns() {
 		case <-time.After(time.Second):
 		}
 		if queued, samples := w.queue(); w.isCrowded(queued-queuedBefore, samples-samplesBefore) {
-			factor := slowdown()
+			factor := slowdown.Measure()
 			w.mu.Lock()
 			w.addPeriod(harness.BusyPeriod{From: from, To: w.now(), Slowdown: factor})
 			w.mu.Unlock()
@@ -39,23 +41,58 @@ func (w *Watch) queue() (queued, samples int) {
 // isCrowded reports whether too many threads wanted a CPU, given their sum in some samples.
 func (w *Watch) isCrowded(queued, samples int) bool { return queued > queueLimit*w.record.CPUs*samples }
 
-// computeTime is longer than the time slice that a thread gets when it wakes.
-const computeTime = 10 * time.Millisecond
-
-// slowdown computes for computeTime, and returns how many times longer that took; 0 if the system does not tell.
-func slowdown() int {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	begun := time.Now()
-	var first, now unix.Timespec
-	err := unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &first)
-	for err == nil && time.Duration(now.Nano()-first.Nano()) < computeTime {
-		err = unix.ClockGettime(unix.CLOCK_THREAD_CPUTIME_ID, &now)
+// MeasureHosts records each second in which a host is short of CPU time, until ctx ends. To cost little, it asks one host
+// a second, in turns, and stays with a slow one.
+func (w *Watch) MeasureHosts(ctx context.Context, present func() []harness.Host) {
+	turn := 0
+	for from := w.now(); wait.For(ctx, time.Second) == nil; from = w.now() {
+		if hosts := present(); len(hosts) > 0 && !w.measureHost(ctx, hosts[turn%len(hosts)], from) {
+			turn++
+		}
 	}
+}
+
+// measureHost asks one host, and reports whether it is slow. Each second without an answer is a stall, because a starved host
+// may answer only after the command has failed.
+func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Duration) (slow bool) {
+	record := func(p harness.BusyPeriod) {
+		p.From, p.To, p.Host = from, w.now(), host.Name()
+		from, slow = p.To, true
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.addPeriod(p)
+	}
+	answer := make(chan int, 1)
+	var asking crew.Crew
+	defer asking.Wait()
+	asking.Go(func() {
+		defer close(answer)
+		answer <- slowdownOn(ctx, host)
+	})
+	for {
+		select {
+		case <-time.After(time.Second):
+			record(harness.BusyPeriod{Stalled: true})
+		case factor := <-answer:
+			if factor > queueLimit {
+				record(harness.BusyPeriod{Slowdown: factor})
+			}
+			return slow
+		}
+	}
+}
+
+// slowdownOn returns 0 for a host that cannot measure, for example because it is off.
+func slowdownOn(ctx context.Context, host harness.Host) int {
+	meter, ok := host.(optional.SlowdownMeter)
+	if !ok {
+		return 0
+	}
+	factor, err := meter.Slowdown(ctx)
 	if err != nil {
 		return 0
 	}
-	return int(time.Since(begun) / computeTime)
+	return factor
 }
 
 // maxPeriods bounds the evidence. The oldest periods give way.

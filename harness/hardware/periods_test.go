@@ -1,13 +1,16 @@
 package hardware
 
 import (
+	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
 func TestOnlyALongStallIsABusyPeriod(t *testing.T) {
@@ -30,4 +33,37 @@ func TestACrowdedSecondHasItsSlowdown(t *testing.T) {
 		return w.SoFar(t.TempDir()).BusyPeriods
 	}
 	gomega.NewWithT(t).Eventually(crowded, time.Minute).Should(gomega.ContainElement(gomega.HaveField("Slowdown", gomega.BeNumerically(">", 0))))
+}
+
+// slowHost answers with its slowdown after a delay.
+type slowHost struct {
+	harness.Host
+	name   string
+	factor int
+	delay  time.Duration
+}
+
+func (h slowHost) Name() string { return h.name }
+
+func (h slowHost) Slowdown(ctx context.Context) (int, error) { return h.factor, wait.For(ctx, h.delay) }
+
+func TestASlowHostIsRecordedBeforeItAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const ms = time.Millisecond
+		began := time.Now()
+		w := Watch{now: func() time.Duration { return time.Since(began) }}
+		ctx, cancel := context.WithTimeout(t.Context(), 5700*ms)
+		defer cancel()
+		w.MeasureHosts(ctx, func() []harness.Host {
+			return []harness.Host{slowHost{name: "m1", factor: 1, delay: 10 * ms}, slowHost{name: "m2", factor: 150, delay: 1500 * ms}}
+		})
+		want := []harness.BusyPeriod{
+			{From: 1010 * ms, To: 3010 * ms, Host: "m2", Stalled: true},
+			{From: 3010 * ms, To: 3510 * ms, Host: "m2", Slowdown: 150},
+			{From: 3510 * ms, To: 5510 * ms, Host: "m2", Stalled: true},
+		}
+		if got := w.record.BusyPeriods; !slices.Equal(got, want) {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
+	})
 }

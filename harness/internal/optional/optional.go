@@ -28,6 +28,11 @@ type Placer interface {
 	Place(ctx context.Context, path string, mode os.FileMode, file *os.File) error
 }
 
+// SlowdownMeter is a harness.Host that runs slowdown.Measure among its own processes.
+type SlowdownMeter interface {
+	Slowdown(ctx context.Context) (factor int, err error)
+}
+
 // MovingRack is a harness.Rack that gives a new address to a host that is off.
 type MovingRack interface {
 	Move(ctx context.Context, host string) error

@@ -39,37 +39,88 @@ var timeoutMessage = lazyregexp.New(`(?i)deadline ?exceeded|unhealthy cluster|ti
 // sudoTimeout is Ansible's message for a sudo that did not answer. The hosts' sudo asks for no password, so it was slow.
 const sudoTimeout = "waiting for privilege escalation prompt"
 
-// excuseStarvation excuses a recovery whose command failed because the machine was starved.
+// excuseStarvation excuses a recovery whose command failed because the machine was starved. A runbook that went on after
+// such a command is excused only if a promise is violated.
 func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
-	if reason := Starvation(ev); reason != "" {
+	if reason := starvedFailure(ev); reason != "" {
 		return excuse(findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
+	}
+	if reason := starvedStep(ev); reason != "" && harness.Judge(findings, ev.Strict) == harness.Violated {
+		return excuse(findings, "the recovery", reason)
 	}
 	return findings
 }
 
-// Starvation returns how the machine was starved while a recovery ran out of time, or "" if the failure is the recovery's own.
-func Starvation(ev *harness.Evidence) string {
+// WasStarved reports whether a command of the recovery ran out of time on a starved machine.
+func WasStarved(ev *harness.Evidence) bool { return starvedFailure(ev) != "" || starvedStep(ev) != "" }
+
+// busyInRecovery returns the busy periods until the recovery's end. A running drill asks at that moment, and must get the same answer.
+func busyInRecovery(ev *harness.Evidence) []harness.BusyPeriod {
+	ended, done := ev.At(harness.ProcedureEnded)
+	if !done || ev.GameDay != nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(ev.Machine.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended })
+}
+
+// starvedStep describes the first step of a runbook that timed out on a starved machine and never succeeded later; "" if there is none.
+func starvedStep(ev *harness.Evidence) string {
+	busy := busyInRecovery(ev)
+	if len(busy) == 0 {
+		return ""
+	}
+	type call struct{ host, command string }
+	succeeded := map[call]bool{}
+	first := ""
+	for _, step := range slices.Backward(ev.Steps) {
+		c := call{step.Host, step.Command}
+		switch {
+		case !failed(step):
+			succeeded[c] = true
+		case step.By != "" && !succeeded[c] && mayHaveTimedOut(step) && !lackedQuorum(ev, step.At):
+			if reason := starvedAtTheEnd(busy, step.At, step.At+step.Took); reason != "" {
+				first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
+			}
+		}
+	}
+	return first
+}
+
+// lackedQuorum reports whether the disaster had taken the quorum, and nobody had started etcd again. A timeout is expected then.
+func lackedQuorum(ev *harness.Evidence, at time.Duration) bool {
+	lost, wasLost := ev.At(harness.QuorumLost)
+	return wasLost && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
+		return lost < s.At && s.At < at && s.EtcdStart != nil && !s.Unasked
+	})
+}
+
+// starvedFailure returns how the machine was starved while a recovery ran out of time, or "" if the failure is the recovery's own.
+func starvedFailure(ev *harness.Evidence) string {
 	began, _ := ev.At(harness.ProcedureBegan)
 	ended, done := ev.At(harness.ProcedureEnded)
 	if !done || ev.Procedure.Failure == nil || ev.GameDay != nil {
 		return ""
 	}
-	// A running drill asks at this moment, and must get the same answer.
-	busy := slices.DeleteFunc(slices.Clone(ev.Machine.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended })
+	busy := busyInRecovery(ev)
 	if ev.Procedure.TimedOut {
 		return starvedDuring(busy, max(began, ended-ev.Procedure.Within), ended)
 	}
 	failure := *ev.Procedure.Failure
 	timedOut := failure.ExitCode == exitOfTimeout || timeoutMessage.MatchString(failure.Output)
-	if step, ok := failedStep(ev.Steps, failure); ok {
+	// A starved host may run a command after the runbook has given it up.
+	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
+	if step, ok := failedStep(steps, failure); ok {
 		began, ended = step.At, step.At+step.Took
 		timedOut = timedOut || mayHaveTimedOut(step)
+	} else if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
+		// An ssh that times out before it reaches its host leaves no step.
+		began, timedOut = last, true
 	}
 	switch {
 	case strings.Contains(failure.Output, sudoTimeout) && (ev.Machine.Unfit != "" || covered(busy, began, ended) > 0):
 		return "this machine was too busy"
 	case timedOut:
-		return cmp.Or(starvedDuring(busy, max(began, ended-longTimeout), ended), starvedDuring(busy, max(began, ended-shortTimeout), ended))
+		return starvedAtTheEnd(busy, began, ended)
 	}
 	return ""
 }
@@ -83,16 +134,34 @@ func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.St
 				return step, true
 			}
 		case step.By != "" && (f.Host == "" || step.Host == f.Host) && traced.Works(harness.TracedCommand{Text: step.Command}):
-			return step, step.Output.ExitCode != 0
+			return step, failed(step)
 		}
 	}
 	return harness.StepRecord{}, false
 }
 
+// failed also reports a step that was not run to its end, as after timeout(1) has killed its ssh.
+func failed(step harness.StepRecord) bool { return step.Output.ExitCode != 0 || step.Error != "" }
+
+// lastStepEnded returns when the last step of a runbook ended, 0 if it has none.
+func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
+	for _, step := range steps {
+		if step.By != "" {
+			at = max(at, step.At+step.Took)
+		}
+	}
+	return at
+}
+
 // mayHaveTimedOut reports whether a failed step ends with the message of a timeout, or was silent for as long as one takes.
 func mayHaveTimedOut(step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	return step.Output.ExitCode != 0 && (printed == "" && step.Took >= minTimeout || timeoutMessage.MatchString(words.LastLine(printed)))
+	return failed(step) && (printed == "" && step.Took >= minTimeout || timeoutMessage.MatchString(words.LastLine(printed)))
+}
+
+// starvedAtTheEnd describes the starvation in the last seconds of a command, or returns "".
+func starvedAtTheEnd(busy []harness.BusyPeriod, began, ended time.Duration) string {
+	return cmp.Or(starvedDuring(busy, max(began, ended-longTimeout), ended), starvedDuring(busy, max(began, ended-shortTimeout), ended))
 }
 
 // starvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.

@@ -38,6 +38,23 @@ func gaveUp(ev *harness.Evidence) *harness.Evidence {
 	return ev
 }
 
+// succeeded lets the step succeed, so that no step accounts for the last 20 s.
+func succeeded(ev *harness.Evidence) *harness.Evidence {
+	ev.Steps[0].Output = harness.Output{}
+	return ev
+}
+
+// late moves the step to the runbook's end.
+func late(ev *harness.Evidence) *harness.Evidence {
+	ev.Steps[0].At = 80 * time.Second
+	return ev
+}
+
+func killed(ev *harness.Evidence) *harness.Evidence {
+	ev.Steps[0].Output, ev.Steps[0].Error = harness.Output{}, "its exit code is unknown"
+	return ev
+}
+
 func overdue(ev *harness.Evidence) *harness.Evidence {
 	ev.Procedure.TimedOut = true
 	return ev
@@ -62,8 +79,12 @@ func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 			"hardly any CPU":                failedWith(deadline, slowed(30, 50, 60)),
 			"a discarded message":           failedWith("", stalled(50, 60)),
 			"an exit after the timeout":     gaveUp(failedWith(deadline, stalled(50, 60))),
+			"an exit after a killed ssh":    gaveUp(killed(failedWith("", stalled(50, 60)))),
+			"an exit without a step":        gaveUp(succeeded(failedWith("", stalled(65, 80)))),
+			"an exit before the step":       gaveUp(late(succeeded(failedWith("", stalled(65, 80))))),
 			"sudo on a busy machine":        failedWith(sudo, slowed(5, 50, 60)),
 			"sudo on a slow disk":           unfit(failedWith(sudo)),
+			"overdue after a timeout":       overdue(failedWith(deadline, stalled(50, 80))),
 			"overdue, mostly starved":       overdue(failedWith("", slowed(30, 10, 60))),
 		},
 		harness.Violated: {
@@ -74,8 +95,9 @@ func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 			"one stall, measured twice": failedWith(deadline, stalled(58, 60), slowed(99, 58, 60)),
 			"a wrong flag":              failedWith("Error: unknown flag: --timeout", stalled(30, 60)),
 			"an exit after a mistake":   gaveUp(failedWith("mv: cannot stat 'a'", stalled(30, 60))),
+			"an exit after a calm wait": gaveUp(succeeded(failedWith("", stalled(30, 60)))),
 			"sudo on a calm machine":    failedWith(sudo, stalled(0, 20)),
-			"overdue, briefly starved":  overdue(failedWith(deadline, stalled(50, 80))),
+			"overdue, briefly starved":  overdue(failedWith("Error: member not found", stalled(50, 80))),
 		},
 	} {
 		for name, ev := range cases {
@@ -97,5 +119,32 @@ func TestStarvationExcusesNoHarm(t *testing.T) {
 	lost := []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Violated}}
 	if got := harness.Judge(excuseStarvation(failedWith(deadline, stalled(30, 60)), lost), false); got != harness.Violated {
 		t.Errorf("got %v, want violated", got)
+	}
+}
+
+func TestARunbookThatGoesOnAfterAStarvedCommandIsNotBlamed(t *testing.T) {
+	repeated := failedWith(deadline, stalled(50, 60))
+	repeated.Steps = append(repeated.Steps, harness.StepRecord{Number: 3, By: "r.sh", Command: repeated.Steps[0].Command, At: 61 * time.Second})
+	withoutQuorum, restarted := failedWith(deadline, stalled(50, 60)), failedWith(deadline, stalled(50, 60))
+	withoutQuorum.Marks[harness.QuorumLost] = 0
+	restarted.Marks[harness.QuorumLost] = 0
+	restarted.Starts = []harness.HostStart{{At: time.Second, EtcdStart: &harness.EtcdStart{}}}
+	for name, c := range map[string]struct {
+		ev            *harness.Evidence
+		members, want harness.Verdict
+	}{
+		"a starved timeout":           {failedWith(deadline, stalled(50, 60)), harness.Violated, harness.Inconclusive},
+		"one without a quorum":        {withoutQuorum, harness.Violated, harness.Violated},
+		"one after etcd's restart":    {restarted, harness.Violated, harness.Inconclusive},
+		"one that did no harm":        {failedWith(deadline, stalled(50, 60)), harness.Held, harness.Held},
+		"one that succeeded later":    {repeated, harness.Violated, harness.Violated},
+		"a timeout on a calm machine": {failedWith(deadline, stalled(0, 20)), harness.Violated, harness.Violated},
+		"a mistake":                   {failedWith("Error: member not found", stalled(50, 60)), harness.Violated, harness.Violated},
+	} {
+		c.ev.Procedure = harness.ProcedureRecord{Completed: true}
+		found := []harness.Finding{{Check: "members-are", Kind: harness.Promise, Verdict: c.members}}
+		if got := harness.Judge(excuseStarvation(c.ev, found), false); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
 	}
 }
