@@ -34,7 +34,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(),
 		addressCases(), certificateCases(), deletionCases(), diskFullCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
-		safetyCases(), lackCases(), backupJobCases(), mistakeCases(), kubernetesCases(), nodeCases(),
+		safetyCases(), lackCases(), starvationCases(), backupJobCases(), mistakeCases(), kubernetesCases(), nodeCases(),
 	)
 })
 

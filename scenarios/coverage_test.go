@@ -2,25 +2,36 @@ package scenarios_test
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
 // The traits beside the names of trials. Hosts as pods have their drills in cmd/firedrill.
 var (
-	hostKinds    = []string{"process", "container", "systemd", "kubeadm", "own-cluster", "real-nodes"}
+	hostKinds    = []string{"process", "container", "systemd", "kubeadm", "own-cluster", "confined", "real-nodes"}
 	runbookKinds = []string{"calls-firedrill", "script", "python", "playbook", "page", "project", "team"}
 )
 
 // traitsOf returns a drill's kind of host, its kind of runbook, and the trials that ran.
-func traitsOf(ev *harness.Evidence) []string {
+func traitsOf(report reports.Report) []string {
+	ev := evidenceOf(GinkgoT(), report)
 	traits := []string{hostKindOf(ev), runbookKindOf(ev)}
+	timeline, err := os.ReadFile(filepath.Join(report.Directory, "timeline.jsonl"))
+	Expect(err).NotTo(HaveOccurred())
+	if strings.Contains(string(timeline), "root on the hosts cannot mount") {
+		traits = append(traits, "confined")
+	}
 	for _, t := range ev.Trials {
 		if t.Ran {
 			traits = append(traits, t.Spec.Name)
@@ -87,6 +98,16 @@ func TestLiveCasesCoverEachScenarioTraitAndCheck(t *testing.T) {
 	for _, name := range slices.Compact(wanted) {
 		if !slices.Contains(covered, name) {
 			t.Errorf("no live case covers %s", name)
+		}
+	}
+}
+
+// A fault of collection that blames every runbook shows only in a drill that should hold.
+func TestEachDisasterHasALiveCaseThatHolds(t *testing.T) {
+	for _, disaster := range scenarios.Disasters() {
+		holds := func(c drillCase) bool { return c.scenario.Name == disaster.Name && liveCases[c.id()].holds }
+		if !slices.ContainsFunc(allCases(), holds) {
+			t.Errorf("no live case of %s holds", disaster.Name)
 		}
 	}
 }

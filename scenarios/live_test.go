@@ -14,6 +14,7 @@ import (
 type liveCase struct {
 	core       bool   // `make test` runs it too; with a control plane, `make test-kubernetes` does
 	containers bool   // it runs on containers instead of processes
+	holds      bool   // a sound runbook recovers its disaster on real hosts
 	violates   string // names of checks, with spaces between them
 	shows      string // traits, likewise: see traitsOf
 }
@@ -67,22 +68,28 @@ var liveCases = map[string]liveCase{
 	"gameday.by-the-book":            {core: true, shows: "team"},
 	"gameday.pages":                  {},
 
-	"real.ssh":                 {core: true, shows: "systemd script"},
+	"real.ssh":                 {core: true, holds: true, shows: "systemd script"},
 	"real.ansible":             {shows: "playbook"},
 	"real.ansible-project":     {shows: "project"},
-	"real.page":                {shows: "page"},
-	"real.configuration-file":  {shows: "own-cluster python"},
+	"real.page":                {holds: true, shows: "page"},
+	"real.configuration-file":  {holds: true, shows: "own-cluster python"},
 	"real.dockerfile":          {},
-	"real.no-user-namespace":   {},
+	"real.no-user-namespace":   {shows: "confined"},
 	"real.interrupted":         {},
 	"real.node-script":         {violates: "cut-at-snapshot"},
 	"real.forgotten-chown":     {violates: "procedure-completed service-restored"},
 	"real.parked-controllers":  {violates: "components-running", shows: "kubeadm"},
-	"real.lost-member-ignored": {violates: "every-member-serves"},
+	"real.lost-member-ignored": {violates: "every-member-serves", shows: "kill-one-member"},
 	"real.peer-url-localhost":  {violates: "peer-url-kept"},
-	"real.no-restart":          {violates: "as-safe-as-before"},
+	"real.no-restart":          {violates: "as-safe-as-before", shows: "restart-every-host"},
 	"real.renewed-for-a-day":   {violates: "certificates-valid"},
 	"real.the-newest-backup":   {violates: "deletion-undone"},
+
+	"real.one-of-five-lost":              {holds: true},
+	"real.new-addresses":                 {holds: true},
+	"real.renewed":                       {holds: true},
+	"real.old-logs-deleted":              {holds: true},
+	"real.the-last-backup-with-the-keys": {holds: true},
 
 	"real.new-addresses-ignored":         {violates: "old-addresses-unused"},
 	"real.write-ahead-log-deleted":       {violates: "wal-kept"},
@@ -91,6 +98,7 @@ var liveCases = map[string]liveCase{
 	"mistake.backup-harmed":              {violates: "backups-kept"},
 	"mistake.firewall-rule-lost":         {violates: "as-safe-as-before"},
 	"mistake.temporary-etcd-left":        {violates: "manifests-sound"},
+	"starvation.one-host":                {},
 	"lack.kubectl-sh":                    {},
 
 	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
@@ -102,16 +110,12 @@ var liveCases = map[string]liveCase{
 	"kubernetes.running-controllers-delete-pods": {violates: "pods-undisturbed"},
 	"kubernetes.outdated-data-without-a-bump":    {core: true, violates: "informers-current objects-kept"},
 	"nodes.key-of-the-api-server-removed":        {core: true, violates: "kubernetes-survives-reboot", shows: "real-nodes"},
+	"kubernetes.all-objects-kept":                {},
+	"nodes.restore-of-one-node":                  {holds: true},
 	"nodes.empty-etcd":                           {},
 	"nodes.wrong-port-for-etcd":                  {violates: "api-servers-ready"},
 	"nodes.wrong-flag-of-the-scheduler":          {violates: "controllers-act"},
 	"nodes.wrong-port-for-the-kubelet":           {violates: "nodes-ready"},
-
-	// These drills of three nodes are live only because they have no recording.
-	"nodes.two-nodes-join-again":        {},
-	"nodes.page-that-restores":          {},
-	"nodes.page-that-replaces-a-member": {},
-	"nodes.page-that-renews":            {},
 }
 
 func liveCaseOf(c drillCase) (live liveCase, isLive bool) {
@@ -129,8 +133,11 @@ func (l liveCase) hosts(c drillCase) place {
 
 func (l liveCase) expectShown(report reports.Report) {
 	GinkgoHelper()
+	if l.holds {
+		expectHeld(report)
+	}
 	for name := range strings.FieldsSeq(l.violates) {
 		expectFinding(report, name, harness.Violated, "")
 	}
-	Expect(traitsOf(evidenceOf(GinkgoT(), report))).To(ContainElements(strings.Fields(l.shows)))
+	Expect(traitsOf(report)).To(ContainElements(strings.Fields(l.shows)))
 }
