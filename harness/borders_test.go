@@ -92,7 +92,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/drill/internal/stored"}, never: []string{"ours/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/check", "ours/harness/crew", "ours/harness/files", "ours/harness/ledger", "ours/harness/outage", "ours/harness/internal/settings", "ours/harness/drill/internal/stored", "ours/harness/drill/internal/lack", "ours/harness/drill/internal/traced", "ours/reports/..."},
+		save: []string{"ours/harness", "ours/harness/check", "ours/harness/crew", "ours/harness/files", "ours/harness/ledger", "ours/harness/outage", "ours/harness/internal/settings", "ours/harness/internal/slowdown", "ours/harness/drill/internal/stored", "ours/harness/drill/internal/lack", "ours/harness/drill/internal/traced", "ours/reports/..."},
 		why:  "stored evidence is judged without a cluster",
 	},
 	{

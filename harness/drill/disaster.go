@@ -373,13 +373,24 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	}
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()
-	defer inBackground(ctx, func(ctx context.Context) { d.machine.MeasureHosts(ctx, d.site.Hosts.Present) })()
+	defer inBackground(ctx, func(ctx context.Context) {
+		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.machines(ctx) })
+	})()
 	err := d.recoverer.Recover(ctx)
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
 	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.WasStarved(&ev) {
 		d.reviseChecks(machinesLacked)
 	}
 	return err
+}
+
+// machines returns every machine on which a command of the recovery may run.
+func (d *drill) machines(ctx context.Context) []harness.Host {
+	all := d.site.Hosts.WithOthers()
+	if workstation, err := d.site.Provider.Workstation(ctx); err == nil {
+		all = append(all, workstation)
+	}
+	return all
 }
 
 // judges reports whether the scenario has this check.

@@ -41,23 +41,29 @@ func (w *Watch) queue() (queued, samples int) {
 // isCrowded reports whether too many threads wanted a CPU, given their sum in some samples.
 func (w *Watch) isCrowded(queued, samples int) bool { return queued > queueLimit*w.record.CPUs*samples }
 
-// MeasureHosts records each second in which a host is short of CPU time, until ctx ends. To cost little, it asks one host
-// a second, in turns, and stays with a slow one.
+// MeasureHosts records the periods in which a host is starved, until ctx ends. To cost little, it asks one host a second,
+// in turns, and stays with a starved one. The pause counts only after a starved answer, so that one hiccup stays short.
 func (w *Watch) MeasureHosts(ctx context.Context, present func() []harness.Host) {
 	turn := 0
+	starved := false
 	for from := w.now(); wait.For(ctx, time.Second) == nil; from = w.now() {
-		if hosts := present(); len(hosts) > 0 && !w.measureHost(ctx, hosts[turn%len(hosts)], from) {
+		if !starved {
+			from = w.now()
+		}
+		hosts := present()
+		if starved = len(hosts) > 0 && w.measureHost(ctx, hosts[turn%len(hosts)], from); !starved {
 			turn++
 		}
 	}
 }
 
-// measureHost asks one host, and reports whether it is slow. Each second without an answer is a stall, because a starved host
-// may answer only after the command has failed.
-func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Duration) (slow bool) {
+// measureHost asks one host, and reports whether it is starved. Each second without an answer is a stall, because the
+// answer may come only after the command has failed.
+func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Duration) (starved bool) {
 	record := func(p harness.BusyPeriod) {
 		p.From, p.To, p.Host = from, w.now(), host.Name()
-		from, slow = p.To, true
+		from = p.To
+		starved = true
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.addPeriod(p)
@@ -74,10 +80,10 @@ func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Du
 		case <-time.After(time.Second):
 			record(harness.BusyPeriod{Stalled: true})
 		case factor := <-answer:
-			if factor > queueLimit {
+			if factor >= slowdown.Starved {
 				record(harness.BusyPeriod{Slowdown: factor})
 			}
-			return slow
+			return starved
 		}
 	}
 }

@@ -47,7 +47,7 @@ func (h slowHost) Name() string { return h.name }
 
 func (h slowHost) Slowdown(ctx context.Context) (int, error) { return h.factor, wait.For(ctx, h.delay) }
 
-func TestASlowHostIsRecordedBeforeItAnswers(t *testing.T) {
+func TestAStarvedHostIsRecordedBeforeItAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const ms = time.Millisecond
 		began := time.Now()
@@ -55,10 +55,10 @@ func TestASlowHostIsRecordedBeforeItAnswers(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 5700*ms)
 		defer cancel()
 		w.MeasureHosts(ctx, func() []harness.Host {
-			return []harness.Host{slowHost{name: "m1", factor: 1, delay: 10 * ms}, slowHost{name: "m2", factor: 150, delay: 1500 * ms}}
+			return []harness.Host{slowHost{name: "m1", factor: 6, delay: 10 * ms}, slowHost{name: "m2", factor: 150, delay: 1500 * ms}}
 		})
 		want := []harness.BusyPeriod{
-			{From: 1010 * ms, To: 3010 * ms, Host: "m2", Stalled: true},
+			{From: 2010 * ms, To: 3010 * ms, Host: "m2", Stalled: true},
 			{From: 3010 * ms, To: 3510 * ms, Host: "m2", Slowdown: 150},
 			{From: 3510 * ms, To: 5510 * ms, Host: "m2", Stalled: true},
 		}

@@ -1,5 +1,3 @@
-// Package slowdown measures how long a process waits for a CPU. Both the drill and the agents measure, because the
-// scheduler shares the CPUs among cgroups first: a container can starve while the drill runs freely.
 package slowdown
 
 import (
@@ -8,6 +6,10 @@ import (
 
 	"golang.org/x/sys/unix"
 )
+
+// Starved is the factor that separates a starved machine from a busy one. A program that needs 0.1 s of CPU then misses
+// etcdctl's dial timeout of 2 s.
+const Starved = 20
 
 // computeTime is longer than the time slice that a thread gets when it wakes.
 const computeTime = 10 * time.Millisecond

@@ -9,17 +9,15 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 const (
-	// minSlowdown separates a starved machine from a busy one. A program that needs 0.1 s of CPU then misses etcdctl's dial
-	// timeout of 2 s.
-	minSlowdown = 20
 	// minStarved is the least starvation that can explain a timeout.
 	minStarved = time.Second
-	// minTimeout is that dial timeout, the shortest of the usual tools.
+	// minTimeout is etcdctl's dial timeout, the shortest of the usual tools.
 	minTimeout = 2 * time.Second
 )
 
@@ -69,11 +67,11 @@ func starvedStep(ev *harness.Evidence) string {
 	if len(busy) == 0 {
 		return ""
 	}
-	type call struct{ host, command string }
+	type call struct{ host, command, input string }
 	succeeded := map[call]bool{}
 	first := ""
 	for _, step := range slices.Backward(ev.Steps) {
-		c := call{step.Host, step.Command}
+		c := call{step.Host, step.Command, step.Input}
 		switch {
 		case !failed(step):
 			succeeded[c] = true
@@ -109,12 +107,15 @@ func starvedFailure(ev *harness.Evidence) string {
 	timedOut := failure.ExitCode == exitOfTimeout || timeoutMessage.MatchString(failure.Output)
 	// A starved host may run a command after the runbook has given it up.
 	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
+	// An ssh that times out before it reaches its host leaves no step.
+	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
+		if reason := starvedAtTheEnd(busy, last, ended); reason != "" {
+			return reason
+		}
+	}
 	if step, ok := failedStep(steps, failure); ok {
 		began, ended = step.At, step.At+step.Took
 		timedOut = timedOut || mayHaveTimedOut(step)
-	} else if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
-		// An ssh that times out before it reaches its host leaves no step.
-		began, timedOut = last, true
 	}
 	switch {
 	case strings.Contains(failure.Output, sudoTimeout) && (ev.Machine.Unfit != "" || covered(busy, began, ended) > 0):
@@ -153,10 +154,12 @@ func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
 	return at
 }
 
-// mayHaveTimedOut reports whether a failed step ends with the message of a timeout, or was silent for as long as one takes.
+// mayHaveTimedOut reports whether a failed step ends with the status or the message of a timeout. A step that took as long as
+// a timeout also counts, if it was silent or was killed.
 func mayHaveTimedOut(step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	return failed(step) && (printed == "" && step.Took >= minTimeout || timeoutMessage.MatchString(words.LastLine(printed)))
+	said := step.Output.ExitCode == exitOfTimeout || timeoutMessage.MatchString(words.LastLine(printed))
+	return failed(step) && (said || (printed == "" || step.ExitUnknown) && step.Took >= minTimeout)
 }
 
 // starvedAtTheEnd describes the starvation in the last seconds of a command, or returns "".
@@ -166,7 +169,7 @@ func starvedAtTheEnd(busy []harness.BusyPeriod, began, ended time.Duration) stri
 
 // starvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.
 func starvedDuring(busy []harness.BusyPeriod, from, to time.Duration) string {
-	severe := slices.DeleteFunc(slices.Clone(busy), func(p harness.BusyPeriod) bool { return !p.Stalled && p.Slowdown < minSlowdown })
+	severe := slices.DeleteFunc(slices.Clone(busy), func(p harness.BusyPeriod) bool { return !p.Stalled && p.Slowdown < slowdown.Starved })
 	starved := covered(severe, from, to)
 	if starved < max(minStarved, (to-from)/2) {
 		return ""

@@ -51,7 +51,15 @@ func late(ev *harness.Evidence) *harness.Evidence {
 }
 
 func killed(ev *harness.Evidence) *harness.Evidence {
-	ev.Steps[0].Output, ev.Steps[0].Error = harness.Output{}, "its exit code is unknown"
+	step := &ev.Steps[0]
+	step.Output.ExitCode = 0
+	step.Error = "its exit code is unknown"
+	step.ExitUnknown = true
+	return ev
+}
+
+func byTimeout(ev *harness.Evidence) *harness.Evidence {
+	ev.Steps[0].Output.ExitCode = exitOfTimeout
 	return ev
 }
 
@@ -79,9 +87,11 @@ func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 			"hardly any CPU":                failedWith(deadline, slowed(30, 50, 60)),
 			"a discarded message":           failedWith("", stalled(50, 60)),
 			"an exit after the timeout":     gaveUp(failedWith(deadline, stalled(50, 60))),
-			"an exit after a killed ssh":    gaveUp(killed(failedWith("", stalled(50, 60)))),
+			"an exit after a killed ssh":    gaveUp(killed(failedWith("restoring", stalled(50, 60)))),
 			"an exit without a step":        gaveUp(succeeded(failedWith("", stalled(65, 80)))),
 			"an exit before the step":       gaveUp(late(succeeded(failedWith("", stalled(65, 80))))),
+			"an exit after timeout(1)":      gaveUp(byTimeout(failedWith("restoring", stalled(50, 60)))),
+			"an exit long after a probe":    gaveUp(failedWith("no process found", stalled(65, 80))),
 			"sudo on a busy machine":        failedWith(sudo, slowed(5, 50, 60)),
 			"sudo on a slow disk":           unfit(failedWith(sudo)),
 			"overdue after a timeout":       overdue(failedWith(deadline, stalled(50, 80))),
