@@ -374,7 +374,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	d.recorder.Mark(harness.ProcedureBegan)
 	defer d.watchAllServing(ctx)()
 	defer inBackground(ctx, func(ctx context.Context) {
-		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.machines(ctx) })
+		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.site.Disks.Machines(ctx) })
 	})()
 	err := d.recoverer.Recover(ctx)
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
@@ -382,15 +382,6 @@ func (d *drill) runRecovery(ctx context.Context) error {
 		d.reviseChecks(machinesLacked)
 	}
 	return err
-}
-
-// machines returns every machine on which a command of the recovery may run.
-func (d *drill) machines(ctx context.Context) []harness.Host {
-	all := d.site.Hosts.WithOthers()
-	if workstation, err := d.site.Provider.Workstation(ctx); err == nil {
-		all = append(all, workstation)
-	}
-	return all
 }
 
 // judges reports whether the scenario has this check.

@@ -16,13 +16,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Copies looks for databases of etcd on every host and on the workstation, all at once.
-func (s *Searcher) Copies(ctx context.Context) []harness.DataCopy {
+// Machines returns every machine on which a recovery may work: the hosts, and the workstation if there is one.
+func (s *Searcher) Machines(ctx context.Context) []harness.Host {
 	machines := s.hosts.WithOthers()
 	if workstation, err := s.provider.Workstation(ctx); err == nil {
 		machines = append(machines, workstation)
 	}
-	return slices.Concat(parallel.Map(machines, func(h harness.Host) []harness.DataCopy { return s.search(ctx, h) })...)
+	return machines
+}
+
+// Copies looks for databases of etcd on all machines at once.
+func (s *Searcher) Copies(ctx context.Context) []harness.DataCopy {
+	return slices.Concat(parallel.Map(s.Machines(ctx), func(h harness.Host) []harness.DataCopy { return s.search(ctx, h) })...)
 }
 
 // Remember searches a host before it is cut off. Copies returns these copies for it until Forget.
