@@ -61,7 +61,7 @@ func busyInRecovery(ev *harness.Evidence) []harness.BusyPeriod {
 	return slices.DeleteFunc(slices.Clone(ev.Machine.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended })
 }
 
-// starvedStep describes the first step of a runbook that timed out on a starved machine and never succeeded later; "" if there is none.
+// starvedStep describes the first step that timed out on a starved machine and never succeeded later, or returns "".
 func starvedStep(ev *harness.Evidence) string {
 	busy := busyInRecovery(ev)
 	if len(busy) == 0 {
