@@ -62,6 +62,8 @@ type Evidence struct {
 	ValueSize int `json:"value_size_bytes,omitempty"`
 	// Cluster names the cluster of real hosts: "systemd", "kubeadm" or a directory; "": the hosts were the runtime's own.
 	Cluster string `json:"cluster,omitempty"`
+	// Occurrence is absent unless the disaster was to strike twice.
+	Occurrence Occurrence `json:"occurrence,omitempty"`
 	// Keeping is where backups were kept. Absent in evidence of older versions.
 	Keeping Keeping `json:"keeping,omitempty"`
 	// ElectionTimeout is the members' --election-timeout. Absent in evidence of older versions.

@@ -64,6 +64,8 @@ type Report struct {
 	Interruption *Interruption `json:"interruption,omitempty"` // nil: the recovery was not interrupted
 	Complication *Complication `json:"complication,omitempty"` // nil: the drill had none
 
+	Occurrence harness.Occurrence `json:"occurrence,omitempty"` // absent unless the disaster was to strike twice
+
 	// What a timeline is drawn from. Absent in reports of older versions.
 	Moments map[string]int64 `json:"moments_ms,omitempty"` // offset of each harness.Mark that occurred
 	Strikes []Strike         `json:"strikes,omitempty"`    // Faults, with their times
@@ -269,6 +271,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Findings:    append([]harness.Finding{}, findings...),
 		Unfit:       slices.Clone(t.Unfit),
 		Batch:       ev.Batch,
+		Occurrence:  ev.Occurrence,
 		Rerun:       fmt.Sprintf("firedrill run %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed),
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)
