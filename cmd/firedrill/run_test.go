@@ -378,13 +378,13 @@ func TestARunbooksFlagsReachTheDrillAndTheRerunCommandUnchanged(t *testing.T) {
 	s.validate = func(harness.Scenario, drill.Options) error { return nil }
 	code := s.execute(t.Context(), "run", "held", "--seed", "1", "--cluster", "our cluster", "--runbook", "page.md", "--on", "each",
 		"--arg=-ia,b", "--arg", `"it's"`, "--input", "", "--input", "yes, sure", "--set", "PEERS=a=1,b=2", "--set", `n\=1=n=2`,
-		"--section", "Step 2", "--section", "Check, twice", "--bare-blocks")
+		"--section", "Step 2", "--section", "Check, twice", "--bare-blocks", "--env", "A=it's 1,2", "--env", "B=")
 	if code != 0 {
 		t.Fatalf("exit code %d: %s", code, &s.stderr)
 	}
 	want := drill.RunbookOptions{
 		Args: []string{"-ia,b", `"it's"`}, Input: []string{"", "yes, sure"}, Set: map[string]string{"PEERS": "a=1,b=2", "n=1": "n=2"}, On: "each",
-		Section: "Step 2", MoreSections: []string{"Check, twice"}, BareBlocks: true,
+		Section: "Step 2", MoreSections: []string{"Check, twice"}, BareBlocks: true, Env: []string{"A=it's 1,2", "B="},
 	}
 	if diff := cmp.Diff(want, s.options[0].Runbook); diff != "" {
 		t.Error(diff)

@@ -87,6 +87,14 @@ func TestAVariableWinsOverThePlan(t *testing.T) {
 	}
 }
 
+func TestTheVariablesOfAPlanAndOfTheCommandLineAddUp(t *testing.T) {
+	enterExample(t)
+	plan := strings.NewReplacer("rate: 50", "env: TOP=1", "rate: 60", "env: [OWN=2]").Replace(samplePlan)
+	if got, want := drillsOfPlan(t, plan, "data-lost --env TYPED=3"), "--env 'TOP=1' --env 'OWN=2' --env 'TYPED=3' "; !strings.Contains(got, want) {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
 func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 	enterExample(t)
 	for _, c := range []struct{ old, wrong, want string }{

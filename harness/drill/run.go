@@ -149,6 +149,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
 		return err
 	}
+	d.recorder.Passwords.LearnVariables(d.opts.Runbook.Env)
 	rerun := d.opts.Rerun
 	if rerun == "" && len(d.opts.Flags) > 0 {
 		rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")

@@ -11,7 +11,7 @@ var (
 	HostKeys = []string{"cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
 	// SharedKeys stand at the top, or below a disaster.
 	SharedKeys = []string{
-		"max-outage", "within", "strict", "expect-setting", "project-root",
+		"max-outage", "within", "strict", "expect-setting", "project-root", Env,
 		"members", "etcd-arg", "preload-keys", "preload-from", "writers", "rate", "value-size", "maintenance",
 	}
 	// runbookKeys stand only below a disaster.
@@ -28,3 +28,6 @@ const disastersKey = "disasters"
 
 // Complication is the only key that differs from its flag: it takes a list, and adds a drill for each entry.
 const Complication = "complication"
+
+// Env is the only key whose lists add up: those of the file's top, of the disaster, and of the command line.
+const Env = "env"

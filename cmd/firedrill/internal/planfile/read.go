@@ -143,6 +143,9 @@ func (r Reader) readSettings(entries []entry, known []string, into map[string]Se
 		for _, value := range values {
 			s.Values = append(s.Values, r.resolve(e.key, value))
 		}
+		if e.key == Env {
+			s.Values, s.written = slices.Concat(into[Env].Values, s.Values), slices.Concat(into[Env].written, s.written)
+		}
 		into[e.key] = s
 	}
 	return nil

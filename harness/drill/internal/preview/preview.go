@@ -116,6 +116,7 @@ func (p *preview) runbook(r *workstation.Runbook, on string) {
 	p.begin("runbook", r.Files.Dir)
 	p.add("kind", string(r.Kind))
 	p.add("runs on", on)
+	p.add("variables", r.Invocation().Variables...)
 	p.add("size of the copy", words.Bytes(r.Files.Bytes), r.Files.Note)
 	for _, f := range r.Files.Files {
 		if !f.Mode.IsDir() {

@@ -133,10 +133,10 @@ func (r *reader) noteDefaults(script string) {
 	}
 }
 
-// Inherited leaves a variable unset if the runbook has a default for it, because a drill passes none of the user's.
-// Any other is unknown.
+// Inherited leaves a variable unset if the runbook has a default for it, because a drill passes only those of --env.
+// Any other is unknown. So are those of --env, because a warning must not quote a secret.
 func (r *reader) Inherited(name string) (value string, set bool) {
-	return shellscan.Unknown, !r.defaulted[name]
+	return shellscan.Unknown, slices.Contains(r.start.Variables, name) || !r.defaulted[name]
 }
 
 // Writes records a file that the runbook may call later.

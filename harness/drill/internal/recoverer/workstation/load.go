@@ -29,6 +29,7 @@ type Options struct {
 	BareBlocks   bool
 	FollowText   bool
 	Root         string
+	Env          []string
 }
 
 // Kind says how a runbook is run.
@@ -73,6 +74,9 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r Runbook,
 		return r, fmt.Errorf("read the runbook: %w", err)
 	} else if !info.Mode().IsRegular() {
 		return r, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "name a script, a playbook or a page: its directory is copied with it")
+	}
+	if err = checkEnvironment(o.Env); err != nil {
+		return r, err
 	}
 	if err = r.listProject(file, omit); err != nil {
 		return r, err

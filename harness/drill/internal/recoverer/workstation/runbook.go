@@ -61,6 +61,7 @@ func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) er
 	w.Files[ownDir+"/input"] = strings.Join(append(slices.Clone(rb.options.Input), ""), "\n")
 	maps.Copy(w.Files, observerFiles())
 	w.Files[tracedFile] = rb.traced
+	w.Files[environmentFile] = exports(rb.options.Env)
 	if rb.Kind == Page {
 		maps.Copy(w.Files, rb.pageFiles())
 	}
@@ -80,6 +81,7 @@ func (r *runner) prepare(ctx context.Context) error {
 	rb := r.runbook
 	r.procedure.Recorder.SetRunbookFile(rb.file)
 	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.name), rb.options.Args)
+	r.procedure.Recorder.Passwords.LearnVariables(rb.options.Env) // again, because the runbook shows which are passwords
 	if rb.file.InProject != "" {
 		r.procedure.Recorder.Say(harness.DrillEvent, "", "%s runs from the root of its project, %s", rb.name, filepath.Base(rb.Files.Dir))
 	}

@@ -104,7 +104,7 @@ func (s *shell) exec(ctx context.Context, replies io.Reader) (code int, err erro
 	if s.login == 0 && rb.beginsAtHome(s.host) {
 		argv = append(argv, "FIREDRILL_AT_HOME=1")
 	}
-	const enter = `command -v "$1" >/dev/null || { echo "the interpreter $1 is not installed on $(hostname)"; exit 127; }; cd "$0" && exec "$@"`
+	const enter = `. ` + environmentFile + `; command -v "$1" >/dev/null || { echo "the interpreter $1 is not installed on $(hostname)"; exit 127; }; cd "$0" && exec "$@"`
 	argv = slices.Concat(argv, []string{"sh", "-c", enter, runbookDir}, rb.argv, rb.options.Args)
 
 	running, kill := context.WithCancel(context.WithoutCancel(ctx))
