@@ -44,7 +44,7 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/words", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // realHosts are the packages that describe real hosts.
 var realHosts = []string{"ours/harness/internal/etcdstart", "ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/podimage", "ours/harness/internal/realhost", "ours/harness/internal/staticpod", "ours/harness/internal/supervisor"}
@@ -55,8 +55,8 @@ var borders = []border{
 		why: "every package may import these, so they must lead nowhere",
 	},
 	{
-		from: []string{"ours/harness/lazyregexp"}, never: []string{"ours/...", "outside/...", "os/exec", "net/..."},
-		why: "every package may import it, so it must lead nowhere",
+		from: []string{"ours/harness/lazyregexp", "ours/harness/yamlfile"}, never: []string{"ours/...", "outside/...", "os/exec", "net/..."}, save: []string{"go.yaml.in/yaml/v3"},
+		why: "every package may import these, so they must lead nowhere",
 	},
 	{
 		from: []string{"ours/harness"}, never: []string{"ours/...", "outside/..."}, deep: true,

@@ -62,7 +62,7 @@ policy:
   verify: true
 sweep:
   sizes: [256MiB, huge, -1]
-  members: 3
+  members: 3,5
   runs: 2.5
   time_scale: quick
   sises: [1GiB]
@@ -76,7 +76,7 @@ swep: {}
 		`line 6: policy.targets.rpos: there is no such key: there are rto, rpo`,
 		`line 9: sweep.sizes: "huge" is not a size, such as 256MiB or 4GiB`,
 		`line 9: sweep.sizes: "-1" is not a size, such as 256MiB or 4GiB`,
-		`line 10: sweep.members: a list is wanted, written [3]`,
+		`line 10: sweep.members: a list is wanted, written [3,5]`,
 		`line 11: sweep.runs: "2.5" is not a whole number`,
 		`line 12: sweep.time_scale: "quick" is not a number`,
 		`line 13: sweep.sises: there is no such key: there are sizes, value_sizes, members, procedures, runs, seed, time_scale, within, writers, rate, runbook`,
@@ -168,6 +168,8 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 	for name, text := range map[string]string{
 		"plain": good, "a byte-order mark": "\ufeff" + good, "lines of Windows": strings.ReplaceAll(good, "\n", "\r\n"), "UTF-16": utf16(good),
 		"a tab in a comment": "#\tnightly\n" + good, "a tab at the end": strings.Replace(good, "1d", "1d\t", 1),
+		"a list of one": strings.Replace(good, "[1.5GiB]", "1.5GiB", 1), "yes": good + "  runbook: {bare_blocks: yes}\n",
+		"a merge key":    strings.Replace(good, "interval: 1d", "<<: {interval: 1d}", 1),
 		"JSON with tabs": "{\n\t\"policy\": {\"interval\": \"1d\", \"retention\": {\"age\": \"7d\"}},\n\t\"sweep\": {\n\t\t\"sizes\": [\"1.5GiB\"]\n\t}\n}\n",
 	} {
 		p, err := policy.ReadPlan([]byte(text))

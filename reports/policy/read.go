@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -65,9 +66,6 @@ func keyOf(f reflect.StructField) string {
 }
 
 func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
-	if n.Kind == yaml.AliasNode {
-		n = n.Alias
-	}
 	if n.ShortTag() == "!!null" {
 		if n.Value == "" && strings.HasPrefix(key, "policy.targets.") { // as a template leaves it for an unset variable
 			wrong.at(n.Line, key, "the value is empty, so nothing would be checked: give it a value, or leave the key out")
@@ -85,8 +83,10 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 			readValue(wrong, key, item, values.Index(i))
 		}
 		into.Set(values)
-	case kind == reflect.Slice:
+	case kind == reflect.Slice && (n.Kind != yaml.ScalarNode || n.Style == 0 && strings.Contains(n.Value, ",")):
 		wrong.at(n.Line, key, "a list is wanted, written [%s]", n.Value)
+	case kind == reflect.Slice:
+		readValue(wrong, key, &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}}, into)
 	case n.Kind != yaml.ScalarNode:
 		wrong.at(n.Line, key, "a %s is wanted, not a list or a section", kindOf(into.Type()))
 	default:
@@ -99,6 +99,10 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 func readWord(wrong *Problems, line int, key, word string, into reflect.Value) {
 	if kind := into.Type(); (kind == reflect.TypeFor[Size]() || kind.Kind() == reflect.Float64) && thousands.MatchString(word) {
 		wrong.at(line, key, "%s can be read in two ways, because some write thousands with a point: leave it out, or write one decimal", word)
+		return
+	}
+	if is, ok := yamlfile.Bool(word); ok && into.Kind() == reflect.Bool {
+		into.SetBool(is)
 		return
 	}
 	if err := json.Unmarshal(typed(word, into.Type()), into.Addr().Interface()); err != nil {

@@ -50,7 +50,7 @@ func TestWrongJobsAndBucketsAreRefusedWithTheirLine(t *testing.T) {
 	for yaml, want := range map[string]string{
 		"backup-job:":                  "cluster.yaml:2: backup-job needs exactly one of",
 		"backup-job: {timer: nightly}": "cluster.yaml:2: backup-job needs files",
-		"backup-job: {timers: a}":      "cluster.yaml:2: unknown key timers",
+		"backup-job: {timers: a}":      `cluster.yaml:2: there is no key "timers"`,
 
 		"backup-job: {timer: nightly, files: [/srv/etcd.db]}":               `cluster.yaml:2: "/srv/etcd.db" is not the absolute path of a directory`,
 		"backup-job: {script: /opt/other, files: [/srv]}":                   "cluster.yaml:2: /opt/other is not among the files of any node",

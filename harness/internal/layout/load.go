@@ -177,7 +177,7 @@ func (c *Cluster) nodes(files []File, given settings) (nodes []*node, err error)
 		if dir, below, _ := strings.Cut(f.From, "/"); byDir[dir] != nil && below != "" {
 			f.Path = merged("/" + below)
 			byDir[dir][f.Path] = f
-		} else if f.From != settingsFile && f.From != "cluster.yml" && f.From != "Dockerfile" {
+		} else if f.From != given.file.From && f.From != "Dockerfile" {
 			c.LeftOut = append(c.LeftOut, userdir.Omitted{Name: f.From, Reason: "it belongs to no node"})
 		}
 	}

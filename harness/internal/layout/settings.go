@@ -1,25 +1,28 @@
 package layout
 
 import (
+	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"net/netip"
 	"path"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
 const settingsFile = "cluster.yaml"
 
-// settings is cluster.yaml. It has the facts that the nodes' files do not tell.
+func isSettingsFile(name string) bool { return name == settingsFile || name == "cluster.yml" }
+
+// settings is cluster.yaml. It has the facts that the nodes' files do not tell. Each exported field is a key.
 type settings struct {
 	SSHUser                string `yaml:"ssh-user"`
 	SSHPort                string `yaml:"ssh-port"`
@@ -39,17 +42,13 @@ type settings struct {
 	S3  S3
 
 	file File
+	top  yaml.Node // of file
 }
 
 // placeIn returns the line of a key in cluster.yaml.
 func (c *Cluster) placeIn(given settings, key string) string {
-	return c.place(given.file, given.file.lineOf(key))
+	return c.place(given.file, lineIn(&given.top, key, ""))
 }
-
-const settingsKeys = "its keys are ssh-user, ssh-port, backup, etcd-version, unit, manifest, units, auth, passwords (by user), " +
-	"backup-job (with script, user, cron, timer, path and decrypt, and the lists files, hosts and lines), " +
-	"s3 (with region, and the lists buckets, endpoints and profiles), " +
-	"client-certificates (a list, with ca, cert and key) and hosts (by name, with address, aliases, etcd and units)"
 
 // port returns the port of ssh, or 0 if it is invalid.
 func (s settings) port() uint16 {
@@ -92,68 +91,84 @@ func isAuth(text string) bool { return text == "" || text == byPassword || text 
 
 func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
 
+// decode sets the keys that the file has. Errors call the file by name.
+func (s *settings) decode(name string) error {
+	whole, err := s.file.Whole()
+	if err != nil {
+		return err
+	}
+	top, err := yamlfile.Read(bytes.NewReader(whole.Content))
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, err)
+	}
+	if top == nil {
+		return nil
+	}
+	if top, err = fitted("the file", top, reflect.TypeOf(s)); err != nil {
+		return fmt.Errorf("%s:%w", name, err)
+	}
+	s.top = *top
+	return top.Decode(s)
+}
+
 func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	s = settings{SSHUser: "ops", SSHPort: "22", Backup: "/var/backups/etcd/latest.db"}
-	at := slices.IndexFunc(files, func(f File) bool { return f.From == settingsFile || f.From == "cluster.yml" })
+	at := slices.IndexFunc(files, func(f File) bool { return isSettingsFile(f.From) })
 	if at < 0 {
 		return s, nil
 	}
-	f := files[at]
-	s.file = f
-	d := yaml.NewDecoder(strings.NewReader(f.text()))
-	d.KnownFields(true)
-	if err := d.Decode(&s); err != nil && !errors.Is(err, io.EOF) {
-		return s, hint.Add(c.yamlError(f, err), settingsKeys)
+	s.file = files[at]
+	if err := s.decode(path.Join(c.Name, s.file.From)); err != nil {
+		return s, err
 	}
-	check := func(valid func(string) bool, noun string, values ...string) {
+	check := func(key string, valid func(string) bool, noun string, values ...string) {
 		for _, value := range values {
 			if err == nil && !valid(value) {
-				err = fmt.Errorf("%s: %q is not %s", c.place(f, f.lineOf(cmp.Or(value, "client-certificates"))), value, noun)
+				err = fmt.Errorf("%s: %q is not %s", c.place(s.file, lineIn(&s.top, key, value)), words.Clip(value, maxQuoted), noun)
 			}
 		}
 	}
-	check(userName.MatchString, "a valid user name", s.SSHUser)
-	check(isBackupFile, "the absolute path of a file", s.Backup)
-	check(bucketName.MatchString, "a valid name of a bucket", s.S3.Buckets...)
-	check(regionName.MatchString, "a region, such as eu-central-1", s.S3.Region)
-	check(endpointURL.MatchString, "a URL with a host name, such as https://minio.example.org:9000", s.S3.Endpoints...)
-	check(hostName.MatchString, "a valid name of a profile", s.S3.Profiles...)
+	check("ssh-user", userName.MatchString, "a valid user name", s.SSHUser)
+	check("backup", isBackupFile, "the absolute path of a file", s.Backup)
+	check("buckets", bucketName.MatchString, "a valid name of a bucket", s.S3.Buckets...)
+	check("region", regionName.MatchString, "a region, such as eu-central-1", s.S3.Region)
+	check("endpoints", endpointURL.MatchString, "a URL with a host name, such as https://minio.example.org:9000", s.S3.Endpoints...)
+	check("profiles", hostName.MatchString, "a valid name of a profile", s.S3.Profiles...)
 	if s.Job != nil {
-		check(isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
-		check(userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
-	} else if strings.Contains("\n"+f.text(), "\nbackup-job:") {
+		check("files", isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
+		check("user", userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
+	} else if slices.ContainsFunc(s.top.Content, func(n *yaml.Node) bool { return n.Value == "backup-job" }) {
 		s.Job = &BackupJob{} // an empty key must not pass for no job
 	}
-	check(func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
-	check(version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
-	check(isAuth, "a way to log in: write "+byPassword+" or "+byCertificate, s.Auth)
-	check(isService, "the name of a service", s.Units...)
+	check("ssh-port", func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
+	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
+	check("auth", isAuth, "a way to log in: write "+byPassword+" or "+byCertificate, s.Auth)
+	check("units", isService, "the name of a service", s.Units...)
 	for user := range s.Passwords {
-		check(func(string) bool { return user != "" && s.Passwords[user] != "" }, "a user with a password", user)
+		check("passwords", func(string) bool { return user != "" && s.Passwords[user] != "" }, "a user with a password", user)
 	}
 	for _, client := range s.Clients {
-		check(filePath.MatchString, "the absolute path of a certificate or a key", client.Cert, client.Key, cmp.Or(client.CA, client.Cert))
+		check("client-certificates", filePath.MatchString, "the absolute path of a certificate or a key", client.Cert, client.Key, cmp.Or(client.CA, client.Cert))
 	}
 	for _, host := range s.Hosts {
-		check(hostName.MatchString, "a valid host name", host.Aliases...)
-		check(isService, "the name of a service", host.Units...)
-		check(IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
+		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)
+		check("units", isService, "the name of a service", host.Units...)
+		check("address", IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
 	}
 	return s, err
 }
 
 var (
-	yamlLine    = lazyregexp.New(`line (\d+): (.*)`)
-	yamlUnknown = lazyregexp.New(`field (.*) not found in type .*`)
-	yamlType    = lazyregexp.New(`cannot unmarshal !!(.*) into .*`)
+	yamlLine = lazyregexp.New(`line (\d+): (.*)`)
+	yamlType = lazyregexp.New(`cannot unmarshal !!(.*) into .*`)
 )
 
-// yamlError puts the line of a YAML library's error behind the name of the file.
+// yamlError puts the line of a YAML library's error behind the name of a node's file.
 func (c *Cluster) yamlError(f File, err error) error {
 	found := yamlLine.FindStringSubmatch(err.Error())
 	if found == nil {
 		return fmt.Errorf("%s: %w", c.place(f, 1), err)
 	}
-	problem := yamlType.ReplaceAllString(yamlUnknown.ReplaceAllString(found[2], "unknown key $1"), "unexpected $1")
+	problem := yamlType.ReplaceAllString(found[2], "unexpected $1")
 	return fmt.Errorf("%s:%s: %s", path.Join(c.Name, f.From), found[1], problem)
 }

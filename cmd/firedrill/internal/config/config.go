@@ -5,13 +5,16 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
 // Help says where the defaults of flags come from.
@@ -122,6 +125,13 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 		return fmt.Errorf("%s: --%s takes one value, but got %d", s.from, f.Name, len(s.values))
 	}
 	for _, value := range s.values {
+		if f.Value.Type() == "bool" {
+			if is, ok := yamlfile.Bool(value); ok {
+				value = strconv.FormatBool(is)
+			} else if _, err := strconv.ParseBool(value); err != nil {
+				return hint.Add(fmt.Errorf("%s: %s cannot be %q", s.from, f.Name, value), "write true or false")
+			}
+		}
 		if err := c.Flags().Set(f.Name, value); err != nil {
 			return usage.FlagError(c, fmt.Errorf("%s: %w", s.from, err))
 		}

@@ -1,7 +1,7 @@
 package config
 
 import (
-	"cmp"
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,7 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
 // readFile adds the settings of the configuration file for a command.
@@ -40,7 +40,7 @@ func (all settings) readFile(c *cobra.Command, warn func(string, ...any)) error 
 	if err != nil {
 		return hint.Add(fmt.Errorf("read the defaults of flags: %w", err), "%s names the file", FileVariable)
 	}
-	top, err := policy.ReadYAML(text)
+	top, err := yamlfile.Read(bytes.NewReader(text))
 	if err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
@@ -56,7 +56,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 		var deeper *yaml.Node
 		var deeperOwner *cobra.Command
 		for pair := range slices.Chunk(section.Content, 2) {
-			key, value := pair[0].Value, cmp.Or(pair[1].Alias, pair[1])
+			key, value := pair[0].Value, pair[1]
 			from := fmt.Sprintf("%s, line %d", path, pair[0].Line)
 			switch known := flagsOf(owner); {
 			case value.ShortTag() == "!!null": // a flag without a value, or a section without keys

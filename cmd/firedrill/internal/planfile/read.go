@@ -1,11 +1,9 @@
 package planfile
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -17,7 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
 // Disaster is one entry of a plan.
@@ -53,9 +51,6 @@ type Reader struct {
 	Clusters  []string // the values of cluster that are not paths
 }
 
-// maxRead is more than policy.ReadYAML accepts.
-const maxRead = 2 << 20
-
 // Read returns the disasters in the order of the file. Each has a runbook.
 func (r Reader) Read() ([]Disaster, error) {
 	f, err := os.Open(r.Path)
@@ -65,11 +60,7 @@ func (r Reader) Read() ([]Disaster, error) {
 		return nil, err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxRead))
-	if err != nil {
-		return nil, err
-	}
-	top, err := policy.ReadYAML(text)
+	top, err := yamlfile.Read(f)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.Path, err)
 	}
@@ -160,7 +151,7 @@ func (r Reader) values(e entry) (values []string, err error) {
 		return nil, nil
 	}
 	for _, item := range items {
-		if item = cmp.Or(item.Alias, item); item.Kind != yaml.ScalarNode {
+		if item.Kind != yaml.ScalarNode {
 			return nil, hint.Add(fmt.Errorf("%s: %s takes a value or a list of values", r.place(item), e.key), "write each as for --%s, and quote one that has a colon or a brace", e.key)
 		}
 		values = append(values, item.Value)
@@ -186,7 +177,7 @@ type entry struct {
 	value      *yaml.Node
 }
 
-// entries returns the keys of a mapping. Those that "<<" merges come first, so that the others win.
+// entries returns the keys of a mapping.
 func (r Reader) entries(n *yaml.Node) (entries []entry, err error) {
 	if n == nil || n.ShortTag() == "!!null" {
 		return nil, nil
@@ -195,16 +186,7 @@ func (r Reader) entries(n *yaml.Node) (entries []entry, err error) {
 		return nil, hint.Add(fmt.Errorf("%s: keys with their values are wanted here", r.place(n)), "firedrill test --help shows an example")
 	}
 	for pair := range slices.Chunk(n.Content, 2) {
-		e := entry{key: pair[0].Value, place: r.place(pair[0]), value: cmp.Or(pair[1].Alias, pair[1])}
-		if pair[0].ShortTag() != "!!merge" {
-			entries = append(entries, e)
-			continue
-		}
-		merged, err := r.entries(e.value)
-		if err != nil {
-			return nil, err
-		}
-		entries = append(merged, entries...)
+		entries = append(entries, entry{key: pair[0].Value, place: r.place(pair[0]), value: pair[1]})
 	}
 	return entries, nil
 }

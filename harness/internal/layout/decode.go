@@ -1,0 +1,119 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/nearest"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// maxQuoted is how many characters of a key or a value an error quotes.
+const maxQuoted = 60
+
+// fitted returns the value of a key so that it decodes into a type: a single value becomes a list of one. It refuses
+// unknown keys, and values of another form. An error begins with the line's number.
+func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, error) {
+	switch kind := t.Kind(); {
+	case n.ShortTag() == "!!null":
+		return n, nil
+	case kind == reflect.Pointer:
+		return fitted(key, n, t.Elem())
+	case kind == reflect.Slice:
+		return fittedList(key, n, t.Elem())
+	case kind == reflect.Struct || kind == reflect.Map:
+		return fittedMapping(key, n, t)
+	case n.Kind != yaml.ScalarNode:
+		return nil, hint.Add(fmt.Errorf("%d: %s takes a value here, not a list or keys", n.Line, key), "quote a value that has a colon, a bracket or a brace")
+	case n.Decode(reflect.New(t).Interface()) == nil && (kind != reflect.Int || n.ShortTag() == "!!int"):
+		return n, nil
+	}
+	wanted := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.Int: "a whole number"}[t.Kind()]
+	return nil, fmt.Errorf("%d: %s takes %s, not %q", n.Line, key, cmp.Or(wanted, "a text"), words.Clip(n.Value, maxQuoted))
+}
+
+func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, err error) {
+	items := n.Content
+	if n.Kind != yaml.SequenceNode {
+		items = []*yaml.Node{n}
+	}
+	if n.Kind == yaml.ScalarNode && n.Style == 0 && strings.ContainsAny(n.Value, ", ") {
+		return nil, hint.Add(fmt.Errorf("%d: %s takes a list, and %q may be several values", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)
+	}
+	list = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Content: make([]*yaml.Node, len(items))}
+	for i, item := range items {
+		if list.Content[i], err = fitted(key, item, itemType); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, error) {
+	if n.Kind != yaml.MappingNode {
+		return nil, hint.Add(fmt.Errorf("%d: %s takes keys with their values", n.Line, key), "write each as KEY: VALUE, with a space after the colon")
+	}
+	mapping := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line}
+	for pair := range slices.Chunk(n.Content, 2) {
+		valueType, err := typeOfKey(pair[0], t)
+		if err != nil {
+			return nil, err
+		}
+		value, err := fitted(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
+		if err != nil {
+			return nil, err
+		}
+		mapping.Content = append(mapping.Content, pair[0], value)
+	}
+	return mapping, nil
+}
+
+// typeOfKey returns the type of a key's value in a map or a struct.
+func typeOfKey(key *yaml.Node, t reflect.Type) (reflect.Type, error) {
+	if t.Kind() == reflect.Map {
+		return t.Elem(), nil
+	}
+	var known []string
+	for _, field := range reflect.VisibleFields(t) {
+		tag, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+		switch name := cmp.Or(tag, strings.ToLower(field.Name)); {
+		case !field.IsExported() || field.Anonymous || name == "-":
+		case name == key.Value:
+			return field.Type, nil
+		default:
+			known = append(known, name)
+		}
+	}
+	name := words.Clip(key.Value, maxQuoted)
+	err := fmt.Errorf("%d: there is no key %q", key.Line, name)
+	if near := nearest.Names(name, known); len(near) > 0 {
+		return nil, hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
+	}
+	return nil, hint.Add(err, "the keys here are %s", strings.Join(known, ", "))
+}
+
+// lineIn returns the first line at which a key at any depth below n has a value, or else the key's first line, or else 0.
+func lineIn(n *yaml.Node, key, value string) int {
+	var ofKey, ofValue int
+	var search func(n *yaml.Node, belowKey bool)
+	search = func(n *yaml.Node, belowKey bool) {
+		if belowKey && value != "" && n.Value == value {
+			ofValue = cmp.Or(ofValue, n.Line)
+		}
+		for i, child := range n.Content {
+			isValue := n.Kind == yaml.MappingNode && i%2 == 1 && n.Content[i-1].Value == key
+			if isValue {
+				ofKey = cmp.Or(ofKey, n.Content[i-1].Line)
+			}
+			search(child, belowKey || isValue)
+		}
+	}
+	search(n, false)
+	return cmp.Or(ofValue, ofKey)
+}
