@@ -181,6 +181,10 @@ func (t RestartMember) Try(ctx context.Context, r harness.Recovered) (harness.Tr
 		if again.Err() == nil || ctx.Err() != nil {
 			return record, err
 		}
+		if now, stateErr := restarted.Etcd(ctx); stateErr == nil && now.PID == before[at].PID {
+			record.Reason = "etcd on " + t.Host + " did not end"
+			return record, nil
+		}
 		// That etcd does not come back is etcd's doing.
 		record.Notes = append(record.Notes, err.Error())
 	}

@@ -3,7 +3,9 @@ package trial
 import (
 	"context"
 	"slices"
+	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -61,4 +63,29 @@ func TestTheLossOfAMemberIsTriedThroughTheEndpointsThatClientsKnow(t *testing.T)
 			t.Errorf("clients know %v: got writes through %v and %v, want %v", c.known, through, err, c.want)
 		}
 	}
+}
+
+// stubbornHost has an etcd that ignores signals.
+type stubbornHost struct{ hostWithEtcd }
+
+func (stubbornHost) Signal(context.Context, syscall.Signal) error { return nil }
+
+func (stubbornHost) AwaitEtcd(ctx context.Context, _ string, _ func(harness.EtcdState) bool) (harness.EtcdState, error) {
+	<-ctx.Done()
+	return harness.EtcdState{}, ctx.Err()
+}
+
+type stubbornCluster struct{ threeMembers }
+
+func (stubbornCluster) Select(context.Context, harness.Selector) ([]harness.Host, error) {
+	return []harness.Host{stubbornHost{hostWithEtcd{pid: 7}}}, nil
+}
+
+func TestARestartThatDidNotHappenIsNoTrial(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		record, err := RestartMember{Host: "m1"}.Try(t.Context(), stubbornCluster{threeMembers{through: new([]string)}})
+		if want := "etcd on m1 did not end"; err != nil || record.Ran || record.Reason != want {
+			t.Errorf("got %+v and %v, want the reason %q", record, err, want)
+		}
+	})
 }
