@@ -44,6 +44,8 @@ type HostJob struct {
 	Group   string          // of Service; "": the user's own
 	Scripts []File          // the shell scripts that its commands name
 	Logs    []string        // the files to which its commands redirect their output
+	// SandboxPaths and BindTargets are those of Service: see Member.
+	SandboxPaths, BindTargets []string
 	// The command that starts it, with its file and line on the user's machine.
 	Command, Place string
 }
@@ -219,6 +221,7 @@ func (n *node) readTimer(name string) (h *HostJob, commands string, err error) {
 	}
 	start := s.last("ExecStart")
 	h = &HostJob{Service: unit, Users: []string{cmp.Or(s.last("User").value, "root")}, Group: s.last("Group").value, Command: start.value, Place: start.place}
+	h.SandboxPaths, h.BindTargets = n.jobPaths(unit, s)
 	if _, file, ok := strings.Cut(s.last("StandardOutput").value, ":/"); ok {
 		h.Logs = append(h.Logs, "/"+file)
 	}

@@ -66,3 +66,20 @@ func TestWrongJobsAndBucketsAreRefusedWithTheirLine(t *testing.T) {
 		NewWithT(t).Expect(err).To(MatchError(ContainSubstring(want)), yaml)
 	}
 }
+
+func TestPathsOfTheJobsSandboxAreFound(t *testing.T) {
+	g := NewWithT(t)
+	c, err := loadWithJob(t, `backup-job: {timer: nightly, files: [/srv]}
+-- n1/etc/systemd/system/save.service.d/sandbox.conf --
+[Service]
+WorkingDirectory=/srv/work
+ReadWritePaths=/var/spool/%p -/optional
+ReadOnlyPaths=/opt/backup.sh /data/member/snap/db
+BindPaths=/ssd:/scratch
+-- n1/etc/systemd/system/etcd.service.d/data.conf --
+[Service]
+Environment=ETCD_DATA_DIR=/data
+`)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(c.Members[0].Job).To(And(HaveField("SandboxPaths", ConsistOf("/var/spool/save", "/srv/work")), HaveField("BindTargets", ConsistOf("/scratch"))))
+}

@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // findUnitPaths sets Prepared from the output of the unit (systemd.exec(5), "StandardOutput=") and of its scripts.
@@ -72,4 +74,18 @@ func (n *node) findPodPaths() {
 			n.notes = append(n.notes, n.placeOf(m.HostPath)+": "+fmt.Sprintf(missing, m.HostPath))
 		}
 	}
+}
+
+// jobPaths returns the paths that must exist before systemd can start the job's service, and the targets of its BindPaths=.
+// It leaves out the paths that etcd or the drill creates later.
+func (n *node) jobPaths(unit string, s service) (paths, bindTargets []string) {
+	job := n.scratch()
+	job.Unit, job.service, job.Flags = unit, s, n.Flags
+	job.findSandboxPaths()
+	needed := slices.Concat(job.SandboxPaths, job.pathsOf("WorkingDirectory"))
+	return slices.DeleteFunc(needed, func(name string) bool {
+		isIssued := func(c harness.TLSFiles) bool { return name == c.CA || name == c.ClientCert || name == c.ClientKey }
+		isEtcds := n.DataDir != "" && strings.HasPrefix(name, n.DataDir+"/")
+		return !path.IsAbs(name) || isEtcds || slices.ContainsFunc(n.Clients, isIssued)
+	}), job.BindTargets
 }

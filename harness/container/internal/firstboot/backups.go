@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 //go:embed backups.sh
@@ -46,6 +47,13 @@ func (b Backups) AddTo(setup realhost.Setup, m layout.Member) realhost.Setup {
 	if c.Job != nil && m.Host != realhost.Workstation {
 		setup.Script += b.jobCommands(m)
 		users = append(users, b.jobUsers()...)
+	}
+	if job := m.Job; job != nil {
+		commands, atEachBoot := sandboxPaths(slices.Concat(job.SandboxPaths, job.BindTargets), job.Users[0], "-o "+words.Quote(job.Users[0]))
+		setup.Script += commands
+		if atEachBoot != "" {
+			setup.Files = append(setup.Files, layout.File{Path: "/usr/lib/tmpfiles.d/zz-sandbox-job.conf", Mode: 0o644, Content: []byte(atEachBoot)})
+		}
 	}
 	if c.S3 != nil {
 		setup.Script += call("trust", string(b.authority.CertPEM()))
@@ -88,7 +96,7 @@ func (b Backups) jobCommands(m layout.Member) (script string) {
 	}
 	switch {
 	case job.Timer != "":
-		script += call("enable_idle_timer", job.Timer, m.Job.Service, m.Job.Group, overrides+"Environment="+realhost.JobVariable)
+		script += call("enable_idle_timer", job.Timer, m.Job.Service, m.Job.Group, overrides+writableBinds(m.Job.BindTargets)+"Environment="+realhost.JobVariable)
 	case job.Cron != "":
 		script += call("enable_idle_cron")
 	}

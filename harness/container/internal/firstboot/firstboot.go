@@ -119,7 +119,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 		add("/etc/pam.d/sshd", 0o644, sshdPAM)
 	}
 	if len(m.Unenforced) > 0 {
-		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m))
+		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m.BindTargets))
 	}
 	args := []string{login.User, m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript
@@ -128,7 +128,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	} else if m.Manifest != "" {
 		script += kubeletScript
 	}
-	commands, atEachBoot := sandboxPaths(m)
+	commands, atEachBoot := sandboxPaths(slices.Concat(m.SandboxPaths, m.BindTargets), cmp.Or(m.User, "root"), `-o "$user" -g "$group"`)
 	script += commands
 	if atEachBoot != "" {
 		add("/usr/lib/tmpfiles.d/zz-sandbox.conf", 0o644, atEachBoot)
