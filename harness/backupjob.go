@@ -14,7 +14,27 @@ type BackupJobRecord struct {
 	Trace *JobTrace `json:"trace,omitempty"`
 	// Files are its usable files at the strike, the newest first; nil: they were not listed after the strike.
 	Files []BackupFile `json:"files,omitzero"`
+	// Runs has the last run of each occasion, for each host. Absent in evidence of older versions.
+	Runs []JobRun `json:"runs,omitempty"`
 }
+
+// JobRun is a run of the user's backup job on one host.
+type JobRun struct {
+	Occasion JobOccasion `json:"occasion"`
+	Host     string      `json:"host"`
+	ExitCode int         `json:"exit_code"`
+	Output   string      `json:"output,omitempty"` // both streams, or the journal of its service; only both ends of a very long one
+}
+
+// JobOccasion says when a drill ran the user's backup job.
+type JobOccasion string
+
+// The occasions of a backup job's runs.
+const (
+	JobBeforeRecovery JobOccasion = "before-recovery"
+	JobAfterRecovery  JobOccasion = "after-recovery"
+	JobInOutage       JobOccasion = "in-outage" // after the recovery, while every etcd was paused
+)
 
 // BackupFile is a file of the user's backup job that holds a snapshot.
 type BackupFile struct {
@@ -31,7 +51,7 @@ type JobFailure struct {
 	Problem  string `json:"problem"` // completes a sentence that begins with "the job"
 	// Unscheduled: its timer or cron would not start it.
 	Unscheduled bool `json:"unscheduled,omitempty"`
-	// InOutage: etcdctl was made to fail, and the job destroyed the older backups.
+	// InOutage: etcd did not answer, and the job destroyed the older backups.
 	InOutage bool `json:"in_outage,omitempty"`
 	// Doubt says why the drill may be the cause; "": it is not.
 	Doubt string `json:"doubt,omitempty"`

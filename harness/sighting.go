@@ -71,4 +71,6 @@ type TracedStep struct {
 type JobTrace struct {
 	Sightings  []Sighting `json:"sightings,omitempty"`
 	TestsMount bool       `json:"tests_mount,omitempty"` // the failed line or the job's output has a test for a mount
+	// EndedAtTest: the job's first run ended without a message, at a command that lists or tests something.
+	EndedAtTest bool `json:"ended_at_test,omitempty"`
 }

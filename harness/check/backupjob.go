@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -39,6 +40,8 @@ func judgeJobFailure(ev *harness.Evidence, f *harness.JobFailure) harness.Result
 		text += "; it printed: " + f.Output
 	}
 	switch {
+	case f.Doubt != "" && f.File != "":
+		return notSeen("%s; at %s:%d, %s", f.Doubt, path.Base(f.File), f.Line, text)
 	case f.Doubt != "":
 		return notSeen("%s; %s", f.Doubt, text)
 	case mayBeThisMachine(ev, text):

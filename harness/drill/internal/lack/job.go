@@ -24,6 +24,8 @@ func OfJob(trace harness.JobTrace, f harness.JobFailure) (doubt, offPath string)
 		return "the drill's hosts lack your mounts", ""
 	case f.ExitCode != 0 && inaccessible.MatchString(f.Output):
 		return "your nodes may have a file or an owner that the cluster's directory lacks", ""
+	case trace.EndedAtTest:
+		return "the job may look for your earlier backups, or for something else that the drill lacks", ""
 	}
 	return "", ""
 }

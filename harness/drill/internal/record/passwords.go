@@ -72,6 +72,7 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) {
 		job.Failure, job.FailureAfter = editedCopy(job.Failure, maskFailure), editedCopy(job.FailureAfter, maskFailure)
 		job.Trace = editedCopy(job.Trace, r.maskJobTrace)
+		job.Runs = edited(job.Runs, func(run *harness.JobRun) { r.maskTexts(&run.Output) })
 	})
 	ev.Site = edited(ev.Site, func(host *harness.SiteHost) { r.maskTexts(&host.Problem, &host.ByHand) })
 	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })

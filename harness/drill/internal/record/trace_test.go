@@ -33,7 +33,7 @@ func evidenceWithTraces(t *testing.T, text string) string {
 	shell := harness.TracedShell{Awaited: seen, LastError: text, Commands: []harness.TracedCommand{{Text: text, Output: text}}}
 	r := &Recorder{}
 	r.SetRunbookTrace(&harness.RunbookTrace{Sightings: seen, Shells: []harness.TracedShell{shell}, FailedStep: step, StepBefore: step}, unchanged)
-	r.SetBackupJob(harness.BackupJobRecord{Trace: &harness.JobTrace{Sightings: seen}})
+	r.SetBackupJob(harness.BackupJobRecord{Trace: &harness.JobTrace{Sightings: seen}, Runs: []harness.JobRun{{Output: text[:min(len(text), maxTracedCommand)]}}})
 	r.Finish(nil, harness.MachineRecord{}, nil)
 	stored, err := json.Marshal(r.Evidence())
 	if err != nil {

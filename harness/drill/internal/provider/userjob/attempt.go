@@ -71,7 +71,7 @@ func (a attempt) mayCollideWith(last attempt) bool {
 // isDated reports whether a backup's path has today's day and month, in any time zone.
 func (a attempt) isDated() bool {
 	for _, f := range a.fresh {
-		for _, offset := range []time.Duration{-12 * time.Hour, 0, 14 * time.Hour} {
+		for _, offset := range timeZones {
 			has := func(form string) bool { return strings.Contains(f.path, time.Now().UTC().Add(offset).Format(form)) }
 			if has("02") && (has("01") || has("Jan")) {
 				return true

@@ -66,15 +66,11 @@ func (c *catalog) release() {
 
 // scan lists every location, and reads each content that is new. A host that is off keeps its files.
 func (c *catalog) scan(ctx context.Context) error {
-	workstation, err := c.site.Provider.Workstation(ctx)
-	if err != nil {
-		return err
-	}
 	found := []file{}
 	for _, location := range c.cluster.Job.Files {
-		machines := c.site.Hosts.WithOthers()
-		if harness.InS3(location) {
-			machines = []harness.Host{workstation}
+		machines, err := c.machines(ctx, location)
+		if err != nil {
+			return err
 		}
 		for _, h := range machines {
 			files, err := c.list(ctx, h, location)
@@ -92,6 +88,15 @@ func (c *catalog) scan(ctx context.Context) error {
 	})
 	c.files = found
 	return nil
+}
+
+// machines returns the machines that reach a location.
+func (c *catalog) machines(ctx context.Context, location string) ([]harness.Host, error) {
+	workstation, err := c.site.Provider.Workstation(ctx)
+	if harness.InS3(location) {
+		return []harness.Host{workstation}, err
+	}
+	return c.site.Hosts.WithOthers(), err
 }
 
 // maxDepth is enough for a directory for each year, month, day and host.

@@ -33,7 +33,14 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	if f.ExitCode != 0 {
 		f.Output = lastLine(output)
 	}
-	if l, ok := culprit(parseTrace(logged, h.job.Scripts), len(a.written) == 0); ok {
+	lines := parseTrace(logged, h.job.Scripts)
+	l, ok := culprit(lines, len(a.written) == 0)
+	endedAtTest := false
+	if !ok && f.ExitCode != 0 {
+		l, ok = failedAtEnd(lines)
+		endedAtTest = ok && l.printed == "" && j.record.Delivered == 0
+	}
+	if ok {
 		f.Line, f.Command = l.source()
 		f.File, f.InPipe = filepath.Join(j.cluster.Name, l.script.From), l.hiddenByPipe() && f.ExitCode == 0
 		f.Output = cmp.Or(shellPrefix.ReplaceAllString(lastLine(l.printed), ""), f.Output)
@@ -45,7 +52,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	if err != nil {
 		return err
 	}
-	j.record.Trace = &harness.JobTrace{Sightings: seen, TestsMount: needsMount.MatchString(f.Command + logged + output)}
+	j.record.Trace = &harness.JobTrace{Sightings: seen, TestsMount: needsMount.MatchString(f.Command + logged + output), EndedAtTest: endedAtTest}
 	f.Doubt, f.OffPath = lack.OfJob(*j.record.Trace, *f)
 	return nil
 }

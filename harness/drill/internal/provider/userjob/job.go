@@ -46,9 +46,13 @@ func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
 	a, err := j.deliver(ctx)
+	if err == nil && n == 1 && a.failure != nil && a.failure.ExitCode != 0 && a.failure.Doubt == "" {
+		a, err = j.tryWithPlaceholders(ctx, a)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("run the backup job %s: %w", j.record.Name, err)
 	}
+	j.keepOutput(harness.JobBeforeRecovery, a.results)
 	if len(a.fresh) > 0 && (a.failure == nil || n > backups.BeforeStrike) {
 		taken, err = j.keep(ctx, a, n)
 	}
@@ -109,6 +113,15 @@ func (j *Job) warnOfErrors(a attempt) {
 			j.note(r.host, fmt.Sprintf("There are usable backups, but the backup job exited with status %d: %s", r.code, cmp.Or(lastLine(r.output), "it printed nothing")))
 		}
 	}
+}
+
+// keepOutput records the output of a run, in the place of an earlier run's of the same occasion.
+func (j *Job) keepOutput(occasion harness.JobOccasion, results []result) {
+	runs := slices.DeleteFunc(slices.Clone(j.record.Runs), func(r harness.JobRun) bool { return r.Occasion == occasion })
+	for _, r := range results {
+		runs = append(runs, harness.JobRun{Occasion: occasion, Host: r.host, ExitCode: r.code, Output: r.output})
+	}
+	j.record.Runs = runs
 }
 
 // note adds a warning to the timeline and to the result.
@@ -183,7 +196,9 @@ func (j *Job) InspectCopies(ctx context.Context, kept []harness.KeptBackup) {
 // TryBackup runs the job on the recovered cluster. It records a failure, and then returns no backup.
 func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harness.Backup, error) {
 	defer j.catalog.release()
+	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
 	a, err := j.deliver(ctx)
+	j.keepOutput(harness.JobAfterRecovery, a.results)
 	if err == nil && a.failure != nil {
 		err = j.explain(ctx, a)
 	} else if err == nil {
@@ -194,7 +209,6 @@ func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harne
 	}
 	if a.failure != nil {
 		j.record.FailureAfter = a.failure
-		j.site.Recorder.SetBackupJob(j.record)
 		return nil, nil
 	}
 	f := a.fresh[0]

@@ -2,30 +2,153 @@ package userjob
 
 import (
 	"context"
+	_ "embed" // for the script
 	"errors"
+	"fmt"
+	"syscall"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// failingEtcdctl makes etcdctl exit with an error at once. With etcd stopped, it could wait for ever.
+// Without --command-timeout, `etcdctl snapshot save` waits for etcd for ever (snapshotSaveCommandFunc in etcdctl). The variable
+// makes it fail at once. sudo, ssh and `env -i` drop the variable, so the script ends an etcdctl that waits all the same.
 const failingEtcdctl = "ETCDCTL_COMMAND_TIMEOUT=1ns"
 
-// tryInOutage runs the job while it can take no snapshot, as its scheduler would during a disaster. It returns a failure if
-// that leaves no usable backup. a is the last attempt.
+//go:embed files/giveup.sh
+var giveUpScript string
+
+const (
+	// maxOutage is how much longer than its last run the job may take while etcd is paused. A kubelet restarts a paused etcd
+	// after 80 s (the liveness probe in kubeadm's manifest).
+	maxOutage = 30 * time.Second
+	// pauseTimeout bounds the pausing of etcd, and its return.
+	pauseTimeout = 15 * time.Second
+)
+
+// tryInOutage runs the job while every etcd is paused, as its scheduler would during a disaster. It returns a failure if that
+// leaves no usable backup. a is the last attempt.
 func (j *Job) tryInOutage(ctx context.Context, a attempt) (*harness.JobFailure, error) {
+	hosts := j.hosts(ctx)
+	if len(hosts) == 0 {
+		return j.judge(attempt{}, 0), nil
+	}
 	if a.isDated() && a.rewrites(j.last) {
-		return nil, nil // on the user's nodes, the files of earlier days would be left
+		moved, err := j.catalog.backdate(ctx, time.Now())
+		if err != nil {
+			return nil, err
+		}
+		if !moved {
+			j.note("", "The backup job was not tried while etcd is down, because the drill cannot give its only backup the name of an earlier day.")
+			return nil, nil
+		}
 	}
-	hosts, err := j.hosts(ctx), wait.For(ctx, catchUp)
-	for _, r := range parallel.Map(hosts, func(h jobHost) result { return j.start(ctx, h, conditions{env: []string{failingEtcdctl}}) }) {
-		err = errors.Join(err, r.err)
-	}
-	if err := errors.Join(err, j.catalog.scan(ctx)); err != nil || len(hosts) == 0 || len(j.catalog.usable()) > 0 {
+	if err := wait.For(ctx, catchUp); err != nil {
 		return nil, err
 	}
-	f := &harness.JobFailure{Host: hosts[0].machine.Name(), InOutage: true, Problem: "destroys every backup if it runs while etcd is down"}
-	hosts[0].locate(f)
-	return f, nil
+	seen, err := j.runInOutage(ctx, hosts, maxOutage+a.took)
+	if err != nil {
+		return nil, err
+	}
+	return j.judgeOutage(hosts[0], seen), nil
+}
+
+// outage has the observations of the job's run in an outage.
+type outage struct {
+	notPaused []string      // the hosts whose etcd ran before the job; the job was not started then
+	restarted []string      // the hosts whose etcd ran after the job
+	waited    time.Duration // after which the job had not ended; 0: it had
+	usable    int           // files, before etcd was back
+}
+
+// judgeOutage returns the failure of a run in an outage, or nil. It notes what the run did not show.
+func (j *Job) judgeOutage(h jobHost, seen outage) *harness.JobFailure {
+	host := h.machine.Name()
+	switch {
+	case len(seen.notPaused) > 0:
+		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: "the drill could not pause etcd on " + words.And(seen.notPaused)}
+	case seen.usable == 0:
+		f := &harness.JobFailure{Host: host, InOutage: true, Problem: "destroys every backup if it runs while etcd is down"}
+		h.locate(f)
+		return f
+	case len(seen.restarted) > 0:
+		j.note(seen.restarted[0], "The backup job starts etcd, so the drill did not see what it does while etcd stays down.")
+	case seen.waited > 0:
+		j.note("", fmt.Sprintf("While etcd was down, the backup job did not end within %s. The drill did not see what it does if it gives up later.", words.Roughly(seen.waited)))
+	}
+	return nil
+}
+
+// runInOutage pauses etcd, starts the job, and lists its files when it has ended or the limit has passed. A job that still waits
+// gets etcd back, because it may be halfway through a change of the host.
+func (j *Job) runInOutage(ctx context.Context, hosts []jobHost, limit time.Duration) (seen outage, err error) {
+	members := j.site.Hosts.PoweredOn(ctx)
+	j.signalEtcd(ctx, members, syscall.SIGSTOP)
+	if seen.notPaused = withRunningEtcd(ctx, members); len(seen.notPaused) > 0 {
+		j.resumeEtcd(ctx, members)
+		return seen, ctx.Err()
+	}
+	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "etcd is paused, and the backup job runs")
+	running, ended := context.WithTimeout(ctx, limit)
+	defer ended()
+	var results []result
+	var job crew.Crew
+	job.Go(func() {
+		defer ended()
+		results = parallel.Map(hosts, func(h jobHost) result { return j.start(ctx, h, conditions{env: []string{failingEtcdctl}}) })
+	})
+	j.endWaitingClients(ctx, running)
+	if errors.Is(running.Err(), context.DeadlineExceeded) {
+		seen.waited = limit
+	}
+	err = j.catalog.scan(ctx)
+	seen.usable = len(j.catalog.usable())
+	seen.restarted = withRunningEtcd(ctx, members)
+	j.resumeEtcd(ctx, members)
+	job.Wait()
+	j.keepOutput(harness.JobInOutage, results)
+	for _, r := range results {
+		err = errors.Join(err, r.err)
+	}
+	return seen, err
+}
+
+// endWaitingClients ends each etcdctl that the job has started and that waits for etcd, until running ends.
+func (j *Job) endWaitingClients(ctx, running context.Context) {
+	began := time.Now()
+	for wait.For(running, time.Second) == nil {
+		parallel.Map(j.site.Hosts.WithOthers(), func(h harness.Host) error { // a host that is off has no etcdctl
+			_, _, err := jobHost{machine: h}.sh(ctx, giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
+			return err
+		})
+	}
+}
+
+// signalEtcd sends a signal to each etcd that runs. Its callers look at the effect.
+func (j *Job) signalEtcd(ctx context.Context, members []harness.Host, signal syscall.Signal) {
+	ctx, cancel := context.WithTimeout(ctx, pauseTimeout)
+	defer cancel()
+	parallel.Map(members, func(h harness.Host) error { return h.Signal(ctx, signal) })
+}
+
+// resumeEtcd ends the pause, and waits until a member serves. The trials report a cluster that does not come back.
+func (j *Job) resumeEtcd(ctx context.Context, members []harness.Host) {
+	j.signalEtcd(context.WithoutCancel(ctx), members, syscall.SIGCONT)
+	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
+	defer cancel()
+	_ = wait.Until(ctx, wait.Often, "a member serves", func(ctx context.Context) (bool, string) { return j.lowestRevision(ctx) > 0, "" })
+}
+
+// withRunningEtcd returns the hosts whose etcd is not known to be paused or down.
+func withRunningEtcd(ctx context.Context, members []harness.Host) (names []string) {
+	for _, h := range members {
+		if state, err := h.Etcd(ctx); err != nil || state.PID != 0 && !state.Paused {
+			names = append(names, h.Name())
+		}
+	}
+	return names
 }

@@ -132,3 +132,13 @@ func culprit(lines []tracedLine, gone bool) (found tracedLine, ok bool) {
 	}
 	return failed[max(0, slices.IndexFunc(failed, func(l tracedLine) bool { return l.printed != "" }))], true
 }
+
+// failedAtEnd returns the last line of a script, if it failed. culprit passes over a test, although `set -e` ends a script there.
+func failedAtEnd(lines []tracedLine) (tracedLine, bool) {
+	for _, l := range slices.Backward(lines) {
+		if _, text := l.source(); text != "" {
+			return l, l.failed()
+		}
+	}
+	return tracedLine{}, false
+}
