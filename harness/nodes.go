@@ -12,6 +12,8 @@ type NodesView struct {
 	Nodes       []NodeView    `json:"nodes"`
 	// Deployment says why a new Deployment has no scheduled pod; "" if it has, or if no API server works.
 	Deployment string `json:"deployment,omitempty"`
+	// TokenTried: each API server that works was shown the token of a service account from before the disaster.
+	TokenTried bool `json:"token_tried,omitempty"`
 	// Unsettled says why its problems may have been about to pass. They prove nothing then.
 	Unsettled string `json:"unsettled,omitempty"`
 }
@@ -21,6 +23,8 @@ type NodeView struct {
 	Host string `json:"host"`
 	// APIServer says why the node's API server does not work; "" if it is ready, and writes to the recovered etcd.
 	APIServer string `json:"api_server,omitempty"`
+	// RefusesToken: its API server works, but refuses the token of a service account from before the disaster.
+	RefusesToken bool `json:"refuses_token,omitempty"`
 	// Node says why the node or a Pod of its control plane is not Ready; "" if all are, or if no API server works.
 	Node string `json:"node,omitempty"`
 	// Kubeconfig says why its controller manager or its scheduler cannot connect; "" if they can, or if its API server does not work.
@@ -38,7 +42,7 @@ type DownComponent struct {
 // Works reports whether the view has nodes, and no problem.
 func (v NodesView) Works() bool {
 	hasProblem := func(n NodeView) bool {
-		return n.APIServer != "" || n.Node != "" || n.Kubeconfig != "" || len(n.Down) > 0
+		return n.APIServer != "" || n.RefusesToken || n.Node != "" || n.Kubeconfig != "" || len(n.Down) > 0
 	}
 	return len(v.Nodes) > 0 && v.Deployment == "" && !slices.ContainsFunc(v.Nodes, hasProblem)
 }

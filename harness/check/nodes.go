@@ -20,7 +20,11 @@ func (apiServersReady) Claim() string {
 }
 
 func (apiServersReady) Judge(ev *harness.Evidence) harness.Result {
-	return judgeNodes(ev, false, "a write through each API server arrived in etcd", brokenAPIServers)
+	seen := "a write through each API server arrived in etcd"
+	if len(ev.Nodes) > 0 && ev.Nodes[0].TokenTried {
+		seen += ", and each accepted an old token of a service account"
+	}
+	return judgeNodes(ev, false, seen, brokenAPIServers, refusedTokens)
 }
 
 type controllersAct struct{ none }
@@ -57,7 +61,7 @@ func (kubernetesSurvivesReboot) Claim() string {
 func (kubernetesSurvivesReboot) Needs() []harness.TrialSpec { return RestartKeepsMembers{}.Needs() }
 
 func (kubernetesSurvivesReboot) Judge(ev *harness.Evidence) harness.Result {
-	return judgeNodes(ev, true, "Kubernetes worked again after the reboot", brokenAPIServers, idleControllers, unreadyNodes)
+	return judgeNodes(ev, true, "Kubernetes worked again after the reboot", brokenAPIServers, refusedTokens, idleControllers, unreadyNodes)
 }
 
 // judgeNodes judges the view of after the recovery, or of after the reboot.
@@ -91,6 +95,15 @@ func brokenAPIServers(view harness.NodesView) (problems []string) {
 			problems = append(problems, describeDown(down, n.Host))
 		} else if n.APIServer != "" {
 			problems = append(problems, fmt.Sprintf("%s on %s %s", apiServer, n.Host, n.APIServer))
+		}
+	}
+	return problems
+}
+
+func refusedTokens(view harness.NodesView) (problems []string) {
+	for _, n := range view.Nodes {
+		if n.RefusesToken {
+			problems = append(problems, fmt.Sprintf("%s on %s refuses the token of a service account from before the disaster", apiServer, n.Host))
 		}
 	}
 	return problems

@@ -27,6 +27,9 @@ func nodeCases() (cases []judged) {
 		{"no API server answers", func(v *harness.NodesView) {
 			v.Nodes[0].APIServer, v.Nodes[1].APIServer = silent, silent
 		}, [4]harness.Verdict{violated, unseen, unseen, violated}},
+		{"one API server refuses an old token", func(v *harness.NodesView) {
+			v.TokenTried, v.Nodes[1].RefusesToken = true, true
+		}, [4]harness.Verdict{violated, held, held, violated}},
 		{"one scheduler is missing", func(v *harness.NodesView) {
 			v.Nodes[1].Down = []harness.DownComponent{{Name: "kube-scheduler"}}
 		}, [4]harness.Verdict{held, violated, held, violated}},

@@ -28,7 +28,7 @@ const requestTimeout = 5 * time.Second
 
 // APIServer is a client of one API server. Its errors continue a sentence about the thing that was asked for.
 type APIServer struct {
-	url     string
+	config  *rest.Config
 	http    *http.Client
 	objects dynamic.Interface
 }
@@ -37,7 +37,7 @@ type APIServer struct {
 func NewAPIServer(config *rest.Config) (_ *APIServer, err error) {
 	config = rest.CopyConfig(config)
 	config.Timeout = requestTimeout
-	s := &APIServer{url: config.Host}
+	s := &APIServer{config: config}
 	if s.http, err = rest.HTTPClientFor(config); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (s *APIServer) Close() { utilnet.CloseIdleConnectionsFor(s.http.Transport) 
 var failedCheck = lazyregexp.New(`(?m)^\[-\](\S+) failed`)
 
 func (s *APIServer) get(ctx context.Context, path string) (status int, body []byte, err error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+path, nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.config.Host+path, nil)
 	if err != nil {
 		return 0, nil, err
 	}

@@ -70,6 +70,20 @@ func apiServerNotReady(d *drill) *mistake {
 	}
 }
 
+// tokensRefused names the line that changed a flag of service accounts, or else their keys, or else the API server's manifest.
+func tokensRefused(d *drill) *mistake {
+	n, when := d.brokenNode(func(n harness.NodeView) bool { return n.RefusesToken })
+	if n == nil {
+		return nil
+	}
+	flag := literal("service-account")
+	return &mistake{
+		text:   fmt.Sprintf("%s kube-apiserver on %s refuses the tokens that service accounts got before the disaster, so running Pods are locked out.", when, n.Host),
+		remedy: "Keep sa.key, sa.pub, --service-account-issuer and --api-audiences. To change one, give the old value too.",
+		line:   cmp.Or(d.editor(d.edit(n.Host, flag), flag), d.changerOf(n.Host, "sa.pub"), d.changerOf(n.Host, "sa.key"), d.manifestEditor(n.Host, "kube-apiserver")),
+	}
+}
+
 func nodeNotReady(d *drill) *mistake {
 	n, when := d.brokenNode(func(n harness.NodeView) bool { return n.Node != "" })
 	if n == nil {

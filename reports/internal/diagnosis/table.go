@@ -133,6 +133,7 @@ var table = []row{
 	{"component-exits", completed, noKubernetes, componentExits},
 	{"component-stopped", completed, "components-running", componentStopped},
 	{"api-server-not-ready", completed, noKubernetes, apiServerNotReady},
+	{"tokens-refused", completed, noKubernetes, tokensRefused},
 	{"node-not-ready", completed, noKubernetes, nodeNotReady},
 	{"client-file-removed", completed, "backup-job-works", clientFileRemoved},
 	{"backup-job-broken", completed, "backup-job-works", jobBrokenByRecovery},

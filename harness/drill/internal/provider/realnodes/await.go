@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kubeobserve"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
@@ -53,6 +54,9 @@ func (p *Provider) await(ctx context.Context, hosts []harness.Host, kubeconfig s
 	}
 	defer etcd.Close()
 	w := &watch{etcd: etcd, prefix: p.layout.Kubernetes.Prefix, began: time.Now()}
+	if p.token != nil && time.Until(p.token.Expires) > maxWait {
+		w.token = p.token
+	}
 	for _, h := range hosts {
 		n := newNode(ctx, h, p.nodeName(h), kubeconfig, w.began)
 		defer n.close()
@@ -65,7 +69,7 @@ func (p *Provider) await(ctx context.Context, hosts []harness.Host, kubeconfig s
 			return false, ""
 		}
 		view = now
-		return view.Works() || w.isStuck(), ""
+		return view.Works() || w.onlyRefusesToken(view) || w.isStuck(), ""
 	})
 	if err != nil {
 		view.Unsettled = "the drill did not wait for Kubernetes"
@@ -79,12 +83,20 @@ type watch struct {
 	prefix string
 	began  time.Time
 	nodes  []*node
+
+	token      *kubeobserve.Token // nil: none is tried
+	worksSince time.Time          // apart from the token; zero: the nodes do not work
 }
 
 // look asks every node once.
 func (w *watch) look(ctx context.Context) harness.NodesView {
 	view := harness.NodesView{Nodes: parallel.Map(w.nodes, func(n *node) harness.NodeView { return n.look(ctx, w.etcd, w.prefix) })}
-	view.Waited = time.Since(w.began)
+	view.Waited, view.TokenTried = time.Since(w.began), w.token != nil
+	for i, n := range w.nodes {
+		if w.token != nil && view.Nodes[i].APIServer == "" {
+			n.tryToken(ctx, w.token, &view.Nodes[i])
+		}
+	}
 	working := slices.IndexFunc(view.Nodes, func(n harness.NodeView) bool { return n.APIServer == "" })
 	if working < 0 {
 		return view

@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kubeobserve"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/optional"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -20,6 +21,7 @@ import (
 type Provider struct {
 	site   *site.Site
 	layout *layout.Cluster
+	token  *kubeobserve.Token // from before the disaster; nil: there is none
 
 	mu     sync.Mutex
 	shared *shared // nil before the first node is set up

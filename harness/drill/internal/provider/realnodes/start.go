@@ -27,6 +27,9 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 		return nil, err
 	}
 	c.Say("Kubernetes %s works on %s", p.shared.version, words.Count(len(p.layout.Members), "node"))
+	if p.token, err = p.issueToken(ctx); err != nil {
+		p.site.Recorder.AddNote("", "", fmt.Sprintf("No token of a service account is tried after the recovery, because before the disaster %v.", err))
+	}
 	kubeconfig, err := download(ctx, p.site.Hosts.Present()[0], adminConf)
 	if err != nil {
 		return nil, err
