@@ -121,6 +121,8 @@ type Evidence struct {
 	Site []SiteHost `json:"site,omitempty"`
 	// Unobserved describes the events EtcdUnobserved, until collection.
 	Unobserved []string `json:"unobserved,omitempty"`
+	// Unimitated has the events ManifestUnimitated, until collection. Judging derives lacks from them.
+	Unimitated []ManifestPart `json:"unimitated,omitempty"`
 	// FilledDisks are the hosts on which etcd found no space left because of a fault, in order.
 	FilledDisks []string `json:"filled_disks,omitempty"`
 	// FullDisks are the hosts on which etcd found no space left during a manual recovery, in order, until collection.

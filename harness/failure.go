@@ -46,6 +46,7 @@ const (
 	LacksLogin         LackKind = "login"          // the runbook enabled authentication, which cluster.yaml does not have
 	LacksPassword      LackKind = "password"       // etcd refused a login that cluster.yaml does not list
 	LacksSSHPort       LackKind = "ssh-port"
+	LacksManifestPart  LackKind = "manifest-part" // the imitated kubelet ignores it
 )
 
 // FatalLacks returns the lacks that may have kept the runbook from its work.

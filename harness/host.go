@@ -219,6 +219,7 @@ type HostEvent struct {
 	Text string    // for people
 	// Start describes how an etcd was started. EtcdStarted only.
 	Start *EtcdStart
+	Part  *ManifestPart // ManifestUnimitated only
 }
 
 // HostEventKind is the kind of an event on a host.
@@ -236,4 +237,6 @@ const (
 	AgentLost     HostEventKind = "agent-lost" // the harness broke
 	// EtcdUnobserved: the agent did not see an etcd start, or cannot follow a manifest's script. So the evidence is incomplete.
 	EtcdUnobserved HostEventKind = "etcd-unobserved"
+	// ManifestUnimitated: a manifest has a part that the imitated kubelet ignores.
+	ManifestUnimitated HostEventKind = "manifest-unimitated"
 )

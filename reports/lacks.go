@@ -78,6 +78,8 @@ func (l Lack) text() string {
 		return "etcd refused the runbook's login. It knows only the users and passwords of cluster.yaml."
 	case harness.LacksSSHPort:
 		return fmt.Sprintf("The drill's hosts have no sshd on port %s.", l.Name)
+	case harness.LacksManifestPart:
+		return fmt.Sprintf("The kubelet on %s is an imitation, which ignores %s.", where, l.Name)
 	case harness.LacksAnswer:
 		return fmt.Sprintf("The drill had no answer for `%s`.", l.Name)
 	default:
@@ -133,6 +135,8 @@ func (l Lack) remedy() string {
 		return "Make a password up, give it to the runbook, and write it in cluster.yaml: `passwords: {root: made-up}`."
 	case harness.LacksSSHPort:
 		return "If your nodes do, write `ssh-port: " + l.Name + "` in cluster.yaml."
+	case harness.LacksManifestPart:
+		return "Run the drill with --cluster and --kubernetes. kubeadm's hosts are real nodes then, with a real kubelet."
 	case harness.LacksAnswer:
 		if slices.Contains(editors, l.Name) {
 			return "Make the change by a command. On a page, <!-- firedrill: line=N run: sed -i … --> before the block replaces its line N."

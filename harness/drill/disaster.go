@@ -378,7 +378,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	})()
 	err := d.recoverer.Recover(ctx)
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
-	if len(ev.Runbook.FatalLacks()) > 0 || d.plan.mayLack && stored.WasStarved(&ev) {
+	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev)) {
 		d.reviseChecks(machinesLacked)
 	}
 	return err

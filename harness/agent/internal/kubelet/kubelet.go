@@ -85,6 +85,9 @@ type Kubelet struct {
 	node      node
 	sandboxes []*Sandbox
 
+	unreported []manifestFile         // the applied manifests, until the kubelet has acted on them
+	reported   []harness.ManifestPart // since the boot
+
 	failures   int         // exits in a row that nobody asked for
 	unasked    bool        // the next start is a restart or follows a boot
 	backOff    *time.Timer // runs while backingOff
@@ -228,6 +231,7 @@ func (k *Kubelet) readManifests(settled bool) {
 		return
 	}
 	k.pending, k.applied = nil, files
+	k.unreported = files
 	k.apply(declaredBy(files))
 	k.reconcile()
 }
@@ -268,6 +272,7 @@ func (k *Kubelet) reconcile() {
 	if k.off() {
 		return
 	}
+	k.reportUnimitated()
 	pods, wanted := slices.Clip(k.declared.others), k.wanted != nil && !k.node.held
 	if wanted {
 		pods = append(pods, *k.wanted)

@@ -79,6 +79,10 @@ func (r *Recorder) AddHostEvent(e harness.HostEvent, at time.Duration) {
 			ev.Exits = append(ev.Exits, harness.HostExit{Host: e.Host, At: at, EtcdExit: *e.Exit})
 		case e.Kind == harness.EtcdUnobserved:
 			ev.Unobserved = append(ev.Unobserved, "on "+e.Host+" "+e.Text)
+		case e.Kind == harness.ManifestUnimitated && e.Part != nil:
+			part := *e.Part
+			part.Host, part.At = e.Host, at
+			ev.Unimitated = append(ev.Unimitated, part)
 		case e.Kind == harness.HostDestroyed && !gone:
 			ev.Gone[e.Host] = at
 		case e.Kind == harness.HostPowered, e.Kind == harness.HostUnpowered:

@@ -28,6 +28,7 @@ func (hs *Hosts) note(e harness.HostEvent) {
 	at := hs.recorder.Now()
 	switch {
 	case e.Kind == harness.EtcdBackOff: // the exit was told, and the next start will be
+	case e.Kind == harness.ManifestUnimitated: // the result names those that matter
 	case hs.over.Load(): // what ends now is no failure
 	default:
 		hs.recorder.SayEvent(lineOf(e))

@@ -15,6 +15,7 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 	if ev.RunbookTrace != nil {
 		decided.Runbook.Lacks = lack.OfRunbook(ev.RunbookTrace, ev.Steps)
 	}
+	decided.Runbook.Lacks = slices.Concat(decided.Runbook.Lacks, lack.OfManifests(ev))
 	if ev.BackupJob != nil && ev.BackupJob.Trace != nil && ev.BackupJob.Failure != nil {
 		job := *ev.BackupJob
 		failure := *job.Failure
@@ -38,3 +39,6 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 	}
 	return excuse(findings, "the runbook", "the drill's machines lack "+words.And(names))
 }
+
+// HasFatalLack reports whether a lack of the machines may have kept the recovery from its work.
+func HasFatalLack(ev *harness.Evidence) bool { return len(withLacks(ev).Runbook.FatalLacks()) > 0 }

@@ -1,0 +1,56 @@
+package lack
+
+import (
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// OfManifests returns the parts of manifests that the imitated kubelet has ignored during the recovery. A part that was there
+// before counts only if it runs before etcd. A lack is fatal if the part may have done some of the recovery's work.
+func OfManifests(ev *harness.Evidence) (lacks []harness.Lack) {
+	began, ok := ev.At(harness.ProcedureBegan)
+	if !ok {
+		return nil
+	}
+	for _, part := range ev.Unimitated {
+		isNew, actsAnew := true, part.Action != ""
+		for _, old := range ev.Unimitated {
+			if old.At < began && old.Name == part.Name {
+				isNew = isNew && old.Content != part.Content
+				actsAnew = actsAnew && old.Action != part.Action
+			}
+		}
+		l := harness.Lack{Kind: harness.LacksManifestPart, Name: part.Name, Host: part.Host, At: part.At}
+		switch {
+		case isNew:
+			l.Fatal = actsAnew
+			l.Step, l.Place = writerOf(ev, part)
+		case part.AtStart && startedSince(ev, part.Host, began):
+			l.Fatal = true
+		default:
+			continue
+		}
+		lacks = addTo(harness.Sighting{Missing: l}, lacks)
+	}
+	return lacks
+}
+
+func startedSince(ev *harness.Evidence, host string, since time.Duration) bool {
+	return slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool { return s.Host == host && s.At >= since })
+}
+
+// writerOf returns the last step that had written a part's manifest when the part was seen; 0 if none is known.
+func writerOf(ev *harness.Evidence, part harness.ManifestPart) (number int, place string) {
+	for _, e := range ev.Effects {
+		if e.Host != part.Host || e.Name != part.File || e.Change != harness.ChangeCreated && e.Change != harness.ChangeModified {
+			continue
+		}
+		at := slices.IndexFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step && s.Host == e.Host })
+		if at >= 0 && ev.Steps[at].At <= part.At {
+			number, place = e.Step, ev.Steps[at].Place
+		}
+	}
+	return number, place
+}
