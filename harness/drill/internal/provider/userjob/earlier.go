@@ -50,10 +50,8 @@ func (c *catalog) addPlaceholders(ctx context.Context) error {
 			return err
 		}
 		for _, h := range machines {
-			err := backupfiles.Write(ctx, h, strings.TrimSuffix(location, "/")+"/"+placeholderName, strings.NewReader(placeholderText))
-			if err != nil && !errors.Is(err, harness.ErrHostOff) {
-				return err
-			}
+			// The job may have removed the directory. It then fails again, and its first failure counts.
+			_ = backupfiles.Write(ctx, h, strings.TrimSuffix(location, "/")+"/"+placeholderName, strings.NewReader(placeholderText))
 		}
 	}
 	return c.scan(ctx)
