@@ -69,9 +69,11 @@ const (
 	diskHint  = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
 )
 
-// boot creates the cluster. If that takes too long, the error includes the end of etcd's logs.
-func (d *drill) boot(ctx context.Context) error {
-	err := d.bootstrap.Boot(ctx)
+// boot creates the cluster.
+func (d *drill) boot(ctx context.Context) error { return d.explainBoot(ctx, d.bootstrap.Boot(ctx)) }
+
+// explainBoot adds the end of etcd's logs to the error of a cluster that does not come up.
+func (d *drill) explainBoot(ctx context.Context, err error) error {
 	if errors.Is(err, bootstrap.ErrNoStart) || err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
 		return hint.Default(errors.Join(err, d.lastLines(ctx, d.site.Cluster.Initial...)), cmp.Or(d.plan.startHint, etcdHint))
 	}

@@ -342,7 +342,7 @@ func (d *drill) recover(ctx context.Context) error {
 	if !d.recorder.Marked(harness.Struck) {
 		return d.recoverer.Close() // a game day was ended before the strike
 	}
-	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.promisedMembers()}); err != nil {
+	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.plan.promisedMembers()}); err != nil {
 		return err
 	}
 	if err := d.recoverer.Prepare(ctx); err != nil {
@@ -355,11 +355,11 @@ func (d *drill) recover(ctx context.Context) error {
 }
 
 // promisedMembers returns the hosts that must be members after the recovery, or none if it must order some of them first.
-func (d *drill) promisedMembers() []string {
-	members := d.plan.hosts
-	for _, c := range d.scenario.Promises {
+func (p *plan) promisedMembers() []string {
+	members := p.hosts
+	for _, c := range p.scenario.Promises {
 		if expected, is := c.(check.MembersAre); is {
-			members, _ = expected.Who.Select(d.plan.hosts, d.plan.hosts[0])
+			members, _ = expected.Who.Select(p.hosts, p.hosts[0])
 		}
 	}
 	return members

@@ -71,6 +71,10 @@ type Options struct {
 	// Complication goes wrong as well, before the recovery begins.
 	Complication harness.Complication
 
+	// Twice runs a second drill on the same real hosts, if the first holds. FirstHeld gets the first one's report before that.
+	Twice     bool
+	FirstHeld func(reports.Report)
+
 	Batch *harness.Batch // which of several drills this is; nil: it is the only one
 
 	GameDay *GameDay // people recover; nil: nobody does
@@ -247,6 +251,9 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	}
 	p.checks = checksOfPlan(p, written, o)
 	p.checks.assignTo(&p.scenario)
+	if err := p.twice(o); err != nil {
+		return unsuited("%w", err)
+	}
 	return p, nil
 }
 

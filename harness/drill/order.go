@@ -51,6 +51,9 @@ func (d *drill) order(rt harness.Runtime) []part {
 		settling = slices.Insert(settling, 0, part{"wait for the kubelets", 0, d.awaitKubelets})
 		settling = append(settling, part{"see what Kubernetes makes of it", 0, d.recordKubernetes})
 	}
+	if d.occurrence == harness.SecondTime {
+		parts = slices.Replace(parts, 0, 3, part{"take over the recovered cluster", preloadDeadline, d.takeOver})
+	}
 	return slices.Concat(parts, settling, []part{
 		{"collect evidence", collectDeadline, d.collect},
 		{"try the recovered cluster", 0, d.try},

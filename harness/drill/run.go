@@ -45,13 +45,16 @@ type drill struct {
 	kubernetes site.Observers          // nil: none runs on the cluster
 	abort      context.CancelCauseFunc // ends the drill, see broke
 
+	occurrence  harness.Occurrence
+	leavesHosts bool // to the second time
+
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }
 
 // Run runs one drill and returns its report. The error is not nil only if the harness broke: then
 // there is no verdict. Everything that was started is stopped on every path, also after a panic. The
-// evidence is in Report.Directory.
-func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (report reports.Report, err error) {
+// evidence is in Report.Directory. With Options.Twice the report is that of the last drill that ran.
+func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
 	p, err := planned(s, o)
 	if err != nil {
 		return reports.Report{}, err
@@ -59,13 +62,26 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err
 	}
+	if o.Twice {
+		return runTwice(ctx, rt, p, o)
+	}
+	return newDrill(p, o).run(ctx, rt)
+}
+
+// newDrill returns a drill that has started nothing.
+func newDrill(p plan, o Options) *drill {
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
-	ctx, d.abort = context.WithCancelCause(ctx)
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo}}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
+	return d
+}
+
+// run is Run for a drill that was planned.
+func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Report, err error) {
+	ctx, d.abort = context.WithCancelCause(ctx)
 	kept := false
 	defer func() {
 		if p := recover(); p != nil {
@@ -83,7 +99,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 			err = hint.Default(err, diskHint)
 		}
 		if d.recorder.Dir != "" {
-			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, s.Name, d.recorder.Dir, err)
+			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, d.scenario.Name, d.recorder.Dir, err)
 		}
 	}()
 	if err := d.open(ctx, rt); err != nil {
@@ -105,10 +121,11 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if i := report.Interruption; i == nil || i.Outcome == reports.DataLost || i.Outcome == reports.WritesLost || i.Outcome == reports.NotSeen {
 		d.saveData(ctx, report.Verdict)
 	}
-	if o.Keep && o.Hold != nil {
+	d.leavesHosts = d.occurrence == harness.FirstTime && report.Verdict == harness.Held
+	if d.opts.Keep && d.opts.Hold != nil && !d.leavesHosts {
 		kept = true
 		d.recorder.Say(harness.DrillEvent, "", "kept: %s", d.recorder.ID)
-		o.Hold(ctx, report, d.site.Hosts.HowToEnter())
+		d.opts.Hold(ctx, report, d.site.Hosts.HowToEnter())
 	}
 	return report, nil
 }
@@ -135,19 +152,24 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.site.Backups.Open(opening, d.opts.Store, d.opts.S3Endpoint); err != nil {
 		return err
 	}
-	if err := d.site.Provider.CreateAuthority(opening, d.recorder.ID); err != nil {
-		return err
+	isNew := d.occurrence != harness.SecondTime // the cluster is still to be created
+	if isNew {
+		if err := d.site.Provider.CreateAuthority(opening, d.recorder.ID); err != nil {
+			return err
+		}
 	}
 	steps := &recoverer.Procedure{Site: d.site, Recorder: d.recorder, Steps: d.plan.steps, Within: d.plan.within}
 	if d.plan.interruption != nil {
 		steps.Interruption = *d.plan.interruption
 	}
 	d.recoverer = d.newRecoverer(ctx, steps)
-	if err := d.bootstrap.Find(ctx); err != nil {
-		return err
-	}
-	if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
-		return err
+	if isNew {
+		if err := d.bootstrap.Find(ctx); err != nil {
+			return err
+		}
+		if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
+			return err
+		}
 	}
 	d.recorder.Passwords.LearnVariables(d.opts.Runbook.Env)
 	rerun := d.opts.Rerun
@@ -162,6 +184,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
 		Complication: d.plan.complication,
+		Occurrence:   d.occurrence,
 	})
 	return nil
 }
@@ -180,7 +203,12 @@ func (d *drill) close(kept bool, why error) error {
 	d.site.Backups.Stop()
 	errs = append(errs, d.closeKubernetes(), d.stopTraffic(ctx))
 	errs = append(errs, d.bootstrap.Close())
-	errs = append(errs, d.site.Hosts.TearDown(ctx, kept), d.site.Backups.Close(ctx, d.opts.StoreCleared && !kept))
+	if d.leavesHosts {
+		d.site.Hosts.Leave()
+	} else {
+		errs = append(errs, d.site.Hosts.TearDown(ctx, kept))
+	}
+	errs = append(errs, d.site.Backups.Close(ctx, d.opts.StoreCleared && !kept))
 	if d.machine != nil {
 		d.machine.Finish(d.recorder.Dir)
 	}

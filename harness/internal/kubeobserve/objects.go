@@ -125,11 +125,15 @@ func (o *objects) alter(ctx context.Context) error {
 	if err := o.remove(ctx, "configmap/outdated"); err != nil {
 		return err
 	}
-	created := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "new"}}}
-	if err := o.add(ctx, created); err != nil {
+	if err := o.add(ctx, newConfigMap()); err != nil {
 		return err
 	}
 	return o.awaitPods(ctx)
+}
+
+// newConfigMap returns the object that alter creates.
+func newConfigMap() *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "new"}}}
 }
 
 func read(manifests []byte) (list []*unstructured.Unstructured, err error) {

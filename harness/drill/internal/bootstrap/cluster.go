@@ -60,7 +60,15 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 			return err
 		}
 	}
-	err := wait.UntilOr(ctx, wait.Often, "the cluster serves for the first time", func(ctx context.Context) (bool, string, error) {
+	if err := c.awaitMembers(ctx, "the cluster serves for the first time"); err != nil {
+		return err
+	}
+	return c.Site.Provider.FinishBirth(ctx)
+}
+
+// awaitMembers waits until every member serves. condition names that in the error.
+func (c *Cluster) awaitMembers(ctx context.Context, condition string) error {
+	return wait.UntilOr(ctx, wait.Often, condition, func(ctx context.Context) (bool, string, error) {
 		views := observe.Members(ctx, c.Site.Hosts.Targets())
 		for _, v := range views {
 			if v.Error != "" || !v.Serves {
@@ -69,10 +77,6 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 		}
 		return true, "", nil
 	})
-	if err != nil {
-		return err
-	}
-	return c.Site.Provider.FinishBirth(ctx)
 }
 
 // ErrNoStart is wrapped by the error of Boot if an etcd has ended, and its supervisor does not start it again.

@@ -92,7 +92,8 @@ func (s *Searcher) MemberData(ctx context.Context) []harness.DataCopy {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	return slices.Concat(parallel.Map(s.hosts.Present(), func(h harness.Host) (copies []harness.DataCopy) {
-		dir := words.Quote(s.hosts.DataDir(h.Name()).Dir + "/member")
+		state, _ := h.Etcd(ctx) // filesOf reports a host that cannot be asked
+		dir := words.Quote(cmp.Or(state.DataDir, s.hosts.DataDir(h.Name()).Dir) + "/member")
 		files, err := s.filesOf(ctx, h, fmt.Sprintf("[ ! -d %s ] || /usr/bin/find %[1]s -name db -o -name '*%s'", dir, harness.LogExt))
 		if err != nil {
 			return []harness.DataCopy{{Host: h.Name(), Error: err.Error()}}

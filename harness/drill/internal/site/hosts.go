@@ -32,7 +32,8 @@ type Hosts struct {
 	provider     Provider
 	rack         harness.Rack
 	installed    Installation
-	keyring      keyring.Keyring
+	keyring      *keyring.Keyring
+	feed         *feed
 	over         atomic.Bool // the hosts are being removed
 
 	mu          sync.Mutex               // guards the rest
@@ -46,8 +47,8 @@ type Hosts struct {
 }
 
 func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates) *Hosts {
-	return &Hosts{
-		recorder: recorder, cluster: of, certificates: certificates,
+	hs := &Hosts{
+		recorder: recorder, cluster: of, certificates: certificates, keyring: &keyring.Keyring{},
 		byName: map[string]harness.Host{}, reached: map[string]string{}, forGood: map[harness.Host]bool{},
 		moves: map[string]AddressChange{}, unreachable: map[harness.Host]bool{}, others: map[string]harness.Host{},
 		templates: harness.Desk{
@@ -55,6 +56,8 @@ func newHosts(recorder *record.Recorder, of *Cluster, certificates *Certificates
 			Peers: map[string]string{}, Clients: map[string]string{}, Flags: map[string][]string{}, Known: map[string]string{},
 		},
 	}
+	hs.feed = &feed{to: hs}
+	return hs
 }
 
 // Build orders the hosts that the cluster is created on, all at once.
@@ -124,11 +127,10 @@ func (hs *Hosts) order(ctx context.Context, name string) error {
 
 // provision orders one host and notes its addresses.
 func (hs *Hosts) provision(ctx context.Context, name string) error {
-	log, err := hs.recorder.Log(name)
-	if err != nil {
+	if _, err := hs.recorder.Log(name); err != nil {
 		return err
 	}
-	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: hs.hostEvent, Log: log, Faultable: hs.cluster.Faultable})
+	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: hs.feed.event, Log: logFeed{hs.feed, name}, Faultable: hs.cluster.Faultable})
 	if err != nil {
 		return err
 	}

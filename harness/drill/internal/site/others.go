@@ -10,7 +10,7 @@ import (
 func (hs *Hosts) provisionOther(ctx context.Context, name string) error {
 	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: func(e harness.HostEvent) {
 		if e.Kind == harness.AgentLost {
-			hs.hostEvent(e)
+			hs.feed.event(e)
 		}
 	}})
 	if err != nil {

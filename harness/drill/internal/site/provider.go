@@ -20,6 +20,9 @@ type Provider interface {
 
 	// ControlPlane returns the part that a drill with Kubernetes needs.
 	ControlPlane() ControlPlane
+	// Inherit takes over from the provider of an earlier drill with the same plan and the same hosts. No Installer method
+	// but BeforeStrike is called then.
+	Inherit(former Provider)
 	// Close ends the provider's work in the background, before the hosts are removed.
 	Close()
 }

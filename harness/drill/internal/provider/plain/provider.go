@@ -22,6 +22,9 @@ type Provider struct {
 // New returns the provider of a site.
 func New(s *site.Site) site.Provider { return &Provider{site: s} }
 
+// Inherit does nothing, because the site has all facts about these hosts.
+func (*Provider) Inherit(site.Provider) {}
+
 // Close releases the reserved ports.
 func (p *Provider) Close() {
 	p.mu.Lock()

@@ -21,10 +21,14 @@ func (p *Provider) chooseAdmins() {
 	admins[site.Root] = rand.Text() // so that a wrong password gets etcd's usual answer
 	maps.Copy(admins, p.layout.Auth.Passwords)
 	admins[site.OwnUser] = rand.Text()
-	for _, password := range admins {
+	p.site.Cluster.Admins = admins
+	p.maskAdmins()
+}
+
+func (p *Provider) maskAdmins() {
+	for _, password := range p.site.Cluster.Admins {
 		p.site.Recorder.Passwords.Learn("etcdctl --password=" + words.Quote(password))
 	}
-	p.site.Cluster.Admins = admins
 }
 
 // loginFlag returns the flag by which etcdctl logs in with a client's certificate, or "" if the certificate is enough.

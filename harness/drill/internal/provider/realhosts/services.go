@@ -39,6 +39,9 @@ func (p *Provider) startServices(ctx context.Context, h harness.Host) error {
 
 // BeforeStrike replaces the services that have not stayed up by stand-ins. So all run before the strike.
 func (p *Provider) BeforeStrike(ctx context.Context) error {
+	if p.site.Recorder.Evidence().Occurrence == harness.SecondTime {
+		return nil // the services stay as the first recovery left them
+	}
 	return onEach(ctx, p.site.Hosts.WithOthers(), func(ctx context.Context, h harness.Host) error {
 		for _, s := range p.layoutOf(h.Name()).Services {
 			out, err := h.Run(ctx, fmt.Sprintf(staysUp, s.Unit))

@@ -33,6 +33,9 @@ func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	return &Provider{site: s, layout: cluster}
 }
 
+// Inherit takes over the keys and images of the nodes that an earlier drill has set up.
+func (p *Provider) Inherit(former *Provider) { p.shared = former.shared }
+
 func (p *Provider) layoutOf(h harness.Host) layout.Member {
 	return p.layout.Members[slices.Index(p.site.Cluster.Initial, h.Name())]
 }

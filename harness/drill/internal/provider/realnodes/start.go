@@ -23,7 +23,13 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	if err != nil {
 		return nil, err
 	}
-	if err := p.finishInit(ctx); err != nil {
+	again := p.site.Recorder.Evidence().Occurrence == harness.SecondTime
+	if again {
+		err = p.awaitWorking(ctx, adminConf)
+	} else {
+		err = p.finishInit(ctx, workstation)
+	}
+	if err != nil {
 		return nil, err
 	}
 	c.Say("Kubernetes %s works on %s", p.shared.version, words.Count(len(p.layout.Members), "node"))
@@ -32,12 +38,6 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	}
 	kubeconfig, err := download(ctx, p.site.Hosts.Present()[0], adminConf)
 	if err != nil {
-		return nil, err
-	}
-	if err := workstation.Upload(ctx, adminConf, 0o600, bytes.NewReader(kubeconfig)); err != nil {
-		return nil, err
-	}
-	if err := p.installKubeconfig(ctx, workstation, adminConf); err != nil {
 		return nil, err
 	}
 	admin, err := kubeobserve.ClientConfig(kubeconfig, dialAPIServer(workstation))
@@ -52,6 +52,11 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	if err != nil {
 		return nil, err
 	}
+	if again {
+		if err := o.Clear(ctx); err != nil {
+			return nil, errors.Join(err, o.Close())
+		}
+	}
 	if err := o.Start(ctx); err != nil {
 		return nil, errors.Join(err, o.Close())
 	}
@@ -59,11 +64,9 @@ func (p *Provider) StartKubernetes(ctx context.Context, c kubernetes.Config) (si
 	return o, nil
 }
 
-// finishInit waits until Kubernetes works, so that no later failure was there before. Then it runs the phases that need it.
-func (p *Provider) finishInit(ctx context.Context) error {
-	hosts := p.site.Hosts.Present()
-	// admin.conf gets its rights in the first phase below.
-	view := p.await(ctx, hosts, "/etc/kubernetes/super-admin.conf")
+// awaitWorking waits until Kubernetes works, so that no later failure was there before.
+func (p *Provider) awaitWorking(ctx context.Context, kubeconfig string) error {
+	view := p.await(ctx, p.site.Hosts.Present(), kubeconfig)
 	if ctx.Err() != nil {
 		return fmt.Errorf("wait for the nodes: %w; last seen: %+v", context.Cause(ctx), view.Nodes)
 	}
@@ -73,7 +76,27 @@ func (p *Provider) finishInit(ctx context.Context) error {
 				"the manifests of --cluster %s must suit Kubernetes %s, and the cluster must have the files that they name", p.layout.Name, p.shared.version)
 		}
 	}
-	if err := runPhases(ctx, hosts[0], "upload-config all", "bootstrap-token"); err != nil {
+	return nil
+}
+
+// finishInit runs the phases of kubeadm init that need a working cluster, and gives the workstation its kubeconfig.
+func (p *Provider) finishInit(ctx context.Context, workstation harness.Host) error {
+	// admin.conf gets its rights in the first phase below.
+	if err := p.awaitWorking(ctx, "/etc/kubernetes/super-admin.conf"); err != nil {
+		return err
+	}
+	first := p.site.Hosts.Present()[0]
+	if err := runPhases(ctx, first, "upload-config all", "bootstrap-token"); err != nil {
+		return err
+	}
+	kubeconfig, err := download(ctx, first, adminConf)
+	if err != nil {
+		return err
+	}
+	if err := workstation.Upload(ctx, adminConf, 0o600, bytes.NewReader(kubeconfig)); err != nil {
+		return err
+	}
+	if err := p.installKubeconfig(ctx, workstation, adminConf); err != nil {
 		return err
 	}
 	return p.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return runPhases(ctx, h, "mark-control-plane") })

@@ -41,6 +41,9 @@ func New(s *site.Site, cluster *layout.Cluster) *Job {
 	return j
 }
 
+// Inherit lets the job go on from its last run in an earlier drill, whose files may have today's name.
+func (j *Job) Inherit(former *Job) { j.last, j.catalog.contents = former.last, former.catalog.contents }
+
 // run is the job's backups.Run. Only the first runs are judged, because a team may disturb the later ones.
 func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error) {
 	defer j.catalog.release()
@@ -211,6 +214,7 @@ func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harne
 		j.record.FailureAfter = a.failure
 		return nil, nil
 	}
+	j.last = a
 	f := a.fresh[0]
 	return &harness.Backup{Name: path.Base(f.path), Host: a.origin(f), Begun: a.begun, Took: a.took, Bytes: f.content.size, Revision: f.content.revision, Verified: true}, nil
 }

@@ -1,0 +1,77 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// twice returns an error if the options ask for a second time that the plan cannot have.
+func (p *plan) twice(o Options) error {
+	if !o.Twice {
+		return nil
+	}
+	why := ""
+	switch members := p.promisedMembers(); {
+	case p.layout == nil:
+		return hint.Add(errors.New("--twice needs real hosts"), "add --cluster systemd, --cluster kubeadm or --cluster DIR")
+	case p.kind.gameDay:
+		why = "a team recovers it"
+	case p.complication != nil || p.interruption != nil:
+		why = "a recovery with a complication or an interruption need not leave a whole cluster"
+	case hasCheck(p.scenario.Promises, check.ProcedureRefused{}):
+		why = "its recovery must refuse, and leaves the cluster broken"
+	case hasCheck(slices.Concat(p.scenario.Promises, p.scenario.Hazards), check.DeadStayOut{}):
+		why = "the return of its lost hosts may break the recovered cluster"
+	case len(members) != len(p.hosts):
+		why = "the disaster needs " + words.Count(len(p.hosts), "member") + ", and the recovery is expected to leave only " + words.And(members)
+	default:
+		return nil
+	}
+	return hint.Add(errors.New("it cannot strike twice, because "+why), "leave out --twice")
+}
+
+// runTwice runs a drill and, if that holds, a second one on its hosts. It returns the report of the last.
+func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ reports.Report, err error) {
+	first := newDrill(p, o)
+	first.occurrence = harness.FirstTime
+	report, err := first.run(ctx, rt)
+	if !first.leavesHosts {
+		return report, err
+	}
+	defer func() { // it does nothing if the second drill has got the hosts
+		ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
+		defer cancel()
+		err = errors.Join(err, first.site.Hosts.TearDown(ctx, false))
+	}()
+	if err != nil {
+		return reports.Report{}, err
+	}
+	if o.FirstHeld != nil {
+		o.FirstHeld(report)
+	}
+	second := newDrill(p, o)
+	second.occurrence = harness.SecondTime
+	second.bootstrap.Inherit(first.bootstrap)
+	second.site.Inherit(first.site)
+	return second.run(ctx, rt)
+}
+
+// takeOver begins the second time. It stands for the creation of the cluster.
+func (d *drill) takeOver(ctx context.Context) error {
+	d.recorder.Say(harness.DrillEvent, "", "the second time: the hosts are as the first recovery left them")
+	d.site.Hosts.Follow()
+	d.site.ReadPace(ctx)
+	err := wait.Within(ctx, d.site.Limit(bootDeadline), func(ctx context.Context) error { return d.explainBoot(ctx, d.bootstrap.Resume(ctx)) })
+	if err != nil {
+		return err
+	}
+	return d.bootstrap.TakeStock(ctx)
+}
