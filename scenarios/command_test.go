@@ -38,7 +38,8 @@ const tearDown = 90 * time.Second
 // exitCodes has the command's exit code for each verdict.
 var exitCodes = map[harness.Verdict]int{harness.Held: 0, harness.Violated: 1, harness.Inconclusive: 2}
 
-// drillAsUser runs `firedrill run` with these arguments. It fails unless the exit code and the stored evidence agree with the report.
+// drillAsUser runs `firedrill run` with these arguments, and returns its last report. It fails unless the exit code and the
+// stored evidence agree with that.
 func drillAsUser(ctx SpecContext, args ...string) reports.Report {
 	GinkgoHelper()
 	args = append([]string{"run", "--json", "--out", runsDir()}, args...)
@@ -49,7 +50,11 @@ func drillAsUser(ctx SpecContext, args ...string) reports.Report {
 		err := cmd.Run()
 		Expect(ctx.Err()).NotTo(HaveOccurred())
 		Expect(cmd.ProcessState).NotTo(BeNil(), "%v", err)
-		Expect(json.Unmarshal(out.Bytes(), &report)).To(Succeed(), "%s", out.String())
+		lines := bytes.Split(bytes.TrimSpace(out.Bytes()), []byte("\n"))
+		Expect(json.Unmarshal(lines[len(lines)-1], &report)).To(Succeed(), "%s", out.String())
+		if report.Occurrence != harness.SecondTime {
+			Expect(lines).To(HaveLen(1))
+		}
 		Expect(cmd.ProcessState.ExitCode()).To(Equal(exitCodes[report.Verdict]), "%s", explain(report))
 		Expect(drill.Rejudge(report.Directory)).To(And(HaveField("Verdict", report.Verdict), HaveField("Complication", report.Complication)))
 		return report

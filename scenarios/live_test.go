@@ -101,6 +101,8 @@ var liveCases = map[string]liveCase{
 	"starvation.one-host":                {},
 	"lack.kubectl-sh":                    {},
 
+	"twice.works-once": {violates: "procedure-completed"},
+
 	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
 	"backup-job.uploads-a-tar-gz":                    {},
 	"backup-job.needs-a-path-that-cron-lacks":        {violates: "backup-job-delivers"},

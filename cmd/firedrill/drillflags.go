@@ -37,7 +37,7 @@ type drillFlags struct {
 var notRerun = []string{
 	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
 	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
-	"runtime", "seed", "interrupt", "complication",
+	"runtime", "seed", "interrupt", "complication", "twice",
 	"kubernetes-mirror", "crictl-mirror", // their URLs may have passwords
 }
 

@@ -115,6 +115,9 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if o.drill.Twice {
+				return hint.Add(errors.New("--twice needs real hosts, which a pod cannot have"), "run drills on real hosts in CI, or on a machine with Docker")
+			}
 			chosen, err := a.allNamed(names)
 			if err != nil {
 				return err

@@ -58,6 +58,9 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
   # Test a page of your wiki
   firedrill run member-corrupt --cluster systemd --runbook replace-member.md --set BAD-SERVER=m3
 
+  # Find out whether your script still works on the hosts that it has recovered before
+  firedrill run data-lost --cluster systemd --runbook restore.sh --twice
+
   # Find out where a recovery must not be interrupted
   firedrill run etcd-snapshot-restore --interrupt every-step
 
@@ -78,6 +81,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
+	f.BoolVar(&o.drill.Twice, "twice", false, "if a drill holds, run it a second time on the hosts that it has recovered; needs --cluster")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
 	f.Var(&o.shard, "shard", "split the drills among N machines, and run part K here; the command \"report merge\" combines the results")
 	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and their checks, and warn of programs and flags that real hosts lack, but start no drill")
@@ -134,6 +138,8 @@ func (o *runOptions) validate() (err error) {
 		return hint.Add(errors.New("--interrupt every-step does not go with --repeat, --shard or --keep"), "--interrupt STEP does")
 	case o.complication != "" && o.interrupt != "":
 		return hint.Add(errors.New("--complication does not go with --interrupt"), "run the command once with each")
+	case o.drill.Twice && (o.complication != "" || o.interrupt != ""):
+		return hint.Add(errors.New("--twice does not go with --complication or --interrupt"), "run the command once with each")
 	case o.complication == everyComplication && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
 		return hint.Add(errors.New("--complication all does not go with --repeat, --shard or --keep"), "--complication NAME does")
 	}
@@ -188,8 +194,8 @@ func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error
 // conclude sets the exit code, and writes the output files.
 func (a *app) conclude(files drillFiles, outcomes []render.Outcome, planned int) error {
 	a.judge(outcomes)
-	if len(outcomes) < planned {
-		a.console.Say("firedrill: %d of %d drills were not run", planned-len(outcomes), planned)
+	if begun := batch.Begun(outcomes); begun < planned {
+		a.console.Say("firedrill: %d of %d drills were not run", planned-begun, planned)
 		a.code = exitBroke
 	}
 	return a.writeDrillFiles(files, outcomes)

@@ -83,6 +83,7 @@ func (a *app) optionsOf(test *cobra.Command, d planfile.Disaster) (*runOptions, 
 // complicated returns a job for each of the complications.
 func (a *app) complicated(ctx context.Context, p plannedDisaster, names []string) (jobs []batch.Job, err error) {
 	j, possible := p.jobs[0], a.possible(ctx, p.options)
+	j.Options.Twice = false // a recovery may stop at a complication
 	if slices.Equal(names, []string{everyComplication}) {
 		return batch.Complicated(j, possible, a.console.Say), nil
 	}

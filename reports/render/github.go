@@ -54,7 +54,7 @@ func GitHubAnnotations(w io.Writer, drills []Outcome) error {
 	var all []annotation
 	for _, o := range legibleOutcomes(drills) {
 		result := sections.Drill(o, "", sections.Text)
-		a := annotation{title: strings.ToUpper(result.Verdict) + ": " + o.Scenario, cause: result.Cause}
+		a := annotation{title: strings.ToUpper(result.Verdict) + ": " + o.Name(), cause: result.Cause}
 		switch why := result.Reason(); {
 		case o.Err != nil:
 			a.text = o.Err.Error()

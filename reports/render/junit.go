@@ -79,6 +79,10 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 		taken[c.junitID] = true
 		total += o.Took.Seconds()
 		suite.Cases = append(append(suite.Cases, c), notTried(o, c.Class)...)
+		if sections.Outcome(o).LacksSecondTime() {
+			id := junitID{Name: numbered(sections.Outcome(o).Name()+sections.SecondTime, repetition(o)), Class: c.Class}
+			suite.Cases = append(suite.Cases, junitCase{junitID: id, Time: seconds(0), Skipped: &junitProblem{Type: "not tried", Message: "the first time did not hold"}})
+		}
 	}
 	for _, disaster := range sections.WithoutRunbook(legibleOutcomes(outcomes)) {
 		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for it"}

@@ -89,6 +89,8 @@ type PlannedDrill struct {
 	Interrupt string `json:"interrupt,omitempty"`
 	// Complication goes wrong as well; absent: none.
 	Complication string `json:"complication,omitempty"`
+	// Twice: if it holds, it runs a second time on the same hosts.
+	Twice bool `json:"twice,omitempty"`
 }
 
 // planFold says how much of a plan gives way to its warnings. Each includes those before it.
@@ -165,6 +167,9 @@ func (s Style) planDrills(b *strings.Builder, p DrillsPlan) {
 		}
 		if d.Complication != "" {
 			scenario += " with " + d.Complication
+		}
+		if d.Twice {
+			scenario += ", twice"
 		}
 		deadline := sections.Limit(time.Duration(d.Within) * time.Millisecond)
 		if s.isCompact(p) {

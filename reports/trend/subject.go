@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/bits"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -80,6 +81,9 @@ func drilled(r reports.Report) Subject {
 	}
 	if r.Complication != nil {
 		procedure += " with " + string(r.Complication.Name)
+	}
+	if r.Occurrence == harness.SecondTime {
+		procedure += ", second time"
 	}
 	return Subject{Kind: Drills, Procedure: procedure, Runtime: r.Runtime, Members: len(r.MembersBefore), Size: size}
 }

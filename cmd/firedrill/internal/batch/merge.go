@@ -55,7 +55,7 @@ func checkPosition(r reports.Report) error {
 func merged(drills []reports.Report) ([]render.Outcome, error) {
 	var outcomes []render.Outcome
 	var order []string
-	commands := map[string]map[int]reports.Report{}
+	commands := map[string]map[reportKey]reports.Report{}
 	versions := map[string]string{} // of etcd, by command
 	for _, r := range drills {
 		if r.Batch == nil {
@@ -65,13 +65,13 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 		command := commandOf(r)
 		if commands[command] == nil {
 			order = append(order, command)
-			commands[command] = map[int]reports.Report{}
+			commands[command] = map[reportKey]reports.Report{}
 		}
-		if other, ok := commands[command][r.Batch.Drill]; ok {
+		if other, ok := commands[command][keyOf(r)]; ok {
 			return nil, hint.Add(fmt.Errorf("%s, drill %d of %d, was run twice: as %s and as %s", r.Scenario, r.Batch.Drill, r.Batch.Drills(), other.Drill, r.Drill),
 				"give the results of one attempt, and merge the shards of each command separately")
 		}
-		commands[command][r.Batch.Drill] = r
+		commands[command][keyOf(r)] = r
 		if r.EtcdVersion == "" {
 			continue // it never served
 		}
@@ -95,16 +95,16 @@ func commandOf(r reports.Report) string {
 }
 
 // completed returns the outcome of every drill of a command, with an error in place of each missing report.
-func completed(have map[int]reports.Report) []render.Outcome {
-	first := have[slices.Min(slices.Collect(maps.Keys(have)))]
+func completed(have map[reportKey]reports.Report) []render.Outcome {
+	first := slices.MinFunc(slices.Collect(maps.Values(have)), func(a, b reports.Report) int { return a.Batch.Drill - b.Batch.Drill })
 	seen := map[int]bool{} // shards
 	for _, r := range have {
 		seen[r.Batch.Shard] = true
 	}
 	var outcomes []render.Outcome
 	for drill := 1; drill <= first.Batch.Drills(); drill++ {
-		if r, ok := have[drill]; ok {
-			outcomes = append(outcomes, outcomeOf(r))
+		if r, ok := have[reportKey{drill, false}]; ok {
+			outcomes = append(append(outcomes, outcomeOf(r)), secondTime(have, drill)...)
 			continue
 		}
 		position := *first.Batch
@@ -117,6 +117,7 @@ func completed(have map[int]reports.Report) []render.Outcome {
 			}
 		}
 		outcomes = append(outcomes, render.Outcome{Scenario: position.Scenario(drill), Runtime: first.Runtime, Err: why, Report: reports.Report{Batch: &position}})
+		outcomes = append(outcomes, secondTime(have, drill)...)
 	}
 	return outcomes
 }

@@ -31,7 +31,7 @@ func Plan(scenarios []harness.Scenario, options drill.Options, repeat int, shard
 		round = append(round, Job{Scenario: sc, Options: options})
 	}
 	jobs, err := Deal(round, repeat, shard)
-	if err == nil && len(round)*repeat == 1 {
+	if err == nil && len(round)*repeat == 1 && !options.Twice {
 		jobs[0].Options.Batch = nil
 	}
 	return jobs, err
@@ -76,7 +76,6 @@ const (
 
 // Forecast describes the jobs for a dry run.
 func Forecast(jobs []Job, parallel int) render.DrillsPlan {
-	rounds := (len(jobs) + parallel - 1) / parallel
 	each := aboutDrill
 	switch {
 	case slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Kubernetes && j.Options.Cluster != "" }):
@@ -84,7 +83,8 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 	case slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Cluster != "" }):
 		each = aboutDrillOnRealHosts
 	}
-	plan := render.DrillsPlan{Takes: int64(rounds) * each.Milliseconds()}
+	var plan render.DrillsPlan
+	drills := len(jobs)
 	for _, j := range jobs {
 		sc := j.Scenario.WithMembers(j.Options.Members)
 		if _, own := sc.Recover.(recovery.Runbook); own {
@@ -95,8 +95,13 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 			planned.Interrupt = at.String()
 		}
 		planned.Complication = string(j.Options.Complication)
+		if planned.Twice = j.Options.Twice; planned.Twice {
+			drills++
+		}
 		plan.Drills = append(plan.Drills, planned)
 	}
+	atOnce := min(parallel, max(1, len(jobs)))
+	plan.Takes = int64((drills+atOnce-1)/atOnce) * each.Milliseconds()
 	return plan
 }
 

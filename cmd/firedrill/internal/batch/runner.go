@@ -3,6 +3,7 @@ package batch
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,8 +27,8 @@ type Runner struct {
 	Clean    string // the command that removes a cluster that was kept
 }
 
-// Run returns the outcomes in the order of the jobs. After ctx has ended it starts no more jobs, and returns when the
-// running ones are torn down.
+// Run returns the outcomes in the order of the jobs, with two for a job that had a second time. After ctx has ended it starts
+// no more jobs, and returns when the running ones are torn down.
 func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 	if engine, ok := r.Runtime.(*container.Runtime); ok && len(jobs) > 1 {
 		stopReuse := engine.ReuseContainers()
@@ -37,7 +38,7 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 			}
 		}()
 	}
-	outcomes, begun := make([]render.Outcome, len(jobs)), 0
+	outcomes, begun := make([][]render.Outcome, len(jobs)), 0
 	slots := make(chan struct{}, r.Parallel)
 	var running crew.Crew
 	for i, j := range jobs {
@@ -55,10 +56,10 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 		})
 	}
 	running.Wait()
-	return outcomes[:begun]
+	return slices.Concat(outcomes...)
 }
 
-func (r Runner) run(ctx context.Context, j Job) render.Outcome {
+func (r Runner) run(ctx context.Context, j Job) (outcomes []render.Outcome) {
 	outcome := render.Outcome{Scenario: j.Scenario.Name, Runtime: r.Runtime.Name(), Seed: j.Options.Seed}
 	j.Options.Progress, j.Options.Flags = r.progress(j), j.Rerun(r.Runtime.Name())
 	shown := false
@@ -67,7 +68,17 @@ func (r Runner) run(ctx context.Context, j Job) render.Outcome {
 		shown = true
 		r.hold(ctx, enter)
 	}
-	begun := time.Now()
+	begun, occurrence := time.Now(), harness.FirstTime
+	j.Options.FirstHeld = func(report reports.Report) {
+		r.show(report)
+		first := outcome
+		first.Report, first.Took = report, time.Since(begun)
+		outcomes = append(outcomes, first)
+		begun, occurrence = time.Now(), harness.SecondTime
+		if r.Parallel == 1 && !r.Console.Quiet {
+			r.Console.Progress("\n")
+		}
+	}
 	outcome.Err = crew.Surely(func() (err error) {
 		if outcome.Report, err = r.Drill(ctx, r.Runtime, j.Scenario, j.Options); err == nil && !shown {
 			r.show(outcome.Report)
@@ -78,16 +89,22 @@ func (r Runner) run(ctx context.Context, j Job) render.Outcome {
 	if outcome.Err != nil {
 		r.Console.Complain(outcome.Err)
 		outcome.Report.Batch = j.Options.Batch
+		if j.Options.Twice {
+			outcome.Report.Occurrence = occurrence
+		}
 		if c := j.Options.Complication; c != "" {
 			outcome.Report.Complication = &reports.Complication{Name: c, Outcome: reports.ComplicationNotSeen}
 		}
 	}
-	return outcome
+	return append(outcomes, outcome)
 }
 
 // Rerun returns the flags of the command that runs this drill again.
 func (j Job) Rerun(runtime string) []string {
 	flags := append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.Options.Seed, 10)}, j.Options.Flags...)
+	if j.Options.Twice {
+		flags = append(flags, "--twice")
+	}
 	if at := j.Options.Interrupt; at.Step > 0 {
 		flags = append(flags, "--interrupt", at.String())
 	}

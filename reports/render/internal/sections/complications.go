@@ -23,12 +23,12 @@ func complicationHeadline(c reports.Complication) string {
 	return sentence(c.Text) + " " + complicationWords[c.Outcome].sentence
 }
 
-// Name returns the scenario, with the drill's complication if it had one.
+// Name returns the scenario, with the drill's complication if it had one, or with SecondTime.
 func (o Outcome) Name() string {
 	if c := o.Report.Complication; c != nil {
 		return fmt.Sprintf("%s with %s", o.Scenario, c.Name)
 	}
-	return o.Scenario
+	return o.Scenario + timeOf(o.Report)
 }
 
 // complicationTables returns a table for each scenario that was drilled with complications.

@@ -15,7 +15,7 @@ import (
 func Drill(o Outcome, id string, out Output) Result {
 	if o.Err != nil {
 		return Result{
-			ID: id, Verdict: Broke, Tone: harness.Inconclusive.String(), Title: o.Scenario, Setting: fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed),
+			ID: id, Verdict: Broke, Tone: harness.Inconclusive.String(), Title: o.Scenario + timeOf(o.Report), Setting: fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed),
 			Sentence: "The harness broke before the drill was judged, so nothing is known about the procedure.",
 			Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
 		}
@@ -65,7 +65,7 @@ func reasonOf(r reports.Report) string { return drillHeader(withHostNames(r)).Re
 
 func drillHeader(r reports.Report) Result {
 	result := Result{
-		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario, Sentence: headline(r),
+		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario + timeOf(r), Sentence: withOccurrence(headline(r), r),
 		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", r.Runtime, orUnknown(r.Etcd()), r.Seed),
 	}
 	explain(&result, r)

@@ -73,7 +73,10 @@ func indexOf(drills []Outcome) Section {
 			}
 		}
 		t.AddRow(o.Name(), seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()))
-		t.Rows[i].Link = drillID(i)
+		t.Rows[len(t.Rows)-1].Link = drillID(i)
+		if o.LacksSecondTime() {
+			t.AddRow(o.Name()+SecondTime, "", "not tried", "", "", "", "")
+		}
 	}
 	for _, disaster := range WithoutRunbook(drills) {
 		t.AddRow(disaster, "", "no runbook", "", "", "", "")

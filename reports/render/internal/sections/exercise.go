@@ -196,6 +196,9 @@ func drillExercise(r reports.Report, written string) exercise {
 	if c := r.Complication; c != nil {
 		e.Followed = fmt.Sprintf("%s, with the complication %s: %s", cmp.Or(e.Followed, written, "the document"), c.Name, complicationWords[c.Outcome].cell)
 	}
+	if second := timeOf(r); second != "" { // a first time that holds does not settle it
+		e.Followed = cmp.Or(e.Followed, written, "the document") + second
+	}
 	return e
 }
 

@@ -4,6 +4,9 @@
 # The files of your nodes. `firedrill cluster import` copies them.
 cluster: ./cluster
 
+# Each disaster strikes again on the recovered hosts. That finds runbooks which work only once.
+twice: true
+
 # `firedrill list` shows all disasters.
 disasters:
   quorum-lost:

@@ -1,0 +1,33 @@
+package sections
+
+import (
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// SecondTime follows the name of a drill that ran on the hosts of another.
+const SecondTime = ", second time"
+
+// timeOf returns SecondTime for the second of two drills, and "" for any other.
+func timeOf(r reports.Report) string {
+	if r.Occurrence == harness.SecondTime {
+		return SecondTime
+	}
+	return ""
+}
+
+// LacksSecondTime reports whether a drill was to be followed by a second one, but did not hold.
+func (o Outcome) LacksSecondTime() bool {
+	return o.Report.Occurrence == harness.FirstTime && (o.Err != nil || o.Report.Verdict != harness.Held)
+}
+
+// withOccurrence adds to a headline which of two drills it is about.
+func withOccurrence(headline string, r reports.Report) string {
+	switch {
+	case r.Occurrence == harness.SecondTime:
+		return "This is the second time, on the hosts that the first recovery left. " + headline
+	case Outcome{Report: r}.LacksSecondTime():
+		return headline + " So the second time was not tried."
+	}
+	return headline
+}
