@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -27,12 +28,12 @@ type Token struct {
 // ErrTokenRefused says that an API server does not take a token as proof of any identity.
 var ErrTokenRefused = errors.New("refuses the token of a service account")
 
-// IssueToken creates a service account without rights, and returns a token of it.
+// IssueToken creates a service account without rights, unless it exists, and returns a token of it.
 func (s *APIServer) IssueToken(ctx context.Context) (*Token, error) {
 	const name = "firedrill-token"
 	accounts := s.objects.Resource(serviceAccounts).Namespace(aside)
 	account := &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "ServiceAccount", "metadata": map[string]any{"name": name}}}
-	if _, err := accounts.Create(ctx, account, metav1.CreateOptions{}); err != nil {
+	if _, err := accounts.Create(ctx, account, metav1.CreateOptions{}); err != nil && !apierrors.IsAlreadyExists(err) {
 		return nil, fmt.Errorf("cannot create a service account: %w", err)
 	}
 	request := &unstructured.Unstructured{Object: map[string]any{

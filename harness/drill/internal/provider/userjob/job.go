@@ -42,7 +42,14 @@ func New(s *site.Site, cluster *layout.Cluster) *Job {
 }
 
 // Inherit lets the job go on from its last run in an earlier drill, whose files may have today's name.
-func (j *Job) Inherit(former *Job) { j.last, j.catalog.contents = former.last, former.catalog.contents }
+func (j *Job) Inherit(former *Job) {
+	j.catalog.contents = former.catalog.contents
+	j.last = former.last
+	// The run in an outage may have written to the same paths.
+	j.last.written = slices.DeleteFunc(slices.Clone(former.catalog.files), func(f file) bool {
+		return !slices.ContainsFunc(former.last.written, func(old file) bool { return old.path == f.path })
+	})
+}
 
 // run is the job's backups.Run. Only the first runs are judged, because a team may disturb the later ones.
 func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error) {
