@@ -1,6 +1,7 @@
 package site
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -32,14 +33,14 @@ func (hs *Hosts) Leave() {
 	hs.feed.to = nil
 }
 
-// Follow begins to record inherited hosts. The record of each begins with the start of the etcd that runs there.
+// Follow begins to record inherited hosts. The record of each begins with the events that still describe it.
 func (hs *Hosts) Follow() {
 	hs.feed.mu.Lock()
 	defer hs.feed.mu.Unlock()
 	for _, h := range hs.Present() {
 		hs.recorder.AddHostEvent(harness.HostEvent{Host: h.Name(), Kind: harness.HostPowered}, hs.recorder.Now())
-		if start, runs := hs.feed.running.Load(h.Name()); runs {
-			hs.recorder.AddHostEvent(start.(harness.HostEvent), hs.recorder.Now())
+		for _, e := range hs.feed.lastingOn(h.Name()) {
+			hs.recorder.AddHostEvent(e, hs.recorder.Now())
 		}
 	}
 	hs.feed.to = hs
@@ -50,17 +51,26 @@ func (hs *Hosts) Follow() {
 type feed struct {
 	mu      sync.RWMutex // held for reading during each delivery
 	to      *Hosts       // nil: between two drills
-	running sync.Map     // by host, the harness.HostEvent that started the etcd which runs there
+	lasting sync.Map     // by host: see lastingOn
+}
+
+// lastingOn returns the start of the etcd that runs on a host, and the events that the host reports only once after a boot.
+func (f *feed) lastingOn(host string) []harness.HostEvent {
+	stored, _ := f.lasting.Load(host)
+	events, _ := stored.([]harness.HostEvent)
+	return events
 }
 
 func (f *feed) event(e harness.HostEvent) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	switch e.Kind {
-	case harness.EtcdStarted:
-		f.running.Store(e.Host, e)
-	case harness.EtcdExited, harness.HostUnpowered, harness.HostDestroyed:
-		f.running.Delete(e.Host)
+	case harness.EtcdStarted, harness.ManifestUnimitated:
+		f.lasting.Store(e.Host, append(f.lastingOn(e.Host), e))
+	case harness.EtcdExited:
+		f.lasting.Store(e.Host, slices.DeleteFunc(f.lastingOn(e.Host), func(e harness.HostEvent) bool { return e.Kind == harness.EtcdStarted }))
+	case harness.HostUnpowered, harness.HostDestroyed:
+		f.lasting.Delete(e.Host)
 	}
 	if f.to != nil {
 		f.to.hostEvent(e)
