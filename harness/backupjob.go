@@ -1,5 +1,7 @@
 package harness
 
+import "time"
+
 // BackupJobRecord describes the user's own backup job on real hosts.
 type BackupJobRecord struct {
 	Name      string   `json:"name"`      // of its script, its timer or its cron file
@@ -16,6 +18,17 @@ type BackupJobRecord struct {
 	Files []BackupFile `json:"files,omitzero"`
 	// Runs has the last run of each occasion, for each host. Absent in evidence of older versions.
 	Runs []JobRun `json:"runs,omitempty"`
+	// Schedule is nil for a script, and in evidence of older versions.
+	Schedule *BackupSchedule `json:"schedule,omitempty"`
+}
+
+// BackupSchedule says when cron or a timer starts the user's backup job.
+type BackupSchedule struct {
+	Lines []string `json:"lines"` // as the user wrote them
+	// Interval is the longest time between two runs. If the job's commands or hosts have different schedules, it is that of the
+	// busiest host, and RarestInterval is that of the rarest command. Otherwise they are equal.
+	Interval       time.Duration `json:"interval_ns"`
+	RarestInterval time.Duration `json:"rarest_interval_ns"`
 }
 
 // JobRun is a run of the user's backup job on one host.

@@ -81,6 +81,8 @@ type Evidence struct {
 	// Effects are the changes that the steps made to etcd's files and members, in order. Absent in evidence of older
 	// versions.
 	Effects []StepEffect `json:"effects,omitempty"`
+	// SupervisorCalls are absent unless a runbook ran on real hosts, and in evidence of older versions.
+	SupervisorCalls []SupervisorCall `json:"supervisor_calls,omitempty"`
 	// Gone is when each host was first seen to be destroyed, by name, until collection.
 	Gone map[string]time.Duration `json:"gone_ns"`
 	// Power is when hosts were seen to go on and off, in order, until collection.

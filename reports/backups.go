@@ -29,6 +29,21 @@ func backupsOf(ev *harness.Evidence) []Backup {
 	return list
 }
 
+// BackupSchedule is harness.BackupSchedule in milliseconds. Its intervals are the loss that the schedule allows.
+type BackupSchedule struct {
+	Lines          []string `json:"lines"`
+	Interval       int64    `json:"interval_ms"`
+	RarestInterval int64    `json:"rarest_interval_ms"`
+}
+
+func backupScheduleOf(ev *harness.Evidence) *BackupSchedule {
+	if ev.BackupJob == nil || ev.BackupJob.Schedule == nil {
+		return nil
+	}
+	s := ev.BackupJob.Schedule
+	return &BackupSchedule{Lines: slices.Clone(s.Lines), Interval: wholeMS(s.Interval), RarestInterval: wholeMS(s.RarestInterval)}
+}
+
 // fetchesOf lists the backups that were brought onto hosts. If a backup was only looked at,
 // Backup.Problem says what is wrong with it.
 func fetchesOf(ev *harness.Evidence) []Fetch {

@@ -61,6 +61,9 @@ type Report struct {
 	// Changes are the settings, users and roles that the recovery changed; nil: they are not known, as in reports of older versions.
 	Changes []harness.Change `json:"changes,omitzero"`
 
+	FailedChanges  []FailedChange  `json:"failed_changes,omitempty"`  // of a runbook that completed all the same
+	BackupSchedule *BackupSchedule `json:"backup_schedule,omitempty"` // nil: neither cron nor a timer starts a job of the user's
+
 	Interruption *Interruption `json:"interruption,omitempty"` // nil: the recovery was not interrupted
 	Complication *Complication `json:"complication,omitempty"` // nil: the drill had none
 
@@ -307,6 +310,8 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	}
 	r.Moments, r.Strikes, r.Tracks = momentsOf(ev), strikesOf(ev), tracksOf(ev)
 	r.Backups, r.Fetches = backupsOf(ev), fetchesOf(ev)
+	r.BackupSchedule = backupScheduleOf(ev)
+	r.FailedChanges = failedChangesOf(ev)
 	if l := ev.Listed; l != nil {
 		r.Listed = &Listed{At: l.At.Milliseconds(), Took: wholeMS(l.Took), Answered: l.Error == ""}
 	}

@@ -22,6 +22,7 @@ func All() []harness.Check {
 		CredentialsRequired{}, BackupJobWorks{}, QuotaHasRoom{}, ComponentsRunning{}, PeerURLKept{},
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},
+		BackupsSpread{}, StoppedBeforeRestore{}, WipedMembersReplaced{},
 	}, OfKubernetes(), OfNodes())
 }
 

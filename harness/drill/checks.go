@@ -64,6 +64,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if p.layout != nil && p.layout.Job != nil && p.scenario.Backups.Every > 0 {
 		c.promises = append([]harness.Check{check.BackupJobDelivers{}, check.BackupSurvives{}}, c.promises...)
 	}
+	c.addHazardsOfLuck(p)
 	if p.complication != nil {
 		c.premises = append(c.premises, check.ComplicationStruck{})
 	}
@@ -150,6 +151,20 @@ func (c *checks) addForManualRecovery(s harness.Scenario) {
 		c.leaveOut(takesNoBackups, check.BackupsKept{})
 	default:
 		c.promises = append(c.promises, check.BackupsKept{})
+	}
+}
+
+// addHazardsOfLuck adds the hazards with which a recovery holds in this drill, and may fail in the next disaster.
+func (c *checks) addHazardsOfLuck(p plan) {
+	several := len(p.hosts) > 1
+	if several && hasCheck(c.promises, check.BackupSurvives{}) && hasCheck(c.premises, check.HostsWereLost{}) {
+		c.hazards = append(c.hazards, check.BackupsSpread{})
+	}
+	if p.kind == runbook && p.layout != nil {
+		c.hazards = append(c.hazards, check.StoppedBeforeRestore{})
+	}
+	if several && p.kind.manual && !p.scenario.AtBirth {
+		c.hazards = append(c.hazards, check.WipedMembersReplaced{})
 	}
 }
 

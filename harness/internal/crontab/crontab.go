@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -24,6 +23,8 @@ type Entry struct {
 	Command string   // up to its first unescaped %
 	Input   string   // the rest, with a newline for each further %
 	Env     []string // "name=value", from the lines above it
+
+	Schedule Schedule
 }
 
 var (
@@ -36,11 +37,11 @@ var (
 // Parse returns the entries of the cron file at a path, in the order of the day, without those for @reboot.
 // An error begins with the line's number.
 func Parse(file, text string) (entries []Entry, err error) {
-	if periodic.MatchString(file) {
-		return []Entry{{Line: 1, User: "root", Command: words.Quote(file), Env: []string{"PATH=" + SystemPath}}}, nil
+	if m := periodic.FindStringSubmatch(file); m != nil {
+		when, err := parseSchedule("@" + m[1])
+		return []Entry{{Line: 1, User: "root", Command: words.Quote(file), Env: []string{"PATH=" + SystemPath}, Schedule: when}}, err
 	}
 	var env []string
-	starts := map[int]int{} // by line
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimLeft(line, " \t")
 		if strings.TrimSpace(line) == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "@reboot") {
@@ -51,10 +52,17 @@ func Parse(file, text string) (entries []Entry, err error) {
 			continue
 		}
 		times := schedule.FindString(line)
-		if times == "" || !inRange(times) {
+		if times == "" {
 			return nil, fmt.Errorf("%d: the line is neither a variable nor a valid schedule with a command", i+1)
 		}
+		when, err := parseSchedule(times)
+		if err != nil {
+			return nil, fmt.Errorf("%d: %w", i+1, err)
+		}
 		user, command := path.Base(file), line[len(times):]
+		if strings.HasPrefix(command, "*") {
+			return nil, fmt.Errorf("%d: cron refuses the line, because a schedule has five fields and no seconds", i+1)
+		}
 		if !strings.HasPrefix(file, "/var/spool/cron/") {
 			m := withUser.FindStringSubmatch(command)
 			if m == nil {
@@ -63,37 +71,15 @@ func Parse(file, text string) (entries []Entry, err error) {
 			user, command = m[1], m[2]
 		}
 		command, input, _ := strings.Cut(percents.Replace(command), "\n")
-		entries = append(entries, Entry{Line: i + 1, User: user, Command: command, Input: input, Env: env})
-		starts[i+1] = firstMinute(times)
+		entries = append(entries, Entry{Line: i + 1, User: user, Command: command, Input: input, Env: env, Schedule: when})
 	}
-	slices.SortStableFunc(entries, func(a, b Entry) int { return starts[a.Line] - starts[b.Line] })
+	slices.SortStableFunc(entries, func(a, b Entry) int { return a.Schedule.firstMinute() - b.Schedule.firstMinute() })
 	return entries, nil
 }
 
-var (
-	number = lazyregexp.New(`\d+`)
-	step   = lazyregexp.New(`/\d+`)
-	// maxima are those of a schedule's fields.
-	maxima = []int{59, 23, 31, 12, 7}
-)
-
-func inRange(times string) bool {
-	for i, field := range strings.Fields(step.ReplaceAllString(times, "")) {
-		for _, digits := range number.FindAllString(field, -1) {
-			if n, err := strconv.Atoi(digits); err != nil || n > maxima[i] {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// firstMinute returns the minute of the day at which a schedule first runs.
-func firstMinute(times string) int {
-	fields := append(strings.Fields(step.ReplaceAllString(times, "")), "")
-	minute, _ := strconv.Atoi(number.FindString(fields[0])) // a star begins at 0
-	hour, _ := strconv.Atoi(number.FindString(fields[1]))
-	return 60*hour + minute
+// Repeating returns the entries that cron starts again and again.
+func Repeating(entries []Entry) []Entry {
+	return slices.DeleteFunc(slices.Clone(entries), func(e Entry) bool { return LongestInterval([]Entry{e}) == 0 })
 }
 
 var percents = strings.NewReplacer(`\\`, `\`, `\%`, "%", "%", "\n")

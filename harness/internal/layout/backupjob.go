@@ -39,11 +39,12 @@ func (j *BackupJob) Name() string {
 // HostJob is the backup job as one host has it.
 type HostJob struct {
 	Entries []crontab.Entry // of a script or a cron file
-	Service string          // that its timer starts
-	Users   []string        // who run it
-	Group   string          // of Service; "": the user's own
-	Scripts []File          // the shell scripts that its commands name
-	Logs    []string        // the files to which its commands redirect their output
+	Timer   Timer
+	Service string   // that its timer starts
+	Users   []string // who run it
+	Group   string   // of Service; "": the user's own
+	Scripts []File   // the shell scripts that its commands name
+	Logs    []string // the files to which its commands redirect their output
 	// SandboxPaths and BindTargets are those of Service: see Member.
 	SandboxPaths, BindTargets []string
 	// The command that starts it, with its file and line on the user's machine.
@@ -198,6 +199,11 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("%s has no scheduled command", path.Join(c.Name, f.From))
 	}
+	first := entries[0]
+	if entries = crontab.Repeating(entries); len(entries) == 0 {
+		return nil, hint.Add(fmt.Errorf("%s: cron never starts this command, because no minute matches %q", c.place(f, first.Line), first.Schedule.Text),
+			"name a date that exists, and write each range upwards, such as 22-23,0-2 for hours or 1-7 for weekdays")
+	}
 	// cron(8) under DEBIAN SPECIFIC, and crontab(5) under DIAGNOSTICS. Other distributions run such files.
 	if strings.HasPrefix(f.Path, "/etc/cron.") && strings.Contains(path.Base(f.Path), ".") {
 		c.Notes = append(c.Notes, c.place(f, 1)+": the drill runs this file, but the cron of Debian and Ubuntu ignores it, because its name has a dot")
@@ -220,7 +226,7 @@ func (n *node) readTimer(name string) (h *HostJob, commands string, err error) {
 		return nil, "", err
 	}
 	start := s.last("ExecStart")
-	h = &HostJob{Service: unit, Users: []string{cmp.Or(s.last("User").value, "root")}, Group: s.last("Group").value, Command: start.value, Place: start.place}
+	h = &HostJob{Timer: timerOf(timer), Service: unit, Users: []string{cmp.Or(s.last("User").value, "root")}, Group: s.last("Group").value, Command: start.value, Place: start.place}
 	h.SandboxPaths, h.BindTargets = n.jobPaths(unit, s)
 	if _, file, ok := strings.Cut(s.last("StandardOutput").value, ":/"); ok {
 		h.Logs = append(h.Logs, "/"+file)

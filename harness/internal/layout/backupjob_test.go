@@ -9,11 +9,17 @@ import (
 const jobFiles = `-- all/etc/cron.d/backup --
 0 1 * * * root /usr/bin/updatedb
 0 3 * * * saver cd /opt && ./backup.sh >>/var/log/etcd/backup.log 2>/dev/null
+-- all/etc/cron.d/never --
+0 22-2 * * * root /opt/backup.sh
+-- all/etc/cron.d/quartz --
+0 0/6 * * * root /opt/backup.sh
 -- all/opt/backup.sh --
 #!/bin/sh
 -- n1/etc/systemd/system/nightly.timer --
 [Timer]
 Unit=save.service
+OnCalendar=daily
+RandomizedDelaySec=5m
 -- n1/etc/systemd/system/save.service --
 [Service]
 User=etcd
@@ -43,6 +49,7 @@ func TestTimerLeadsToItsService(t *testing.T) {
 	c, err := loadWithJob(t, "backup-job: {timer: nightly, files: [/srv]}")
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(c.Members[0].Job).To(And(HaveField("Service", "save.service"), HaveField("Users", ConsistOf("etcd")), HaveField("Scripts", HaveLen(1))))
+	g.Expect(c.Members[0].Job.Timer.Lines()).To(HaveExactElements("OnCalendar=daily", "RandomizedDelaySec=5m"))
 	g.Expect(c.S3).To(BeNil())
 }
 
@@ -56,6 +63,8 @@ func TestWrongJobsAndBucketsAreRefusedWithTheirLine(t *testing.T) {
 		"backup-job: {script: /opt/other, files: [/srv]}":                   "cluster.yaml:2: /opt/other is not among the files of any node",
 		"backup-job: {timer: nightly, hosts: [web], files: [/srv]}":         "cluster.yaml:2: nightly.timer is not among the files of web",
 		"backup-job: {cron: /etc/cron.d/backup, lines: [3], files: [/srv]}": "cron.d/backup:3: backup-job names this line",
+		"backup-job: {cron: /etc/cron.d/never, files: [/srv]}":              "cron.d/never:1: cron never starts this command",
+		"backup-job: {cron: /etc/cron.d/quartz, files: [/srv]}":             `cron.d/quartz:1: cron refuses the hour "0/6"`,
 		"backup-job: {cron: /etc/cron.d/windows, files: [/srv]}":            "windows has the line ends of Windows",
 
 		"s3: {buckets: [Etcd]}": `cluster.yaml:2: "Etcd" is not a valid name of a bucket`,

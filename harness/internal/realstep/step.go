@@ -56,6 +56,9 @@ const (
 	Lack  Kind = "lack"  // the runbook needs it
 	Probe Kind = "probe" // the runbook asks whether it is there
 	Retry Kind = "retry" // Ansible tries a task again. Only Command is set: the output of the last attempt
+
+	// Call is no step: a program that can stop etcd is about to run. Key is its name, and Command its arguments.
+	Call Kind = "call"
 )
 
 // Call returns the call that records the step.

@@ -61,6 +61,9 @@ func jobHidesFailure(d *drill) *mistake {
 
 func jobLeavesNoBackup(d *drill) *mistake {
 	f := d.jobFailure()
+	if f.Unscheduled {
+		return &mistake{text: "The backup job " + f.Problem + ".", remedy: "Correct its schedule. `systemd-analyze calendar` tests the OnCalendar= of a timer."}
+	}
 	return &mistake{
 		"The backup job " + f.Problem + ".",
 		"Correct the line, or add the files that it needs to the cluster's directory. Let the job check its result, and fail without one.", lineOfJob(f),

@@ -68,6 +68,21 @@ func TestARestoreMustNameASeparateWriteAheadLog(t *testing.T) {
 	}
 }
 
+func TestAnEtcdThatRefillsTheDirectoryIsTheCauseAndNotTheRemoval(t *testing.T) {
+	g := NewWithT(t)
+	r := read(g, "testdata/glob.json.gz")
+	ev := r.Evidence
+	stop, removal := &ev.Steps[0], ev.Steps[1]
+	stop.Command = "sudo systemctl stop kubelet"
+	ev.Effects = []harness.StepEffect{{Step: removal.Number, Host: "m1", Object: harness.ObjectData, Name: harness.DataDir, Change: harness.ChangeRemoved}}
+	g.Expect(Find(ev, r.Findings, nil)).To(HaveField("ID", "data-not-removed"), "no etcd ran")
+
+	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: stop.At, EtcdStart: &harness.EtcdStart{Data: harness.OwnData, Unasked: true}})
+	g.Expect(Find(ev, r.Findings, nil)).To(And(
+		HaveField("ID", "started-during-restore"), HaveField("Text", HavePrefix("Nothing stopped etcd on m1")), HaveField("Command", stop.Command),
+	))
+}
+
 // Evidence of older versions lacks many fields.
 func TestNoDiagnosisPanicsOnOtherEvidence(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.json.gz")

@@ -157,8 +157,40 @@ func startedDuringRestore(d *drill) *mistake {
 		if l != nil && o.Data == harness.NoData && o.Unasked && o.At < l.step.At+l.step.Took && d.lastStart(host, func(s harness.HostStart) bool { return asked(s) && s.At < o.At }) == nil {
 			return &mistake{fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.", host), stopFirst, l}
 		}
+		if m := d.lostRace(host); m != nil {
+			return m
+		}
 	}
 	return nil
+}
+
+// lostRace fits a restore that found the data directory in its way, because an etcd wrote there after it had been emptied.
+func (d *drill) lostRace(host string) *mistake {
+	restore := d.restoreOn(host)
+	if why, _ := d.restoreError(restore); !inTheWay.MatchString(why) {
+		return nil
+	}
+	remover := d.lineOf(d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced))
+	start := d.lastStartBefore(host, restore.step.At+restore.step.Took)
+	if remover == nil || remover.step.At > restore.step.At || start == nil {
+		return nil
+	}
+	exited := func(e harness.HostExit) bool {
+		return e.Host == host && e.At > start.At && (e.At < remover.step.At || e.Asked && e.At < restore.step.At+restore.step.Took)
+	}
+	if slices.ContainsFunc(d.Exits, exited) || d.Gone[host] > start.At || start.At > d.began && !start.Unasked {
+		return nil
+	}
+	m := &mistake{fmt.Sprintf("Nothing stopped etcd on %s, so it wrote into the emptied data directory before the restore could.", host), stopFirst, restore}
+	if l := d.kubeletStopper(host); l != nil {
+		m.line, m.remedy = l, moveManifestFirst
+	}
+	return m
+}
+
+// lastStartBefore returns the last start of a host's etcd by its supervisor before a moment, or nil.
+func (d *drill) lastStartBefore(host string, at time.Duration) *harness.HostStart {
+	return last(d.Starts, func(s harness.HostStart) bool { return s.Host == host && s.At < at && s.EtcdStart != nil && !s.ByHand })
 }
 
 // unusedRestore returns the restore on a host whose data no etcd has started from, or nil.

@@ -66,7 +66,7 @@ var table = []row{
 	{"backup-not-found", anyStage, "procedure-completed", backupNotFound},
 
 	{"stop-failed", anyStage, broken + notLasting, stopFailed},
-	{"started-during-restore", anyStage, broken, startedDuringRestore},
+	{"started-during-restore", anyStage, broken + "procedure-completed", startedDuringRestore},
 	{"data-not-removed", anyStage, broken + "procedure-completed", dataNotRemoved},
 	{"restore-failed", anyStage, broken + "procedure-completed", restoreFailed},
 	{"manifest-wrong", waited, "manifests-sound", manifestWrong},

@@ -273,6 +273,16 @@ func (r *Recorder) SetBackupJob(job harness.BackupJobRecord) {
 	r.update(func(ev *harness.Evidence) { ev.BackupJob = &job })
 }
 
+// AddSupervisorCall records a call, unless the host had one of its kind.
+func (r *Recorder) AddSupervisorCall(host string, kind harness.SupervisorCallKind) {
+	call := harness.SupervisorCall{Host: host, At: r.Now(), Kind: kind}
+	r.update(func(ev *harness.Evidence) {
+		if !slices.ContainsFunc(ev.SupervisorCalls, func(c harness.SupervisorCall) bool { return c.Host == host && c.Kind == kind }) {
+			ev.SupervisorCalls = append(ev.SupervisorCalls, call)
+		}
+	})
+}
+
 // SetRunbookFile records the file of a runbook on real hosts.
 func (r *Recorder) SetRunbookFile(file harness.RunbookFile) {
 	r.update(func(ev *harness.Evidence) { ev.RunbookFile = file })

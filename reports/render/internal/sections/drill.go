@@ -31,7 +31,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	}
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
-	add(notesOf(r.Runbook))
+	add(notesOf(r.Runbook), failedChangesOf(r, out))
 	figures := Section{Figures: figuresOf(r), Warnings: unfitOf(r)}
 	if r.GameDay != nil {
 		add(c.team(), c.wrongMoves(out))

@@ -14,7 +14,7 @@ func figuresOf(r reports.Report) []Figure {
 	if endedWithoutBackup(r) {
 		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the drill had no backup"}}}
 	}
-	figures := []Figure{outageOf(r), lossOf(r.Loss)}
+	figures := append([]Figure{outageOf(r), lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule)...)
 	add := func(name string, ms int64, notes ...string) {
 		if ms > 0 {
 			figures = append(figures, Figure{Name: name, Value: human(ms), Notes: notes})

@@ -20,6 +20,10 @@ var hazardSubjects = map[string]string{
 	"objects-kept":          "Kubernetes objects are lost or outdated",
 	"peer-url-kept":         "no second member can join",
 	"endpoints-complete":    "clients do not know every member",
+
+	"backups-spread":         "other victims would take every backup",
+	"stopped-before-restore": "the restore does not stop etcd",
+	"wiped-members-replaced": "a member has forgotten its votes",
 }
 
 // hazardRemedy returns the first sentence of a check's remedy as a clause, or "" if the check has none.

@@ -38,6 +38,9 @@ func headline(r reports.Report) string {
 			parts = append(parts, "no data was lost")
 		} else if l.BackTo > 0 {
 			parts = append(parts, "data is back to "+roughly(l.BackTo)+" before the failure")
+			if s := r.BackupSchedule; s != nil {
+				parts[0] += ", but the backup schedule can lose " + scheduleLoss(*s)
+			}
 		}
 	}
 	switch {
@@ -66,6 +69,8 @@ func headline(r reports.Report) string {
 		text = sentence(words.FirstLine(f.Detail)) + " " + text
 	}
 	switch r.Verdict {
+	case harness.Held:
+		text += caveatsOf(r)
 	case harness.Violated:
 		text += " The recovery does not hold."
 	case harness.Inconclusive:

@@ -22,6 +22,8 @@ type Job struct {
 	record  harness.BackupJobRecord
 	catalog *catalog
 	last    attempt // the last that delivered
+
+	neverElapses []string // the hosts whose timer has no valid schedule
 }
 
 // New makes the cluster's job the site's.
@@ -55,6 +57,11 @@ func (j *Job) Inherit(former *Job) {
 func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error) {
 	defer j.catalog.release()
 	defer func() { j.site.Recorder.SetBackupJob(j.record) }()
+	if n == 1 {
+		if err := j.readSchedule(ctx); err != nil {
+			return nil, err
+		}
+	}
 	a, err := j.deliver(ctx)
 	if err == nil && n == 1 && a.failure != nil && a.failure.ExitCode != 0 && a.failure.Doubt == "" {
 		a, err = j.tryWithPlaceholders(ctx, a)

@@ -80,9 +80,12 @@ type conditions struct {
 func (j *Job) start(ctx context.Context, h jobHost, c conditions) (r result) {
 	limited, cancel := context.WithTimeout(ctx, j.site.Limit(runTimeout))
 	defer cancel()
-	if timer := j.cluster.Job.Timer; timer != "" {
+	switch timer := j.cluster.Job.Timer; {
+	case slices.Contains(j.neverElapses, h.machine.Name()):
+		r.unscheduled = timer + " has no valid schedule that repeats"
+	case timer != "":
 		r = h.startService(limited, timer, c)
-	} else {
+	default:
 		r = h.startEntries(limited, j.cluster.Job, c)
 	}
 	r.host = h.machine.Name()
@@ -151,7 +154,7 @@ func (h jobHost) scheduled(ctx context.Context, job *layout.BackupJob) (_ []cron
 	entries = slices.DeleteFunc(entries, func(e crontab.Entry) bool {
 		return job.Lines != nil && !slices.ContainsFunc(h.job.Entries, func(was crontab.Entry) bool { return was.Line == e.Line || was.Command == e.Command })
 	})
-	if len(entries) == 0 {
+	if entries = crontab.Repeating(entries); len(entries) == 0 {
 		return nil, job.Cron + " no longer has its command", nil
 	}
 	return entries, "", nil

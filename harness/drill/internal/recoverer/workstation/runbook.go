@@ -136,6 +136,7 @@ func (r *runner) user(host string) string {
 func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Output, error) {
 	r.procedure.Failure = recoverer.Failure{}
 	r.sightings.reset()
+	defer r.watchManifests(ctx)()
 	shells := map[session]*shell{}
 	on := func(hosts []string, of page.Shell) (these []*shell) {
 		for _, host := range hosts {

@@ -91,8 +91,12 @@ func observerFiles() map[string]string {
 // retried stands for the arguments of a task that Ansible tries again.
 const retried = "until:"
 
-// reported takes a machine's report of something that is missing.
+// reported takes a machine's report of a call, or of something that is missing.
 func (r *runner) reported(report realstep.Step) {
+	if report.Kind == realstep.Call {
+		r.called(report)
+		return
+	}
 	r.mu.Lock()
 	during := r.running[report.Host]
 	r.mu.Unlock()

@@ -44,7 +44,7 @@ type Workstation struct {
 	site    *site.Site
 	layout  *layout.Cluster
 	estate  bastion.Estate
-	missing func(realstep.Step) // takes the reports of missing things; nil: the machines send none
+	missing func(realstep.Step) // takes the reports of calls and of missing things; nil: the machines send none
 	open    context.Context     // of every call
 	end     context.CancelFunc
 
@@ -206,7 +206,7 @@ func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	if step, ok := realstep.Of(c); ok {
 		step.Host = cmp.Or(hostNamed(l.w.layout, strings.Fields(step.Host)...), l.host)
 		step.Place = placeOf(step.Place)
-		if l.w.missing != nil && (step.Kind == realstep.Lack || step.Kind == realstep.Probe || step.Kind == realstep.Retry) {
+		if l.w.missing != nil && slices.Contains([]realstep.Kind{realstep.Lack, realstep.Probe, realstep.Retry, realstep.Call}, step.Kind) {
 			l.w.missing(step)
 			return 0, nil
 		}

@@ -1,0 +1,44 @@
+package check
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// BackupsSpread holds when a usable file of the user's own backup job would survive the disaster, whichever members it struck.
+type BackupsSpread struct{ none }
+
+// Name is backups-spread.
+func (BackupsSpread) Name() string { return "backups-spread" }
+
+// Claim returns the statement that Held affirms.
+func (BackupsSpread) Claim() string {
+	return "the disaster leaves a backup, whichever members it strikes"
+}
+
+// Judge compares the number of members that hold a backup with the number of members that were lost.
+func (BackupsSpread) Judge(ev *harness.Evidence) harness.Result {
+	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
+		return notSeen("no file of the backup job was seen at the strike")
+	}
+	var holders []string
+	for _, f := range ev.BackupJob.Files {
+		if !slices.Contains(ev.BornHosts, f.Host) {
+			return held("%s lies outside the members' hosts", f.Path)
+		}
+		holders = append(holders, f.Host)
+	}
+	holders = slices.Compact(slices.Sorted(slices.Values(holders)))
+	lost := 0
+	for _, host := range ev.BornHosts {
+		if at, gone := ev.Gone[host]; gone && at <= ev.Marks[harness.ProcedureBegan] {
+			lost++
+		}
+	}
+	if len(holders) > lost {
+		return held("backups lie on %s, and the disaster destroys %s", words.And(holders), words.Count(lost, "host"))
+	}
+	return violated(nil, "all backups lie on %s, and this disaster can destroy any %d of the %d hosts", words.And(holders), lost, len(ev.BornHosts))
+}

@@ -1,0 +1,123 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// StoppedBeforeRestore holds unless a runbook on real hosts put other data into the directory of an etcd that it had neither
+// stopped nor found stopped. That works only while etcd happens to be down, or does not notice.
+type StoppedBeforeRestore struct{ none }
+
+// Name is stopped-before-restore.
+func (StoppedBeforeRestore) Name() string { return "stopped-before-restore" }
+
+// Claim returns the statement that Held affirms.
+func (StoppedBeforeRestore) Claim() string {
+	return "etcd was stopped, or found stopped, before its data were replaced"
+}
+
+// Judge compares the effects on data with etcd's exits, and with the calls of its supervisor.
+func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
+	if _, ok := ev.At(harness.ProcedureEnded); !ok {
+		return notSeen("the recovery was not seen to end")
+	}
+	var running, unstopped, unknown, stopped []string
+	for _, host := range ev.Hosts {
+		switch r, ok := replacementOn(ev, host); {
+		case !ok:
+		case r.etcdRan(ev):
+			running = append(running, host)
+		case r.followsStop(ev):
+			stopped = append(stopped, host)
+		case !r.start.Unasked && !slices.ContainsFunc(ev.SupervisorCalls, func(c harness.SupervisorCall) bool { return c.Host == host }):
+			unknown = append(unknown, host)
+		default:
+			unstopped = append(unstopped, host)
+		}
+	}
+	var wrong []string
+	if running != nil {
+		wrong = append(wrong, fmt.Sprintf("etcd on %s still ran while its data were replaced", words.And(running)))
+	}
+	if unstopped != nil {
+		wrong = append(wrong, fmt.Sprintf("nothing stopped etcd on %s before its data were replaced", words.And(unstopped)))
+	}
+	switch {
+	case wrong != nil:
+		return violated(nil, "%s", words.And(wrong))
+	case unknown != nil:
+		return notSeen("the drill did not see the command that started etcd on %s, so it may have missed a stop too", words.And(unknown))
+	case stopped != nil:
+		return held("etcd on %s was stopped, or found stopped, before its data were replaced", words.And(stopped))
+	}
+	return held("no data directory was replaced")
+}
+
+// replacement is the exchange of the data in a host's data directory.
+type replacement struct {
+	from, to time.Duration     // of the step that took the old data away
+	start    harness.HostStart // the first from the new data
+}
+
+// replacementOn returns the first replacement on a host. A restore into another directory is none, because a running etcd
+// does not disturb it.
+func replacementOn(ev *harness.Evidence, host string) (r replacement, ok bool) {
+	isData := func(e harness.StepEffect) bool { return e.Host == host && e.Object == harness.ObjectData }
+	for i, e := range ev.Effects {
+		refills := func(later harness.StepEffect) bool {
+			return isData(later) && later.Name == e.Name && later.Change == harness.ChangeCreated
+		}
+		replaced := e.Change == harness.ChangeReplaced || e.Change == harness.ChangeRemoved && slices.ContainsFunc(ev.Effects[i:], refills)
+		step, known := find(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step })
+		if !isData(e) || !replaced || !known {
+			continue
+		}
+		start, started := find(ev.Starts, func(s harness.HostStart) bool {
+			return isSupervisedOn(s, host) && s.At > step.At && s.Data == harness.OtherData
+		})
+		return replacement{from: step.At, to: min(e.At, start.At), start: start}, started
+	}
+	return replacement{}, false
+}
+
+func isSupervisedOn(s harness.HostStart, host string) bool {
+	return s.Host == host && s.EtcdStart != nil && !s.ByHand
+}
+
+// exitLag is how late the drill may learn of an exit.
+const exitLag = time.Second
+
+// etcdRan reports whether one etcd certainly ran through the whole step.
+func (r replacement) etcdRan(ev *harness.Evidence) bool {
+	host := r.start.Host
+	for _, s := range slices.Backward(ev.Starts) {
+		if !isSupervisedOn(s, host) || s.At > r.from {
+			continue
+		}
+		ends := func(on string, at time.Duration) bool { return on == host && s.At < at && at < r.to+exitLag }
+		return !ends(host, ev.Gone[host]) &&
+			!slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return ends(e.Host, e.At) }) &&
+			!slices.ContainsFunc(ev.Power, func(p harness.PowerRecord) bool { return !p.On && ends(p.Host, p.At) })
+	}
+	return false
+}
+
+// followsStop reports whether the recovery had stopped etcd, had tried to, or had asked whether it runs. The exit during a
+// restart is no stop.
+func (r replacement) followsStop(ev *harness.Evidence) bool {
+	called := func(kind harness.SupervisorCallKind, before time.Duration) bool {
+		return slices.ContainsFunc(ev.SupervisorCalls, func(c harness.SupervisorCall) bool {
+			return c.Host == r.start.Host && c.Kind == kind && c.At < before
+		})
+	}
+	exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
+		inTime := ev.Marks[harness.ProcedureBegan] < e.At && e.At <= r.to
+		return e.Host == r.start.Host && e.Asked && inTime && !called(harness.CallRestart, e.At)
+	})
+	return exited || called(harness.CallStop, r.to) || called(harness.CallRemoveManifest, r.start.At)
+}

@@ -1,0 +1,152 @@
+package userjob
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/crontab"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// readSchedule records how much the job's schedule can lose, and notes the hosts whose timer would never start it.
+func (j *Job) readSchedule(ctx context.Context) error {
+	var texts []string
+	var intervals []time.Duration
+	for _, h := range j.hosts(ctx) {
+		switch {
+		case j.cluster.Job.Cron != "":
+			for _, e := range h.job.Entries {
+				texts = append(texts, e.Schedule.Text)
+			}
+			intervals = append(intervals, cronIntervals(h.job.Entries)...)
+		case j.cluster.Job.Timer != "":
+			interval, known, err := timerInterval(ctx, h.job.Timer, h.analyze)
+			switch {
+			case err != nil:
+				return fmt.Errorf("read the schedule of %s on %s: %w", j.record.Name, h.machine.Name(), err)
+			case known && interval == 0:
+				j.neverElapses = append(j.neverElapses, h.machine.Name())
+			case known:
+				texts, intervals = append(texts, h.job.Timer.Lines()...), append(intervals, interval)
+			}
+		}
+	}
+	if len(intervals) > 0 {
+		slices.Sort(texts)
+		j.record.Schedule = &harness.BackupSchedule{Lines: slices.Compact(texts), Interval: slices.Min(intervals), RarestInterval: slices.Max(intervals)}
+	}
+	return nil
+}
+
+// cronIntervals returns the longest interval of all entries together, and of each command alone. The drill does not know which
+// of the commands a backup needs.
+func cronIntervals(entries []crontab.Entry) []time.Duration {
+	byCommand := map[string][]crontab.Entry{}
+	for _, e := range entries {
+		byCommand[e.Command] = append(byCommand[e.Command], e)
+	}
+	intervals := []time.Duration{crontab.LongestInterval(entries)}
+	for _, same := range byCommand {
+		intervals = append(intervals, crontab.LongestInterval(same))
+	}
+	return intervals
+}
+
+// analyzer runs systemd-analyze(1), which reads calendar events and time spans as a timer does.
+type analyzer func(ctx context.Context, args ...string) (output string, code int, err error)
+
+func (h jobHost) analyze(ctx context.Context, args ...string) (string, int, error) {
+	var printed strings.Builder
+	argv := append([]string{"/usr/bin/env", "TZ=UTC", "LC_ALL=C", "systemd-analyze"}, args...)
+	code, err := h.machine.Exec(ctx, argv, harness.Streams{Out: &printed})
+	return printed.String(), code, err
+}
+
+// exitOfBadValue is the status of systemd-analyze for a value that a timer ignores.
+const exitOfBadValue = 1
+
+// timerInterval returns the longest time between two starts by a timer, or 0 if it does not elapse repeatedly. known is false if
+// the host cannot tell.
+func timerInterval(ctx context.Context, t layout.Timer, analyze analyzer) (interval time.Duration, known bool, err error) {
+	known = !strings.Contains(strings.Join(t.Lines(), ""), "%") // only the unit can replace a specifier
+	ask := func(args ...string) string {
+		if !known {
+			return ""
+		}
+		output, code, failure := analyze(ctx, args...)
+		known, err = failure == nil && code <= exitOfBadValue, failure
+		return output
+	}
+	var events [][]time.Time
+	for _, event := range t.Calendar {
+		events = append(events, elapsesIn(ask("calendar", fmt.Sprint("--iterations=", maxElapses), "--", timeZone.ReplaceAllString(event, ""))))
+	}
+	intervals := []time.Duration{longestBetween(events)}
+	for _, span := range slices.Concat(t.AfterStart, t.AfterEnd) {
+		intervals = append(intervals, spanIn(ask("timespan", "--", span)))
+	}
+	if intervals = slices.DeleteFunc(intervals, func(d time.Duration) bool { return d == 0 }); len(intervals) > 0 {
+		interval = slices.Min(intervals)
+	}
+	if interval > 0 && t.RandomDelay != "" {
+		interval += spanIn(ask("timespan", "--", t.RandomDelay))
+	}
+	return interval, known, err
+}
+
+// maxElapses covers more than a week of a timer that elapses every minute.
+const maxElapses = 11_000
+
+var (
+	// timeZone matches the end of a calendar event. The hosts may lack that zone, and it changes no interval by more than an hour.
+	timeZone     = lazyregexp.New(`\s+[A-Z][\w/+-]*$`)
+	elapse       = lazyregexp.New(`(?m)(?:elapse|#\d+): \w+ (\S+ \S+) UTC$`)
+	microseconds = lazyregexp.New(`(?m)^\s*us: (\d+)$`)
+)
+
+// elapsesIn returns the times that `systemd-analyze calendar` has printed.
+func elapsesIn(output string) (times []time.Time) {
+	for line := range strings.Lines(output) {
+		if m := elapse.FindStringSubmatch(line); m != nil {
+			if at, err := time.Parse(time.DateTime, m[1]); err == nil {
+				times = append(times, at)
+			}
+		}
+	}
+	return times
+}
+
+// spanIn returns the duration that `systemd-analyze timespan` has printed, or 0 if it is invalid or infinite.
+func spanIn(output string) time.Duration {
+	m := microseconds.FindStringSubmatch(output)
+	if m == nil {
+		return 0
+	}
+	const fitsDuration = 54 // bits
+	n, err := strconv.ParseInt(m[1], 10, fitsDuration)
+	if err != nil {
+		return 0
+	}
+	return time.Duration(n) * time.Microsecond
+}
+
+// longestBetween returns the longest time between two elapses of any of the events, as far as all of them were listed.
+func longestBetween(events [][]time.Time) (longest time.Duration) {
+	all := slices.Concat(events...)
+	for _, times := range events {
+		if len(times) == maxElapses {
+			all = slices.DeleteFunc(all, func(at time.Time) bool { return at.After(times[maxElapses-1]) })
+		}
+	}
+	slices.SortFunc(all, time.Time.Compare)
+	for i := 1; i < len(all); i++ {
+		longest = max(longest, all[i].Sub(all[i-1]))
+	}
+	return longest
+}

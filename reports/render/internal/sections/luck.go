@@ -1,0 +1,74 @@
+package sections
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// luckHazards are the hazards with which a recovery holds only by luck, so the headline names them.
+var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-members-replaced"}
+
+// caveatsOf returns the sentences that qualify a held result, each after a space.
+func caveatsOf(r reports.Report) (text string) {
+	for _, f := range r.Findings {
+		if f.Verdict == harness.Violated && slices.Contains(luckHazards, f.Check) {
+			text += " Hazard: " + f.Detail + "."
+		}
+	}
+	if n := len(r.FailedChanges); n > 0 {
+		text += fmt.Sprintf(" The runbook went on after %s.", words.Count(n, "failed change"))
+	}
+	return text
+}
+
+// maxFailedChanges is how many failed changes a screen lists.
+const maxFailedChanges = 5
+
+// failedChangesOf lists the failed changes of a held drill. In other drills the cause names the failure that matters.
+func failedChangesOf(r reports.Report, out Output) Section {
+	s := Section{Title: "Changes that failed"}
+	if r.Verdict != harness.Held {
+		return s
+	}
+	for i, c := range r.FailedChanges {
+		if out == Screen && i == maxFailedChanges {
+			s.List = append(s.List, fmt.Sprintf("and %d more%s", len(r.FailedChanges)-i, seeVerbose))
+			break
+		}
+		item := fmt.Sprintf("%s: %s exited with status %d", where(c.Place, c.Step, r.WithHostNames(c.Host)), c.Command, c.ExitCode)
+		if c.Output != "" {
+			item += ": " + c.Output
+		}
+		s.List = append(s.List, item)
+	}
+	return s
+}
+
+// scheduleLoss says how much the schedule of the user's backup job can lose, such as "7 days" or "1 h to 24 h".
+func scheduleLoss(s reports.BackupSchedule) string {
+	format := func(ms int64) string {
+		return strings.Replace(words.Roughly(time.Duration(ms)*time.Millisecond), ".0 ", " ", 1)
+	}
+	if low, high := format(s.Interval), format(s.RarestInterval); low != high {
+		return low + " to " + high
+	}
+	return format(s.Interval)
+}
+
+// scheduleFigures returns the loss that the job's schedule allows, if that is known.
+func scheduleFigures(s *reports.BackupSchedule) []Figure {
+	if s == nil {
+		return nil
+	}
+	f := Figure{Name: "Schedule", Value: scheduleLoss(*s), Notes: []string{"can be lost between two runs of the backup job (" + strings.Join(s.Lines, "; ") + ")"}}
+	if s.RarestInterval > s.Interval {
+		f.Notes = append(f.Notes, "its commands or hosts have different schedules")
+	}
+	return []Figure{f}
+}
