@@ -117,6 +117,8 @@ type Evidence struct {
 	RunbookTrace *RunbookTrace `json:"runbook_trace,omitempty"`
 	// Interruption is nil if the recovery was not interrupted.
 	Interruption *InterruptionRecord `json:"interruption,omitempty"`
+	// Victims is nil unless the scenario is a disaster, and in evidence of older versions.
+	Victims *VictimsRecord `json:"victims,omitempty"`
 	// Complication is nil if the drill had none.
 	Complication *ComplicationRecord `json:"complication,omitempty"`
 	// Site lists every host of the drill, at collection. Absent in evidence of older versions.

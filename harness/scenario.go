@@ -34,6 +34,10 @@ type Scenario struct {
 	// runbook.
 	NeedsRecovery bool
 	Promises      []Check
+	// Choices are the victims that a disaster can have, and Victims is the one that Break strikes. Sized sets both: see
+	// WithVictims. They count only with NeedsRecovery.
+	Choices []Victims
+	Victims Victims
 	// Sized changes a copy of the scenario for another number of members than Given has: the faults, the premises, the
 	// procedure, the promises. nil: nothing else depends on the number.
 	Sized   func(of *Scenario, members int)
@@ -54,10 +58,7 @@ func (s Scenario) WithMembers(members int) Scenario {
 		return s
 	}
 	s.Given.Members = members
-	if s.Sized != nil {
-		s.Sized(&s, members)
-	}
-	return s
+	return s.WithVictims(Victims{})
 }
 
 // Changed returns the scenario with a change that applies to any number of members.

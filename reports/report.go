@@ -64,6 +64,8 @@ type Report struct {
 	FailedChanges  []FailedChange  `json:"failed_changes,omitempty"`  // of a runbook that completed all the same
 	BackupSchedule *BackupSchedule `json:"backup_schedule,omitempty"` // nil: neither cron nor a timer starts a job of the user's
 
+	Victims *harness.VictimsRecord `json:"victims,omitempty"` // nil: the scenario is not a disaster, or the report is of an older version
+
 	Interruption *Interruption `json:"interruption,omitempty"` // nil: the recovery was not interrupted
 	Complication *Complication `json:"complication,omitempty"` // nil: the drill had none
 
@@ -274,6 +276,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Findings:    append([]harness.Finding{}, findings...),
 		Unfit:       slices.Clone(t.Unfit),
 		Batch:       ev.Batch,
+		Victims:     ev.Victims,
 		Occurrence:  ev.Occurrence,
 		Rerun:       fmt.Sprintf("firedrill run %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed),
 	}

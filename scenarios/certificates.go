@@ -13,6 +13,7 @@ import (
 // Real hosts have certificates at their own paths.
 func certificatesExpired() harness.Scenario {
 	s := disaster("certificates-expired", []string{"certificates"}, func(s *harness.Scenario, members int) {
+		strikeAll(s)
 		s.Promises = append(nothingLost(), check.CertificatesValid{})
 		if expendable(s, members); members == 1 {
 			s.Promises = alone(s.Promises)

@@ -13,6 +13,7 @@ import (
 // that has them, or put them back into the running cluster.
 func prefixDeleted() harness.Scenario {
 	return disaster("prefix-deleted", []string{"snapshot", "deletion"}, func(s *harness.Scenario, _ int) {
+		strikeAll(s)
 		s.Summary = "somebody deleted a prefix, and the newest backup was taken afterwards"
 		s.Break = []harness.Fault{fault.DeletePrefix{Through: harness.Hosts("m1")}}
 		s.Premises = []harness.Check{check.PrefixWasDeleted{}, check.WritesWereAcknowledged{}}

@@ -15,7 +15,7 @@ func Disasters() []harness.Scenario {
 	return []harness.Scenario{quorumLost(), dataLost(), memberLost(), memberCorrupt(), certificatesExpired(), addressesChanged(), prefixDeleted(), diskFull()}
 }
 
-// disaster returns a disaster of three members. sized sets what depends on their number.
+// disaster returns a disaster of three members. sized sets what depends on their number, and on the victims.
 func disaster(name string, labels []string, sized func(*harness.Scenario, int)) harness.Scenario {
 	s := harness.Scenario{
 		Name: name, Labels: labels, NeedsRecovery: true, Sized: sized,
@@ -41,23 +41,24 @@ func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 	}
 }
 
-// quorumLost: only m1 is left. A recovery may restore the newest backup, or go on from the data of m1.
+// quorumLost: one host is left. A recovery may restore the newest backup, or go on from the survivor's data.
 func quorumLost() harness.Scenario {
-	return disaster("quorum-lost", []string{"snapshot", "survivor", "quorum-loss"}, func(s *harness.Scenario, members int) {
-		lost, data := harness.HostNames(2, members-1), check.CutAtSnapshot{OrSurvivor: "m1"}
-		s.Summary = "every host but m1 is lost, machine and disk"
-		if members == 1 {
-			lost, data, s.Summary = []string{"m1"}, check.CutAtSnapshot{}, "the only host is lost, machine and disk"
+	return disaster("quorum-lost", []string{"snapshot", "survivor", "quorum-loss"}, func(s *harness.Scenario, _ int) {
+		v := spareOne(s)
+		s.Summary = "every host but " + v.Survivor + " is lost, machine and disk"
+		if v.Survivor == "" {
+			s.Summary = "the only host is lost, machine and disk"
 		}
-		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(lost...)}}
-		s.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.Hosts(lost...)}, check.WritesWereAcknowledged{}}
-		sound(s, data, lost...)
+		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(v.Hosts...)}}
+		s.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.Hosts(v.Hosts...)}, check.WritesWereAcknowledged{}}
+		sound(s, check.CutAtSnapshot{OrSurvivor: v.Survivor}, v.Hosts...)
 	})
 }
 
 // dataLost: the hosts are there, and no etcd starts from its data. Only the backups are left.
 func dataLost() harness.Scenario {
 	return disaster("data-lost", []string{"snapshot", "quorum-loss"}, func(s *harness.Scenario, _ int) {
+		strikeAll(s)
 		s.Summary = "the data are ruined on every host"
 		s.Break = []harness.Fault{fault.RuinData{Who: harness.Everyone}}
 		s.Premises = []harness.Check{check.QuorumWasLost{}, check.EtcdDied{Who: harness.Everyone}, check.WritesWereAcknowledged{}}
@@ -68,18 +69,20 @@ func dataLost() harness.Scenario {
 // memberLost: the others keep their quorum, so a recovery has no reason to lose a write.
 func memberLost() harness.Scenario {
 	return disaster("member-lost", []string{"member"}, func(s *harness.Scenario, _ int) {
-		s.Summary, s.Given.AtLeast = "m3 is lost, machine and disk, and the others keep serving", 3
-		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts("m3")}}
-		s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts("m3")}, check.WritesWereAcknowledged{}}
-		sound(s, check.NothingLost{}, "m3")
+		victim := strikeOne(s, "is lost")
+		s.Summary = victim + " is lost, machine and disk, and the others keep serving"
+		s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts(victim)}}
+		s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts(victim)}, check.WritesWereAcknowledged{}}
+		sound(s, check.NothingLost{}, victim)
 	})
 }
 
-// memberCorrupt: m3 serves a damaged value, also after a restart. Its hash differs until its data are replaced.
+// memberCorrupt: one member serves a damaged value, also after a restart. Its hash differs until its data are replaced.
 func memberCorrupt() harness.Scenario {
 	return disaster("member-corrupt", []string{"member", "disk"}, func(s *harness.Scenario, _ int) {
-		s.Summary, s.Given.AtLeast = "a bit flips in the database of m3, which keeps serving", 3
-		s.Break = []harness.Fault{fault.FlipBitInDatabase{Who: harness.Hosts("m3")}}
+		victim := strikeOne(s, "is corrupt")
+		s.Summary = "a bit flips in the database of " + victim + ", which keeps serving"
+		s.Break = []harness.Fault{fault.FlipBitInDatabase{Who: harness.Hosts(victim)}}
 		s.Premises = []harness.Check{check.WritesWereAcknowledged{}}
 		sound(s, check.NothingLost{})
 	})

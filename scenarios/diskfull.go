@@ -13,6 +13,7 @@ import (
 // reason to lose a write.
 func diskFull() harness.Scenario {
 	return disaster("disk-full", []string{"disk", "quorum-loss"}, func(s *harness.Scenario, _ int) {
+		strikeAll(s)
 		s.Summary = "old logs fill the file system of every host, and etcd exits"
 		s.Break = []harness.Fault{fault.FillDisk{Who: harness.Everyone}}
 		s.Premises = []harness.Check{check.QuorumWasLost{}, check.DisksWereFull{}, check.WritesWereAcknowledged{}}

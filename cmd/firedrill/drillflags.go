@@ -29,6 +29,7 @@ type drillFlags struct {
 	hosts   hostFlags
 	drill   drill.Options
 	runbook ownRunbook
+	victims []string // as typed
 	files   drillFiles
 	release download.Release // of Kubernetes
 }
@@ -37,7 +38,7 @@ type drillFlags struct {
 var notRerun = []string{
 	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
 	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
-	"runtime", "seed", "interrupt", "complication", "twice",
+	"runtime", "seed", "victim", "twice", "interrupt", "complication",
 	"kubernetes-mirror", "crictl-mirror", // their URLs may have passwords
 }
 

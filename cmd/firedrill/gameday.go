@@ -80,6 +80,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	}
 	f := flagGroup(c, "The exercise")
 	f.BoolVar(&o.surprise, "surprise", false, "choose the scenario at random, and show its name only at the end")
+	o.victimFlag(c, "; a surprise draws them")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the game day that had seed `n`, with the same surprise at the same moment (default: random)")
 	f.DurationVar(&o.game.QuietLeast, "quiet-least", drill.QuietLeast, "wait at least this `time` before breaking the cluster")
 	f.DurationVar(&o.game.QuietMost, "quiet-most", drill.QuietMost, "wait at most this `time` before breaking the cluster")
@@ -122,6 +123,9 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOptions, args []string) 
 	if o.drill.Complication, err = parseComplication(o.complication); err != nil {
 		return err
 	}
+	if o.variesVictims() {
+		return hint.Add(errors.New("--victim each runs several drills, and a game day is one"), "name a host, or let --surprise draw it")
+	}
 	if least, most := o.game.QuietLeast, o.game.QuietMost; least < 0 || most < least {
 		return hint.Add(fmt.Errorf("--quiet-least must be from 0 to --quiet-most (%v), got %v", most, least), "the strike comes between the two")
 	}
@@ -129,6 +133,9 @@ func (a *app) holdGameDay(ctx context.Context, o gameDayOptions, args []string) 
 	sc, err := a.gameDayScenario(o, args)
 	if err != nil {
 		return err
+	}
+	if o.surprise && o.victims == nil {
+		o.drawVictims(sc)
 	}
 	team, documented, err := o.jobs(sc)
 	if err != nil {
@@ -195,16 +202,31 @@ func (a *app) gameDayScenario(o gameDayOptions, args []string) (harness.Scenario
 	return fit[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x73757270)).IntN(len(fit))], nil
 }
 
+// drawVictims sets --victim to a choice of the seed. A documented scenario keeps the victims that its procedure names.
+func (o *gameDayOptions) drawVictims(sc harness.Scenario) {
+	choices, hostnames, err := drill.VictimChoices(sc, o.drill)
+	if err != nil {
+		return
+	}
+	for _, host := range choices[rand.New(rand.NewPCG(uint64(o.drill.Seed), 0x76696374)).IntN(len(choices))].Hosts {
+		o.victims = append(o.victims, hostnames[host])
+	}
+}
+
 // surpriseBucket is the bucket of backups in a surprise: a scenario's own is named after its document.
 const surpriseBucket = "etcd-backups"
 
 // jobs returns the drill that the team recovers, and the one for comparison.
 func (o gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, err error) {
-	team, documented = batch.Job{Options: o.drill}, batch.Job{Scenario: sc, Options: o.drill}
+	aims, err := o.aims(sc)
+	if err != nil {
+		return team, documented, err
+	}
+	team, documented = batch.Job{Options: aims[0].drill}, batch.Job{Scenario: sc, Options: o.drill}
 	team.Options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay)...)
 	documented.Options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay, notOfComparison)...)
 	documented.Options.Within = 0 // the team's time is not the procedure's
-	if team.Scenario, err = o.runbook.expected(sc); err != nil {
+	if team.Scenario, err = aims[0].runbook.expected(sc); err != nil {
 		return team, documented, err
 	}
 	team.Scenario = team.Scenario.Changed(func(sc *harness.Scenario) {

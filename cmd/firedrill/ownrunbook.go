@@ -111,30 +111,26 @@ func (r *ownRunbook) expects() bool {
 }
 
 // instead replaces a scenario's procedure by the runbook, and its promises by the expectations.
-func (r *ownRunbook) instead(chosen []harness.Scenario, cluster string, warn func(string, ...any)) ([]harness.Scenario, error) {
+func (r *ownRunbook) instead(sc harness.Scenario, cluster string, warn func(string, ...any)) (harness.Scenario, error) {
 	switch {
 	case r.path == "" && r.unsafe:
-		return nil, needsRunbook("--" + allowUnsafe)
+		return sc, needsRunbook("--" + allowUnsafe)
 	case r.path == "" && !r.expects():
-		return chosen, nil
+		return sc, nil
 	case r.path == "":
-		return nil, needsRunbook("--expect-…")
-	case len(chosen) != 1:
-		return nil, hint.Add(fmt.Errorf("--runbook is for one scenario, but got %d", len(chosen)), "name the scenario that it is written for")
+		return sc, needsRunbook("--expect-…")
 	}
 	path, err := filepath.Abs(r.path)
 	if err == nil && cluster == "" {
 		err = r.guard(path, warn)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("--runbook: %w", err)
+		return sc, fmt.Errorf("--runbook: %w", err)
 	}
-	sc, err := r.expected(chosen[0])
-	if err != nil {
-		return nil, err
+	if sc, err = r.expected(sc); err != nil {
+		return sc, err
 	}
-	sc = sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} })
-	return []harness.Scenario{sc}, nil
+	return sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} }), nil
 }
 
 // expected replaces the promises of a scenario by the expectations.
@@ -143,7 +139,7 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 		return sc, nil
 	}
 	expected := r.expect
-	expected.Members = strings.FieldsFunc(r.members, func(c rune) bool { return c == ' ' || c == ',' })
+	expected.Members = hostList(r.members)
 	if r.members != "" && len(expected.Members) == 0 {
 		return sc, hint.Add(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\"")
 	}

@@ -60,10 +60,11 @@ func (a *app) sweptRunbook(given policy.Runbook) (*sweeprun.Runbook, error) {
 		return nil, err
 	}
 	disaster := slices.DeleteFunc(scenarios.Disasters(), func(s harness.Scenario) bool { return s.Name != cmp.Or(given.Disaster, "data-lost") })
-	if disaster, err = r.instead(disaster, given.Cluster, a.console.Say); err != nil {
+	sc, err := r.instead(disaster[0], given.Cluster, a.console.Say)
+	if err != nil {
 		return nil, err
 	}
-	return &sweeprun.Runbook{Scenario: disaster[0], Options: options}, nil
+	return &sweeprun.Runbook{Scenario: sc, Options: options}, nil
 }
 
 // validateHosts checks the flags of the runbook's real hosts, and of the procedures' hosts. Beside a runbook those are

@@ -52,6 +52,9 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
   # Test your own script, unchanged: it logs in to the hosts by ssh, and asks a question
   firedrill run quorum-lost --cluster systemd --runbook restore.sh --arg /var/backups/etcd/latest.db --input yes
 
+  # Lose each host in turn, and tell the script which one it was
+  firedrill run member-lost --cluster systemd --runbook replace.sh --victim each --arg '{victim}' --arg '{survivor}'
+
   # Test a script that runs on every node, on hosts with the files of your nodes
   firedrill run data-lost --cluster ./our-cluster --runbook node-restore.sh --on each
 
@@ -79,6 +82,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringVar(&o.label, "label", "", "run the scenarios that have this `label`")
 	usage.Complete(c, "label", labels(a.scenarios())...)
+	o.victimFlag(c, ", or run a drill for \""+eachVictim+"\" choice. "+victimPlaceholder+" and "+survivorPlaceholder+" in the runbook's flags then name hosts", eachVictim)
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")
 	f.BoolVar(&o.drill.Twice, "twice", false, "if a drill holds, run it a second time on the hosts that it has recovered; needs --cluster")
@@ -136,6 +140,8 @@ func (o *runOptions) validate() (err error) {
 		return hint.Add(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
 	case o.interrupt == everyStep && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
 		return hint.Add(errors.New("--interrupt every-step does not go with --repeat, --shard or --keep"), "--interrupt STEP does")
+	case o.variesVictims() && (o.interrupt == everyStep || o.complication == everyComplication):
+		return hint.Add(errors.New("--victim each does not go with --interrupt every-step or --complication all"), "name one victim, one step or one complication")
 	case o.complication != "" && o.interrupt != "":
 		return hint.Add(errors.New("--complication does not go with --interrupt"), "run the command once with each")
 	case o.drill.Twice && (o.complication != "" || o.interrupt != ""):
@@ -218,22 +224,48 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 			return nil, err
 		}
 	}
-	if o.drill.Runbook, err = o.runbook.options(o.drill.Cluster); err != nil {
-		return nil, err
+	if len(chosen) > 1 && o.runbook.path != "" {
+		return nil, hint.Add(fmt.Errorf("--runbook is for one scenario, but got %d", len(chosen)), "name the scenario that it is written for")
 	}
-	if chosen, err = o.runbook.instead(chosen, o.drill.Cluster, a.console.Say); err != nil {
-		return nil, err
+	var round []batch.Job
+	for _, sc := range chosen {
+		jobs, err := a.jobsOf(o, sc)
+		if err != nil {
+			return nil, err
+		}
+		round = append(round, jobs...)
 	}
-	for i := 0; i < len(chosen) && o.maxOutage > 0; i++ {
-		chosen[i] = chosen[i].Changed(func(sc *harness.Scenario) {
-			sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage, WithoutOwnTime: true})
-		})
-	}
-	jobs, err := batch.Plan(chosen, o.drill, o.repeat, o.shard)
+	jobs, err := batch.Plan(round, o.repeat, o.shard)
 	if o.drill.Keep && len(jobs) > 1 {
-		return nil, hint.Add(errors.New("--keep is for one drill"), "name one scenario, without --repeat")
+		return nil, hint.Add(errors.New("--keep is for one drill"), "name one scenario, without --repeat or --victim each")
 	}
 	return jobs, err
+}
+
+// jobsOf returns the drills of one scenario: one for each choice of victims.
+func (a *app) jobsOf(o *runOptions, sc harness.Scenario) (jobs []batch.Job, err error) {
+	aims, err := o.aims(sc)
+	if err != nil {
+		return nil, err
+	}
+	warn := a.console.Say
+	for _, aim := range aims {
+		j := batch.Job{Options: aim.drill}
+		if j.Options.Runbook, err = aim.runbook.options(o.drill.Cluster); err != nil {
+			return nil, err
+		}
+		if j.Scenario, err = aim.runbook.instead(sc, o.drill.Cluster, warn); err != nil {
+			return nil, err
+		}
+		warn = func(string, ...any) {} // the other drills have the same runbook
+		if o.maxOutage > 0 {
+			j.Scenario = j.Scenario.Changed(func(sc *harness.Scenario) {
+				sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage, WithoutOwnTime: true})
+			})
+		}
+		jobs = append(jobs, j)
+	}
+	return jobs, nil
 }
 
 // choose returns the scenarios of the names, of --all or of --label.

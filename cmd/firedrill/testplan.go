@@ -19,7 +19,7 @@ import (
 // plannedDisaster is an entry of a plan as a command line of run.
 type plannedDisaster struct {
 	options *runOptions
-	jobs    []batch.Job // the plain drill, and then one for each complication
+	jobs    []batch.Job // the plain drill for each choice of victims, and then one for each complication
 }
 
 // ofBatch are the flags of test that apply to all drills together.
@@ -83,7 +83,8 @@ func (a *app) optionsOf(test *cobra.Command, d planfile.Disaster) (*runOptions, 
 // complicated returns a job for each of the complications.
 func (a *app) complicated(ctx context.Context, p plannedDisaster, names []string) (jobs []batch.Job, err error) {
 	j, possible := p.jobs[0], a.possible(ctx, p.options)
-	j.Options.Twice = false // a recovery may stop at a complication
+	j.Options.Twice = false      // a recovery may stop at a complication
+	j.Options.EachVictim = false // only the first choice gets complications
 	if slices.Equal(names, []string{everyComplication}) {
 		return batch.Complicated(j, possible, a.console.Say), nil
 	}

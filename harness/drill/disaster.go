@@ -23,6 +23,7 @@ import (
 
 // steady starts the traffic and the backup job, waits until both work, and records the cluster before the strike.
 func (d *drill) steady(ctx context.Context) error {
+	d.placeLeader(ctx)
 	if err := d.site.PrepareFaults(ctx, d.scenario.Break); err != nil {
 		return err
 	}
@@ -156,6 +157,7 @@ func (d *drill) strike(ctx context.Context) error {
 }
 
 func (d *drill) inject(ctx context.Context) error {
+	d.recordLeader(ctx)
 	d.recorder.Mark(harness.Struck)
 	if d.kubernetes != nil {
 		d.kubernetes.Struck()

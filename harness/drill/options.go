@@ -14,7 +14,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -65,6 +64,11 @@ type Options struct {
 
 	// Faultable are the parts of hosts that can fail, beside those that the scenario needs.
 	Faultable harness.Faultable
+
+	// Victims are hosts that a disaster must strike, by any of their names; nil: its default. EachVictim says that the caller
+	// runs a drill for each of VictimChoices.
+	Victims    []string
+	EachVictim bool
 
 	// Interrupt stops the recovery once. Then it is started again from the beginning.
 	Interrupt harness.Interruption
@@ -149,24 +153,10 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	if err != nil {
 		return unsuited("%w", err)
 	}
-	if cluster != nil {
-		o.Members = len(cluster.Members)
-	}
-	members := s.Given.Members
-	if o.Members != 0 && o.Members != members {
-		if s.Given.OnlyBecause != "" {
-			return unsuited("it has %s and no other number, because %s", words.Count(members, "member"), s.Given.OnlyBecause)
-		}
-		members = o.Members
-	}
-	if members < 1 || members > 9 {
-		return unsuited("%d members: from 1 to 9 are possible", members)
-	}
-	if members < s.Given.AtLeast {
-		return unsuited("it needs at least %d members, not %d", s.Given.AtLeast, members)
-	}
 	written := s
-	s = s.WithMembers(members)
+	if s, err = resized(s, o, cluster); err != nil {
+		return unsuited("%w", err)
+	}
 	if cluster != nil && (s.NeedsRecovery || aboutCertificates(s)) { // real hosts have their own certificates, or none
 		s.Given.TLS, s.Backups.Bundle = harness.TLSFiles{}, ""
 	}

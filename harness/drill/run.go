@@ -183,8 +183,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace.ElectionTimeout, Cluster: d.opts.Cluster,
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
-		Complication: d.plan.complication,
-		Occurrence:   d.occurrence,
+		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence,
 	})
 	return nil
 }

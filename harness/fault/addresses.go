@@ -15,7 +15,9 @@ import (
 
 // ChangeAddresses shuts every host down, and boots it with its name and its disk at a new address. The old addresses are
 // dead from then on. Each etcd stops cleanly, but a minority stops first, and misses the last writes.
-type ChangeAddresses struct{}
+type ChangeAddresses struct {
+	First string // the host that stops first; "": the cluster's first
+}
 
 func (ChangeAddresses) String() string { return "shut every host down, and boot it at a new address" }
 
@@ -47,6 +49,9 @@ func (f ChangeAddresses) stop(ctx context.Context, s harness.Strike, all []harne
 	var hosts []string
 	for _, h := range all {
 		hosts = append(hosts, h.Name())
+	}
+	if first := slices.Index(hosts, f.First); first > 0 {
+		hosts = slices.Concat(hosts[first:], hosts[:first])
 	}
 	minority := (len(hosts) - 1) / 2
 	waves := [][]string{hosts[:minority], hosts[minority : minority+1], hosts[minority+1:]}

@@ -117,20 +117,9 @@ const transferMargin = 4 * time.Second
 // Lead transfers leadership to the member on a host.
 func (r Recovered) Lead(ctx context.Context, host string) error {
 	views := r.Members(ctx)
-	leader := leaderOf(views)
-	next := slices.IndexFunc(views, func(v harness.MemberView) bool { return v.Host == host && v.MemberID != 0 })
-	if leader == "" || next < 0 {
-		return fmt.Errorf("the leader or the member on %s did not answer", host)
-	}
-	c, err := r.Client.dial(named(r.Hosts, leader))
-	if err != nil {
-		return err
-	}
-	defer c.Close()
 	ctx, cancel := context.WithTimeout(ctx, max(r.Evidence.ElectionTimeout, harness.ElectionTimeout)+transferMargin)
 	defer cancel()
-	_, err = c.MoveLeader(ctx, views[next].MemberID)
-	return err
+	return r.Client.moveLeader(ctx, r.Hosts, views, host)
 }
 
 // Write puts n new keys below the traffic's prefix. They are in no ledger, because the data were read before.

@@ -41,6 +41,23 @@ type Cluster struct {
 // Hosts returns the members, and then the hosts without etcd.
 func (c *Cluster) Hosts() []Member { return slices.Concat(c.Members, c.Others) }
 
+// HostNamed returns the drill's name of the host that has one of these names or addresses, or "". The user's names come first.
+func (c *Cluster) HostNamed(names ...string) string {
+	for _, name := range names {
+		for _, m := range c.Hosts() {
+			if name == m.Hostname || slices.Contains(m.Aliases, name) || name == m.Address.String() {
+				return m.Host
+			}
+		}
+		for _, m := range c.Hosts() {
+			if name == m.Host || name == m.Name && name != "" {
+				return m.Host
+			}
+		}
+	}
+	return ""
+}
+
 // BackupLocations returns the directories and the prefixes in buckets that hold backups.
 func (c *Cluster) BackupLocations() []string {
 	if c.Job != nil {

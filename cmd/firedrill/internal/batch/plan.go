@@ -24,14 +24,10 @@ type Job struct {
 	Shows    func(harness.Event) bool // chooses the events to print; nil: all
 }
 
-// Plan returns the jobs of a shard. Every scenario runs once, and then again with the next seed.
-func Plan(scenarios []harness.Scenario, options drill.Options, repeat int, shard Shard) ([]Job, error) {
-	var round []Job
-	for _, sc := range scenarios {
-		round = append(round, Job{Scenario: sc, Options: options})
-	}
+// Plan is Deal, but a single drill is in no batch.
+func Plan(round []Job, repeat int, shard Shard) ([]Job, error) {
 	jobs, err := Deal(round, repeat, shard)
-	if err == nil && len(round)*repeat == 1 && !options.Twice {
+	if err == nil && len(round)*repeat == 1 && !round[0].Options.Twice {
 		jobs[0].Options.Batch = nil
 	}
 	return jobs, err
@@ -94,7 +90,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		if at := j.Options.Interrupt; at.Step > 0 {
 			planned.Interrupt = at.String()
 		}
-		planned.Complication = string(j.Options.Complication)
+		planned.Complication, planned.Victims = string(j.Options.Complication), j.Options.Victims
 		if planned.Twice = j.Options.Twice; planned.Twice {
 			drills++
 		}

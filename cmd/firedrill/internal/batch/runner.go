@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -48,7 +49,7 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 		}
 		begun++
 		if r.Parallel == 1 && len(jobs) > 1 && !r.Console.Quiet {
-			r.Console.Progress(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", begun, len(jobs), j.Scenario.Name, j.Options.Seed))
+			r.Console.Progress(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", begun, len(jobs), j.name(), j.Options.Seed))
 		}
 		running.Go(func() {
 			defer func() { <-slots }()
@@ -99,9 +100,20 @@ func (r Runner) run(ctx context.Context, j Job) (outcomes []render.Outcome) {
 	return append(outcomes, outcome)
 }
 
+// name returns the scenario, and the victims if they tell the job from others.
+func (j Job) name() string {
+	if !j.Options.EachVictim {
+		return j.Scenario.Name
+	}
+	return j.Scenario.Name + " of " + strings.Join(j.Options.Victims, ",")
+}
+
 // Rerun returns the flags of the command that runs this drill again.
 func (j Job) Rerun(runtime string) []string {
 	flags := append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.Options.Seed, 10)}, j.Options.Flags...)
+	if victims := j.Options.Victims; len(victims) > 0 {
+		flags = append(flags, "--victim", words.Quote(strings.Join(victims, ",")))
+	}
 	if j.Options.Twice {
 		flags = append(flags, "--twice")
 	}
@@ -118,7 +130,7 @@ func (j Job) Rerun(runtime string) []string {
 func (r Runner) progress(j Job) func(harness.Event) {
 	prefix := ""
 	if r.Parallel > 1 {
-		prefix = fmt.Sprintf("%s %d | ", j.Scenario.Name, j.Options.Seed)
+		prefix = fmt.Sprintf("%s %d | ", j.name(), j.Options.Seed)
 	}
 	show := terminal.Progress(terminal.DrillStyle(r.Console.ProgressOut(), r.Console.Verbose), prefix, r.Console.Progress)
 	return func(e harness.Event) {

@@ -11,7 +11,7 @@ var (
 	HostKeys = []string{"cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
 	// SharedKeys stand at the top, or below a disaster.
 	SharedKeys = []string{
-		"twice", "max-outage", "within", "strict", "expect-setting", "project-root", Env,
+		"victim", "twice", "max-outage", "within", "strict", "expect-setting", "project-root", Env,
 		"members", "etcd-arg", "preload-keys", "preload-from", "writers", "rate", "value-size", "maintenance",
 	}
 	// runbookKeys stand only below a disaster.

@@ -141,6 +141,15 @@ func (r *Recorder) SetFlawedCertificates(flawed []harness.FlawedCertificate) {
 	r.update(func(ev *harness.Evidence) { ev.FlawedCertificates = flawed })
 }
 
+// SetLeader records the leader's host before a disaster.
+func (r *Recorder) SetLeader(host string) {
+	r.update(func(ev *harness.Evidence) {
+		victims := *ev.Victims
+		victims.Leader = host
+		ev.Victims = &victims
+	})
+}
+
 // AddFault records a fault that is in effect.
 func (r *Recorder) AddFault(f harness.FaultRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Faults = append(ev.Faults, f) })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
@@ -42,10 +43,12 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c har
 }
 
 // victim chooses the last host, because a recovery that goes from host to host has changed the others by then. After a
-// loss of quorum, the full disk is that of the first host, because a survivor's data tempt a recovery to make room.
+// loss of quorum, the full disk is that of the first survivor, because its data tempt a recovery to make room.
 func (s *Site) victim(name harness.Complication, on []harness.Host) harness.Host {
 	if name == harness.HostDiskFull && s.Recorder.Marked(harness.QuorumLost) {
-		return on[0]
+		gone := s.Recorder.Evidence().Gone
+		survivor := slices.IndexFunc(on, func(h harness.Host) bool { return gone[h.Name()] == 0 })
+		return on[max(survivor, 0)]
 	}
 	return on[len(on)-1]
 }

@@ -23,12 +23,15 @@ func complicationHeadline(c reports.Complication) string {
 	return sentence(c.Text) + " " + complicationWords[c.Outcome].sentence
 }
 
-// Name returns the scenario, with the drill's complication if it had one, or with SecondTime.
-func (o Outcome) Name() string {
+// Name returns the scenario, with the complication, the victims and the occurrence that tell the drill from others.
+func (o Outcome) Name() string { return o.complicated() + victimsTag(o.Report) + timeOf(o.Report) }
+
+// complicated returns the scenario, with the drill's complication if it had one.
+func (o Outcome) complicated() string {
 	if c := o.Report.Complication; c != nil {
 		return fmt.Sprintf("%s with %s", o.Scenario, c.Name)
 	}
-	return o.Scenario + timeOf(o.Report)
+	return o.Scenario
 }
 
 // complicationTables returns a table for each scenario that was drilled with complications.
@@ -56,7 +59,7 @@ func complicationTable(scenario string, drills []Outcome) Section {
 		if r.Batch != nil {
 			notTried = r.Batch.NotTried
 		}
-		t.AddRow(string(c.Name), c.Host+c.Backup, complicationWords[c.Outcome].cell, t.footnotes(complicationReasons(o)...))
+		t.AddRow(string(c.Name)+victimsTag(r), c.Host+c.Backup, complicationWords[c.Outcome].cell, t.footnotes(complicationReasons(o)...))
 	}
 	for _, name := range harness.Complications() {
 		if why, ok := notTried[name]; ok {

@@ -23,12 +23,11 @@ func Drill(o Outcome, id string, out Output) Result {
 	r := withHostNames(o.Report)
 	result, c := drillHeader(r), courseOf(r)
 	result.ID = id
-	if r.Complication != nil {
-		result.Title += " with " + string(r.Complication.Name)
-	}
+	result.Title = Outcome{Scenario: r.Scenario, Report: r}.Name()
 	if out == Screen && r.Verdict != harness.Held {
 		return failureOnScreen(result, r)
 	}
+	result.NotVaried = notVaried(r)
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
 	add(notesOf(r.Runbook), failedChangesOf(r, out))

@@ -3,6 +3,7 @@ package sections
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,10 +38,10 @@ func (o Outcome) verdict() string {
 // Markdown and HTML then have each drill.
 func Drills(drills []Outcome, out Output) Result {
 	index, kubernetes := indexOf(drills), kubernetesTable(drills)
-	troubles := Section{Sections: complicationTables(drills)}
+	troubles, victims := Section{Sections: complicationTables(drills)}, victimsSentences(drills)
 	if out <= Text {
 		index.Note = words.Count(len(drills), "drill") + ": " + countsOf(drills)
-		return Result{Sections: []Section{index, kubernetes, troubles}}
+		return Result{Sections: []Section{index, kubernetes, troubles, victims}}
 	}
 	var each, held []Result
 	for i, o := range drills {
@@ -52,7 +53,7 @@ func Drills(drills []Outcome, out Output) Result {
 	}
 	return Result{
 		Title:    words.Count(len(drills), "fire drill") + ": " + countsOf(drills),
-		Sections: []Section{index, kubernetes, troubles, {Results: append(each, held...)}},
+		Sections: []Section{victims, index, kubernetes, troubles, {Results: append(each, held...)}},
 	}
 }
 
@@ -60,6 +61,7 @@ func Drills(drills []Outcome, out Output) Result {
 func indexOf(drills []Outcome) Section {
 	t := Section{Columns: []Column{
 		{"scenario", HeadingCell}, {"seed", NumberCell}, {"verdict", VerdictCell}, {"outage", NumberCell}, {"lost", NumberCell}, {"redundancy", NumberCell}, {"took", NumberCell},
+		{"leader", WordCell},
 	}}
 	for i, o := range drills {
 		seed, outage, lost, redundancy := "", "", "", ""
@@ -72,14 +74,17 @@ func indexOf(drills []Outcome) Section {
 				lost = words.Number(l.LostWrites)
 			}
 		}
-		t.AddRow(o.Name(), seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()))
+		t.AddRow(o.Name(), seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()), leaderCell(o.Report))
 		t.Rows[len(t.Rows)-1].Link = drillID(i)
 		if o.LacksSecondTime() {
-			t.AddRow(o.Name()+SecondTime, "", "not tried", "", "", "", "")
+			t.AddRow(o.Name()+SecondTime, "", "not tried", "", "", "", "", "")
 		}
 	}
 	for _, disaster := range WithoutRunbook(drills) {
-		t.AddRow(disaster, "", "no runbook", "", "", "", "")
+		t.AddRow(disaster, "", "no runbook", "", "", "", "", "")
+	}
+	if !slices.ContainsFunc(drills, func(o Outcome) bool { return isVaried(o.Report) }) {
+		return t.withoutColumn(len(t.Columns) - 1)
 	}
 	return t
 }

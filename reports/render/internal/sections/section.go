@@ -30,6 +30,7 @@ type Result struct {
 	Because       string   // the finding that decided a verdict other than held
 	Others        string   // the other promises that did not hold, in one line
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run
+	NotVaried     string   // the variations of a disaster that were not tried
 	Remarks       []string // left out of text
 	Sections      []Section
 	Markup        bool // the sections are written in Markdown, and are escaped already
@@ -161,13 +162,17 @@ func (s *Section) addFact(name, value string) {
 // compact removes the columns that are empty in every row.
 func (s Section) compact() Section {
 	for i := len(s.Columns) - 1; i >= 0 && len(s.Rows) > 0; i-- {
-		if slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Cells[i] != "" }) {
-			continue
+		if !slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Cells[i] != "" }) {
+			s = s.withoutColumn(i)
 		}
-		s.Columns = slices.Delete(s.Columns, i, i+1)
-		for j := range s.Rows {
-			s.Rows[j].Cells = slices.Delete(s.Rows[j].Cells, i, i+1)
-		}
+	}
+	return s
+}
+
+func (s Section) withoutColumn(i int) Section {
+	s.Columns = slices.Delete(s.Columns, i, i+1)
+	for j := range s.Rows {
+		s.Rows[j].Cells = slices.Delete(s.Rows[j].Cells, i, i+1)
 	}
 	return s
 }

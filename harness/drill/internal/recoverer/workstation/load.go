@@ -127,7 +127,7 @@ func (r *Runbook) readPage(source []byte, c *layout.Cluster) (err error) {
 		Set: r.options.Set, BareBlocks: r.options.BareBlocks, FollowText: r.options.FollowText, On: r.options.On,
 		SSHUser: c.SSHUser, OneHost: len(c.Members) == 1,
 		Sections: slices.DeleteFunc(append([]string{r.options.Section}, r.options.MoreSections...), func(s string) bool { return s == "" }),
-		Host:     func(name string) string { return hostNamed(c, strings.Fields(name)...) },
+		Host:     func(name string) string { return c.HostNamed(strings.Fields(name)...) },
 	}
 	if r.Page, err = page.Parse(r.name, source, o); err != nil {
 		return err
@@ -175,28 +175,11 @@ func hostsOf(c *layout.Cluster, on string) (hosts []string, err error) {
 		return all, nil
 	}
 	for name := range strings.SplitSeq(on, ",") {
-		host := hostNamed(c, strings.TrimSpace(name))
+		host := c.HostNamed(strings.TrimSpace(name))
 		if host == "" {
 			return nil, hint.Add(errors.New("the cluster has no host "+words.Quote(name)), "give %s, or one of %s", page.Each, strings.Join(all, ", "))
 		}
 		hosts = append(hosts, host)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(hosts))), nil
-}
-
-// hostNamed returns the drill's name of the host that has one of these names or addresses, or "". The user's names come first.
-func hostNamed(c *layout.Cluster, names ...string) string {
-	for _, name := range names {
-		for _, m := range c.Hosts() {
-			if name == m.Hostname || slices.Contains(m.Aliases, name) || name == m.Address.String() {
-				return m.Host
-			}
-		}
-		for _, m := range c.Hosts() {
-			if name == m.Host || name == m.Name && name != "" {
-				return m.Host
-			}
-		}
-	}
-	return ""
 }

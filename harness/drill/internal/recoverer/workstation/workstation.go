@@ -204,7 +204,7 @@ type located struct {
 
 func (l located) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
 	if step, ok := realstep.Of(c); ok {
-		step.Host = cmp.Or(hostNamed(l.w.layout, strings.Fields(step.Host)...), l.host)
+		step.Host = cmp.Or(l.w.layout.HostNamed(strings.Fields(step.Host)...), l.host)
 		step.Place = placeOf(step.Place)
 		if l.w.missing != nil && slices.Contains([]realstep.Kind{realstep.Lack, realstep.Probe, realstep.Retry, realstep.Call}, step.Kind) {
 			l.w.missing(step)

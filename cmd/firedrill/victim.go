@@ -1,0 +1,98 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// eachVictim is the value of --victim that runs a drill for each choice.
+const eachVictim = "each"
+
+// The placeholders that --victim fills in.
+const (
+	victimPlaceholder   = "{victim}"
+	survivorPlaceholder = "{survivor}"
+)
+
+// victimFlag adds --victim. more continues its description.
+func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "let the disaster strike these `hosts`, such as m1"+more+" (default: set by the disaster)")
+	usage.Complete(c, "victim", append(values, "m1", "m2", "m3")...)
+}
+
+// victimNames returns the words of --victim.
+func (o *drillFlags) victimNames() []string { return hostList(strings.Join(o.victims, ",")) }
+
+func (o *drillFlags) variesVictims() bool { return slices.Contains(o.victimNames(), eachVictim) }
+
+// hostList splits a list of hosts at spaces and commas.
+func hostList(text string) []string {
+	return strings.FieldsFunc(text, func(c rune) bool { return c == ' ' || c == ',' })
+}
+
+// aim is the options and the runbook of the drill for one choice of victims.
+type aim struct {
+	drill   drill.Options
+	runbook ownRunbook
+}
+
+// aims returns one aim for each choice of victims that --victim asks for. Without that flag it returns the flags as they are.
+func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
+	names, options := o.victimNames(), o.drill
+	switch {
+	case o.victims == nil:
+		return []aim{{o.drill, o.runbook}}, nil
+	case len(names) == 0:
+		return nil, hint.Add(errors.New("--victim names no host"), "give %s, or a host such as m1", eachVictim)
+	case !o.variesVictims():
+		options.Victims = names
+	case len(names) > 1:
+		return nil, hint.Add(fmt.Errorf("--victim has %s, and further hosts", eachVictim), "give one or the other")
+	default:
+		options.EachVictim = true
+	}
+	choices, hostnames, err := drill.VictimChoices(sc, options)
+	for _, v := range choices {
+		options.Victims = nil
+		for _, host := range v.Hosts {
+			options.Victims = append(options.Victims, hostnames[host])
+		}
+		runbook, err := o.runbook.filledIn(v, options.Victims, hostnames[v.Survivor])
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", sc.Name, err)
+		}
+		aims = append(aims, aim{options, runbook})
+	}
+	return aims, err
+}
+
+// filledIn returns a copy of the runbook without placeholders. victims and survivor are the user's names of the hosts in v.
+func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor string) (_ ownRunbook, err error) {
+	fill := func(text, victims, survivor string) string {
+		if survivor == "" && strings.Contains(text, survivorPlaceholder) {
+			err = hint.Add(fmt.Errorf("%s has no value, because the disaster strikes all hosts alike", survivorPlaceholder), "write the name of a host in its place")
+		}
+		return strings.NewReplacer(victimPlaceholder, victims, survivorPlaceholder, survivor).Replace(text)
+	}
+	filled := *r
+	for _, list := range []*[]string{&filled.run.Args, &filled.run.Input, &filled.run.Env, &filled.set, &filled.expect.Settings} {
+		*list = slices.Clone(*list)
+		for i, text := range *list {
+			(*list)[i] = fill(text, strings.Join(victims, " "), survivor)
+		}
+	}
+	// The drill reads these itself, and its checks know only its own names of the hosts.
+	for _, text := range []*string{&filled.run.On, &filled.members, &filled.expect.Loss} {
+		*text = fill(*text, strings.Join(v.Hosts, ","), v.Survivor)
+	}
+	return filled, err
+}

@@ -1,0 +1,27 @@
+package drill
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// resized returns the scenario for the number of members and for the victims of the options. cluster may be nil.
+func resized(s harness.Scenario, o Options, cluster *layout.Cluster) (harness.Scenario, error) {
+	members := cmp.Or(o.Members, s.Given.Members)
+	if cluster != nil {
+		members = len(cluster.Members)
+	}
+	switch {
+	case members != s.Given.Members && s.Given.OnlyBecause != "":
+		return s, fmt.Errorf("it has %s and no other number, because %s", words.Count(s.Given.Members, "member"), s.Given.OnlyBecause)
+	case members < 1 || members > 9:
+		return s, fmt.Errorf("%d members: from 1 to 9 are possible", members)
+	case members < s.Given.AtLeast:
+		return s, fmt.Errorf("it needs at least %d members, not %d", s.Given.AtLeast, members)
+	}
+	return aimed(s.WithMembers(members), o.Victims, cluster)
+}

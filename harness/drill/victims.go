@@ -1,0 +1,127 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// VictimChoices returns the choice of victims that Options.Victims names, or else all choices of a disaster. hostnames has
+// the user's name for each host of the drill. It starts nothing.
+func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, hostnames map[string]string, err error) {
+	cluster, err := loadLayout(s, o)
+	if err == nil {
+		s, err = resized(s, o, cluster)
+	}
+	if err == nil && !hasVictims(s) {
+		err = notADisaster()
+	}
+	if err != nil {
+		return nil, nil, &unsuitedError{scenario: s.Name, reason: err}
+	}
+	if len(o.Victims) > 0 {
+		s.Choices = []harness.Victims{s.Victims}
+	}
+	return s.Choices, hostnamesOf(s, cluster), nil
+}
+
+func hasVictims(s harness.Scenario) bool { return s.NeedsRecovery && len(s.Choices) > 0 }
+
+func notADisaster() error {
+	return hint.Add(errors.New("its victims cannot be chosen, because its document names them"), "give --victim with a disaster, such as member-lost or quorum-lost")
+}
+
+func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string {
+	names := map[string]string{}
+	for i, host := range s.Given.Hosts() {
+		names[host] = host
+		if cluster != nil {
+			names[host] = cluster.Members[i].Hostname
+		}
+	}
+	return names
+}
+
+// aimed returns the disaster for its first choice that strikes all the named hosts.
+func aimed(s harness.Scenario, names []string, cluster *layout.Cluster) (harness.Scenario, error) {
+	if len(names) == 0 {
+		return s, nil
+	}
+	if !hasVictims(s) {
+		return s, notADisaster()
+	}
+	choices := slices.Clone(s.Choices)
+	for _, name := range names {
+		host := name
+		if cluster != nil {
+			host = cluster.HostNamed(name)
+		}
+		if !slices.Contains(s.Given.Hosts(), host) {
+			err := fmt.Errorf("the victim %s is not the host of a member", words.Quote(name))
+			return s, hint.Add(err, "give each, or some of %s", listed(s.Given.Hosts(), hostnamesOf(s, cluster)))
+		}
+		choices = slices.DeleteFunc(choices, func(v harness.Victims) bool { return !slices.Contains(v.Hosts, host) })
+	}
+	if len(choices) == 0 {
+		err := fmt.Errorf("it cannot strike %s together", words.And(names))
+		return s, hint.Add(err, "it strikes %s, as with --victim %s", words.Count(len(s.Victims.Hosts), "host"), listed(s.Victims.Hosts, hostnamesOf(s, cluster)))
+	}
+	return s.WithVictims(choices[0]), nil
+}
+
+// listed returns hosts as a value of --victim.
+func listed(hosts []string, hostnames map[string]string) string {
+	var names []string
+	for _, host := range hosts {
+		names = append(names, hostnames[host])
+	}
+	return strings.Join(names, ",")
+}
+
+// victimsOf returns the record of a disaster's victims, or nil for a documented scenario.
+func victimsOf(s harness.Scenario, o Options) *harness.VictimsRecord {
+	if !hasVictims(s) {
+		return nil
+	}
+	return &harness.VictimsRecord{Victims: s.Victims, Choices: len(s.Choices), Varied: o.EachVictim}
+}
+
+// leaderFor returns the host that leads before a disaster. Only the seed chooses it. So the drills of all choices strike both
+// the leader and a follower, and further seeds try the other leaders.
+func leaderFor(seed int64, hosts []string) string { return hosts[uint64(seed)%uint64(len(hosts))] }
+
+// placementTimeout limits the transfer of leadership, which takes milliseconds on an idle machine.
+const placementTimeout = 10 * time.Second
+
+// placeLeader transfers leadership before a disaster. If that fails, the drill goes on, and records the leader that it has.
+func (d *drill) placeLeader(ctx context.Context) {
+	if !hasVictims(d.scenario) || len(d.plan.hosts) == 1 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, placementTimeout)
+	defer cancel()
+	host := leaderFor(d.opts.Seed, d.plan.hosts)
+	if err := d.site.Hosts.Client().AwaitLeader(ctx, d.site.Hosts.Present(), host); err != nil {
+		d.recorder.Say(harness.WarningEvent, host, "its member did not become the leader, so this seed may give another verdict next time: %v", err)
+	}
+}
+
+// recordLeader records the leader at the moment of the strike.
+func (d *drill) recordLeader(ctx context.Context) {
+	if !hasVictims(d.scenario) || len(d.plan.hosts) == 1 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, probePatience)
+	defer cancel()
+	if leader, err := d.site.Hosts.Client().Select(ctx, d.site.Hosts.Present(), harness.Leader); err == nil {
+		d.recorder.SetLeader(leader[0].Name())
+	}
+}

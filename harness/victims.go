@@ -1,0 +1,36 @@
+package harness
+
+// Victims is one choice of the hosts that a disaster strikes.
+type Victims struct {
+	Hosts    []string `json:"hosts"`
+	Survivor string   `json:"survivor,omitempty"` // a host with the newest data; "": all hosts are struck alike
+	// Subject and Predicate tell this choice from the others: "m3" and "is lost", or "m1" and "survives". They are empty if a
+	// disaster has only one choice.
+	Subject   string `json:"subject,omitempty"`
+	Predicate string `json:"predicate,omitempty"`
+}
+
+// String returns the subject and the predicate, as in "m3 is lost", or "" if the disaster has only this choice.
+func (v Victims) String() string {
+	if v.Subject == "" {
+		return ""
+	}
+	return v.Subject + " " + v.Predicate
+}
+
+// VictimsRecord has the victims of a drill.
+type VictimsRecord struct {
+	Victims
+	Choices int    `json:"choices"`          // how many the disaster has
+	Varied  bool   `json:"varied,omitempty"` // the same command runs a drill for each of them
+	Leader  string `json:"leader,omitempty"` // the leader's host before the strike; "": it was not seen
+}
+
+// WithVictims returns the disaster for one of its Choices, or for its default with the zero value.
+func (s Scenario) WithVictims(v Victims) Scenario {
+	s.Victims = v
+	if s.Sized != nil {
+		s.Sized(&s, s.Given.Members)
+	}
+	return s
+}

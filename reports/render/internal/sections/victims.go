@@ -1,0 +1,122 @@
+package sections
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// isVaried reports whether a drill is one of several that differ in their victims.
+func isVaried(r reports.Report) bool {
+	return r.Victims != nil && r.Victims.Varied && r.Victims.Choices > 1
+}
+
+// victimsTag continues the name of a drill whose victims were varied, as in " (m1 is lost)".
+func victimsTag(r reports.Report) string {
+	if !isVaried(r) {
+		return ""
+	}
+	return " (" + r.WithHostNames(r.Victims.String()) + ")"
+}
+
+// leaderCell returns the leader before the strike, if the victims were varied.
+func leaderCell(r reports.Report) string {
+	if !isVaried(r) {
+		return ""
+	}
+	return r.WithHostNames(r.Victims.Leader)
+}
+
+// notVaried says in one line which variations of a runbook's disaster were not tried, and which flags try them.
+func notVaried(r reports.Report) string {
+	v := r.Victims
+	if v == nil || r.GameDay != nil || r.Complication != nil || r.Interruption != nil {
+		return ""
+	}
+	var fixed, flags []string
+	if v.Choices > 1 && !v.Varied {
+		fixed, flags = []string{v.String()}, []string{"--victim each"}
+		if v.Leader != "" {
+			fixed = append(fixed, v.Leader+" leads")
+		}
+	}
+	if r.Occurrence == "" && r.Cluster != "" {
+		fixed, flags = append(fixed, "it strikes once"), append(flags, "--twice")
+	}
+	if len(fixed) == 0 {
+		return ""
+	}
+	return r.WithHostNames(strings.Join(fixed, ", ")) + "; try " + words.And(flags)
+}
+
+// victimsSentences returns a sentence for each disaster whose victims were varied.
+func victimsSentences(drills []Outcome) (s Section) {
+	varied := slices.DeleteFunc(slices.Clone(drills), func(o Outcome) bool { return !isVaried(o.Report) })
+	for _, o := range varied {
+		name := o.complicated()
+		if slices.ContainsFunc(s.Facts, func(f Fact) bool { return f.Name == name }) {
+			continue
+		}
+		same := slices.DeleteFunc(slices.Clone(varied), func(other Outcome) bool { return other.complicated() != name })
+		broken := lists.Count(drills, func(other Outcome) bool { return other.complicated() == name && other.Err != nil })
+		s.addFact(name, victimsSentence(same, broken))
+	}
+	if len(s.Facts) == 1 && !slices.ContainsFunc(drills, func(o Outcome) bool { return o.complicated() != s.Facts[0].Name }) {
+		return Section{Paragraphs: []string{s.Facts[0].Value}}
+	}
+	return s
+}
+
+// victimsSentence sums up the drills of one disaster, as in "Holds unless m1 is lost." broken counts its drills without
+// a report, whose victims are not known.
+func victimsSentence(drills []Outcome, broken int) string {
+	held, violated := subjectsByVerdict(drills)
+	v := drills[0].Report.Victims
+	clause := func(subjects []string) string { return strings.Join(subjects, " or ") + " " + v.Predicate }
+	var sentences []string
+	switch {
+	case len(violated) == v.Choices:
+		sentences = []string{"Does not hold, whichever host " + v.Predicate + "."}
+	case len(held)+len(violated) < v.Choices || broken > 0:
+		if len(violated) > 0 {
+			sentences = append(sentences, "Does not hold if "+clause(violated)+".")
+		}
+		if len(held) > 0 && broken == 0 {
+			sentences = append(sentences, "Holds if "+clause(held)+".")
+		}
+		sentences = append(sentences, "Not every choice of victims has a result.")
+	case len(violated) == 0:
+		sentences = []string{"Holds whichever host " + v.Predicate + "."}
+	case len(violated) <= len(held):
+		sentences = []string{"Holds unless " + clause(violated) + "."}
+	default:
+		sentences = []string{"Holds only if " + clause(held) + "."}
+	}
+	text := strings.Join(sentences, " ")
+	if named := lists.Find(drills, func(o Outcome) bool { return o.Report.RealHosts != nil }); named != nil {
+		text = named.Report.WithHostNames(text)
+	}
+	return text
+}
+
+// subjectsByVerdict returns the subjects of the choices whose drills have all held, and of those with a violated drill.
+func subjectsByVerdict(drills []Outcome) (held, violated []string) {
+	subjects := lists.Map(drills, func(o Outcome) string { return o.Report.Victims.Subject })
+	for _, subject := range slices.Compact(slices.Sorted(slices.Values(subjects))) {
+		own := slices.DeleteFunc(slices.Clone(drills), func(o Outcome) bool { return o.Report.Victims.Subject != subject })
+		count := func(v harness.Verdict) int {
+			return lists.Count(own, func(o Outcome) bool { return o.verdict() == v.String() })
+		}
+		switch {
+		case count(harness.Violated) > 0:
+			violated = append(violated, subject)
+		case count(harness.Held) == len(own):
+			held = append(held, subject)
+		}
+	}
+	return held, violated
+}

@@ -1,0 +1,65 @@
+package scenarios
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// offer sets the choices of a disaster, and returns the chosen one. usual is the index of the default.
+func offer(s *harness.Scenario, choices []harness.Victims, usual int) harness.Victims {
+	s.Choices = choices
+	if s.Victims.Hosts == nil {
+		s.Victims = choices[usual]
+	}
+	return s.Victims
+}
+
+// strikeAll sets the only choice of a disaster that strikes all hosts alike.
+func strikeAll(s *harness.Scenario) harness.Victims {
+	return offer(s, []harness.Victims{{Hosts: s.Given.Hosts()}}, 0)
+}
+
+// strikeOne sets the choices of a disaster that strikes one of at least three members, by default the third.
+func strikeOne(s *harness.Scenario, predicate string) (victim string) {
+	s.Given.AtLeast = 3
+	hosts := harness.HostNames(1, max(s.Given.Members, s.Given.AtLeast))
+	var choices []harness.Victims
+	for _, host := range hosts {
+		choices = append(choices, harness.Victims{Hosts: []string{host}, Survivor: allBut(hosts, host)[0], Subject: host, Predicate: predicate})
+	}
+	return offer(s, choices, 2).Subject
+}
+
+// spareOne sets the choices of a disaster that strikes all members but one, by default the first. It strikes an only member too.
+func spareOne(s *harness.Scenario) harness.Victims {
+	hosts := s.Given.Hosts()
+	if len(hosts) < 2 {
+		return strikeAll(s)
+	}
+	var choices []harness.Victims
+	for _, host := range hosts {
+		choices = append(choices, harness.Victims{Hosts: allBut(hosts, host), Survivor: host, Subject: host, Predicate: "survives"})
+	}
+	return offer(s, choices, 0)
+}
+
+// stopInTurn sets the choices of a disaster that stops the members in turn, by default from the first. Its victims are the
+// minority that misses the last writes, so it needs three members.
+func stopInTurn(s *harness.Scenario) harness.Victims {
+	hosts := s.Given.Hosts()
+	if len(hosts) < 3 {
+		return strikeAll(s)
+	}
+	var choices []harness.Victims
+	for first := range hosts {
+		order := slices.Concat(hosts[first:], hosts[:first])
+		last := order[len(order)-1]
+		choices = append(choices, harness.Victims{Hosts: order[:(len(order)-1)/2], Survivor: last, Subject: last, Predicate: "has the newest data"})
+	}
+	return offer(s, choices, 0)
+}
+
+func allBut(hosts []string, left string) []string {
+	return slices.DeleteFunc(slices.Clone(hosts), func(host string) bool { return host == left })
+}
