@@ -23,7 +23,7 @@ var _ = Describe("the example of firedrill init", func() {
 		}
 		firedrill("init")
 		const table = `(?is)quorum-lost with backup-damaged +\d+ +held.*member-lost, second time +\d+ +held.*disk-full +no runbook.*5 drills: 5 held`
-		Expect(firedrill("test", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")).To(MatchRegexp(table))
+		Expect(firedrill("test", "--victim", "m1", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")).To(MatchRegexp(table))
 		Expect(firedrill("report", "merge", "firedrill-runs")).To(MatchRegexp(table))
 		Expect(os.ReadFile(filepath.Join(dir, "junit.xml"))).To(ContainSubstring("the plan has no runbook for it"))
 	})

@@ -17,7 +17,7 @@ const (
 // nodeDrills run with --kubernetes, by default on --cluster kubeadm.
 var nodeDrills = []realDrill{
 	{name: "restore of one node", scenario: "quorum-lost", runbook: "nodes-restore.sh", flags: oneNode},
-	{name: "two nodes join again", scenario: "quorum-lost", runbook: "nodes-rejoin.md"},
+	{name: "two nodes join again", scenario: "quorum-lost", runbook: "nodes-rejoin.md", flags: "--victim m1 --set LOST={victim} --set SURVIVOR={survivor}"},
 	{name: "new address of a node", scenario: "addresses-changed", runbook: "nodes-new-addresses.sh", flags: oneNode},
 	{name: "full disk of a node", scenario: "disk-full", runbook: "nodes-free-disk-space.sh", flags: oneNode},
 	{name: "page that restores", scenario: "quorum-lost", cluster: threeNodes, runbook: "kubeadm-restore.md"},

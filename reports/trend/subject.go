@@ -82,6 +82,9 @@ func drilled(r reports.Report) Subject {
 	if r.Complication != nil {
 		procedure += " with " + string(r.Complication.Name)
 	}
+	if v := r.Victims; v != nil && v.Varied && v.Choices > 1 {
+		procedure += " (" + v.String() + ")"
+	}
 	if r.Occurrence == harness.SecondTime {
 		procedure += ", second time"
 	}

@@ -65,6 +65,7 @@ var table = []row{
 	{"backup-format-differs", anyStage, "procedure-completed", backupFormatDiffers},
 	{"backup-not-found", anyStage, "procedure-completed", backupNotFound},
 
+	{"survivor-mistaken", anyStage, "procedure-completed", survivorMistaken},
 	{"stop-failed", anyStage, broken + notLasting, stopFailed},
 	{"started-during-restore", anyStage, broken + "procedure-completed", startedDuringRestore},
 	{"data-not-removed", anyStage, broken + "procedure-completed", dataNotRemoved},

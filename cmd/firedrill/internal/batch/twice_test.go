@@ -36,7 +36,11 @@ func ranTwice(t *testing.T) []render.Outcome {
 		}
 		return report, nil
 	}
-	jobs, err := Plan([]harness.Scenario{{Name: "sound"}, {Name: "once"}, {Name: "never"}, {Name: "breaks"}}, drill.Options{Twice: true}, 1, Shard{})
+	var round []Job
+	for _, name := range []string{"sound", "once", "never", "breaks"} {
+		round = append(round, Job{Scenario: harness.Scenario{Name: name}, Options: drill.Options{Twice: true}})
+	}
+	jobs, err := Plan(round, 1, Shard{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,9 @@
 # The files of your nodes. `firedrill cluster import` copies them.
 cluster: ./cluster
 
+# Each disaster strikes every host in turn. {victim} and {survivor} are the hosts of each drill.
+victim: each
+
 # Each disaster strikes again on the recovered hosts. That finds runbooks which work only once.
 twice: true
 
@@ -18,6 +21,6 @@ disasters:
 
   member-lost:
     runbook: runbooks/replace-member.sh
-    arg: [m3, m1]
+    arg: ["{victim}", "{survivor}"]
     expect-loss: none
     max-outage: 30s

@@ -1,0 +1,74 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+// onSample are the flags of a runbook on a cluster whose hosts are db-1 to db-3.
+const onSample = " --cluster ../../fixtures/clusters/tls --runbook ../../fixtures/clusters/tls/restore.sh "
+
+func TestEachDrillGetsItsOwnVictims(t *testing.T) {
+	for line, want := range map[string]string{
+		"member-lost --victim each":    "[db-1] [db-1 db-2] m1; [db-2] [db-2 db-1] m2; [db-3] [db-3 db-1] m3; ",
+		"member-corrupt --victim db-2": "[db-2] [db-2 db-1] m2; ",
+		"quorum-lost --victim m1":      "[db-1 db-3] [db-1 db-3 db-2] m1,m3; ",
+		"quorum-lost --victim m2,db-1": "[db-1 db-2] [db-1 db-2 db-3] m1,m2; ",
+	} {
+		s, code := withDisasters(t, "run "+line+onSample+"--arg {victim} --arg {survivor} --on {victim}")
+		got := ""
+		for _, o := range s.options {
+			got += fmt.Sprintf("%v %v %s; ", o.Victims, o.Runbook.Args, o.Runbook.On)
+			if rerun := strings.Join(o.Flags, " "); strings.Count(rerun, "--victim") != 1 || !strings.Contains(rerun, strings.Join(o.Victims, ",")) {
+				t.Errorf("%s: got the flags %s, want one --victim with %v", line, rerun, o.Victims)
+			}
+		}
+		if code != exitHeld || got != want {
+			t.Errorf("%s: got exit %d and %q, want %q\n%s", line, code, got, want, s.stderr.String())
+		}
+	}
+}
+
+func TestPlaceholdersStayTextWithoutVictim(t *testing.T) {
+	s, code := withDisasters(t, "run member-lost"+onSample+"--arg {victim}")
+	if code != exitHeld || len(s.options) != 1 || s.options[0].Runbook.Args[0] != "{victim}" || s.options[0].Victims != nil {
+		t.Errorf("got exit %d and %+v, want one drill with the argument as it was typed", code, s.options)
+	}
+}
+
+func TestWrongVictimsStartNothing(t *testing.T) {
+	for line, want := range map[string]string{
+		"member-lost --victim db-9":                      "give each, or some of db-1,db-2,db-3",
+		"member-lost --victim db-1,db-2":                 "it strikes 1 host, as with --victim db-3",
+		"quorum-lost --victim db-1,db-2,db-3":            "cannot strike db-1, db-2 and db-3 together",
+		"member-lost --victim each,db-1":                 "and further hosts",
+		"member-lost --victim ,":                         "names no host",
+		"member-lost --victim each --keep":               "--keep is for one drill",
+		"member-lost --victim each --complication all":   "does not go with",
+		"data-lost --victim each --input {survivor}":     "{survivor} has no value",
+		"data-lost --victim each --env GOOD={survivor}a": "{survivor} has no value",
+		"held --victim each":                             "its document names them",
+	} {
+		s, code := withDisasters(t, "run "+line+onSample)
+		if code != exitBroke || len(s.options) > 0 || !strings.Contains(s.stderr.String(), want) {
+			t.Errorf("%s: got exit %d and %s, want a refusal with %q", line, code, s.stderr.String(), want)
+		}
+	}
+}
+
+func TestASurpriseDrawsEveryVictim(t *testing.T) {
+	drawn := map[string]bool{}
+	for seed := range int64(30) {
+		var o gameDayOptions
+		o.drill.Seed, o.drill.Cluster = seed, filepath.Join("..", "..", "fixtures", "clusters", "tls")
+		o.drawVictims(scenarios.Disasters()[0])
+		drawn[strings.Join(o.victims, ",")] = true
+	}
+	if got, want := fmt.Sprint(drawn), "map[db-1,db-2:true db-1,db-3:true db-2,db-3:true]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
