@@ -47,6 +47,7 @@ const (
 	LacksPassword      LackKind = "password"       // etcd refused a login that cluster.yaml does not list
 	LacksSSHPort       LackKind = "ssh-port"
 	LacksManifestPart  LackKind = "manifest-part" // the imitated kubelet ignores it
+	LacksVariable      LackKind = "variable"      // of the environment
 )
 
 // FatalLacks returns the lacks that may have kept the runbook from its work.

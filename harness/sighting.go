@@ -54,6 +54,7 @@ type TracedCommand struct {
 	Output   string `json:"output,omitempty"`   // the end of its own output
 	Function bool   `json:"function,omitempty"` // it calls a function
 	Failed   bool   `json:"failed,omitempty"`   // the next command found a status other than 0
+	Unset    string `json:"unset,omitempty"`    // the variables that it reads and that were not set, between spaces
 }
 
 // TracedStep is a step near a runbook's failure. Evidence.Steps may lack it, if the runbook has very many.

@@ -82,6 +82,8 @@ func (l Lack) text() string {
 		return fmt.Sprintf("The kubelet on %s is an imitation, which ignores %s.", where, l.Name)
 	case harness.LacksAnswer:
 		return fmt.Sprintf("The drill had no answer for `%s`.", l.Name)
+	case harness.LacksVariable:
+		return fmt.Sprintf("The drill gave the runbook no variable %s.", l.Name)
 	default:
 		return fmt.Sprintf("The drill has no %s %s on %s.", l.Kind, l.Name, where)
 	}
@@ -137,6 +139,8 @@ func (l Lack) remedy() string {
 		return "If your nodes do, write `ssh-port: " + l.Name + "` in cluster.yaml."
 	case harness.LacksManifestPart:
 		return "Run the drill with --cluster and --kubernetes. kubeadm's hosts are real nodes then, with a real kubelet."
+	case harness.LacksVariable:
+		return "Give it with --env " + l.Name + "=VALUE. If it is meant to be unset, give it an empty value."
 	case harness.LacksAnswer:
 		if slices.Contains(editors, l.Name) {
 			return "Make the change by a command. On a page, <!-- firedrill: line=N run: sed -i … --> before the block replaces its line N."

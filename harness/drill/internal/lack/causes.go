@@ -35,7 +35,12 @@ func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Si
 			return gaveUp || isAbout(shell.LastError, s) || shell.Host == "" && stepFailedFor(failed, s)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(seen), func(s harness.Sighting) bool { return !isCause(s) })
+	return slices.DeleteFunc(slices.Clone(seen), func(s harness.Sighting) bool {
+		if s.Missing.Kind == harness.LacksVariable { // only one that ends a shell is a sighting
+			return s.Missing.Host != shell.Host
+		}
+		return !isCause(s)
+	})
 }
 
 // inTrap reports whether a thing was missed by a trap, after the script's last command.

@@ -123,6 +123,8 @@ func Describe(l harness.Lack) string {
 		return "a way to " + l.Name
 	case harness.LacksAnswer:
 		return "an answer for " + l.Name
+	case harness.LacksVariable:
+		return "the variable " + l.Name
 	default:
 		return l.Name
 	}

@@ -49,6 +49,8 @@ func (s Scope) Confirm(l harness.Lack) (_ harness.Lack, ok bool) {
 		return l, s.Cluster.Auth != nil
 	case harness.LacksSSHPort:
 		return l, s.Cluster.SSHPort == 22 && l.Name != "22"
+	case harness.LacksVariable:
+		return l, s.expectsVariable(l.Name)
 	case harness.LacksPythonModule:
 		return l, !misspells(l.Name, usualInPython)
 	default:

@@ -40,7 +40,13 @@ func (r *runner) runbookTrace(ctx context.Context, shells []*shell) *harness.Run
 	for _, s := range shells[:min(len(shells), maxShells)] {
 		ended := r.tracedShell(ctx, s)
 		t.Shells = append(t.Shells, ended)
-		seen = append(seen, ended.Awaited...)
+		message := ended.LastError
+		if t.FailedInTask {
+			message = t.FailedStep.Output
+		}
+		variables := r.confirm(ctx, r.runbook.missedVariables(ended, message))
+		t.Sightings = append(t.Sightings, variables...)
+		seen = slices.Concat(seen, ended.Awaited, variables)
 	}
 	switch {
 	case slices.ContainsFunc(seen, isConfirmed):

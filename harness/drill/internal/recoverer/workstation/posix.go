@@ -62,7 +62,7 @@ func tracedPOSIX(name string, source []byte) string {
 					flags += "t"
 				}
 				shown := strings.ReplaceAll(words.Clip(printed(n), maxTraced), "\n", newline)
-				calls[n.Pos().Offset()] = fmt.Sprintf(`{ __firedrill $? %s %s '%s' && :; } 2>/dev/null && :; `, singleQuoted(fmt.Sprint(name, ":", n.Pos().Line())), singleQuoted(shown), flags)
+				calls[n.Pos().Offset()] = fmt.Sprintf(`{ __firedrill $? %s %s '%s'%s && :; } 2>/dev/null && :; `, singleQuoted(fmt.Sprint(name, ":", n.Pos().Line())), singleQuoted(shown), flags, unsetWord(n))
 			}
 		}
 		return true

@@ -28,7 +28,7 @@ func (r recent) script() (script traced.Script) {
 	for _, c := range r {
 		output, _ := c.printed.Kept()
 		script = append(script, harness.TracedCommand{
-			Place: placeOf(c.event.place), Text: c.event.text, Output: string(output), Function: c.event.function, Failed: c.failed,
+			Place: placeOf(c.event.place), Text: c.event.text, Output: string(output), Function: c.event.function, Failed: c.failed, Unset: c.event.unset,
 		})
 	}
 	return script

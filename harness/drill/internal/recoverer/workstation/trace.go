@@ -29,9 +29,10 @@ const (
 type event struct {
 	level       int // grows with each subshell and each script that a script runs
 	place, text string
-	function    bool // it calls one
-	onInput     bool // its shell reads the runbook's input
-	piped       bool // it follows a "|"
+	function    bool   // it calls one
+	onInput     bool   // its shell reads the runbook's input
+	piped       bool   // it follows a "|"
+	unset       string // see harness.TracedCommand
 }
 
 // trace is the output of a runbook. It takes bash's events out, and makes steps of them. A command has ended when the next
@@ -141,7 +142,7 @@ func (t *trace) event(fields []string) {
 	if len(fields) < 6 {
 		return
 	}
-	kind, flags := fields[0], fields[4]
+	kind := fields[0]
 	if kind == string(realstep.Lack) || kind == string(realstep.Probe) {
 		s := t.sighting(harness.LackKind(fields[3]), fields[4])
 		s.Args, s.Probe = fields[5], kind == string(realstep.Probe)
@@ -149,8 +150,9 @@ func (t *trace) event(fields []string) {
 		return
 	}
 	status, _ := strconv.Atoi(fields[1])
+	flags, unset := cutUnset(fields[4])
 	e := event{
-		place: fields[3], text: strings.ReplaceAll(fields[5], newline, "\n"),
+		place: fields[3], text: strings.ReplaceAll(fields[5], newline, "\n"), unset: unset,
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
 	e.level, _ = strconv.Atoi(fields[2])

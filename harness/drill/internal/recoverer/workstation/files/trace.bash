@@ -37,6 +37,7 @@ __firedrill_trace() {
     [[ $BASH_SUBSHELL != 0 && /dev/stdin -ef /dev/null ]] && builtin export FIREDRILL_JOB=1 # bash gives a background job this input
     [[ -n $FIREDRILL_JOB ]] && flags+=b
     __firedrill_piped "${BASH_SOURCE[1]}" "${BASH_LINENO[0]}" "${words[*]:0:2}" && flags+=p
+    [[ $BASH_COMMAND != *\$* ]] || __firedrill_unset "$2"
     __firedrill_send command "$1" "$place" "$flags" "$BASH_COMMAND" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
     case ${words[*]:0:3} in
         'command -'[vV]* | 'type -'*) __firedrill_needs probe program "${words[2]}" "$2" ;;
@@ -48,6 +49,22 @@ __firedrill_trace() {
         [/\"$]*) __firedrill_needs lack program "${words[0]}" "$2" ;; # bash has no hook for a path
     esac
     return 0
+}
+
+# __firedrill_unset "$1" adds the variables that the command reads and that are not set to the caller's flags.
+__firedrill_unset() {
+    local IFS=\$ __parts __name
+    # shellcheck disable=SC2206 # it is to be split, and the caller has stopped globbing
+    __parts=(-${BASH_COMMAND:0:900})
+    for __name in "${__parts[@]:1}"; do
+        __name=${__name#\{}
+        case $__name in
+            !1*) __name=$1 ;;
+            ![[:alpha:]_]*) __name=${__name:1} __name=${__name%%[![:word:]]*} __name=${!__name} ;;
+        esac
+        __name=${__name%%[![:word:]]*}
+        [[ $__name != [[:upper:]]* || -v $__name ]] || flags+=" $__name"
+    done
 }
 
 # __firedrill_needs lack|probe KIND WORD "$1" reports a missing program or file. The word may begin with a variable.
