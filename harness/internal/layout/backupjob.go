@@ -21,7 +21,7 @@ type BackupJob struct {
 	Cron   string // the path of a cron file
 	Lines  []int  // of the entries in Cron that belong to the job; nil: all do
 	Timer  string // a unit
-	Path   string // the PATH of Script, and the default of Cron
+	Path   string // the PATH of Script, and the default of Cron; "": that of the host
 	// Hosts are the nodes that run it; nil: all that have its file.
 	Hosts []string
 	// Files are the locations of its backups: directories on any host, and s3://BUCKET/PREFIX.
@@ -38,13 +38,15 @@ func (j *BackupJob) Name() string {
 
 // HostJob is the backup job as one host has it.
 type HostJob struct {
-	Entries []crontab.Entry // of a script or a cron file
-	Timer   Timer
-	Service string   // that its timer starts
-	Users   []string // who run it
-	Group   string   // of Service; "": the user's own
-	Scripts []File   // the shell scripts that its commands name
-	Logs    []string // the files to which its commands redirect their output
+	Entries  []crontab.Entry // of a script or a cron file
+	Path     string          // the PATH of Entries, unless they set their own
+	SetsUser bool            // its cron sets USER
+	Timer    Timer
+	Service  string   // that its timer starts
+	Users    []string // who run it
+	Group    string   // of Service; "": the user's own
+	Scripts  []File   // the shell scripts that its commands name
+	Logs     []string // the files to which its commands redirect their output
 	// SandboxPaths and BindTargets are those of Service: see Member.
 	SandboxPaths, BindTargets []string
 	// The command that starts it, with its file and line on the user's machine.
@@ -113,9 +115,7 @@ func (j *BackupJob) complete() error {
 		return errors.New("takes no path with timer, because systemd sets it")
 	case j.Timer != "":
 		j.Timer = strings.TrimSuffix(path.Base(j.Timer), ".timer") + ".timer"
-	case j.Cron != "":
-		j.Path = cmp.Or(j.Path, crontab.DefaultPath)
-	default:
+	case j.Script != "":
 		j.User, j.Path = cmp.Or(j.User, "root"), cmp.Or(j.Path, crontab.SystemPath)
 	}
 	return nil
@@ -156,6 +156,7 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 	if err != nil {
 		return nil, err
 	}
+	h.Path, h.SetsUser = cmp.Or(job.Path, n.System.cronPath()), n.System.Cron == Cronie
 	for _, e := range h.Entries {
 		commands, h.Users = commands+e.Command+"\n", append(h.Users, e.User)
 	}

@@ -45,8 +45,9 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 	data := struct {
 		Variant
 		Host, At, Peers, Scheme string
+		Name                    string
 		Flags                   []string
-	}{Variant: v, Scheme: "http"}
+	}{Variant: v, Name: name, Scheme: "http"}
 	if v.TLS {
 		data.Scheme = "https"
 	}

@@ -84,6 +84,7 @@ type Member struct {
 	Address  netip.Addr   // zero: the files name none, and the runtime chooses it
 	IPv6     []netip.Addr // further addresses, at which etcd listens
 	Files    []File       // are copied to the host before its first boot
+	System   System
 
 	Unit        string // of etcd, such as etcd.service. Systemd only
 	Manifest    string // the path of etcd's static Pod, even if the host has only others. Kubelet only

@@ -37,9 +37,11 @@ type settings struct {
 		Aliases []string
 		Etcd    *bool
 		Units   []string
+		System  System
 	}
-	Job *BackupJob `yaml:"backup-job"`
-	S3  S3
+	Job    *BackupJob `yaml:"backup-job"`
+	S3     S3
+	System System
 
 	file File
 	top  yaml.Node // of file
@@ -59,10 +61,10 @@ func (s settings) port() uint16 {
 	return uint16(port)
 }
 
-// member returns a host with the address and the aliases that cluster.yaml gives it.
+// member returns a host with the facts that cluster.yaml gives it.
 func (s settings) member(hostname string) Member {
 	address, _ := netip.ParseAddr(s.Hosts[hostname].Address) // it was checked, or is empty
-	return Member{Hostname: hostname, Address: address, Aliases: slices.Clone(s.Hosts[hostname].Aliases)}
+	return Member{Hostname: hostname, Address: address, Aliases: slices.Clone(s.Hosts[hostname].Aliases), System: s.Hosts[hostname].System.or(s.System)}
 }
 
 var (
@@ -150,7 +152,9 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	for _, client := range s.Clients {
 		check("client-certificates", filePath.MatchString, "the absolute path of a certificate or a key", client.Cert, client.Key, cmp.Or(client.CA, client.Cert))
 	}
+	s.System.validate(check)
 	for _, host := range s.Hosts {
+		host.System.validate(check)
 		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)
 		check("units", isService, "the name of a service", host.Units...)
 		check("address", IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)

@@ -16,6 +16,8 @@ const (
 	EtcdDir = "/.firedrill/bin"
 	// StandInDir has a directory for each layout.Service, with the files of its stand-in.
 	StandInDir = "/usr/lib/firedrill/stand-ins"
+	// SearchPathFile adds the PATH of the user's node to that of a shell. Only a host with that fact has it.
+	SearchPathFile = "/etc/profile.d/firedrill-path.sh"
 	// RunDir has the sockets of the agent.
 	RunDir = "/run/firedrill"
 	// AgentSocket takes the sessions of the agent.

@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -91,10 +92,11 @@ func searchKeys(file io.Reader, window []byte) error {
 var keyFile = lazyregexp.New(`\A\s*-----BEGIN (\w+ )?PRIVATE KEY-----`)
 
 // SSHKeys returns the omitted files that are keys for ssh: those in OpenSSH's format, and other keys without a certificate
-// in their directory.
+// in their directory that are no TLSFiles.
 func (c Copy) SSHKeys() (names []string) {
+	tlsFiles := sync.OnceValue(c.TLSFiles)
 	for _, o := range c.Omitted {
-		if o.Reason != errPrivateKey.Error() {
+		if o.Reason != errPrivateKey.Error() || slices.ContainsFunc(tlsFiles(), func(f TLSFile) bool { return f.Name == o.Name }) {
 			continue
 		}
 		start := c.start(o.Name)

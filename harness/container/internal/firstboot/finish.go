@@ -24,7 +24,7 @@ func Finish(of *layout.Cluster, m layout.Member, hasUserNamespace bool) []string
 	if m.Host == realhost.Workstation {
 		return argv
 	}
-	shims := []string{"/usr/local/bin/etcd"}
+	shims := []string{layout.ToolDir + "/etcd"}
 	for _, member := range of.Members {
 		if member.Program != "" {
 			shims = append(shims, member.Program)

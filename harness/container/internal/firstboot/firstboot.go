@@ -122,7 +122,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 		add("/usr/lib/systemd/system/"+m.Unit+".d/zz-unenforced.conf", 0o644, overrides+writableBinds(m.BindTargets))
 	}
 	args := []string{login.User, m.Unit, cmp.Or(m.User, "root"), m.Group}
-	script := firstBootScript
+	script := firstBootScript + system(m, machines, login.User)
 	if m.Components != nil {
 		script += fmt.Sprintf("pause=%s programs=%s dormant=%s\n", podimage.Pause, realhost.ControlPlaneDir, realhost.DormantPath) + nodeScript
 	} else if m.Manifest != "" {

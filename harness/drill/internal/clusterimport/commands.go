@@ -34,7 +34,13 @@ var (
 	listReadable   = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
 	showVersion    = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if that does not answer"}
 
-	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods and scripts", true}
+	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}
+	showPath        = command{line: "printenv PATH", purpose: "the PATH of the ssh user"}
+	showSudoPath    = command{line: sudo + "printenv PATH", purpose: "the PATH of sudo"}
+	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the kind of cron, and whether it sets a PATH"}
+	showServicePath = command{line: "systemctl show-environment", purpose: "the PATH that cron inherits, if it sets none"}
+
+	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts and etcd's tools", true}
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and where its links lead", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "its mode and its size", true}
 	showOwner   = command{"stat -c '%U %m' -- <DIR>", "the owner and the mount point of the data directory", true}
@@ -51,6 +57,7 @@ var (
 
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
+		listUsers, showPath, showSudoPath, showCron, showServicePath,
 		listDir, resolvePath, showStatus, countText, countKeys, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
 	}
 

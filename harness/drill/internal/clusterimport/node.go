@@ -28,6 +28,7 @@ type node struct {
 	aliases        []string
 	address        string // by which ssh has reached it; "": none that a drill's host can have
 	port           int
+	system         system
 
 	etcd     supervised // zero: it has none
 	member   layout.Member
@@ -59,6 +60,7 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	}
 	n.addKubernetes(units)
 	n.addNamed(o.Add)
+	n.readSystem()
 	n.noteOthers(units)
 	n.noteRedacted()
 	return n, s.err

@@ -29,7 +29,7 @@ func fakeNodes(t *testing.T, archive string) {
 	script, err := filepath.Abs("testdata/fake.sh")
 	must(t, err)
 	bin, nodes := t.TempDir(), t.TempDir()
-	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat") {
+	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat cut") {
 		must(t, os.Symlink(script, filepath.Join(bin, program)))
 	}
 	t.Setenv("PATH", bin)
@@ -156,7 +156,7 @@ func TestImportFollowsARunningUnit(t *testing.T) {
 		isListed := slices.ContainsFunc(commands, func(c command) bool {
 			return regexp.MustCompile("^" + placeholder.ReplaceAllString(regexp.QuoteMeta(c.line), `\S+`) + "$").MatchString(sent[2])
 		})
-		if !isListed || sent[1] != "" && !strings.Contains(sent[2], "closed") {
+		if !isListed || sent[1] != "" && !strings.Contains(sent[2], "closed") && sent[1]+sent[2] != showSudoPath.line {
 			t.Errorf("got %s, want only the commands of a dry run, and sudo only where it is needed", sent[0])
 		}
 	}

@@ -21,6 +21,7 @@ type settings struct {
 	Auth      string            `yaml:"auth,omitempty"`
 	Passwords map[string]string `yaml:"passwords,omitempty"`
 	Clients   []client          `yaml:"client-certificates,omitempty"`
+	System    system            `yaml:"system,omitempty"`
 	Hosts     map[string]host   `yaml:"hosts"`
 }
 
@@ -28,6 +29,7 @@ type host struct {
 	Address string   `yaml:"address,omitempty"`
 	Aliases []string `yaml:"aliases,omitempty,flow"`
 	Etcd    *bool    `yaml:"etcd,omitempty"`
+	System  system   `yaml:"system,omitempty"`
 }
 
 // settingsOf returns cluster.yaml. members are the nodes with etcd.
@@ -42,6 +44,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	if s.Auth = common(members, "the authentication", func(n *node) string { return n.auth }); s.Auth != "" {
 		s.Passwords = passwords(nodes)
 	}
+	s.System = commonSystem(nodes)
 	for _, n := range nodes {
 		s.Hosts[n.hostname] = n.entry(nodes)
 	}
@@ -73,6 +76,7 @@ func (n *node) entry(nodes []*node) (h host) {
 	if !n.hasEtcd() {
 		h.Etcd = new(false)
 	}
+	h.System = n.system
 	h.Aliases = slices.DeleteFunc(slices.Clone(n.aliases), isShared)
 	switch inURLs := n.member.Address; {
 	case n.address == "", isShared(n.address):

@@ -92,6 +92,7 @@ func (p *preview) host(m layout.Member) {
 			p.add("backup job", "as "+e.User+": "+password.Mask(e.Command))
 		}
 	}
+	p.system(m)
 	p.add("user", m.User)
 	p.add("settings from", m.Sources...)
 	p.add("data", m.DataDir)
@@ -110,6 +111,19 @@ func (p *preview) host(m layout.Member) {
 	for _, f := range m.Files {
 		p.add("copied", cmp.Or(f.From, f.Path))
 	}
+}
+
+// system adds the facts that cluster.yaml has of a node.
+func (p *preview) system(m layout.Member) {
+	s := m.System
+	if s.Tools != nil {
+		p.add("etcd's tools", cmp.Or(strings.Join(s.Tools, " "), "none"))
+	}
+	p.add("users", strings.Join(s.Users, " "))
+	p.add("PATH of a login", s.Path)
+	p.add("PATH of sudo", s.SudoPath)
+	p.add("cron", s.Cron, s.CronPath)
+	p.add("sh", s.Sh)
 }
 
 func (p *preview) runbook(r *workstation.Runbook, on string) {

@@ -43,15 +43,15 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 	m := machine{isHost: isHost, image: image, has: map[string]bool{}}
 	m.add("/usr/bin", image.Programs...)
 	m.add("/usr/sbin", image.Programs...)
-	m.add("/usr/local/bin", "firedrill", "etcdctl", "etcdutl")
+	m.add("/usr/local/bin", "firedrill")
 	if r.cluster.Kubernetes != nil {
 		m.add("/usr/bin", "kubectl")
 	}
 	if !isHost {
+		m.add(layout.ToolDir, "etcdctl", "etcdutl")
 		m.addFiles(r.cluster.Workstation.Files)
 		return m
 	}
-	m.add("/usr/local/bin", "etcd")
 	if slices.ContainsFunc(r.cluster.Hosts(), func(h layout.Member) bool { return h.Supervisor() == layout.Kubelet }) {
 		m.add("/usr/bin", "crictl")
 		m.add("/usr/local/bin", "crictl")
@@ -61,10 +61,22 @@ func (r *review) newMachine(image realhost.Image, isHost bool) machine {
 		m.add("/usr/sbin", "runc")
 	}
 	for _, member := range r.cluster.Hosts() {
-		m.add(path.Dir(member.Program), path.Base(member.Program), "etcdctl", "etcdutl")
+		m.addTools(member)
 		m.addFiles(member.Files)
 	}
 	return m
+}
+
+// addTools records etcd's programs on a host.
+func (m machine) addTools(host layout.Member) {
+	m.add(path.Dir(host.Program), path.Base(host.Program))
+	for _, tool := range host.Tools() {
+		m.add(path.Dir(tool), path.Base(tool))
+	}
+	if host.System.Tools == nil {
+		m.add(layout.ToolDir, "etcd", "etcdctl", "etcdutl")
+		m.add(path.Dir(host.Program), "etcdctl", "etcdutl")
+	}
 }
 
 func (m machine) addFiles(files []layout.File) {
@@ -101,6 +113,9 @@ func (r *review) addToHosts() string {
 func (r *review) warnOfProgram(c calls.Call, m machine, problem, hint string) {
 	if r.cluster.Supervisor == layout.Kubelet && (sought(c) == "kubectl" || sought(c) == "kubeadm" && m.isHost) {
 		hint = "add --kubernetes, which makes the hosts real nodes"
+	}
+	if m.isHost && layout.IsToolPath("/bin/"+c.Program()) && r.cluster.Members[0].System.Tools != nil {
+		hint = "if your nodes have it, add its path to the tools in cluster.yaml"
 	}
 	if m.image.Unseen != "" {
 		problem = "unless " + m.image.Unseen + " adds such programs, " + problem

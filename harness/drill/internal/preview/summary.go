@@ -104,6 +104,9 @@ func (r *review) summarizeRunbook() {
 	if keys := rb.Files.SSHKeys(); len(keys) > 0 {
 		r.summarize("ssh keys", "a key of the drill replaces "+words.Few(keys, maxNamed, len(keys)))
 	}
+	if names := rb.TLSStandIns(); len(names) > 0 {
+		r.summarize("TLS files", "certificates and keys of the drill replace "+words.Few(names, maxNamed, len(names)))
+	}
 }
 
 // machineName returns a value of --on as a part of a sentence.

@@ -21,6 +21,16 @@ backup: /var/backups/etcd/latest.db
 # unit: etcd.service
 # manifest: /etc/kubernetes/manifests/etcd.yaml
 
+# Where your nodes differ from the drill's Debian. `firedrill cluster import` finds these facts.
+{{- if eq .Name "kubeadm"}}
+# kubeadm makes no user etcd. Add it if your nodes have one.
+system:
+  users: [root]
+  # tools: [/usr/bin/etcdctl]
+{{- else}}
+# system: {tools: [/usr/bin/etcdctl], users: [etcd], sudo-path: "/usr/sbin:/usr/bin", cron: cronie, sh: bash}
+{{- end}}
+
 # The paths at which your runbook expects a client's certificate. %H is the node's host name.
 # client-certificates:
 #   - ca: /etc/etcd/pki/ca.pem

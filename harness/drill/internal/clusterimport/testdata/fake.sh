@@ -21,7 +21,9 @@ sudo)
     ;;
 uname) says uname || echo "${root##*/}" ;;
 id) echo admin ;;
-hostname | printenv | pgrep) says "$program" ;;
+hostname) says hostname ;;
+printenv) if [ "$1" = PATH ]; then says "path${is_root:+-of-root}"; else says printenv; fi ;;
+pgrep) if [ "$1" = -a ]; then says cron; else says pgrep; fi ;;
 systemctl) says "$1" ;;
 curl)
     shift $(($# - 1))

@@ -79,6 +79,9 @@ func (s Scope) program(l harness.Lack) (_ harness.Lack, ok bool) {
 		l.Kind = harness.LacksPrivilege
 		return l, true
 	}
+	if s.knowsTool(l) {
+		return l, false
+	}
 	own := slices.Clone(etcdWords)
 	for _, m := range function.FindAllStringSubmatch(s.Source, -1) {
 		if name := m[1] + m[2]; !strings.Contains(s.Source, "command "+name) && !strings.Contains(s.Source, "sudo "+name) {
@@ -94,6 +97,16 @@ func (s Scope) program(l harness.Lack) (_ harness.Lack, ok bool) {
 	}
 	isOwn := slices.Contains(own, strings.TrimPrefix(l.Name, "/usr/local/bin/"))
 	return l, programName.MatchString(base) && !isOwn && !misspells(base, slices.Concat(own, usualPrograms))
+}
+
+// knowsTool reports whether a missing program is one of etcd's, and cluster.yaml says where its node has those. A list
+// may lack a tool in an unusual directory, because an import does not search there.
+func (s Scope) knowsTool(l harness.Lack) bool {
+	dir, base := path.Split(l.Name)
+	isUsual := slices.Contains([]string{"", "/bin/", "/usr/bin/", layout.ToolDir + "/"}, dir)
+	return isUsual && layout.IsToolPath("/bin/"+base) && slices.ContainsFunc(s.Cluster.Hosts(), func(m layout.Member) bool {
+		return m.Host == l.Host && m.System.Tools != nil
+	})
 }
 
 // isOwnUnit reports whether a name is meant for a unit that the cluster's files describe.

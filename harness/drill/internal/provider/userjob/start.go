@@ -125,7 +125,10 @@ func (h jobHost) startEntries(ctx context.Context, job *layout.BackupJob, c cond
 		return result{err: err}
 	}
 	for _, e := range entries {
-		env := slices.Concat([]string{realhost.JobVariable, "SHELL=/bin/sh", "PATH=" + job.Path}, crontab.Environment(environment), e.Env, c.env)
+		env := slices.Concat([]string{realhost.JobVariable, "SHELL=/bin/sh", "PATH=" + h.job.Path}, crontab.Environment(environment), e.Env, c.env)
+		if h.job.SetsUser {
+			env = append(env, "USER="+e.User)
+		}
 		if c.prelude != "" {
 			env = append(env, "SHELL=/bin/bash")
 		}

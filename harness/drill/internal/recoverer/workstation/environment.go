@@ -5,10 +5,11 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// environmentFile exports the variables of --env. They are not arguments, because ps and `pgrep -f` would see those.
+// environmentFile sets the PATH of a node, and the variables of --env. These are not arguments, because ps and `pgrep -f` would see those.
 const environmentFile = ownDir + "/environment"
 
 var (
@@ -38,6 +39,7 @@ func checkEnvironment(env []string) error {
 // exports returns the text of environmentFile. Of two values for one name, the later wins.
 func exports(env []string) string {
 	var text strings.Builder
+	fmt.Fprintf(&text, "[ ! -e %s ] || . %[1]s\n", realhost.SearchPathFile)
 	for _, pair := range env {
 		text.WriteString("export " + singleQuoted(pair) + "\n")
 	}

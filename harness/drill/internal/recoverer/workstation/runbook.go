@@ -27,7 +27,8 @@ type runner struct {
 	workstation *Workstation
 	procedure   *recoverer.Procedure
 	sightings   sightings
-	programs    sync.Map // the answers of hasProgram
+	programs    sync.Map                      // the answers of hasProgram
+	standIns    func() ([]layout.File, error) // issueStandIns, once for all machines
 
 	lineProfile, stepProfile *profile
 
@@ -43,6 +44,7 @@ type runner struct {
 func (rb Runbook) Hooks(p *recoverer.Procedure, cluster *layout.Cluster) recoverer.Hooks {
 	recovery := manual.NewFromWorkstation(p)
 	r := &runner{runbook: rb, procedure: p, workstation: New(p.Site, cluster, recovery.API(realhost.BastionSocket))}
+	r.standIns = sync.OnceValues(r.issueStandIns)
 	r.running, r.done = map[string]recorded{}, map[string]recorded{}
 	r.lineProfile, r.stepProfile, r.leaveStep = newProfile(p.Recorder.Now), newProfile(p.Recorder.Now), map[int]func(){}
 	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
@@ -115,6 +117,9 @@ func (r *runner) install(ctx context.Context, host string, h realhost.Host) erro
 	go func() { to.CloseWithError(crew.Surely(func() error { return rb.Files.WriteTar(to) })) }()
 	if err := h.UploadTree(ctx, runbookDir, from); err != nil {
 		return fmt.Errorf("copy the directory of %s: %w", rb.name, err)
+	}
+	if err := r.placeStandIns(ctx, h); err != nil {
+		return err
 	}
 	owner := r.user(host)
 	if rb.typesAsSSHUser(host) {

@@ -128,6 +128,9 @@ func (w *Workstation) equip(ctx context.Context, host string, h realhost.Host) e
 	}
 	for _, m := range w.layout.Members {
 		install = append(install, path.Dir(m.Program))
+		for _, tool := range m.Tools() {
+			install = append(install, path.Dir(tool))
+		}
 	}
 	for name, text := range all {
 		mode := fs.FileMode(0o644)

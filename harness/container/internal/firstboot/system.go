@@ -1,0 +1,72 @@
+package firstboot
+
+import (
+	"bytes"
+	_ "embed" // for the script
+	"path"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+//go:embed system.sh
+var systemScript string
+
+// imageUsers are the users that our image adds to Debian.
+var imageUsers = []string{"etcd", "ops"}
+
+// system returns the commands that give m, which is one of the machines, the facts of its node.
+func system(m layout.Member, machines []layout.Member, sshUser string) string {
+	script, facts := systemScript, m.System
+	for _, name := range surplusTools(m, machines) {
+		script += call("remove_tool", name)
+	}
+	for _, name := range m.Tools() {
+		script += call("add_tool", name)
+	}
+	for _, user := range imageUsers {
+		if facts.Users != nil && !slices.Contains(slices.Concat(facts.Users, []string{sshUser, m.User, m.Group}), user) {
+			script += call("remove_user", user)
+		}
+	}
+	for _, user := range facts.Users {
+		script += call("add_system_user", user)
+	}
+	if facts.Path != "" {
+		script += call("extend_path", realhost.SearchPathFile, facts.Path)
+	}
+	if facts.SudoPath != "" {
+		script += call("set_sudo_path", facts.SudoPath)
+	}
+	if facts.Sh != "" {
+		script += call("set_sh", facts.Sh)
+	}
+	return script
+}
+
+// surplusTools returns the paths at which finish.sh may have put a program of etcd that the node lacks. Without facts,
+// those are the paths that would hide a wrapper of the node.
+func surplusTools(m layout.Member, machines []layout.Member) (names []string) {
+	if m.System.Tools == nil {
+		for _, f := range m.Wrappers() {
+			if dir := path.Dir(f.Path); (dir == "/usr/bin" || dir == "/usr/sbin") && !bytes.Contains(f.Content, []byte(layout.ToolDir)) {
+				names = append(names, path.Join(layout.ToolDir, path.Base(f.Path)))
+			}
+		}
+		return names
+	}
+	dirs := []string{"/usr/local/sbin", layout.ToolDir, "/usr/sbin", "/usr/bin"}
+	for _, other := range machines {
+		if other.Program != "" && !slices.Contains(dirs, path.Dir(other.Program)) {
+			dirs = append(dirs, path.Dir(other.Program))
+		}
+	}
+	for _, dir := range dirs {
+		names = append(names, dir+"/etcdctl", dir+"/etcdutl")
+		if m.Program == "" { // a unit may reach its etcd by a link or by the PATH
+			names = append(names, dir+"/etcd")
+		}
+	}
+	return names
+}

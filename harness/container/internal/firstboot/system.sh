@@ -1,0 +1,38 @@
+# system.sh follows firstboot.sh. It makes a machine like the user's node.
+
+# remove_tool PATH removes a link to etcdctl or etcdutl, or the shim of etcd. Other files stay.
+remove_tool() {
+    case $1:$(readlink "$1") in
+        *:/.firedrill/bin/*) rm "$1" ;;
+        */etcd:) ! grep -qsF 'firedrill agent etcd' "$1" || rm "$1" ;;
+    esac
+}
+
+# add_tool PATH. etcd 3.4 has no etcdutl.
+add_tool() {
+    [ -e "/.firedrill/bin/${1##*/}" ] && [ ! -d "$1" ] || return 0
+    mkdir -p "${1%/*}"
+    rm -f "$1"
+    case $1 in
+        */etcd) printf '%s\n' '#!/bin/sh' 'exec /.firedrill/firedrill agent etcd "$@"' >"$1" && chmod 755 "$1" ;;
+        *) ln -s "/.firedrill/bin/${1##*/}" "$1" ;;
+    esac
+}
+
+remove_user() { is_missing passwd "$1" || userdel -- "$1"; }
+
+add_system_user() { ! is_missing passwd "$1" || add_user "$1" --system --shell /bin/bash --password '*'; }
+
+# extend_path FILE PATH. Under sshd, Debian's bash reads /etc/bash.bashrc: see INVOCATION in bash(1).
+extend_path() {
+    echo "PATH=\$PATH:$2" >"$1"
+    sed -i "1i . $1" /etc/bash.bashrc
+}
+
+# set_sudo_path PATH. sudo reads this directory in the order of the names, and the last value wins: see sudoers(5).
+set_sudo_path() {
+    echo "Defaults secure_path=\"$1\"" >/etc/sudoers.d/00-firedrill-path
+    chmod 440 /etc/sudoers.d/00-firedrill-path
+}
+
+set_sh() { ln -sf "$1" /usr/bin/sh; }

@@ -1,0 +1,96 @@
+package userdir
+
+import (
+	"bytes"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// TLSFile is a file in PEM with a certificate, the key of a certificate, or both.
+type TLSFile struct {
+	Name           string
+	Mode           fs.FileMode
+	Certificate    *x509.Certificate // its first one, or that of its key
+	HasCertificate bool
+	HasKey         bool
+}
+
+// TLSFiles returns the listed and the omitted files that have a certificate, or the key of one. The keys themselves stay
+// in this function.
+func (c Copy) TLSFiles() (found []TLSFile) {
+	var keys []string
+	for _, o := range c.Omitted {
+		if o.Reason == errPrivateKey.Error() {
+			keys = append(keys, o.Name)
+		}
+	}
+	names := slices.Clone(keys)
+	for _, f := range c.Files {
+		if f.Mode.IsRegular() && f.Size <= windowOverlap { // a larger one is a bundle of public authorities
+			names = append(names, f.Name)
+		}
+	}
+	for _, name := range names {
+		if cert := firstCertificate(c.start(name)); cert != nil {
+			found = append(found, TLSFile{Name: name, Mode: c.mode(name), Certificate: cert, HasCertificate: true, HasKey: slices.Contains(keys, name)})
+		}
+	}
+	certificates := slices.Clone(found)
+	for _, name := range keys {
+		if cert := certificateOfKey(name, c.start(name), certificates); cert != nil {
+			found = append(found, TLSFile{Name: name, Mode: c.mode(name), Certificate: cert, HasKey: true})
+		}
+	}
+	return found
+}
+
+func (c Copy) mode(name string) fs.FileMode {
+	info, err := os.Stat(filepath.Join(c.Dir, name))
+	if err != nil {
+		return 0o600
+	}
+	return info.Mode().Perm()
+}
+
+// pemStart matches the beginning of a file in PEM, also after the description that openssl prints. A script or a
+// manifest that has PEM inside begins otherwise.
+var pemStart = lazyregexp.New(`\A\s*(-----BEGIN |Certificate:\n|Bag Attributes|subject=)`)
+
+// firstCertificate returns the first certificate of a file in PEM, or nil.
+func firstCertificate(content []byte) *x509.Certificate {
+	at := bytes.Index(content, certificate)
+	if at < 0 || !pemStart.Match(content) {
+		return nil
+	}
+	block, _ := pem.Decode(content[at:])
+	if block == nil {
+		return nil
+	}
+	cert, _ := x509.ParseCertificate(block.Bytes) // nil for a damaged one
+	return cert
+}
+
+// certificateOfKey returns the certificate that fits a file with only a key, or nil. An encrypted key cannot be compared,
+// so it belongs to the certificate with its name.
+func certificateOfKey(name string, content []byte, certificates []TLSFile) *x509.Certificate {
+	if !pemStart.Match(content) || bytes.Contains(content, certificate) {
+		return nil
+	}
+	stem := func(name string) string { return strings.TrimSuffix(strings.TrimSuffix(name, path.Ext(name)), "-key") }
+	for _, f := range certificates {
+		_, err := tls.X509KeyPair(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: f.Certificate.Raw}), content)
+		if err == nil || bytes.Contains(content, []byte("ENCRYPTED")) && stem(f.Name) == stem(name) {
+			return f.Certificate
+		}
+	}
+	return nil
+}
