@@ -3,6 +3,7 @@ package workstation
 import (
 	"bytes"
 	"crypto/ed25519"
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -25,7 +26,7 @@ func selfSigned(g Gomega, name string) (cert, key []byte) {
 	public, private, err := ed25519.GenerateKey(nil)
 	g.Expect(err).NotTo(HaveOccurred())
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
-	cert, err = x509.CreateCertificate(nil, template, template, public, private)
+	cert, err = x509.CreateCertificate(rand.Reader, template, template, public, private)
 	g.Expect(err).NotTo(HaveOccurred())
 	key, err = x509.MarshalPKCS8PrivateKey(private)
 	g.Expect(err).NotTo(HaveOccurred())
@@ -47,7 +48,7 @@ func TestTLSKeysOfAProjectGetStandIns(t *testing.T) {
 	ownCert, ownKey := selfSigned(g, "db-1")
 	_, sshKey := selfSigned(g, "nobody")
 	project := map[string][]byte{
-		"run.sh": slices.Concat([]byte("cat <<E\n"), theirs.CertPEM(), []byte("E\n")), "ops.pem": sshKey,
+		"run.sh": slices.Concat([]byte("cat <<E\n"), theirs.CertPEM(), []byte("E\n")), "ssh/ops.pem": sshKey,
 		"pki/trust.pem": theirs.CertPEM(), "pki/trust-key.pem": theirs.KeyPEM(), "pki/server.crt": server.CertPEM(), "private/two": server.KeyPEM(),
 		"pki/client.pem": slices.Concat(client.KeyPEM(), client.CertPEM()), "pki/old.crt": expired, "pki/old.key": old.KeyPEM(),
 		"pki/db-1.crt": ownCert, "pki/db-1.key": ownKey, "pki/keyless.crt": issue("other").CertPEM(),
@@ -59,7 +60,7 @@ func TestTLSKeysOfAProjectGetStandIns(t *testing.T) {
 	}
 	rb, err := Load(filepath.Join(dir, "run.sh"), &layout.Cluster{}, Options{})
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(rb.Files.SSHKeys()).To(ConsistOf("ops.pem"))
+	g.Expect(rb.Files.SSHKeys()).To(ConsistOf("ssh/ops.pem"))
 	g.Expect(rb.TLSStandIns()).To(ConsistOf(strings.Fields(
 		"pki/trust.pem pki/trust-key.pem pki/server.crt private/two pki/client.pem pki/old.crt pki/old.key pki/db-1.crt pki/db-1.key")))
 

@@ -67,8 +67,12 @@ func TestOnlyKeysWithoutACertificateCountAsKeysForSSH(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	other, err := made.IssueClient("ops", time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
 	key, cert := string(made.KeyPEM()), string(made.CertPEM())
-	enterProject(t, map[string]string{"r": "", "ops.key": key, "vars.yml": "key: |\n" + key, "both.pem": key + cert, "tls/a.key": key, "tls/a.crt": cert})
+	enterProject(t, map[string]string{"r": "", "ops.key": string(other.KeyPEM()), "vars.yml": "key: |\n" + key, "both.pem": key + cert, "tls/a.key": key, "tls/a.crt": cert})
 	r, err := Load("r", &layout.Cluster{}, Options{})
 	if got := r.Files.SSHKeys(); err != nil || !slices.Equal(got, []string{"ops.key"}) {
 		t.Errorf("got %q, %v, want ops.key", got, err)

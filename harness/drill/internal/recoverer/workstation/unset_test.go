@@ -52,7 +52,7 @@ func TestOnlyAVariableThatEndsAScriptIsALack(t *testing.T) {
 		{"bash sh", "[ -z \"$DEBUG\" ] || set -x\nls /none || die sorry", ""},
 		{"bash sh", "BACKUP=${BACKUP:-/none}\n[ -f $BACKUP ] || die 'set BACKUP'", ""},
 		{"bash sh", "age=$(echo 9)\n[ $age -lt ${MAX_AGE:-1} ] || die 'older than MAX_AGE'", ""},
-		{"bash sh", "if ! ls /none; then\n[ -n \"$FORCE\" ] || die 'FORCE=1 goes on'\nfi", ""},
+		{"bash sh", `ls /none || [ -n "$FORCE" ] || die 'FORCE=1 goes on'`, ""},
 		{"bash sh", "set -u\nSNAPSHOT=/a\nls $SNAPHSOT", ""},
 		{"bash sh", "set -u\nif false; then\nMEMBER=a\nfi\nls $MEMBER", ""},
 		{"bash", "quit() { [ -n \"$QUIET\" ] || echo sorry; exit 1; }\n[ -f /none ] || quit", ""},
