@@ -11,10 +11,12 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 const (
@@ -23,16 +25,24 @@ const (
 	cacheHint     = "set XDG_CACHE_HOME to a writable directory with free space"
 )
 
-// Cached returns the release's directory in the cache, and the programs among names that it lacks. It creates nothing.
-func (r Release) Cached(names ...string) (dir string, missing []string, err error) {
+// release is a version of Kubernetes or of etcd.
+type release interface {
+	Validate() error
+	// title returns the project and its version, as in "etcd v3.5.21".
+	title() string
+	sourceOf(program string) (source, error)
+}
+
+// cached returns a release's directory in the cache, and the programs among names that it lacks. It creates nothing.
+func cached(r release, names []string) (dir string, missing []string, err error) {
 	if err := r.Validate(); err != nil {
 		return "", nil, err
 	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return "", nil, hint.Add(fmt.Errorf("find a directory for Kubernetes' programs: %w", err), cacheHint)
+		return "", nil, hint.Add(fmt.Errorf("find a directory for %s: %w", r.title(), err), cacheHint)
 	}
-	dir = filepath.Join(cache, "firedrill", "kubernetes-"+r.tag()+"-linux-"+runtime.GOARCH)
+	dir = filepath.Join(cache, "firedrill", strings.ToLower(strings.ReplaceAll(r.title(), " ", "-"))+"-linux-"+runtime.GOARCH)
 	for _, name := range names {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
 			missing = append(missing, name)
@@ -41,18 +51,23 @@ func (r Release) Cached(names ...string) (dir string, missing []string, err erro
 	return dir, missing, nil
 }
 
-// Fetch returns a directory with the named programs. It downloads the missing ones, and reports the progress to say.
+// fetch returns a directory with the named programs. It downloads the missing ones, and reports the progress to say.
 // Several processes may call it at once, because a program gets its name only after it is verified.
-func (r Release) Fetch(ctx context.Context, names []string, say func(format string, args ...any)) (string, error) {
-	dir, missing, err := r.Cached(names...)
+func fetch(ctx context.Context, r release, names []string, say func(format string, args ...any)) (string, error) {
+	dir, missing, err := cached(r, names)
 	if err != nil || len(missing) == 0 {
 		return dir, err
 	}
+	files, err := filesWith(r, missing)
+	if err != nil {
+		return "", err
+	}
 	removeAbandoned(dir)
-	say("downloading Kubernetes %s into %s, once", r.tag(), dir)
-	for i, name := range missing {
-		progress := func(amount string) { say("  %s (%d of %d): %s", name, i+1, len(missing), amount) }
-		err := r.install(ctx, dir, name, progress)
+	say("downloading %s into %s, once", r.title(), dir)
+	for i, f := range files {
+		programs := words.And(f.programs)
+		progress := func(amount string) { say("  %s (%d of %d): %s", programs, i+1, len(files), amount) }
+		err := f.install(ctx, dir, progress)
 		if ctx.Err() != nil {
 			err = context.Cause(ctx) // an interrupt needs no hint
 		}
@@ -60,19 +75,38 @@ func (r Release) Fetch(ctx context.Context, names []string, say func(format stri
 			err = hint.Add(err, cacheHint)
 		}
 		if err != nil {
-			return "", fmt.Errorf("download %s for Kubernetes %s: %w", name, r.tag(), err)
+			return "", fmt.Errorf("download %s for %s: %w", programs, r.title(), err)
 		}
 	}
 	return dir, nil
 }
 
-// install downloads a program into a staging directory, and moves it to dir.
-func (r Release) install(ctx context.Context, dir, name string, progress func(string)) error {
-	from, err := r.sourceOf(name)
-	if err != nil {
-		return err
+// wantedFile is a file on a server, and the programs to take from it.
+type wantedFile struct {
+	source
+	programs []string
+}
+
+// filesWith returns the files that have the programs. An archive may have several.
+func filesWith(r release, programs []string) (files []wantedFile, err error) {
+	for _, name := range programs {
+		from, err := r.sourceOf(name)
+		if err != nil {
+			return nil, err
+		}
+		at := slices.IndexFunc(files, func(f wantedFile) bool { return f.url.String() == from.url.String() })
+		if at < 0 {
+			at = len(files)
+			files = append(files, wantedFile{source: from})
+		}
+		files[at].programs = append(files[at].programs, name)
 	}
-	sum, err := from.checksum(ctx)
+	return files, nil
+}
+
+// install downloads the file into a staging directory, and moves its programs to dir.
+func (f wantedFile) install(ctx context.Context, dir string, progress func(string)) error {
+	sum, err := f.checksum(ctx)
 	if err != nil {
 		return err
 	}
@@ -84,16 +118,22 @@ func (r Release) install(ctx context.Context, dir, name string, progress func(st
 		return err
 	}
 	defer func() { _ = os.RemoveAll(staging) }()
-	fetched, program := filepath.Join(staging, path.Base(from.url.Path)), filepath.Join(staging, name)
-	if err := writeExecutable(fetched, func(w io.Writer) error { return from.copyVerified(ctx, w, sum, progress) }); err != nil {
+	fetched := filepath.Join(staging, path.Base(f.url.Path))
+	if err := writeExecutable(fetched, func(w io.Writer) error { return f.copyVerified(ctx, w, sum, progress) }); err != nil {
 		return err
 	}
-	if from.isArchive {
-		if err := writeExecutable(program, func(w io.Writer) error { return extract(w, fetched, name) }); err != nil {
-			return fmt.Errorf("unpack %s: %w", from.url.Redacted(), err)
+	for _, name := range f.programs {
+		program := filepath.Join(staging, name)
+		if f.archiveDir != "" {
+			if err := writeExecutable(program, func(w io.Writer) error { return extract(w, fetched, path.Join(f.archiveDir, name)) }); err != nil {
+				return fmt.Errorf("unpack %s: %w", f.url.Redacted(), err)
+			}
+		}
+		if err := os.Rename(program, filepath.Join(dir, name)); err != nil {
+			return err
 		}
 	}
-	return os.Rename(program, filepath.Join(dir, name))
+	return nil
 }
 
 // writeExecutable creates a file that every user can run, because hosts and sandboxes have other users. It syncs the

@@ -1,3 +1,3 @@
-// Package download fetches the official programs of a Kubernetes release, verifies their checksums, and keeps them in the
-// user's cache.
+// Package download fetches the official programs of a release of Kubernetes or of etcd, verifies their checksums, and keeps
+// them in the user's cache.
 package download

@@ -57,11 +57,15 @@ func serve(t *testing.T, handler http.Handler) (Release, *httptest.Server) {
 	return Release{Version: "v1.34.2", Mirror: base + "/release/", CrictlMirror: base + "/cri"}, server
 }
 
-func archiveWith(t *testing.T, name string) string {
+func archiveWith(t *testing.T, names ...string) string {
+	files := fstest.MapFS{"README": {}}
+	for _, name := range names {
+		files[name] = &fstest.MapFile{Data: []byte(name)}
+	}
 	var b strings.Builder
 	zipped := gzip.NewWriter(&b)
 	archive := tar.NewWriter(zipped)
-	if err := errors.Join(archive.AddFS(fstest.MapFS{"README": {}, name: {Data: []byte(name)}}), archive.Close(), zipped.Close()); err != nil {
+	if err := errors.Join(archive.AddFS(files), archive.Close(), zipped.Close()); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()

@@ -1,6 +1,7 @@
 package download
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -22,24 +23,51 @@ import (
 const (
 	stallTimeout     = 30 * time.Second
 	progressInterval = 5 * time.Second
-	maxChecksumBytes = 1024
+	maxChecksumBytes = 64 << 10
 )
 
-// checksumPattern matches a SHA-256 checksum alone, or before a file's name.
-var checksumPattern = lazyregexp.New(`^[0-9a-f]{64}\b`)
+// source is the file on a server that has a program.
+type source struct {
+	url        *url.URL
+	flag       string // that names another server
+	archiveDir string // the directory of the programs in a tar.gz archive; "": the file is the program
+	checksums  string // the file beside it that lists all checksums of the release; "": it has a .sha256 file of its own
+}
+
+// at returns the source with the URL of a file below a server's base URL.
+func (s source) at(server, file string) (source, error) {
+	base, err := url.Parse(server)
+	if err != nil || base.Host == "" || base.Scheme != "https" && base.Scheme != "http" {
+		// The error omits the value, because a password in a malformed URL cannot be masked.
+		return s, hint.Add(fmt.Errorf("%s is not a URL with https:// or http://", s.flag), "give the URL of the directory that has %s", file)
+	}
+	s.url = base.JoinPath(file)
+	return s, nil
+}
+
+// checksumLine matches a SHA-256 checksum alone, or before a file's name as sha256sum prints it.
+var checksumLine = lazyregexp.New(`(?m)^([0-9a-f]{64})\b[ *]*(\S*)`)
 
 // checksum returns the published SHA-256 checksum of the source.
 func (s source) checksum(ctx context.Context) (sum string, err error) {
-	s.url = s.url.JoinPath("..", path.Base(s.url.Path)+".sha256")
+	name := path.Base(s.url.Path)
+	s.url = s.url.JoinPath("..", cmp.Or(s.checksums, name+".sha256"))
 	err = s.get(ctx, func(string) {}, func(body io.Reader) error {
 		text, err := io.ReadAll(io.LimitReader(body, maxChecksumBytes))
 		if err != nil {
 			return err
 		}
-		if sum = checksumPattern.FindString(strings.ToLower(string(text))); sum == "" {
+		lines := checksumLine.FindAllStringSubmatch(strings.ToLower(string(text)), -1)
+		if len(lines) == 0 {
 			return fmt.Errorf("it is not a SHA-256 checksum: %q", words.Clip(string(text), 40))
 		}
-		return nil
+		for _, line := range lines {
+			if s.checksums == "" || path.Base(line[2]) == name {
+				sum = line[1]
+				return nil
+			}
+		}
+		return hint.Add(fmt.Errorf("it has no checksum of %s", name), "check that this version is released for your architecture, or name another server by %s", s.flag)
 	})
 	return sum, err
 }

@@ -2,8 +2,8 @@ package download
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"net/url"
 	"runtime"
 	"strings"
 
@@ -50,26 +50,24 @@ func (r Release) Validate() error {
 
 func (r Release) tag() string { return "v" + strings.TrimPrefix(r.Version, "v") }
 
-// source is the file on a server that has a program.
-type source struct {
-	url       *url.URL
-	flag      string // that names another server
-	isArchive bool
+func (r Release) title() string { return "Kubernetes " + r.tag() }
+
+// Cached returns the release's directory in the cache, and the programs among names that it lacks. It creates nothing.
+func (r Release) Cached(names ...string) (dir string, missing []string, err error) {
+	return cached(r, names)
+}
+
+// Fetch returns a directory with the named programs. It downloads the missing ones, and reports the progress to say.
+func (r Release) Fetch(ctx context.Context, names []string, say func(format string, args ...any)) (string, error) {
+	return fetch(ctx, r, names, say)
 }
 
 func (r Release) sourceOf(name string) (source, error) {
-	s := source{flag: "--kubernetes-mirror"}
-	server, file := cmp.Or(r.Mirror, KubernetesURL), fmt.Sprintf("%s/bin/linux/%s/%s", r.tag(), runtime.GOARCH, name)
 	if name == "crictl" {
 		tag := versionPattern.ReplaceAllString(r.Version, "v${1}.0") // cri-tools does not follow Kubernetes' patch releases
-		s = source{flag: "--crictl-mirror", isArchive: true}
-		server, file = cmp.Or(r.CrictlMirror, CrictlURL), fmt.Sprintf("%s/crictl-%s-linux-%s.tar.gz", tag, tag, runtime.GOARCH)
+		file := fmt.Sprintf("%s/crictl-%s-linux-%s.tar.gz", tag, tag, runtime.GOARCH)
+		return source{flag: "--crictl-mirror", archiveDir: "."}.at(cmp.Or(r.CrictlMirror, CrictlURL), file)
 	}
-	base, err := url.Parse(server)
-	if err != nil || base.Host == "" || base.Scheme != "https" && base.Scheme != "http" {
-		// The error omits the value, because a password in a malformed URL cannot be masked.
-		return s, hint.Add(fmt.Errorf("%s is not a URL with https:// or http://", s.flag), "give the URL of the directory that has %s", file)
-	}
-	s.url = base.JoinPath(file)
-	return s, nil
+	file := fmt.Sprintf("%s/bin/linux/%s/%s", r.tag(), runtime.GOARCH, name)
+	return source{flag: "--kubernetes-mirror"}.at(cmp.Or(r.Mirror, KubernetesURL), file)
 }

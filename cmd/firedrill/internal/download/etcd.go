@@ -1,0 +1,61 @@
+package download
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// EtcdURL is the official server of etcd. It has a directory for each version.
+const EtcdURL = "https://github.com/etcd-io/etcd/releases/download"
+
+// Etcd is a version of etcd, and the server that has it.
+type Etcd struct {
+	Version string // without the v
+	Mirror  string // replaces EtcdURL
+}
+
+// etcdVersion matches the releases from 3.4 on.
+var etcdVersion = lazyregexp.New(`^3\.([4-9]|[1-9]\d)\.\d+(-(alpha|beta|rc)\.\d+)?$`)
+
+// Validate returns an error if the version or the mirror is malformed.
+func (e Etcd) Validate() error {
+	if !etcdVersion.MatchString(e.Version) {
+		return hint.Add(fmt.Errorf("--etcd-version must be nodes, or a release from 3.4.0 on such as 3.5.21, got %q", e.Version),
+			"etcd --version shows your cluster's; give all three numbers, and leave out a vendor's suffix, such as -0")
+	}
+	_, err := e.sourceOf("etcd")
+	return err
+}
+
+// HasEtcdutl reports whether the release has etcdutl, which came with 3.5.
+func (e Etcd) HasEtcdutl() bool { return !strings.HasPrefix(e.Version, "3.4.") }
+
+func (e Etcd) programs() []string {
+	if e.HasEtcdutl() {
+		return []string{"etcd", "etcdctl", "etcdutl"}
+	}
+	return []string{"etcd", "etcdctl"}
+}
+
+func (e Etcd) title() string { return "etcd v" + e.Version }
+
+// Cached returns the release's directory in the cache, and the programs that it lacks. It creates nothing.
+func (e Etcd) Cached() (dir string, missing []string, err error) { return cached(e, e.programs()) }
+
+// Fetch returns a directory with the release's programs. It downloads them if they are missing, and reports the progress to say.
+func (e Etcd) Fetch(ctx context.Context, say func(format string, args ...any)) (string, error) {
+	return fetch(ctx, e, e.programs(), say)
+}
+
+// sourceOf returns the one archive that has all programs: see scripts/build-binary.sh and scripts/release.sh of etcd.
+func (e Etcd) sourceOf(string) (source, error) {
+	dir := fmt.Sprintf("etcd-v%s-linux-%s", e.Version, runtime.GOARCH)
+	archive := source{flag: "--etcd-mirror", archiveDir: dir, checksums: "SHA256SUMS"}
+	return archive.at(cmp.Or(e.Mirror, EtcdURL), "v"+e.Version+"/"+dir+".tar.gz")
+}
