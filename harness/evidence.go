@@ -64,6 +64,10 @@ type Evidence struct {
 	Cluster string `json:"cluster,omitempty"`
 	// Occurrence is absent unless the disaster was to strike twice.
 	Occurrence Occurrence `json:"occurrence,omitempty"`
+	// NodesEtcdVersion is the version that the cluster's directory names for the user's nodes. Absent in evidence of older versions.
+	NodesEtcdVersion string `json:"nodes_etcd_version,omitempty"`
+	// VersionedCalls were made by the recovery, or by a backup job that failed. Absent unless RanOtherEtcd.
+	VersionedCalls []VersionedCall `json:"versioned_calls,omitempty"`
 	// Keeping is where backups were kept. Absent in evidence of older versions.
 	Keeping Keeping `json:"keeping,omitempty"`
 	// ElectionTimeout is the members' --election-timeout. Absent in evidence of older versions.

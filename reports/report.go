@@ -42,6 +42,9 @@ type Report struct {
 	Cause       *Cause          `json:"cause,omitempty"`     // of a Violated drill; nil: no diagnosis fits
 	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a drill that left several clusters, or an empty one
 
+	// VersionMismatch is nil unless the drill ran another minor version of etcd than the user's nodes.
+	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
+
 	Cluster   string     `json:"cluster,omitempty"` // of real hosts: systemd, kubeadm or a directory
 	RealHosts []RealHost `json:"real_hosts,omitempty"`
 
@@ -281,6 +284,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Rerun:       fmt.Sprintf("firedrill run %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed),
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)
+	r.VersionMismatch = versionMismatchOf(ev)
 	r.Cluster, r.RealHosts = ev.Cluster, realHostsOf(ev)
 	r.Lacks = lacksOf(r, ev.RunbookFile)
 	if ev.GameDay != nil {

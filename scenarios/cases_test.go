@@ -35,7 +35,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		twiceCases(), victimCases(),
 		addressCases(), certificateCases(), deletionCases(), diskFullCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
-		safetyCases(), lackCases(), starvationCases(), backupJobCases(), mistakeCases(), kubernetesCases(), nodeCases(),
+		safetyCases(), lackCases(), starvationCases(), backupJobCases(), otherEtcdCases(), mistakeCases(), kubernetesCases(), nodeCases(),
 	)
 })
 

@@ -38,9 +38,12 @@ func (a *app) checkRelease(r download.Release, kubernetes bool, bin string) erro
 
 // fetchRelease returns a directory with these programs of a release, and shows the progress of downloads.
 func (a *app) fetchRelease(ctx context.Context, r download.Release, names ...string) (string, error) {
-	return r.Fetch(ctx, names, func(format string, args ...any) {
-		if !a.console.Quiet {
-			a.console.Say(format, args...)
-		}
-	})
+	return r.Fetch(ctx, names, a.sayProgress)
+}
+
+// sayProgress prints a line, unless --quiet is set.
+func (a *app) sayProgress(format string, args ...any) {
+	if !a.console.Quiet {
+		a.console.Say(format, args...)
+	}
 }

@@ -39,7 +39,7 @@ var notRerun = []string{
 	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
 	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
 	"runtime", "seed", "victim", "twice", "interrupt", "complication",
-	"kubernetes-mirror", "crictl-mirror", // their URLs may have passwords
+	"kubernetes-mirror", "crictl-mirror", "etcd-mirror", // their URLs may have passwords
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.
@@ -117,7 +117,7 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 			return err
 		}
 	}
-	return o.hosts.validate()
+	return errors.Join(a.checkEtcdMirror(&o.hosts), o.hosts.validate())
 }
 
 // newRunner checks all that the drills need before anything is started, and returns their runner. It sets the directory
@@ -130,7 +130,7 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	for _, j := range jobs {
 		parts = parts.With(harness.NeededBy(j.Scenario.Break...)).With(j.Options.Complication.Needs())
 	}
-	if err := errors.Join(o.hosts.Supports(ctx, parts), o.files.Check()); err != nil {
+	if err := errors.Join(o.checkKubeadm(ctx), o.hosts.Supports(ctx, parts), o.files.Check()); err != nil {
 		return r, err
 	}
 	if o.drill.KubernetesBin, err = a.findKubernetes(ctx, o.drill, o.release); err != nil {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
-	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -18,6 +17,9 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		jobs = append(jobs, batch.Foreseen(jobs)...)
 	}
 	if err := a.checkJobs(&o.drillFlags, jobs); err != nil {
+		return err
+	}
+	if err := o.checkKubeadm(ctx); err != nil {
 		return err
 	}
 	if err := o.hosts.Supports(ctx, o.drill.Complication.Needs()); err != nil {
@@ -34,8 +36,7 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		return err
 	}
 	if o.drill.Cluster != "" {
-		images := container.Options{BaseImage: o.hosts.BaseImage, Image: o.hosts.Image, EtcdBin: string(o.hosts.EtcdBin)}
-		if plan.RealHosts, plan.PlanReview, err = drill.Review(ctx, jobs[0].Scenario, jobs[0].Options, images); err != nil {
+		if plan.RealHosts, plan.PlanReview, err = drill.Review(ctx, jobs[0].Scenario, jobs[0].Options, o.hosts.Images()); err != nil {
 			return err
 		}
 		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool {

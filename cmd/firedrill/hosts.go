@@ -23,6 +23,7 @@ import (
 type hostFlags struct {
 	runtimes.Options
 	etcdArgs     []string
+	etcdVersion  string         // as it was given; validate sets Etcd.Version
 	flags        *pflag.FlagSet // all of the command's
 	cluster, pod *pflag.FlagSet // pod includes cluster
 }
@@ -42,6 +43,9 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 		etcdBin += ". Real hosts take one directory. An upgrade scenario takes the flag twice, the old version first"
 	}
 	f.Var(&h.EtcdBin, "etcd-bin", etcdBin)
+	if c.Name() != "doctor" { // the version decides nothing that it examines
+		h.addEtcdVersion()
+	}
 	flagGroup(c, "Hosts as pods, with --runtime kubernetes")
 	h.cluster, h.pod = clusterFlags(&h.Pods), podFlags(&h.Pods)
 	h.pod.AddFlagSet(h.cluster)
@@ -97,8 +101,11 @@ func podFlags(o *pods.Options) *pflag.FlagSet {
 }
 
 // validate also refuses flags without effect: a second --etcd-bin without an upgrade, and flags for pods on other hosts.
-func (h *hostFlags) validate() error {
-	err := h.Validate(h.etcdArgs)
+func (h *hostFlags) validate() (err error) {
+	if h.Etcd.Version, err = h.releaseToRun(); err != nil {
+		return err
+	}
+	err = h.Validate(h.etcdArgs)
 	if err == nil && !h.Upgrade && h.flags.Changed("etcd-bin") {
 		err = h.EtcdBin.Single()
 	}
@@ -132,13 +139,20 @@ func (h *hostFlags) planned(ctx context.Context) string {
 	if err := h.CheckEngine(ctx); err != nil {
 		why += "; " + words.FirstLine(err.Error())
 	}
-	return strings.TrimSuffix(name+", "+why, ", ")
+	text := strings.TrimSuffix(name+", "+why, ", ")
+	if h.MustFetchEtcd() {
+		text += "; etcd " + h.Etcd.Version + " will be downloaded"
+	}
+	return text
 }
 
 // newRuntime returns the runtime of flags that were validated. It says why it was chosen, and which flags were not typed.
 func (a *app) newRuntime(ctx context.Context, h *hostFlags) (harness.Runtime, error) {
 	if !a.console.Quiet {
 		h.Progress = a.console.Err
+	}
+	if err := h.FetchEtcd(ctx, a.sayProgress); err != nil {
+		return nil, err
 	}
 	rt, why, err := a.runtime(ctx, h.Options)
 	if err == nil && why != "" && !a.console.Quiet {

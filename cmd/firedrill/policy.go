@@ -117,9 +117,10 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 	if s.Runbook, err = a.sweptRunbook(plan.Sweep.Runbook); err != nil {
 		return err
 	}
-	if err := cmp.Or(s.Choose(a.scenarios()), o.validateHosts(plan.Sweep)); err != nil {
+	if err := cmp.Or(s.Choose(a.scenarios()), a.checkEtcdMirror(&o.hosts), o.validateHosts(plan.Sweep)); err != nil {
 		return err
 	}
+	s.Hosts.Etcd = o.hosts.Etcd
 	if o.dryRun {
 		forecast := plan.Forecast(s.Untried)
 		forecast.EtcdArgs, forecast.Runtime = o.hosts.etcdArgs, o.hosts.planned(ctx)
@@ -154,6 +155,9 @@ func (o *policyOptions) stored(flags *pflag.FlagSet) (*policy.Result, error) {
 	}
 	if !config.Given(flags.Lookup("etcd-bin")) {
 		o.hosts.EtcdBin = runtimes.EtcdBin(r.EtcdBin)
+	}
+	if !config.Given(flags.Lookup("etcd-version")) {
+		o.hosts.etcdVersion = r.EtcdRelease
 	}
 	if !config.Given(flags.Lookup("etcd-arg")) {
 		o.hosts.etcdArgs = r.EtcdArgs
@@ -201,6 +205,7 @@ func (o *policyOptions) command(plan policy.Plan, runtime string) string {
 	add("runtime", runtime, "")
 	add("image", o.hosts.Image, "")
 	add("etcd-bin", string(o.hosts.EtcdBin), "")
+	add("etcd-version", o.hosts.Etcd.Version, "")
 	for _, arg := range o.hosts.etcdArgs {
 		add("etcd-arg", arg, "")
 	}

@@ -75,7 +75,12 @@ func (o *policyOptions) validateHosts(s policy.Sweep) error {
 		return err
 	}
 	if s.Runbook.File != "" && len(s.Procedures) > 0 && o.hosts.EtcdBin != "" {
-		return hint.Add(errors.New("--etcd-bin would reach the runbook's hosts, but not the containers of --procedures"), "use --image, or make two sweeps")
+		return hint.Add(errors.New("--etcd-bin would reach the runbook's hosts, but not the containers of --procedures"), "use --etcd-version or --image, or make two sweeps")
+	}
+	if len(s.Procedures) > 0 && o.hosts.Etcd.Version != "" {
+		plain := o.hosts.Options
+		plain.Cluster = ""
+		return plain.Validate(nil)
 	}
 	return nil
 }

@@ -181,7 +181,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if len(o.encryption) > 0 {
 		o.options.EncryptionConfig, o.options.MoreEncryptionConfigs = o.encryption[0], o.encryption[1:]
 	}
-	if err := errors.Join(o.options.Validate(), o.hosts.validate()); err != nil {
+	if err := errors.Join(o.options.Validate(), a.checkEtcdMirror(&o.hosts), o.hosts.validate()); err != nil {
 		return err
 	}
 	if o.dryRun {

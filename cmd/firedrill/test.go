@@ -68,7 +68,7 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 	share(except(planfile.SharedKeys, []string{"project-root"})...)
 	flagGroup(c, "Real hosts")
 	share(planfile.HostKeys...)
-	share("kubernetes-mirror", "crictl-mirror")
+	share("etcd-mirror", "kubernetes-mirror", "crictl-mirror")
 	o.run.files = drillFiles{} // those of run are never set
 	a.addOutputFlags(c, &o.run.drillFlags)
 	a.quietFlag(c)

@@ -56,6 +56,9 @@ func (a *app) optionsOf(test *cobra.Command, d planfile.Disaster) (*runOptions, 
 	o, settings := &runOptions{}, maps.Clone(d.Settings)
 	run := a.flagsOfRun(o)
 	delete(settings, planfile.Complication)
+	if slices.ContainsFunc(etcdFlags, func(name string) bool { return config.Given(test.Flags().Lookup(name)) }) {
+		maps.DeleteFunc(settings, func(key string, _ planfile.Setting) bool { return slices.Contains(etcdFlags, key) })
+	}
 	test.Flags().Visit(func(f *pflag.Flag) {
 		if run.Flags().Lookup(f.Name) == nil || f.Value.Type() == "boolfunc" || slices.Contains(ofBatch, f.Name) || config.IsEmpty(f.Value.String()) {
 			return

@@ -82,7 +82,9 @@ func (o Options) offerProcesses(err error) error {
 	return hint.Add(err, "--runtime process needs no engine")
 }
 
-func (o Options) onlyRealHosts() bool { return o.BaseImage != "" || o.EtcdBin != "" }
+func (o Options) onlyRealHosts() bool {
+	return o.BaseImage != "" || o.EtcdBin != "" && o.EtcdVersion == ""
+}
 
 // connect returns the first engine that answers within the limit.
 func connect(ctx context.Context, limit time.Duration) (*engine, error) {

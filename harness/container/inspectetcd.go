@@ -28,9 +28,15 @@ var installsEtcd = lazyregexp.New(`(?m)^[^#\n]*(etcd-(server|v|\$|io)|/etcd[:@]|
 // inspectEtcd returns the runner for the etcd that chooseEtcd would choose.
 func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layout.Cluster) etcdRunner {
 	if r.opt.EtcdBin != "" {
+		if _, err := os.Stat(r.opt.EtcdBin + "/etcd"); err != nil && r.opt.EtcdVersion != "" {
+			return unavailable(fmt.Errorf("etcd %s is not downloaded yet", r.opt.EtcdVersion))
+		}
 		return func(ctx context.Context, argv ...string) (string, error) {
 			return runHere(ctx, r.opt.EtcdBin+"/"+argv[0], argv)
 		}
+	}
+	if r.opt.EtcdVersion != "" {
+		return runOurs
 	}
 	if r.opt.Image != "" {
 		return r.etcdOfImage(ctx, r.opt.Image)
@@ -43,7 +49,11 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 	if own := etcdOfHost(ctx, host, of); own != nil {
 		return own
 	}
-	return func(ctx context.Context, argv ...string) (string, error) { return runHere(ctx, ownExecutable, argv) }
+	return runOurs
+}
+
+func runOurs(ctx context.Context, argv ...string) (string, error) {
+	return runHere(ctx, ownExecutable, argv)
 }
 
 func unavailable(err error) etcdRunner {

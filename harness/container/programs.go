@@ -25,6 +25,11 @@ var etcdPrograms = []string{"etcd", "etcdctl", "etcdutl"}
 // programs holds the content of etcd's programs by their names. Empty means those in our own binary.
 type programs map[string][]byte
 
+// key returns a text that changes when the programs change.
+func (p programs) key() string {
+	return shortHash(p["etcd"]) + shortHash(p["etcdctl"]) + shortHash(p["etcdutl"])
+}
+
 // etcdSource is the place from which real hosts get etcd's programs.
 type etcdSource struct {
 	name string // for errors
@@ -32,16 +37,18 @@ type etcdSource struct {
 	read func() (programs, error)
 }
 
-// chooseEtcd returns the first source that has an etcd: EtcdBin, Image, the host image, or our own binary. dirs are
-// searched in the host image before its PATH.
+// chooseEtcd returns the first source that has an etcd: EtcdBin, EtcdVersion, Image, the host image, or our own
+// binary. dirs are searched in the host image before its PATH.
 func (r *Runtime) chooseEtcd(ctx context.Context, host string, dirs []string) (etcdSource, error) {
 	if dir := r.opt.EtcdBin; dir != "" {
 		found, err := readPrograms(dir)
 		if err != nil {
 			return etcdSource{}, err
 		}
-		key := shortHash(found["etcd"]) + shortHash(found["etcdctl"]) + shortHash(found["etcdutl"])
-		return etcdSource{name: dir, key: key, read: func() (programs, error) { return found, nil }}, nil
+		return etcdSource{name: dir, key: found.key(), read: func() (programs, error) { return found, nil }}, nil
+	}
+	if r.opt.EtcdVersion != "" {
+		return etcdSource{name: "firedrill", key: "own", read: func() (programs, error) { return nil, nil }}, nil
 	}
 	if ref := r.opt.Image; ref != "" {
 		image, err := r.fetch(ctx, ref)

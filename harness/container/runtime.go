@@ -55,6 +55,8 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 	switch {
 	case opt.onlyRealHosts():
 		return r, nil
+	case opt.EtcdBin != "":
+		r.image, err = e.ensureImageWithEtcd(ctx, opt.EtcdBin)
 	case opt.Image != "":
 		r.image, err = e.ensureDerivedImage(ctx, opt.Image)
 	default:

@@ -65,7 +65,7 @@ func (d *drill) blame(ctx context.Context, doing string, err error) error {
 
 const (
 	agentHint = "the agent is a process of ours on each host: was it killed, or memory short? (see dmesg, or on Kubernetes: kubectl get events)"
-	etcdHint  = "the lines above are etcd's own; --etcd-arg, --etcd-bin and --image decide what runs there"
+	etcdHint  = "the lines above are etcd's own; --etcd-arg, --etcd-version, --etcd-bin and --image decide what runs there"
 	diskHint  = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
 )
 

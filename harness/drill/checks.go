@@ -218,6 +218,7 @@ const (
 	machineTooBusy                     // the drill was broken off, because this machine missed a deadline
 	machinesLacked                     // it failed or hung, because the machines lack something or were starved
 	backupJobFailed                    // the drill ended before the strike, because the user's job left no backup
+	neverBooted                        // the drill's etcd lacks a flag of the user's nodes
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -241,6 +242,8 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		}
 	case backupJobFailed:
 		c = checks{promises: []harness.Check{check.BackupJobDelivers{}}}
+	case neverBooted:
+		c = checks{promises: []harness.Check{check.ProcedureCompleted{}}}
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}

@@ -43,6 +43,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		}
 	}
 	settling := []part{
+		{"read the calls of etcd's tools", 0, d.recordVersionedCalls},
 		{"read the members' pace", paceDeadline, d.readPace},
 		{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle},
 	}

@@ -99,7 +99,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if s.Backups.Every > 0 && o.BackupEvery == 0 {
 		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
 	}
-	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
+	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-version, --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
 	}

@@ -108,7 +108,13 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 	gaveUp := ""
 	switch err := d.execute(ctx, rt); {
 	case errors.Is(err, backups.ErrJobFailed) && ctx.Err() == nil:
+		if err := d.recordVersionedCalls(ctx); err != nil {
+			return reports.Report{}, err
+		}
 		d.breakOff(ctx, backupJobFailed)
+	case err != nil && d.refusedNodesFlag(ctx):
+		d.breakOff(ctx, neverBooted)
+		return d.judge("") // there are no data to save, and no cluster to keep
 	case err != nil:
 		if gaveUp = d.outpaced(ctx, err); gaveUp == "" {
 			return reports.Report{}, err
@@ -179,7 +185,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	cluster, traffic := d.site.Cluster, d.plan.traffic
 	d.recorder.Begin(harness.Evidence{
 		Schema: harness.EvidenceSchema, Drill: d.recorder.ID, Scenario: d.scenario.Name, Runtime: rt.Name(), Firedrill: d.opts.Version,
-		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: rerun, Batch: d.opts.Batch,
+		Seed: d.opts.Seed, Strict: d.opts.Strict, Started: started, Rerun: rerun, Batch: d.opts.Batch, NodesEtcdVersion: d.plan.nodesEtcdVersion(),
 		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace.ElectionTimeout, Cluster: d.opts.Cluster,
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,

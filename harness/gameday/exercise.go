@@ -87,6 +87,9 @@ type Wall struct {
 	Noticed string               `json:"noticed"` // who noticed first; ""
 	Verdict string               `json:"verdict"` // once it is Over; "" without a verdict
 	Report  string               `json:"report"`  // path of the after-action report, once it is Over
+
+	// OtherEtcd names both versions beside the verdict, if the cluster ran another minor version than the user's nodes.
+	OtherEtcd string `json:"other_etcd,omitempty"`
 }
 
 // Second is what clients got in one second.

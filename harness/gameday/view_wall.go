@@ -23,7 +23,7 @@ func viewOfWall(w Wall) view {
 		Phase: w.Phase,
 		Flags: flagsOf(map[string]bool{
 			"going": going, "ended": !going, "measured": w.Phase != Over, "judging": w.Phase == Judging, "over": w.Phase == Over, "reported": w.Report != "",
-			"alarmed": w.Phase != Waiting, "unalarmed": w.Phase == Waiting,
+			"alarmed": w.Phase != Waiting, "unalarmed": w.Phase == Waiting, "other-etcd": w.OtherEtcd != "",
 			"paused": going && w.Paused, "unpaused": going && !w.Paused,
 			"noticed": w.Noticed != "", "unnoticed": going && w.Noticed == "",
 			"real": w.Real, "unreal": !w.Real, "hinted": len(w.Hints) > 0, "expected": len(w.Recovered) > 0,
@@ -68,6 +68,7 @@ func (v *view) state(w Wall) {
 		outcome.Tone = w.Verdict
 	}
 	v.Texts["verdict"], v.Texts["report"] = outcome, cell{Text: w.Report}
+	v.Texts["other-etcd"] = cell{Text: words.Capital(w.OtherEtcd)}
 
 	// For screen readers, and the title of the tab.
 	said := []string{state.Text}

@@ -146,7 +146,7 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	}
 	if version := r.report.Snapshot.StorageVersion; above(version, r.report.EtcdVersion) {
 		r.seen.tooNew = fmt.Sprintf("it was written by etcd %s, and the hosts' etcd is %s, which cannot read it", minor(version), r.report.EtcdVersion)
-		r.note("hint: rehearse with etcd %s or later: choose it with --image or --etcd-bin", minor(version))
+		r.note("hint: rehearse with etcd %s or later: choose it with --etcd-version, --image or --etcd-bin", minor(version))
 		r.say(harness.WarningEvent, "", "the snapshot cannot be restored: %s", r.seen.tooNew)
 		return nil
 	}

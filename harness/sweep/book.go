@@ -223,6 +223,7 @@ func differences(is, was policy.Result) []string {
 	say("the runtime", is.Runtime, was.Runtime)
 	say("the image", is.Image, was.Image)
 	say("the directory of etcd's binaries", is.EtcdBin, was.EtcdBin)
+	say("the release of etcd", is.EtcdRelease, was.EtcdRelease)
 	say("the version of firedrill", is.Firedrill, was.Firedrill)
 	say("the processor", processor(is.Machine), processor(was.Machine))
 	if a, b := is.Machine.Memory, was.Machine.Memory; !alike(a, b) {

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -91,6 +92,7 @@ func (b *Book) one(ctx context.Context, t task, drill Drill) (policy.Run, error)
 	if is := report.EtcdVersion; is != "" && is != b.head.Etcd {
 		return policy.Run{}, hint.Add(fmt.Errorf("%w:\n  etcd is %s, and was %s: figures of both would be counted as one", ErrOtherPlan, is, b.head.Etcd), "give it the etcd that it was begun with, or begin another sweep with --out DIR")
 	}
+	b.head.VersionMismatch = cmp.Or(report.VersionMismatch, b.head.VersionMismatch)
 	r := policy.Plan{Policy: b.head.Policy, Sweep: b.head.Sweep}.NewRun(t.Point, t.number, report, took)
 	r.Seed = t.seed
 	return r, nil

@@ -31,6 +31,10 @@ type Result struct {
 	EtcdArgs  []string        `json:"etcd_args,omitempty"` // more server flags of every member
 	Policy    Policy          `json:"policy"`
 	Sweep     Sweep           `json:"sweep"`
+	// EtcdRelease is the release that --etcd-version chose.
+	EtcdRelease string `json:"etcd_release,omitempty"`
+	// VersionMismatch is nil unless the runbook's drills ran another minor version of etcd than the user's nodes.
+	VersionMismatch *reports.VersionMismatch `json:"version_mismatch,omitempty"`
 	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, in hex.
 	RunbookSHA256 string `json:"runbook_sha256,omitempty"`
 	// Untried are combinations of the sweep for which there is no drill. They are not points.

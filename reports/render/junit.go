@@ -156,6 +156,9 @@ func junitOf(o Outcome) junitCase {
 		return c
 	}
 	c.Properties = append(c.Properties, junitProperty{"verdict", o.Report.Verdict.String()})
+	if m := o.Report.VersionMismatch; m != nil {
+		c.Properties = append(c.Properties, junitProperty{"other etcd", m.String()})
+	}
 	if o.Report.Directory != "" {
 		c.Properties = append(c.Properties, junitProperty{"directory", o.Report.Directory})
 	}

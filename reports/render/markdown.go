@@ -75,6 +75,7 @@ func (m markdownWriter) reasons(r sections.Result) (list string) {
 		item("where", step.Step())
 		item("to do", m.text(r.Cause.Remedy, longestSentence))
 	}
+	item("other etcd", m.text(r.OtherEtcd, longestSentence))
 	item("because", m.text(r.Because, longestSentence))
 	item("also", m.text(r.Others, longestSentence))
 	item("never ran", m.text(r.NeverRan, longestSentence))

@@ -42,7 +42,7 @@ func (s Style) header(r sections.Result) string {
 	if c := r.Cause; c != nil {
 		text += s.headerFact("where", c.Step()) + s.headerFact("to do", c.Remedy) + "\n"
 	}
-	return text + line + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
+	return text + line + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
 		s.headerFact("not varied", r.NotVaried)
 }
 

@@ -21,7 +21,7 @@ type Cluster struct {
 	// Job takes the backups in the place of the drill's own job, so Backup has no effect; nil: the user names none.
 	Job *BackupJob
 	S3  *S3 // nil: the drill has no buckets
-	// EtcdVersion is the version on the user's nodes, or "" if cluster.yaml does not have it.
+	// EtcdVersion is the version on the user's nodes, by cluster.yaml or else by the tag of a static Pod's image; "": not known.
 	EtcdVersion string
 	Auth        *Auth // nil: etcd has no authentication
 	// BuildDir is the directory of the user's Dockerfile for the hosts, or "" without one.

@@ -122,7 +122,7 @@ func (n *node) whyLeftOut(f File) string {
 	case n.config != nil && n.isData(f):
 		return "the drill's cluster has its own data"
 	case etcdTool.MatchString(f.Path) && bytes.HasPrefix(f.Content, []byte("\x7fELF")):
-		return "--image or --etcd-bin chooses etcd's programs"
+		return "--etcd-version, --image or --etcd-bin chooses etcd's programs"
 	case f.hasCertificate() && !f.isScript():
 		return "it holds a certificate, and the drill issues its own"
 	}

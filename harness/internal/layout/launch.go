@@ -92,7 +92,7 @@ func (n *node) readPod(name string) error {
 		return n.cluster.yamlError(f, err)
 	}
 	if image := pod.Images[pod.Container]; strings.ContainsAny(path.Base(image), ":@") {
-		n.notes = append(n.notes, fmt.Sprintf("the static Pod names the image %s, but only --image or --etcd-bin chooses the etcd that runs", image))
+		n.notes = append(n.notes, fmt.Sprintf("the static Pod names the image %s, but only --etcd-version, --image or --etcd-bin chooses the etcd that runs", image))
 	}
 	n.pod, n.Manifest, n.User, n.Group = &pod, name, "root", "root"
 	n.Image = pod.Images[pod.Container]

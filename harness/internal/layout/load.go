@@ -89,6 +89,9 @@ func (c *Cluster) list() (files []File, err error) {
 	return c.takeWorkstation(dir.Dir, files), nil
 }
 
+// versionTag captures etcd's version in the name of an image, such as registry.k8s.io/etcd:3.5.21-0.
+var versionTag = lazyregexp.New(`:v?(3\.\d+\.\d+)[^/]*$`)
+
 func (c *Cluster) read(files []File) (*Cluster, error) {
 	given, err := c.readSettings(files)
 	if err != nil {
@@ -116,6 +119,9 @@ func (c *Cluster) read(files []File) (*Cluster, error) {
 			return nil, err
 		}
 		c.Members = append(c.Members, n.Member)
+		if tag := versionTag.FindStringSubmatch(n.Image); tag != nil {
+			c.EtcdVersion = cmp.Or(c.EtcdVersion, tag[1])
+		}
 		c.Notes = append(c.Notes, n.notes...)
 	}
 	if first := c.Members[0]; len(first.Clients) > 0 {

@@ -65,8 +65,7 @@ func (d *drill) restoreError(l *line) (why, remedy string) {
 	if _, dir := restoredPaths(l); l == nil || dir != "" {
 		return "", ""
 	}
-	var minor int
-	_, _ = fmt.Sscanf(d.EtcdVersion, "3.%d", &minor) // an unknown version counts as an old one
+	minor := harness.MinorOf(d.EtcdVersion) // an unknown version counts as an old one
 	if output := printed(l.step); minor >= 6 && restoresByEtcdctl.MatchString(l.text) && !strings.Contains(l.text, "etcdutl") &&
 		(l.step.Input == "" || strings.Contains(output, "etcdctl snapshot")) {
 		return "etcdctl has no snapshot restore since etcd 3.6.", "Use etcdutl snapshot restore, with the same arguments."

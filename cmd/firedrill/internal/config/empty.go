@@ -40,6 +40,7 @@ func HarmlessIfEmpty(flag string) bool { return slices.Contains(harmlessIfEmpty,
 // usedOnlyWith names, for a flag that has no effect alone, the flag that gives it one.
 var usedOnlyWith = map[string]string{
 	"base-image":         "cluster",
+	"etcd-mirror":        "etcd-version",
 	"kubernetes-bin":     "kubernetes",
 	"kubernetes-version": "kubernetes",
 	"kubernetes-mirror":  "kubernetes-version",

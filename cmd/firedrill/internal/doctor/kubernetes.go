@@ -39,7 +39,7 @@ func (o Options) checkPrograms(ctx context.Context, find finder, names []string)
 	if o.Release.Version != "" {
 		return o.checkDownloaded(names...)
 	}
-	dir, err := findBuilt(ctx, find, o.KubernetesBin)
+	dir, err := FindBuilt(ctx, find, o.KubernetesBin)
 	switch {
 	case err != nil:
 		return "", fromError(Blocked, err)
@@ -60,8 +60,8 @@ func (o Options) checkDownloaded(names ...string) (string, Finding) {
 	return dir, ready("the programs are in " + dir)
 }
 
-// findBuilt calls find, but returns "" instead of building. It cancels find when that announces the build.
-func findBuilt(ctx context.Context, find finder, given string) (string, error) {
+// FindBuilt calls find, but returns "" instead of building. It cancels find when that announces the build.
+func FindBuilt(ctx context.Context, find finder, given string) (string, error) {
 	finding, cancel := context.WithCancel(ctx)
 	defer cancel()
 	dir, err := find(finding, given, func(string, ...any) { cancel() })

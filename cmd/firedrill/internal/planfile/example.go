@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
@@ -62,5 +63,18 @@ func WriteExample(dir string, schema []byte) (names []string, err error) {
 			return nil, err
 		}
 	}
-	return names, drill.WriteCluster(filepath.Join(dir, clusterDir), "systemd")
+	return names, writeCluster(filepath.Join(dir, clusterDir))
+}
+
+// writeCluster writes a built-in cluster. Its nodes run the etcd in firedrill, so that the example needs no download.
+func writeCluster(dir string) error {
+	if err := drill.WriteCluster(dir, "systemd"); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(filepath.Join(dir, "cluster.yaml"), os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(file, "\n# The version of etcd on your nodes, as `etcd --version` prints it.\netcd-version: %s\n", embedded.Version)
+	return errors.Join(err, file.Close())
 }

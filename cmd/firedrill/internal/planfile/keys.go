@@ -8,7 +8,7 @@ const Name = "firedrill.yaml"
 // Every key but disasters is a flag of `firedrill run`.
 var (
 	// HostKeys stand only at the top, because all drills share their hosts' images.
-	HostKeys = []string{"cluster", "base-image", "no-user-namespace", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
+	HostKeys = []string{"cluster", "base-image", "no-user-namespace", "etcd-version", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
 	// SharedKeys stand at the top, or below a disaster.
 	SharedKeys = []string{
 		"victim", "twice", "max-outage", "within", "strict", "expect-setting", "project-root", Env,

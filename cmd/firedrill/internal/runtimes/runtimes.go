@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -29,7 +30,8 @@ type Options struct {
 	Runtime string // one of Names
 	Image   string
 	EtcdBin EtcdBin
-	Upgrade bool // a scenario upgrades etcd
+	Etcd    download.Etcd // the release of --etcd-version
+	Upgrade bool          // a scenario upgrades etcd
 	Pods    pods.Options
 
 	NoUserNamespace bool // see container.Options
@@ -41,6 +43,11 @@ type Options struct {
 
 // Validate returns an error for options that contradict each other, and for a server flag that etcd does not have.
 func (o Options) Validate(etcdArgs []string) error {
+	if o.Etcd.Version != "" {
+		if err := o.validateEtcd(); err != nil {
+			return err
+		}
+	}
 	switch {
 	case !slices.Contains(Names, o.Runtime):
 		return usage.Unknown("runtime", o.Runtime, Names, "--runtime takes auto, process, container or kubernetes")
@@ -58,7 +65,7 @@ func (o Options) Validate(etcdArgs []string) error {
 		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime kubernetes was given"), "hosts that are pods run the etcd in firedrill")
 	case o.EtcdBin != "" && o.Runtime == "container":
 		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime container was given"), "--image gives the container runtime another etcd")
-	case o.EtcdBin != "", o.Image != "" && o.Runtime != "kubernetes":
+	case o.EtcdBin != "", o.downloadsEtcd(), o.Image != "" && o.Runtime != "kubernetes":
 		return nil // the flags of another etcd are not known before it runs
 	}
 	return checkEtcdArgs(etcdArgs)
@@ -73,7 +80,7 @@ func checkEtcdArgs(args []string) error {
 		if known.Lookup(name[2:]) == nil {
 			var names []string
 			known.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
-			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "--image and --etcd-bin run another etcd")
+			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "--etcd-version, --image and --etcd-bin run another etcd")
 		}
 		if err := known.Parse([]string{arg}); err != nil {
 			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "give it as --name=value")
@@ -125,7 +132,7 @@ func (o Options) Engine(ctx context.Context) (*container.Runtime, error) {
 
 // Processes returns the process runtime, or why it cannot work here. It leaves nothing behind.
 func (o Options) Processes() (*process.Runtime, error) {
-	return process.New(o.EtcdBin.options(o.Upgrade))
+	return process.New(o.etcdBin().options(o.Upgrade))
 }
 
 // Kubernetes returns the runtime of pods, or why it cannot work. It contacts the cluster, and creates nothing.
@@ -160,10 +167,11 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 	name, why := o.Choose(ctx)
 	switch name {
 	case "container":
-		options := container.Options{Image: o.Image}
+		options := o.Images()
+		options.BaseImage = "" // it may be a default, which is for real hosts
 		if o.Cluster != "" {
 			options.NoUserNamespace = o.NoUserNamespace
-			options.BaseImage, options.EtcdBin, options.Progress = cmp.Or(o.BaseImage, container.DefaultBaseImage), string(o.EtcdBin), o.Progress
+			options.BaseImage, options.Progress = cmp.Or(o.BaseImage, container.DefaultBaseImage), o.Progress
 		}
 		rt, err = container.New(ctx, options)
 	case "kubernetes":

@@ -67,7 +67,7 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	book, err := open(s.Dir, policy.Result{
 		Firedrill: s.Version, Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.Plan.Sweep, Untried: s.Untried,
-		RunbookSHA256: checksum,
+		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum,
 	})
 	if err != nil {
 		return nil, err

@@ -49,7 +49,10 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if o.Backup == "" {
 		text += fmt.Sprintf("A drill puts the backup at %s; `backup` in %s names another path.\n", cluster.Backup, settingsFile)
 	}
-	return harness.Printable(text + "Next, with your version of etcd by --image or --etcd-bin:\n  " + next + "\n"), nil
+	if cluster.EtcdVersion != "" {
+		next += " --etcd-version nodes"
+	}
+	return harness.Printable(text + "Next:\n  " + next + "\n"), nil
 }
 
 // load loads the directory, and checks that a drill finds each etcd that the import has found.

@@ -3,35 +3,36 @@ package preview
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview/calls"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // otherTool has the tool that may have a command which one tool lacks.
 var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
 
-// chooseEtcd returns the hint that names the user's own etcd.
+// chooseEtcd returns the hint that names the user's own etcd, or "" if the drill runs it.
 func (r *review) chooseEtcd() string {
-	image := r.cluster.Members[0].Image
-	if version := r.cluster.EtcdVersion; image == "" && strings.Count(version, ".") == 2 {
-		image = "gcr.io/etcd-development/etcd:v" + version
+	switch {
+	case r.cluster.EtcdVersion == "":
+		return "if your nodes run another etcd, give it by --etcd-version"
+	case r.runsOtherEtcd():
+		return "give the etcd of your nodes: --etcd-version nodes"
 	}
-	if !strings.ContainsAny(path.Base(image), ":@") || strings.Contains(image, r.etcd.Version) {
-		return "if your nodes run another etcd, give it by --image REF or --etcd-bin DIR"
-	}
-	return "give the etcd of your nodes: --image " + words.Quote(image) + ", or --etcd-bin DIR"
+	return ""
+}
+
+func (r *review) runsOtherEtcd() bool {
+	return (&harness.Evidence{EtcdVersion: r.etcd.Version, NodesEtcdVersion: r.cluster.EtcdVersion}).RanOtherEtcd()
 }
 
 // checkVersion warns if the nodes run another minor version of etcd, because commands and flags differ between those.
 func (r *review) checkVersion() {
-	minor := func(version string) []string { return strings.SplitN(version+".", ".", 3)[:2] }
-	if theirs := r.cluster.EtcdVersion; theirs != "" && r.etcd.Version != "" && !slices.Equal(minor(theirs), minor(r.etcd.Version)) {
-		r.warn(reports.PlanWarning{Kind: "etcd-version", Problem: "the drill runs etcd " + r.etcd.Version + ", but your nodes run", Hint: r.chooseEtcd()}, theirs, "cluster.yaml")
+	if r.runsOtherEtcd() {
+		r.warn(reports.PlanWarning{Kind: "etcd-version", Problem: "the drill runs etcd " + r.etcd.Version + ", but your nodes run", Hint: r.chooseEtcd()}, r.cluster.EtcdVersion, "")
 	}
 }
 

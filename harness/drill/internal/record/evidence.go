@@ -101,6 +101,11 @@ func (r *Recorder) SetSteadyState(version string, members []harness.MemberView, 
 	r.update(func(ev *harness.Evidence) { ev.EtcdVersion, ev.Before, ev.LeasesBefore = version, members, leases })
 }
 
+// SetVersionedCalls records the calls of etcd's tools that depend on its version.
+func (r *Recorder) SetVersionedCalls(calls []harness.VersionedCall) {
+	r.update(func(ev *harness.Evidence) { ev.VersionedCalls = calls })
+}
+
 // SetSettingsBefore records the cluster's settings before the disaster.
 func (r *Recorder) SetSettingsBefore(s harness.Settings) {
 	r.update(func(ev *harness.Evidence) { ev.Settings.Before = s })

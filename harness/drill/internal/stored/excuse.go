@@ -13,6 +13,11 @@ var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), c
 // excuse returns the findings of a recovery that could not do its work, for a reason outside it. Only harm stays violated.
 // The drill cannot hold either, even if the recovery was free to stop or to refuse.
 func excuse(findings []harness.Finding, subject, reason string) []harness.Finding {
+	return excuseAllBut(harm, findings, subject, reason)
+}
+
+// excuseAllBut is excuse, with the names of the checks that stay violated.
+func excuseAllBut(kept []string, findings []harness.Finding, subject, reason string) []harness.Finding {
 	completed := check.ProcedureCompleted{}
 	var premises []harness.Finding
 	excused := []harness.Finding{{
@@ -20,7 +25,7 @@ func excuse(findings []harness.Finding, subject, reason string) []harness.Findin
 		Detail: subject + " could not do its work, because " + reason,
 	}}
 	for _, f := range findings {
-		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(harm, f.Check) {
+		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(kept, f.Check) {
 			f.Verdict, f.Outcome, f.Offending = harness.Inconclusive, "", nil
 			f.Detail = "not judged, because " + subject + " could not do its work: " + f.Detail
 		}

@@ -132,9 +132,18 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	if err != nil {
 		return reports.Report{}, err
 	}
-	report := reports.New(ev, found, loss, timings)
-	report.Changes = changes(ev)
-	report.Cause = reports.Diagnose(ev, report)
+	reportOf := func(found []harness.Finding) reports.Report {
+		report := reports.New(ev, found, loss, timings)
+		report.Changes = changes(ev)
+		report.Cause = reports.Diagnose(ev, report)
+		return report
+	}
+	report := reportOf(found)
+	if excused, difference := excuseVersion(ev, report); difference != "" {
+		if report = reportOf(excused); report.Verdict == harness.Inconclusive {
+			report.VersionMismatch.Difference = difference
+		}
+	}
 	return report, nil
 }
 

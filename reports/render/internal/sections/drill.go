@@ -68,6 +68,7 @@ func drillHeader(r reports.Report) Result {
 		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", r.Runtime, orUnknown(r.Etcd()), r.Seed),
 	}
 	explain(&result, r)
+	explainVersion(&result, r)
 	explainLacks(&result, r)
 	if r.Cluster != "" {
 		result.Setting = fmt.Sprintf("on real hosts (%s), etcd %s, seed %d", r.Cluster, orUnknown(r.Etcd()), r.Seed)

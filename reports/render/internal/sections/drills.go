@@ -39,6 +39,7 @@ func (o Outcome) verdict() string {
 func Drills(drills []Outcome, out Output) Result {
 	index, kubernetes := indexOf(drills), kubernetesTable(drills)
 	troubles, victims := Section{Sections: complicationTables(drills)}, victimsSentences(drills)
+	index.Warnings = otherEtcdOfAll(drills)
 	if out <= Text {
 		index.Note = words.Count(len(drills), "drill") + ": " + countsOf(drills)
 		return Result{Sections: []Section{index, kubernetes, troubles, victims}}

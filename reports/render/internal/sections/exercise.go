@@ -162,6 +162,9 @@ func drillExercise(r reports.Report, written string) exercise {
 		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: reasonOf(r),
 		Where: ranIn(r.Firedrill, r.Etcd(), r.Runtime, len(r.MembersBefore)), Evidence: r.Directory,
 	}
+	if m := r.VersionMismatch; m != nil {
+		e.Notes = append(e.Notes, m.String())
+	}
 	for _, why := range r.Unfit {
 		e.Notes = append(e.Notes, "the times are unreliable: "+why)
 	}
@@ -264,6 +267,9 @@ func sweepExercise(r policy.Result) exercise {
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: "loss of members",
 		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
+	}
+	if m := r.VersionMismatch; m != nil {
+		e.Notes = append(e.Notes, m.String())
 	}
 	held := lists.Count(r.Runs, func(run policy.Run) bool { return run.Broke == "" && run.Verdict == harness.Held })
 	e.Checks = fmt.Sprintf("%d of %d drills held", held, r.Planned)

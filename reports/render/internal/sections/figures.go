@@ -14,6 +14,9 @@ func figuresOf(r reports.Report) []Figure {
 	if endedWithoutBackup(r) {
 		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the drill had no backup"}}}
 	}
+	if neverBooted(r) {
+		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the cluster did not start"}}}
+	}
 	figures := append([]Figure{outageOf(r), lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule)...)
 	add := func(name string, ms int64, notes ...string) {
 		if ms > 0 {

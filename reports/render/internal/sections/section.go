@@ -29,6 +29,7 @@ type Result struct {
 	Cause         *Cause   // nil: the sentence names none
 	Because       string   // the finding that decided a verdict other than held
 	Others        string   // the other promises that did not hold, in one line
+	OtherEtcd     string   // the versions of the drill and of the user's nodes, if they differ
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run
 	NotVaried     string   // the variations of a disaster that were not tried
 	Remarks       []string // left out of text

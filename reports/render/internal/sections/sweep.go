@@ -16,7 +16,7 @@ import (
 // figures. A page also has charts, the worst run and every run. worst is nil if that run's report was not found.
 func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	const computed = "computed, not measured"
-	result := Result{Verdict: r.Verdict().String(), Tone: r.Verdict().String(), Title: "policy " + r.Policy.Name}
+	result := Result{Verdict: r.Verdict().String(), Tone: r.Verdict().String(), Title: "policy " + r.Policy.Name, OtherEtcd: otherEtcd(r.VersionMismatch)}
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
 	groups := groupsOf(r)

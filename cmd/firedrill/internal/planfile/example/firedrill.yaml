@@ -3,6 +3,8 @@
 
 # The files of your nodes. `firedrill cluster import` copies them.
 cluster: ./cluster
+# The version in cluster/cluster.yaml. It is downloaded once, unless firedrill contains it.
+etcd-version: nodes
 
 # Each disaster strikes every host in turn. {victim} and {survivor} are the hosts of each drill.
 victim: each

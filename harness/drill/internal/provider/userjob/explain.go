@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/crontab"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -25,6 +26,11 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	}
 	h := hosts[at]
 	output := a.results[slices.IndexFunc(a.results, func(r result) bool { return r.host == f.Host })].output
+	if j.cluster.EtcdVersion != "" && !j.site.Recorder.Marked(harness.Struck) { // the drill ends after this run
+		if err := toolcalls.Watch(ctx, h.machine); err != nil {
+			return err
+		}
+	}
 	logged, err := j.trace(ctx, h)
 	if err != nil {
 		return err

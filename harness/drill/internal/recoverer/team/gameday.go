@@ -282,13 +282,17 @@ func (g *GameDay) AwaitBegun(ctx context.Context) error { return g.state.awaitBe
 // judged shows the verdict on the pages and in the shells, and where the after-action report is.
 func (g *GameDay) judged(report *reports.Report) {
 	verdict, path, text := "", "", noVerdict
+	otherEtcd := ""
 	if report != nil {
 		if g.plan.WriteReport != nil {
 			path = g.plan.WriteReport(*report)
 		}
 		verdict, text = report.Verdict.String(), verdictText(g.plan.Scenario, report, path)
+		if m := report.VersionMismatch; m != nil {
+			otherEtcd = m.String()
+		}
 	}
-	g.state.concluded(verdict, path)
+	g.state.concluded(verdict, otherEtcd, path)
 	if g.news != nil {
 		g.news.conclude(text)
 	}

@@ -120,6 +120,9 @@ const maxFindings = 3
 func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s  %s: %s\n", strings.ToUpper(r.Verdict.String()), s.Name, s.Summary)
+	if m := r.VersionMismatch; m != nil {
+		fmt.Fprintf(&text, "  %s\n", m)
+	}
 	failed := slices.DeleteFunc(slices.Clone(r.Findings), func(f harness.Finding) bool { return f.Verdict == harness.Held || f.Kind == harness.Hazard })
 	if r.Verdict == harness.Violated {
 		failed = slices.DeleteFunc(failed, func(f harness.Finding) bool { return f.Verdict != harness.Violated })

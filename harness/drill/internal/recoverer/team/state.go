@@ -55,10 +55,11 @@ type state struct {
 	armed    bool          // it strikes at any moment, and cannot be paused before
 	struck   time.Duration // 0: not yet
 
-	ended   string        // why it is over; "": it is not
-	endedAt time.Duration // and since when
-	verdict *string       // not nil: it was judged, or never will be
-	report  string        // where the report is
+	ended     string        // why it is over; "": it is not
+	endedAt   time.Duration // and since when
+	verdict   *string       // not nil: it was judged, or never will be
+	otherEtcd string        // see gameday.Wall
+	report    string        // where the report is
 
 	// The cluster, as the pages show it.
 	service dataloss.Service
@@ -327,7 +328,7 @@ func (e *state) record() harness.GameDayRecord {
 }
 
 // concluded shows the verdict, "" if the drill has none. It is the last change.
-func (e *state) concluded(verdict, report string) {
+func (e *state) concluded(verdict, otherEtcd, report string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.verdict != nil {
@@ -337,5 +338,6 @@ func (e *state) concluded(verdict, report string) {
 		e.finishLocked("the drill was ended")
 	}
 	e.verdict, e.report = &verdict, report
+	e.otherEtcd = otherEtcd
 	close(e.changed) // for good
 }

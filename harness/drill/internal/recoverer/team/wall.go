@@ -74,6 +74,7 @@ func (e *state) wall() gameday.Wall {
 	switch {
 	case e.verdict != nil:
 		w.Phase, w.Verdict, w.Report = gameday.Over, *e.verdict, e.report
+		w.OtherEtcd = e.otherEtcd
 	case e.isOverLocked():
 		w.Phase = gameday.Judging
 	}

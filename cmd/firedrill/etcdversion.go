@@ -1,0 +1,83 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/doctor"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// ofNodes is the value of --etcd-version that stands for the version in the cluster's directory.
+const ofNodes = "nodes"
+
+// etcdFlags are the flags that choose the etcd of the hosts. They exclude each other.
+var etcdFlags = []string{"etcd-version", "etcd-bin", "image"}
+
+func (h *hostFlags) addEtcdVersion() {
+	h.flags.StringVar(&h.etcdVersion, "etcd-version", "", "run this `version` of etcd, such as 3.5.21, or nodes for the version in the directory of --cluster. "+
+		"The official release is downloaded once, unless firedrill contains that version")
+	h.flags.StringVar(&h.Etcd.Mirror, "etcd-mirror", "", "download etcd from this `URL` (default: "+download.EtcdURL+")")
+}
+
+// releaseOfEtcd matches the official release in a version that may have a vendor's suffix, such as 3.5.21-0.
+var releaseOfEtcd = lazyregexp.New(`^\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?`)
+
+// releaseToRun returns the release that --etcd-version names, or "" without the flag.
+func (h *hostFlags) releaseToRun() (string, error) {
+	switch {
+	case h.etcdVersion != ofNodes:
+		return strings.TrimPrefix(h.etcdVersion, "v"), nil
+	case h.Cluster == "" && !config.Given(h.flags.Lookup("etcd-version")):
+		return "", nil // the configuration file's choice is for real hosts
+	case h.Cluster == "":
+		return "", hint.Add(errors.New("--etcd-version nodes reads the directory of a cluster, and this command has none"), "give the version, such as --etcd-version 3.5.21")
+	}
+	version, err := drill.NodesEtcdVersion(h.Cluster)
+	if err != nil {
+		return "", err
+	}
+	release := download.Etcd{Version: releaseOfEtcd.FindString(version)}
+	switch {
+	case version == "":
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names no version of etcd", h.Cluster),
+			"write it in the cluster.yaml of a directory, as in `etcd-version: 3.5.21`, or give it to --etcd-version")
+	case release.Validate() != nil:
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names etcd %s, which is no release from 3.4.0 on", h.Cluster, version),
+			"write all three numbers in its cluster.yaml, as in `etcd-version: 3.5.21`")
+	}
+	return release.Version, nil
+}
+
+// checkEtcdMirror refuses a typed --etcd-mirror that has no effect.
+func (a *app) checkEtcdMirror(h *hostFlags) error {
+	if h.Etcd.Mirror != "" && h.etcdVersion == "" && !a.isDefault("--etcd-mirror") {
+		return hint.Add(errors.New("--etcd-mirror is given without --etcd-version"), "add the version to download")
+	}
+	return nil
+}
+
+// checkKubeadm refuses real nodes whose Kubernetes cannot work with their etcd. It downloads and builds nothing.
+func (o *drillFlags) checkKubeadm(ctx context.Context) error {
+	switch {
+	case !o.drill.Kubernetes || o.hosts.Cluster == "":
+		return nil
+	case o.release.Version != "":
+		return o.hosts.FitsKubeadm(o.release.Version)
+	}
+	dir, _ := doctor.FindBuilt(ctx, programs.FindForNodes, o.drill.KubernetesBin) // findKubernetes reports the error
+	if dir == "" {
+		return nil
+	}
+	version, _ := exec.CommandContext(ctx, filepath.Join(dir, "kubeadm"), "version", "--output", "short").Output() // it may run only on the nodes
+	return o.hosts.FitsKubeadm(strings.TrimSpace(string(version)))
+}

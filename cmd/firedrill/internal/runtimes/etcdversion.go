@@ -1,0 +1,98 @@
+package runtimes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// downloadsEtcd reports whether the hosts get a release that firedrill does not contain.
+func (o Options) downloadsEtcd() bool {
+	return o.Etcd.Version != "" && o.Etcd.Version != embedded.Version
+}
+
+// validateEtcd returns an error if these hosts cannot run the release of --etcd-version.
+func (o Options) validateEtcd() error {
+	switch err := o.Etcd.Validate(); {
+	case err != nil:
+		return err
+	case o.EtcdBin != "":
+		return hint.Add(errors.New("--etcd-version and --etcd-bin both name the etcd of the hosts"), "give one of them")
+	case o.Runtime == "kubernetes" && o.downloadsEtcd():
+		return hint.Add(fmt.Errorf("hosts that are pods run the etcd %s in firedrill, but --etcd-version is %s", embedded.Version, o.Etcd.Version),
+			"use --runtime process or --runtime container")
+	case o.Runtime != "kubernetes" && o.Image != "":
+		return hint.Add(errors.New("--etcd-version and --image both name the etcd of the hosts"), "give one of them")
+	case o.Cluster == "" && !o.Etcd.HasEtcdutl():
+		return hint.Add(fmt.Errorf("etcd %s has no etcdutl, which the documented procedures and rehearsals need", o.Etcd.Version),
+			"give a version from 3.5.0 on, or run your own runbook with --cluster")
+	}
+	return nil
+}
+
+// FetchEtcd downloads the release of --etcd-version, unless firedrill or the cache has it. Call it before New.
+func (o Options) FetchEtcd(ctx context.Context, say func(format string, args ...any)) (err error) {
+	if o.downloadsEtcd() {
+		_, err = o.Etcd.Fetch(ctx, say)
+	}
+	return err
+}
+
+// MustFetchEtcd reports whether FetchEtcd would download something.
+func (o Options) MustFetchEtcd() bool {
+	if !o.downloadsEtcd() {
+		return false
+	}
+	_, missing, err := o.Etcd.Cached()
+	return err != nil || len(missing) > 0
+}
+
+// etcdBin returns --etcd-bin, or the directory of the downloaded release.
+func (o Options) etcdBin() EtcdBin {
+	if !o.downloadsEtcd() {
+		return o.EtcdBin
+	}
+	dir, _, _ := o.Etcd.Cached() // FetchEtcd reports the error
+	return EtcdBin(dir)
+}
+
+// Images returns the settings that choose the images and the etcd of containers.
+func (o Options) Images() container.Options {
+	return container.Options{BaseImage: o.BaseImage, Image: o.Image, EtcdBin: string(o.etcdBin()), EtcdVersion: o.Etcd.Version}
+}
+
+// minorOfEtcd captures the minor version in a version of etcd, or in the tag of its image.
+var minorOfEtcd = lazyregexp.New(`(?:^|:v?)3\.(\d+)\.`)
+
+// etcdMinor returns the minor version of the real hosts' etcd: 5 for 3.5.21. It returns 0 if only a pull or a build would tell.
+func (o Options) etcdMinor() int {
+	named := embedded.Version
+	switch _, err := os.Stat(filepath.Join(o.Cluster, "Dockerfile")); {
+	case o.Etcd.Version != "":
+		named = o.Etcd.Version
+	case o.EtcdBin != "":
+		minor, _ := minorIn(string(o.EtcdBin)) // it may run only on the hosts
+		return minor
+	case o.Image != "":
+		named = o.Image
+	case err == nil:
+		return 0
+	}
+	return numberIn(minorOfEtcd, named)
+}
+
+// numberIn returns the number that a pattern captures in a text, or 0.
+func numberIn(pattern *lazyregexp.Regexp, text string) (number int) {
+	if found := pattern.FindStringSubmatch(text); found != nil {
+		number, _ = strconv.Atoi(found[1]) // too many digits give the greatest number
+	}
+	return number
+}

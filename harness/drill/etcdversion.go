@@ -1,0 +1,61 @@
+package drill
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+)
+
+// NodesEtcdVersion returns the version of etcd that a cluster of Options.Cluster names for the user's nodes, or "".
+func NodesEtcdVersion(cluster string) (string, error) {
+	c, err := layout.Load(cluster, 0, nil)
+	if err != nil {
+		return "", err
+	}
+	return c.EtcdVersion, nil
+}
+
+func (p *plan) nodesEtcdVersion() string {
+	if p.layout == nil {
+		return ""
+	}
+	return p.layout.EtcdVersion
+}
+
+// versionTimeout bounds the questions about etcd's version and the calls of its tools.
+const versionTimeout = 20 * time.Second
+
+// recordVersionedCalls records the calls of etcd's tools so far, if the drill runs another etcd than the user's nodes.
+func (d *drill) recordVersionedCalls(ctx context.Context) error {
+	if ev := d.recorder.Evidence(); !ev.RanOtherEtcd() {
+		return nil
+	}
+	workstation, err := d.site.Provider.Workstation(ctx)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(versionTimeout))
+	defer cancel()
+	d.recorder.SetVersionedCalls(toolcalls.Read(ctx, append([]harness.Host{workstation}, d.site.Hosts.WithOthers()...)))
+	return nil
+}
+
+// refusedNodesFlag reports whether the cluster did not start because its etcd is not that of the user's nodes, and lacks one
+// of their flags. It records the version, because no member could tell it. ctx may have ended.
+func (d *drill) refusedNodesFlag(ctx context.Context) bool {
+	ev := d.recorder.Evidence()
+	if ev.NodesEtcdVersion == "" || ev.RefusedFlag() == "" || d.recorder.Marked(harness.Booted) {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), versionTimeout)
+	defer cancel()
+	out, _ := d.site.Hosts.Present()[0].Run(ctx, realhost.EtcdDir+"/etcd --version | sed -n 's/^etcd Version: //p'") // without a version, the error stays
+	ev.EtcdVersion = strings.TrimSpace(out.Stdout)
+	d.recorder.SetSteadyState(ev.EtcdVersion, nil, nil)
+	return ev.RanOtherEtcd()
+}

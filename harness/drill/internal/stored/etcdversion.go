@@ -1,0 +1,82 @@
+package stored
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// ofAnyVersion are the checks whose violation no version of etcd explains. A lost copy of the data is not among them, because
+// a restore that silently did nothing can lead to it.
+var ofAnyVersion = []string{check.BackupsKept{}.Name(), check.BackupSurvives{}.Name()}
+
+// excuseVersion returns the findings of a drill that failed after it met a difference between its etcd and that of the user's
+// nodes, and names the difference. It returns "" for any other drill.
+func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Finding, difference string) {
+	if !ev.RanOtherEtcd() || ev.Procedure.Completed && r.Verdict != harness.Violated {
+		return nil, ""
+	}
+	delivers := slices.IndexFunc(r.Findings, func(f harness.Finding) bool {
+		return f.Check == check.BackupJobDelivers{}.Name() && f.Verdict != harness.Held
+	})
+	jobFailed := delivers >= 0 && ev.BackupJob != nil && ev.BackupJob.Failure != nil
+	if jobFailed && ev.BackupJob.Failure.OffPath != "" {
+		return nil, ""
+	}
+	if difference = differenceMet(ev, jobFailed || failedWithoutReason(ev, r.Cause)); difference == "" {
+		return nil, ""
+	}
+	reason := fmt.Sprintf("the drill ran etcd %s instead of %s, and %s", ev.EtcdVersion, ev.NodesEtcdVersion, difference)
+	if !jobFailed {
+		return excuseAllBut(ofAnyVersion, r.Findings, "the recovery", reason), difference
+	}
+	excused = slices.Clone(r.Findings)
+	f := &excused[delivers]
+	f.Verdict, f.Detail = harness.Inconclusive, reason+"; "+f.Detail
+	return excused, difference
+}
+
+// failedWithoutReason reports whether a recovery ended at a command, and no diagnosis knows a mistake that led there.
+func failedWithoutReason(ev *harness.Evidence, cause *reports.Cause) bool {
+	return ev.Procedure.Failed != "" && (cause == nil || cause.ID == "command-failed" || cause.ID == "value-empty")
+}
+
+// notInTool matches the error of etcdctl and etcdutl for a flag or a subcommand that they lack.
+var notInTool = lazyregexp.New(`(?m)^Error: unknown (?:flag: |command ")([\w-]+)`)
+
+// differenceMet describes a difference between the two versions that the drill has met, or returns "". A changed output counts
+// only with outputMatters, because many runbooks merely show it.
+func differenceMet(ev *harness.Evidence, outputMatters bool) string {
+	ours, theirs := harness.MinorOf(ev.EtcdVersion), harness.MinorOf(ev.NodesEtcdVersion)
+	if flag := ev.RefusedFlag(); flag != "" {
+		return "this etcd has no flag " + flag
+	}
+	for _, c := range ev.VersionedCalls {
+		switch since := harness.MinorOf(c.Since); {
+		case (ours >= since) == (theirs >= since):
+		case c.Removed && ours >= since:
+			return fmt.Sprintf("etcd %s has removed `%s`", c.Since, c.Call)
+		case !c.Removed && outputMatters:
+			return fmt.Sprintf("etcd %s has changed the output of `%s`", c.Since, c.Call)
+		}
+	}
+	if found := notInTool.FindStringSubmatch(failureOutput(ev)); found != nil && ours < theirs { // it may have come with their version
+		return "the tools of this etcd have no " + found[1]
+	}
+	return ""
+}
+
+// failureOutput returns the output of the command at which the backup job or the recovery failed.
+func failureOutput(ev *harness.Evidence) string {
+	switch {
+	case ev.BackupJob != nil && ev.BackupJob.Failure != nil:
+		return ev.BackupJob.Failure.Output
+	case ev.Procedure.Failure != nil:
+		return ev.Procedure.Failure.Output
+	}
+	return ""
+}

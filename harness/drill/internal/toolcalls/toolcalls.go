@@ -1,0 +1,103 @@
+package toolcalls
+
+import (
+	"context"
+	_ "embed" // for the script
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// logFile has a line for each call: the tool, its arguments, and two of its variables as flags. A unit's sandbox can write it too.
+// The workstation's files etcdtool and install know it.
+const logFile = "/dev/shm/firedrill-etcd-calls"
+
+//go:embed watch.sh
+var watchScript string
+
+// Watch begins the log on a host that no recovery will use. A recovery's own wrapper of the tools writes it otherwise.
+func Watch(ctx context.Context, h harness.Host) error {
+	var output strings.Builder
+	code, err := h.Exec(ctx, []string{"/bin/sh", "-c", watchScript, "watch.sh", logFile}, harness.Streams{Err: &output})
+	if err == nil && code != 0 {
+		err = fmt.Errorf("log the calls of etcd's tools on %s: exit status %d: %s", h.Name(), code, words.LastLine(output.String()))
+	}
+	return err
+}
+
+// Read returns the calls on the machines that depend on etcd's version, each once. It leaves out a machine that does not answer.
+func Read(ctx context.Context, machines []harness.Host) []harness.VersionedCall {
+	var logs strings.Builder
+	for _, h := range machines {
+		_, _ = h.Exec(ctx, []string{"/usr/bin/sort", "-u", logFile}, harness.Streams{Out: &logs})
+	}
+	return versionedIn(logs.String())
+}
+
+// call is the words of a line of the log.
+type call []string
+
+// is reports whether a call has a tool and the words of a subcommand. Flags and their values may stand between them.
+func (c call) is(tool string, subcommand ...string) bool {
+	rest := c[1:]
+	for _, word := range subcommand {
+		at := slices.Index(rest, word)
+		if at < 0 {
+			return false
+		}
+		rest = rest[at+1:]
+	}
+	return c[0] == tool && !c.has("--help") && !c.has("-h")
+}
+
+func (c call) has(flag string) bool {
+	return slices.ContainsFunc(c, func(word string) bool { return word == flag || strings.HasPrefix(word, flag+"=") })
+}
+
+// printsNames reports whether the output names its values, so that a new one moves no other.
+func (c call) printsNames() bool {
+	for i := range c {
+		flag := c[i]
+		if i+1 < len(c) && (flag == "-w" || flag == "--write-out") {
+			flag += c[i+1]
+		}
+		if format := strings.NewReplacer("--write-out", "", "-w", "", "=", "").Replace(flag); flag[0] == '-' && (format == "json" || format == "fields") {
+			return true
+		}
+	}
+	return false
+}
+
+// versioned has the differences between etcd 3.5, 3.6 and 3.7 that can break a script of the older version: see main.go and
+// ctlv3/command in the module etcdctl, and the module etcdutl.
+var versioned = []struct {
+	harness.VersionedCall
+	matches func(call) bool
+}{
+	{removedIn36("etcdctl snapshot restore"), func(c call) bool { return c.is("etcdctl", "snapshot", "restore") }},
+	{removedIn36("etcdctl snapshot status"), func(c call) bool { return c.is("etcdctl", "snapshot", "status") }},
+	{removedIn36("etcdctl defrag --data-dir"), func(c call) bool { return c.is("etcdctl", "defrag") && c.has("--data-dir") }},
+	{removedIn36("etcdutl backup"), func(c call) bool { return c.is("etcdutl", "backup") && c.has("--backup-dir") }},
+	{removedIn36("ETCDCTL_API=2 etcdctl"), func(c call) bool { return c.is("etcdctl") && c.has("--api=2") }},
+	{harness.VersionedCall{Call: "etcdctl endpoint status", Since: "3.6"}, func(c call) bool { return c.is("etcdctl", "endpoint", "status") && !c.printsNames() }},
+}
+
+func removedIn36(name string) harness.VersionedCall {
+	return harness.VersionedCall{Call: name, Since: "3.6", Removed: true}
+}
+
+// versionedIn returns the calls in a log that depend on etcd's version.
+func versionedIn(log string) (found []harness.VersionedCall) {
+	for _, v := range versioned {
+		for line := range strings.Lines(log) {
+			if c := call(strings.Fields(line)); len(c) > 0 && v.matches(c) {
+				found = append(found, v.VersionedCall)
+				break
+			}
+		}
+	}
+	return found
+}

@@ -1,0 +1,34 @@
+package toolcalls
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestOnlyCallsThatDifferBetweenVersionsAreFound(t *testing.T) {
+	for log, want := range map[string]string{
+		"etcdctl --endpoints m1:2379 snapshot --debug restore /b.db --api=3 --write-out=": "etcdctl snapshot restore",
+		"etcdctl snapshot status a\n\netcdctl snapshot status b -w json":                  "etcdctl snapshot status",
+		"etcdctl defrag --data-dir=/var/lib/etcd":                                         "etcdctl defrag --data-dir",
+		"etcdctl cluster-health --api=2 --write-out=":                                     "ETCDCTL_API=2 etcdctl",
+		"etcdutl backup --data-dir a --backup-dir b":                                      "etcdutl backup",
+		"etcdctl endpoint status --cluster --api= --write-out=":                           "etcdctl endpoint status",
+		"etcdctl -w table endpoint status":                                                "etcdctl endpoint status",
+
+		"etcdctl endpoint status -w json --api= --write-out=": "",
+		"etcdctl endpoint status -wjson":                      "",
+		"etcdctl endpoint status --api= --write-out=fields":   "",
+		"etcdctl snapshot restore --help":                     "",
+		"etcdctl snapshot save /b.db --api=3":                 "",
+		"etcdctl defrag --cluster":                            "",
+		"etcdutl snapshot restore backup --api=2":             "",
+	} {
+		var got []string
+		for _, c := range versionedIn(log) {
+			got = append(got, c.Call)
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%q has %q, want %q", log, got, want)
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// VersionedCall is a call of etcdctl or etcdutl that does something else from a minor version of etcd on.
+type VersionedCall struct {
+	Call    string `json:"call"`              // without its arguments, as in "etcdctl snapshot restore"
+	Since   string `json:"since"`             // that version, as in "3.6"
+	Removed bool   `json:"removed,omitempty"` // otherwise only its output changed
+}
+
+// MinorOf returns the minor version of an etcd: 5 for "3.5.21" or "3.5", and 0 for another text.
+func MinorOf(etcdVersion string) (minor int) {
+	_, _ = fmt.Sscanf(etcdVersion, "3.%d", &minor)
+	return minor
+}
+
+// RanOtherEtcd reports whether the drill is known to have run another minor version of etcd than the user's nodes.
+func (e *Evidence) RanOtherEtcd() bool {
+	ours, theirs := MinorOf(e.EtcdVersion), MinorOf(e.NodesEtcdVersion)
+	return ours != 0 && theirs != 0 && ours != theirs
+}
+
+// RefusedFlag returns the first flag because of which an etcd did not start, as in "--enable-v2", or "".
+func (e *Evidence) RefusedFlag() string {
+	const message = "flag provided but not defined: " // of Go's package flag
+	at := slices.IndexFunc(e.Exits, func(exit HostExit) bool { return strings.Contains(exit.Words, message) })
+	if at < 0 {
+		return ""
+	}
+	_, flag, _ := strings.Cut(e.Exits[at].Words, message)
+	flag, _, _ = strings.Cut(flag, " ")
+	return "-" + flag
+}

@@ -1,0 +1,43 @@
+package sections
+
+import (
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// otherEtcd returns the line beside the verdict of a drill on another etcd than that of the user's nodes, or "" for nil.
+func otherEtcd(m *reports.VersionMismatch) string {
+	if m == nil {
+		return ""
+	}
+	return m.String() + "; give --etcd-version nodes"
+}
+
+// explainVersion puts another version of etcd into a header. A difference that made the drill inconclusive is its cause.
+func explainVersion(result *Result, r reports.Report) {
+	m := r.VersionMismatch
+	if m == nil || m.Difference == "" {
+		result.OtherEtcd = otherEtcd(m)
+		return
+	}
+	result.OtherEtcd = m.String()
+	result.Sentence = words.Capital(m.String()) + ". That can explain its failure, because " + m.Difference + "."
+	result.Cause = &Cause{Remedy: "Run it on their version: give --etcd-version nodes, or write `etcd-version: nodes` in firedrill.yaml."}
+}
+
+// neverBooted reports whether a drill ended because its etcd could not start with the flags of the user's nodes.
+func neverBooted(r reports.Report) bool {
+	return r.VersionMismatch != nil && r.VersionMismatch.Difference != "" && len(r.MembersBefore) == 0
+}
+
+// otherEtcdOfAll returns a warning for each pair of versions among several drills.
+func otherEtcdOfAll(drills []Outcome) (warnings []Fact) {
+	for _, o := range drills {
+		if w := (Fact{"other etcd", otherEtcd(o.Report.VersionMismatch)}); w.Value != "" && !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
+		}
+	}
+	return warnings
+}

@@ -1,0 +1,40 @@
+package render_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+func TestEveryOutputNamesAnotherEtcdThanThatOfTheNodes(t *testing.T) {
+	for verdict, difference := range map[harness.Verdict]string{harness.Held: "", harness.Violated: "", harness.Inconclusive: "this etcd has no flag --enable-v2"} {
+		mismatch := &reports.VersionMismatch{Drill: "3.7.3", Nodes: "3.5.21", Difference: difference}
+		r := reports.Report{Scenario: "data-lost", Verdict: verdict, VersionMismatch: mismatch}
+		gameDay := r
+		gameDay.GameDay = &reports.GameDay{}
+		drills := []render.Outcome{{Scenario: r.Scenario, Report: r}}
+		sweep := policy.Result{VersionMismatch: mismatch}
+		var html, junit strings.Builder
+		sweepPage, err := render.SweepHTML(sweep, nil)
+		if err := errors.Join(err, render.HTML(&html, drills), render.JUnit(&junit, drills)); err != nil {
+			t.Fatal(err)
+		}
+		for output, text := range map[string]string{
+			"text": render.Style{}.Summary(r), "screen": render.Style{Brief: true}.Summary(r), "table": render.Style{}.Table(drills),
+			"Markdown": render.Markdown(drills), "HTML": html.String(), "JUnit": junit.String(), "game day": render.Style{}.Summary(gameDay),
+			"sweep": render.Style{}.Sweep(sweep), "sweep in Markdown": render.SweepMarkdown(sweep), "sweep in HTML": sweepPage,
+		} {
+			got := strings.Join(strings.Fields(text), " ")
+			for _, want := range []string{"ran etcd 3.7.3, but your nodes run 3.5.21", "--etcd-version nodes"} {
+				if !strings.Contains(got, want) {
+					t.Errorf("%s, %s: got %.600q, want %q", verdict, output, got, want)
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,26 @@
+package reports
+
+import (
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// VersionMismatch says that a drill ran another minor version of etcd than the user's nodes.
+type VersionMismatch struct {
+	Drill string `json:"drill"`
+	Nodes string `json:"nodes"`
+	// Difference is set if the drill is inconclusive because it met this difference between the two versions.
+	Difference string `json:"difference,omitempty"`
+}
+
+func (m VersionMismatch) String() string {
+	return fmt.Sprintf("the drill ran etcd %s, but your nodes run %s", m.Drill, m.Nodes)
+}
+
+func versionMismatchOf(ev *harness.Evidence) *VersionMismatch {
+	if !ev.RanOtherEtcd() {
+		return nil
+	}
+	return &VersionMismatch{Drill: ev.EtcdVersion, Nodes: ev.NodesEtcdVersion}
+}
