@@ -24,7 +24,7 @@ func (a *app) importClusterCommand() *cobra.Command {
 		Long: "Copy etcd's unit or static Pod, and the files that it reads, from each node by your own ssh. Name every member, and\n" +
 			"the other nodes that your runbook logs in on.\n\n" +
 			"It only reads, with sudo -n where the user lacks a permission. Files with a private key stay on the nodes. Passwords\n" +
-			"and tokens are replaced in the copies.",
+			"and tokens are replaced in the copies, and each line that still looks secret is listed.",
 		Example: importExample,
 		Args:    usage.Args(1, math.MaxInt, "takes at least one host"),
 		RunE: func(c *cobra.Command, hosts []string) error {

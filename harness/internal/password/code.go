@@ -14,7 +14,7 @@ func (m *Masker) Code(command, earlier string) string {
 	defer m.mu.Unlock()
 	m.learn(command)
 	var spans []span
-	for _, s := range find(command, m.variables) {
+	for _, s := range m.find(command) {
 		value := command[s.start:s.end]
 		if s.kind != whole || isSetIn(earlier, value) {
 			continue

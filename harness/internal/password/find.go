@@ -39,14 +39,14 @@ const (
 
 // A rule finds the beginning of a value. Its pattern's last group is empty, and marks that place.
 type rule struct {
-	cues    []string // a match contains one of them; a search for these is much faster than the pattern
+	cues    []string // a match contains one of them, if there are any; a search for these is much faster than the pattern
 	kind    kind     // none: the name in the pattern's first group decides
 	pattern *lazyregexp.Regexp
 }
 
 // matches returns the offsets of each match and its groups.
 func (r rule) matches(text string) [][]int {
-	if !slices.ContainsFunc(r.cues, func(cue string) bool { return strings.Contains(text, cue) }) {
+	if len(r.cues) > 0 && !slices.ContainsFunc(r.cues, func(cue string) bool { return strings.Contains(text, cue) }) {
 		return nil
 	}
 	return r.pattern.FindAllStringSubmatchIndex(text, -1)
@@ -84,7 +84,8 @@ var (
 	// enclosed are the rules for values that do not end as a word of a shell does. Their last group is the whole value.
 	enclosed = []rule{
 		{[]string{"@"}, whole, lazyregexp.New(`://[^\s/:@\x00]*:([^\s/\x00]+)@`)},
-		{[]string{"Authorization:"}, whole, lazyregexp.New(`Authorization: *(?:Basic |Bearer )?([^\s\\"'\x00]+)`)},
+		// The credentials may follow a scheme, such as Bearer (RFC 9110, section 11.4).
+		{[]string{"uthorization:"}, whole, lazyregexp.New(`[Aa]uthorization: *(?:[A-Za-z-]{2,16} +|AWS4-\S+ +)?([^\s\\"'\x00]+)`)},
 		// The default of a variable in a shell, and a mapping of YAML on one line.
 		{[]string{"${"}, none, lazyregexp.New(`\$\{(\w+):?[-=]["']?([^{}"'\n\x00]+)`)},
 		{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+): +["']?([^{},"'\s\x00]+)`)},
@@ -110,14 +111,14 @@ func kindOf(name string) kind {
 	return none
 }
 
-// find returns the passwords that a text shows by their context. variables are names that hold one, beside the usual names.
-func find(text string, variables map[string]kind) (spans []span) {
-	for _, r := range rules {
+// find returns the passwords that a text shows by their context.
+func (m *Masker) find(text string) (spans []span) {
+	for _, r := range slices.Concat(rules, m.moreRules) {
 		for _, match := range r.matches(text) {
 			k, open := r.kind, ""
 			if k == none {
 				name := text[match[2]:match[3]]
-				k = max(kindOf(name), variables[name], variables[strings.TrimPrefix(name, "-e")]) // Ansible's -eNAME=VALUE
+				k = max(kindOf(name), m.variables[name], m.variables[strings.TrimPrefix(name, "-e")]) // Ansible's -eNAME=VALUE
 				if k != none && text[match[3]] == '=' {
 					open = quoteBefore(text[:match[2]], name)
 				}
@@ -127,17 +128,17 @@ func find(text string, variables map[string]kind) (spans []span) {
 			}
 		}
 	}
-	return append(spans, findEnclosed(text, variables)...)
+	return append(spans, m.findEnclosed(text)...)
 }
 
 // findEnclosed is find for the rules in enclosed.
-func findEnclosed(text string, variables map[string]kind) (spans []span) {
-	for _, r := range enclosed {
+func (m *Masker) findEnclosed(text string) (spans []span) {
+	for _, r := range slices.Concat(enclosed, m.moreEnclosed) {
 		for _, match := range r.matches(text) {
 			k, start, end := r.kind, match[len(match)-2], match[len(match)-1]
 			if k == none {
 				name := text[match[2]:match[3]]
-				k = max(kindOf(name), variables[name])
+				k = max(kindOf(name), m.variables[name])
 			}
 			if k == whole {
 				spans = append(spans, span{start, end, whole})

@@ -23,7 +23,9 @@ func MaskArgs(args []string) []string { return new(Masker).Args(args) }
 type Masker struct {
 	mu        sync.Mutex
 	values    []string
-	variables map[string]kind
+	variables map[string]kind // the names that hold a password, beside the usual names
+
+	moreRules, moreEnclosed []rule // beside rules and enclosed
 }
 
 const (
@@ -112,7 +114,7 @@ var (
 func (m *Masker) learn(script string) {
 	for known := -1; known < len(m.variables); {
 		known = len(m.variables)
-		for _, s := range find(script, m.variables) {
+		for _, s := range m.find(script) {
 			value := script[s.start:s.end]
 			if parts := reference.FindStringSubmatch(value); parts != nil {
 				m.learnVariable(cmp.Or(parts[1], parts[2], parts[4]), s.kind)
@@ -147,7 +149,7 @@ func (m *Masker) learnValue(value string) {
 
 // replace masks the passwords that the text shows by itself, and the known ones.
 func (m *Masker) replace(text string) string {
-	spans := slices.DeleteFunc(find(text, m.variables), func(s span) bool { return s.kind != whole })
+	spans := slices.DeleteFunc(m.find(text), func(s span) bool { return s.kind != whole })
 	return m.replaceSpans(text, spans)
 }
 

@@ -28,6 +28,7 @@ var marked = []string{
 	`curl https://root:«p@w»@db-1:2379/health`,
 	`curl -uroot:«pw» db-1; curl -k -su root:«pw» db-1`,
 	`curl -H "Authorization: «ab.12»" -H 'Authorization: Basic «cm9vdA==»' db-1`,
+	`curl -H "Authorization: token «ab.12»" -H 'authorization: Api-Key «cd»' db-1`,
 	`etcdctl --user "$(cat /etc/name):«pw»" get k`,
 	"FLAGS=(\n  --user\n  root:«pw»\n)",
 	`openssl enc -d -pass pass:«pw»; openssl rsa -passin 'pass:«p w»'`,

@@ -1,13 +1,46 @@
 package password
 
 import (
+	"encoding/base32"
+	"encoding/base64"
+	"encoding/hex"
+	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 )
 
+const sh, python = "#!/bin/sh\n", "#!/usr/bin/python3\n"
+
+var (
+	// madeUp fills in random words. No provider has issued them.
+	madeUp = strings.NewReplacer(
+		"RANDOM", "q7Xk2Lp9"+"Vd4mZr8T"+"b3NwYc6H", "HEX", "9f3a61c0"+"7be2d845"+"a1c93e70"+"5d28fb46", "UUID", "3c9d1e7a-52b4"+"-4f08-9a6e-"+"d17b80c24f35",
+	)
+	markedSecret = regexp.MustCompile(`«([^»]*)»`)
+)
+
+// checkRedaction compares the redaction of a file with its marks. A secret between « and » is replaced, and a line that
+// ends with ¿ is listed.
+func checkRedaction(t *testing.T, path, marked string) {
+	t.Helper()
+	marked = madeUp.Replace(marked)
+	want := markedSecret.ReplaceAllString(marked, Redacted)
+	var suspect []int
+	for i, line := range strings.Split(want, "\n") {
+		if strings.HasSuffix(line, "¿") {
+			suspect = append(suspect, i+1)
+		}
+	}
+	want = strings.ReplaceAll(want, "¿", "")
+	got := Redact(path, strings.ReplaceAll(markedSecret.ReplaceAllString(marked, "$1"), "¿", ""))
+	if got.Text != want || !slices.Equal(got.Suspect, suspect) {
+		t.Errorf("%s\n got %q with the suspect lines %v\nwant %q with %v", path, got.Text, got.Suspect, want, suspect)
+	}
+}
+
 func TestRedactReplacesOnlySecrets(t *testing.T) {
-	secret := regexp.MustCompile(`«([^»]*)»`)
 	for _, marked := range []string{
 		"ETCDCTL_USER=root:«two words;&»\nA=b",
 		"ETCD_ROOT_PASSWORD=«a b»\r\nA=b",
@@ -29,16 +62,123 @@ func TestRedactReplacesOnlySecrets(t *testing.T) {
 		"ETCDCTL_KEY=/etc/ssl/a\nPEER_KEY=$DIR/peer\nETCD_KEY_FILE=k\nPASSWORD_FILE=pw\nPASSWORD=\nA=b",
 		"auth-token: simple\ninitial-cluster-token: a\nautomountServiceAccountToken: false\ntolerations:\n- key: a",
 		"- --kubelet-client-key=/etc/kubernetes/pki/a.key\n- --enable-bootstrap-token-auth=true\n- --authorization-mode=Node,Webhook",
+		"[store]\ntype = azureblob\nkey = «RANDOM==»\npassword = «two words»",
+		"vrrp_instance a {\n  authentication {\n    auth_type PASS\n    auth_pass «1111»\n  }\n}",
+		"machine ftp.example login ops password «sesame»\nstats auth admin:«pw»\nA=b",
+		"- name: bgp_peers\n  value: 192.0.2.1:65000:«sesame»:false,192.0.2.2:65000::false",
+		"superuser: {username: ops, password: «pw»}",
+		"0 * * * * root /opt/backup && curl -fsS https://ping.example/«UUID»",
+		sh + `mc alias set s https://s3.example ops «sesame»; mc config host add s "$URL" "$ID" '«pw»'`,
+		sh + `azcopy copy a "https://a.blob.example/b?sv=2022-11-02&sig=«ab%2Bc%3D»&sp=rw"`,
+		sh + "SLACK_URL=https://chat.example/services/«T01AB2CD3»/«B04EF5GH6»/«RANDOM»\ncurl https://bot.example/«bot1234:RANDOM»/send",
+		sh + "git push https://«RANDOM»@git.example/ops/backups",
+		sh + `curl -H "X-Vault-Token: «sesame»" -H 'X-Auth-Key: «HEX»' -H "Authorization: token «pw»" -H "Accept: text/plain" vault`,
+		sh + "zip -r -P «pw» a.zip a\n7z a -p'«p w»' a.7z a\nlftp -u ops,«pw» nas\nmysqldump -u ops -p«pw» a\nsmbclient //nas/a -U 'ops%«pw»'",
+		sh + "redis-cli -a «pw» save\ndocker login -u ops -p «pw» registry\nipmitool -H bmc -P «pw» power off",
+		sh + "X=«pw»\nzip -P \"$X\" a.zip a\nGPG_KEY=«sesame»\ngpg --passphrase \"$GPG_KEY\" -c a",
+		sh + "S3_KEY=«RANDOM»\nB2_APP_KEY=«HEX»\nVAULT_SECRET_ID=«UUID»\nENCRYPTION_KEY='«two words»'",
+		python + "password = \"«pw»\"\nrun([\"etcdctl\", \"--user\", \"root:«pw»\"])",
 	} {
-		got, _ := Redact(secret.ReplaceAllString(marked, "$1"))
-		if want := secret.ReplaceAllString(marked, Redacted); got != want {
-			t.Errorf("got %q, want %q", got, want)
+		checkRedaction(t, "/etc/a", marked)
+	}
+}
+
+func TestRedactBreaksNoScript(t *testing.T) {
+	for _, marked := range []string{
+		sh + `S3_KEY="prod/etcd-$(date +%F).db"`,
+		sh + "S3_KEY=etcd/latest\nOBJECT_KEY=snapshot.db\nKEY=${PREFIX}/$NAME\nHEALTH_KEY=/health\nETCDCTL_KEY=pki/client",
+		sh + "SSH_KEY=~/.ssh/backup\nGPG_KEY=ops@example.org\nENCRYPTION_KEY=./recipient\nKMS_KEY=alias/etcd",
+		sh + "GPG_KEY=HEX¿\nS3_KEY=backups/UUID/latest¿\nLOCK_KEY=backup-lock¿",
+		sh + "aws s3api put-object --key \"etcd/$NAME\" --body a\nTOKEN_URL=https://login.example/token\nSECRET_ID=prod/etcd",
+		sh + "RESTIC_PASSWORD_COMMAND='pass show etcd'\nPASSWORD_LENGTH=128\nPASS=0\nPASS=$((PASS + 1))",
+		sh + "TOKEN=$A$B\nTOKEN=\"$1:$2\"\nTOKEN=\"Bearer $A\"¿\nPASSWORD=sesame'!'¿",
+		sh + `curl -H "Authorization: AWS ${ID}:${SIGNATURE}" "https://s3.example/etcd-backups-8/$NAME"`,
+		sh + "case $1 in --password=*) PASSWORD=${1#--password=} ;; esac¿",
+		sh + "sed -n 's/^PASSWORD=//p' a\nsed -i \"s/^TOKEN=.*/TOKEN=$NEW/\" a¿",
+		sh + "grep '^PASSWORD=' a | cut -d= -f2",
+		sh + "docker run --rm -u etcd:etcd image etcdctl --user root:«pw» version\nrsync -a -u nas:etcd/ a",
+		sh + "mysql --password --host db\nmkdir -p backups\nssh -p 2222 nas\nunzip -p a.zip\nread -r -p 'Which host? ' HOST",
+		sh + "mount -t cifs -o username=ops,password=«pw»,vers=3.0 //nas/a /mnt\n: \"${API_KEY:?is missing}\"",
+		"PGPASSWORD=«pw» pg_dump -h db a",
+		python + "password = os.environ[\"PW\"]\ntoken = read_token()\nclient(secret_key=secret_key)\nrun(f\"a --password={password}\")",
+	} {
+		checkRedaction(t, "/opt/backup", marked)
+	}
+}
+
+func TestRedactListsTheLinesThatStillLookSecret(t *testing.T) {
+	for _, marked := range []string{
+		sh + "upload nas RANDOM¿\nX=HEX¿\nID=UUID¿\nupload nas Winter2024¿\nupload nas hunter22¿\nupload nas 'blue-sky7!'¿",
+		sh + "# The old password was sesame¿\n# passphrase for the archive: open sesame¿\n# Read the password from a file.",
+		sh + "echo sesame | kinit ops¿\nX=sesame¿\nldapsearch -w \"$X\"\nstore -p sesame¿\nstore set password sesame¿",
+		sh + "ftp -n nas <<EOF\nuser ops sesame¿\nEOF\nexpect -c 'send \"sesame\\r\"'¿\ncurl -d done ntfy.example/our-topic¿",
+		sh + "echo 'open sesame' | cryptsetup open a b¿\necho ops:sesame >/etc/passwd-s3fs¿\nsshpass -f <(echo sesame) ssh nas¿\nage -p <<<'open sesame'¿",
+		sh + "rclone config create a s3 secret_access_key sesame region eu¿\n# login: ops / sesame¿\necho 'It is done' | mail ops",
+		sh + "PASSWORD=«sesame»\nupload nas sesame¿",
+		"image: etcd@sha256:HEXHEX\nhost: ssh-ed25519 AAAARANDOM\nca: |\n  -----BEGIN CERTIFICATE-----\n  RANDOM\n  -----END CERTIFICATE-----\nx: RANDOM¿",
+		sh + "etcdctl snapshot save \"/srv/etcd-$(date +%Y%m%dT%H%M%SZ).db\"\nsha256sum a | base64\nssh master01 \"$S3_BUCKET2\"",
+	} {
+		checkRedaction(t, "/opt/backup", marked)
+	}
+}
+
+func TestRedactReadsAFileByItsPath(t *testing.T) {
+	for path, marked := range map[string]string{
+		"/root/.pgpass":            "«db:5432:*:ops:pw»\n",
+		"/etc/restic/word":         "open sesame¿\n",
+		"/etc/backup/credentials":  "# of the NAS\nname=ops¿\nword=sesame¿\n",
+		"/etc/secrets/rclone.conf": "[store]\ntype = s3\nsecret_access_key = «pw»\n",
+		"/etc/cron.d/renew-token":  "0 * * * * root /opt/renew\n",
+		"/opt/secrets/backup.sh":   "PASSWORD=«pw» backup now\n",
+	} {
+		checkRedaction(t, path, marked)
+	}
+}
+
+func TestStandInsHaveTheFormThatTheirProgramNeeds(t *testing.T) {
+	for text, want := range map[string]string{
+		sh + "KEY=HEX\nopenssl enc -K \"$KEY\"": sh + "KEY=" + strings.Repeat("0", 32) + "\nopenssl enc -K \"$KEY\"",
+		"[a]\ntype = crypt\npassword = RANDOM":  "[a]\ntype = crypt\npassword = REDACTEDREDACTEDREDACTED",
+	} {
+		if got := Redact("/opt/a", madeUp.Replace(text)); got.Text != want || got.Suspect != nil {
+			t.Errorf("got %+v, want %q and no suspect line", got, want)
+		}
+	}
+}
+
+func TestGeneratedSecretsAreListedWithoutAnyContext(t *testing.T) {
+	const tries, maxMissed = 500, 5
+	source := rand.NewChaCha8([32]byte{})
+	for name, encode := range map[string]func([]byte) string{
+		"hex": hex.EncodeToString, "base32": base32.StdEncoding.EncodeToString,
+		"base64": base64.StdEncoding.EncodeToString, "base64url": base64.RawURLEncoding.EncodeToString,
+	} {
+		missed, secret := 0, make([]byte, 18)
+		for range tries {
+			_, _ = source.Read(secret) // it never fails
+			if !hasSecretWord("upload " + encode(secret)) {
+				missed++
+			}
+		}
+		if missed > maxMissed {
+			t.Errorf("%s: %d of %d secrets are not listed, want at most %d", name, missed, tries, maxMissed)
 		}
 	}
 }
 
 func TestRedactNamesTheChangedLines(t *testing.T) {
-	if _, got := Redact("A=b\nTOKEN='a\nb'\nPASSWORD=c\n"); !slices.Equal(got, []int{2, 3}) {
+	if got := Redact("/etc/a", "A=b\nTOKEN='a\nb'\nPASSWORD=c\n").Replaced; !slices.Equal(got, []int{2, 3}) {
 		t.Errorf("got the lines %v, want 2 and 3", got)
 	}
+}
+
+func FuzzRedactKeepsAScriptValid(f *testing.F) {
+	for _, text := range marked {
+		f.Add(unmark.Replace(text))
+	}
+	f.Fuzz(func(t *testing.T, script string) {
+		if got := Redact("/opt/a", sh+script).Text; shapeOf(sh+script) != "" && shapeOf(got) != shapeOf(sh+script) {
+			t.Errorf("got %q, which has other commands than %q", got, script)
+		}
+	})
 }

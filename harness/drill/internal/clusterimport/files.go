@@ -20,7 +20,8 @@ const maxFileSize = 256 << 10
 type file struct {
 	content  *layout.File // nil: it was not read
 	program  bool         // it is executable, and no script
-	redacted []int        // lines
+	replaced []int        // the lines that had a secret
+	suspect  []int        // the lines that still look secret
 }
 
 // status is the answer to showStatus.
@@ -102,21 +103,9 @@ func (n *node) read(name string) (f file, why string) {
 		n.shell.fail(fmt.Errorf("%s has changed while it was read", target))
 		return f, ""
 	}
-	text, lines := redact(name, a.output)
-	return file{content: &layout.File{Path: name, Mode: fs.FileMode(s.mode)&0o755 | 0o600, Content: []byte(text)}, redacted: lines}, ""
+	r := password.Redact(name, a.output)
+	content := &layout.File{Path: name, Mode: fs.FileMode(s.mode)&0o755 | 0o600, Content: []byte(r.Text)}
+	return file{content: content, replaced: r.Replaced, suspect: r.Suspect}, ""
 }
 
-var (
-	keyFile    = lazyregexp.New(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)
-	secretFile = lazyregexp.New(`(?i)pass|secret|token|cred|\b(pwd?|key)\b`)
-	// structured matches a script, or a file with settings.
-	structured = lazyregexp.New(`(?m)\A#!|^\s*(export +)?["\w-]+(=[^=\n]|: )`)
-)
-
-// redact replaces the secrets of a file. If its path is that of a secret and it has no settings, all of it is one.
-func redact(name, text string) (_ string, lines []int) {
-	if secretFile.MatchString(name) && text != "" && !structured.MatchString(text) {
-		return password.Redacted + "\n", []int{1}
-	}
-	return password.Redact(text)
-}
+var keyFile = lazyregexp.New(`(?i)key(s|.?file)?(\.(txt|b64|hex|bin|asc))?$`)

@@ -12,7 +12,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -157,15 +156,5 @@ func (n *node) noteOthers(units map[string]string) {
 	}
 	if len(flags) > 0 {
 		n.note("if your runbook uses these, import again with: %s", strings.Join(flags, " "))
-	}
-}
-
-func (n *node) noteRedacted() {
-	for _, name := range sortedKeys(n.files) {
-		for _, line := range n.files[name].redacted {
-			if n.survey.Has(name) {
-				n.note("%s:%d: a secret was replaced by %s", name, line, password.Redacted)
-			}
-		}
 	}
 }

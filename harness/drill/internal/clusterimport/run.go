@@ -39,7 +39,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 		return "", fmt.Errorf("write %s: %w", o.Dir, err)
 	}
 	next := fmt.Sprintf("firedrill run quorum-lost --cluster %s --runbook FILE --dry-run", words.Quote(o.Dir))
-	text := describe(nodes)
+	text := describe(nodes) + listSuspects(nodes)
 	cluster, err := load(o.Dir, members)
 	if err != nil {
 		return harness.Printable(text), hint.Add(fmt.Errorf("%s was written, but a drill cannot use it yet: %w", o.Dir, err), "after a change, check it by: %s", next)

@@ -1,0 +1,123 @@
+package password
+
+import (
+	"fmt"
+	"strings"
+
+	"mvdan.cc/sh/v3/fileutil"
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// language says how a file is read.
+type language int
+
+const (
+	data    language = iota // settings, a unit, a crontab or a manifest
+	shell                   // a script of sh or bash
+	program                 // any other script, such as one in Python
+)
+
+// file is a text file with secrets.
+type file struct {
+	path, text string
+	language   language
+	shape      string // of a shell script: see shapeOf
+}
+
+var (
+	shellPath   = lazyregexp.New(`\.(ba)?sh$`)
+	programPath = lazyregexp.New(`\.(py|pl|rb)$`)
+)
+
+func newFile(path, text string) file {
+	f := file{path: path, text: text}
+	switch {
+	case fileutil.Shebang([]byte(text)) != "", shellPath.MatchString(path):
+		f.language = shell
+		f.shape = shapeOf(text)
+	case strings.HasPrefix(text, "#!"), programPath.MatchString(path):
+		f.language = program
+	}
+	return f
+}
+
+// isBare reports whether the file is neither a script nor has a structure, like a file with only a password.
+func (f file) isBare() bool { return f.language == data && !structured.MatchString(f.text) }
+
+func (f file) value(s span) string { return f.text[s.start:s.end] }
+
+// before returns the text from the beginning of a span's line to the span.
+func (f file) before(s span) string {
+	return f.text[strings.LastIndexByte(f.text[:s.start], '\n')+1 : s.start]
+}
+
+var (
+	// publicValue matches the values that only look like secrets: switches, counters, files, mail addresses and public keys.
+	publicValue = lazyregexp.New(`^((?i:true|false|yes|no|null|none)|\d\d?|(/[a-z._-]+|~|\.\.?|\$\w+|\$\{\w+\}|%\w)/[\w./%@${}-]*|` +
+		`\S+\.(pem|key|crt)|[a-z][a-z.+-]+@[a-z-]{3,}(\.[a-z]{2,})+|age1[a-z\d]{58})$`)
+	// placeholder matches a part of a value that is filled in later: by a shell, systemd, a template or a format.
+	placeholder = lazyregexp.New("\\$\\(.*|`.*|\\$\\{[^}]*\\}?|\\$\\w+|\\{\\{.*\\}\\}|\\{[\\w.]*\\}|%[a-zA-Z]\\b|\\\\[nr]")
+	substituted = lazyregexp.New("\\$[({]|^\\\\?`")
+	letter      = lazyregexp.New(`[\pL\d]`)
+
+	// notAValue matches what follows a name in a pattern of grep or sed, and the next flag.
+	notAValue = lazyregexp.New(`^(\s|\.\*|\\[(K]|\[\^|//|/ *\{|--[a-z])`)
+	// otherColon matches the text before the group of a container's USER:GROUP, or before the path of a copy's HOST:PATH.
+	otherColon = lazyregexp.New(`\b((docker|podman|nerdctl) +(run|exec)( +-\S+( +[^\s-]\S*)?)*|(rsync|rclone)\b[^|;&]*) +(-u +|--user[ =])["']?[\w.@-]+:$`)
+)
+
+// isLiteral reports whether a span has text of its own that can be a secret.
+func (f file) isLiteral(s span) bool {
+	value := f.value(s)
+	if !f.inSingleQuotes(s) {
+		value = placeholder.ReplaceAllString(value, "")
+	}
+	return s.kind == whole && letter.MatchString(value) && !publicValue.MatchString(f.value(s))
+}
+
+func (f file) inSingleQuotes(s span) bool {
+	before := f.before(s)
+	return strings.HasSuffix(before, "='") && strings.Count(before, `"`)%2 == 0
+}
+
+// mayReplace reports whether the file still works if a span is replaced.
+func (f file) mayReplace(s span) bool {
+	value, before := f.value(s), f.before(s)
+	switch {
+	case !f.isLiteral(s), notAValue.MatchString(value), otherColon.MatchString(before):
+		return false
+	case substituted.MatchString(value) && !f.inSingleQuotes(s):
+		return false
+	case f.language == shell:
+		return f.shape == shapeOf(f.text[:s.start]+Redacted+f.text[s.end:])
+	case f.language == program:
+		return !f.isCode(s) && !strings.ContainsAny(value, `"'`)
+	}
+	return true
+}
+
+// isCode reports whether a span of a program begins outside of its strings and comments.
+func (f file) isCode(s span) bool {
+	before := f.before(s)
+	inString := strings.Count(before, `"`)%2 == 1 || strings.Count(before, `'`)%2 == 1
+	return f.language == program && !inString && !strings.Contains(before, "#")
+}
+
+// shapeOf returns the syntax tree of a shell script without its literal text, or "" if the script does not parse.
+func shapeOf(script string) string {
+	tree, err := syntax.NewParser().Parse(strings.NewReader(script), "")
+	if err != nil {
+		return ""
+	}
+	var shape strings.Builder
+	for node := range syntax.Preorder(tree) {
+		switch node.(type) {
+		case *syntax.Lit, *syntax.SglQuoted, *syntax.DblQuoted:
+		default:
+			fmt.Fprintf(&shape, "%T ", node)
+		}
+	}
+	return shape.String()
+}

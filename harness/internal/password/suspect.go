@@ -1,0 +1,107 @@
+package password
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+const (
+	// secretWord is a word that speaks of a secret.
+	secretWord = `(?i:pass(?:word|wd|phrase|code)|(?:\b|_)(?:pass|pwd?|pin|creds?)|secret|token|credentials?)`
+	// echo is a command that prints its argument. It marks the beginning of that.
+	echo = `\b(?:echo(?: +-[neE]+)*|printf(?: +\S*%s\S*)?) +()`
+	// lastWord is a value after which no sentence goes on.
+	lastWord = `(?:"[^"\n]*"|'[^'\n]*'|[^\s"']+)(?:$|[ \t]+[-|;&>#(\\])`
+)
+
+var (
+	// doubtful are the rules for places that often have a secret, and often something else.
+	doubtful = []rule{
+		// A value after the name of a secret, in a comment, a sentence or a command.
+		{nil, none, lazyregexp.New(`([\w-]+)["']?(?: *=>| *:=|:|>| for [\w .@-]+:) *()[^-?+]`)},
+		{nil, whole, lazyregexp.New(`(?m)#.*\b(?i:login|account|user(?:name)?):? +\S+ */ *()\S+$`)},
+		{nil, none, lazyregexp.New(`(?m)^[^#\n]*\s([a-z]\w*_(?:key|password|secret|token)) +()`)},
+		{nil, whole, lazyregexp.New(`(?m)` + secretWord + `(?: is| was) +()` + lastWord)},
+		{nil, none, lazyregexp.New(`(?m)^(?:[^#\n]*\s)?([\w-]*(?:` + secretWord + `|[_-]key))[ \t]+()` + lastWord)},
+		{nil, whole, lazyregexp.New(`(?m)^[^#\n]*\b(?:login|obscure|unseal|(?i:identified by))[ \t]+()` + lastWord)},
+		// The short flags by which programs often take a password.
+		{nil, whole, lazyregexp.New(`\s-(?:[pPwK]|[ax]p) +()`)},
+		{nil, whole, lazyregexp.New(`\bhtpasswd +-\w*b.* ()\S`)},
+		// The input of any program, the answer of expect(1), and the login of ftp(1).
+		{nil, whole, lazyregexp.New(echo + `(?:"[^"\s]+"|'[^'\s]+'|[^\s"'|]+) *\|[^|]`)},
+		{nil, whole, lazyregexp.New(`<\(` + echo)},
+		{nil, whole, lazyregexp.New(echo + `(?:` + quotedValue + `|\S+) *(?:\|.*(?:crypt|gpg|openssl)|(?:>|\|.*tee ).*(?:` + secretWord + `|pass|key|netrc))`)},
+		{nil, whole, lazyregexp.New(`(?:<<<|[\s"'{;]send(?: +--)? ) *()["']`)},
+		{nil, whole, lazyregexp.New(`(?m)^[ \t]*user +\S+ +()\S+$`)},
+		// The address of a notification is often its only protection.
+		{nil, whole, lazyregexp.New(`\b(?:ntfy\.\w+|hc-ping\.com|https?://\S*hooks?\b\S*)/()`)},
+	}
+	doubtfulName = lazyregexp.New(`(?i)` + secretWord + `|(^|[_-])(psk|enc|crypt|salt|phrase|unlock|community)([_-]|$)`)
+	// ordinary matches a value that is too short for a secret, a number, a flag, a path, a URL, or was replaced.
+	ordinary = lazyregexp.New(`^(.{0,3}|\s.*|[\d:.]{0,5}|--?[a-z][a-z-]*(=.*)?|/[\w.-]*|\w+://.*|0+)$|` + Redacted)
+	// otherFlag matches the text before the value of a flag -p that is no password.
+	otherFlag = lazyregexp.New(`\b(read|mkdir|declare|show)( +-\w+)* +-p +["']?$`)
+
+	// publicData matches random text that is no secret: a certificate, a public key and a digest.
+	publicData = lazyregexp.New(`-----BEGIN (CERTIFICATE|[A-Z ]*PUBLIC KEY( BLOCK)?)-----[\w\s+/=]*|` +
+		`\b(ssh-(rsa|ed25519)|ecdsa-sha2-\w+) +AAAA\S+|\bage1[a-z\d]{58}\b|\bsha256:[[:xdigit:]]{64}\b`)
+	// notLiteral matches the name of a variable, a format of date, and a replaced secret.
+	notLiteral = lazyregexp.New(`\$\{?[A-Za-z_]\w*|\+["']?%[\w%:.-]*|` + Redacted)
+	plainWord  = lazyregexp.New(`[^\s"'=,:;()<>{}\[\]|\\` + "`" + `]{8,}`)
+	// chosen matches a password as people choose it, such as Winter2024, blue-sky7! or hunter22.
+	chosen = lazyregexp.New(`^[^/.]*([A-Z][^/.]*[a-z][^/.]*\d|\d[^/.]*[A-Z][a-z]|[a-z]\d+[a-z]+\d+[a-z]|\d[!#*?]|[a-z][!#][\w!#])[^/.]*$|` +
+		`^[a-z_-]*[a-z]{4}([1-9]\d|\d{3,})$`)
+)
+
+// suspectLines returns the lines that look secret by their context or their words, or have one of the removed secrets.
+func (f file) suspectLines(removed []string) (lines []int) {
+	for _, s := range f.find(doubtful, isDoubtfulName) {
+		if f.isSuspect(s) {
+			lines = append(lines, lineAt(f.text, s.start))
+		}
+	}
+	text := publicData.ReplaceAllStringFunc(f.text, func(public string) string { return strings.Repeat("\n", strings.Count(public, "\n")) })
+	allSuspect := f.mayBeAllSecret()
+	for i, line := range strings.Split(text, "\n") {
+		hasRemoved := slices.ContainsFunc(removed, func(secret string) bool { return strings.Contains(line, secret) })
+		if hasRemoved || hasSecretWord(line) || allSuspect && plainLine.MatchString(line) {
+			lines = append(lines, i+1)
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines)
+}
+
+// plainLine matches a line that is neither empty nor a comment, and names no path.
+var plainLine = lazyregexp.New(`^\s*[^\s#](?:\S|\s+[^\s/])*\s*$`)
+
+// mayBeAllSecret reports whether a file in which no secret was found has the name of a secret, or one line without structure.
+func (f file) mayBeAllSecret() bool {
+	if f.language != data || strings.Contains(f.text, Redacted) {
+		return false
+	}
+	text := strings.TrimSpace(f.text)
+	return secretFile.MatchString(path.Base(f.path)) || f.isBare() && len(text) >= minLearned && !strings.Contains(text, "\n")
+}
+
+func isDoubtfulName(name string) bool {
+	return secretName.MatchString(name) || keyName.MatchString(name) || doubtfulName.MatchString(name)
+}
+
+// isSuspect reports whether the value of a span could be a secret.
+func (f file) isSuspect(s span) bool {
+	value, before := f.value(s), f.before(s)
+	if f.isCode(s) || otherFlag.MatchString(before) || otherColon.MatchString(before) {
+		return false
+	}
+	return f.isLiteral(s) && !ordinary.MatchString(value) && !nameValue.MatchString(value)
+}
+
+// hasSecretWord reports whether a line has a random word, or one like a password.
+func hasSecretWord(line string) bool {
+	line = notLiteral.ReplaceAllString(line, " ")
+	return randomLength(line) > 0 || slices.ContainsFunc(plainWord.FindAllString(line, -1), chosen.MatchString)
+}
