@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"mvdan.cc/sh/v3/fileutil"
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -27,6 +26,7 @@ type file struct {
 }
 
 var (
+	shellLine   = lazyregexp.New(`^#!.*\b(ba|da|k|z)?sh\b`)
 	shellPath   = lazyregexp.New(`\.(ba)?sh$`)
 	programPath = lazyregexp.New(`\.(py|pl|rb)$`)
 )
@@ -34,7 +34,7 @@ var (
 func newFile(path, text string) file {
 	f := file{path: path, text: text}
 	switch {
-	case fileutil.Shebang([]byte(text)) != "", shellPath.MatchString(path):
+	case shellLine.MatchString(text), shellPath.MatchString(path):
 		f.language = shell
 		f.shape = shapeOf(text)
 	case strings.HasPrefix(text, "#!"), programPath.MatchString(path):
