@@ -88,7 +88,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the web pages at this `address`. :8080 means loopback; on other addresses the wall needs a token too")
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure afterwards")
 	complicationFlag(c, &o.complication)
-	o.runbook.expectations(f, "the team")
+	o.runbook.expectations(flagGroup(c, "The expected result"), "the team")
 	o.message.AddFlags(flagGroup(c, "Messages to a running game day"))
 	o.addRealHosts(c)
 	o.addCluster(c).BoolVar(&o.drill.Faultable.Network, "faulty-network", true, "give the hosts a network that the facilitator can break")

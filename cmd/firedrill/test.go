@@ -63,9 +63,9 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 		o.schema, err = strconv.ParseBool(value)
 		return err
 	})
-	share("seed", "repeat", "parallel", "shard", "dry-run")
+	share("victim", "twice", "seed", "repeat", "parallel", "shard", "dry-run")
 	flagGroup(c, "For all drills")
-	share(except(planfile.SharedKeys, []string{"project-root"})...)
+	share(except(planfile.SharedKeys, []string{"victim", "twice", "project-root"})...)
 	flagGroup(c, "Real hosts")
 	share(planfile.HostKeys...)
 	share("etcd-mirror", "kubernetes-mirror", "crictl-mirror")
