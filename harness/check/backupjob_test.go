@@ -28,6 +28,9 @@ var backupJobCases = []judged{
 	{delivers, "a timeout on a busy machine", all(jobFailed(harness.JobFailure{Output: slowBackup.Problem}), whileTooBusy), harness.Inconclusive},
 	{delivers, "no run ended", usersJob(harness.BackupJobRecord{}), harness.Inconclusive},
 	{backupJob, "the user's job left nothing", jobFailed(harness.JobFailure{}), harness.Violated},
+	{backupJob, "the user's job delivered", all(usersJob(harness.BackupJobRecord{}), func(ev *harness.Evidence, _ *book) {
+		ev.BackupAfter = &harness.Backup{Host: "m1", Bytes: 1 << 20, Verified: true}
+	}), harness.Held},
 
 	{outlasts, "in a bucket", jobFiles(harness.BackupFile{}), harness.Held},
 	{outlasts, "one of two hosts is lost", jobFiles(harness.BackupFile{Host: "m1"}, harness.BackupFile{Host: "m2", Lost: true}), harness.Held},

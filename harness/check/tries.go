@@ -61,7 +61,11 @@ func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 	case b == nil:
 		return notSeen("the backup job was not run at the end, because no member served")
 	case b.Verified:
-		return held("it took a backup of %s on %s, which verifies", words.Bytes(b.Bytes), b.Host)
+		job := "the drill's own job"
+		if ev.BackupJob != nil {
+			job = "your job " + ev.BackupJob.Name
+		}
+		return held("%s took a backup of %s on %s, which verifies", job, words.Bytes(b.Bytes), b.Host)
 	case b.Problem == "":
 		return notSeen("the backup job on %s was not seen to end", b.Host)
 	case mayBeThisMachine(ev, b.Problem):

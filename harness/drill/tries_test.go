@@ -88,7 +88,7 @@ func TestEveryKindOfPortIsTried(t *testing.T) {
 			if diff := cmp.Diff(c.served, served); diff != "" || len(ev.PortsBefore) != 2 || len(ev.PortsAfter) != 5 {
 				t.Errorf("before %+v, after %+v: %s", ev.PortsBefore, ev.PortsAfter, diff)
 			}
-			says(t, resultOf(t, report, check.BackupJobWorks{}), "held: it took a backup")
+			says(t, resultOf(t, report, check.BackupJobWorks{}), "held: the drill's own job took a backup")
 			if slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.Begun >= ev.Marks[harness.ProcedureBegan] }) {
 				t.Errorf("the last backup is among those of the job: %+v", ev.Backups)
 			}
