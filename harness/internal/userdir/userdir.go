@@ -46,6 +46,18 @@ type File struct {
 // Omitted is a file or a directory that is not copied.
 type Omitted struct{ Name, Reason string }
 
+// The reasons to omit a link.
+const (
+	leadsNowhere = "a link that leads nowhere, or cannot be followed"
+	leadsOut     = "a link that leads out of the directory"
+	leadsToDir   = "a link to a directory"
+)
+
+// IsLink reports whether the file is omitted because its link is not followed.
+func (o Omitted) IsLink() bool {
+	return o.Reason == leadsNowhere || o.Reason == leadsOut || o.Reason == leadsToDir
+}
+
 // List lists dir. Links to directories are omitted.
 func List(dir string) (Copy, error) {
 	resolved, err := Resolve(dir)
@@ -129,7 +141,7 @@ func list(dir, start string, evidence []string, links bool) (Copy, error) {
 				return fs.SkipDir
 			}
 		case linked && !links:
-			c.Omitted = append(c.Omitted, Omitted{name, "a link to a directory"})
+			c.Omitted = append(c.Omitted, Omitted{name, leadsToDir})
 		case linked:
 			target, _ := filepath.EvalSymlinks(at) // as inspect did
 			link, err := filepath.Rel(filepath.Dir(at), target)
@@ -164,14 +176,14 @@ func inspect(dir, name string, evidence []string) (info fs.FileInfo, reason stri
 	}
 	switch {
 	case err != nil:
-		reason = "a link that leads nowhere, or cannot be followed"
+		reason = leadsNowhere
 	case !within(dir, target):
-		reason = "a link that leads out of the directory"
+		reason = leadsOut
 	case named(credentials...), strings.Contains(path.Base(target), ".tfstate"):
 		reason = "it usually holds credentials"
 	case named(".git", ".hg", ".svn"):
 		reason = "the history of a repository"
-	case info.IsDir() && (named("firedrill-runs") || slices.ContainsFunc(evidence, func(e string) bool { e, _ = Resolve(e); return e == target })):
+	case info.IsDir() && (named("firedrill-runs") || isEvidence(target) || slices.ContainsFunc(evidence, func(e string) bool { e, _ = Resolve(e); return e == target })):
 		reason = "the evidence of drills"
 	case !info.IsDir() && !info.Mode().IsRegular():
 		reason = "not a regular file"
@@ -179,6 +191,11 @@ func inspect(dir, name string, evidence []string) (info fs.FileInfo, reason stri
 		reason = "it cannot be read"
 	}
 	return info, reason
+}
+
+// isEvidence reports whether a directory has the files that a drill or a sweep writes first. So --out may have had any name.
+func isEvidence(dir string) bool {
+	return hasAny(dir, "timeline.jsonl") && hasAny(dir, "transcript.txt") || hasAny(dir, "sweep.json") && hasAny(dir, "runs.jsonl")
 }
 
 func readable(name string) bool {
@@ -232,7 +249,7 @@ func (c Copy) withFile(name string, read func(*os.File) error) error {
 	switch {
 	case err != nil:
 	case !within(c.Dir, target):
-		err = errors.New("a link that leads out of the directory")
+		err = errors.New(leadsOut)
 	case slices.Contains(keyStores, strings.ToLower(path.Ext(target))):
 		err = errPrivateKey
 	default:

@@ -139,6 +139,20 @@ func TestLargeDirectoriesAreRefused(t *testing.T) {
 	}
 }
 
+func TestEvidenceIsLeftOutWhateverItsName(t *testing.T) {
+	dir := tree(t, map[string]string{
+		"run.sh": "a", "notes/transcript.txt": "b",
+		"old/drill/timeline.jsonl": "", "old/drill/transcript.txt": "", "old/drill/db": "", "old/latest": "-> drill",
+		"old/sweep/sweep.json": "", "old/sweep/runs.jsonl": "",
+	})
+	must(t, os.Truncate(dir+"/old/drill/db", MaxBytes+1))
+	c, err := Around(dir + "/run.sh")
+	must(t, err)
+	if diff := cmp.Diff(map[string]string{"run.sh": "a", "notes": "", "notes/transcript.txt": "b", "old": ""}, packed(t, c)); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
 func TestPrivateKeysAreFoundByContent(t *testing.T) {
 	der, key := newKey(t)
 	data := base64.StdEncoding.EncodeToString(der)
