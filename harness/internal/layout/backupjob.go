@@ -51,6 +51,14 @@ type HostJob struct {
 	SandboxPaths, BindTargets []string
 	// The command that starts it, with its file and line on the user's machine.
 	Command, Place string
+	Commands       []JobCommand // all of them
+}
+
+// JobCommand is a command that cron or systemd starts for the job.
+type JobCommand struct {
+	Text  string   // for a shell
+	Env   []string // "name=value", from its cron file
+	Place string   // its file and line on the user's machine
 }
 
 // readBackupJob finds the job on each of its hosts. nodes are in the order of Hosts.
@@ -142,16 +150,22 @@ func (n *node) fileOf(job *BackupJob) (File, bool) {
 
 var redirection = lazyregexp.New(`(?:>\s*|\btee (?:-a )?)(/[\w./-]+)`)
 
+var cronJobKind = lazyregexp.New(`(?m)^[^#\n]*\bkind"?: *["']?CronJob\b`)
+
 // readJob reads the job's file f. place is the job's line in cluster.yaml.
 func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err error) {
 	var commands string
 	switch {
+	case !f.isScript() && cronJobKind.Match(f.Content):
+		return nil, hint.Add(fmt.Errorf("%s is a CronJob of Kubernetes, and a drill runs only a cron file, a timer or a script", path.Join(n.cluster.Name, f.From)),
+			"put its containers' commands into a script among the node's files, with the node's paths for its volumes, and name that in %s: backup-job: {script: PATH, files: [DIRECTORY]}", settingsFile)
 	case job.Timer != "":
 		h, commands, err = n.readTimer(job.Timer)
 	case job.Cron != "":
 		h, err = n.readCron(job, f)
 	default:
 		h = &HostJob{Entries: []crontab.Entry{{User: job.User, Command: job.Script}}, Command: job.Script, Place: place}
+		h.Commands = []JobCommand{{Text: job.Script, Place: place}}
 	}
 	if err != nil {
 		return nil, err
@@ -212,8 +226,15 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	if !f.isScript() && !strings.HasSuffix(f.text(), "\n") {
 		return nil, hint.Add(fmt.Errorf("%s does not end in a newline, so cron would not run it", path.Join(c.Name, f.From)), "add one, and check the file on your nodes too")
 	}
-	return &HostJob{Entries: entries, Command: entries[0].Command, Place: c.place(f, entries[0].Line)}, nil
+	h := &HostJob{Entries: entries, Command: entries[0].Command, Place: c.place(f, entries[0].Line)}
+	for _, e := range entries {
+		h.Commands = append(h.Commands, JobCommand{Text: e.Command, Env: e.Env, Place: c.place(f, e.Line)})
+	}
+	return h, nil
 }
+
+// unitEscapes has the escapes of a unit's command that a shell lacks (systemd.service(5), "Command Lines").
+var unitEscapes = strings.NewReplacer("$$", "$", "%%", "%")
 
 // readTimer reads a timer and its service (systemd.timer(5), "Unit="), and returns the commands of that.
 func (n *node) readTimer(name string) (h *HostJob, commands string, err error) {
@@ -234,6 +255,7 @@ func (n *node) readTimer(name string) (h *HostJob, commands string, err error) {
 	}
 	for _, a := range slices.Concat(s["ExecStartPre"], s["ExecStart"], s["ExecStartPost"]) {
 		commands += a.value + "\n"
+		h.Commands = append(h.Commands, JobCommand{Text: unitEscapes.Replace(strings.TrimLeft(a.value, "-@:+!")), Place: a.place})
 	}
 	return h, commands, nil
 }

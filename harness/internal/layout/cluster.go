@@ -24,6 +24,8 @@ type Cluster struct {
 	// EtcdVersion is the version on the user's nodes, by cluster.yaml or else by the tag of a static Pod's image; "": not known.
 	EtcdVersion string
 	Auth        *Auth // nil: etcd has no authentication
+	// SettingsFile is cluster.yaml or cluster.yml, or "" if the directory has neither.
+	SettingsFile string
 	// BuildDir is the directory of the user's Dockerfile for the hosts, or "" without one.
 	BuildDir    string
 	Workstation Workstation

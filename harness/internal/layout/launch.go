@@ -105,7 +105,7 @@ func (n *node) readPod(name string) error {
 func (n *node) use(name string) (File, error) {
 	f, ok := n.file(name)
 	if !ok {
-		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)), "copy it from the node; a link that leads out of the directory, or a file with a private key, is not read")
+		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)), "copy it from the node; a file with a private key is not read")
 	}
 	if !slices.Contains(n.Sources, f.From) {
 		n.sources, n.Sources = append(n.sources, f), append(n.Sources, f.From)

@@ -86,7 +86,7 @@ func (c *Cluster) list() (files []File, err error) {
 			c.BuildDir = dir.Dir
 		}
 	}
-	return c.takeWorkstation(dir.Dir, files), nil
+	return c.addOmittedSettings(c.takeWorkstation(dir.Dir, files))
 }
 
 // versionTag captures etcd's version in the name of an image, such as registry.k8s.io/etcd:3.5.21-0.
@@ -95,8 +95,12 @@ var versionTag = lazyregexp.New(`:v?(3\.\d+\.\d+)[^/]*$`)
 func (c *Cluster) read(files []File) (*Cluster, error) {
 	given, err := c.readSettings(files)
 	if err != nil {
+		return nil, hint.Default(err, "`firedrill cluster new DIR` writes a "+settingsFile+" with examples")
+	}
+	if err := c.refuseLinks(files, given); err != nil {
 		return nil, err
 	}
+	c.SettingsFile = given.file.From
 	c.SSHUser, c.SSHPort, c.Backup, c.EtcdVersion = given.SSHUser, given.port(), given.Backup, strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)
 	if err != nil {

@@ -284,7 +284,7 @@ func TestHostsFollowTheInitialClusterUnlessTheyHaveADrillsName(t *testing.T) {
 	}
 }
 
-func TestKeysCertificatesDataAndLinksAreLeftOut(t *testing.T) {
+func TestKeysCertificatesAndDataAreLeftOut(t *testing.T) {
 	t.Chdir(t.TempDir())
 	pem := func(kind string) string { return "-----BEGIN " + kind + "-----\n" + strings.Repeat("A", 64) + "\n" }
 	write(t, unit("ExecStart=etcd --data-dir /var/lib/etcd")+"-- n1/etc/a.pem --\n"+pem("PRIVATE KEY")+"-- n1/etc/b.pem --\n"+pem("CERTIFICATE")+`-- n1/etc/passwd --
@@ -295,17 +295,13 @@ func TestKeysCertificatesDataAndLinksAreLeftOut(t *testing.T) {
 -- n1/var/lib/etcd/member/snap/db --
 -- n1/sbin/backup --
 #!/bin/sh
--- ../outside --
 `)
-	if err := os.Symlink("../../../outside", "c/n1/etc/link"); err != nil {
-		t.Fatal(err)
-	}
 	c := load(t, "c", 0)
 	var got []string
 	for _, f := range c.Members[0].Files {
 		got = append(got, f.Mode.String()+" "+f.Path)
 	}
-	if want := []string{"-rw-r--r-- /etc/systemd/system/etcd.service", "-rwxr-xr-x /usr/sbin/backup"}; !slices.Equal(got, want) || len(c.LeftOut) != 8 {
+	if want := []string{"-rw-r--r-- /etc/systemd/system/etcd.service", "-rwxr-xr-x /usr/sbin/backup"}; !slices.Equal(got, want) || len(c.LeftOut) != 7 {
 		t.Errorf("the host gets %q, want %q; left out are %q", got, want, c.LeftOut)
 	}
 }

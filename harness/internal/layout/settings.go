@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"os"
 	"path"
 	"reflect"
 	"slices"
@@ -45,6 +46,28 @@ type settings struct {
 
 	file File
 	top  yaml.Node // of file
+}
+
+// HasSettings reports whether a file has a key of cluster.yaml. Other programs have files of that name too.
+func HasSettings(name string) bool {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	top, err := yamlfile.Read(file)
+	if err != nil || top == nil || top.Kind != yaml.MappingNode {
+		return false
+	}
+	for pair := range slices.Chunk(top.Content, 2) {
+		if _, err := typeOfKey(pair[0], reflect.TypeFor[settings]()); err == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // placeIn returns the line of a key in cluster.yaml.

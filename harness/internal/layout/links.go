@@ -1,0 +1,92 @@
+package layout
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// addOmittedSettings adds cluster.yaml to the files if it is a link that leads out of the directory. That is safe, because no host
+// gets this file. It returns an error if cluster.yaml is omitted for another reason.
+func (c *Cluster) addOmittedSettings(files []File) ([]File, error) {
+	at := slices.IndexFunc(c.LeftOut, func(o userdir.Omitted) bool { return isSettingsFile(o.Name) })
+	if at < 0 || slices.ContainsFunc(files, func(f File) bool { return f.From == settingsFile }) {
+		return files, nil
+	}
+	omitted := c.LeftOut[at]
+	name := path.Join(c.Name, omitted.Name)
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || !omitted.IsLink() {
+		return nil, hint.Add(fmt.Errorf("%s is not read: %s", name, omitted.Reason), "make it a file that you can read and that has no private key, or a link to one")
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	content, err := io.ReadAll(io.LimitReader(file, userdir.MaxBytes))
+	c.LeftOut = slices.Delete(c.LeftOut, at, at+1)
+	return slices.Insert(files, 0, File{From: omitted.Name, Content: content}), err
+}
+
+// refuseLinks returns an error if the machines would lack a file, because its link is not followed.
+func (c *Cluster) refuseLinks(files []File, given settings) error {
+	links := slices.DeleteFunc(slices.Clone(c.LeftOut), func(o userdir.Omitted) bool { return !o.IsLink() })
+	files = slices.Clone(files)
+	for _, link := range links { // a node's directory may be a link, or have only links
+		files = append(files, File{From: link.Name + "/"})
+		entries, _ := os.ReadDir(filepath.Join(c.Name, link.Name)) // a link to a file has none
+		for _, entry := range entries {
+			files = append(files, File{From: path.Join(link.Name, entry.Name()) + "/"})
+		}
+	}
+	used := append(nodeDirs(files, given), shared, workstationDir, "Dockerfile")
+	links = slices.DeleteFunc(links, func(o userdir.Omitted) bool {
+		dir, below, _ := strings.Cut(o.Name, "/")
+		target, _ := os.Readlink(filepath.Join(c.Name, o.Name))
+		return !slices.Contains(used, dir) || isNeedlessLink("/"+below, target)
+	})
+	if len(links) == 0 {
+		return nil
+	}
+	err := fmt.Errorf("%s is not copied, because it is %s", path.Join(c.Name, links[0].Name), links[0].Reason)
+	if len(links) > 1 {
+		var others []string
+		for _, link := range links[1:] {
+			others = append(others, link.Name)
+		}
+		err = fmt.Errorf("%w; nor is %s", err, words.Few(others, 5, len(others)))
+	}
+	return hint.Add(err, "put a copy in the place of each such link, as `cp -rL` does, or remove it if the drill does not need it")
+}
+
+var (
+	// keyOrCertificate matches their usual paths. The content of a link's target is unknown.
+	keyOrCertificate = lazyregexp.New(`\.(pem|crt|cer|key)$|^/etc/ssl/certs/`)
+	// inUnitDir matches the paths at which systemctl makes aliases, and masks units.
+	inUnitDir = lazyregexp.New(`/systemd/system/[^/]+$`)
+)
+
+// isNeedlessLink reports whether a host has its own file at the path of a link, or would not get the link's target either.
+func isNeedlessLink(name, target string) bool {
+	switch {
+	case hostsOwn.MatchString(name), hostsOwn.MatchString(name + "/"), enablement.MatchString(name), nodeUnit.MatchString(name), nodeProgram.MatchString(name):
+		return true
+	case keyOrCertificate.MatchString(name), userdir.HoldsCredentials(name):
+		return true
+	case merged(name+"/x") == path.Join("/", target, "x") && name != path.Join("/", target): // as /lib, which links to usr/lib
+		return true
+	case inUnitDir.MatchString(name):
+		isAlias := path.Base(target) != path.Base(name)
+		return target == os.DevNull || isAlias && path.IsAbs(target) && inUnitDir.MatchString(target)
+	}
+	return path.IsAbs(target) && etcdTool.MatchString(name) && strings.HasSuffix(path.Dir(name), "bin")
+}
