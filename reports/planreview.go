@@ -9,7 +9,7 @@ type PlanReview struct {
 
 // PlanWarning is a problem that a drill will probably meet.
 type PlanWarning struct {
-	Kind    string     `json:"kind"`    // etcd-version, cluster-flag, ansible, etcd-command, program, terminal or endless
+	Kind    string     `json:"kind"`    // misplaced, etcd-version, cluster-flag, ansible, etcd-command, program, terminal or endless
 	Problem string     `json:"problem"` // the beginning of a sentence, which the items complete
 	Items   []PlanItem `json:"items"`
 	Hint    string     `json:"hint,omitempty"`

@@ -59,7 +59,7 @@ func (r *review) checkSettings(ctx context.Context) {
 	}
 }
 
-// checkEtcdCommands finds the runbook's commands and flags that etcd's programs lack.
+// checkEtcdCommands finds the commands and flags that etcd's programs lack.
 func (r *review) checkEtcdCommands(ctx context.Context) {
 	hasAPIv2 := strings.HasPrefix(r.etcd.Version, "3.4.") || strings.HasPrefix(r.etcd.Version, "3.5.")
 	for _, c := range r.found.Calls {

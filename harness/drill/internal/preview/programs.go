@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -88,11 +89,15 @@ func (m machine) addFiles(files []layout.File) {
 	}
 }
 
-// checkPrograms finds the programs that the runbook calls, and that their machine lacks.
+// checkPrograms finds the programs that the runbook or the job calls, and that their machine lacks.
 func (r *review) checkPrograms(ctx context.Context) {
 	hosts, station := r.newMachine(r.images.Host, true), r.newMachine(r.images.Workstation, false)
 	for _, c := range r.missing(ctx, hosts) {
-		r.warnOfProgram(c, hosts, "the hosts lack", r.addToHosts())
+		hint := r.addToHosts()
+		if r.runbook == nil && path.IsAbs(sought(c)) {
+			hint = "the backup job needs it: copy it with its path into the directory of its node, or into all/, or install it by the cluster's Dockerfile"
+		}
+		r.warnOfProgram(c, hosts, "the hosts lack", hint)
 	}
 	for _, c := range r.missing(ctx, station) {
 		hint := addToBase
@@ -142,7 +147,7 @@ func sought(c calls.Call) string {
 // missing returns the calls on a machine whose program it lacks.
 func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) {
 	var names []string
-	for _, c := range r.found.Calls {
+	for _, c := range slices.Concat(r.found.Calls, r.found.Absent) {
 		name := sought(c)
 		if c.OnHost != m.isHost || name == "" || c.Guarded || m.has[name] || r.runbookBrings(c) {
 			continue
@@ -174,12 +179,13 @@ func (r *review) absentFrom(ctx context.Context, image realhost.Image, names []s
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(strings.Split(found, "\n"), name) })
 }
 
-// runbookBrings reports whether the runbook installs a call's program, or has it among its files.
+// runbookBrings reports whether the runbook or the job installs a call's program, or the runbook has it among its files.
 func (r *review) runbookBrings(c calls.Call) bool {
-	for _, f := range r.runbook.Files.Files {
-		if f.Mode.IsRegular() && f.Mode&0o111 != 0 && path.Base(f.Name) == c.Program() {
-			return true
-		}
+	isProgram := func(f userdir.File) bool {
+		return f.Mode.IsRegular() && f.Mode&0o111 != 0 && path.Base(f.Name) == c.Program()
+	}
+	if r.runbook != nil && slices.ContainsFunc(r.runbook.Files.Files, isProgram) {
+		return true
 	}
 	return slices.ContainsFunc(r.found.Installs[c.Program()], func(to string) bool { // a bare name must be in the PATH
 		return strings.Contains(c.Argv[0], "/") || strings.Contains(to, "bin") || strings.HasPrefix(to, shellscan.Unknown)

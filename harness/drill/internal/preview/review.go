@@ -23,30 +23,35 @@ const maxNamed = 3
 type review struct {
 	result  reports.PlanReview
 	cluster *layout.Cluster
-	runbook *workstation.Runbook
+	runbook *workstation.Runbook // nil while the backup job is checked
 	images  realhost.Images
 	etcd    *etcdhelp.Programs
-	found   calls.Found
+	found   calls.Found // of the job or the runbook that is being checked
+	unread  []string
 }
 
 // Review returns the summary and the warnings of a cluster, and of a runbook unless it is nil. The warnings that end a
 // drill soonest come first.
 func Review(ctx context.Context, c *layout.Cluster, runbook *workstation.Runbook, images realhost.Images) reports.PlanReview {
-	r := &review{cluster: c, runbook: runbook, images: images, etcd: etcdhelp.New(ctx, images.Etcd)}
+	r := &review{cluster: c, images: images, etcd: etcdhelp.New(ctx, images.Etcd)}
 	r.summarizeCluster()
 	r.summarizeServices(ctx)
+	r.checkMisplacedSettings(runbook)
 	r.checkVersion()
 	r.checkSettings(ctx)
+	for _, host := range c.Hosts() {
+		if host.Job != nil {
+			r.checkCalls(ctx, calls.OfJob(host, c))
+		}
+	}
 	if runbook != nil {
-		r.found = calls.Of(runbook, c)
+		r.runbook = runbook
 		r.summarizeRunbook()
 		r.checkPlaybook(ctx)
-		r.checkEtcdCommands(ctx)
-		r.checkPrograms(ctx)
-		r.checkTerminal()
+		r.checkCalls(ctx, calls.Of(runbook, c))
 		r.proposeMarks()
 	}
-	if unread := r.found.Unread; len(unread) > 0 {
+	if unread := r.unread; len(unread) > 0 {
 		r.unchecked("the commands in %s, because only valid shell scripts are read", words.Few(unread, maxNamed, len(unread)))
 	}
 	if r.etcd.Err != nil {
@@ -55,8 +60,23 @@ func Review(ctx context.Context, c *layout.Cluster, runbook *workstation.Runbook
 	return r.result
 }
 
+// checkCalls warns of the calls of the backup job or of the runbook.
+func (r *review) checkCalls(ctx context.Context, found calls.Found) {
+	r.found = found
+	r.checkEtcdCommands(ctx)
+	r.checkPrograms(ctx)
+	r.checkTerminal()
+	for _, name := range found.Unread {
+		if !slices.Contains(r.unread, name) {
+			r.unread = append(r.unread, name)
+		}
+	}
+}
+
 func (r *review) unchecked(format string, args ...any) {
-	r.result.Unchecked = append(r.result.Unchecked, words.FirstLine(fmt.Sprintf(format, args...)))
+	if line := words.FirstLine(fmt.Sprintf(format, args...)); !slices.Contains(r.result.Unchecked, line) {
+		r.result.Unchecked = append(r.result.Unchecked, line)
+	}
 }
 
 // warn adds an item at a place to a warning. Equal warnings and equal items are merged.

@@ -13,7 +13,7 @@ import (
 func (r *review) checkTerminal() {
 	terminal := reports.PlanWarning{Kind: "terminal", Problem: "a drill has no terminal for", Hint: "use commands that need none, such as sed -i or an until loop"}
 	endless := reports.PlanWarning{Kind: "endless", Problem: "nobody presses Ctrl-C to end", Hint: "use a form that ends by itself"}
-	isPage := r.runbook.Kind == workstation.Page
+	isPage := r.runbook != nil && r.runbook.Kind == workstation.Page
 	if isPage {
 		terminal.Hint = "<!-- firedrill: line=N run: sed -i … --> before a block replaces its line N"
 		endless.Hint = "the drill leaves out a line that only watches; <!-- firedrill: line=N skip --> leaves out any other"

@@ -12,10 +12,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// Found is the result of reading a runbook.
+// Found is the result of reading a runbook or a backup job.
 type Found struct {
 	Calls    []Call
 	Installs map[string][]string // where the runbook copies or writes files, by their base names
+	Absent   []Call              // of a job: the files that it starts or sources by their paths, and that were not copied
 	Unread   []string            // files and blocks in another language, or with a syntax error
 }
 
@@ -67,7 +68,7 @@ func (c Call) score(line string, words []string) (score int) {
 
 // Of reads a runbook, and the scripts that it starts among its own files and those of the cluster.
 func Of(rb *workstation.Runbook, c *layout.Cluster) Found {
-	r := newReader(rb, c)
+	r := newReader(rb.Files, rb.Invocation(), c)
 	switch rb.Kind {
 	case workstation.Playbook:
 		readPlaybook(r)

@@ -32,6 +32,7 @@ const maxScriptBytes = 1 << 20
 type reader struct {
 	found     Found
 	cluster   *layout.Cluster
+	ofJob     bool // it reads the backup job, and no runbook
 	files     userdir.Copy
 	start     workstation.Invocation
 	hostFiles map[string]layout.File // of all hosts, by path
@@ -47,9 +48,9 @@ type reader struct {
 
 var _ shellscan.Observer = (*reader)(nil)
 
-func newReader(rb *workstation.Runbook, c *layout.Cluster) *reader {
+func newReader(files userdir.Copy, start workstation.Invocation, c *layout.Cluster) *reader {
 	r := &reader{
-		found: Found{Installs: map[string][]string{}}, cluster: c, files: rb.Files, start: rb.Invocation(),
+		found: Found{Installs: map[string][]string{}}, cluster: c, files: files, start: start,
 		hostFiles: map[string]layout.File{}, shown: map[string]string{}, defaulted: map[string]bool{},
 	}
 	r.shown[path.Join(r.start.Dir, r.start.Name)] = r.start.Name
@@ -99,6 +100,9 @@ func (r *reader) open(name string) *shellscan.Script {
 // Read returns a text file as the current machine has it. It reads only files that a drill copies.
 func (r *reader) Read(at string) (string, error) {
 	name, content := r.find(at)
+	if name == "" && r.ofJob {
+		r.noteAbsent(at)
+	}
 	if name == "" || bytes.IndexByte(content, 0) >= 0 {
 		return "", fs.ErrNotExist
 	}
@@ -198,17 +202,20 @@ func (r *reader) runFrom(args []string, programs ...string) {
 }
 
 func (r *reader) add(argv []string, spans ...shellscan.Span) {
-	if len(spans) == 0 { // it is the command that starts the runbook
-		return
+	if len(spans) > 0 { // or else it is the command that starts the runbook
+		r.found.Calls = append(r.found.Calls, r.call(argv, spans))
 	}
+}
+
+func (r *reader) call(argv []string, spans []shellscan.Span) Call {
 	for i, span := range spans {
 		spans[i].Script = &shellscan.Script{Path: r.shown[span.Script.Path], Text: span.Script.Text}
 	}
-	r.found.Calls = append(r.found.Calls, Call{
+	return Call{
 		Argv: argv, OnHost: r.onHost, Guarded: r.shell.Guarded(path.Base(argv[0])), Bounded: r.shell.Bounded(),
 		SeeksEtcdutl: r.shell.Sought("etcdutl"), APIv2: r.shell.Latest("ETCDCTL_API") == "2",
 		spans: spans, wrapped: r.shell.Wrapped(),
-	})
+	}
 }
 
 // ssh reads the command that ssh runs on a host.

@@ -1,0 +1,51 @@
+package calls
+
+import (
+	"path"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// OfJob reads the backup job of a host, and the scripts that it starts among the cluster's files.
+func OfJob(host layout.Member, c *layout.Cluster) Found {
+	r := newReader(userdir.Copy{}, workstation.Invocation{Dir: shellscan.Unknown, Name: c.Job.Name()}, c)
+	r.ofJob = true
+	for _, f := range host.Files {
+		r.hostFiles[f.Path] = f
+	}
+	for _, command := range host.Job.Commands {
+		r.inShell(true, func() { r.readJobCommand(command) })
+	}
+	return r.found
+}
+
+// readJobCommand reads a command as a script that has only this line, at the line's place.
+func (r *reader) readJobCommand(command layout.JobCommand) {
+	colon := strings.LastIndex(command.Place, ":")
+	file := command.Place[:colon]
+	line, _ := strconv.Atoi(command.Place[colon+1:]) // layout has written it
+	text := strings.Repeat("\n", line-1)
+	for _, variable := range command.Env {
+		name, value, _ := strings.Cut(variable, "=")
+		text += "export " + name + "=" + words.Quote(value) + "; "
+	}
+	r.shown[file] = file
+	r.shell.Source(&shellscan.Script{Path: file, Text: text + command.Text})
+}
+
+// debianScript matches the files of Debian that scripts read for their variables and functions.
+var debianScript = lazyregexp.New(`^/etc/(profile|environment|os-release|bash\.bashrc)$|/lib/(lsb/init-functions|os-release)$|/\.(profile|bashrc)$`)
+
+// noteAbsent records a script that the job starts or sources, and that is not among the cluster's files.
+func (r *reader) noteAbsent(at string) {
+	if path.IsAbs(at) && !strings.Contains(at, shellscan.Unknown) && !debianScript.MatchString(at) {
+		r.found.Absent = append(r.found.Absent, r.call([]string{at}, r.shell.Spans()))
+	}
+}

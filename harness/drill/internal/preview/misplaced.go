@@ -1,0 +1,61 @@
+package preview
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// checkMisplacedSettings finds files near the cluster that are meant to be its cluster.yaml, and that no drill reads.
+func (r *review) checkMisplacedSettings(runbook *workstation.Runbook) {
+	c := r.cluster
+	w := reports.PlanWarning{Kind: "misplaced", Problem: "the drill does not read", Hint: "it reads only the cluster.yaml in the directory of a cluster, and " + c.Name + " is built in"}
+	dirs := []string{"."}
+	if !slices.Contains(layout.Builtins, c.Name) {
+		w.Hint = "move its keys to " + filepath.Join(c.Name, "cluster.yaml")
+		if c.SettingsFile != "" {
+			w.Hint = "move its keys to " + filepath.Join(c.Name, c.SettingsFile)
+		}
+		dirs = append(dirs, c.Name, filepath.Join(c.Name, ".."), filepath.Join(c.Name, "all"))
+		for _, m := range c.Hosts() {
+			dirs = append(dirs, filepath.Join(c.Name, m.Hostname))
+		}
+		dirs = append(dirs, upToWorkingDir(c.Name)...)
+	}
+	if runbook != nil {
+		dirs = append(dirs, upToWorkingDir(runbook.Files.Dir)...)
+	}
+	seen := map[string]bool{}
+	if read, err := userdir.Resolve(filepath.Join(c.Name, c.SettingsFile)); err == nil {
+		seen[read] = true
+	}
+	for _, dir := range dirs {
+		entries, _ := os.ReadDir(dir) // a node needs no directory
+		for _, entry := range entries {
+			name := filepath.Join(dir, entry.Name())
+			if lower := strings.ToLower(entry.Name()); lower != "cluster.yaml" && lower != "cluster.yml" {
+				continue
+			}
+			if resolved, _ := userdir.Resolve(name); !seen[resolved] && layout.HasSettings(name) {
+				seen[resolved] = true
+				r.warn(w, name, "")
+			}
+		}
+	}
+}
+
+// upToWorkingDir returns a directory and its parents, as far as they lie below the working directory. The plan is in one of them.
+func upToWorkingDir(dir string) (dirs []string) {
+	working, _ := userdir.Resolve(".")
+	resolved, _ := userdir.Resolve(dir)
+	for at, _ := filepath.Rel(working, resolved); filepath.IsLocal(at) && at != "."; at = filepath.Dir(at) {
+		dirs = append(dirs, at)
+	}
+	return dirs
+}
