@@ -4,6 +4,9 @@ import (
 	"context"
 	"reflect"
 	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
@@ -46,9 +49,23 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 			plan.Drills[i].Members = len(hosts) // a directory has its own number
 		}
 	}
+	if limits := limitsOf(o.hosts.flags); limits != "" {
+		plan.Summary = append(plan.Summary, reports.PlanFact{Name: "limits", Values: []string{limits}})
+	}
 	style := a.console.Style
 	style.Brief = !a.console.Verbose
 	return a.console.Result(style.DrillsPlan(plan), console.Line(plan))
+}
+
+// limitsOf returns the given flags that decide a verdict, with their values as they were read.
+func limitsOf(flags *pflag.FlagSet) string {
+	var limits []string
+	flags.Visit(func(f *pflag.Flag) {
+		if strings.HasPrefix(f.Name, "expect-") || slices.Contains([]string{"max-outage", "within", "strict"}, f.Name) {
+			limits = append(limits, f.Name+" "+f.Value.String())
+		}
+	})
+	return strings.Join(limits, ", ")
 }
 
 // plannedChecks returns the checks of the drills. Drills with the same checks share an entry.

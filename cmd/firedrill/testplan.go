@@ -33,11 +33,8 @@ func (a *app) planDisaster(test *cobra.Command, d planfile.Disaster) (p plannedD
 	if p.options.drill.Cluster == "" {
 		return p, hint.Add(errors.New("the plan names no cluster, and its runbooks run only on real hosts"), "write `cluster: systemd`, `cluster: kubeadm` or `cluster: DIR` at its top")
 	}
-	if p.jobs, err = a.planJobs(ctx, p.options, []string{d.Name}); err == nil {
-		err = a.checkJobs(&p.options.drillFlags, p.jobs)
-	}
-	if err != nil {
-		return p, fmt.Errorf("%s (%s): %w", d.Place, d.Name, err)
+	if p.jobs, err = a.plainDrill(ctx, p.options, d.Name); err != nil {
+		return p, a.withPlace(test, d, err)
 	}
 	complications, given := d.Settings[planfile.Complication]
 	if !given {
@@ -49,6 +46,15 @@ func (a *app) planDisaster(test *cobra.Command, d planfile.Disaster) (p plannedD
 	}
 	p.jobs = append(p.jobs, more...)
 	return p, nil
+}
+
+// plainDrill returns the jobs of a disaster without its complications, or why they cannot run.
+func (a *app) plainDrill(ctx context.Context, o *runOptions, disaster string) ([]batch.Job, error) {
+	jobs, err := a.planJobs(ctx, o, []string{disaster})
+	if err != nil {
+		return nil, err
+	}
+	return jobs, a.checkJobs(&o.drillFlags, jobs)
 }
 
 // optionsOf sets the flags of run. Those of test win over the plan, unless they come from the configuration file.
