@@ -106,11 +106,13 @@ func (rb Runbook) runsOn(host string) bool {
 // install equips a machine, and copies the runbook's directory to it if the runbook runs there.
 func (r *runner) install(ctx context.Context, host string, h realhost.Host) error {
 	rb, w := r.runbook, r.workstation
-	if resumed, err := w.resume(ctx, host, h); resumed || err != nil {
-		return err // the runbook's directory stays as its first run left it
-	}
 	if err := w.equip(ctx, host, h); err != nil || !rb.runsOn(host) {
 		return err
+	}
+	if w.site.Recorder.Evidence().Occurrence == harness.SecondTime {
+		if out, err := h.Run(ctx, "test -e "+runbookDir); err != nil || out.ExitCode == 0 {
+			return err // the directory stays as the first recovery left it
+		}
 	}
 	from, to := io.Pipe()
 	defer from.Close()

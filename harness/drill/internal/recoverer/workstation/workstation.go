@@ -145,19 +145,6 @@ func (w *Workstation) equip(ctx context.Context, host string, h realhost.Host) e
 	return err
 }
 
-// resume takes the calls of a machine that the first of two drills has equipped, and reports whether it is such a machine.
-func (w *Workstation) resume(ctx context.Context, host string, h realhost.Host) (bool, error) {
-	if w.site.Recorder.Evidence().Occurrence != harness.SecondTime {
-		return false, nil
-	}
-	out, err := h.Run(ctx, "test -e "+ownDir+"/run")
-	if err != nil || out.ExitCode != 0 {
-		return false, err
-	}
-	h.HandleCalls(func(conn net.Conn) { w.answer(conn, host) })
-	return true, nil
-}
-
 // output runs one of our own commands as root, and returns what it printed.
 func output(ctx context.Context, h harness.Host, argv ...string) (string, error) {
 	var out, errOut strings.Builder
