@@ -2,6 +2,7 @@ package password
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -22,7 +23,8 @@ const (
 type file struct {
 	path, text string
 	language   language
-	shape      string // of a shell script: see shapeOf
+	shape      string    // of a shell script: see shapeOf
+	literals   []literal // of a program
 }
 
 var (
@@ -39,6 +41,7 @@ func newFile(path, text string) file {
 		f.shape = shapeOf(text)
 	case strings.HasPrefix(text, "#!"), programPath.MatchString(path):
 		f.language = program
+		f.literals = literalsOf(text)
 	}
 	return f
 }
@@ -58,12 +61,12 @@ var (
 	publicValue = lazyregexp.New(`^((?i:true|false|yes|no|null|none)|\d\d?|(/[a-z._-]+|~|\.\.?|\$\w+|\$\{\w+\}|%\w)/[\w./%@${}-]*|` +
 		`\S+\.(pem|key|crt)|[a-z][a-z.+-]+@[a-z-]{3,}(\.[a-z]{2,})+|age1[a-z\d]{58})$`)
 	// placeholder matches a part of a value that is filled in later: by a shell, systemd, a template or a format.
-	placeholder = lazyregexp.New("\\$\\(.*|`.*|\\$\\{[^}]*\\}?|\\$\\w+|\\{\\{.*\\}\\}|\\{[\\w.]*\\}|%[a-zA-Z]\\b|\\\\[nr]")
+	placeholder = lazyregexp.New("\\$\\(.*|`.*|\\$\\{[^}]*\\}?|\\$\\w+|\\{\\{.*\\}\\}|\\{[\\w.]*\\}|%[a-zA-Z]\\b|%\\(\\w+(\\)s)?|\\\\[nr]")
 	substituted = lazyregexp.New("\\$[({]|^\\\\?`")
 	letter      = lazyregexp.New(`[\pL\d]`)
 
 	// notAValue matches what follows a name in a pattern of grep or sed, and the next flag.
-	notAValue = lazyregexp.New(`^(\s|\.\*|\\[(K]|\[\^|//|/ *\{|--[a-z])`)
+	notAValue = lazyregexp.New(`^(\s|\.\*|\\[(K]|\[\^|//|/ *\{|--[a-z]|-[a-zA-Z]$)`)
 	// otherColon matches the text before the group of a container's USER:GROUP, or before the path of a copy's HOST:PATH.
 	otherColon = lazyregexp.New(`\b((docker|podman|nerdctl) +(run|exec)( +-\S+( +[^\s-]\S*)?)*|(rsync|rclone)\b[^|;&]*) +(-u +|--user[ =])["']?[\w.@-]+:$`)
 )
@@ -91,18 +94,25 @@ func (f file) mayReplace(s span) bool {
 	case substituted.MatchString(value) && !f.inSingleQuotes(s):
 		return false
 	case f.language == shell:
-		return f.shape == shapeOf(f.text[:s.start]+Redacted+f.text[s.end:])
+		return !f.mayBeEmbeddedCode(s) && !f.namesSecretObject(s) && f.shape == shapeOf(f.text[:s.start]+Redacted+f.text[s.end:])
 	case f.language == program:
 		return !f.isCode(s) && !strings.ContainsAny(value, `"'`)
 	}
 	return true
 }
 
-// isCode reports whether a span of a program begins outside of its strings and comments.
-func (f file) isCode(s span) bool {
-	before := f.before(s)
-	inString := strings.Count(before, `"`)%2 == 1 || strings.Count(before, `'`)%2 == 1
-	return f.language == program && !inString && !strings.Contains(before, "#")
+var (
+	assignedName = lazyregexp.New(`(\w+)(?:=|:-)["']?$`)
+	// fetchedSecret matches a variable with the name of a secret in Kubernetes or in a cloud's store.
+	fetchedSecret = lazyregexp.New(`(?:\bget +secrets?[ /]|--secret-(?:id|name)[ =])"?\$\{?(\w+)`)
+)
+
+// namesSecretObject reports whether a span is the value of a variable by which a script fetches a secret.
+func (f file) namesSecretObject(s span) bool {
+	assigned := assignedName.FindStringSubmatch(f.before(s))
+	return assigned != nil && slices.ContainsFunc(fetchedSecret.FindAllStringSubmatch(f.text, -1), func(use []string) bool {
+		return use[1] == assigned[1]
+	})
 }
 
 // shapeOf returns the syntax tree of a shell script without its literal text, or "" if the script does not parse.

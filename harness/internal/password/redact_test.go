@@ -122,6 +122,43 @@ func TestRedactListsTheLinesThatStillLookSecret(t *testing.T) {
 	}
 }
 
+func TestRedactFindsPasswordsByTheirPosition(t *testing.T) {
+	for _, marked := range []string{
+		python + `smtp.login("ops@example.org", "«open sesame»")`,
+		python + "ftp.login(\n    USER,\n    '«open sesame»',\n)",
+		python + `put(url, auth=(user, "«one»"), headers={"X-Token": token}); get(url, auth=HTTPBasicAuth(user, "«two»"))`,
+		python + `run(["openssl", "enc", "-k", "«one»"])` + "\n" + `run(["zip", "-P", "«two»", name])` + "\n" + `run(["mysql", "-p«pw»"])`,
+		python + "run([\n    \"store\", \"-p\",\n    \"sesame\",¿\n])",
+		python + "FTP_TLS(host, user, \"sesame\")¿\nchild.sendline('sesame')¿\narchive.setpassword(b\"sesame\")¿\nprint(\"It is done\")",
+		python + "PASSWORD: str = \"sesame\"¿\nPASSWORD = b'sesame'¿\nPASSWORD = (\n    \"sesame\"¿\n)\nname = \"backup\"",
+		python + "pw = os.getenv(\"BACKUP_PW\") or \"sesame\"¿\nword = settings.get(\"password\", \"sesame\")¿\npw = os.getenv(\"BACKUP_PW\")",
+		python + "run([\"gpg\", \"-c\"], input=b\"open sesame\")¿",
+		"#!/usr/bin/perl\n$ftp->login($user, \"«pw»\");\nDBI->connect($source, $user, \"sesame\");¿",
+		sh + "python3 - <<EOF\nsmtp.login(user, \"«open sesame»\")\nEOF",
+		sh + "snmptrap -v 2c -c «one» nms\nsnmpget -v 3 -A «two» -X «three» nms\nsqlplus ops/sesame@db¿",
+	} {
+		checkRedaction(t, "/opt/backup", marked)
+	}
+}
+
+func TestRedactLeavesCodeAndNames(t *testing.T) {
+	for _, marked := range []string{
+		python + `log("it's done"); password = read()`,
+		python + `command = "a --password=%(pw)s" % settings`,
+		python + `parser.add_argument("--token", "-t", help="for the store")`,
+		python + `run(["mysql", "-p"+word, "db"])`,
+		sh + "python3 - <<EOF\npassword = os.environ[\"PW\"]¿\ntoken = read_token()¿\nsecret = args.secret\nconnect(host, password=pw)\nEOF",
+		sh + "awk '{ token = substr($0, 2) }' a¿\njq '{token: .auth.client_token}' a¿",
+		sh + "cat >a.conf <<EOF\npassword = «sesame»\nEOF",
+		sh + "PASSWORD_SOURCE=vault\nPASSWORD_RETRIES=100\nPASSWORD_ENV=BACKUP_PW",
+		sh + "TLS_SECRET=etcd-certs¿\nAPP_SECRET=«sesame»\nkubectl get secret \"$TLS_SECRET\"",
+		sh + "scp a.zip -P 2222 nas:\nrsync a.7z -prt nas:\nssh mysql01 -p2222",
+		"DB_PASSWORD=«sesame»; export DB_PASSWORD",
+	} {
+		checkRedaction(t, "/opt/backup", marked)
+	}
+}
+
 func TestRedactReadsAFileByItsPath(t *testing.T) {
 	for path, marked := range map[string]string{
 		"/root/.pgpass":            "«db:5432:*:ops:pw»\n",

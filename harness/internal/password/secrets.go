@@ -11,18 +11,21 @@ import (
 const quotedValue = `"(?:\\.|[^"\\])*"|'[^']*'`
 
 // argument returns the rule for a password among the arguments of a program. before matches the text just before it.
+// The command may be a list of strings. The ending of a file's name, as in a.zip, is no program.
 func argument(program, before string) rule {
-	return rule{nil, whole, lazyregexp.New(`\b(?:` + program + `)(?: ` + rest + `)?\s(?:` + before + `)()`)}
+	return rule{nil, whole, lazyregexp.New(`(?:^|[^\w.])(?:` + program + `)(?:[ "']` + rest + `)?[\s"'](?:` + before + `)()`)}
 }
 
 var (
 	// fileRules and fileEnclosed find further secrets in files.
 	fileRules = []rule{
-		argument(`openssl`, `-[kK] +`),
-		argument(`zip|unzip|ipmitool`, `-P +`),
-		argument(`7z[arz]?|rar|mysql\w*|mariadb[\w-]*`, `-p`),
-		argument(`(?:docker|podman|az|oc) +login|mongo\w*|ncftp\w*`, `-p +`),
-		argument(`redis-cli`, `-a +`),
+		argument(`openssl`, `-[kK]`+gap),
+		argument(`zip|unzip|ipmitool`, `-P`+gap),
+		argument(`7z[arz]?|rar|mysql[a-z]*|mariadb[\w-]*`, `-p`),
+		argument(`(?:docker|podman|az|oc) +login|mongo[a-z]*|ncftp\w*`, `-p`+gap),
+		argument(`redis-cli`, `-a`+gap),
+		argument(`snmp[a-z]+`, `-[cA]`+gap),
+		argument(`snmp[a-z]+`, `-X`+gap),
 		argument(`(?:alias +set|config +host +add)`, `["']?(?:https?://|\$)\S+`+gap+`[^\s-]\S*`+gap), // of MinIO's client
 		// HAProxy's login.
 		{nil, login, lazyregexp.New(`\bstats +auth +()`)},
@@ -35,6 +38,8 @@ var (
 		{nil, none, lazyregexp.New(`(?:-H|--header)[= ]*\\?["']([\w-]+): *([^\s\\"']+)`)},
 		{nil, none, lazyregexp.New(`[{,] *([a-z]+): +["']?([^{},"'\s]+)`)}, // a mapping of YAML on one line
 		{nil, whole, lazyregexp.New(`[?&](?:sig|[\w-]*Signature)=([^\s&\\"']+)`)},
+		// The second argument of a login in a program.
+		{nil, whole, lazyregexp.New(`(?:[.>]login|\bauth *= *|(?:Basic|Digest)Auth)\(\s*[^,()\n]+,\s*["']([^"'\n]+)["']`)},
 		// A peer of kube-vip is ADDRESS:AS:PASSWORD:MULTIHOP.
 		{[]string{"bgp_peers", "bgppeers"}, whole, lazyregexp.New(`(?:\.\d+|\]):\d+:([^\s:,"']+)`)},
 	}
@@ -43,7 +48,8 @@ var (
 	// secretName matches further names of secrets, unless publicName does.
 	secretName = lazyregexp.New(`(?i)(token|(api|access|secret|account|application|azure.storage|enc|encrypt|encryption)[_-]?key|access.key.id|dsn|connection.string)$|` +
 		`webhook(_url)?$|pass(word|phrase)_`)
-	publicName = lazyregexp.New(`(?i)cluster.?token$|^(etcd_|-*)auth.token$|[_-](file|path|dir|ttl|name|command|cmd|length|prompt|stdin|fd)$`)
+	publicName = lazyregexp.New(`(?i)cluster.?token$|^(etcd_|-*)auth.token$|[_-](file|path|dir|ttl|name|command|cmd|length|prompt|stdin|fd)$|` +
+		`pass(word|phrase)_(env|var|source|type|mode|method|retries|timeout)$`)
 	// keyName matches the names that have a secret only if the value is random. In S3 and in etcd a key is a name.
 	keyName = lazyregexp.New(`(?i)key$|(^|[_-])(secret|token|auth|creds?|credentials?|sas|pat)([_-]|$)`)
 	// publicKeyName matches the names whose random value is public or an ID, unless the file uses it as a password.
@@ -59,7 +65,7 @@ var (
 	}
 	// lineSetting is like settings, for files other than scripts. There a value ends with its line, unless a command follows.
 	lineSetting = lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=| += +|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)
-	hasCommand  = lazyregexp.New(`^\S+ .*(\s--?[a-zA-Z]|\s["']?[$/]\w|\s[|>])`)
+	hasCommand  = lazyregexp.New(`^\S+ .*(\s--?[a-zA-Z]|\s["']?[$/]\w|\s[|>])|; *export `)
 	yamlBlock   = lazyregexp.New(`^[|>][+-]?\n *`)
 
 	// inOptions matches the text before a value in a list of options, as mount(8) takes it. nextOption ends that value.

@@ -29,6 +29,9 @@ var (
 		{nil, whole, lazyregexp.New(`(?m)^[^#\n]*\b(?:login|obscure|unseal|(?i:identified by))[ \t]+()` + lastWord)},
 		// The short flags by which programs often take a password.
 		{nil, whole, lazyregexp.New(`\s-(?:[pPwK]|[ax]p) +()`)},
+		{nil, whole, lazyregexp.New(`["']-(?:[pPwkK]|[ax]p)["'],\s*()`)},
+		// Oracle's USER/PASSWORD@DATABASE.
+		{nil, whole, lazyregexp.New(`[\s"'=]\w+/()[^\s/@]+@\w+(?:[\s"':/]|$)`)},
 		{nil, whole, lazyregexp.New(`\bhtpasswd +-\w*b.* ()\S`)},
 		// The input of any program, the answer of expect(1), and the login of ftp(1).
 		{nil, whole, lazyregexp.New(echo + `(?:"[^"\s]+"|'[^'\s]+'|[^\s"'|]+) *\|[^|]`)},
@@ -58,7 +61,7 @@ var (
 
 // suspectLines returns the lines that look secret by their context or their words, or have one of the removed secrets.
 func (f file) suspectLines(removed []string) (lines []int) {
-	for _, s := range f.find(doubtful, isDoubtfulName) {
+	for _, s := range append(f.find(doubtful, isDoubtfulName), f.loginStrings()...) {
 		if f.isSuspect(s) {
 			lines = append(lines, lineAt(f.text, s.start))
 		}
