@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -90,6 +91,18 @@ tar -c "$name" | gzip -1 >"$name.tar.gz"
 sha256sum "$name.tar.gz" >SHA256SUMS
 echo "${version#v}"`
 
+// useEmptyCache keeps a download out of the user's cache. The records of images stay shared, because they protect the images of
+// other drills.
+func useEmptyCache() {
+	usual, err := os.UserCacheDir()
+	Expect(err).NotTo(HaveOccurred())
+	empty := GinkgoT().TempDir()
+	Expect(os.MkdirAll(usual+"/firedrill/images", 0o700)).To(Succeed())
+	Expect(os.Mkdir(empty+"/firedrill", 0o700)).To(Succeed())
+	Expect(os.Symlink(usual+"/firedrill/images", empty+"/firedrill/images")).To(Succeed())
+	GinkgoT().Setenv("XDG_CACHE_HOME", empty)
+}
+
 var _ = Describe("a release of etcd", func() {
 	It("is downloaded, and runs on each kind of host", Label("etcd-version", onRealHosts.name), nextShard(), liveLabels(false, true), SpecTimeout(2*specTimeout), func(ctx SpecContext) {
 		onRealHosts.mustSupport(named("data-lost"))
@@ -101,7 +114,7 @@ var _ = Describe("a release of etcd", func() {
 		mirror := httptest.NewServer(http.FileServer(http.Dir(publish.Dir)))
 		defer mirror.Close()
 		older := otherEtcdDrill{nodes: version, more: olderJob, runbook: olderRestore}.arguments()
-		GinkgoT().Setenv("XDG_CACHE_HOME", GinkgoT().TempDir())
+		useEmptyCache()
 
 		for _, args := range [][]string{
 			append(older, "--etcd-version", "nodes"),
