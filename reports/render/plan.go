@@ -85,8 +85,8 @@ type PlannedDrill struct {
 	Members  int    `json:"members"`
 	Seed     int64  `json:"seed"`
 	Within   int64  `json:"within_ms"` // deadline of the procedure; 0: nobody does anything
-	// Victims are the hosts of --victim; absent: the scenario's own.
-	Victims []string `json:"victims,omitempty"`
+	// Victims are the hosts of --victim, with commas between them; absent: the scenario's own.
+	Victims string `json:"victims,omitempty"`
 	// Interrupt is where the recovery is interrupted; absent: nowhere.
 	Interrupt string `json:"interrupt,omitempty"`
 	// Complication goes wrong as well; absent: none.
@@ -164,8 +164,8 @@ func (s Style) planDrills(b *strings.Builder, p DrillsPlan) {
 	t := sections.NumberTable("drills", "scenario", "members", "seed", "deadline")
 	for _, d := range p.Drills {
 		scenario := d.Scenario
-		if len(d.Victims) > 0 {
-			scenario += " of " + strings.Join(d.Victims, ",")
+		if d.Victims != "" {
+			scenario += " of " + d.Victims
 		}
 		if d.Interrupt != "" {
 			scenario += ", interrupted at " + d.Interrupt

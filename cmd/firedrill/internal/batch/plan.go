@@ -90,7 +90,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		if at := j.Options.Interrupt; at.Step > 0 {
 			planned.Interrupt = at.String()
 		}
-		planned.Complication, planned.Victims = string(j.Options.Complication), j.Options.Victims
+		planned.Complication, planned.Victims = string(j.Options.Complication), strings.Join(j.Options.Victims, ",")
 		if planned.Twice = j.Options.Twice; planned.Twice {
 			drills++
 		}
