@@ -27,9 +27,10 @@ var (
 	knownOfMount  = strings.Fields("name mountPath subPath readOnly")
 )
 
-// onlyRestrict are the ignored fields that can make a Pod fail, but cannot do a part of a recovery.
-var onlyRestrict = strings.Fields(`activeDeadlineSeconds hostIPC hostPID image livenessProbe mountPropagation resources securityContext
-	shareProcessNamespace startupProbe stdin terminationGracePeriodSeconds tty`)
+// acting are the ignored fields and types of volume that can do a part of a recovery (k8s.io/api/core/v1). Any other field only
+// restricts a Pod, or is misspelled, so that a real kubelet ignores it too.
+var acting = strings.Fields(`dnsConfig envFrom hostAliases hostname lifecycle subPathExpr valueFrom volumeDevices
+	configMap csi downwardAPI fc flexVolume gitRepo iscsi nfs persistentVolumeClaim projected secret`)
 
 // fields are those of an object in a manifest.
 type fields = map[string]any
@@ -109,7 +110,7 @@ func (i *ignored) addFields(prefix string, object fields, known []string) {
 			continue
 		}
 		part := harness.ManifestPart{Content: digest(object[name])}
-		if !slices.Contains(onlyRestrict, name) {
+		if slices.Contains(acting, name) {
 			part.Action = part.Content
 		}
 		i.add(prefix+name, part)

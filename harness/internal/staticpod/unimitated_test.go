@@ -35,6 +35,7 @@ func TestIgnoredPartsOfAManifestAreFound(t *testing.T) {
 		{"volumes: [{name: v, nfs: {path: /a}}], ", etcd, "the volume of type nfs: acts"},
 		{volumes, etcd + "volumeMounts: [{name: v, mountPath: /v, subPathExpr: a}]", "the field volumeMounts.subPathExpr: acts"},
 		{"", etcd + "securityContext: {runAsUser: 7}, startupProbe: {exec: {command: [a]}}", "the field securityContext:; the field startupProbe:"},
+		{"", etcd + "volumeMount: [{name: v, mountPath: /v}]", "the field volumeMount:"},
 		{"", etcd + "}, {name: without-image", ""},
 	} {
 		var got []string
