@@ -15,6 +15,9 @@ import (
 // Schedule says when cron starts a command. The zero value never starts it.
 type Schedule struct {
 	Text string // as it is written
+	// NeedsCronie: a range of weekdays ends at Sunday as 0, as in mon-sun. cronie takes that for 7 (get_range in its
+	// src/entry.c), and for Debian's cron the range is empty.
+	NeedsCronie bool
 
 	minutes, hours, days, months, weekdays set
 	// eitherDay: neither the day of the month nor the weekday begins with a star, so one match is enough (crontab(5)).
@@ -49,12 +52,18 @@ var nicknames = map[string]string{
 	"@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *",
 }
 
+// wrapsToSunday matches a range of weekdays from a later day to the Sunday with the number 0.
+var wrapsToSunday = lazyregexp.New(`(?i)\b([1-6]|mon|tue|wed|thu|fri|sat)-(?:0|sun)(,|$)`)
+
 // parseSchedule reads five fields, or a nickname.
 func parseSchedule(text string) (Schedule, error) {
 	s := Schedule{Text: strings.Join(strings.Fields(text), " ")}
 	given := strings.Fields(text)
 	if long, ok := nicknames[s.Text]; ok {
 		given = strings.Fields(long)
+	}
+	if wrapsToSunday.MatchString(given[4]) {
+		given[4], s.NeedsCronie = wrapsToSunday.ReplaceAllString(given[4], "${1}-7${2}"), true
 	}
 	for i, values := range []*set{&s.minutes, &s.hours, &s.days, &s.months, &s.weekdays} {
 		for item := range strings.SplitSeq(given[i], ",") {

@@ -41,6 +41,8 @@ func TestLongestInterval(t *testing.T) {
 		"0 9-17 * * *":                  16 * time.Hour,
 		"@daily":                        day,
 		"0 3 * * Mon-fri":               3 * day,
+		"0 3 * * Mon-Sun":               day,
+		"0 3 * * 6-0,3":                 3 * day,
 		"5 3 * * 0":                     7 * day,
 		"5 3 * * 7":                     7 * day,
 		"0 0 1 * mon":                   7 * day,
