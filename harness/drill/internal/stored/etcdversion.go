@@ -48,16 +48,27 @@ func failedWithoutReason(ev *harness.Evidence, cause *reports.Cause) bool {
 // notInTool matches the error of etcdctl and etcdutl for a flag or a subcommand that they lack.
 var notInTool = lazyregexp.New(`(?m)^Error: unknown (?:flag: |command ")([\w-]+)`)
 
-// differenceMet describes a difference between the two versions that the drill has met, or returns "". A changed output counts
-// only with outputMatters, because many runbooks merely show it.
+// removedFlag matches the server's flags of etcd 3.4 to 3.6 that 3.7 lacks: see config.go in etcdmain and embed of each.
+var removedFlag = lazyregexp.New(`^--(experimental-.*|proxy(-.*)?|discovery(-proxy)?|enable-v2|debug|log-output|log-package-levels)$`)
+
+// nodesMayHave reports whether the etcd of the user's nodes may have a flag that the drill's etcd refused. Before the recovery,
+// each flag is from their files. A recovery's flag may be a typo.
+func nodesMayHave(ev *harness.Evidence, flag string) bool {
+	_, began := ev.At(harness.ProcedureBegan)
+	return !began || harness.MinorOf(ev.NodesEtcdVersion) > harness.MinorOf(ev.EtcdVersion) || removedFlag.MatchString(flag)
+}
+
+// differenceMet describes a difference between the two versions that the drill has met, or returns "". A command that only
+// reads counts only with outputMatters, because many runbooks merely show its output.
 func differenceMet(ev *harness.Evidence, outputMatters bool) string {
 	ours, theirs := harness.MinorOf(ev.EtcdVersion), harness.MinorOf(ev.NodesEtcdVersion)
-	if flag := ev.RefusedFlag(); flag != "" {
+	if flag := ev.RefusedFlag(); flag != "" && nodesMayHave(ev, flag) {
 		return "this etcd has no flag " + flag
 	}
 	for _, c := range ev.VersionedCalls {
 		switch since := harness.MinorOf(c.Since); {
 		case (ours >= since) == (theirs >= since):
+		case c.Call == "etcdctl snapshot status" && !outputMatters && !backupWasDamaged(ev):
 		case c.Removed && ours >= since:
 			return fmt.Sprintf("etcd %s has removed `%s`", c.Since, c.Call)
 		case !c.Removed && outputMatters:
@@ -68,6 +79,11 @@ func differenceMet(ev *harness.Evidence, outputMatters bool) string {
 		return "the tools of this etcd have no " + found[1]
 	}
 	return ""
+}
+
+// backupWasDamaged reports whether a recovery had to find out that its backup is damaged.
+func backupWasDamaged(ev *harness.Evidence) bool {
+	return ev.Complication != nil && ev.Complication.Name == harness.BackupDamaged
 }
 
 // failureOutput returns the output of the command at which the backup job or the recovery failed.

@@ -3,6 +3,7 @@ package stored
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -12,6 +13,10 @@ func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 	removed := []harness.VersionedCall{{Call: "etcdctl snapshot restore", Since: "3.6", Removed: true}}
 	columns := []harness.VersionedCall{{Call: "etcdctl endpoint status", Since: "3.6"}}
 	exits := []harness.HostExit{{EtcdExit: harness.EtcdExit{Words: "flag provided but not defined: -enable-v2"}}}
+	status := []harness.VersionedCall{{Call: "etcdctl snapshot status", Since: "3.6", Removed: true}}
+	typo := []harness.HostExit{{EtcdExit: harness.EtcdExit{Words: "flag provided but not defined: -force-new-clustr"}}}
+	began := map[harness.Mark]time.Duration{harness.ProcedureBegan: time.Second}
+	damaged := &harness.ComplicationRecord{Name: harness.BackupDamaged}
 	failed := harness.ProcedureRecord{Failed: "line 3", Failure: &harness.StepFailure{Output: "Error: unknown flag: --consistency"}}
 	completed := harness.ProcedureRecord{Completed: true}
 	for name, c := range map[string]struct {
@@ -22,7 +27,9 @@ func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 	}{
 		"a removed command":          {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: removed, Procedure: completed}, want: "has removed `etcdctl snapshot restore`"},
 		"a stop that counts as safe": {ours: "3.7.3", theirs: "3.5", ev: harness.Evidence{VersionedCalls: removed, Procedure: failed}, held: true, want: "has removed"},
-		"a flag of the server":       {ours: "3.7.3", theirs: "3.6.5", ev: harness.Evidence{Exits: exits}, want: "has no flag --enable-v2"},
+		"a flag of the server":       {ours: "3.7.3", theirs: "3.6.5", ev: harness.Evidence{Exits: exits, Marks: began}, want: "has no flag --enable-v2"},
+		"a status that was read":     {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: status, Procedure: failed}, cause: "value-empty", want: "has removed"},
+		"a damaged backup":           {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: status, Procedure: completed, Complication: damaged}, want: "has removed"},
 		"other columns":              {ours: "3.5.21", theirs: "3.6.5", ev: harness.Evidence{VersionedCalls: columns, Procedure: failed}, cause: "command-failed", want: "has changed the output"},
 		"a newer flag of a tool":     {ours: "3.5.21", theirs: "3.6.5", ev: harness.Evidence{Procedure: failed}, want: "have no --consistency"},
 
@@ -33,6 +40,8 @@ func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 		"nodes of no known version": {ours: "3.7.3", ev: harness.Evidence{Exits: exits}},
 		"columns and a known cause": {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: columns, Procedure: failed}, cause: "permission-denied"},
 		"columns that were shown":   {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: columns, Procedure: completed}},
+		"a status that was shown":   {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{VersionedCalls: status, Procedure: completed}},
+		"a flag that no etcd had":   {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{Exits: typo, Marks: began}},
 		"a flag that no tool had":   {ours: "3.7.3", theirs: "3.5.21", ev: harness.Evidence{Procedure: failed}},
 	} {
 		c.ev.EtcdVersion, c.ev.NodesEtcdVersion = c.ours, c.theirs
