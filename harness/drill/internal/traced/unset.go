@@ -51,10 +51,12 @@ func (s Script) endsInFailedWork() bool {
 var (
 	otherInput = lazyregexp.New("\\$\\(|`|\\$\\{?[1-9#@*]")
 	hasDefault = lazyregexp.New(`\$\{\w+:?[-=][^}]`)
+	// checksLimit matches a test that compares a number with a limit.
+	checksLimit = lazyregexp.New(` -(lt|le|gt|ge) | -(eq|ne) "?\$`)
 )
 
 // unsetBehind returns the unset variables that a test reads, also through assignments. It returns none if the test depends
-// on a command, an argument, or a file for which the script has a default.
+// on a command, an argument, or a file or a limit for which the script has a default.
 func (s Script) unsetBehind(test harness.TracedCommand) (names []string) {
 	condition, _, _ := strings.Cut(test.Text, "] ||") // of sh
 	readers, wanted := Script{{Text: condition, Unset: test.Unset}}, variablesIn(condition)
@@ -63,9 +65,10 @@ func (s Script) unsetBehind(test harness.TracedCommand) (names []string) {
 			readers, wanted = append(readers, c), append(slices.Delete(wanted, at, at+1), variablesIn(c.Text)...)
 		}
 	}
+	defaultSuffices := ownSubject.MatchString(condition) || checksLimit.MatchString(condition)
 	for _, c := range readers {
 		isIndirect := strings.Contains(condition, "${!") // an argument or a command then gives only the variable's name
-		if !isIndirect && (otherInput.MatchString(c.Text) || Asks(c.Text)) || ownSubject.MatchString(condition) && hasDefault.MatchString(c.Text) {
+		if !isIndirect && (otherInput.MatchString(c.Text) || Asks(c.Text)) || defaultSuffices && hasDefault.MatchString(c.Text) {
 			return nil
 		}
 		names = append(names, strings.Fields(c.Unset)...)

@@ -2,24 +2,33 @@ package scope
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// assignment matches a line that begins by setting a variable.
-var assignment = lazyregexp.New(`(?m)^[ \t]*(?:(?:export|local|readonly) +)?(\w+)=(.*)`)
+var (
+	// shellVariable matches the variables that bash sets itself. A script that misses one has the wrong shell, or a mistake.
+	shellVariable = lazyregexp.New(`^(BASH\w*|E?UID|HOSTNAME|RANDOM|SECONDS|EPOCHSECONDS|PIPESTATUS|FUNCNAME|OSTYPE|REPLY|OPTARG)$`)
+	// assignment matches the assignments at the beginning of a command. Its second group is the last value and the rest of the command.
+	assignment = lazyregexp.New(`(?m)(?:^|[;&){]|\|\||\b(?:then|else|do) )[ \t]*(?:(?:export|local|readonly|declare)(?: +-\w+)* +)?((?:\w+=\S* +)*\w+)=([^;\n]*)`)
+)
 
 // expectsVariable reports whether a runbook expects a variable from its caller. It does not if it sets that variable
 // itself on another path, or has misspelled one that it sets.
 func (s Scope) expectsVariable(name string) bool {
 	readsItself := lazyregexp.New(`\$\{?` + regexp.QuoteMeta(name) + `\b`)
 	for _, m := range assignment.FindAllStringSubmatch(s.Source, -1) {
-		own, value := m[1], m[2]
-		startsRunbook := strings.Contains(value, " ./") || strings.Contains(value, " $0") // as a text on its usage does
-		if own == name && !readsItself.MatchString(value) && !startsRunbook || misspells(name, []string{own}) {
+		var own []string
+		for pair := range strings.FieldsSeq(m[1]) {
+			variable, _, _ := strings.Cut(pair, "=")
+			own = append(own, variable)
+		}
+		startsRunbook := strings.Contains(m[2], " ./") || strings.Contains(m[2], " $0") // as a text on its usage does
+		if slices.Contains(own, name) && !readsItself.MatchString(m[0]) && !startsRunbook || misspells(name, own) {
 			return false
 		}
 	}
-	return true
+	return !shellVariable.MatchString(name)
 }

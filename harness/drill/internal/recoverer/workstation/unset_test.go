@@ -55,6 +55,11 @@ func TestOnlyAVariableThatEndsAScriptIsALack(t *testing.T) {
 		{"bash sh", `ls /none || [ -n "$FORCE" ] || die 'FORCE=1 goes on'`, ""},
 		{"bash sh", "set -u\nSNAPSHOT=/a\nls $SNAPHSOT", ""},
 		{"bash sh", "set -u\nif false; then\nMEMBER=a\nfi\nls $MEMBER", ""},
+		{"bash sh", "set -u\ncase m3 in\nm1) NAME=a ADDRESS=b ;;\nesac\nls $ADDRESS", ""},
+		{"bash sh", "ls /none && FOUND=1\necho checked\ntrue\n[ -n \"$FOUND\" ] || die 'no backup'", ""},
+		{"bash sh", "i=3\n[ $i -lt ${TRIES:-3} ] || die 'etcd is not healthy'", ""},
+		{"sh", `[ "$EUID" = 0 ] || die 'run it as root'`, ""},
+		{"bash", "mapfile -t MEMBERS </dev/null\n[ -n \"${MEMBERS[0]}\" ] || die 'no members'", ""},
 		{"bash", "quit() { [ -n \"$QUIET\" ] || echo sorry; exit 1; }\n[ -f /none ] || quit", ""},
 	} {
 		for shell := range strings.FieldsSeq(c.shells) {

@@ -63,7 +63,8 @@ __firedrill_unset() {
             ![[:alpha:]_]*) __name=${__name:1} __name=${__name%%[![:word:]]*} __name=${!__name} ;;
         esac
         __name=${__name%%[![:word:]]*}
-        [[ $__name != [[:upper:]]* || -v $__name ]] || flags+=" $__name"
+        # -v would miss an array without the element 0.
+        [[ $__name != [[:upper:]]* ]] || builtin declare -p "$__name" >/dev/null || flags+=" $__name"
     done
 }
 
