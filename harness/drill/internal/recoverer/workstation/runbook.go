@@ -110,7 +110,7 @@ func (r *runner) install(ctx context.Context, host string, h realhost.Host) erro
 		return err
 	}
 	if w.site.Recorder.Evidence().Occurrence == harness.SecondTime {
-		if out, err := h.Run(ctx, "test -e "+runbookDir); err != nil || out.ExitCode == 0 {
+		if code, err := h.Exec(ctx, []string{"test", "-e", runbookDir + "/" + rb.name}, harness.Streams{}); err != nil || code == 0 {
 			return err // the directory stays as the first recovery left it
 		}
 	}
