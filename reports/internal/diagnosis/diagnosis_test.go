@@ -83,6 +83,23 @@ func TestAnEtcdThatRefillsTheDirectoryIsTheCauseAndNotTheRemoval(t *testing.T) {
 	))
 }
 
+func TestAFunctionThatOnlyRetriesIsNotBlamed(t *testing.T) {
+	const inFunction = "r.sh:5, called from r.sh:11"
+	findings := []harness.Finding{{Check: "procedure-completed", Kind: harness.Promise, Verdict: harness.Violated}}
+	for want, places := range map[int][]string{
+		11: {inFunction, inFunction},
+		5:  {"r.sh:4, called from r.sh:11", inFunction, inFunction},
+	} {
+		ev := &harness.Evidence{RunbookFile: harness.RunbookFile{Path: "r.sh"}}
+		ev.Procedure.Failure = &harness.StepFailure{Place: inFunction, Command: "return 1", ExitCode: 1}
+		for i, place := range places {
+			failed := harness.Output{ExitCode: 1, Stderr: "Error: context deadline exceeded"}
+			ev.Steps = append(ev.Steps, harness.StepRecord{Number: i + 1, By: "runbook", Place: place, Command: "etcdctl member list", Output: failed})
+		}
+		NewWithT(t).Expect(Find(ev, findings, nil)).To(HaveField("Line", want), "%q", places)
+	}
+}
+
 // Evidence of older versions lacks many fields.
 func TestNoDiagnosisPanicsOnOtherEvidence(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.json.gz")

@@ -36,7 +36,7 @@ func (d *drill) readFailure() *failure {
 		return nil
 	}
 	if tried := d.lastTry(); tried != nil && givesUp.MatchString(given.Command) {
-		return &failure{tried, cmp.Or(d.errorOf(tried), given.Output), tried.step.Output.ExitCode}
+		return &failure{d.atCallerIfRetried(tried), cmp.Or(d.errorOf(tried), given.Output), tried.step.Output.ExitCode}
 	}
 	l := &line{&harness.StepRecord{Number: given.Step, Name: given.Task, Host: given.Host, Place: given.Place}, given.Command, given.Place}
 	if ran := d.within(given.Step, given.Host); ran != nil {
@@ -93,6 +93,20 @@ func (d *drill) lastTry() *line {
 		return nil
 	}
 	return d.within(l.step.Number, l.step.Host)
+}
+
+// atCallerIfRetried moves a line to the call of its function, if that function only repeated it, as `retry` does.
+func (d *drill) atCallerIfRetried(l *line) *line {
+	_, caller, called := strings.Cut(l.place, calledFrom)
+	inCall := lists.Filter(d.lines, func(other *line) bool {
+		return strings.HasSuffix(other.step.Place, calledFrom+caller) && !idles.MatchString(other.text)
+	})
+	failedBefore := slices.ContainsFunc(inCall, func(other *line) bool { return other.step != l.step && other.step.Output.ExitCode != 0 })
+	didMore := slices.ContainsFunc(inCall, func(other *line) bool { return other.step.Place != l.place })
+	if !called || !failedBefore || didMore {
+		return l
+	}
+	return &line{l.step, l.text, caller}
 }
 
 // gaveUpWaiting reports whether a script ended right after it had started etcd or asked for its state. Its own test may
