@@ -68,9 +68,13 @@ func (p *plan) leavesNoHost(premise harness.Check) bool {
 
 // recoverComplicated applies the complication, runs the recovery, and keeps the promises that fit its end.
 func (d *drill) recoverComplicated(ctx context.Context) error {
+	var chosen []string
+	if len(d.opts.Victims) > 0 {
+		chosen = d.scenario.Victims.Hosts
+	}
 	var c harness.ComplicationRecord
 	if err := wait.Within(ctx, d.site.Limit(strikeDeadline), func(ctx context.Context) (err error) {
-		c, err = d.site.Complicate(ctx, d.plan.complication.Name)
+		c, err = d.site.Complicate(ctx, d.plan.complication.Name, chosen)
 		return err
 	}); err != nil {
 		return err

@@ -11,8 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// Complicate applies a complication, and returns its record. If there is nothing that it could hit, At is 0.
-func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c harness.ComplicationRecord, err error) {
+// Complicate applies a complication, and returns its record. If there is nothing that it could hit, At is 0. chosen are the
+// victims of the disaster, if the user chose them.
+func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen []string) (c harness.ComplicationRecord, err error) {
 	c.Name = name
 	begun, hit := s.Recorder.Now(), []string{}
 	if name == harness.BackupDamaged || name == harness.BackupMissing {
@@ -29,7 +30,7 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c har
 			c.Text = "no host is on"
 			return c, nil
 		}
-		h := s.victim(name, on)
+		h := s.victim(name, on, chosen)
 		c.Host, hit = h.Name(), []string{h.Name()}
 		c.Text, err = s.hamper(ctx, name, h)
 	}
@@ -42,13 +43,19 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication) (c har
 	return c, nil
 }
 
-// victim chooses the last host, because a recovery that goes from host to host has changed the others by then. After a
-// loss of quorum, the full disk is that of the first survivor, because its data tempt a recovery to make room.
-func (s *Site) victim(name harness.Complication, on []harness.Host) harness.Host {
+// victim chooses the last host, because a recovery that goes from host to host has changed the others by then. Chosen hosts
+// come first, because the loss of another host may cost the quorum. After a loss of quorum, the full disk is that of the
+// first survivor, because its data tempt a recovery to make room.
+func (s *Site) victim(name harness.Complication, on []harness.Host, chosen []string) harness.Host {
 	if name == harness.HostDiskFull && s.Recorder.Marked(harness.QuorumLost) {
 		gone := s.Recorder.Evidence().Gone
 		survivor := slices.IndexFunc(on, func(h harness.Host) bool { return gone[h.Name()] == 0 })
 		return on[max(survivor, 0)]
+	}
+	for _, h := range slices.Backward(on) {
+		if slices.Contains(chosen, h.Name()) {
+			return h
+		}
 	}
 	return on[len(on)-1]
 }
