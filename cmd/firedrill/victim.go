@@ -90,8 +90,9 @@ func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor stri
 			(*list)[i] = fill(text, strings.Join(victims, " "), survivor)
 		}
 	}
-	// The drill reads these itself, and its checks know only its own names of the hosts.
-	for _, text := range []*string{&filled.run.On, &filled.members, &filled.expect.Loss} {
+	filled.run.On = fill(filled.run.On, strings.Join(victims, ","), survivor)
+	// The checks know only the drill's own names of the hosts.
+	for _, text := range []*string{&filled.members, &filled.expect.Loss} {
 		*text = fill(*text, strings.Join(v.Hosts, ","), v.Survivor)
 	}
 	return filled, err

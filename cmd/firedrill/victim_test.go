@@ -14,10 +14,10 @@ const onSample = " --cluster ../../fixtures/clusters/tls --runbook ../../fixture
 
 func TestEachDrillGetsItsOwnVictims(t *testing.T) {
 	for line, want := range map[string]string{
-		"member-lost --victim each":    "[db-1] [db-1 db-2] m1; [db-2] [db-2 db-1] m2; [db-3] [db-3 db-1] m3; ",
-		"member-corrupt --victim db-2": "[db-2] [db-2 db-1] m2; ",
-		"quorum-lost --victim m1":      "[db-1 db-3] [db-1 db-3 db-2] m1,m3; ",
-		"quorum-lost --victim m2,db-1": "[db-1 db-2] [db-1 db-2 db-3] m1,m2; ",
+		"member-lost --victim each":    "[db-1] [db-1 db-2] db-1; [db-2] [db-2 db-1] db-2; [db-3] [db-3 db-1] db-3; ",
+		"member-corrupt --victim db-2": "[db-2] [db-2 db-1] db-2; ",
+		"quorum-lost --victim m1":      "[db-1 db-3] [db-1 db-3 db-2] db-1,db-3; ",
+		"quorum-lost --victim m2,db-1": "[db-1 db-2] [db-1 db-2 db-3] db-1,db-2; ",
 	} {
 		s, code := withDisasters(t, "run "+line+onSample+"--arg {victim} --arg {survivor} --on {victim}")
 		got := ""
