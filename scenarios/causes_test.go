@@ -56,6 +56,7 @@ var causes = map[string]string{
 	"static Pod":              "separate-clusters",
 	"stopped kubelet":         "not-stopped",
 	"the newest backup":       "wrong-backup",
+	"wipes the survivor":      "survivor-mistaken",
 	"write-ahead log deleted": "wal-deleted",
 }
 
