@@ -35,6 +35,8 @@ type Cluster struct {
 	Others   []Member // the hosts without etcd
 	// Kubernetes is nil unless the hosts are real nodes.
 	Kubernetes *Kubernetes
+	// LinkWarning names the links that are not followed, although the machines may need their files; "": there is none.
+	LinkWarning string
 	// Notes tell where the hosts differ from the user's nodes.
 	Notes   []string
 	LeftOut []userdir.Omitted // the user's files that no host gets

@@ -37,8 +37,8 @@ func (c *Cluster) addOmittedSettings(files []File) ([]File, error) {
 	return slices.Insert(files, 0, File{From: omitted.Name, Content: content}), err
 }
 
-// refuseLinks returns an error if the machines would lack a file, because its link is not followed.
-func (c *Cluster) refuseLinks(files []File, given settings) error {
+// describeLinks returns a warning if the machines lack a file because its link is not followed, and else "".
+func (c *Cluster) describeLinks(files []File, given settings) string {
 	links := slices.DeleteFunc(slices.Clone(c.LeftOut), func(o userdir.Omitted) bool { return !o.IsLink() })
 	files = slices.Clone(files)
 	for _, link := range links { // a node's directory may be a link, or have only links
@@ -55,17 +55,17 @@ func (c *Cluster) refuseLinks(files []File, given settings) error {
 		return !slices.Contains(used, dir) || isNeedlessLink("/"+below, target)
 	})
 	if len(links) == 0 {
-		return nil
+		return ""
 	}
-	err := fmt.Errorf("%s is not copied, because it is %s", path.Join(c.Name, links[0].Name), links[0].Reason)
+	text := fmt.Sprintf("%s is not copied, because it is %s", path.Join(c.Name, links[0].Name), links[0].Reason)
 	if len(links) > 1 {
 		var others []string
 		for _, link := range links[1:] {
 			others = append(others, link.Name)
 		}
-		err = fmt.Errorf("%w; nor is %s", err, words.Few(others, 5, len(others)))
+		text += "; nor is " + words.Few(others, 5, len(others))
 	}
-	return hint.Add(err, "put a copy in the place of each such link, as `cp -rL` does, or remove it if the drill does not need it")
+	return text + ". Put a copy in the place of each such link, as `cp -rL` does"
 }
 
 var (

@@ -92,13 +92,18 @@ func (c *Cluster) list() (files []File, err error) {
 // versionTag captures etcd's version in the name of an image, such as registry.k8s.io/etcd:3.5.21-0.
 var versionTag = lazyregexp.New(`:v?(3\.\d+\.\d+)[^/]*$`)
 
-func (c *Cluster) read(files []File) (*Cluster, error) {
+func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	given, err := c.readSettings(files)
 	if err != nil {
 		return nil, hint.Default(err, "`firedrill cluster new DIR` writes a "+settingsFile+" with examples")
 	}
-	if err := c.refuseLinks(files, given); err != nil {
-		return nil, err
+	if c.LinkWarning = c.describeLinks(files, given); c.LinkWarning != "" {
+		c.Notes = append(c.Notes, c.LinkWarning)
+		defer func() {
+			if err != nil { // the link may be the reason
+				err = hint.Add(err, "%s", c.LinkWarning)
+			}
+		}()
 	}
 	c.SettingsFile = given.file.From
 	c.SSHUser, c.SSHPort, c.Backup, c.EtcdVersion = given.SSHUser, given.port(), given.Backup, strings.TrimPrefix(given.EtcdVersion, "v")

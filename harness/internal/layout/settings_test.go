@@ -60,7 +60,7 @@ func TestLinkedSettingsAreRead(t *testing.T) {
 	g.Expect(loadWithLink(t, "cluster.yaml", "gone")).Error().To(MatchError(ContainSubstring("c/cluster.yaml is not read: a link that leads nowhere")))
 }
 
-func TestLinksThatAreNotFollowedAreRefused(t *testing.T) {
+func TestLinksThatAreNotFollowedAreNamed(t *testing.T) {
 	for name, target := range map[string]string{
 		"n1/etc/default/etcd":                         "../../../../outside/etc/file",
 		"n1/etc/systemd/system/etcd.service.d/a.conf": "gone",
@@ -72,8 +72,7 @@ func TestLinksThatAreNotFollowedAreRefused(t *testing.T) {
 		"workstation/etc":                             "../../outside/etc",
 		"Dockerfile":                                  "../outside/etc/file",
 	} {
-		_, err := loadWithLink(t, name, target)
-		NewWithT(t).Expect(err).To(MatchError(ContainSubstring("c/"+name+" is not copied, because it is a link")), name)
+		NewWithT(t).Expect(loadWithLink(t, name, target)).To(HaveField("LinkWarning", ContainSubstring("c/"+name+" is not copied, because it is a link")), name)
 	}
 }
 
@@ -89,6 +88,6 @@ func TestLinksThatNoHostNeedsAreLeftOut(t *testing.T) {
 		"n1/lib":                   "usr/lib",
 		"README.md":                "../outside/etc/file",
 	} {
-		NewWithT(t).Expect(loadWithLink(t, name, target)).To(HaveField("LeftOut", ConsistOf(HaveField("Name", name))), name)
+		NewWithT(t).Expect(loadWithLink(t, name, target)).To(And(HaveField("LeftOut", ConsistOf(HaveField("Name", name))), HaveField("LinkWarning", "")), name)
 	}
 }

@@ -47,6 +47,9 @@ func (p *Provider) introduce(whyConfined string) {
 	if whyConfined != "" {
 		p.site.Recorder.Say(harness.WarningEvent, "", "root on the hosts cannot mount or use a firewall, because %s", whyConfined)
 	}
+	if warning := p.layout.LinkWarning; warning != "" {
+		p.site.Recorder.Say(harness.WarningEvent, "", "%s", warning)
+	}
 	var unenforced []string
 	for _, m := range p.layout.Members {
 		unenforced = append(unenforced, m.Unenforced...)
