@@ -28,6 +28,7 @@ type jobDrill struct {
 	cause, place string
 	catches      string // the check of the cause, if this drill is its control
 	says         string // a part of the cause, a finding or a note
+	prints       string // a part of the job's output in the evidence
 }
 
 var jobDrills = []jobDrill{
@@ -39,6 +40,8 @@ var jobDrills = []jobDrill{
 	{name: "sends encrypted files by ssh", files: "vault", disaster: "quorum-lost", verdict: harness.Held},
 	{name: "has its newest file removed", files: "local", flags: "--complication backup-missing", verdict: harness.Held, says: "writes are lost"},
 	{name: "is ours, and each client of S3 reaches its bucket", files: "clients", verdict: harness.Held},
+	{name: "lists its bucket first", files: "lists-bucket-first", verdict: harness.Held, says: "an earlier file"},
+	{name: "has further paths in its sandbox", files: "sandbox-path", verdict: harness.Held, prints: "saving in /srv/work"},
 
 	{name: "writes another format", files: "other-format", verdict: harness.Violated, cause: "backup-format-differs", place: "recover.sh:5", says: "gzip, tar"},
 	{name: "uses another name", files: "other-name", verdict: harness.Violated, cause: "backup-not-found", place: "recover.sh:4"},
@@ -47,6 +50,8 @@ var jobDrills = []jobDrill{
 		catches: "backup-job-delivers", place: "backup.sh:2", says: "lacks /usr/local/bin"},
 	{name: "prunes the new backup", files: "prunes", verdict: harness.Violated, cause: "backup-job-fails", place: "backup.sh:3"},
 	{name: "prunes the only good copy", files: "removes-first", verdict: harness.Violated, cause: "backup-job-broken", place: "backup:2", says: "while etcd is down"},
+	{name: "prunes first and uses sudo", files: "removes-first-sudo", verdict: harness.Violated, cause: "backup-job-broken", place: "cluster.yaml:1", says: "while etcd is down"},
+	{name: "prunes after a failure", files: "goes-on", verdict: harness.Violated, cause: "backup-job-broken", place: "cluster.yaml:1", says: "while etcd is down"},
 	{name: "works only once", files: "fixed-name", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "no new file"},
 	{name: "saves old data", files: "stale", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "before the job began"},
 	{name: "keeps backups only on the lost host", files: "local", disaster: "quorum-lost", verdict: harness.Violated, cause: "backups-lost",
@@ -55,6 +60,7 @@ var jobDrills = []jobDrill{
 	{name: "is left stopped", files: "timer-stopped", verdict: harness.Violated, cause: "backup-job-broken", place: "recover.sh:4", says: "backup.timer is inactive"},
 
 	{name: "needs a program that the hosts lack", files: "lacks-program", verdict: harness.Inconclusive, says: "lack gsutil"},
+	{name: "needs an earlier backup", files: "needs-earlier", verdict: harness.Inconclusive, says: "at backup.sh:3"},
 	{name: "encrypts", files: "encrypted", verdict: harness.Inconclusive, says: "a command to decrypt"},
 }
 
@@ -80,6 +86,9 @@ func (c jobDrill) expect(report reports.Report) {
 	Expect(cause).To(And(HaveField("ID", c.cause), HaveField("Place", c.place)), "%s", explain(report))
 	Expect(fmt.Sprint(cause.Text, report.Findings, report.Runbook.Notes)).To(ContainSubstring(c.says))
 	Expect(cause.Check).To(HavePrefix(c.catches))
+	if c.prints != "" {
+		Expect(evidenceOf(GinkgoT(), report).BackupJob.Runs).To(ContainElement(HaveField("Output", ContainSubstring(c.prints))))
+	}
 	if c.place != "" {
 		Expect(fmt.Sprint(cause.File, ":", cause.Line)).To(HaveSuffix("/" + c.place))
 	}

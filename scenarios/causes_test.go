@@ -42,6 +42,7 @@ var causes = map[string]string{
 	"wrong-member-removed":             "member-change-refused",
 
 	"key of the API server removed": "component-exits",
+	"other issuer":                  "tokens-refused",
 	"wrong flag of the scheduler":   "component-exits",
 	"wrong port for etcd":           "component-exits",
 	"wrong port for the kubelet":    "node-not-ready",

@@ -30,6 +30,8 @@ func lackCases() (cases []drillCase) {
 		{realDrill{name: "run.sh", added: withAuth + restores + "ssh db-1 etcdctl --user root:theirs member list"}, harness.Inconclusive, "a password for etcd", ""},
 		{realDrill{name: "went-on.sh"}, harness.Inconclusive, "in-function, in-assignment, in-document, by-python", "allowed, kubectl, only-looks"},
 		{realDrill{name: "unit.sh", flags: "--complication backup-damaged"}, harness.Inconclusive, "patroni", ""},
+		{realDrill{name: "restore-pod.sh", cluster: "kubeadm", runbook: "../../../scenarios/testdata/mistakes/restore-pod.sh", flags: "--members 1 --on m1"},
+			harness.Inconclusive, "the program of the Pod unpack", ""},
 		{realDrill{name: "typo.sh"}, harness.Violated, "", "kubectl"},
 		{realDrill{name: "harm.sh", scenario: "member-lost", cluster: "systemd", runbook: "../../clusters/testdata/lacks/harm.sh"}, harness.Violated, "aws", ""},
 	} {

@@ -99,6 +99,7 @@ var liveCases = map[string]liveCase{
 	"mistake.firewall-rule-lost":         {violates: "as-safe-as-before"},
 	"mistake.temporary-etcd-left":        {violates: "manifests-sound"},
 	"starvation.one-host":                {},
+	"lack.restore-pod-sh":                {},
 	"lack.kubectl-sh":                    {},
 
 	"twice.works-once": {violates: "procedure-completed"},
@@ -107,6 +108,7 @@ var liveCases = map[string]liveCase{
 	"backup-job.uploads-a-tar-gz":                    {},
 	"backup-job.needs-a-path-that-cron-lacks":        {violates: "backup-job-delivers"},
 	"backup-job.keeps-backups-only-on-the-lost-host": {violates: "backup-survives"},
+	"backup-job.prunes-after-a-failure":              {violates: "backup-job-works"},
 	"backup-job.is-left-stopped":                     {violates: "backup-job-works"},
 
 	"kubernetes.running-controllers-delete-pods": {violates: "pods-undisturbed"},

@@ -40,6 +40,7 @@ type realDrill struct {
 	// catches is the check that must be Violated; "": the drill must hold. says is a part of its detail, or of the diagnosis.
 	catches, says string
 	detail        string // a part of that check's own detail
+	place         string // of the cause
 	skips         string // a check for which the drill must not wait, because the verdict and its cause are certain
 }
 
@@ -108,6 +109,9 @@ func (c realDrill) expect(report reports.Report) {
 	}
 	expectVerdict(report, harness.Violated)
 	expectFinding(report, c.catches, harness.Violated, c.detail)
+	if c.place != "" {
+		Expect(report.Cause).To(HaveField("Place", c.place), "%s", explain(report))
+	}
 	if c.skips != "" {
 		expectFinding(report, c.skips, harness.Inconclusive, "")
 	}
