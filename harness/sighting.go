@@ -74,4 +74,6 @@ type JobTrace struct {
 	TestsMount bool       `json:"tests_mount,omitempty"` // the failed line or the job's output has a test for a mount
 	// EndedAtTest: the job's first run ended without a message, at a command that lists or tests something.
 	EndedAtTest bool `json:"ended_at_test,omitempty"`
+	// NotAFile is a path of its service's sandbox that the drill has created as a directory, and that the job used as a file.
+	NotAFile string `json:"not_a_file,omitempty"`
 }

@@ -20,6 +20,8 @@ func OfJob(trace harness.JobTrace, f harness.JobFailure) (doubt, offPath string)
 		}
 	}
 	switch {
+	case trace.NotAFile != "":
+		return "the drill has created " + trace.NotAFile + " as a directory: if it is a file on your nodes, copy it into the cluster's directory", ""
 	case trace.TestsMount:
 		return "the drill's hosts lack your mounts", ""
 	case f.ExitCode != 0 && inaccessible.MatchString(f.Output):

@@ -59,8 +59,20 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 		return err
 	}
 	j.record.Trace = &harness.JobTrace{Sightings: seen, TestsMount: needsMount.MatchString(f.Command + logged + output), EndedAtTest: endedAtTest}
+	j.record.Trace.NotAFile = usedAsFile(h.job.SandboxPaths, logged+output)
 	f.Doubt, f.OffPath = lack.OfJob(*j.record.Trace, *f)
 	return nil
+}
+
+// usedAsFile returns the first of these directories for which a job's output has the message of EISDIR, or "".
+func usedAsFile(dirs []string, output string) string {
+	for line := range strings.Lines(output) {
+		at := slices.IndexFunc(dirs, func(dir string) bool { return strings.Contains(line, dir) && !strings.Contains(line, dir+"/") })
+		if at >= 0 && strings.Contains(strings.ToLower(line), "is a directory") {
+			return dirs[at]
+		}
+	}
+	return ""
 }
 
 // locate gives a failure the line that starts the job.
