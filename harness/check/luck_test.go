@@ -90,7 +90,7 @@ var luckCases = []judged{
 	{stoppedFirst, "it was down, and was told to stop", all(dataReplaced, called(harness.CallStop, beforeSwap)), harness.Held},
 	{stoppedFirst, "it was down, and its manifest was removed", all(dataReplaced, called(harness.CallRemoveManifest, beforeSwap)), harness.Held},
 	{stoppedFirst, "it was down, and was only started", all(swapped(harness.ChangeRemoved, harness.ChangeCreated), called(harness.CallStart, afterSwap)), harness.Violated},
-	{stoppedFirst, "it was down, and was told to stop too late", all(dataReplaced, called(harness.CallStop, afterSwap)), harness.Violated},
+	{stoppedFirst, "it was down, and was told to stop too late", all(dataReplaced, called(harness.CallStop, afterSwap), called(harness.CallStart, afterSwap)), harness.Violated},
 	{stoppedFirst, "its crash loop found the data", all(dataReplaced, restartedBySupervisor), harness.Violated},
 	{stoppedFirst, "the same step restarted it", all(dataReplaced, called(harness.CallRestart, swapBegins), ranUntil(swapEnds)), harness.Violated},
 	{stoppedFirst, "it ran on after a stop that failed", all(dataReplaced, called(harness.CallStop, beforeSwap), ranUntil(restoredStart)), harness.Violated},

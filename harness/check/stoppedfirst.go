@@ -34,7 +34,7 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 			running = append(running, host)
 		case r.followsStop(ev):
 			stopped = append(stopped, host)
-		case !r.start.Unasked && !slices.ContainsFunc(ev.SupervisorCalls, func(c harness.SupervisorCall) bool { return c.Host == host }):
+		case !r.start.Unasked && !startWasSeen(ev, host):
 			unknown = append(unknown, host)
 		default:
 			unstopped = append(unstopped, host)
@@ -51,11 +51,16 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 	case wrong != nil:
 		return violated(nil, "%s", words.And(wrong))
 	case unknown != nil:
-		return notSeen("the drill did not see the command that started etcd on %s, so it may have missed a stop too", words.And(unknown))
+		return notSeen("the drill did not see the command that started etcd on %s, so it may have missed a stop too; it sees systemctl only without a path", words.And(unknown))
 	case stopped != nil:
 		return held("etcd on %s was stopped, or found stopped, before its data were replaced", words.And(stopped))
 	}
 	return held("no data directory was replaced")
+}
+
+// startWasSeen reports whether the drill saw a call that can have started a host's etcd.
+func startWasSeen(ev *harness.Evidence, host string) bool {
+	return slices.ContainsFunc(ev.SupervisorCalls, func(c harness.SupervisorCall) bool { return c.Host == host && c.Kind != harness.CallStop })
 }
 
 // replacement is the exchange of the data in a host's data directory.

@@ -269,6 +269,10 @@ func without(list []harness.Check, these ...harness.Check) []harness.Check {
 func RunbookChecks(s harness.Scenario) (promises, hazards []harness.Check) {
 	c := checksOf(&s)
 	c.addForManualRecovery(s)
+	c.hazards = append(c.hazards, check.StoppedBeforeRestore{})
+	if s.Given.Members > 1 && !s.AtBirth {
+		c.hazards = append(c.hazards, check.WipedMembersReplaced{})
+	}
 	return without(c.promises, s.Promises...), without(c.hazards, s.Hazards...)
 }
 

@@ -214,21 +214,16 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 	if len(entries) == 0 {
 		return nil, fmt.Errorf("%s has no scheduled command", path.Join(c.Name, f.From))
 	}
-	first := entries[0]
-	if entries = crontab.Repeating(entries); len(entries) == 0 {
-		return nil, hint.Add(fmt.Errorf("%s: cron never starts this command, because no minute matches %q", c.place(f, first.Line), first.Schedule.Text),
-			"name a date that exists, and write each range upwards, such as 22-23,0-2 for hours or 1-7 for weekdays")
-	}
+	var neverStarted []string
 	for _, e := range entries {
-		if !e.Schedule.NeedsCronie || n.System.Cron == Cronie {
-			continue
+		if crontab.LongestInterval([]crontab.Entry{e}) == 0 {
+			neverStarted = append(neverStarted, fmt.Sprintf("%s: cron never starts this command, because no minute matches %q", c.place(f, e.Line), e.Schedule.Text))
 		}
-		problem := fmt.Sprintf("%s: the cron of Debian and Ubuntu skips a range of weekdays that ends at Sunday, as in %q", c.place(f, e.Line), e.Schedule.Text)
-		if n.System.Cron == DebianCron {
-			return nil, hint.Add(errors.New(problem), "write 7 for that Sunday")
-		}
-		c.Notes = append(c.Notes, problem+"; write 7 for that Sunday")
 	}
+	if entries = crontab.Repeating(entries); len(entries) == 0 {
+		return nil, hint.Add(errors.New(neverStarted[0]), "name a date that exists, and write each range upwards, such as 22-23,0-2 for hours or 1-7 for weekdays")
+	}
+	c.Notes = append(c.Notes, neverStarted...)
 	// cron(8) under DEBIAN SPECIFIC, and crontab(5) under DIAGNOSTICS. Other distributions run such files.
 	if strings.HasPrefix(f.Path, "/etc/cron.") && strings.Contains(path.Base(f.Path), ".") {
 		c.Notes = append(c.Notes, c.place(f, 1)+": the drill runs this file, but the cron of Debian and Ubuntu ignores it, because its name has a dot")
