@@ -104,6 +104,10 @@ var liveCases = map[string]liveCase{
 
 	"twice.works-once": {violates: "procedure-completed"},
 
+	"luck.backups-on-one-member": {violates: "backups-spread"},
+	"luck.never-stops":           {violates: "stopped-before-restore"},
+	"luck.old-id":                {violates: "wiped-members-replaced"},
+
 	"complication.node-systemd-sh-backup-damaged":    {violates: "data-still-there"},
 	"backup-job.uploads-a-tar-gz":                    {},
 	"backup-job.needs-a-path-that-cron-lacks":        {violates: "backup-job-delivers"},

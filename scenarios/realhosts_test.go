@@ -105,6 +105,7 @@ func (c realDrill) expect(report reports.Report) {
 		expectHeld(report)
 		Expect(report.Diagnosis).To(ContainSubstring(c.says))
 		expectSettingsOfAllRestarted(report)
+		expectNoLuck(report)
 		return
 	}
 	expectVerdict(report, harness.Violated)
