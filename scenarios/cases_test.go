@@ -33,7 +33,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 		scenarioCases(), refusalCases(), oneMemberCases(), upgradeCases(), controlCases(), doctoredCases(),
 		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(),
 		twiceCases(), luckCases(), victimCases(),
-		addressCases(), certificateCases(), deletionCases(), diskFullCases(),
+		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),
 		safetyCases(), lackCases(), starvationCases(), backupJobCases(), otherEtcdCases(), mistakeCases(), kubernetesCases(), nodeCases(),
 	)
