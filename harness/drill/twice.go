@@ -68,10 +68,21 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 func (d *drill) takeOver(ctx context.Context) error {
 	d.recorder.Say(harness.DrillEvent, "", "the second time: the hosts are as the first recovery left them")
 	d.site.Hosts.Follow()
+	if err := d.site.Hosts.Everywhere(ctx, heal); err != nil {
+		return err
+	}
 	d.site.ReadPace(ctx)
 	err := wait.Within(ctx, d.site.Limit(bootDeadline), func(ctx context.Context) error { return d.explainBoot(ctx, d.bootstrap.Resume(ctx)) })
 	if err != nil {
 		return err
 	}
 	return d.bootstrap.TakeStock(ctx)
+}
+
+// heal ends the faults of the first strike. A disk keeps its capacity after a recovery, and could fill before the second.
+func heal(ctx context.Context, h harness.Host) error {
+	if faulty, ok := h.(harness.Impairable); ok {
+		return faulty.Heal(ctx)
+	}
+	return nil
 }

@@ -47,11 +47,6 @@ func (f FillDisk) fill(ctx context.Context, h harness.Host) error {
 	}
 	// Without the logs there is room for the data four times, so a recovery can keep copies.
 	capacity := cmp.Or(space.Capacity, (4*space.Used/gibibyte+1)*gibibyte)
-	if space.Capacity > 0 && len(host.Impairments()) == 1 { // it was filled before, and the logs would not fit if etcd grew meanwhile
-		if err := host.Heal(ctx); err != nil {
-			return err
-		}
-	}
 	if err := supervisor.Run(ctx, h, writeLogs(space.Mount+"/audit-logs", capacity-space.Used)); err != nil {
 		return err
 	}
