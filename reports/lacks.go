@@ -128,7 +128,7 @@ func (l Lack) remedy() string {
 		return "Either " + skip + ", or put a script of that name in " + image + "."
 	case harness.LacksFile:
 		if !strings.HasPrefix(l.Name, "/") {
-			return "Put it into the runbook's directory, or name a directory above with --project-root. A private key is left out, and has a stand-in only if it is for ssh, or in PEM with its certificate in the project. --dry-run shows what is copied."
+			return "Put it into the runbook's directory, or name a directory above with --project-root. A private key is left out, and has a stand-in only if it is for ssh, or a TLS key in PEM with its certificate or with the name of a key on the hosts. --dry-run shows what is copied."
 		}
 		return "If your machine has it, add it in " + image + "."
 	case harness.LacksLogin:

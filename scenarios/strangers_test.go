@@ -5,10 +5,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"time"
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -67,12 +69,19 @@ func strangerCases() []drillCase {
 	}
 }
 
-// projectWithKeys returns the runbook of a project that has a node's self-signed certificate and its key.
+// projectWithKeys returns the runbook of a project that has a node's self-signed certificate and its key, and the key
+// of an authority without its certificate.
 func projectWithKeys(ctx SpecContext) string {
 	if _, err := exec.LookPath("openssl"); err != nil {
 		Skip("openssl is not installed")
 	}
-	project := copyWith("testdata/strangers/own-keys", "-- pki/db-1.crt --\n")
+	authority, err := pki.New("theirs", time.Now())
+	Expect(err).NotTo(HaveOccurred())
+	project := copyWith("testdata/strangers/own-keys", `-- restore.sh --
+[ "$(ssh root@db-1 'sha256sum </etc/etcd/ca.key')" = "$(sha256sum <secrets/ca.key)" ]
+-- pki/db-1.crt --
+-- secrets/ca.key --
+`+string(authority.KeyPEM()))
 	openssl := exec.CommandContext(ctx, "openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=db-1", "-keyout", "db-1.key", "-out", "db-1.crt")
 	openssl.Dir, openssl.Stderr = filepath.Join(project, "pki"), GinkgoWriter
 	Expect(openssl.Run()).To(Succeed())

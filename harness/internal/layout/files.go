@@ -15,9 +15,9 @@ import (
 
 func (f File) isScript() bool { return bytes.HasPrefix(f.Content, []byte("#!")) }
 
-// isShim reports whether a file stands in the place of etcd's program on a drill's host.
+// isShim reports whether a file stands in the place of one of etcd's programs on a drill's host.
 func (f File) isShim() bool {
-	return f.isScript() && bytes.Contains(f.Content, []byte("firedrill agent etcd"))
+	return f.isScript() && (bytes.Contains(f.Content, []byte("firedrill agent etcd")) || bytes.Contains(f.Content, []byte("firedrill record tool")))
 }
 
 func (f File) isBinary() bool { return bytes.IndexByte(f.Content, 0) >= 0 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -51,6 +52,18 @@ func (c Copy) TLSFiles() (found []TLSFile) {
 		}
 	}
 	return found
+}
+
+// KeysWithoutCertificate returns the omitted files that are one key in PEM, and no TLSFiles.
+func (c Copy) KeysWithoutCertificate() (names []string) {
+	tlsFiles := sync.OnceValue(c.TLSFiles)
+	for _, o := range c.Omitted {
+		isKey := o.Reason == errPrivateKey.Error() && keyFile.Match(c.start(o.Name))
+		if isKey && !slices.ContainsFunc(tlsFiles(), func(f TLSFile) bool { return f.Name == o.Name }) {
+			names = append(names, o.Name)
+		}
+	}
+	return names
 }
 
 func (c Copy) mode(name string) fs.FileMode {

@@ -9,7 +9,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -94,15 +93,11 @@ var keyFile = lazyregexp.New(`\A\s*-----BEGIN (\w+ )?PRIVATE KEY-----`)
 // SSHKeys returns the omitted files that are keys for ssh: those in OpenSSH's format, and other keys without a certificate
 // in their directory that are no TLSFiles.
 func (c Copy) SSHKeys() (names []string) {
-	tlsFiles := sync.OnceValue(c.TLSFiles)
-	for _, o := range c.Omitted {
-		if o.Reason != errPrivateKey.Error() || slices.ContainsFunc(tlsFiles(), func(f TLSFile) bool { return f.Name == o.Name }) {
-			continue
-		}
-		start := c.start(o.Name)
+	for _, name := range c.KeysWithoutCertificate() {
+		start := c.start(name)
 		kind := keyFile.FindSubmatch(start)
-		if kind != nil && !bytes.Contains(start, certificate) && (string(kind[1]) == "OPENSSH " || !c.hasCertificateIn(path.Dir(o.Name))) {
-			names = append(names, o.Name)
+		if kind != nil && !bytes.Contains(start, certificate) && (string(kind[1]) == "OPENSSH " || !c.hasCertificateIn(path.Dir(name))) {
+			names = append(names, name)
 		}
 	}
 	return names

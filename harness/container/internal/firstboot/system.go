@@ -5,6 +5,7 @@ import (
 	_ "embed" // for the script
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
@@ -34,7 +35,7 @@ func system(m layout.Member, machines []layout.Member, sshUser string) string {
 		script += call("add_system_user", user)
 	}
 	if facts.Path != "" {
-		script += call("extend_path", realhost.SearchPathFile, facts.Path)
+		script += call("extend_path", realhost.SearchPathFile, aroundOwnPath(facts.Path))
 	}
 	if facts.SudoPath != "" {
 		script += call("set_sudo_path", facts.SudoPath)
@@ -43,6 +44,17 @@ func system(m layout.Member, machines []layout.Member, sshUser string) string {
 		script += call("set_sh", facts.Sh)
 	}
 	return script
+}
+
+// aroundOwnPath returns a node's PATH for a shell, with the host's own before the first directory of the system. So the
+// scripts in /usr/local/bin that observe a runbook stay before the programs that they call.
+func aroundOwnPath(list string) string {
+	dirs := strings.Split(list, ":")
+	at := slices.IndexFunc(dirs, func(dir string) bool { return slices.Contains([]string{"/usr/sbin", "/usr/bin", "/sbin", "/bin"}, dir) })
+	if at < 0 {
+		at = len(dirs)
+	}
+	return strings.Join(slices.Insert(dirs, at, "$PATH"), ":")
 }
 
 // surplusTools returns the paths at which finish.sh may have put a program of etcd that the node lacks. Without facts,

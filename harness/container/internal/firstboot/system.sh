@@ -23,9 +23,9 @@ remove_user() { is_missing passwd "$1" || userdel -- "$1"; }
 
 add_system_user() { ! is_missing passwd "$1" || add_user "$1" --system --shell /bin/bash --password '*'; }
 
-# extend_path FILE PATH. Under sshd, Debian's bash reads /etc/bash.bashrc: see INVOCATION in bash(1).
+# extend_path FILE VALUE. Under sshd, Debian's bash reads /etc/bash.bashrc: see INVOCATION in bash(1).
 extend_path() {
-    echo "PATH=\$PATH:$2" >"$1"
+    echo "PATH=$2" >"$1"
     sed -i "1i . $1" /etc/bash.bashrc
 }
 

@@ -19,6 +19,7 @@ func TestOnlyFactsAndWrappersChangeAMachine(t *testing.T) {
 		"a wrapper after ours": {layout.Member{Files: wrapper("/usr/bin/etcdctl", "/opt/etcdctl")}, "remove_tool /usr/local/bin/etcdctl\nadd_tool /opt/etcdctl\n"},
 		"a wrapper of ours":    {layout.Member{Files: wrapper("/usr/bin/etcdctl", "/usr/local/bin/etcdctl")}, "add_tool /usr/local/bin/etcdctl\n"},
 		"users":                {layout.Member{System: layout.System{Users: []string{"backup"}}}, "remove_user etcd\nadd_system_user backup\n"},
+		"a PATH":               {layout.Member{System: layout.System{Path: "/opt/bin:/usr/bin:/snap/bin"}}, "extend_path /etc/profile.d/firedrill-path.sh /opt/bin:$PATH:/usr/bin:/snap/bin\n"},
 		"the unit's user":      {layout.Member{User: "etcd", System: layout.System{Users: []string{}}}, ""},
 	} {
 		commands := strings.TrimPrefix(system(c.host, nil, "ops"), systemScript)

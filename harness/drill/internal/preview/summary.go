@@ -101,11 +101,12 @@ func (r *review) summarizeRunbook() {
 	if strings.Contains(start.Name, "/") {
 		r.summarize("project root", rb.Files.Dir)
 	}
-	if keys := rb.Files.SSHKeys(); len(keys) > 0 {
+	tlsFiles := rb.TLSStandIns(r.cluster)
+	if keys := slices.DeleteFunc(rb.Files.SSHKeys(), func(name string) bool { return slices.Contains(tlsFiles, name) }); len(keys) > 0 {
 		r.summarize("ssh keys", "a key of the drill replaces "+words.Few(keys, maxNamed, len(keys)))
 	}
-	if names := rb.TLSStandIns(); len(names) > 0 {
-		r.summarize("TLS files", "certificates and keys of the drill replace "+words.Few(names, maxNamed, len(names)))
+	if len(tlsFiles) > 0 {
+		r.summarize("TLS files", "certificates and keys of the drill replace "+words.Few(tlsFiles, maxNamed, len(tlsFiles)))
 	}
 }
 

@@ -20,7 +20,12 @@ import (
 type tlsFiles []userdir.TLSFile
 
 // TLSStandIns returns the names of the project's files that a drill replaces by certificates and keys of its own.
-func (rb Runbook) TLSStandIns() (names []string) {
+func (rb Runbook) TLSStandIns(c *layout.Cluster) (names []string) {
+	for _, name := range rb.Files.KeysWithoutCertificate() {
+		if _, found := hostKeyNamed(c.Members, name); found {
+			names = append(names, name)
+		}
+	}
 	for _, f := range tlsFiles(rb.Files.TLSFiles()).replaced() {
 		names = append(names, f.Name)
 	}
@@ -122,8 +127,8 @@ func issueLike(cert *x509.Certificate, authority *pki.Authority, hosts [][]strin
 	return pair, err
 }
 
-// issueStandIns issues the stand-ins of the project by the cluster's authority.
-func (r *runner) issueStandIns() ([]layout.File, error) {
+// makeStandIns makes the stand-ins of the project, once for all machines. It needs the hosts as they are before the strike.
+func (r *runner) makeStandIns(ctx context.Context) error {
 	site := r.workstation.site
 	var hosts [][]string
 	for _, m := range r.workstation.layout.Hosts() {
@@ -135,16 +140,25 @@ func (r *runner) issueStandIns() ([]layout.File, error) {
 		}
 		hosts = append(hosts, names)
 	}
-	return tlsFiles(r.runbook.Files.TLSFiles()).standIns(site.Certificates.Authority, hosts, time.Now())
+	issued, err := tlsFiles(r.runbook.Files.TLSFiles()).standIns(site.Certificates.Authority, hosts, time.Now())
+	if err != nil {
+		return err
+	}
+	copied, err := r.copyHostKeys(ctx)
+	r.standIns = slices.Concat(issued, copied)
+	return err
+}
+
+// sshKeys returns the project's files that the drill's ssh key replaces.
+func (r *runner) sshKeys() []string {
+	return slices.DeleteFunc(r.runbook.Files.SSHKeys(), func(name string) bool {
+		return slices.ContainsFunc(r.standIns, func(f layout.File) bool { return f.Path == path.Join(runbookDir, name) })
+	})
 }
 
 // placeStandIns puts the stand-ins into a machine's copy of the project.
 func (r *runner) placeStandIns(ctx context.Context, h realhost.Host) error {
-	standIns, err := r.standIns()
-	if err != nil {
-		return err
-	}
-	for _, f := range standIns {
+	for _, f := range r.standIns {
 		if err := h.Upload(ctx, f.Path, f.Mode, bytes.NewReader(f.Content)); err != nil {
 			return err
 		}

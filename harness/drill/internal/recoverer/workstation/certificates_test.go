@@ -18,6 +18,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -61,7 +62,7 @@ func TestTLSKeysOfAProjectGetStandIns(t *testing.T) {
 	rb, err := Load(filepath.Join(dir, "run.sh"), &layout.Cluster{}, Options{})
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(rb.Files.SSHKeys()).To(ConsistOf("ssh/ops.pem"))
-	g.Expect(rb.TLSStandIns()).To(ConsistOf(strings.Fields(
+	g.Expect(rb.TLSStandIns(&layout.Cluster{})).To(ConsistOf(strings.Fields(
 		"pki/trust.pem pki/trust-key.pem pki/server.crt private/two pki/client.pem pki/old.crt pki/old.key pki/db-1.crt pki/db-1.key")))
 
 	ours, err := pki.New("ours", now)
@@ -92,5 +93,17 @@ func TestTLSKeysOfAProjectGetStandIns(t *testing.T) {
 		})
 		g.Expect(strings.Join(validFor, " ")).To(Equal(c.validFor), c.cert)
 		g.Expect(pair.Leaf.Subject.CommonName).To(Equal(c.commonName), c.cert)
+	}
+}
+
+func TestAKeyWithoutACertificateStandsForTheHostsKeyOfItsName(t *testing.T) {
+	files := harness.TLSFiles{CA: "/pki/ca.crt", Key: "/pki/server.key"}
+	members := []layout.Member{{Host: "m1", Hostname: "db-1", TLS: files}, {Host: "m2", Hostname: "db-2", TLS: files}}
+	for name, want := range map[string]hostKey{
+		"server.key": {"m1", "/pki/server.key"}, "keys/db-2/server.key": {"m2", "/pki/server.key"}, "keys/ca.key": {"m1", "/pki/ca.key"}, "ops.key": {},
+	} {
+		if got, _ := hostKeyNamed(members, name); got != want {
+			t.Errorf("%s stands for %v, want %v", name, got, want)
+		}
 	}
 }

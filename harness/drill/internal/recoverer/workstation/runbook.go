@@ -27,8 +27,8 @@ type runner struct {
 	workstation *Workstation
 	procedure   *recoverer.Procedure
 	sightings   sightings
-	programs    sync.Map                      // the answers of hasProgram
-	standIns    func() ([]layout.File, error) // issueStandIns, once for all machines
+	programs    sync.Map      // the answers of hasProgram
+	standIns    []layout.File // for the TLS files of the project
 
 	lineProfile, stepProfile *profile
 
@@ -44,7 +44,6 @@ type runner struct {
 func (rb Runbook) Hooks(p *recoverer.Procedure, cluster *layout.Cluster) recoverer.Hooks {
 	recovery := manual.NewFromWorkstation(p)
 	r := &runner{runbook: rb, procedure: p, workstation: New(p.Site, cluster, recovery.API(realhost.BastionSocket))}
-	r.standIns = sync.OnceValues(r.issueStandIns)
 	r.running, r.done = map[string]recorded{}, map[string]recorded{}
 	r.lineProfile, r.stepProfile, r.leaveStep = newProfile(p.Recorder.Now), newProfile(p.Recorder.Now), map[int]func(){}
 	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
@@ -69,6 +68,9 @@ func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) er
 	}
 	h, err := w.machine(ctx, "")
 	if err != nil {
+		return err
+	}
+	if err := r.makeStandIns(ctx); err != nil {
 		return err
 	}
 	if err := r.install(ctx, "", h); err != nil {
@@ -127,7 +129,7 @@ func (r *runner) install(ctx context.Context, host string, h realhost.Host) erro
 	if rb.typesAsSSHUser(host) {
 		owner = w.layout.SSHUser
 	}
-	_, err := output(ctx, h, append([]string{"sh", "-c", finishCopy, owner, runbookDir, rb.name}, rb.Files.SSHKeys()...)...)
+	_, err := output(ctx, h, append([]string{"sh", "-c", finishCopy, owner, runbookDir, rb.name}, r.sshKeys()...)...)
 	return err
 }
 
