@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"regexp"
 	"slices"
@@ -25,8 +26,9 @@ func victimCases() (cases []drillCase) {
 		{realDrill{name: "second host survives", scenario: "quorum-lost", runbook: "force-new-cluster.sh", flags: "--arg {survivor} --expect-loss survivor={survivor}"}, []string{"m1", "m3"}, 0},
 		{realDrill{name: "asks the first host", scenario: "member-lost", runbook: lucky + "asks-first-host.sh", catches: "procedure-completed"}, []string{"m1"}, 11},
 		{realDrill{name: "wipes the survivor", scenario: "quorum-lost", runbook: lucky + "first-host-survives.sh", catches: "procedure-completed"}, []string{"m1", "m3"}, 10},
+		{realDrill{name: "backups on the first host", scenario: "quorum-lost", cluster: "testdata/local-backups", runbook: "restore.sh", catches: "backup-survives"}, []string{"m1", "m3"}, 0},
 	} {
-		d.cluster, d.flags = "systemd", d.flags+" --victim m1 --seed 3"
+		d.cluster, d.flags = cmp.Or(d.cluster, "systemd"), d.flags+" --victim m1 --seed 3"
 		c := d.asCase().expecting(func(report reports.Report) {
 			d.expect(report)
 			Expect(report.Strikes).To(HaveExactElements(HaveField("Hosts", ConsistOf(d.struck))))

@@ -18,7 +18,7 @@ func (p *plan) twice(o Options) error {
 	if !o.Twice {
 		return nil
 	}
-	why := ""
+	var why string
 	switch members := p.promisedMembers(); {
 	case p.layout == nil:
 		return hint.Add(errors.New("--twice needs real hosts"), "add --cluster systemd, --cluster kubeadm or --cluster DIR")
