@@ -18,6 +18,7 @@ import (
 // unrecovered_ms is for how long at least there was no service where it was not back when
 // the drill ended. Pairs of procedure and members that were not tried have no runs, and
 // so no line. Text that a spreadsheet would take for a formula begins with an apostrophe.
+// A last column has the version of etcd on the user's nodes, if the drills ran another.
 func SweepCSV(to io.Writer, r policy.Result) error {
 	r = legible(r)
 	header := []string{
@@ -28,10 +29,15 @@ func SweepCSV(to io.Writer, r policy.Result) error {
 		header = append(header, string(phase)+"_ms")
 	}
 	header = append(header, "recovered_ms", "unrecovered_ms", "acked_writes", "lost_writes", "lost_ms", "backup_age_ms", "bound_ms", "exceeded", "drill", "longest_backup_ms")
+	var nodes []string
+	if m := r.VersionMismatch; m != nil {
+		header = append(header, "nodes_etcd_version")
+		nodes = []string{csvText(m.Nodes)}
+	}
 	w := csv.NewWriter(to)
 	lines := [][]string{header}
 	for _, run := range r.Runs {
-		lines = append(lines, csvLine(r, run))
+		lines = append(lines, append(csvLine(r, run), nodes...))
 	}
 	if err := w.WriteAll(lines); err != nil {
 		return fmt.Errorf("write the sweep of %s as CSV: %w", r.Policy.Name, err)

@@ -33,6 +33,9 @@ func SweepPrometheus(to io.Writer, r policy.Result) error {
 
 func (p *exposition) sweep(r policy.Result) {
 	p.set("info", "What the drills ran on; always 1.", 1, "firedrill_version", r.Firedrill, "etcd_version", r.Etcd, "runtime", r.Runtime, "cpu_model", r.Machine.Model)
+	if m := r.VersionMismatch; m != nil {
+		p.set("version_mismatch", "The drills ran another minor version of etcd than the user's nodes; always 1.", 1, "etcd_version", m.Drill, "nodes_etcd_version", m.Nodes)
+	}
 	p.set("started_timestamp_seconds", "When the sweep was begun.", float64(r.Started.Unix()))
 	p.flag("finished", "1 if every planned drill was run, else 0.", r.Finished)
 	p.set("planned_runs", "Drills that were planned.", float64(r.Planned))

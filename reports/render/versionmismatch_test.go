@@ -38,3 +38,16 @@ func TestEveryOutputNamesAnotherEtcdThanThatOfTheNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestMetricsAndCSVNameTheEtcdOfTheNodes(t *testing.T) {
+	sweep := policy.Result{VersionMismatch: &reports.VersionMismatch{Drill: "3.7.3", Nodes: "3.5.21"}, Runs: []policy.Run{{}}}
+	var got strings.Builder
+	if err := errors.Join(render.SweepPrometheus(&got, sweep), render.SweepCSV(&got, sweep)); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"firedrill_policy_version_mismatch{", `nodes_etcd_version="3.5.21"`, ",nodes_etcd_version\n", ",3.5.21\n"} {
+		if !strings.Contains(got.String(), want) {
+			t.Errorf("got %s, want %q", &got, want)
+		}
+	}
+}

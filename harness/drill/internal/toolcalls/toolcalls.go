@@ -30,11 +30,13 @@ func Watch(ctx context.Context, h harness.Host) error {
 
 // Read returns the calls on the machines that depend on etcd's version, each once. It leaves out a machine that does not answer.
 func Read(ctx context.Context, machines []harness.Host) []harness.VersionedCall {
-	var logs strings.Builder
+	var logs []string
 	for _, h := range machines {
-		_, _ = h.Exec(ctx, []string{"/usr/bin/sort", "-u", logFile}, harness.Streams{Out: &logs})
+		var log strings.Builder
+		_, _ = h.Exec(ctx, []string{"/bin/cat", logFile}, harness.Streams{Out: &log})
+		logs = append(logs, log.String())
 	}
-	return versionedIn(logs.String())
+	return versionedIn(logs...)
 }
 
 // call is the words of a line of the log.
@@ -89,15 +91,36 @@ func removedIn36(name string) harness.VersionedCall {
 	return harness.VersionedCall{Call: name, Since: "3.6", Removed: true}
 }
 
-// versionedIn returns the calls in a log that depend on etcd's version.
-func versionedIn(log string) (found []harness.VersionedCall) {
+// versionedIn returns the calls in the machines' logs that depend on etcd's version.
+func versionedIn(logs ...string) (found []harness.VersionedCall) {
+	var calls []call
+	for _, log := range logs {
+		calls = append(calls, withoutReplaced(log)...)
+	}
 	for _, v := range versioned {
-		for line := range strings.Lines(log) {
-			if c := call(strings.Fields(line)); len(c) > 0 && v.matches(c) {
-				found = append(found, v.VersionedCall)
-				break
-			}
+		if slices.ContainsFunc(calls, v.matches) {
+			found = append(found, v.VersionedCall)
 		}
 	}
 	return found
+}
+
+// movedToEtcdutl are the subcommands that etcdutl has taken over from etcdctl.
+var movedToEtcdutl = [][]string{{"snapshot", "restore"}, {"snapshot", "status"}, {"defrag"}}
+
+// withoutReplaced returns the calls of a log. It leaves out a call of etcdctl after which a script fell back on etcdutl.
+func withoutReplaced(log string) (calls []call) {
+	for line := range strings.Lines(log) {
+		c := call(strings.Fields(line))
+		if len(c) == 0 {
+			continue
+		}
+		for _, subcommand := range movedToEtcdutl {
+			if c.is("etcdutl", subcommand...) {
+				calls = slices.DeleteFunc(calls, func(earlier call) bool { return earlier.is("etcdctl", subcommand...) })
+			}
+		}
+		calls = append(calls, c)
+	}
+	return calls
 }

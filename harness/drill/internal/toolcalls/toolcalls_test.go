@@ -13,15 +13,17 @@ func TestOnlyCallsThatDifferBetweenVersionsAreFound(t *testing.T) {
 		"etcdctl cluster-health --api=2 --write-out=":                                     "ETCDCTL_API=2 etcdctl",
 		"etcdutl backup --data-dir a --backup-dir b":                                      "etcdutl backup",
 		"etcdctl endpoint status --cluster --api= --write-out=":                           "etcdctl endpoint status",
+		"etcdutl snapshot restore a\netcdctl snapshot restore a":                          "etcdctl snapshot restore",
 		"etcdctl -w table endpoint status":                                                "etcdctl endpoint status",
 
-		"etcdctl endpoint status -w json --api= --write-out=": "",
-		"etcdctl endpoint status -wjson":                      "",
-		"etcdctl endpoint status --api= --write-out=fields":   "",
-		"etcdctl snapshot restore --help":                     "",
-		"etcdctl snapshot save /b.db --api=3":                 "",
-		"etcdctl defrag --cluster":                            "",
-		"etcdutl snapshot restore backup --api=2":             "",
+		"etcdctl endpoint status -w json --api= --write-out=":    "",
+		"etcdctl endpoint status -wjson":                         "",
+		"etcdctl endpoint status --api= --write-out=fields":      "",
+		"etcdctl snapshot restore --help":                        "",
+		"etcdctl snapshot save /b.db --api=3":                    "",
+		"etcdctl snapshot restore a\netcdutl snapshot restore a": "",
+		"etcdctl defrag --cluster":                               "",
+		"etcdutl snapshot restore backup --api=2":                "",
 	} {
 		var got []string
 		for _, c := range versionedIn(log) {
