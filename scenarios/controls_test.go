@@ -113,12 +113,13 @@ func TestDoctoredControlsFindTheirDrill(t *testing.T) {
 	}
 }
 
-// A check that no control is caught by has not been seen to fail on a real drill. Those of Kubernetes are in kubernetes_test.go.
+// A check that no control is caught by has not been seen to fail on a real drill. Those of Kubernetes are in kubernetes_test.go,
+// and the hazards of luck in luck_test.go.
 func TestEveryCheckHasAControl(t *testing.T) {
 	for _, c := range check.All() {
 		onNodes := slices.ContainsFunc(nodeDrills, func(d realDrill) bool { return d.catches == c.Name() })
 		byJob := slices.ContainsFunc(jobDrills, func(d jobDrill) bool { return d.catches == c.Name() })
-		if onNodes || byJob || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		if onNodes || byJob || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })
