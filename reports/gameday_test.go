@@ -116,8 +116,10 @@ func TestQuietGameDayInItsReport(t *testing.T) {
 func TestOtherReportsTellNoCommands(t *testing.T) {
 	ev := playedOut()
 	ev.GameDay = nil
+	report := reportOf(t, ev)
+	report.FailedChanges = nil // they name their commands, as a cause does
 	var b bytes.Buffer
-	if err := reportOf(t, ev).Encode(&b); err != nil {
+	if err := report.Encode(&b); err != nil {
 		t.Fatal(err)
 	}
 	for _, key := range []string{`"command"`, `"error"`, `"game_day"`} {

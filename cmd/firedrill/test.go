@@ -63,9 +63,11 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 		o.schema, err = strconv.ParseBool(value)
 		return err
 	})
-	share("victim", "twice", "seed", "repeat", "parallel", "shard", "dry-run")
+	share("seed", "repeat", "parallel", "shard", "dry-run")
 	flagGroup(c, "For all drills")
-	share(except(planfile.SharedKeys, []string{"victim", "twice", "project-root"})...)
+	share(except(planfile.DrillKeys, []string{"project-root"})...)
+	flagGroup(c, "The etcd cluster and its traffic")
+	share(planfile.ClusterKeys...)
 	flagGroup(c, "Real hosts")
 	share(planfile.HostKeys...)
 	share("etcd-mirror", "kubernetes-mirror", "crictl-mirror")

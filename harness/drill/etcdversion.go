@@ -55,7 +55,7 @@ func (d *drill) refusedNodesFlag(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), versionTimeout)
 	defer cancel()
 	out, _ := d.site.Hosts.Present()[0].Run(ctx, realhost.EtcdDir+"/etcd --version | sed -n 's/^etcd Version: //p'") // without a version, the error stays
-	ev.EtcdVersion = strings.TrimSpace(out.Stdout)
-	d.recorder.SetSteadyState(ev.EtcdVersion, nil, nil)
+	d.recorder.SetSteadyState(strings.TrimSpace(out.Stdout), nil, nil)
+	ev = d.recorder.Evidence()
 	return ev.RanOtherEtcd()
 }

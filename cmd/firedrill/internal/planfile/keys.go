@@ -9,16 +9,14 @@ const Name = "firedrill.yaml"
 var (
 	// HostKeys stand only at the top, because all drills share their hosts' images.
 	HostKeys = []string{"cluster", "base-image", "no-user-namespace", "etcd-version", "image", "etcd-bin", "kubernetes", "kubernetes-bin", "kubernetes-version"}
-	// SharedKeys stand at the top, or below a disaster.
-	SharedKeys = []string{
-		"victim", "twice", "max-outage", "within", "strict", "expect-setting", "project-root", Env,
-		"members", "etcd-arg", "preload-keys", "preload-from", "writers", "rate", "value-size", "maintenance",
-	}
+	// DrillKeys and ClusterKeys stand at the top, or below a disaster.
+	DrillKeys   = []string{"victim", "twice", "max-outage", "within", "strict", "expect-setting", "project-root", Env}
+	ClusterKeys = []string{"members", "etcd-arg", "preload-keys", "preload-from", "writers", "rate", "value-size", "maintenance"}
 	// runbookKeys stand only below a disaster.
 	runbookKeys = []string{"runbook", "arg", "input", "on", "set", "section", "bare-blocks", "follow-text", Complication, "expect-loss", "expect-members", "expect-cluster-id"}
 
-	topKeys      = slices.Concat(HostKeys, SharedKeys)
-	disasterKeys = slices.Concat(runbookKeys, SharedKeys)
+	topKeys      = slices.Concat(HostKeys, DrillKeys, ClusterKeys)
+	disasterKeys = slices.Concat(runbookKeys, DrillKeys, ClusterKeys)
 
 	// pathKeys have paths, which begin at the file's directory.
 	pathKeys = []string{"cluster", "runbook", "project-root", "etcd-bin", "kubernetes-bin", "preload-from"}

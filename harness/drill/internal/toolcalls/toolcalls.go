@@ -76,7 +76,7 @@ func (c call) printsNames() bool {
 // versioned has the differences between etcd 3.5, 3.6 and 3.7 that can break a script of the older version: see main.go and
 // ctlv3/command in the module etcdctl, and the module etcdutl.
 var versioned = []struct {
-	harness.VersionedCall
+	call    harness.VersionedCall
 	matches func(call) bool
 }{
 	{removedIn36("etcdctl snapshot restore"), func(c call) bool { return c.is("etcdctl", "snapshot", "restore") }},
@@ -99,7 +99,7 @@ func versionedIn(logs ...string) (found []harness.VersionedCall) {
 	}
 	for _, v := range versioned {
 		if slices.ContainsFunc(calls, v.matches) {
-			found = append(found, v.VersionedCall)
+			found = append(found, v.call)
 		}
 	}
 	return found
