@@ -293,57 +293,6 @@ type ProcedureRecord struct {
 	Within    time.Duration `json:"within_ns"`              // its deadline
 }
 
-// RunbookRecord has the facts about a manual recovery on real hosts, beside its steps.
-type RunbookRecord struct {
-	Notes    []RunbookNote `json:"notes,omitempty"`
-	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a page that did not run
-	StandIns []PagePart    `json:"stand_ins,omitempty"` // the commands of its `run:` marks
-	Lacks    []Lack        `json:"lacks,omitempty"`     // absent in evidence of older versions
-
-	Tolerated []PagePart `json:"tolerated,omitempty"` // the lines of a page that failed, and did not end it
-	Repeated  []PagePart `json:"repeated,omitempty"`  // those that were typed several times
-
-	Times []LineTime `json:"times,omitempty"` // in the order in which the lines first ran; absent in evidence of older versions
-}
-
-// LineTime is the time that a runbook spent in one line or task.
-type LineTime struct {
-	Place   string        `json:"place"`
-	Command string        `json:"command"`
-	Took    time.Duration `json:"took_ns"`         // in all its rounds; hosts that run it at once count once
-	Sleep   string        `json:"sleep,omitempty"` // its fixed sleep, such as "sleep 30"
-}
-
-// RunbookFile is the file of a runbook on real hosts.
-type RunbookFile struct {
-	Path          string         `json:"path"`                 // the places of steps are relative to its directory, or to its project's root
-	InProject     string         `json:"in_project,omitempty"` // its path from that root; "": it ran from its own directory
-	HereDocuments []HereDocument `json:"here_documents,omitempty"`
-	Continued     []int          `json:"continued_lines,omitempty"` // the lines that end in a backslash
-}
-
-// HereDocument says at which line of a runbook the input of a command begins. If both lines are the same, the command
-// has a quoted argument of several lines instead.
-type HereDocument struct {
-	Command int `json:"command_line"` // the command's first line
-	Input   int `json:"input_line"`
-}
-
-// RunbookNote is a mistake that an exit status may hide, such as a subcommand that etcdctl no longer has.
-type RunbookNote struct {
-	Text  string   `json:"text"`
-	Place string   `json:"place,omitempty"` // where it first happened
-	Hosts []string `json:"hosts,omitempty"` // none: on the workstation
-}
-
-// PagePart is a block or a line of a page, or a step in prose.
-type PagePart struct {
-	Place  string `json:"place"`
-	Text   string `json:"text"`
-	Reason string `json:"reason,omitempty"` // why it is listed
-	Host   string `json:"host,omitempty"`   // on which it failed or was repeated; "": the workstation
-}
-
 // LeftRunning is a program that a manual recovery left running.
 type LeftRunning struct {
 	Host    string        `json:"host,omitempty"` // "" at the desk
@@ -415,54 +364,4 @@ type WatcherRecord struct {
 type ReplayRecord struct {
 	From int64 `json:"from_revision"` // first revision of which every change is there: later than asked for after a compaction
 	To   int64 `json:"to_revision"`
-}
-
-// MachineRecord says how busy the machine was, and so whether figures are fit for use.
-type MachineRecord struct {
-	CPUs       int           `json:"cpus"`
-	StallWorst time.Duration `json:"stall_worst_ns"` // worst lateness of a 10 ms timer
-	StallTotal time.Duration `json:"stall_total_ns"`
-	// Stalls are the worst of each second, in order. Absent in evidence of older versions.
-	Stalls     []Stall       `json:"stalls,omitempty"`
-	FsyncWorst time.Duration `json:"fsync_worst_ns"`  // of a small file beside the hosts' disks
-	Unfit      string        `json:"unfit,omitempty"` // it was too busy, at any time, which may have caused delays
-	// GaveUp says why the drill was given up, if this machine was too busy for it.
-	GaveUp string `json:"gave_up,omitempty"`
-	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for
-	// use.
-	FiguresFit bool `json:"figures_fit,omitempty"`
-	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
-	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
-}
-
-// BusyPeriod is a stall of more than 200 ms, or about a second in which many threads waited for a CPU. Periods may overlap.
-type BusyPeriod struct {
-	From    time.Duration `json:"from_ns"`
-	To      time.Duration `json:"to_ns"`
-	Stalled bool          `json:"stalled,omitempty"`
-	// Slowdown is the time that a short computation took at its end, divided by that computation's CPU time.
-	Slowdown int `json:"slowdown,omitempty"`
-	// Host is the host that was slow, or "" for firedrill's own process.
-	Host string `json:"host,omitempty"`
-}
-
-// Stall is a timer of 10 ms that fired late.
-type Stall struct {
-	At   time.Duration `json:"at_ns"` // when it fired
-	Late time.Duration `json:"late_ns"`
-}
-
-// WorstStall returns the worst lateness of a timer between two moments. Only the worst stall of each second is known,
-// so it counts for the whole second. Older versions stored only the worst of all.
-func (m MachineRecord) WorstStall(from, to time.Duration) (worst time.Duration) {
-	if m.Stalls == nil {
-		return m.StallWorst
-	}
-	for _, s := range m.Stalls {
-		second := s.At.Truncate(time.Second)
-		if second+time.Second > from && min(second, s.At-s.Late) <= to {
-			worst = max(worst, s.Late)
-		}
-	}
-	return worst
 }

@@ -69,8 +69,8 @@ type replacement struct {
 	start    harness.HostStart // the first from the new data
 }
 
-// replacementOn returns the first replacement on a host. A restore into another directory is none, because a running etcd
-// does not disturb it.
+// replacementOn returns the first replacement of a host's data directory. It ignores a restore into another directory,
+// because a running etcd does not write there.
 func replacementOn(ev *harness.Evidence, host string) (r replacement, ok bool) {
 	isData := func(e harness.StepEffect) bool { return e.Host == host && e.Object == harness.ObjectData }
 	for i, e := range ev.Effects {

@@ -35,7 +35,7 @@ type Cluster struct {
 	Others   []Member // the hosts without etcd
 	// Kubernetes is nil unless the hosts are real nodes.
 	Kubernetes *Kubernetes
-	// LinkWarning names the links that are not followed, although the machines may need their files; "": there is none.
+	// LinkWarning names the links whose files the machines may need and do not get. It is empty if there are no such links.
 	LinkWarning string
 	// Notes tell where the hosts differ from the user's nodes.
 	Notes   []string

@@ -21,7 +21,7 @@ import (
 type Provider struct {
 	site   *site.Site
 	layout *layout.Cluster
-	token  *kubeobserve.Token // from before the disaster; nil: there is none
+	token  *kubeobserve.Token // a service account's token from before the disaster, or nil
 
 	mu     sync.Mutex
 	shared *shared // nil before the first node is set up

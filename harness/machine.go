@@ -1,0 +1,53 @@
+package harness
+
+import "time"
+
+// MachineRecord says how busy the machine was, and so whether figures are fit for use.
+type MachineRecord struct {
+	CPUs       int           `json:"cpus"`
+	StallWorst time.Duration `json:"stall_worst_ns"` // worst lateness of a 10 ms timer
+	StallTotal time.Duration `json:"stall_total_ns"`
+	// Stalls are the worst of each second, in order. Absent in evidence of older versions.
+	Stalls     []Stall       `json:"stalls,omitempty"`
+	FsyncWorst time.Duration `json:"fsync_worst_ns"`  // of a small file beside the hosts' disks
+	Unfit      string        `json:"unfit,omitempty"` // it was too busy, at any time, which may have caused delays
+	// GaveUp says why the drill was given up, if this machine was too busy for it.
+	GaveUp string `json:"gave_up,omitempty"`
+	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for
+	// use.
+	FiguresFit bool `json:"figures_fit,omitempty"`
+	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
+	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
+}
+
+// BusyPeriod is a stall of more than 200 ms, or about a second in which many threads waited for a CPU. Periods may overlap.
+type BusyPeriod struct {
+	From    time.Duration `json:"from_ns"`
+	To      time.Duration `json:"to_ns"`
+	Stalled bool          `json:"stalled,omitempty"`
+	// Slowdown is the time that a short computation took at its end, divided by that computation's CPU time.
+	Slowdown int `json:"slowdown,omitempty"`
+	// Host is the host that was slow, or "" for firedrill's own process.
+	Host string `json:"host,omitempty"`
+}
+
+// Stall is a timer of 10 ms that fired late.
+type Stall struct {
+	At   time.Duration `json:"at_ns"` // when it fired
+	Late time.Duration `json:"late_ns"`
+}
+
+// WorstStall returns the worst lateness of a timer between two moments. Only the worst stall of each second is known,
+// so it counts for the whole second. Older versions stored only the worst of all.
+func (m MachineRecord) WorstStall(from, to time.Duration) (worst time.Duration) {
+	if m.Stalls == nil {
+		return m.StallWorst
+	}
+	for _, s := range m.Stalls {
+		second := s.At.Truncate(time.Second)
+		if second+time.Second > from && min(second, s.At-s.Late) <= to {
+			worst = max(worst, s.Late)
+		}
+	}
+	return worst
+}

@@ -1,0 +1,54 @@
+package harness
+
+import "time"
+
+// RunbookRecord has the facts about a manual recovery on real hosts, beside its steps.
+type RunbookRecord struct {
+	Notes    []RunbookNote `json:"notes,omitempty"`
+	Omitted  []PagePart    `json:"omitted,omitempty"`   // the parts of a page that did not run
+	StandIns []PagePart    `json:"stand_ins,omitempty"` // the commands of its `run:` marks
+	Lacks    []Lack        `json:"lacks,omitempty"`     // absent in evidence of older versions
+
+	Tolerated []PagePart `json:"tolerated,omitempty"` // the lines of a page that failed, and did not end it
+	Repeated  []PagePart `json:"repeated,omitempty"`  // those that were typed several times
+
+	Times []LineTime `json:"times,omitempty"` // in the order in which the lines first ran; absent in evidence of older versions
+}
+
+// LineTime is the time that a runbook spent in one line or task.
+type LineTime struct {
+	Place   string        `json:"place"`
+	Command string        `json:"command"`
+	Took    time.Duration `json:"took_ns"`         // in all its rounds; hosts that run it at once count once
+	Sleep   string        `json:"sleep,omitempty"` // its fixed sleep, such as "sleep 30"
+}
+
+// RunbookFile is the file of a runbook on real hosts.
+type RunbookFile struct {
+	Path          string         `json:"path"`                 // the places of steps are relative to its directory, or to its project's root
+	InProject     string         `json:"in_project,omitempty"` // its path from that root; "": it ran from its own directory
+	HereDocuments []HereDocument `json:"here_documents,omitempty"`
+	Continued     []int          `json:"continued_lines,omitempty"` // the lines that end in a backslash
+}
+
+// HereDocument says at which line of a runbook the input of a command begins. If both lines are the same, the command
+// has a quoted argument of several lines instead.
+type HereDocument struct {
+	Command int `json:"command_line"` // the command's first line
+	Input   int `json:"input_line"`
+}
+
+// RunbookNote is a mistake that an exit status may hide, such as a subcommand that etcdctl no longer has.
+type RunbookNote struct {
+	Text  string   `json:"text"`
+	Place string   `json:"place,omitempty"` // where it first happened
+	Hosts []string `json:"hosts,omitempty"` // none: on the workstation
+}
+
+// PagePart is a block or a line of a page, or a step in prose.
+type PagePart struct {
+	Place  string `json:"place"`
+	Text   string `json:"text"`
+	Reason string `json:"reason,omitempty"` // why it is listed
+	Host   string `json:"host,omitempty"`   // on which it failed or was repeated; "": the workstation
+}
