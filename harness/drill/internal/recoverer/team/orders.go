@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
@@ -42,12 +42,11 @@ func (g *GameDay) orders() error {
 }
 
 func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
-	kinds := g.kinds(order.Host)
-	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == order.Kind })
-	if i < 0 {
+	k, offered := faultkind.Find(g.kinds(order.Host), order.Kind)
+	if !offered {
 		return refused("there is no fault %q", order.Kind)
 	}
-	k, h := kinds[i], g.site.Hosts.Named(order.Host)
+	h := g.site.Hosts.Named(order.Host)
 	if h == nil {
 		return refused("there is no host %q, or it is gone", order.Host)
 	}
@@ -59,23 +58,20 @@ func (g *GameDay) inject(ctx context.Context, order gameday.Order) error {
 	return g.losses.Breaking(ctx, func() (bool, error) { return g.breaks(ctx, k, h, order) })
 }
 
-func (g *GameDay) breaks(ctx context.Context, k kind, h harness.Host, order gameday.Order) (broke bool, err error) {
+func (g *GameDay) breaks(ctx context.Context, k faultkind.Kind, h harness.Host, order gameday.Order) (broke bool, err error) {
 	state, err := h.Etcd(ctx)
 	g.site.Hosts.NoteLost(h, err)
-	switch {
-	case errors.Is(err, harness.ErrHostOff) && k.needs == present:
-	case err != nil:
+	if err := k.Needs.Check(order.Host, state, err); err != nil {
 		return false, refused("%v", err)
-	case k.needs == etcdRuns && (state.PID == 0 || state.Paused):
-		return false, refused("etcd on %s: %s", order.Host, state)
-	case k.needs == etcdServes && observe.FreshServed(ctx, g.site.Hosts.Client().Targets(h)) != nil:
+	}
+	if k.Needs == faultkind.EtcdServes && observe.FreshServed(ctx, g.site.Hosts.Client().Targets(h)) != nil {
 		return false, refused("etcd on %s does not serve, and this fault needs to write", order.Host)
 	}
-	if site.RemovesLog(k.fault) && g.blankQuorum(order.Host) {
+	if site.RemovesLog(k.Fault) && g.blankQuorum(order.Host) {
 		// They form a cluster of their own.
 		g.recovery.Replaced()
 	}
-	hosts, err := g.site.Inject(ctx, k.fault, facilitator)
+	hosts, err := g.site.Inject(ctx, k.Fault, facilitator)
 	if errors.Is(err, fs.ErrNotExist) { // there is nothing to damage
 		g.recorder.Say(harness.FaultEvent, "", "not done: %v", err)
 		return false, refused("%v", err)

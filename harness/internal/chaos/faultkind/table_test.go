@@ -1,4 +1,4 @@
-package team
+package faultkind
 
 import (
 	"slices"
@@ -13,9 +13,9 @@ func TestWithNext(t *testing.T) {
 		{"m1", "m1", "m1"},
 	} {
 		hosts := strings.Fields(c.hosts)
-		got, err := withNext(c.host, hosts).Select(hosts, "")
-		if slices.Sort(got); err != nil || strings.Join(got, " ") != c.want {
-			t.Errorf("%s of %s: %v, %v, want %s", c.host, c.hosts, got, err, c.want)
+		got := withNext(c.host, hosts)
+		if slices.Sort(got); strings.Join(got, " ") != c.want {
+			t.Errorf("%s of %s: %v, want %s", c.host, c.hosts, got, c.want)
 		}
 	}
 }
