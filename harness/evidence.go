@@ -138,6 +138,8 @@ type Evidence struct {
 	Victims *VictimsRecord `json:"victims,omitempty"`
 	// Complication is nil if the drill had none.
 	Complication *ComplicationRecord `json:"complication,omitempty"`
+	// Schedule is nil unless the drill played one.
+	Schedule *ScheduleRecord `json:"schedule,omitempty"`
 	// Site lists every host of the drill, at collection. Absent in evidence of older versions.
 	Site []SiteHost `json:"site,omitempty"`
 	// Unobserved describes the events EtcdUnobserved, until collection.

@@ -15,6 +15,8 @@ type Scenario struct {
 	Under   Traffic
 	Backups BackupJob
 	Break   []Fault
+	// Schedule takes the place of Break and Recover; nil: the scenario has none.
+	Schedule *Schedule
 	// OldHostsReturn: a manual recovery may power hosts on again that Break powered off, because Recover does so too.
 	// Otherwise they are lost.
 	OldHostsReturn bool

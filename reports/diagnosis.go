@@ -45,9 +45,10 @@ func stopOf(ev *harness.Evidence, r Report) *Stop {
 	return s
 }
 
-// Diagnose returns the cause of a Violated drill, or nil. It reads the report's findings and changes.
+// Diagnose returns the cause of a Violated drill, or nil. It reads the report's findings and changes. A schedule has no
+// cause, because causes are mistakes of a recovery.
 func Diagnose(ev *harness.Evidence, r Report) *Cause {
-	if r.Verdict != harness.Violated {
+	if r.Verdict != harness.Violated || ev.Schedule != nil {
 		return nil
 	}
 	c := (*Cause)(diagnosis.Find(ev, r.Findings, r.Changes))

@@ -74,6 +74,8 @@ type Report struct {
 	Interruption *Interruption `json:"interruption,omitempty"` // nil: the recovery was not interrupted
 	Complication *Complication `json:"complication,omitempty"` // nil: the drill had none
 
+	Schedule *harness.ScheduleRecord `json:"schedule,omitempty"` // nil: the drill played none
+
 	Occurrence harness.Occurrence `json:"occurrence,omitempty"` // absent unless the disaster was to strike twice
 
 	// What a timeline is drawn from. Absent in reports of older versions.
@@ -286,6 +288,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Batch:       ev.Batch,
 		Victims:     ev.Victims,
 		Occurrence:  ev.Occurrence,
+		Schedule:    ev.Schedule,
 		Rerun:       fmt.Sprintf("firedrill run %s --runtime %s --seed %d", ev.Scenario, ev.Runtime, ev.Seed),
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)

@@ -103,6 +103,8 @@ func doctored() []Control {
 			Scenario: crash, Catches: "etcd-was-observed", Premise: true, Doctor: startUnobserved},
 		{Name: "complication-missed", Summary: "a complication found nothing that it could hit",
 			Scenario: crash, Catches: "complication-struck", Premise: true, Doctor: missComplication},
+		{Name: "schedule-ended-early", Summary: "etcd refused a new member, so the rest of a schedule was not played",
+			Scenario: crash, Catches: "schedule-played", Premise: true, Doctor: endScheduleEarly},
 		{Name: "cache-keeps-what-is-gone", Summary: "a component was never notified, and its stale cache keeps a deleted key",
 			Scenario: snapshot, Catches: "caches-fresh", Doctor: keepInCache},
 	}
@@ -131,6 +133,13 @@ func startUnobserved(ev *harness.Evidence) error {
 func missComplication(ev *harness.Evidence) error {
 	premise, err := check.Store(harness.Premise, check.ComplicationStruck{})
 	ev.Complication, ev.Checks = &harness.ComplicationRecord{Name: harness.HostDiskFull, Text: "no host is on"}, append(ev.Checks, premise)
+	return err
+}
+
+func endScheduleEarly(ev *harness.Evidence) error {
+	promise, err := check.Store(harness.Promise, check.SchedulePlayed{})
+	ev.Schedule = &harness.ScheduleRecord{Planned: 2, Unfinished: "the schedule ended at event 1"}
+	ev.Checks = append(ev.Checks, promise)
 	return err
 }
 

@@ -98,7 +98,7 @@ func (a *app) command() *cobra.Command {
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.SetHelpFunc(printHelp)
-	commandGroup(root, "Main commands", a.runCommand(&runOptions{}), a.testCommand(), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand())
+	commandGroup(root, "Main commands", a.runCommand(&runOptions{}), a.testCommand(), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
 	commandGroup(root, "Commands that prepare a drill", a.initCommand(), a.doctorCommand(), a.listCommand(), a.explainCommand(), a.clusterCommand(), a.runbookCommand(), a.manifestCommand())
 	commandGroup(root, "Commands that read stored results", a.checkCommand(), a.reportCommand(), a.catalogueCommand())
 	commandGroup(root, "Commands that work only inside a runbook or a game day's shell", a.client().Commands()...)

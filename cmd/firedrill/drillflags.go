@@ -24,7 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// drillFlags are the flags that run and gameday share.
+// drillFlags are the flags that run, gameday and chaos share.
 type drillFlags struct {
 	hosts   hostFlags
 	drill   drill.Options
@@ -60,6 +60,13 @@ func (o *drillFlags) addRealHosts(c *cobra.Command) *pflag.FlagSet {
 	usage.CompleteFunc(c, "cluster", cobra.FixedCompletions(builtInClusters, cobra.ShellCompDirectiveDefault))
 	o.hosts.addRealHosts(f)
 	return f
+}
+
+func (o *drillFlags) addTraffic(c *cobra.Command) {
+	f := flagGroup(c, "Traffic")
+	f.IntVar(&o.drill.Writers, "writers", 0, "run `n` clients that write (default: set by the scenario)")
+	f.IntVar(&o.drill.Rate, "rate", 0, "send `n` writes per second in total (default: set by the scenario)")
+	f.IntVar(&o.drill.ValueSize, "value-size", 0, "write values of `n` bytes (default: set by the scenario)")
 }
 
 func (o *drillFlags) addKubernetes(c *cobra.Command) {
@@ -110,7 +117,7 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 			return err
 		}
 		err := a.validate(j.Scenario, j.Options)
-		if errors.Is(err, drill.ErrUnsuited) {
+		if errors.Is(err, drill.ErrUnsuited) && j.Scenario.Schedule == nil {
 			return hint.Default(err, "firedrill explain "+j.Scenario.Name+" shows what it needs")
 		}
 		if err != nil {
@@ -164,7 +171,7 @@ func (a *app) findKubernetes(ctx context.Context, o drill.Options, release downl
 	return "", nil
 }
 
-// drillFiles are the output files of run, gameday and report merge.
+// drillFiles are the output files of run, gameday, chaos and report merge.
 type drillFiles = outfile.Set[[]render.Outcome]
 
 func addDrillFiles(f *pflag.FlagSet, files *drillFiles) {
@@ -183,11 +190,15 @@ func writeReports(w io.Writer, outcomes []render.Outcome) error {
 	return nil
 }
 
-// writeDrillFiles also annotates a job of GitHub Actions, on standard error, because that does not disturb --json.
+// writeDrillFiles also annotates a job of GitHub Actions.
 func (a *app) writeDrillFiles(files drillFiles, outcomes []render.Outcome) error {
-	err := files.Write(outcomes)
-	if os.Getenv("GITHUB_ACTIONS") == "true" {
-		err = errors.Join(err, render.GitHubAnnotations(a.console.Err, outcomes))
+	return errors.Join(files.Write(outcomes), a.annotate(outcomes))
+}
+
+// annotate writes to standard error, because that does not disturb --json.
+func (a *app) annotate(outcomes []render.Outcome) error {
+	if os.Getenv("GITHUB_ACTIONS") != "true" {
+		return nil
 	}
-	return err
+	return render.GitHubAnnotations(a.console.Err, outcomes)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"text/template"
+	"time"
 
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
@@ -25,12 +26,13 @@ var manifests embed.FS
 
 // cronJob holds the values of the template cronjob.yaml.
 type cronJob struct {
-	Command  string // of firedrill: run or rehearse
+	Command  string // of firedrill: run, chaos or rehearse
 	Name     string // of the CronJob and its Secret
 	Summary  string
 	Schedule string
 	Pods     int
-	Parallel int // pods at a time
+	Parallel int           // pods at a time
+	Longer   time.Duration // the time that a pod needs beyond usualDeadline
 	Image    string
 	Args     []string
 	Account  bool // hosts are pods, which takes the service account
@@ -44,7 +46,7 @@ func (a *app) manifestCommand() *cobra.Command {
 			"and apply the file with kubectl.",
 		Example: `  # Rehearse the newest backup every night
   firedrill manifest rehearse >rehearse.yaml`,
-	}, a.manifestRehearseCommand(), a.manifestRunCommand(), a.manifestAccountCommand())
+	}, a.manifestRehearseCommand(), a.manifestRunCommand(), a.manifestChaosCommand(), a.manifestAccountCommand())
 }
 
 func (a *app) manifestAccountCommand() *cobra.Command {
@@ -107,9 +109,6 @@ func (a *app) manifestRunCommand() *cobra.Command {
   firedrill manifest run --pods 50 -- --all --repeat 5 >many.yaml`,
 		ValidArgsFunction: a.completeNames,
 		RunE: func(c *cobra.Command, args []string) error {
-			if job.Pods < 1 {
-				return hint.Add(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
-			}
 			var o runOptions
 			names, err := parsed(a.forParsing().runCommand(&o), args)
 			if err != nil {
@@ -126,31 +125,88 @@ func (a *app) manifestRunCommand() *cobra.Command {
 			if len(names) == 0 && !o.all && o.label == "" {
 				return hint.Add(errors.New("no drills were named"), "firedrill list shows the scenarios; -- --all takes all of them")
 			}
-			const result = "$(RESULTS)/$(JOB)/$(JOB_UID)/$(JOB_COMPLETION_INDEX)"
-			job.Args = []string{"run", "--out=/tmp/firedrill-runs", "--report=" + result + ".json", "--html=" + result + ".html"}
-			if job.Pods > 1 {
-				job.Args = append(job.Args, fmt.Sprintf("--shard=$(JOB_COMPLETION_INDEX)/%d", job.Pods))
-			}
-			if err := job.add(&o.hosts, args); err != nil {
-				return err
-			}
-			switch {
-			case c.Flags().Changed("parallel") && job.Parallel < 1:
-				return fmt.Errorf("--parallel must be at least 1, got %d", job.Parallel)
-			case job.Parallel == 0 && job.Account:
-				// Pods with drills could take all room, and each would wait for its hosts.
-				job.Parallel = 1
-			case job.Parallel == 0:
-				job.Parallel = job.Pods
-			}
-			return a.printManifest("cronjob.yaml", job)
+			return a.printShardedJob(c, job, &o.hosts, args)
 		},
 	}
-	c.Flags().IntVar(&job.Parallel, "parallel", 0, "run `n` pods at a time (default: all, or 1 with --runtime kubernetes)")
-	c.Flags().IntVar(&job.Pods, "pods", 1, "split the drills among `n` pods")
+	job.shardFlags(c)
 	job.flags(c)
 	return c
 }
+
+func (a *app) manifestChaosCommand() *cobra.Command {
+	job := cronJob{Command: "chaos", Schedule: "17 3 * * 6", Summary: "A search for schedules that etcd does not survive runs every Saturday."}
+	c := &cobra.Command{
+		Use:   "chaos [-- FLAG…]",
+		Short: "print a CronJob that searches every week for events that etcd does not survive",
+		Long: "Print a CronJob that runs `firedrill chaos` every week with the flags after --, and puts its results into a bucket.\n" +
+			"Hosts, --pods and --parallel are as for `firedrill manifest run`. Each pod runs one drill at a time, unless the flags\n" +
+			"after -- say otherwise.",
+		Example: `  # Search for two hours in each of 20 pods
+  firedrill manifest chaos --pods 20 -- --for 2h >chaos.yaml`,
+		RunE: func(c *cobra.Command, args []string) error {
+			var o chaosOptions
+			chaos := a.forParsing().chaosCommand(&o)
+			names, err := parsed(chaos, args)
+			if err != nil {
+				return err
+			}
+			if err := errors.Join(usage.NoArgs(chaos, names), a.checkChaosFlags(&o)); err != nil {
+				return err
+			}
+			if o.replay != "" || o.dryRun {
+				return hint.Add(errors.New("the job runs a search, so it takes neither --replay nor --dry-run"), "replay a schedule in CI, or on your machine")
+			}
+			o.search.Options = o.drill
+			if _, err := o.search.First(); err != nil {
+				return err
+			}
+			if o.search.Parallel == 0 { // the pod requests one CPU, but sees all of its node
+				args = append(args, "--parallel=1")
+			}
+			job.Longer = o.search.For + o.search.ShrinkFor
+			return a.printShardedJob(c, job, &o.hosts, args)
+		},
+	}
+	job.shardFlags(c)
+	job.flags(c)
+	return c
+}
+
+// printShardedJob prints a job whose pods each run a shard of its command.
+func (a *app) printShardedJob(c *cobra.Command, job cronJob, hosts *hostFlags, args []string) error {
+	if job.Pods < 1 {
+		return hint.Add(fmt.Errorf("--pods must be at least 1, got %d", job.Pods), "each pod runs a share of the drills")
+	}
+	const result = "$(RESULTS)/$(JOB)/$(JOB_UID)/$(JOB_COMPLETION_INDEX)"
+	job.Args = []string{job.Command, "--out=/tmp/firedrill-runs", "--report=" + result + ".json", "--html=" + result + ".html"}
+	if job.Pods > 1 {
+		job.Args = append(job.Args, fmt.Sprintf("--shard=$(JOB_COMPLETION_INDEX)/%d", job.Pods))
+	}
+	if err := job.add(hosts, args); err != nil {
+		return err
+	}
+	switch {
+	case c.Flags().Changed("parallel") && job.Parallel < 1:
+		return fmt.Errorf("--parallel must be at least 1, got %d", job.Parallel)
+	case job.Parallel == 0 && job.Account:
+		// Pods with drills could take all room, and each would wait for its hosts.
+		job.Parallel = 1
+	case job.Parallel == 0:
+		job.Parallel = job.Pods
+	}
+	return a.printManifest("cronjob.yaml", job)
+}
+
+func (j *cronJob) shardFlags(c *cobra.Command) {
+	c.Flags().IntVar(&j.Parallel, "parallel", 0, "run `n` pods at a time (default: all, or 1 with --runtime kubernetes)")
+	c.Flags().IntVar(&j.Pods, "pods", 1, "split the drills among `n` pods")
+}
+
+// usualDeadline ends a pod that hangs.
+const usualDeadline = 6 * time.Hour
+
+// Deadline returns the seconds after which Kubernetes ends a pod.
+func (j cronJob) Deadline() int64 { return int64((usualDeadline + j.Longer).Seconds()) }
 
 const latestImage = "ghcr.io/etcd-firedrill/firedrill:latest"
 

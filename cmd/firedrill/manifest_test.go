@@ -19,7 +19,8 @@ import (
 )
 
 // The manifests do on a real Kubernetes what they say, once their values are set, and are removed without a trace.
-// FIREDRILL_JOB has other arguments for `firedrill manifest run`, such as "--pods 50 -- --all --repeat 2".
+// FIREDRILL_JOB has other arguments for `firedrill manifest run`, such as "--pods 50 -- --all --repeat 2". FIREDRILL_SEARCH adds a
+// job of `firedrill manifest chaos` with its arguments, such as "--pods 2 -- --for 1s --runtime kubernetes".
 func TestManifestsOnKubernetes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a Kubernetes node")
@@ -66,6 +67,13 @@ func TestManifestsOnKubernetes(t *testing.T) {
 	found, said, code := command(ctx, "report", "merge", "s3://results/run", "-o=json")
 	if code != exitHeld || strings.Count(found, `"runtime":"kubernetes"`) != 1 {
 		t.Errorf("a drill on pods: exit %d\n%s%s", code, found, said)
+	}
+	if search := os.Getenv("FIREDRILL_SEARCH"); search != "" {
+		onKubernetes(ctx, t, node, values, "firedrill-chaos", append([]string{"chaos", "--image=firedrill:test"}, strings.Fields(search)...)...)
+		result, said, code := command(ctx, "report", "merge", "s3://results/chaos")
+		if t.Log(result); code != exitHeld {
+			t.Errorf("the search: exit %d\n%s", code, said)
+		}
 	}
 }
 

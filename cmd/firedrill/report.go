@@ -43,7 +43,7 @@ func (a *app) mergeCommand() *cobra.Command {
 		Use:   "merge LOCATION…",
 		Short: "combine the results of several shards",
 		Long: "Combine the results of several shards, as if one machine had run all drills. Each report records which drills its\n" +
-			"command asked for, so a missing drill or a missing shard is an error.\n\n" +
+			"command asked for, so a missing drill or a missing shard is an error. It also combines the files of `chaos --report`.\n\n" +
 			locationHelp + "\n\n" +
 			"Exit codes are those of `firedrill run`. A missing result is 3.",
 		Example: `  # Combine two shards into one JUnit file
@@ -59,6 +59,13 @@ func (a *app) mergeCommand() *cobra.Command {
 			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Report, results.Timeline)
 			if err != nil {
 				return err
+			}
+			if batch.HasSearch(files) {
+				merged, err := batch.MergeSearches(files)
+				if err != nil {
+					return err
+				}
+				return a.concludeSearch(out, merged)
 			}
 			outcomes, err := batch.Merge(files)
 			if err != nil {

@@ -118,10 +118,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.StringVar(&o.drill.Store, "store", "", "keep the drill's backups at this `location`: a directory or s3://BUCKET/PREFIX (default: with the evidence)")
 	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 
-	flagGroup(c, "Traffic")
-	f.IntVar(&o.drill.Writers, "writers", 0, "run `n` clients that write (default: set by the scenario)")
-	f.IntVar(&o.drill.Rate, "rate", 0, "send `n` writes per second in total (default: set by the scenario)")
-	f.IntVar(&o.drill.ValueSize, "value-size", 0, "write values of `n` bytes (default: set by the scenario)")
+	o.addTraffic(c)
 	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "at this `interval`, such as 5s, compact etcd and defragment one member")
 
 	o.addKubernetes(c)

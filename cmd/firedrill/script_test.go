@@ -46,8 +46,8 @@ func TestMain(m *testing.M) {
 // How the command line reads, verb by verb: see testdata/script.
 func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
 
-// A team recovers real hosts from its terminals: see testdata/realhosts.
-func TestRealHostsGameDay(t *testing.T) {
+// A game day and a schedule on real hosts: see testdata/realhosts.
+func TestRealHostsScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it starts hosts")
 	}

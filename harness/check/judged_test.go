@@ -26,7 +26,7 @@ type judged struct {
 }
 
 func tables() []judged {
-	return slices.Concat(premiseCases, procedureCases, memberCases, replicaCases, trialCases, refusalCases, leaseCases, revisionCases, watcherCases, momentCases, keptCases, cacheCases, deadCases, termCases, loginCases, policyCases, outageCases, backupCases, siteCases, kubernetesCases, linearizableCases, stillThereCases, memberWatchCases, impairmentCases, quotaCases, diskFullCases, triesCases, backupJobCases, componentCases, certificateCases, settingCases, addressCases, deletionCases, complicationCases, peerURLCases, luckCases, nodeCases(), applicationCases())
+	return slices.Concat(premiseCases, procedureCases, memberCases, replicaCases, trialCases, refusalCases, leaseCases, revisionCases, watcherCases, momentCases, keptCases, cacheCases, deadCases, termCases, loginCases, policyCases, outageCases, backupCases, siteCases, kubernetesCases, linearizableCases, stillThereCases, memberWatchCases, impairmentCases, quotaCases, diskFullCases, triesCases, backupJobCases, componentCases, certificateCases, settingCases, addressCases, deletionCases, complicationCases, peerURLCases, luckCases, scheduleCases, nodeCases(), applicationCases())
 }
 
 var update = flag.Bool("update", false, "rewrite the findings in testdata")
@@ -79,7 +79,7 @@ func TestChecks(t *testing.T) {
 
 // A check that was never seen to fail is decoration.
 func TestEveryCheckIsSeenWithEachVerdict(t *testing.T) {
-	premises := []string{"quorum-was-lost", "writes-were-acknowledged", "etcd-died", "disks-were-full", "failed-to-start", "hosts-were-lost", "hosts-were-off", "survivor-was-behind", "machine-kept-up", "etcd-was-observed", "writes-suffered", "certificates-had-expired", "addresses-had-changed", "prefix-was-deleted", "complication-struck", "applications-worked"}
+	neverViolated := []string{"quorum-was-lost", "writes-were-acknowledged", "etcd-died", "disks-were-full", "failed-to-start", "hosts-were-lost", "hosts-were-off", "survivor-was-behind", "machine-kept-up", "etcd-was-observed", "writes-suffered", "certificates-had-expired", "addresses-had-changed", "prefix-was-deleted", "complication-struck", "applications-worked", "schedule-played"}
 	seen := map[string]map[harness.Verdict]bool{}
 	for _, c := range tables() {
 		if seen[c.check.Name()] == nil {
@@ -89,7 +89,7 @@ func TestEveryCheckIsSeenWithEachVerdict(t *testing.T) {
 	}
 	for _, c := range check.All() {
 		for _, v := range []harness.Verdict{harness.Inconclusive, harness.Held, harness.Violated} {
-			want := v != harness.Violated || !slices.Contains(premises, c.Name())
+			want := v != harness.Violated || !slices.Contains(neverViolated, c.Name())
 			if seen[c.Name()][v] != want {
 				t.Errorf("%s is judged %s in some case: %v, want %v", c.Name(), v, !want, want)
 			}

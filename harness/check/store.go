@@ -23,7 +23,7 @@ func All() []harness.Check {
 		CertificatesExpired{}, CertificatesValid{}, AddressesChanged{}, OldAddressesUnused{}, PrefixWasDeleted{}, DeletionUndone{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},
 		BackupsSpread{}, StoppedBeforeRestore{}, WipedMembersReplaced{},
-		ApplicationsWorked{}, ApplicationsWork{}, ApplicationsSurviveReboot{},
+		ApplicationsWorked{}, ApplicationsWork{}, ApplicationsSurviveReboot{}, SchedulePlayed{},
 	}, OfKubernetes(), OfNodes())
 }
 

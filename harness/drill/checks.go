@@ -238,6 +238,7 @@ const (
 	backupJobFailed                    // the drill ended before the strike, because the user's job left no backup
 	applicationFailed                  // the drill ended before the strike, because an application did not work
 	neverBooted                        // the drill's etcd lacks a flag of the user's nodes
+	repairRefused                      // after a schedule, etcd refused the change of members that would make the cluster whole
 )
 
 // checksAfter returns the checks of a scenario after an outcome.
@@ -265,6 +266,8 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 		c = checks{premises: []harness.Check{check.ApplicationsWorked{}}}
 	case neverBooted:
 		c = checks{promises: []harness.Check{check.ProcedureCompleted{}}}
+	case repairRefused:
+		c.promises = []harness.Check{check.SchedulePlayed{}, check.Linearizable{}, check.NothingLost{}, check.RevisionsUnique{}}
 	case machineTooBusy:
 		c.premises = slices.Insert(c.premises, 0, harness.Check(check.MachineKeptUp{}))
 	}

@@ -57,7 +57,7 @@ func (d *drill) settleContext(ctx context.Context) (context.Context, context.Can
 	switch {
 	case d.opts.Patience > 0:
 		return context.WithTimeout(ctx, d.opts.Patience)
-	case len(d.plan.steps) == 0 || d.recorder.Evidence().Procedure.Completed:
+	case d.recorder.Evidence().Procedure.Completed:
 		return context.WithCancel(ctx)
 	case d.recorder.Evidence().Procedure.Refused != "":
 		return context.WithTimeout(ctx, refusedTimeout+d.site.Pace().ElectionSlack()) // it started no member

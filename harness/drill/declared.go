@@ -78,7 +78,7 @@ func (a *declaredApplication) recordRecovery(ctx context.Context) error {
 	d := a.drill
 	switch {
 	case !d.recorder.Marked(harness.Struck):
-	case len(d.plan.steps) > 0 && !d.recorder.Evidence().Procedure.Completed:
+	case !d.recorder.Evidence().Procedure.Completed:
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because the recovery did not complete")
 	case d.allStuck(ctx):
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because no member of etcd serves")

@@ -150,7 +150,7 @@ func (d *drill) untilTheStrike(ctx context.Context) error {
 // strike injects the faults in order, at once where the scenario lists one.
 func (d *drill) strike(ctx context.Context) error {
 	defer d.site.Backups.Release()
-	if len(d.scenario.Break) == 0 {
+	if len(d.scenario.Break) == 0 && d.scenario.Schedule == nil {
 		return errors.New("the scenario breaks nothing")
 	}
 	return d.recoverer.Strike(ctx, d.inject)
@@ -370,7 +370,9 @@ func (d *drill) runRecovery(ctx context.Context) error {
 		d.site.Disks.Watch(d.recorder.Evidence().CopiesBegan)
 	}
 	d.recorder.Mark(harness.ProcedureBegan)
-	defer d.watchAllServing(ctx)()
+	if d.scenario.Schedule == nil { // a schedule has no time to redundancy
+		defer d.watchAllServing(ctx)()
+	}
 	defer inBackground(ctx, func(ctx context.Context) {
 		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.site.Disks.Machines(ctx) })
 	})()
@@ -378,6 +380,9 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
 	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev)) {
 		d.reviseChecks(machinesLacked)
+	}
+	if ev.Schedule != nil && ev.Procedure.Refused != "" {
+		d.reviseChecks(repairRefused)
 	}
 	return err
 }

@@ -218,6 +218,9 @@ func drafted(s harness.Scenario, o Options) (plan, error) {
 		return unsuited("%w", err)
 	}
 	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
+	if err := p.addSchedule(o); err != nil {
+		return unsuited("%w", err)
+	}
 	if cluster != nil {
 		if err := p.onRealHosts(o); err != nil {
 			return unsuited("%w", err)

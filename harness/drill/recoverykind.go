@@ -7,6 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/player"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/team"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -73,6 +74,8 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 			Scenario: d.scenario, Layout: d.plan.layout, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, shortest, longest),
 			StepNames: g.Book, Open: g.Open, WriteReport: g.Paper,
 		})
+	case d.scenario.Schedule != nil:
+		return player.Hooks(steps, *d.scenario.Schedule)
 	case d.plan.runbook != nil:
 		return workstation.Hooks(d.plan.runbook, steps, d.plan.layout)
 	case d.plan.kind.manual:

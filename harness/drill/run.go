@@ -20,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
@@ -183,9 +184,9 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		}
 	}
 	d.recorder.Passwords.LearnVariables(d.opts.Runbook.Env)
-	rerun := d.opts.Rerun
-	if rerun == "" && len(d.opts.Flags) > 0 {
-		rerun = strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " ")
+	rerun, err := d.rerunCommand()
+	if err != nil {
+		return err
 	}
 	cluster, traffic := d.site.Cluster, d.plan.traffic
 	d.recorder.Begin(harness.Evidence{
@@ -197,6 +198,19 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence,
 	})
 	return nil
+}
+
+// rerunCommand returns harness.Evidence.Rerun. It saves a schedule in the run directory, because that command reads it.
+func (d *drill) rerunCommand() (string, error) {
+	switch {
+	case d.scenario.Schedule != nil:
+		played := *d.scenario.Schedule
+		played.Seed = d.opts.Seed
+		return schedule.Save(played, d.recorder.Dir, d.opts.Flags)
+	case d.opts.Rerun != "" || len(d.opts.Flags) == 0:
+		return d.opts.Rerun, nil
+	}
+	return strings.Join(append([]string{d.plan.kind.command, d.scenario.Name}, d.opts.Flags...), " "), nil
 }
 
 // cluster returns the cluster that the plan creates.

@@ -36,7 +36,7 @@ spec:
       template:
         spec:
           restartPolicy: Never
-          activeDeadlineSeconds: 21600
+          activeDeadlineSeconds: {{.Deadline}}
 {{- if .Account}}
           serviceAccountName: firedrill
 {{- else}}

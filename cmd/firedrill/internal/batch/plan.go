@@ -128,6 +128,9 @@ func (s *Shard) String() string {
 	return fmt.Sprintf("%d/%d", s.number, s.of)
 }
 
+// Part returns K and N, or two zeros for all drills.
+func (s *Shard) Part() (number, of int) { return s.number, s.of }
+
 // Type names the value in the help.
 func (*Shard) Type() string { return "K/N" }
 

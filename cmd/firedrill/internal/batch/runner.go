@@ -31,13 +31,8 @@ type Runner struct {
 // Run returns the outcomes in the order of the jobs, with two for a job that had a second time. After ctx has ended it starts
 // no more jobs, and returns when the running ones are torn down.
 func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
-	if engine, ok := r.Runtime.(*container.Runtime); ok && len(jobs) > 1 {
-		stopReuse := engine.ReuseContainers()
-		defer func() {
-			if err := stopReuse(ctx); err != nil {
-				r.Console.Complain(err)
-			}
-		}()
+	if len(jobs) > 1 {
+		defer r.ReuseContainers(ctx)()
 	}
 	outcomes, begun := make([][]render.Outcome, len(jobs)), 0
 	slots := make(chan struct{}, r.Parallel)
@@ -60,9 +55,29 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 	return slices.Concat(outcomes...)
 }
 
+// ReuseContainers lets drills take the containers of earlier ones, until stop is called.
+func (r Runner) ReuseContainers(ctx context.Context) (stop func()) {
+	engine, ok := r.Runtime.(*container.Runtime)
+	if !ok {
+		return func() {}
+	}
+	stopReuse := engine.ReuseContainers()
+	return func() {
+		if err := stopReuse(ctx); err != nil {
+			r.Console.Complain(err)
+		}
+	}
+}
+
+// Report runs one drill. It prints the progress, but not the result.
+func (r Runner) Report(ctx context.Context, j Job) (reports.Report, error) {
+	j.Options.Progress = r.progress(j)
+	j.Options.Flags = j.Rerun(r.Runtime.Name())
+	return r.Drill(ctx, r.Runtime, j.Scenario, j.Options)
+}
+
 func (r Runner) run(ctx context.Context, j Job) (outcomes []render.Outcome) {
 	outcome := render.Outcome{Scenario: j.Scenario.Name, Runtime: r.Runtime.Name(), Seed: j.Options.Seed}
-	j.Options.Progress, j.Options.Flags = r.progress(j), j.Rerun(r.Runtime.Name())
 	shown := false
 	j.Options.Hold = func(ctx context.Context, report reports.Report, enter []string) {
 		r.show(report)
@@ -81,7 +96,7 @@ func (r Runner) run(ctx context.Context, j Job) (outcomes []render.Outcome) {
 		}
 	}
 	outcome.Err = crew.Surely(func() (err error) {
-		if outcome.Report, err = r.Drill(ctx, r.Runtime, j.Scenario, j.Options); err == nil && !shown {
+		if outcome.Report, err = r.Report(ctx, j); err == nil && !shown {
 			r.show(outcome.Report)
 		}
 		return err
@@ -111,7 +126,11 @@ func (j Job) name() string {
 
 // Rerun returns the flags of the command that runs this drill again.
 func (j Job) Rerun(runtime string) []string {
-	flags := append([]string{"--runtime", runtime, "--seed", strconv.FormatInt(j.Options.Seed, 10)}, j.Options.Flags...)
+	flags := []string{"--runtime", runtime}
+	if j.Scenario.Schedule == nil { // its file has the seed
+		flags = append(flags, "--seed", strconv.FormatInt(j.Options.Seed, 10))
+	}
+	flags = append(flags, j.Options.Flags...)
 	if victims := j.Options.Victims; len(victims) > 0 {
 		flags = append(flags, "--victim", words.Quote(strings.Join(victims, ",")))
 	}

@@ -45,3 +45,11 @@ func (s Set[T]) Write(result T) (err error) {
 	}
 	return err
 }
+
+// WriteBy is Write for another kind of result. It takes a function for the flag of each file, such as "--html".
+func (s Set[T]) WriteBy(renders map[string]func(io.Writer) error) (err error) {
+	for _, f := range s.files {
+		err = errors.Join(err, f.Write(renders[f.Name]))
+	}
+	return err
+}

@@ -5,6 +5,8 @@ package lifecycle
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -44,11 +46,27 @@ func (w *LastWords) String() string {
 		var entry struct {
 			Text  string `json:"msg"`
 			Error string `json:"error"`
+			Panic any    `json:"panic"`
+			Stack string `json:"stacktrace"`
 		}
 		if json.Unmarshal(line, &entry) == nil {
 			text = strings.Trim(entry.Text+": "+entry.Error, ": ")
 		}
+		if entry.Panic != nil { // etcd has recovered it, and logged only "execute job failed" (pkg/schedule)
+			text = fmt.Sprintf("%s: %v%s", text, entry.Panic, placeOfPanic(entry.Stack))
+		}
 		return words.ClipMiddle(text, maxWords)
+	}
+	return ""
+}
+
+// placeOfPanic returns ", in" and the function that panicked, or "" if zap's stack trace does not show it.
+func placeOfPanic(stack string) string {
+	_, below, _ := strings.Cut(stack, "runtime.gopanic\n")
+	for line := range strings.Lines(below) {
+		if !strings.HasPrefix(line, "\t") && !strings.HasPrefix(line, "runtime.") {
+			return ", in " + path.Base(strings.TrimSpace(line))
+		}
 	}
 	return ""
 }

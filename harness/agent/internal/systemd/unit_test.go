@@ -70,6 +70,8 @@ func TestLastWordsAreEtcdsOrElseSystemds(t *testing.T) {
 		`{"MESSAGE":"etcd Version: 3.4.23","PRIORITY":"6"} {"MESSAGE":"cannot access data\n","PRIORITY":"2"}`:    "cannot access data",
 		`{"MESSAGE":"Failed to load environment files","PRIORITY":"4","UNIT":"etcd.service"}`:                    "Failed to load environment files",
 		`{"MESSAGE":[110,111,27],"PRIORITY":"6"}`:                                                                "no\x1b",
+
+		`{"MESSAGE":"{\"level\":\"panic\",\"msg\":\"job failed\",\"panic\":\"nil\",\"stacktrace\":\"a/job\\nruntime.gopanic\\n\\tpanic.go\\nruntime.sigpanic\\na/b.Apply\\n\"}"}`: "job failed: nil, in b.Apply",
 	} {
 		if got := reasonIn(entries(strings.NewReader(starting + entry + failed))); got != want {
 			t.Errorf("%s: %q, want %q", entry, got, want)

@@ -245,6 +245,11 @@ func (r *Recorder) SetComplication(c harness.ComplicationRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Complication = &c })
 }
 
+// SetSchedule records how the drill's schedule was played.
+func (r *Recorder) SetSchedule(s harness.ScheduleRecord) {
+	r.update(func(ev *harness.Evidence) { ev.Schedule = &s })
+}
+
 // SetLeftRunning records the jobs that a manual recovery left running.
 func (r *Recorder) SetLeftRunning(jobs []harness.LeftRunning) {
 	r.update(func(ev *harness.Evidence) { ev.Procedure.Left = slices.Clone(jobs) })

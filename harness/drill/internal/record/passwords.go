@@ -82,6 +82,11 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 	ev.Procedure.Failure = editedCopy(ev.Procedure.Failure, r.maskFailure)
 	ev.FailedLines = edited(ev.FailedLines, func(l *harness.FailedLine) { r.maskFailure(&l.StepFailure) })
 	ev.Down = edited(ev.Down, func(m *harness.DownMember) { r.maskTexts(&m.LastWords) })
+	ev.Schedule = editedCopy(ev.Schedule, func(s *harness.ScheduleRecord) {
+		r.maskTexts(&s.Unfinished)
+		s.Played = edited(s.Played, func(e *harness.PlayedEvent) { r.maskTexts(&e.Missed) })
+		s.Crashes = edited(s.Crashes, func(text *string) { r.maskTexts(text) })
+	})
 	ev.Interruption = editedCopy(ev.Interruption, func(i *harness.InterruptionRecord) { r.maskTexts(&i.Name) })
 	ev.GameDay = editedCopy(ev.GameDay, func(g *harness.GameDayRecord) { r.maskTexts(&g.Noticed.Command, &g.Decided.Command) })
 	ev.EtcdArgs = edited(ev.EtcdArgs, r.maskSetting)

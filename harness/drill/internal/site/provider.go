@@ -72,6 +72,8 @@ type Operator interface {
 	StartEtcd(ctx context.Context, h harness.Host, flags, changes []string) (unchanged bool, err error)
 	// StopEtcd stops etcd, and waits until it has ended.
 	StopEtcd(ctx context.Context, h harness.Host) error
+	// StartServices starts a host's units beside etcd's, because StopEtcd also stops those that require it.
+	StartServices(ctx context.Context, h harness.Host) error
 }
 
 // Inspector collects the evidence that only a Provider can get.

@@ -147,7 +147,7 @@ func (s *Site) Certify(ctx context.Context, on harness.Host, path string) (strin
 	return "certificates of the bundle's authority: " + s.Cluster.Given.TLS.CA + ", " + s.Cluster.Given.TLS.Cert, nil
 }
 
-// Rejoin starts the etcd of a real host as a member that was added to the cluster. The procedures in recovery call it.
+// Rejoin starts a host's etcd as a member that was added to the cluster. The procedures in recovery call it on real hosts.
 func (s *Site) Rejoin(ctx context.Context, on harness.Host) error {
 	flags, _ := s.Hosts.Flags(on.Name())
 	return supervisor.Start(ctx, on, flags, "initial-cluster="+etcdconfig.Of(flags).Get("initial-cluster"), "initial-cluster-state=existing")

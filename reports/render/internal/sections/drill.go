@@ -30,7 +30,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	result.NotVaried = notVaried(r)
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
-	add(notesOf(r.Runbook), foreignKeysOf(r), failedChangesOf(r, out))
+	add(scheduleOf(r), notesOf(r.Runbook), foreignKeysOf(r), failedChangesOf(r, out))
 	figures := Section{Figures: figuresOf(r), Warnings: unfitOf(r)}
 	if r.GameDay != nil {
 		add(c.team(), c.wrongMoves(out))
@@ -68,14 +68,11 @@ func reasonOf(r reports.Report) string { return drillHeader(withHostNames(r)).Re
 func drillHeader(r reports.Report) Result {
 	result := Result{
 		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario + timeOf(r), Sentence: withOccurrence(headline(r), r),
-		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", r.Runtime, orUnknown(r.Etcd()), r.Seed),
+		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", hostsOf(r.Runtime, r.Cluster), orUnknown(r.Etcd()), r.Seed),
 	}
 	explain(&result, r)
 	explainVersion(&result, r)
 	explainLacks(&result, r)
-	if r.Cluster != "" {
-		result.Setting = fmt.Sprintf("on real hosts (%s), etcd %s, seed %d", r.Cluster, orUnknown(r.Etcd()), r.Seed)
-	}
 	if r.Strict {
 		result.Setting += ", strict"
 	}
@@ -92,6 +89,14 @@ func drillHeader(r reports.Report) Result {
 		result.Remarks = append(result.Remarks, words.Count(n, "hazard")+" present")
 	}
 	return result
+}
+
+// hostsOf names the hosts of a result.
+func hostsOf(runtime, cluster string) string {
+	if cluster != "" {
+		return "real hosts (" + cluster + ")"
+	}
+	return runtime
 }
 
 const hostsFact = "hosts"

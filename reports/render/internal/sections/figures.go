@@ -22,6 +22,9 @@ func figuresOf(r reports.Report) []Figure {
 		return []Figure{{Name: "Recovery", Value: "not tried", Class: "none", Notes: []string{"because the cluster did not start"}}}
 	}
 	figures := slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r.BackupSchedule))
+	if r.Schedule != nil { // it has no strike and no recovery from which the other figures could count
+		return figures
+	}
 	add := func(name string, ms int64, notes ...string) {
 		if ms > 0 {
 			figures = append(figures, Figure{Name: name, Value: human(ms), Notes: notes})

@@ -25,6 +25,9 @@ func headline(r reports.Report) string {
 	if endedWithoutApplication(r) {
 		return "The drill ended before the disaster, because an application was not ready. Check its entry in cluster.yaml; --keep lets you look at its hosts."
 	}
+	if r.Schedule != nil {
+		return scheduleHeadline(r)
+	}
 	if c := r.Complication; c != nil {
 		return strings.TrimSpace(complicationHeadline(*c) + " " + r.Diagnosis)
 	}

@@ -111,5 +111,5 @@ func (p *Provider) FinishBirth(ctx context.Context) error {
 	if err := p.site.Hosts.Everywhere(ctx, supervisor.Restore); err != nil {
 		return err
 	}
-	return onEach(ctx, p.site.Hosts.WithOthers(), p.startServices)
+	return onEach(ctx, p.site.Hosts.WithOthers(), p.StartServices)
 }

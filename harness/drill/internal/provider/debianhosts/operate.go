@@ -53,7 +53,7 @@ func (p *Provider) prepareManual(ctx context.Context, r site.Recovery) error {
 		return err
 	}
 	// The strike and ageCrashLoop stop etcd by systemctl, and with it the units that require it. A crash would not.
-	if err := p.site.Hosts.Everywhere(ctx, p.startServices); err != nil {
+	if err := p.site.Hosts.Everywhere(ctx, p.StartServices); err != nil {
 		return err
 	}
 	// Clients keep the endpoints of all expected members, because hosts keep their names. So it does not matter who

@@ -30,8 +30,8 @@ systemctl is-active %[1]s; systemctl is-enabled %[1]s`
 // hostUnit is a unit on a host.
 type hostUnit struct{ host, unit string }
 
-// startServices starts a host's other units. One that does not start is no error, because BeforeStrike replaces it.
-func (p *Provider) startServices(ctx context.Context, h harness.Host) error {
+// StartServices starts a host's other units. One that does not start is no error, because BeforeStrike replaces it.
+func (p *Provider) StartServices(ctx context.Context, h harness.Host) error {
 	for _, s := range p.layoutOf(h.Name()).Services {
 		if _, err := h.Run(ctx, fmt.Sprintf(startUnit, s.Unit)); err != nil && !site.IsOff(ctx, h) {
 			return err
@@ -74,7 +74,7 @@ func (p *Provider) installServices(ctx context.Context, h harness.Host) error {
 			return err
 		}
 	}
-	return p.startServices(ctx, h)
+	return p.StartServices(ctx, h)
 }
 
 // recordServices records whether a host's other units run, and start at boot.

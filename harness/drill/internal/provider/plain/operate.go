@@ -77,3 +77,6 @@ func (*Provider) StopEtcd(ctx context.Context, h harness.Host) error {
 	_, err = h.AwaitEtcd(ctx, "the end of etcd", func(s harness.EtcdState) bool { return s.PID == 0 && !s.Manifest })
 	return err
 }
+
+// StartServices does nothing, because only etcd runs on these hosts.
+func (*Provider) StartServices(context.Context, harness.Host) error { return nil }

@@ -1,0 +1,218 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/scenarios"
+)
+
+// chaosOptions are the flags of chaos.
+type chaosOptions struct {
+	drillFlags
+	search drill.Chaos
+	shard  batch.Shard
+	replay string
+	repeat int
+	dryRun bool
+}
+
+// searchFlags are the flags that a replay does not take.
+var searchFlags = []string{"for", "shrink-for", "without", "seed", "shard"}
+
+// maxParallel limits the default of --parallel, because all hosts share one disk.
+const maxParallel = 8
+
+func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "chaos [--for TIME | --replay FILE]",
+		Short: "search for faults and operations that etcd does not survive",
+		Long: "Run random schedules of faults and of operators' ordinary work, each as a drill on a new cluster. A schedule has only\n" +
+			"events that etcd promises to survive. The first violated schedule ends the search, and is shrunk to a few events.\n\n" +
+			"Exit codes: 0 every schedule held, 1 one was violated, 2 one was inconclusive twice or the search was interrupted,\n" +
+			"3 firedrill failed or the command was wrong.",
+		Example: `  # Search for half an hour in a release of etcd
+  firedrill chaos --for 30m --etcd-version 3.6.0
+
+  # Search with the files of your nodes, as the second of five jobs in CI
+  firedrill chaos --for 1h --cluster ./ours --shard 2/5 --junit chaos.xml
+
+  # Print a schedule, edit it, and run it
+  firedrill chaos --dry-run >schedule.yaml
+  firedrill chaos --replay schedule.yaml`,
+		Args: usage.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := a.checkChaosFlags(o); err != nil {
+				return err
+			}
+			if err := o.completeSearch(c.Context()); err != nil {
+				return err
+			}
+			if o.replay != "" {
+				return a.replaySchedule(c.Context(), o)
+			}
+			return a.search(c.Context(), o)
+		},
+	}
+	f := flagGroup(c, "The search")
+	f.DurationVar(&o.search.For, "for", 10*time.Minute, "begin new schedules for this `time`")
+	f.DurationVar(&o.search.ShrinkFor, "shrink-for", 10*time.Minute, "shrink a violated schedule for at most this `time`, and then replay it four times; 0 reports it at once")
+	f.StringSliceVar(&o.search.Without, "without", nil, "leave out these `kinds` of event, such as defragment,cut-power")
+	f.Int64Var(&o.drill.Seed, "seed", 0, "begin with the schedule of seed `n`; the next has the next seed (default: random)")
+	f.IntVar(&o.search.Parallel, "parallel", 0, "run `n` drills at a time (default: one for each CPU, up to 8; 1 on real hosts, on pods and with --replay)")
+	f.Var(&o.shard, "shard", "split the seeds among N machines, and search part K here; the command \"report merge\" combines the results")
+	f.BoolVar(&o.dryRun, "dry-run", false, "print the first schedule, or check the one of --replay, but start no drill")
+
+	flagGroup(c, "One schedule")
+	f.StringVar(&o.replay, "replay", "", "run the schedule in this `file` instead of a search")
+	f.IntVar(&o.repeat, "repeat", 1, "replay it `n` times")
+
+	o.addRealHosts(c)
+	o.addCluster(c)
+	f.Lookup("members").Usage = "start each cluster with `n` members (default: 1, 3 or 5; real hosts have their own number)"
+	o.hosts.addEtcdArg(f)
+	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start each cluster with `n` keys")
+	o.addTraffic(c)
+	o.hosts.add(c, true)
+	a.addOutputFlags(c, &o.drillFlags)
+	f.Lookup("out").Usage = "store evidence below this `directory`; a search keeps only that of failures"
+	a.quietFlag(c)
+	return c
+}
+
+// checkChaosFlags returns an error for flags that are wrong on any hosts.
+func (a *app) checkChaosFlags(o *chaosOptions) error {
+	typed := func(name string) bool { return o.hosts.flags.Changed(name) && !a.isDefault("--"+name) }
+	switch at := slices.IndexFunc(searchFlags, typed); {
+	case o.replay != "" && at >= 0:
+		return hint.Add(fmt.Errorf("--%s is for a search, and does not go with --replay", searchFlags[at]), "edit the schedule instead; --repeat runs it several times")
+	case o.replay == "" && typed("repeat"):
+		return hint.Add(errors.New("--repeat is given without --replay"), "--for sets the length of a search")
+	case o.search.For <= 0:
+		return hint.Add(fmt.Errorf("--for must be positive, got %s", o.search.For), "give a time such as 30m")
+	case o.search.ShrinkFor < 0:
+		return fmt.Errorf("--shrink-for cannot be negative, got %s", o.search.ShrinkFor)
+	case o.repeat < 1:
+		return fmt.Errorf("--repeat must be at least 1, got %d", o.repeat)
+	case o.search.Parallel < 1 && o.hosts.flags.Changed("parallel"):
+		return fmt.Errorf("--parallel must be at least 1, got %d", o.search.Parallel)
+	}
+	o.hosts.Upgrade = o.hosts.EtcdBin.Single() != nil
+	return nil
+}
+
+// completeSearch sets the options that no flag sets directly, and finds out which faults the hosts can have.
+func (o *chaosOptions) completeSearch(ctx context.Context) error {
+	o.complete(o.hosts.flags)
+	if err := o.hosts.validate(); err != nil {
+		return err
+	}
+	o.drill.Flags = config.Words(o.hosts.flags, slices.Concat(notRerun, searchFlags, []string{"replay"})...)
+	s := &o.search
+	s.Options = o.drill
+	s.TwoVersions = o.hosts.Upgrade
+	s.NoNetwork = o.hosts.Supports(ctx, harness.Faultable{Network: true})
+	s.NoDisk = o.hosts.Supports(ctx, harness.Faultable{Disk: true})
+	s.Shard, s.Shards = o.shard.Part()
+	if s.Parallel == 0 && o.replay == "" && o.hosts.Cluster == "" && o.hosts.Runtime != "kubernetes" {
+		s.Parallel = min(runtime.GOMAXPROCS(0), maxParallel)
+	}
+	s.Parallel = cmp.Or(s.Parallel, 1)
+	return nil
+}
+
+// jobOf returns the drill of a schedule.
+func (o *chaosOptions) jobOf(s harness.Schedule) batch.Job {
+	j := batch.Job{Scenario: scenarios.Chaos(s), Options: o.drill}
+	j.Scenario.TwoVersions = o.hosts.Upgrade
+	j.Options.Seed = s.Seed
+	return j
+}
+
+// replaySchedule runs the schedule of a file as run does a scenario.
+func (a *app) replaySchedule(ctx context.Context, o *chaosOptions) error {
+	file, err := os.Open(o.replay)
+	if err != nil {
+		return hint.Add(fmt.Errorf("--replay: %w", err), "the evidence of each drill of chaos has a schedule.yaml")
+	}
+	defer file.Close()
+	o.search.Without = nil // a default for searches
+	s, err := o.search.Read(file)
+	if err != nil {
+		return fmt.Errorf("replay %s: %w", o.replay, err)
+	}
+	jobs, err := batch.Plan([]batch.Job{o.jobOf(s)}, o.repeat, batch.Shard{})
+	if err != nil {
+		return err
+	}
+	if o.dryRun {
+		return a.printSchedule(o, s)
+	}
+	runner, err := a.newRunner(ctx, &o.drillFlags, jobs)
+	if err != nil {
+		return err
+	}
+	runner.Parallel = o.search.Parallel
+	outcomes := runner.Run(ctx, jobs...)
+	if len(outcomes) > 1 && !a.console.JSON() {
+		a.console.Print("\n" + a.console.Style.Table(outcomes))
+	}
+	return a.conclude(o.files, outcomes, len(jobs))
+}
+
+// printSchedule is the dry run. --replay reads each of its formats.
+func (a *app) printSchedule(o *chaosOptions, s harness.Schedule) error {
+	if err := a.checkJobs(&o.drillFlags, []batch.Job{o.jobOf(s)}); err != nil {
+		return err
+	}
+	return a.console.Result(s.String(), console.Line(map[string]any{"seed": s.Seed, "members": s.Members, "events": s.Lines()}))
+}
+
+// search runs a search, and prints its result.
+func (a *app) search(ctx context.Context, o *chaosOptions) error {
+	first, err := o.search.First()
+	if err != nil {
+		return err
+	}
+	if o.dryRun {
+		return a.printSchedule(o, first)
+	}
+	runner, err := a.newRunner(ctx, &o.drillFlags, []batch.Job{o.jobOf(first)})
+	if err != nil {
+		return err
+	}
+	runner.Parallel = o.search.Parallel
+	defer runner.ReuseContainers(ctx)()
+	if !a.console.Quiet {
+		o.search.Progress = func(line string) { a.console.Progress(harness.Printable(line) + "\n") }
+		o.search.Progress(fmt.Sprintf("searching for %v from seed %d, %s at a time; Ctrl-C prints the result so far", o.search.For, first.Seed, words.Count(runner.Parallel, "drill")))
+	}
+	result, err := o.search.Search(ctx, func(ctx context.Context, s harness.Schedule, out string) (reports.Report, error) {
+		j := o.jobOf(s)
+		j.Options.Out = out
+		j.Shows = func(harness.Event) bool { return a.console.Verbose }
+		return runner.Report(ctx, j)
+	})
+	if result.Schema == 0 { // it never began
+		return err
+	}
+	result.Runtime = runner.Runtime.Name()
+	return errors.Join(err, a.concludeSearch(o.files, result))
+}

@@ -1,0 +1,99 @@
+package drill
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
+	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/search"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// Chaos describes a search for a schedule that etcd does not survive.
+type Chaos struct {
+	// Options are those of every drill. Seed is that of the first schedule. Without Members and Cluster, each schedule has its
+	// own number of members.
+	Options Options
+	// NoNetwork and NoDisk say why these parts of the hosts cannot fail; nil: they can.
+	NoNetwork, NoDisk error
+	TwoVersions       bool     // see harness.Scenario
+	Without           []string // kinds of event that are left out
+
+	For           time.Duration // no schedule begins after this time, but the first
+	ShrinkFor     time.Duration // 0: a violated schedule is neither shrunk nor replayed
+	Parallel      int           // drills at a time; 0: one
+	Shard, Shards int           // this search has every Shards-th seed, from the Shard-th on; 0: all
+	Progress      func(line string)
+}
+
+// Search runs generated schedules by calling play, which stores its evidence below out. It returns the result so far if ctx ends.
+func (c Chaos) Search(ctx context.Context, play func(ctx context.Context, s harness.Schedule, out string) (reports.Report, error)) (reports.Search, error) {
+	o, err := c.searchOptions()
+	if err != nil {
+		return reports.Search{}, err
+	}
+	o.Drill = play
+	result, err := search.Run(ctx, o)
+	result.Cluster = c.Options.Cluster
+	result.Firedrill = c.Options.Version
+	return result, err
+}
+
+// First returns the first schedule of the search.
+func (c Chaos) First() (harness.Schedule, error) {
+	o, err := c.searchOptions()
+	if err != nil {
+		return harness.Schedule{}, err
+	}
+	return o.Schedule(0), nil
+}
+
+// Read reads the file of a schedule. It refuses events that etcd need not survive or that these hosts cannot have, and names
+// the line.
+func (c Chaos) Read(file io.Reader) (harness.Schedule, error) {
+	o, err := c.searchOptions()
+	if err != nil {
+		return harness.Schedule{}, err
+	}
+	return schedule.Read(file, o.Limits)
+}
+
+func (c Chaos) searchOptions() (search.Options, error) {
+	o := search.Options{
+		Limits: schedule.Limits{Members: c.Options.Members, NoNetwork: c.NoNetwork, NoDisk: c.NoDisk, TwoVersions: c.TwoVersions, Without: c.Without},
+		Seed:   c.Options.Seed, Shard: c.Shard, Shards: c.Shards, For: c.For, ShrinkFor: c.ShrinkFor, Parallel: max(c.Parallel, 1),
+		Out: cmp.Or(c.Options.Out, "firedrill-runs"), Progress: c.Progress,
+	}
+	if o.Progress == nil {
+		o.Progress = func(string) {}
+	}
+	cluster, err := loadLayout(harness.Scenario{Given: harness.ClusterSpec{Members: schedule.UsualMembers}}, c.Options)
+	if err != nil {
+		return o, err
+	}
+	if cluster != nil {
+		o.Limits.Members = len(cluster.Members)
+		o.Limits.Applications = len(cluster.Applications) > 0
+	}
+	return o, o.Limits.Validate()
+}
+
+// addSchedule returns why the plan cannot play its scenario's schedule, and else gives the hosts the parts that it needs.
+func (p *plan) addSchedule(o Options) error {
+	s := p.scenario.Schedule
+	switch {
+	case s == nil:
+		return nil
+	case len(p.scenario.Break) > 0 || p.scenario.Recover != nil || o.Kubernetes || o.Twice:
+		return errors.New("a schedule runs once, without other faults, a recovery or Kubernetes")
+	case s.Members != len(p.hosts):
+		return fmt.Errorf("the schedule is for %d members, but the cluster has %d", s.Members, len(p.hosts))
+	}
+	p.faultable = p.faultable.With(schedule.Needs(s.Events...))
+	return schedule.Validate(*s)
+}

@@ -1,0 +1,86 @@
+package schedule
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
+	"github.com/etcd-firedrill/firedrill/harness/nearest"
+)
+
+// maxPause limits the times of an event, because the clients' writes pile up meanwhile.
+const maxPause = 10 * time.Minute
+
+const syntax = "an event is [meanwhile] KIND HOST [for TIME] [after TIME], as in: power-off m2 for 2s"
+
+// parseEvent is the inverse of harness.ScheduleEvent.String.
+func parseEvent(text string) (e harness.ScheduleEvent, err error) {
+	rest := strings.Fields(text)
+	next := func() (word string) {
+		if len(rest) > 0 {
+			word, rest = rest[0], rest[1:]
+		}
+		return word
+	}
+	if e.Kind = next(); e.Kind == "meanwhile" {
+		e.Meanwhile = true
+		e.Kind = next()
+	}
+	times := map[string]*time.Duration{"for": &e.For, "after": &e.After}
+	if len(rest) > 0 && times[rest[0]] == nil {
+		e.Host = next()
+	}
+	for len(rest) > 0 {
+		key, value := next(), next()
+		if times[key] == nil {
+			return e, hint.Add(fmt.Errorf("%q does not belong here", key), syntax)
+		}
+		if *times[key], err = time.ParseDuration(value); err != nil || key == "for" && e.For == 0 {
+			return e, fmt.Errorf("%q needs a time such as 500ms or 2s, but got %q", key, value)
+		}
+		delete(times, key)
+	}
+	return e, nil
+}
+
+// checkForm returns an error for an event that is wrong in any cluster.
+func checkForm(e harness.ScheduleEvent) error {
+	if err := checkKind(e.Kind); err != nil {
+		return err
+	}
+	switch k, isFault := faultNamed(e.Kind); {
+	case e.Host == "" && takesHost(e.Kind):
+		return hint.Add(errors.New("it needs a host"), syntax)
+	case e.Host != "" && !takesHost(e.Kind):
+		return errors.New("it strikes all hosts, so it names none")
+	case min(e.For, e.After) < 0 || max(e.For, e.After) > maxPause:
+		return fmt.Errorf("times must be from 0 to %v", maxPause)
+	case e.For > 0 && (!isFault || !timed(k)):
+		return fmt.Errorf(`%s cannot be undone after a time, so it takes no "for"`, e.Kind)
+	case e.Meanwhile && (!isFault || k.Repair == faultkind.Replace):
+		return errors.New("only a fault that keeps the data can strike meanwhile")
+	case e.Meanwhile && Lasts(e, k):
+		return hint.Add(errors.New("a fault that strikes meanwhile must end, so that the operation can finish"), "add a time, such as: for 1s")
+	}
+	return nil
+}
+
+// checkKind returns an error for a name that is not among Kinds.
+func checkKind(kind string) error {
+	k, isFault := faultNamed(kind)
+	if _, isOperation := operationNamed(kind); isOperation || kind == Repair || isFault && survivable(k) {
+		return nil
+	}
+	if isFault {
+		return hint.Add(fmt.Errorf("etcd does not promise to survive %s without a recovery", kind), "firedrill run and firedrill gameday test recoveries")
+	}
+	advice := "the kinds are " + strings.Join(Kinds(), ", ")
+	if near := nearest.Names(kind, Kinds()); len(near) > 0 {
+		advice = "did you mean " + strings.Join(near, " or ") + "?"
+	}
+	return hint.Add(fmt.Errorf("there is no kind of event %q", kind), "%s", advice)
+}

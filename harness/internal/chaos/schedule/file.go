@@ -1,0 +1,117 @@
+package schedule
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
+)
+
+const (
+	// UsualMembers is the size of a cluster that nobody has chosen.
+	UsualMembers = 3
+	maxMembers   = 9
+	maxEvents    = 1000
+	maxQuoted    = 80 // letters of an event in an error
+)
+
+// Save writes a schedule into a directory. It returns the command that replays it with these flags, which are quoted already.
+func Save(s harness.Schedule, dir string, flags []string) (command string, err error) {
+	path := filepath.Join(dir, "schedule.yaml")
+	if err := os.WriteFile(path, []byte(s.String()), 0o644); err != nil {
+		return "", fmt.Errorf("save the schedule: %w", err)
+	}
+	return strings.Join(append([]string{"firedrill chaos --replay", words.Quote(path)}, flags...), " "), nil
+}
+
+// Read is the inverse of harness.Schedule.String. It refuses a schedule that the model or the limits do not allow, and
+// names the line.
+func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
+	s := harness.Schedule{Seed: 1, Members: cmp.Or(limits.Members, UsualMembers)}
+	top, err := yamlfile.Read(file)
+	switch {
+	case err != nil:
+		return s, err
+	case top == nil:
+		return s, withExample(errors.New("the file is empty"))
+	case top.Kind != yaml.MappingNode:
+		return s, withExample(fmt.Errorf("line %d: a schedule has the keys seed, members and events", top.Line))
+	}
+	events := top
+	for i := 0; i < len(top.Content); i += 2 {
+		switch key, value := top.Content[i], top.Content[i+1]; key.Value {
+		case "seed":
+			if s.Seed, err = strconv.ParseInt(value.Value, 10, 64); err != nil {
+				return s, fmt.Errorf("line %d: seed must be a whole number, got %q", key.Line, value.Value)
+			}
+		case "members":
+			if s.Members, err = readMembers(value.Value, limits); err != nil {
+				return s, fmt.Errorf("line %d: %w", key.Line, err)
+			}
+		case "events":
+			events = value
+		default:
+			return s, fmt.Errorf("line %d: there is no key %q, only seed, members and events", key.Line, key.Value)
+		}
+	}
+	s.Events, err = readEvents(events, NewModel(s.Members), limits)
+	return s, err
+}
+
+func withExample(err error) error {
+	return hint.Add(err, "firedrill chaos --dry-run prints a schedule")
+}
+
+func readMembers(text string, limits Limits) (int, error) {
+	switch members, err := strconv.Atoi(text); {
+	case err != nil || members < 1 || members > maxMembers:
+		return 0, fmt.Errorf("members must be from 1 to %d, got %q", maxMembers, text)
+	case limits.Members != 0 && members != limits.Members:
+		return 0, hint.Add(fmt.Errorf("members is %d, but the cluster has %d", members, limits.Members), "without this line the schedule runs on the cluster as it is")
+	default:
+		return members, nil
+	}
+}
+
+func readEvents(list *yaml.Node, m Model, limits Limits) (events []harness.ScheduleEvent, err error) {
+	if list.Kind == yaml.ScalarNode && list.Value != "" {
+		list = &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{list}}
+	}
+	if list.Kind != yaml.SequenceNode || len(list.Content) == 0 || len(list.Content) > maxEvents {
+		return nil, withExample(fmt.Errorf("line %d: a schedule needs the key events, with a list of 1 to %d", list.Line, maxEvents))
+	}
+	for _, item := range list.Content {
+		if item.Kind != yaml.ScalarNode || item.Value == "" {
+			return nil, hint.Add(fmt.Errorf("line %d: an event is one line of words, without a colon", item.Line), syntax)
+		}
+		e, err := readEvent(item.Value, m, limits)
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %s: %w", item.Line, words.Clip(item.Value, maxQuoted), err)
+		}
+		events = append(events, e)
+		m = m.After(e)
+	}
+	return events, nil
+}
+
+func readEvent(text string, m Model, limits Limits) (harness.ScheduleEvent, error) {
+	e, err := parseEvent(text)
+	if err != nil {
+		return e, err
+	}
+	if reason := limits.WhyNot(e.Kind); reason != "" {
+		return e, errors.New("it cannot run here: " + reason)
+	}
+	return e, m.Check(e)
+}

@@ -1,0 +1,64 @@
+package schedule
+
+import (
+	"errors"
+	"strings"
+	"testing"
+)
+
+func TestABadScheduleGetsAnErrorWithItsLine(t *testing.T) {
+	events := func(lines ...string) string { return "events:\n- " + strings.Join(lines, "\n- ") }
+	for text, want := range map[string]string{
+		"":                         "the file is empty",
+		"- restart m1":             "line 1: a schedule has the keys",
+		"seed: 1\nevent: []":       `line 2: there is no key "event"`,
+		"seed: x":                  "line 1: seed must be a whole number",
+		"members: 10":              "line 1: members must be from 1 to 9",
+		"seed: 1\nevents: []":      "line 2: a schedule needs the key events",
+		events("restart: m1"):      "line 2: an event is one line of words",
+		events("defragmant m1"):    "did you mean defragment?",
+		events("wipe-data m1"):     "line 2: wipe-data m1: etcd does not promise to survive",
+		events("restart"):          "it needs a host",
+		events("restart m4"):       `there is no host "m4", only m1, m2 and m3`,
+		events("restart m1 m2"):    `"m2" does not belong here`,
+		events("repair m1"):        "m1 has no fault",
+		events("upgrade m1"):       "it cannot run here: it needs two versions",
+		events("partition m1"):     "it cannot run here: no relay",
+		events("cut-all-power m1"): "it names none",
+
+		events("power-off m1 for 2"):         `"for" needs a time`,
+		events("power-off m1 for 0s"):        `"for" needs a time`,
+		events("power-off m1 for 1s for 2s"): `"for" does not belong here`,
+		events("power-off m1 after -1s"):     "times must be from 0 to 10m",
+		events("lose-host m1 for 1s"):        `it takes no "for"`,
+		events("promote-learner m1"):         "m1 is not a learner",
+		events("meanwhile kill-etcd m1"):     "needs an operation on the line before",
+
+		events("compact m1", "meanwhile power-off m1"):        "line 3: meanwhile power-off m1: a fault that strikes meanwhile must end",
+		events("compact m1", "meanwhile lose-host m2"):        "only a fault that keeps the data",
+		events("replace-member m1", "meanwhile kill-etcd m1"): "stops and starts etcd on m1 itself",
+		events("lose-host m1", "ruin-data m2"):                "line 3: ruin-data m2: m1 has lost its data",
+		events("lose-host m1", "repair m1"):                   "replace-member m1 brings it back",
+		events("replace-with-learner m1", "lose-host m2"):     "m1 is still a learner",
+		events("power-off m1", "replace-member m2"):           "power-off is still in force on m1",
+		events("power-off m1", "stop-etcd m2", "compact m3"):  "line 4: compact m3: the cluster has no quorum",
+		"members: 2\n" + events("lose-host m1"):               "line 3: lose-host m1: it needs at least 3 members",
+		"events:" + strings.Repeat("\n- restart m1", 1001):    "a list of 1 to 1000",
+	} {
+		if _, err := Read(strings.NewReader(text), Limits{NoNetwork: errors.New("no relay")}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.80q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestAScheduleInAnUnusualFormIsRead(t *testing.T) {
+	for _, text := range []string{
+		"\ufeffevents:\r\n  - power-off   m5 after 1s for 2s # why\r\nmembers: 5\r\n",
+		`{"events": ["power-off m5 for 2000ms after 1s"]}`,
+	} {
+		s, err := Read(strings.NewReader(text), Limits{Members: 5})
+		if got, want := strings.Join(s.Lines(), "; "), "power-off m5 for 2s after 1s"; err != nil || got != want {
+			t.Errorf("%q: got %q, %v, want %q", text, got, err, want)
+		}
+	}
+}

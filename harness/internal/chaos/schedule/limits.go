@@ -1,0 +1,68 @@
+package schedule
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
+)
+
+// Limits say which schedules the hosts can run. The zero value allows all without an upgrade.
+type Limits struct {
+	Members      int   // 0: each schedule has its own number
+	NoNetwork    error // why the network cannot fail; nil: it can
+	NoDisk       error // likewise
+	TwoVersions  bool
+	Applications bool     // the hosts may have the data of applications beside etcd's
+	Without      []string // kinds that the user leaves out
+}
+
+// WhyNot returns why no schedule can have events of this kind, "" if one can.
+func (l Limits) WhyNot(kind string) (reason string) {
+	k, _ := faultNamed(kind)
+	switch needs := harness.NeededBy(k.Fault); {
+	case slices.Contains(l.Without, kind):
+		return "left out by --without"
+	case k.Repair == faultkind.Replace && slices.Contains(l.Without, ReplaceMember), kind == ReplaceWithLearner && slices.Contains(l.Without, PromoteLearner):
+		return "the event that must follow is left out by --without"
+	case kind == loseHost && l.Applications:
+		return "it would lose the data of your applications too"
+	case l.Members != 0 && l.Members < minMembers(kind):
+		return fmt.Sprintf("at least %d members are needed", minMembers(kind))
+	case kind == Upgrade && !l.TwoVersions:
+		return "it needs two versions, on processes: --etcd-bin OLD --etcd-bin NEW"
+	case kind == PromoteLearner:
+		return l.WhyNot(ReplaceWithLearner)
+	case needs.Network && l.NoNetwork != nil:
+		reason, _ = hint.Cut(l.NoNetwork.Error())
+	case needs.Disk && l.NoDisk != nil:
+		reason, _ = hint.Cut(l.NoDisk.Error())
+	}
+	return reason
+}
+
+// Validate returns an error if no schedule can be generated within the limits.
+func (l Limits) Validate() error {
+	for _, kind := range l.Without {
+		if err := checkKind(kind); err != nil {
+			return fmt.Errorf("--without: %w", err)
+		}
+	}
+	switch {
+	case l.Members < 0 || l.Members > maxMembers:
+		return fmt.Errorf("--members must be from 1 to %d, got %d", maxMembers, l.Members)
+	case slices.Contains(l.Without, Repair):
+		return errors.New("--without cannot leave out repair, because every fault must end")
+	case len(l.drawable()) == 0:
+		return errors.New("--without leaves no fault and no operation that can run here")
+	}
+	return nil
+}
+
+// drawable returns the possible kinds that need no event before them.
+func (l Limits) drawable() []string {
+	return slices.DeleteFunc(Kinds(), func(kind string) bool { return kind == Repair || kind == PromoteLearner || l.WhyNot(kind) != "" })
+}

@@ -1,0 +1,158 @@
+package schedule
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+// tries is how often a candidate must miss the violation before a Shrinker gives it up, because timing varies.
+const tries = 3
+
+// Shrinker looks for a smaller schedule with the same violation. It tries every candidate once before it repeats one, and the
+// smallest first. A miss also counts against the candidates that leave out even more.
+type Shrinker struct {
+	original  harness.Schedule // of Generate
+	resizable bool
+	best      Candidate
+	misses    []parts // of the candidates that missed the violation, or are still being tried
+}
+
+// Candidate is a schedule that lacks parts of the original.
+type Candidate struct {
+	Schedule harness.Schedule
+	lacks    parts
+}
+
+// parts is a set of the parts of a schedule. Each event has three, and extraMembers is the last.
+type parts uint64
+
+const (
+	itself parts = 1 << iota
+	itsPause
+	itsOverlap
+	partsPerEvent = iota
+
+	wholeEvent         = itself | itsPause | itsOverlap
+	extraMembers parts = 1 << (partsPerEvent * Length) // those beyond UsualMembers
+)
+
+func (p parts) ofEvent(i int) parts   { return p << (partsPerEvent * i) }
+func (p parts) has(others parts) bool { return p&others == others }
+
+// NewShrinker begins with a generated schedule that was violated. If it is resizable, candidates may have fewer members.
+func NewShrinker(s harness.Schedule, resizable bool) *Shrinker {
+	shrinker := &Shrinker{original: s, resizable: resizable}
+	shrinker.best = shrinker.without(0)
+	return shrinker
+}
+
+// Best returns the smallest schedule that has shown the violation.
+func (s *Shrinker) Best() harness.Schedule { return s.best.Schedule }
+
+// Next returns a candidate to try; ok is false if none is left. The candidate counts as a miss until Reproduced is called, so
+// several can be tried at once.
+func (s *Shrinker) Next() (c Candidate, ok bool) {
+	open := slices.DeleteFunc(s.candidates(), func(c Candidate) bool { return s.missesOf(c) >= tries })
+	if len(open) == 0 {
+		return Candidate{}, false
+	}
+	c = slices.MinFunc(open, func(a, b Candidate) int { return cmp.Or(s.missesOf(a)-s.missesOf(b), compareSizes(a, b)) })
+	s.misses = append(s.misses, c.lacks)
+	return c, true
+}
+
+// Reproduced records that a candidate has shown the violation, and reports whether it is the best now.
+func (s *Shrinker) Reproduced(c Candidate) (isBest bool) {
+	s.misses = slices.DeleteFunc(s.misses, c.lacks.has) // these were bad luck
+	if isBest = compareSizes(c, s.best) < 0; isBest {
+		s.best = c
+	}
+	return isBest
+}
+
+func compareSizes(a, b Candidate) int {
+	return cmp.Or(len(a.Schedule.Events)-len(b.Schedule.Events), bits.OnesCount64(uint64(b.lacks))-bits.OnesCount64(uint64(a.lacks)))
+}
+
+func (s *Shrinker) missesOf(c Candidate) (misses int) {
+	for _, missed := range s.misses {
+		if c.lacks.has(missed) {
+			misses++
+		}
+	}
+	return misses
+}
+
+// candidates returns the schedules that are one step smaller than the best.
+func (s *Shrinker) candidates() (all []Candidate) {
+	for _, step := range s.steps() {
+		if c := s.without(s.best.lacks | step); c.lacks != s.best.lacks && len(c.Schedule.Events) > 0 {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// steps returns the sets of parts to leave out: each half, each kind, each event, each overlap, all pauses, and the extra members.
+func (s *Shrinker) steps() (steps []parts) {
+	var halves [2]parts
+	var pauses parts
+	kept := 0
+	for i, e := range s.original.Events {
+		if s.best.lacks.has(itself.ofEvent(i)) {
+			continue
+		}
+		halves[2*kept/len(s.best.Schedule.Events)] |= wholeEvent.ofEvent(i)
+		kept++
+		if !e.Meanwhile || s.best.lacks.has(itsOverlap.ofEvent(i)) {
+			pauses |= itsPause.ofEvent(i)
+		}
+		steps = append(steps, s.ofKind(e.Kind), wholeEvent.ofEvent(i), itsOverlap.ofEvent(i))
+	}
+	steps = append(steps, halves[1], halves[0], pauses)
+	if s.resizable && s.original.Members > UsualMembers {
+		steps = append(steps, extraMembers)
+	}
+	return steps
+}
+
+func (s *Shrinker) ofKind(kind string) (events parts) {
+	for i, e := range s.original.Events {
+		if e.Kind == kind {
+			events |= wholeEvent.ofEvent(i)
+		}
+	}
+	return events
+}
+
+// without returns the original without some parts, and without the events that the model then refuses.
+func (s *Shrinker) without(lacks parts) Candidate {
+	rest := harness.Schedule{Seed: s.original.Seed, Members: s.original.Members}
+	if lacks.has(extraMembers) {
+		rest.Members = UsualMembers
+	}
+	m := NewModel(rest.Members)
+	for i, e := range s.original.Events {
+		if !e.Meanwhile || lacks.has(itsOverlap.ofEvent(i)) || lacks.has(itself.ofEvent(i-1)) {
+			e.Meanwhile = false
+			lacks |= itsOverlap.ofEvent(i)
+		}
+		if e.After == 0 || lacks.has(itsPause.ofEvent(i)) {
+			e.After = 0
+			lacks |= itsPause.ofEvent(i)
+		}
+		if at := slices.Index(harness.HostNames(1, s.original.Members), e.Host); at >= rest.Members {
+			e.Host = m.hosts[at%rest.Members]
+		}
+		if lacks.has(itself.ofEvent(i)) || m.Check(e) != nil {
+			lacks |= wholeEvent.ofEvent(i)
+			continue
+		}
+		rest.Events = append(rest.Events, e)
+		m = m.After(e)
+	}
+	return Candidate{Schedule: rest, lacks: lacks}
+}

@@ -1,0 +1,89 @@
+package harness
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Schedule is a list of faults and operations that etcd promises to survive. A drill plays it in the place of a strike and a
+// recovery, and then repairs everything.
+type Schedule struct {
+	Seed    int64 // of the clients' traffic
+	Members int
+	Events  []ScheduleEvent
+}
+
+// String returns the text of the schedule's file.
+func (s Schedule) String() string {
+	head := fmt.Sprintf("# A schedule for `firedrill chaos --replay`.\nseed: %d\nmembers: %d\nevents:", s.Seed, s.Members)
+	return strings.Join(append([]string{head}, s.Lines()...), "\n  - ") + "\n"
+}
+
+// Lines returns the text of each event.
+func (s Schedule) Lines() (lines []string) {
+	for _, e := range s.Events {
+		lines = append(lines, e.String())
+	}
+	return lines
+}
+
+// ScheduleEvent is one fault, operation or repair.
+type ScheduleEvent struct {
+	Kind string // such as "power-off" or "defragment"
+	Host string // "": the kind takes none
+	// For is the time until a fault is repaired; 0: it lasts until an event repairs its host.
+	For time.Duration
+	// After is the pause since the end of the previous event.
+	After time.Duration
+	// Meanwhile: the fault strikes while the previous operation runs, and After counts from the beginning of that.
+	Meanwhile bool
+}
+
+// String returns the event as a schedule's file has it, such as "meanwhile power-off m1 for 1s after 20ms".
+func (e ScheduleEvent) String() string {
+	text := e.Kind
+	if e.Meanwhile {
+		text = "meanwhile " + text
+	}
+	if e.Host != "" {
+		text += " " + e.Host
+	}
+	if e.For != 0 {
+		text += " for " + e.For.String()
+	}
+	if e.After != 0 {
+		text += " after " + e.After.String()
+	}
+	return text
+}
+
+// ScheduleRecord is a schedule as it was played.
+type ScheduleRecord struct {
+	Planned int           `json:"planned"` // number of events
+	Played  []PlayedEvent `json:"played,omitempty"`
+	// Unfinished says why the later events were not played, or why the cluster could not be repaired.
+	Unfinished string `json:"unfinished,omitempty"`
+	// Crashes has etcd's last words at the exits that no fault explains, each text once.
+	Crashes []string `json:"crashes,omitempty"`
+}
+
+// PlayedEvent is an event with its outcome.
+type PlayedEvent struct {
+	Event string `json:"event"`
+	Kind  string `json:"kind"`
+	// Missed says why it had no effect, or was cut short; "": it took effect.
+	Missed string `json:"missed,omitempty"`
+	// Overlapped: the fault began before the previous operation had ended.
+	Overlapped bool `json:"overlapped,omitempty"`
+}
+
+// TookEffect counts the events that took effect.
+func (r ScheduleRecord) TookEffect() (events int) {
+	for _, e := range r.Played {
+		if e.Missed == "" {
+			events++
+		}
+	}
+	return events
+}

@@ -1,0 +1,198 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// Search returns the sections of a search: its violations, or else the things that it tried and did not try. A page also has
+// the drill of each violation.
+func Search(s reports.Search, out Output) Result {
+	result := Result{
+		ID: "search", Verdict: s.Verdict.String(), Tone: s.Verdict.String(), Title: "chaos", Sentence: searchSentence(s),
+		Setting: fmt.Sprintf("on %s, etcd %s, seed %d", hostsOf(s.Runtime, s.Cluster), orUnknown(s.EtcdVersion), s.Seed), OtherEtcd: otherEtcd(s.VersionMismatch),
+	}
+	if s.Shard > 0 {
+		result.Setting += fmt.Sprintf(", shard %d of %d", s.Shard, s.Shards)
+	}
+	var drills Section
+	for i, v := range s.Violations {
+		result.Sections = append(result.Sections, violationOf(v))
+		if out == HTML {
+			drills.Results = append(drills.Results, Drill(Outcome{Report: v.Report}, drillID(i), out))
+		}
+	}
+	result.Sections = append(result.Sections, otherViolationsOf(s), unjudgedOf(s), crashesOf(s))
+	if len(s.Violations) == 0 || out == HTML {
+		result.Sections = append(result.Sections, coverageOf(s), untriedOf(s), drills)
+	}
+	return result
+}
+
+func searchSentence(s reports.Search) string {
+	held := words.Count(s.Held, "schedule") + " held in " + roughly(s.Took)
+	switch open := len(s.Open()); {
+	case len(s.Violations) > 0:
+		v := s.Violations[0]
+		return fmt.Sprintf("etcd did not survive a schedule of %s. It was found after %s, and %s held.",
+			words.Count(len(v.Events), "event"), roughly(s.Took), words.Count(s.Held, "other schedule"))
+	case len(s.MissingShards) > 0:
+		return held + ", but not every shard has a result."
+	case open > 0:
+		return fmt.Sprintf("%s, but %d could not be judged.", held, open)
+	case s.Interrupted:
+		return "The search was interrupted. " + held + ", and none was violated."
+	}
+	return held + ", and none was violated. That does not rule out a rarer failure."
+}
+
+func violationOf(v reports.SearchViolation) Section {
+	s := Section{Title: fmt.Sprintf("The schedule, on %s", words.Count(v.Members, "member")), List: v.Events}
+	s.addFact("violated", v.Check+": "+words.FirstLine(v.Detail))
+	for _, exit := range v.LastWords {
+		if !strings.Contains(v.Detail, exit) {
+			s.addFact("last words", "etcd "+exit)
+		}
+	}
+	if v.Replays > 0 {
+		s.addFact("reproduced", fmt.Sprintf("in %d of %s", v.Reproduced, words.Count(v.Replays, "replay")))
+	}
+	shrunk := fmt.Sprintf("from the %d events of seed %d, in %s", v.Original, v.Seed, words.Count(v.Candidates, "drill"))
+	switch {
+	case v.Candidates == 0:
+		shrunk = fmt.Sprintf("no; these are all events of seed %d", v.Seed)
+	case !v.Minimal:
+		shrunk += "; more time may shrink it further"
+	}
+	s.addFact("shrunk", shrunk)
+	s.Verbatim = []Fact{{"evidence", v.Report.Directory}, {"replay", v.Report.Rerun}}
+	return s
+}
+
+func otherViolationsOf(search reports.Search) Section {
+	evidence := func(v reports.OtherViolation) Fact { return Fact{v.Check, v.Directory} }
+	return Section{Title: "Other schedules violated other promises", Verbatim: lists.Map(search.Others, evidence)}
+}
+
+// maxUnjudged is how many drills without a verdict a result names.
+const maxUnjudged = 5
+
+func unjudgedOf(search reports.Search) Section {
+	s := Section{Title: "Drills without a verdict"}
+	if missing := search.MissingShards; len(missing) > 0 {
+		s.addFact("no result", "shard "+words.Few(lists.Map(missing, words.Number[int]), maxUnjudged, len(missing)))
+	}
+	all := append(search.Open(), lists.Filter(search.Unjudged, func(d reports.UnjudgedDrill) bool { return d.Settled })...)
+	for _, d := range all[:min(len(all), maxUnjudged)] {
+		name := fmt.Sprintf("seed %d", d.Seed)
+		if d.Settled {
+			s.addFact(name, "a second drill had a verdict; the first said: "+words.FirstLine(d.Reason))
+		} else {
+			s.addFact(name, d.Reason)
+		}
+		if d.Directory != "" {
+			s.Verbatim = append(s.Verbatim, Fact{"evidence", d.Directory})
+		}
+	}
+	if more := len(all) - maxUnjudged; more > 0 {
+		s.Note = fmt.Sprintf("The JSON has %d more.", more)
+	}
+	return s
+}
+
+func crashesOf(search reports.Search) Section {
+	s := Section{Title: "Crashes without a fault, after which every promise held"}
+	for _, c := range search.Crashes {
+		s.Warnings = append(s.Warnings, Fact{fmt.Sprintf("seed %d", c.Seed), "etcd " + c.Exit})
+		s.Verbatim = slices.Compact(append(s.Verbatim, Fact{"evidence", c.Directory}))
+	}
+	return s
+}
+
+// coverageOf counts the events of the schedules that held.
+func coverageOf(search reports.Search) Section {
+	s := Section{Title: "Tried"}
+	if search.Held == 0 {
+		return s
+	}
+	s.addFact("schedules", strings.Join(lists.Map(slices.Sorted(maps.Keys(search.Sizes)), func(members int) string {
+		return fmt.Sprintf("%d on %s", search.Sizes[members], words.Count(members, "member"))
+	}), ", "))
+	var played, tookEffect int
+	var counts []string
+	for _, k := range slices.SortedStableFunc(slices.Values(search.Kinds), func(a, b reports.KindTally) int { return cmp.Compare(b.TookEffect, a.TookEffect) }) {
+		played += k.Played
+		tookEffect += k.TookEffect
+		if k.TookEffect > 0 {
+			counts = append(counts, fmt.Sprintf("%s×%d", k.Kind, k.TookEffect))
+		}
+	}
+	s.addFact("events", fmt.Sprintf("%s of %s took effect; %s struck in the middle of an operation",
+		words.Number(tookEffect), words.Number(played), words.Count(search.Overlaps, "fault")))
+	s.addFact("by kind", strings.Join(counts, ", "))
+	return s
+}
+
+// untriedOf names the kinds that never took effect, by their reason.
+func untriedOf(search reports.Search) Section {
+	var reasons []string
+	kinds := map[string][]string{}
+	for _, k := range lists.Filter(search.Kinds, func(k reports.KindTally) bool { return k.Played == 0 }) {
+		if kinds[k.CannotRun] == nil {
+			reasons = append(reasons, k.CannotRun)
+		}
+		kinds[k.CannotRun] = append(kinds[k.CannotRun], k.Kind)
+	}
+	s := Section{Title: "Not tried"}
+	if search.Held > 0 {
+		s.addFact("by chance", strings.Join(kinds[""], ", "))
+	}
+	for _, reason := range reasons {
+		if reason != "" {
+			s.addFact("cannot run", strings.Join(kinds[reason], ", ")+" ("+reason+")")
+		}
+	}
+	for _, k := range lists.Filter(search.Kinds, func(k reports.KindTally) bool { return k.Played > 0 && k.TookEffect == 0 }) {
+		s.addFact("no effect", fmt.Sprintf("%s×%d (%s)", k.Kind, k.Played, words.FirstLine(k.Missed)))
+	}
+	s.addFact("never", "backups, restores, and clusters that have run for long")
+	return s
+}
+
+// scheduleHeadline sums up a drill that played a schedule.
+func scheduleHeadline(r reports.Report) string {
+	events := fmt.Sprintf("%d of its %s took effect.", r.Schedule.TookEffect(), words.Count(r.Schedule.Planned, "event"))
+	switch r.Verdict {
+	case harness.Held:
+		return "etcd survived the schedule, and no data was lost. " + events
+	case harness.Violated:
+		return "etcd did not survive the schedule. " + events
+	}
+	return "The drill could not show whether etcd survives the schedule. " + events
+}
+
+// scheduleOf lists the events that a drill played, and etcd's crashes.
+func scheduleOf(r reports.Report) Section {
+	s := Section{Title: "The schedule"}
+	if r.Schedule == nil {
+		return s
+	}
+	for _, e := range r.Schedule.Played {
+		if e.Missed != "" {
+			e.Event += " (not done: " + words.FirstLine(e.Missed) + ")"
+		}
+		s.List = append(s.List, e.Event)
+	}
+	for _, exit := range r.Schedule.Crashes {
+		s.Warnings = append(s.Warnings, Fact{"crash", "etcd " + exit})
+	}
+	return s
+}

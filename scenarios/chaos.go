@@ -1,0 +1,29 @@
+package scenarios
+
+import (
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// Chaos returns the scenario that plays a schedule. Clients may have to wait, but nothing may be lost, and the cluster must be
+// whole in the end. No operation has to succeed.
+func Chaos(schedule harness.Schedule) harness.Scenario {
+	// A search shrinks towards the first violated promise, so the most general ones come first.
+	first := []harness.Check{check.SchedulePlayed{}, check.Linearizable{}, check.EveryMemberServes{}}
+	s := harness.Scenario{
+		Name:     "chaos",
+		Summary:  fmt.Sprintf("%s on %s", words.Count(len(schedule.Events), "event"), words.Count(schedule.Members, "member")),
+		Given:    harness.ClusterSpec{Members: schedule.Members},
+		Under:    harness.KubernetesTraffic,
+		Schedule: &schedule,
+		Premises: []harness.Check{check.WritesWereAcknowledged{}},
+		Promises: without(append(first, without(nothingLost(), first...)...), check.ProcedureCompleted{}),
+	}
+	if expendable(&s, schedule.Members); schedule.Members == 1 {
+		s.Promises = alone(s.Promises)
+	}
+	return s
+}
