@@ -26,7 +26,7 @@ func TestOnlyHarmlessFlagsMayBeEmpty(t *testing.T) {
 		label listen maintenance markdown max-unpacked members name namespace no-comparison node-selector operator out output
 		parallel pick preload-keys procedures prometheus quiet quiet-least quiet-most rate repeat report requests retention-age
 		retention-count runs runtime s3-endpoint seed sizes skip-hash-check socket storage-class storage-size time-scale
-		value-size value-sizes verbose write writers`)
+		value-size value-sizes verbose without write writers`)
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	t.Setenv(config.FileVariable, file)
 	accepted := map[string]bool{}

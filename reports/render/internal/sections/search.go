@@ -57,6 +57,14 @@ func searchSentence(s reports.Search) string {
 func violationOf(v reports.SearchViolation) Section {
 	s := Section{Title: fmt.Sprintf("The schedule, on %s", words.Count(v.Members, "member")), List: v.Events}
 	s.addFact("violated", v.Check+": "+words.FirstLine(v.Detail))
+	if played := v.Report.Schedule; played != nil {
+		for _, e := range lists.Filter(played.Played, func(e harness.PlayedEvent) bool { return e.Missed != "" }) {
+			s.addFact("not done", e.Event+": "+words.FirstLine(e.Missed))
+		}
+		if left := played.Planned - len(played.Played); left > 0 {
+			s.addFact("not played", "the last "+words.Count(left, "event"))
+		}
+	}
 	for _, exit := range v.LastWords {
 		if !strings.Contains(v.Detail, exit) {
 			s.addFact("last words", "etcd "+exit)

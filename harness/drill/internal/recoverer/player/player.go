@@ -62,12 +62,14 @@ func (p *player) placeLeader(ctx context.Context, ready func(context.Context) er
 // An event may end with one of these errors because of etcd. Any other error is the harness's.
 type (
 	// missedError says why an event had no effect, or was cut short. The schedule goes on.
-	missedError struct{ error }
+	missedError struct{ why error }
 	// stalledError says why the cluster did not reach the state of the model. The later events are not played.
-	stalledError struct{ error }
+	stalledError struct{ why error }
 )
 
-func (e stalledError) Unwrap() error { return e.error }
+func (e missedError) Error() string  { return e.why.Error() }
+func (e stalledError) Error() string { return e.why.Error() }
+func (e stalledError) Unwrap() error { return e.why }
 
 // outcome is the end of one event.
 type outcome struct {
