@@ -3,12 +3,14 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // helpWidth is the width to which the descriptions of commands are wrapped in the source.
@@ -37,9 +39,37 @@ func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 // groupAt returns the annotation with the heading that stands before the n-th flag of a command.
 func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
 
+// usualFlags are the flags that -h shows, for the commands with more than a dozen.
+var usualFlags = map[string]string{
+	"firedrill run":      "all cluster runbook arg input on victim etcd-version dry-run keep html verbose",
+	"firedrill test":     "plan dry-run keep parallel shard etcd-version env strict junit html markdown verbose",
+	"firedrill rehearse": "max-age rto min-keys pick s3-endpoint decrypt-command encryption-config kubernetes etcd-version dry-run junit prometheus",
+	"firedrill policy":   "interval retention-count rto rpo sizes runs cluster runbook arg resume dry-run html",
+	"firedrill gameday":  "surprise victim complication within listen cluster members kubernetes etcd-version done stop html",
+	"firedrill doctor":   "runtime base-image image etcd-bin kubernetes-bin output",
+	"firedrill chaos":    "for without seed replay repeat cluster members etcd-version etcd-arg shard junit html",
+}
+
+// printShortHelp prints the purpose of a command, two examples, and its usual flags.
+func printShortHelp(c *cobra.Command, width int) {
+	usual := pflag.NewFlagSet("", pflag.ContinueOnError)
+	usual.SortFlags = false
+	for name := range strings.FieldsSeq(usualFlags[c.CommandPath()]) {
+		usual.AddFlag(c.Flags().Lookup(name))
+	}
+	examples := strings.Split(c.Example, "\n\n")
+	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nUsual flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
+		words.Capital(c.Short), strings.Join(examples[:min(2, len(examples))], "\n\n"), usual.FlagUsagesWrapped(width), c.UseLine(), c.CommandPath())
+}
+
 // printHelp prints the help of a command in kubectl's order: description, examples, commands, flags and usage.
-func printHelp(c *cobra.Command, _ []string) {
+func printHelp(c *cobra.Command, args []string) {
 	w := c.OutOrStdout()
+	width := min(cmp.Or(terminal.Style(w).Width, helpWidth), helpWidth)
+	if usualFlags[c.CommandPath()] != "" && slices.Contains(args, "-h") && !slices.Contains(args, "--help") {
+		printShortHelp(c, width)
+		return
+	}
 	section := func(title, body string) {
 		if body != "" {
 			fmt.Fprintf(w, "\n%s:\n%s\n", title, strings.TrimRight(body, "\n"))
@@ -57,7 +87,6 @@ func printHelp(c *cobra.Command, _ []string) {
 		ungrouped = "Other commands"
 	}
 	section(ungrouped, listCommands(c, ""))
-	width := min(cmp.Or(terminal.Style(w).Width, helpWidth), helpWidth)
 	for _, group := range flagGroups(c) {
 		section(group.Name(), group.FlagUsagesWrapped(width))
 	}

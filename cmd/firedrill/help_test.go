@@ -101,3 +101,16 @@ func TestHelpShowsEverythingInSmallGroups(t *testing.T) {
 		}
 	}
 }
+
+func TestShortHelpHasAtMostADozenFlags(t *testing.T) {
+	flag := regexp.MustCompile(`(?m)^  (-\w,|   ) --`)
+	for _, c := range allCommands(newHelpApp().command()) {
+		var help strings.Builder
+		a := newHelpApp()
+		a.console.Out, a.console.Err = &help, &help
+		a.execute(t.Context(), append(strings.Fields(c.CommandPath())[1:], "-h"))
+		if n := len(flag.FindAllString(help.String(), -1)); n > 12 || !strings.Contains(help.String(), "Usage:") {
+			t.Errorf("%s -h shows %d flags, want a help with at most 12; see usualFlags:\n%s", c.CommandPath(), n, &help)
+		}
+	}
+}

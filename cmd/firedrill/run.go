@@ -184,6 +184,7 @@ func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error
 		return err
 	}
 	runner.Parallel = o.parallel
+	runner.MoreFollow = o.interrupt == everyStep || o.complication == everyComplication
 	outcomes, planned := runner.Run(ctx, jobs...), len(jobs)
 	if o.interrupt == everyStep && ctx.Err() == nil {
 		more, n := runner.InterruptEach(ctx, jobs, outcomes, a.validate)

@@ -400,3 +400,25 @@ func TestARunbooksFlagsReachTheDrillAndTheRerunCommandUnchanged(t *testing.T) {
 		t.Errorf("%q gives the cluster %q and %+v", rerun, again.Cluster, again.Runbook)
 	}
 }
+
+func TestAHeldDrillOfABatchTakesFiveLines(t *testing.T) {
+	s := newTestApp(t)
+	s.run = func(ctx context.Context, rt harness.Runtime, sc harness.Scenario, o drill.Options) (reports.Report, error) {
+		r, err := s.drill(ctx, rt, sc, o)
+		r.Directory = "runs/1"
+		r.VersionMismatch = &reports.VersionMismatch{Drill: "3.7.3", Nodes: "3.5.21"}
+		r.Findings = []harness.Finding{{Check: "backups-spread", Kind: harness.Hazard, Verdict: harness.Violated, Detail: strings.Repeat("all on m1\n", 30)}}
+		return r, err
+	}
+	s.execute(t.Context(), "run", "held", "violated", "broke")
+	held, rest, _ := strings.Cut(s.stdout.String(), "drill 2 of 3")
+	if strings.Count(held, "\n") != 5 || !strings.Contains(held, "\nHELD  held on process") || strings.Count(rest, "begun") != 2 {
+		t.Errorf("want five lines for the first drill, and the events of the others, got:\n%s", &s.stdout)
+	}
+	expectTexts(t, held, "your nodes run 3.5.21", "hazards: backups-spread", "evidence runs/1")
+
+	s = newTestApp(t)
+	if s.execute(t.Context(), "run", "held", "--repeat", "2", "--verbose"); strings.Count(s.stdout.String(), "begun") != 2 {
+		t.Errorf("want the events of both drills with --verbose, got:\n%s", &s.stdout)
+	}
+}

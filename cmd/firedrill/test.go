@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -64,7 +66,8 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 		o.schema, err = strconv.ParseBool(value)
 		return err
 	})
-	share("seed", "repeat", "parallel", "shard", "dry-run")
+	share("seed", "repeat", "parallel", "shard", "dry-run", "keep")
+	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to enter its hosts"
 	flagGroup(c, "For all drills")
 	share(except(planfile.DrillKeys, []string{"project-root"})...)
 	flagGroup(c, "The etcd cluster and its traffic")
@@ -116,6 +119,16 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	}
 	if unknown := except(chosen, listed); len(unknown) > 0 {
 		return usage.Unknown("runbook for", unknown[0], listed, "add it below `disasters` in "+o.plan)
+	}
+	if o.run.drill.Keep {
+		if len(planned) > 1 || o.run.repeat > 1 {
+			return hint.Add(errors.New("--keep is for one drill"), "name one disaster, without --repeat: firedrill test %s --keep", planned[0].disaster.Name)
+		}
+		if len(round) > 1 {
+			a.console.Say("--keep runs only the first of the %d drills of %s", len(round), planned[0].disaster.Name)
+		}
+		round = round[:1]
+		round[0].Options.Keep = true
 	}
 	jobs, err := batch.Deal(round, o.run.repeat, o.run.shard)
 	if err != nil {

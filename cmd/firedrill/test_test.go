@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"regexp"
@@ -148,4 +149,17 @@ func TestTheExampleFitsItsSchemaAndIsNotOverwritten(t *testing.T) {
 	if s, code := withDisasters(t, "init"); code != exitBroke || !strings.Contains(s.stderr.String(), "nothing was written") {
 		t.Errorf("a second init: exit %d, %s", code, s.stderr.String())
 	}
+}
+
+func TestKeepTakesTheFirstDrillOfOneDisaster(t *testing.T) {
+	enterExample(t)
+	expectTexts(t, drillsOfPlan(t, samplePlan, "--keep"), "exit 3 after 0 drills", "firedrill test quorum-lost --keep")
+	s := newTestApp(t)
+	s.disasters = scenarios.Disasters()
+	s.during = func(context.Context) { panic("the drill would wait for Ctrl-C") }
+	s.execute(t.Context(), "test", "data-lost", "--plan", "runbooks/plan.yaml", "--keep")
+	if len(s.options) != 1 || !s.options[0].Keep || s.options[0].Complication != "" {
+		t.Errorf("got the drills %+v, want one without a complication that is kept", s.options)
+	}
+	expectTexts(t, s.stderr.String(), "only the first of the 2 drills of data-lost")
 }

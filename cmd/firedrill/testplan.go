@@ -24,7 +24,7 @@ type plannedDisaster struct {
 }
 
 // ofBatch are the flags of test that apply to all drills together.
-var ofBatch = []string{"repeat", "shard"}
+var ofBatch = []string{"repeat", "shard", "keep"}
 
 func (a *app) planDisaster(test *cobra.Command, d planfile.Disaster) (p plannedDisaster, err error) {
 	ctx := test.Context()

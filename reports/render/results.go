@@ -49,6 +49,20 @@ func (s Style) Summary(r reports.Report) string {
 	return s.text(result)
 }
 
+// Short returns the result of a drill that held in at most four lines, which are not folded.
+func (s Style) Short(r reports.Report) string {
+	r = legible(r)
+	result := sections.Drill(sections.Outcome{Report: r}, "", sections.Screen)
+	oneLine := strings.NewReplacer("\n", " ").Replace
+	text := oneLine(result.Sentence) + "\n" + s.verdictWord(result) + "  " + result.Title + " " + result.Setting + "\n"
+	for _, f := range []sections.Fact{{Name: "but", Value: sections.Reservations(result, r)}, {Name: "evidence", Value: r.Directory}} {
+		if f.Value != "" {
+			text += padded("  "+f.Name, 2+factWidth) + oneLine(f.Value) + "\n"
+		}
+	}
+	return text
+}
+
 // Table returns a line for each drill, and counts the verdicts. Drills with Kubernetes are then compared by their command.
 func (s Style) Table(outcomes []Outcome) string {
 	return s.text(sections.Drills(legibleOutcomes(outcomes), sections.Text))
@@ -67,7 +81,7 @@ func HTML(w io.Writer, drills []Outcome) error {
 	title := result.Title
 	if len(drills) == 1 && drills[0].Report.GameDay != nil {
 		title = "Game day: " + title
-	} else if len(drills) == 1 {
+	} else if len(drills) == 1 && result.Verdict != "" {
 		title = "Fire drill: " + title
 	}
 	return writePage(w, "drills", title, result)

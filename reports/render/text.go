@@ -33,7 +33,7 @@ func joinBlocks(blocks []string) string {
 }
 
 func (s Style) header(r sections.Result) string {
-	verdict, title := s.paint(bold, s.colour(r.Tone, strings.ToUpper(r.Verdict))), strings.TrimSpace(r.Title+" "+r.Setting)
+	verdict, title := s.verdictWord(r), strings.TrimSpace(r.Title+" "+r.Setting)
 	line := verdict + "  " + title + "\n" // folded only for a terminal, because programs look for this line
 	if s.Width > 0 {
 		line = s.hang(verdict, visible(verdict)+2, title)
@@ -52,6 +52,10 @@ func (s Style) header(r sections.Result) string {
 	}
 	return text + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
 		s.headerFact("not varied", r.NotVaried)
+}
+
+func (s Style) verdictWord(r sections.Result) string {
+	return s.paint(bold, s.colour(r.Tone, strings.ToUpper(r.Verdict)))
 }
 
 // observation returns an observation beside a label. The lines of its diff are not folded.

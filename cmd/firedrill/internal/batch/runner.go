@@ -26,6 +26,8 @@ type Runner struct {
 	Runtime  harness.Runtime
 	Parallel int    // drills at a time
 	Clean    string // the command that removes a cluster that was kept
+	// MoreFollow: the command runs more drills after these, so even a single one is shown as part of a batch.
+	MoreFollow bool
 }
 
 // Run returns the outcomes in the order of the jobs, with two for a job that had a second time. After ctx has ended it starts
@@ -43,12 +45,14 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 			break
 		}
 		begun++
-		if r.Parallel == 1 && len(jobs) > 1 && !r.Console.Quiet {
-			r.Console.Progress(fmt.Sprintf("\ndrill %d of %d: %s, seed %d\n", begun, len(jobs), j.name(), j.Options.Seed))
+		shown := r.display(j)
+		if !r.Console.Quiet && (shown.short || r.Parallel == 1 && len(jobs) > 1) {
+			shown.separate()
+			r.Console.Progress(fmt.Sprintf("drill %d of %d: %s, seed %d\n", begun, len(jobs), j.name(), j.Options.Seed))
 		}
 		running.Go(func() {
 			defer func() { <-slots }()
-			outcomes[i] = r.run(ctx, j)
+			outcomes[i] = r.run(ctx, j, shown)
 		})
 	}
 	running.Wait()
@@ -71,38 +75,43 @@ func (r Runner) ReuseContainers(ctx context.Context) (stop func()) {
 
 // Report runs one drill. It prints the progress, but not the result.
 func (r Runner) Report(ctx context.Context, j Job) (reports.Report, error) {
-	j.Options.Progress = r.progress(j)
+	return r.drill(ctx, j, r.display(j))
+}
+
+func (r Runner) drill(ctx context.Context, j Job, d *display) (reports.Report, error) {
+	j.Options.Progress = r.progress(j, d)
 	j.Options.Flags = j.Rerun(r.Runtime.Name())
 	return r.Drill(ctx, r.Runtime, j.Scenario, j.Options)
 }
 
-func (r Runner) run(ctx context.Context, j Job) (outcomes []render.Outcome) {
+func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.Outcome) {
 	outcome := render.Outcome{Scenario: j.Scenario.Name, Runtime: r.Runtime.Name(), Seed: j.Options.Seed}
 	shown := false
 	j.Options.Hold = func(ctx context.Context, report reports.Report, enter []string) {
-		r.show(report)
+		d.result(report)
 		shown = true
 		r.hold(ctx, enter)
 	}
 	begun, occurrence := time.Now(), harness.FirstTime
 	j.Options.FirstHeld = func(report reports.Report) {
-		r.show(report)
+		d.result(report)
 		first := outcome
 		first.Report, first.Took = report, time.Since(begun)
 		outcomes = append(outcomes, first)
 		begun, occurrence = time.Now(), harness.SecondTime
 		if r.Parallel == 1 && !r.Console.Quiet {
-			r.Console.Progress("\n")
+			d.separate()
 		}
 	}
 	outcome.Err = crew.Surely(func() (err error) {
-		if outcome.Report, err = r.Report(ctx, j); err == nil && !shown {
-			r.show(outcome.Report)
+		if outcome.Report, err = r.drill(ctx, j, d); err == nil && !shown {
+			d.result(outcome.Report)
 		}
 		return err
 	})
 	outcome.Took = time.Since(begun)
 	if outcome.Err != nil {
+		d.release()
 		r.Console.Complain(outcome.Err)
 		outcome.Report.Batch = j.Options.Batch
 		outcome.Report.Victims = j.Varied
@@ -147,22 +156,16 @@ func (j Job) Rerun(runtime string) []string {
 }
 
 // progress returns the function that prints the events of a job.
-func (r Runner) progress(j Job) func(harness.Event) {
+func (r Runner) progress(j Job, d *display) func(harness.Event) {
 	prefix := ""
 	if r.Parallel > 1 {
 		prefix = fmt.Sprintf("%s %d | ", j.name(), j.Options.Seed)
 	}
-	show := terminal.Progress(terminal.DrillStyle(r.Console.ProgressOut(), r.Console.Verbose), prefix, r.Console.Progress)
+	show := terminal.Progress(terminal.DrillStyle(r.Console.ProgressOut(), r.Console.Verbose), prefix, d.progress)
 	return func(e harness.Event) {
 		if !r.Console.Quiet && (j.Shows == nil || j.Shows(e)) {
 			show(e)
 		}
-	}
-}
-
-func (r Runner) show(report reports.Report) {
-	if err := r.Console.Result("\n"+r.Console.Summary(report), console.Line(report)); err != nil {
-		r.Console.Complain(err)
 	}
 }
 

@@ -44,18 +44,26 @@ func Drills(drills []Outcome, out Output) Result {
 		index.Note = words.Count(len(drills), "drill") + ": " + countsOf(drills)
 		return Result{Sections: []Section{index, kubernetes, troubles, victims}}
 	}
-	var each, held []Result
+	var violated, unjudged, held []Result // the held come last, because Markdown may have no room for all
 	for i, o := range drills {
-		if result := Drill(o, drillID(i), out); out == Markdown && result.Verdict == harness.Held.String() {
-			held = append(held, result) // last, because Markdown may have no room for all
-		} else {
-			each = append(each, result)
+		switch result := Drill(o, drillID(i), out); result.Verdict {
+		case harness.Violated.String():
+			violated = append(violated, result)
+		case harness.Held.String():
+			result.Folded = true
+			held = append(held, result)
+		default:
+			unjudged = append(unjudged, result)
 		}
 	}
-	return Result{
-		Title:    words.Count(len(drills), "fire drill") + ": " + countsOf(drills),
-		Sections: []Section{victims, index, kubernetes, troubles, {Results: append(each, held...)}},
+	result := Result{Title: words.Count(len(drills), "fire drill") + ": " + countsOf(drills)}
+	each := Section{Results: slices.Concat(violated, unjudged, held)}
+	if out == HTML {
+		result.Sections = []Section{index, victims, each, kubernetes, troubles}
+	} else {
+		result.Sections = []Section{victims, index, kubernetes, troubles, each}
 	}
+	return result
 }
 
 // indexOf returns a row for each drill. On a page the row links to the drill.
@@ -70,9 +78,13 @@ func indexOf(drills []Outcome) Section {
 			seed = fmt.Sprint(o.Seed)
 		}
 		if o.Err == nil {
-			outage, lost, redundancy = outageCell(o.Report), "?", cell(o.Report.Phases.Redundancy)
+			redundant, _ := sinceStrike(o.Report, o.Report.Phases.Redundancy)
+			outage, lost, redundancy = outageCell(o.Report), "?", cell(redundant)
 			if l := o.Report.Loss; l != nil {
 				lost = words.Number(l.LostWrites)
+			}
+			if c := o.Report.Complication; c != nil && c.Outcome == reports.ComplicationStopped {
+				outage, lost = "stopped safely", cell(0)
 			}
 		}
 		t.AddRow(o.Name(), seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()), leaderCell(o.Report))

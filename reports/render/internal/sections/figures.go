@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
@@ -31,8 +32,10 @@ func figuresOf(r reports.Report) []Figure {
 		}
 	}
 	add("Detected", r.Phases.Detection, detectionNotes(r)...)
-	add("Fetched", r.Phases.Fetch, "after the procedure began: backup and keys are on the hosts")
-	add("Restored", r.Phases.Restore, "after the procedure began: data directories are ready")
+	fetched, zero := sinceStrike(r, r.Phases.Fetch)
+	restored, _ := sinceStrike(r, r.Phases.Restore)
+	add("Fetched", fetched, "after "+zero+": backup and keys are on the hosts")
+	add("Restored", restored, "after "+zero+": data directories are ready")
 	add("Recovered", r.Phases.Recovered, "after the strike: first acknowledged write of the recovered cluster")
 	figures = append(figures, redundancyOf(r))
 	if r.Procedure.Outcome != "none" && r.Procedure.Outcome != "" {
@@ -107,11 +110,22 @@ func redundancyOf(r reports.Report) Figure {
 	if r.Phases.Redundancy == 0 {
 		return Figure{Name: "Redundancy", Value: "not seen", Class: "none", Notes: []string{"that every member was healthy, caught up and equal"}}
 	}
-	since := "the procedure began"
-	if r.Procedure.Outcome == "none" {
-		since = "the strike"
+	ms, zero := sinceStrike(r, r.Phases.Redundancy)
+	return Figure{Name: "Redundancy", Value: human(ms), Notes: []string{"after " + zero + ": every member healthy, caught up and equal"}}
+}
+
+// sinceStrike converts a phase that counts from the procedure's beginning, and names the moment from which the result counts.
+// 0 stays 0. Reports of older versions lack the moments for that.
+func sinceStrike(r reports.Report, phase int64) (ms int64, zero string) {
+	struck, wasStruck := r.Moments[string(harness.Struck)]
+	began, hasBegun := r.Moments[string(harness.ProcedureBegan)]
+	switch known := wasStruck && hasBegun; {
+	case !known && r.Procedure.Outcome != "none":
+		return phase, "the procedure began"
+	case known && phase > 0:
+		phase += began - struck
 	}
-	return Figure{Name: "Redundancy", Value: human(r.Phases.Redundancy), Notes: []string{"after " + since + ": every member healthy, caught up and equal"}}
+	return phase, "the strike"
 }
 
 func procedureOf(r reports.Report) Figure {

@@ -27,6 +27,31 @@ func caveatsOf(r reports.Report) (text string) {
 	return text
 }
 
+// Reservations names everything that qualifies a held result and is not in its sentence, in one line; "" if nothing does.
+func Reservations(result Result, r reports.Report) string {
+	var hazards, parts []string
+	for _, f := range r.Findings {
+		if f.Kind == harness.Hazard && f.Verdict == harness.Violated && !isInherent(f) {
+			hazards = append(hazards, f.Check)
+		}
+	}
+	add := func(applies bool, text string) {
+		if applies {
+			parts = append(parts, text)
+		}
+	}
+	add(result.OtherEtcd != "", result.OtherEtcd)
+	add(result.NeverRan != "", "never ran: "+words.Clip(result.NeverRan, maxScreenLacks))
+	add(len(hazards) > 0, "hazards: "+strings.Join(hazards, ", "))
+	add(len(r.Runbook.Notes) > 0, words.Count(len(r.Runbook.Notes), "note")+" on the runbook")
+	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the page did not run as written")
+	add(r.ForeignKeys != nil, "the keys of other programs were not checked")
+	add(r.Schedule != nil && len(r.Schedule.Crashes) > 0, "etcd crashed")
+	add(len(r.Unfit) > 0, "the figures are unreliable")
+	add(len(parts) > 0, "see --verbose")
+	return strings.Join(parts, "; ")
+}
+
 // maxFailedChanges is how many failed changes a screen lists.
 const maxFailedChanges = 5
 

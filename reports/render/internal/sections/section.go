@@ -37,6 +37,7 @@ type Result struct {
 	NotVaried     string   // the variations of a disaster that were not tried
 	Remarks       []string // left out of text
 	Sections      []Section
+	Folded        bool // a page shows only its verdict, its title and its sentence until it is opened
 	Markup        bool // the sections are written in Markdown, and are escaped already
 }
 

@@ -1,0 +1,74 @@
+package batch
+
+import (
+	"strings"
+	"sync"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// display prints the progress and the result of one job. In a batch it holds the progress back, and prints it only if the drill
+// does not hold, as `go test` does with the log of a test.
+type display struct {
+	console *console.Console
+	short   bool
+
+	mu      sync.Mutex
+	pending strings.Builder
+}
+
+func (r Runner) display(j Job) *display {
+	inBatch := r.MoreFollow || j.Options.Batch != nil
+	return &display{console: r.Console, short: inBatch && !r.Console.Verbose && !j.Options.Keep}
+}
+
+// separate prints an empty line between two drills that are shown in full.
+func (d *display) separate() {
+	if !d.short {
+		d.console.Progress("\n")
+	}
+}
+
+func (d *display) progress(text string) {
+	if !d.short {
+		d.console.Progress(text)
+		return
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.pending.WriteString(text)
+}
+
+// take returns the progress that was held back, and forgets it.
+func (d *display) take() string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	defer d.pending.Reset()
+	return d.pending.String()
+}
+
+// release prints the progress that was held back.
+func (d *display) release() {
+	if text := d.take(); text != "" {
+		d.console.Progress(text)
+	}
+}
+
+func (d *display) result(report reports.Report) {
+	var text string
+	switch {
+	case !d.short:
+		text = "\n" + d.console.Summary(report)
+	case report.Verdict == harness.Held:
+		d.take()
+		text = d.console.Style.Short(report)
+	default:
+		d.release()
+		text = "\n" + d.console.Summary(report) + "\n"
+	}
+	if err := d.console.Result(text, console.Line(report)); err != nil {
+		d.console.Complain(err)
+	}
+}
