@@ -12,6 +12,9 @@ import (
 // MinSizes is how many sizes a line needs: through two points there always is one.
 const MinSizes = 3
 
+// minGrowthRuns is how many runs a size needs for a growth per GiB, because one run cannot tell growth from chance.
+const minGrowthRuns = 2
+
 const gib = 1 << 30
 
 // fit draws a line through each phase over the size of the database, for each
@@ -19,9 +22,9 @@ const gib = 1 << 30
 func (r *Result) fit() {
 	for _, line := range lists.Distinct(r.Points(), Point.withoutSize) {
 		counting := lists.Filter(r.Runs, func(run Run) bool { return run.withoutSize() == line && run.Counts() && run.DatabaseBytes != 0 })
-		if sizes := sizesOf(counting); len(sizes) < MinSizes {
-			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s with %s and values of %d bytes: %d of the %d sizes that a line needs",
-				line.Procedure, words.Count(line.Members, "member"), line.ValueSize, len(sizes), MinSizes))
+		if sizes := repeatedSizes(counting); len(sizes) < MinSizes {
+			r.Unfitted = append(r.Unfitted, fmt.Sprintf("%s with %s and values of %d bytes: %d of the %d sizes that a line needs, with %d counted runs each",
+				line.Procedure, words.Count(line.Members, "member"), line.ValueSize, len(sizes), MinSizes, minGrowthRuns))
 			continue
 		}
 		for _, phase := range Phases() {
@@ -39,12 +42,19 @@ func (p Point) withoutSize() Point {
 
 func sizesOf(runs []Run) []Size { return lists.Distinct(runs, func(run Run) Size { return run.Size }) }
 
+// repeatedSizes returns the sizes that have at least minGrowthRuns runs.
+func repeatedSizes(runs []Run) []Size {
+	return lists.Filter(sizesOf(runs), func(size Size) bool {
+		return lists.Count(runs, func(run Run) bool { return run.Size == size }) >= minGrowthRuns
+	})
+}
+
 func fitPhase(line Point, phase Phase, runs []Run) (f Fit, ok bool) {
 	runs = lists.Filter(runs, func(run Run) bool {
 		_, seen := run.Phases[phase]
 		return seen
 	})
-	if len(sizesOf(runs)) < MinSizes {
+	if len(repeatedSizes(runs)) < MinSizes {
 		return f, false
 	}
 	bytes := lists.Map(runs, func(run Run) int64 { return run.DatabaseBytes })

@@ -79,6 +79,9 @@ func lineOver(runs []Run, l LineTime) Line {
 	line.Took = lists.Map(line.Sizes, func(size Size) int64 { return SpreadOf(times[size]).P50 })
 	last := len(line.Sizes) - 1
 	small, large, growth := line.Sizes[0], line.Sizes[last], line.Took[last]-line.Took[0]
+	if min(len(times[small]), len(times[large])) < minGrowthRuns {
+		return line
+	}
 	if slices.Min(times[large]) > slices.Max(times[small]) && growth >= minGrowthMS && float64(line.Took[last]) >= minGrowthFactor*float64(line.Took[0]) {
 		line.PerGiB = int64(float64(growth) * gib / float64(large-small))
 	}

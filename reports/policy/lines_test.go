@@ -51,3 +51,18 @@ func TestOnlyLinesThatAreAlwaysSlowerGrow(t *testing.T) {
 	g.Expect(result.Runs).To(HaveEach(HaveField("Own", int64(500))), "the preparation is left out only once")
 	g.Expect(result.Notes()).To(ContainElement(ContainSubstring("a.sh leave out up to 7.0 s")))
 }
+
+func TestOneRunGivesNoGrowthAndNoVerdict(t *testing.T) {
+	g := NewWithT(t)
+	r := head(t)
+	r.Sweep.Runs = 1
+	runs := all(r)
+	for i, run := range runs {
+		runs[i].Lines = []policy.LineTime{{Place: "restores", Took: int64(run.Size >> 10)}}
+	}
+	r = r.Assemble(runs)
+	g.Expect(r.Lines).To(HaveEach(HaveField("PerGiB", BeZero())))
+	g.Expect(r.Fits).To(BeEmpty())
+	g.Expect(r.Unfitted).To(HaveEach(ContainSubstring("2 counted runs")))
+	g.Expect(r.Targets[0].Detail).To(HavePrefix("too few runs: 1 counted, and 3 are needed ("))
+}

@@ -69,7 +69,7 @@ func (r Result) missing(counts, has func(Run) bool) string {
 			}
 		}
 		if len(counted) < MinRuns {
-			return fmt.Sprintf("too few runs: of %s %d count, and %d are needed", p.Title(), len(counted), MinRuns)
+			return fmt.Sprintf("too few runs: %d counted, and %d are needed (%s)", len(counted), MinRuns, p.Title())
 		}
 	}
 	return ""
