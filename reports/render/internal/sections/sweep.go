@@ -12,25 +12,27 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Sweep returns the sections of a sweep: the policy, its targets, the measurements, and apart from them the computed
+// Sweep returns the sections of a sweep: its answer, the policy, its targets, the measurements, and the computed
 // figures. A page also has charts, the worst run and every run. worst is nil if that run's report was not found.
 func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	const computed = "computed, not measured"
 	result := Result{Verdict: r.Verdict().String(), Tone: r.Verdict().String(), Title: "policy " + r.Policy.Name, OtherEtcd: otherEtcd(r.VersionMismatch)}
+	result.Sentence = sweepAnswer(r)
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
 	groups := groupsOf(r)
 	measured, runs := Section{Title: "Time and loss", Tag: "measured"}, Section{Title: "Every run", Tag: "measured"}
-	lines := Section{
-		Title: "Time by the size of the database", Tag: computed, Class: "computed small-pictures",
-		About: "A straight line through each phase, by least squares. It holds only between the measured sizes. The residual is the typical distance of a figure from the line.",
+	lines := Section{Title: "Time by the size of the database", Tag: computed, Class: "computed small-pictures"}
+	if len(r.Fits) > 0 {
+		lines.About = "A straight line through each phase, by least squares. It holds only between the measured sizes. The residual is the typical distance of a figure from the line."
 	}
 	for _, g := range groups {
-		measured.Sections = append(measured.Sections, g.overview(), g.spreads())
+		measured.Sections = append(measured.Sections, g.overview(), g.spreads(), g.phases())
 		measured.Sections = append(measured.Sections, g.runbookLines(r)...)
-		lines.Sections = append(lines.Sections, g.fits(r))
+		lines.Sections = append(lines.Sections, g.fits(r)...)
 		runs.Sections = append(runs.Sections, g.everyRun())
 	}
+	runs.About = "The first write and redundancy count from the strike."
 	if len(groups) == 0 {
 		measured.Note = "Nothing was measured yet."
 	}
@@ -38,15 +40,15 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	others := alternatives(r)
 	others.Tag, others.Class = computed, "computed"
 
-	add(Section{Facts: sweepHead(r)}, targetsOf(r), runsToLookAt(r), measured)
-	if out == HTML {
-		add(chartsOf(r, groups)...)
-		lines.Legend, lines.Pictures = fitsOf(r, groups)
+	if out != HTML {
+		add(Section{Facts: sweepHead(r)}, targetsOf(r), runsToLookAt(r), measured, lines, others)
+		return result
 	}
-	add(lines, others)
-	if out == HTML {
-		add(worstRunOf(r, worst), runs)
-	}
+	lines.Legend, lines.Pictures = fitsOf(r, groups)
+	recovered, outage, loss := spreadsOf(r)
+	add(recovered.chart(groups), targetsOf(r), runsToLookAt(r), Section{Title: "Policy and conditions", Facts: sweepHead(r)})
+	add(loss.chart(groups), outage.chart(groups), recoveryStacks.chart(groups), backupStacks.chart(groups))
+	add(measured, lines, others, worstRunOf(r, worst), runs)
 	return result
 }
 

@@ -12,13 +12,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
-// chartsOf returns a section for each kind of chart, with a picture for each group.
-func chartsOf(result policy.Result, groups []group) []Section {
-	charts := []Section{recoveryStacks.chart(groups), backupStacks.chart(groups)}
-	for _, s := range spreadsOf(result) {
-		charts = append(charts, s.chart(groups))
+// usedLegend returns the entries whose paint is in one of the pictures. It reads the classes in the SVG, because package
+// chart decides which paint a dot gets, and whether a target fits on the axis.
+func usedLegend(legend []LegendEntry, pictures []Picture) []LegendEntry {
+	used := map[chart.Paint]bool{}
+	for _, p := range pictures {
+		for _, rest := range strings.Split(string(p.SVG), ` class="`)[1:] {
+			classes, _, _ := strings.Cut(rest, `"`)
+			for class := range strings.FieldsSeq(classes) {
+				used[chart.Paint(class)] = true
+			}
+		}
 	}
-	return charts
+	return lists.Filter(legend, func(e LegendEntry) bool { return used[e.Paint] })
 }
 
 // stacks are phases on top of each other, a bar for each size of the database.
@@ -38,7 +44,7 @@ type part struct {
 
 var recoveryStacks = stacks{
 	"recover", "Phases of a recovery",
-	"Medians, from the beginning of the procedure, one bar for each size of the database. A figure with “>” is of runs of which none recovered.",
+	"Medians, from the beginning of the procedure, one bar for each size of the database.",
 	[]part{
 		{chart.PhaseA, "fetched onto the hosts", policy.Fetch, false},
 		{chart.PhaseB, "verified", policy.VerifyFetched, false},
@@ -65,6 +71,9 @@ func (k stacks) chart(groups []group) Section {
 	if !slices.ContainsFunc(all, func(bar chart.Whole) bool { return len(bar.Parts) > 0 }) {
 		return v
 	}
+	if slices.ContainsFunc(all, func(bar chart.Whole) bool { return strings.HasPrefix(bar.Note, ">") }) {
+		v.About += " A figure with “>” is of runs of which none recovered."
+	}
 	scale := chart.StackScale(all)
 	for i, g := range groups {
 		var said []string
@@ -76,6 +85,7 @@ func (k stacks) chart(groups []group) Section {
 		drawing := chart.Stack{Heading: headingOf(k.id, k.title, i, g, said), Scale: scale, Rows: rows[i]}
 		v.Pictures = append(v.Pictures, Picture{Caption: g.title(), SVG: template.HTML(drawing.SVG())})
 	}
+	v.Legend = usedLegend(v.Legend, v.Pictures)
 	return v
 }
 
@@ -118,18 +128,18 @@ type spreadOf struct {
 	target          policy.Duration
 }
 
-func spreadsOf(result policy.Result) []spreadOf {
-	recovered := spreadOf{
+func spreadsOf(result policy.Result) (recovered, outage, loss spreadOf) {
+	recovered = spreadOf{
 		id: "recovered", title: "How long until it serves again", text: "From the strike to the first acknowledged write of the recovered cluster. A dot is a run.",
 		figure: func(r policy.Run) (int64, bool) { return r.Recovered, r.Recovered > 0 },
 		median: func(s policy.Summary) policy.Spread { return s.Recovered }, target: result.Policy.Targets.RTO,
 	}
-	outage := spreadOf{
+	outage = spreadOf{
 		id: "outage", title: "Outage", text: "All gaps longer than 250 ms without an acknowledged write, added up.",
 		figure: func(r policy.Run) (int64, bool) { return r.Phases[policy.Outage], r.Phases[policy.Outage] > 0 },
 		median: func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] },
 	}
-	loss := spreadOf{
+	loss = spreadOf{
 		id: "loss", title: "How much is lost", bounds: true,
 		text: "From the first lost acknowledgement to the last, beside the most that this policy explains in the same run.",
 		figure: func(r policy.Run) (int64, bool) {
@@ -145,7 +155,7 @@ func spreadsOf(result policy.Result) []spreadOf {
 	} else {
 		loss.target = result.Policy.Targets.RPO
 	}
-	return []spreadOf{recovered, outage, loss}
+	return recovered, outage, loss
 }
 
 func (k spreadOf) chart(groups []group) Section {
@@ -182,6 +192,7 @@ func (k spreadOf) chart(groups []group) Section {
 		}
 		v.Pictures = append(v.Pictures, p)
 	}
+	v.Legend = usedLegend(v.Legend, v.Pictures)
 	return v
 }
 
@@ -217,14 +228,13 @@ const gib = 1 << 30
 
 // fitsOf draws the computed lines, always with the figures that they were computed from.
 func fitsOf(result policy.Result, groups []group) (legend []LegendEntry, pictures []Picture) {
-	legend = []LegendEntry{{chart.AsFit, chart.SeriesA, "computed, in the colour of its points"}}
 	for i, g := range groups {
 		legend = append(legend, LegendEntry{chart.AsMark, chart.Series(i), g.title() + ": measured"})
 	}
 	for _, phase := range phasesOf(result.Fits) {
 		pictures = append(pictures, fitPicture(result, groups, phase))
 	}
-	return legend, pictures
+	return append([]LegendEntry{{chart.AsFit, chart.SeriesA, "computed, in the colour of its points"}}, usedLegend(legend, pictures)...), pictures
 }
 
 func fitPicture(result policy.Result, groups []group, phase policy.Phase) Picture {

@@ -24,7 +24,10 @@ func (g group) runbookLines(r policy.Result) []Section {
 		return nil
 	}
 	t := Section{Title: "Time in each line of " + g.title(), Columns: []Column{{"line", WordCell}}}
-	t.About = "Medians of the runs that held. The growth for each GiB is computed from the smallest and the largest size."
+	t.About = "Medians of the runs that held."
+	if slices.ContainsFunc(lines, func(l policy.Line) bool { return l.PerGiB > 0 }) {
+		t.About += " The growth for each GiB is computed from the smallest and the largest size."
+	}
 	for _, size := range lines[0].Sizes {
 		t.Columns = append(t.Columns, Column{size.String(), NumberCell})
 	}
@@ -45,7 +48,7 @@ func (g group) runbookLines(r policy.Result) []Section {
 		add(words.Count(len(rest), "other line"), totalOf(rest), "", "")
 	}
 	add("all lines", total, "", "")
-	return []Section{t}
+	return []Section{t.compact()}
 }
 
 // totalOf returns the sum of the lines at each size.

@@ -4,12 +4,25 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
+
+const tooFewRuns = "too few runs"
+
+// withoutEmptyFigures removes the columns that have no figure in any row.
+func (s Section) withoutEmptyFigures() Section {
+	for i := len(s.Columns) - 1; i >= 0 && len(s.Rows) > 0; i-- {
+		if !slices.ContainsFunc(s.Rows, func(r Row) bool { return !slices.Contains([]string{"", "–", tooFewRuns}, r.Cells[i]) }) {
+			s = s.withoutColumn(i)
+		}
+	}
+	return s
+}
 
 // overview is a row for each size: how the drills went.
 func (g group) overview() Section {
@@ -19,7 +32,12 @@ func (g group) overview() Section {
 			t.AddRow(s.Size.String(), p.snapshotSize(), fmt.Sprint(s.Runs), fmt.Sprint(s.Held), fmt.Sprint(s.Counted), fmt.Sprint(s.Unrecovered), fmt.Sprint(s.Exceeded))
 		}
 	}
-	return t
+	for _, i := range []int{len(t.Columns) - 1, len(t.Columns) - 2} { // the two columns that count problems
+		if !slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Cells[i] != "0" }) {
+			t = t.withoutColumn(i)
+		}
+	}
+	return t.withoutEmptyFigures()
 }
 
 // snapshotSize is how large the largest snapshot was that a point's runs restored.
@@ -31,38 +49,53 @@ func (p measuredPoint) snapshotSize() string {
 	return sizeCell(bytes)
 }
 
-// spreads shows how each figure is spread over the runs of each size.
-func (g group) spreads() Section {
-	t := NumberTable("Figures of "+g.title(), "figure", "size", "of", "p50", "median between", "p95", "worst")
-	add := func(figure string, show func(int64) string, of func(policy.Summary) policy.Spread) {
-		for _, p := range g.points {
-			if p.summary == nil || of(*p.summary).Of == 0 {
-				continue
-			}
-			s := of(*p.summary)
-			t.AddRow(figure, p.Size.String(), fmt.Sprint(s.Of), show(s.P50), between(s, show), p95(s, show), show(s.Worst))
-			figure = ""
+func spreadTable(title, subject string) Section {
+	return NumberTable(title, subject, "size", "of", "p50", "median between", "p95", "worst")
+}
+
+// addSpread adds a row to a spreadTable for each size that has the figure.
+func (g group) addSpread(t *Section, figure string, show func(int64) string, of func(policy.Summary) policy.Spread) {
+	for _, p := range g.points {
+		if p.summary == nil || of(*p.summary).Of == 0 {
+			continue
+		}
+		s := of(*p.summary)
+		t.AddRow(figure, p.Size.String(), fmt.Sprint(s.Of), show(s.P50), between(s, show), p95(s, show), show(s.Worst))
+		figure = ""
+	}
+}
+
+// phases shows the parts of the backup and of the procedure. They have their own table, because none counts from the strike.
+func (g group) phases() Section {
+	t := spreadTable("Phases of "+g.title(), "phase")
+	for _, phase := range policy.Phases() {
+		if phase != policy.Outage {
+			g.addSpread(&t, phaseName(phase), human, func(s policy.Summary) policy.Spread { return s.Phases[phase] })
 		}
 	}
-	add("strike → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
+	return t.withoutEmptyFigures()
+}
+
+// spreads shows how the times from the strike and the losses are spread over the runs of each size.
+func (g group) spreads() Section {
+	t := spreadTable("Figures of "+g.title(), "figure")
+	g.addSpread(&t, "strike → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
 	for _, p := range g.points {
 		if s := p.summary; s != nil && s.UnrecoveredMS > 0 {
 			t.AddRow("not back after", p.Size.String(), fmt.Sprint(s.Unrecovered), "", "", "", beyond(s.UnrecoveredMS))
 		}
 	}
-	add("loss, in time", human, func(s policy.Summary) policy.Spread { return s.LostMS })
-	add("loss, in writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
-	add("loss that the policy explains", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
-	for _, phase := range policy.Phases() {
-		add(phaseName(phase), human, func(s policy.Summary) policy.Spread { return s.Phases[phase] })
-	}
+	g.addSpread(&t, "loss, in time", human, func(s policy.Summary) policy.Spread { return s.LostMS })
+	g.addSpread(&t, "loss, in writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
+	g.addSpread(&t, "loss that the policy explains", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
+	g.addSpread(&t, phaseName(policy.Outage), human, func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] })
 	for _, figure := range g.applicationFigures() {
-		add(figure, human, func(s policy.Summary) policy.Spread {
+		g.addSpread(&t, figure, human, func(s policy.Summary) policy.Spread {
 			found := lists.Find(s.Applications, func(a policy.ApplicationSummary) bool { return applicationFigure(a) == figure })
 			return cmp.Or(found, &policy.ApplicationSummary{}).Outage
 		})
 	}
-	return t
+	return t.withoutEmptyFigures()
 }
 
 // applicationFigures returns the names of the rows for the applications' outages.
@@ -88,14 +121,14 @@ func beyond(ms int64) string { return "> " + human(ms) }
 
 func p95(s policy.Spread, show func(int64) string) string {
 	if s.P95 == nil {
-		return "too few runs"
+		return tooFewRuns
 	}
 	return show(*s.P95)
 }
 
 func between(s policy.Spread, show func(int64) string) string {
 	if s.Low == nil || s.High == nil {
-		return "too few runs"
+		return tooFewRuns
 	}
 	return fmt.Sprintf("%s – %s (%.0f %%)", show(*s.Low), show(*s.High), math.Floor(100*s.Confidence))
 }
@@ -115,10 +148,15 @@ var phaseNames = map[policy.Phase]string{
 
 func phaseName(p policy.Phase) string { return cmp.Or(phaseNames[p], string(p)) }
 
-// fits is a row for each phase through which a line was drawn.
-func (g group) fits(r policy.Result) Section {
-	t := NumberTable("Lines of "+g.title(), "phase", "fixed", "per GiB", "R²", "residual", "worst off", "of", "between")
-	for _, phase := range phasesOf(r.Fits) {
+// fits returns a row for each phase through which a line was drawn. The outage has its own table, because it begins at the strike.
+func (g group) fits(r policy.Result) []Section {
+	phases := lists.Filter(phasesOf(r.Fits), func(p policy.Phase) bool { return p != policy.Outage })
+	return []Section{g.fitTable(r, "Lines of ", phases...), g.fitTable(r, "Line of the outage of ", policy.Outage)}
+}
+
+func (g group) fitTable(r policy.Result, title string, phases ...policy.Phase) Section {
+	t := NumberTable(title+g.title(), "phase", "fixed", "per GiB", "R²", "residual", "worst off", "of", "between")
+	for _, phase := range phases {
 		if f := g.fit(r.Fits, phase); f != nil {
 			t.AddRow(phaseName(f.Phase), signed(f.Fixed), signed(f.PerGiB), fmt.Sprintf("%.3f", f.R2), signed(f.Residual), signed(f.Worst), fmt.Sprint(f.Figures), sizeCell(f.From)+" – "+sizeCell(f.To))
 		}
@@ -152,13 +190,13 @@ func alternatives(r policy.Result) Section {
 		if a.Count > 0 {
 			kept, stored = fmt.Sprint(a.Count), sizeCell(a.Bytes)
 		}
-		meets := "no such target"
+		meets := ""
 		if a.MeetsRPO != nil {
 			meets = map[bool]string{true: "yes", false: "NO"}[*a.MeetsRPO]
 		}
 		t.AddRow(a.Name, a.Interval.Words(), kept, stored, fmt.Sprintf("%.3g", a.SnapshotsPerDay), lasting(a.LossMS), meets, a.Detail)
 	}
-	return t
+	return t.compact()
 }
 
 func (g group) everyRun() Section {
@@ -175,9 +213,18 @@ func (g group) everyRun() Section {
 			if r.Loss != nil {
 				lost, explained, writes = human(r.Loss.LostMS), human(r.Loss.BoundMS), words.Number(r.Loss.LostWrites)
 			}
-			t.AddRow(r.Size.String(), strconv.Itoa(r.Number), word, cell(r.Recovered), cell(r.Phases[policy.Outage]), cell(r.Phases[policy.Redundancy]),
+			t.AddRow(r.Size.String(), strconv.Itoa(r.Number), word, cell(r.Recovered), cell(r.Phases[policy.Outage]), cell(redundantAfterStrike(r)),
 				lost, explained, writes, cell(r.Took), strconv.FormatInt(r.Seed, 10), problemsOf(r))
 		}
 	}
-	return t.compact()
+	return t.withoutEmptyFigures()
+}
+
+// redundantAfterStrike returns the time from the strike to full redundancy, or 0 if it is not known. A run records
+// redundancy from the procedure's beginning, and the first write from both moments.
+func redundantAfterStrike(r policy.Run) int64 {
+	if r.Recovered == 0 || r.Phases[policy.Ack] == 0 || r.Phases[policy.Redundancy] == 0 {
+		return 0
+	}
+	return r.Recovered - r.Phases[policy.Ack] + r.Phases[policy.Redundancy]
 }

@@ -1,0 +1,95 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+// sweepAnswer says how long a restore takes, how much can be lost, and whether the targets are met.
+func sweepAnswer(r policy.Result) string {
+	answer := fmt.Sprintf("%s, and %s: %s.", restoreAnswer(r), lossAnswer(r), targetsAnswer(r))
+	return strings.Join(append([]string{answer}, sweepCaveats(r)...), " ")
+}
+
+// restoreAnswer describes the slowest run. It gives no time if a run did not recover, because that run has none.
+func restoreAnswer(r policy.Result) string {
+	counted := lists.Filter(r.Runs, policy.Run.Counts)
+	if len(counted) == 0 {
+		return "No restore was measured"
+	}
+	if n := lists.Count(counted, func(run policy.Run) bool { return run.Recovered == 0 }); n > 0 {
+		return fmt.Sprintf("The cluster was not seen to recover in %d of %s", n, words.Count(len(counted), "counted run"))
+	}
+	slowest := slices.MaxFunc(counted, func(a, b policy.Run) int { return cmp.Compare(a.Recovered, b.Recovered) })
+	return fmt.Sprintf("A restore of %s took up to %s", slowest.Size, lasting(slowest.Recovered))
+}
+
+// lossAnswer gives the loss at the policy's real interval, unless a run contradicts that computation.
+func lossAnswer(r policy.Result) string {
+	if n := lists.Count(r.Runs, func(run policy.Run) bool { return run.Loss != nil && run.Loss.Exceeded() }); n > 0 {
+		return words.Count(n, "run") + " lost more than the policy explains"
+	}
+	var ms int64
+	if rpo := lists.Find(r.Targets, func(t policy.Verdict) bool { return t.Target == policy.TargetRPO }); rpo != nil {
+		ms = rpo.Worst
+	} else if own := lists.Find(r.Alternatives, func(a policy.Alternative) bool { return a.Name == policy.AsItIs }); own != nil {
+		ms = own.LossMS
+	}
+	if ms == 0 {
+		return "the possible loss is not known"
+	}
+	return "the policy can lose " + lasting(ms) + " of writes (computed)"
+}
+
+// targetsAnswer gives the verdicts on the RTO and the RPO, the worst first.
+func targetsAnswer(r policy.Result) string {
+	var clauses []string
+	add := func(verdict harness.Verdict, outcome string) {
+		var names []string
+		for _, t := range r.Targets {
+			if t.Verdict == verdict && (t.Target == policy.TargetRTO || t.Target == policy.TargetRPO) {
+				names = append(names, "the "+strings.ToUpper(t.Target)+" of "+span(time.Duration(t.Wanted)*time.Millisecond))
+			}
+		}
+		if len(names) == 1 {
+			clauses = append(clauses, names[0]+" is "+outcome)
+		} else if len(names) > 1 {
+			clauses = append(clauses, strings.Join(names, " and ")+" are "+outcome)
+		}
+	}
+	add(harness.Violated, "missed")
+	add(harness.Inconclusive, "not proven")
+	add(harness.Held, "met")
+	return cmp.Or(strings.Join(clauses, ", and "), "no RTO or RPO is set")
+}
+
+// sweepCaveats returns a sentence for each fact that limits the answer.
+func sweepCaveats(r policy.Result) (caveats []string) {
+	if rto := lists.Find(r.Targets, func(t policy.Verdict) bool { return t.Target == policy.TargetRTO }); rto != nil && rto.Verdict == harness.Held && rto.Worst > rto.Wanted {
+		caveats = append(caveats, "The time beyond the RTO was firedrill's own.")
+	}
+	made := lists.Filter(r.Runs, func(run policy.Run) bool { return run.Broke == "" })
+	if n := lists.Count(made, func(run policy.Run) bool { return run.Verdict != harness.Held }); n > 0 {
+		caveats = append(caveats, fmt.Sprintf("%d of %s did not hold.", n, words.Count(len(made), "drill")))
+	}
+	if n := len(made) - lists.Count(made, policy.Run.Counts); n > 0 {
+		caveats = append(caveats, "The figures leave out "+words.Count(n, "run")+".")
+	}
+	switch {
+	case !r.Finished:
+		caveats = append(caveats, "The sweep is not finished.")
+	case r.Sweep.Runs < policy.MinRuns && r.Verdict() == harness.Inconclusive:
+		caveats = append(caveats, fmt.Sprintf("A verdict needs %d runs of each size, and this sweep has %d.", policy.MinRuns, r.Sweep.Runs))
+	case len(r.Untried) > 0:
+		caveats = append(caveats, "Not every procedure was tried with every number of members.")
+	}
+	return caveats
+}

@@ -1,0 +1,105 @@
+package render_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+func TestSweepBeginsWithItsAnswer(t *testing.T) {
+	const (
+		took  = "A restore of 256 MiB took up to 6.34 s"
+		loses = ", and the policy can lose 24 h 2 s of writes (computed): "
+	)
+	for name, c := range map[string]struct {
+		change func(*policy.Result)
+		want   string
+	}{
+		"held":       {func(*policy.Result) {}, took + loses + "the RTO of 2 min and the RPO of 25 h are met."},
+		"no targets": {func(r *policy.Result) { r.Policy.Targets = policy.Targets{} }, took + loses + "no RTO or RPO is set."},
+		"one run": {
+			func(r *policy.Result) { *r = swept(1, false) },
+			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict needs 3 runs of each size, and this sweep has 1.",
+		},
+		"slow": {
+			func(r *policy.Result) { r.Runs[0].Recovered = 130_000 },
+			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met.",
+		},
+		"slow on a busy machine": {
+			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Unfit = 130_000, []string{"busy"} },
+			took + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. The figures leave out 1 run.",
+		},
+		"slow only by the time of the drill": {
+			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Own = 121_000, 2000 },
+			"A restore of 16 MiB took up to 2 min 01 s" + loses + "the RTO of 2 min and the RPO of 25 h are met. The time beyond the RTO was firedrill's own.",
+		},
+		"never back": {
+			func(r *policy.Result) { neverBack(&r.Runs[0], 140_000) },
+			"The cluster was not seen to recover in 1 of 30 counted runs" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met. 1 of 30 drills did not hold.",
+		},
+		"a violated drill": {
+			func(r *policy.Result) { r.Runs[0].Verdict = harness.Violated },
+			took + loses + "the RTO of 2 min and the RPO of 25 h are met. 1 of 30 drills did not hold.",
+		},
+		"lost too much": {
+			func(r *policy.Result) { r.Runs[0].Loss.LostMS = 19_000 },
+			took + ", and 1 run lost more than the policy explains: the RPO of 25 h is missed, and the RTO of 2 min is met.",
+		},
+		"nothing ran": {
+			func(r *policy.Result) { r.Runs = nil },
+			"No restore was measured, and the possible loss is not known: the RTO of 2 min and the RPO of 25 h are not proven. The sweep is not finished.",
+		},
+	} {
+		r := swept(5, false)
+		c.change(&r)
+		r = r.Assemble(r.Runs)
+		got, _, _ := strings.Cut(render.Style{}.Sweep(r), strings.ToUpper(r.Verdict().String())+"  policy")
+		if got = strings.Join(strings.Fields(got), " "); got != c.want {
+			t.Errorf("%s: the text begins with %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSweepPageHasTheChartAfterTheAnswer(t *testing.T) {
+	header, rest, _ := strings.Cut(sweepPage(t, swept(5, false), nil), "</header>")
+	first, _, _ := strings.Cut(rest, "</section>")
+	if !strings.Contains(header, "A restore of") || !strings.Contains(first, "recovered-1") {
+		t.Errorf("the page does not begin with the answer and the chart; its first section is %s", first)
+	}
+}
+
+func TestSweepLeavesOutEmptyColumnsAndUnusedLegends(t *testing.T) {
+	r := swept(1, false)
+	r.Policy.Targets.RPO = 0
+	for _, run := range r.Runs {
+		delete(run.Phases, policy.Fetch)
+	}
+	page := sweepPage(t, r.Assemble(r.Runs), nil)
+	for _, unwanted := range []string{
+		">too few runs<", ">p95<", ">median between<", ">within the RPO<", ">not seen to recover<", ">per GiB<", "least squares",
+		"one that is not counted", "a loss beyond it<", "one that was not back", "fetched onto the hosts", "the target<",
+	} {
+		if strings.Contains(page, unwanted) {
+			t.Errorf("the page has %q, want it left out", unwanted)
+		}
+	}
+}
+
+func TestSweepTablesCountFromOneMoment(t *testing.T) {
+	g := NewWithT(t)
+	r := swept(3, false)
+	for table := range strings.SplitSeq(render.SweepMarkdown(r), "####") {
+		if strings.Contains(table, "procedure →") {
+			g.Expect(table).NotTo(Or(ContainSubstring("strike →"), ContainSubstring("outage")))
+		}
+	}
+	r.Runs[0].Recovered = 50_000
+	r.Runs[0].Phases[policy.Ack] = 10_000
+	r.Runs[0].Phases[policy.Redundancy] = 13_000
+	g.Expect(sweepPage(t, r, nil)).To(ContainSubstring(">53.00 s</td>"), "redundancy came 3 s after the first write")
+}
