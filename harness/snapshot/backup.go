@@ -127,6 +127,8 @@ func (b *backup) role(ctx context.Context) role {
 		b.known = isBackup
 	case found.Kind == unwrap.Delta, found.Kind == unwrap.Other && pemOrScript.Match(found.Head):
 		b.known = isOther
+	case b.encodedAsText(found):
+		b.known = isBackup
 	case found.Kind == unwrap.Bundle, b.namedAsCompanion(), programOrDocument.Match(found.Head):
 		b.known = isUnclear
 	case !unopened && text && !b.namedAsDatabase() && !b.seriesHasBackup(ctx): // such as an inventory with a date
@@ -137,6 +139,20 @@ func (b *backup) role(ctx context.Context) role {
 		b.known = isUnclear
 	}
 	return b.known
+}
+
+// minDatabase is the size of an empty database: four pages.
+const minDatabase = 16 << 10
+
+// encodedAsText reports whether a file with an ending such as .json may be an encoded backup, and not metadata.
+func (b *backup) encodedAsText(found unwrap.Identity) bool {
+	if !b.namedAsText() {
+		return false
+	}
+	if unwrap.NamedForSnapshot(b.name) {
+		return found.Opaque > 0 || b.unreached() && b.bytes >= minDatabase
+	}
+	return found.Opaque >= minDatabase
 }
 
 // seriesHasBackup reports whether another file of the series is a backup. It looks only at the largest.

@@ -50,7 +50,8 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 	for _, b := range c.files {
 		leadsSeries := b.series != own.series && b == c.series[b.series][0]
 		sameRun := b.series == own.series && b != own && b.apart(own) < oneRun && b.dated.Sub(own.dated).Abs() < oneRun
-		if !leadsSeries && !sameRun || b.namedAsCompanion() || unfinished.MatchString(b.name) {
+		metadata := b.namedAsCompanion() && (!b.namedAsText() || b.bytes < minDatabase)
+		if !leadsSeries && !sameRun || metadata || unfinished.MatchString(b.name) {
 			continue
 		}
 		group := []*backup{b}

@@ -22,9 +22,11 @@ var (
 		`|(?i:mon|tues|wednes|thurs|fri|satur|sun)day|Mon|Tue|Wed|Thu|Fri|Sat|Sun`)
 	counter = lazyregexp.New(`^(.*[-_./])?\d+([-_.][^/]*)?$`)
 
-	wrappings    = lazyregexp.New(`(\.(gz|zip|zst|xz|bz2|lz4|zlib|age|gpg|pgp|asc|enc))+$`)
+	wrappings    = lazyregexp.New(`(\.(gz|zip|zst|xz|bz2|lz4|zlib|age|gpg|pgp|asc|enc|sops))+$`)
 	backupEnding = lazyregexp.New(`\.(db|snap|snapshot|backup|tar|tgz)\b`)
 	unfinished   = lazyregexp.New(`\.(te?mp|partial|filepart)$`)
+	// textEnding matches the endings of companions that name only a syntax, which an encoded backup may have too.
+	textEnding = lazyregexp.New(`(?i)(\.(sops|enc))?\.(json|ya?ml|txt|pem|out)(\.(gz|zst|xz|bz2|lz4|sops))?$`)
 	// companion matches the files that tools and people keep beside backups. The last two are in control/ of kOps.
 	companion = lazyregexp.New(`(?i)(^|/)\.[^./]|(^|[-_./])(md5|sha\d+|(md5|sha\d+|check)?sums?|sig|json|ya?ml|meta|txt|md|sh|(kube)?conf(ig)?|` +
 		`(log|out|err|lock|pid|done|ok|success|completed?)([-_.#\d]*)|crt|key|pem|der|p12|thumbs\.db|etcd-cluster-(created|spec))$`)
@@ -49,6 +51,11 @@ func (b *backup) readName() {
 
 func (b *backup) namedAsCompanion() bool {
 	return companion.MatchString(wrappings.ReplaceAllString(b.name, ""))
+}
+
+// namedAsText reports whether only an ending such as .json makes a file a companion.
+func (b *backup) namedAsText() bool {
+	return textEnding.MatchString(b.name) && !companion.MatchString(textEnding.ReplaceAllString(b.name, ""))
 }
 
 // namedAsDatabase reports whether a file has a last ending that no text has. People add .backup to the copy of any file.

@@ -32,12 +32,17 @@ import (
 
 const hintUnpack = "unpack it first, and rehearse what comes out"
 
-// wrapping returns dataset.Format, or "command" if the user's command is to open the layer.
+// wrapping returns dataset.Format, or "command" if the user's command is to open the layer. Encoded text counts
+// as "encrypted". It records the size of opaque content.
 func (l *layer) wrapping(head []byte) string {
 	format := dataset.Format(head)
-	locked := format == "encrypted" || format == "age" && l.keys == nil
+	asText := (l.entry == "" || NamedForSnapshot(l.entry)) && encoded(head)
+	if l.entry == "" && (asText || format == "encrypted" || format == "age") {
+		l.opaque = max(l.opaque, len(head))
+	}
+	locked := format == "encrypted" || format == "age" && l.keys == nil || format == "plain" && asText
 	commandUnused := l.DecryptCommand != "" && !slices.Contains(l.names, "command")
-	mayBeBackup := l.entry == "" || namedAsBackup.MatchString(l.entry)
+	mayBeBackup := l.entry == "" || asText || namedAsBackup.MatchString(l.entry)
 	switch {
 	case (locked || format == "") && commandUnused && mayBeBackup:
 		return "command"

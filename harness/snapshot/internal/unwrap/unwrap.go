@@ -48,14 +48,16 @@ type Identity struct {
 	Kind    Kind
 	Layers  []string // its wrappings, from the outside in
 	Head    []byte   // the first bytes of the innermost content, dataset.SniffBytes at most
+	Opaque  int      // bytes of encrypted or encoded content outside an archive, dataset.SniffBytes at most
 	Problem error    // why it is not a snapshot
 }
 
-// Identify reads as much of a file as is needed to tell what it is. An error says nothing about the file.
+// Identify reads as much of a file as is needed to tell what it is. An error says nothing about the file, and
+// comes with only Opaque set.
 func Identify(ctx context.Context, r io.Reader, o Options) (Identity, error) {
 	id := Extract(ctx, r, o, Snapshot, nil)
 	if id.Problem != nil && !errors.Is(id.Problem, dataset.ErrDamaged) {
-		return Identity{}, id.Problem
+		return Identity{Opaque: id.Opaque}, id.Problem
 	}
 	return id, nil
 }
@@ -80,18 +82,22 @@ func Extract(ctx context.Context, r io.Reader, o Options, want Kind, take func(r
 	if err != nil {
 		return Identity{Problem: err}
 	}
-	return (&layer{walk: &walk{Options: o, ctx: ctx, keys: keys, want: want, take: take}, r: r}).open()
+	w := &walk{Options: o, ctx: ctx, keys: keys, want: want, take: take}
+	id := (&layer{walk: w, r: r}).open()
+	id.Opaque = w.opaque
+	return id
 }
 
 // walk is one pass through a file.
 type walk struct {
 	Options
-	ctx   context.Context
-	keys  []age.Identity
-	want  Kind
-	take  func(io.Reader, []byte) error // nil: the walk ends as soon as the kind is known
-	taken *layer
-	bytes [maxLayers + 1]int64 // read so far, at each depth
+	ctx    context.Context
+	keys   []age.Identity
+	want   Kind
+	take   func(io.Reader, []byte) error // nil: the walk ends as soon as the kind is known
+	taken  *layer
+	opaque int                  // for Identity.Opaque
+	bytes  [maxLayers + 1]int64 // read so far, at each depth
 }
 
 // layer is the file, or the content of a wrapping.
@@ -117,6 +123,9 @@ func (l *layer) open() Identity {
 		id.Kind = Delta
 	case format == "encrypted":
 		id.Kind = Locked
+		if dataset.Format(head) == "plain" {
+			id.Problem = hint.Add(dataset.Damage("it is encrypted or encoded as text, not an etcd snapshot"), "rehearse it with a --decrypt-command that returns the snapshot; a real restore needs that command, too")
+		}
 	case format == "plain" && l.err != nil:
 		return l.failed(l.err)
 	case format == "plain":
