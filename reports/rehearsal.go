@@ -46,6 +46,8 @@ type Rehearsal struct {
 	Cluster  string          `json:"cluster_id,omitempty"` // hexadecimal, of the throw-away cluster, where all told one
 	Keys     *int64          `json:"keys,omitempty"`       // at the snapshot's revision
 	Census   *Census         `json:"census,omitempty"`     // absent if it was not wanted or could not be taken
+	// OnlyEvents is set if the snapshot has Events of Kubernetes and no other data.
+	OnlyEvents bool `json:"only_events,omitempty"`
 	// Encryption are the keys that values need which a Kubernetes API server encrypted.
 	Encryption []RehearsedEncryption `json:"encryption,omitempty"`
 	Kubernetes *RehearsedKubernetes  `json:"kubernetes,omitempty"` // absent unless an API server was asked

@@ -24,7 +24,7 @@ func fullRehearsal() reports.Rehearsal {
 		Hosts: []reports.RehearsedHost{{
 			Host: "m1", Place: 1, Restore: 2, Up: 3, HashKV: 4, Version: "3.7.3", MemberID: "8e9e05c52164694d", Hash: "4ad0c1f3", Compact: 900, DBBytes: 4096, Problem: "none",
 		}},
-		Cluster: "cdf818194e3a8c32", Keys: &keys,
+		Cluster: "cdf818194e3a8c32", Keys: &keys, OnlyEvents: true,
 		Census:   &reports.Census{Keys: 1000, Bytes: 9999, Prefixes: []reports.CensusRow{{Prefix: "/registry/", Others: 2, Keys: 1000, Bytes: 9999}}},
 		Findings: []harness.Finding{{Check: "no-alarm", Kind: harness.Promise, Verdict: harness.Violated, Claim: "No member raises an alarm.", Detail: "there are alarms", Offending: []string{"m1: NOSPACE"}}},
 		Notes:    []string{"hint: look"},

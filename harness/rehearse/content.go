@@ -21,15 +21,23 @@ type contentSeen struct {
 	encrypted            encryption.Check
 	missing              []string // prefixes of --expect-key that no key has
 	bootstrap, tokenFits bool
+	events, otherData    bool // whether all keys so far are Events of Kubernetes, and whether one is not
 	certificates         object.Certificates
 	expired              map[string]int // values with an expired certificate, by resource
 	firstExpiry          time.Time
 }
 
+// compactionKey is written by an API server into each etcd that it uses.
+const compactionKey = "compact_rev_key"
+
 // lookAt examines one key of the snapshot.
 func (r *rehearsal) lookAt(key, value []byte) {
 	c, holder := &r.seen.content, "other keys"
 	c.missing = slices.DeleteFunc(c.missing, func(prefix string) bool { return bytes.HasPrefix(key, []byte(prefix)) })
+	if !c.otherData && string(key) != compactionKey {
+		c.events = object.IsEvent(string(key), value)
+		c.otherData = !c.events
+	}
 	if value = c.encrypted.Open(key, value); bootstrapKey.Match(key) {
 		value, holder = openBootstrap(r.plan.password, key, value), "bootstrap data"
 		c.bootstrap, c.tokenFits = true, c.tokenFits || value != nil
@@ -48,6 +56,7 @@ func (r *rehearsal) lookAt(key, value []byte) {
 // recordContent reports the keys, tokens and certificates that a restored cluster needs.
 func (r *rehearsal) recordContent() {
 	c := &r.seen.content
+	r.report.OnlyEvents = c.events
 	for _, u := range c.encrypted.Uses() {
 		if r.o.NoKeys {
 			u.Problem, _, _ = strings.Cut(u.Problem, ", such as ") // a resource

@@ -101,6 +101,25 @@ func TestExpectedKeys(t *testing.T) {
 	expectFinding(t, contentOf(t, Options{Prefixes: []string{"/registry/events/", "/registry/secrets/"}}, events), "keys-expected", violated, `["/registry/secrets/"]`)
 }
 
+func TestOnlyEventsAreReported(t *testing.T) {
+	event := protobufOf("v1", "Event", "")
+	for name, c := range map[string]struct {
+		values map[string]string
+		want   bool
+	}{
+		"Events":              {map[string]string{"/registry/events/a/b": event, "compact_rev_key": "7"}, true},
+		"another prefix":      {map[string]string{"/kubernetes.io/events/a/b": event}, true},
+		"encrypted":           {map[string]string{"/k/events/a/b": byKey1(t, "a", event)}, true},
+		"with a Secret":       {map[string]string{"/registry/events/a/b": event, "/registry/secrets/events/b": byKey1(t, "a", "")}, false},
+		"another application": {map[string]string{"/shop/events/a/b": "{}"}, false},
+		"no Event":            {map[string]string{"compact_rev_key": "7"}, false},
+	} {
+		if got := contentOf(t, Options{}, c.values).OnlyEvents; got != c.want {
+			t.Errorf("%s: OnlyEvents is %v, want %v", name, got, c.want)
+		}
+	}
+}
+
 func TestContentThatWasNotReadIsInconclusive(t *testing.T) {
 	_, r, s := allSeen()
 	r.Keys, s.uncounted = nil, "permission denied"

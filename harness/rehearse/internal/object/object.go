@@ -44,6 +44,18 @@ func Resource(key string, value []byte) (schema.GroupResource, bool) {
 	return plural.GroupResource(), kind.Kind != "" && kind.Version != "" && !own
 }
 
+// IsEvent reports whether a value is an Event. If the value is encrypted, its key decides: PREFIX/events/NAMESPACE/NAME.
+func IsEvent(key string, value []byte) bool {
+	if bytes.HasPrefix(value, []byte("k8s:enc:")) {
+		return path.Base(path.Dir(path.Dir(key))) == "events"
+	}
+	resource, ok := Resource(key, value)
+	if !ok {
+		return strings.HasPrefix(key, "/registry/events/")
+	}
+	return resource.Resource == "events" && (resource.Group == "" || resource.Group == "events.k8s.io")
+}
+
 var (
 	pemBegin    = []byte("-----BEGIN CERTIFICATE-----")
 	base64Begin = base64.StdEncoding.AppendEncode(nil, pemBegin) // JSON has bytes in base64, as in a caBundle

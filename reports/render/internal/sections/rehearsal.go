@@ -14,6 +14,9 @@ import (
 // Rehearsal returns the sections of a rehearsal: the snapshot, the times, the hosts, the keys and the findings.
 func Rehearsal(r reports.Rehearsal) Result {
 	var facts, notes Section
+	if r.OnlyEvents {
+		facts.addFact("warning", "the snapshot has nothing but Kubernetes' Events: rehearse the backup of the main etcd too")
+	}
 	facts.addFact("file", snapshotFile(r))
 	facts.addFact("sha256", r.Source.SHA256)
 	facts.addFact("holds", snapshotContent(r))
