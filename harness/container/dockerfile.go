@@ -50,7 +50,8 @@ func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (str
 	}
 	tag, err := r.build(ctx, role, what, baseID, content)
 	if err != nil {
-		return "", hint.Add(err, "the build needs Debian 12 as its base, and Debian's mirror for the packages that the base lacks: name another base with --base-image")
+		return "", hint.Add(err, "the build needs Debian 12 as its base, and Debian's mirror for the packages that the base lacks: "+
+			"name another base with --base-image, or set \"proxies\" in ~/.docker/config.json if the mirror is behind a proxy")
 	}
 	return tag, nil
 }
@@ -119,7 +120,9 @@ func (r *Runtime) build(ctx context.Context, role, what, base string, content []
 	}
 	r.say("building %s, once", what)
 	log := &buildLog{progress: r.opt.Progress, shown: time.Now()}
-	from := testcontainers.FromDockerfile{ContextArchive: bytes.NewReader(content), BuildArgs: map[string]*string{"BASE": &base}, BuildLogWriter: log}
+	args := proxyArgs(r.engine.host)
+	args["BASE"] = &base
+	from := testcontainers.FromDockerfile{ContextArchive: bytes.NewReader(content), BuildArgs: args, BuildLogWriter: log}
 	request := &testcontainers.ContainerRequest{FromDockerfile: from}
 	if role == containerRole { // the others inherit the label
 		request.Labels = map[string]string{imageLabel: "built"}

@@ -27,6 +27,8 @@ type recordingEngine struct {
 	mu       sync.Mutex
 	requests []string
 	labels   []map[string]string // of each network and container
+
+	buildArgs string // of the last build, as JSON
 }
 
 func newRecordingEngine(t *testing.T) *recordingEngine {
@@ -47,6 +49,9 @@ func (e *recordingEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch request {
 	case "HEAD /_ping", "GET /version", "GET /images/present/json",
 		"GET /info": // so that the library, if it searches for an engine, stops at the mock
+		fmt.Fprint(w, "{}")
+	case "POST /build":
+		e.buildArgs = r.URL.Query().Get("buildargs")
 		fmt.Fprint(w, "{}")
 	case "GET /networks":
 		fmt.Fprint(w, "[]")
