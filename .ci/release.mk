@@ -10,6 +10,7 @@ VERSION = $(shell bin/firedrill version | sed -n 's/^firedrill //p')
 TAR     = tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@$(SOURCE_DATE_EPOCH)
 FILE    = bin/release/firedrill
 IMAGE   = ghcr.io/etcd-firedrill/firedrill
+DOC     = usr/share/doc/firedrill
 
 release: export SOURCE_DATE_EPOCH ?= $(shell git log -1 --format=%ct)
 release: export SOURCE_DATE_EPOC = $(SOURCE_DATE_EPOCH)# as regctl spells it
@@ -32,19 +33,22 @@ publish: release
 	$(REGCTL) image copy ocidir://bin/image:$(VERSION) $(IMAGE):latest
 	gh release create $(VERSION) --verify-tag --generate-notes bin/release/*
 
-# The disk of a machine that has only the program.
+# The disk of a machine that has only the program, with the licences of Go and of its modules.
 .SECONDARY:
 bin/root/%:
 	mkdir -p -m 1777 $@/tmp
 	GOOS=$(word 1,$(subst -, ,$*)) GOARCH=$(word 2,$(subst -, ,$*)) $(GO) build -ldflags='-s -w' -o $@/usr/bin/ ./cmd/firedrill
+	mkdir -p $@/$(DOC)
+	GO='$(GO)' .ci/licences.sh . $@/usr/bin/firedrill >$@/$(DOC)/firedrill-third-party.txt
 
 $(FILE)-%.tar.gz: bin/root/%
-	$(TAR) -C $</usr/bin -c firedrill | gzip -9n >$@
+	$(TAR) -C $</usr/bin -c firedrill -C $(CURDIR)/$</$(DOC) firedrill-third-party.txt | gzip -9n >$@
 
 # The programs of --kubernetes, for a control plane and for real nodes. They are found if they are unpacked beside the program.
 bin/controlplane/%:
 	mkdir -p $@
 	GOOS=linux GOARCH=$* $(call build-controlplane,$@,./... tool)
+	GO='$(GO)' .ci/licences.sh fixtures/controlplane $$(find $@ -type f -executable) >$@/firedrill-kubernetes-third-party.txt
 
 $(FILE)-kubernetes-linux-%.tar.gz: bin/controlplane/%
 	$(TAR) -C $< -c $$(ls $<) | gzip -9n >$@
@@ -55,17 +59,26 @@ $(FILE)-linux-%.deb $(FILE)-linux-%.rpm: bin/root/linux-%
 
 # The shell and the tools of the image, for runbooks and for scripts of --verify: Debian's static BusyBox.
 # The tools are in a directory that is not on the PATH of hosts, so that a host in a pod has the commands of any other host.
+# BusyBox comes with its source, because it is under the GPL, and with the licence of the C library that is linked into it.
 DEBIAN ?= [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian bookworm main
 TOOLS   = awk base64 basename cat chmod cmp cp cut date diff dirname echo env expr find grep gunzip gzip head id ln ls mkdir \
 	mktemp mv printf readlink rm rmdir sed seq sh sha256sum sleep sort stat tail tar tee test timeout touch tr uniq wc xargs zcat
 APT     = apt-get -qq -o APT::Architecture=$* -o APT::Architectures=$* -o Dir::State=$$PWD -o Dir::State::status=/dev/null \
 	-o Dir::Cache=$$PWD -o Dir::Etc::SourceList=$$PWD/sources.list -o Dir::Etc::SourceParts=/dev/null
+SOURCES = /busybox/busybox is from the Debian package $${Package} $${Version}. Its source is in /usr/src/busybox.\nIt \
+	contains $${Built-Using}, whose source is at https://snapshot.debian.org/package/glibc/\n
 bin/shell/%:
 	rm -rf bin/apt/$* && mkdir -p bin/apt/$*/lists/partial
-	cd bin/apt/$* && echo 'deb $(DEBIAN)' >sources.list && $(APT) update && $(APT) download busybox-static && dpkg-deb -x *.deb files
+	cd bin/apt/$* && printf '%s $(DEBIAN)\n' deb deb-src >sources.list && $(APT) update && $(APT) download busybox-static libc6
+	cd bin/apt/$* && dpkg-deb -x busybox-static_*.deb files && dpkg-deb -x libc6_*.deb libc
+	cd bin/apt/$* && $(APT) source --download-only --only-source busybox=$$(dpkg-deb -W --showformat '$${source:Version}' busybox-static_*.deb)
 	install -D bin/apt/$*/files/bin/busybox $@/busybox/busybox
 	mkdir -p $@/bin $@/usr/bin $@/usr/share/doc
 	cp -r bin/apt/$*/files/usr/share/doc/busybox-static $@/usr/share/doc/
+	install -D -m 644 -t $@/usr/share/doc/libc6 bin/apt/$*/libc/usr/share/doc/libc6/copyright
+	install -D -m 644 -t $@/usr/share/common-licenses /usr/share/common-licenses/GPL-2 /usr/share/common-licenses/LGPL-2.1
+	install -D -m 644 -t $@/usr/src/busybox bin/apt/$*/busybox_*
+	dpkg-deb -W --showformat '$(SOURCES)' bin/apt/$*/busybox-static_*.deb >$@/usr/share/doc/busybox-static/SOURCE
 	for tool in $(TOOLS:%=busybox/%) bin/sh usr/bin/env; do ln -s /busybox/busybox $@/$$tool || exit 1; done
 	for tool in etcdctl etcdutl; do ln -s firedrill $@/usr/bin/$$tool || exit 1; done
 

@@ -1,5 +1,7 @@
 # `make test-image` runs this in the image.
 set -eu
+ls /usr/share/doc/firedrill/firedrill-third-party.txt /usr/share/common-licenses/GPL-2 /usr/src/busybox/*.orig.tar.*
+
 mkdir /work
 cd /work
 
