@@ -154,3 +154,30 @@ func checkCall(t *testing.T, file string, call []string) {
 		}
 	}
 }
+
+func TestWorkflowOfInitBuildsFiredrillAndSaysWhatItNeeds(t *testing.T) {
+	const workflow = "../../cmd/firedrill/internal/planfile/example/github.yml"
+	const variable = "FIREDRILL_REPOSITORY"
+	if s, code := withDisasters(t, "init "+t.TempDir()); code != exitHeld || !strings.Contains(s.stdout.String()+s.stderr.String(), variable) {
+		t.Errorf("init exits with %d, want 0 and a line about %s:\n%s%s", code, variable, s.stdout.String(), s.stderr.String())
+	}
+	for _, action := range valuesOf(t, workflow, "uses") {
+		if !strings.HasPrefix(action, "actions/") {
+			t.Errorf("the workflow uses %s, want only GitHub's own actions", action)
+		}
+	}
+	// The source is a Makefile that copies the program of runJob.
+	const checkout = `mkdir .firedrill
+printf 'build:\n\tmkdir bin && cp "$$DIR/release/firedrill" bin/\n' >.firedrill/Makefile
+: >"$GITHUB_PATH"
+`
+	script := checkout + strings.Join(valuesOf(t, workflow, "run"), "\nPATH=$(cat \"$GITHUB_PATH\"):$PATH\n")
+	if call, out, err := runJob(t, script, []string{"SOURCE="}, ""); err == nil || call != nil || !strings.Contains(string(out), variable) {
+		t.Errorf("without %s the job ends with %v, want a failure that names it:\n%s", variable, err, out)
+	}
+	call, out, err := runJob(t, script, []string{"SOURCE=team/firedrill"}, "")
+	if err != nil || len(call) == 0 || call[0] != "test" {
+		t.Fatalf("the job called firedrill %v, want test: %v\n%s", call, err, out)
+	}
+	checkCall(t, workflow, call)
+}

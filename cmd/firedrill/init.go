@@ -36,6 +36,8 @@ func (a *app) initCommand() *cobra.Command {
 					"\nGitHub reads .github only at the top of a repository; from there, give its command --plan"
 			}
 			a.console.Say("wrote:\n  %s\nrun its drills, and then replace the cluster and the runbooks by your own:\n  %s", strings.Join(written, "\n  "), next)
+			a.console.Say("the workflow builds firedrill, whose releases and repository are not published:\n" +
+				"  push a copy of its source to GitHub, and set the variable FIREDRILL_REPOSITORY, as the workflow's first lines say")
 			return nil
 		},
 	}

@@ -1,4 +1,11 @@
-# Runs the drills of firedrill.yaml for each pull request, and once a week.
+# This workflow needs a copy of firedrill's source on GitHub, because neither a release nor the repository is published.
+# Push your checkout of firedrill to a repository. Then set these here, in Settings > Secrets and variables > Actions:
+#   the variable FIREDRILL_REPOSITORY   OWNER/NAME of the copy
+#   the variable FIREDRILL_REF          optional: a tag or a full commit hash to stay on
+#   the secret FIREDRILL_TOKEN          if the copy is private: a token that can read it
+# The runner needs Docker, and downloads Go, Go modules, Debian's image and Debian's packages.
+#
+# It builds firedrill, and runs the drills of firedrill.yaml for each pull request, and once a week.
 name: firedrill
 
 on:
@@ -13,9 +20,40 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     steps:
+      - name: Check the settings
+        env:
+          SOURCE: ${{ vars.FIREDRILL_REPOSITORY }}
+        run: |
+          if [ -z "$SOURCE" ]; then
+            echo "::error::Set the variable FIREDRILL_REPOSITORY to OWNER/NAME of your copy of firedrill's source."
+            exit 1
+          fi
       - uses: actions/checkout@v7
-      - uses: etcd-firedrill/firedrill/fixtures/ci@v1
+      - uses: actions/checkout@v7
         with:
-          command: test
+          repository: ${{ vars.FIREDRILL_REPOSITORY }}
+          ref: ${{ vars.FIREDRILL_REF }}
+          token: ${{ secrets.FIREDRILL_TOKEN || github.token }}
+          path: .firedrill
+          persist-credentials: false
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: .firedrill/go.mod
+          cache-dependency-path: .firedrill/go.sum
+      # The source leaves the checkout, because a drill copies the directory of its runbook.
+      - name: Build firedrill
+        run: |
+          mv .firedrill "$RUNNER_TEMP/firedrill"
+          make -C "$RUNNER_TEMP/firedrill" build
+          echo "$RUNNER_TEMP/firedrill/bin" >>"$GITHUB_PATH"
+      - name: Run the drills
+        run: |
+          mkdir "$RUNNER_TEMP/evidence"
+          firedrill test --out "$RUNNER_TEMP/evidence" --junit "$RUNNER_TEMP/evidence/firedrill.xml" --markdown "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: evidence
+          path: ${{ runner.temp }}/evidence
