@@ -21,7 +21,8 @@ type contentSeen struct {
 	encrypted            encryption.Check
 	missing              []string // prefixes of --expect-key that no key has
 	bootstrap, tokenFits bool
-	events, otherData    bool // whether all keys so far are Events of Kubernetes, and whether one is not
+	events               bool // all keys so far are Events of Kubernetes
+	otherData            bool // a key is not
 	certificates         object.Certificates
 	expired              map[string]int // values with an expired certificate, by resource
 	firstExpiry          time.Time

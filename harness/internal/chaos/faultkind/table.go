@@ -51,7 +51,7 @@ func On(host string, hosts []string) []Kind {
 	}
 }
 
-// Find returns the kind of this name; ok is false if there is none.
+// Find returns the kind of this name; ok is false if the list lacks it.
 func Find(kinds []Kind, name string) (k Kind, ok bool) {
 	for _, k := range kinds {
 		if k.Name == name {

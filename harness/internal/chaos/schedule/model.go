@@ -21,7 +21,7 @@ type Model struct {
 	previous harness.ScheduleEvent
 }
 
-// member is the state of one host's member. A fault without a name is none.
+// member is the state of one host's member. The zero Kind stands for no fault.
 type member struct {
 	impairment faultkind.Kind // makes it slow or unreachable
 	outage     faultkind.Kind // keeps it down
