@@ -115,10 +115,13 @@ func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdi
 	if first := a; first.unjudged() {
 		s.say("seed %d: no verdict, so it runs again: %s", next.Seed, words.FirstLine(first.reason()))
 		a = s.run(ctx, next)
-		s.addUnjudged(first, a.report.Verdict != harness.Inconclusive)
 		if a.unjudged() {
 			s.say("seed %d: no verdict again: %s", next.Seed, words.FirstLine(a.reason()))
 		}
+		if a.unjudged() && a.err != nil { // the result names the worse of both
+			first, a = a, first
+		}
+		s.addUnjudged(first, a.report.Verdict != harness.Inconclusive)
 	}
 	switch {
 	case a.report.Verdict == harness.Held:

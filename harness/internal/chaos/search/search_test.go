@@ -126,7 +126,7 @@ func TestShrinkingEndsAtItsTimeLimit(t *testing.T) {
 }
 
 func TestAScheduleWithoutAVerdictRunsOnceMore(t *testing.T) {
-	for answers, want := range map[string]harness.Verdict{"?": harness.Held, "!": harness.Held, "??": harness.Inconclusive, "!!": harness.Inconclusive} {
+	for answers, want := range map[string]harness.Verdict{"?": harness.Held, "!": harness.Held, "??": harness.Inconclusive, "!!": harness.Inconclusive, "?!": harness.Inconclusive} {
 		rest := answers
 		r := searchWith(t, time.Hour, 0, func(s harness.Schedule) (check string) {
 			if s.Seed == 7 && rest != "" {
@@ -134,7 +134,7 @@ func TestAScheduleWithoutAVerdictRunsOnceMore(t *testing.T) {
 			}
 			return check
 		})
-		if r.Verdict != want || len(r.Unjudged) != 1 || len(r.kept) != 1 || r.Broke() != (answers == "!!") {
+		if r.Verdict != want || len(r.Unjudged) != 1 || len(r.kept) != 1 || r.Broke() != (answers[1:] == "!") {
 			t.Errorf("%s: got %s, %+v and the evidence %v, want %s, and one drill without a verdict", answers, r.Verdict, r.Unjudged, r.kept, want)
 		}
 	}
