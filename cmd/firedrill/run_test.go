@@ -405,6 +405,7 @@ func TestAHeldDrillOfABatchTakesFiveLines(t *testing.T) {
 	s := newTestApp(t)
 	s.run = func(ctx context.Context, rt harness.Runtime, sc harness.Scenario, o drill.Options) (reports.Report, error) {
 		r, err := s.drill(ctx, rt, sc, o)
+		o.Progress(harness.Event{Kind: harness.WarningEvent, Host: "m1", Text: "a stand-in runs"})
 		r.Directory = "runs/1"
 		r.VersionMismatch = &reports.VersionMismatch{Drill: "3.7.3", Nodes: "3.5.21"}
 		r.Findings = []harness.Finding{{Check: "backups-spread", Kind: harness.Hazard, Verdict: harness.Violated, Detail: strings.Repeat("all on m1\n", 30)}}
@@ -416,6 +417,9 @@ func TestAHeldDrillOfABatchTakesFiveLines(t *testing.T) {
 		t.Errorf("want five lines for the first drill, and the events of the others, got:\n%s", &s.stdout)
 	}
 	expectTexts(t, held, "your nodes run 3.5.21", "hazards: backups-spread", "evidence runs/1")
+	if got := strings.Count(s.stderr.String(), "warning: m1: a stand-in runs\n"); got != 1 {
+		t.Errorf("got the warning %d times, want it once for the batch:\n%s", got, &s.stderr)
+	}
 
 	s = newTestApp(t)
 	if s.execute(t.Context(), "run", "held", "--repeat", "2", "--verbose"); strings.Count(s.stdout.String(), "begun") != 2 {

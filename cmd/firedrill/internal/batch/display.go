@@ -15,8 +15,9 @@ type display struct {
 	console *console.Console
 	short   bool
 
-	mu      sync.Mutex
-	pending strings.Builder
+	mu       sync.Mutex
+	pending  strings.Builder
+	warnings []string // among the events that were held back
 }
 
 func (r Runner) display(j Job) *display {
@@ -39,6 +40,22 @@ func (d *display) progress(text string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.pending.WriteString(text)
+}
+
+// note keeps the text of a warning, because the progress of a drill that holds is dropped.
+func (d *display) note(e harness.Event) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.short && e.Kind == harness.WarningEvent {
+		d.warnings = append(d.warnings, strings.TrimPrefix(e.Host+": "+e.Text, ": "))
+	}
+}
+
+// close returns the warnings of the job.
+func (d *display) close() []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.warnings
 }
 
 // take returns the progress that was held back, and forgets it.

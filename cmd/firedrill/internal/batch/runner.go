@@ -39,6 +39,7 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 	outcomes, begun := make([][]render.Outcome, len(jobs)), 0
 	slots := make(chan struct{}, r.Parallel)
 	var running crew.Crew
+	warnings := make([][]string, len(jobs))
 	for i, j := range jobs {
 		slots <- struct{}{}
 		if ctx.Err() != nil {
@@ -53,9 +54,13 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 		running.Go(func() {
 			defer func() { <-slots }()
 			outcomes[i] = r.run(ctx, j, shown)
+			warnings[i] = shown.close()
 		})
 	}
 	running.Wait()
+	for _, text := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(warnings...)))) {
+		r.Console.Say("warning: %s", harness.Printable(text))
+	}
 	return slices.Concat(outcomes...)
 }
 
@@ -164,6 +169,7 @@ func (r Runner) progress(j Job, d *display) func(harness.Event) {
 	show := terminal.Progress(terminal.DrillStyle(r.Console.ProgressOut(), r.Console.Verbose), prefix, d.progress)
 	return func(e harness.Event) {
 		if !r.Console.Quiet && (j.Shows == nil || j.Shows(e)) {
+			d.note(e)
 			show(e)
 		}
 	}

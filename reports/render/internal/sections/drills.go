@@ -51,6 +51,7 @@ func Drills(drills []Outcome, out Output) Result {
 			violated = append(violated, result)
 		case harness.Held.String():
 			result.Folded = true
+			result.But = Reservations(result, o.Report)
 			held = append(held, result)
 		default:
 			unjudged = append(unjudged, result)

@@ -27,7 +27,7 @@ func caveatsOf(r reports.Report) (text string) {
 	return text
 }
 
-// Reservations names everything that qualifies a held result and is not in its sentence, in one line; "" if nothing does.
+// Reservations names the facts that qualify a held result beyond its sentence, in one line, or returns "".
 func Reservations(result Result, r reports.Report) string {
 	var hazards, parts []string
 	for _, f := range r.Findings {
@@ -43,12 +43,15 @@ func Reservations(result Result, r reports.Report) string {
 	add(result.OtherEtcd != "", result.OtherEtcd)
 	add(result.NeverRan != "", "never ran: "+words.Clip(result.NeverRan, maxScreenLacks))
 	add(len(hazards) > 0, "hazards: "+strings.Join(hazards, ", "))
+	if r.Complication != nil { // its sentence is about the complication alone
+		add(len(r.FailedChanges) > 0, words.Count(len(r.FailedChanges), "failed change"))
+	}
 	add(len(r.Runbook.Notes) > 0, words.Count(len(r.Runbook.Notes), "note")+" on the runbook")
 	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the page did not run as written")
 	add(r.ForeignKeys != nil, "the keys of other programs were not checked")
 	add(r.Schedule != nil && len(r.Schedule.Crashes) > 0, "etcd crashed")
 	add(len(r.Unfit) > 0, "the figures are unreliable")
-	add(len(parts) > 0, "see --verbose")
+	add(result.NotVaried != "", "not varied: "+result.NotVaried)
 	return strings.Join(parts, "; ")
 }
 

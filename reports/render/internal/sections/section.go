@@ -37,8 +37,9 @@ type Result struct {
 	NotVaried     string   // the variations of a disaster that were not tried
 	Remarks       []string // left out of text
 	Sections      []Section
-	Folded        bool // a page shows only its verdict, its title and its sentence until it is opened
-	Markup        bool // the sections are written in Markdown, and are escaped already
+	Folded        bool   // a page shows only its verdict, its title and its sentence until it is opened
+	But           string // the reservations that a folded result shows too
+	Markup        bool   // the sections are written in Markdown, and are escaped already
 }
 
 // Section is one part of a result. All fields are optional, and writers print them in this order.
