@@ -78,9 +78,9 @@ func checkKind(kind string) error {
 	if isFault {
 		return hint.Add(fmt.Errorf("etcd does not promise to survive %s without a recovery", kind), "firedrill run and firedrill gameday test recoveries")
 	}
-	advice := "the kinds are " + strings.Join(Kinds(), ", ")
+	advice := "the events are " + strings.Join(Kinds(), ", ")
 	if near := nearest.Names(kind, Kinds()); len(near) > 0 {
 		advice = "did you mean " + strings.Join(near, " or ") + "?"
 	}
-	return hint.Add(fmt.Errorf("there is no kind of event %q", kind), "%s", advice)
+	return hint.Add(fmt.Errorf("unknown event %q", kind), "%s", advice)
 }
