@@ -5,6 +5,7 @@
 .PHONY: catalogue versions interruptions policy-sample
 
 TABLES := bin/tables/$(shell git rev-parse --short HEAD 2>/dev/null)
+REFERENCE := cmd/firedrill/manual/reference
 
 # Drills at a time. One on processes gets a core, and one on containers gets two. Interrupted drills have light traffic.
 PARALLEL = $(CORES)
@@ -23,7 +24,7 @@ endef
 REPEAT ?= 5
 ROUNDS := $(foreach round,$(shell seq $(REPEAT)),process/$(round) container/$(round))
 catalogue: $(ROUNDS:%=$(TABLES)/catalogue/%.json)
-	bin/firedrill catalogue --write scenarios/README.md $^
+	bin/firedrill catalogue --write $(REFERENCE)/scenarios.md $^
 $(TABLES)/catalogue/%.json: | build
 	$(call drills,--all --runtime $(*D))
 
@@ -31,7 +32,7 @@ $(TABLES)/catalogue/%.json: | build
 VERSIONS ?= 3.5.36 3.6.17 3.7.4
 UPGRADES := $(filter-out %/,$(join $(VERSIONS:%=%/),$(wordlist 2,$(words $(VERSIONS)),$(VERSIONS))))
 versions: $(VERSIONS:%=$(TABLES)/versions/%.json) $(UPGRADES:%=$(TABLES)/upgrades/%.json)
-	bin/firedrill report versions --write scenarios/versions.md $^
+	bin/firedrill report versions --write $(REFERENCE)/versions.md $^
 $(TABLES)/versions/%.json: | build bin/etcd-%/etcdutl
 	$(call drills,--all --etcd-bin bin/etcd-$*)
 $(TABLES)/upgrades/%.json: | build $(VERSIONS:%=bin/etcd-%/etcdutl)
@@ -45,7 +46,7 @@ PROCEDURES ?= dcos-1-install-failure dcos-2-scale-up-crash dcos-4-quorum-loss et
 	k3s-cluster-reset kubeadm-certificates-expired kubeadm-force-new-cluster openshift-disk-full openshift-manual-restore \
 	openshift-quorum-restore rancher-sole-survivor rke-restore-new-nodes talos-quorum-restorable talos-recover-snapshot
 interruptions: $(PROCEDURES:%=$(TABLES)/interruptions/%.json)
-	bin/firedrill report interruptions --write recovery/interruptions.md $^
+	bin/firedrill report interruptions --write $(REFERENCE)/interruptions.md $^
 $(TABLES)/interruptions/%.json: | build
 	$(call drills,$* --interrupt every-step --runtime process --rate 30 --writers 2 --within 45s)
 

@@ -131,7 +131,7 @@ func TestEveryCauseHasACase(t *testing.T) {
 	for _, c := range mistakeCases() {
 		shown = append(shown, c.name)
 	}
-	for _, cause := range find("../reports/causes.md", "(?m)^\\|[^|]*\\| `([-a-z`, ]+)` \\|") {
+	for _, cause := range find("../cmd/firedrill/manual/reference/causes.md", "(?m)^\\|[^|]*\\| `([-a-z`, ]+)` \\|") {
 		if !slices.Contains(shown, cause) {
 			t.Errorf("no case expects the cause %s", cause)
 		}

@@ -22,7 +22,7 @@ func (a *app) catalogueCommand() *cobra.Command {
   firedrill catalogue firedrill-runs
 
   # Update a page from the reports in a bucket
-  firedrill catalogue s3://results/nightly --write scenarios/README.md`,
+  firedrill catalogue s3://results/nightly --write scenarios.md`,
 	}
 	return a.tableCommand(c, a.measured, func(drills []reports.Report) (table, error) {
 		section := render.Catalogue(a.scenarios(), measuredOn, drills)

@@ -15,18 +15,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// TestCatalogueHasEachScenario compares the rows of scenarios/README.md with the scenarios.
+// TestCatalogueHasEachScenario compares the rows of manual/reference/scenarios.md with the scenarios.
 func TestCatalogueHasEachScenario(t *testing.T) {
-	const again = "scenarios/README.md is out of date: `make catalogue` runs the drills and rewrites it; " +
-		"if you have reports of all scenarios, `firedrill catalogue --write scenarios/README.md FILE…` does"
-	readme, err := os.ReadFile("../../scenarios/README.md")
+	const again = "manual/reference/scenarios.md is out of date: `make catalogue` runs the drills and rewrites it; " +
+		"if you have reports of all scenarios, `firedrill catalogue --write manual/reference/scenarios.md FILE…` does"
+	readme, err := os.ReadFile("manual/reference/scenarios.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, begun := strings.Cut(string(readme), render.CatalogueBegin+"\n")
 	section, _, ended := strings.Cut(rest, render.CatalogueEnd+"\n")
 	if !begun || !ended {
-		t.Fatalf("scenarios/README.md lacks the lines %s and %s", render.CatalogueBegin, render.CatalogueEnd)
+		t.Fatalf("manual/reference/scenarios.md lacks the lines %s and %s", render.CatalogueBegin, render.CatalogueEnd)
 	}
 	var rows []string
 	for _, match := range regexp.MustCompile("(?m)^\\| `([^` ]+)` ").FindAllStringSubmatch(section, -1) {

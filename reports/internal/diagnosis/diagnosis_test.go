@@ -277,7 +277,7 @@ func TestNoDiagnosisPanicsOnOtherEvidence(t *testing.T) {
 }
 
 func TestManualNamesEveryDiagnosis(t *testing.T) {
-	page, err := os.ReadFile("../../causes.md")
+	page, err := os.ReadFile("../../../cmd/firedrill/manual/reference/causes.md")
 	if err != nil {
 		t.Fatal(err)
 	}
