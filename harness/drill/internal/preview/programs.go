@@ -21,8 +21,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-const addToBase = "add programs or stand-ins to an image of Debian 12, and give it by --base-image"
-
 // machine is the hosts, or the workstation.
 type machine struct {
 	isHost bool
@@ -97,14 +95,14 @@ func (m machine) addFiles(files []layout.File) {
 func (r *review) checkPrograms(ctx context.Context) {
 	hosts, station := r.newMachine(r.images.Host, true), r.newMachine(r.images.Workstation, false)
 	for _, c := range r.missing(ctx, hosts) {
-		hint := r.addToHosts()
+		hint := r.howToAdd(hosts)
 		if r.runbook == nil && path.IsAbs(sought(c)) {
 			hint = "the backup job needs it: copy it with its path into the directory of its node, or into all/, or install it by the cluster's Dockerfile"
 		}
 		r.warnOfProgram(c, hosts, hint)
 	}
 	for _, c := range r.missing(ctx, station) {
-		hint := addToBase
+		hint := r.howToAdd(station)
 		if hosts.has[sought(c)] {
 			hint = cmp.Or(r.kind.HostsHint, hint)
 		}
@@ -112,11 +110,16 @@ func (r *review) checkPrograms(ctx context.Context) {
 	}
 }
 
-func (r *review) addToHosts() string {
-	if slices.Contains(layout.Builtins, r.cluster.Name) {
-		return addToBase
+// howToAdd returns the hint that says how a machine gets more programs.
+func (r *review) howToAdd(m machine) string {
+	switch {
+	case slices.Contains(layout.Builtins, r.cluster.Name):
+		return "add programs or stand-ins to an image of Debian 12, and give it by --base-image"
+	case m.isHost:
+		return "add programs or stand-ins to the cluster's all/usr/local/bin, or its Dockerfile"
+	default:
+		return "add programs or stand-ins to the cluster's workstation/usr/local/bin, or its workstation/Dockerfile"
 	}
-	return "add programs or stand-ins to the cluster's all/usr/local/bin, or its Dockerfile"
 }
 
 // isOfRealNodes reports whether --kubernetes would bring a call's program.

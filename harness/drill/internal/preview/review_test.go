@@ -77,6 +77,27 @@ func TestWarningsNameTheLine(t *testing.T) {
 	}
 }
 
+func TestHintSaysWhereToAddAProgram(t *testing.T) {
+	withoutEngine(t)
+	enter(t, "-- book/run.sh --\npigz -d a.gz\n")
+	for _, test := range []struct{ cluster, on, want string }{
+		{cluster: "systemd", want: "--base-image"},
+		{cluster: "./cluster", want: "workstation/Dockerfile"},
+		{cluster: "./cluster", on: "m1", want: "all/usr/local/bin"},
+	} {
+		c, err := layout.Load(test.cluster, 3, nil)
+		must(t, err)
+		rb, err := runbook.Load("book/run.sh", c, runbook.Options{On: test.on})
+		must(t, err)
+		container.Options{}.Inspect(t.Context(), c, func(found realhost.Images) {
+			got := preview.Review(t.Context(), c, rb, found).Warnings
+			if len(got) != 1 || !strings.Contains(got[0].Hint, test.want) {
+				t.Errorf("%s, on %q: got %+v, want one warning whose hint has %q", test.cluster, test.on, got, test.want)
+			}
+		})
+	}
+}
+
 func TestSkippedTagsGetNoWarning(t *testing.T) {
 	withoutEngine(t)
 	enter(t, `-- book/run.yml --
