@@ -144,6 +144,13 @@ func TestCatalogueWithoutAMeasurement(t *testing.T) {
 	golden(t, "catalogue-none.md", render.Catalogue(measurable(), bothRuntimes, nil), 0)
 }
 
+func TestCatalogueLeavesOutARuntimeWithoutDrills(t *testing.T) {
+	got := render.Catalogue(measurable(), bothRuntimes, []reports.Report{drilled("kubeadm", "process", 900)})
+	if !strings.Contains(got, "outage, process") || strings.Contains(got, "container") {
+		t.Errorf("want columns only for the process runtime, got:\n%s", got)
+	}
+}
+
 func TestSplice(t *testing.T) {
 	const begin, end = render.CatalogueBegin + "\n", render.CatalogueEnd + "\n"
 	for name, c := range map[string]struct{ document, want, problem string }{

@@ -15,11 +15,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards, promises and checks.
+// Catalogue returns the sections of the catalogue: the figures of all scenarios, variants, hazards and promises.
+// If there are drills, only their runtimes get columns.
 func Catalogue(all []harness.Scenario, runtimes []string, drills []reports.Report) Result {
 	c := catalogue{all: all, runtimes: runtimes, drills: drills}
-	v := c.vocabulary()
-	return Result{Markup: true, Sections: []Section{c.provenance(), c.figures(), c.variants(), c.hazards(v), c.promises(v), v.checks()}}
+	if len(drills) > 0 {
+		c.runtimes = lists.Filter(runtimes, func(rt string) bool {
+			return slices.ContainsFunc(drills, func(r reports.Report) bool { return r.Runtime == rt })
+		})
+	}
+	return Result{Markup: true, Sections: []Section{c.provenance(), c.figures(), c.variants(), c.hazards(), c.promises()}}
 }
 
 type catalogue struct {

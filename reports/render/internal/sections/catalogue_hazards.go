@@ -13,7 +13,7 @@ import (
 )
 
 // hazards returns the table of hazards, with one row for each scenario.
-func (c catalogue) hazards(v vocabulary) Section {
+func (c catalogue) hazards() Section {
 	s := Section{Title: "Hazards", Columns: []Column{{"scenario", HeadingCell}, {"drills", NumberCell}, {"present", TextCell}, {"absent", TextCell}, {"not judged", TextCell}}}
 	s.Paragraphs = []string{"A hazard is a weakness about which the procedure promises nothing. It is present if its check fails. " +
 		"The table counts the drills on all runtimes. A hazard without a number had the same result in every drill."}
@@ -23,7 +23,7 @@ func (c catalogue) hazards(v vocabulary) Section {
 			without = append(without, code(sc.Name))
 			continue
 		}
-		s.AddRow(c.hazardRow(sc, v)...)
+		s.AddRow(c.hazardRow(sc)...)
 	}
 	if len(without) > 0 {
 		s.Note = "These scenarios check no hazard: " + strings.Join(without, ", ") + "."
@@ -32,7 +32,7 @@ func (c catalogue) hazards(v vocabulary) Section {
 }
 
 // hazardRow returns the row of a scenario. A drill without a finding for a hazard counts as "not judged".
-func (c catalogue) hazardRow(sc harness.Scenario, v vocabulary) []string {
+func (c catalogue) hazardRow(sc harness.Scenario) []string {
 	tally := reports.Count(lists.Filter(c.drills, func(r reports.Report) bool { return r.Scenario == sc.Name }))
 	var present, absent, unjudged []string
 	for _, hazard := range sc.Hazards {
@@ -42,9 +42,9 @@ func (c catalogue) hazardRow(sc harness.Scenario, v vocabulary) []string {
 				notes = slices.Insert(notes, 0, fmt.Sprintf("in %d", drills))
 			}
 			if len(notes) == 0 {
-				return v.say(hazard)
+				return checkName(hazard)
 			}
-			return v.say(hazard) + " (" + strings.Join(notes, "; ") + ")"
+			return checkName(hazard) + " (" + strings.Join(notes, "; ") + ")"
 		}
 		notes := outcomes(h) // shown once, in the first column that lists the hazard
 		if h.Present > 0 {

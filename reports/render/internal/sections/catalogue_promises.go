@@ -9,81 +9,41 @@ import (
 )
 
 // promises says how each scenario's promises differ from the usual ones. A full list for each would hide the differences.
-func (c catalogue) promises(v vocabulary) Section {
+func (c catalogue) promises() Section {
 	s := Section{Title: "Promises", Columns: []Column{{"scenario", HeadingCell}, {"promises", TextCell}}}
-	usual := c.usual(v)
+	s.Paragraphs = []string{"`firedrill explain CHECK` describes a promise or a hazard. " +
+		"`firedrill explain SCENARIO` adds the details, such as the members and the cluster ID that the scenario expects."}
+	usual := c.usual()
 	if len(usual) > 0 {
-		s.Paragraphs = []string{"Most scenarios make these usual promises: " + strings.Join(usual, ", ") + "."}
+		s.Paragraphs = append(s.Paragraphs, "Most scenarios make these usual promises: "+strings.Join(usual, ", ")+".")
 	}
 	for _, sc := range c.all {
-		s.AddRow(code(sc.Name), against(usual, lists.Map(sc.Promises, v.say)))
+		s.AddRow(code(sc.Name), against(usual, lists.Distinct(sc.Promises, checkName)))
 	}
 	return s
 }
 
-// checks lists the claim of each check.
-func (v vocabulary) checks() Section {
-	s := Section{Title: "Checks", Paragraphs: []string{"Each check tests this claim, unless a table above gives another one in brackets:"}}
-	for _, name := range v.names {
-		s.List = append(s.List, code(name)+": "+Escape(v.usual[name]))
-	}
-	return s
-}
+func checkName(check harness.Check) string { return code(check.Name()) }
 
-// vocabulary is the checks of a catalogue: their names in order, and the
-// sentence that each affirms most often. Parameters make some affirm others.
-type vocabulary struct {
-	names []string
-	usual map[string]string
-}
-
-func (c catalogue) vocabulary() vocabulary {
-	v := vocabulary{usual: map[string]string{}}
-	uses := map[string]map[string]int{}
-	var promises, hazards []harness.Check
-	for _, sc := range c.all {
-		promises, hazards = append(promises, sc.Promises...), append(hazards, sc.Hazards...)
-	}
-	for _, check := range slices.Concat(promises, hazards) {
-		name, claim := check.Name(), check.Claim()
-		if uses[name] == nil {
-			uses[name] = map[string]int{}
-			v.names = append(v.names, name)
-		}
-		uses[name][claim]++
-		// Of two that are as frequent, the first to become so stays.
-		if uses[name][claim] > uses[name][v.usual[name]] {
-			v.usual[name] = claim
-		}
-	}
-	return v
-}
-
-// say is a check by name, with its sentence where it is not the usual one.
-func (v vocabulary) say(check harness.Check) string {
-	if claim := check.Claim(); claim != v.usual[check.Name()] {
-		return code(check.Name()) + " (" + Escape(claim) + ")"
-	}
-	return code(check.Name())
-}
-
-// usual are the promises that more than half of the scenarios make.
-func (c catalogue) usual(v vocabulary) []string {
+// usual returns the promises that more than half of the scenarios make.
+func (c catalogue) usual() []string {
+	var names []string
 	makes := map[string]int{}
 	for _, sc := range c.all {
-		for _, p := range lists.Map(sc.Promises, v.say) {
-			makes[p]++
+		for _, name := range lists.Distinct(sc.Promises, checkName) {
+			if makes[name] == 0 {
+				names = append(names, name)
+			}
+			makes[name]++
 		}
 	}
-	return lists.Filter(lists.Map(v.names, code), func(p string) bool { return 2*makes[p] > len(c.all) })
+	return lists.Filter(names, func(name string) bool { return 2*makes[name] > len(c.all) })
 }
 
 // against says how a list differs from the usual one, or shows it in full if that is shorter.
 func against(usual, own []string) string {
 	more := without(own, usual)
-	less := slices.DeleteFunc(without(usual, own), func(p string) bool {
-		return slices.ContainsFunc(own, func(o string) bool { return strings.HasPrefix(o, p+" (") })
-	})
+	less := without(usual, own)
 	if len(own) == 0 {
 		return "nothing"
 	}
