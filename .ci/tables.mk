@@ -2,7 +2,7 @@
 #
 # Each batch of drills leaves a file in the commit's directory, so a target that was stopped goes on with the next batch.
 
-.PHONY: catalogue versions interruptions policy-sample
+.PHONY: manual catalogue versions interruptions policy-sample
 
 TABLES := bin/tables/$(shell git rev-parse --short HEAD 2>/dev/null)
 REFERENCE := cmd/firedrill/manual/reference
@@ -20,9 +20,10 @@ bin/firedrill run $(1) --parallel $(PARALLEL) --json --out $(TABLES)/runs >$@.pa
 mv $@.part $@
 endef
 
-# Every scenario REPEAT times, on processes and on containers. A batch is one round on one runtime.
+# Every scenario REPEAT times, on each of RUNTIMES. A batch is one round on one runtime.
 REPEAT ?= 5
-ROUNDS := $(foreach round,$(shell seq $(REPEAT)),process/$(round) container/$(round))
+RUNTIMES ?= process container
+ROUNDS := $(foreach round,$(shell seq $(REPEAT)),$(RUNTIMES:%=%/$(round)))
 catalogue: $(ROUNDS:%=$(TABLES)/catalogue/%.json)
 	bin/firedrill catalogue --write $(REFERENCE)/scenarios.md $^
 $(TABLES)/catalogue/%.json: | build
@@ -56,3 +57,8 @@ policy-sample: build
 	bin/firedrill policy fixtures/policies/nightly.yaml --runtime process --out $(TABLES)/nightly-$$(date +%s) \
 		--html $(TABLES)/nightly.html --markdown $(TABLES)/nightly.md
 	cp $(TABLES)/nightly.html $(TABLES)/nightly.md reports/testdata
+
+# The pages on flags, keys, checks and causes. They come from the code and need no drill. `make test` fails if one is out of date.
+manual:
+	$(GOTEST) -short -run '^TestReference' ./harness/internal/layout ./harness/internal/chaos/schedule
+	$(GOTEST) -short -run '^TestReference' ./reports/internal/checkdoc ./cmd/firedrill -update

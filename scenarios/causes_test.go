@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // causes has the diagnosis that a control or a wrong runbook must get, by its name.
@@ -110,18 +110,14 @@ func runsDir() string {
 	return filepath.Join(parent, fmt.Sprintf("%.200s", notInFileName.ReplaceAllString(CurrentSpecReport().FullText(), "-")))
 }
 
-// A test of reports/internal/diagnosis holds that causes.md names every cause. That package has recorded mistakes of its own.
+// A test of reports/internal/diagnosis holds that every cause is explained. That package has recorded mistakes of its own.
 func TestEveryCauseHasACase(t *testing.T) {
-	find := func(file, pattern string) (found []string) {
-		text, err := os.ReadFile(file)
-		NewWithT(t).Expect(err).NotTo(HaveOccurred())
-		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1) {
-			found = append(found, strings.Split(match[1], "`, `")...)
-		}
-		NewWithT(t).Expect(found).NotTo(BeEmpty(), "causes in %s", file)
-		return found
+	recorded, err := os.ReadFile("../reports/internal/diagnosis/testdata/causes.txt")
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	var shown []string
+	for _, match := range regexp.MustCompile(`(?m)^\S+\.json\.gz: (\S+)$`).FindAllStringSubmatch(string(recorded), -1) {
+		shown = append(shown, match[1])
 	}
-	shown := find("../reports/internal/diagnosis/testdata/causes.txt", `(?m)^\S+\.json\.gz: (\S+)$`)
 	for _, c := range allCases() {
 		shown = append(shown, causes[c.name])
 	}
@@ -131,7 +127,7 @@ func TestEveryCauseHasACase(t *testing.T) {
 	for _, c := range mistakeCases() {
 		shown = append(shown, c.name)
 	}
-	for _, cause := range find("../cmd/firedrill/manual/reference/causes.md", "(?m)^\\|[^|]*\\| `([-a-z`, ]+)` \\|") {
+	for _, cause := range render.ExplainedCauses() {
 		if !slices.Contains(shown, cause) {
 			t.Errorf("no case expects the cause %s", cause)
 		}

@@ -22,7 +22,8 @@ func (a *app) explainCommand() *cobra.Command {
 		Use:   "explain NAME",
 		Short: "show a scenario's steps and promises, or the meaning of a finding",
 		Long: "Show a scenario's fault, its promises, and the document's steps beside the commands that a drill runs.\n\n" +
-			"NAME can also be a check of a drill or a rehearsal, or a target of a policy. Then show its meaning and its remedy.",
+			"NAME can also be a check of a drill or a rehearsal, a target of a policy, or the cause of a violated drill\n" +
+			"(cause.id in its report). Then show its meaning and its remedy.",
 		Example: `  # Show how a snapshot is restored
   firedrill explain etcd-snapshot-restore
 
@@ -30,18 +31,21 @@ func (a *app) explainCommand() *cobra.Command {
   firedrill explain etcd-snapshot-restore --members 5
 
   # Show what a finding means, and what to do
-  firedrill explain cut-at-snapshot`,
+  firedrill explain cut-at-snapshot
+
+  # Show the mistake that a cause stands for
+  firedrill explain restored-apart`,
 		Args:              usage.OneArg,
 		ValidArgsFunction: a.completeExplained,
 		RunE: func(c *cobra.Command, args []string) error {
-			checks := checksByArgument()
-			if check, ok := checks[hyphenated(args[0])]; ok {
-				return a.explainCheck(c, check)
+			terms := termsByArgument()
+			if t, ok := terms[hyphenated(args[0])]; ok {
+				return a.explainTerm(c, t)
 			}
 			sc, err := a.named(args[0])
 			if err != nil {
-				known := slices.Concat(names(a.everyScenario()), slices.Sorted(maps.Keys(checks)))
-				return usage.Unknown("scenario or check", args[0], known, "firedrill list shows the scenarios, and a result names its checks")
+				known := slices.Concat(names(a.everyScenario()), slices.Sorted(maps.Keys(terms)))
+				return usage.Unknown("scenario, check or cause", args[0], known, "firedrill list shows the scenarios, firedrill help checks the checks, and firedrill help causes the causes")
 			}
 			if members != 0 {
 				if err := a.validateSize(sc, members); err != nil {
@@ -69,34 +73,45 @@ func (a *app) explainCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) explainCheck(c *cobra.Command, check string) error {
+// term is a check or a cause, with the functions that explain it.
+type term struct {
+	name, kind string
+	text       func(render.Style, string) (string, error)
+	json       func(io.Writer, string) error
+}
+
+func (a *app) explainTerm(c *cobra.Command, t term) error {
 	for _, flag := range []string{"members", "skip-step"} {
 		if c.Flags().Changed(flag) && !a.isDefault("--"+flag) {
-			return fmt.Errorf("--%s is for scenarios, and %s is a check", flag, check)
+			return fmt.Errorf("--%s is for scenarios, and %s is %s", flag, t.name, t.kind)
 		}
 	}
-	text, err := a.console.Style.ExplainCheck(check)
+	text, err := t.text(a.console.Style, t.name)
 	if err != nil {
 		return err
 	}
-	return a.console.Result(text, func(w io.Writer) error { return render.ExplainCheckJSON(w, check) })
+	return a.console.Result(text, func(w io.Writer) error { return t.json(w, t.name) })
 }
 
-// checksByArgument returns the names of all checks, by a spelling that needs no quotes in a shell.
-func checksByArgument() map[string]string {
-	checks := map[string]string{}
-	for _, check := range render.ExplainedChecks() {
-		checks[hyphenated(check)] = check
+// termsByArgument returns all checks and causes, by a spelling that needs no quotes in a shell.
+func termsByArgument() map[string]term {
+	terms := map[string]term{}
+	for _, name := range render.ExplainedChecks() {
+		terms[hyphenated(name)] = term{name, "a check", render.Style.ExplainCheck, render.ExplainCheckJSON}
 	}
-	return checks
+	for _, name := range render.ExplainedCauses() {
+		terms[name] = term{name, "a cause", render.Style.ExplainCause, render.ExplainCauseJSON}
+	}
+	return terms
 }
 
 func hyphenated(name string) string { return strings.ReplaceAll(name, " ", "-") }
 
 func (a *app) completeExplained(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 	completions, directive := a.completeNames(c, args, typed)
-	for _, check := range render.ExplainedChecks() {
-		completions = append(completions, cobra.CompletionWithDesc(hyphenated(check), "a check"))
+	terms := termsByArgument()
+	for _, name := range slices.Sorted(maps.Keys(terms)) {
+		completions = append(completions, cobra.CompletionWithDesc(name, terms[name].kind))
 	}
 	return completions, directive
 }

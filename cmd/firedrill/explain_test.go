@@ -1,13 +1,14 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-func TestExplainCheck(t *testing.T) {
+func TestExplainChecksAndCauses(t *testing.T) {
 	for line, want := range map[string]struct {
 		code int
 		text string
@@ -17,9 +18,16 @@ func TestExplainCheck(t *testing.T) {
 		"explain every-drill-held":     {exitHeld, "Every planned drill"},
 		"explain rto -o json":          {exitHeld, `{"check":"rto","holds_if":"In every run`},
 		"__complete explain wal":       {exitHeld, "\nwal-kept\t"},
-		"explain nothing-lots":         {exitBroke, "did you mean nothing-lost?"},
-		"explain zzz":                  {exitBroke, `no scenario or check "zzz"`},
+		"explain nothing-lots":         {exitBroke, "did you mean nothing-lost or nothing-done?"},
+		"explain zzz":                  {exitBroke, `no scenario, check or cause "zzz"`},
 		"explain wal-kept --members 5": {exitBroke, "--members is for scenarios"},
+
+		"explain old-token":             {exitHeld, "mistake     The restore kept the old cluster ID"},
+		"explain alarm-left":            {exitHeld, "remedy      Remove its reason"},
+		"explain old-token --json":      {exitHeld, `{"cause":"old-token","mistake":"The restore kept`},
+		"__complete explain old":        {exitHeld, "\nold-token\ta cause\n"},
+		"explain restored-appart":       {exitBroke, "did you mean restored-apart"},
+		"explain old-token --members 5": {exitBroke, "old-token is a cause"},
 	} {
 		s := newTestApp(t)
 		code := s.execute(t.Context(), strings.Fields(line)...)
@@ -30,9 +38,11 @@ func TestExplainCheck(t *testing.T) {
 }
 
 func TestExplainNamesAreUnambiguous(t *testing.T) {
-	for _, name := range render.ExplainedChecks() {
-		if _, err := newHelpApp().named(name); err == nil {
-			t.Errorf("%s names both a check and a scenario", name)
+	seen := map[string]bool{}
+	for _, name := range slices.Concat(names(newHelpApp().everyScenario()), render.ExplainedChecks(), render.ExplainedCauses()) {
+		if seen[hyphenated(name)] {
+			t.Errorf("%s names more than one scenario, check or cause, so explain would hide one", name)
 		}
+		seen[hyphenated(name)] = true
 	}
 }

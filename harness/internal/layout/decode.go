@@ -81,10 +81,9 @@ func typeOfKey(key *yaml.Node, t reflect.Type) (reflect.Type, error) {
 	}
 	var known []string
 	for _, field := range reflect.VisibleFields(t) {
-		tag, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
-		switch name := cmp.Or(tag, strings.ToLower(field.Name)); {
-		case !field.IsExported() || field.Anonymous || name == "-":
-		case name == key.Value:
+		switch name := keyOfField(field); name {
+		case "":
+		case key.Value:
 			return field.Type, nil
 		default:
 			known = append(known, name)
@@ -96,6 +95,15 @@ func typeOfKey(key *yaml.Node, t reflect.Type) (reflect.Type, error) {
 		return nil, hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 	}
 	return nil, hint.Add(err, "the keys here are %s", strings.Join(known, ", "))
+}
+
+// keyOfField returns the key that sets a field of a struct, or "" if none does.
+func keyOfField(field reflect.StructField) string {
+	tag, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
+	if !field.IsExported() || field.Anonymous || tag == "-" {
+		return ""
+	}
+	return cmp.Or(tag, strings.ToLower(field.Name))
 }
 
 // lineIn returns the first line at which a key at any depth below n has a value, or else the key's first line, or else 0.

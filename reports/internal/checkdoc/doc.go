@@ -1,2 +1,3 @@
-// Package checkdoc reads the meaning and the remedy of each check from its page of the manual.
+// Package checkdoc has the meaning and the remedy of each check and each cause. They come from checks.yaml and causes.yaml,
+// from which a test also writes the manual's pages.
 package checkdoc

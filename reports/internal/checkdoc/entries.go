@@ -2,31 +2,42 @@ package checkdoc
 
 import (
 	_ "embed"
-	"strings"
 	"sync"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"go.yaml.in/yaml/v3"
 )
 
-//go:embed README.md
-var page string
+//go:embed checks.yaml
+var checksFile []byte
 
 // Entry describes a check of drills or rehearsals, or a target of a policy.
 type Entry struct {
 	Check   string `json:"check"`
-	HoldsIf string `json:"holds_if"`
+	HoldsIf string `json:"holds_if" yaml:"holds-if"`
 	Remedy  string `json:"remedy"`
-	Note    string `json:"note"` // the first paragraph of its section
+	Note    string `json:"note" yaml:"-"` // of its section
 }
 
-// All returns the entries in the order of the page. Callers must not change them.
+// section is a group of checks or of causes, with its heading in the manual.
+type section struct {
+	Title, Note string
+	Checks      []Entry
+	Causes      []Cause
+}
+
+func sectionsOf(file []byte) (sections []section) {
+	if err := yaml.Unmarshal(file, &sections); err != nil {
+		panic(err) // the files are embedded, and tests read them
+	}
+	return sections
+}
+
+// All returns the entries in the order of their file. Callers must not change them.
 var All = sync.OnceValue(func() (entries []Entry) {
-	row := lazyregexp.New("(?m)^\\| `([^`]+)` \\| (.+) \\| (.+) \\|$")
-	for _, section := range strings.Split(page, "\n## ")[1:] {
-		_, body, _ := strings.Cut(section, "\n\n")
-		note, _, _ := strings.Cut(body, "\n\n")
-		for _, cells := range row.FindAllStringSubmatch(body, -1) {
-			entries = append(entries, Entry{Check: cells[1], HoldsIf: cells[2], Remedy: cells[3], Note: strings.ReplaceAll(note, "\n", " ")})
+	for _, s := range sectionsOf(checksFile) {
+		for _, e := range s.Checks {
+			e.Note = s.Note
+			entries = append(entries, e)
 		}
 	}
 	return entries

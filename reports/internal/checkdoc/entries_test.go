@@ -30,17 +30,23 @@ func TestEveryCheckHasOneEntry(t *testing.T) {
 	slices.Sort(want)
 	slices.Sort(got)
 	if diff := cmp.Diff(slices.Compact(want), got); diff != "" {
-		t.Errorf("rows of reports/internal/checkdoc/README.md (-missing +surplus):\n%s", diff)
+		t.Errorf("entries of checks.yaml (-missing +surplus):\n%s", diff)
 	}
 }
 
 func TestEntriesArePlainSentences(t *testing.T) {
-	for _, e := range checkdoc.All() {
-		for _, text := range []string{e.HoldsIf, e.Remedy, e.Note} {
-			if !strings.HasSuffix(text, ".") || strings.ContainsAny(text, "|[") {
-				t.Errorf("%s: got %q, want sentences without links", e.Check, text)
+	wantPlain := func(name string, texts ...string) {
+		for _, text := range texts {
+			if !strings.HasSuffix(text, ".") || strings.ContainsAny(text, "|[\n") {
+				t.Errorf("%s: got %q, want sentences on one line, without links", name, text)
 			}
 		}
+	}
+	for _, e := range checkdoc.All() {
+		wantPlain(e.Check, e.HoldsIf, e.Remedy, e.Note)
+	}
+	for _, c := range checkdoc.Causes() {
+		wantPlain(c.ID, c.Mistake, c.Remedy)
 	}
 }
 

@@ -15,6 +15,8 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/checkdoc"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/causes.txt")
@@ -276,16 +278,18 @@ func TestNoDiagnosisPanicsOnOtherEvidence(t *testing.T) {
 	}
 }
 
-func TestManualNamesEveryDiagnosis(t *testing.T) {
-	page, err := os.ReadFile("../../../cmd/firedrill/manual/reference/causes.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, r := range table {
-		if !strings.Contains(string(page), "`"+r.id+"`") {
-			t.Errorf("causes.md does not name %s", r.id)
+func TestEveryCauseHasItsOwnDescription(t *testing.T) {
+	var described []string
+	byMistake := map[string]string{}
+	for _, c := range checkdoc.Causes() {
+		if other, ok := byMistake[c.Mistake]; ok {
+			t.Errorf("%s and %s are both described as %q", other, c.ID, c.Mistake)
 		}
+		byMistake[c.Mistake] = c.ID
+		described = append(described, c.ID)
 	}
+	want := lists.Map(table, func(r row) string { return r.id })
+	NewWithT(t).Expect(described).To(ConsistOf(want), "the causes in ../checkdoc/causes.yaml")
 }
 
 func TestASecondForcedStartShowsAFlagThatWasLeft(t *testing.T) {

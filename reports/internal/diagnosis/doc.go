@@ -3,4 +3,13 @@
 // A diagnosis is a pure function over evidence and verdicts, and never changes a verdict. It decides by fields, by the calls
 // of the steps, and by the messages of etcd and its tools. It may quote a command or firedrill's own sentences, but never
 // decides by their text.
+//
+// # Add a diagnosis
+//
+//  1. Write a function, and put its row into table.go, before the rows of its consequences. It must say more than the facts
+//     do. It takes its line from an effect, a start or an exit, and else from the calls. remedies.go has the rules for its
+//     remedy.
+//  2. Add a case to scenarios/mistakes_test.go, and record it as harness/README.md says. If a control shows the mistake
+//     already, name its cause in scenarios/causes_test.go instead.
+//  3. Describe it in ../checkdoc/causes.yaml, and run `make manual`.
 package diagnosis

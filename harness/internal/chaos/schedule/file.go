@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -25,6 +26,9 @@ const (
 	maxEvents    = 1000
 	maxQuoted    = 80 // letters of an event in an error
 )
+
+// fileKeys are the keys of a schedule's file.
+var fileKeys = []string{"seed", "members", "events"}
 
 // Save writes a schedule into a directory. It returns the command that replays it with these flags, which are quoted already.
 func Save(s harness.Schedule, dir string, flags []string) (command string, err error) {
@@ -46,11 +50,15 @@ func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
 	case top == nil:
 		return s, withExample(errors.New("the file is empty"))
 	case top.Kind != yaml.MappingNode:
-		return s, withExample(fmt.Errorf("line %d: a schedule has the keys seed, members and events", top.Line))
+		return s, withExample(fmt.Errorf("line %d: a schedule has the keys %s", top.Line, words.And(fileKeys)))
 	}
 	events := top
 	for i := 0; i < len(top.Content); i += 2 {
-		switch key, value := top.Content[i], top.Content[i+1]; key.Value {
+		key, value := top.Content[i], top.Content[i+1]
+		if !slices.Contains(fileKeys, key.Value) {
+			return s, fmt.Errorf("line %d: there is no key %q, only %s", key.Line, key.Value, words.And(fileKeys))
+		}
+		switch key.Value {
 		case "seed":
 			if s.Seed, err = strconv.ParseInt(value.Value, 10, 64); err != nil {
 				return s, fmt.Errorf("line %d: seed must be a whole number, got %q", key.Line, value.Value)
@@ -61,8 +69,6 @@ func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
 			}
 		case "events":
 			events = value
-		default:
-			return s, fmt.Errorf("line %d: there is no key %q, only seed, members and events", key.Line, key.Value)
 		}
 	}
 	s.Events, err = readEvents(events, NewModel(s.Members), limits)

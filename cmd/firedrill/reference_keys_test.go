@@ -1,0 +1,110 @@
+package main
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/reports/policy"
+)
+
+func TestReferenceOfKeysIsCurrent(t *testing.T) {
+	goldenReference(t, "keys", map[string][]referenceTable{
+		"Plan":   planKeyTables(t),
+		"Policy": {policyKeyTable()},
+		// Only harness can import these packages, so their own tests hold that the files have every key.
+		"Cluster":  readKeyTables(t, "../../harness/internal/layout/testdata/keys.yaml"),
+		"Schedule": readKeyTables(t, "../../harness/internal/chaos/schedule/testdata/keys.yaml"),
+	})
+}
+
+// keyMeanings describes the keys of plans and policies for which the help of a flag is wrong or not enough.
+var keyMeanings = map[string]string{
+	"disasters":    "the [disasters](../09-choose-a-disaster.md) to drill, by their names. Each needs a `runbook`.",
+	"complication": "add a drill for each [complication](../10-add-complications.md) in this list, or for `all` that are possible",
+	"env":          "set these variables for the runbook, each as `NAME=VALUE`. Only these lists add up: that of the top, that of the disaster, and `--env`.",
+	"expect-loss":  "the writes that the runbook may lose: `none`, `snapshot` for those after the newest backup, or `survivor=HOST`",
+	"etcd-bin":     "run the etcd, etcdctl and etcdutl of this directory",
+	"image":        "run the etcd of this image",
+	"runbook":      "recover with this file: a program, an Ansible playbook or a Markdown page",
+	"twice":        "if a drill without a complication holds, run it a second time on the hosts that it has recovered",
+	"victim": "the hosts to strike, such as `m1`. `each` adds a drill for each choice, and the first gets the complications. " +
+		"`{victim}` and `{survivor}` in the runbook's keys name hosts (default: set by the disaster)",
+	"max-outage": "the longest outage that is allowed, with the detection of the disaster and without [firedrill's own part](glossary.md). " +
+		"If the machine was too busy, a longer outage is inconclusive.",
+
+	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",
+	"sweep.members": "numbers of members to measure, such as `[1, 3, 5]` (default: " + policy.Defaults().Get("sweep.members") + ")",
+	"sweep.within":  "give each recovery this much time (default: the longer of the RTO and the scenario's deadline, plus one second for every 4 MiB)",
+}
+
+// planKeyTables returns the keys of a plan's schema, by the places where they may stand.
+func planKeyTables(t *testing.T) []referenceTable {
+	a := newHelpApp()
+	text, err := a.planSchema()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var schema struct {
+		Properties  map[string]any
+		Definitions map[string]struct{ Properties map[string]any }
+	}
+	if err := json.Unmarshal(text, &schema); err != nil {
+		t.Fatal(err)
+	}
+	ofDisaster := schema.Definitions["disaster"].Properties
+	all := maps.Clone(schema.Properties)
+	maps.Copy(all, ofDisaster)
+
+	top := referenceTable{Title: "At the top"}
+	below := referenceTable{Title: "Below a disaster"}
+	either := referenceTable{Title: "In either place", Text: "The disaster's value wins."}
+	run := a.flagsOfRun(&runOptions{}).Flags()
+	for _, key := range slices.Sorted(maps.Keys(all)) {
+		row := referenceRow{Key: key, Meaning: keyMeanings[key]}
+		if f := run.Lookup(key); f != nil && row.Meaning == "" {
+			row.Meaning = rowOfFlag(f).Meaning
+		}
+		switch {
+		case ofDisaster[key] == nil:
+			top.Rows = append(top.Rows, row)
+		case schema.Properties[key] == nil:
+			below.Rows = append(below.Rows, row)
+		default:
+			either.Rows = append(either.Rows, row)
+		}
+	}
+	return []referenceTable{top, below, either}
+}
+
+func policyKeyTable() referenceTable {
+	flags := map[string]planFlag{}
+	for _, f := range newPlanFlags().keys {
+		flags[f.key] = *f
+	}
+	table := referenceTable{Column: "key and flag"}
+	for _, key := range policy.Keys() {
+		row := referenceRow{Key: key + ", --" + flags[key].flag, Meaning: keyMeanings[key]}
+		if row.Meaning == "" {
+			row.Meaning = helpAsMarkdown(strings.ReplaceAll(flags[key].usage, "`", ""))
+		}
+		table.Rows = append(table.Rows, row)
+	}
+	return table
+}
+
+func readKeyTables(t *testing.T, path string) (tables []referenceTable) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := yaml.Unmarshal(text, &tables); err != nil {
+		t.Fatalf("%s: %v", path, err)
+	}
+	return tables
+}

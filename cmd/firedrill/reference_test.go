@@ -1,0 +1,69 @@
+package main
+
+import (
+	"bytes"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"text/template"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var updateReference = flag.Bool("update", false, "rewrite the generated pages of the manual")
+
+// referenceTable is a table of flags or keys.
+type referenceTable struct {
+	Title, Text string // above the table; both may be empty
+	Column      string // the heading of the first column; "": key
+	Rows        []referenceRow
+}
+
+type referenceRow struct {
+	Key              string // one name, or several with commas between them
+	Meaning, Default string // Markdown
+}
+
+func (t referenceTable) HasDefaults() bool {
+	return slices.ContainsFunc(t.Rows, func(r referenceRow) bool { return r.Default != "" })
+}
+
+func (r referenceRow) KeyCell() string {
+	return "`" + strings.NewReplacer(", ", "`, `", "|", `\|`).Replace(r.Key) + "`"
+}
+
+func (r referenceRow) MeaningCell() (string, error) {
+	if r.Meaning == "" {
+		return "", fmt.Errorf("%s has no description", r.Key)
+	}
+	return strings.ReplaceAll(r.Meaning, "|", `\|`), nil
+}
+
+// helpAsMarkdown escapes the characters of a help text that Markdown would read as markup.
+var helpAsMarkdown = strings.NewReplacer("*", `\*`, "<", `\<`).Replace
+
+// goldenReference compares a page of manual/reference with the output of its template.
+func goldenReference(t *testing.T, name string, data any) {
+	t.Helper()
+	var page bytes.Buffer
+	templates := template.Must(template.ParseGlob("testdata/reference/*.tmpl"))
+	if err := templates.ExecuteTemplate(&page, name+".tmpl", data); err != nil {
+		t.Fatal(err)
+	}
+	path := "manual/reference/" + name + ".md"
+	if *updateReference {
+		if err := os.WriteFile(path, page.Bytes(), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	stored, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(page.String(), string(stored)); diff != "" {
+		t.Errorf("%s is out of date: run `make manual` (-want +got):\n%s", path, diff)
+	}
+}

@@ -1,0 +1,142 @@
+# The keys of cluster.yaml, for the manual's reference/keys.md. Run `make manual` after a change.
+
+- title: Access and etcd
+  rows:
+    - key: ssh-user
+      meaning: the user that logs in on the nodes, and may use sudo
+      default: "`ops`"
+    - key: ssh-port
+      meaning: the port of sshd on the nodes. It is also the default of `ssh` in the drill.
+      default: 22
+    - key: etcd-version
+      meaning: the version on your nodes. `--etcd-version nodes` runs it, and a drill on another minor version says so.
+      default: the tag of etcd's image
+    - key: unit
+      meaning: the systemd unit of etcd
+      default: "`etcd.service`, or the only unit"
+    - key: manifest
+      meaning: the static Pod of etcd
+      default: "`/etc/kubernetes/manifests/etcd.yaml`"
+    - key: docker-start
+      meaning: the command that creates [etcd's container](../17-drill-etcd-in-docker.md)
+      default: a unit or a Compose file creates it
+    - key: units
+      meaning: further services that run on every node, also without a file. `[]` starts no service from the files.
+    - key: images
+      meaning: the Dockerfiles of containers, by the names of their images
+      default: the images of your container engine
+    - key: backup
+      meaning: the path of the newest backup, on the workstation and on the nodes, or `s3://BUCKET/KEY`. It has no effect with `backup-job`.
+      default: "`/var/backups/etcd/latest.db`"
+    - key: auth
+      meaning: enables etcd's authentication, by `password` or `certificate`. With `certificate`, each client's certificate names a user too.
+    - key: passwords
+      meaning: "the etcd users of your runbook, with made-up passwords: `{root: made-up}`. They get the role root."
+
+- title: Client certificates
+  text: |-
+    `client-certificates` is a list. Each entry has the absolute paths at which your runbook expects a client's files.
+    `%H` is the node's host name.
+  rows:
+    - key: client-certificates.ca
+      meaning: the authority's certificate; optional
+    - key: client-certificates.cert
+      meaning: the client's certificate
+    - key: client-certificates.key
+      meaning: the client's private key
+
+- title: Single nodes
+  text: NAME is a host name. A node that is listed here needs no directory.
+  rows:
+    - key: hosts.NAME.address
+      meaning: its IPv4 address, if etcd's URLs do not have it
+    - key: hosts.NAME.aliases
+      meaning: its further names, which etcd's URLs do not have
+    - key: hosts.NAME.etcd
+      meaning: "`false` for a node without etcd, although etcd's unit is in `all/`"
+    - key: hosts.NAME.docker-start
+      meaning: the command that creates etcd's container on this node
+    - key: hosts.NAME.units
+      meaning: further services that run on this node
+    - key: hosts.NAME.system
+      meaning: the keys of `system`. Each wins for this node.
+
+- title: The nodes' system
+  text: The hosts are Debian 12. These keys say how your nodes differ, and [the import](../13-import-your-cluster.md) writes them.
+  rows:
+    - key: system.tools
+      meaning: all paths of `etcdctl`, `etcdutl` and `etcd`. The host has the drill's version there, and nowhere else. A unit keeps its `etcd`.
+      default: in `/usr/local/bin`, and beside the unit's `etcd`
+    - key: system.users
+      meaning: users to create. The host loses `etcd` and `ops` if the list lacks them. It keeps Debian's users, the ssh user, and those of etcd's unit and the backup job.
+      default: "`etcd` and `ops`"
+    - key: system.path
+      meaning: the `PATH` of a login. Debian's is inserted before its first directory of the system, such as `/usr/bin`.
+    - key: system.sudo-path
+      meaning: sudo's `secure_path`
+      default: Debian's, with `/usr/local/bin`
+    - key: system.cron
+      meaning: "`debian` or `cronie`, which also sets `USER`"
+      default: "`debian`"
+    - key: system.cron-path
+      meaning: the `PATH` that cron gives to your backup job
+      default: "`/usr/bin:/bin`; cronie adds `/usr/sbin:/sbin`"
+    - key: system.sh
+      meaning: "`dash` or `bash`"
+      default: "`dash`"
+
+- title: The backup job
+  text: Name [your backup job](../15-test-your-backup-job.md) by one of `cron`, `timer`, `script` and `cronjob`, and give its `files`.
+  rows:
+    - key: backup-job.cron
+      meaning: a file in `/etc/cron.d` or `/var/spool/cron`, `/etc/crontab`, a script in `/etc/cron.daily` and the like, or a CronJob's file on a node. Cron's commands run in the order of the day.
+    - key: backup-job.lines
+      meaning: the lines of the cron file that belong to the job, such as `[3, 4]`
+      default: all
+    - key: backup-job.timer
+      meaning: a timer of systemd, such as `etcd-backup.timer`
+    - key: backup-job.script
+      meaning: a script among the files, with its arguments
+    - key: backup-job.user
+      meaning: the user that runs `script`
+      default: root
+    - key: backup-job.files
+      meaning: the directories, on any node, and the prefixes in buckets (`s3://BUCKET/PREFIX`) to which **each** run writes a backup. For a CronJob, give the path on the node.
+    - key: backup-job.hosts
+      meaning: the nodes that run the job
+      default: each node that has its file. A file in `all/` counts for the members.
+    - key: backup-job.path
+      meaning: the `PATH` of a script, or the default of your cron. For cron it wins over `system.cron-path`.
+      default: that of the host
+    - key: backup-job.decrypt
+      meaning: a command that turns an encrypted backup on its standard input into the plain one, as root on a node of the job. Private keys are never copied, so make a key up.
+    - key: backup-job.cronjob
+      meaning: files or directories with [one CronJob](../16-test-a-backup-cronjob.md) and its objects, relative to `cluster.yaml`. The output of `kubectl get -o yaml` works.
+    - key: backup-job.volumes
+      meaning: "a directory for each of the CronJob's volumes on network storage, by its name in the Pod: `{shelf: /mnt/backups}`"
+    - key: backup-job.secrets
+      meaning: "the CronJob's Secrets that are made of the first node's files: `{etcd-client: {ca.crt: /etc/kubernetes/pki/etcd/ca.crt}}`. Use it for etcd's certificates, because the drill issues its own."
+
+- title: Buckets
+  text: These keys describe the drill's own S3 server, which stands in for yours.
+  rows:
+    - key: s3.buckets
+      meaning: further buckets, which start empty
+    - key: s3.region
+      meaning: a region beside `us-east-1`, such as `eu-central-1`
+    - key: s3.endpoints
+      meaning: the URLs of your own servers, such as `https://minio.example.org:9000`. The name or IPv4 address must not be a node's.
+    - key: s3.profiles
+      meaning: the names of profiles of aws, and of remotes of rclone
+
+- title: Applications
+  text: NAME is the name of [the application](../18-check-your-application.md) in results. Only `before-strike` is optional.
+  rows:
+    - key: applications.NAME.prefix
+      meaning: the start of its keys. `dataset-intact` leaves them out. The drill warns if there are none.
+    - key: applications.NAME.host
+      meaning: the node that runs the commands. Prefer a node without etcd, because no disaster strikes it.
+    - key: applications.NAME.check
+      meaning: a command for `sh`. Exit status 0 means that the application works. It runs as root once a second, and fails after 10 s.
+    - key: applications.NAME.before-strike
+      meaning: a command that runs once between the last backup and the disaster
