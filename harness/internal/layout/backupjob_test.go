@@ -46,6 +46,14 @@ func TestCronJobHasItsUserScriptAndBucket(t *testing.T) {
 	g.Expect(c.S3.Names()).To(ContainElement("etcd-backups.s3.amazonaws.com"))
 }
 
+func TestAnEndpointMayBeAnAddress(t *testing.T) {
+	g := NewWithT(t)
+	c, err := loadWithJob(t, "s3: {buckets: [etcd], endpoints: ['http://192.0.2.9:9000']}")
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(c.S3.Addresses()).To(ConsistOf(HaveField("String()", "192.0.2.9")))
+	g.Expect(c.S3.Names()).NotTo(ContainElement(ContainSubstring("192.0.2.9")))
+}
+
 func TestARangeToSundayNeedsCronie(t *testing.T) {
 	const job, problem = "backup-job: {cron: /etc/cron.d/week, files: [/srv]}\n", "cron.d/week:1: the cron of Debian and Ubuntu skips"
 	g := NewWithT(t)
@@ -79,8 +87,8 @@ func TestWrongJobsAndBucketsAreRefusedWithTheirLine(t *testing.T) {
 		"backup-job: {cron: /etc/cron.d/windows, files: [/srv]}":            "windows has the line ends of Windows",
 
 		"s3: {buckets: [Etcd]}": `cluster.yaml:2: "Etcd" is not a valid name of a bucket`,
-		"s3: {buckets: [etcd], endpoints: ['http://192.0.2.9:9000']}": "is not a URL with a host name",
-		"s3: {buckets: [etcd], endpoints: ['http://web:9000']}":       "cluster.yaml:2: the S3 server cannot have the name web",
+		"s3: {buckets: [etcd], endpoints: ['http://127.0.0.1:9000']}": "is not the URL of a server",
+		"s3: {buckets: [etcd], endpoints: ['http://web:9000']}":       "cluster.yaml:2: the S3 server cannot be at web",
 	} {
 		_, err := loadWithJob(t, yaml)
 		NewWithT(t).Expect(err).To(MatchError(ContainSubstring(want)), yaml)

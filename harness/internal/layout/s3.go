@@ -3,7 +3,10 @@ package layout
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
+	"strings"
+	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
@@ -19,7 +22,7 @@ type S3 struct {
 // DefaultRegion is the region of S3's global endpoint.
 const DefaultRegion = "us-east-1"
 
-// ServerNames returns the host names of the server ("Virtual hosting of general purpose buckets" in Amazon S3's user guide).
+// ServerNames returns the host names and addresses of the server ("Virtual hosting of general purpose buckets" in Amazon S3's user guide).
 func (s S3) ServerNames() []string {
 	names := []string{"s3.amazonaws.com"}
 	for _, region := range []string{DefaultRegion, s.Region} {
@@ -31,9 +34,19 @@ func (s S3) ServerNames() []string {
 	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
-// Names returns ServerNames, and the name of each bucket below each of them.
-func (s S3) Names() (names []string) {
+// Addresses returns the addresses among ServerNames.
+func (s S3) Addresses() (addresses []netip.Addr) {
 	for _, server := range s.ServerNames() {
+		if address, err := netip.ParseAddr(server); err == nil {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
+}
+
+// Names returns the host names among ServerNames, and the name of each bucket below each of them.
+func (s S3) Names() (names []string) {
+	for _, server := range slices.DeleteFunc(s.ServerNames(), IsAddress) {
 		names = append(names, server)
 		for _, bucket := range s.Buckets {
 			names = append(names, bucket+"."+server)
@@ -59,8 +72,14 @@ var (
 	bucketName  = lazyregexp.New(`^` + bucketPattern + `$`)
 	inBucket    = lazyregexp.New(`^s3://(` + bucketPattern + `)(/.*)?$`)
 	regionName  = lazyregexp.New(`^[a-z0-9-]*$`)
-	endpointURL = lazyregexp.New(`^(https?)://([\w.-]*[A-Za-z][\w-]*)(?::([1-9]\d{0,4}))?/?$`)
+	endpointURL = lazyregexp.New(`^(https?)://([\w.-]*[A-Za-z][\w-]*|[\d.]+)(?::([1-9]\d{0,4}))?/?$`)
 )
+
+// isEndpoint reports whether a URL has a host name, or an address that a machine of a drill can have.
+func isEndpoint(text string) bool {
+	m := endpointURL.FindStringSubmatch(text)
+	return m != nil && (IsAddress(m[2]) || strings.ContainsFunc(m[2], unicode.IsLetter))
+}
 
 // readS3 sets the buckets: those of the key s3, and those in which backups lie.
 func (c *Cluster) readS3(given settings) error {
@@ -78,8 +97,9 @@ func (c *Cluster) readS3(given settings) error {
 	}
 	s3.Region = cmp.Or(s3.Region, DefaultRegion)
 	for _, name := range s3.ServerNames() {
-		if name == "localhost" || slices.ContainsFunc(c.Hosts(), func(m Member) bool { return slices.Contains(m.Names(), name) }) {
-			return fmt.Errorf("%s: the S3 server cannot have the name %s, because that is a node", c.placeIn(given, "endpoints"), name)
+		isNode := func(m Member) bool { return slices.Contains(m.Names(), name) || m.Address.String() == name }
+		if name == "localhost" || slices.ContainsFunc(c.Hosts(), isNode) {
+			return fmt.Errorf("%s: the S3 server cannot be at %s, because that is a node", c.placeIn(given, "endpoints"), name)
 		}
 	}
 	c.S3 = &s3

@@ -162,7 +162,7 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	check("backup", isBackupFile, "the absolute path of a file", s.Backup)
 	check("buckets", bucketName.MatchString, "a valid name of a bucket", s.S3.Buckets...)
 	check("region", regionName.MatchString, "a region, such as eu-central-1", s.S3.Region)
-	check("endpoints", endpointURL.MatchString, "a URL with a host name, such as https://minio.example.org:9000", s.S3.Endpoints...)
+	check("endpoints", isEndpoint, "the URL of a server by its name or IPv4 address, such as https://minio.example.org:9000", s.S3.Endpoints...)
 	check("profiles", hostName.MatchString, "a valid name of a profile", s.S3.Profiles...)
 	if s.Job != nil {
 		check("files", isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)

@@ -41,7 +41,15 @@ func enterTunnel(b realhost.Boot) error {
 	if err := netlink.LinkSetHardwareAddr(t.link, hardwareAddress(b.Endpoint)); err != nil {
 		return err
 	}
-	return configure(t.link.Attrs().Name, b.Address, b.IPv6...)
+	if err := configure(t.link.Attrs().Name, b.Address, b.IPv6...); err != nil || b.S3 == nil {
+		return err
+	}
+	for _, address := range b.S3.Addresses() {
+		if err := netlink.AddrReplace(t.link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice())}); err != nil {
+			return fmt.Errorf("add the address %s of the S3 server: %w", address, err)
+		}
+	}
+	return nil
 }
 
 // tunnel is a VXLAN link to the drill's other machines, alone in a network namespace.

@@ -32,7 +32,11 @@ func NewBackups(c *layout.Cluster) (b Backups, err error) {
 	if b.authority, err = pki.New("S3 of a drill", time.Now()); err != nil {
 		return b, err
 	}
-	b.server, err = b.authority.IssueAs("S3", time.Now(), c.S3.Names()...)
+	names := c.S3.Names()
+	for _, address := range c.S3.Addresses() {
+		names = append(names, address.String())
+	}
+	b.server, err = b.authority.IssueAs("S3", time.Now(), names...)
 	return b, err
 }
 

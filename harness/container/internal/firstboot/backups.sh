@@ -42,11 +42,12 @@ enable_idle_cron() {
     ln -sf cron.service /usr/lib/systemd/system/crond.service
 }
 
-# trust CERTIFICATE. aws has a bundle of its own.
+# trust CERTIFICATE. aws has a bundle of its own, whose place depends on its installer: Debian's, Amazon's or pip.
 trust() {
     printf '%s\n' "$1" >/usr/local/share/ca-certificates/firedrill-s3.crt
-    for bundle in /etc/ssl/certs/ca-certificates.crt /usr/lib/python3/dist-packages/awscli/botocore/cacert.pem; do
-        [ ! -f $bundle ] || printf '%s\n' "$1" >>$bundle
+    for bundle in /etc/ssl/certs/ca-certificates.crt /usr/lib/python3/dist-packages/awscli/botocore/cacert.pem \
+        /usr/local/aws-cli/v2/current/dist/awscli/botocore/cacert.pem /usr/local/lib/python3*/dist-packages/*/cacert.pem; do
+        [ ! -f "$bundle" ] || printf '%s\n' "$1" >>"$bundle"
     done
 }
 
