@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -25,6 +26,9 @@ var ErrGone = errors.New("the drill is over, or was ended")
 func Do(ctx context.Context, socket string, c Call, s harness.Streams) (code int, err error) {
 	if err := c.Check(); err != nil {
 		return CodeBroke, err
+	}
+	if c.Verb == Exec && realstep.IsRunbookInput(s.In) { // the relay reads ahead, and would use up the answers
+		s.In = nil
 	}
 	conn, err := new(net.Dialer).DialContext(ctx, "unix", socket)
 	if err != nil {

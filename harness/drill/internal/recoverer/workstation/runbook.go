@@ -20,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // runner is a recovery by a runbook.
@@ -62,7 +63,7 @@ const finishCopy = `set -e; cd "$1"; chmod u+x "./$2"; shift 2; for key; do cp /
 // awaitStrike prepares the workstation first, so that this time is no part of the outage.
 func (r *runner) awaitStrike(ctx context.Context, ready func(context.Context) error) error {
 	rb, w := r.runbook, r.workstation
-	w.Files[ownDir+"/input"] = strings.Join(append(slices.Clone(rb.Options.Input), ""), "\n")
+	w.Files[realstep.InputPath] = strings.Join(append(slices.Clone(rb.Options.Input), ""), "\n")
 	maps.Copy(w.Files, observerFiles())
 	w.Files[environmentFile] = exports(rb.Options.Env)
 	maps.Copy(w.Files, r.driver.files())
