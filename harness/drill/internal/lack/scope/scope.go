@@ -39,6 +39,9 @@ func (s Scope) Confirm(seen harness.Sighting) (_ harness.Lack, ok bool) {
 	l := seen.Missing
 	switch l.Kind {
 	case harness.LacksProgram:
+		if s.forgetsSSH(seen) {
+			return l, false
+		}
 		return s.program(l)
 	case harness.LacksUnit:
 		l.Name = strings.TrimSuffix(l.Name, ".service")
@@ -107,6 +110,25 @@ func (s Scope) program(l harness.Lack) (_ harness.Lack, ok bool) {
 	}
 	isOwn := slices.Contains(own, strings.TrimPrefix(l.Name, "/usr/local/bin/"))
 	return l, programName.MatchString(base) && !isOwn && !misspells(base, slices.Concat(own, usualPrograms))
+}
+
+// forgetsSSH reports whether the workstation was asked about etcd's unit or the kubelet. No workstation has those, so
+// installing systemd would not help.
+func (s Scope) forgetsSSH(seen harness.Sighting) bool {
+	program := path.Base(seen.Missing.Name)
+	if seen.Missing.Host != "" || program != "systemctl" && program != "journalctl" {
+		return false
+	}
+	args := strings.Fields(seen.Args)
+	for _, c := range CallsIn(seen.Source) { // sudo reports no arguments
+		if c.Program == program && c.Host == "" {
+			args = append(args, c.Args...)
+		}
+	}
+	return slices.ContainsFunc(args, func(arg string) bool {
+		unit := strings.TrimSuffix(arg, ".service")
+		return unit == "kubelet" || unit != "" && s.isOwnUnit(unit)
+	})
 }
 
 // isProgram reports whether the runbook calls a name behind a wrapper such as `command`, which runs no function.

@@ -115,3 +115,23 @@ func TestOnlyAMachineOutsideTheDrillIsALack(t *testing.T) {
 		}
 	}
 }
+
+func TestAForgottenSSHIsNoLackOfTheWorkstation(t *testing.T) {
+	s := Scope{Cluster: &layout.Cluster{Members: []layout.Member{{Host: "m1", Unit: "kv.service"}}}}
+	for _, c := range []struct {
+		program, args, source string
+		isLack                bool
+	}{
+		{program: "systemctl", args: "stop kv"},
+		{program: "systemctl", source: "sudo systemctl restart kubelet.service"},
+		{program: "journalctl", args: "-u etcd"},
+		{program: "systemctl", args: "reload haproxy", isLack: true},
+		{program: "systemctl", source: "ssh m1 systemctl stop kv && sudo systemctl reload haproxy", isLack: true},
+		{program: "monit", args: "unmonitor etcd", isLack: true},
+	} {
+		seen := harness.Sighting{Missing: harness.Lack{Kind: harness.LacksProgram, Name: c.program}, Args: c.args, Source: c.source}
+		if _, got := s.Confirm(seen); got != c.isLack {
+			t.Errorf("%+v: got a lack: %v", c, got)
+		}
+	}
+}

@@ -152,11 +152,11 @@ func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []ha
 	}
 	known := r.scope()
 	for _, s := range seen {
+		s.Source = linesAt(r.runbook, s.Line)
 		if l, ok := known.Confirm(s); ok && (l.Kind != harness.LacksProgram || !r.hasProgram(ctx, l.Host, l.Name)) {
 			s.Confirmed = &l
-			s.Source = linesAt(r.runbook, s.Line)
 		} else {
-			s.Args = "" // no rule reads them
+			s.Args, s.Source = "", "" // no rule reads them
 		}
 		all = append(all, s)
 	}
