@@ -181,3 +181,24 @@ printf 'build:\n\tmkdir bin && cp "$$DIR/release/firedrill" bin/\n' >.firedrill/
 	}
 	checkCall(t, workflow, call)
 }
+
+func TestGitLabJobBuildsFiredrillAndSaysWhatItNeeds(t *testing.T) {
+	const job = "gitlab-dind.yml"
+	// The source is a Makefile that copies the program of runJob.
+	const server = `export CI_PROJECT_PATH=team/plan CI_REPOSITORY_URL=$DIR/team/plan.git
+copy=$DIR/team/firedrill.git
+git init --quiet "$copy"
+printf 'build:\n\tmkdir bin && cp "$$DIR/release/firedrill" bin/\n' >"$copy/Makefile"
+git -C "$copy" add Makefile
+git -C "$copy" -c user.name=test -c user.email=test@example.org commit --quiet --no-gpg-sign --message source
+`
+	script := server + strings.Join(valuesOf(t, job, "script"), "\n")
+	if call, out, err := runJob(t, script, nil, ""); err == nil || call != nil || !strings.Contains(string(out), "FIREDRILL_REPOSITORY") {
+		t.Errorf("without its variable the job ends with %v, want a failure that names it:\n%s", err, out)
+	}
+	call, out, err := runJob(t, script, []string{"FIREDRILL_REPOSITORY=team/firedrill", "CODE=2"}, "")
+	if err == nil || err.Error() != "exit status 2" || len(call) == 0 || call[0] != "test" {
+		t.Fatalf("the job called firedrill %v and ended with %v, want test and its status 2:\n%s", call, err, out)
+	}
+	checkCall(t, job, call)
+}

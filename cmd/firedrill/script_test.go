@@ -46,7 +46,7 @@ func TestMain(m *testing.M) {
 // How the command line reads, verb by verb: see testdata/script.
 func TestScripts(t *testing.T) { runScripts(t, "testdata/script") }
 
-// A game day and a schedule on real hosts: see testdata/realhosts.
+// A game day, a schedule and a CI job on real hosts: see testdata/realhosts.
 func TestRealHostsScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it starts hosts")

@@ -38,7 +38,7 @@ func endpoints() ([]endpoint, error) {
 		return nil, err
 	}
 	if chosen.host != "" {
-		return []endpoint{chosen}, chosen.publishesToUs()
+		return []endpoint{chosen}, chosen.validate()
 	}
 	sockets := []string{"/var/run/docker.sock"}
 	// Those of an engine that runs as an ordinary user.
@@ -129,23 +129,30 @@ func (e endpoint) options() []client.Opt {
 	return options
 }
 
-// publishesToUs refuses engines whose 127.0.0.1 is another machine's.
-func (e endpoint) publishesToUs() error {
+// isRemote reports whether the endpoint names another machine.
+func (e endpoint) isRemote() bool {
+	where, err := url.Parse(e.host)
+	if err != nil || e.host == "" || where.Scheme == "unix" {
+		return false
+	}
+	name := where.Hostname()
+	return where.Scheme == "ssh" || name != "localhost" && !net.ParseIP(name).IsLoopback()
+}
+
+// validate refuses an engine on another machine, unless DOCKER_HOST names its TCP port, as in a CI job with Docker-in-Docker.
+// A context is refused because it outlasts its task, and may name a server that must not get our containers.
+func (e endpoint) validate() error {
 	where, err := url.Parse(e.host)
 	if err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrChosen, e.choice, err)
 	}
-	if where.Scheme == "unix" {
-		return nil
-	}
-	name := where.Hostname()
-	if ip := net.ParseIP(name); where.Scheme != "ssh" && (name == "localhost" || ip != nil && ip.IsLoopback()) {
+	if !e.isRemote() || e.choice == client.EnvOverrideHost && where.Scheme == "tcp" {
 		return nil
 	}
 	here := "unset " + client.EnvOverrideHost
 	if e.choice != client.EnvOverrideHost {
 		here = "set " + contextVariable + "=" + defaultContext
 	}
-	return hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts", ErrChosen, e.host, e.choice),
+	return hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine", ErrChosen, e.host, e.choice),
 		"%s to use the engine of this machine, or run firedrill on that one", here)
 }

@@ -23,7 +23,7 @@ func TestChosenEndpoint(t *testing.T) {
 		}
 	}
 	write("config.json", `{"currentContext":"rootless"}`)
-	for name, host := range map[string]string{"rootless": "unix:///run/user/1000/docker.sock", "second": "unix:///run/second.sock", "build server": "ssh://me@build"} {
+	for name, host := range map[string]string{"rootless": "unix:///run/user/1000/docker.sock", "second": "unix:///run/second.sock", "build server": "ssh://me@build", "production": "tcp://production:2376"} {
 		id := fmt.Sprintf("%x", sha256.Sum256([]byte(name)))
 		write("contexts/meta/"+id+"/meta.json", fmt.Sprintf(`{"Name":%q,"Metadata":{},"Endpoints":{"docker":{"Host":%q,"SkipTLSVerify":false}}}`, name, host))
 	}
@@ -36,6 +36,9 @@ func TestChosenEndpoint(t *testing.T) {
 		{context: "second", want: "unix:///run/second.sock"},
 		{want: "unix:///run/user/1000/docker.sock"},
 		{context: "default"},
+		{host: "tcp://docker:2375", want: "tcp://docker:2375"},
+		{host: "ssh://me@build", refused: []string{"another machine", "\nhint: unset DOCKER_HOST"}},
+		{context: "production", refused: []string{"tcp://production:2376", "another machine"}},
 		{context: "secnod", refused: []string{`no Docker context "secnod"`, "DOCKER_CONTEXT", "\nhint: docker context ls"}},
 		{context: "build server", refused: []string{"ssh://me@build", `the Docker context "build server"`, "another machine", "\nhint: set DOCKER_CONTEXT=default"}},
 	} {

@@ -8,11 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
-	"net/netip"
-	"net/url"
-	"os"
-	"runtime"
 	"syscall"
 	"time"
 
@@ -64,9 +59,9 @@ func unbroken(ctx context.Context) (context.Context, context.CancelFunc) {
 func Available(ctx context.Context) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerLimit)
 	defer cancel()
-	e, err := connect(ctx, answerLimit)
+	e, err := Options{}.fitEngine(ctx, answerLimit)
 	if err == nil {
-		err = errors.Join(e.fits(ctx), e.close())
+		err = e.close()
 	}
 	if err != nil {
 		return "", Options{}.offerProcesses(err)
@@ -147,60 +142,4 @@ func hintFor(choice string, errs []error) string {
 	default:
 		return "does docker version answer? Set DOCKER_HOST if the engine is elsewhere"
 	}
-}
-
-// ErrUnfit is wrapped by errors about an engine that answers and cannot run our hosts. Sweep can still use it.
-var ErrUnfit = errors.New("the Docker engine cannot run hosts")
-
-// fits returns why our binary could not run on the engine, or not be reached there.
-func (e *engine) fits(ctx context.Context) error {
-	if e.version.Os != runtime.GOOS || e.version.Arch != runtime.GOARCH {
-		return hint.Add(fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
-			"use a firedrill built for %s/%s", e.version.Os, e.version.Arch)
-	}
-	if e.isHere(ctx) {
-		return nil
-	}
-	if ctx.Err() != nil {
-		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
-	}
-	const advice = "run firedrill where the engine runs (docker run --network host)"
-	if where, err := url.Parse(e.host); err == nil && where.Scheme != "unix" {
-		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), advice)
-	}
-	for _, mark := range []string{"/.dockerenv", "/run/.containerenv"} {
-		if _, err := os.Stat(mark); err == nil {
-			return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), advice)
-		}
-	}
-	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us
-}
-
-// isHere reports whether the engine's bridge is an interface of ours: then its
-// 127.0.0.1 is ours too. A container on that bridge has an address of the same
-// subnet, but not the bridge.
-func (e *engine) isHere(ctx context.Context) bool {
-	const nameOption = "com.docker.network.bridge.name"
-	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
-	defer cancel()
-	bridge, err := e.api.NetworkInspect(ctx, "bridge", client.NetworkInspectOptions{})
-	if err != nil {
-		return false
-	}
-	ours, err := net.InterfaceByName(bridge.Network.Options[nameOption])
-	if err != nil {
-		return false
-	}
-	addresses, err := ours.Addrs()
-	if err != nil {
-		return false
-	}
-	for _, address := range addresses {
-		for _, config := range bridge.Network.IPAM.Config {
-			if prefix, err := netip.ParsePrefix(address.String()); err == nil && config.Subnet.Contains(prefix.Addr()) {
-				return true
-			}
-		}
-	}
-	return false
 }

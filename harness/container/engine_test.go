@@ -91,8 +91,8 @@ func TestRemoteEngine(t *testing.T) {
 		expectError(t, err, host, "another machine", "hint:", "--runtime process")
 	}
 	for _, host := range []string{"unix:///run/docker.sock", "tcp://127.0.0.1:2375", "tcp://localhost:2375", "http://[::1]:2375"} {
-		if err := (endpoint{host: host}).publishesToUs(); err != nil {
-			t.Error(err)
+		if (endpoint{host: host}).isRemote() {
+			t.Errorf("%s is taken for another machine", host)
 		}
 	}
 }
@@ -147,5 +147,8 @@ func TestForwardedEngine(t *testing.T) {
 		t.Errorf("it says %q, %v", said, err)
 	}
 	_, err := New(t.Context(), Options{})
-	expectError(t, err, "not this machine's", "hint:")
+	expectError(t, err, "not this machine's", "hint:", "--cluster")
+	if _, err := New(t.Context(), Options{BaseImage: DefaultBaseImage}); err != nil {
+		t.Errorf("real hosts need no ports, and got: %v", err)
+	}
 }

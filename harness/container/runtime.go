@@ -36,7 +36,7 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 			return nil, err
 		}
 	}
-	e, err := connect(ctx, connectTimeout)
+	e, err := opt.fitEngine(ctx, connectTimeout)
 	if err != nil {
 		return nil, opt.offerProcesses(err)
 	}
@@ -45,9 +45,6 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 			err = errors.Join(err, e.close())
 		}
 	}()
-	if err := e.fits(ctx); err != nil {
-		return nil, opt.offerProcesses(err)
-	}
 	if opt.Progress == nil {
 		opt.Progress = io.Discard
 	}

@@ -3,6 +3,7 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"os"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
@@ -39,6 +40,9 @@ func (o Options) checkEngine(ctx context.Context) (containers, realHosts Finding
 // checkContainers describes an engine that has answered.
 func (o Options) checkContainers(ctx context.Context) Finding {
 	name, err := container.Available(ctx)
+	if errors.Is(err, container.ErrUnfit) || errors.Is(err, container.ErrChosen) {
+		return fromError(Blocked, err)
+	}
 	if err != nil {
 		return untried("the engine answered once, and then not in time for --runtime auto", "--runtime container waits longer for a busy engine")
 	}

@@ -202,7 +202,11 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 // engine it warns, because containers may be left.
 func Clean(ctx context.Context, warnings io.Writer) ([]string, error) {
 	lines, err := process.Sweep(ctx, "")
-	if _, absent := container.Available(ctx); absent != nil && !errors.Is(absent, container.ErrUnfit) {
+	_, absent := container.Available(ctx)
+	if errors.Is(absent, container.ErrChosen) { // it may still run real hosts
+		_, absent = Options{}.Engine(ctx)
+	}
+	if absent != nil && !errors.Is(absent, container.ErrUnfit) {
 		fmt.Fprintf(warnings, "containers were not checked: %v\n", absent)
 		return lines, err
 	}

@@ -1,0 +1,116 @@
+//go:build linux
+
+package container
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/moby/moby/client"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// ErrUnfit is wrapped by errors about an engine that answers and cannot run our hosts. Sweep can still use it.
+var ErrUnfit = errors.New("the Docker engine cannot run hosts")
+
+const realHostsHint = "real hosts (--cluster) work with this engine, because they publish no ports"
+
+// fitEngine returns an engine that can run the hosts of these options. Real hosts need only the engine's API. Other hosts
+// publish their ports on the engine's 127.0.0.1, which must be ours.
+func (o Options) fitEngine(ctx context.Context, limit time.Duration) (*engine, error) {
+	needsPorts := !o.onlyRealHosts()
+	if host := remoteEngine(); needsPorts && host != "" {
+		return nil, hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts",
+			ErrChosen, host, client.EnvOverrideHost), realHostsHint)
+	}
+	e, err := connect(ctx, limit)
+	if err != nil {
+		return nil, err
+	}
+	err = e.checkPlatform()
+	if err == nil && needsPorts {
+		err = e.checkPorts(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, e.close())
+	}
+	return e, nil
+}
+
+// remoteEngine returns the chosen engine if it is valid and on another machine, and "" otherwise.
+func remoteEngine() string {
+	if places, err := endpoints(); err == nil && places[0].isRemote() {
+		return places[0].host
+	}
+	return ""
+}
+
+// checkPlatform fails if our binary cannot run on the engine.
+func (e *engine) checkPlatform() error {
+	if e.version.Os == runtime.GOOS && e.version.Arch == runtime.GOARCH {
+		return nil
+	}
+	return hint.Add(fmt.Errorf("%w: %s runs %s/%s, and our binary, which hosts run, is for %s/%s", ErrUnfit, e.host, e.version.Os, e.version.Arch, runtime.GOOS, runtime.GOARCH),
+		"use a firedrill built for %s/%s", e.version.Os, e.version.Arch)
+}
+
+// checkPorts fails if we cannot reach the ports that the engine publishes.
+func (e *engine) checkPorts(ctx context.Context) error {
+	switch {
+	case e.isHere(ctx):
+		return nil
+	case ctx.Err() != nil:
+		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
+	case !strings.HasPrefix(e.host, "unix:"):
+		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), realHostsHint)
+	case runsInContainer():
+		return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), realHostsHint)
+	}
+	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us
+}
+
+// runsInContainer reports whether firedrill runs in a container of Docker or Podman.
+func runsInContainer() bool {
+	return slices.ContainsFunc([]string{"/.dockerenv", "/run/.containerenv"}, func(file string) bool {
+		_, err := os.Stat(file)
+		return err == nil
+	})
+}
+
+// isHere reports whether the engine's bridge is an interface of ours: then its
+// 127.0.0.1 is ours too. A container on that bridge has an address of the same
+// subnet, but not the bridge.
+func (e *engine) isHere(ctx context.Context) bool {
+	const nameOption = "com.docker.network.bridge.name"
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	bridge, err := e.api.NetworkInspect(ctx, "bridge", client.NetworkInspectOptions{})
+	if err != nil {
+		return false
+	}
+	ours, err := net.InterfaceByName(bridge.Network.Options[nameOption])
+	if err != nil {
+		return false
+	}
+	addresses, err := ours.Addrs()
+	if err != nil {
+		return false
+	}
+	for _, address := range addresses {
+		for _, config := range bridge.Network.IPAM.Config {
+			if prefix, err := netip.ParsePrefix(address.String()); err == nil && config.Subnet.Contains(prefix.Addr()) {
+				return true
+			}
+		}
+	}
+	return false
+}
