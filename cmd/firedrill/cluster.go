@@ -66,7 +66,7 @@ func needsCluster(what string) error {
 func refuseCluster(c *cobra.Command) {
 	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		if missing := (*pflag.NotExistError)(nil); errors.As(err, &missing) && missing.GetSpecifiedName() == "cluster" {
-			return hint.Add(fmt.Errorf("%s does not run on real hosts", c.Name()), "leave out --cluster, which is for run, test, policy and gameday")
+			return hint.Add(fmt.Errorf("%s does not run on real hosts", c.Name()), "leave out --cluster, which is for run, test, policy, gameday and chaos")
 		}
 		return usage.FlagError(c, err)
 	})

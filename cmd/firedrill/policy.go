@@ -56,7 +56,7 @@ func (a *app) policyCommand() *cobra.Command {
 		Example: `  # Show how a policy is read, and how long its sweep would take
   firedrill policy nightly.yaml --dry-run
 
-  # Measure hourly snapshots of two databases, 600 times faster than real time
+  # Measure hourly snapshots of two databases, 360 times faster than real time
   firedrill policy --interval 1h --sizes 64MiB,256MiB --procedures etcd-snapshot-restore --time-scale 360 --out hourly
 
   # Continue that sweep after an interruption

@@ -34,7 +34,7 @@ func (c *choice) note(format string, args ...any) {
 	c.notes = append(c.notes, fmt.Sprintf(format, args...))
 }
 
-// chooseFrom returns the backup that the query asks for, by the table in README.md. The error is a None if there is no
+// chooseFrom returns the backup that the query asks for, by the manual's backup-choice.md. The error is a None if there is no
 // backup. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
 	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
