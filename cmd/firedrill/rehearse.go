@@ -40,6 +40,7 @@ type rehearseOptions struct {
 	dryRun      bool
 	report      outfile.File
 	junit       outfile.File
+	html        outfile.File
 	prometheus  outfile.File
 }
 
@@ -61,7 +62,10 @@ func (p *paths) Set(path string) error {
 const passwordVariable = "FIREDRILL_PASSWORD"
 
 func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
-	*o = rehearseOptions{report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"}, prometheus: outfile.File{Name: "--prometheus"}}
+	*o = rehearseOptions{
+		report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"},
+		html: outfile.File{Name: "--html"}, prometheus: outfile.File{Name: "--prometheus"},
+	}
 	c := &cobra.Command{
 		Use:   "rehearse SNAPSHOT",
 		Short: "restore your own backup into a temporary cluster, and check it",
@@ -130,6 +134,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	flagGroup(c, "Output")
 	f.StringVar(&o.report.Path, "report", "", "write the report as JSON to this `file`")
 	f.StringVar(&o.junit.Path, "junit", "", "write the result as JUnit XML to this `file`")
+	f.StringVar(&o.html.Path, "html", "", "write the result as one HTML page to this `file`")
 	f.StringVar(&o.prometheus.Path, "prometheus", "", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter")
 	f.BoolVar(&o.options.NoKeys, "no-keys", false, "leave key prefixes out of the report")
 	a.console.AddFormatFlags(c)
@@ -157,7 +162,7 @@ func (o *rehearseOptions) login() (observe.Login, error) {
 	return observe.Login{Name: name, Password: password}, nil
 }
 
-// runRehearsal runs a rehearsal, or refuses before anything is started. Metrics and test results
+// runRehearsal runs a rehearsal, or refuses before anything is started. Metrics, test results and the page
 // are also written if it broke.
 func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) {
 	if o.options.As, err = o.login(); err != nil {
@@ -187,7 +192,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if o.dryRun {
 		return a.forecastRehearsal(ctx, o)
 	}
-	if err := errors.Join(o.report.Check(), o.junit.Check(), o.prometheus.Check()); err != nil {
+	if err := errors.Join(o.report.Check(), o.junit.Check(), o.html.Check(), o.prometheus.Check()); err != nil {
 		return err
 	}
 	before, err := o.prometheus.Read()
@@ -211,6 +216,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 			return report.Encode(w)
 		}),
 		o.junit.Write(func(w io.Writer) error { return render.RehearsalJUnit(w, report, took, err) }),
+		o.html.Write(func(w io.Writer) error { return render.RehearsalHTML(w, report, err) }),
 		o.prometheus.Write(func(w io.Writer) error {
 			if err != nil {
 				return render.BrokenRehearsalMetrics(w, snapshot.Redacted(o.options.Snapshot), began, before)

@@ -96,9 +96,9 @@ func silent(ts *testscript.TestScript, neg bool, args []string) {
 		secrets = append(secrets, s, hex.EncodeToString([]byte(s)), base64.StdEncoding.EncodeToString([]byte(s)))
 	}
 	for _, form := range [][]string{nil, {"--json"}} {
-		command := append([]string{args[0], "firedrill", "rehearse", args[1], "--runtime", "process", "--junit", "x.xml", "--prometheus", "x.prom"}, args[2:]...)
+		command := append([]string{args[0], "firedrill", "rehearse", args[1], "--runtime", "process", "--junit", "x.xml", "--html", "x.html", "--prometheus", "x.prom"}, args[2:]...)
 		exits(ts, false, append(command, form...))
-		for _, name := range []string{"stdout", "stderr", "x.xml", "x.prom"} {
+		for _, name := range []string{"stdout", "stderr", "x.xml", "x.html", "x.prom"} {
 			text := ts.ReadFile(name)
 			for _, s := range secrets {
 				if strings.Contains(text, s) {

@@ -114,6 +114,10 @@ func TestHostileTextStaysText(t *testing.T) {
 		"drill.xml":     written(func(w io.Writer) error { return render.JUnit(w, broke) }),
 		"rehearsal.xml": written(func(w io.Writer) error { return render.RehearsalJUnit(w, rehearsal, time.Second, nil) }),
 		"drill.json":    written(func(w io.Writer) error { return render.JSON(w, drill) }),
+
+		"drills.html":           drillsPage(t, append(one(drill), broke...)),
+		"rehearsal.html":        rehearsalPage(t, rehearsal, nil),
+		"broken rehearsal.html": rehearsalPage(t, rehearsal, errors.New(evil)),
 	}
 	for name, text := range outputs {
 		t.Run(name, func(t *testing.T) {

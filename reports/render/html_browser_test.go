@@ -66,7 +66,7 @@ func views(name string) []view {
 	if name == "crowded game day" {
 		return []view{{360, "dark"}, {1280, "light"}}
 	}
-	if slices.Contains([]string{"drill", "drills", "sweep", "game day", "record", "runbook", "Kubernetes"}, name) {
+	if slices.Contains([]string{"drill", "drills", "sweep", "game day", "record", "runbook", "Kubernetes", "rehearsal"}, name) {
 		return []view{{360, "light"}, {360, "dark"}, {768, "light"}, {1280, "light"}, {1280, "dark"}}
 	}
 	return []view{{360, "dark"}}
@@ -101,6 +101,28 @@ func TestPagesInABrowser(t *testing.T) {
 		}
 		if len(views(name)) > 1 {
 			t.Run(name+", on paper", func(t *testing.T) { onPaper(t, w.In(t), address, strings.TrimSuffix(path, ".html")+".pdf") })
+		}
+	}
+}
+
+func TestTheAnswerNeedsNoScrolling(t *testing.T) {
+	w, all := browser.Open(t), pages(t)
+	const inView = `(e => {
+	  const r = e.getBoundingClientRect();
+	  return r.height > 0 && r.bottom <= innerHeight && r.right <= innerWidth;
+	})(document.querySelector(%q))`
+	for name, answer := range map[string]string{
+		"plan": ".overview table", "cause": ".verdict", "sweep": ".verdict", "search": ".list", "rehearsal": ".figures", "bad rehearsal": ".notice",
+	} {
+		path := filepath.Join(t.TempDir(), "page.html")
+		if err := os.WriteFile(path, []byte(all[name]), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		for _, width := range []int64{400, 1300} {
+			w.Do(browser.Wide(width, 800), chromedp.Navigate((&url.URL{Scheme: "file", Path: path}).String()))
+			if !browser.Value[bool](w, fmt.Sprintf(inView, answer)) {
+				t.Errorf("%s, %d pixels: %s does not fit the first screen", name, width, answer)
+			}
 		}
 	}
 }

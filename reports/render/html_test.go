@@ -65,6 +65,13 @@ func pages(t *testing.T) map[string]string {
 		"Kubernetes":                 drillsPage(t, one(disturbed())),
 		"Kubernetes, several drills": drillsPage(t, append(one(disturbed()), one(withKubernetes())...)),
 
+		"plan":              drillsPage(t, drilledPlan()),
+		"cause":             drillsPage(t, one(diagnosed())),
+		"search":            violatedSearchPage(t),
+		"rehearsal":         rehearsalPage(t, goodRehearsal(), nil),
+		"bad rehearsal":     rehearsalPage(t, badRehearsal(), nil),
+		"hostile rehearsal": rehearsalPage(t, poisoned(attack, goodRehearsal()), nil),
+
 		"game day":         drillsPage(t, played(t, gameDay())),
 		"quiet game day":   drillsPage(t, played(t, quietDay())),
 		"crowded game day": drillsPage(t, played(t, crowdedDay(20, 500))),

@@ -106,6 +106,15 @@ func (s Style) Comparison(c reports.Comparison) string {
 // Rehearsal returns the result of a rehearsal as text: the verdict, the snapshot, the times, the keys and the findings.
 func (s Style) Rehearsal(r reports.Rehearsal) string { return s.text(sections.Rehearsal(legible(r))) }
 
+// RehearsalHTML writes a rehearsal as one page, as HTML does for drills. If broke is not nil, the page shows it instead of r.
+func RehearsalHTML(w io.Writer, r reports.Rehearsal, broke error) error {
+	result := sections.RehearsalPage(legible(r))
+	if broke != nil {
+		result = sections.BrokenRehearsal(legible(broke.Error()))
+	}
+	return writePage(w, "rehearsal", "Rehearsal: "+result.Title, result)
+}
+
 // Sweep returns the result of a policy's sweep as text: the verdict, the targets, the measurements and the computed figures.
 func (s Style) Sweep(r policy.Result) string {
 	return s.text(sections.Sweep(legible(r), nil, sections.Text))

@@ -1,7 +1,6 @@
 package sections
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -29,9 +28,18 @@ func (o Outcome) Name() string { return o.complicated() + victimsTag(o.Report) +
 // complicated returns the scenario, with the drill's complication if it had one.
 func (o Outcome) complicated() string {
 	if c := o.Report.Complication; c != nil {
-		return fmt.Sprintf("%s with %s", o.Scenario, c.Name)
+		return withComplication(o.Scenario, string(c.Name))
 	}
 	return o.Scenario
+}
+
+func withComplication(scenario, complication string) string {
+	return scenario + " with " + complication
+}
+
+// stoppedSafely reports whether a complication made the recovery stop with its data still there.
+func (o Outcome) stoppedSafely() bool {
+	return o.Report.Complication != nil && o.Report.Complication.Outcome == reports.ComplicationStopped
 }
 
 // complicationTables returns a table for each scenario that was drilled with complications.
@@ -50,23 +58,33 @@ func complicationTable(scenario string, drills []Outcome) Section {
 	t := Section{Title: scenario + " with complications", Columns: []Column{
 		{"complication", HeadingCell}, {"hits", WordCell}, {"outcome", WordCell}, {"why", WordCell},
 	}}
-	var notTried map[harness.Complication]string
 	for _, o := range drills {
 		r, c := o.Report, o.Report.Complication
 		if c == nil || o.Scenario != scenario {
 			continue
 		}
-		if r.Batch != nil {
-			notTried = r.Batch.NotTried
-		}
 		t.AddRow(string(c.Name)+victimsTag(r), c.Host+c.Backup, complicationWords[c.Outcome].cell, t.footnotes(complicationReasons(o)...))
 	}
-	for _, name := range harness.Complications() {
-		if why, ok := notTried[name]; ok {
-			t.AddRow(string(name), "", "not tried", t.footnotes(why))
-		}
+	for _, c := range untriedComplications(scenario, drills) {
+		t.AddRow(c.Name, "", notTried, t.footnotes(c.Value))
 	}
 	return t
+}
+
+// untriedComplications returns the complications of a scenario that were asked for and are not possible, with the reasons.
+func untriedComplications(scenario string, drills []Outcome) (untried []Fact) {
+	var reasons map[harness.Complication]string
+	for _, o := range drills {
+		if o.Scenario == scenario && o.Report.Complication != nil && o.Report.Batch != nil {
+			reasons = o.Report.Batch.NotTried
+		}
+	}
+	for _, name := range harness.Complications() {
+		if why, ok := reasons[name]; ok {
+			untried = append(untried, Fact{string(name), why})
+		}
+	}
+	return untried
 }
 
 // complicationReasons says where a recovery stopped and where its data are, or why its drill did not hold.

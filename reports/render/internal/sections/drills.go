@@ -27,6 +27,12 @@ type Outcome struct {
 // Broke is the verdict of a drill in which the harness failed.
 const Broke = "broke"
 
+// The words that stand for the verdict of a disaster or a variation that was not drilled.
+const (
+	notTried  = "not tried"
+	noRunbook = "no runbook"
+)
+
 func (o Outcome) verdict() string {
 	if o.Err != nil {
 		return Broke
@@ -44,63 +50,64 @@ func Drills(drills []Outcome, out Output) Result {
 		index.Note = words.Count(len(drills), "drill") + ": " + countsOf(drills)
 		return Result{Sections: []Section{index, kubernetes, troubles, victims}}
 	}
-	var violated, unjudged, held []Result // the held come last, because Markdown may have no room for all
-	for i, o := range drills {
-		switch result := Drill(o, drillID(i), out); result.Verdict {
-		case harness.Violated.String():
-			violated = append(violated, result)
-		case harness.Held.String():
-			result.Folded = true
-			result.But = Reservations(result, o.Report)
-			held = append(held, result)
-		default:
-			unjudged = append(unjudged, result)
+	var each Section // the held come last, because Markdown may have no room for all
+	for _, i := range worstFirst(drills) {
+		drill := Drill(drills[i], drillID(i), out)
+		if drill.Verdict == harness.Held.String() {
+			drill.Folded, drill.But = true, Reservations(drill, drills[i].Report)
 		}
+		each.Results = append(each.Results, drill)
 	}
 	result := Result{Title: words.Count(len(drills), "fire drill") + ": " + countsOf(drills)}
-	each := Section{Results: slices.Concat(violated, unjudged, held)}
 	if out == HTML {
-		result.Sections = []Section{index, victims, each, kubernetes, troubles}
+		overview := overviewOf(drills)
+		overview.Warnings = index.Warnings
+		result.Sections = []Section{overview, victims, each, kubernetes}
 	} else {
 		result.Sections = []Section{victims, index, kubernetes, troubles, each}
 	}
 	return result
 }
 
-// indexOf returns a row for each drill. On a page the row links to the drill.
+// indexOf returns a row for each drill.
 func indexOf(drills []Outcome) Section {
 	t := Section{Columns: []Column{
 		{"scenario", HeadingCell}, {"seed", NumberCell}, {"verdict", VerdictCell}, {"outage", NumberCell}, {"lost", NumberCell}, {"redundancy", NumberCell}, {"took", NumberCell},
 		{"leader", WordCell},
 	}}
-	for i, o := range drills {
-		seed, outage, lost, redundancy := "", "", "", ""
+	for _, o := range drills {
+		seed := ""
 		if o.Seed != 0 { // a drill without a report has no seed
 			seed = fmt.Sprint(o.Seed)
 		}
-		if o.Err == nil {
-			redundant, _ := sinceStrike(o.Report, o.Report.Phases.Redundancy)
-			outage, lost, redundancy = outageCell(o.Report), "?", cell(redundant)
-			if l := o.Report.Loss; l != nil {
-				lost = words.Number(l.LostWrites)
-			}
-			if c := o.Report.Complication; c != nil && c.Outcome == reports.ComplicationStopped {
-				outage, lost = "stopped safely", cell(0)
-			}
-		}
+		outage, lost, redundancy := figureCells(o)
 		t.AddRow(o.Name(), seed, o.verdict(), outage, lost, redundancy, cell(o.Took.Milliseconds()), leaderCell(o.Report))
-		t.Rows[len(t.Rows)-1].Link = drillID(i)
 		if o.LacksSecondTime() {
-			t.AddRow(o.Name()+SecondTime, "", "not tried", "", "", "", "", "")
+			t.AddRow(o.Name()+SecondTime, "", notTried, "", "", "", "", "")
 		}
 	}
 	for _, disaster := range WithoutRunbook(drills) {
-		t.AddRow(disaster, "", "no runbook", "", "", "", "", "")
+		t.AddRow(disaster, "", noRunbook, "", "", "", "", "")
 	}
 	if !slices.ContainsFunc(drills, func(o Outcome) bool { return isVaried(o.Report) }) {
 		return t.withoutColumn(len(t.Columns) - 1)
 	}
 	return t
+}
+
+// figureCells returns the figures of a drill for its row in a table.
+func figureCells(o Outcome) (outage, lost, redundancy string) {
+	if o.Err != nil {
+		return "", "", ""
+	}
+	redundant, _ := sinceStrike(o.Report, o.Report.Phases.Redundancy)
+	outage, lost = outageCell(o.Report), "?"
+	if o.stoppedSafely() {
+		outage, lost = "stopped safely", cell(0)
+	} else if l := o.Report.Loss; l != nil {
+		lost = words.Number(l.LostWrites)
+	}
+	return outage, lost, cell(redundant)
 }
 
 // WithoutRunbook returns the disasters that the drills' plan leaves out, unless one of the drills is of that disaster.

@@ -13,25 +13,43 @@ import (
 
 // Rehearsal returns the sections of a rehearsal: the snapshot, the times, the hosts, the keys and the findings.
 func Rehearsal(r reports.Rehearsal) Result {
-	var facts, notes Section
-	if r.OnlyEvents {
-		facts.addFact("warning", "the snapshot has nothing but Kubernetes' Events: rehearse the backup of the main etcd too")
+	facts := Section{Facts: append(rehearsalWarnings(r), rehearsalFacts(r)...)}
+	notes := Section{Verbatim: explainCommand(decisiveFinding(r.Verdict, r.Findings, false))}
+	for _, note := range r.Notes {
+		notes.addFact("note", note)
 	}
+	result := rehearsalHeader(r)
+	result.Sections = slices.Concat(
+		[]Section{facts, rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)},
+		findingsOf(r.Findings, false, Text, nil),
+		[]Section{notes},
+	)
+	return result
+}
+
+func rehearsalHeader(r reports.Rehearsal) Result {
+	return Result{
+		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
+		Setting: fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
+	}
+}
+
+func rehearsalWarnings(r reports.Rehearsal) []Fact {
+	if !r.OnlyEvents {
+		return nil
+	}
+	return []Fact{{"warning", "the snapshot has nothing but Kubernetes' Events: rehearse the backup of the main etcd too"}}
+}
+
+func rehearsalFacts(r reports.Rehearsal) []Fact {
+	var facts Section
 	facts.addFact("file", snapshotFile(r))
 	facts.addFact("sha256", r.Source.SHA256)
 	facts.addFact("holds", snapshotContent(r))
 	facts.addFact("content", contentAge(r))
 	facts.addFact("recovered", recoveredAfter(r.Phases.Recovered))
 	facts.addFact("times", rehearsedTimes(r.Phases))
-	for _, note := range r.Notes {
-		notes.addFact("note", note)
-	}
-	notes.Verbatim = explainCommand(decisiveFinding(r.Verdict, r.Findings, false))
-	return Result{
-		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
-		Setting:  fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
-		Sections: slices.Concat([]Section{facts, rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}, findingsOf(r.Findings, false, Text, nil), []Section{notes}),
-	}
+	return facts.Facts
 }
 
 // snapshotName returns the path or URL of the snapshot.

@@ -64,7 +64,7 @@ type Section struct {
 	Sections   []Section
 	Results    []Result
 
-	Class string // on a page: "columns", "folded", "computed" or "small-pictures"
+	Class string // on a page: "columns", "folded", "computed", "overview" or "small-pictures"
 }
 
 // Empty reports whether a section has nothing but a heading.

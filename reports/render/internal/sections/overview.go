@@ -1,0 +1,81 @@
+package sections
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// overviewOf returns the table with which a page of several drills begins. It has the disasters and their variations:
+// first those that were violated, and last those that were not drilled.
+func overviewOf(drills []Outcome) Section {
+	t := Section{Class: "overview", Columns: []Column{
+		{"drill", HeadingCell}, {"verdict", VerdictCell}, {"outcome", TextCell},
+		{"outage", NumberCell}, {"lost writes", NumberCell}, {"redundancy", NumberCell}, {"leader", WordCell},
+	}}
+	for _, i := range worstFirst(drills) {
+		o := drills[i]
+		outage, lost, redundancy := figureCells(o)
+		if o.stoppedSafely() { // the outcome says so
+			outage = cell(0)
+		}
+		cells := []string{o.Name(), o.verdict(), outcomeCell(o), outage, lost, redundancy, leaderCell(o.Report)}
+		t.Rows = append(t.Rows, Row{Cells: cells, Link: drillID(i)})
+	}
+	addUndrilled := func(name, word, why string) { t.AddRow(name, word, why, "", "", "", "") }
+	for _, o := range lists.Filter(drills, Outcome.LacksSecondTime) {
+		addUndrilled(o.Name()+SecondTime, notTried, "")
+	}
+	for _, scenario := range lists.Distinct(drills, func(o Outcome) string { return o.Scenario }) {
+		for _, c := range untriedComplications(scenario, drills) {
+			addUndrilled(withComplication(scenario, c.Name), notTried, c.Value)
+		}
+	}
+	if disasters := WithoutRunbook(drills); len(disasters) > 0 {
+		addUndrilled(words.Count(len(disasters), "other disaster"), noRunbook, strings.Join(disasters, ", "))
+	}
+	return t.compact()
+}
+
+// worstFirst returns the indexes of the violated drills, then of those without a verdict, and then of those that held.
+func worstFirst(drills []Outcome) []int {
+	var violated, unjudged, held []int
+	for i, o := range drills {
+		switch o.verdict() {
+		case harness.Violated.String():
+			violated = append(violated, i)
+		case harness.Held.String():
+			held = append(held, i)
+		default:
+			unjudged = append(unjudged, i)
+		}
+	}
+	return slices.Concat(violated, unjudged, held)
+}
+
+// maxOutcomeLetters keeps the reason in a row of the overview to a few lines.
+const maxOutcomeLetters = 140
+
+// outcomeCell says what came of a complication, and why a drill did not hold.
+func outcomeCell(o Outcome) string {
+	if o.Err != nil {
+		return words.Clip(words.FirstLine(o.Err.Error()), maxOutcomeLetters)
+	}
+	r := withHostNames(o.Report)
+	var parts []string
+	if r.Complication != nil {
+		parts = append(parts, complicationWords[r.Complication.Outcome].cell)
+	}
+	if r.Verdict != harness.Held {
+		why := cmp.Or(r.Diagnosis, because(r.Verdict, decisiveOf(r)))
+		if r.Cause != nil {
+			why = r.Cause.Text
+		}
+		parts = append(parts, words.Clip(why, maxOutcomeLetters))
+	}
+	return strings.Join(parts, ": ")
+}

@@ -1,0 +1,76 @@
+package sections
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// RehearsalPage returns the sections of a rehearsal for a page: its answer and its main figures, and then the details.
+func RehearsalPage(r reports.Rehearsal) Result {
+	result := rehearsalHeader(r)
+	result.Sentence = rehearsalSentence(r)
+	if !r.Started.IsZero() {
+		result.Remarks = []string{r.Started.UTC().Format(minutes)}
+	}
+	advice, notes := Section{Warnings: rehearsalWarnings(r)}, Section{Title: "Notes"}
+	for _, note := range r.Notes {
+		if hint, isHint := strings.CutPrefix(note, "hint: "); isHint {
+			advice.Warnings = append(advice.Warnings, Fact{"hint", hint})
+		} else {
+			notes.List = append(notes.List, note)
+		}
+	}
+	result.Sections = slices.Concat(
+		[]Section{advice, {Figures: rehearsalFigures(r)}, notes, {Title: "The snapshot", Facts: rehearsalFacts(r)}},
+		findingsOf(r.Findings, false, HTML, nil),
+		[]Section{objectsNotRead(r.Kubernetes), rehearsedHosts(r), censusTable(r.Census)},
+	)
+	return result
+}
+
+// BrokenRehearsal returns the sections of a rehearsal that an error left without a report.
+func BrokenRehearsal(message string) Result {
+	return Result{
+		Verdict: Broke, Tone: harness.Inconclusive.String(), Title: "no result",
+		Sentence: "The rehearsal ended before it had a verdict, so nothing is known about the backup.",
+		Sections: []Section{{Verbatim: []Fact{{"error", message}}}},
+	}
+}
+
+func rehearsalSentence(r reports.Rehearsal) string {
+	switch {
+	case r.Held():
+		return "The backup was restored, and every check held."
+	case r.Verdict != harness.Violated:
+		return "The rehearsal could not show whether the backup is sound."
+	case r.Phases.Recovered > 0:
+		return "The backup was restored, but it fails a check."
+	}
+	return "No backup was restored into a working cluster."
+}
+
+// rehearsalFigures returns nothing unless the backup was restored, because only then is its age a recovery point.
+func rehearsalFigures(r reports.Rehearsal) []Figure {
+	if r.Phases.Recovered == 0 {
+		return nil
+	}
+	var figures []Figure
+	add := func(name, value, note string) {
+		figures = append(figures, Figure{Name: name, Value: value, Notes: []string{note}})
+	}
+	add("Restored in", human(r.Phases.Recovered), "until every member served the same data")
+	if age, dated := r.Age(); dated {
+		add("File", aged(age, "old"), "by its last change")
+	}
+	if r.Snapshot != nil && r.Snapshot.Renewed != nil {
+		add("Content", aged(r.Started.Sub(*r.Snapshot.Renewed), "old"), "by the last renewal of a Kubernetes Lease")
+	}
+	if r.Keys != nil {
+		add("Keys", words.Number(*r.Keys), "in the snapshot")
+	}
+	return figures
+}
