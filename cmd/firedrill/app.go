@@ -83,14 +83,16 @@ func (a *app) command() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "firedrill",
 		Short: "fire drills for etcd",
-		Long: "firedrill starts a real etcd cluster, breaks it, recovers it, and proves what came back.\n\n" +
+		Long: "firedrill starts a real etcd cluster, breaks it, recovers it, and proves what came back.\n" +
+			"`firedrill help manual` lists the pages of the manual, and `firedrill help TOPIC` prints one.\n\n" +
 			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.\n\n" +
 			config.Help,
-		Example: `  # Lose two of three members, and recover as kubeadm's documentation says
-  firedrill run kubeadm-force-new-cluster
+		Example: `  # Write a sample plan with a cluster and runbooks, and run its drills
+  firedrill init
+  firedrill test
 
-  # Recover by your own script, unchanged, on hosts with systemd and ssh
-  firedrill run quorum-lost --cluster systemd --runbook restore.sh`,
+  # Lose two of three members, and recover as kubeadm's documentation says
+  firedrill run kubeadm-force-new-cluster`,
 		Version:           version(),
 		PersistentPreRunE: a.defaults,
 		SilenceErrors:     true,
@@ -98,6 +100,7 @@ func (a *app) command() *cobra.Command {
 	}
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.SetHelpFunc(printHelp)
+	root.SetHelpCommand(a.helpCommand())
 	commandGroup(root, "Main commands", a.runCommand(&runOptions{}), a.testCommand(), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
 	commandGroup(root, "Commands that prepare a drill", a.initCommand(), a.doctorCommand(), a.listCommand(), a.explainCommand(), a.clusterCommand(), a.runbookCommand(), a.manifestCommand())
 	commandGroup(root, "Commands that read stored results", a.checkCommand(), a.reportCommand(), a.catalogueCommand())

@@ -60,6 +60,7 @@ func printShortHelp(c *cobra.Command, width int) {
 	examples := strings.Split(c.Example, "\n\n")
 	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nUsual flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
 		words.Capital(c.Short), strings.Join(examples[:min(2, len(examples))], "\n\n"), usual.FlagUsagesWrapped(width), c.UseLine(), c.CommandPath())
+	printTopics(c)
 }
 
 // printHelp prints the help of a command in kubectl's order: description, examples, commands, flags and usage.
@@ -95,6 +96,7 @@ func printHelp(c *cobra.Command, args []string) {
 		use = fmt.Sprintf("%s COMMAND [flags]\n\n%[1]s COMMAND --help describes a command.", c.CommandPath())
 	}
 	section("Usage", "  "+use)
+	printTopics(c)
 	if notes != "" {
 		fmt.Fprintf(w, "\n%s\n", notes)
 	}

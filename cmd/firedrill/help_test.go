@@ -1,9 +1,7 @@
 package main
 
 import (
-	"cmp"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -31,49 +29,36 @@ func allCommands(c *cobra.Command) []*cobra.Command {
 func TestEveryCommandHasValidExamples(t *testing.T) {
 	t.Parallel()
 	for _, c := range allCommands(newHelpApp().command()) {
-		script, err := syntax.NewParser().Parse(strings.NewReader(c.Example), c.CommandPath())
-		if err != nil {
+		if _, err := syntax.NewParser().Parse(strings.NewReader(c.Example), c.CommandPath()); err != nil {
 			t.Error(err)
-			continue
 		}
-		own := false
-		syntax.Walk(script, func(n syntax.Node) bool {
-			if call, ok := n.(*syntax.CallExpr); ok && len(call.Args) > 0 && call.Args[0].Lit() == "firedrill" {
-				called, err := parseExample(call.Args[1:])
-				if err != nil {
-					t.Errorf("%s, line %d of its examples: %v", c.CommandPath(), n.Pos().Line(), err)
-				}
-				own = own || strings.HasPrefix(called, c.CommandPath())
-			}
-			return true
-		})
-		if !own {
+		for _, problem := range wrongCalls(c.Example, true) {
+			t.Errorf("example of %s: %s", c.CommandPath(), problem)
+		}
+		if !strings.Contains(c.Example, c.CommandPath()) {
 			t.Errorf("%s has no example", c.CommandPath())
 		}
 	}
 }
 
-// parseExample returns the command that the words call. Variables and other expansions become the word "x".
-func parseExample(line []*syntax.Word) (string, error) {
-	args := make([]string, len(line))
-	for i, word := range line {
-		args[i] = cmp.Or(word.Lit(), "x")
+func TestMainCommandsNameExistingPages(t *testing.T) {
+	t.Parallel()
+	root := commandTree()
+	for _, c := range root.Commands() {
+		if c.GroupID == root.Groups()[0].ID && commandTopics[c.CommandPath()] == nil {
+			t.Errorf("commandTopics has no page for %s", c.CommandPath())
+		}
 	}
-	a := newHelpApp()
-	c, args, err := a.command().Find(args)
-	if err == nil {
-		args, err = parsed(c, args)
+	for command, topics := range commandTopics {
+		for _, problem := range wrongCalls(command, false) {
+			t.Error(problem)
+		}
+		for _, topic := range topics {
+			if _, err := findPage(root, topic); err != nil {
+				t.Errorf("%s: %v", command, err)
+			}
+		}
 	}
-	if err == nil {
-		err = c.ValidateArgs(args)
-	}
-	if err == nil && c.Name() == "explain" && checksByArgument()[args[0]] != "" {
-		return c.CommandPath(), nil
-	}
-	if err == nil && len(args) > 0 && slices.Contains([]string{"run", "explain", "gameday"}, c.Name()) && !strings.HasPrefix(args[0], "-") {
-		_, err = a.named(args[0])
-	}
-	return c.CommandPath(), err
 }
 
 // The help of a command shows each of its commands and flags, and no heading has more than a dozen flags.

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"cmp"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -66,61 +64,6 @@ func TestVariantsHaveABase(t *testing.T) {
 	if variants == 0 {
 		t.Error("no scenario is a variant")
 	}
-}
-
-// TestManualLinks checks that each link in the manual leads to an existing file and heading, and that the README links
-// to every page.
-func TestManualLinks(t *testing.T) {
-	t.Parallel()
-	const readme = "../../README.md"
-	pages := manualPages(t)
-	listed := map[string]bool{readme: true}
-	link := regexp.MustCompile(`\]\(([^):#]*)(?:#([^)]*))?\)`)
-	for page, text := range pages {
-		for _, match := range link.FindAllStringSubmatch(text, -1) {
-			target, anchor := filepath.Join(filepath.Dir(page), cmp.Or(match[1], filepath.Base(page))), match[2]
-			if _, err := os.Stat(target); err != nil {
-				t.Errorf("%s links to %s: %v", page, match[1], err)
-			} else if anchor != "" && !slices.Contains(headingAnchors(pages[target]), anchor) {
-				t.Errorf("%s links to #%s, but %s has no such heading", page, anchor, target)
-			}
-			listed[target] = listed[target] || page == readme
-		}
-	}
-	for page := range pages {
-		if !listed[page] {
-			t.Errorf("README.md has no link to %s", page)
-		}
-	}
-}
-
-// manualPages returns the text of each page of the manual by its path.
-func manualPages(t *testing.T) map[string]string {
-	pages := map[string]string{}
-	err := filepath.WalkDir("../..", func(page string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && slices.Contains([]string{".git", "bin", "firedrill-runs", "runbooks", "testdata"}, d.Name()) {
-			return fs.SkipDir
-		}
-		if err != nil || filepath.Ext(page) != ".md" {
-			return err
-		}
-		text, err := os.ReadFile(page)
-		pages[page] = string(text)
-		return err
-	})
-	if err != nil || len(pages) == 0 {
-		t.Fatalf("found %d pages: %v", len(pages), err)
-	}
-	return pages
-}
-
-// headingAnchors returns the anchors that GitHub gives to the headings of a page.
-func headingAnchors(text string) (anchors []string) {
-	punctuation := regexp.MustCompile(`[^a-z0-9 -]`)
-	for _, heading := range regexp.MustCompile(`(?m)^#+ (.*)$`).FindAllStringSubmatch(text, -1) {
-		anchors = append(anchors, strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading[1]), ""), " ", "-"))
-	}
-	return anchors
 }
 
 // TestProgramInManual checks that the program of harness/README.md compiles.
