@@ -139,14 +139,15 @@ func (e endpoint) isRemote() bool {
 	return where.Scheme == "ssh" || name != "localhost" && !net.ParseIP(name).IsLoopback()
 }
 
-// validate refuses an engine on another machine, unless DOCKER_HOST names its TCP port, as in a CI job with Docker-in-Docker.
-// A context is refused because it outlasts its task, and may name a server that must not get our containers.
+// validate refuses an engine on another machine, because a forgotten setting may name a server that must not get our containers.
+// The exception is a CI job with Docker-in-Docker: DOCKER_HOST names a TCP port, and GitLab and GitHub set CI=true.
 func (e endpoint) validate() error {
 	where, err := url.Parse(e.host)
 	if err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrChosen, e.choice, err)
 	}
-	if !e.isRemote() || e.choice == client.EnvOverrideHost && where.Scheme == "tcp" {
+	isServiceOfJob := e.choice == client.EnvOverrideHost && where.Scheme == "tcp" && os.Getenv("CI") == "true"
+	if !e.isRemote() || isServiceOfJob {
 		return nil
 	}
 	here := "unset " + client.EnvOverrideHost
@@ -154,5 +155,5 @@ func (e endpoint) validate() error {
 		here = "set " + contextVariable + "=" + defaultContext
 	}
 	return hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine", ErrChosen, e.host, e.choice),
-		"%s to use the engine of this machine, or run firedrill on that one", here)
+		"%s to use the engine of this machine, or run firedrill on that one; for Docker-in-Docker, see firedrill help run-in-ci", here)
 }

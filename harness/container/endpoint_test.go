@@ -28,22 +28,24 @@ func TestChosenEndpoint(t *testing.T) {
 		write("contexts/meta/"+id+"/meta.json", fmt.Sprintf(`{"Name":%q,"Metadata":{},"Endpoints":{"docker":{"Host":%q,"SkipTLSVerify":false}}}`, name, host))
 	}
 	for _, c := range []struct {
-		host, context string
-		want          string   // "": none was chosen
-		refused       []string // parts of the error
+		host, context, ci string
+		want              string   // "": none was chosen
+		refused           []string // parts of the error
 	}{
 		{host: "unix:///run/mine.sock", context: "second", want: "unix:///run/mine.sock"},
 		{context: "second", want: "unix:///run/second.sock"},
 		{want: "unix:///run/user/1000/docker.sock"},
 		{context: "default"},
-		{host: "tcp://docker:2375", want: "tcp://docker:2375"},
-		{host: "ssh://me@build", refused: []string{"another machine", "\nhint: unset DOCKER_HOST"}},
-		{context: "production", refused: []string{"tcp://production:2376", "another machine"}},
+		{host: "tcp://production:2376", refused: []string{"another machine", "run-in-ci"}},
+		{host: "tcp://docker:2375", ci: "true", want: "tcp://docker:2375"},
+		{host: "ssh://me@build", ci: "true", refused: []string{"another machine", "\nhint: unset DOCKER_HOST"}},
+		{context: "production", ci: "true", refused: []string{"tcp://production:2376", "another machine"}},
 		{context: "secnod", refused: []string{`no Docker context "secnod"`, "DOCKER_CONTEXT", "\nhint: docker context ls"}},
 		{context: "build server", refused: []string{"ssh://me@build", `the Docker context "build server"`, "another machine", "\nhint: set DOCKER_CONTEXT=default"}},
 	} {
 		t.Setenv("DOCKER_HOST", c.host)
 		t.Setenv("DOCKER_CONTEXT", c.context)
+		t.Setenv("CI", c.ci)
 		places, err := endpoints()
 		if len(c.refused) > 0 {
 			expectError(t, err, c.refused...)

@@ -85,6 +85,7 @@ func TestBusyEngine(t *testing.T) {
 }
 
 func TestRemoteEngine(t *testing.T) {
+	t.Setenv("CI", "true")
 	for _, host := range []string{"tcp://192.0.2.1:2375", "ssh://user@localhost", "ssh://user@192.0.2.1", "tcp://docker:2375", "https://192.0.2.1"} {
 		t.Setenv("DOCKER_HOST", host)
 		_, err := New(t.Context(), Options{})

@@ -16,14 +16,11 @@ import (
 
 // Supports returns why hosts cannot have these parts on this machine, nil if they can.
 func Supports(parts harness.Faultable) error {
-	if _, err := os.Stat(disk.Device); parts.Disk && err != nil && seesDevicesOfEngine() {
+	if _, err := os.Stat(disk.Device); parts.Disk && err != nil && onMachineOfEngine() { // else the engine reports it
 		return hint.Add(fmt.Errorf("disks that can fail need FUSE: %w", err), "modprobe fuse")
 	}
 	return nil
 }
-
-// seesDevicesOfEngine reports whether our /dev is the engine's. Otherwise the engine reports a missing device when a host starts.
-func seesDevicesOfEngine() bool { return !runsInContainer() && remoteEngine() == "" }
 
 // faultableEnv returns the environment that tells an agent that its host has faultable parts.
 func faultableEnv(parts harness.Faultable) []string {

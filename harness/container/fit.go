@@ -22,7 +22,7 @@ import (
 // ErrUnfit is wrapped by errors about an engine that answers and cannot run our hosts. Sweep can still use it.
 var ErrUnfit = errors.New("the Docker engine cannot run hosts")
 
-const realHostsHint = "real hosts (--cluster) work with this engine, because they publish no ports"
+const portsHint = "run firedrill where the engine runs (docker run --network host); drills with --cluster work without that"
 
 // fitEngine returns an engine that can run the hosts of these options. Real hosts need only the engine's API. Other hosts
 // publish their ports on the engine's 127.0.0.1, which must be ours.
@@ -30,7 +30,7 @@ func (o Options) fitEngine(ctx context.Context, limit time.Duration) (*engine, e
 	needsPorts := !o.onlyRealHosts()
 	if host := remoteEngine(); needsPorts && host != "" {
 		return nil, hint.Add(fmt.Errorf("%w: %s, from %s, is on another machine, where we cannot reach the ports of hosts",
-			ErrChosen, host, client.EnvOverrideHost), realHostsHint)
+			ErrChosen, host, client.EnvOverrideHost), portsHint)
 	}
 	e, err := connect(ctx, limit)
 	if err != nil {
@@ -71,12 +71,15 @@ func (e *engine) checkPorts(ctx context.Context) error {
 	case ctx.Err() != nil:
 		return fmt.Errorf("ask the engine at %s for its bridge: %w", e.host, context.Cause(ctx))
 	case !strings.HasPrefix(e.host, "unix:"):
-		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), realHostsHint)
+		return hint.Add(fmt.Errorf("%w: the networks of %s are not this machine's, so we cannot reach the ports of hosts", ErrUnfit, e.host), portsHint)
 	case runsInContainer():
-		return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), realHostsHint)
+		return hint.Add(fmt.Errorf("%w: firedrill runs in a container, and cannot reach the ports that %s publishes", ErrUnfit, e.host), portsHint)
 	}
 	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us
 }
+
+// onMachineOfEngine reports whether firedrill sees the files and devices of the engine's machine.
+func onMachineOfEngine() bool { return !runsInContainer() && remoteEngine() == "" }
 
 // runsInContainer reports whether firedrill runs in a container of Docker or Podman.
 func runsInContainer() bool {

@@ -71,8 +71,12 @@ func New(ctx context.Context, opt Options) (_ *Runtime, err error) {
 func (r *Runtime) tidy(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
-	_, _ = r.engine.pruneImages(ctx, imageLabel, imageAge)
-	_, _ = r.engine.pruneVolumes(ctx, imageLabel, imageAge)
+	age := imageAge
+	if !onMachineOfEngine() { // other jobs keep their records of use where we cannot see them
+		age = builtAge
+	}
+	_, _ = r.engine.pruneImages(ctx, imageLabel, age)
+	_, _ = r.engine.pruneVolumes(ctx, imageLabel, age)
 }
 
 // Name is "container".
