@@ -62,12 +62,20 @@ func TestAPlansPageHasOneTableWithTheViolatedFirst(t *testing.T) {
 	g.Expect(textBefore(page, "</table>")).To(MatchRegexp(strings.Join([]string{
 		"quorum-lost with backup-missing violated DATA LOST: ",
 		"quorum-lost held",
-		"quorum-lost with backup-damaged held stops, data still there – –",
+		"quorum-lost with backup-damaged held stops, data still there.* – –",
 		"quorum-lost with disk-full not tried the hosts share a disk",
 		"1 other disaster no runbook member-lost",
 	}, ".*")))
 	g.Expect(page).To(ContainSubstring(`<a href="#drill-3">quorum-lost with backup-missing</a>`))
 	g.Expect(page).NotTo(ContainSubstring("with complications"))
+}
+
+func TestAPlansTableHasReservationsAndTellsRunsApart(t *testing.T) {
+	first, second := restored(), restored()
+	second.Seed = 77
+	second.Unfit = []string{"the machine stalled"}
+	page := drillsPage(t, append(one(first), one(second)...))
+	NewWithT(t).Expect(textBefore(page, "</table>")).To(MatchRegexp(", seed 77 held .*the figures are unreliable"))
 }
 
 func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {

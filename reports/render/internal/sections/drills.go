@@ -51,16 +51,18 @@ func Drills(drills []Outcome, out Output) Result {
 		return Result{Sections: []Section{index, kubernetes, troubles, victims}}
 	}
 	var each Section // the held come last, because Markdown may have no room for all
+	reservations := map[int]string{}
 	for _, i := range worstFirst(drills) {
 		drill := Drill(drills[i], drillID(i), out)
 		if drill.Verdict == harness.Held.String() {
 			drill.Folded, drill.But = true, Reservations(drill, drills[i].Report)
+			reservations[i] = drill.But
 		}
 		each.Results = append(each.Results, drill)
 	}
 	result := Result{Title: words.Count(len(drills), "fire drill") + ": " + countsOf(drills)}
 	if out == HTML {
-		overview := overviewOf(drills)
+		overview := overviewOf(drills, reservations)
 		overview.Warnings = index.Warnings
 		result.Sections = []Section{overview, victims, each, kubernetes}
 	} else {

@@ -2,6 +2,7 @@ package sections
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,19 +12,27 @@ import (
 )
 
 // overviewOf returns the table with which a page of several drills begins. It has the disasters and their variations:
-// first those that were violated, and last those that were not drilled.
-func overviewOf(drills []Outcome) Section {
+// first those that were violated, and last those that were not drilled. reservations has those of each drill that held.
+func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	t := Section{Class: "overview", Columns: []Column{
 		{"drill", HeadingCell}, {"verdict", VerdictCell}, {"outcome", TextCell},
 		{"outage", NumberCell}, {"lost writes", NumberCell}, {"redundancy", NumberCell}, {"leader", WordCell},
 	}}
+	runs := map[string]int{}
+	for _, o := range drills {
+		runs[o.Name()]++
+	}
 	for _, i := range worstFirst(drills) {
 		o := drills[i]
 		outage, lost, redundancy := figureCells(o)
 		if o.stoppedSafely() { // the outcome says so
 			outage = cell(0)
 		}
-		cells := []string{o.Name(), o.verdict(), outcomeCell(o), outage, lost, redundancy, leaderCell(o.Report)}
+		name := o.Name()
+		if runs[name] > 1 && o.Report.Seed != 0 {
+			name += fmt.Sprint(", seed ", o.Report.Seed)
+		}
+		cells := []string{name, o.verdict(), outcomeCell(o, reservations[i]), outage, lost, redundancy, leaderCell(o.Report)}
 		t.Rows = append(t.Rows, Row{Cells: cells, Link: drillID(i)})
 	}
 	addUndrilled := func(name, word, why string) { t.AddRow(name, word, why, "", "", "", "") }
@@ -60,8 +69,8 @@ func worstFirst(drills []Outcome) []int {
 // maxOutcomeLetters keeps the reason in a row of the overview to a few lines.
 const maxOutcomeLetters = 140
 
-// outcomeCell says what came of a complication, and why a drill did not hold.
-func outcomeCell(o Outcome) string {
+// outcomeCell says what came of a complication, and why a drill did not hold, or with which reservations it did.
+func outcomeCell(o Outcome, reservations string) string {
 	if o.Err != nil {
 		return words.Clip(words.FirstLine(o.Err.Error()), maxOutcomeLetters)
 	}
@@ -76,6 +85,9 @@ func outcomeCell(o Outcome) string {
 			why = r.Cause.Text
 		}
 		parts = append(parts, words.Clip(why, maxOutcomeLetters))
+	}
+	if reservations != "" {
+		return strings.Join(append(parts, words.Clip(reservations, maxOutcomeLetters)), "; ")
 	}
 	return strings.Join(parts, ": ")
 }
