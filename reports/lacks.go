@@ -103,7 +103,13 @@ var (
 // editors need a person at a terminal.
 var editors = []string{"vi", "nano", "systemctl edit"}
 
+// hostPrograms are on every host, and not on the workstation.
+var hostPrograms = []string{"systemctl", "journalctl", "iptables", "nft"}
+
 func (l Lack) remedy() string {
+	if len(l.Hosts) == 0 && slices.Contains(hostPrograms, l.Name) {
+		return "Only the hosts have it: use ssh, or give --on HOST or --on each."
+	}
 	image := "workstation/Dockerfile of your --cluster directory, or in a --base-image"
 	if len(l.Hosts) > 0 && l.Kind != harness.LacksAnsibleModule {
 		image = "a Dockerfile in your --cluster directory, or in a --base-image"

@@ -27,9 +27,7 @@ func Do(ctx context.Context, socket string, c Call, s harness.Streams) (code int
 	if err := c.Check(); err != nil {
 		return CodeBroke, err
 	}
-	if c.Verb == Exec && realstep.IsRunbookInput(s.In) { // the relay reads ahead, and would use up the answers
-		s.In = nil
-	}
+	s.In = realstep.PeekAnswers(s.In)
 	conn, err := new(net.Dialer).DialContext(ctx, "unix", socket)
 	if err != nil {
 		return CodeBroke, unreachable(ctx, socket, err)

@@ -119,6 +119,9 @@ func (s Scope) forgetsSSH(seen harness.Sighting) bool {
 	if seen.Missing.Host != "" || program != "systemctl" && program != "journalctl" {
 		return false
 	}
+	if !slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return c.Host != "" }) {
+		return false // a runbook without ssh may be sound, and only need --on
+	}
 	args := strings.Fields(seen.Args)
 	for _, c := range CallsIn(seen.Source) { // sudo reports no arguments
 		if c.Program == program && c.Host == "" {

@@ -130,6 +130,11 @@ func TestAForgottenSSHIsNoLackOfTheWorkstation(t *testing.T) {
 		{program: "monit", args: "unmonitor etcd", isLack: true},
 	} {
 		seen := harness.Sighting{Missing: harness.Lack{Kind: harness.LacksProgram, Name: c.program}, Args: c.args, Source: c.source}
+		s.Calls = nil
+		if _, got := s.Confirm(seen); !got {
+			t.Errorf("%+v in a runbook without ssh: got no lack, want one", c)
+		}
+		s.Calls = CallsIn("ssh m1 uptime")
 		if _, got := s.Confirm(seen); got != c.isLack {
 			t.Errorf("%+v: got a lack: %v", c, got)
 		}
