@@ -30,6 +30,8 @@ systemctl start --no-block etcd
 NODE
 done
 
+deadline=$((SECONDS + 60))
 until etcdctl --endpoints "http://${nodes[0]}:2379" endpoint health --cluster; do
+    [ "$SECONDS" -lt "$deadline" ] || exit 1
     sleep 1
 done
