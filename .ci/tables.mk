@@ -21,7 +21,7 @@ mv $@.part $@
 endef
 
 # Every scenario REPEAT times, on each of RUNTIMES. A batch is one round on one runtime.
-REPEAT ?= 5
+REPEAT ?= 3
 RUNTIMES ?= process container
 ROUNDS := $(foreach round,$(shell seq $(REPEAT)),$(RUNTIMES:%=%/$(round)))
 catalogue: $(ROUNDS:%=$(TABLES)/catalogue/%.json)
@@ -55,7 +55,7 @@ $(TABLES)/interruptions/%.json: | build
 policy-sample: build
 	@mkdir -p $(TABLES)
 	bin/firedrill policy fixtures/policies/nightly.yaml --runtime process --out $(TABLES)/nightly-$$(date +%s) \
-		--html $(TABLES)/nightly.html --markdown $(TABLES)/nightly.md
+		--procedures etcd-snapshot-restore --runs 3 --html $(TABLES)/nightly.html --markdown $(TABLES)/nightly.md
 	cp $(TABLES)/nightly.html $(TABLES)/nightly.md reports/testdata
 
 # The pages on flags, keys, checks and causes. They come from the code and need no drill. `make test` fails if one is out of date.

@@ -26,7 +26,7 @@ func TestExplainChecksAndCauses(t *testing.T) {
 		"explain alarm-left":            {exitHeld, "remedy      Remove its reason"},
 		"explain old-token --json":      {exitHeld, `{"cause":"old-token","mistake":"The restore kept`},
 		"__complete explain old":        {exitHeld, "\nold-token\ta cause\n"},
-		"explain restored-appart":       {exitBroke, "did you mean restored-apart"},
+		"explain restored-apartx":       {exitBroke, "did you mean restored-apart"},
 		"explain old-token --members 5": {exitBroke, "old-token is a cause"},
 	} {
 		s := newTestApp(t)
