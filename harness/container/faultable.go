@@ -3,6 +3,7 @@
 package container
 
 import (
+	"context"
 	"fmt"
 	"os"
 
@@ -16,10 +17,19 @@ import (
 
 // Supports returns why hosts cannot have these parts on this machine, nil if they can.
 func Supports(parts harness.Faultable) error {
-	if _, err := os.Stat(disk.Device); parts.Disk && err != nil && onMachineOfEngine() { // else the engine reports it
+	if _, err := os.Stat(disk.Device); parts.Disk && err != nil && !engineIsApart() {
 		return hint.Add(fmt.Errorf("disks that can fail need FUSE: %w", err), "modprobe fuse")
 	}
 	return nil
+}
+
+// engineIsApart reports whether the engine runs outside our container or machine. It then reports a missing device itself.
+func engineIsApart() bool {
+	if !mayBeApartFromEngine() {
+		return false
+	}
+	_, err := Available(context.Background())
+	return err != nil
 }
 
 // faultableEnv returns the environment that tells an agent that its host has faultable parts.

@@ -78,8 +78,8 @@ func (e *engine) checkPorts(ctx context.Context) error {
 	return nil // an engine in a virtual machine or of an ordinary user, which forwards ports to us
 }
 
-// onMachineOfEngine reports whether firedrill sees the files and devices of the engine's machine.
-func onMachineOfEngine() bool { return !runsInContainer() && remoteEngine() == "" }
+// mayBeApartFromEngine reports whether the engine may have other files and devices than ours. A container may also have its own engine.
+func mayBeApartFromEngine() bool { return runsInContainer() || remoteEngine() != "" }
 
 // runsInContainer reports whether firedrill runs in a container of Docker or Podman.
 func runsInContainer() bool {

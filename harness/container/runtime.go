@@ -72,7 +72,7 @@ func (r *Runtime) tidy(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	age := imageAge
-	if !onMachineOfEngine() { // other jobs keep their records of use where we cannot see them
+	if mayBeApartFromEngine() && !r.engine.isHere(ctx) { // other jobs keep their records of use where we cannot see them
 		age = builtAge
 	}
 	_, _ = r.engine.pruneImages(ctx, imageLabel, age)

@@ -86,8 +86,5 @@ func (o Options) checkFaults(ctx context.Context, parts harness.Faultable, detai
 	if err := o.Hosts.Supports(ctx, parts); err != nil {
 		return fromError(Blocked, err)
 	}
-	if _, err := os.Stat("/dev/fuse"); parts.Disk && err != nil {
-		return untried("the engine's machine needs the FUSE device, which cannot be seen from here", "try firedrill run etcd-slow-disk with the same flags")
-	}
 	return ready(detail)
 }
