@@ -67,7 +67,7 @@
       mistake: The runbook expects another format than your backup job writes.
       remedy: Let the runbook unpack exactly as the job packs.
     - cause: backup-not-found
-      mistake: The runbook looks for a backup under a name, or in a place, where there is none.
+      mistake: The runbook uses the wrong name or location for the backup.
       remedy: Use the name that the job gives the backup, and a place that outlasts the disaster.
     - cause: backup-job-broken
       mistake: Your backup job fails after the recovery, was left stopped, or destroys the backups during an outage.
