@@ -1,10 +1,13 @@
 package drill_test
 
 import (
+	"bytes"
+	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/owner"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -70,6 +74,9 @@ func holds(t *testing.T, dir, text string) (files []string) {
 		if strings.Contains(string(content), text) {
 			files = append(files, path)
 		}
+		if errors.Is(err, os.ErrNotExist) { // a running drill has removed it
+			return nil
+		}
 		return err
 	})
 	if err != nil {
@@ -78,10 +85,34 @@ func holds(t *testing.T, dir, text string) (files []string) {
 	return files
 }
 
-// A user's own data is gone with the hosts, whatever the drill's end.
+// privateDir returns the directory that has the private files of the rig's last drill.
+func (r rig) privateDir(t *testing.T) string {
+	t.Helper()
+	run, err := filepath.EvalSymlinks(filepath.Join(r.out, "latest"))
+	if err != nil {
+		t.Error(err)
+	}
+	id := run[strings.LastIndex(run, "-")+1:]
+	return filepath.Join(owner.DefaultBase(), id+"-data")
+}
+
+// compressed returns a compressed copy of a snapshot, which a drill has to unpack into a file.
+func compressed(t *testing.T, path string) string {
+	t.Helper()
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	_, err := io.WriteString(w, read(t, filepath.Dir(path), filepath.Base(path)))
+	if err = errors.Join(err, w.Close(), os.WriteFile(path+".gz", packed.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return path + ".gz"
+}
+
+// A user's own data are never below --out, and are gone with the hosts, whatever the drill's end.
 func TestAUsersSnapshotIsNotKept(t *testing.T) {
 	t.Parallel()
 	path, info := snapshot(t)
+	packed := compressed(t, path)
 	info.Dataset.Newest = "" // a key of the user's is not kept
 	for name, then := range map[string][]harness.Step{"held": nil, "violated": {onEveryone("give up", "exit 1")}} {
 		t.Run(name, func(t *testing.T) {
@@ -89,9 +120,25 @@ func TestAUsersSnapshotIsNotKept(t *testing.T) {
 			r := newRig(t)
 			s := stopped(then...)
 			s.Backups.Every = 300 * time.Millisecond
-			report, err := r.run(t.Context(), t, s, drill.Options{PreloadFrom: path})
+			var private []string // the files with the user's keys, while the drill runs
+			search := func(e harness.Event) {
+				if e.Kind != harness.BackupEvent {
+					return
+				}
+				if files := holds(t, r.out, "/secrets/"); len(files) > 0 {
+					t.Errorf("while the drill runs, the user's keys are in %v, want no file below --out", files)
+				}
+				private = append(private, holds(t, r.privateDir(t), "/secrets/")...)
+			}
+			report, err := r.run(t.Context(), t, s, drill.Options{PreloadFrom: packed, Progress: search})
 			if err != nil || report.Verdict.String() != name {
 				t.Fatalf("%s, %v", report.Verdict, err)
+			}
+			if len(private) == 0 {
+				t.Error("the private directory never had the user's keys, want the backups there")
+			}
+			if _, err := os.Stat(r.privateDir(t)); !errors.Is(err, os.ErrNotExist) {
+				t.Errorf("got %v for the private directory after the drill, want that it does not exist", err)
 			}
 			ev := r.evidence(t)
 			if ev.DatasetBefore == nil || *ev.DatasetBefore != info.Dataset || *ev.DatasetAfter != info.Dataset || len(ev.Backups) == 0 {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -22,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
@@ -32,6 +31,7 @@ import (
 type drill struct {
 	site       *site.Site
 	recorder   *record.Recorder
+	private    *privatedir.Dir // nil: the cluster's data may lie in the run directory
 	scenario   harness.Scenario
 	opts       Options
 	plan       plan
@@ -99,7 +99,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
 		if diskfull.In(err.Error()) { // by its text, because it may quote the output of any program
-			err = hint.Default(err, diskHint)
+			err = hint.Default(err, d.diskFullHint())
 		}
 		if d.recorder.Dir != "" {
 			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, d.scenario.Name, d.recorder.Dir, err)
@@ -149,6 +149,9 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	if err := d.recorder.Open(d.opts.Out, d.opts.GameDay.shownName(d.scenario), started, d.opts.Progress); err != nil {
 		return err
 	}
+	if err := d.openDataDir(); err != nil {
+		return err
+	}
 	if d.ledger, err = ledger.Create(d.recorder.Dir); err != nil {
 		return err
 	}
@@ -177,6 +180,9 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	d.recoverer = d.newRecoverer(ctx, steps)
 	if isNew {
 		if err := d.bootstrap.Find(ctx); err != nil {
+			return err
+		}
+		if err := d.checkSpaceForBackups(); err != nil {
 			return err
 		}
 		if err := d.bootstrap.SetQuota(d.writtenUntilStrike()); err != nil {
@@ -240,9 +246,7 @@ func (d *drill) close(kept bool, why error) error {
 		errs = append(errs, d.ledger.Close())
 	}
 	errs = append(errs, d.recorder.Close()...)
-	if d.recorder.Dir != "" && d.opts.PreloadFrom != "" && !kept {
-		errs = append(errs, os.RemoveAll(filepath.Join(d.recorder.Dir, record.BackupsDir)))
-	}
+	errs = append(errs, d.removeData(kept))
 	for _, err := range errs {
 		if err != nil && !errors.Is(why, err) { // the same error twice says no more
 			why = errors.Join(why, err)

@@ -9,9 +9,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
@@ -51,8 +53,8 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 	return lines, errors.Join(errs...)
 }
 
-// RemoveKilled removes what killed drills on this runtime left under owner.DefaultBase, and does not wait for that. It
-// returns a line for people about them.
+// RemoveKilled removes what killed drills on this runtime left under owner.DefaultBase, and the private directories of
+// killed drills on any runtime. It does not wait for that. It returns a line for people about them.
 func RemoveKilled(ctx context.Context) (lines []string) {
 	base, err := owner.Resolve("")
 	if err != nil {
@@ -64,8 +66,7 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 	}
 	var killed []string
 	for _, e := range entries {
-		// Without a rack it is a drill on containers: its lock stays as long as those do.
-		if _, err := os.Lstat(filepath.Join(base, e.Name(), rackDir)); err == nil && owner.FateOf(base, e.Name()) == owner.Killed {
+		if hasFilesToRemove(filepath.Join(base, e.Name())) && owner.FateOf(base, e.Name()) == owner.Killed {
 			killed = append(killed, e.Name())
 		}
 	}
@@ -80,6 +81,15 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 	return []string{fmt.Sprintf("removing what killed drills left in %s: %s", base, strings.Join(killed, ", "))}
 }
 
+// hasFilesToRemove reports whether an owner's directory has a rack of this runtime, or the private directory of a drill on any
+// runtime. Otherwise it belongs to a drill on containers, whose lock must stay as long as the containers do.
+func hasFilesToRemove(dir string) bool {
+	return slices.ContainsFunc([]string{rackDir, privatedir.Name}, func(name string) bool {
+		_, err := os.Lstat(filepath.Join(dir, name))
+		return err == nil
+	})
+}
+
 func sweepDrill(ctx context.Context, base, drill string) (line string, err error) {
 	heir, err := owner.Inherit(base, drill)
 	if errors.Is(err, owner.ErrAlive) || errors.Is(err, fs.ErrNotExist) {
@@ -92,6 +102,7 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	if err == nil {
 		err = owner.RemoveTree(filepath.Join(heir.Dir(), rackDir))
 	}
+	err = errors.Join(err, owner.RemoveTree(filepath.Join(heir.Dir(), privatedir.Name)))
 	programs, perr := operator.Sweep(ctx, heir.Dir())
 	ended += programs
 	if err = errors.Join(err, perr); err != nil {

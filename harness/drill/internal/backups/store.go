@@ -22,8 +22,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// Store is where the site keeps its backups: the user's store, a directory beside the
-// evidence, or a bucket of an S3 server that lives as long as the drill. Hosts reach it only
+// Store is where the site keeps its backups: the user's store, a directory in the recorder's
+// DataDir, or a bucket of an S3 server that lives as long as the drill. Hosts reach it only
 // through the drill, so they need no credentials.
 type Store struct {
 	Dir     string        // of the backups, if they are plain files of the drill's own; else ""
@@ -51,9 +51,9 @@ type ownServer struct {
 // before anything else is started, so that a store that cannot be reached is known early.
 func (b *Backups) Open(ctx context.Context, location, endpoint string) (err error) {
 	s := b.Store
-	own := filepath.Join(b.recorder.Dir, record.BackupsDir)
-	s.scratch = filepath.Join(b.recorder.Dir, "on-its-way")
-	if err := os.Mkdir(s.scratch, 0o700); err != nil {
+	own := filepath.Join(b.recorder.DataDir, record.BackupsDir)
+	s.scratch = filepath.Join(b.recorder.DataDir, "on-its-way")
+	if err := errors.Join(os.MkdirAll(own, 0o700), os.Mkdir(s.scratch, 0o700)); err != nil {
 		return fmt.Errorf("open the store of backups: %w", err)
 	}
 	switch {

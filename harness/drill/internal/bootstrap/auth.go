@@ -159,7 +159,7 @@ func (c *Cluster) Close() error {
 		_ = c.app.held.Close() // nobody asks any more
 		c.app.held = nil
 	}
-	if c.Site.Recorder.Dir == "" || c.Plan.From != c.snapshotFile() {
+	if c.Site.Recorder.DataDir == "" || c.Plan.From != c.snapshotFile() {
 		return nil
 	}
 	return os.RemoveAll(c.snapshotFile())

@@ -104,7 +104,7 @@ func (c *Cluster) Find(ctx context.Context) (err error) {
 }
 
 // snapshotFile is the snapshot that the cluster begins with, if it is the drill's own file.
-func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.Dir, "born.db") }
+func (c *Cluster) snapshotFile() string { return filepath.Join(c.Site.Recorder.DataDir, "born.db") }
 
 // SetQuota makes room for the preloaded data, and for so many bytes that clients write.
 func (c *Cluster) SetQuota(written int64) error {

@@ -184,7 +184,7 @@ func (s *Searcher) unbumped(ctx context.Context, h harness.Host, f File, revisio
 	if f.Heads.LogWritten && !f.Heads.LogRestored {
 		return revision
 	}
-	before, err := database.UnbumpedRevision(ctx, h, f.Path, s.recorder.Dir)
+	before, err := database.UnbumpedRevision(ctx, h, f.Path, s.recorder.DataDir)
 	if err != nil || before == 0 { // the check then does not know which data it has
 		return revision
 	}

@@ -17,7 +17,10 @@ import (
 // Recorder keeps the record of one drill in its directory: the timeline with the drill's one clock,
 // the transcript, etcd's logs, and the evidence that the checks judge.
 type Recorder struct {
-	ID, Dir    string
+	ID, Dir string
+	// DataDir is for every file that can contain the cluster's keys or values. Open sets it to Dir, and a drill with a user's own
+	// data then replaces it by a private directory.
+	DataDir    string
 	Transcript *Transcript
 	Passwords  password.Masker // masks all that is recorded: see passwords.go
 
@@ -36,6 +39,7 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 	if r.ID, r.Dir, err = NewDirectory(out, scenario, started); err != nil {
 		return err
 	}
+	r.DataDir = r.Dir
 	if r.timeline.file, err = files.Begin(filepath.Join(r.Dir, timelineFile)); err != nil {
 		return fmt.Errorf("start the timeline: %w", err)
 	}

@@ -1,0 +1,63 @@
+package drill
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
+)
+
+// hasUserData reports whether the cluster starts from a snapshot of the user's. A snapshot with PreloadInfo was generated.
+func (o *Options) hasUserData() bool { return o.PreloadFrom != "" && o.PreloadInfo == nil }
+
+// openDataDir chooses the directory for all files that contain the cluster's data. A user's own data get a private directory,
+// unless the user has asked to keep them with the evidence.
+func (d *drill) openDataDir() (err error) {
+	if !d.opts.hasUserData() || d.opts.Keep {
+		return nil
+	}
+	if d.private, err = privatedir.Create(d.recorder.ID); err != nil {
+		return err
+	}
+	d.recorder.DataDir = d.private.Path()
+	return nil
+}
+
+// checkSpaceForBackups refuses a snapshot of which the private directory cannot hold a single backup.
+func (d *drill) checkSpaceForBackups() error {
+	if d.private == nil || d.scenario.Backups.Every == 0 {
+		return nil
+	}
+	info, err := os.Stat(d.bootstrap.Plan.From)
+	if err != nil {
+		return err
+	}
+
+	needed := info.Size() // while the backup is verified
+	if d.opts.Store == "" {
+		needed += info.Size()
+	}
+	return d.private.CheckSpace(needed)
+}
+
+// removeData removes the copies of a preloaded snapshot. kept says that the drill has ended as --keep asks.
+func (d *drill) removeData(kept bool) error {
+	var errs []error
+	if d.private != nil {
+		errs = append(errs, d.private.Remove())
+	}
+	if d.recorder.Dir != "" && d.opts.PreloadFrom != "" && !kept {
+		errs = append(errs, os.RemoveAll(filepath.Join(d.recorder.Dir, record.BackupsDir)))
+	}
+	return errors.Join(errs...)
+}
+
+// diskFullHint returns the advice for a full disk of this machine.
+func (d *drill) diskFullHint() string {
+	if d.private != nil {
+		return diskHint + "; the backups of your snapshot are below TMPDIR too"
+	}
+	return diskHint
+}

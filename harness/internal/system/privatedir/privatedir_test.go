@@ -1,0 +1,40 @@
+package privatedir_test
+
+import (
+	"math"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
+)
+
+func TestDirectoryIsPrivateAndLeavesNothing(t *testing.T) {
+	tmp := t.TempDir()
+	t.Setenv("TMPDIR", tmp)
+	dir, err := privatedir.Create("0123abcd")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir.Path(), "backup.db"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	if info, err := os.Stat(dir.Path()); err != nil || info.Mode().Perm() != 0o700 {
+		t.Errorf("got %v and the error %v, want a directory with mode 0700", info, err)
+	}
+	if err := dir.CheckSpace(1); err != nil {
+		t.Errorf("got %v for one byte, want no error", err)
+	}
+	if err := dir.CheckSpace(math.MaxInt64); err == nil || !strings.Contains(err.Error(), dir.Path()) {
+		t.Errorf("got %v for more bytes than a disk has, want an error that names the directory", err)
+	}
+
+	if err := dir.Remove(); err != nil {
+		t.Fatal(err)
+	}
+	if left, err := os.ReadDir(tmp); err != nil || len(left) > 0 {
+		t.Errorf("got %v and the error %v in TMPDIR, want nothing", left, err)
+	}
+}

@@ -1,0 +1,42 @@
+//go:build linux
+
+package process_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
+	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/process"
+)
+
+func TestPrivateDirectoryOfAKilledDrillIsRemoved(t *testing.T) {
+	sweeps := map[string]func(*testing.T){
+		"by the next run": func(t *testing.T) { process.RemoveKilled(t.Context()) },
+		"by clean": func(t *testing.T) {
+			NewWithT(t).Expect(process.Sweep(t.Context(), "")).To(HaveLen(1))
+		},
+	}
+	for name, sweep := range sweeps {
+		t.Run(name, func(t *testing.T) {
+			g := NewWithT(t)
+			t.Setenv("TMPDIR", t.TempDir())
+			living, err := privatedir.Create("living")
+			g.Expect(err).NotTo(HaveOccurred())
+
+			// A killed drill leaves the same files as a living one, but nobody holds its lock.
+			killed := filepath.Join(owner.DefaultBase(), "killed-data")
+			g.Expect(os.WriteFile(filepath.Join(living.Path(), "backup.db"), nil, 0o600)).To(Succeed())
+			g.Expect(os.CopyFS(killed, os.DirFS(filepath.Dir(living.Path())))).To(Succeed())
+
+			sweep(t)
+			g.Eventually(killed, "1m").ShouldNot(BeADirectory())
+			g.Expect(filepath.Join(living.Path(), "backup.db")).To(BeARegularFile())
+			g.Expect(living.Remove()).To(Succeed())
+		})
+	}
+}
