@@ -4,29 +4,20 @@ package process
 
 import (
 	"bufio"
-	"encoding/binary"
 	"fmt"
-	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
 )
 
 // checkSenders returns an error if this kernel does not say who has a socket.
 func checkSenders() error {
-	l, err := net.Listen("tcp4", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
-	defer l.Close()
-	if socketOf(l.Addr().String(), "0.0.0.0:0") == "" {
-		return hint.Add(fmt.Errorf("a network that can fail needs sock_diag, and the kernel does not find the socket at %s", l.Addr()), "modprobe tcp_diag, or use --runtime container")
+	if err := socketowner.Check(); err != nil {
+		return hint.Add(fmt.Errorf("a network that can fail needs sock_diag: %w", err), "modprobe tcp_diag, or use --runtime container")
 	}
 	return nil
 }
@@ -67,52 +58,13 @@ func (m *machine) senderOf(from, to string) string {
 	return "client"
 }
 
-// socketOf returns the socket of a connection as /proc/PID/fd names it, "" if no process has it. It asks by sock_diag(7),
-// because /proc/net/tcp skips lines while other connections come and go.
+// socketOf returns the socket of a connection as /proc/PID/fd names it, or "" if no process has it.
 func socketOf(from, to string) string {
 	source, _ := netip.ParseAddrPort(from)
 	destination, _ := netip.ParseAddrPort(to)
-	fd, err := syscall.Socket(syscall.AF_NETLINK, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, unix.NETLINK_SOCK_DIAG)
+	socket, err := socketowner.Lookup(source, destination)
 	if err != nil {
 		return ""
 	}
-	defer syscall.Close(fd)
-	request := inetDiagRequest{Family: syscall.AF_INET, Protocol: syscall.IPPROTO_TCP, States: ^uint32(0), Cookie: ^uint64(0)}
-	request.Header = unix.NlMsghdr{Len: uint32(binary.Size(request)), Type: unix.SOCK_DIAG_BY_FAMILY, Flags: unix.NLM_F_REQUEST}
-	for i, end := range []netip.AddrPort{source, destination} {
-		binary.BigEndian.PutUint16(request.Ports[i][:], end.Port())
-		copy(request.Addresses[i][:], end.Addr().AsSlice())
-	}
-	message, _ := binary.Append(nil, binary.NativeEndian, request)
-	if _, err := syscall.Write(fd, message); err != nil {
-		return ""
-	}
-	var answer inetDiagAnswer
-	message = make([]byte, binary.Size(answer))
-	if _, err := syscall.Read(fd, message); err != nil {
-		return ""
-	}
-	if _, err := binary.Decode(message, binary.NativeEndian, &answer); err != nil || answer.Header.Type != unix.SOCK_DIAG_BY_FAMILY || answer.Inode == 0 {
-		return ""
-	}
-	return fmt.Sprintf("socket:[%d]", answer.Inode)
+	return fmt.Sprintf("socket:[%d]", socket.Inode)
 }
-
-// inetDiagRequest and inetDiagAnswer are messages with an inet_diag_req_v2 and an inet_diag_msg.
-type (
-	inetDiagRequest struct {
-		Header           unix.NlMsghdr
-		Family, Protocol uint8
-		_                [2]byte
-		States           uint32
-		Ports            [2][2]byte
-		Addresses        [2][16]byte
-		_                uint32
-		Cookie           uint64
-	}
-	inetDiagAnswer struct {
-		Header unix.NlMsghdr
-		_      [68]byte
-		Inode  uint32
-	}
-)
