@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -22,6 +23,7 @@ import (
 type member struct {
 	harness.Host
 	peerURL, clientURL string
+	plain              *tlsproxy.Proxy // nil: the member has no plain endpoint
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // its etcd may be seen to be killed, which is no news
 
@@ -72,8 +74,8 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	}
 	if err := parallel.Do(r.members, func(m *member) (err error) {
 		if m.Host, err = r.rack.Provision(ctx, harness.HostSpec{Name: m.report.Host, Event: func(e harness.HostEvent) { r.hostEvent(m, e) }}); err == nil {
-			m.peerURL = fmt.Sprintf("http://%s:%d", m.PeerAddress(), harness.PeerPort)
-			m.clientURL = fmt.Sprintf("http://%s:%d", m.PeerAddress(), harness.ClientPort)
+			m.peerURL = fmt.Sprintf("https://%s:%d", m.PeerAddress(), harness.PeerPort)
+			m.clientURL = fmt.Sprintf("https://%s:%d", m.PeerAddress(), harness.ClientPort)
 		}
 		return err
 	}); err != nil {

@@ -55,10 +55,7 @@ func (r *rehearsal) withAPIServer(ctx context.Context, verify func(context.Conte
 	if server == nil {
 		return verify(ctx)
 	}
-	var etcdTLS map[string][]byte
-	if r.authority != nil {
-		etcdTLS = map[string][]byte{"etcd-ca.crt": r.authority.CertPEM(), "etcd.crt": r.certificate.CertPEM(), "etcd.key": r.certificate.KeyPEM()}
-	}
+	etcdTLS := map[string][]byte{"etcd-ca.crt": r.authority.CertPEM(), "etcd.crt": r.certificate.CertPEM(), "etcd.key": r.certificate.KeyPEM()}
 	r.say(harness.StepEvent, "", "reading every object through kube-apiserver %s", server.Version)
 	err := server.Serve(ctx, r.client.Targets(r.members[0])[0], etcdTLS, r.report.Snapshot.Revision, func(resources map[string]*apiserver.Resource) {
 		r.report.Kubernetes = &reports.RehearsedKubernetes{Version: server.Version}

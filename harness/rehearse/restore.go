@@ -38,7 +38,11 @@ func (r *rehearsal) restore(ctx context.Context) error {
 		r.plan.args = append(r.plan.args, flag)
 		r.note("the members were started with --%s, because the snapshot nearly fills or exceeds etcd's default of 2 GiB; your members need that flag too, or they refuse writes", flag)
 	}
-	if err := r.chooseLogin(); err != nil {
+	r.chooseLogin()
+	if err := r.issueCertificates(ctx); err != nil {
+		return err
+	}
+	if err := r.openPlainEndpoints(); err != nil {
 		return err
 	}
 	r.say(harness.StepEvent, "", "restoring the snapshot on %s", words.Count(len(r.members), "host"))

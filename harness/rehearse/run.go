@@ -49,7 +49,7 @@ type rehearsal struct {
 	restoreBegun time.Time // the restore time starts here, because the user's hosts need not boot
 
 	client      livecluster.Client
-	authority   *pki.Authority // of the members' certificates; nil: they have none
+	authority   *pki.Authority // of the members' certificates
 	certificate pki.Pair       // the client's
 
 	progress sync.Mutex // held while progress is reported
@@ -167,6 +167,7 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 func (r *rehearsal) close(why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()
+	r.closePlainEndpoints()
 	var errs []error
 	if r.rack != nil {
 		errs = append(errs, r.rack.Close(ctx, false))

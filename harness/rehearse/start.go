@@ -33,11 +33,8 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 				return context.Cause(ctx)
 			}
 		}
-		if err := r.installCertificate(ctx, m); err != nil {
-			return err
-		}
-		flags := harness.ChangeFlags(harness.BirthFlags(m.Name(), m.peerURL, m.clientURL, r.initialCluster(), "new", token), r.plan.args...)
-		if err := m.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(harness.Manifest(m.Name(), flags))); err != nil {
+		manifest := harness.Manifest(m.Name(), r.serverFlags(m))
+		if err := m.Upload(ctx, harness.ManifestPath, 0o600, strings.NewReader(manifest)); err != nil {
 			return err
 		}
 	}
@@ -59,6 +56,14 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 	}
 	r.seen.write = writeResult(writeErr)
 	return nil
+}
+
+// serverFlags returns the flags of a member's etcd.
+func (r *rehearsal) serverFlags(m *member) []string {
+	flags := harness.BirthFlags(m.Name(), m.peerURL, m.clientURL, r.initialCluster(), "new", token)
+	flags = append(flags, tlsFlags()...)
+	flags = harness.ChangeFlags(flags, "advertise-client-urls="+m.advertisedURL())
+	return harness.ChangeFlags(flags, r.plan.args...)
 }
 
 // awaitMember waits until a member serves and has returned its hash. If it does not, the member's record says why. An

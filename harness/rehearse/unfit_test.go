@@ -180,8 +180,8 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; its last line: no pods") {
 			t.Errorf("%+v", verdicts(r)["verified-by-program"])
 		}
-		if at, err := os.ReadFile(filepath.Join(dir, "endpoints")); err != nil || !strings.HasPrefix(string(at), "http") && !strings.Contains(string(at), ":2379") {
-			t.Errorf("%q, %v", at, err)
+		if at, err := os.ReadFile(filepath.Join(dir, "endpoints")); err != nil || !strings.HasPrefix(string(at), "127.0.0.1:") {
+			t.Errorf("got the endpoints %q (error: %v), want a loopback port", at, err)
 		}
 	}
 }

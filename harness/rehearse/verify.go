@@ -28,7 +28,7 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	defer cancel()
 	var endpoints []string
 	for _, m := range r.members {
-		endpoints = append(endpoints, m.ClientAddress())
+		endpoints = append(endpoints, m.verifyEndpoint())
 	}
 	var out bytes.Buffer
 	program := exec.CommandContext(limited, r.o.Verify)

@@ -32,6 +32,8 @@ func Flags(port int, etcd []string, etcdTLS bool) []string {
 	return append(flags, "--etcd-servers="+scheme+strings.Join(etcd, ","+scheme),
 		"--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--cert-dir=certificates",
 		"--token-auth-file=tokens.csv", "--authorization-mode=RBAC",
+		// A restored snapshot brings its own role bindings, and these may grant anything to anonymous users.
+		"--anonymous-auth=false",
 		"--service-cluster-ip-range=10.96.0.0/24", "--service-account-issuer=https://kubernetes.default.svc",
 		"--service-account-signing-key-file=serviceaccounts.key", "--service-account-key-file=serviceaccounts.key",
 		// Nobody is to be reached but etcd: no other API server, no kubelet, no DNS server.

@@ -1,0 +1,3 @@
+// Package tlsproxy lets clients without TLS reach an etcd that requires a client certificate. It carries gRPC as well as
+// HTTP/1.1, which etcd's JSON gateway, /health and /metrics use.
+package tlsproxy
