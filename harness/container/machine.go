@@ -70,13 +70,19 @@ type request struct {
 
 // plainRequest describes a host whose first process is the agent.
 func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
+	published := network.PortBinding{HostIP: loopback, HostPort: strconv.Itoa(at.port.Number)}
+	if k.kind == privateNetwork {
+		// The port is the forwarder's. Docker ignores the binding on an internal network, but without one
+		// testcontainers-go would ask for the image's ports on all addresses.
+		published.HostPort = ""
+	}
 	return request{attach: []string{agentPath, "agent", "attach", socketPath}, agentOnDisk: true, ContainerRequest: testcontainers.ContainerRequest{
 		Image: k.runtime.image, Entrypoint: []string{agentPath, "agent", "socket", socketPath, spec.Name},
 		ExposedPorts:   []string{etcdPort.String()},
 		ConfigModifier: func(c *container.Config) { c.Hostname, c.Env = spec.Name, faultableEnv(spec.Faultable) },
 		HostConfigModifier: func(h *container.HostConfig) {
 			h.Init = new(true) // orphans of scripts stay zombies otherwise
-			h.PortBindings = network.PortMap{etcdPort: {{HostIP: loopback, HostPort: strconv.Itoa(at.port.Number)}}}
+			h.PortBindings = network.PortMap{etcdPort: {published}}
 			equip(h, spec.Faultable)
 		},
 	}}

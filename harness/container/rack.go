@@ -24,11 +24,12 @@ type rack struct {
 	owner   *owner.Owner
 	network string // its name
 	subnet  netip.Prefix
+	kind    networkKind
 
 	hosts agent.Hosts[place]
 }
 
-func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rack, err error) {
+func newRack(ctx context.Context, r *Runtime, drill string, kind networkKind) (_ *rack, err error) {
 	base, err := owner.Base("")
 	if err != nil {
 		return nil, err
@@ -42,9 +43,9 @@ func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rac
 		return nil, err
 	}
 	k := &rack{
-		runtime: r, base: base, drill: drill, owner: own, network: ourName(drill),
+		runtime: r, base: base, drill: drill, owner: own, network: ourName(drill), kind: kind,
 	}
-	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, closed); err != nil {
+	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, kind); err != nil {
 		// It may be there although there is an error.
 		clean, cancel := closing(ctx)
 		defer cancel()
@@ -55,7 +56,7 @@ func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rac
 
 // withoutHosts returns an empty rack that takes over the network and the lock.
 func (k *rack) withoutHosts() *rack {
-	return &rack{runtime: k.runtime, base: k.base, drill: k.drill, owner: k.owner, network: k.network, subnet: k.subnet}
+	return &rack{runtime: k.runtime, base: k.base, drill: k.drill, owner: k.owner, network: k.network, subnet: k.subnet, kind: k.kind}
 }
 
 func (k *rack) labels() map[string]string { return labels(k.base, k.drill) }
@@ -74,6 +75,9 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec, at place) (*age
 	m, err := k.create(ctx, spec.Name, at.address, k.plainRequest(spec, at))
 	if err != nil {
 		return nil, err
+	}
+	if k.kind == privateNetwork {
+		return k.bringUpPrivate(ctx, spec, m)
 	}
 	return bringUp(ctx, spec, m, furnish)
 }
@@ -127,8 +131,13 @@ func (k *rack) HowToEnter(host string) string {
 	if !ok {
 		return "there is no host " + host
 	}
-	return fmt.Sprintf("its container is %s; its etcd is at http(s)://127.0.0.1:%d; run its tools by: docker exec %[1]s etcdctl --endpoints=http(s)://%[3]s:%[4]d member list",
-		k.containerName(host), at.port.Number, at.address, harness.ClientPort)
+
+	name := k.containerName(host)
+	tools := fmt.Sprintf("run its tools by: docker exec %s etcdctl --endpoints=http(s)://%s:%d member list", name, at.address, harness.ClientPort)
+	if k.kind == privateNetwork { // its forwarder ends with this process
+		return fmt.Sprintf("its container is %s; %s", name, tools)
+	}
+	return fmt.Sprintf("its container is %s; its etcd is at http(s)://127.0.0.1:%d; %s", name, at.port.Number, tools)
 }
 
 // closeLimit bounds Close, in which the engine has most to do.

@@ -74,7 +74,15 @@ type realRack struct {
 }
 
 // Build returns an empty rack.
-func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, err error) {
+func (r realRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
+	k, err := r.buildRack(ctx, drill, internalNetwork)
+	if err != nil {
+		return nil, err
+	}
+	return k, nil
+}
+
+func (r realRuntime) buildRack(ctx context.Context, drill string, kind networkKind) (_ *realRack, err error) {
 	k := &realRack{cluster: r.cluster, images: r.images}
 	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
 	if r.cluster.Kubernetes != nil {
@@ -91,7 +99,7 @@ func (r realRuntime) Build(ctx context.Context, drill string) (_ harness.Rack, e
 		return nil, err
 	}
 	if k.key, err = firstboot.NewKey(); err == nil {
-		err = k.open(ctx, r.Runtime, drill)
+		err = k.open(ctx, r.Runtime, drill, kind)
 	}
 	if err != nil {
 		k.releaseInotify()
@@ -156,7 +164,7 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		p, err := port.Reserve()
 		return place{address: k.machines[i].Address, port: p}, err
 	}
-	power := &realMachine{member: k.machines[i], hasUserNamespace: k.hasUserNamespace(i), vacancies: k.vacancies}
+	power := &realMachine{member: k.machines[i], forwarder: k.newForwarder(), hasUserNamespace: k.hasUserNamespace(i), vacancies: k.vacancies}
 	_, err := k.hosts.Provision(ctx, spec, find, func(place) (*agent.Host, error) {
 		r, err := k.request(spec, i)
 		if err != nil {

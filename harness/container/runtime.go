@@ -87,10 +87,18 @@ func (r *Runtime) Close() error { return r.engine.close() }
 
 // Build returns an empty rack: a network and the drill's lock.
 func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error) {
+	k, err := r.buildRack(ctx, drill, openNetwork)
+	if err != nil {
+		return nil, err
+	}
+	return k, nil
+}
+
+func (r *Runtime) buildRack(ctx context.Context, drill string, kind networkKind) (*rack, error) {
 	if r.image == "" {
 		return nil, errors.New("a runtime with BaseImage or EtcdBin makes only real hosts, and the drill names no cluster")
 	}
-	k, err := newRack(ctx, r, drill, false)
+	k, err := newRack(ctx, r, drill, kind)
 	if err != nil {
 		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
 	}

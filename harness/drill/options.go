@@ -91,6 +91,9 @@ type Options struct {
 	ControllerManagerArgs []string
 
 	Progress func(harness.Event) // called for each line of the timeline, one at a time
+	// Warn is called before any host starts, if other users will be able to reach the data of PreloadFrom. If it is nil, the
+	// warning goes to Progress.
+	Warn func(text string)
 	// Keep leaves the cluster standing when the drill is over: Hold is called
 	// with the report and how to get onto each host, and when it returns the
 	// rack is closed as far as it cannot outlive us.

@@ -20,7 +20,7 @@ type part struct {
 
 // order is the order of a drill, up to and including its trials.
 func (d *drill) order(rt harness.Runtime) []part {
-	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, rt) }}
+	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, d.guard(rt)) }}
 	strike, recovery := part{"strike", strikeDeadline, d.strike}, part{"recover", 0, d.recover}
 	parts := []part{
 		provision,

@@ -179,6 +179,15 @@ func (p *plan) hasUserFiles() bool {
 	return p.layout != nil && !slices.Contains(layout.Builtins, p.layout.Name)
 }
 
+// recoversFromThisMachine reports whether a runbook or a team works on this machine, and not on a workstation.
+func (p *plan) recoversFromThisMachine() bool { return p.kind.manual && p.layout == nil }
+
+// requiresCertificates reports whether etcd accepts only clients and peers with a certificate, throughout the drill. A
+// runbook or a team may start etcd with any flags.
+func (p *plan) requiresCertificates() bool {
+	return p.scenario.Given.TLS != (harness.TLSFiles{}) && !p.kind.manual && p.layout == nil
+}
+
 // kubernetesPrefix returns the --etcd-prefix of a plan with Kubernetes.
 func (p *plan) kubernetesPrefix() string {
 	if p.layout == nil {

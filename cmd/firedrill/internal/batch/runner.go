@@ -85,6 +85,7 @@ func (r Runner) Report(ctx context.Context, j Job) (reports.Report, error) {
 
 func (r Runner) drill(ctx context.Context, j Job, d *display) (reports.Report, error) {
 	j.Options.Progress = r.progress(j, d)
+	j.Options.Warn = r.Console.WarnOnce
 	j.Options.Flags = j.Rerun(r.Runtime.Name())
 	return r.Drill(ctx, r.Runtime, j.Scenario, j.Options)
 }

@@ -25,6 +25,8 @@ type Console struct {
 
 	mu   sync.Mutex
 	lost error
+
+	warned sync.Map // has the texts of WarnOnce as keys
 }
 
 // Print writes to standard output.
@@ -48,6 +50,14 @@ func (c *Console) Summary(r reports.Report) string {
 
 // Say writes a line to standard error.
 func (c *Console) Say(format string, args ...any) { c.write(c.Err, fmt.Sprintf(format+"\n", args...)) }
+
+// WarnOnce writes a warning to standard error, unless it has written the same one before.
+func (c *Console) WarnOnce(text string) {
+	_, repeated := c.warned.LoadOrStore(text, true)
+	if !repeated {
+		c.Say("warning: %s", harness.Printable(text))
+	}
+}
 
 // Complain writes an error and its hints to standard error.
 func (c *Console) Complain(err error) {

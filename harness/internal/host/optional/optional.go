@@ -33,6 +33,18 @@ type SlowdownMeter interface {
 	Slowdown(ctx context.Context) (factor int, err error)
 }
 
+// PrivateRuntime is a harness.Runtime that can keep other users and machines away from a rack's hosts.
+type PrivateRuntime interface {
+	BuildPrivate(ctx context.Context, drill string) (PrivateRack, error)
+}
+
+// PrivateRack is a harness.Rack whose hosts can be reached only at their ClientAddress, and only by this user.
+type PrivateRack interface {
+	harness.Rack
+	// Exposure returns why other users can reach the hosts nevertheless, with a hint, or nil.
+	Exposure(ctx context.Context) error
+}
+
 // MovingRack is a harness.Rack that gives a new address to a host that is off.
 type MovingRack interface {
 	Move(ctx context.Context, host string) error

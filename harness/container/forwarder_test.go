@@ -9,13 +9,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // refusingHost counts the connections that it refuses.
 type refusingHost struct {
-	realhost.Host
 	etcdRuns bool
 	dials    int
 }
@@ -31,10 +28,10 @@ func TestAHostWithoutEtcdIsDialledLessOften(t *testing.T) {
 	for etcdRuns, want := range map[bool]int{true: 50, false: 10} {
 		synctest.Test(t, func(t *testing.T) {
 			host := &refusingHost{etcdRuns: etcdRuns}
-			var m realMachine
-			m.Booted(host)
+			var f forwarder
+			f.connect(host)
 			for began := time.Now(); time.Since(began) < time.Second; {
-				m.dial(t.Context(), "m1:2379")
+				f.dial(t.Context(), "m1:2379")
 			}
 			if host.dials != want {
 				t.Errorf("etcd runs: %v; got %d dials in a simulated second, want %d", etcdRuns, host.dials, want)

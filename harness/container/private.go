@@ -1,0 +1,102 @@
+//go:build linux
+
+package container
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strconv"
+
+	"github.com/moby/moby/client"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
+)
+
+var (
+	_ optional.PrivateRuntime = (*Runtime)(nil)
+	_ optional.PrivateRuntime = realRuntime{}
+)
+
+// BuildPrivate is for package drill. It returns an empty rack whose hosts only this user can reach.
+func (r *Runtime) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
+	k, err := r.buildRack(ctx, drill, privateNetwork)
+	if err != nil {
+		return nil, err
+	}
+	return k, nil
+}
+
+// BuildPrivate returns an empty rack whose real hosts only this user can reach.
+func (r realRuntime) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
+	k, err := r.buildRack(ctx, drill, privateNetwork)
+	if err != nil {
+		return nil, err
+	}
+	return k, nil
+}
+
+// Exposure returns why other users can reach the hosts of a private rack nevertheless, or nil.
+func (k *rack) Exposure(ctx context.Context) error {
+	if err := socketowner.Check(); err != nil {
+		return hint.Add(fmt.Errorf("the kernel does not report who owns a connection: %w", err), "load the kernel module tcp_diag")
+	}
+
+	found, err := k.runtime.engine.api.NetworkInspect(ctx, k.network, client.NetworkInspectOptions{})
+	if err != nil {
+		return fmt.Errorf("inspect the network %s: %w", k.network, err)
+	}
+	// Podman drops the options that it does not know (CreateNetwork in its pkg/api/handlers/compat/networks.go).
+	if found.Network.Options[inhibitIPv4] != "true" {
+		return hint.Add(errors.New("the container engine cannot hide a network from its own machine"), "use Docker 20.10 or later")
+	}
+	return nil
+}
+
+// newForwarder returns the forwarder for one of the rack's hosts. If the kernel cannot tell users apart, the forwarder
+// accepts all of them, and Exposure reports that.
+func (k *rack) newForwarder() *forwarder {
+	return &forwarder{ownUserOnly: k.kind == privateNetwork && socketowner.Check() == nil}
+}
+
+// privateMachine is a host of a private rack that is not a real host. Clients reach its etcd through a forwarder.
+type privateMachine struct {
+	*machine
+	forwarder *forwarder
+}
+
+// bringUpPrivate is bringUp for a machine of a private rack.
+func (k *rack) bringUpPrivate(ctx context.Context, spec harness.HostSpec, m *machine) (*agent.Host, error) {
+	private := privateMachine{machine: m, forwarder: k.newForwarder()}
+	return bringUp(ctx, spec, private, func(ctx context.Context, host *agent.Host) error {
+		private.forwarder.connect(plainDialer{host})
+		return furnish(ctx, host)
+	})
+}
+
+// PowerOn boots the machine, and forwards clients until the session is closed.
+func (m privateMachine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
+	session, err := m.machine.PowerOn(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	etcd := net.JoinHostPort(m.PeerAddress(), strconv.Itoa(harness.ClientPort))
+	stop, err := m.forwarder.listen(ctx, m.ClientAddress(), etcd)
+	if err != nil {
+		return nil, m.abortBoot(ctx, session, err)
+	}
+	return forwardingSession{session, session, stop}, nil
+}
+
+// plainDialer is the dialer of a host that is not a real host.
+type plainDialer struct{ *agent.Host }
+
+// EtcdRuns returns true, so that the forwarder never pauses longer than redialPause.
+func (plainDialer) EtcdRuns() bool { return true }

@@ -1,0 +1,69 @@
+package drill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+)
+
+// guardedRuntime builds the rack of a drill that starts from the user's snapshot. It keeps other users away from the
+// hosts if it can, and warns if it cannot. It does not refuse, because released versions run such drills.
+type guardedRuntime struct {
+	harness.Runtime
+	plan *plan
+	warn func(text string)
+}
+
+// guard returns the runtime that builds the drill's rack.
+func (d *drill) guard(rt harness.Runtime) harness.Runtime {
+	if !d.opts.hasUserData() {
+		return rt
+	}
+	warn := d.opts.Warn
+	if warn == nil {
+		warn = func(text string) { d.recorder.Say(harness.WarningEvent, "", "%s", text) }
+	}
+	return guardedRuntime{Runtime: rt, plan: &d.plan, warn: warn}
+}
+
+// Build returns an empty rack, so a warning comes before any host exists.
+func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
+	if g.plan.requiresCertificates() {
+		return g.Runtime.Build(ctx, drill)
+	}
+
+	if g.plan.recoversFromThisMachine() {
+		reason := errors.New("the runbook runs on this machine, and may connect to any address of the hosts")
+		g.report(hint.Add(reason, "run it on real hosts, with --cluster"))
+		return g.Runtime.Build(ctx, drill)
+	}
+
+	private, ok := g.Runtime.(optional.PrivateRuntime)
+	if !ok {
+		reason := fmt.Errorf("the hosts of the %s runtime have no private network, and the scenario has no TLS", g.Name())
+		g.report(hint.Add(reason, "use --runtime container, or check the snapshot with firedrill rehearse"))
+		return g.Runtime.Build(ctx, drill)
+	}
+
+	rack, err := private.BuildPrivate(ctx, drill)
+	if err != nil {
+		return nil, err
+	}
+	if reason := rack.Exposure(ctx); reason != nil && ctx.Err() == nil {
+		g.report(reason)
+	}
+	return rack, nil
+}
+
+// report warns that the data is exposed for this reason. The reason's hint names the safe alternative.
+func (g guardedRuntime) report(reason error) {
+	who := "other users of this machine"
+	if g.Name() == "kubernetes" {
+		who = "other users of this machine, and other Pods,"
+	}
+	g.warn(fmt.Sprintf("%s can read and change the data of --preload-from while the drill runs, because %v", who, reason))
+}
