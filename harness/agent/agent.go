@@ -24,6 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/lifecycle"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
@@ -60,6 +61,7 @@ type Agent struct {
 	exec       func(ctx context.Context, argv []string, s harness.Streams) int
 	dial       realboot.Dial
 	session    atomic.Pointer[yamux.Session] // the latest
+	watchdog   watchdog.Watchdog
 
 	power    context.Context // ends with Close
 	powerOff context.CancelFunc
@@ -170,7 +172,7 @@ func (a *Agent) Serve(ctx context.Context, session io.ReadWriteCloser) error {
 	if _, err := io.WriteString(session, greeting+"\n"); err != nil {
 		return errors.Join(fmt.Errorf("greet on %s: %w", a.opt.Host, err), session.Close())
 	}
-	mux, err := yamux.Server(&wholeFrames{ReadWriteCloser: session}, muxConfig())
+	mux, err := yamux.Server(&wholeFrames{ReadWriteCloser: a.watchdog.Observe(session)}, muxConfig())
 	if err != nil {
 		return errors.Join(err, session.Close())
 	}

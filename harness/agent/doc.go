@@ -15,6 +15,8 @@
 // message is quoted and not taken for a protocol. Then yamux multiplexes it: each request is
 // a stream, with the input and output of harness/relay.
 //
+// The harness sends a heartbeat through the session. Without it an agent stops its host: see harness/internal/host/watchdog.
+//
 // On a real host (realhost.Host) the same agent has another supervisor: internal/systemd, which watches an etcd that it
 // does not start. Its session also carries connections to the host (Dial) and calls from it (HandleCalls).
 //

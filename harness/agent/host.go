@@ -254,8 +254,8 @@ func forget(l *link, lost <-chan struct{}) {
 }
 
 // Close releases the session without touching the machine, which may then
-// live on (a container) or not (a process, whose lifeline the session is). The
-// error is a panic in what spec.Event or spec.Log did.
+// live on (a container, for 20 seconds unless its rack keeps it) or not (a process, whose
+// lifeline the session is). The error is a panic in what spec.Event or spec.Log did.
 func (h *Host) Close() error {
 	h.switching.Lock()
 	defer h.switching.Unlock()

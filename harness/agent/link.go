@@ -35,7 +35,7 @@ func shakeHands(ctx context.Context, session io.ReadWriteCloser) (*link, error) 
 	if err != nil {
 		return nil, errors.Join(err, session.Close())
 	}
-	mux, err := yamux.Client(&wholeFrames{ReadWriteCloser: session}, muxConfig())
+	mux, err := yamux.Client(&wholeFrames{ReadWriteCloser: session}, harnessMuxConfig())
 	if err != nil {
 		return nil, errors.Join(err, session.Close())
 	}

@@ -34,6 +34,9 @@ import (
 
 // runReal is the whole life of the agent of a real host or the workstation. It ends with the host's power.
 func runReal(of realhost.Boot) error {
+	if err := checkStartedByBoot(); err != nil {
+		return err
+	}
 	unix.Umask(0o022)
 	runtime.GOMAXPROCS(1) // it passes each request of a client on, and waking a second thread costs more than that
 	signals := make(chan os.Signal, 1)
@@ -72,6 +75,7 @@ func runReal(of realhost.Boot) error {
 	}
 	go realhost.Serve(calls, a.forwardCall)
 	go a.runUntilShutdown(signals)
+	go a.stopIfAbandoned(stopRealHost)
 	return accept(a.power, handover.Listener{Listener: sessions}, a)
 }
 

@@ -85,7 +85,8 @@ func stdio() (stream, error) {
 // RunOnSocket is the whole life of an agent that outlives its sessions: a
 // container's main process, which is reached through a Unix socket. One
 // session is served at a time; a new one takes the place of the old. It ends
-// when ctx does: etcd is stopped in order, then all else is killed.
+// when ctx does: etcd is stopped in order, then all else is killed. It also ends, and
+// kills everything at once, if the harness is silent for 20 seconds and has not kept the host.
 func RunOnSocket(ctx context.Context, path string, opt ServeOptions) error {
 	unix.Umask(0o022)
 	emptyVolatile(lifecycle.Volatile...)
@@ -103,8 +104,9 @@ func RunOnSocket(ctx context.Context, path string, opt ServeOptions) error {
 		_ = listener.Close()
 		stop()
 	})
+	work.Go(func() { a.stopIfAbandoned(a.powerOff) })
 	err = accept(serving, listener, a)
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || a.power.Err() != nil {
 		err = nil
 	}
 	a.Close()

@@ -19,6 +19,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -145,9 +146,8 @@ func build() string {
 	return text
 }
 
-// muxConfig is how both sides multiplex. Keep-alives are off and nothing times
-// out on its own: an agent starved by a busy machine is slow, not lost, and its
-// death ends the stream.
+// muxConfig is how both sides multiplex. Nothing times out on its own: an agent
+// starved by a busy machine is slow, not lost, and its death ends the stream.
 func muxConfig() *yamux.Config {
 	config := yamux.DefaultConfig()
 	config.EnableKeepAlive = false
@@ -156,6 +156,14 @@ func muxConfig() *yamux.Config {
 	config.StreamCloseTimeout = time.Hour
 	config.MaxStreamWindowSize = 4 * relay.Buffered
 	config.LogOutput = io.Discard
+	return config
+}
+
+// harnessMuxConfig is muxConfig with the heartbeat that the agent's watchdog expects. The harness waits an hour for each answer.
+func harnessMuxConfig() *yamux.Config {
+	config := muxConfig()
+	config.EnableKeepAlive = true
+	config.KeepAliveInterval = watchdog.HeartbeatInterval
 	return config
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
@@ -165,7 +166,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 func (k *rack) closeHosts(ctx context.Context, keep bool) (again bool, err error) {
 	places, again, err := k.hosts.Close(func(h *agent.Host) error {
 		if keep {
-			return nil
+			return watchdog.Keep(ctx, h)
 		}
 		return h.Destroy(ctx)
 	})

@@ -88,7 +88,7 @@ func (r realTest) provision(spec harness.HostSpec) realhost.Host {
 
 func (r realTest) workstation() realhost.Host {
 	r.t.Helper()
-	host, err := r.rack.Workstation(r.t.Context())
+	host, err := r.rack.Workstation(r.t.Context(), nil)
 	r.Expect(err).NotTo(HaveOccurred())
 	return host
 }

@@ -155,8 +155,8 @@ func (k *realRack) Provision(ctx context.Context, spec harness.HostSpec) (harnes
 }
 
 // Workstation boots the workstation.
-func (k *realRack) Workstation(ctx context.Context) (realhost.Host, error) {
-	return k.provision(ctx, harness.HostSpec{Name: realhost.Workstation}, len(k.machines)-1)
+func (k *realRack) Workstation(ctx context.Context, event func(harness.HostEvent)) (realhost.Host, error) {
+	return k.provision(ctx, harness.HostSpec{Name: realhost.Workstation, Event: event}, len(k.machines)-1)
 }
 
 func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) (realhost.Host, error) {

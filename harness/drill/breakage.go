@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
@@ -30,7 +31,7 @@ func (b *breakage) Unwrap() error { return b.err }
 // It may be called from anywhere, also before anybody waits.
 func (d *drill) broke(b breakage) {
 	if errors.Is(b.err, harness.ErrAgentLost) {
-		b.hint = agentHint
+		b.hint = watchdog.AgentLostHint
 	}
 	d.abort(&b)
 }
@@ -59,15 +60,14 @@ func (d *drill) blame(ctx context.Context, doing string, err error) error {
 	case cause != nil && !errors.Is(err, cause):
 		return fmt.Errorf("%s: %w (%w)", doing, cause, err)
 	case errors.Is(err, harness.ErrAgentLost):
-		return hint.Default(fmt.Errorf("%s: %w", doing, err), agentHint)
+		return hint.Default(fmt.Errorf("%s: %w", doing, err), watchdog.AgentLostHint)
 	}
 	return fmt.Errorf("%s: %w", doing, err)
 }
 
 const (
-	agentHint = "the agent is a process of ours on each host: was it killed, or memory short? (see dmesg, or on Kubernetes: kubectl get events)"
-	etcdHint  = "the lines above are etcd's own; --etcd-arg, --etcd-version, --etcd-bin and --image decide what runs there"
-	diskHint  = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
+	etcdHint = "the lines above are etcd's own; --etcd-arg, --etcd-version, --etcd-bin and --image decide what runs there"
+	diskHint = "free some space, or put evidence elsewhere by --out DIR and the process runtime's hosts by TMPDIR"
 )
 
 // boot creates the cluster.

@@ -75,6 +75,7 @@ func newDrill(p plan, o Options) *drill {
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
+	d.site.Cluster.Keep = o.Keep
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo}}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)

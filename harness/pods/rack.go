@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 )
 
@@ -130,7 +131,7 @@ func (k *rack) Close(ctx context.Context, keep bool) error {
 	k.closing.Store(true)
 	places, again, err := k.hosts.Close(func(h *agent.Host) error {
 		if keep {
-			return nil
+			return watchdog.Keep(ctx, h)
 		}
 		return h.Destroy(ctx)
 	})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -111,7 +112,7 @@ func toolVersion(ctx context.Context, on harness.Host) (string, error) {
 func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 	switch {
 	case e.Kind == harness.AgentLost:
-		r.abort(hint.Add(fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host), "the agent is firedrill's process on each host: was it killed, or did memory run out? (see dmesg, or on Kubernetes: kubectl get events)"))
+		r.abort(hint.Add(fmt.Errorf("%w: on %s", harness.ErrAgentLost, e.Host), watchdog.AgentLostHint))
 	case e.Kind == harness.ManifestBad:
 		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text), "does an --etcd-arg contain characters that are special in YAML?"))
 	case e.Kind == harness.HostUnpowered:

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/tether"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -52,7 +53,7 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	}
 	program.Stdout, program.Stderr, program.WaitDelay = &out, &out, time.Second
 	r.say(harness.StepEvent, "", "running %s", r.o.Verify)
-	err = program.Run()
+	err = tether.Run(program)
 	var exit *exec.ExitError
 	switch {
 	case err == nil:

@@ -53,8 +53,8 @@ type Runtime interface {
 type Rack interface {
 	harness.Rack
 	// Workstation starts the machine from which runbooks and people reach the hosts. It has the cluster's SSHUser, who can
-	// log in on every host, and no etcd.
-	Workstation(context.Context) (Host, error)
+	// log in on every host, and no etcd. event is its harness.HostSpec.Event.
+	Workstation(ctx context.Context, event func(harness.HostEvent)) (Host, error)
 	// WhyConfined returns why the hosts have no user namespaces, so that their root lacks capabilities; "" if they have.
 	WhyConfined() string
 	// SaveImage returns an image in the format of `docker save`, under this name. It is the image of the cluster's ImageDirs,

@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -136,7 +137,16 @@ func (hs *Hosts) provision(ctx context.Context, name string) error {
 		return err
 	}
 	hs.noteAddresses(h)
-	return nil
+	return hs.keepIfWanted(ctx, h)
+}
+
+// keepIfWanted lets a new host outlive the harness if the cluster is to be kept. It does not wait for the end of the drill,
+// because the harness may be killed before that.
+func (hs *Hosts) keepIfWanted(ctx context.Context, h harness.Host) error {
+	if !hs.cluster.Keep {
+		return nil
+	}
+	return watchdog.Keep(ctx, h)
 }
 
 // noteAddresses notes a host under its name, with its URLs.

@@ -4,22 +4,38 @@ import (
 	"context"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // provisionOther orders a host without etcd. No fault strikes it, and no trial restarts it.
 func (hs *Hosts) provisionOther(ctx context.Context, name string) error {
-	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: func(e harness.HostEvent) {
-		if e.Kind == harness.AgentLost {
-			hs.feed.event(e)
-		}
-	}})
+	h, err := hs.rack.Provision(ctx, harness.HostSpec{Name: name, Event: hs.otherEvent})
 	if err != nil {
+		return err
+	}
+	if err := hs.keepIfWanted(ctx, h); err != nil {
 		return err
 	}
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	hs.others[name] = h
 	return nil
+}
+
+// ProvisionWorkstation starts the workstation of real hosts.
+func (hs *Hosts) ProvisionWorkstation(ctx context.Context, rack realhost.Rack) (realhost.Host, error) {
+	h, err := rack.Workstation(ctx, hs.otherEvent)
+	if err != nil {
+		return nil, err
+	}
+	return h, hs.keepIfWanted(ctx, h)
+}
+
+// otherEvent receives the events of a machine without etcd. Only the loss of its agent matters, which ends the drill.
+func (hs *Hosts) otherEvent(e harness.HostEvent) {
+	if e.Kind == harness.AgentLost {
+		hs.feed.event(e)
+	}
 }
 
 // Others returns the hosts without etcd.

@@ -51,6 +51,7 @@ type Cluster struct {
 	Args      []string          // etcd's flags beside the usual ones, without dashes
 	Faultable harness.Faultable // of every host
 	Pace      pace.Pace         // by the members' settings
+	Keep      bool              // the hosts run on if the harness dies
 
 	KeyOwners observe.KeyOwners
 }

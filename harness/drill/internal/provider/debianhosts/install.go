@@ -83,7 +83,7 @@ func (p *Provider) facts() map[string]string {
 // startWorkstation starts the workstation in the background.
 func (p *Provider) startWorkstation(ctx context.Context, rack realhost.Rack) {
 	p.workstationUp = p.inBackground(ctx, func(ctx context.Context) (err error) {
-		if p.workstation, err = rack.Workstation(ctx); err != nil {
+		if p.workstation, err = p.site.Hosts.ProvisionWorkstation(ctx, rack); err != nil {
 			return err
 		}
 		return p.issueToWorkstation(ctx, p.workstation)
