@@ -91,6 +91,7 @@ func (a *app) policyCommand() *cobra.Command {
 	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
 	o.files.AddText(f, "markdown", "write the result as Markdown to this `file`", render.SweepMarkdown)
 	o.files.Add(f, "html", "write the result as one HTML page to this `file`", sweepPage)
+	o.files.Add(f, "junit", "write the targets as JUnit XML to this `file`", render.SweepJUnit)
 	o.files.Add(f, "csv", "write every run as CSV to this `file`", render.SweepCSV)
 	o.files.Add(f, "prometheus", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter", render.SweepPrometheus)
 	a.console.AddFormatFlags(c)

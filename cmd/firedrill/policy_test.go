@@ -111,9 +111,10 @@ func stored(t *testing.T, dir string) policy.Result {
 func TestPolicyRunsItsSweep(t *testing.T) {
 	th := newPolicyApp(t)
 	th.write(t, "small.yaml", small)
-	if code := th.policy(t, "small.yaml", "--markdown", "s.md", "--csv", "s.csv", "--prometheus", "s.prom"); code != exitHeld {
+	if code := th.policy(t, "small.yaml", "--markdown", "s.md", "--csv", "s.csv", "--prometheus", "s.prom", "--junit", "s.xml"); code != exitHeld {
 		t.Fatalf("exit %d\n%s%s", code, th.stdout.String(), th.stderr.String())
 	}
+	expectTexts(t, string(readStored(t, "s.xml")), `name="every drill held"`, `failures="0" errors="0"`)
 	dirs, err := filepath.Glob("firedrill-runs/*-policy-small")
 	if err != nil || len(dirs) != 1 {
 		t.Fatalf("%v, %v", dirs, err)

@@ -111,6 +111,7 @@ func TestHostileTextStaysText(t *testing.T) {
 			return render.RecordHTML(w, render.Record{Exercises: all, Operator: evil})
 		}),
 		"sweep.csv":     written(func(w io.Writer) error { return render.SweepCSV(w, sweep) }),
+		"sweep.xml":     written(func(w io.Writer) error { return render.SweepJUnit(w, sweep) }),
 		"drill.xml":     written(func(w io.Writer) error { return render.JUnit(w, broke) }),
 		"rehearsal.xml": written(func(w io.Writer) error { return render.RehearsalJUnit(w, rehearsal, time.Second, nil) }),
 		"drill.json":    written(func(w io.Writer) error { return render.JSON(w, drill) }),

@@ -3,6 +3,7 @@ package render_test
 import (
 	"bytes"
 	"encoding/csv"
+	"encoding/xml"
 	"fmt"
 	"strings"
 	"testing"
@@ -101,6 +102,46 @@ func TestSweepAsCSV(t *testing.T) {
 	golden(t, "sweep-trouble.csv", b.String(), 0)
 	if err := render.SweepCSV(broken{}, r); err == nil {
 		t.Error("a writer that fails is not an error")
+	}
+}
+
+func TestSweepAsJUnit(t *testing.T) {
+	for name, c := range map[string]struct {
+		sweep policy.Result
+		want  string
+	}{
+		"all targets held":      {swept(5, false), "sweep:, rto:, rpo:, loss-bound:, every drill held:"},
+		"too few runs":          {swept(1, false), "sweep:inconclusive, rto:inconclusive, rpo:inconclusive, loss-bound:inconclusive, every drill held:"},
+		"violations and errors": {swept(5, true), "sweep:error, rto:violated, rpo:violated, loss-bound:violated, every drill held:violated"},
+	} {
+		var written bytes.Buffer
+		if err := render.SweepJUnit(&written, c.sweep); err != nil {
+			t.Fatal(err)
+		}
+		var file struct {
+			Cases []struct {
+				Name    string `xml:"name,attr"`
+				Failure struct {
+					Type string `xml:"type,attr"`
+				} `xml:"failure"`
+				Error string `xml:"error"`
+			} `xml:"testsuite>testcase"`
+		}
+		if err := xml.Unmarshal(written.Bytes(), &file); err != nil {
+			t.Fatal(err)
+		}
+
+		var cases []string
+		for _, one := range file.Cases {
+			outcome := one.Failure.Type
+			if one.Error != "" {
+				outcome += "error"
+			}
+			cases = append(cases, one.Name+":"+outcome)
+		}
+		if got := strings.Join(cases, ", "); got != c.want {
+			t.Errorf("%s: got the cases %q, want %q", name, got, c.want)
+		}
 	}
 }
 
