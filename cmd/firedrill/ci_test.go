@@ -70,7 +70,9 @@ func TestPipelines(t *testing.T) {
 		{"action.yml", "run", "env", "github-actions.yml"},
 		{"gitlab.yml", "script", "variables", "gitlab-ci.yml"},
 	} {
-		script := strings.Join(valuesOf(t, c.job, c.key), "\n")
+		// ci_github_test.go tests the step that packs the evidence, which needs an output of the step before it.
+		packs := func(step string) bool { return strings.Contains(step, "tar --create") }
+		script := strings.Join(slices.DeleteFunc(valuesOf(t, c.job, c.key), packs), "\n")
 		environment := func(command string) (env []string) {
 			inputs := strings.NewReplacer("${{ inputs.version }}", "v1.2.3", "$[[ inputs.version ]]", "v1.2.3",
 				"${{ inputs.command }}", command, "$[[ inputs.command ]]", command)
@@ -86,7 +88,8 @@ func TestPipelines(t *testing.T) {
 		}
 		const sound = "sha256sum *.tar.gz >SHA256SUMS"
 		const block = "run etcd-snapshot-restore \\\n  --runbook ./restore.sh # as `command: |` gives it\n"
-		for _, command := range append(commands, block, "rehearse 's3://backups/etcd/' --max-age 26h\n", "report merge shards") {
+		for _, command := range append(commands, block, "rehearse 's3://backups/etcd/' --max-age 26h\n", "report merge shards",
+			"test", "chaos --for 1h", "policy nightly.yaml") {
 			call, out, err := runJob(t, script, environment(command), sound)
 			if err != nil || !slices.Contains(call, "--junit") || call[0] != strings.Fields(command)[0] {
 				t.Fatalf("%s with %q called firedrill %v: %v\n%s", c.job, command, call, err, out)

@@ -16,7 +16,7 @@ func (a *app) initCommand() *cobra.Command {
 		Use:   "init [DIR]",
 		Short: "write an example for firedrill test",
 		Long: "Write a working firedrill.yaml with its schema, a cluster, two runbooks and a workflow for GitHub Actions, here or into DIR.\n" +
-			"It overwrites nothing.",
+			"In a Git repository, the workflow goes into .github at the repository's root. It overwrites nothing.",
 		Example: `  # Write the example, and run its drills
   firedrill init
   firedrill test`,
@@ -32,12 +32,15 @@ func (a *app) initCommand() *cobra.Command {
 				return err
 			}
 			if dir != "." {
-				next = "cd " + words.Quote(dir) + " && " + next +
-					"\nGitHub reads .github only at the top of a repository; from there, give its command --plan"
+				next = "cd " + words.Quote(dir) + " && " + next
 			}
-			a.console.Say("wrote:\n  %s\nrun its drills, and then replace the cluster and the runbooks by your own:\n  %s", strings.Join(written, "\n  "), next)
+			a.console.Say("wrote:\n  %s\nrun its drills, and then replace the cluster and the runbooks by your own:\n  %s", strings.Join(written.Names, "\n  "), next)
 			a.console.Say("the workflow builds firedrill, whose releases and repository are not published:\n" +
 				"  push a copy of its source to GitHub, and set the variable FIREDRILL_REPOSITORY, as the workflow's first lines say")
+			if !written.InRepository {
+				a.console.Say("GitHub reads .github only at the root of a repository:\n" +
+					"  if this directory becomes a subdirectory of one, move the workflow to the root, and set its working-directory")
+			}
 			return nil
 		},
 	}

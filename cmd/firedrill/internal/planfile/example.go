@@ -1,13 +1,13 @@
 package planfile
 
 import (
+	"bytes"
 	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 
@@ -27,43 +27,79 @@ const (
 
 // copies has the files of the example, by the path at which they are written.
 var copies = map[string]string{
-	Name:                              Name,
-	"runbooks/restore.sh":             "restore.sh",
-	"runbooks/replace-member.sh":      "replace-member.sh",
-	".github/workflows/firedrill.yml": "github.yml",
+	Name:                         Name,
+	"runbooks/restore.sh":        "restore.sh",
+	"runbooks/replace-member.sh": "replace-member.sh",
 }
 
-// WriteExample writes a plan with all that it needs into a directory, and returns their names. If one of them exists, it
-// writes nothing.
-func WriteExample(dir string, schema []byte) (names []string, err error) {
+// Example describes the files that WriteExample wrote.
+type Example struct {
+	Names        []string // relative to the plan's directory
+	InRepository bool     // whether that directory is in a Git repository
+}
+
+// WriteExample writes a plan with its cluster and its runbooks into a directory, and a workflow for it into the root of the
+// directory's repository. If one of the files exists, it writes nothing.
+func WriteExample(dir string, schema []byte) (Example, error) {
+	realDir, err := realPath(dir)
+	if err != nil {
+		return Example{}, err
+	}
+
 	files := map[string][]byte{schemaFile: schema}
 	for name, source := range copies {
 		if files[name], err = example.ReadFile("example/" + source); err != nil {
-			return nil, err
+			return Example{}, err
 		}
 	}
-	names = append(slices.Sorted(maps.Keys(files)), clusterDir)
-	for _, name := range names {
-		switch _, err := os.Lstat(filepath.Join(dir, name)); {
-		case err == nil:
-			return nil, hint.Add(fmt.Errorf("%s exists already, so nothing was written", filepath.Join(dir, name)), "name a new directory: firedrill init DIR")
-		case !errors.Is(err, fs.ErrNotExist):
-			return nil, err
+
+	root, inRepository := repositoryRoot(realDir)
+	workflow, content, err := workflowFor(root, realDir)
+	if err != nil {
+		return Example{}, err
+	}
+	// Someone who removes the example's directory to start again still has its workflow.
+	existing, _ := os.ReadFile(filepath.Join(realDir, workflow))
+	if !bytes.Equal(existing, content) {
+		files[workflow] = content
+	}
+
+	fileNames := slices.Sorted(maps.Keys(files))
+	written := Example{Names: slices.Concat(fileNames, []string{clusterDir}), InRepository: inRepository}
+	for _, name := range written.Names {
+		if err := checkAbsent(filepath.Join(realDir, name)); err != nil {
+			return Example{}, err
 		}
 	}
-	for name, content := range files {
-		to, mode := filepath.Join(dir, name), fs.FileMode(0o644)
-		if path.Ext(name) == ".sh" {
-			mode = 0o755
-		}
-		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
-			return nil, err
-		}
-		if err := os.WriteFile(to, content, mode); err != nil {
-			return nil, err
+
+	for _, name := range fileNames {
+		if err := writeFile(filepath.Join(realDir, name), files[name]); err != nil {
+			return Example{}, err
 		}
 	}
-	return names, writeCluster(filepath.Join(dir, clusterDir))
+	return written, writeCluster(filepath.Join(realDir, clusterDir))
+}
+
+func checkAbsent(file string) error {
+	_, err := os.Lstat(file)
+	if err == nil {
+		return hint.Add(fmt.Errorf("%s exists already, so nothing was written", file), "name a new directory: firedrill init DIR")
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+func writeFile(file string, content []byte) error {
+	mode := fs.FileMode(0o644)
+	if filepath.Ext(file) == ".sh" {
+		mode = 0o755
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(file, content, mode)
 }
 
 // writeCluster writes a built-in cluster. Its nodes run the etcd in firedrill, so that the example needs no download.

@@ -40,7 +40,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version-file: .firedrill/go.mod
+          go-version: "1.26" # its newest patch release; go.mod names the oldest one that works
+          check-latest: true
           cache-dependency-path: .firedrill/go.sum
       # The source leaves the checkout, because a drill copies the directory of its runbook.
       - name: Build firedrill
@@ -48,12 +49,20 @@ jobs:
           mv .firedrill "$RUNNER_TEMP/firedrill"
           make -C "$RUNNER_TEMP/firedrill" build
           echo "$RUNNER_TEMP/firedrill/bin" >>"$GITHUB_PATH"
+      # To cancel a job, GitHub signals only the step's own process. With exec, that is firedrill, which then removes its hosts.
       - name: Run the drills
+        id: drills
+        working-directory: . # the directory of firedrill.yaml
         run: |
-          mkdir "$RUNNER_TEMP/evidence"
-          firedrill test --out "$RUNNER_TEMP/evidence" --junit "$RUNNER_TEMP/evidence/firedrill.xml" --markdown "$GITHUB_STEP_SUMMARY"
+          mkdir "$RUNNER_TEMP/evidence" "$RUNNER_TEMP/results"
+          exec firedrill test --out "$RUNNER_TEMP/evidence" --markdown "$GITHUB_STEP_SUMMARY" \
+            --junit "$RUNNER_TEMP/results/firedrill.xml" --html "$RUNNER_TEMP/results/firedrill.html"
+      # upload-artifact refuses a file with a colon in its name, follows links, and expands sparse files. The evidence can have all three.
+      - name: Pack the evidence
+        if: always() && steps.drills.outcome != 'skipped'
+        run: tar --create --sparse --gzip --file "$RUNNER_TEMP/results/evidence.tar.gz" --directory "$RUNNER_TEMP" evidence
       - uses: actions/upload-artifact@v7
-        if: always()
+        if: always() && steps.drills.outcome != 'skipped'
         with:
           name: evidence
-          path: ${{ runner.temp }}/evidence
+          path: ${{ runner.temp }}/results
