@@ -220,6 +220,12 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"a marker":                    {files: beside("etcd.db.uploaded", ""), take: "etcd.db"},
 		"a marker, and a command":     {files: beside("LATEST", "etcd.db\n"), options: Options{Unpacking: snapshot.Unpacking{DecryptCommand: "false"}}, take: "etcd.db"},
 
+		"a running upload":           {files: append(one(fresh), stored{"etcd.db.1a2b3c4d.partial", time.Minute, fresh[:9000]}), take: "etcd.db", says: "may still be running: etcd.db.1a2b3c4d.partial"},
+		"an upload that stopped":     {files: []stored{{"etcd.db.tmp", time.Hour, fresh[:9000]}, {"etcd.db", 2 * time.Hour, fresh}}, take: ".tmp", fails: "snapshot-whole violated"},
+		"an upload after a bad one":  {files: []stored{{"3.db.tmp", time.Minute, fresh[:9000]}, {"2.db.tmp", time.Hour, fresh[:9000]}, {"1.db", 2 * time.Hour, fresh}}, take: "2.db.tmp", fails: "snapshot-whole violated"},
+		"an upload after an old one": {files: []stored{{"etcd.db.tmp", time.Minute, fresh}, {"etcd.db", threeWeeks, old}}, take: "etcd.db", fails: "young-enough violated"},
+		"only a temporary file":      {files: []stored{{"etcd.db.tmp", time.Minute, fresh}, {"backup.log", time.Hour, failure}}, take: ".tmp"},
+
 		"a dated inventory":            {files: nightly("hosts-%s", "[etcd]\n192.0.2.11\n", 3*time.Second), take: ".db", says: "not snapshots: hosts-"},
 		"a dated token":                {files: nightly("token-%s", "made-up\n", 3*time.Second), take: ".db"},
 		"a dated token, written first": {files: nightly("token-%s", "made-up\n", -3*time.Second), take: ".db"},

@@ -49,6 +49,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 			b.largest = largest
 		}
 	}
+	c.skipRunningUploads(ctx)
 	if q.Member != "" {
 		c.files, place = c.ofMember(ctx, q.Member), place+" has the member "+q.Member
 	}
@@ -86,6 +87,31 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	}
 	s.Deltas = len(s.deltas)
 	return s, nil
+}
+
+// uploadPause is the longest time for which a running upload is expected to write nothing.
+const uploadPause = 10 * time.Minute
+
+// skipRunningUploads leaves out the temporary files of uploads that may still be running, unless there is no other backup. An
+// older temporary file stays, because it shows that the upload failed.
+func (c *choice) skipRunningUploads(ctx context.Context) {
+	var uploads []string
+	var others []*backup
+	for _, b := range c.files {
+		if unfinished.MatchString(b.name) && time.Since(b.modified).Abs() < uploadPause {
+			uploads = append(uploads, b.name)
+		} else {
+			others = append(others, b)
+		}
+	}
+	if len(uploads) == 0 {
+		return
+	}
+
+	if first, _ := firstBackup(ctx, others); first != nil {
+		c.files = others
+		c.note("skipped an upload that may still be running: %s", Names(uploads))
+	}
 }
 
 const hintUnreadable = "a backup there may be the newest: let this user read it, or name the backups by a prefix: 'PATH*'"
