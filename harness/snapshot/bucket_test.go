@@ -164,3 +164,45 @@ func TestClosingAnObjectEndsItsDownload(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestRefusalOfPathStyleIsNamed(t *testing.T) {
+	for code, message := range map[string]string{
+		"SecondLevelDomainForbidden": "Use the third level domain.",
+		"PathStyleDomainForbidden":   "no",
+		"InvalidPathAccess":          "no",
+		"AccessDenied":               "Path-style requests are not allowed.",
+	} {
+		q := mockS3(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusForbidden)
+			fmt.Fprintf(w, "<Error><Code>%s</Code><Message>%s</Message></Error>", code, message)
+		})
+		for _, location := range []string{"s3://backups/etcd/", "s3://backups/etcd/a.db"} {
+			_, err := fetchFrom(t, location, q)
+			wantNoVerdict(t, err, code, "s3.addressing_style virtual")
+		}
+	}
+}
+
+func TestObjectWithACustomerKeyIsNamed(t *testing.T) {
+	for _, message := range []string{
+		"The object was stored using a form of Server Side Encryption.",
+		"Missing X-Amz-Server-Side-Encryption-Customer-Key header",
+	} {
+		q := mockS3(t, func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Query().Has("location"):
+				fmt.Fprint(w, "<LocationConstraint/>")
+			case r.URL.Query().Has("prefix"):
+				fmt.Fprint(w, "<ListBucketResult><Contents><Key>etcd/a.db</Key><Size>20000</Size></Contents></ListBucketResult>")
+			default:
+				w.WriteHeader(http.StatusBadRequest)
+				fmt.Fprintf(w, "<Error><Code>InvalidRequest</Code><Message>%s</Message></Error>", message)
+			}
+		})
+		// The object of a folder is read with GET. A whole key is first looked up with HEAD, whose response has no message.
+		for _, location := range []string{"s3://backups/etcd/", "s3://backups/etcd/a.db"} {
+			_, err := fetchFrom(t, location, q)
+			wantNoVerdict(t, err, "SSE-C")
+		}
+	}
+}

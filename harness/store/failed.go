@@ -10,11 +10,11 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"github.com/minio/minio-go/v7"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // failure is an error with a text of ours, because that of the library or the server may
@@ -59,8 +59,25 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	return hint.Default(&failure{a.doing + " " + a.on + ": " + scrub(text, b.known.parts()), kinds}, advice)
 }
 
+var (
+	// refusesPathStyle matches the codes of Alibaba OSS, Tencent COS and Volcengine TOS, and the messages of other vendors.
+	refusesPathStyle = lazyregexp.New(`(?i)SecondLevelDomainForbidden|path[- ]?style|InvalidPathAccess|virtual`)
+	// needsCustomerKey matches the messages of Amazon S3, and those that name the missing header.
+	needsCustomerKey = lazyregexp.New(`(?i)stored using a form of server.side.encryption|server.side.encryption.(with.)?customer`)
+)
+
+const hintCustomerKey = "firedrill cannot send that key, so download the object with `aws s3 cp --sse-c --sse-c-key KEY`, and name the file"
+
 // meaning returns the kind of error of an answer, and a hint.
 func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
+	// These come first, because a server may give them a general code such as AccessDenied.
+	if refusesPathStyle.MatchString(told.Code + " " + told.Message) {
+		return nil, "the server wants the bucket in the host name: run `aws configure set s3.addressing_style virtual`, and name the server by its host name"
+	}
+	if needsCustomerKey.MatchString(told.Message) {
+		return nil, "the object is encrypted with a customer-provided key (SSE-C): " + hintCustomerKey
+	}
+
 	switch told.Code {
 	case minio.NoSuchBucket:
 		return []error{ErrNotFound}, "create the bucket or name an existing one, and check that this is an S3 endpoint"
@@ -80,8 +97,8 @@ func meaning(told minio.ErrorResponse) (kinds []error, advice string) {
 		return nil, "set AWS_REGION to the bucket's region"
 	}
 	switch {
-	case strings.Contains(strings.ToLower(told.Message), "virtual"): // each vendor has a code of its own
-		return nil, "the server wants the bucket in the host name: run `aws configure set s3.addressing_style virtual`"
+	case told.StatusCode == http.StatusBadRequest && told.Message == told.Code: // the response to HEAD has no body
+		return nil, "the server gave no reason. If the object is encrypted with a customer-provided key (SSE-C), " + hintCustomerKey
 	case told.StatusCode >= http.StatusInternalServerError, told.StatusCode == http.StatusTooManyRequests, told.StatusCode == http.StatusRequestTimeout:
 		return []error{ErrUnavailable}, "the server is unavailable: try again later"
 	}

@@ -1,6 +1,7 @@
 package encryption
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/base64"
 	"errors"
@@ -53,7 +54,7 @@ func Read(path string) (*Config, error) {
 		err = c.parse(text)
 	}
 	if err != nil {
-		return nil, hint.Add(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "give the file that the API server's --encryption-provider-config names")
+		return nil, hint.Default(fmt.Errorf("read the encryption configuration %s as an API server would: %w", path, err), "give the file that the API server's --encryption-provider-config names")
 	}
 	return c, nil
 }
@@ -67,7 +68,13 @@ func (c *Config) parse(text []byte) error {
 			Providers []map[string]*provider `json:"providers"`
 		} `json:"resources"`
 	}
-	c.JSON, _ = yaml.YAMLToJSONStrict(text)
+	var err error
+	if c.JSON, err = yaml.YAMLToJSONStrict(text); err != nil {
+		if line := lineIndentedWithTab(text); line > 0 {
+			return hint.Add(fmt.Errorf("line %d is indented with a tab, which YAML does not allow", line), "indent with spaces")
+		}
+	}
+
 	unknown, err := json.UnmarshalStrict(c.JSON, &f)
 	switch kind := f.APIVersion + " " + f.Kind; {
 	case kind != "apiserver.config.k8s.io/v1 EncryptionConfiguration" && kind != "v1 EncryptionConfig":
@@ -101,6 +108,16 @@ func (c *Config) parse(text []byte) error {
 	return nil
 }
 
+// lineIndentedWithTab returns the number of the first such line, or 0. It also returns 0 for JSON, which may have tabs.
+func lineIndentedWithTab(text []byte) int {
+	found := tabInIndentation.FindIndex(text)
+	if found == nil || bytes.HasPrefix(bytes.TrimSpace(text), []byte("{")) {
+		return 0
+	}
+	return 1 + bytes.Count(text[:found[0]], []byte("\n"))
+}
+
+var tabInIndentation = lazyregexp.New(`(?m)^[ -]*\t`)
 var openShiftGroup = lazyregexp.New(`^(route|oauth)\.openshift\.io$`)
 var invalidResource = lazyregexp.New(`[A-Z]|^\*$|^[^*.]+\.\*$|^[^.]*\.(extensions|events\.k8s\.io)$|^(apiserveripinfo|service(ip|nodeport)allocations)$`)
 

@@ -94,3 +94,19 @@ func TestAnotherFile(t *testing.T) {
 		}
 	}
 }
+
+func TestIndentationWithATabIsNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		"kind: EncryptionConfiguration\nresources:\n\t- secret: hunter2\n":   "line 3 is indented with a tab",
+		"kind: EncryptionConfiguration\nresources:\n  -\tsecret: hunter2\n":  "line 3 is indented with a tab",
+		"{\n\t\"kind\": \"EncryptionConfiguration\",\n\t\"hunter2\": [\n}\n": "not valid YAML or JSON",
+	} {
+		path := filepath.Join(t.TempDir(), "encryption.yaml")
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Read(path); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%q: got %v, want an error with %q and without the secret", text, err, want)
+		}
+	}
+}
