@@ -11,7 +11,7 @@ if [ -n "$missing" ]; then
     if ! { apt-get update -q --error-on=any && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends $missing; }; then
         # Without a mirror, a base image may lack these. A drill tells if a runbook calls them.
         for package in $missing; do
-            case $package in iptables | nftables | tmux | net-tools) ;; *) exit 1 ;; esac
+            case $package in iptables | nftables | tmux | net-tools | conntrack) ;; *) exit 1 ;; esac
         done
     fi
 fi

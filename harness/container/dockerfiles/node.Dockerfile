@@ -3,4 +3,5 @@ ARG BASE
 FROM $BASE
 USER root
 COPY common.sh /setup/
-RUN sh /setup/common.sh containerd runc containernetworking-plugins && rm -r /setup
+# kubeadm 1.31 refuses to join a node without conntrack.
+RUN sh /setup/common.sh containerd runc containernetworking-plugins conntrack && rm -r /setup

@@ -75,7 +75,7 @@ var minorOfEtcd = lazyregexp.New(`(?:^|:v?)3\.(\d+)\.`)
 // etcdMinor returns the minor version of the real hosts' etcd: 5 for 3.5.21. It returns 0 if only a pull or a build would tell.
 func (o Options) etcdMinor() int {
 	named := embedded.Version
-	switch _, err := os.Stat(filepath.Join(o.Cluster, "Dockerfile")); {
+	switch {
 	case o.Etcd.Version != "":
 		named = o.Etcd.Version
 	case o.EtcdBin != "":
@@ -83,10 +83,16 @@ func (o Options) etcdMinor() int {
 		return minor
 	case o.Image != "":
 		named = o.Image
-	case err == nil:
+	case o.hasDockerfile():
 		return 0
 	}
 	return numberIn(minorOfEtcd, named)
+}
+
+// hasDockerfile reports whether the cluster's directory adds programs to the image of the hosts.
+func (o Options) hasDockerfile() bool {
+	_, err := os.Stat(filepath.Join(o.Cluster, "Dockerfile"))
+	return err == nil
 }
 
 // numberIn returns the number that a pattern captures in a text, or 0.

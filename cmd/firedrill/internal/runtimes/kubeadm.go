@@ -15,11 +15,16 @@ var minorOfKubernetes = lazyregexp.New(`^v?1\.(\d+)\.`)
 // Up to 1.33 kubeadm gives etcd two --experimental-* flags, which etcd 3.7 has removed. From 1.36 on it writes their
 // successors, which came with etcd 3.6. 1.34 and 1.35 choose by the tag of etcd's image, which real nodes configure
 // (getEtcdCommand in cmd/kubeadm/app/phases/etcd/local.go of each version).
+//
+// From 1.38 on the kubelet needs the call RuntimeConfig, which came with containerd 2 (KEP-4033). Debian 12 has containerd 1.6.
 func (o Options) FitsKubeadm(version string) error {
 	switch kubeadm, etcd := numberIn(minorOfKubernetes, version), o.etcdMinor(); {
 	case kubeadm == 0:
 	case kubeadm < 31:
 		return hint.Add(fmt.Errorf("real nodes need Kubernetes 1.31 or later, got %s", version), "give a later version, or leave out --kubernetes")
+	case kubeadm >= 38 && o.BaseImage == "" && !o.hasDockerfile():
+		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s, because it needs containerd 2, and they have Debian's containerd 1", version),
+			"give Kubernetes 1.37 or earlier by --kubernetes-version, or an image with containerd 2 by --base-image")
 	case kubeadm <= 33 && etcd >= 7:
 		return hint.Add(fmt.Errorf("real nodes cannot run Kubernetes %s with etcd 3.%d, because this kubeadm writes --experimental-* flags that etcd 3.7 has removed", version, etcd),
 			"give etcd 3.5 or 3.6 by --etcd-version, or Kubernetes 1.34 or later by --kubernetes-version")

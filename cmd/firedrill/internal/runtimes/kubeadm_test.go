@@ -25,7 +25,10 @@ func TestKubeadmMustWriteFlagsThatEtcdHas(t *testing.T) {
 		{"v1.33.5", Options{}, "that etcd 3.7 has removed"},
 		{"1.36.0", release("3.5.21"), "came with etcd 3.6"},
 		{"v1.37.2", Options{Image: "mirror:5000/etcd:3.5.21-0"}, "came with etcd 3.6"},
+		{"v1.38.0", Options{}, "needs containerd 2"},
 
+		{"v1.38.0", Options{BaseImage: "ours"}, "<nil>"},
+		{"v1.38.0", Options{Cluster: withDockerfile}, "<nil>"},
 		{"v1.33.5", release("3.5.21"), "<nil>"},
 		{"v1.34.0", release("3.5.21"), "<nil>"},
 		{"v1.35.2", release("3.5.21"), "<nil>"},
