@@ -51,8 +51,8 @@ func (h *hostFlags) releaseToRun() (string, error) {
 	case version == "":
 		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names no version of etcd", h.Cluster),
 			"write it in the cluster.yaml of a directory, as in `etcd-version: 3.5.21`, or give it to --etcd-version")
-	case release.Validate() != nil:
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names etcd %s, which is no release from 3.4.0 on", h.Cluster, version),
+	case !release.IsRelease():
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names etcd %s, which is no release from 3.4.1 on", h.Cluster, version),
 			"write all three numbers in its cluster.yaml, as in `etcd-version: 3.5.21`")
 	}
 	return release.Version, nil

@@ -23,11 +23,19 @@ type Etcd struct {
 // etcdVersion matches the releases from 3.4 on.
 var etcdVersion = lazyregexp.New(`^3\.([4-9]|[1-9]\d)\.\d+(-(alpha|beta|rc)\.\d+)?$`)
 
-// Validate returns an error if the version or the mirror is malformed.
+// IsRelease reports whether the version has the form of a release from 3.4 on.
+func (e Etcd) IsRelease() bool { return etcdVersion.MatchString(e.Version) }
+
+// Validate returns an error if the version or the mirror is malformed, or the release has no checksums.
 func (e Etcd) Validate() error {
-	if !etcdVersion.MatchString(e.Version) {
-		return hint.Add(fmt.Errorf("--etcd-version must be nodes, or a release from 3.4.0 on such as 3.5.21, got %q", e.Version),
+	if !e.IsRelease() {
+		return hint.Add(fmt.Errorf("--etcd-version must be nodes, or a release from 3.4.1 on such as 3.5.21, got %q", e.Version),
 			"etcd --version shows your cluster's; give all three numbers, and leave out a vendor's suffix, such as -0")
+	}
+	// etcd's scripts/release writes SHA256SUMS from 3.4.1 on. A mirror may have its own.
+	if strings.HasPrefix(e.Version, "3.4.0") && e.Mirror == "" {
+		return hint.Add(fmt.Errorf("etcd %s cannot be downloaded, because releases before 3.4.1 have no SHA256SUMS to verify it", e.Version),
+			"give --etcd-version 3.4.1 or later, or a directory with the programs by --etcd-bin")
 	}
 	_, err := e.sourceOf("etcd")
 	return err
