@@ -65,7 +65,8 @@ func runHere(ctx context.Context, program string, argv []string) (string, error)
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, program)
-	command.Args, command.Env = argv, []string{ourPath}
+	command.Args = argv
+	command.Env = []string{ourPath, realhost.EtcdArchVariable}
 	output, err := command.CombinedOutput()
 	if exit := (*exec.ExitError)(nil); errors.As(err, &exit) && exit.Exited() {
 		err = nil
@@ -109,7 +110,7 @@ func etcdOfHost(ctx context.Context, host realhost.Image, of *layout.Cluster) et
 	for _, m := range of.Members {
 		dirs = append(dirs, path.Dir(m.Program))
 	}
-	shell := []string{"/bin/sh", "-c", `PATH=$0:$PATH; exec "$@"`, strings.Join(dirs, ":")}
+	shell := []string{"/bin/sh", "-c", `PATH=$0:$PATH; export ` + realhost.EtcdArchVariable + `; exec "$@"`, strings.Join(dirs, ":")}
 	run := func(ctx context.Context, argv ...string) (string, error) {
 		const notFound = 127
 		output, code, err := host.Run(ctx, realhost.Command{Argv: slices.Concat(shell, argv)})

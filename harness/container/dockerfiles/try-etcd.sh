@@ -2,6 +2,10 @@
 set -eu
 own=/.firedrill/bin
 
+# See EtcdArchVariable in package realhost.
+ETCD_UNSUPPORTED_ARCH=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
+export ETCD_UNSUPPORTED_ARCH
+
 fail() { echo "$*" >&2; exit 1; }
 
 # try PROGRAM ARGUMENT sets $said to the program's output, or says why the program cannot run.

@@ -4,13 +4,18 @@ import (
 	"context"
 	"io"
 	"net"
+	"runtime"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
+// EtcdArchVariable lets etcd 3.4 run on arm64. Without it, that version exits before it reads its flags, including --version
+// (checkSupportArch in etcdmain/etcd.go).
+const EtcdArchVariable = "ETCD_UNSUPPORTED_ARCH=" + runtime.GOARCH
+
 // PrintEtcdVersion is a command for a real host that prints the version of the drill's etcd, such as 3.5.21.
-const PrintEtcdVersion = EtcdDir + "/etcd --version | sed -n 's/^etcd Version: //p'"
+const PrintEtcdVersion = EtcdArchVariable + " " + EtcdDir + "/etcd --version | sed -n 's/^etcd Version: //p'"
 
 // Paths on real hosts and on the workstation.
 const (

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/podimage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // exec runs a program as if in etcd's container.
@@ -129,7 +130,9 @@ func (c container) run(p process) error {
 
 // etcdVersion returns the output of `etcd --version`, or "" if that fails.
 func (c container) etcdVersion() string {
-	out, _ := exec.Command(path.Join(c.etcdDir, "etcd"), "--version").Output()
+	cmd := exec.Command(path.Join(c.etcdDir, "etcd"), "--version")
+	cmd.Env = append(os.Environ(), realhost.EtcdArchVariable)
+	out, _ := cmd.Output()
 	return string(out)
 }
 

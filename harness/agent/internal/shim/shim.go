@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"runtime"
 	"slices"
 	"syscall"
 )
@@ -48,7 +49,16 @@ func becomeEtcd(args []string) error {
 	if isFiredrill(etcd) { // it is etcd only under that name, and the unit may say etcd-v3.5.21
 		r.Args[0] = path.Join(path.Dir(r.Args[0]), "etcd")
 	}
-	return fmt.Errorf("run %s: %w", etcd, syscall.Exec(etcd, r.Args, r.Env))
+	return fmt.Errorf("run %s: %w", etcd, syscall.Exec(etcd, r.Args, withArch(r.Env, runtime.GOARCH)))
+}
+
+// withArch adds realhost.EtcdArchVariable on arm64, because the files of nodes that run on amd64 do not set it. It adds nothing
+// on amd64, where etcd would log a warning about an unknown variable.
+func withArch(env []string, arch string) []string {
+	if arch != "arm64" {
+		return env
+	}
+	return append(env, "ETCD_UNSUPPORTED_ARCH="+arch)
 }
 
 // onlyPrints reports whether a flag asks for the version or the help. Such a call must not wait for the agent, because a
