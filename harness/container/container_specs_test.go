@@ -188,8 +188,8 @@ var _ = Describe("racks of containers", func() {
 		among := append([]netip.Prefix{k.subnet, k.subnet}, free...)
 		name := ourName(newDrill())
 		DeferCleanup(func(ctx SpecContext) { Expect(r.engine.removeNetwork(ctx, name)).To(Succeed()) })
-		Expect(r.engine.createNetwork(ctx, name, nil, among, openNetwork)).NotTo(Equal(k.subnet))
-		_, err = r.engine.createNetwork(ctx, ourName(newDrill()), nil, []netip.Prefix{k.subnet}, openNetwork)
+		Expect(r.engine.createNetwork(ctx, name, nil, among, false)).NotTo(Equal(k.subnet))
+		_, err = r.engine.createNetwork(ctx, ourName(newDrill()), nil, []netip.Prefix{k.subnet}, false)
 		Expect(err).To(MatchError(ContainSubstring("overlap")))
 	})
 

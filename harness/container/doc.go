@@ -14,8 +14,8 @@
 // only a tunnel among them. The harness reaches their etcd through the agent. Shared volumes hold our executable and the
 // template of their disks. Their containers can outlive them: see ReuseContainers.
 //
-// A drill that starts from the user's snapshot gets a private rack (see BuildPrivate). The engine's machine has no address
-// in its network, and the loopback ports accept only this user.
+// A drill that starts from the user's snapshot gets a private rack (see BuildPrivate). Its network is closed too,
+// and its loopback ports accept only this user.
 //
 // Everything that we make for a drill has the drill's ID as a label, and a lock says whether the
 // drill lives (see harness/owner). Sweep removes what dead drills left, and RemoveKilled, when a

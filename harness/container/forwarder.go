@@ -17,7 +17,7 @@ import (
 )
 
 // forwarder carries connections from a loopback port to a host's etcd, through the agent's session, because an engine
-// publishes no ports of an internal network. As with a published port, a host that is off refuses connections, and a host
+// publishes no ports of a closed network. As with a published port, a host that is off refuses connections, and a host
 // whose etcd is down closes them at once.
 type forwarder struct {
 	ownUserOnly bool // close the connections of other users

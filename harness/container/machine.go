@@ -71,8 +71,8 @@ type request struct {
 // plainRequest describes a host whose first process is the agent.
 func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 	published := network.PortBinding{HostIP: loopback, HostPort: strconv.Itoa(at.port.Number)}
-	if k.kind == privateNetwork {
-		// The port is the forwarder's. Docker ignores the binding on an internal network, but without one
+	if k.private {
+		// The port is the forwarder's. Docker ignores the binding on a closed network, but without one
 		// testcontainers-go would ask for the image's ports on all addresses.
 		published.HostPort = ""
 	}

@@ -17,27 +17,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// networkKind says who can reach the hosts on a rack's network.
-type networkKind int
-
-const (
-	// openNetwork has a route out, and the engine publishes its ports.
-	openNetwork networkKind = iota
-	// internalNetwork has no route out and no published ports. The engine's machine can still send packets to it.
-	internalNetwork
-	// privateNetwork is an internal network in which the engine's machine has no address, so that none of its users can
-	// send packets to it. The hosts' forwarders accept only this user.
-	privateNetwork
-)
-
-// inhibitIPv4 is the option of Docker's bridge driver that leaves the bridge without an address
-// (https://docs.docker.com/engine/network/drivers/bridge/).
-const inhibitIPv4 = "com.docker.network.bridge.inhibit_ipv4"
-
 // createNetwork makes a rack's network on the first of these subnets that no
 // other network has. Only the engine knows which those are, and others draw at
-// the same time.
-func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string, among []netip.Prefix, kind networkKind) (netip.Prefix, error) {
+// the same time. This machine has no address in a closed network, and no route to it.
+func (e *engine) createNetwork(ctx context.Context, name string, labels map[string]string, among []netip.Prefix, closed bool) (netip.Prefix, error) {
 	making, cancel := unbroken(ctx)
 	defer cancel()
 	var last error
@@ -45,7 +28,11 @@ func (e *engine) createNetwork(ctx context.Context, name string, labels map[stri
 		if ctx.Err() != nil {
 			return netip.Prefix{}, context.Cause(ctx)
 		}
-		last = e.createNetworkOn(making, name, labels, subnet, kind)
+		//nolint:staticcheck // its successor, network.New, takes no name and chooses the engine by itself
+		_, last = e.provider.CreateNetwork(making, testcontainers.NetworkRequest{
+			Name: name, Driver: testcontainers.Bridge, Labels: labels, Internal: closed,
+			IPAM: &network.IPAM{Config: []network.IPAMConfig{{Subnet: subnet, Gateway: nth(subnet, 1)}}},
+		})
 		if last == nil {
 			return subnet, nil
 		}
@@ -54,24 +41,6 @@ func (e *engine) createNetwork(ctx context.Context, name string, labels map[stri
 		}
 	}
 	return netip.Prefix{}, fmt.Errorf("make the network %s: %w", name, last)
-}
-
-func (e *engine) createNetworkOn(ctx context.Context, name string, labels map[string]string, subnet netip.Prefix, kind networkKind) error {
-	addresses := &network.IPAM{Config: []network.IPAMConfig{{Subnet: subnet, Gateway: nth(subnet, 1)}}}
-
-	if kind == privateNetwork { // testcontainers-go passes no options to the driver
-		_, err := e.api.NetworkCreate(ctx, name, client.NetworkCreateOptions{
-			Driver: testcontainers.Bridge, Labels: labels, Internal: true, IPAM: addresses,
-			Options: map[string]string{inhibitIPv4: "true"},
-		})
-		return err
-	}
-
-	//nolint:staticcheck // its successor, network.New, takes no name and chooses the engine by itself
-	_, err := e.provider.CreateNetwork(ctx, testcontainers.NetworkRequest{
-		Name: name, Driver: testcontainers.Bridge, Labels: labels, Internal: kind == internalNetwork, IPAM: addresses,
-	})
-	return err
 }
 
 // isTaken reports whether an engine refused a subnet because another network has it. Engines have no code for that,

@@ -24,21 +24,24 @@ var (
 	_ optional.PrivateRuntime = realRuntime{}
 )
 
-// BuildPrivate is for package drill. It returns an empty rack whose hosts only this user can reach.
+// BuildPrivate is for package drill. It returns an empty rack whose hosts only this user can reach: its network is closed,
+// and its forwarders accept no other user.
 func (r *Runtime) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
-	k, err := r.buildRack(ctx, drill, privateNetwork)
+	k, err := r.buildRack(ctx, drill, true)
 	if err != nil {
 		return nil, err
 	}
+	k.private = true
 	return k, nil
 }
 
 // BuildPrivate returns an empty rack whose real hosts only this user can reach.
 func (r realRuntime) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
-	k, err := r.buildRack(ctx, drill, privateNetwork)
+	k, err := r.buildRack(ctx, drill)
 	if err != nil {
 		return nil, err
 	}
+	k.private = true
 	return k, nil
 }
 
@@ -62,7 +65,7 @@ func (k *rack) Exposure(ctx context.Context) error {
 // newForwarder returns the forwarder for one of the rack's hosts. If the kernel cannot tell users apart, the forwarder
 // accepts all of them, and Exposure reports that.
 func (k *rack) newForwarder() *forwarder {
-	return &forwarder{ownUserOnly: k.kind == privateNetwork && socketowner.Check() == nil}
+	return &forwarder{ownUserOnly: k.private && socketowner.Check() == nil}
 }
 
 // privateMachine is a host of a private rack that is not a real host. Clients reach its etcd through a forwarder.

@@ -25,12 +25,12 @@ type rack struct {
 	owner   *owner.Owner
 	network string // its name
 	subnet  netip.Prefix
-	kind    networkKind
+	private bool // see BuildPrivate
 
 	hosts agent.Hosts[place]
 }
 
-func newRack(ctx context.Context, r *Runtime, drill string, kind networkKind) (_ *rack, err error) {
+func newRack(ctx context.Context, r *Runtime, drill string, closed bool) (_ *rack, err error) {
 	base, err := owner.Base("")
 	if err != nil {
 		return nil, err
@@ -44,9 +44,9 @@ func newRack(ctx context.Context, r *Runtime, drill string, kind networkKind) (_
 		return nil, err
 	}
 	k := &rack{
-		runtime: r, base: base, drill: drill, owner: own, network: ourName(drill), kind: kind,
+		runtime: r, base: base, drill: drill, owner: own, network: ourName(drill),
 	}
-	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, kind); err != nil {
+	if k.subnet, err = r.engine.createNetwork(ctx, k.network, k.labels(), free, closed); err != nil {
 		// It may be there although there is an error.
 		clean, cancel := closing(ctx)
 		defer cancel()
@@ -57,7 +57,7 @@ func newRack(ctx context.Context, r *Runtime, drill string, kind networkKind) (_
 
 // withoutHosts returns an empty rack that takes over the network and the lock.
 func (k *rack) withoutHosts() *rack {
-	return &rack{runtime: k.runtime, base: k.base, drill: k.drill, owner: k.owner, network: k.network, subnet: k.subnet, kind: k.kind}
+	return &rack{runtime: k.runtime, base: k.base, drill: k.drill, owner: k.owner, network: k.network, subnet: k.subnet}
 }
 
 func (k *rack) labels() map[string]string { return labels(k.base, k.drill) }
@@ -77,7 +77,7 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec, at place) (*age
 	if err != nil {
 		return nil, err
 	}
-	if k.kind == privateNetwork {
+	if k.private {
 		return k.bringUpPrivate(ctx, spec, m)
 	}
 	return bringUp(ctx, spec, m, furnish)
@@ -135,7 +135,7 @@ func (k *rack) HowToEnter(host string) string {
 
 	name := k.containerName(host)
 	tools := fmt.Sprintf("run its tools by: docker exec %s etcdctl --endpoints=http(s)://%s:%d member list", name, at.address, harness.ClientPort)
-	if k.kind == privateNetwork { // its forwarder ends with this process
+	if k.private { // its forwarder ends with this process
 		return fmt.Sprintf("its container is %s; %s", name, tools)
 	}
 	return fmt.Sprintf("its container is %s; its etcd is at http(s)://127.0.0.1:%d; %s", name, at.port.Number, tools)

@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// realMachine is the power and the place of a real host. Its network is internal, so clients reach etcd through a forwarder.
+// realMachine is the power and the place of a real host. Its network is closed, so clients reach etcd through a forwarder.
 type realMachine struct {
 	*machine
 	member    layout.Member

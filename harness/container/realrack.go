@@ -75,14 +75,14 @@ type realRack struct {
 
 // Build returns an empty rack.
 func (r realRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
-	k, err := r.buildRack(ctx, drill, internalNetwork)
+	k, err := r.buildRack(ctx, drill)
 	if err != nil {
 		return nil, err
 	}
 	return k, nil
 }
 
-func (r realRuntime) buildRack(ctx context.Context, drill string, kind networkKind) (_ *realRack, err error) {
+func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, err error) {
 	k := &realRack{cluster: r.cluster, images: r.images}
 	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
 	if r.cluster.Kubernetes != nil {
@@ -99,7 +99,7 @@ func (r realRuntime) buildRack(ctx context.Context, drill string, kind networkKi
 		return nil, err
 	}
 	if k.key, err = firstboot.NewKey(); err == nil {
-		err = k.open(ctx, r.Runtime, drill, kind)
+		err = k.open(ctx, r.Runtime, drill)
 	}
 	if err != nil {
 		k.releaseInotify()

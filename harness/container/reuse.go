@@ -55,12 +55,12 @@ func (i *idleRacks) add(k *realRack) bool {
 	return i.wanted
 }
 
-// take returns a rack with this kind of network that had machines of these names at the same endpoints, or nil.
-func (i *idleRacks) take(machines []layout.Member, kind networkKind) *realRack {
+// take returns a rack that had machines of these names at the same endpoints, or nil.
+func (i *idleRacks) take(machines []layout.Member) *realRack {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	for at, k := range i.racks {
-		if k.kind == kind && slices.EqualFunc(k.machines, machines, func(a, b layout.Member) bool { return a.Host == b.Host }) {
+		if slices.EqualFunc(k.machines, machines, func(a, b layout.Member) bool { return a.Host == b.Host }) {
 			i.racks = slices.Delete(i.racks, at, at+1)
 			return k
 		}
@@ -77,14 +77,14 @@ func (i *idleRacks) takeAll() []*realRack {
 }
 
 // open gives the rack the network and the containers of an idle rack, or else a new network.
-func (k *realRack) open(ctx context.Context, r *Runtime, drill string, kind networkKind) (err error) {
-	if idle := r.idle.take(k.machines, kind); idle != nil {
+func (k *realRack) open(ctx context.Context, r *Runtime, drill string) (err error) {
+	if idle := r.idle.take(k.machines); idle != nil {
 		k.rack = idle.withoutHosts()
 		k.vacancies = idle.vacancies
 		return nil
 	}
 	k.vacancies = &vacancies{byHost: map[string]*realMachine{}}
-	k.rack, err = newRack(ctx, r, drill, kind)
+	k.rack, err = newRack(ctx, r, drill, true)
 	return err
 }
 

@@ -87,18 +87,18 @@ func (r *Runtime) Close() error { return r.engine.close() }
 
 // Build returns an empty rack: a network and the drill's lock.
 func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error) {
-	k, err := r.buildRack(ctx, drill, openNetwork)
+	k, err := r.buildRack(ctx, drill, false)
 	if err != nil {
 		return nil, err
 	}
 	return k, nil
 }
 
-func (r *Runtime) buildRack(ctx context.Context, drill string, kind networkKind) (*rack, error) {
+func (r *Runtime) buildRack(ctx context.Context, drill string, closed bool) (*rack, error) {
 	if r.image == "" {
 		return nil, errors.New("a runtime with BaseImage or EtcdBin makes only real hosts, and the drill names no cluster")
 	}
-	k, err := newRack(ctx, r, drill, kind)
+	k, err := newRack(ctx, r, drill, closed)
 	if err != nil {
 		return nil, fmt.Errorf("build a rack for drill %s: %w", drill, err)
 	}

@@ -67,11 +67,14 @@ func (c providerClient) ContainerCreate(ctx context.Context, options client.Cont
 	return c.APIClient.ContainerCreate(ctx, options)
 }
 
+// inhibitIPv4 is the option of Docker's bridge driver that leaves the bridge without an address.
+const inhibitIPv4 = "com.docker.network.bridge.inhibit_ipv4"
+
 // NetworkCreate creates the network in our session.
 func (c providerClient) NetworkCreate(ctx context.Context, name string, options client.NetworkCreateOptions) (client.NetworkCreateResult, error) {
 	options.Labels = c.inSession(options.Labels)
 	if options.Internal { // its bridge gets no address. The library passes no options to the driver
-		options.Options = map[string]string{"com.docker.network.bridge.inhibit_ipv4": "true"}
+		options.Options = map[string]string{inhibitIPv4: "true"}
 	}
 	return c.APIClient.NetworkCreate(ctx, name, options)
 }

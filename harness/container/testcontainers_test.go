@@ -78,7 +78,7 @@ func createOn(t *testing.T, mock *recordingEngine, image string) error {
 	}
 	defer e.close()
 	k := &rack{runtime: &Runtime{engine: e, image: image}, drill: "d", network: ourName("d")}
-	if k.subnet, err = e.createNetwork(t.Context(), k.network, k.labels(), []netip.Prefix{randomSubnet()}, openNetwork); err != nil {
+	if k.subnet, err = e.createNetwork(t.Context(), k.network, k.labels(), []netip.Prefix{randomSubnet()}, false); err != nil {
 		t.Fatal(err)
 	}
 	at := place{address: nth(k.subnet, 2), port: &port.Port{Number: 1}}
