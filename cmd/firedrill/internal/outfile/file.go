@@ -1,6 +1,7 @@
 package outfile
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -91,7 +92,8 @@ func target(name string) (path string, mode fs.FileMode, err error) {
 	info, err := os.Stat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return name, 0o644, nil
+		mode, err = modeOfNew(name)
+		return name, mode, err
 	case err != nil:
 		return "", 0, err
 	case info.IsDir():
@@ -101,4 +103,20 @@ func target(name string) (path string, mode fs.FileMode, err error) {
 	}
 	path, err = filepath.EvalSymlinks(name)
 	return path, info.Mode(), err
+}
+
+// modeOfNew returns the mode of a new file: 0644, without the bits of the umask. It creates an empty file to find that out,
+// because a process can read its umask only by changing it for all its goroutines.
+func modeOfNew(name string) (fs.FileMode, error) {
+	probe := filepath.Join(filepath.Dir(name), "."+filepath.Base(name)+"."+rand.Text()[:10])
+	file, err := os.OpenFile(probe, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if err != nil {
+		return 0, err
+	}
+
+	info, err := file.Stat()
+	if err := errors.Join(err, file.Close(), os.Remove(probe)); err != nil {
+		return 0, err
+	}
+	return info.Mode(), nil
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 )
 
@@ -25,5 +27,28 @@ func TestLinkToAPipeIsWrittenTo(t *testing.T) {
 	}
 	if text, err := io.ReadAll(r); err != nil || string(text) != "held" {
 		t.Errorf("the pipe has %q: %v", text, err)
+	}
+}
+
+func TestNewFileRespectsTheUmaskAndAnExistingOneKeepsItsMode(t *testing.T) {
+	defer syscall.Umask(syscall.Umask(0))
+	for umask, want := range map[int]fs.FileMode{0o077: 0o600, 0o027: 0o640, 0o022: 0o644, 0: 0o644} {
+		f := File{Path: filepath.Join(t.TempDir(), "report.json")}
+		for _, now := range []int{umask, 0o077, 0} {
+			syscall.Umask(now)
+			if err := errors.Join(f.Check(), f.WriteString("held")); err != nil {
+				t.Fatal(err)
+			}
+			info, err := os.Stat(f.Path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if info.Mode() != want {
+				t.Errorf("created with umask %03o and written with %03o: got mode %v, want %v", umask, now, info.Mode(), want)
+			}
+		}
+		if entries, err := os.ReadDir(filepath.Dir(f.Path)); err != nil || len(entries) != 1 {
+			t.Errorf("got the files %v and the error %v, want only the report", entries, err)
+		}
 	}
 }
