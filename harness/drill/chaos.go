@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/search"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -67,7 +68,7 @@ func (c Chaos) searchOptions() (search.Options, error) {
 	o := search.Options{
 		Limits: schedule.Limits{Members: c.Options.Members, NoNetwork: c.NoNetwork, NoDisk: c.NoDisk, TwoVersions: c.TwoVersions, Without: c.Without},
 		Seed:   c.Options.Seed, Shard: c.Shard, Shards: c.Shards, For: c.For, ShrinkFor: c.ShrinkFor, Parallel: max(c.Parallel, 1),
-		Out: cmp.Or(c.Options.Out, "firedrill-runs"), Progress: c.Progress,
+		Out: cmp.Or(c.Options.Out, runsdir.Default), Progress: c.Progress,
 	}
 	if o.Progress == nil {
 		o.Progress = func(string) {}

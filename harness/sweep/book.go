@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -46,7 +47,7 @@ type Book struct {
 // Begin makes the directory of a new sweep and writes down its plan. A directory
 // that has one is refused.
 func Begin(dir string, head policy.Result) (b *Book, err error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := runsdir.Make(dir); err != nil {
 		return nil, hint.Add(fmt.Errorf("begin a sweep: %w", err), "--out DIR puts it elsewhere")
 	}
 	if _, err := os.Stat(filepath.Join(dir, ResultFile)); err == nil {

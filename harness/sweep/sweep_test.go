@@ -123,8 +123,8 @@ func TestASweepFromEndToEnd(t *testing.T) {
 		t.Errorf("%v; %s", err, cmp.Diff(r, stored))
 	}
 	left, err := os.ReadDir(dir)
-	if err != nil || len(left) != 2 {
-		t.Errorf("in the directory: %v, %v", left, err)
+	if err != nil || len(left) != 3 {
+		t.Errorf("got the files %v and the error %v, want the result, the runs and a .gitignore", left, err)
 	}
 	for i, want := range []string{
 		"12 of 12 runs are left, in " + dir,

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 )
 
 // BackupsDir is where backups lie in a run directory, if they are kept there.
@@ -23,19 +24,16 @@ const (
 	transcriptFile = "transcript.txt"
 )
 
-// runsDir is the parent of run directories, unless the user names another.
-const runsDir = "firedrill-runs"
-
 // NewDirectory makes <out>/<time>-<scenario>-<ID>, mode 0700, and points
 // <out>/latest at it.
 func NewDirectory(out, scenario string, now time.Time) (id, dir string, err error) {
-	out = cmp.Or(out, runsDir)
+	out = cmp.Or(out, runsdir.Default)
 	var random [4]byte
 	_, _ = rand.Read(random[:]) // it never fails
 	id = hex.EncodeToString(random[:])
 	name := now.Format("20060102-150405") + "-" + scenario + "-" + id
 	dir = filepath.Join(out, name)
-	if err = os.MkdirAll(out, 0o700); err == nil {
+	if err = runsdir.Make(out); err == nil {
 		err = os.Mkdir(dir, 0o700)
 	}
 	if err != nil {

@@ -47,12 +47,12 @@ func TestLatestIsNeverMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), ".") {
+		if strings.HasPrefix(e.Name(), ".latest") {
 			t.Errorf("%s is left", e.Name())
 		}
 	}
-	if len(entries) != 8*25+2 {
-		t.Errorf("%d entries, of 201 runs and a link", len(entries))
+	if len(entries) != 8*25+3 {
+		t.Errorf("got %d entries, want 201 runs, a link and a .gitignore", len(entries))
 	}
 }
 

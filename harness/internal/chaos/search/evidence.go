@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 )
 
 // evidence is the directory of a search. Each drill gets a directory of its own there, so that one can be removed even if the
@@ -24,7 +25,7 @@ type evidence struct {
 
 func newEvidence(out string, now time.Time) (e *evidence, err error) {
 	e = &evidence{}
-	if err = os.MkdirAll(out, 0o700); err == nil {
+	if err = runsdir.Make(out); err == nil {
 		e.dir, err = os.MkdirTemp(out, now.Format("20060102-150405")+"-search-")
 	}
 	if err != nil {

@@ -1,0 +1,3 @@
+// Package runsdir creates the directory in which drills, searches and sweeps store their evidence, and keeps that evidence
+// out of git.
+package runsdir
