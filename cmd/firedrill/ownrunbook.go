@@ -42,7 +42,7 @@ func (r *ownRunbook) flags(f *pflag.FlagSet) {
 func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.StringArrayVar(&r.run.Args, "arg", nil, "pass this `argument` to the runbook; may be repeated")
 	f.StringArrayVar(&r.run.Input, "input", nil, "give the runbook this `line` on its standard input, as the answer to a question; may be repeated")
-	f.StringArrayVar(&r.run.Env, "env", nil, "give the runbook this variable, as `NAME=VALUE`; may be repeated")
+	f.StringArrayVar(&r.run.Env, "env", nil, "give the runbook this variable, as `NAME[=VALUE]`; without a value it is read from the environment, and masked like a password; may be repeated")
 	f.StringVar(&r.run.On, "on", "", "run the runbook as root on this `host`, or on \"each\" host at once (default: on the workstation)")
 	f.StringArrayVar(&r.set, "set", nil, "replace the placeholder <NAME> of a page, or any other text, given as `NAME=VALUE`; may be repeated")
 	f.StringArrayVar(&r.sections, "section", nil, "run only the part of a page below this `heading`, or in lines N-M; may be repeated")

@@ -113,7 +113,12 @@ type RunbookOptions struct {
 	BareBlocks   bool     // also run the blocks of a page that have no language
 	FollowText   bool     // obey a page's comments and sentences that name a host, or say to wait
 	Root         string   // the directory that is copied, and from which it runs; "": the root of its project
-	Env          []string // its variables, as NAME=VALUE; of two values for one name, the later wins
+
+	// Env has its variables. An entry is NAME=VALUE, or NAME for a value from this process's environment, which is masked
+	// like a password. Of two entries for one name, the later wins.
+	Env []string
+	// MaskValues masks all values of Env and Input like passwords.
+	MaskValues bool
 }
 
 // Validate returns an error if the scenario cannot be run with these options. It starts nothing.

@@ -190,7 +190,9 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 			return err
 		}
 	}
-	d.recorder.Passwords.LearnVariables(d.opts.Runbook.Env)
+	if d.plan.runbook != nil {
+		d.plan.runbook.LearnSecrets(&d.recorder.Passwords)
+	}
 	rerun, err := d.rerunCommand()
 	if err != nil {
 		return err

@@ -25,6 +25,9 @@ type Masker struct {
 	values    []string
 	variables map[string]kind // the names that hold a password, beside the usual names
 
+	givenNames  []string // the variables of LearnSecret
+	assignments []rule   // for those of their values that cannot be masked everywhere
+
 	moreRules, moreEnclosed []rule // beside rules and enclosed
 	skipsAmbiguous          bool   // see ambiguousName
 }
@@ -32,6 +35,8 @@ type Masker struct {
 const (
 	minLearned = 6    // bytes; a shorter password, such as "root" or "etcd", is an ordinary word elsewhere
 	maxLearned = 1000 // passwords, and variables
+	// identifying is how many bytes identify a long password, so that it is also masked in a text that was cut within it.
+	identifying = 40
 )
 
 // Learn remembers the passwords of a command or a script.
@@ -45,7 +50,7 @@ func (m *Masker) Learn(script string) {
 func (m *Masker) Learned() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.values)+len(m.variables) > 0
+	return len(m.values)+len(m.variables)+len(m.assignments) > 0
 }
 
 // Command learns from a command or a script, and returns it without passwords.
@@ -147,7 +152,14 @@ func (m *Masker) learnVariable(name string, k kind) {
 
 func (m *Masker) learnValue(value string) {
 	isPath := strings.HasPrefix(value, "/") && strings.Count(value, "/") > 1
-	if len(value) >= minLearned && !isPath && !strings.Contains(value, mask) && len(m.values) < maxLearned && !slices.Contains(m.values, value) {
+	if !isPath && !strings.Contains(value, mask) {
+		m.remember(value)
+	}
+}
+
+// remember adds a value to those that are masked wherever they appear.
+func (m *Masker) remember(value string) {
+	if !isOrdinary(value) && len(m.values) < maxLearned && !slices.Contains(m.values, value) {
 		m.values = append(m.values, value)
 	}
 }
@@ -161,13 +173,11 @@ func (m *Masker) replace(text string) string {
 // replaceSpans masks these spans, and the known passwords. They may overlap.
 func (m *Masker) replaceSpans(text string, spans []span) string {
 	for _, value := range m.values {
-		for at := 0; ; {
-			i := strings.Index(text[at:], value)
-			if i < 0 {
-				break
-			}
-			at += i + len(value)
-			spans = append(spans, span{start: at - len(value), end: at})
+		spans = append(spans, occurrences(text, value)...)
+	}
+	for _, r := range m.assignments {
+		for _, match := range r.matches(text) {
+			spans = append(spans, span{start: match[2], end: match[3]})
 		}
 	}
 	if len(spans) == 0 {
@@ -183,4 +193,22 @@ func (m *Masker) replaceSpans(text string, spans []span) string {
 		done = max(done, s.end)
 	}
 	return masked.String() + text[done:]
+}
+
+// occurrences returns the places of a password in a text, and those of a long password's beginning.
+func occurrences(text, value string) (spans []span) {
+	head := value[:min(len(value), identifying)]
+	for end := 0; ; {
+		i := strings.Index(text[end:], head)
+		if i < 0 {
+			return spans
+		}
+
+		start := end + i
+		end = start + len(head)
+		for end < len(text) && end-start < len(value) && text[end] == value[end-start] {
+			end++
+		}
+		spans = append(spans, span{start: start, end: end})
+	}
 }

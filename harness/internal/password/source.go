@@ -30,13 +30,13 @@ func (m *Masker) Source(path, text string) string {
 	return masked.String()
 }
 
-// IsSecret reports whether a variable holds a secret: by its name, because a script uses it as a password, or because its
-// value is a token or a URL with one.
+// IsSecret reports whether a variable holds a secret: by its name, because LearnSecret got it, because a script uses it as a
+// password, or because its value is a token or a URL with one.
 func (m *Masker) IsSecret(name, value string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	switch k := m.kindOf(name); {
-	case k == whole, k == login && loginStart.MatchString(value):
+	case slices.Contains(m.givenNames, name), k == whole, k == login && loginStart.MatchString(value):
 		return true
 	case publicName.MatchString(name):
 		return false

@@ -2,10 +2,14 @@ package runbook
 
 import (
 	"fmt"
+	"os"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 var (
@@ -16,11 +20,11 @@ var (
 
 // checkEnvironment returns an error for a wrong value of --env. The error quotes no variable's value, which may be a secret.
 func checkEnvironment(env []string) error {
-	const example = "write it as in --env CONFIRM=yes"
+	const example = "write it as in --env CONFIRM=yes, or as in --env TOKEN to read the value from the environment"
 	for i, pair := range env {
 		switch name, value, hasValue := strings.Cut(pair, "="); {
-		case !hasValue:
-			return hint.Add(fmt.Errorf("--env: entry %d is not NAME=VALUE", i+1), example)
+		case !hasValue && !mayBeName(name):
+			return hint.Add(fmt.Errorf("--env: entry %d is neither NAME nor NAME=VALUE", i+1), example)
 		case !variableName.MatchString(name):
 			return hint.Add(fmt.Errorf("--env: %q is not the name of a variable", name), example)
 		case ownVariable.MatchString(name):
@@ -30,6 +34,62 @@ func checkEnvironment(env []string) error {
 		}
 	}
 	return nil
+}
+
+// mayBeName reports whether an entry without a value names a variable. After a slip such as --env "$TOKEN" it is a secret,
+// which no error may quote.
+func mayBeName(entry string) bool {
+	if _, isSet := os.LookupEnv(entry); isSet {
+		return variableName.MatchString(entry)
+	}
+	return variableName.MatchString(entry) && !password.LooksSecret(entry)
+}
+
+// inheritVariables gives each variable without a value the one that it has in firedrill's environment. An empty value counts
+// as missing, because that is how GitHub Actions passes a secret that a job may not read.
+func (r *Runbook) inheritVariables() error {
+	names := r.Variables()
+	var env, missing []string
+	for i, entry := range r.Options.Env {
+		if strings.Contains(entry, "=") {
+			env = append(env, entry)
+			continue
+		}
+		if slices.Contains(names[i+1:], entry) { // the later entry wins
+			continue
+		}
+
+		value := os.Getenv(entry)
+		if value == "" {
+			missing = append(missing, entry)
+		}
+		env = append(env, entry+"="+value)
+		r.inherited = append(r.inherited, entry+"="+value)
+	}
+
+	if len(missing) > 0 {
+		err := fmt.Errorf("--env: firedrill's environment has no value for %s", words.And(missing))
+		return hint.Add(err, "export %s before you run firedrill; to pass an empty value, write --env %[1]s=", missing[0])
+	}
+	r.Options.Env = env
+	return nil
+}
+
+// LearnSecrets tells a masker the secrets among the runbook's variables and its input.
+func (r *Runbook) LearnSecrets(m *password.Masker) {
+	m.LearnVariables(r.Options.Env)
+
+	secret := r.inherited
+	if r.Options.MaskValues {
+		secret = r.Options.Env
+		for _, line := range r.Options.Input {
+			m.LearnSecret("", line)
+		}
+	}
+	for _, pair := range secret {
+		name, value, _ := strings.Cut(pair, "=")
+		m.LearnSecret(name, value)
+	}
 }
 
 // Variables returns the names in --env.

@@ -32,6 +32,7 @@ type Options struct {
 	FollowText   bool
 	Root         string
 	Env          []string
+	MaskValues   bool
 }
 
 // Dir is the copy of a runbook's files on the machines.
@@ -44,11 +45,13 @@ type Runbook struct {
 	Source  string
 	Files   userdir.Copy // its project, or its own directory
 	File    harness.RunbookFile
-	Options Options
+	Options Options  // each of its Env is NAME=VALUE
 	Hosts   []string // on which some of it runs; "" is the workstation
 
 	// Refusal says which flags a page still needs. While it is not nil, the runbook serves only a dry run.
 	Refusal error
+
+	inherited []string // the variables, as NAME=VALUE, whose values come from firedrill's environment
 }
 
 // Load reads a runbook. omit are directories that are not copied with it.
@@ -60,6 +63,9 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "name a script, a playbook or a page: its directory is copied with it")
 	}
 	if err = errors.Join(checkEnvironment(o.Env), checkFilledIn(o)); err != nil {
+		return nil, err
+	}
+	if err = r.inheritVariables(); err != nil {
 		return nil, err
 	}
 	if r.Files, err = userdir.Around(file, omit...); err != nil {

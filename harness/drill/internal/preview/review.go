@@ -121,6 +121,8 @@ func (r *review) checkSyntax(ctx context.Context) {
 			message, _, _ = strings.Cut(message, ". This often")
 			w.Hint = "for a collection, run beside the playbook: ansible-galaxy collection install -p collections NAME"
 		}
-		r.warn(w, password.Mask(strings.TrimPrefix(message, "ERROR! ")), place)
+		var passwords password.Masker
+		r.runbook.LearnSecrets(&passwords)
+		r.warn(w, passwords.Command(strings.TrimPrefix(message, "ERROR! ")), place)
 	}
 }

@@ -34,8 +34,3 @@ func (r *Recorder) updateApplication(name string, change func(*harness.Applicati
 		})
 	})
 }
-
-func (r *Recorder) maskApplication(app *harness.ApplicationRecord) {
-	app.States = edited(app.States, func(s *harness.ApplicationState) { r.maskTexts(&s.Text) })
-	app.Waits = edited(app.Waits, func(w *harness.ApplicationWait) { r.maskTexts(&w.Text) })
-}

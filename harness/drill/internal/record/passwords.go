@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -53,42 +54,24 @@ func (r *Recorder) maskTexts(texts ...*string) {
 	}
 }
 
-// maskEvidence masks every field that quotes a runbook or a team. The steps are masked a second time, because a later step
-// may have shown that a word was a password.
+// maskEvidence masks every string of the evidence, except for the fields in unmasked.
 func (r *Recorder) maskEvidence(ev *harness.Evidence) {
+	r.maskSettings(ev)
+
+	// A later step may have shown that a word was a password.
 	if r.Passwords.Learned() {
 		ev.Steps = edited(ev.Steps, func(s *harness.StepRecord) { *s = r.maskStep(*s) })
 		ev.Effects = edited(ev.Effects, r.maskEffect)
 		ev.RunbookFile.Sources = edited(ev.RunbookFile.Sources, r.maskSource)
 	}
-	r.maskTexts(&ev.Rerun, &ev.Procedure.Failed, &ev.Procedure.Refused)
-	ev.Procedure.Left = edited(ev.Procedure.Left, func(job *harness.LeftRunning) { r.maskTexts(&job.Command) })
-	ev.Runbook.Notes = edited(ev.Runbook.Notes, func(note *harness.RunbookNote) { r.maskTexts(&note.Text) })
-	ev.Runbook.Lacks = edited(ev.Runbook.Lacks, func(l *harness.Lack) { r.maskTexts(&l.Name) })
 	ev.RunbookTrace = r.maskTrace(ev.RunbookTrace, unchanged)
-	maskPart := func(part *harness.PagePart) { r.maskTexts(&part.Text) }
-	ev.Runbook.Omitted, ev.Runbook.StandIns = edited(ev.Runbook.Omitted, maskPart), edited(ev.Runbook.StandIns, maskPart)
-	ev.Runbook.Tolerated, ev.Runbook.Repeated = edited(ev.Runbook.Tolerated, maskPart), edited(ev.Runbook.Repeated, maskPart)
-	ev.Runbook.Times = edited(ev.Runbook.Times, func(line *harness.LineTime) { r.maskTexts(&line.Command) })
-	maskFailure := func(f *harness.JobFailure) { r.maskTexts(&f.Command, &f.Output, &f.Problem, &f.Doubt) }
-	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) {
-		job.Failure, job.FailureAfter = editedCopy(job.Failure, maskFailure), editedCopy(job.FailureAfter, maskFailure)
-		job.Trace = editedCopy(job.Trace, r.maskJobTrace)
-		job.Runs = edited(job.Runs, func(run *harness.JobRun) { r.maskTexts(&run.Output) })
-	})
-	ev.Applications = edited(ev.Applications, r.maskApplication)
-	ev.Site = edited(ev.Site, func(host *harness.SiteHost) { r.maskTexts(&host.Problem, &host.ByHand) })
-	ev.Unobserved = edited(ev.Unobserved, func(text *string) { r.maskTexts(text) })
-	ev.Procedure.Failure = editedCopy(ev.Procedure.Failure, r.maskFailure)
-	ev.FailedLines = edited(ev.FailedLines, func(l *harness.FailedLine) { r.maskFailure(&l.StepFailure) })
-	ev.Down = edited(ev.Down, func(m *harness.DownMember) { r.maskTexts(&m.LastWords) })
-	ev.Schedule = editedCopy(ev.Schedule, func(s *harness.ScheduleRecord) {
-		r.maskTexts(&s.Unfinished)
-		s.Played = edited(s.Played, func(e *harness.PlayedEvent) { r.maskTexts(&e.Missed) })
-		s.Crashes = edited(s.Crashes, func(text *string) { r.maskTexts(text) })
-	})
-	ev.Interruption = editedCopy(ev.Interruption, func(i *harness.InterruptionRecord) { r.maskTexts(&i.Name) })
-	ev.GameDay = editedCopy(ev.GameDay, func(g *harness.GameDayRecord) { r.maskTexts(&g.Noticed.Command, &g.Decided.Command) })
+	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) { job.Trace = editedCopy(job.Trace, r.maskJobTrace) })
+
+	r.maskStrings(reflect.ValueOf(ev).Elem(), r.Passwords.Text)
+}
+
+// maskSettings masks the settings of etcd.
+func (r *Recorder) maskSettings(ev *harness.Evidence) {
 	ev.EtcdArgs = edited(ev.EtcdArgs, r.maskSetting)
 	for _, s := range []*harness.Settings{&ev.Settings.Before, &ev.Settings.After, &ev.Settings.Restarted} {
 		s.Members = maps.Clone(s.Members)

@@ -53,7 +53,3 @@ func (r *Recorder) Shortened(f harness.StepFailure, redact func(string) string) 
 	f.Output = words.ErrorIn(r.Passwords.Text(redact(f.Output)))
 	return f
 }
-
-func (r *Recorder) maskFailure(f *harness.StepFailure) {
-	r.maskTexts(&f.Task, &f.Command, &f.Expanded, &f.Output)
-}

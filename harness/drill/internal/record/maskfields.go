@@ -1,0 +1,115 @@
+package record
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// exception is a part of the evidence that is not masked.
+type exception struct {
+	names  string // enumerations of package harness, and fields as TYPE.FIELD, with blanks between them
+	reason string
+}
+
+// unmasked lists all exceptions. Add a field only if a verdict would change, or evidence would become unreadable, because a
+// password happens to be a part of its value. A field that can quote a runbook, a team or a program does not belong here.
+var unmasked = []exception{
+	{
+		names: `ApplicationStage ApplicationStatus CallAction CertificateFlaw CertificateUse Complication DataOrigin EffectChange
+			EffectObject FindingKind JobOccasion Keeping LackKind ListReason Mark ObjectWrong Occurrence Phase ProblemKind StepKind
+			StepOutcome SupervisorCallKind`,
+		reason: "their values are constants of firedrill",
+	},
+	{
+		names: `Evidence.Drill Evidence.Scenario Evidence.Runtime Evidence.TrafficPrefix Batch.ID Batch.Plan Batch.Scenarios
+			Batch.WithoutRunbook TrialSpec.Name CacheRecord.Name InformerRecord.Name LeaseView.Keys LeaseView.Found`,
+		reason: "firedrill chooses these names, and finds keys, trials and other drills by them",
+	},
+	{
+		names:  `StoredCheck.Name StoredCheck.Params`,
+		reason: "a check is loaded by its name, and must get the parameters that it had",
+	},
+	{
+		names:  `Evidence.Firedrill Evidence.EtcdVersion Evidence.NodesEtcdVersion MemberView.Version`,
+		reason: "versions are parsed and compared",
+	},
+	{
+		names:  `Backup.SHA256 KeptBackup.SHA256 Dataset.Digest HostDisk.Manifest HostDisk.LogHead DataCopy.LogHead`,
+		reason: "they are checksums",
+	},
+	{
+		names: `Member.Name Member.PeerURLs Member.ClientURLs SiteHost.Member SiteHost.Names SiteHost.Aliases SiteHost.PeerURL
+			SiteHost.ClientURL SiteHost.FormerAddress SiteHost.NewAddress Evidence.Components Evidence.ComponentHosts
+			Backup.Name KeptBackup.Backup FetchRecord.Backup ComplicationRecord.Backup DiskFile.Path`,
+		reason: "checks tell members, components, backups and etcd's files apart by them, and two masked names would be equal",
+	},
+	{
+		names: `Evidence.EtcdArgs Settings.Members Settings.Auth HostSettings.Supervision HostSettings.Firewall FileAccess.Path
+			FileAccess.Flag FileAccess.Owner FileAccess.Readers FileAccess.Writers`,
+		reason: "checks compare these settings with each other and with --expect-setting; maskSetting masks those that are passwords",
+	},
+}
+
+// isUnmasked reports whether unmasked has a type or a field.
+func isUnmasked(name string) bool { return unmaskedNames()[name] }
+
+var unmaskedNames = sync.OnceValue(func() map[string]bool {
+	names := map[string]bool{}
+	for _, e := range unmasked {
+		for name := range strings.FieldsSeq(e.names) {
+			names[name] = true
+		}
+	}
+	return names
+})
+
+// searched are the types that maskEvidence has already searched for passwords, by rules that understand commands and source
+// code. Only the known passwords are masked in them again, which also covers a field that those rules leave out.
+var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
+
+// maskStrings masks all strings in a value. It replaces lists, maps and pointers by copies, because earlier copies of the
+// evidence share them.
+func (r *Recorder) maskStrings(v reflect.Value, mask func(string) string) {
+	typeName := v.Type().Name()
+	if isUnmasked(typeName) || v.IsZero() {
+		return
+	}
+	if slices.Contains(searched, typeName) {
+		mask = r.Passwords.Known
+	}
+
+	maskedCopy := func(original reflect.Value) reflect.Value {
+		copied := reflect.New(original.Type()).Elem()
+		copied.Set(original)
+		r.maskStrings(copied, mask)
+		return copied
+	}
+
+	switch v.Kind() {
+	case reflect.String:
+		v.SetString(mask(v.String()))
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if field := v.Type().Field(i); field.IsExported() && !isUnmasked(typeName+"."+field.Name) {
+				r.maskStrings(v.Field(i), mask)
+			}
+		}
+	case reflect.Pointer:
+		v.Set(maskedCopy(v.Elem()).Addr())
+	case reflect.Slice:
+		list := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
+		reflect.Copy(list, v)
+		for i := range list.Len() {
+			r.maskStrings(list.Index(i), mask)
+		}
+		v.Set(list)
+	case reflect.Map:
+		entries := reflect.MakeMapWithSize(v.Type(), v.Len())
+		for key, value := range v.Seq2() {
+			entries.SetMapIndex(maskedCopy(key), maskedCopy(value))
+		}
+		v.Set(entries)
+	}
+}

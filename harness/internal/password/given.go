@@ -1,0 +1,58 @@
+package password
+
+import (
+	"encoding/json"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// LearnSecret remembers a value that is secret because of the way in which the user gave it, whatever it looks like.
+// name is the variable that holds it, or "" for a line of input.
+//
+// A value that is short, an ordinary word or a path also occurs where it is no secret. It is masked only in NAME=VALUE.
+func (m *Masker) LearnSecret(name, value string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if name != "" {
+		m.givenNames = append(m.givenNames, name)
+	}
+
+	// Output is masked line by line, so each line of a value must be known by itself.
+	for line := range strings.Lines(value) {
+		line = strings.TrimSpace(line)
+		isPath := path.IsAbs(line) && isPlainName(line)
+		switch {
+		case !isOrdinary(line) && !isPath:
+			for _, spelling := range spellings(line) {
+				m.remember(spelling)
+			}
+		case name != "" && line != "":
+			m.assignments = append(m.assignments, assignmentOf(name, line))
+		}
+	}
+}
+
+// assignmentOf returns the rule that finds NAME=VALUE. Its group is the value.
+func assignmentOf(name, value string) rule {
+	literal := regexp.QuoteMeta(strings.ToValidUTF8(value, "\uFFFD")) // a pattern must be valid UTF-8
+	pattern := lazyregexp.New(`\b` + regexp.QuoteMeta(name) + `=\\?["']?(` + literal + `)(?:[\s\\"';,]|$)`)
+	return rule{[]string{name + "="}, whole, pattern}
+}
+
+// spellings returns a text as it is, as bash traces it between single quotes, and as Ansible prints it in JSON.
+func spellings(text string) []string {
+	var encoded strings.Builder
+	encoder := json.NewEncoder(&encoded)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(text) // every string can be encoded, and a Builder takes everything
+
+	inJSON := strings.TrimSuffix(strings.TrimPrefix(encoded.String(), `"`), "\"\n")
+	return []string{text, strings.ReplaceAll(text, "'", `'\''`), inJSON}
+}
+
+// LooksSecret reports whether a word looks like a token or a chosen password, and unlike the name of a variable.
+func LooksSecret(word string) bool { return isLongRandom(word) || chosen.MatchString(word) }

@@ -1,0 +1,32 @@
+package password
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestGivenSecretsAreMasked(t *testing.T) {
+	long := strings.Repeat("0123456789", 150)
+	for name, c := range map[string]struct{ value, text, want string }{
+		"a plain word":           {"marmalade", "for marmalade, and marmalades", "for ***, and ***s"},
+		"a key like a path":      {"/k9Qz/Xv2Lp8Rt4Wm", "key /k9Qz/Xv2Lp8Rt4Wm", "key ***"},
+		"with a mask and dollar": {"$ab***cd", "got $ab***cd", "got ***"},
+		"one of several lines":   {"first line\r\n  second line\n", "second line", "***"},
+		"traced by bash":         {"it's mine", `+ echo 'it'\''s mine'`, "+ echo '***'"},
+		"in JSON":                {`say "<open>"`, `{"msg": "say \"<open>\""}`, `{"msg": "***"}`},
+		"cut off":                {"x" + long, "got x" + long[:999] + "…", "got ***…"},
+		"short":                  {"1", "X=1 X='1' X=10 AX=1 exit 1", "X=*** X='***' X=10 AX=1 exit 1"},
+		"not UTF-8":              {"\xff", "X=\xff", "X=***"},
+		"an ordinary word":       {"restore", "X=restore etcdutl snapshot restore", "X=*** etcdutl snapshot restore"},
+		"a path":                 {"/var/lib/etcd", "X=/var/lib/etcd; rm -r /var/lib/etcd", "X=***; rm -r /var/lib/etcd"},
+	} {
+		var m Masker
+		m.LearnSecret("X", c.value)
+		if got := m.Text(c.text); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+		if !m.IsSecret("X", c.value) {
+			t.Errorf("%s: got a variable without a secret, want one with a secret", name)
+		}
+	}
+}
