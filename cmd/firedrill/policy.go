@@ -40,6 +40,8 @@ type policyOptions struct {
 	keep   bool // backups in the policy's store
 	dryRun bool
 	files  outfile.Set[policy.Result]
+
+	storedRunbook policy.Runbook // of the sweep that is shown; with its values, if an earlier version stored it
 }
 
 func (a *app) policyCommand() *cobra.Command {
@@ -90,7 +92,7 @@ func (a *app) policyCommand() *cobra.Command {
 	flagGroup(c, "Output")
 	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
 	o.files.AddText(f, "markdown", "write the result as Markdown to this `file`", render.SweepMarkdown)
-	o.files.Add(f, "html", "write the result as one HTML page to this `file`", sweepPage)
+	o.files.Add(f, "html", "write the result as one HTML page to this `file`", o.sweepPage)
 	o.files.Add(f, "junit", "write the targets as JUnit XML to this `file`", render.SweepJUnit)
 	o.files.Add(f, "csv", "write every run as CSV to this `file`", render.SweepCSV)
 	o.files.Add(f, "prometheus", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter", render.SweepPrometheus)
@@ -115,9 +117,17 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 	newDir := filepath.Join("firedrill-runs", time.Now().Format("20060102-150405")+"-policy-"+strings.ReplaceAll(plan.Policy.Name, " ", "-"))
 	s := sweeprun.Sweep{
 		Plan: plan, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
-		Dir: cmp.Or(o.resume, o.out, newDir), Resume: stored != nil, Console: &a.console, Validate: a.validate, Drill: a.run,
+		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run,
 	}
-	if s.Runbook, err = a.sweptRunbook(plan.Sweep.Runbook); err != nil {
+	if err := a.checkValues(plan.Sweep.Runbook, stored); err != nil {
+		return err
+	}
+	finished := stored != nil && stored.Finished
+	runbook := plan.Sweep.Runbook
+	if finished {
+		runbook.Env = sweeprun.WithAnyValues(runbook.Env)
+	}
+	if s.Runbook, err = a.sweptRunbook(runbook); err != nil {
 		return err
 	}
 	if err := s.Choose(a.scenarios()); err != nil {
@@ -132,16 +142,18 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 	s.Hosts.Etcd = o.hosts.Etcd
 	if o.dryRun {
 		forecast := plan.Forecast(s.Untried)
-		forecast.EtcdArgs, forecast.Runtime = o.hosts.etcdArgs, o.hosts.planned(ctx)
+		forecast.Sweep.Runbook = sweeprun.PrintedRunbook(plan.Sweep.Runbook)
+		forecast.EtcdArgs = sweeprun.WithoutPasswords(o.hosts.etcdArgs)
+		forecast.Runtime = o.hosts.planned(ctx)
 		return a.console.Result(a.console.Style.SweepPlan(forecast), console.Line(forecast))
 	}
 	if err := o.files.Check(); err != nil {
 		return err
 	}
-	if stored == nil || !stored.Finished {
+	if !finished {
 		return a.runSweep(ctx, o, &s)
 	}
-	if lines := plan.Differences(policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}); len(lines) > 0 {
+	if lines := s.StoredPlan().Differences(policy.Plan{Policy: stored.Policy, Sweep: stored.Sweep}); len(lines) > 0 {
 		return hint.Add(fmt.Errorf("the sweep in %s is finished, with another plan:\n  %s", o.resume, strings.Join(lines, "\n  ")), "start another with --out DIR")
 	}
 	return a.showSweep(o, *stored)
@@ -226,6 +238,9 @@ func (o *policyOptions) command(plan policy.Plan, runtime string) string {
 
 // showSweep prints a result, writes the files, and sets the exit code.
 func (a *app) showSweep(o *policyOptions, r policy.Result) error {
+	o.storedRunbook = r.Sweep.Runbook
+	r = sweeprun.Printed(r)
+
 	a.code = codeOf(r.Verdict())
 	if slices.ContainsFunc(r.Runs, func(run policy.Run) bool { return run.Broke != "" }) {
 		a.code = exitBroke
@@ -235,10 +250,13 @@ func (a *app) showSweep(o *policyOptions, r policy.Result) error {
 
 // sweepPage writes the page of a sweep, with the timeline of the run that took longest to recover,
 // if its evidence is still there.
-func sweepPage(w io.Writer, r policy.Result) error {
+func (o *policyOptions) sweepPage(w io.Writer, r policy.Result) error {
 	var worst *reports.Report
 	if run, ok := render.WorstRun(r); ok {
 		text, err := os.ReadFile(filepath.Join(run.Directory, "report.json"))
+		if err == nil {
+			text, err = sweeprun.PrintedReport(text, o.storedRunbook)
+		}
 		if err == nil {
 			worst = new(reports.Report)
 			*worst, err = reports.Decode(bytes.NewReader(text))

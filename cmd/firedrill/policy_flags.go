@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/nearest"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -153,6 +154,9 @@ func (pf planFlags) read(stored *policy.Result, flags *pflag.FlagSet) (policy.Pl
 	}
 	if err := set(true); err != nil {
 		return p, err
+	}
+	if stored != nil && pf.file == "" && flags.Changed("env") {
+		p.Sweep.Runbook.Env = sweeprun.ResumedVariables(stored.Sweep.Runbook.Env, p.Sweep.Runbook.Env)
 	}
 	if p.Sweep.Procedures == nil {
 		p.Sweep.Procedures = []string{} // sweep.json has a list

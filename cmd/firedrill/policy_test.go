@@ -435,22 +435,3 @@ func TestSweepThatStoredTwoEtcdBinsIsResumed(t *testing.T) {
 		t.Errorf("exit %d, %s", code, th.stderr.String())
 	}
 }
-
-func TestAResumedSweepKeepsTheRunbooksVariables(t *testing.T) {
-	th := newPolicyApp(t)
-	th.runtime = func(context.Context, runtimes.Options) (harness.Runtime, string, error) {
-		return noContainers{}, "because", nil
-	}
-	th.write(t, "restore.sh", "#!/bin/sh\nssh m1 sudo restore\n")
-	ctx, cancel := context.WithCancelCause(t.Context())
-	th.during = func(context.Context) { cancel(console.ErrInterrupted) }
-	th.execute(ctx, strings.Fields("policy --interval 1h --time-scale 3600 --sizes 1MiB --runs 3 --cluster systemd --runbook restore.sh --env SURE=a,b --out s")...)
-	th.during, th.options = nil, nil
-
-	if code := th.policy(t, "--resume", "s"); code != exitHeld || len(th.options) == 0 {
-		t.Fatalf("got exit %d after %d drills: %s", code, len(th.options), &th.stderr)
-	}
-	if got := th.options[0].Runbook.Env; len(got) != 1 || got[0] != "SURE=a,b" {
-		t.Errorf("got the variables %q, want SURE=a,b", got)
-	}
-}

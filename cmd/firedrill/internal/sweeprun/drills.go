@@ -96,9 +96,10 @@ func (s *Sweep) options(p policy.Point, seed int64) drill.Options {
 
 func (s *Sweep) isRunbook(procedure string) bool { return procedure == s.Plan.Sweep.Runbook.Name() }
 
-// planOfOne returns the plan of a sweep that has only this drill.
+// planOfOne returns the plan of a sweep that has only this drill, without the values of the runbook's variables and input.
 func (s *Sweep) planOfOne(p policy.Point, seed int64) policy.Plan {
 	plan := s.Plan
+	plan.Sweep.Runbook = WithoutValues(plan.Sweep.Runbook)
 	plan.Sweep.Sizes, plan.Sweep.ValueSizes, plan.Sweep.Members = []policy.Size{p.Size}, []int{p.ValueSize}, []int{p.Members}
 	plan.Sweep.Procedures, plan.Sweep.Runs, plan.Sweep.Seed = nil, 1, seed
 	if !s.isRunbook(p.Procedure) {

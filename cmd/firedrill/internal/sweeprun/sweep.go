@@ -30,7 +30,7 @@ type Sweep struct {
 	KeepBackups bool   // in the policy's store
 	Version     string // of firedrill
 	Dir         string
-	Resume      bool // Dir has the sweep already
+	Stored      *policy.Result // the sweep that Dir has already; nil: it is new
 
 	Console  *console.Console
 	Validate func(harness.Scenario, drill.Options) error
@@ -57,7 +57,7 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		hostsDir = os.TempDir()
 	}
 	open := sweep.Begin
-	if s.Resume {
+	if s.Stored != nil {
 		open = sweep.Resume
 	}
 	checksum, err := s.runbookChecksum()
@@ -65,8 +65,8 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, err
 	}
 	book, err := open(s.Dir, policy.Result{
-		Firedrill: s.Version, Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
-		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.Plan.Sweep, Untried: s.Untried,
+		Firedrill: s.storedVersion(), Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
+		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
 		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum,
 	})
 	if err != nil {
@@ -89,6 +89,27 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	}, s.say)
 	s.replaceLine("")
 	return &result, hint.Add(err, "the results so far are kept: %s continues the sweep", resume)
+}
+
+// StoredPlan returns the plan as sweep.json has it. A resumed sweep keeps its stored variables and input, which CheckResumed
+// compares.
+func (s *Sweep) StoredPlan() policy.Plan {
+	plan := s.Plan
+	plan.Sweep.Runbook = WithoutValues(plan.Sweep.Runbook)
+	if s.Stored != nil {
+		plan.Sweep.Runbook.Env = s.Stored.Sweep.Runbook.Env
+		plan.Sweep.Runbook.Input = s.Stored.Sweep.Runbook.Input
+	}
+	return plan
+}
+
+// storedVersion returns the version of firedrill that has begun the sweep. Another version may finish it, with a warning.
+func (s *Sweep) storedVersion() string {
+	if s.Stored == nil || s.Stored.Firedrill == s.Version {
+		return s.Version
+	}
+	s.Console.Say("warning: firedrill %s began this sweep, and this is %s; the result has the runs of both", harness.Printable(s.Stored.Firedrill), s.Version)
+	return s.Stored.Firedrill
 }
 
 // runbookChecksum returns the SHA-256 of the runbook's file, or "" without a runbook.
