@@ -21,13 +21,13 @@ import (
 )
 
 // releasedResults unpacks the results that the releases since 17e04ad stored, a directory each, and returns their parent.
-// The drills are those that harness/drill judges again. testdata/released has rehearsals, a sweep, the output of the
-// releases' commands for them, and their samples of clusters and pages.
+// The drills are those that harness/drill judges again. testdata/released has rehearsals, a sweep, searches, the output of
+// the releases' commands for them, and their samples of clusters, pages, plans and schedules.
 func releasedResults(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	var files []string
-	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd"} {
+	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd", "39e6cf1"} {
 		drills, err := filepath.Glob("../../harness/drill/testdata/released/" + commit + "-*.zip")
 		if err != nil || len(drills) == 0 {
 			t.Fatalf("no stored drills of %s: %v", commit, err)
@@ -158,11 +158,76 @@ func TestReleasedPlansAndImportsGiveTheirDrills(t *testing.T) {
 	for line, want := range map[string]int{
 		"test":                       3,
 		"test --plan more-keys.yaml": 2,
-		"run data-lost --cluster ../clusters/imported --runbook runbooks/restore.sh": 1,
+		"run data-lost --cluster ../clusters/imported --runbook runbooks/restore.sh":     1,
+		"run data-lost --cluster ../clusters/applications --runbook runbooks/restore.sh": 1,
+		"run data-lost --cluster ../clusters/docker --runbook runbooks/restore.sh":       1,
+		"run data-lost --cluster ../clusters/docker-unit --runbook runbooks/restore.sh":  1,
 	} {
 		if s, code := withDisasters(t, line); code != exitHeld || len(s.options) != want {
 			t.Errorf("%s: exit %d after %d drills, want exit 0 after %d: %s", line, code, len(s.options), want, s.stderr.String())
 		}
+	}
+}
+
+// The plan that firedrill init wrote with `victim: each` and `twice: true` still gives the same drills.
+func TestReleasedPlanWithVictimsGivesItsDrills(t *testing.T) {
+	t.Chdir(filepath.Join(releasedResults(t), "results", "plan-victims"))
+	s, code := withDisasters(t, "test")
+	if code != exitHeld {
+		t.Fatalf("got exit code %d, want 0: %s", code, &s.stderr)
+	}
+
+	var got []string
+	for _, o := range s.options {
+		scenario := o.Batch.Scenario(o.Batch.Drill)
+		got = append(got, fmt.Sprintf("%s of %v, arguments %v, twice %t, complication %q", scenario, o.Victims, o.Runbook.Args, o.Twice, o.Complication))
+	}
+	want := []string{
+		`quorum-lost of [m2 m3], arguments [/var/backups/etcd/latest.db], twice true, complication ""`,
+		`quorum-lost of [m1 m3], arguments [/var/backups/etcd/latest.db], twice true, complication ""`,
+		`quorum-lost of [m1 m2], arguments [/var/backups/etcd/latest.db], twice true, complication ""`,
+		`quorum-lost of [m2 m3], arguments [/var/backups/etcd/latest.db], twice false, complication "backup-damaged"`,
+		`member-lost of [m1], arguments [m1 m2], twice true, complication ""`,
+		`member-lost of [m2], arguments [m2 m1], twice true, complication ""`,
+		`member-lost of [m3], arguments [m3 m1], twice true, complication ""`,
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the drills\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+}
+
+// Stored reports of searches, and of a plan with victims and second drills, are merged without loss and keep their exit codes.
+func TestReleasedSearchesAndPlansAreMergedWhole(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(releasedResults(t), "results")
+	for name, want := range map[string]int{"search-held.json": exitHeld, "search-violated.json": exitViolated, "plan-victims.json": exitHeld} {
+		file := filepath.Join(dir, name)
+		out, said, code := command(t.Context(), "report", "merge", "--json", file)
+		stored := slices.Collect(bytes.Lines(readStored(t, file)))
+		merged := slices.Collect(strings.Lines(out))
+		if code != want || len(merged) != len(stored) {
+			t.Errorf("%s: got exit code %d and %d results, want %d and %d: %s", name, code, len(merged), want, len(stored), said)
+			continue
+		}
+		for i := range stored {
+			expectKeptOf(t, name, stored[i], json.RawMessage(merged[i]), everyText)
+		}
+	}
+}
+
+// Schedules that were typed, printed or stored with a drill still have the events that their release read in them.
+func TestReleasedSchedulesAreReadWhole(t *testing.T) {
+	files, err := filepath.Glob(filepath.Join(releasedResults(t), "results", "schedules", "*.yaml"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("no stored schedules: %v", err)
+	}
+	for _, file := range files {
+		s, code := withDisasters(t, "chaos --runtime process --dry-run --json --replay "+file)
+		if code != exitHeld {
+			t.Errorf("%s: got exit code %d, want 0: %s", filepath.Base(file), code, &s.stderr)
+			continue
+		}
+		expectKept(t, strings.TrimSuffix(file, ".yaml")+".json", json.RawMessage(s.stdout.String()), everyText)
 	}
 }
 
@@ -201,6 +266,12 @@ func noSentences(text string) bool { return !strings.Contains(text, " ") }
 // expectKept fails for each key or value of a JSON file that today's value lacks. New keys are allowed.
 func expectKept(t *testing.T, file string, today any, compared func(string) bool) {
 	t.Helper()
+	expectKeptOf(t, filepath.Base(file), readStored(t, file), today, compared)
+}
+
+// expectKeptOf is expectKept for one JSON document of the named file.
+func expectKeptOf(t *testing.T, name string, stored []byte, today any, compared func(string) bool) {
+	t.Helper()
 	encoded, err := json.Marshal(today)
 	if err != nil {
 		t.Fatal(err)
@@ -217,12 +288,12 @@ func expectKept(t *testing.T, file string, today any, compared func(string) bool
 		return byPath
 	}
 	now := values(encoded)
-	for path, was := range values(readStored(t, file)) {
+	for path, was := range values(stored) {
 		is, ok := now[path]
 		if text, isText := was.(string); !ok {
-			t.Errorf("%s: %s is missing", filepath.Base(file), path)
+			t.Errorf("%s: %s is missing", name, path)
 		} else if is != was && (!isText || compared(text)) {
-			t.Errorf("%s: %s is %v, and it was %v", filepath.Base(file), path, is, was)
+			t.Errorf("%s: %s is %v, and it was %v", name, path, is, was)
 		}
 	}
 }
