@@ -20,7 +20,7 @@ NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKuberne
 SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFound TestAScriptThatCannotBeFollowedIsInconclusive \
 	TestCarelessRecoveryFailsEveryTry TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes \
 	TestBrokenClusterIsJudgedAtAStandstill TestExplainPrintsTheCommandsThatRun TestTeamMeetsAnUnreachableHost \
-	TestWallHidesFaultsAndSpareHosts TestRecoveryBeginsAfterASlowElection TestGoodBackupHolds/container \
+	TestWallHidesFaultsAndSpareHosts TestRecoveryBeginsAfterASlowElection TestWithholdingChangesNoVerdictOrCause TestGoodBackupHolds/container \
 	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestOlderEtcdLacksOtherCommands TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
 
 # $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.

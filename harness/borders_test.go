@@ -101,7 +101,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/files", "ours/harness/internal/system/diskfull", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/drill/internal/record"}, reader...), deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/files", "ours/harness/internal/system/diskfull", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/etcd/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{
@@ -234,7 +234,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings"}, realHosts...), never: []string{"ours/..."}, save: reader, deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: reader, deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

@@ -73,6 +73,9 @@ type Evidence struct {
 	// ElectionTimeout is the members' --election-timeout. Absent in evidence of older versions.
 	ElectionTimeout time.Duration `json:"election_timeout_ns,omitempty"`
 
+	// OutputWithheld: the cluster had a user's own data, so words in the output of programs are replaced by placeholders.
+	OutputWithheld bool `json:"output_withheld,omitempty"`
+
 	Checks    []StoredCheck          `json:"checks"`
 	Marks     map[Mark]time.Duration `json:"marks_ns"`
 	Faults    []FaultRecord          `json:"faults"`

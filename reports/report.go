@@ -122,6 +122,9 @@ type Report struct {
 
 	Applications []Application        `json:"applications,omitempty"` // that cluster.yaml declares
 	ForeignKeys  *harness.ForeignKeys `json:"foreign_keys,omitempty"` // nil: none were found
+
+	// OutputWithheld: the cluster had a user's own data, so words in the output of programs are replaced by placeholders.
+	OutputWithheld bool `json:"output_withheld,omitempty"`
 }
 
 // Traffic is what clients wrote while the drill ran.
@@ -337,6 +340,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	r.Interruption, r.Complication = interruptionOf(ev, r), complicationOf(ev, r)
 	r.GameDay, r.Kubernetes = gameDayOf(ev, t), kubernetesOf(ev)
 	r.Applications = applicationsOf(ev)
+	r.OutputWithheld = ev.OutputWithheld
 	if ev.DatasetAfter != nil {
 		r.ForeignKeys = ev.DatasetAfter.Foreign
 	}

@@ -112,6 +112,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	o.hosts.addEtcdArg(f)
 	f.IntVar(&o.drill.PreloadKeys, "preload-keys", 0, "start the cluster with `n` keys")
 	f.StringVar(&o.drill.PreloadFrom, "preload-from", "", "start the cluster from this snapshot `file`, or from the newest one in this directory")
+	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all that programs print, although it may contain the snapshot's data")
 	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to enter its hosts")
 
 	flagGroup(c, "Backups")

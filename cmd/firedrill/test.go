@@ -72,6 +72,7 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 	share(except(planfile.DrillKeys, []string{"project-root"})...)
 	flagGroup(c, "The etcd cluster and its traffic")
 	share(planfile.ClusterKeys...)
+	share("show-output")
 	flagGroup(c, "Real hosts")
 	share(planfile.HostKeys...)
 	share("etcd-mirror", "kubernetes-mirror", "crictl-mirror")

@@ -131,11 +131,11 @@ func (d *drill) lastLines(ctx context.Context, hosts ...string) error {
 	var errs []error
 	for _, name := range hosts {
 		if journal := d.site.Provider.Journal(ctx, name, 2*logLines); journal != "" { // systemd adds about as many lines
-			errs = append(errs, fmt.Errorf("the last lines of the journal on %s:\n%s", name, journal))
+			errs = append(errs, fmt.Errorf("the last lines of the journal on %s:\n%s", name, d.recorder.Output.EtcdLog(journal)))
 			continue
 		}
 		if l, err := d.recorder.Log(name); err == nil {
-			errs = append(errs, fmt.Errorf("the last lines of etcd's log on %s:\n%s", name, l.Last(logLines)))
+			errs = append(errs, fmt.Errorf("the last lines of etcd's log on %s:\n%s", name, d.recorder.Output.EtcdLog(l.Last(logLines))))
 		}
 	}
 	return errors.Join(errs...)

@@ -32,6 +32,10 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	calls, failureCalls := derived.Calls(&ev)
 	d.recorder.SetCalls(calls, failureCalls, derived.IgnoredPlaces(&ev))
 	ev = d.recorder.Evidence()
+	if d.recorder.Output != nil {
+		d.recorder.Withhold(stored.DecideLacks(&ev))
+		ev = d.recorder.Evidence()
+	}
 	if err := stored.Write(d.recorder.Dir, &ev); err != nil {
 		return reports.Report{}, err
 	}

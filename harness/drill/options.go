@@ -35,6 +35,9 @@ type Options struct {
 	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file, which takes memory for
 	// each key.
 	PreloadInfo *dataset.Info
+	// ShowOutput stores and shows all that programs print in a drill with PreloadFrom, as Keep does. Otherwise the words that may
+	// be the snapshot's data are withheld.
+	ShowOutput bool
 	// StoreCleared: what the drill put into Store is removed when it ends.
 	StoreCleared bool
 

@@ -74,6 +74,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 func newDrill(p plan, o Options) *drill {
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
+	d.recorder.Output = newOutputFilter(p, o)
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}

@@ -6,16 +6,32 @@ import (
 	"path/filepath"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 )
 
 // hasUserData reports whether the cluster starts from a snapshot of the user's. A snapshot with PreloadInfo was generated.
 func (o *Options) hasUserData() bool { return o.PreloadFrom != "" && o.PreloadInfo == nil }
 
-// openDataDir chooses the directory for all files that contain the cluster's data. A user's own data get a private directory,
-// unless the user has asked to keep them with the evidence.
+// protectsData reports whether the cluster's data must stay out of the run directory. With Keep the user asks for them.
+func (o *Options) protectsData() bool { return o.hasUserData() && !o.Keep }
+
+// newOutputFilter returns the filter for the output of programs, or nil if the drill may store all of it.
+func newOutputFilter(p plan, o Options) *withhold.Filter {
+	if !o.protectsData() || o.ShowOutput {
+		return nil
+	}
+
+	filter := withhold.New()
+	for _, step := range p.steps {
+		filter.Learn(step.Name)
+	}
+	return filter
+}
+
+// openDataDir makes a private directory for all files that contain the cluster's data, if the drill must protect them.
 func (d *drill) openDataDir() (err error) {
-	if !d.opts.hasUserData() || d.opts.Keep {
+	if !d.opts.protectsData() {
 		return nil
 	}
 	if d.private, err = privatedir.Create(d.recorder.ID); err != nil {

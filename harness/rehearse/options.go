@@ -48,6 +48,8 @@ type Options struct {
 	Prefixes []string
 	// Verify is a program that is run with the restored cluster as ETCDCTL_ENDPOINTS; "": none.
 	Verify string
+	// ShowOutput reports the last line of a failed Verify as it is. Otherwise the words that may be the snapshot's data are withheld.
+	ShowOutput bool
 	// Random takes any of the snapshots at a location, and not the newest.
 	Random  bool
 	NoKeys  bool   // report the number of keys, but not their prefixes

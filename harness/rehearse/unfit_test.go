@@ -152,7 +152,7 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 	value := "k8s:enc:aescbc:v1:%s:" + string(aescbc(t, strings.Repeat("k", 32), "k8s\x00a secret"))
 	program := filepath.Join(dir, "verify.sh")
 	if err := errors.Join(os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(config), 0o600),
-		os.WriteFile(program, []byte("#!/bin/sh\necho \"$ETCDCTL_ENDPOINTS\" >"+dir+"/endpoints; echo no pods; exit $(cat "+dir+"/exit)\n"), 0o700)); err != nil {
+		os.WriteFile(program, []byte("#!/bin/sh\necho \"$ETCDCTL_ENDPOINTS\" >"+dir+"/endpoints; echo no pods in $(echo uhagre2 | tr a-z n-za-m); exit $(cat "+dir+"/exit)\n"), 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	for key, want := range map[string]harness.Verdict{"key1": held, "key2": violated} {
@@ -177,7 +177,7 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 		if len(r.Encryption) != 1 || r.Encryption[0].Values != 1 || r.Encryption[0].Key != key {
 			t.Errorf("%+v", r.Encryption)
 		}
-		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; its last line: no pods") {
+		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; its last line: no pods in [withheld-") {
 			t.Errorf("%+v", verdicts(r)["verified-by-program"])
 		}
 		if at, err := os.ReadFile(filepath.Join(dir, "endpoints")); err != nil || !strings.HasPrefix(string(at), "127.0.0.1:") {

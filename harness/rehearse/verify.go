@@ -13,7 +13,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/tether"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // verifyDeadline is how long the user's program may take, beside what a large snapshot adds.
@@ -63,7 +62,7 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	case limited.Err() != nil:
 		r.seen.verified = result(harness.Violated, "%s did not exit within %v", r.o.Verify, r.scaled(verifyDeadline))
 	case errors.As(err, &exit):
-		r.seen.verified = result(harness.Violated, "%s: %v; its last line: %s", r.o.Verify, err, escaped(words.LastLine(out.String())))
+		r.seen.verified = result(harness.Violated, "%s: %v; its last line: %s", r.o.Verify, err, r.quoteLastLine(out.String()))
 	default:
 		return fmt.Errorf("run %s: %w", r.o.Verify, err)
 	}

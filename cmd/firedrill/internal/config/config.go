@@ -26,18 +26,19 @@ const Help = "A flag that is not typed is read from a variable, such as FIREDRIL
 	"    runs: 10\n\n" +
 	"These flags must be typed: --all, --label, --shard, --surprise, --dry-run, --keep, --resume, --skip-step, --interrupt,\n" +
 	"--complication, --allow-unsafe-runbook, --arg, --input, --env, --set, --on, --section, --bare-blocks,\n" +
-	"--follow-text, --project-root, --replay, --notice, --done, --leave-it and --stop.\n\n" +
+	"--follow-text, --project-root, --show-output, --replay, --notice, --done, --leave-it and --stop.\n\n" +
 	"An empty flag, variable or key is an error if it would switch off a check or the runbook, or choose another etcd."
 
 // FileVariable may name the configuration file.
 const FileVariable = "FIREDRILL_CONFIG"
 
 // typedOnly are flags that neither a variable nor the file sets. With a forgotten FIREDRILL_DRY_RUN a pipeline would pass
-// without a drill, and with FIREDRILL_KEEP it would wait for Ctrl-C. Completion, whose only flag is --no-descriptions, must
-// not need the file.
+// without a drill, and with FIREDRILL_KEEP it would wait for Ctrl-C. With FIREDRILL_SHOW_OUTPUT it would publish a snapshot's
+// data. Completion, whose only flag is --no-descriptions, must not need the file.
 var typedOnly = []string{
 	"help", "version", "no-descriptions", "json", "all", "label", "shard", "surprise", "skip-step", "interrupt", "dry-run", "keep", "resume", "notice", "done", "leave-it", "stop",
 	"allow-unsafe-runbook", "arg", "input", "env", "set", "on", "section", "bare-blocks", "follow-text", "project-root", "complication", "replay",
+	"show-output",
 }
 
 // setting is a flag's value that was not typed.

@@ -55,6 +55,7 @@ func New(app layout.Application, recorder *record.Recorder, shell Shell) *Probe 
 func (p *Probe) Begin() {
 	p.recorder.Passwords.Learn(p.app.Check)
 	p.recorder.Passwords.Learn(p.app.BeforeStrike)
+	p.recorder.Output.Learn(p.app.Name, p.app.Check, p.app.BeforeStrike)
 	p.recorder.AddApplication(harness.ApplicationRecord{Name: p.app.Name, Prefix: p.app.Prefix, Host: p.app.Host})
 }
 

@@ -35,6 +35,7 @@ func (r *Recorder) Begin(known harness.Evidence) {
 	known.Starts, known.Fetches, known.Survivors = []harness.HostStart{}, []harness.FetchRecord{}, []harness.SurvivorRead{}
 	known.Rerun = r.Passwords.Command(known.Rerun)
 	r.update(func(ev *harness.Evidence) { *ev = known })
+	r.learnOwnWords()
 }
 
 // Mark sets a mark to this moment, unless it was set before.

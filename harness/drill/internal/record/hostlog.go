@@ -3,7 +3,9 @@ package record
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +14,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
@@ -25,10 +28,11 @@ type HostLog struct {
 	peering chan struct{} // closed when etcd was first seen to take its peers' requests
 	peered  sync.Once
 
-	mu   sync.Mutex
-	file *files.Record
-	boot int64 // how much of it is of before the machine came up that is there now
-	tail []byte
+	mu       sync.Mutex
+	file     *files.Record
+	withheld *withheldLog // leads to file; nil: file has the complete log
+	boot     int64        // how much of it is of before the machine came up that is there now
+	tail     []byte
 	// elections counts the elections that etcd has started.
 	elections int
 	peers     peerLog
@@ -57,6 +61,16 @@ func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, err
 	return &HostLog{host: host, broke: broke, full: full, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
 }
 
+// beginWithholding filters the stored log, and keeps the complete log at a path.
+func (l *HostLog) beginWithholding(filter *withhold.Filter, path string) error {
+	complete, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if err != nil {
+		return fmt.Errorf("open %s's log: %w", l.host, err)
+	}
+	l.withheld = &withheldLog{filter: filter, stored: l.file, complete: complete}
+	return nil
+}
+
 func (l *HostLog) Write(p []byte) (int, error) {
 	n, err := l.keep(p)
 	if diskfull.In(string(p)) {
@@ -78,7 +92,11 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	if bytes.Contains(l.tail, []byte(servesPeers)) {
 		l.peered.Do(func() { close(l.peering) })
 	}
-	n, err := l.file.Write(p)
+	var to io.Writer = l.file
+	if l.withheld != nil {
+		to = l.withheld
+	}
+	n, err := to.Write(p)
 	if err != nil {
 		err = fmt.Errorf("keep the log of etcd on %s: %w", l.host, err)
 		l.broke(err)
@@ -88,8 +106,13 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	return n, err
 }
 
-// Path is where the log is kept.
-func (l *HostLog) Path() string { return l.file.Name() }
+// Path returns the file that has the complete log.
+func (l *HostLog) Path() string {
+	if l.withheld != nil {
+		return l.withheld.complete.Name()
+	}
+	return l.file.Name()
+}
 
 // CameUp begins what a machine logs that has just come up, a new one or the same: nothing
 // of it has arrived, and all that the one before logged has.
@@ -97,6 +120,9 @@ func (l *HostLog) CameUp() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.boot = l.file.Size()
+	if l.withheld != nil {
+		l.boot = l.withheld.completeSize
+	}
 }
 
 // SinceUp is where in the file it begins.
@@ -162,4 +188,11 @@ func (l *HostLog) Intact() error {
 }
 
 // Close closes the file; writing afterwards is an error.
-func (l *HostLog) Close() error { return l.file.Close() }
+func (l *HostLog) Close() (err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.withheld != nil {
+		err = l.withheld.close()
+	}
+	return errors.Join(err, l.file.Close())
+}

@@ -69,47 +69,15 @@ var unmaskedNames = sync.OnceValue(func() map[string]bool {
 // code. Only the known passwords are masked in them again, which also covers a field that those rules leave out.
 var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
 
-// maskStrings masks all strings in a value. It replaces lists, maps and pointers by copies, because earlier copies of the
-// evidence share them.
-func (r *Recorder) maskStrings(v reflect.Value, mask func(string) string) {
-	typeName := v.Type().Name()
-	if isUnmasked(typeName) || v.IsZero() {
-		return
-	}
-	if slices.Contains(searched, typeName) {
-		mask = r.Passwords.Known
-	}
-
-	maskedCopy := func(original reflect.Value) reflect.Value {
-		copied := reflect.New(original.Type()).Elem()
-		copied.Set(original)
-		r.maskStrings(copied, mask)
-		return copied
-	}
-
-	switch v.Kind() {
-	case reflect.String:
-		v.SetString(mask(v.String()))
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if field := v.Type().Field(i); field.IsExported() && !isUnmasked(typeName+"."+field.Name) {
-				r.maskStrings(v.Field(i), mask)
-			}
+// maskStrings masks all strings in a value, except for those in unmasked.
+func (r *Recorder) maskStrings(v reflect.Value, mask stringEdit) {
+	editStrings(v, "", mask, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
+		switch {
+		case isUnmasked(typ.Name()), isUnmasked(field):
+			return nil
+		case slices.Contains(searched, typ.Name()):
+			return r.Passwords.Known
 		}
-	case reflect.Pointer:
-		v.Set(maskedCopy(v.Elem()).Addr())
-	case reflect.Slice:
-		list := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
-		reflect.Copy(list, v)
-		for i := range list.Len() {
-			r.maskStrings(list.Index(i), mask)
-		}
-		v.Set(list)
-	case reflect.Map:
-		entries := reflect.MakeMapWithSize(v.Type(), v.Len())
-		for key, value := range v.Seq2() {
-			entries.SetMapIndex(maskedCopy(key), maskedCopy(value))
-		}
-		v.Set(entries)
-	}
+		return outer
+	})
 }

@@ -22,8 +22,10 @@ import (
 // maxRunbook is how many bytes of a runbook are searched for passwords.
 const maxRunbook = 1 << 20
 
-// LearnRunbook learns the passwords of a runbook before it runs, because it may print one before it uses it.
+// LearnRunbook learns the passwords of a runbook before it runs, because it may print one before it uses it. It also learns the
+// runbook's words, which need not be withheld.
 func (r *Recorder) LearnRunbook(path string, args []string) {
+	r.learnOwnWords()
 	f, err := os.Open(path)
 	if err != nil {
 		return // running it fails too, and says why
@@ -37,6 +39,7 @@ func (r *Recorder) LearnRunbook(path string, args []string) {
 		source = fmt.Appendf(source, "\n%d=%s", i+1, words.Quote(arg))
 	}
 	r.Passwords.Learn(string(source))
+	r.Output.Learn(string(source))
 }
 
 // maskStep returns a step without passwords. Its command comes first, because the rest may repeat the command's password.
@@ -115,7 +118,7 @@ func (r *Recorder) maskFiles() error {
 	}
 	errs := []error{rewrite(filepath.Join(r.Dir, transcriptFile), r.Passwords.Text), rewrite(filepath.Join(r.Dir, timelineFile), r.maskEvents)}
 	for _, log := range r.allLogs() {
-		errs = append(errs, rewrite(log.Path(), r.Passwords.Known))
+		errs = append(errs, rewrite(log.file.Name(), r.Passwords.Known))
 	}
 	return errors.Join(errs...)
 }

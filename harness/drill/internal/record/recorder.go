@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
@@ -23,6 +24,8 @@ type Recorder struct {
 	DataDir    string
 	Transcript *Transcript
 	Passwords  password.Masker // masks all that is recorded: see passwords.go
+	// Output keeps a user's data out of all that is stored: see withhold.go. It needs a private DataDir. nil: nothing is withheld.
+	Output *withhold.Filter
 
 	Broke   func(host string, err error) // ends the drill: the record is useless, or an agent is lost
 	NoSpace func(host string)            // told that etcd found no space on a host
@@ -44,8 +47,11 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 		return fmt.Errorf("start the timeline: %w", err)
 	}
 	r.timeline.start, r.timeline.progress = time.Now(), progress
-	r.Transcript, err = newTranscript(r.Dir)
-	return err
+	if r.Transcript, err = newTranscript(r.Dir); err != nil {
+		return err
+	}
+	r.Transcript.output = r.Output
+	return nil
 }
 
 // Log returns the log of the hosts of this name.
@@ -58,6 +64,11 @@ func (r *Recorder) Log(host string) (*HostLog, error) {
 	l, err := newHostLog(r.Dir, host, func(err error) { r.Broke(host, err) }, func() { r.NoSpace(host) })
 	if err != nil {
 		return nil, err
+	}
+	if r.Output != nil {
+		if err := l.beginWithholding(r.Output, filepath.Join(r.DataDir, host+".log")); err != nil {
+			return nil, errors.Join(err, l.Close())
+		}
 	}
 	if r.logs == nil {
 		r.logs = map[string]*HostLog{}

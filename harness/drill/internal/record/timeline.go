@@ -28,6 +28,7 @@ func (r *Recorder) Now() time.Duration { return time.Since(r.timeline.start) }
 
 // Say records an event.
 func (r *Recorder) Say(kind harness.EventKind, host, format string, args ...any) {
+	r.Output.Learn(format)
 	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
 }
 
@@ -38,10 +39,13 @@ func (r *Recorder) SayRoutine(kind harness.EventKind, host, format string, args 
 
 // SayEvent records an event at the present offset.
 func (r *Recorder) SayEvent(e harness.Event) {
+	e.Text = r.Passwords.Text(e.Text)
+	e.Text = r.withholdInEvent(e)
+
 	t := &r.timeline
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	e.At, e.Text = r.Now(), r.Passwords.Text(e.Text)
+	e.At = r.Now()
 	r.addEvent(e)
 }
 

@@ -11,12 +11,15 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
 // Transcript is transcript.txt: each step, its command, what it printed and how
 // long it took, as an operator would paste it into a ticket. It is printable, so that it can be shown on a terminal;
 // evidence.json has the output as it was.
 type Transcript struct {
+	output *withhold.Filter // see Recorder.Output
+
 	mu   sync.Mutex
 	file *files.Record
 	said bool // all that a runbook printed is there, as it came
@@ -48,6 +51,7 @@ func (r *Recorder) AddStep(step harness.StepRecord) error {
 			ev.StepsMore++
 		}
 	})
+	r.learnStep(step)
 	return r.Transcript.Add(step)
 }
 
@@ -92,6 +96,8 @@ func newTranscript(dir string) (*Transcript, error) {
 
 // Add writes a step.
 func (t *Transcript) Add(s harness.StepRecord) error {
+	withholdIn(t.output, &s)
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var b strings.Builder
@@ -144,7 +150,7 @@ func indent(b *strings.Builder, prefix, text string) {
 func (t *Transcript) Say(at time.Duration, by, line string) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.printf("%8.3fs  %s: %s\n", at.Seconds(), by, harness.Printable(line))
+	return t.printf("%8.3fs  %s: %s\n", at.Seconds(), by, harness.Printable(t.output.Text(line)))
 }
 
 // printf writes to the file; t.mu is held.

@@ -110,6 +110,9 @@ func evidenceOf(r reports.Report, out Output) Section {
 		}
 	}
 	s := Section{Verbatim: []Fact{{hostsFact, strings.Join(hosts, "; ")}, {"evidence", r.Directory}, {"picture", r.Picture}}}
+	if r.OutputWithheld {
+		s.Verbatim = append(s.Verbatim, Fact{"withheld", "output that may be your snapshot's data; --show-output keeps it"})
+	}
 	if out > Text || r.Verdict != harness.Held {
 		s.Verbatim = append(s.Verbatim, Fact{"run again", r.Rerun})
 	}

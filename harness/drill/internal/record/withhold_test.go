@@ -1,0 +1,173 @@
+package record
+
+import (
+	"archive/tar"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+)
+
+// withheld returns evidence as a drill with a user's data stores it.
+func withheld(ev harness.Evidence) *harness.Evidence {
+	r := &Recorder{evidence: ev, Output: withhold.New()}
+	r.Withhold(stored.DecideLacks(&ev))
+	return new(r.Evidence())
+}
+
+func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
+	const v = "hunter2"
+	failure := harness.StepFailure{Task: v, Command: v, Expanded: v, Output: v}
+	jobFailure := &harness.JobFailure{Problem: v, Doubt: v, Command: v, Output: v, OffPath: v}
+	calls := []harness.StepCall{{Text: v, Program: v, Args: []string{v}, Operands: []string{v}, Writes: []string{v}, Input: v}}
+	ev := harness.Evidence{
+		Steps:        []harness.StepRecord{{By: "r.sh", Name: v, Command: v, Expanded: v, Input: v, Error: v, Output: harness.Output{Stdout: v, Stderr: v}}},
+		Calls:        calls,
+		FailureCalls: calls,
+		Procedure:    harness.ProcedureRecord{Refused: v, Failed: v, Failure: &failure, Left: []harness.LeftRunning{{Command: v}}},
+		FailedLines:  []harness.FailedLine{{StepFailure: failure}},
+		Effects:      []harness.StepEffect{{Added: []string{v}, Removed: []string{v}}},
+		Down:         []harness.DownMember{{LastWords: v}},
+		RunbookTrace: &harness.RunbookTrace{Sightings: []harness.Sighting{{Args: v, Confirmed: &harness.Lack{Kind: harness.LacksProgram, Name: v}}}},
+		BackupJob:    &harness.BackupJobRecord{Failure: jobFailure, FailureAfter: jobFailure, Runs: []harness.JobRun{{Output: v}}},
+		Applications: []harness.ApplicationRecord{{States: []harness.ApplicationState{{Text: v}}, Waits: []harness.ApplicationWait{{Text: v}}}},
+		DatasetAfter: &harness.Dataset{Newest: v, App: harness.AppState{WrongValue: v}, Foreign: &harness.ForeignKeys{Prefixes: []string{v}}},
+		Interruption: &harness.InterruptionRecord{Name: v},
+	}
+
+	text, err := json.Marshal(withheld(ev))
+	if err != nil || strings.Contains(string(text), v) {
+		t.Errorf("got %s and the error %v, want evidence without %q", text, err, v)
+	}
+	if ev.Steps[0].Command != v || failure.Output != v {
+		t.Errorf("got %+v and %+v in an earlier copy of the evidence, want no change", ev.Steps, failure)
+	}
+}
+
+func TestOwnFieldsExist(t *testing.T) {
+	types := map[string]reflect.Type{}
+	var visit func(reflect.Type)
+	visit = func(typ reflect.Type) {
+		switch typ.Kind() {
+		case reflect.Pointer, reflect.Slice, reflect.Map:
+			visit(typ.Elem())
+		case reflect.Struct:
+			if types[typ.Name()] == nil {
+				types[typ.Name()] = typ
+				for field := range typ.Fields() {
+					visit(field.Type)
+				}
+			}
+		}
+	}
+	visit(reflect.TypeFor[harness.Evidence]())
+
+	for typ, fields := range ownFields {
+		for name := range strings.FieldsSeq(fields) {
+			if types[typ] == nil {
+				t.Errorf("ownFields has the type %s, want only types of the evidence", typ)
+			} else if _, exists := types[typ].FieldByName(name); !exists {
+				t.Errorf("ownFields has %s.%s, want only fields that exist", typ, name)
+			}
+		}
+	}
+}
+
+// A failure here usually means that a check or a diagnosis reads a message whose words are missing in withhold's words.txt.
+func TestWithholdingChangesNoVerdictOrCause(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it judges every recording twice")
+	}
+	recordings, err := filepath.Glob("../../../../scenarios/testdata/recordings/*.tar.zst")
+	if err != nil || len(recordings) == 0 {
+		t.Fatalf("got no recordings and the error %v, want those of the scenarios", err)
+	}
+
+	for _, path := range recordings {
+		t.Run(strings.TrimSuffix(filepath.Base(path), ".tar.zst"), func(t *testing.T) {
+			t.Parallel()
+			ev := openRecording(t, path)
+			// The slowest check reads only the ledger.
+			ev.Checks = slices.DeleteFunc(ev.Checks, func(c harness.StoredCheck) bool { return c.Name == check.Linearizable{}.Name() })
+
+			want := conclusions(t, ev)
+			if got := conclusions(t, withheld(*ev)); !slices.Equal(got, want) {
+				t.Errorf("got  %q\nwant %q", without(got, want), without(want, got))
+			}
+		})
+	}
+}
+
+func without(list, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
+}
+
+// conclusions returns the verdicts of a drill, its cause, and the line at fault.
+func conclusions(t *testing.T, ev *harness.Evidence) []string {
+	t.Helper()
+	report, err := stored.Judge(ev)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	all := []string{report.Verdict.String()}
+	for _, f := range report.Findings {
+		all = append(all, f.Check+" is "+f.Verdict.String())
+	}
+	if c := report.Cause; c != nil {
+		all = append(all, "cause "+c.ID, "at "+c.Place)
+	}
+	return all
+}
+
+func openRecording(t *testing.T, path string) *harness.Evidence {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	file, err := os.Open(path)
+	must(err)
+	defer file.Close()
+	unpacked, err := zstd.NewReader(file)
+	must(err)
+	defer unpacked.Close()
+
+	ev := &harness.Evidence{}
+	dir := t.TempDir()
+	archive := tar.NewReader(unpacked)
+	for {
+		header, err := archive.Next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		must(err)
+		content, err := io.ReadAll(archive)
+		must(err)
+		must(os.WriteFile(filepath.Join(dir, filepath.Base(header.Name)), content, 0o600))
+		if header.Name == "evidence.json" {
+			must(json.Unmarshal(content, ev))
+		}
+	}
+
+	ledger, done, err := stored.OpenLedger(dir, dir)
+	must(err)
+	t.Cleanup(func() { must(done()) })
+	ev.Ledger = ledger
+	stored.Upgrade(ev)
+	return ev
+}

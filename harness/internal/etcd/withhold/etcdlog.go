@@ -1,0 +1,54 @@
+package withhold
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// jsonString matches a string of JSON, together with its key if it is the value of one.
+var jsonString = lazyregexp.New(`("[\w -]+":)?("(?:[^"\\]|\\.)*")(:?)`)
+
+// logDuration matches a value such as "104.25ms".
+var logDuration = lazyregexp.New(`^\d{1,3}(\.\d+)?[nµm]?s$`)
+
+// constantFields are the fields of an entry that etcd's logger fills from etcd's own code. The others can quote a request, as
+// "request" does in the warning "apply request took too long".
+var constantFields = []string{`"level":`, `"ts":`, `"logger":`, `"caller":`, `"msg":`, `"stacktrace":`}
+
+// EtcdLog is Text for lines of etcd's log. An entry in JSON stays valid, and keeps its message and the names of its fields.
+func (f *Filter) EtcdLog(log string) string {
+	if f == nil {
+		return log
+	}
+
+	var out strings.Builder
+	for line := range strings.Lines(log) {
+		if strings.HasPrefix(line, `{"level":`) && json.Valid([]byte(line)) {
+			out.WriteString(jsonString.ReplaceAllStringFunc(line, f.logField))
+		} else {
+			out.WriteString(f.Text(line))
+		}
+	}
+	return out.String()
+}
+
+// logField filters a match of jsonString.
+func (f *Filter) logField(field string) string {
+	parts := jsonString.FindStringSubmatch(field)
+	key := parts[1]
+	isKey := parts[3] != "" // of a number, a list or an object
+	if isKey || slices.Contains(constantFields, key) {
+		return field
+	}
+
+	var value string
+	_ = json.Unmarshal([]byte(parts[2]), &value) // the entry is valid JSON
+	if logDuration.MatchString(value) {
+		return field
+	}
+	return key + strconv.Quote(f.Text(value))
+}

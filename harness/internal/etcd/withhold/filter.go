@@ -1,0 +1,170 @@
+package withhold
+
+import (
+	_ "embed"
+	"fmt"
+	"hash/maphash"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+//go:embed words.txt
+var usualWords string
+
+// Filter replaces the words that may be a user's data. It is safe for concurrent use. A nil Filter keeps all text.
+type Filter struct {
+	seed maphash.Seed // random and never stored, so that a placeholder cannot confirm a guessed value
+
+	mu    sync.RWMutex
+	known map[string]bool
+}
+
+// New returns a filter that knows the usual words of messages.
+func New() *Filter {
+	f := &Filter{seed: maphash.MakeSeed(), known: map[string]bool{}}
+	f.Learn(usualWords)
+	return f
+}
+
+// Learn adds the words of texts that cannot contain the snapshot's data.
+func (f *Filter) Learn(texts ...string) {
+	if f == nil {
+		return
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	for _, text := range texts {
+		for _, word := range strings.FieldsFunc(text, isSeparator) {
+			f.known[normalized(word)] = true
+		}
+	}
+}
+
+// Text returns a text with placeholders for its unknown words. Equal words get equal placeholders, and different words get
+// different ones, so that two commands or paths can still be compared.
+func (f *Filter) Text(text string) string {
+	if f == nil {
+		return text
+	}
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+
+	var out strings.Builder
+	for line := range strings.Lines(text) {
+		written := 0
+		for _, s := range withheldSpans(f.wordsOf(line)) {
+			out.WriteString(line[written:s.from])
+			fmt.Fprintf(&out, "[withheld-%06x]", maphash.String(f.seed, line[s.from:s.to])&0xffffff)
+			written = s.to
+		}
+		out.WriteString(line[written:])
+	}
+	return out.String()
+}
+
+// span is a range of bytes in a line.
+type span struct{ from, to int }
+
+type word struct {
+	span
+	kind wordKind
+}
+
+type wordKind int
+
+const (
+	unknown wordKind = iota
+	known
+	// minor is a short number, a letter, a time or an address. Messages are full of these, but so is a hexadecimal dump.
+	minor
+)
+
+// separators end a word, as white space does. Dots and dashes do not, so that "my-etcd.key" is not three known words.
+const separators = "\"'`‘’/\\=:,;()[]{}<>|&$*@…"
+
+func isSeparator(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(separators, r) }
+
+// normalized returns the form in which a word is looked up: "--Data-Dir." becomes "data-dir".
+func normalized(word string) string {
+	return strings.ToLower(strings.TrimRight(strings.TrimLeft(word, "-"), ".!?"))
+}
+
+var (
+	// minorWord matches a normalized word.
+	minorWord = lazyregexp.New(`^(` + strings.Join([]string{
+		`[a-z]`,
+		`\d{1,5}(\.\d{1,9})?(z|%|[nµum]?s|[mh]|[kmg]i?b|b)?`, // also the seconds of a time
+		`\d+m\d+(\.\d+)?s`,
+		`\d{4}-\d\d-\d\d(t\d\d)?`,
+		`(\d{1,3}\.){3}\d{1,3}`,
+		`[-+#.~%^_]{0,3}`,
+	}, "|") + `)$`)
+	// harmlessWord matches a flag of one letter, and a placeholder, because some texts are filtered twice.
+	harmlessWord = lazyregexp.New(`^(-[A-Za-z]|withheld-[0-9a-f]{6})$`)
+)
+
+// minKnownLength is the length from which a minor word can be known, such as a port. Every runbook has the shorter ones.
+const minKnownLength = 3
+
+func (f *Filter) kindOf(text string) wordKind {
+	key := normalized(text)
+	isMinor := minorWord.MatchString(key)
+	switch {
+	case harmlessWord.MatchString(text):
+		return known
+	case f.known[key] && (!isMinor || len(key) >= minKnownLength):
+		return known
+	case isMinor:
+		return minor
+	}
+	return unknown
+}
+
+func (f *Filter) wordsOf(line string) (words []word) {
+	end := 0
+	for text := range strings.FieldsFuncSeq(line, isSeparator) {
+		begin := end + strings.Index(line[end:], text)
+		end = begin + len(text)
+		words = append(words, word{span{begin, end}, f.kindOf(text)})
+	}
+	return words
+}
+
+// maxAlone is how many bytes are kept of a line that has only minor words, such as an exit status.
+const maxAlone = 2
+
+// withheldSpans returns the parts of a line that are replaced. Each unknown word takes its minor neighbours with it. A single
+// known word between two such parts is replaced too, because it is more likely a part of the value than of a message.
+func withheldSpans(words []word) (spans []span) {
+	knownSince := 0 // known words since the last span
+	for next := 0; next < len(words); {
+		if words[next].kind == known {
+			knownSince++
+			next++
+			continue
+		}
+
+		first := next
+		hasUnknown := false
+		for ; next < len(words) && words[next].kind != known; next++ {
+			hasUnknown = hasUnknown || words[next].kind == unknown
+		}
+		run := span{words[first].from, words[next-1].to}
+		isWholeLine := next-first == len(words)
+		if !hasUnknown && (!isWholeLine || run.to-run.from <= maxAlone) {
+			continue
+		}
+
+		if len(spans) > 0 && knownSince == 1 {
+			spans[len(spans)-1].to = run.to
+		} else {
+			spans = append(spans, run)
+		}
+		knownSince = 0
+	}
+	return spans
+}

@@ -1,0 +1,49 @@
+package rehearse
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"os/exec"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// maxScript is how many bytes of the user's program are read for its words.
+const maxScript = 1 << 20
+
+// quoteLastLine returns the last line that the user's program has printed, without the words that may be the snapshot's data.
+func (r *rehearsal) quoteLastLine(printed string) string {
+	line := words.LastLine(printed)
+	if r.o.ShowOutput {
+		return escaped(line)
+	}
+
+	filter := withhold.New()
+	filter.Learn(scriptText(r.o.Verify))
+	filtered := filter.Text(line)
+	if filtered == line {
+		return escaped(line)
+	}
+	return escaped(filtered) + " (words that may be the snapshot's data are withheld; --show-output shows them)"
+}
+
+// scriptText returns the text of a program, or "" if the program is binary or cannot be read.
+func scriptText(program string) string {
+	path, err := exec.LookPath(program)
+	if err != nil {
+		return ""
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+
+	text, err := io.ReadAll(io.LimitReader(f, maxScript))
+	if err != nil || bytes.IndexByte(text, 0) >= 0 {
+		return ""
+	}
+	return string(text)
+}
