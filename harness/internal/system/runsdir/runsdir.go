@@ -28,7 +28,7 @@ func Make(dir string) error {
 		return err
 	}
 
-	file, err := os.OpenFile(filepath.Join(ignored, ignoreFile), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	file, err := os.OpenFile(filepath.Join(ignored, ignoreFile), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}
