@@ -44,7 +44,7 @@ func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, 
 
 	private, ok := g.Runtime.(optional.PrivateRuntime)
 	if !ok {
-		reason := fmt.Errorf("the hosts of the %s runtime have no private network, and the scenario has no TLS", g.Name())
+		reason := fmt.Errorf("the hosts of the %s runtime have no private network, and etcd accepts clients without a certificate", g.Name())
 		g.report(hint.Add(reason, "use --runtime container, or check the snapshot with firedrill rehearse"))
 		return g.Runtime.Build(ctx, drill)
 	}
@@ -65,5 +65,5 @@ func (g guardedRuntime) report(reason error) {
 	if g.Name() == "kubernetes" {
 		who = "other users of this machine, and other Pods,"
 	}
-	g.warn(fmt.Sprintf("%s can read and change the data of --preload-from while the drill runs, because %v", who, reason))
+	g.warn(fmt.Sprintf("%s can read and change the data of --preload-from while the hosts run, because %v", who, reason))
 }

@@ -50,6 +50,7 @@ func TestUserDataGetsAPrivateRackOrAWarning(t *testing.T) {
 		"processes":                  {runtime: processes, warning: "hint: use --runtime container"},
 		"pods":                       {runtime: openRuntime{name: "kubernetes"}, warning: "other Pods"},
 		"a scenario with TLS":        {plan: plan{scenario: withTLS}, runtime: processes},
+		"TLS and a plain gateway":    {plan: plan{scenario: withTLS, args: []string{"listen-client-http-urls=http://0.0.0.0:2381"}}, runtime: processes, warning: "without a certificate"},
 		"a runbook may turn TLS off": {plan: plan{scenario: withTLS, kind: byRunbook}, runtime: processes, warning: "--cluster"},
 	} {
 		t.Run(name, func(t *testing.T) {

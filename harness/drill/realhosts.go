@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
@@ -185,7 +186,10 @@ func (p *plan) recoversFromThisMachine() bool { return p.kind.manual && p.layout
 // requiresCertificates reports whether etcd accepts only clients and peers with a certificate, throughout the drill. A
 // runbook or a team may start etcd with any flags.
 func (p *plan) requiresCertificates() bool {
-	return p.scenario.Given.TLS != (harness.TLSFiles{}) && !p.kind.manual && p.layout == nil
+	if p.kind.manual || p.layout != nil {
+		return false
+	}
+	return p.scenario.Given.TLS != (harness.TLSFiles{}) && !settings.OpensPlainGateway(p.args)
 }
 
 // kubernetesPrefix returns the --etcd-prefix of a plan with Kubernetes.

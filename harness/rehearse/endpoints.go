@@ -5,8 +5,10 @@ import (
 	"net"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only, because the program of
@@ -18,10 +20,8 @@ func (r *rehearsal) openPlainEndpoints() error {
 
 	unprotected := socketowner.Check()
 	if unprotected != nil {
-		warning := fmt.Sprintf("other users of this machine can read the restored data through the ports for --verify (%v); "+
+		r.warn("other users of this machine can read the restored data through the ports for --verify (%v); "+
 			"load the kernel module tcp_diag, or leave out --verify", unprotected)
-		r.say(harness.WarningEvent, "", "%s", warning)
-		r.note("%s", warning)
 	}
 
 	for _, m := range r.members {
@@ -30,11 +30,40 @@ func (r *rehearsal) openPlainEndpoints() error {
 			return fmt.Errorf("open a port to %s for --verify: %w", m.Name(), err)
 		}
 		if unprotected == nil {
-			listener = socketowner.Restrict(listener)
+			m.restricted = socketowner.Restrict(listener)
+			listener = m.restricted
 		}
 		m.plain = tlsproxy.Start(listener, m.ClientAddress(), r.client.TLS)
 	}
 	return nil
+}
+
+// warnOfGatewayPort warns if a flag of the user's opens a port that may need no certificate.
+func (r *rehearsal) warnOfGatewayPort() {
+	if settings.OpensPlainGateway(r.plan.args) {
+		r.warn("other users can read and change the restored data, because --etcd-arg opens a port without TLS; leave out --listen-client-http-urls")
+	}
+}
+
+// warn reports a warning at once, and repeats it in the result.
+func (r *rehearsal) warn(format string, args ...any) {
+	r.say(harness.WarningEvent, "", format, args...)
+	r.note(format, args...)
+}
+
+// noteRefusedClients notes connections of other users, because the program of --verify may have made them. They do not
+// change the verdict, because anybody can make them.
+func (r *rehearsal) noteRefusedClients() {
+	var refused int64
+	for _, m := range r.members {
+		if m.restricted != nil {
+			refused += m.restricted.Refused()
+		}
+	}
+	if refused > 0 {
+		r.note("hint: firedrill refused %s of other users; if %s uses sudo -u or a container, run its clients as your own user or as root",
+			words.Count(refused, "connection"), r.o.Verify)
+	}
 }
 
 // closePlainEndpoints closes the ports of openPlainEndpoints, and their connections.

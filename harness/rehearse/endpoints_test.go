@@ -25,6 +25,8 @@ exec 3<>"/dev/tcp/${first%:*}/${first#*:}" || exit 13
 body='{"key":"a2V5"}'
 printf 'POST /v3/kv/range HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s' "${#body}" "$body" >&3
 grep -q '"value":"dmFsdWU="' <&3 || exit 14
+
+sleep 120 & # a background job is no failure
 `
 
 func TestVerifyProgramNeedsNoCertificates(t *testing.T) {

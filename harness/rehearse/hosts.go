@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -24,7 +25,8 @@ import (
 type member struct {
 	harness.Host
 	peerURL, clientURL string
-	plain              *tlsproxy.Proxy // nil: the member has no plain endpoint
+	plain              *tlsproxy.Proxy       // nil: the member has no plain endpoint
+	restricted         *socketowner.Listener // of plain; nil: it accepts every user
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // its etcd may be seen to be killed, which is no news
 

@@ -38,6 +38,7 @@ func (r *rehearsal) restore(ctx context.Context) error {
 		r.plan.args = append(r.plan.args, flag)
 		r.note("the members were started with --%s, because the snapshot nearly fills or exceeds etcd's default of 2 GiB; your members need that flag too, or they refuse writes", flag)
 	}
+	r.warnOfGatewayPort()
 	r.chooseLogin()
 	if err := r.issueCertificates(ctx); err != nil {
 		return err

@@ -55,7 +55,7 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	err = tether.Run(program)
 	var exit *exec.ExitError
 	switch {
-	case err == nil:
+	case err == nil, errors.Is(err, exec.ErrWaitDelay): // a background job may still have the output open
 		r.seen.verified = result(harness.Held, "%s exited with status 0", r.o.Verify)
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
@@ -63,6 +63,7 @@ func (r *rehearsal) verify(ctx context.Context) error {
 		r.seen.verified = result(harness.Violated, "%s did not exit within %v", r.o.Verify, r.scaled(verifyDeadline))
 	case errors.As(err, &exit):
 		r.seen.verified = result(harness.Violated, "%s: %v; its last line: %s", r.o.Verify, err, r.quoteLastLine(out.String()))
+		r.noteRefusedClients()
 	default:
 		return fmt.Errorf("run %s: %w", r.o.Verify, err)
 	}

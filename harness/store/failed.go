@@ -61,7 +61,7 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 
 var (
 	// refusesPathStyle matches the codes of Alibaba OSS, Tencent COS and Volcengine TOS, and the messages of other vendors.
-	refusesPathStyle = lazyregexp.New(`(?i)SecondLevelDomainForbidden|path[- ]?style|InvalidPathAccess|virtual`)
+	refusesPathStyle = lazyregexp.New(`(?i)SecondLevelDomainForbidden|InvalidPathAccess|PathStyleDomainForbidden|\b(path|virtual[- ]host(ed|ing)?)[- ]style\b`)
 	// needsCustomerKey matches the messages of Amazon S3, and those that name the missing header.
 	needsCustomerKey = lazyregexp.New(`(?i)stored using a form of server.side.encryption|server.side.encryption.(with.)?customer`)
 )

@@ -3,6 +3,7 @@ package socketowner
 import (
 	"net"
 	"os"
+	"sync/atomic"
 )
 
 // Socket is one end of a TCP connection.
@@ -33,32 +34,44 @@ func lookupTCP(local, remote net.Addr) (Socket, error) {
 	return Lookup(local.(*net.TCPAddr).AddrPort(), remote.(*net.TCPAddr).AddrPort())
 }
 
-// Restrict returns a listener that accepts only the connections of this process's user and of root, who can read that
-// user's files anyway. It closes all others, including those from other machines. The listener must be on an IPv4 address.
-// If Check fails, the result accepts no connection.
-func Restrict(listener net.Listener) net.Listener {
-	return restricted{Listener: listener, uid: os.Geteuid()}
-}
-
-type restricted struct {
+// Listener accepts only the connections of this process's user and of root, who can read that user's files anyway. It closes
+// all others, including those from other machines. If Check fails, it accepts no connection.
+type Listener struct {
 	net.Listener
-	uid int
+	uid     int
+	refused atomic.Int64
 }
 
-func (r restricted) Accept() (net.Conn, error) {
+// Restrict returns a Listener for a listener on an IPv4 address.
+func Restrict(listener net.Listener) *Listener {
+	return &Listener{Listener: listener, uid: os.Geteuid()}
+}
+
+// Accept returns the next connection of an admitted user.
+func (l *Listener) Accept() (net.Conn, error) {
 	for {
-		conn, err := r.Listener.Accept()
+		conn, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		if r.admits(conn) {
+		if l.admits(conn) {
 			return conn, nil
 		}
 		_ = conn.Close() // nothing was sent on it
 	}
 }
 
-func (r restricted) admits(conn net.Conn) bool {
+// Refused returns the number of connections that were closed because another local user had opened them.
+func (l *Listener) Refused() int64 { return l.refused.Load() }
+
+func (l *Listener) admits(conn net.Conn) bool {
 	client, err := lookupTCP(conn.RemoteAddr(), conn.LocalAddr())
-	return err == nil && (client.UID == r.uid || client.UID == 0)
+	if err != nil {
+		return false
+	}
+	if client.UID != l.uid && client.UID != 0 {
+		l.refused.Add(1)
+		return false
+	}
+	return true
 }

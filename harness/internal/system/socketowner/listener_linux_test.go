@@ -59,7 +59,7 @@ func TestRestrictedListenerAcceptsOnlyItsUserAndRoot(t *testing.T) {
 	dialAs(t, owner, plain.Addr(), "the owner")
 	dialAs(t, 0, plain.Addr(), "root")
 
-	listener := restricted{Listener: plain, uid: owner}
+	listener := &Listener{Listener: plain, uid: owner}
 	for _, want := range []string{"the owner", "root"} {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -73,6 +73,9 @@ func TestRestrictedListenerAcceptsOnlyItsUserAndRoot(t *testing.T) {
 		}
 	}
 
+	if got := listener.Refused(); got != 1 {
+		t.Errorf("counted %d connections of other users, want 1", got)
+	}
 	if n, err := refused.Read(make([]byte, 1)); err == nil {
 		t.Errorf("the stranger read %d bytes, want a closed connection", n)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"os/exec"
 	"syscall"
 )
@@ -21,31 +22,47 @@ func Run(cmd *exec.Cmd) error {
 	return wait()
 }
 
-// start starts a program as the leader of a new session and process group, and tells a watcher the number of the group.
+// start starts a program, and tells a watcher what to kill.
 func start(cmd *exec.Cmd) (wait func() error, err error) {
 	watcher, stopWatcher, err := startWatcher()
 	if err != nil {
 		return nil, fmt.Errorf("start the shell that ends the program with firedrill: %w", err)
 	}
 
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	ownGroup := !hasTerminal()
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: ownGroup}
 	if err := cmd.Start(); err != nil {
 		stopWatcher()
 		return nil, err
 	}
-	group := cmd.Process.Pid
-	fmt.Fprintln(watcher, group)
+	target := cmd.Process.Pid
+	if ownGroup {
+		target = -target // as kill(2) names a process group
+	}
+	fmt.Fprintln(watcher, target)
 
 	return func() error {
 		defer stopWatcher()
 		err := cmd.Wait()
-		_ = syscall.Kill(-group, syscall.SIGKILL) // it fails if the group is empty
+		if ownGroup {
+			_ = syscall.Kill(target, syscall.SIGKILL) // it fails if the group is empty
+		}
 		return err
 	}, nil
 }
 
-// watcherScript reads the number of a process group, and kills that group at the end of its input.
-const watcherScript = `read -r group || exit; read -r rest; kill -s KILL -- "-$group"`
+// hasTerminal reports whether this process has a controlling terminal.
+func hasTerminal() bool {
+	terminal, err := os.Open("/dev/tty")
+	if err != nil {
+		return false
+	}
+	_ = terminal.Close() // nothing was written
+	return true
+}
+
+// watcherScript reads the number of a process or a process group, and kills it at the end of its input.
+const watcherScript = `read -r target || exit; read -r rest; kill -s KILL -- "$target"`
 
 // startWatcher runs watcherScript, and returns its input.
 func startWatcher() (input io.Writer, stop func(), err error) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -53,6 +54,7 @@ func TestBackgroundJobsEnd(t *testing.T) {
 			parent := exec.Command(os.Args[0])
 			parent.Env = append(os.Environ(), scriptVariable+"="+c.script)
 			parent.Stdout = theirEnd
+			parent.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // without a terminal
 			if err := errors.Join(parent.Start(), theirEnd.Close(), output.SetReadDeadline(time.Now().Add(time.Minute))); err != nil {
 				t.Fatal(err)
 			}
