@@ -62,6 +62,15 @@ func (k *rack) Exposure(ctx context.Context) error {
 	return nil
 }
 
+// Exposure also reports hosts without a user namespace.
+func (k *realRack) Exposure(ctx context.Context) error {
+	if k.WhyConfined() != "" {
+		reason := errors.New("the hosts have no user namespace, so a user with the same ID as one of their processes can read their files")
+		return hint.Add(reason, "leave out --no-user-namespace, and use an engine that allows user namespaces and an image without a VOLUME")
+	}
+	return k.rack.Exposure(ctx)
+}
+
 // newForwarder returns the forwarder for one of the rack's hosts. If the kernel cannot tell users apart, the forwarder
 // accepts all of them, and Exposure reports that.
 func (k *rack) newForwarder() *forwarder {

@@ -198,6 +198,7 @@ func TestRealHostsHaveTheNamesAndUsersOfTheirCluster(t *testing.T) {
 		}
 	}
 	r.Expect(r.bash(desk, "ping -qc1 m1 >/dev/null && ssh m2 hostname")).To(Equal("m2"))
+	r.Expect(r.bash(desk, "id -u ops; id -u operator")).To(Equal("60800\n60801"), "the workstation's users must not have the IDs of this machine's")
 }
 
 func TestRealHostsKeepTheirDiskAndAddressThroughPowerCuts(t *testing.T) {
