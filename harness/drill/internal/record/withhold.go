@@ -18,7 +18,7 @@ var ownFields = map[string]string{
 		Survivors Listed Before After DisksBegan DisksAfter KeptBegan KeptAfter CopiesBegan CopiesAfter RunbookFile Victims
 		Complication Schedule Site Unimitated FilledDisks FullDisks Hashes LeasesBefore LeasesAfter Watcher Caches Login Trials
 		MemberWatches PortsBefore PortsAfter BackupAfter CertificatesStruck CertificatesAfter FlawedCertificates Peerings Components
-		ComponentHosts Disabled Kubernetes Nodes`,
+		ComponentHosts Disabled Kubernetes Nodes Machine`,
 
 	"ApplicationRecord": "Name Prefix Host",
 	"BackupJobRecord":   "Name Locations Files Schedule",
