@@ -2,7 +2,6 @@ package password
 
 import (
 	"encoding/json"
-	"path"
 	"regexp"
 	"strings"
 
@@ -12,23 +11,22 @@ import (
 // LearnSecret remembers a value that is secret because of the way in which the user gave it, whatever it looks like.
 // name is the variable that holds it, or "" for a line of input.
 //
-// A value that is short, an ordinary word or a path also occurs where it is no secret. It is masked only in NAME=VALUE.
+// A value for which isJudged is true is masked only in NAME=VALUE, and does not make its variable a secret for IsSecret. So
+// commands show it, and are judged as if the runbook had spelled it out.
 func (m *Masker) LearnSecret(name, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if name != "" {
-		m.givenNames = append(m.givenNames, name)
-	}
-
 	// Output is masked line by line, so each line of a value must be known by itself.
 	for line := range strings.Lines(value) {
 		line = strings.TrimSpace(line)
-		isPath := path.IsAbs(line) && isPlainName(line)
 		switch {
-		case !isOrdinary(line) && !isPath:
+		case !isJudged(line):
 			for _, spelling := range spellings(line) {
 				m.remember(spelling)
+			}
+			if name != "" {
+				m.givenNames = append(m.givenNames, name)
 			}
 		case name != "" && line != "":
 			m.assignments = append(m.assignments, assignmentOf(name, line))

@@ -25,8 +25,29 @@ func TestGivenSecretsAreMasked(t *testing.T) {
 		if got := m.Text(c.text); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
-		if !m.IsSecret("X", c.value) {
-			t.Errorf("%s: got a variable without a secret, want one with a secret", name)
+	}
+}
+
+func TestOnlyValuesThatAreNotJudgedAreKeptOutOfCommands(t *testing.T) {
+	for value, wantSecret := range map[string]bool{
+		"etcd": false, "m1": false, "etcdutl": false, "/usr/bin/etcdutl": false, "./bin/etcdutl": false, "etcd.service": false,
+		"etcd-prod.service": false, "sudo systemctl": false, "kube-apiserver": false, "etcd-1": false, "snapshot restore": false,
+
+		"marmalade": true, "etcd-marmalade": true, "etcd-4711": true, "12-34-56": true, "etcd\nmarmalade": true,
+	} {
+		var m Masker
+		m.LearnSecret("X", value)
+		if got := m.IsSecret("X", value); got != wantSecret {
+			t.Errorf("%q: got IsSecret %v, want %v", value, got, wantSecret)
 		}
+		if got := m.Text("run " + value); strings.Contains(got, mask) != wantSecret {
+			t.Errorf("%q: got %q, want it masked: %v", value, got, wantSecret)
+		}
+	}
+
+	var m Masker
+	m.LearnSecret("API_TOKEN", "4711")
+	if !m.IsSecret("API_TOKEN", "4711") {
+		t.Error("got no secret in API_TOKEN, want one because of its name")
 	}
 }

@@ -25,8 +25,8 @@ type Masker struct {
 	values    []string
 	variables map[string]kind // the names that hold a password, beside the usual names
 
-	givenNames  []string // the variables of LearnSecret
-	assignments []rule   // for those of their values that cannot be masked everywhere
+	givenNames  []string // the variables of LearnSecret whose values are masked everywhere
+	assignments []rule   // for its other variables
 
 	moreRules, moreEnclosed []rule // beside rules and enclosed
 	skipsAmbiguous          bool   // see ambiguousName

@@ -1,15 +1,18 @@
 package password
 
 import (
+	"path"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // ordinaryWords are the words of at least minLearned bytes that firedrill looks for in commands and in messages when it
 // judges a drill. If "restore" were masked everywhere, no step would restore a snapshot, and the verdict could change. The
 // mask would not hide such a password either, because everybody can tell the word from its place.
 var ordinaryWords = strings.Fields(`
-	ansible containerd crictl docker etcdctl etcdutl firedrill iptables journalctl kubeadm kubectl kubelet kubernetes
+	ansible apiserver containerd crictl docker etcdctl etcdutl firedrill iptables journalctl kubeadm kubectl kubelet kubernetes
 	python rclone systemctl systemd
 
 	assert backup cluster compose container defrag delete disable enable endpoint export members promote reboot
@@ -23,6 +26,40 @@ var ordinaryWords = strings.Fields(`
 // isOrdinary reports whether a password also occurs in ordinary words, so that it can be masked only where its context
 // shows that it is a password.
 func isOrdinary(value string) bool {
-	lower := strings.ToLower(value)
-	return len(value) < minLearned || slices.ContainsFunc(ordinaryWords, func(word string) bool { return strings.Contains(word, lower) })
+	return len(value) < minLearned || isInOrdinaryWord(value)
+}
+
+func isInOrdinaryWord(text string) bool {
+	lower := strings.ToLower(text)
+	return slices.ContainsFunc(ordinaryWords, func(word string) bool { return strings.Contains(word, lower) })
+}
+
+// isJudged reports whether a variable's value may be something that firedrill reads in a command when it judges a drill: an
+// ordinary word or several, a path, or a unit of systemd.
+func isJudged(value string) bool {
+	isPath := path.IsAbs(value) && isPlainName(value)
+	isUnit := unitName.MatchString(value) && randomLength(value) == 0
+	return isOrdinary(value) || isPath || isUnit || isOrdinaryPhrase(value)
+}
+
+var (
+	unitName = lazyregexp.New(`^[a-z][a-z0-9@_.-]*\.(service|socket|timer|target)$`)
+	// filler matches the short words that go with ordinary words in a command or in a name.
+	filler = lazyregexp.New(`^(sudo|ssh|env|bin|sbin|usr|local|stop|save|yaml|[a-zA-Z]?\d{0,2})$`)
+)
+
+// isOrdinaryPhrase reports whether a value consists of ordinary words, as "sudo systemctl", "kube-apiserver" and "etcd-1" do.
+func isOrdinaryPhrase(value string) bool {
+	const minWord = 4 // as in "etcd"
+	hasWord := false
+	for _, part := range strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(" -_./", r) }) {
+		if filler.MatchString(part) {
+			continue
+		}
+		if len(part) < minWord || !isInOrdinaryWord(part) {
+			return false
+		}
+		hasWord = true
+	}
+	return hasWord
 }
