@@ -22,11 +22,9 @@ var (
 func checkEnvironment(env []string) error {
 	const example = "write it as in --env CONFIRM=yes, or as in --env TOKEN to read the value from the environment"
 	for i, pair := range env {
-		switch name, value, hasValue := strings.Cut(pair, "="); {
-		case !hasValue && !mayBeName(name):
+		switch name, value, _ := strings.Cut(pair, "="); {
+		case !variableName.MatchString(name), mayBeSecret(pair):
 			return hint.Add(fmt.Errorf("--env: entry %d is neither NAME nor NAME=VALUE", i+1), example)
-		case !variableName.MatchString(name):
-			return hint.Add(fmt.Errorf("--env: %q is not the name of a variable", name), example)
 		case ownVariable.MatchString(name):
 			return hint.Add(fmt.Errorf("--env: the drill sets %s itself", name), "use another name")
 		case strings.Contains(value, "\x00"):
@@ -36,13 +34,14 @@ func checkEnvironment(env []string) error {
 	return nil
 }
 
-// mayBeName reports whether an entry without a value names a variable. After a slip such as --env "$TOKEN" it is a secret,
-// which no error may quote.
-func mayBeName(entry string) bool {
-	if _, isSet := os.LookupEnv(entry); isSet {
-		return variableName.MatchString(entry)
-	}
-	return variableName.MatchString(entry) && !password.LooksSecret(entry)
+// mayBeSecret reports whether an entry looks like a secret by itself, as after the slip --env "$TOKEN". It must not count as a
+// name, because names are printed and stored. The padding of base64 looks like an assignment.
+func mayBeSecret(entry string) bool {
+	const minBase64 = 12 // a shorter entry, such as Node123=, is rather an empty variable
+	name := strings.TrimRight(entry, "=")
+	isPadded := len(entry) >= minBase64 && len(entry)%4 == 0 && !strings.Contains(name, "=")
+	_, isSet := os.LookupEnv(name)
+	return (!strings.Contains(entry, "=") || isPadded) && !isSet && password.LooksSecret(name)
 }
 
 // inheritVariables gives each variable without a value the one that it has in firedrill's environment. An empty value counts
@@ -78,15 +77,19 @@ func (r *Runbook) inheritVariables() error {
 // LearnSecrets tells a masker the secrets among the runbook's variables and its input.
 func (r *Runbook) LearnSecrets(m *password.Masker) {
 	m.LearnVariables(r.Options.Env)
-
-	secret := r.inherited
 	if r.Options.MaskValues {
-		secret = r.Options.Env
-		for _, line := range r.Options.Input {
-			m.LearnSecret("", line)
-		}
+		LearnValues(m, r.Options.Env, r.Options.Input)
+	} else {
+		LearnValues(m, r.inherited, nil)
 	}
-	for _, pair := range secret {
+}
+
+// LearnValues tells a masker that these variables, given as NAME=VALUE, and these lines of input are secret.
+func LearnValues(m *password.Masker, env, input []string) {
+	for _, line := range input {
+		m.LearnSecret("", line)
+	}
+	for _, pair := range env {
 		name, value, _ := strings.Cut(pair, "=")
 		m.LearnSecret(name, value)
 	}

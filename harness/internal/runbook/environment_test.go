@@ -13,18 +13,28 @@ import (
 
 func TestWrongVariablesAreRefusedWithoutTheirValues(t *testing.T) {
 	for pair, want := range map[string]string{
-		"hunter22":              "entry 2 is neither NAME nor NAME=VALUE",
-		"a hunter22":            "entry 2 is neither NAME nor NAME=VALUE",
-		"=hunter22":             `"" is not the name`,
-		"A-B=hunter22":          `"A-B" is not the name`,
-		"BASH_ENV=hunter22":     "sets BASH_ENV itself",
-		"FIREDRILL_BY=hunter22": "sets FIREDRILL_BY itself",
-		"A=hunter22\x00":        "NUL",
+		"hunter22":                 "entry 2 is neither NAME nor NAME=VALUE",
+		"a hunter22":               "entry 2 is neither NAME nor NAME=VALUE",
+		"=hunter22":                "entry 2 is neither",
+		"A-B=hunter22":             "entry 2 is neither",
+		"ab+hunter22/ef==":         "entry 2 is neither",
+		"Xk9hunter22Qz7Lp2Rt4Wm==": "entry 2 is neither",
+		"Xk9hunter22Qz7Lp2Rt4WmA=": "entry 2 is neither",
+		"BASH_ENV=hunter22":        "sets BASH_ENV itself",
+		"FIREDRILL_BY=hunter22":    "sets FIREDRILL_BY itself",
+		"A=hunter22\x00":           "NUL",
 	} {
 		err := checkEnvironment([]string{"sound=", pair})
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter22") {
 			t.Errorf("%q: got %v, want an error with %q and without the value", pair, err, want)
 		}
+	}
+}
+
+func TestUnusualNamesAndValuesAreAccepted(t *testing.T) {
+	env := []string{"Node123=", "Etcd3Host1=db-1", "KEY=aHVudGVyMjI=", "ETCD_V3_API=", "SIGN=="}
+	if err := checkEnvironment(env); err != nil {
+		t.Errorf("got %v for %q, want no error", err, env)
 	}
 }
 
