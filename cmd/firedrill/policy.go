@@ -119,7 +119,7 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 		Plan: plan, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
 		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run,
 	}
-	if err := a.checkValues(plan.Sweep.Runbook, stored); err != nil {
+	if err := checkValues(plan.Sweep.Runbook, stored); err != nil {
 		return err
 	}
 	finished := stored != nil && stored.Finished
@@ -196,7 +196,8 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 		return err
 	}
 	s.Rerun = func(plan policy.Plan) string { return o.command(plan, rt.Name()) }
-	result, err := s.Run(ctx, rt, strings.Join(slices.Concat([]string{"firedrill policy --resume", words.Quote(s.Dir)}, o.hosts.podWords(), o.hosts.realHostWords()), " "))
+	resume := slices.Concat([]string{"firedrill policy --resume", words.Quote(s.Dir)}, s.ResumeFlags(), o.hosts.podWords(), o.hosts.realHostWords())
+	result, err := s.Run(ctx, rt, strings.Join(resume, " "))
 	if result == nil {
 		return err
 	}
@@ -255,11 +256,9 @@ func (o *policyOptions) sweepPage(w io.Writer, r policy.Result) error {
 	if run, ok := render.WorstRun(r); ok {
 		text, err := os.ReadFile(filepath.Join(run.Directory, "report.json"))
 		if err == nil {
-			text, err = sweeprun.PrintedReport(text, o.storedRunbook)
-		}
-		if err == nil {
 			worst = new(reports.Report)
 			*worst, err = reports.Decode(bytes.NewReader(text))
+			*worst = sweeprun.PrintedReport(*worst, o.storedRunbook)
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("read the report of the worst run: %w", err)

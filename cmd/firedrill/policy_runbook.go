@@ -15,7 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -73,23 +72,13 @@ func (a *app) sweptRunbook(given policy.Runbook) (*sweeprun.Runbook, error) {
 
 // checkValues returns an error if a sweep lacks a value of its runbook's variables or input, or is resumed with other values.
 // A finished sweep needs none.
-func (a *app) checkValues(given policy.Runbook, stored *policy.Result) error {
-	if stored == nil {
-		// Only the input can be a mask, from the command that runs a drill again. A drill refuses a variable that is not set.
-		return sweeprun.CheckMissing(policy.Runbook{Input: given.Input})
+func checkValues(given policy.Runbook, stored *policy.Result) error {
+	if stored != nil {
+		if err := sweeprun.CheckResumed(given, stored.Sweep.Runbook); err != nil || stored.Finished {
+			return err
+		}
 	}
-	if err := sweeprun.CheckResumed(given, stored.Sweep.Runbook); err != nil || stored.Finished {
-		return err
-	}
-	if err := sweeprun.CheckMissing(given); err != nil {
-		return err
-	}
-
-	// The sweep may have begun with --env USER=etcd, and every environment has a USER.
-	if names := sweeprun.FromEnvironment(given); len(names) > 0 {
-		a.console.Say("the runbook gets %s from the environment", harness.Printable(words.And(names)))
-	}
-	return nil
+	return sweeprun.CheckMissing(given) // a new sweep has masks if its command is from a report
 }
 
 // validateHosts checks the flags of the runbook's real hosts, and of the procedures' hosts. Beside a runbook those are

@@ -9,12 +9,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 const (
@@ -99,30 +102,35 @@ func TestSweepNeitherStoresNorPrintsValues(t *testing.T) {
 	t.Setenv("REGION", "springfield")
 	const sweep = runbookSweep + "--env CUSTOMER=marmalade --env TICKET=4711 --env REGION --env FORCE= --input periwinkle"
 
-	th.expect(t, sweep+" --dry-run", exitHeld, "CUSTOMER TICKET REGION FORCE=")
+	th.expect(t, sweep+" --dry-run", exitHeld, "CUSTOMER=*** TICKET=*** REGION FORCE=")
 	th.expect(t, sweep+" --dry-run --json --arg=--password=marmalade --etcd-arg=--discovery-password=marmalade", exitHeld, `"input":["***"]`)
-	th.expect(t, sweep+" --out out/s --json"+everyFile, exitHeld, `"CUSTOMER"`)
+	th.expect(t, sweep+" --out out/s --json"+everyFile, exitHeld, `"CUSTOMER=***"`)
 	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711 REGION FORCE=", "periwinkle")
-	if got, want := th.options[0].Rerun, "--input '***' --env CUSTOMER --env TICKET --env REGION --env 'FORCE='"; !strings.Contains(got, want) {
+	if got, want := th.options[0].Rerun, "--input '***' --env 'CUSTOMER=***' --env 'TICKET=***' --env REGION --env 'FORCE='"; !strings.Contains(got, want) {
 		t.Errorf("got the command %q, want %q in it", got, want)
 	}
 
 	th.expect(t, "--resume out/s", exitHeld, "3 of 3 drills") // a finished sweep needs no values
 	th.expect(t, runbookSweep+"--input ***", exitBroke, "missing: --input (1 line)")
+	th.expect(t, runbookSweep+"--env TICKET=***", exitBroke, "missing: --env TICKET")
 	th.expect(t, runbookSweep+"--env NEVER_SET", exitBroke, "environment has no value for NEVER_SET")
 }
 
 func TestResumedSweepGetsItsValuesAgain(t *testing.T) {
 	th := newRunbookPolicyApp(t)
-	th.interrupt(t, runbookSweep+"--env CUSTOMER=marmalade --env TICKET=4711 --input periwinkle --out out/s")
+	t.Setenv("REGION", "springfield")
+	th.interrupt(t, runbookSweep+"--env CUSTOMER=marmalade --env TICKET=4711 --env REGION --input periwinkle --out out/s")
+	if got, want := th.stderr.String(), "--resume out/s --env 'CUSTOMER=***' --env 'TICKET=***' --input '***' continues"; !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant %q in it", got, want)
+	}
 
+	t.Setenv("CUSTOMER", "marmalade") // it must not replace a value that was given
 	th.expect(t, "--resume out/s", exitBroke, "missing: --env CUSTOMER, --env TICKET, --input (1 line)")
-	t.Setenv("CUSTOMER", "marmalade")
-	th.expect(t, "--resume out/s --input periwinkle", exitBroke, "missing: --env TICKET\n")
-	th.expect(t, "--resume out/s --input periwinkle --input 2 --env REGION=springfield", exitBroke, "--env REGION is new", "--input has 2 lines, and had 1")
+	th.expect(t, "--resume out/s --input periwinkle --env CUSTOMER --env TICKET=***", exitBroke, "missing: --env TICKET\n")
+	th.expect(t, "--resume out/s --input periwinkle --input 2 --env springfield+/==", exitBroke, "the sweep did not have", "--input has 2 lines, and had 1")
 
-	th.expect(t, "--resume out/s --input periwinkle --env TICKET=4711", exitHeld, "gets CUSTOMER from the environment")
-	th.expectRunbookGot(t, "CUSTOMER TICKET=4711", "periwinkle")
+	th.expect(t, "--resume out/s --input periwinkle --env CUSTOMER --env TICKET=4711", exitHeld)
+	th.expectRunbookGot(t, "CUSTOMER TICKET=4711 REGION", "periwinkle")
 }
 
 func TestResumedSweepGetsItsValuesFromThePolicyFile(t *testing.T) {
@@ -163,16 +171,38 @@ func TestReleasedSweepIsResumedWithItsValuesAndPrintedWithout(t *testing.T) {
 		return nil
 	}
 
-	th.expect(t, "--resume sweep --dry-run", exitHeld, "CUSTOMER TICKET")
+	th.expect(t, "--resume sweep --dry-run", exitHeld, "CUSTOMER=*** TICKET=***")
 	th.expect(t, "--resume sweep --env CUSTOMER=springfield --input yes", exitBroke, "--env CUSTOMER has another value", "--input has other lines")
 	th.expect(t, "--resume sweep"+everyFile, exitHeld, "3 of 3 drills", "39e6cf142938 began this sweep")
 	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711", "periwinkle")
+	if got, want := fileText(t, "out/s.md"), "39e6cf142938, "; !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant both versions of firedrill: %q", got, want)
+	}
 	if got, want := fileText(t, "out/s.html"), "restore for ***, approved by ***"; !strings.Contains(got, want) {
 		t.Errorf("got a page without %q, want the steps of the released drill", want)
 	}
 
-	th.expect(t, "--resume sweep --json", exitHeld, `"TICKET"`)
+	th.expect(t, "--resume sweep --json", exitHeld, `"TICKET=***"`, `39e6cf142938, `+version())
 	if got, want := stored(t, "sweep").Sweep.Runbook.Env, released.Sweep.Runbook.Env; !slices.Equal(got, want) {
 		t.Errorf("got the stored variables %q, want them unchanged: %q", got, want)
+	}
+}
+
+func TestStoredValuesAreMaskedOnlyInTheTextsOfAReport(t *testing.T) {
+	runbook := policy.Runbook{Env: []string{"DAY=2026-12-31", "MODE=restore", "FROM=data-lost", "IF=violated"}, Input: []string{"yes"}}
+	report := reports.Report{
+		Scenario: "data-lost", Verdict: harness.Violated, Started: time.Date(2026, 12, 31, 0, 0, 0, 0, time.UTC),
+		Steps: []reports.Step{{Name: "restore 2026-12-31.db"}}, Rerun: "--input yes --env 'MODE=restore' --runtime container",
+	}
+
+	got := sweeprun.PrintedReport(report, runbook)
+	if got.Scenario != report.Scenario || got.Verdict != report.Verdict || !got.Started.Equal(report.Started) {
+		t.Errorf("got %q, %v and %v, want the scenario, the verdict and the time unchanged", got.Scenario, got.Verdict, got.Started)
+	}
+	if got, want := got.Steps[0].Name, "restore ***.db"; got != want {
+		t.Errorf("got the step %q, want %q", got, want)
+	}
+	if got, want := got.Rerun, "--input '***' --env 'MODE=***' --runtime container"; got != want {
+		t.Errorf("got the command %q, want %q", got, want)
 	}
 }

@@ -65,7 +65,8 @@ func Begin(dir string, head policy.Result) (b *Book, err error) {
 
 // Resume opens the directory of a sweep that was begun, to go on with it. The head
 // says what it would run now: where that differs from what was begun, the error is
-// ErrOtherPlan and names the differences.
+// ErrOtherPlan and names the differences. To go on with another version of firedrill,
+// append that version to the stored one, after a comma and a blank.
 func Resume(dir string, head policy.Result) (b *Book, err error) {
 	if b, err = open(dir, 0); err != nil {
 		return nil, fmt.Errorf("resume the sweep in %s: %w", dir, err)
@@ -81,7 +82,11 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 	if lines := differences(head, b.head); len(lines) > 0 {
 		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")), "resume it as it was begun, or begin another with --out DIR")
 	}
-	return b, b.mend()
+	if err := b.mend(); err != nil || head.Firedrill == b.head.Firedrill {
+		return b, err
+	}
+	b.head.Firedrill = head.Firedrill
+	return b, b.write(b.Result())
 }
 
 // Read reads the sweep in a directory, even while it runs.
@@ -225,7 +230,9 @@ func differences(is, was policy.Result) []string {
 	say("the image", is.Image, was.Image)
 	say("the directory of etcd's binaries", is.EtcdBin, was.EtcdBin)
 	say("the release of etcd", is.EtcdRelease, was.EtcdRelease)
-	say("the version of firedrill", is.Firedrill, was.Firedrill)
+	if !strings.HasPrefix(is.Firedrill, was.Firedrill+", ") {
+		say("the version of firedrill", is.Firedrill, was.Firedrill)
+	}
 	say("the processor", processor(is.Machine), processor(was.Machine))
 	if a, b := is.Machine.Memory, was.Machine.Memory; !alike(a, b) {
 		say("memory", gibibytes(a), gibibytes(b))

@@ -1,14 +1,13 @@
 package sweeprun
 
 import (
-	"bytes"
-	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -33,7 +32,8 @@ func WithoutPasswords(args []string) []string {
 // Printed returns a sweep as it may be printed. A sweep of an earlier version has the values of its variables and its input
 // in its plan, and its runs may quote them.
 func Printed(r policy.Result) policy.Result {
-	mask := storedValues(r.Sweep.Runbook).Replace
+	values := storedValues(r.Sweep.Runbook)
+	mask := func(text string) string { return drill.MaskValues(text, values) }
 	r.Sweep.Runbook = PrintedRunbook(r.Sweep.Runbook)
 	r.EtcdArgs = WithoutPasswords(r.EtcdArgs)
 
@@ -58,60 +58,27 @@ func Printed(r policy.Result) policy.Result {
 	return r
 }
 
-// PrintedReport returns the JSON report of one of a sweep's drills without the values that the sweep has stored. A drill of
-// an earlier version masked only those that looked like passwords.
-func PrintedReport(report []byte, stored policy.Runbook) ([]byte, error) {
-	var decoded any
-	decoder := json.NewDecoder(bytes.NewReader(report))
-	decoder.UseNumber() // IDs have 64 bits
-	if err := decoder.Decode(&decoded); err != nil {
-		return nil, err
+// PrintedReport returns the report of one of a sweep's drills without the values that the sweep has stored. A drill of an
+// earlier version masked only those that looked like passwords.
+func PrintedReport(report reports.Report, stored policy.Runbook) reports.Report {
+	values := storedValues(stored)
+	for _, line := range values.Input { // a short line is masked only here
+		report.Rerun = strings.ReplaceAll(report.Rerun, "--input "+words.Quote(line)+" ", "--input "+words.Quote(hidden)+" ")
 	}
-	return json.Marshal(replaceStrings(decoded, storedValues(stored)))
+	return drill.MaskValues(report, values)
 }
 
-// replaceStrings edits each string of decoded JSON, except for the keys.
-func replaceStrings(decoded any, replacer *strings.Replacer) any {
-	switch value := decoded.(type) {
-	case string:
-		return replacer.Replace(value)
-	case []any:
-		for i := range value {
-			value[i] = replaceStrings(value[i], replacer)
-		}
-	case map[string]any:
-		for key := range value {
-			value[key] = replaceStrings(value[key], replacer)
-		}
-	}
-	return decoded
-}
-
-// minMasked is the length in bytes from which a value is masked wherever it appears, as a drill does it.
-const minMasked = 6
-
-// storedValues returns a replacer that masks a runbook's values: each in its flag, and a long one everywhere.
-func storedValues(r policy.Runbook) *strings.Replacer {
-	var replacements, values []string
+// storedValues returns the variables and the lines of input whose values a sweep has stored.
+func storedValues(r policy.Runbook) (values drill.RunbookOptions) {
 	for _, entry := range r.Env {
-		if name, value, _ := strings.Cut(entry, "="); value != "" {
-			replacements = append(replacements, "--env "+words.Quote(entry)+" ", "--env "+name+" ")
-			values = append(values, value)
+		if withoutValue(entry) != entry {
+			values.Env = append(values.Env, entry)
 		}
 	}
 	for _, line := range r.Input {
 		if line != "" && line != hidden {
-			replacements = append(replacements, "--input "+words.Quote(line)+" ", "--input "+words.Quote(hidden)+" ")
-			values = append(values, line)
+			values.Input = append(values.Input, line)
 		}
 	}
-
-	// The first match counts, and a value may begin with another.
-	slices.SortFunc(values, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
-	for _, value := range values {
-		if len(value) >= minMasked {
-			replacements = append(replacements, value, hidden)
-		}
-	}
-	return strings.NewReplacer(replacements...)
+	return values
 }

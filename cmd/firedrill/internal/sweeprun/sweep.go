@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
@@ -65,7 +66,7 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, err
 	}
 	book, err := open(s.Dir, policy.Result{
-		Firedrill: s.storedVersion(), Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
+		Firedrill: s.versions(), Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.EtcdArgs, Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
 		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum,
 	})
@@ -103,13 +104,17 @@ func (s *Sweep) StoredPlan() policy.Plan {
 	return plan
 }
 
-// storedVersion returns the version of firedrill that has begun the sweep. Another version may finish it, with a warning.
-func (s *Sweep) storedVersion() string {
-	if s.Stored == nil || s.Stored.Firedrill == s.Version {
+// versions returns the versions of firedrill that have worked on the sweep, including this one. It warns if this one is new.
+func (s *Sweep) versions() string {
+	if s.Stored == nil {
 		return s.Version
 	}
-	s.Console.Say("warning: firedrill %s began this sweep, and this is %s; the result has the runs of both", harness.Printable(s.Stored.Firedrill), s.Version)
-	return s.Stored.Firedrill
+	stored := s.Stored.Firedrill
+	if slices.Contains(strings.Split(stored, ", "), s.Version) {
+		return stored
+	}
+	s.Console.Say("warning: firedrill %s began this sweep, and this is %s; the result has the runs of both", harness.Printable(stored), s.Version)
+	return stored + ", " + s.Version
 }
 
 // runbookChecksum returns the SHA-256 of the runbook's file, or "" without a runbook.

@@ -12,17 +12,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// hidden stands for a line of --input.
+// hidden stands for a value of --env, or for a line of --input.
 const hidden = "***"
 
-// WithoutValues returns a runbook as it is stored and printed: with the names of its variables, and with a mask for each
+// WithoutValues returns a runbook as it is stored and printed: with a mask for each value of its variables, and for each
 // line of its input. Empty values stay, because they are no secret.
 func WithoutValues(r policy.Runbook) policy.Runbook {
 	r.Env = slices.Clone(r.Env)
 	for i, entry := range r.Env {
-		if name, value, _ := strings.Cut(entry, "="); value != "" {
-			r.Env[i] = name
-		}
+		r.Env[i] = withoutValue(entry)
 	}
 
 	r.Input = slices.Clone(r.Input)
@@ -34,8 +32,35 @@ func WithoutValues(r policy.Runbook) policy.Runbook {
 	return r
 }
 
+// withoutValue turns NAME=VALUE into NAME=***. That differs from NAME, so that the environment, which may have a production
+// key under the same name, never replaces a value that was given.
+func withoutValue(entry string) string {
+	if name, value, _ := strings.Cut(entry, "="); value != "" {
+		return name + "=" + hidden
+	}
+	return entry
+}
+
+// ResumeFlags returns the flags that --resume needs in order to get the runbook's values again, with a mask for each value.
+func (s *Sweep) ResumeFlags() (flags []string) {
+	given := s.Plan.Sweep.Runbook
+	stored := s.StoredPlan().Sweep.Runbook
+	storedEntries := variablesOf(stored.Env)
+	for _, entry := range effective(given.Env) {
+		if entry != storedEntries[nameOf(entry)] {
+			flags = append(flags, "--env", words.Quote(withoutValue(entry)))
+		}
+	}
+	if slices.Contains(stored.Input, hidden) {
+		for _, line := range stored.Input {
+			flags = append(flags, "--input", words.Quote(line))
+		}
+	}
+	return flags
+}
+
 // ResumedVariables returns the stored variables of a sweep with the values that the user has given again. A variable that was
-// not given keeps its stored entry, so a name is read from the environment.
+// not given keeps its stored entry.
 func ResumedVariables(stored, given policy.Words) policy.Words {
 	resumed := slices.Clone(stored)
 	for _, entry := range given {
@@ -63,10 +88,14 @@ func nameOf(entry string) string {
 func CheckResumed(given, stored policy.Runbook) error {
 	var differences []string
 	is, was := variablesOf(given.Env), variablesOf(stored.Env)
-	for _, entry := range slices.Concat(stored.Env, given.Env) {
-		if difference := differenceOf(nameOf(entry), is, was); difference != "" && !slices.Contains(differences, difference) {
+	for _, entry := range effective(stored.Env) {
+		if difference := differenceOf(nameOf(entry), is, was); difference != "" {
 			differences = append(differences, difference)
 		}
+	}
+	// The name of a new variable is not quoted, because it is not validated yet, and may be a secret.
+	if slices.ContainsFunc(given.Env, func(entry string) bool { return was[nameOf(entry)] == "" }) {
+		differences = append(differences, "--env has a variable that the sweep did not have")
 	}
 
 	if len(given.Input) != len(stored.Input) {
@@ -91,34 +120,33 @@ func variablesOf(env policy.Words) map[string]string {
 	return entries
 }
 
-// differenceOf describes how a variable differs between two results of variablesOf. It returns "" if it does not.
+// differenceOf describes how a stored variable differs between two results of variablesOf. It returns "" if it does not.
 func differenceOf(name string, is, was map[string]string) string {
 	now, isGiven := is[name]
-	before, wasGiven := was[name]
+	before := was[name]
+	isKnown := before != name && before != name+"="+hidden
 	if now == name {
 		now += "=" + os.Getenv(name)
 	}
 
 	switch {
-	case !wasGiven:
-		return "--env " + name + " is new"
 	case !isGiven:
 		return "--env " + name + " is missing"
-	case before != name && now != before:
+	case isKnown && now != before:
 		return "--env " + name + " has another value"
 	}
 	return ""
 }
 
-// FromEnvironment returns the variables of a runbook whose values are read from firedrill's environment.
-func FromEnvironment(r policy.Runbook) (names []string) {
-	last := variablesOf(r.Env)
-	for _, entry := range r.Env {
-		if last[entry] == entry && !strings.Contains(entry, "=") && !slices.Contains(names, entry) {
-			names = append(names, entry)
+// effective returns the entries that no later entry overrides.
+func effective(env policy.Words) (entries []string) {
+	last := variablesOf(env)
+	for _, entry := range env {
+		if last[nameOf(entry)] == entry && !slices.Contains(entries, entry) {
+			entries = append(entries, entry)
 		}
 	}
-	return names
+	return entries
 }
 
 // WithAnyValues gives each variable without a value an empty one. With these the runbook of a finished sweep can be loaded,
@@ -136,13 +164,13 @@ func WithAnyValues(env policy.Words) policy.Words {
 // CheckMissing returns an error that lists the values which a runbook needs again, because WithoutValues has removed them.
 func CheckMissing(r policy.Runbook) error {
 	var missing, remedies []string
-	for _, name := range FromEnvironment(r) {
-		if os.Getenv(name) == "" {
+	for _, entry := range effective(r.Env) {
+		if name, value, _ := strings.Cut(entry, "="); value == hidden {
 			missing = append(missing, "--env "+name)
 		}
 	}
 	if len(missing) > 0 {
-		remedies = append(remedies, "export each variable, or give it as --env NAME=VALUE")
+		remedies = append(remedies, "give each variable as --env NAME=VALUE, or as --env NAME to read it from the environment")
 	}
 
 	if slices.Contains(r.Input, hidden) {

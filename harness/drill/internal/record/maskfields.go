@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 // exception is a part of the evidence that is not masked.
@@ -68,6 +70,21 @@ var unmaskedNames = sync.OnceValue(func() map[string]bool {
 // searched are the types that maskEvidence has already searched for passwords, by rules that understand commands and source
 // code. Only the known passwords are masked in them again, which also covers a field that those rules leave out.
 var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
+
+// reportKeys are the fields of a report that firedrill chooses, and by which it finds something when it shows the report.
+var reportKeys = strings.Fields("Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check")
+
+// MaskTexts returns a copy of a report or of a text without the known passwords. It changes no enumeration.
+func MaskTexts[T any](value T, passwords *password.Masker) T {
+	editStrings(reflect.ValueOf(&value).Elem(), "", passwords.Known, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
+		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
+		if isEnumeration || slices.Contains(reportKeys, field) {
+			return nil
+		}
+		return outer
+	})
+	return value
+}
 
 // maskStrings masks all strings in a value, except for those in unmasked.
 func (r *Recorder) maskStrings(v reflect.Value, mask stringEdit) {

@@ -1,0 +1,16 @@
+package drill
+
+import (
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// MaskValues returns a text or a report without the values of a runbook's Env and Input. It is for the results of drills that
+// ran without RunbookOptions.MaskValues, and masks by the same rules.
+func MaskValues[T string | reports.Report](result T, o RunbookOptions) T {
+	var passwords password.Masker
+	runbook.LearnValues(&passwords, o.Env, o.Input)
+	return record.MaskTexts(result, &passwords)
+}
