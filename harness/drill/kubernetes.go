@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
@@ -30,6 +31,11 @@ func (k *kubernetesApplication) say(format string, args ...any) {
 	k.drill.recorder.Say(harness.KubernetesEvent, "", format, args...)
 }
 
+// withheld filters an error of the control plane, whose logs and answers can quote the objects of a user's snapshot.
+func (k *kubernetesApplication) withheld(err error) error {
+	return withhold.Error(err, k.drill.recorder.Output.Text)
+}
+
 // start starts a control plane on the cluster.
 func (k *kubernetesApplication) start(ctx context.Context) error {
 	d := k.drill
@@ -41,10 +47,10 @@ func (k *kubernetesApplication) start(ctx context.Context) error {
 		k.observers, err = d.site.Provider.ControlPlane().StartKubernetes(ctx, kubernetes.Config{
 			Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.DataDir,
 			Endpoints: site.Endpoints(d.site.Hosts.Targets()), CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS,
-			Now: d.recorder.Now, Say: k.say, Broke: func(err error) { d.recorder.Broke("", err) },
+			Now: d.recorder.Now, Say: k.say, Broke: func(err error) { d.recorder.Broke("", k.withheld(err)) },
 		})
 		if err != nil {
-			return fmt.Errorf("start Kubernetes: %w", err)
+			return fmt.Errorf("start Kubernetes: %w", k.withheld(err))
 		}
 		return nil
 	})
@@ -54,7 +60,7 @@ func (k *kubernetesApplication) start(ctx context.Context) error {
 func (*kubernetesApplication) confirm(context.Context) error { return nil }
 
 func (k *kubernetesApplication) change(ctx context.Context) error {
-	return wait.Within(ctx, k.drill.site.Limit(kubernetesChanges), k.observers.Change)
+	return k.withheld(wait.Within(ctx, k.drill.site.Limit(kubernetesChanges), k.observers.Change))
 }
 
 func (k *kubernetesApplication) struck() { k.observers.Struck() }

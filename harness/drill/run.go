@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -100,6 +101,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		}
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
+		err = withhold.Error(err, d.recorder.Output.Exits)
 		if diskfull.In(err.Error()) { // by its text, because it may quote the output of any program
 			err = hint.Default(err, d.diskFullHint())
 		}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
@@ -25,6 +26,11 @@ func newOutputFilter(p plan, o Options) *withhold.Filter {
 	filter := withhold.New()
 	for _, step := range p.steps {
 		filter.Learn(step.Name)
+	}
+	for _, promise := range p.scenario.Promises {
+		if refused, ok := promise.(check.ProcedureRefused); ok {
+			filter.Learn(refused.Because)
+		}
 	}
 	return filter
 }

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
@@ -27,6 +27,7 @@ type member struct {
 	peerURL, clientURL string
 	plain              *tlsproxy.Proxy       // nil: the member has no plain endpoint
 	restricted         *socketowner.Listener // of plain; nil: it accepts every user
+	output             *withhold.Filter      // for etcd's reasons for its exits
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // its etcd may be seen to be killed, which is no news
 
@@ -47,20 +48,15 @@ func (m *member) PowerOff(ctx context.Context) error {
 func (m *member) Etcd(ctx context.Context) (harness.EtcdState, error) {
 	state, err := m.Host.Etcd(ctx)
 	if state.LastExit != nil {
-		state.LastExit = redacted(*state.LastExit)
+		state.LastExit = m.redacted(*state.LastExit)
 	}
 	return state, err
 }
 
-// redacted removes the parts of etcd's last message that may hold keys or values: quoted text, and the value of a panic
-// that is not the Go runtime's.
-func redacted(exit harness.EtcdExit) *harness.EtcdExit {
-	if strings.HasPrefix(exit.Words, "panic: ") && !strings.HasPrefix(exit.Words, "panic: runtime error: ") {
-		exit.Words = "panic"
-	}
-	if quote := strings.IndexAny(exit.Words, "\"'`"); quote >= 0 {
-		exit.Words = exit.Words[:quote] + "…"
-	}
+// redacted returns an exit without the words that may be the snapshot's keys or values.
+func (m *member) redacted(exit harness.EtcdExit) *harness.EtcdExit {
+	m.output.AddExit(exit.Words)
+	exit.Words = m.output.Text(exit.Words)
 	return &exit
 }
 
@@ -72,8 +68,11 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	if r.rack, err = rt.Build(ctx, r.report.ID); err != nil {
 		return diskfull.FromText(err)
 	}
+	output := withhold.New()
+	output.Learn(r.o.EtcdArgs...)
+	output.Learn(r.plan.hosts...)
 	for _, name := range r.plan.hosts {
-		r.members = append(r.members, &member{report: reports.RehearsedHost{Host: name}})
+		r.members = append(r.members, &member{output: output, report: reports.RehearsedHost{Host: name}})
 	}
 	if err := parallel.Do(r.members, func(m *member) (err error) {
 		if m.Host, err = r.rack.Provision(ctx, harness.HostSpec{Name: m.report.Host, Event: func(e harness.HostEvent) { r.hostEvent(m, e) }}); err == nil {
@@ -123,7 +122,7 @@ func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 	case diskfull.In(e.Exit.Words):
 		r.abort(fmt.Errorf("etcd on %s exited: %w", e.Host, syscall.ENOSPC))
 	default:
-		r.say(harness.WarningEvent, e.Host, "etcd %s", redacted(*e.Exit))
+		r.say(harness.WarningEvent, e.Host, "etcd %s", m.redacted(*e.Exit))
 	}
 }
 

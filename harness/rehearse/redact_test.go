@@ -4,30 +4,35 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
+
+var placeholder = regexp.MustCompile(`\[withheld-\w+\]`)
 
 func TestLastMessageOfEtcdIsRedacted(t *testing.T) {
 	for message, want := range map[string]string{
 		"":                                  "",
 		"failed to open: disk":              "failed to open: disk",
 		"flag provided but not defined: -x": "flag provided but not defined: -x",
-		`failed to parse: parsing "/registry/secrets/x": invalid`: "failed to parse: parsing …",
-		"panic: /registry/secrets/x":                              "panic",
+		`failed to parse: parsing "/registry/secrets/x": invalid`: `failed to parse: parsing "/registry/#": invalid`,
+		"panic: /registry/secrets/x":                              "panic: /registry/#",
 		"panic: runtime error: index out of range [3]":            "panic: runtime error: index out of range [3]",
 	} {
 		exit := harness.EtcdExit{Code: 2, Words: message}
-		state, err := (&member{Host: exited{exit: exit}}).Etcd(t.Context())
-		if err != nil || state.LastExit.Words != want {
+		m := &member{Host: exited{exit: exit}, output: withhold.New()}
+		state, err := m.Etcd(t.Context())
+		if err != nil || placeholder.ReplaceAllString(state.LastExit.Words, "#") != want {
 			t.Errorf("%q became %q, want %q: %v", message, state.LastExit.Words, want, err)
 		}
 		var told progress
-		(&rehearsal{o: Options{Progress: told.take}}).hostEvent(&member{}, harness.HostEvent{Kind: harness.EtcdExited, Exit: &exit, Text: exit.String()})
-		if len(told.lines) != 1 || !strings.HasSuffix(told.lines[0], want) {
+		(&rehearsal{o: Options{Progress: told.take}}).hostEvent(m, harness.HostEvent{Kind: harness.EtcdExited, Exit: &exit, Text: exit.String()})
+		if len(told.lines) != 1 || !strings.HasSuffix(told.lines[0], state.LastExit.Words) {
 			t.Errorf("%q was reported as %q, want %q", message, told.lines, want)
 		}
 	}

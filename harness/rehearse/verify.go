@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/tether"
 )
 
@@ -20,7 +21,7 @@ const verifyDeadline = 10 * time.Minute
 
 // verify runs the user's program with the restored cluster in its environment, as etcdctl reads it. Its exit code is
 // the verdict.
-func (r *rehearsal) verify(ctx context.Context) error {
+func (r *rehearsal) verify(ctx context.Context) (err error) {
 	if r.o.Verify == "" {
 		return nil
 	}
@@ -32,11 +33,12 @@ func (r *rehearsal) verify(ctx context.Context) error {
 	}
 	var out bytes.Buffer
 	program := exec.CommandContext(limited, r.o.Verify)
-	dir, err := os.MkdirTemp("", "firedrill-verify-")
+	private, err := privatedir.Create(r.report.ID)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { err = errors.Join(err, private.Remove()) }()
+	dir := private.Path()
 	login, err := r.etcdctlLogin(dir)
 	if err != nil {
 		return err

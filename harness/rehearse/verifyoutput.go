@@ -26,7 +26,7 @@ func (r *rehearsal) quoteLastLine(printed string) string {
 	if filtered == line {
 		return escaped(line)
 	}
-	return escaped(filtered) + " (words that may be the snapshot's data are withheld; --show-output shows them)"
+	return escaped(filtered) + " (" + withhold.Note + ")"
 }
 
 // scriptText returns the text of a program, or "" if the program is binary or cannot be read.

@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 func TestLastLineOfVerifyHasNoDataUnlessTheUserAsks(t *testing.T) {
@@ -25,5 +28,24 @@ func TestLastLineOfVerifyHasNoDataUnlessTheUserAsks(t *testing.T) {
 		if got := r.quoteLastLine(c.printed); !regexp.MustCompile(c.want).MatchString(got) {
 			t.Errorf("got %q for %q with ShowOutput %t, want a match of %s", got, c.printed, c.show, c.want)
 		}
+	}
+}
+
+// The next run removes a private directory after a kill.
+func TestFilesOfVerifyAreInThePrivateDirectory(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "verify.sh")
+	if err := os.WriteFile(program, []byte("#!/bin/sh\ntest -d \"$TMPDIR\"/firedrill-*/one-data/private\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	tmp := t.TempDir()
+	t.Setenv("TMPDIR", tmp)
+
+	r := &rehearsal{o: Options{Verify: program}}
+	r.report = reports.Rehearsal{ID: "one", Snapshot: &reports.RehearsedFile{}}
+	if err := r.verify(t.Context()); err != nil || r.seen.verified.Verdict != harness.Held {
+		t.Errorf("got %+v and the error %v, want a program that finds the private directory", r.seen.verified, err)
+	}
+	if left, _ := filepath.Glob(tmp + "/*/*"); len(left) > 0 {
+		t.Errorf("got %v afterwards, want no files", left)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -78,7 +79,8 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 		return err
 	}
 	if out.ExitCode != 0 {
-		return fmt.Errorf("restore the preloaded snapshot on %s: %s exited with status %d: %s", h.Name(), hosts.Etcdutl(), out.ExitCode, out.Stderr)
+		printed := withhold.Error(errors.New(out.Stderr), c.Site.Recorder.Output.EtcdLog) // it quotes the data that it cannot read
+		return fmt.Errorf("restore the preloaded snapshot on %s: %s exited with status %d: %w", h.Name(), hosts.Etcdutl(), out.ExitCode, printed)
 	}
 	return c.Site.GiveToEtcd(ctx, h, at.Dir, at.WAL)
 }

@@ -29,6 +29,7 @@ func (r *Recorder) Now() time.Duration { return time.Since(r.timeline.start) }
 // Say records an event.
 func (r *Recorder) Say(kind harness.EventKind, host, format string, args ...any) {
 	r.Output.Learn(format)
+	args = r.withholdInErrors(kind, args)
 	r.SayEvent(harness.Event{Kind: kind, Host: host, Text: fmt.Sprintf(format, args...)})
 }
 

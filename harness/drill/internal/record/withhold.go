@@ -12,23 +12,30 @@ import (
 
 // ownFields lists, for each type, the fields of the evidence that quote no program which could read the cluster's keys. They have
 // firedrill's own observations, or the user's input. Every other string is filtered, and so is that of a new field.
+// Where these fields quote etcd's reason for an exit, that part is filtered too.
 var ownFields = map[string]string{
 	"Evidence": `Drill Scenario Runtime EtcdVersion Firedrill Hosts BornHosts EtcdArgs Rerun Batch TrafficPrefix Cluster
 		NodesEtcdVersion VersionedCalls Checks Faults Settings Exits IgnoredPlaces SupervisorCalls Gone Power Starts Backups Fetches
 		Survivors Listed Before After DisksBegan DisksAfter KeptBegan KeptAfter CopiesBegan CopiesAfter RunbookFile Victims
 		Complication Schedule Site Unimitated FilledDisks FullDisks Hashes LeasesBefore LeasesAfter Watcher Caches Login Trials
 		MemberWatches PortsBefore PortsAfter BackupAfter CertificatesStruck CertificatesAfter FlawedCertificates Peerings Components
-		ComponentHosts Disabled Kubernetes Nodes Machine`,
+		ComponentHosts Disabled Machine`,
 
 	"ApplicationRecord": "Name Prefix Host",
 	"BackupJobRecord":   "Name Locations Files Schedule",
 	"Dataset":           "Digest Damaged",
+	"DisturbedPod":      "By",
+	"DownComponent":     "Name",
 	"DownMember":        "Host State",
+	"InformerRecord":    "Name",
 	"JobFailure":        "Host File",
 	"JobRun":            "Host",
+	"KubernetesRecord":  "Version LeaderElection Wrong Components",
 	"Lack":              "Host Place",
 	"LeftRunning":       "Host",
 	"LineTime":          "Place",
+	"NodesView":         "Unsettled",
+	"NodeView":          "Host",
 	"PagePart":          "Host Place Reason",
 	"ProcedureRecord":   "Announced Skipped",
 	"RunbookNote":       "Hosts Place",
@@ -65,6 +72,7 @@ func (r *Recorder) learnOwnWords() {
 		return text
 	}
 	ev := r.Evidence()
+	r.addExitsOf(ev)
 	editStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer stringEdit) stringEdit {
 		if isOwnField(field) {
 			return learn
@@ -82,6 +90,28 @@ func (r *Recorder) learnOwnWords() {
 	}
 }
 
+// WithholdExit keeps etcd's reason for an exit out of all that is recorded from now on, as far as it may be a user's data.
+func (r *Recorder) WithholdExit(exit *harness.EtcdExit) {
+	if exit != nil && r.Output != nil {
+		r.Output.AddExit(exit.Words)
+		r.Output.AddExit(r.Passwords.Text(exit.Words)) // passwords are masked first
+	}
+}
+
+// addExitsOf tells the filter all exits in the evidence, such as those of trials.
+func (r *Recorder) addExitsOf(ev harness.Evidence) {
+	add := func(reason string) string {
+		r.Output.AddExit(reason)
+		return reason
+	}
+	editStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer stringEdit) stringEdit {
+		if field == "EtcdExit.Words" {
+			return add
+		}
+		return outer
+	})
+}
+
 // learnStep teaches the filter the command of a step that the scenario has written.
 func (r *Recorder) learnStep(step harness.StepRecord) {
 	if step.By == "" {
@@ -96,9 +126,24 @@ func (r *Recorder) withholdInEvent(e harness.Event) string {
 	}
 	if e.Routine || slices.Contains(ownEvents, e.Kind) || !r.Marked(harness.Booted) {
 		r.Output.Learn(e.Text)
-		return e.Text
+		return r.Output.Exits(e.Text)
 	}
 	return r.Output.Text(e.Text)
+}
+
+// withholdInErrors filters the errors among the arguments of an own event, because an error can quote any program.
+func (r *Recorder) withholdInErrors(kind harness.EventKind, args []any) []any {
+	if r.Output == nil || !slices.Contains(ownEvents, kind) || !r.Marked(harness.Booted) {
+		return args
+	}
+
+	filtered := slices.Clone(args)
+	for i, arg := range args {
+		if err, isError := arg.(error); isError {
+			filtered[i] = r.Output.Text(err.Error())
+		}
+	}
+	return filtered
 }
 
 // withholdIn filters all strings of the evidence or of a part of it, except for those in ownFields.
@@ -108,8 +153,11 @@ func withholdIn[T any](filter *withhold.Filter, value *T) {
 	}
 	editStrings(reflect.ValueOf(value).Elem(), "", filter.Text, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
 		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
-		if isEnumeration || isOwnField(field) {
+		switch {
+		case isEnumeration:
 			return nil
+		case isOwnField(field):
+			return filter.Exits
 		}
 		return outer
 	})

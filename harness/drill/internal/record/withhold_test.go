@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -45,6 +46,15 @@ func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
 		Applications: []harness.ApplicationRecord{{States: []harness.ApplicationState{{Text: v}}, Waits: []harness.ApplicationWait{{Text: v}}}},
 		DatasetAfter: &harness.Dataset{Newest: v, App: harness.AppState{WrongValue: v}, Foreign: &harness.ForeignKeys{Prefixes: []string{v}}},
 		Interruption: &harness.InterruptionRecord{Name: v},
+		Exits:        []harness.HostExit{{EtcdExit: harness.EtcdExit{Words: "panic: " + v}}},
+		Trials:       []harness.TrialRecord{{Restarts: []harness.Restart{{Differs: "etcd exited: panic: " + v}}}},
+		Kubernetes: &harness.KubernetesRecord{
+			Informers: []harness.InformerRecord{{Differing: []string{"secret/" + v}}},
+			Disturbed: []harness.DisturbedPod{{Pod: v, Workload: v}},
+			Unready:   []harness.UnreadyWorkload{{Workload: v}},
+			Error:     v,
+		},
+		Nodes: []harness.NodesView{{Deployment: v, Nodes: []harness.NodeView{{APIServer: v, Node: v, Down: []harness.DownComponent{{LastWords: v}}}}}},
 	}
 
 	text, err := json.Marshal(withheld(ev))
@@ -53,6 +63,27 @@ func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
 	}
 	if ev.Steps[0].Command != v || failure.Output != v {
 		t.Errorf("got %+v and %+v in an earlier copy of the evidence, want no change", ev.Steps, failure)
+	}
+}
+
+func TestOwnEventsQuoteNoData(t *testing.T) {
+	const v = "hunter2"
+	var progress []string
+	r := &Recorder{Output: withhold.New()}
+	if err := r.Open(t.TempDir(), "test", time.Now(), func(e harness.Event) { progress = append(progress, e.Text) }); err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	r.Begin(harness.Evidence{})
+
+	exit := harness.EtcdExit{Code: 2, Words: "panic: " + v}
+	r.WithholdExit(&exit)
+	r.Say(harness.HostLine, "m1", "etcd %s", exit)
+	r.Mark(harness.Booted)
+	r.Say(harness.KubernetesEvent, "", "not settled: %v", errors.New(v))
+
+	if text := strings.Join(progress, "\n"); strings.Contains(text, v) || strings.Count(text, "[withheld-") != 2 {
+		t.Errorf("got %q, want two events with a placeholder for %q", progress, v)
 	}
 }
 

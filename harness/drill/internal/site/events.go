@@ -26,6 +26,7 @@ func (hs *Hosts) hostEvent(e harness.HostEvent) {
 
 func (hs *Hosts) note(e harness.HostEvent) {
 	at := hs.recorder.Now()
+	hs.recorder.WithholdExit(e.Exit)
 	switch {
 	case e.Kind == harness.EtcdBackOff: // the exit was told, and the next start will be
 	case e.Kind == harness.ManifestUnimitated: // the result names those that matter

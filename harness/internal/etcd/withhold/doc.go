@@ -8,6 +8,6 @@
 // because a drill reads these messages to name the cause of a failure. And the caller teaches the Filter the texts that it stores
 // anyway, such as the runbook.
 //
-// A value still gets through if it consists of known words, such as "true". So does a number of up to five digits beside a known
-// word, if no unknown word is next to it.
+// A value still gets through if it consists of known words, such as "true". So do up to three short numbers or letters beside a
+// known word, if no unknown word is next to them.
 package withhold

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"strings"
 	"sync"
 	"unicode"
@@ -20,6 +21,7 @@ type Filter struct {
 
 	mu    sync.RWMutex
 	known map[string]bool
+	exits []string // see AddExit; the longest comes first
 }
 
 // New returns a filter that knows the usual words of messages.
@@ -29,18 +31,21 @@ func New() *Filter {
 	return f
 }
 
-// Learn adds the words of texts that cannot contain the snapshot's data.
+// Learn adds the words of texts that cannot contain the snapshot's data, except where they quote an exit of etcd.
 func (f *Filter) Learn(texts ...string) {
 	if f == nil {
 		return
 	}
+
+	var words []string
+	for _, text := range texts {
+		words = append(words, strings.FieldsFunc(f.Exits(text), isSeparator)...)
+	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
-
-	for _, text := range texts {
-		for _, word := range strings.FieldsFunc(text, isSeparator) {
-			f.known[normalized(word)] = true
-		}
+	for _, word := range words {
+		f.known[normalized(word)] = true
 	}
 }
 
@@ -71,7 +76,8 @@ type span struct{ from, to int }
 
 type word struct {
 	span
-	kind wordKind
+	kind    wordKind
+	isMinor bool // also if it is known
 }
 
 type wordKind int
@@ -81,6 +87,8 @@ const (
 	known
 	// minor is a short number, a letter, a time or an address. Messages are full of these, but so is a hexadecimal dump.
 	minor
+	// timeoutCode is gRPC's word for a timeout. It is kept even between unknown words, because it can excuse a recovery.
+	timeoutCode
 )
 
 // separators end a word, as white space does. Dots and dashes do not, so that "my-etcd.key" is not three known words.
@@ -110,18 +118,30 @@ var (
 // minKnownLength is the length from which a minor word can be known, such as a port. Every runbook has the shorter ones.
 const minKnownLength = 3
 
-func (f *Filter) kindOf(text string) wordKind {
+func (f *Filter) wordAt(line string, at span) word {
+	text := line[at.from:at.to]
 	key := normalized(text)
-	isMinor := minorWord.MatchString(key)
+	w := word{span: at, isMinor: minorWord.MatchString(key)}
 	switch {
-	case harmlessWord.MatchString(text):
-		return known
-	case f.known[key] && (!isMinor || len(key) >= minKnownLength):
-		return known
-	case isMinor:
-		return minor
+	case key == "deadlineexceeded":
+		w.kind = timeoutCode
+	case harmlessWord.MatchString(text), isPartOfIO(line, at):
+		w.kind = known
+		w.isMinor = false
+	case f.known[key] && (!w.isMinor || len(key) >= minKnownLength):
+		w.kind = known
+	case w.isMinor:
+		w.kind = minor
 	}
-	return unknown
+	return w
+}
+
+// isPartOfIO reports whether a word is a letter of "i/o", as in "i/o timeout".
+func isPartOfIO(line string, at span) bool {
+	isIO := func(from int) bool {
+		return from >= 0 && strings.EqualFold(line[from:min(from+len("i/o"), len(line))], "i/o")
+	}
+	return at.to-at.from == 1 && (isIO(at.from) || isIO(at.from-len("i/")))
 }
 
 func (f *Filter) wordsOf(line string) (words []word) {
@@ -129,10 +149,35 @@ func (f *Filter) wordsOf(line string) (words []word) {
 	for text := range strings.FieldsFuncSeq(line, isSeparator) {
 		begin := end + strings.Index(line[end:], text)
 		end = begin + len(text)
-		words = append(words, word{span{begin, end}, f.kindOf(text)})
+		words = append(words, f.wordAt(line, span{begin, end}))
 	}
+	markLongRuns(words)
 	return words
 }
+
+// maxMinorRun is how many minor words in a row are kept, as in a time. More can be a card number, or the bytes of a value.
+const maxMinorRun = 3
+
+// markLongRuns marks the words of each long run of minor words as unknown. A run of only known words stays, such as a list of
+// endpoints. A known number does not end a run, because it can be a byte of a value by chance.
+func markLongRuns(words []word) {
+	for len(words) > 0 {
+		end := slices.IndexFunc(words, func(w word) bool { return !w.isMinor })
+		if end < 0 {
+			end = len(words)
+		}
+
+		run := words[:end]
+		if len(run) > maxMinorRun && slices.ContainsFunc(run, func(w word) bool { return w.kind != known }) {
+			for i := range run {
+				run[i].kind = unknown
+			}
+		}
+		words = words[min(end+1, len(words)):]
+	}
+}
+
+func (w word) isKnown() bool { return w.kind == known || w.kind == timeoutCode }
 
 // maxAlone is how many bytes are kept of a line that has only minor words, such as an exit status.
 const maxAlone = 2
@@ -142,7 +187,7 @@ const maxAlone = 2
 func withheldSpans(words []word) (spans []span) {
 	knownSince := 0 // known words since the last span
 	for next := 0; next < len(words); {
-		if words[next].kind == known {
+		if words[next].isKnown() {
 			knownSince++
 			next++
 			continue
@@ -150,7 +195,7 @@ func withheldSpans(words []word) (spans []span) {
 
 		first := next
 		hasUnknown := false
-		for ; next < len(words) && words[next].kind != known; next++ {
+		for ; next < len(words) && !words[next].isKnown(); next++ {
 			hasUnknown = hasUnknown || words[next].kind == unknown
 		}
 		run := span{words[first].from, words[next-1].to}
@@ -159,7 +204,7 @@ func withheldSpans(words []word) (spans []span) {
 			continue
 		}
 
-		if len(spans) > 0 && knownSince == 1 {
+		if len(spans) > 0 && knownSince == 1 && words[first-1].kind != timeoutCode {
 			spans[len(spans)-1].to = run.to
 		} else {
 			spans = append(spans, run)

@@ -4,11 +4,13 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
@@ -20,33 +22,41 @@ func shortened(text string) string { return placeholder.ReplaceAllString(text, "
 func TestOnlyKnownWordsAreKept(t *testing.T) {
 	const value = "hunter2-Zq81"
 	f := withhold.New()
-	f.Learn(`echo "draining $node"; etcdctl put /app/motd "$v" --port 8443`)
+	f.Learn(`echo "draining $node"; etcdctl put /app/motd "$v" --port 8443 --retries 110 --endpoints 192.0.2.7:2379`)
 
 	for text, want := range map[string]string{
-		"draining\n":                        "draining\n",
-		"Error: context deadline exceeded":  "Error: context deadline exceeded",
-		"exit status 77 after 1.5s":         "exit status 77 after 1.5s",
-		"dial tcp 192.0.2.1:2379: refused":  "dial tcp 192.0.2.1:2379: refused",
-		"8443":                              "8443",
-		"2":                                 "2",
-		value + "\n":                        "#\n",
-		"+ etcdctl put /app/motd " + value:  "+ etcdctl put /app/motd #",
-		"mv: cannot stat '" + value + "'":   "mv: cannot stat '#'",
-		value + ": command not found":       "#: command not found",
-		"etcd-cluster-key.member":           "#",
-		"horse and battery":                 "#",
-		"pin: 4711":                         "#",
-		"4711":                              "#",
-		"echo 4111111111111111":             "echo #",
-		"4111 1111 1111 1111":               "#",
-		"h u n t e r 2":                     "#",
-		"!#%?~!^+":                          "#",
-		"пароль \x00\xff":                   "#",
-		fmt.Sprint([]byte(value)):           "[#]",
-		fmt.Sprintf("% x", value):           "#",
-		hex.EncodeToString([]byte(value)):   "#",
-		`{"key":"` + encoded(value) + `"}`:  `{"key":"#"}`,
-		"error: " + value + "\nnot found\n": "error: #\nnot found\n",
+		"draining\n":                          "draining\n",
+		"Error: context deadline exceeded":    "Error: context deadline exceeded",
+		"exit status 77 after 1.5s":           "exit status 77 after 1.5s",
+		"dial tcp 192.0.2.1:2379: refused":    "dial tcp 192.0.2.1:2379: refused",
+		"8443":                                "8443",
+		"2":                                   "2",
+		value + "\n":                          "#\n",
+		"+ etcdctl put /app/motd " + value:    "+ etcdctl put /app/motd #",
+		"mv: cannot stat '" + value + "'":     "mv: cannot stat '#'",
+		value + ": command not found":         "#: command not found",
+		"etcd-cluster-key.member":             "#",
+		"horse and battery":                   "#",
+		"pin: 4711":                           "#",
+		"4711":                                "#",
+		"echo 4111111111111111":               "echo #",
+		"4111 1111 1111 1111":                 "#",
+		"key: 4111 1111 1111 1111":            "key: #",
+		"key: [104 117 110 116 101 114 50]":   "key: [#]",
+		`put key $'\320\277\320\260'`:         `put key $'\#'`,
+		"key: h u n t e r":                    "key: #",
+		"at 03:04:05":                         "at 03:04:05",
+		"to 192.0.2.7:2379,192.0.2.7:8443":    "to 192.0.2.7:2379,192.0.2.7:8443",
+		"dial unix hunter2.sock: i/o timeout": "dial unix #: i/o timeout",
+		"hunter2 DeadlineExceeded hunter3":    "# DeadlineExceeded #",
+		"h u n t e r 2":                       "#",
+		"!#%?~!^+":                            "#",
+		"пароль \x00\xff":                     "#",
+		fmt.Sprint([]byte(value)):             "[#]",
+		fmt.Sprintf("% x", value):             "#",
+		hex.EncodeToString([]byte(value)):     "#",
+		`{"key":"` + encoded(value) + `"}`:    `{"key":"#"}`,
+		"error: " + value + "\nnot found\n":   "error: #\nnot found\n",
 	} {
 		got := f.Text(text)
 		if shortened(got) != want {
@@ -89,5 +99,31 @@ func TestEtcdLogKeepsItsMessagesAndNotItsRequests(t *testing.T) {
 	}
 	if first, _, _ := strings.Cut(got, "\n"); !json.Valid([]byte(first)) {
 		t.Errorf("got %s, want valid JSON", first)
+	}
+}
+
+func TestExitOfEtcdIsFilteredWhereItIsQuotedAndNeverLearned(t *testing.T) {
+	const refused = "flag provided but not defined: -enable-v9"
+	f := withhold.New()
+	f.AddExit("panic: hunter2")
+	f.AddExit(refused)
+	f.Learn("m1 crashed: panic: hunter2")
+
+	for got, want := range map[string]string{
+		f.Exits("m2 collapsed: panic: hunter2"): "m2 collapsed: panic: #",
+		f.Text("m1 crashed: hunter2"):           "m1 crashed: #",
+		f.Exits(refused):                        refused,
+	} {
+		if shortened(got) != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestFilteredErrorKeepsItsCauseAndHint(t *testing.T) {
+	cause := errors.New("cannot decrypt hunter2")
+	err := withhold.Error(hint.Add(cause, "consult somebody"), withhold.New().Text)
+	if want := "cannot decrypt # (" + withhold.Note + ")\nhint: consult somebody"; shortened(err.Error()) != want || !errors.Is(err, cause) {
+		t.Errorf("got %q, want %q with its cause", err, want)
 	}
 }

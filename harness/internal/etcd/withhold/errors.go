@@ -1,0 +1,38 @@
+package withhold
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// Note explains the placeholders in a text.
+const Note = "words that may be the snapshot's data are withheld; --show-output shows them"
+
+// Error returns an error whose text has passed a method of a Filter. Its hint stays, and errors.Is and errors.As still find the causes.
+func Error(err error, filter func(string) string) error {
+	if err == nil {
+		return nil
+	}
+	problem, rest := hint.Cut(err.Error())
+	advice, joined, hasJoined := strings.Cut(rest, "\n")
+	if hasJoined {
+		problem += "\n" + joined
+	}
+	filtered := filter(problem)
+	if filtered == problem {
+		return err
+	}
+
+	shown := errors.New(strings.TrimSpace(filtered) + " (" + Note + ")")
+	return &filteredError{text: hint.Default(shown, advice).Error(), cause: err}
+}
+
+type filteredError struct {
+	text  string
+	cause error
+}
+
+func (e *filteredError) Error() string { return e.text }
+func (e *filteredError) Unwrap() error { return e.cause }
