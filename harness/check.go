@@ -41,7 +41,7 @@ type FindingKind string
 const (
 	Premise FindingKind = "premise" // must have happened for the drill to mean anything: unmet gives Inconclusive
 	Promise FindingKind = "promise" // must hold
-	Hazard  FindingKind = "hazard"  // a weakness, measured and shown; a promise only with --strict
+	Hazard  FindingKind = "hazard"  // a weakness, measured and shown; a promise only with --strict, unless it is accepted
 )
 
 // Check is a pure function from evidence to a result. It uses no network, file or clock. Its exported fields are its
@@ -82,6 +82,15 @@ type Finding struct {
 	Detail    string      `json:"detail"`
 	Outcome   string      `json:"outcome,omitempty"` // one word, if the check distinguishes several ways to hold or fail
 	Offending []string    `json:"offending,omitempty"`
+	Accepted  bool        `json:"accepted,omitempty"` // the user has accepted this hazard
+}
+
+// CountsAsPromise reports whether a finding is a promise, or a hazard of a strict drill that the user has not accepted.
+func (f Finding) CountsAsPromise(strict bool) bool {
+	if f.Kind == Hazard {
+		return strict && !f.Accepted
+	}
+	return f.Kind == Promise
 }
 
 // Loss is the acknowledged writes that are gone.
@@ -99,11 +108,13 @@ type StoredCheck struct {
 	Kind   FindingKind     `json:"kind"`
 	Name   string          `json:"check"`
 	Params json.RawMessage `json:"params"`
+
+	Accepted bool `json:"accepted,omitempty"` // the user has accepted this hazard
 }
 
 // Judge returns the verdict of a drill. It is Inconclusive if a premise does not hold, because violations are not the
 // procedure's fault then. Else it is Violated if a promise is; else Inconclusive if a promise could not be judged, or
-// the scenario has no promise; else Held. With strict, hazards count as promises.
+// the scenario has no promise; else Held. With strict, the hazards that are not accepted count as promises.
 func Judge(findings []Finding, strict bool) Verdict {
 	verdict, promises := Held, 0
 	for _, f := range findings {
@@ -112,7 +123,7 @@ func Judge(findings []Finding, strict bool) Verdict {
 		}
 	}
 	for _, f := range findings {
-		if f.Kind != Promise && (f.Kind != Hazard || !strict) {
+		if !f.CountsAsPromise(strict) {
 			continue
 		}
 		promises++

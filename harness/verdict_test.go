@@ -27,6 +27,9 @@ func TestJudge(t *testing.T) {
 		{"a premise is unmet and a promise broken", []harness.Finding{finding(harness.Promise, harness.Violated), finding(harness.Premise, harness.Violated)}, false, harness.Inconclusive},
 		{"a hazard was seen", []harness.Finding{held, finding(harness.Hazard, harness.Violated)}, false, harness.Held},
 		{"a hazard was seen, strictly", []harness.Finding{held, finding(harness.Hazard, harness.Violated)}, true, harness.Violated},
+		{"an accepted hazard was seen, strictly", []harness.Finding{held, {Kind: harness.Hazard, Verdict: harness.Violated, Accepted: true}}, true, harness.Held},
+		{"an accepted hazard was not measured, strictly", []harness.Finding{held, {Kind: harness.Hazard, Accepted: true}}, true, harness.Held},
+		{"a promise cannot be accepted", []harness.Finding{{Kind: harness.Promise, Verdict: harness.Violated, Accepted: true}}, true, harness.Violated},
 		{"a hazard was not measured, strictly", []harness.Finding{held, finding(harness.Hazard, harness.Inconclusive)}, true, harness.Inconclusive},
 	} {
 		if got := harness.Judge(c.findings, c.strict); got != c.want {

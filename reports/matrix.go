@@ -43,7 +43,8 @@ func (t *VersionTally) add(r Report) {
 		t.Violated++
 	}
 	for _, f := range r.Findings {
-		if f.Verdict == r.Verdict && (f.Kind != harness.Hazard || r.Strict) && !slices.Contains(t.Checks, f.Check) {
+		decides := f.Kind == harness.Premise || f.CountsAsPromise(r.Strict)
+		if f.Verdict == r.Verdict && decides && !slices.Contains(t.Checks, f.Check) {
 			t.Checks = append(t.Checks, f.Check)
 		}
 	}

@@ -305,6 +305,11 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	if ev.Strict {
 		r.Rerun += " --strict"
 	}
+	for _, f := range findings {
+		if f.Accepted {
+			r.Rerun += " --accept-hazard " + f.Check
+		}
+	}
 	if ev.Rerun != "" {
 		r.Rerun = ev.Rerun
 	}

@@ -73,7 +73,7 @@ func (a *app) printForecast(o *runOptions, plan render.DrillsPlan) error {
 func limitsOf(flags *pflag.FlagSet) string {
 	var limits []string
 	flags.Visit(func(f *pflag.Flag) {
-		if strings.HasPrefix(f.Name, "expect-") || slices.Contains([]string{"max-outage", "within", "strict"}, f.Name) {
+		if strings.HasPrefix(f.Name, "expect-") || slices.Contains([]string{"max-outage", "within", "strict", "accept-hazard"}, f.Name) {
 			limits = append(limits, f.Name+" "+f.Value.String())
 		}
 	})

@@ -20,7 +20,7 @@ import (
 // TestOnlyHarmlessFlagsMayBeEmpty gives every flag of every command an empty value, in each way that can set it. A flag
 // may join this list only if a command that passes without it has proved no less.
 func TestOnlyHarmlessFlagsMayBeEmpty(t *testing.T) {
-	want := strings.Fields(`after age-identity arg base-image by context crictl-mirror csv decrypt-command etcd-arg etcd-mirror expect-setting from html
+	want := strings.Fields(`accept-hazard after age-identity arg base-image by context crictl-mirror csv decrypt-command etcd-arg etcd-mirror expect-setting from html
 		image-pull-policy image-pull-secret input interval junit keep-backups kube-controller-manager-arg kubeconfig kubernetes-bin
 		kubernetes-mirror kubernetes-version
 		label listen maintenance markdown max-unpacked members name namespace no-comparison node-selector operator out output

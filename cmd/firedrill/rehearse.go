@@ -101,6 +101,8 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	}
 	f := flagGroup(c, "The snapshot")
 	f.StringVar(&o.pick, "pick", "newest", "`which` of several snapshots to restore: newest or random")
+	f.BoolVar(&o.options.Strict, "strict", false, "end as inconclusive if a newer file was skipped that could not be identified")
+	config.MarkTypedOnly(f.Lookup("strict")) // FIREDRILL_STRICT and the file's key are for drills, and must not change a rehearsal's verdict
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
 	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt a backup that age encrypted, with the keys in this `file`")

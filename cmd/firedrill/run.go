@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -101,9 +102,13 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 		"7:600ms (600 ms into it), 7:power (with a power failure), "+everyStep+" (one drill for each possibility)")
 	usage.Complete(c, "interrupt", everyStep)
 	complicationFlag(c, &o.complication, everyComplication)
+
+	flagGroup(c, "Limits and hazards")
 	f.DurationVar(&o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
 	f.DurationVar(&o.maxOutage, "max-outage", 0, "fail the drill if service is down for longer than this `time`, such as 2m")
-	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present")
+	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present, unless it is accepted")
+	f.StringArrayVar(&o.drill.AcceptedHazards, planfile.AcceptHazard, nil, "let a strict drill hold although it has this `hazard`, such as lease-terms-kept; may be repeated")
+	usage.Complete(c, planfile.AcceptHazard, hazardNames()...)
 
 	o.runbook.realHostFlags(o.addRealHosts(c))
 	usage.Complete(c, "on", "each", "m1", "m2", "m3")
@@ -150,6 +155,11 @@ func (o *runOptions) validate() (err error) {
 		return hint.Add(errors.New("--twice does not go with --complication or --interrupt"), "run the command once with each")
 	case o.complication == everyComplication && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
 		return hint.Add(errors.New("--complication all does not go with --repeat, --shard or --keep"), "--complication NAME does")
+	}
+	for _, name := range o.drill.AcceptedHazards {
+		if err := validateHazard(name); err != nil {
+			return fmt.Errorf("--%s: %w", planfile.AcceptHazard, err)
+		}
 	}
 	if o.complication != everyComplication {
 		if o.drill.Complication, err = parseComplication(o.complication); err != nil {

@@ -90,7 +90,7 @@ func (a *app) flagsOfRun(o *runOptions) *cobra.Command {
 }
 
 func (a *app) planSchema() ([]byte, error) {
-	return planfile.Schema(a.flagsOfRun(&runOptions{}).Flags(), names(a.disasters), append(complicationNames(), everyComplication))
+	return planfile.Schema(a.flagsOfRun(&runOptions{}).Flags(), names(a.disasters), append(complicationNames(), everyComplication), hazardNames())
 }
 
 // test runs the drills of these disasters, or of all. It refuses a wrong plan before anything is started.
@@ -101,7 +101,7 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if o.run.dryRun {
 		defer a.acceptMissingFlags()()
 	}
-	disasters, err := planfile.Reader{Path: o.plan, Disasters: names(a.disasters), Clusters: builtInClusters}.Read()
+	disasters, err := planfile.Reader{Path: o.plan, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}.Read()
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,8 @@ func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 		{"rate: 60", "on: m9", "line 10 (data-lost): "},
 		{"rate: 50", "writers: -1", "line 2 (quorum-lost): "},
 		{"rate: 50", "strict: perhaps", "line 2: strict cannot be \"perhaps\"\nhint: write true or false"},
+		{"rate: 50", "accept-hazard:\n- caches-fresh\n- backup-spread", "line 4: there is no hazard \"backup-spread\"\nhint: did you mean backups-spread?"},
+		{"rate: 60", "accept-hazard: nothing-lost", "line 10: there is no hazard \"nothing-lost\""},
 		{"rate: 50", "on: each", "line 2: on belongs to one disaster"},
 		{"data-lost", "data-loss", "line 7: there is no disaster"},
 		{"<<: *restore", "", "line 7: data-lost has no runbook"},

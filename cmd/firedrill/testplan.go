@@ -75,7 +75,7 @@ func (a *app) optionsOf(test *cobra.Command, d planfile.Disaster) (*runOptions, 
 		if list, many := f.Value.(pflag.SliceValue); many {
 			values = list.GetSlice()
 		}
-		if f.Name == planfile.Env {
+		if planfile.AddsUp(f.Name) {
 			values = slices.Concat(settings[f.Name].Values, values)
 		}
 		if _, inPlan := settings[f.Name]; !inPlan || config.Given(f) {

@@ -3,6 +3,7 @@ package drill
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -62,6 +63,7 @@ func (d *drill) storedChecks() ([]harness.StoredCheck, error) {
 			if err != nil {
 				return nil, err
 			}
+			entry.Accepted = list.kind == harness.Hazard && slices.Contains(d.opts.AcceptedHazards, c.Name())
 			checks = append(checks, entry)
 		}
 	}

@@ -48,6 +48,10 @@ type Options struct {
 	BackupUnverified bool              // backups are kept as they come; they are verified when they are fetched
 	Promises         []harness.Check   // judged and stored beside the scenario's own
 
+	// AcceptedHazards names the hazards that do not count with Strict. They are still checked and shown. A name has no effect
+	// if the drill lacks that check, or has it as a promise.
+	AcceptedHazards []string
+
 	// Patience is how long a cluster has to settle once the procedure has ended;
 	// 0: as long as one needs that recovers.
 	Patience time.Duration

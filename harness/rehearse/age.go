@@ -16,6 +16,8 @@ type choiceSeen struct {
 	others []string         // backups of other clusters at the location
 	deltas []string         // damaged deltas, and gaps between them
 	newest *snapshot.Newest // nil: it is the one that is restored
+
+	unidentified []string // newer files that were skipped, and may be backups
 }
 
 // checkChoice reads the files beside the snapshot that promises are about.
@@ -24,6 +26,7 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 		r.note("%s", escaped(note))
 	}
 	r.seen.choice.others, r.seen.choice.newest = source.OtherClusters, source.Newest
+	r.seen.choice.unidentified = source.Unidentified
 	if r.report.Source.Deltas = source.Deltas; source.Deltas > 0 {
 		r.note("the snapshot is followed by %s of Gardener; deltas are checked for damage, but not applied, and do not count for --max-age", words.Count(source.Deltas, "delta"))
 	}
@@ -35,6 +38,9 @@ func (r *rehearsal) choicePromises(promise promiseFunc) {
 	unread, _, _, _ := r.obstacles()
 	if r.o.Member != "" || len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0 {
 		promise("right-cluster", "The snapshot is of the cluster that was meant.", unread, r.rightCluster)
+	}
+	if r.o.Strict {
+		promise("newer-files-identified", "Every skipped file that is newer than the newest backup is known to be something else.", unread, r.newerFilesIdentified)
 	}
 	if r.report.Source.Deltas > 0 {
 		promise("deltas-whole", "Gardener's deltas after the snapshot are intact, and leave out no revision.", "", r.deltasWhole)
@@ -50,6 +56,15 @@ func (r *rehearsal) rightCluster() harness.Result {
 		return result(harness.Inconclusive, "several clusters may have backups here, also %s: name one by its folder or prefix, --expect-member or --expect-key", escaped(snapshot.Names(r.seen.choice.others)))
 	}
 	return result(heldIf(slices.Contains(members, r.o.Member)), "its members are [%s], and %s is expected", escaped(words.And(members)), escaped(r.o.Member))
+}
+
+func (r *rehearsal) newerFilesIdentified() harness.Result {
+	files := r.seen.choice.unidentified
+	if len(files) == 0 {
+		return result(harness.Held, "no unidentified file is newer than the newest backup")
+	}
+	return result(harness.Inconclusive, "%s could not be identified, so the newest backup may have been skipped: %s; move other files away, or name the backups by a prefix: 'PATH*'",
+		words.Count(len(files), "newer file"), escaped(snapshot.Names(files)))
 }
 
 func (r *rehearsal) deltasWhole() harness.Result {

@@ -350,3 +350,39 @@ func TestUnreadableFilesAreNotPassedOver(t *testing.T) {
 		}
 	}
 }
+
+func TestAStrictRehearsalDoesNotHoldAfterSkippingAnUnidentifiedFile(t *testing.T) {
+	backup := stored{"etcd-1.db", time.Hour, snapshotWith(t, "cp-1", 50)}
+	binary := []byte(strings.Repeat("\x00\x91\xfe\x07", 200))
+	for name, c := range map[string]struct {
+		other stored
+		want  harness.Verdict
+	}{
+		"unknown binary data":       {stored{"latest.bin", time.Minute, binary}, harness.Inconclusive},
+		"an error message":          {stored{"latest", time.Minute, []byte("Error: context deadline exceeded\n")}, harness.Inconclusive},
+		"an empty file":             {stored{"latest", time.Minute, nil}, harness.Inconclusive},
+		"large data named as a log": {stored{"backup.log", time.Minute, []byte(strings.Repeat(string(binary), 30))}, harness.Inconclusive},
+		"older binary data":         {stored{"latest.bin", oneDay, binary}, held},
+		"a log":                     {stored{"backup.log", time.Minute, []byte("saved the snapshot\n")}, held},
+		"a marker":                  {stored{"backup.done", time.Minute, nil}, held},
+		"a signature":               {stored{"etcd-1.db.sig", time.Minute, binary}, held},
+		"a script":                  {stored{"save", time.Minute, []byte("#!/bin/sh\n")}, held},
+	} {
+		dir := folderOf(t, []stored{c.other, backup})
+		for _, o := range []Options{{}, {Strict: true}, {Strict: true, Member: "cp-1"}, {Strict: true, Random: true}} {
+			o.Snapshot = dir
+			r, err := chosen(t, o)
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+
+			f, judged := verdicts(r.report)["newer-files-identified"]
+			if judged != o.Strict {
+				t.Errorf("%s, strict %t: got a finding: %t, want one only if strict", name, o.Strict, judged)
+			}
+			if judged && f.Verdict != c.want {
+				t.Errorf("%s, member %q, random %t: got %s, want %s: %s", name, o.Member, o.Random, f.Verdict, c.want, f.Detail)
+			}
+		}
+	}
+}

@@ -50,6 +50,8 @@ type Options struct {
 	Verify string
 	// ShowOutput reports the last line of a failed Verify as it is. Otherwise the words that may be the snapshot's data are withheld.
 	ShowOutput bool
+	// Strict makes the rehearsal inconclusive if it skipped a newer file that it could not identify.
+	Strict bool
 	// Random takes any of the snapshots at a location, and not the newest.
 	Random  bool
 	NoKeys  bool   // report the number of keys, but not their prefixes

@@ -37,6 +37,8 @@ type backup struct {
 	known   role           // 0: it was not looked into
 	facts   *dataset.Facts // nil: it was not read, or cannot be
 	problem error          // why it cannot be read
+
+	identified bool // its role is unclear, but it is known to be no snapshot, as a log or a program is
 }
 
 // stream passes the content to look, and records an error as the problem of the file.
@@ -131,6 +133,8 @@ func (b *backup) role(ctx context.Context) role {
 		b.known = isBackup
 	case found.Kind == unwrap.Bundle, b.namedAsCompanion(), programOrDocument.Match(found.Head):
 		b.known = isUnclear
+		readable := !unopened && !binary && found.Opaque == 0
+		b.identified = found.Kind == unwrap.Bundle || programOrDocument.Match(found.Head) || readable || b.isSmallCompanion()
 	case !unopened && text && !b.namedAsDatabase() && !b.seriesHasBackup(ctx): // such as an inventory with a date
 		b.known = isUnclear
 	case unopened, large && (binary || base64), b.namedAsBackup(large):
@@ -143,6 +147,12 @@ func (b *backup) role(ctx context.Context) role {
 
 // minDatabase is the size of an empty database: four pages.
 const minDatabase = 16 << 10
+
+// isSmallCompanion reports whether a file is smaller than a database, and named like a signature, a key or a log. An ending
+// such as .json is not enough, because an encoded backup may have it too.
+func (b *backup) isSmallCompanion() bool {
+	return b.namedAsCompanion() && !b.namedAsText() && b.bytes < minDatabase
+}
 
 // encodedAsText reports whether a file with an ending such as .json may be an encoded backup, and not metadata.
 func (b *backup) encodedAsText(found unwrap.Identity) bool {

@@ -80,6 +80,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 		return nil, err
 	}
 	s.Object, s.Among, s.PassedOver, s.OtherClusters, s.Notes = taken.name, len(all), passedOver, others, c.notes
+	s.Unidentified = unidentifiedAfter(newest, files)
 	if taken == newest {
 		s.deltas = deltasAfter(newest, deltas)
 	} else {
@@ -87,6 +88,19 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	}
 	s.Deltas = len(s.deltas)
 	return s, nil
+}
+
+// unidentifiedAfter returns the names of the files that were skipped without being identified, and that are newer than a
+// backup by their last change or by the date in their name.
+func unidentifiedAfter(newest *backup, files []*backup) (names []string) {
+	for _, b := range files {
+		skipped := b != newest && b.known == isUnclear && !b.identified
+		isNewer := !b.modified.Before(newest.modified) || b.dated.After(newest.when().Add(oneCopy))
+		if skipped && isNewer {
+			names = append(names, b.name)
+		}
+	}
+	return names
 }
 
 // uploadPause is the longest time for which a running upload is expected to write nothing.

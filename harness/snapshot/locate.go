@@ -29,6 +29,7 @@ type Source struct {
 	Bytes      int64     // -1: nothing tells
 	PassedOver []string  // newer files below the location that are something else
 
+	Unidentified  []string // skipped files that are newer than the newest backup, and are not known to be something else
 	OtherClusters []string // backups below the location that are of another cluster, or may be
 	Notes         []string // on the choice, for the user; names of files in them are not escaped
 	Newest        *Newest  // nil unless a random pick took another backup

@@ -1,41 +1,74 @@
 package render_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-func TestInherentHazardTakesOneLineOnAScreen(t *testing.T) {
-	screen := func(v harness.Verdict) string {
-		r := restored()
-		r.Findings = []harness.Finding{finding(harness.Hazard, v, "lease-terms-kept", strings.Repeat("a long detail ", 20))}
-		return strings.ReplaceAll(render.Style{Brief: true, Width: 80}.Summary(r), "\n\n", "\n")
+// withHazard returns a report with one promise that held, and one hazard that is present.
+func withHazard(check string, strict, accepted bool) reports.Report {
+	hazard := finding(harness.Hazard, harness.Violated, check, "it was seen")
+	hazard.Accepted = accepted
+
+	r := restored()
+	r.Findings = []harness.Finding{finding(harness.Promise, harness.Held, "members-are", "m1"), hazard}
+	r.Strict = strict
+	r.Verdict = harness.Judge(r.Findings, strict)
+	return r
+}
+
+// formatsOf returns a report in each format, by the format's name.
+func formatsOf(t *testing.T, r reports.Report) map[string]string {
+	return map[string]string{
+		"screen":   render.Style{Brief: true, Width: 400}.Summary(r),
+		"verbose":  render.Style{Width: 400}.Summary(r),
+		"Markdown": render.Markdown(one(r)),
+		"HTML":     drillsPage(t, one(r)),
 	}
-	for _, v := range []harness.Verdict{harness.Violated, harness.Inconclusive} {
-		if got := strings.Count(screen(v), "\n") - strings.Count(screen(harness.Held), "\n"); got != 1 {
-			t.Errorf("%s: got %d lines for the hazard, want 1:\n%s", v, got, screen(v))
+}
+
+func TestTheResetOfLeasesIsNoWeaknessOfTheProcedure(t *testing.T) {
+	for _, strict := range []bool{false, true} {
+		for format, text := range formatsOf(t, withHazard("lease-terms-kept", strict, false)) {
+			shown := strict || format == "verbose" || format == "HTML"
+			for part, want := range map[string]bool{
+				"lease-terms-kept":                 shown,
+				"--accept-hazard lease-terms-kept": strict,
+				"Weaknesses of the procedure":      false,
+				"hazard present":                   false,
+				"The recovery does not hold":       false,
+			} {
+				if got := strings.Contains(text, part); got != want {
+					t.Errorf("%s, strict %t, has %q: got %t, want %t", format, strict, part, got, want)
+				}
+			}
 		}
 	}
 }
 
-func TestInherentHazardHasDetailsOnlyIfVerboseOrStrict(t *testing.T) {
-	r := restored()
-	r.Findings = append(r.Findings, finding(harness.Hazard, harness.Violated, "lease-terms-kept", "its TTL was reset"))
-	for _, strict := range []bool{false, true} {
-		r.Strict = strict
-		for format, text := range map[string]string{
-			"screen": render.Style{Brief: true, Width: 300}.Summary(r), "verbose": render.Style{Width: 300}.Summary(r),
-			"Markdown": render.Markdown(one(r)), "HTML": drillsPage(t, one(r)), "batch": render.Markdown(slices.Concat(one(r), one(r))),
-		} {
-			detailed := strict || format == "verbose"
-			for part, want := range map[string]bool{"lease-terms-kept": true, "its TTL was reset": detailed, "lease revoke": detailed} {
-				if got := strings.Contains(text, part); got != want {
-					t.Errorf("%s, strict %v, has %q: got %v, want %v", format, strict, part, got, want)
-				}
+func TestAStrictDrillSaysHowToFixOrAcceptAHazard(t *testing.T) {
+	r := withHazard("revisions-unique", true, false)
+	formats := formatsOf(t, r)
+	formats["narrow screen"] = strings.Join(strings.Fields(render.Style{Brief: true, Width: 80}.Summary(r)), " ")
+	for format, text := range formats {
+		for _, want := range []string{"--bump-revision", "--accept-hazard revisions-unique"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s: want %q, got:\n%s", format, want, text)
+			}
+		}
+	}
+}
+
+func TestAnAcceptedHazardStaysVisible(t *testing.T) {
+	for _, check := range []string{"revisions-unique", "lease-terms-kept"} {
+		for format, text := range formatsOf(t, withHazard(check, true, true)) {
+			text = strings.ReplaceAll(strings.ToLower(text), "unless they are accepted", "")
+			if !strings.Contains(text, check) || !strings.Contains(text, "accepted") || strings.Contains(text, "--accept-hazard") {
+				t.Errorf("%s: want %s as accepted and no advice to accept it, got:\n%s", format, check, text)
 			}
 		}
 	}

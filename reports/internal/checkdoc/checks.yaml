@@ -197,7 +197,7 @@
 # The remedies follow https://etcd.io/docs/latest/op-guide/recovery/ and
 # https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/.
 - title: The clients
-  note: In a drill, such a check is a hazard, unless its procedure promises it. A hazard changes the verdict only with `--strict`.
+  note: In a drill, such a check is a hazard, unless its procedure promises it. A hazard changes the verdict only with `--strict`, and only if `--accept-hazard` does not name it.
   checks:
     - check: applications-work
       holds-if: Every application of `cluster.yaml` passes its check after the recovery.
@@ -212,8 +212,8 @@
       holds-if: Clients know the endpoint of every member, so the loss of one does not cut them off.
       remedy: Give clients the endpoints of all members.
     - check: lease-terms-kept
-      holds-if: A lease that is not renewed keeps its remaining time to live (TTL). By default etcd resets every TTL after a restore and after each election, so most recoveries have this hazard.
-      remedy: Expect keys with a lease to stay longer, and revoke a lease by `etcdctl lease revoke ID` if its keys must go.
+      holds-if: A lease that is not renewed keeps its remaining time to live (TTL). By default etcd resets every TTL after a restore and after each election, with any procedure.
+      remedy: Expect keys with a lease to stay longer, and revoke a lease by `etcdctl lease revoke ID` if its keys must go. In a strict drill, accept this hazard.
     - check: old-tokens-work
       holds-if: A client that logged in before the strike still gets answers. After a restore, a request with an old simple token hangs until the new log reaches the token's index.
       remedy: Restart the clients that log in with a password, so that they log in again.
@@ -289,6 +289,9 @@
     - check: members-serve
       holds-if: Every member starts from the restored data, and serves linearizable reads.
       remedy: Read etcd's error in the finding. Try your cluster's version and flags, and then another backup.
+    - check: newer-files-identified
+      holds-if: With `--strict`, every skipped file that is newer than the newest backup is known to be something else, such as a log or a certificate. Otherwise the finding is inconclusive.
+      remedy: Check whether the backup job wrote the file that the finding names. If not, move it away, or name the backups by a prefix.
     - check: no-alarm
       holds-if: The snapshot contains no alarm, and no member raises one.
       remedy: Repair the original cluster, run `etcdctl alarm disarm`, and take a new snapshot. If only the rehearsal's quota is too small, raise it by `--etcd-arg`.

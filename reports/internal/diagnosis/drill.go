@@ -33,7 +33,7 @@ func newDrill(ev *harness.Evidence, findings []harness.Finding, changes []harnes
 func (d *drill) violated(checks string) *harness.Finding {
 	for name := range strings.FieldsSeq(checks) {
 		for i, f := range d.findings {
-			if f.Check == name && f.Verdict == harness.Violated && (f.Kind == harness.Promise || d.Strict) {
+			if f.Check == name && f.Verdict == harness.Violated && f.CountsAsPromise(d.Strict) {
 				return &d.findings[i]
 			}
 		}

@@ -26,7 +26,8 @@ const Help = "A flag that is not typed is read from a variable, such as FIREDRIL
 	"    runs: 10\n\n" +
 	"These flags must be typed: --all, --label, --shard, --surprise, --dry-run, --keep, --resume, --skip-step, --interrupt,\n" +
 	"--complication, --allow-unsafe-runbook, --arg, --input, --env, --set, --on, --section, --bare-blocks,\n" +
-	"--follow-text, --project-root, --show-output, --replay, --notice, --done, --leave-it and --stop.\n\n" +
+	"--follow-text, --project-root, --show-output, --accept-hazard, --replay, --notice, --done, --leave-it, --stop,\n" +
+	"and --strict of rehearse.\n\n" +
 	"An empty flag, variable or key is an error if it would switch off a check or the runbook, or choose another etcd."
 
 // FileVariable may name the configuration file.
@@ -38,7 +39,7 @@ const FileVariable = "FIREDRILL_CONFIG"
 var typedOnly = []string{
 	"help", "version", "no-descriptions", "json", "all", "label", "shard", "surprise", "skip-step", "interrupt", "dry-run", "keep", "resume", "notice", "done", "leave-it", "stop",
 	"allow-unsafe-runbook", "arg", "input", "env", "set", "on", "section", "bare-blocks", "follow-text", "project-root", "complication", "replay",
-	"show-output",
+	"show-output", "accept-hazard",
 }
 
 // setting is a flag's value that was not typed.

@@ -24,7 +24,7 @@ var harmlessIfEmpty = slices.Concat(
 	// Access to a backup, which fails visibly if it needs them.
 	[]string{"s3-endpoint", "age-identity", "decrypt-command", "max-unpacked", "pick"},
 	// Allowances, without which the checks are stricter.
-	[]string{"skip-hash-check", "expect-setting", "without"},
+	[]string{"skip-hash-check", "expect-setting", "accept-hazard", "without"},
 	// Sizes and counts, which have defaults.
 	[]string{"members", "seed", "repeat", "parallel", "writers", "rate", "value-size", "preload-keys", "maintenance"},
 	[]string{"interval", "retention-count", "retention-age", "sizes", "value-sizes", "procedures", "runs", "time-scale"},

@@ -49,6 +49,9 @@ type Reader struct {
 	Path      string
 	Disasters []string // the names that it may have
 	Clusters  []string // the values of cluster that are not paths
+
+	// ValidateHazard returns an error for a wrong value of accept-hazard.
+	ValidateHazard func(name string) error
 }
 
 // Read returns the disasters in the order of the file. Each has a runbook.
@@ -134,8 +137,9 @@ func (r Reader) readSettings(entries []entry, known []string, into map[string]Se
 		for _, value := range values {
 			s.Values = append(s.Values, r.resolve(e.key, value))
 		}
-		if e.key == Env {
-			s.Values, s.written = slices.Concat(into[Env].Values, s.Values), slices.Concat(into[Env].written, s.written)
+		if AddsUp(e.key) {
+			s.Values = slices.Concat(into[e.key].Values, s.Values)
+			s.written = slices.Concat(into[e.key].written, s.written)
 		}
 		into[e.key] = s
 	}
@@ -153,6 +157,11 @@ func (r Reader) values(e entry) (values []string, err error) {
 	for _, item := range items {
 		if item.Kind != yaml.ScalarNode {
 			return nil, hint.Add(fmt.Errorf("%s: %s takes a value or a list of values", r.place(item), e.key), "write each as for --%s, and quote one that has a colon or a brace", e.key)
+		}
+		if e.key == AcceptHazard {
+			if err := r.ValidateHazard(item.Value); err != nil {
+				return nil, fmt.Errorf("%s: %w", r.place(item), err)
+			}
 		}
 		values = append(values, item.Value)
 	}

@@ -9,9 +9,13 @@ import (
 type object = map[string]any
 
 // Schema returns the JSON Schema of a plan. It takes the types and the descriptions of the keys from the flags of run.
-func Schema(run *pflag.FlagSet, disasters, complications []string) ([]byte, error) {
+func Schema(run *pflag.FlagSet, disasters, complications, hazards []string) ([]byte, error) {
 	top, disaster := properties(run, topKeys), properties(run, disasterKeys)
 	disaster[Complication] = oneOrList(object{"enum": complications}, "run a further drill with each of these complications")
+	accepted := oneOrList(object{"enum": hazards}, "let a strict drill hold although it has these hazards")
+	top[AcceptHazard] = accepted
+	disaster[AcceptHazard] = accepted
+
 	byName := object{}
 	for _, name := range disasters {
 		byName[name] = object{"$ref": "#/definitions/disaster"}

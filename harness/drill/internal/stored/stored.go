@@ -214,6 +214,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 		loss = lossOf(loss, result.Loss)
 		all = append(all, harness.Finding{
 			Check: c.Name(), Kind: stored.Kind, Verdict: result.Verdict, Claim: c.Claim(), Detail: result.Detail, Outcome: result.Outcome, Offending: result.Offending,
+			Accepted: stored.Accepted,
 		})
 	}
 	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil

@@ -61,6 +61,7 @@ func explain(result *Result, r reports.Report) {
 	if r.Verdict == harness.Violated && decisive != nil && repeatsFacts(*decisive, r) {
 		result.Because, result.Others = otherFindings(r, nil), ""
 	}
+	result.Observations = append(hazardAdvice(r, decisive), result.Observations...)
 }
 
 // decisiveOf returns the finding that shows a drill's cause, or else the one that decided its verdict.
@@ -94,7 +95,7 @@ func otherFindings(r reports.Report, decisive *harness.Finding) string {
 	unjudged := 0
 	for i, f := range r.Findings {
 		switch {
-		case &r.Findings[i] == decisive || !promised(f, r.Strict) || f.Verdict == harness.Held:
+		case &r.Findings[i] == decisive || !f.CountsAsPromise(r.Strict) || f.Verdict == harness.Held:
 		case f.Verdict == harness.Violated && r.Verdict == harness.Violated: // without its premise, a violation proves nothing
 			violated = append(violated, f.Check)
 		default:

@@ -85,7 +85,7 @@ func drillHeader(r reports.Report) Result {
 	if r.Firedrill != "" {
 		result.Remarks = append(result.Remarks, "firedrill "+r.Firedrill)
 	}
-	if n := lists.Count(r.Findings, func(f harness.Finding) bool { return f.Kind == harness.Hazard && f.Verdict == harness.Violated }); n > 0 {
+	if n := lists.Count(r.Findings, isPresentWeakness); n > 0 {
 		result.Remarks = append(result.Remarks, words.Count(n, "hazard")+" present")
 	}
 	return result

@@ -32,7 +32,7 @@ type exercise struct {
 	Where     string // versions and runtime
 	Evidence  string
 	Findings  []harness.Finding
-	Strict    bool     // hazards count as promises
+	Strict    bool     // hazards count as promises, unless they are accepted
 	Notes     []string // caveats of the figures
 	Why       string   // the finding that decided
 	Repeated  string   // when the same exercise held later; "": it is open
@@ -57,7 +57,8 @@ func (e exercise) settledBy(later exercise) bool {
 	}
 	for _, f := range e.Findings {
 		holds := func(l harness.Finding) bool { return l.Check == f.Check && l.Verdict == harness.Held }
-		if f.Verdict != harness.Held && (f.Kind != harness.Hazard || e.Strict) && !slices.ContainsFunc(later.Findings, holds) {
+		decides := f.Kind == harness.Premise || f.CountsAsPromise(e.Strict)
+		if f.Verdict != harness.Held && decides && !slices.ContainsFunc(later.Findings, holds) {
 			return false
 		}
 	}
@@ -301,7 +302,7 @@ func ranIn(version, etcd, runtime string, members ...int) string {
 
 // checksHeld counts the promises that held.
 func checksHeld(findings []harness.Finding, strict bool) string {
-	promises := lists.Filter(findings, func(f harness.Finding) bool { return promised(f, strict) })
+	promises := lists.Filter(findings, func(f harness.Finding) bool { return f.CountsAsPromise(strict) })
 	if len(promises) == 0 {
 		return ""
 	}

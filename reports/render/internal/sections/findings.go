@@ -33,17 +33,15 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 	for _, k := range findingKinds {
 		s := Section{Title: words.Capital(k.noun) + "s", About: k.about}
 		if k.kind == harness.Hazard && strict {
-			s.About = "Weaknesses of the procedure. This drill was strict, so they count as promises."
+			s.About = "Weaknesses of the procedure. This drill was strict, so they count as promises unless they are accepted."
 		}
-		var held, inherent []Finding
+		var held []Finding
 		for _, f := range findings {
 			switch {
-			case f.Kind != k.kind:
+			case f.Kind != k.kind || isInherent(f): // inherentOf shows those
 			case f.Verdict == harness.Held:
 				f.Offending = nil
 				held = append(held, findingOf(f, strict))
-			case isInherent(f) && !strict && out != Text:
-				inherent = append(inherent, inherentFinding(f))
 			default:
 				f.Offending = examples(f.Offending, out)
 				shown := findingOf(f, strict)
@@ -53,10 +51,10 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 				s.Findings = append(s.Findings, shown)
 			}
 		}
-		if out == Screen && len(s.Findings) == 0 { // an inherent hazard alone gets no heading
-			s.Title, s.About = "", ""
+		if out == Screen && len(s.Findings) == 0 {
+			s.Title = ""
+			s.About = ""
 		}
-		s.Findings = append(s.Findings, inherent...)
 		all, word := len(held)+len(s.Findings), findingWord(k.kind, harness.Held)
 		if !short {
 			s.Tag, s.Findings = fmt.Sprintf("%d of %d %s", len(held), all, word), append(s.Findings, held...)
@@ -67,6 +65,9 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 			s = foldedBeside(s, *decisive, out)
 		}
 		sections = append(sections, s)
+		if k.kind == harness.Hazard {
+			sections = append(sections, inherentOf(findings, strict, out)...)
+		}
 	}
 	if out == Screen {
 		counts = append(counts, "see --verbose")
@@ -103,11 +104,24 @@ func findingOf(f harness.Finding, strict bool) Finding {
 	shown.Subject = hazardSubjects[f.Check]
 	if f.Verdict == harness.Violated {
 		shown.Todo = hazardRemedy(f.Check)
-		if !strict {
+		if !f.CountsAsPromise(strict) {
 			shown.Tone = harness.Inconclusive.String() // worth knowing, but not a violation
 		}
 	}
+
+	if f.Accepted && f.Verdict == harness.Violated {
+		shown.Word = "accepted"
+		shown.Todo = ""
+	}
+	if f.Accepted && f.Verdict == harness.Inconclusive {
+		shown.Detail += " (accepted)"
+	}
 	return shown
+}
+
+// isPresentWeakness reports whether a finding is a hazard that is present, and that the procedure could avoid.
+func isPresentWeakness(f harness.Finding) bool {
+	return f.Kind == harness.Hazard && f.Verdict == harness.Violated && !isInherent(f)
 }
 
 func isBrokenPromise(f harness.Finding) bool {
@@ -118,13 +132,30 @@ func isInherent(f harness.Finding) bool {
 	return f.Kind == harness.Hazard && inherentHazards[f.Check] != ""
 }
 
-// inherentFinding returns one line for an inherent hazard that is present, or was not seen.
-func inherentFinding(f harness.Finding) Finding {
-	detail := inherentHazards[f.Check]
-	if f.Verdict == harness.Inconclusive {
-		detail = "whether " + detail
+// inherentOf returns the section of the hazards that etcd has with any procedure, if the output shows one. A screen and
+// Markdown show such a hazard only if it did not hold in a strict drill.
+func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
+	short := out == Screen || out == Markdown
+	s := Section{Title: "Behaviour of etcd", About: "It does not depend on the procedure."}
+	for _, f := range lists.Filter(findings, isInherent) {
+		if short && (!strict || f.Verdict == harness.Held) {
+			continue
+		}
+
+		shown := findingOf(f, strict)
+		if out != Text && !f.CountsAsPromise(strict) {
+			shown.Todo = ""
+		}
+		if short && f.Accepted && f.Verdict == harness.Violated { // one line is enough
+			shown = Finding{Word: shown.Word, Tone: shown.Tone, Check: f.Check, Detail: inherentHazards[f.Check]}
+		}
+		s.Findings = append(s.Findings, shown)
 	}
-	return Finding{Word: findingWord(f.Kind, f.Verdict), Tone: harness.Inconclusive.String(), Check: f.Check, Detail: detail}
+
+	if len(s.Findings) == 0 {
+		return nil
+	}
+	return []Section{s}
 }
 
 // findingWord returns the word for a verdict. A hazard is present or absent, because nobody promised it.
@@ -133,11 +164,6 @@ func findingWord(kind harness.FindingKind, v harness.Verdict) string {
 		return [...]string{harness.Inconclusive: "not seen", harness.Held: "absent", harness.Violated: "present"}[v]
 	}
 	return v.String()
-}
-
-// promised reports whether a finding counts for the verdict as a promise.
-func promised(f harness.Finding, strict bool) bool {
-	return f.Kind == harness.Promise || f.Kind == harness.Hazard && strict
 }
 
 // explainCommand returns the command that explains a decisive finding, if there is one and the manual has its check.

@@ -12,7 +12,7 @@ var hazardSubjects = map[string]string{
 	"revisions-unique":      "revisions are handed out twice",
 	"watcher-informed":      "watchers miss changes and are not told",
 	"caches-fresh":          "clients keep outdated data",
-	"lease-terms-kept":      "leases start their time again",
+	"lease-terms-kept":      "etcd itself resets the TTL of leases",
 	"dead-stay-out":         "lost hosts do harm when they come back",
 	"old-tokens-work":       "clients that were logged in are not answered",
 	"pods-undisturbed":      "Kubernetes deletes healthy pods",

@@ -81,11 +81,22 @@ func headline(r reports.Report) string {
 	case harness.Held:
 		text += caveatsOf(r)
 	case harness.Violated:
-		text += " The recovery does not hold."
+		text += " " + violationSentence(decisiveOf(r))
 	case harness.Inconclusive:
 		text += " The drill could not show whether the recovery holds."
 	}
 	return text
+}
+
+// violationSentence ends the headline of a violated drill. It does not blame the recovery for etcd's own behaviour.
+func violationSentence(decisive *harness.Finding) string {
+	if decisive == nil || decisive.Kind != harness.Hazard {
+		return "The recovery does not hold."
+	}
+	if isInherent(*decisive) {
+		return inherentHazards[decisive.Check] + ", and this strict drill does not accept that."
+	}
+	return "The recovery does not hold, because this strict drill does not accept one of its hazards."
 }
 
 // endedWithoutBackup reports whether the user's backup job ended a drill before its strike, so that it has no figures.
@@ -121,7 +132,7 @@ func finding(r reports.Report, check string) *harness.Finding {
 }
 
 // causes are the checks whose failure explains other failures, the most basic first. All other checks rank after them,
-// and cluster-id ranks last.
+// then cluster-id, and etcd's own behaviour ranks last.
 var causes = []string{
 	"data-still-there", "nothing-left-running", "manifests-sound", "procedure-refused", "procedure-completed", "certificates-valid",
 	"members-are", "every-member-serves", "service-restored", "replicas-agree", "as-safe-as-before",
@@ -134,6 +145,9 @@ func rank(check string) int {
 	}
 	if check == "cluster-id" {
 		return len(causes) + 1
+	}
+	if inherentHazards[check] != "" {
+		return len(causes) + 2
 	}
 	return len(causes)
 }
@@ -152,7 +166,7 @@ func decisiveFinding(verdict harness.Verdict, findings []harness.Finding, strict
 		if f.Kind == harness.Premise && f.Verdict != harness.Held {
 			return &findings[i]
 		}
-		if promised(f, strict) && f.Verdict == verdict && (first == nil || rank(f.Check) < rank(first.Check)) {
+		if f.CountsAsPromise(strict) && f.Verdict == verdict && (first == nil || rank(f.Check) < rank(first.Check)) {
 			first = &findings[i]
 		}
 	}

@@ -18,7 +18,11 @@ var luckHazards = []string{"backups-spread", "stopped-before-restore", "wiped-me
 func caveatsOf(r reports.Report) (text string) {
 	for _, f := range r.Findings {
 		if f.Verdict == harness.Violated && slices.Contains(luckHazards, f.Check) {
-			text += " Hazard: " + f.Detail + "."
+			label := " Hazard: "
+			if f.Accepted {
+				label = " Accepted hazard: "
+			}
+			text += label + f.Detail + "."
 		}
 	}
 	if n := len(r.FailedChanges); n > 0 {
@@ -29,9 +33,14 @@ func caveatsOf(r reports.Report) (text string) {
 
 // Reservations names the facts that qualify a held result beyond its sentence, in one line, or returns "".
 func Reservations(result Result, r reports.Report) string {
-	var hazards, parts []string
+	var hazards, accepted, parts []string
 	for _, f := range r.Findings {
-		if f.Kind == harness.Hazard && f.Verdict == harness.Violated && !isInherent(f) {
+		if !isPresentWeakness(f) {
+			continue
+		}
+		if f.Accepted {
+			accepted = append(accepted, f.Check)
+		} else {
 			hazards = append(hazards, f.Check)
 		}
 	}
@@ -43,6 +52,7 @@ func Reservations(result Result, r reports.Report) string {
 	add(result.OtherEtcd != "", result.OtherEtcd)
 	add(result.NeverRan != "", "never ran: "+words.Clip(result.NeverRan, maxScreenLacks))
 	add(len(hazards) > 0, "hazards: "+strings.Join(hazards, ", "))
+	add(len(accepted) > 0, "accepted hazards: "+strings.Join(accepted, ", "))
 	if r.Complication != nil { // its sentence is about the complication alone
 		add(len(r.FailedChanges) > 0, words.Count(len(r.FailedChanges), "failed change"))
 	}

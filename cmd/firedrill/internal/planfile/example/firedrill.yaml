@@ -12,6 +12,12 @@ victim: each
 # Each disaster strikes again on the recovered hosts. That finds runbooks which work only once.
 twice: true
 
+# A hazard fails its drill: for example, a restore that reuses revisions, or backups that lie on one host.
+strict: true
+# The hazards that you accept, here or below a disaster. `firedrill explain NAME` describes one.
+accept-hazard:
+  - lease-terms-kept  # etcd itself resets the TTL of leases after a restore or an election
+
 # `firedrill list` shows all disasters.
 disasters:
   quorum-lost:
