@@ -28,9 +28,8 @@ type directSocket struct {
 	firstDial sync.Once
 }
 
-// socketsDir returns the directory for a drill's direct sockets. It has the name of the process runtime's directory, because
-// that runtime may be the first to sweep a killed drill.
-func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), "rack") }
+// socketsDir returns the directory for a drill's direct sockets.
+func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), realhost.DirectSocketsDir) }
 
 // createDirect is like create, and gives the container a direct socket if the engine can mount a directory of ours.
 func (k *rack) createDirect(ctx context.Context, host string, address netip.Addr, r request) (*machine, error) {

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
@@ -102,7 +103,9 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	if err == nil {
 		err = owner.RemoveTree(filepath.Join(heir.Dir(), rackDir))
 	}
-	err = errors.Join(err, owner.RemoveTree(filepath.Join(heir.Dir(), privatedir.Name)))
+	for _, name := range []string{privatedir.Name, realhost.DirectSocketsDir} {
+		err = errors.Join(err, owner.RemoveTree(filepath.Join(heir.Dir(), name)))
+	}
 	programs, perr := operator.Sweep(ctx, heir.Dir())
 	ended += programs
 	if err = errors.Join(err, perr); err != nil {

@@ -9,6 +9,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 	"github.com/etcd-firedrill/firedrill/harness/process"
@@ -39,4 +40,23 @@ func TestPrivateDirectoryOfAKilledDrillIsRemoved(t *testing.T) {
 			g.Expect(living.Remove()).To(Succeed())
 		})
 	}
+}
+
+// The next run removes the containers of a killed drill only if its lock still shows that it was killed.
+func TestLockOfKilledRealHostsIsRemovedOnlyByClean(t *testing.T) {
+	g := NewWithT(t)
+	t.Setenv("TMPDIR", t.TempDir())
+	base, err := owner.Base("")
+	g.Expect(err).NotTo(HaveOccurred())
+	living, err := owner.Claim(base, "living")
+	g.Expect(err).NotTo(HaveOccurred())
+	defer living.Release(false)
+
+	killed := filepath.Join(base, "killed")
+	g.Expect(os.CopyFS(killed, os.DirFS(living.Dir()))).To(Succeed())
+	g.Expect(os.Mkdir(filepath.Join(killed, realhost.DirectSocketsDir), 0o700)).To(Succeed())
+
+	g.Expect(process.RemoveKilled(t.Context())).To(BeEmpty())
+	g.Expect(process.Sweep(t.Context(), "")).To(HaveLen(1))
+	g.Expect(killed).NotTo(BeADirectory())
 }
