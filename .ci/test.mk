@@ -14,13 +14,14 @@ LONG  := ./reports/render ./harness/observe ./harness/workload ./harness/check .
 REST   = $$($(GO) list ./... | grep -v -e /scenarios$$ $(patsubst .%,-e %$$,$(HOSTS) $(LONG)))
 
 # Go tests that need Kubernetes' programs, most of them a node too.
-NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKubernetes.*
+NEED_NODE := TestPod TestPods TestManifestsOnKubernetes TestRehearsalAsksKubernetes.* TestUserDataStaysPrivateOnPods TestAPIServerOfAKilledRunStops
 # Go tests that only test-all runs, because they are slow or compile etcd 3.5 or versitygw. The name with a wildcard
 # and a slash stays last, because `go test` stops at the first name that matches in part.
 SLOW := TestABackupOfALargeDatabaseIsVerified TestAUserThatCanNoLongerWriteIsFound TestAScriptThatCannotBeFollowedIsInconclusive \
 	TestCarelessRecoveryFailsEveryTry TestAGzipAbove4GiBIsWhole TestRcloneFindsFilesFoldersAndPrefixes \
 	TestBrokenClusterIsJudgedAtAStandstill TestExplainPrintsTheCommandsThatRun TestTeamMeetsAnUnreachableHost \
 	TestWallHidesFaultsAndSpareHosts TestRecoveryBeginsAfterASlowElection TestWithholdingChangesNoVerdictOrCause TestGoodBackupHolds/container \
+	TestUserDataStaysPrivateOnAllHosts TestHostsOfASuspendedRunStopWithoutAVerdict TestHostsOfAKilledRunServeOnWithKeep \
 	TestContainer TestRealHosts.* TestWithAnotherEtcdThanOurs TestOlderEtcdLacksOtherCommands TestRestoreFromThirdPartyS3Server TestScripts/store-s3 Test.*/versitygw
 
 # $(call any,A B/c) is the pattern of `go test` for exactly these tests: ^A$|^B$/^c$.

@@ -67,21 +67,38 @@ func canary(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: canary HOW FILE")
 	}
 	path := ts.MkAbs(args[1])
-	_, err := dataset.Write(context.Background(), path, dataset.Spec{Keys: canaryKeys, ValueSize: 100, Seed: 1})
-	ts.Check(err)
-	info, err := os.Stat(path)
-	ts.Check(err)
-	ts.Check(os.Truncate(path, info.Size()-sha256.Size))
-	db, err := bolt.Open(path, 0o600, nil)
-	ts.Check(err)
-	ts.Check(errors.Join(db.Update(canaries[args[0]]), db.Close()))
-	content, err := os.ReadFile(path)
+	content, err := editedSnapshot(path, canaryKeys, canaries[args[0]])
 	ts.Check(err)
 	if !strings.Contains(string(content), canaryValue) {
 		ts.Fatalf("the value is not in %s", path)
 	}
+	ts.Check(os.WriteFile(path, content, 0o600))
+}
+
+// editedSnapshot generates a database with so many keys at path, edits it, and returns it as a snapshot with a correct checksum.
+func editedSnapshot(path string, keys int, edit func(*bolt.Tx) error) ([]byte, error) {
+	if _, err := dataset.Write(context.Background(), path, dataset.Spec{Keys: keys, ValueSize: 100, Seed: 1}); err != nil {
+		return nil, err
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Truncate(path, info.Size()-sha256.Size); err != nil {
+		return nil, err
+	}
+
+	db, err := bolt.Open(path, 0o600, nil)
+	if err != nil {
+		return nil, err
+	}
+	if err := errors.Join(db.Update(edit), db.Close()); err != nil {
+		return nil, err
+	}
+
+	content, err := os.ReadFile(path)
 	sum := sha256.Sum256(content)
-	ts.Check(os.WriteFile(path, append(content, sum[:]...), 0o600))
+	return append(content, sum[:]...), err
 }
 
 // silent CODE FILE args… rehearses a snapshot, for people and for machines, each of

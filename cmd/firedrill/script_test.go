@@ -39,7 +39,8 @@ func TestMain(m *testing.M) {
 		return
 	}
 	testscript.Main(m, map[string]func(){
-		"firedrill": func() { os.Exit(firedrill(os.Args[1:])) },
+		"firedrill":        func() { os.Exit(firedrill(os.Args[1:])) },
+		accessProbeCommand: accessProbeMain,
 	})
 }
 

@@ -1,0 +1,110 @@
+//go:build linux
+
+package main
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// A suspended firedrill keeps its connections open, like a client that has vanished from a remote engine.
+func TestHostsOfASuspendedRunStopWithoutAVerdict(t *testing.T) {
+	lab := newPrivacyLab(t)
+
+	for _, c := range []privacyCase{
+		{command: "rehearse", hosts: containerHosts, script: "verify.sh"},
+		{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"},
+	} {
+		t.Run(c.command+" on "+string(c.hosts), func(t *testing.T) {
+			r := lab.newRun(t, c)
+			r.start(endsHeld)
+			r.awaitPause()
+
+			r.signal(syscall.SIGSTOP)
+			r.await("the hosts have stopped", func() (bool, string) { return noneActive(r.hostProcesses()) })
+			r.signal(syscall.SIGCONT)
+
+			r.expectExit(exitBroke)
+			if want := "firedrill is suspended"; !strings.Contains(r.log.String(), want) {
+				t.Errorf("the log lacks a hint with %q", want)
+			}
+			r.checkNothingIsLeft()
+		})
+	}
+}
+
+func TestHostsOfAKilledRunServeOnWithKeep(t *testing.T) {
+	lab := newPrivacyLab(t)
+	c := privacyCase{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"}
+	kept := lab.newRun(t, c)
+	kept.start(endsKilled, "--keep")
+	control := lab.newRun(t, c)
+	control.start(endsKilled)
+	kept.awaitPause()
+	control.awaitPause()
+
+	// The control is the clock: when its hosts have stopped, those of the earlier kill would have stopped too.
+	kept.end(endsKilled)
+	<-time.After(5 * time.Second) // more than the interval of the heartbeats
+	control.end(endsKilled)
+	control.awaitNothingRuns()
+
+	agents := 0
+	serves := false
+	for _, p := range kept.hostProcesses() {
+		if strings.HasSuffix(p.command, "agent real") {
+			agents++
+		}
+		if len(p.tcpListeners(p.dir())) > 0 && strings.Contains(p.command, "etcd") {
+			serves = true
+		}
+	}
+	if agents != 2 || !serves {
+		t.Errorf("%d agents run, and etcd listens: %t; want those of m1 and the workstation, and true", agents, serves)
+	}
+}
+
+// Each supervisor of etcd would restart it, if the host went on.
+func TestRealHostsOfAKilledRunStop(t *testing.T) {
+	lab := newPrivacyLab(t)
+
+	for _, cluster := range []string{"kubeadm", "docker"} {
+		t.Run(cluster, func(t *testing.T) {
+			r := lab.newRun(t, privacyCase{command: "run", hosts: realHosts})
+			r.start(endsKilled, "--cluster="+cluster)
+			r.awaitPause()
+
+			r.end(endsKilled)
+			r.awaitNothingRuns()
+		})
+	}
+}
+
+func TestAPIServerOfAKilledRunStops(t *testing.T) {
+	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
+		t.Skip("KUBEBUILDER_ASSETS names no directory with Kubernetes' programs")
+	}
+	lab := newPrivacyLab(t)
+
+	for _, c := range []privacyCase{
+		{command: "rehearse", hosts: processHosts, script: "verify.sh"},
+		{command: "run", hosts: processHosts},
+	} {
+		t.Run(c.command, func(t *testing.T) {
+			r := lab.newRun(t, c)
+			r.start(endsKilled, "--kubernetes", "--kubernetes-bin="+os.Getenv("KUBEBUILDER_ASSETS"))
+			r.awaitPause()
+			r.await("an API server runs", func() (bool, string) {
+				runs := slices.ContainsFunc(r.processes(), func(p runProcess) bool { return strings.Contains(p.command, "--etcd-servers") })
+				return runs, "no process has its flag --etcd-servers"
+			})
+
+			r.end(endsKilled)
+			r.awaitNothingRuns()
+		})
+	}
+}

@@ -1,0 +1,169 @@
+//go:build linux
+
+package main
+
+import (
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// These tests follow a snapshot with a marked value through the commands that take one. They check this rule: a user's data
+// exist only on the hosts and in a private directory, and only that user can reach them.
+//
+// They need root, to act as another user and to read /proc. FIREDRILL_TEST_BINARY names another firedrill to test.
+
+// hostKind is a kind of host.
+type hostKind string
+
+const (
+	processHosts   hostKind = "processes"
+	containerHosts hostKind = "containers"
+	realHosts      hostKind = "real hosts"
+	podHosts       hostKind = "pods"
+)
+
+// privacyCase is a command on one kind of host.
+type privacyCase struct {
+	command string // rehearse, or run with --preload-from
+	hosts   hostKind
+	// script is the --verify program or the runbook in testdata/privacy. It prints the marked value, and waits while the test
+	// inspects the run. A drill without a script follows the documented procedure, and waits because its output is not read.
+	script string
+	// exposed says that firedrill cannot protect the ports. It must warn instead.
+	exposed bool
+	// quick are the endings that `make test` runs.
+	quick []runEnding
+}
+
+var privacyCases = []privacyCase{
+	{command: "rehearse", hosts: processHosts, script: "verify.sh", quick: []runEnding{endsViolated, endsKilled}},
+	{command: "rehearse", hosts: containerHosts, script: "verify.sh"},
+	{command: "rehearse", hosts: podHosts, script: "verify.sh"},
+	{command: "run", hosts: processHosts, script: "restore.sh", exposed: true, quick: []runEnding{endsInterrupted}},
+	{command: "run", hosts: containerHosts},
+	{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"},
+	{command: "run", hosts: podHosts, script: "restore.sh", exposed: true},
+}
+
+// runEnding is the way in which a run ends.
+type runEnding string
+
+const (
+	endsHeld        runEnding = "held"
+	endsViolated    runEnding = "violated"
+	endsInterrupted runEnding = "Ctrl-C"
+	endsKilled      runEnding = "SIGKILL"
+)
+
+// testTier is the target of .ci/test.mk that runs a case. Each has a test of its own, because the targets choose by name.
+type testTier int
+
+const (
+	quickTier testTier = iota
+	slowTier
+	nodeTier
+)
+
+func (c privacyCase) tier(ending runEnding) testTier {
+	switch {
+	case c.hosts == podHosts:
+		return nodeTier
+	case slices.Contains(c.quick, ending):
+		return quickTier
+	}
+	return slowTier
+}
+
+func TestUserDataStaysPrivate(t *testing.T)           { runPrivacyCases(t, quickTier) }
+func TestUserDataStaysPrivateOnAllHosts(t *testing.T) { runPrivacyCases(t, slowTier) }
+func TestUserDataStaysPrivateOnPods(t *testing.T)     { runPrivacyCases(t, nodeTier) }
+
+func runPrivacyCases(t *testing.T, tier testTier) {
+	lab := newPrivacyLab(t)
+	switch tier {
+	case quickTier:
+		lab.probeTimeout = 2 * time.Second // the other endings of the same cases wait longer
+	case nodeTier:
+		lab.startNode(t)
+	}
+
+	for _, c := range privacyCases {
+		for _, ending := range []runEnding{endsHeld, endsViolated, endsInterrupted, endsKilled} {
+			if c.tier(ending) != tier {
+				continue
+			}
+			t.Run(c.command+" on "+string(c.hosts)+", "+string(ending), func(t *testing.T) {
+				if tier == quickTier {
+					t.Parallel() // these runs mostly wait
+				}
+				followMarkedSnapshot(lab.newRun(t, c), ending)
+			})
+		}
+	}
+}
+
+func followMarkedSnapshot(r *markedRun, ending runEnding) {
+	stopWatching := r.watchResults()
+	r.start(ending)
+	r.awaitPause()
+
+	r.checkWarning()
+	r.checkListeners()
+	r.checkFilePermissions("while the data are served")
+
+	r.end(ending)
+	r.awaitNothingRuns()
+	stopWatching()
+	r.checkLog()
+	r.checkFilePermissions("after the run")
+
+	if ending == endsKilled {
+		r.runAgain()
+	}
+	r.checkNothingIsLeft()
+}
+
+// end ends a paused run, and checks its exit code.
+func (r *markedRun) end(ending runEnding) {
+	switch ending {
+	case endsHeld:
+		r.resume()
+		r.expectExit(exitHeld)
+	case endsViolated:
+		r.resume()
+		r.expectExit(exitViolated)
+	case endsInterrupted:
+		r.signal(syscall.SIGINT)
+		r.log.resume()
+		r.expectExit(exitBroke)
+	case endsKilled:
+		r.signal(syscall.SIGKILL)
+		r.log.resume()
+		r.expectExit(exitBySignal)
+	}
+}
+
+// checkWarning checks that exactly the exposed cases have warned, and that they did so before a host was up.
+func (r *markedRun) checkWarning() {
+	log := r.log.String()
+	before, _, warned := strings.Cut(log, "other users of this machine")
+
+	switch {
+	case warned != r.exposed:
+		r.t.Errorf("warning: firedrill has warned that other users can reach the data: got %t, want %t", warned, r.exposed)
+	case warned && strings.Contains(before, "host is on"):
+		r.t.Error("warning: it came after a host had started, want it before")
+	}
+}
+
+// checkLog checks the standard output and the standard error of firedrill.
+func (r *markedRun) checkLog() {
+	for line := range strings.Lines(r.log.String()) {
+		if r.marker.isIn([]byte(line)) {
+			r.t.Errorf("log: a line has the marked value: %s", line)
+		}
+	}
+}
