@@ -81,11 +81,11 @@ var borders = []border{
 		why: "a procedure must not see the answer sheet, nor act on the cluster but through its site",
 	},
 	{
-		from: []string{"ours/harness/check/..."}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/check/...", "ours/harness/outage", "ours/harness/internal/etcd/settings"}, deep: true,
+		from: []string{"ours/harness/check/..."}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/check/...", "ours/harness/outage", "ours/harness/internal/system/delay", "ours/harness/internal/etcd/settings"}, deep: true,
 		why: "a check judges evidence alone, so that judging can be repeated years later",
 	},
 	{
-		from: []string{"ours/harness/check/...", "ours/harness/outage", "ours/harness/internal/etcd/settings", "ours/recovery/..."}, never: []string{"os", "os/...", "net", "net/...", "syscall", clientv3 + "/..."},
+		from: []string{"ours/harness/check/...", "ours/harness/outage", "ours/harness/internal/system/delay", "ours/harness/internal/etcd/settings", "ours/recovery/..."}, never: []string{"os", "os/...", "net", "net/...", "syscall", clientv3 + "/..."},
 		why: "a check, what it reads by, and a procedure touch no file, process, network or cluster themselves",
 	},
 	{
@@ -106,7 +106,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/drill/internal/stored"}, never: []string{"ours/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/check", "ours/harness/crew", "ours/harness/files", "ours/harness/ledger", "ours/harness/outage", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/slowdown", "ours/harness/drill/internal/stored", "ours/harness/drill/internal/derived", "ours/harness/internal/runbook/shellscan", "ours/harness/drill/internal/lack", "ours/harness/drill/internal/traced", "ours/reports/..."},
+		save: []string{"ours/harness", "ours/harness/check", "ours/harness/crew", "ours/harness/files", "ours/harness/ledger", "ours/harness/outage", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/delay", "ours/harness/drill/internal/stored", "ours/harness/drill/internal/derived", "ours/harness/internal/runbook/shellscan", "ours/harness/drill/internal/lack", "ours/harness/drill/internal/traced", "ours/reports/..."},
 		why:  "stored evidence is judged without a cluster",
 	},
 	{
@@ -234,7 +234,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: reader, deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: reader, deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

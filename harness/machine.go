@@ -10,7 +10,7 @@ type MachineRecord struct {
 	// Stalls are the worst of each second, in order. Absent in evidence of older versions.
 	Stalls     []Stall       `json:"stalls,omitempty"`
 	FsyncWorst time.Duration `json:"fsync_worst_ns"`  // of a small file beside the hosts' disks
-	Unfit      string        `json:"unfit,omitempty"` // it was too busy, at any time, which may have caused delays
+	Unfit      string        `json:"unfit,omitempty"` // it was too busy at some time; a verdict depends on when
 	// GaveUp says why the drill was given up, if this machine was too busy for it.
 	GaveUp string `json:"gave_up,omitempty"`
 	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for

@@ -9,6 +9,7 @@ import (
 type NodesView struct {
 	AfterReboot bool          `json:"after_reboot,omitempty"` // or else it is of after the recovery
 	Waited      time.Duration `json:"waited_ns"`
+	Until       time.Duration `json:"until_ns,omitempty"` // the end of the wait; absent in evidence of older versions
 	Nodes       []NodeView    `json:"nodes"`
 	// Deployment says why a new Deployment has no scheduled pod; "" if it has, or if no API server works.
 	Deployment string `json:"deployment,omitempty"`

@@ -6,8 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -37,7 +39,25 @@ func (c drillCase) replay() {
 	c.verify(report)
 	if report.Verdict == harness.Violated {
 		expectFactsOnAScreen(report)
+		expectAnEarlyStallToExcuseNothing(report)
 	}
+}
+
+// expectAnEarlyStallToExcuseNothing judges a violated drill again, with a stall of ten seconds before its first host booted.
+func expectAnEarlyStallToExcuseNothing(violated reports.Report) {
+	ev := evidenceOf(GinkgoT(), violated)
+	stall := harness.Stall{At: -time.Second, Late: 10 * time.Second} // a drill boots sooner than that
+	m := &ev.Machine
+	m.Stalls = slices.Insert(m.Stalls, 0, stall)
+	m.BusyPeriods = slices.Insert(m.BusyPeriods, 0, harness.BusyPeriod{From: stall.At - stall.Late, To: stall.At, Stalled: true})
+	m.StallWorst = max(m.StallWorst, stall.Late)
+	m.StallTotal += stall.Late
+	m.Unfit = "the machine was too busy"
+
+	stalled, err := drill.Judge(ev)
+	Expect(err).NotTo(HaveOccurred())
+	expectVerdict(stalled, harness.Violated)
+	Expect(stalled.Cause).To(Equal(violated.Cause))
 }
 
 // expectFactsOnAScreen holds that a terminal of 80 columns and 25 rows shows a result with each kind of its facts.

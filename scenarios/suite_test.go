@@ -39,12 +39,28 @@ const specTimeout = 20 * time.Minute
 // seen drills, and once more where this machine had no time for it: that judges nothing.
 func seen(drill func() reports.Report) reports.Report {
 	report := drill()
-	if report.Verdict == harness.Inconclusive && tooBusy(report) {
+	if mayOweItsVerdictToTheMachine(report) {
 		AddReportEntry("drilled once more, because this machine was too busy", explain(report))
 		report = drill()
 	}
 	reportCause(report)
 	return report
+}
+
+// mayOweItsVerdictToTheMachine reports whether a drill on a busy machine is inconclusive, or is violated only because its stalls
+// fell into other times. Shorter delays, which excuse nothing, are frequent on such a machine.
+func mayOweItsVerdictToTheMachine(report reports.Report) bool {
+	if report.Verdict != harness.Violated {
+		return report.Verdict == harness.Inconclusive && tooBusy(report)
+	}
+	ev := evidenceOf(GinkgoT(), report)
+	if ev.Machine.Unfit == "" {
+		return false
+	}
+	ev.Machine.Stalls = nil
+	withoutTimes, err := drill.Judge(ev)
+	Expect(err).NotTo(HaveOccurred())
+	return withoutTimes.Verdict == harness.Inconclusive
 }
 
 // tooBusy reports whether the drill measured that this machine did not keep up.

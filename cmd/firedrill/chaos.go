@@ -46,7 +46,7 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
 		Short: "search for faults and operations that etcd does not survive",
 		Long: "Run random schedules of faults and of operators' ordinary work, each as a drill on a new cluster. A schedule has only\n" +
 			"events that etcd promises to survive. The first violated schedule ends the search, and is shrunk to a few events.\n\n" +
-			"Exit codes: 0 every schedule held, 1 one was violated, 2 one was inconclusive twice or the search was interrupted,\n" +
+			"Exit codes: 0 every schedule held, 1 one was violated, 2 one had no verdict or the search was interrupted,\n" +
 			"3 firedrill failed or the command was wrong.",
 		Example: `  # Search for half an hour in a release of etcd
   firedrill chaos --for 30m --etcd-version 3.6.0

@@ -36,7 +36,7 @@ var keyMeanings = map[string]string{
 	"victim": "the hosts to strike, such as `m1`. `each` adds a drill for each choice, and the first gets the complications. " +
 		"`{victim}` and `{survivor}` in the runbook's keys name hosts (default: set by the disaster)",
 	"max-outage": "the longest outage that is allowed, with the detection of the disaster and without [firedrill's own part](glossary.md). " +
-		"If the machine was too busy, a longer outage is inconclusive.",
+		"A longer outage is inconclusive if a delay of the machine can explain it.",
 
 	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",
 	"sweep.members": "numbers of members to measure, such as `[1, 3, 5]` (default: " + policy.Defaults().Get("sweep.members") + ")",

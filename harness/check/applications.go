@@ -75,7 +75,12 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 		case w.Status == harness.ApplicationUp:
 			up = append(up, strings.TrimSuffix(app.Name+" passed its check: "+w.Text, ": "))
 		case w.Status == harness.ApplicationDown:
-			down = append(down, fmt.Sprintf("the application %s does not work %s: %s (waited %.0f s)", app.Name, when, w.Text, (w.Until-w.From).Seconds()))
+			said := fmt.Sprintf("the application %s does not work %s: %s (waited %.0f s)", app.Name, when, w.Text, (w.Until - w.From).Seconds())
+			if d, explains := delayOfApplication(ev, w.From, w.Until); explains {
+				unseen = append(unseen, perhapsBecause(d, said).Detail)
+			} else {
+				down = append(down, said)
+			}
 		default:
 			unseen = append(unseen, fmt.Sprintf("the application %s was not judged %s: %s", app.Name, when, w.Text))
 		}

@@ -6,8 +6,10 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -26,7 +28,8 @@ func (BackupJobDelivers) Claim() string {
 func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	switch job := ev.BackupJob; {
 	case job != nil && job.Failure != nil:
-		return judgeJobFailure(ev, job.Failure)
+		// The job begins after the traffic, and its failure ends the drill.
+		return judgeJobFailure(job.Failure, delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], endOfJob(ev)))
 	case job == nil || job.Delivered == 0:
 		return notSeen("the backup job was not seen to end")
 	default:
@@ -34,7 +37,23 @@ func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	}
 }
 
-func judgeJobFailure(ev *harness.Evidence, f *harness.JobFailure) harness.Result {
+// endOfJob returns the strike, or else the end of the machine's record.
+func endOfJob(ev *harness.Evidence) time.Duration {
+	end, struck := ev.At(harness.Struck)
+	if struck {
+		return end
+	}
+	for _, p := range ev.Machine.BusyPeriods {
+		end = max(end, p.To)
+	}
+	for _, s := range ev.Machine.Stalls {
+		end = max(end, s.At)
+	}
+	return end
+}
+
+// judgeJobFailure judges a failure of the user's job. d is the delay while the job ran.
+func judgeJobFailure(f *harness.JobFailure, d delay.Delay) harness.Result {
 	text := fmt.Sprintf("the job on %s %s", f.Host, f.Problem)
 	if f.Output != "" {
 		text += "; it printed: " + f.Output
@@ -44,15 +63,16 @@ func judgeJobFailure(ev *harness.Evidence, f *harness.JobFailure) harness.Result
 		return notSeen("%s; at %s:%d, %s", f.Doubt, path.Base(f.File), f.Line, text)
 	case f.Doubt != "":
 		return notSeen("%s; %s", f.Doubt, text)
-	case mayBeThisMachine(ev, text):
+	case mayBeThisMachine(text, d):
 		return notSeen("this machine may be the cause: %s", text)
 	}
 	return violated(nil, "%s", text)
 }
 
 // mayBeThisMachine reports whether a full disk or the load of this machine can explain the problem of a backup.
-func mayBeThisMachine(ev *harness.Evidence, problem string) bool {
-	return strings.Contains(strings.ToLower(problem), "no space left") || ev.Machine.Unfit != "" && strings.Contains(problem, "deadline exceeded")
+func mayBeThisMachine(problem string, d delay.Delay) bool {
+	timedOut := strings.Contains(problem, "deadline exceeded")
+	return strings.Contains(strings.ToLower(problem), "no space left") || (timedOut && d.ExplainsTimeout())
 }
 
 // BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.

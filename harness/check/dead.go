@@ -54,7 +54,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	prisoners := captured(ev, t, back)
 	harm := slices.Concat(prisoners, harmed(t, back))
 	silent := silenced(t, back)
-	if ev.Machine.Unfit == "" { // else they may be silent because this machine was busy
+	if !delayInTrial(ev, t).ExplainsTimeout() {
 		harm = append(harm, silent...)
 	}
 	apart := servedApart(back)
@@ -227,13 +227,14 @@ func unheard(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (
 }
 
 // unrefused lists the lost hosts that were not seen to be refused. A host is refused if it was off, its etcd was started,
-// and that etcd was expelled or knows no leader. If this machine was too busy for figures, a leader may yet be elected.
+// and that etcd was expelled or knows no leader. If this machine stalled during the trial, a leader may yet be elected.
 func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
 	for _, host := range ev.BornHosts {
 		if _, gone := ev.Gone[host]; !gone && !slices.Contains(ev.Hosts, host) && !slices.Contains(t.Struck, host) {
 			missing = append(missing, host+" was not powered on")
 		}
 	}
+	inTrial := delayInTrial(ev, t)
 	for _, host := range t.Struck {
 		switch d, seen := find(back.Dead, func(d harness.DeadHost) bool { return d.Host == host }); {
 		case !seen || d.Starts == 0:
@@ -245,8 +246,8 @@ func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return)
 			missing = append(missing, fmt.Sprintf("etcd on %s neither ended nor answered: %s", host, d.View.Error))
 		case d.View.Leader != 0:
 			missing = append(missing, fmt.Sprintf("%s does not serve, although it follows %016x", host, d.View.Leader))
-		case ev.Machine.Unfit != "":
-			missing = append(missing, fmt.Sprintf("%s knows no leader, perhaps because this machine was busy: %s", host, ev.Machine.Unfit))
+		case inTrial.MayHaveStalled():
+			missing = append(missing, perhapsBecause(inTrial, host+" knows no leader").Detail)
 		}
 	}
 	return missing

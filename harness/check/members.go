@@ -326,14 +326,14 @@ func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 	}
 	over, _ := ev.At(harness.TrafficEnded)
 	collected, _ := ev.At(harness.Collected)
-	still := stoodStill(ev, over, collected)
+	inCollection := delayOfCluster(ev, over, collected)
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		switch v, ok := viewOf(ev.After, host); {
 		case !ok:
 			missing = append(missing, host+" was not asked")
-		case v.TimedOut && still:
-			missing = append(missing, fmt.Sprintf("%s did not answer in time, perhaps because this machine was busy: %s", host, ev.Machine.Unfit))
+		case v.TimedOut && inCollection.ExplainsElection(ev.ElectionTimeout):
+			missing = append(missing, perhapsBecause(inCollection, host+" did not answer in time").Detail)
 		case v.Error != "":
 			wrong = append(wrong, fmt.Sprintf("%s does not answer: %s", host, v.Error))
 		case !v.Serves:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // terms are the raft terms of the two histories, from acknowledgements that certainly belong to one of them.
@@ -114,9 +115,10 @@ func (h *histories) sentToNobody(ev *harness.Evidence, o *harness.Operation) boo
 const soonRead = 250 * time.Millisecond
 
 // readTooLate reports whether the operation was acknowledged so long after all of the old history had stopped that the
-// answer cannot have waited to be read. If this machine was too busy for figures, that is never certain.
+// answer cannot have waited to be read. If this machine stalled meanwhile, that is never certain.
 func (h *histories) readTooLate(ev *harness.Evidence, o *harness.Operation) bool {
-	return ev.Machine.Unfit == "" && o.Return > h.moment+soonRead+ev.Machine.StallWorst
+	d := delay.Between(ev.Machine, h.moment, o.Return)
+	return !d.MayHaveStalled() && o.Return > h.moment+soonRead+d.WorstTimer
 }
 
 // bornAs returns the cluster ID before the strike, 0 if the members did not answer or disagreed.

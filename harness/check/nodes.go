@@ -74,7 +74,10 @@ func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ..
 	for _, of := range problems {
 		wrong = append(wrong, of(view)...)
 	}
+	d, delayExplains := delayOfApplication(ev, view.Until-view.Waited, view.Until)
 	switch {
+	case len(wrong) > 0 && delayExplains:
+		return perhapsBecause(d, wrong[0])
 	case len(wrong) > 0 && view.Unsettled != "":
 		return notSeen("%s, but %s", wrong[0], view.Unsettled)
 	case len(view.Nodes) == 0 && view.Unsettled != "":

@@ -51,5 +51,14 @@ func nodeCases() (cases []judged) {
 			cases = append(cases, judged{one, c.name, func(ev *harness.Evidence, _ *book) { c.alter(&ev.Nodes[view]) }, c.want[i]})
 		}
 	}
-	return cases
+
+	unready := func(ev *harness.Evidence, _ *book) {
+		ev.Nodes[0].Until = time.Minute
+		ev.Nodes[0].Nodes[1].APIServer = silent
+	}
+	ready := check.OfNodes()[0]
+	return append(cases,
+		judged{ready, "the machine stalled during the wait", all(unready, standstill(50*time.Second, 3*time.Second)), unseen},
+		judged{ready, "the machine stalled before the wait", all(unready, standstill(30*time.Second, 3*time.Second)), violated},
+	)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/outage"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -21,10 +22,9 @@ import (
 //
 // A healthy machine needs one or two.
 //
-// A longer gap proves nothing if this machine was too busy for figures, unless the gap is more than twice as long as
-// the bound plus the time by which the machine was late. A gap also proves nothing if timers were late by an election
-// time-out during it, if the disk was late by half of one, or if hardly any probe was sent. A gap that is short enough
-// is so on any machine.
+// A longer gap proves nothing if hardly any probe was sent, or if this machine can explain it: the time that the machine lost
+// during the gap does not count, and a stall there may have caused one more election. A gap that is short enough is so on any
+// machine.
 type NoOutageBeyondElection struct{ none }
 
 // draws is how many election time-outs an election may take.
@@ -87,54 +87,55 @@ func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result
 	return result
 }
 
-// exceeded returns the result if a gap is longer than the bound, else nil.
+// exceeded returns the result if a gap is longer than the bound, else nil. It judges the longest gap that this machine cannot
+// explain.
 func exceeded(ev *harness.Evidence, probes outage.Service) *harness.Result {
-	worst, bound := longest(probes.Gaps), draws*ev.ElectionTimeout
+	bound := draws * ev.ElectionTimeout
+	describe := func(gap outage.Silence) string {
+		return fmt.Sprintf("no probe was acknowledged for %s, and an election takes %s at most", words.Seconds(gap.Length()), words.Seconds(bound))
+	}
+	worst := longest(probes.Gaps)
 	if worst.Length() <= bound {
 		return nil
 	}
-	said := fmt.Sprintf("no probe was acknowledged for %s, and an election takes %s at most", words.Seconds(worst.Length()), words.Seconds(bound))
-	sent, err := sentIn(ev, worst)
-	var result harness.Result
-	switch {
+
+	unexplained := slices.DeleteFunc(slices.Clone(probes.Gaps), func(gap outage.Silence) bool {
+		return gap.Length() <= bound || delayExplainsGap(ev, gap, bound)
+	})
+	if len(unexplained) == 0 {
+		return new(perhapsBecause(delay.Between(ev.Machine, worst.From, worst.To), describe(worst)))
+	}
+
+	worst = longest(unexplained)
+	switch sent, err := sentIn(ev, worst); {
 	case err != nil:
-		result = notSeen("the ledger cannot be read: %v", err)
-	case excused(ev, worst):
-		result = notSeen("%s, perhaps because this machine was busy: %s", said, ev.Machine.Unfit)
+		return new(notSeen("the ledger cannot be read: %v", err))
 	case sent < minimum:
-		result = notSeen("%s, but only %d were sent in that time", said, sent)
-	default:
-		result = violated(tooLong(probes.Gaps, bound), "%s", said)
+		return new(notSeen("%s, but only %d were sent in that time", describe(worst), sent))
 	}
-	return &result
+	return new(violated(describeGaps(unexplained), "%s", describe(worst)))
 }
 
-// excused reports whether this machine may have caused a gap that is too long. It must have stood still within the gap,
-// because it sends the probes too.
-func excused(ev *harness.Evidence, gap outage.Silence) bool {
-	m := ev.Machine
-	if m.Unfit == "" {
-		return false
+// delayExplainsGap reports whether this machine may have made a gap longer than one election. The delay must lie within the
+// gap, because this machine sends the probes too.
+func delayExplainsGap(ev *harness.Evidence, gap outage.Silence, election time.Duration) bool {
+	d := delay.Between(ev.Machine, gap.From, gap.To)
+	if d.Untimed != "" { // the gap gets its share of all late timers
+		share := ev.Machine.StallTotal.Seconds() / ev.Marks[harness.TrafficEnded].Seconds()
+		late := time.Duration(min(share, 1) * float64(gap.Length()))
+		return d.ExplainsElection(ev.ElectionTimeout) || gap.Length() <= 2*election+late
 	}
-	over, _ := ev.At(harness.TrafficEnded)
-	share := m.StallTotal.Seconds() / over.Seconds()
-	late := time.Duration(min(share, 1) * float64(gap.Length()))
-	return stoodStill(ev, gap.From, gap.To) || gap.Length() <= 2*draws*ev.ElectionTimeout+late
+
+	explained := election + d.Lost
+	if d.Stalled { // even a short stall can split a vote
+		explained += election
+	}
+	return gap.Length() <= explained
 }
 
-// stoodStill reports whether this machine was so late between two moments that a healthy member may miss its leader, or
-// a request may time out: timers by an election time-out, or the disk by half of one at any time.
-func stoodStill(ev *harness.Evidence, from, to time.Duration) bool {
-	m, timeout := ev.Machine, ev.ElectionTimeout
-	return m.Unfit != "" && timeout > 0 && (m.WorstStall(from, to) >= timeout || m.FsyncWorst >= timeout/2)
-}
-
-// tooLong describes the gaps beyond the bound.
-func tooLong(gaps []outage.Silence, bound time.Duration) (list []string) {
+// describeGaps returns a line for each gap.
+func describeGaps(gaps []outage.Silence) (list []string) {
 	for _, g := range gaps {
-		if g.Length() <= bound {
-			continue
-		}
 		text := fmt.Sprintf("from %s to %s: %s without an acknowledged probe", words.Seconds(g.From), words.Seconds(g.To), words.Seconds(g.Length()))
 		if g.Open {
 			text += ", and none after it"

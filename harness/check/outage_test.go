@@ -76,11 +76,17 @@ var patient, impatient = check.OutageWithinLimit{Limit: time.Minute, WithoutOwnT
 
 var fair = check.OutageWithinLimit{Limit: impatient.Limit, WithoutOwnTime: true}
 
+var strict = check.OutageWithinLimit{Limit: 500 * time.Millisecond}
+
 var outageCases = []judged{
 	{patient, "within the limit", normal(), harness.Held},
 	{impatient, "beyond the limit", normal(), harness.Violated},
 	{impatient, "beyond the limit by two gaps together", normal(inPlace, served(bornID, 2900*time.Millisecond, 3*time.Second)), harness.Violated},
 	{impatient, "beyond the limit on a busy machine", normal(func(ev *harness.Evidence, _ *book) { ev.Machine.Unfit = "timers were late" }), harness.Inconclusive},
+	{impatient, "beyond the limit by less than a stall in the outage", normal(standstill(3500*time.Millisecond, 900*time.Millisecond)), harness.Inconclusive},
+	{strict, "beyond the limit by more than a stall in the outage", normal(standstill(3500*time.Millisecond, 900*time.Millisecond)), harness.Violated},
+	{strict, "beyond the limit by a stall and the election that it may have caused", normal(standstill(3500*time.Millisecond, time.Second)), harness.Inconclusive},
+	{impatient, "beyond the limit, with a stall after the outage", normal(standstill(time.Minute, 10*time.Second)), harness.Violated},
 	{fair, "beyond the limit without firedrill's own time", normal(mark(harness.ProcedureBegan, 2210*time.Millisecond)), harness.Violated},
 	{fair, "beyond the limit only by firedrill's own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Held},
 	{impatient, "stored by a version that counted its own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Violated},
@@ -99,7 +105,10 @@ var outageCases = []judged{
 	{elected, "more than twice as long, with the machine late by as much", out(busy, late(100*time.Millisecond, 6500*time.Millisecond, 0)), harness.Inconclusive},
 	{elected, "more than twice as long, with the machine late by little", out(busy, late(100*time.Millisecond, 5*time.Second, 0)), harness.Violated},
 	{elected, "more than twice as long, and timers were late by an election time-out", out(busy, late(300*time.Millisecond, 300*time.Millisecond, 0)), harness.Inconclusive},
-	{elected, "more than twice as long, and the machine stood still meanwhile", out(standstill(4*time.Second, 300*time.Millisecond)), harness.Inconclusive},
+	{elected, "more than twice as long, and the machine stood still for most of it", out(standstill(8*time.Second, 6*time.Second)), harness.Inconclusive},
+	{elected, "more than twice as long, and the machine stood still for a moment", out(standstill(4*time.Second, 300*time.Millisecond)), harness.Violated},
+	{elected, "longer, and a short stall may have caused another election", brisk(asked(1700*time.Millisecond, 4*time.Second), standstill(2*time.Second, 250*time.Millisecond)), harness.Inconclusive},
+	{elected, "longer, and the machine stalled after it", brisk(asked(1700*time.Millisecond, 4*time.Second), standstill(time.Minute, time.Second)), harness.Violated},
 	{elected, "more than twice as long, and the machine had stood still before", out(standstill(900*time.Millisecond, 300*time.Millisecond)), harness.Violated},
 	{elected, "more than twice as long, on a busy disk", out(busy, late(0, 0, 150*time.Millisecond)), harness.Inconclusive},
 	{elected, "more than twice as long, and late on a machine that was not too busy", out(late(300*time.Millisecond, 6*time.Second, 150*time.Millisecond)), harness.Violated},

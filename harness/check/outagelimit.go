@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/outage"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // OutageWithinLimit holds when the gaps in service are together no longer than the user's limit. A longer outage proves
-// nothing if this machine was too busy for figures.
+// nothing if the time that this machine lost during the gaps can explain the excess.
 type OutageWithinLimit struct {
 	none
 	Limit time.Duration
@@ -42,12 +43,36 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 			down = fmt.Sprintf("%s without firedrill's own %s", words.Seconds(total), words.Seconds(own))
 		}
 		said := fmt.Sprintf("service was down for %s, and the limit is %v", down, c.Limit)
-		switch {
-		case total <= c.Limit:
+		if total <= c.Limit {
 			return held("%s", said)
-		case ev.Machine.Unfit != "":
-			return notSeen("%s, but this machine was busy: %s", said, ev.Machine.Unfit)
+		}
+		if d, explains := c.delayInGaps(ev, probes.Gaps, total-c.Limit); explains {
+			return perhapsBecause(d, said)
 		}
 		return violated(nil, "%s", said)
 	})
+}
+
+// delayInGaps returns the time that this machine lost during the gaps, and whether that can explain an excess over the limit. A
+// stall that can cause an election explains the election too.
+func (c OutageWithinLimit) delayInGaps(ev *harness.Evidence, gaps []outage.Silence, excess time.Duration) (sum delay.Delay, explains bool) {
+	var explained time.Duration
+	for _, gap := range gaps {
+		d := delay.Between(ev.Machine, gap.From, gap.To)
+		if d.Untimed != "" {
+			return d, true
+		}
+		sum.Lost += d.Lost
+
+		inGap := d.Lost
+		if d.ExplainsElection(ev.ElectionTimeout) {
+			inGap += draws * ev.ElectionTimeout
+		}
+		counted := gap.Length()
+		if c.WithoutOwnTime {
+			counted -= outage.Own(ev, []outage.Silence{gap})
+		}
+		explained += min(inGap, counted)
+	}
+	return sum, explained >= excess
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // LossWithinPolicy holds when no more was lost than a snapshot policy explains. The bound is the sum of:
@@ -97,7 +98,7 @@ func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job
 	if at, ok := ev.At(harness.TookEffect); ok {
 		strike = at - struck
 	}
-	late := ev.Machine.WorstStall(j.newest.Begun, struck) // the next backup's timer, and the strike's
+	late := delay.Between(ev.Machine, j.newest.Begun, struck).WorstTimer // the next backup's timer, and the strike's
 	loss.Bound = c.Interval + j.longest + strike + late
 	age := struck - j.newest.Begun
 	text := fmt.Sprintf("%d of %d acknowledged writes are lost, %.2f s of them, and the newest backup was begun %.2f s before the strike; "+

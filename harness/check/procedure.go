@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -30,13 +32,14 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	if ev.GameDay != nil {
 		took -= ev.GameDay.Paused(began, ended) // its clock stood still
 	}
+	d := delay.Between(ev.Machine, began, ended)
 	switch {
 	case !ok || !done || ended < began:
 		return notSeen("the procedure was not seen to begin and to end")
 	case p.Refused != "":
 		return violated(nil, "the procedure refused: %s", p.Refused)
-	case (p.TimedOut || p.Completed && took > p.Within && p.Within > 0) && ev.Machine.Unfit != "" && ev.Machine.WorstStall(began, ended) > p.Within/2:
-		return notSeen("the procedure was not done in time, but this machine stalled for half of that time: %s", ev.Machine.Unfit)
+	case delayExplainsLateness(d, p, took):
+		return perhapsBecause(d, "the procedure was not done in time")
 	case p.Failed != "":
 		return violated(nil, "the procedure did not complete: %s", p.Failed)
 	case !p.Completed:
@@ -57,6 +60,20 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s in %s", words.Count(len(ev.Steps)+ev.StepsMore, "command"), words.Seconds(took))
 }
 
+// delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason.
+func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
+	overran := p.Completed && p.Within > 0 && took > p.Within
+	switch {
+	case !overran && !p.TimedOut:
+		return false
+	case d.Untimed != "" && d.WorstTimer > p.Within/2:
+		return true
+	case overran:
+		return d.Lost >= took-p.Within
+	}
+	return d.Lost > p.Within/2 // nobody knows how much more time it needed
+}
+
 // ServiceRestored holds when, after the procedure, every writer was
 // acknowledged again and service stayed.
 type ServiceRestored struct{ none }
@@ -73,8 +90,8 @@ func (ServiceRestored) Claim() string {
 // after the procedure for ServiceRestored.
 const RestoredAcks = 3
 
-// Judge counts the acknowledgements since the procedure ended. If this machine was too busy for figures, gaps prove
-// nothing. If it stood still meanwhile, too few acknowledgements prove nothing either, unless there were none.
+// Judge counts the acknowledgements since the procedure ended. Gaps prove nothing if this machine's delay since
+// then can explain timeouts. If it can explain an election, too few acknowledgements prove nothing either, unless there were none.
 func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	ended, ok := ev.At(harness.ProcedureEnded)
 	over, watched := ev.At(harness.TrafficEnded)
@@ -105,19 +122,20 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	}
 	settled, calm := ev.At(harness.Settled)
 	calm = calm && settled >= ended
+	d := delayOfCluster(ev, ended, over)
 	if name, n := least(writers); n < RestoredAcks {
 		// If probes were served all the time, the drill sent too few requests.
 		if calm && sent[name] < RestoredAcks {
 			return notSeen("%s sent %d writes after the procedure", name, sent[name])
 		}
 		said := fmt.Sprintf("%s had %d of %d writes acknowledged after the procedure", name, n, sent[name])
-		if n > 0 && stoodStill(ev, ended, over) {
-			return notSeen("%s, perhaps because this machine was busy: %s", said, ev.Machine.Unfit)
+		if n > 0 && d.ExplainsElection(ev.ElectionTimeout) {
+			return perhapsBecause(d, said)
 		}
 		return violated(nil, "%s", said)
 	}
-	if busy := ev.Machine.Unfit; !calm && busy != "" {
-		return notSeen("all %d writers were acknowledged again, but there were no 2 s without a gap, perhaps because this machine was busy: %s", len(writers), busy)
+	if !calm && d.ExplainsTimeout() {
+		return perhapsBecause(d, fmt.Sprintf("all %d writers were acknowledged again, but there were no 2 s without a gap", len(writers)))
 	}
 	if !calm {
 		return violated(nil, "after the procedure there were no 2 s without a gap")

@@ -40,7 +40,7 @@ func paused(from, to time.Duration) func(*harness.Evidence, *book) {
 	}
 }
 
-// busy makes the machine too busy for figures.
+// busy makes the machine too busy for figures, in evidence without the times of its stalls.
 func busy(ev *harness.Evidence, _ *book) { ev.Machine.Unfit = "the machine was too busy" }
 
 // standstill makes the machine too busy for figures, by a timer that was late by so much.
@@ -61,6 +61,7 @@ var procedureCases = []judged{
 	{completed, "not done in time, on a machine that stood still for less", all(record(harness.ProcedureRecord{Failed: "step 2", TimedOut: true, Within: 1500 * time.Millisecond}), standstill(beganAt+time.Second, 700*time.Millisecond)), harness.Violated},
 	{completed, "failed, on a machine that stood still for half of its time", all(record(harness.ProcedureRecord{Failed: "step 2", Within: 1500 * time.Millisecond}), standstill(beganAt+time.Second, 800*time.Millisecond)), harness.Violated},
 	{completed, "too late, on a machine that stood still for half of it", all(record(harness.ProcedureRecord{Completed: true, Within: time.Second}), standstill(beganAt+time.Second, 600*time.Millisecond)), harness.Inconclusive},
+	{completed, "too late by more than the machine stood still", all(record(harness.ProcedureRecord{Completed: true, Within: 500 * time.Millisecond}), standstill(beganAt+time.Second, 300*time.Millisecond)), harness.Violated},
 	{completed, "a step exited with an error", func(ev *harness.Evidence, _ *book) { ev.Steps[1].Output.ExitCode = 4 }, harness.Violated},
 	{completed, "no step", func(ev *harness.Evidence, _ *book) { ev.Steps = nil }, harness.Inconclusive},
 	{completed, "never began", without(harness.ProcedureBegan), harness.Inconclusive},
@@ -80,6 +81,8 @@ var procedureCases = []judged{
 	{restored, "it never was calm", without(harness.Settled), harness.Violated},
 	{restored, "it never was calm, on a busy machine", all(without(harness.Settled), busy), harness.Inconclusive},
 	{restored, "a writer is without answers, on a busy machine", all(after("writer-0", func(_ int, o *harness.Operation) { o.Outcome = harness.Unknown }), all(without(harness.Settled), busy)), harness.Violated},
+	{restored, "it never was calm, and the machine stood still meanwhile", all(without(harness.Settled), standstill(endedAt+2*time.Second, time.Second)), harness.Inconclusive},
+	{restored, "it never was calm, and the machine had stood still before", all(without(harness.Settled), standstill(time.Second, time.Second)), harness.Violated},
 	{restored, "it was calm before the end only", mark(harness.Settled, beganAt), harness.Violated},
 	{restored, "a writer never wrote", keep(func(o *harness.Operation) bool { return o.Client != "writer-1" }), harness.Inconclusive},
 	{restored, "the procedure never ended", without(harness.ProcedureEnded), harness.Inconclusive},

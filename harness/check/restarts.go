@@ -81,8 +81,8 @@ func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	for _, r := range t.Restarts {
 		if r.Differs != "" {
 			said := fmt.Sprintf("after %s went off and on, as by a power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
-			if stoodStill(ev, at, at+r.Took) {
-				return notSeen("%s, perhaps because this machine was busy: %s", said, ev.Machine.Unfit)
+			if d := delayOfCluster(ev, at, at+r.Took); d.ExplainsElection(ev.ElectionTimeout) {
+				return perhapsBecause(d, said)
 			}
 			return violated(nil, "%s", said)
 		}
@@ -94,8 +94,9 @@ func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	for _, host := range ev.Hosts {
 		was, known := hashOf(t.HashesBefore, host)
 		is, seen := hashOf(t.HashesAfter, host)
+		isBehind := known && is.Reached != 0 && is.Reached < is.Revision
 		switch {
-		case known && is.Reached != 0 && is.Reached < is.Revision && ev.Machine.Unfit == "":
+		case isBehind && !delayInTrial(ev, t).ExplainsTimeout():
 			return violated(nil, "%s was at revision %d before the restarts, and is only at %d after them", host, is.Revision, is.Reached)
 		case !known || !seen || was.CompactRevision != is.CompactRevision:
 			return notSeen("whether %s has the same data after the restarts is not known: %s", host, cmp.Or(was.Error, is.Error, "its hashes cannot be compared"))

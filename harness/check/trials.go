@@ -47,15 +47,15 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s all %d writes were acknowledged, and read back", when, t.Sent)
 }
 
-// writesFailed judges the writes that a trial sent. It returns nil if all were acknowledged and read back. If this machine
-// was too busy for figures, slow writes prove nothing.
+// writesFailed judges the writes that a trial sent. It returns nil if all were acknowledged and read back. Slow writes
+// prove nothing if this machine's delay during the trial can explain them.
 func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *harness.Result {
 	var r harness.Result
-	switch busy := ev.Machine.Unfit; {
+	switch d := delayInTrial(ev, t); {
 	case t.Sent < minimum:
 		r = notSeen("%s only %d writes were sent", when, t.Sent)
-	case t.Acked > 0 && t.Acked < t.Sent && busy != "":
-		r = notSeen("%s %d of %d writes were acknowledged in time, and the others may be late because this machine was busy: %s", when, t.Acked, t.Sent, busy)
+	case t.Acked > 0 && t.Acked < t.Sent && d.ExplainsTimeout():
+		r = notSeen("%s %d of %d writes were acknowledged in time, and the others may be late because %s", when, t.Acked, t.Sent, d)
 	case t.Acked < t.Sent:
 		r = violated(t.Notes, "%s %d of %d writes were acknowledged", when, t.Acked, t.Sent)
 	case !t.Read:

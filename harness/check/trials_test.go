@@ -1,6 +1,8 @@
 package check_test
 
 import (
+	"time"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
@@ -25,6 +27,8 @@ func notRun(t *harness.TrialRecord) {
 var trialCases = []judged{
 	{survives, "honest", nothing, harness.Held},
 	{survives, "a write is not acknowledged, on a busy machine", all(kill(func(t *harness.TrialRecord) { t.Acked = 19 }), busy), harness.Inconclusive},
+	{survives, "a write is not acknowledged, and the machine stalled in the trial", all(kill(oneLateWrite), standstill(62*time.Second, time.Second)), harness.Inconclusive},
+	{survives, "a write is not acknowledged, and the machine stalled before the trial", all(kill(oneLateWrite), standstill(30*time.Second, time.Second)), harness.Violated},
 	{survives, "no write is acknowledged, on a busy machine", all(kill(func(t *harness.TrialRecord) { t.Acked = 0 }), busy), harness.Violated},
 	{survives, "no write is acknowledged", kill(func(t *harness.TrialRecord) { t.Acked = 0 }), harness.Violated},
 	{survives, "an acknowledged write is not found again", kill(func(t *harness.TrialRecord) { t.Found = 19 }), harness.Violated},
@@ -56,4 +60,11 @@ var trialCases = []judged{
 	{keeps, "not tried", restart(notRun), harness.Inconclusive},
 	{keeps, "not seen to be restarted", restart(func(t *harness.TrialRecord) { t.Struck = nil }), harness.Inconclusive},
 	{check.RestartKeepsMembers{Host: "m2"}, "of another host", nothing, harness.Inconclusive},
+}
+
+// oneLateWrite is a trial from second 60 to second 70, in which one write was not acknowledged.
+func oneLateWrite(t *harness.TrialRecord) {
+	t.Begun = time.Minute
+	t.Took = 10 * time.Second
+	t.Acked = t.Sent - 1
 }

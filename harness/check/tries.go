@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -55,9 +56,10 @@ func (BackupJobWorks) Claim() string { return "a backup job can still take a bac
 
 // Judge reads the job's attempt at the end. A full disk may be this machine's.
 func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
+	inCollection := delay.Between(ev.Machine, ev.Marks[harness.TrafficEnded], ev.Marks[harness.Collected])
 	switch b := ev.BackupAfter; {
 	case ev.BackupJob != nil && ev.BackupJob.FailureAfter != nil:
-		return judgeJobFailure(ev, ev.BackupJob.FailureAfter)
+		return judgeJobFailure(ev.BackupJob.FailureAfter, inCollection)
 	case b == nil:
 		return notSeen("the backup job was not run at the end, because no member served")
 	case b.Verified:
@@ -68,7 +70,7 @@ func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 		return held("%s took a backup of %s on %s, which verifies", job, words.Bytes(b.Bytes), b.Host)
 	case b.Problem == "":
 		return notSeen("the backup job on %s was not seen to end", b.Host)
-	case mayBeThisMachine(ev, b.Problem):
+	case mayBeThisMachine(b.Problem, inCollection):
 		return notSeen("the backup job failed on %s, perhaps because of this machine: %s", b.Host, b.Problem)
 	}
 	return violated(nil, "there are no more backups: the job fails on %s: %s", ev.BackupAfter.Host, ev.BackupAfter.Problem)

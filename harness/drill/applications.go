@@ -3,8 +3,6 @@ package drill
 import (
 	"context"
 	"errors"
-	"fmt"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
@@ -69,15 +67,4 @@ func (d *drill) closeApplications() (err error) {
 		err = errors.Join(err, app.close())
 	}
 	return err
-}
-
-// maxApplicationStall is the longest stall of this machine that is not expected to cost a leader its lease.
-const maxApplicationStall = 2 * time.Second
-
-// recentStall describes a stall of this machine that may explain a failing application, "" if there was none.
-func (d *drill) recentStall() string {
-	if late := d.machine.LateSince(d.recorder.Now() - time.Minute); late > maxApplicationStall {
-		return fmt.Sprintf("this machine stalled for %.1f s", late.Seconds())
-	}
-	return ""
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
@@ -97,13 +98,26 @@ func (d *drill) outpaced(ctx context.Context, err error) (why string) {
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
 		return ""
 	}
-	busy := d.machine.Busy(d.recorder.Dir)
-	if busy == "" {
+	busy, explains := delayBeforeDeadline(d.machine.SoFar(d.recorder.Dir), d.partBegan, d.recorder.Now())
+	if !explains {
 		return ""
 	}
 	d.recorder.Say(harness.WarningEvent, "", "broken off: %s: %v", busy, err)
 	d.breakOff(ctx, machineTooBusy)
 	return fmt.Sprintf("%s, and this was not done in time: %v", busy, err)
+}
+
+// shortDeadline is the usual length of a wait within a part of a drill.
+const shortDeadline = 15 * time.Second
+
+// delayBeforeDeadline returns the delay in a part of a drill that missed a deadline, and whether the delay can explain that. The
+// deadline is that of the whole part, or of a shorter wait at its end.
+func delayBeforeDeadline(m harness.MachineRecord, began, ended time.Duration) (d delay.Delay, explains bool) {
+	d = delay.Between(m, began, ended)
+	if !d.ExplainsDeadline() {
+		d = delay.Between(m, max(began, ended-shortDeadline), ended)
+	}
+	return d, d.ExplainsDeadline()
 }
 
 // breakOff prepares a drill that has ended early for its verdict.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/search"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
@@ -39,10 +40,22 @@ func (c Chaos) Search(ctx context.Context, play func(ctx context.Context, s harn
 		return reports.Search{}, err
 	}
 	o.Drill = play
+	o.DelayExplains = delayExplains
 	result, err := search.Run(ctx, o)
 	result.Cluster = c.Options.Cluster
 	result.Firedrill = c.Options.Version
 	return result, err
+}
+
+// delayExplains reports whether this machine may be the reason why a schedule has no verdict. Evidence that cannot be read
+// excuses nothing.
+func delayExplains(r reports.Report) bool {
+	ev, done, err := OpenEvidence(r.Directory)
+	if err != nil {
+		return false
+	}
+	defer done()
+	return stored.DelayExplainsSchedule(ev)
 }
 
 // First returns the first schedule of the search.

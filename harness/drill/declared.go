@@ -115,10 +115,6 @@ func (a *declaredApplication) returnTimeout() time.Duration {
 // await records a wait for the application, and reports whether it works.
 func (a *declaredApplication) await(ctx context.Context, stage harness.ApplicationStage, lease, timeout time.Duration) bool {
 	waited := a.probe.Await(ctx, stage, lease, timeout)
-	if stall := a.drill.recentStall(); stall != "" && waited.Status == harness.ApplicationDown {
-		waited.Status = harness.ApplicationUnseen
-		waited.Text = stall + ", and " + waited.Text
-	}
 	a.drill.recorder.AddApplicationWait(a.declared.Name, waited)
 	return waited.Status == harness.ApplicationUp
 }

@@ -125,10 +125,9 @@ func (k *kubernetesApplication) recordNodes(ctx context.Context, afterReboot boo
 		return true
 	}
 	view.AfterReboot = afterReboot
+	view.Until = d.recorder.Now()
 	if view.Works() {
 		k.say("API servers, controllers and nodes work")
-	} else if stall := d.recentStall(); stall != "" {
-		view.Unsettled = stall
 	}
 	d.recorder.AddNodes(*view)
 	return view.Works()

@@ -38,3 +38,21 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyADelayBeforeItExplainsAMissedDeadline(t *testing.T) {
+	const began, ended = 60 * time.Second, 120 * time.Second
+	for name, c := range map[string]struct {
+		busy harness.BusyPeriod
+		want bool
+	}{
+		"a long stall in an earlier part": {harness.BusyPeriod{To: began, Stalled: true}, false},
+		"a short stall":                   {harness.BusyPeriod{From: ended - time.Second, To: ended, Stalled: true}, false},
+		"a long stall at the end":         {harness.BusyPeriod{From: ended - 10*time.Second, To: ended, Stalled: true}, true},
+		"little CPU for most of the part": {harness.BusyPeriod{From: began, To: ended - 15*time.Second, Slowdown: 5}, true},
+	} {
+		m := harness.MachineRecord{Stalls: []harness.Stall{}, BusyPeriods: []harness.BusyPeriod{c.busy}, Unfit: "too busy"}
+		if _, got := delayBeforeDeadline(m, began, ended); got != c.want {
+			t.Errorf("%s: got %t, want %t", name, got, c.want)
+		}
+	}
+}

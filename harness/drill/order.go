@@ -63,6 +63,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 
 func (d *drill) execute(ctx context.Context, rt harness.Runtime) error {
 	for _, part := range d.order(rt) {
+		d.partBegan = d.recorder.Now()
 		// A part may end although the drill was stopped meanwhile: what it saw last is then not to be
 		// trusted.
 		if err := wait.Within(ctx, d.site.Limit(part.within), part.do); err != nil || ctx.Err() != nil {

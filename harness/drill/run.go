@@ -47,6 +47,7 @@ type drill struct {
 	abort      context.CancelCauseFunc // ends the drill, see broke
 
 	applications []application
+	partBegan    time.Duration // of the part that runs, or that failed
 
 	occurrence  harness.Occurrence
 	leavesHosts bool // to the second time

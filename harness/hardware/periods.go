@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -80,7 +81,7 @@ func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Du
 		case <-time.After(time.Second):
 			record(harness.BusyPeriod{Stalled: true})
 		case factor := <-answer:
-			if factor >= slowdown.Starved {
+			if factor >= delay.StarvedFactor {
 				record(harness.BusyPeriod{Slowdown: factor})
 			}
 			return starved

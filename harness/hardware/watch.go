@@ -12,13 +12,14 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // Figures are unfit where the machine itself was late by more than these: an
 // outage is measured from probes every 20 ms and gaps of 250 ms.
 const (
-	StallLimit = 200 * time.Millisecond
-	FsyncLimit = 500 * time.Millisecond
+	StallLimit = delay.StallLimit
+	FsyncLimit = delay.FsyncLimit
 )
 
 // queueLimit is how many threads may want a CPU on average. What computes then takes so many times

@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -23,6 +24,8 @@ type seen struct {
 	serving   bool          // every member started and served a read
 	unasked   string        // why a member could not be asked
 	uncounted string        // why the keys were not counted
+
+	fetchBegan, restoreBegan time.Duration // from the start of the rehearsal
 
 	choice    choiceSeen
 	content   contentSeen
@@ -201,16 +204,27 @@ func (r *rehearsal) survivesRestarts() harness.Result {
 }
 
 func (r *rehearsal) withinRTO() harness.Result {
-	took, busy := time.Duration(r.report.Phases.Recovered)*time.Millisecond, r.seen.evidence.Machine.Unfit
+	took := time.Duration(r.report.Phases.Recovered) * time.Millisecond
+	d := r.delayInRecovery()
 	switch {
-	case took > r.o.RTO && busy != "":
-		return result(harness.Inconclusive, "the recovery took %s, and the limit is %s, perhaps because this machine was busy: %s", took, r.o.RTO, busy)
+	case took > r.o.RTO && d.ExplainsOverrun(took-r.o.RTO):
+		return result(harness.Inconclusive, "the recovery took %s, and the limit is %s, perhaps because %s", took, r.o.RTO, d)
 	case took > 0:
 		return result(heldIf(took <= r.o.RTO), "the recovery took %s; the limit is %s", took, r.o.RTO)
-	case r.seen.waited > r.o.RTO && busy == "" && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
+	case r.seen.waited > r.o.RTO && !d.ExplainsOverrun(r.seen.waited-r.o.RTO) && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
 		return result(harness.Violated, "the cluster had not recovered after %s; the limit is %s", r.seen.waited.Round(time.Millisecond), r.o.RTO)
 	}
 	return result(harness.Inconclusive, "the members were not seen to serve the same data")
+}
+
+// delayInRecovery returns the delay during the fetch and the restore. The start of the hosts lies between them, and does not count.
+func (r *rehearsal) delayInRecovery() delay.Delay {
+	s := r.seen
+	inFetch := delay.Between(s.evidence.Machine, s.fetchBegan, s.fetchBegan+s.fetched)
+	d := delay.Between(s.evidence.Machine, s.restoreBegan, s.restoreBegan+s.waited-s.fetched)
+	d.Lost += inFetch.Lost
+	d.Slowed += inFetch.Slowed
+	return d
 }
 
 func (r *rehearsal) enoughKeys() harness.Result {

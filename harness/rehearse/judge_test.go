@@ -168,7 +168,17 @@ func TestJudge(t *testing.T) {
 		"too slow":       {func(o *Options, _ *reports.Rehearsal, _ *seen) { o.RTO = 1499 * time.Millisecond }, "within-rto", violated, "1.5s"},
 		"too slow, as was the machine": {func(o *Options, _ *reports.Rehearsal, s *seen) {
 			o.RTO, s.evidence.Machine.Unfit = 1499*time.Millisecond, "the machine was too busy"
-		}, "within-rto", inconclusive, "perhaps because this machine was busy: the machine was too busy"},
+		}, "within-rto", inconclusive, "perhaps because the machine was too busy"},
+		"too slow by less than a stall": {func(o *Options, _ *reports.Rehearsal, s *seen) {
+			o.RTO = 1300 * time.Millisecond
+			s.restoreBegan = 10 * time.Second
+			s.evidence.Machine.Stalls = []harness.Stall{{At: 10400 * time.Millisecond, Late: 300 * time.Millisecond}}
+		}, "within-rto", inconclusive, "perhaps because this machine stalled for 0.3 s"},
+		"too slow, with a stall while the hosts started": {func(o *Options, _ *reports.Rehearsal, s *seen) {
+			o.RTO = 1300 * time.Millisecond
+			s.restoreBegan = 10 * time.Second
+			s.evidence.Machine.Stalls = []harness.Stall{{At: 9 * time.Second, Late: 5 * time.Second}}
+		}, "within-rto", violated, "1.5s"},
 		"never recovered": {func(_ *Options, r *reports.Rehearsal, _ *seen) { r.Phases.Recovered = 0 }, "within-rto", inconclusive, ""},
 		"never recovered, on a busy machine": {func(_ *Options, r *reports.Rehearsal, s *seen) {
 			r.Phases.Recovered, s.waited, s.evidence.Machine.Unfit = 0, time.Minute, "the machine was too busy"

@@ -48,6 +48,7 @@ func (r *rehearsal) restore(ctx context.Context) error {
 	}
 	r.say(harness.StepEvent, "", "restoring the snapshot on %s", words.Count(len(r.members), "host"))
 	r.restoreBegun = time.Now()
+	r.seen.restoreBegan = r.restoreBegun.Sub(r.start)
 	err := parallel.Do(r.members, func(m *member) error { return r.restoreOn(ctx, m) })
 	r.seen.waited = r.seen.fetched + time.Since(r.restoreBegun)
 	if err := errors.Join(err, r.discard()); err != nil || slices.ContainsFunc(r.members, func(m *member) bool { return m.report.Restore == 0 }) {

@@ -100,7 +100,6 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	}
 	r.report.Phases.Total = milliseconds(time.Since(r.start))
 	r.seen.evidence.Machine = finishWatch()
-	r.seen.evidence.Machine.Unfit = watch.Busy(os.TempDir())
 	if !r.restoreBegun.IsZero() {
 		for _, m := range r.members {
 			r.report.Hosts = append(r.report.Hosts, m.report)

@@ -59,6 +59,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 		r.seen.unfit = r.noteHint(err)
 		return nil
 	}
+	r.seen.fetchBegan = begun.Sub(r.start)
 	r.seen.fetched = time.Since(begun)
 	r.report.Phases.Fetch, r.report.Phases.Verify = milliseconds(r.seen.fetched-copied.Verify), milliseconds(copied.Verify)
 	r.say(harness.StepEvent, "", "fetched and verified %s", words.Bytes(copied.Bytes))

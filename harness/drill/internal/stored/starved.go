@@ -9,17 +9,13 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-const (
-	// minStarved is the least starvation that can explain a timeout.
-	minStarved = time.Second
-	// minTimeout is etcdctl's dial timeout, the shortest of the usual tools.
-	minTimeout = 2 * time.Second
-)
+// minTimeout is etcdctl's dial timeout, the shortest of the usual tools.
+const minTimeout = 2 * time.Second
 
 // A long command is judged by its last seconds, because the timeout passed there. These cover the default of etcdctl, and
 // those of Ansible.
@@ -52,21 +48,23 @@ func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harnes
 // WasStarved reports whether a command of the recovery ran out of time on a starved machine.
 func WasStarved(ev *harness.Evidence) bool { return starvedFailure(ev) != "" || starvedStep(ev) != "" }
 
-// busyInRecovery returns the busy periods until the recovery's end. A running drill asks at that moment, and must get the same answer.
-func busyInRecovery(ev *harness.Evidence) []harness.BusyPeriod {
+// machineInRecovery returns the machine's stalls and busy periods until the recovery's end. A running drill asks at that moment, and must get the
+// same answer.
+func machineInRecovery(ev *harness.Evidence) harness.MachineRecord {
 	ended, done := ev.At(harness.ProcedureEnded)
 	if !done || ev.GameDay != nil {
-		return nil
+		return harness.MachineRecord{}
 	}
-	return slices.DeleteFunc(slices.Clone(ev.Machine.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended })
+	m := ev.Machine
+	return harness.MachineRecord{
+		BusyPeriods: slices.DeleteFunc(slices.Clone(m.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended }),
+		Stalls:      slices.DeleteFunc(slices.Clone(m.Stalls), func(s harness.Stall) bool { return s.At > ended }),
+	}
 }
 
 // starvedStep describes the first step that timed out on a starved machine and never succeeded later, or returns "".
 func starvedStep(ev *harness.Evidence) string {
-	busy := busyInRecovery(ev)
-	if len(busy) == 0 {
-		return ""
-	}
+	machine := machineInRecovery(ev)
 	type call struct{ host, command, input string }
 	succeeded := map[call]bool{}
 	first := ""
@@ -76,7 +74,7 @@ func starvedStep(ev *harness.Evidence) string {
 		case !failed(step):
 			succeeded[c] = true
 		case step.By != "" && !succeeded[c] && mayHaveTimedOut(step) && !lackedQuorum(ev, step.At):
-			if reason := starvedAtTheEnd(busy, step.At, step.At+step.Took); reason != "" {
+			if reason := starvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
 				first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
 			}
 		}
@@ -99,9 +97,9 @@ func starvedFailure(ev *harness.Evidence) string {
 	if !done || ev.Procedure.Failure == nil || ev.GameDay != nil {
 		return ""
 	}
-	busy := busyInRecovery(ev)
+	machine := machineInRecovery(ev)
 	if ev.Procedure.TimedOut {
-		return starvedDuring(busy, max(began, ended-ev.Procedure.Within), ended)
+		return starvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
 	}
 	failure := *ev.Procedure.Failure
 	timedOut := failure.ExitCode == exitOfTimeout || timeoutMessage.MatchString(failure.Output)
@@ -109,7 +107,7 @@ func starvedFailure(ev *harness.Evidence) string {
 	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
 	// An ssh that times out before it reaches its host leaves no step.
 	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
-		if reason := starvedAtTheEnd(busy, last, ended); reason != "" {
+		if reason := starvedAtTheEnd(machine, last, ended); reason != "" {
 			return reason
 		}
 	}
@@ -118,10 +116,10 @@ func starvedFailure(ev *harness.Evidence) string {
 		timedOut = timedOut || mayHaveTimedOut(step)
 	}
 	switch {
-	case strings.Contains(failure.Output, sudoTimeout) && (ev.Machine.Unfit != "" || covered(busy, began, ended) > 0):
+	case strings.Contains(failure.Output, sudoTimeout) && delay.Between(ev.Machine, began, ended).ExplainsOverrun(0):
 		return "this machine was too busy"
 	case timedOut:
-		return starvedAtTheEnd(busy, began, ended)
+		return starvedAtTheEnd(machine, began, ended)
 	}
 	return ""
 }
@@ -163,27 +161,15 @@ func mayHaveTimedOut(step harness.StepRecord) bool {
 }
 
 // starvedAtTheEnd describes the starvation in the last seconds of a command, or returns "".
-func starvedAtTheEnd(busy []harness.BusyPeriod, began, ended time.Duration) string {
-	return cmp.Or(starvedDuring(busy, max(began, ended-longTimeout), ended), starvedDuring(busy, max(began, ended-shortTimeout), ended))
+func starvedAtTheEnd(machine harness.MachineRecord, began, ended time.Duration) string {
+	return cmp.Or(starvedDuring(machine, max(began, ended-longTimeout), ended), starvedDuring(machine, max(began, ended-shortTimeout), ended))
 }
 
 // starvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.
-func starvedDuring(busy []harness.BusyPeriod, from, to time.Duration) string {
-	severe := slices.DeleteFunc(slices.Clone(busy), func(p harness.BusyPeriod) bool { return !p.Stalled && p.Slowdown < slowdown.Starved })
-	starved := covered(severe, from, to)
-	if starved < max(minStarved, (to-from)/2) {
+func starvedDuring(machine harness.MachineRecord, from, to time.Duration) string {
+	d := delay.Between(machine, from, to)
+	if d.Lost < max(delay.MinForTimeout, d.Span/2) {
 		return ""
 	}
-	return fmt.Sprintf("this machine was starved for %.1f s of the %.1f s before the failure", starved.Seconds(), (to - from).Seconds())
-}
-
-// covered returns how much of the time between two moments lies in any of the periods.
-func covered(periods []harness.BusyPeriod, from, to time.Duration) (sum time.Duration) {
-	for _, p := range slices.SortedFunc(slices.Values(periods), func(a, b harness.BusyPeriod) int { return cmp.Compare(a.From, b.From) }) {
-		if begin, end := max(p.From, from), min(p.To, to); begin < end {
-			sum += end - begin
-			from = end
-		}
-	}
-	return sum
+	return fmt.Sprintf("this machine was starved for %.1f s of the %.1f s before the failure", d.Lost.Seconds(), d.Span.Seconds())
 }

@@ -25,8 +25,10 @@ type Options struct {
 	Parallel       int
 	Out            string
 
-	Drill    func(ctx context.Context, s harness.Schedule, out string) (reports.Report, error)
-	Progress func(line string)
+	Drill func(ctx context.Context, s harness.Schedule, out string) (reports.Report, error)
+	// DelayExplains reports whether a delay of this machine can explain why a drill is inconclusive.
+	DelayExplains func(reports.Report) bool
+	Progress      func(line string)
 }
 
 // Schedule returns the n-th schedule of this shard, from 0. The seeds are dealt out to the shards like cards.
@@ -108,10 +110,14 @@ func (s *search) next() (_ harness.Schedule, ok bool) {
 	return s.Schedule(s.begun - 1), true
 }
 
-// judge runs a schedule, and adds it to the result. A drill without a verdict is repeated once, because the machine may have
-// been busy.
+// judge runs a schedule, and adds it to the result. A drill without a verdict is repeated once, if mayRepeat allows it.
 func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdict {
 	a := s.run(ctx, next)
+	if a.unjudged() && !s.mayRepeat(a) {
+		s.say("seed %d: no verdict: %s", next.Seed, words.FirstLine(a.reason()))
+		s.addUnjudged(a, false)
+		return harness.Inconclusive
+	}
 	if first := a; first.unjudged() {
 		s.say("seed %d: no verdict, so it runs again: %s", next.Seed, words.FirstLine(first.reason()))
 		a = s.run(ctx, next)
@@ -132,6 +138,14 @@ func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdi
 		s.dismiss(a)
 	}
 	return a.report.Verdict
+}
+
+// mayRepeat reports whether a second drill can make up for one without a verdict. Otherwise it could hide a rare hang of etcd.
+func (s *search) mayRepeat(a attempt) bool {
+	if a.err != nil { // a missed deadline that the machine can explain is inconclusive, and not an error
+		return !errors.Is(a.err, context.DeadlineExceeded)
+	}
+	return s.DelayExplains(a.report)
 }
 
 // dismiss removes the evidence of a drill, unless it is the first with a violation that the search does not shrink.

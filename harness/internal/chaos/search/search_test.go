@@ -26,7 +26,8 @@ type result struct {
 }
 
 // searchWith searches for ten minutes, two drills at a time, and is interrupted after limit. judge returns the check that a
-// schedule violates, "" for none, "?" for no verdict, or "!" for an error.
+// schedule violates, "" for none, "?" for no verdict on a busy machine, "_" for none on a calm one, "!" for an error, or
+// "T" for a missed deadline.
 func searchWith(t *testing.T, limit, shrinkFor time.Duration, judge func(harness.Schedule) string) (r result) {
 	t.Helper()
 	out := t.TempDir()
@@ -36,10 +37,11 @@ func searchWith(t *testing.T, limit, shrinkFor time.Duration, judge func(harness
 		}
 		return reportOf(s, filepath.Join(dir, "run"), judge(s))
 	}
+	busy := func(r reports.Report) bool { return r.Findings[0].Check == "?" }
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), limit)
 		defer cancel()
-		found, err := Run(ctx, Options{Seed: 1, For: 10 * time.Minute, ShrinkFor: shrinkFor, Parallel: 2, Out: out, Drill: drill, Progress: func(string) {}})
+		found, err := Run(ctx, Options{Seed: 1, For: 10 * time.Minute, ShrinkFor: shrinkFor, Parallel: 2, Out: out, Drill: drill, DelayExplains: busy, Progress: func(string) {}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -57,7 +59,9 @@ func reportOf(s harness.Schedule, dir, check string) (reports.Report, error) {
 	switch check {
 	case "!":
 		return reports.Report{}, errors.New("the agent is lost")
-	case "?":
+	case "T":
+		return reports.Report{}, context.DeadlineExceeded
+	case "?", "_":
 	case "":
 		r.Verdict = harness.Held
 	default:
@@ -136,6 +140,22 @@ func TestAScheduleWithoutAVerdictRunsOnceMore(t *testing.T) {
 		})
 		if r.Verdict != want || len(r.Unjudged) != 1 || len(r.kept) != 1 || r.Broke() != (answers[1:] == "!") {
 			t.Errorf("%s: got %s, %+v and the evidence %v, want %s, and one drill without a verdict", answers, r.Verdict, r.Unjudged, r.kept, want)
+		}
+	}
+}
+
+func TestASecondDrillDoesNotHideAFailureOnACalmMachine(t *testing.T) {
+	for _, answer := range []string{"_", "T"} {
+		drills := 0
+		r := searchWith(t, time.Hour, 0, func(s harness.Schedule) string {
+			if s.Seed != 7 {
+				return ""
+			}
+			drills++
+			return answer
+		})
+		if drills != 1 || r.Verdict != harness.Inconclusive || len(r.Open()) != 1 || len(r.kept) != 1 {
+			t.Errorf("%s: got %d drills, %s and the evidence %v, want one inconclusive drill with its evidence", answer, drills, r.Verdict, r.kept)
 		}
 	}
 }

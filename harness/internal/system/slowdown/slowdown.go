@@ -7,10 +7,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Starved is the factor that separates a starved machine from a busy one. A program that needs 0.1 s of CPU then misses
-// etcdctl's dial timeout of 2 s.
-const Starved = 20
-
 // computeTime is longer than the time slice that a thread gets when it wakes.
 const computeTime = 10 * time.Millisecond
 

@@ -1,0 +1,137 @@
+package delay
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+const (
+	// StallLimit is how late a timer may fire before the machine counts as stalled.
+	StallLimit = 200 * time.Millisecond
+	// FsyncLimit is how long a small fsync may take before the disk counts as slow.
+	FsyncLimit = 500 * time.Millisecond
+	// StarvedFactor is the slowdown that separates a starved machine from a busy one. A program that needs 0.1 s of CPU then
+	// misses etcdctl's dial timeout of 2 s.
+	StarvedFactor = 20
+	// MinForTimeout is the least lost time that can explain the timeout of a request or a command.
+	MinForTimeout = time.Second
+)
+
+// Delay is the time that the machine lost between two moments.
+type Delay struct {
+	// Span is the time between the two moments.
+	Span time.Duration
+	// Lost is the part of Span in which the machine was stalled or starved.
+	Lost time.Duration
+	// Slowed is the time that a computation lost in the rest of Span, because it had to share the CPUs. A program that mostly
+	// waits loses far less.
+	Slowed time.Duration
+	// Stalled is true if a stall falls into Span.
+	Stalled bool
+	// WorstTimer is how late a timer fired at worst, also if that was less than StallLimit.
+	WorstTimer time.Duration
+	// Untimed describes a delay whose time and extent are unknown, or is "". That is a slow disk, which is only sampled, or
+	// a stall in evidence of older versions. It may have fallen into any span.
+	Untimed string
+
+	worstFsync time.Duration
+}
+
+// Between returns the time that the machine lost between two moments.
+func Between(m harness.MachineRecord, from, to time.Duration) Delay {
+	d := Delay{Span: max(to-from, 0), WorstTimer: m.WorstStall(from, to), worstFsync: m.FsyncWorst}
+	switch {
+	case m.Stalls == nil:
+		d.Untimed = m.Unfit
+	case m.FsyncWorst > FsyncLimit:
+		d.Untimed = fmt.Sprintf("the disk was too busy: a 4 KiB fsync took %v", m.FsyncWorst.Round(time.Millisecond))
+	}
+
+	var severe, crowded []harness.BusyPeriod
+	for _, p := range busyPeriods(m) {
+		if p.To <= from || p.From >= to {
+			continue
+		}
+		d.Stalled = d.Stalled || p.Stalled
+		if p.Stalled || p.Slowdown >= StarvedFactor {
+			severe = append(severe, p)
+		} else if p.Slowdown > 1 {
+			crowded = append(crowded, p)
+		}
+	}
+
+	d.Lost = covered(severe, from, to)
+	for _, p := range crowded {
+		begin, end := max(p.From, from), min(p.To, to)
+		running := end - begin - covered(severe, begin, end)
+		d.Slowed += running - running/time.Duration(p.Slowdown)
+	}
+	return d
+}
+
+// busyPeriods returns the recorded periods and the stalls, in order. Some older versions recorded only the stalls.
+func busyPeriods(m harness.MachineRecord) []harness.BusyPeriod {
+	periods := slices.Clone(m.BusyPeriods)
+	for _, s := range m.Stalls {
+		if s.Late > StallLimit {
+			periods = append(periods, harness.BusyPeriod{From: s.At - s.Late, To: s.At, Stalled: true})
+		}
+	}
+	slices.SortFunc(periods, func(a, b harness.BusyPeriod) int { return cmp.Compare(a.From, b.From) })
+	return periods
+}
+
+// covered returns how much of the time between two moments lies in any of the sorted periods.
+func covered(periods []harness.BusyPeriod, from, to time.Duration) (sum time.Duration) {
+	for _, p := range periods {
+		begin, end := max(p.From, from), min(p.To, to)
+		if begin < end {
+			sum += end - begin
+			from = end
+		}
+	}
+	return sum
+}
+
+// MayHaveStalled reports whether a stall, however short, may have fallen into the span.
+func (d Delay) MayHaveStalled() bool { return d.Stalled || d.Untimed != "" }
+
+// ExplainsOverrun reports whether work that needs the CPU may have taken so much longer because of the delay.
+func (d Delay) ExplainsOverrun(overrun time.Duration) bool {
+	lost := d.Lost + d.Slowed
+	return d.Untimed != "" || (lost > 0 && lost >= overrun)
+}
+
+// ExplainsDeadline reports whether work that had the whole span may have missed its deadline because of the delay. Nobody knows
+// how much more time the work needed, so the machine must have lost half of the span.
+func (d Delay) ExplainsDeadline() bool { return d.ExplainsOverrun(d.Span / 2) }
+
+// ExplainsTimeout reports whether a request in the span may have timed out because of the delay. A short stall suffices only
+// on a machine that was short of CPU for most of the span.
+func (d Delay) ExplainsTimeout() bool {
+	return d.MayHaveStalled() && (d.Lost >= MinForTimeout || d.ExplainsDeadline())
+}
+
+// ExplainsElection reports whether a healthy member may have missed its leader because of the delay: a timer was late by the
+// election timeout, or the disk by half of it.
+func (d Delay) ExplainsElection(timeout time.Duration) bool {
+	if timeout <= 0 || !d.MayHaveStalled() {
+		return false
+	}
+	return d.WorstTimer >= timeout || (d.Untimed != "" && d.worstFsync >= timeout/2)
+}
+
+// String describes the delay as a clause, such as "this machine stalled for 0.6 s".
+func (d Delay) String() string {
+	switch {
+	case d.Untimed != "":
+		return d.Untimed
+	case d.Slowed > d.Lost:
+		return fmt.Sprintf("this machine lost %.1f s to other work", (d.Lost + d.Slowed).Seconds())
+	}
+	return fmt.Sprintf("this machine stalled for %.1f s", d.Lost.Seconds())
+}
