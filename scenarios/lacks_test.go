@@ -50,5 +50,30 @@ func lackCases() (cases []drillCase) {
 		lack.kind = "lack"
 		cases = append(cases, lack)
 	}
-	return cases
+	return append(cases, unexplainedCases()...)
+}
+
+// unexplainedCases have a lack that cannot explain the result.
+func unexplainedCases() []drillCase {
+	late := onOneMember("late-lack.sh", "").expecting(func(report reports.Report) {
+		expectVerdict(report, harness.Violated)
+		Expect(report.Cause).To(And(HaveField("ID", "permission-denied"), HaveField("Line", 7)), "%s", explain(report))
+		Expect(report.Lacks).To(ConsistOf(HaveField("Name", "close-ticket")))
+	})
+	refuses := onOneMember("refuses.sh", "--complication backup-damaged").expecting(func(report reports.Report) {
+		expectHeld(report)
+		Expect(report.Complication.Outcome).To(Equal(reports.ComplicationStopped))
+		Expect(report.Lacks).To(BeEmpty())
+	})
+	late.kind = "lack"
+	refuses.kind = "lack"
+	return []drillCase{late, refuses}
+}
+
+// onOneMember returns a case of data-lost on one real host, with a runbook of testdata/mistakes.
+func onOneMember(runbook, flags string) drillCase {
+	return realDrill{
+		name: runbook, scenario: "data-lost", cluster: "systemd", runbook: "../../../scenarios/testdata/mistakes/" + runbook,
+		flags: "--members 1 --on m1 --rate 40 " + flags,
+	}.asCase()
 }

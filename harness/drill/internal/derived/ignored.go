@@ -29,6 +29,18 @@ func IgnoredPlaces(ev *harness.Evidence) []string {
 	})
 }
 
+// HandlesFailure reports whether a runbook may have a plan for the failure of a step. A line of shell has one if it asks for a
+// status, as by `if` or `||`. For a task or a line of Python that is not known, so they count if they have failed.
+func HandlesFailure(ev *harness.Evidence, step harness.StepRecord) bool {
+	if step.Kind == harness.StepTask || strings.Contains(step.Place, ".py") {
+		return step.Output.ExitCode != 0
+	}
+	return slices.ContainsFunc(strings.Split(step.Place, traced.CalledFrom), func(frame string) bool {
+		calls := shellscan.Calls(commandAt(ev.RunbookFile.Sources, frame))
+		return slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Condition })
+	})
+}
+
 // ignoresFailure reports whether a command ignores the failure of each of its changes.
 func ignoresFailure(command string) bool {
 	calls := shellscan.Calls(command)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -13,7 +14,7 @@ import (
 func withLacks(ev *harness.Evidence) *harness.Evidence {
 	decided := *ev
 	if ev.RunbookTrace != nil {
-		decided.Runbook.Lacks = lack.OfRunbook(ev.RunbookTrace, ev.Steps)
+		decided.Runbook.Lacks = lack.WithoutOverrides(ev, lack.OfRunbook(ev.RunbookTrace, ev.Steps))
 	}
 	decided.Runbook.Lacks = slices.Concat(decided.Runbook.Lacks, lack.OfManifests(ev))
 	if ev.BackupJob != nil && ev.BackupJob.Trace != nil && ev.BackupJob.Failure != nil {
@@ -37,7 +38,21 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 	if len(names) == 0 || ev.Procedure.Completed && harness.Judge(findings, ev.Strict) == harness.Held {
 		return findings
 	}
-	return excuse(findings, "the runbook", "the drill's machines lack "+words.And(names))
+	return excuseAllBut(unexplainedByLacks(ev), findings, "the runbook", "the drill's machines lack "+words.And(names))
+}
+
+// unexplainedByLacks returns the checks whose violation no lack of this drill explains: harm, and the results of the work that
+// came before the first lack.
+func unexplainedByLacks(ev *harness.Evidence) []string {
+	names := slices.Clone(harm)
+	earlier := lack.Before(ev)
+	if earlier.Service {
+		names = append(names, check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())
+	}
+	if earlier.Data {
+		names = append(names, check.CutAtSnapshot{}.Name(), check.CutAtSurvivor{}.Name(), check.NothingLost{}.Name())
+	}
+	return names
 }
 
 // HasFatalLack reports whether a lack of the machines may have kept the recovery from its work.

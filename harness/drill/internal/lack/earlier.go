@@ -1,0 +1,126 @@
+package lack
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
+)
+
+// Earlier is the work that a recovery had finished, or had failed at, before its first fatal lack. A lack cannot explain the
+// results of that work.
+type Earlier struct {
+	// Service is true if a member could not serve, whatever the missing command would have done.
+	Service bool
+	// Data is true if the cluster's data were decided.
+	Data bool
+}
+
+// Before returns what had happened before the first fatal lack of a runbook.
+func Before(ev *harness.Evidence) (earlier Earlier) {
+	lacked := firstFatal(ev)
+	if restoreFailedBefore(ev, lacked) {
+		return Earlier{Service: true, Data: true}
+	}
+
+	for _, view := range ev.After {
+		start, ok := lastStartByRecovery(ev, view.Host)
+		if !ok || start.At >= lacked {
+			continue // the missing command may have prepared the start
+		}
+		if view.Serves {
+			earlier.Data = earlier.Data || start.BeginsAnew()
+		} else if exitsAfterChange(ev, start) && !expectsFailure(ev, start.At, lacked) {
+			earlier.Service = true
+		}
+	}
+	return earlier
+}
+
+// firstFatal returns the earliest time at which a fatal lack may have happened.
+func firstFatal(ev *harness.Evidence) time.Duration {
+	first := time.Duration(math.MaxInt64)
+	for _, l := range ev.Runbook.FatalLacks() {
+		first = min(first, timeOf(ev, l))
+	}
+	return first
+}
+
+// timeOf returns the earliest time at which a lack may have happened. A lack within a step may be seen only in its output, so it
+// counts from the step's start, unless the step changed nothing after it.
+func timeOf(ev *harness.Evidence, l harness.Lack) time.Duration {
+	if l.Kind == harness.LacksVariable { // it has no time, but it ended the runbook
+		return ev.Marks[harness.ProcedureEnded]
+	}
+	step := slices.IndexFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == l.Step && s.Host == l.Host })
+	if step < 0 {
+		return l.At
+	}
+
+	calls := callsOf(ev, ev.Steps[step])
+	missed := slices.IndexFunc(calls, func(c harness.StepCall) bool { return IsNamedIn(harness.Sighting{Missing: l}, c.Text) })
+	works := func(c harness.StepCall) bool { return c.Action != harness.ActionIdle && c.Action != harness.ActionExit }
+	if missed < 0 || slices.ContainsFunc(calls[missed+1:], works) {
+		return min(l.At, ev.Steps[step].At)
+	}
+	return l.At
+}
+
+func callsOf(ev *harness.Evidence, step harness.StepRecord) (calls []harness.StepCall) {
+	for _, c := range ev.Calls {
+		if c.Step == step.Number && c.Host == step.Host {
+			calls = append(calls, c)
+		}
+	}
+	return calls
+}
+
+// restoreFailedBefore reports whether the last restore on some host had failed before a moment, against the runbook's expectation.
+func restoreFailedBefore(ev *harness.Evidence, moment time.Duration) bool {
+	restores := func(c harness.StepCall) bool { return c.Subcommand == "snapshot restore" }
+	restoredLater := map[string]bool{}
+	for _, step := range slices.Backward(ev.Steps) {
+		if restoredLater[step.Host] || !slices.ContainsFunc(callsOf(ev, step), restores) {
+			continue
+		}
+		restoredLater[step.Host] = true
+
+		refused := step.Outcome == harness.StepFailed && strings.Contains(step.Output.Stdout+step.Output.Stderr, "Error: ")
+		if refused && step.At+step.Took < moment && !derived.HandlesFailure(ev, step) {
+			return true
+		}
+	}
+	return false
+}
+
+// lastStartByRecovery returns the last start of a host's etcd that the recovery asked for.
+func lastStartByRecovery(ev *harness.Evidence, host string) (_ harness.HostStart, ok bool) {
+	for _, s := range slices.Backward(ev.Starts) {
+		if s.Host == host && s.EtcdStart != nil && !s.Unasked {
+			return s, s.At >= ev.Marks[harness.ProcedureBegan]
+		}
+	}
+	return harness.HostStart{}, false
+}
+
+// exitsAfterChange reports whether etcd exits by itself since a start, before which the recovery had changed its files. Without
+// a change, the start was only a first try, which met the disaster's damage.
+func exitsAfterChange(ev *harness.Evidence, start harness.HostStart) bool {
+	changedBefore := func(e harness.StepEffect) bool {
+		return e.Host == start.Host && slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step && s.At < start.At })
+	}
+	exits := func(m harness.DownMember) bool { return m.Host == start.Host && m.LastWords != "" && !m.SinceDisaster }
+	return slices.ContainsFunc(ev.Down, exits) && slices.ContainsFunc(ev.Effects, changedBefore)
+}
+
+// expectsFailure reports whether the runbook has a plan for the failure of a change between two moments. The missing command may
+// be that plan.
+func expectsFailure(ev *harness.Evidence, from, to time.Duration) bool {
+	return slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool {
+		isChange := s.By != "" && !s.Looks
+		return isChange && s.At+s.Took >= from && s.At < to && derived.HandlesFailure(ev, s)
+	})
+}
