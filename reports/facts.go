@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// Facts are observations of a Violated drill that no diagnosis has chosen. They have the user's host names.
+// Facts are observations of a drill that did not hold, which no diagnosis has chosen. They have the user's host names.
 type Facts struct {
 	// FailedChange is the first change that failed before Report.StoppedAt. Failures that the runbook expects count last.
 	FailedChange *FailedChange `json:"failed_change,omitempty"`
@@ -46,9 +46,9 @@ type Effect struct {
 	Line  int    `json:"line,omitempty"`
 }
 
-// factsOf returns nil unless the drill is Violated, and has a fact.
+// factsOf returns nil if the drill held, or has no fact.
 func factsOf(ev *harness.Evidence, r Report) *Facts {
-	if r.Verdict != harness.Violated {
+	if r.Verdict == harness.Held {
 		return nil
 	}
 	facts := Facts{FailedChange: firstFailedChange(ev, r.StoppedAt)}

@@ -87,7 +87,9 @@ func TestAMemberThatIsDownHasItsLastChange(t *testing.T) {
 		ev.Effects = append(ev.Effects, harness.StepEffect{Step: step, Host: host, Object: object, Name: name, Change: change, Added: added})
 	}
 	g.Expect(down()).To(Equal(reports.Down{Host: "db-1", Program: "etcd", LastWords: "invalid database", SinceDisaster: true}))
-	g.Expect(reports.New(ev, nil, nil, reports.Timings{}).Facts).To(BeNil(), "the drill is not violated")
+	g.Expect(reports.New(ev, nil, nil, reports.Timings{}).Facts).To(Equal(violatedBy(ev).Facts), "the drill is inconclusive")
+	held := []harness.Finding{{Kind: harness.Promise, Verdict: harness.Held}}
+	g.Expect(reports.New(ev, held, nil, reports.Timings{}).Facts).To(BeNil(), "the drill held")
 
 	effect("run.sh:1", "m1", harness.ObjectData, "/var/lib/etcd", harness.ChangeRemoved)
 	g.Expect(down()).To(HaveField("LastChange.Line", 1))

@@ -117,7 +117,9 @@ func TestOtherReportsTellNoCommands(t *testing.T) {
 	ev := playedOut()
 	ev.GameDay = nil
 	report := reportOf(t, ev)
-	report.FailedChanges = nil // they name their commands, as a cause does
+	// These name their commands, as a cause does.
+	report.FailedChanges = nil
+	report.Facts = nil
 	var b bytes.Buffer
 	if err := report.Encode(&b); err != nil {
 		t.Fatal(err)

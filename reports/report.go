@@ -57,7 +57,7 @@ type Report struct {
 	// Runbook has the notes on a manual recovery on real hosts, and the parts of a page that did not run as written.
 	Runbook harness.RunbookRecord `json:"runbook,omitzero"`
 
-	Facts   *Facts   `json:"facts,omitempty"`   // of a Violated drill; nil: it has none, or the report is of an older version
+	Facts   *Facts   `json:"facts,omitempty"`   // of a drill that did not hold; nil: it has none, or the report is of an older version
 	Sources []Source `json:"sources,omitempty"` // the files of a runbook on real hosts; absent in reports of older versions
 
 	// Lacks are the lacks of Runbook, merged and described. The fatal ones come first.

@@ -37,8 +37,10 @@ func (c drillCase) replay() {
 	Expect(err).NotTo(HaveOccurred(), "record it by: make recordings PART=%s", c.id())
 	report := judge(r)
 	c.verify(report)
-	if report.Verdict == harness.Violated {
+	if report.Verdict != harness.Held {
 		expectFactsOnAScreen(report)
+	}
+	if report.Verdict == harness.Violated {
 		expectAnEarlyStallToExcuseNothing(report)
 	}
 }

@@ -22,7 +22,10 @@ func explainLacks(result *Result, r reports.Report) {
 			result.Sentence = l.Text + " The runbook went on without it, and did not hold. If it does not need that command, say so with `|| true`."
 		}
 		result.Cause = &Cause{Line: Observation{Name: nameWhere, Subject: l.Place}, Remedy: l.Remedy}
-		result.point(l.File, l.Line)
+		if l.File != "" { // rather than the line of a fact
+			result.File = l.File
+			result.Line = l.Line
+		}
 		lacks = lacks[1:]
 	}
 	names := lists.Map(lists.Distinct(lacks, func(l reports.Lack) string { return l.Name }), func(name string) string {

@@ -42,9 +42,9 @@ func withColon(first, second string) string {
 	return first + ": " + second
 }
 
-// observe puts the facts of a violated drill into its header, without those that the cause has said.
+// observe puts the facts of a drill that did not hold into its header, without those that the cause has said.
 func observe(result *Result, r reports.Report) {
-	if r.Verdict != harness.Violated {
+	if r.Verdict == harness.Held {
 		return
 	}
 	facts := cmp.Or(r.Facts, &reports.Facts{})
