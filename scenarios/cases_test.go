@@ -31,7 +31,7 @@ type drillCase struct {
 var allCases = sync.OnceValue(func() []drillCase {
 	return slices.Concat(
 		scenarioCases(), refusalCases(), oneMemberCases(), upgradeCases(), controlCases(), doctoredCases(),
-		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(),
+		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(), interruptionCases(),
 		applicationCases(), twiceCases(), luckCases(), victimCases(),
 		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(), dockerCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),

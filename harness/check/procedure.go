@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// ProcedureCompleted holds when every step of the procedure was done in time.
+// ProcedureCompleted holds when every step of the procedure was done in time. It is inconclusive if the procedure was to be
+// interrupted, and was not.
 type ProcedureCompleted struct{ none }
 
 // Name is procedure-completed.
@@ -57,7 +58,23 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 			return violated(nil, "step %d (%s) exited with status %d", step.Number, step.Name, step.Output.ExitCode)
 		}
 	}
+	if missed := missedInterruption(ev); missed != "" {
+		return notSeen("%s", missed)
+	}
 	return held("%s in %s", words.Count(len(ev.Steps)+ev.StepsMore, "command"), words.Seconds(took))
+}
+
+// missedInterruption returns why an interruption that was asked for did not happen, or "". The drill proves nothing about it then.
+func missedInterruption(ev *harness.Evidence) string {
+	switch i := ev.Interruption; {
+	case i == nil:
+		return ""
+	case i.At == 0:
+		return fmt.Sprintf("the recovery was not interrupted, because it ended before step %d", i.Step)
+	case i.Late:
+		return fmt.Sprintf("step %d was not interrupted, because it ended in less than %v", i.Step, i.After)
+	}
+	return ""
 }
 
 // delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason.
@@ -181,6 +198,9 @@ func (c ProcedureRefused) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("how the procedure ended was not recorded")
 	case !strings.Contains(p.Refused, c.Because):
 		return notSeen("the procedure refused for a reason other than %q: %s", c.Because, p.Refused)
+	}
+	if missed := missedInterruption(ev); missed != "" {
+		return notSeen("%s", missed)
 	}
 	return held("%s", p.Refused)
 }

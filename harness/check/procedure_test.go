@@ -40,6 +40,10 @@ func paused(from, to time.Duration) func(*harness.Evidence, *book) {
 	}
 }
 
+func interrupted(i harness.InterruptionRecord) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) { ev.Interruption = &i }
+}
+
 // busy makes the machine too busy for figures, in evidence without the times of its stalls.
 func busy(ev *harness.Evidence, _ *book) { ev.Machine.Unfit = "the machine was too busy" }
 
@@ -62,6 +66,11 @@ var procedureCases = []judged{
 	{completed, "failed, on a machine that stood still for half of its time", all(record(harness.ProcedureRecord{Failed: "step 2", Within: 1500 * time.Millisecond}), standstill(beganAt+time.Second, 800*time.Millisecond)), harness.Violated},
 	{completed, "too late, on a machine that stood still for half of it", all(record(harness.ProcedureRecord{Completed: true, Within: time.Second}), standstill(beganAt+time.Second, 600*time.Millisecond)), harness.Inconclusive},
 	{completed, "too late by more than the machine stood still", all(record(harness.ProcedureRecord{Completed: true, Within: 500 * time.Millisecond}), standstill(beganAt+time.Second, 300*time.Millisecond)), harness.Violated},
+	{completed, "interrupted", interrupted(harness.InterruptionRecord{Step: 1, At: beganAt}), harness.Held},
+	{completed, "it ended before its interruption", interrupted(harness.InterruptionRecord{Step: 40}), harness.Inconclusive},
+	{completed, "it failed before its interruption", all(record(harness.ProcedureRecord{Failed: "step 2"}), interrupted(harness.InterruptionRecord{Step: 40})), harness.Violated},
+	{completed, "the step ended before its interruption", interrupted(harness.InterruptionRecord{Step: 1, After: time.Second, At: beganAt, Late: true}), harness.Inconclusive},
+	{check.ProcedureRefused{}, "it refused before its interruption", all(record(harness.ProcedureRecord{Refused: "no backup"}), interrupted(harness.InterruptionRecord{Step: 40})), harness.Inconclusive},
 	{completed, "a step exited with an error", func(ev *harness.Evidence, _ *book) { ev.Steps[1].Output.ExitCode = 4 }, harness.Violated},
 	{completed, "no step", func(ev *harness.Evidence, _ *book) { ev.Steps = nil }, harness.Inconclusive},
 	{completed, "never began", without(harness.ProcedureBegan), harness.Inconclusive},

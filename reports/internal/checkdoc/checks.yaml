@@ -75,7 +75,7 @@
       holds-if: All gaps in service together last no longer than `--max-outage`, without firedrill's own part.
       remedy: Find the slow steps in `transcript.txt`. Replace fixed sleeps by health checks, and fetch the backup before you stop etcd.
     - check: procedure-completed
-      holds-if: The procedure or runbook ran to its end, without failure and within its deadline.
+      holds-if: The procedure or runbook ran to its end, without failure and within its deadline. With `--interrupt`, the interruption must have happened.
       remedy: Read the last step in `transcript.txt`. If the recovery is only slow, raise `--within`. If the drill's machines lack a program, add it to their image.
     - check: procedure-refused
       holds-if: The procedure stopped at a precondition that does not hold, and gave the reason.

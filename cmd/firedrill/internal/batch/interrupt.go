@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -36,7 +37,22 @@ func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render
 			again = append(again, j)
 		}
 	}
-	return append(outcomes, r.Run(ctx, numbered(again, 1, Shard{})...)...), len(each) + len(again)
+	kept := slices.DeleteFunc(slices.Clone(outcomes), cameTooLate)
+	replaced := len(outcomes) - len(kept)
+	return append(kept, r.Run(ctx, numbered(again, 1, Shard{})...)...), len(each) + len(again) - replaced
+}
+
+// cameTooLate reports whether a drill is inconclusive only because its step ended before the interruption. That time was
+// firedrill's own guess, so the drill with an earlier time takes its place.
+func cameTooLate(o render.Outcome) bool {
+	r := o.Report
+	if i := r.Interruption; i == nil || i.After == 0 || i.At == 0 || r.Verdict != harness.Inconclusive || r.Procedure.Outcome != "completed" {
+		return false
+	}
+	return !slices.ContainsFunc(r.Findings, func(f harness.Finding) bool {
+		counts := f.Kind == harness.Premise || f.CountsAsPromise(r.Strict)
+		return counts && f.Verdict != harness.Held && f.Check != check.ProcedureCompleted{}.Name()
+	})
 }
 
 // troubles reports whether a recovery is worth more drills with interruptions or complications. If not, it says why.

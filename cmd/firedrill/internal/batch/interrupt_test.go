@@ -41,6 +41,27 @@ func TestEachStepIsInterrupted(t *testing.T) {
 	}
 }
 
+func TestAnEarlierInterruptionReplacesOneThatCameTooLate(t *testing.T) {
+	r := Runner{Console: &console.Console{Out: io.Discard, Err: io.Discard}, Runtime: namedRuntime{}, Parallel: 1}
+	r.Drill = func(_ context.Context, _ harness.Runtime, _ harness.Scenario, o drill.Options) (reports.Report, error) {
+		if o.Interrupt.After < longStep*2 {
+			return reports.Report{Verdict: harness.Held}, nil
+		}
+		return reports.Report{
+			Procedure:    reports.Procedure{Outcome: "completed"},
+			Interruption: &reports.Interruption{After: 400, At: 9000, Outcome: reports.NotSeen},
+			Findings:     []harness.Finding{{Check: "procedure-completed", Kind: harness.Promise}},
+		}, nil
+	}
+	before := []render.Outcome{{Report: reports.Report{Verdict: harness.Held, Steps: []reports.Step{{Number: 1, Attempts: 1, Took: 800}}}}}
+
+	outcomes, planned := r.InterruptEach(t.Context(), []Job{{}}, before, func(harness.Scenario, drill.Options) error { return nil })
+	notHeld := func(o render.Outcome) bool { return o.Report.Verdict != harness.Held }
+	if len(outcomes) != 2 || planned != 2 || slices.ContainsFunc(outcomes, notHeld) {
+		t.Errorf("got %+v of %d planned drills, want two of two that held", outcomes, planned)
+	}
+}
+
 type namedRuntime struct{ harness.Runtime }
 
 func (namedRuntime) Name() string { return "process" }

@@ -142,7 +142,9 @@ func procedureOf(r reports.Report) Figure {
 	for _, step := range r.Skipped {
 		f.Notes = append(f.Notes, fmt.Sprintf("without the step %q", step))
 	}
-	if i := r.Interruption; i != nil {
+	if i := r.Interruption; i != nil && i.At == 0 {
+		f.Notes = append(f.Notes, fmt.Sprintf("not interrupted, because it did not reach step %d", i.Step))
+	} else if i != nil {
 		f.Notes = append(f.Notes, fmt.Sprintf("interrupted at step %d, %q, and started again: %s", i.Step, i.Name, outcomeOf(i.Outcome)))
 	}
 	// Where a check judges the procedure, its finding has the detail.
