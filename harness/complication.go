@@ -41,6 +41,8 @@ type ComplicationRecord struct {
 	Backup string        `json:"backup,omitempty"` // that it hit
 	Text   string        `json:"text,omitempty"`   // a description, for people
 	At     time.Duration `json:"at_ns,omitempty"`  // 0: it did not take effect
+	// Served: the cluster served a new client between the complication and the recovery. Absent in evidence of older versions.
+	Served bool `json:"served,omitempty"`
 	// Absent: the host was not a serving member when the cluster was judged, so no promise applies to it.
 	Absent bool `json:"absent,omitempty"`
 }

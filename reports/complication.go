@@ -25,7 +25,7 @@ const (
 	ComplicationStopped   ComplicationOutcome = "stopped"   // by itself, and the data are still there
 	ComplicationLost      ComplicationOutcome = "lost"      // the data that it began with are gone
 	ComplicationHung      ComplicationOutcome = "hung"      // it had not ended at its deadline
-	ComplicationBroken    ComplicationOutcome = "broken"    // another promise was violated
+	ComplicationBroken    ComplicationOutcome = "broken"    // it stopped unsafely, or another promise was violated
 	ComplicationNotSeen   ComplicationOutcome = "not-seen"
 )
 
@@ -36,7 +36,9 @@ func complicationOf(ev *harness.Evidence, r Report) *Complication {
 		return nil
 	}
 	c := &Complication{Name: was.Name, Host: was.Host, Backup: was.Backup, Text: cmp.Or(was.Text, string(was.Name))}
-	lost := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == "data-still-there" && f.Verdict == harness.Violated })
+	lost := lists.Find(r.Findings, func(f harness.Finding) bool { // an outcome means that the data are intact, and the stop was unsafe
+		return f.Check == "data-still-there" && f.Verdict == harness.Violated && f.Outcome == ""
+	})
 	switch {
 	case r.Verdict == harness.Inconclusive, ev.BackupJob != nil && ev.BackupJob.Failure != nil:
 		c.Outcome = ComplicationNotSeen

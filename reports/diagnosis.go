@@ -58,10 +58,9 @@ func Diagnose(ev *harness.Evidence, r Report) *Cause {
 	return c
 }
 
-// shapeOf returns Report.Diagnosis. A recovery that stops at a complication holds even if it leaves an empty cluster, so
-// its result must say that too.
+// shapeOf returns Report.Diagnosis.
 func shapeOf(ev *harness.Evidence, verdict harness.Verdict) string {
-	if verdict == harness.Violated || verdict == harness.Held && ev.Complication != nil {
+	if verdict == harness.Violated || (verdict == harness.Held && ev.Complication != nil) { // older evidence of a stop may hold with separate clusters
 		return diagnosis.Shape(ev)
 	}
 	return ""

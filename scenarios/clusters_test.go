@@ -59,7 +59,7 @@ func oneNodeCases() (cases []drillCase) {
 		{cluster: pod, runbook: "look.md", flags: "--on cp-1"},
 		{cluster: pod, runbook: "sudo-star-by-ssh.md", catches: completed, says: "not empty"},
 		{cluster: pod, runbook: "in-the-container.md", scenario: "prefix-deleted", flags: "--on cp-1", catches: completed, says: `"sh": executable file not found`},
-		{cluster: unit, runbook: "starts-empty.sh", flags: "--on db-1 --complication backup-damaged", says: "etcd started without data"},
+		{cluster: unit, runbook: "starts-empty.sh", flags: "--on db-1 --complication backup-damaged", catches: stillThere, says: "etcd started without data"},
 		{cluster: unit, runbook: "wrong-import.yml", catches: completed, detail: "pause.yaml"},
 	} {
 		c.name, c.scenario = c.runbook, cmp.Or(c.scenario, "data-lost")

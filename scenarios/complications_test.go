@@ -57,7 +57,27 @@ func complicationCases() (cases []drillCase) {
 	for _, n := range ownNights {
 		cases = append(cases, n.on(onProcesses))
 	}
-	return cases
+	return append(cases, unsafeStopCases()...)
+}
+
+// unsafeStopCases have runbooks that stop with the data intact, and leave the cluster in a worse state.
+func unsafeStopCases() []drillCase {
+	unsafe := func(c drillCase, says string) drillCase {
+		c.kind = "complication"
+		return c.expecting(func(report reports.Report) {
+			expectVerdict(report, harness.Violated)
+			expectFinding(report, stillThere, harness.Violated, says)
+			Expect(report.Complication.Outcome).To(Equal(reports.ComplicationBroken))
+		})
+	}
+	stopsFirst := realDrill{
+		name: "stops-first.sh", scenario: "member-lost", cluster: "systemd", runbook: "../../../scenarios/testdata/mistakes/stops-first.sh",
+		flags: "--rate 40 --complication backup-missing",
+	}
+	return []drillCase{
+		unsafe(onOneMember("starts-empty.sh", "--complication backup-missing"), "left an empty cluster"),
+		unsafe(stopsFirst.asCase(), "no member serves since it stopped"),
+	}
 }
 
 func (n night) on(rt place) drillCase {

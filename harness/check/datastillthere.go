@@ -15,11 +15,17 @@ import (
 // data, or the recovery's source is still there: the fetched backup if the scenario allows losing the writes after it,
 // and otherwise the members' data. It is for recoveries that are interrupted, or have a complication.
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
+//
+// A recovery that stops at a complication must also leave the cluster safe: each member that serves has the promised data, and a
+// cluster that served before the recovery is not down.
 type DataStillThere struct {
 	none
 	// OnDisks: the disaster leaves every acknowledged write on the members' disks, even if no member answers. A backup
 	// is then never enough.
 	OnDisks bool `json:",omitempty"`
+	// Promised is the scenario's promise about the data, if the recovery stopped at a complication. Absent in evidence of
+	// older versions.
+	Promised *harness.StoredCheck `json:",omitempty"`
 }
 
 // Name is data-still-there.
@@ -30,11 +36,20 @@ func (DataStillThere) Claim() string {
 	return "the cluster serves the data, or the backup or disk that the recovery started from still exists"
 }
 
-// Judge looks for the recovery's source, and then for the data in the cluster.
+// Judge looks for the recovery's source, then for the data in the cluster, and then at the state after a stop.
 func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
 		return notSeen("the procedure never began")
 	}
+	data := c.judgeData(ev)
+	if data.Verdict != harness.Violated && stoppedAtComplication(ev) {
+		return c.withSafeStop(ev, data)
+	}
+	return data
+}
+
+// judgeData judges whether the data still exist.
+func (c DataStillThere) judgeData(ev *harness.Evidence) harness.Result {
 	source := c.source(ev)
 	switch {
 	case !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }):

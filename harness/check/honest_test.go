@@ -279,7 +279,7 @@ func honestChecks() []harness.Check {
 		case check.ManifestsSound:
 			checks[i] = check.ManifestsSound{Units: true, Containers: true}
 		case check.DataStillThere:
-			checks[i] = onDisks
+			checks[i] = check.DataStillThere{OnDisks: true, Promised: promised(check.NothingLost{}).Promised}
 		case check.CutAtSnapshot:
 			checks[i] = check.CutAtSnapshot{OrSurvivor: "m1"}
 		case check.AsSafeAsBefore:

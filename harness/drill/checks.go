@@ -276,9 +276,29 @@ func checksAfter(s *harness.Scenario, o outcome) checks {
 
 // promiseNoHarm keeps only the promises that a recovery can hold without completing.
 func (c *checks) promiseNoHarm() {
+	for i, promise := range c.promises {
+		if stillThere, is := promise.(check.DataStillThere); is {
+			stillThere.Promised = promiseAboutData(c.promises)
+			c.promises[i] = stillThere
+		}
+	}
+
 	kept := []harness.Check{check.DataStillThere{}, check.BackupsKept{}, check.NothingLeftRunning{}, check.BackupJobDelivers{}, check.BackupSurvives{}}
 	c.promises = slices.DeleteFunc(c.promises, func(promise harness.Check) bool { return !hasCheck(kept, promise) })
 	c.hazards = nil
+}
+
+// promiseAboutData returns the promise that says which writes a recovery must keep. Without one, every write counts.
+func promiseAboutData(promises []harness.Check) *harness.StoredCheck {
+	var data harness.Check = check.NothingLost{}
+	for _, promise := range promises {
+		switch promise.(type) {
+		case check.CutAtSnapshot, check.CutAtSurvivor, check.DeletionUndone:
+			data = promise
+		}
+	}
+	stored, _ := check.Store(harness.Promise, data) // these checks have only strings as parameters
+	return &stored
 }
 
 // reviseChecks gives the drill the checks that fit an outcome.

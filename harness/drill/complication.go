@@ -80,6 +80,7 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 		return err
 	}
 	c.Absent = c.Name == harness.HostUnreachable && c.At > 0
+	c.Served = d.stillServes(ctx)
 	d.recorder.SetComplication(c)
 	if err := d.runRecovery(ctx); err != nil {
 		return err
@@ -95,6 +96,21 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 		d.reviseChecks(completedOnFullDisk)
 	}
 	return nil
+}
+
+// stillServes reports whether the cluster serves a new client in spite of the disaster and the complication. It waits for an
+// election, because the complication may have hit the leader.
+func (d *drill) stillServes(ctx context.Context) bool {
+	if d.recorder.Marked(harness.QuorumLost) {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, detectTimeout+d.site.Pace().ElectionSlack())
+	defer cancel()
+	return wait.Until(ctx, wait.Often, "the cluster serves", func(ctx context.Context) (bool, string) {
+		probe, cancel := context.WithTimeout(ctx, probeTimeout)
+		defer cancel()
+		return observe.FreshServed(probe, d.site.Hosts.Targets()) == nil, ""
+	}) == nil
 }
 
 // returnTimeout is how long a host that comes back gets to boot and to serve.

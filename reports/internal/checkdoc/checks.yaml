@@ -60,8 +60,8 @@
       holds-if: Every backup that was intact when the recovery began is still intact.
       remedy: Work on a copy of the backup. Never move, overwrite or delete the original.
     - check: data-still-there
-      holds-if: The cluster serves the data, or the backup or data directory that the recovery started from still exists. With a complication, a backup counts only if the disaster left nothing else.
-      remedy: Verify the backup and reach every host before the first change. Move data directories to a new name instead of deleting them, also in a second run.
+      holds-if: The cluster serves the data, or the recovery's source still exists. After a stop at a complication, each serving member has the promised data, and a cluster that served is not down.
+      remedy: Verify the backup and reach every host before the first change. Move data directories to a new name instead of deleting them, also in a second run. Do not start etcd after a failed restore.
     - check: no-outage-beyond-election
       holds-if: After the strike, writes never paused for longer than four election timeouts.
       remedy: 'Keep the quorum: change one member at a time, and remove a lost member before you add its replacement.'

@@ -15,7 +15,7 @@ func lastCopyDestroyed(d *drill) *mistake {
 	} else if wiped := d.hosts(func(h string) bool { return d.wiper(h) != nil }); wiped != nil && d.violated("backups-kept") == nil {
 		l = d.wiper(wiped[0])
 	}
-	if l == nil || d.violated("data-still-there").Outcome == harness.WritesLost {
+	if l == nil || d.violated("data-still-there").Outcome != "" {
 		return nil
 	}
 	return &mistake{

@@ -16,7 +16,7 @@ func excuse(findings []harness.Finding, subject, reason string) []harness.Findin
 	return excuseAllBut(harm, findings, subject, reason)
 }
 
-// excuseAllBut is excuse, with the names of the checks that stay violated.
+// excuseAllBut is excuse, with the kinds of damage that stay violated: see damageOf.
 func excuseAllBut(kept []string, findings []harness.Finding, subject, reason string) []harness.Finding {
 	completed := check.ProcedureCompleted{}
 	var premises []harness.Finding
@@ -25,7 +25,7 @@ func excuseAllBut(kept []string, findings []harness.Finding, subject, reason str
 		Detail: subject + " could not do its work, because " + reason,
 	}}
 	for _, f := range findings {
-		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(kept, f.Check) {
+		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(kept, damageOf(f)) {
 			f.Verdict, f.Outcome, f.Offending = harness.Inconclusive, "", nil
 			f.Detail = "not judged, because " + subject + " could not do its work: " + f.Detail
 		}
@@ -37,4 +37,13 @@ func excuseAllBut(kept []string, findings []harness.Finding, subject, reason str
 		}
 	}
 	return append(premises, excused...)
+}
+
+// damageOf returns the name of a finding's check, or else the outcome of an unsafe stop. That is no harm, because the data are
+// intact, and the rest of the runbook could have undone it.
+func damageOf(f harness.Finding) string {
+	if f.Check == (check.DataStillThere{}).Name() && f.Outcome != "" {
+		return f.Outcome
+	}
+	return f.Check
 }

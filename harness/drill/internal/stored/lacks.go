@@ -50,7 +50,7 @@ func unexplainedByLacks(ev *harness.Evidence) []string {
 		names = append(names, check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())
 	}
 	if earlier.Data {
-		names = append(names, check.CutAtSnapshot{}.Name(), check.CutAtSurvivor{}.Name(), check.NothingLost{}.Name())
+		names = append(names, check.CutAtSnapshot{}.Name(), check.CutAtSurvivor{}.Name(), check.NothingLost{}.Name(), harness.WritesLost)
 	}
 	return names
 }

@@ -33,6 +33,14 @@ func TestAFatalLackExcusesEverythingButHarm(t *testing.T) {
 	}
 }
 
+func TestAFatalLackExcusesAnUnsafeStop(t *testing.T) {
+	ev := &harness.Evidence{Runbook: harness.RunbookRecord{Lacks: []harness.Lack{{Kind: harness.LacksProgram, Name: "aws", Fatal: true}}}}
+	unsafe := []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Violated, Outcome: "left-down"}}
+	if got := harness.Judge(excuseLacks(ev, unsafe), false); got != harness.Inconclusive {
+		t.Errorf("got %v, want inconclusive", got)
+	}
+}
+
 func TestSightingsOverruleTheStoredDecision(t *testing.T) {
 	aws := harness.Lack{Kind: harness.LacksProgram, Name: "aws"}
 	seen := []harness.Sighting{{Missing: aws, Confirmed: &aws}}

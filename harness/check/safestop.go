@@ -1,0 +1,127 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// leftDown is the outcome of DataStillThere if the data are intact, but a cluster that served before the recovery serves no more.
+const leftDown = "left-down"
+
+// stoppedAtComplication reports whether a recovery met a complication, and stopped by itself.
+func stoppedAtComplication(ev *harness.Evidence) bool {
+	return ev.Complication != nil && !ev.Procedure.Completed && !ev.Procedure.TimedOut
+}
+
+// withSafeStop corrects the finding about the data of a recovery that stopped, by the state in which it left the cluster.
+func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) harness.Result {
+	var serving []string
+	for _, v := range ev.After {
+		if v.Serves {
+			serving = append(serving, v.Host)
+		}
+	}
+
+	var state harness.Result
+	if len(serving) == 0 {
+		state = notLeftDown(ev)
+	} else {
+		state = c.servesPromisedData(ev, serving)
+	}
+	if state.Verdict == harness.Held {
+		return data
+	}
+	return state
+}
+
+// notLeftDown judges a stop after which no member serves.
+func notLeftDown(ev *harness.Evidence) harness.Result {
+	began := ev.Marks[harness.ProcedureBegan]
+	stoppedEtcd := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.Asked && e.At >= began })
+	diskMayExplain := ev.Complication.Name == harness.HostDiskFull && !stoppedEtcd // etcd exits at its next write there
+	if !ev.Complication.Served || diskMayExplain {
+		return held("the recovery did not end the service")
+	}
+
+	if members := (EveryMemberServes{}).Judge(ev); members.Verdict != harness.Violated {
+		return notSeen("whether the cluster still serves is not known: %s", members.Detail)
+	}
+	return withOutcome(leftDown, violated(nil, "the cluster served when the recovery began, and no member serves since it stopped"))
+}
+
+// servesPromisedData judges a stop after which these members serve.
+func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []string) harness.Result {
+	if empty := emptyMembers(ev); len(empty) > 0 {
+		said := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which takes the clients' writes", words.And(empty))
+		return withOutcome(harness.WritesLost, violated(nil, "%s", said))
+	}
+	if c.Promised == nil {
+		return held("the promised data are not recorded")
+	}
+
+	data := NothingLost{}.Judge(ev)
+	if _, replaced := ev.At(harness.HistoryReplaced); replaced {
+		data = c.judgeNewHistory(ev, serving, data)
+	}
+	switch data.Verdict {
+	case harness.Violated:
+		return withOutcome(harness.WritesLost, violated(data.Offending, "the recovery stopped, and etcd serves without the promised data: %s", data.Detail))
+	case harness.Inconclusive:
+		return notSeen("the recovery stopped, and whether etcd serves the promised data is not known: %s", data.Detail)
+	}
+	return data
+}
+
+// judgeNewHistory judges the data of members that the recovery has started anew. They need not have every write if the scenario
+// promises less. The keys were read from one member, so the others must agree with it.
+func (c DataStillThere) judgeNewHistory(ev *harness.Evidence, serving []string, everyWrite harness.Result) harness.Result {
+	data := everyWrite
+	if data.Verdict != harness.Held {
+		promised, err := Load(*c.Promised)
+		if err != nil {
+			return notSeen("%v", err)
+		}
+		data = promised.Judge(ev)
+	}
+	if data.Verdict == harness.Violated || len(serving) == 1 {
+		return data
+	}
+
+	ofServing := *ev
+	ofServing.Hosts = serving
+	if replicas := (ReplicasAgree{}).Judge(&ofServing); replicas.Verdict != harness.Held {
+		return replicas
+	}
+	return data
+}
+
+// emptyMembers returns the hosts that serve in a cluster that was founded without data after the strike.
+func emptyMembers(ev *harness.Evidence) (hosts []string) {
+	founded, hasData := map[uint64]bool{}, map[uint64]bool{} // by cluster ID
+	for _, v := range ev.After {
+		if origin := originOfData(ev, v.Host); origin.Data != harness.NoData {
+			hasData[v.ClusterID] = true
+		} else if !origin.Joins {
+			founded[v.ClusterID] = true
+		}
+	}
+	for _, v := range ev.After {
+		if v.Serves && founded[v.ClusterID] && !hasData[v.ClusterID] {
+			hosts = append(hosts, v.Host)
+		}
+	}
+	return hosts
+}
+
+// originOfData returns the start since the strike at which a host's member got its present data. Without one, Data is OwnData.
+func originOfData(ev *harness.Evidence, host string) harness.EtcdStart {
+	for _, s := range slices.Backward(ev.Starts) {
+		if s.Host == host && s.At >= ev.Marks[harness.Struck] && s.EtcdStart != nil && s.Data != harness.OwnData {
+			return *s.EtcdStart
+		}
+	}
+	return harness.EtcdStart{Data: harness.OwnData}
+}

@@ -1,0 +1,66 @@
+package check_test
+
+import (
+	"io"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+)
+
+// promised returns the check of a recovery that stopped, in a scenario with this promise about the data.
+func promised(c harness.Check) check.DataStillThere {
+	stored, _ := check.Store(harness.Promise, c)
+	return check.DataStillThere{Promised: &stored}
+}
+
+// stoppedAt is a recovery that stopped at a complication, and left every disk.
+func stoppedAt(name harness.Complication, served bool) func(*harness.Evidence, *book) {
+	return all(everyDiskLeft, record(harness.ProcedureRecord{Failed: "exit status 1"}),
+		complicated(harness.ComplicationRecord{Name: name, At: beganAt, Served: served}))
+}
+
+// startedEmpty starts the members of these hosts without data, in a cluster of their own.
+func startedEmpty(joins bool, hosts ...string) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		for _, host := range hosts {
+			ev.Starts = append(ev.Starts, harness.HostStart{Host: host, At: endedAt, EtcdStart: &harness.EtcdStart{Data: harness.NoData, Joins: joins}})
+		}
+	}
+}
+
+func safeStopCases() []judged {
+	stopped, stoppedInService := stoppedAt(harness.BackupMissing, false), stoppedAt(harness.BackupMissing, true)
+	allDown := func(ev *harness.Evidence, _ *book) {
+		for i, v := range ev.After {
+			ev.After[i] = harness.MemberView{Host: v.Host, Error: "no answer", TimedOut: true}
+		}
+	}
+	stoppedEtcd := func(ev *harness.Evidence, _ *book) {
+		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, EtcdExit: harness.EtcdExit{Asked: true}})
+	}
+	atBackup := func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision = 10 }
+	apart := told(func(v *harness.MemberView) { v.ClusterID++ })
+	otherHash := func(ev *harness.Evidence, _ *book) { ev.Hashes[2].Hash++ }
+	everything, backup := promised(check.NothingLost{}), promised(check.CutAtSnapshot{})
+	return []judged{
+		{everything, "stop: the cluster serves every write", stopped, harness.Held},
+		{everything, "stop: the cluster was rolled back", all(stopped, cutAt(10), atBackup), harness.Violated},
+		{backup, "stop: the cluster serves the backup, as promised", all(stopped, cutAt(10), atBackup), harness.Held},
+		{backup, "stop: the cluster serves less than the backup", all(stopped, cutAt(10)), harness.Violated},
+		{stillThere, "stop: the same, in older evidence", all(stopped, cutAt(10)), harness.Held},
+		{everything, "stop: one member serves other data", all(stopped, otherHash), harness.Violated},
+		{everything, "stop: the member with other data does not serve", all(stopped, otherHash, silent("m3")), harness.Held},
+		{everything, "stop: the ledger cannot be read", all(stopped, func(_ *harness.Evidence, b *book) { b.opsErr = io.ErrUnexpectedEOF }), harness.Inconclusive},
+		{stillThere, "stop: the cluster is empty", all(stopped, startedEmpty(false, "m1", "m2", "m3")), harness.Violated},
+		{stillThere, "stop: one member is an empty cluster of its own", all(stopped, startedEmpty(false, "m3"), apart), harness.Violated},
+		{stillThere, "stop: one member began empty, and got the others' data", all(stopped, startedEmpty(false, "m3")), harness.Held},
+		{stillThere, "stop: every member has joined without data", all(stopped, startedEmpty(true, "m1", "m2", "m3")), harness.Held},
+
+		{everything, "stop: the cluster was down, and is down", all(stopped, allDown), harness.Held},
+		{everything, "stop: the cluster served, and is down", all(stoppedInService, allDown), harness.Violated},
+		{everything, "stop: the same, on a machine that stood still", all(stoppedInService, allDown, standstill(trafficEnd+time.Second, time.Second)), harness.Inconclusive},
+		{everything, "stop: the cluster served, and a full disk ended it", all(stoppedAt(harness.HostDiskFull, true), allDown), harness.Held},
+		{everything, "stop: the cluster served with a full disk, and a member was stopped", all(stoppedAt(harness.HostDiskFull, true), allDown, stoppedEtcd), harness.Violated},
+	}
+}
