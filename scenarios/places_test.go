@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -23,7 +25,19 @@ func TestMain(m *testing.M) {
 	if bastion.Main(os.Args) || embedded.Main(os.Args) || process.Main(os.Args) {
 		return
 	}
+	forgetDefaults()
 	os.Exit(m.Run())
+}
+
+// forgetDefaults removes the caller's FIREDRILL_ variables, because they set the defaults of flags. Those of the tests stay.
+func forgetDefaults() {
+	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_TEST_RUNS", "FIREDRILL_BENCH"}
+	for _, entry := range os.Environ() {
+		name, _, _ := strings.Cut(entry, "=")
+		if strings.HasPrefix(name, "FIREDRILL_") && !slices.Contains(ofTests, name) {
+			_ = os.Unsetenv(name) // it fails only for an invalid name
+		}
+	}
 }
 
 // place is a kind of host. Its name is a label.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -38,10 +39,24 @@ func TestMain(m *testing.M) {
 		fmt.Println("Kubernetes", filepath.Base(filepath.Dir(os.Args[0])))
 		return
 	}
+	if filepath.Base(os.Args[0]) != "firedrill" { // as the command, it gets the variables of a test
+		forgetDefaults()
+	}
 	testscript.Main(m, map[string]func(){
 		"firedrill":        func() { os.Exit(firedrill(os.Args[1:])) },
 		accessProbeCommand: accessProbeMain,
 	})
+}
+
+// forgetDefaults removes the caller's FIREDRILL_ variables, because they set the defaults of flags. Those of the tests stay.
+func forgetDefaults() {
+	ofTests := []string{"FIREDRILL_REQUIRE", "FIREDRILL_PAGES", "FIREDRILL_JOB", "FIREDRILL_SEARCH", onenode.Running}
+	for _, entry := range os.Environ() {
+		name, _, _ := strings.Cut(entry, "=")
+		if strings.HasPrefix(name, "FIREDRILL_") && !slices.Contains(ofTests, name) {
+			_ = os.Unsetenv(name) // it fails only for an invalid name
+		}
+	}
 }
 
 // How the command line reads, verb by verb: see testdata/script.

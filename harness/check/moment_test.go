@@ -114,6 +114,7 @@ var momentCases = []judged{
 
 	{atSnapshot, "a third cluster went on", zombie, harness.Held},
 	{atSnapshot, "the same, and somebody recovered by hand", all(zombie, typed), harness.Violated},
+	{atSnapshot, "the same, and the procedure was interrupted", all(zombie, interrupted(harness.InterruptionRecord{Step: 1, At: beganAt})), harness.Violated},
 	{atSurvivor, "the same, and somebody recovered by hand", all(zombie, typed), harness.Violated},
 	{lossless, "by hand, and nobody else went on", typed, harness.Held},
 

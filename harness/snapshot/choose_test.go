@@ -59,6 +59,19 @@ func TestOnlyTheNewestOfOneSeriesIsOpened(t *testing.T) {
 	}
 }
 
+func TestADamagedNewestBackupIsChosenAlthoughAnOlderOneWasCopiedLater(t *testing.T) {
+	const older, newest = "etcd-2020-01-01.db", "etcd-2020-01-02.db"
+	content := good(t, 10)
+	copiedLater := listed(content, map[string]int{}, older)[0]
+	damaged := listed(content[:len(content)/2], map[string]int{}, newest)[0]
+	damaged.modified = time.Date(2020, 1, 2, 3, 0, 0, 0, time.UTC)
+
+	s, err := chooseFrom(t.Context(), "here", []candidate{copiedLater, damaged}, Query{})
+	if err != nil || s.Object != newest {
+		t.Errorf("got %+v and %v, want %s", s, err, newest)
+	}
+}
+
 func TestArchivedBackups(t *testing.T) {
 	content := good(t, 10)
 	all := listed(content, map[string]int{}, "3.db", "2.db", "1.db")

@@ -132,6 +132,14 @@ func TestStarvationExcusesNoHarm(t *testing.T) {
 	}
 }
 
+// At a complication a recovery may stop, but not because this machine has stopped it.
+func TestAStarvedRecoveryThatStopsDoesNotHold(t *testing.T) {
+	intact := []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Held}}
+	if got := harness.Judge(excuseStarvation(failedWith(deadline, stalled(30, 60)), intact), false); got != harness.Inconclusive {
+		t.Errorf("got %v, want inconclusive", got)
+	}
+}
+
 func TestARunbookThatGoesOnAfterAStarvedCommandIsNotBlamed(t *testing.T) {
 	repeated := failedWith(deadline, stalled(50, 60))
 	repeated.Steps = append(repeated.Steps, harness.StepRecord{Number: 3, By: "r.sh", Command: repeated.Steps[0].Command, At: 61 * time.Second})

@@ -1,0 +1,91 @@
+package drill
+
+import (
+	"context"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/onsi/gomega"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"google.golang.org/grpc"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/appcheck"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// leasedKey is an etcd whose only key has a lease of 50 s.
+type leasedKey struct {
+	pb.UnimplementedKVServer
+	pb.UnimplementedLeaseServer
+}
+
+func (*leasedKey) Range(context.Context, *pb.RangeRequest) (*pb.RangeResponse, error) {
+	return &pb.RangeResponse{Count: 1, Kvs: []*mvccpb.KeyValue{{Key: []byte("/orders/leader"), Lease: 7}}}, nil
+}
+
+func (*leasedKey) LeaseTimeToLive(context.Context, *pb.LeaseTimeToLiveRequest) (*pb.LeaseTimeToLiveResponse, error) {
+	return &pb.LeaseTimeToLiveResponse{Header: &pb.ResponseHeader{}, ID: 7, GrantedTTL: 50}, nil
+}
+
+// hostAt is a host whose etcd has another address.
+type hostAt struct {
+	*sitetest.Host
+	address string
+}
+
+func (h hostAt) ClientAddress() string { return h.address }
+
+// siteWithLeasedKey returns a site whose only member is a leasedKey.
+func siteWithLeasedKey(t *testing.T) *sitetest.Site {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	server := grpc.NewServer()
+	pb.RegisterKVServer(server, &leasedKey{})
+	pb.RegisterLeaseServer(server, &leasedKey{})
+	go func() { _ = server.Serve(listener) }()
+	t.Cleanup(server.Stop)
+
+	host := sitetest.New("m1")
+	host.Extended = hostAt{host, listener.Addr().String()}
+	return sitetest.Build(t, 0, host)
+}
+
+// An application that has lost etcd may work until its lease ends.
+func TestAnApplicationIsWatchedUntilItsLeaseHasEnded(t *testing.T) {
+	g := NewWithT(t)
+	s := siteWithLeasedKey(t)
+
+	// Each wait ends as soon as the probe has said how long it will watch.
+	var watching []string
+	var endWait context.CancelFunc
+	beginWait := func() (ctx context.Context) {
+		ctx, endWait = context.WithTimeout(t.Context(), 20*time.Second)
+		t.Cleanup(endWait)
+		return ctx
+	}
+	ofProbe := &record.Recorder{}
+	g.Expect(ofProbe.Open(t.TempDir(), "test", time.Now(), func(e harness.Event) {
+		if strings.HasPrefix(e.Text, "watching") {
+			watching = append(watching, e.Text)
+			endWait()
+		}
+	})).To(Succeed())
+	t.Cleanup(func() { ofProbe.Close() })
+
+	declared := layout.Application{Name: "orders", Prefix: "/orders/"}
+	s.Recorder.AddApplication(harness.ApplicationRecord{Name: declared.Name})
+	app := &declaredApplication{
+		drill: &drill{site: s.Site, recorder: s.Recorder}, declared: declared, probe: appcheck.New(declared, ofProbe, nil),
+		endProbe: func() {}, worked: true,
+	}
+
+	g.Expect(app.confirm(beginWait())).To(MatchError(context.Canceled))
+	g.Expect(app.recordPowerCuts(beginWait())).To(Succeed())
+	g.Expect(watching).To(HaveExactElements(HavePrefix("watching orders for"), HavePrefix("watching orders for 50 s")))
+}
