@@ -13,9 +13,9 @@ import (
 // guardedRuntime builds the rack of a drill that starts from the user's snapshot. It keeps other users away from the
 // hosts if it can, and warns if it cannot. It does not refuse, because released versions run such drills.
 type guardedRuntime struct {
-	harness.Runtime
-	plan *plan
-	warn func(text string)
+	runtime harness.Runtime
+	plan    *plan
+	warn    func(text string)
 }
 
 // guard returns the runtime that builds the drill's rack.
@@ -27,26 +27,28 @@ func (d *drill) guard(rt harness.Runtime) harness.Runtime {
 	if warn == nil {
 		warn = func(text string) { d.recorder.Say(harness.WarningEvent, "", "%s", text) }
 	}
-	return guardedRuntime{Runtime: rt, plan: &d.plan, warn: warn}
+	return guardedRuntime{runtime: rt, plan: &d.plan, warn: warn}
 }
+
+func (g guardedRuntime) Name() string { return g.runtime.Name() }
 
 // Build returns an empty rack, so a warning comes before any host exists.
 func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
 	if g.plan.requiresCertificates() {
-		return g.Runtime.Build(ctx, drill)
+		return g.runtime.Build(ctx, drill)
 	}
 
 	if g.plan.recoversFromThisMachine() {
 		reason := errors.New("the runbook runs on this machine, and may connect to any address of the hosts")
 		g.report(hint.Add(reason, "run it on real hosts, with --cluster"))
-		return g.Runtime.Build(ctx, drill)
+		return g.runtime.Build(ctx, drill)
 	}
 
-	private, ok := g.Runtime.(optional.PrivateRuntime)
+	private, ok := g.runtime.(optional.PrivateRuntime)
 	if !ok {
 		reason := fmt.Errorf("the hosts of the %s runtime have no private network, and etcd accepts clients without a certificate", g.Name())
 		g.report(hint.Add(reason, "use --runtime container, or check the snapshot with firedrill rehearse"))
-		return g.Runtime.Build(ctx, drill)
+		return g.runtime.Build(ctx, drill)
 	}
 
 	rack, err := private.BuildPrivate(ctx, drill)

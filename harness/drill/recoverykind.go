@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/player"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/team"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 )
 
@@ -59,6 +60,13 @@ func (p *plan) loadRunbook(o Options) error {
 		}
 	}
 	return nil
+}
+
+// learnSecrets adds the secrets among the runbook's variables and input to a masker.
+func (p *plan) learnSecrets(masker *password.Masker) {
+	if p.runbook != nil {
+		p.runbook.LearnSecrets(masker)
+	}
 }
 
 // newRecoverer returns the hooks of the drill's kind of recovery. It names the scenario, unless that is a surprise.

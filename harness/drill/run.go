@@ -194,9 +194,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 			return err
 		}
 	}
-	if d.plan.runbook != nil {
-		d.plan.runbook.LearnSecrets(&d.recorder.Passwords)
-	}
+	d.plan.learnSecrets(&d.recorder.Passwords)
 	rerun, err := d.rerunCommand()
 	if err != nil {
 		return err
