@@ -162,7 +162,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/operator"}, never: []string{"ours/...", "outside/...", "net", "net/http"},
-		save: []string{"ours/harness", "ours/harness/crew", "ours/harness/eviction", "ours/harness/owner", "golang.org/x/sys/unix"}, deep: true,
+		save: []string{"ours/harness", "ours/harness/crew", "ours/harness/eviction", "ours/harness/owner", "ours/harness/internal/system/ownerdir", "golang.org/x/sys/unix"}, deep: true,
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",
 	},
 	{

@@ -17,6 +17,7 @@ import (
 	"github.com/moby/moby/api/types/mount"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
@@ -29,7 +30,7 @@ type directSocket struct {
 }
 
 // socketsDir returns the directory for a drill's direct sockets.
-func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), realhost.DirectSocketsDir) }
+func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), ownerdir.Sockets) }
 
 // createDirect is like create, and gives the container a direct socket if the engine can mount a directory of ours.
 func (k *rack) createDirect(ctx context.Context, host string, address netip.Addr, r request) (*machine, error) {

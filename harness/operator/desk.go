@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
@@ -99,6 +100,11 @@ func OpenDesk(base, drill string) (_ *Desk, err error) {
 func (d *Desk) furnish() error {
 	for _, dir := range []string{binDir, pkiDir, backupsDir, workDir} {
 		if err := os.Mkdir(filepath.Join(d.dir, dir), 0o700); err != nil {
+			return err
+		}
+	}
+	if d.own != nil {
+		if err := os.WriteFile(filepath.Join(d.own.Dir(), ownerdir.StandaloneDesk), nil, 0o600); err != nil {
 			return err
 		}
 	}

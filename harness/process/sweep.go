@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
@@ -54,8 +54,8 @@ func Sweep(ctx context.Context, base string) ([]string, error) {
 	return lines, errors.Join(errs...)
 }
 
-// RemoveKilled removes what killed drills on this runtime left under owner.DefaultBase, and the private directories of
-// killed drills on any runtime. It does not wait for that. It returns a line for people about them.
+// RemoveKilled removes what killed drills on this runtime or on pods left under owner.DefaultBase, and the private
+// directories of killed drills on any runtime. It does not wait for that. It returns a line for people about them.
 func RemoveKilled(ctx context.Context) (lines []string) {
 	base, err := owner.Resolve("")
 	if err != nil {
@@ -82,10 +82,11 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 	return []string{fmt.Sprintf("removing what killed drills left in %s: %s", base, strings.Join(killed, ", "))}
 }
 
-// hasFilesToRemove reports whether an owner's directory has a rack of this runtime, or the private directory of a drill on any
-// runtime. Otherwise it belongs to a drill on containers, whose lock must stay as long as the containers do.
+// hasFilesToRemove reports whether an owner's directory has a rack of this runtime, the private directory of a drill on any
+// runtime, or the desk of a drill on pods. Otherwise it belongs to a drill on containers, whose lock must stay as
+// long as the containers do.
 func hasFilesToRemove(dir string) bool {
-	return slices.ContainsFunc([]string{rackDir, privatedir.Name}, func(name string) bool {
+	return slices.ContainsFunc([]string{rackDir, privatedir.Name, ownerdir.StandaloneDesk}, func(name string) bool {
 		_, err := os.Lstat(filepath.Join(dir, name))
 		return err == nil
 	})
@@ -103,7 +104,7 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	if err == nil {
 		err = owner.RemoveTree(filepath.Join(heir.Dir(), rackDir))
 	}
-	for _, name := range []string{privatedir.Name, realhost.DirectSocketsDir} {
+	for _, name := range []string{privatedir.Name, ownerdir.Sockets} {
 		err = errors.Join(err, owner.RemoveTree(filepath.Join(heir.Dir(), name)))
 	}
 	programs, perr := operator.Sweep(ctx, heir.Dir())

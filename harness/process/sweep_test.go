@@ -9,8 +9,9 @@ import (
 
 	. "github.com/onsi/gomega"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
+	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
@@ -54,9 +55,27 @@ func TestLockOfKilledRealHostsIsRemovedOnlyByClean(t *testing.T) {
 
 	killed := filepath.Join(base, "killed")
 	g.Expect(os.CopyFS(killed, os.DirFS(living.Dir()))).To(Succeed())
-	g.Expect(os.Mkdir(filepath.Join(killed, realhost.DirectSocketsDir), 0o700)).To(Succeed())
+	g.Expect(os.Mkdir(filepath.Join(killed, ownerdir.Sockets), 0o700)).To(Succeed())
 
 	g.Expect(process.RemoveKilled(t.Context())).To(BeEmpty())
 	g.Expect(process.Sweep(t.Context(), "")).To(HaveLen(1))
 	g.Expect(killed).NotTo(BeADirectory())
+}
+
+// A drill on pods has no rack on this machine, but its desk has copies of the backups.
+func TestStandaloneDeskOfAKilledDrillIsRemovedByTheNextRun(t *testing.T) {
+	g := NewWithT(t)
+	temp, err := os.MkdirTemp("", "") // t.TempDir is too long for the sockets of a desk
+	g.Expect(err).NotTo(HaveOccurred())
+	defer os.RemoveAll(temp)
+	t.Setenv("TMPDIR", temp)
+	living, err := operator.OpenDesk("", "a")
+	g.Expect(err).NotTo(HaveOccurred())
+	defer living.Close(false)
+
+	killed := filepath.Join(owner.DefaultBase(), "killed")
+	g.Expect(os.CopyFS(killed, os.DirFS(filepath.Join(owner.DefaultBase(), "a")))).To(Succeed())
+
+	process.RemoveKilled(t.Context())
+	g.Eventually(killed, "1m").ShouldNot(BeADirectory())
 }

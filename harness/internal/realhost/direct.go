@@ -7,8 +7,6 @@ const (
 	DirectDir = "/.firedrill-direct"
 	// DirectSocket is the socket's name in DirectDir.
 	DirectSocket = "socket"
-	// DirectSocketsDir has the DirectDir of every container, in the directory of the drill's owner.
-	DirectSocketsDir = "sockets"
 )
 
 // The modes of the agent that the direct socket takes.
