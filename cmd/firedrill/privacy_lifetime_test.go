@@ -74,7 +74,7 @@ func TestRealHostsOfAKilledRunStop(t *testing.T) {
 
 	for _, cluster := range []string{"kubeadm", "docker"} {
 		t.Run(cluster, func(t *testing.T) {
-			r := lab.newRun(t, privacyCase{command: "run", hosts: realHosts})
+			r := lab.newRun(t, privacyCase{command: "run", hosts: realHosts, script: "restore-by-ssh.sh", pausesAtBackup: true})
 			r.start(endsKilled, "--cluster="+cluster)
 			r.awaitPause()
 
@@ -92,7 +92,7 @@ func TestAPIServerOfAKilledRunStops(t *testing.T) {
 
 	for _, c := range []privacyCase{
 		{command: "rehearse", hosts: processHosts, script: "verify.sh"},
-		{command: "run", hosts: processHosts},
+		{command: "run", hosts: processHosts, pausesAtBackup: true},
 	} {
 		t.Run(c.command, func(t *testing.T) {
 			r := lab.newRun(t, c)

@@ -133,12 +133,12 @@ func (r *markedRun) newCommand(args ...string) *exec.Cmd {
 	return cmd
 }
 
-// firstBackup is a part of the line at which a drill without a script is paused. At least two lines follow before the strike.
+// firstBackup is a part of the line for pausesAtBackup. At least two lines follow before the strike.
 const firstBackup = "backup backup-001"
 
 func (r *markedRun) start(ending runEnding, moreFlags ...string) {
 	pauseAt := ""
-	if r.script == "" {
+	if r.pausesAtBackup {
 		pauseAt = firstBackup
 	}
 	log, output, err := newRunLog(pauseAt)
@@ -197,7 +197,7 @@ func (r *markedRun) awaitPause() {
 		if r.hasExited() {
 			r.t.Fatalf("firedrill ended with %v, want it to pause while it serves the data", r.firedrill.ProcessState)
 		}
-		if r.script == "" {
+		if r.pausesAtBackup {
 			return r.log.isPaused(), "it has not printed " + firstBackup
 		}
 		_, sleeps := r.sleeper()

@@ -30,8 +30,10 @@ type privacyCase struct {
 	command string // rehearse, or run with --preload-from
 	hosts   hostKind
 	// script is the --verify program or the runbook in testdata/privacy. It prints the marked value, and waits while the test
-	// inspects the run. A drill without a script follows the documented procedure, and waits because its output is not read.
+	// inspects the run. A drill without a script follows the documented procedure.
 	script string
+	// pausesAtBackup says that the drill waits before its strike instead, because its output is not read.
+	pausesAtBackup bool
 	// exposed says that firedrill cannot protect the ports. It must warn instead.
 	exposed bool
 	// quick are the endings that `make test` runs.
@@ -43,7 +45,7 @@ var privacyCases = []privacyCase{
 	{command: "rehearse", hosts: containerHosts, script: "verify.sh"},
 	{command: "rehearse", hosts: podHosts, script: "verify.sh"},
 	{command: "run", hosts: processHosts, script: "restore.sh", exposed: true, quick: []runEnding{endsInterrupted}},
-	{command: "run", hosts: containerHosts},
+	{command: "run", hosts: containerHosts, pausesAtBackup: true},
 	{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"},
 	{command: "run", hosts: podHosts, script: "restore.sh", exposed: true},
 }
