@@ -63,7 +63,7 @@ func (r *rehearsal) newerFilesIdentified() harness.Result {
 	if len(files) == 0 {
 		return result(harness.Held, "no unidentified file is newer than the newest backup")
 	}
-	return result(harness.Inconclusive, "%s could not be identified, so the newest backup may have been skipped: %s; move other files away, or name the backups by a prefix: 'PATH*'",
+	return result(harness.Inconclusive, "%s could not be identified, so the newest backup may have been skipped: %s; wait for running uploads, move other files away, or name the backups by a prefix: 'PATH*'",
 		words.Count(len(files), "newer file"), escaped(snapshot.Names(files)))
 }
 

@@ -386,3 +386,36 @@ func TestAStrictRehearsalDoesNotHoldAfterSkippingAnUnidentifiedFile(t *testing.T
 		}
 	}
 }
+
+func TestAStrictRehearsalCountsTheFilesThatItDropped(t *testing.T) {
+	own := snapshotWith(t, "cp-1", 50)
+	other := snapshotWith(t, "events-1", 70)
+	encrypted := []byte("age-encryption.org/v1\n-> X25519 " + strings.Repeat("\x00\x91\xfe\x07", 2000))
+	var series []stored
+	for i := range 5 {
+		series = append(series, stored{fmt.Sprintf("b/events-%d.db", i), time.Duration(10-i) * time.Minute, other})
+	}
+
+	for name, c := range map[string]struct {
+		member string
+		others []stored
+		want   harness.Verdict
+	}{
+		"encrypted, in another folder": {"cp-1", []stored{{"b/etcd-2.db.age", time.Minute, encrypted}}, harness.Inconclusive},
+		"damaged, in another folder":   {"cp-1", []stored{{"b/etcd-2.db", time.Minute, own[:5000]}}, harness.Inconclusive},
+		"a running upload":             {"", []stored{{"a/etcd-2.db.partial", time.Minute, own}}, harness.Inconclusive},
+		"a part of an upload":          {"", []stored{{"a/etcd-2.db.part", time.Minute, own}}, harness.Inconclusive},
+		"an older part":                {"", []stored{{"a/etcd-0.db.part", oneDay, own}}, held},
+		"older and encrypted":          {"cp-1", []stored{{"b/etcd-0.db.age", oneDay, encrypted}}, held},
+		"backups of another cluster":   {"cp-1", series, held},
+	} {
+		dir := folderOf(t, append(c.others, stored{"a/etcd-1.db", time.Hour, own}))
+		r, err := chosen(t, Options{Snapshot: dir, Strict: true, Member: c.member})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if f := verdicts(r.report)["newer-files-identified"]; f.Verdict != c.want {
+			t.Errorf("%s: got %s, want %s: %s", name, f.Verdict, c.want, f.Detail)
+		}
+	}
+}

@@ -28,6 +28,8 @@ type choice struct {
 	files  []*backup
 	series map[string][]*backup
 	notes  []string
+
+	uploads []*backup // were skipped, because they may be incomplete
 }
 
 func (c *choice) note(format string, args ...any) {
@@ -37,9 +39,10 @@ func (c *choice) note(format string, args ...any) {
 // chooseFrom returns the backup that the query asks for, by the manual's backup-choice.md. The error is a None if there is no
 // backup. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
+	parts := partsOfUploads(all)
 	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
 	files, deltas := sorted(all, q.Unpacking)
-	c := &choice{files: files, series: map[string][]*backup{}}
+	c := &choice{files: files, series: map[string][]*backup{}, uploads: parts}
 	for _, b := range files {
 		c.series[b.series] = append(c.series[b.series], b)
 	}
@@ -80,7 +83,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 		return nil, err
 	}
 	s.Object, s.Among, s.PassedOver, s.OtherClusters, s.Notes = taken.name, len(all), passedOver, others, c.notes
-	s.Unidentified = unidentifiedAfter(newest, files)
+	s.Unidentified = c.unidentifiedAfter(ctx, newest, slices.Concat(files, parts))
 	if taken == newest {
 		s.deltas = deltasAfter(newest, deltas)
 	} else {
@@ -90,30 +93,19 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	return s, nil
 }
 
-// unidentifiedAfter returns the names of the files that were skipped without being identified, and that are newer than a
-// backup by their last change or by the date in their name.
-func unidentifiedAfter(newest *backup, files []*backup) (names []string) {
-	for _, b := range files {
-		skipped := b != newest && b.known == isUnclear && !b.identified
-		isNewer := !b.modified.Before(newest.modified) || b.dated.After(newest.when().Add(oneCopy))
-		if skipped && isNewer {
-			names = append(names, b.name)
-		}
-	}
-	return names
-}
-
 // uploadPause is the longest time for which a running upload is expected to write nothing.
 const uploadPause = 10 * time.Minute
 
 // skipRunningUploads leaves out the temporary files of uploads that may still be running, unless there is no other backup. An
 // older temporary file stays, because it shows that the upload failed.
 func (c *choice) skipRunningUploads(ctx context.Context) {
-	var uploads []string
+	var names []string
+	var uploads []*backup
 	var others []*backup
 	for _, b := range c.files {
 		if unfinished.MatchString(b.name) && time.Since(b.modified).Abs() < uploadPause {
-			uploads = append(uploads, b.name)
+			names = append(names, b.name)
+			uploads = append(uploads, b)
 		} else {
 			others = append(others, b)
 		}
@@ -124,7 +116,8 @@ func (c *choice) skipRunningUploads(ctx context.Context) {
 
 	if first, _ := firstBackup(ctx, others); first != nil {
 		c.files = others
-		c.note("skipped an upload that may still be running: %s", Names(uploads))
+		c.uploads = slices.Concat(c.uploads, uploads)
+		c.note("skipped an upload that may still be running: %s", Names(names))
 	}
 }
 

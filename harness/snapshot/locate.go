@@ -96,7 +96,8 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 		if err != nil {
 			return hint.Add(err, hintUnreadable)
 		}
-		if err := ctx.Err(); err != nil || e.IsDir() || unwanted.MatchString(below) || !strings.HasPrefix(below, begins) {
+		ignored := unwanted.MatchString(below) && !isPartOfUpload(below) // chooseFrom reports those
+		if err := ctx.Err(); err != nil || e.IsDir() || ignored || !strings.HasPrefix(below, begins) {
 			return err
 		}
 		info, err := os.Stat(path) // of what a symbolic link leads to
