@@ -12,7 +12,7 @@ import (
 // name is the variable that holds it, or "" for a line of input.
 //
 // A value for which isJudged is true is masked only in NAME=VALUE, and does not make its variable a secret for IsSecret. So
-// commands show it, and are judged as if the runbook had spelled it out.
+// commands show it, and are judged as if the runbook had spelled it out. A variable may also hold a part of a command.
 func (m *Masker) LearnSecret(name, value string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -20,8 +20,9 @@ func (m *Masker) LearnSecret(name, value string) {
 	// Output is masked line by line, so each line of a value must be known by itself.
 	for line := range strings.Lines(value) {
 		line = strings.TrimSpace(line)
+		isCommand := name != "" && isCommandPhrase(line)
 		switch {
-		case !isJudged(line):
+		case !isJudged(line) && !isCommand:
 			for _, spelling := range spellings(line) {
 				m.remember(spelling)
 			}
@@ -51,6 +52,9 @@ func spellings(text string) []string {
 	inJSON := strings.TrimSuffix(strings.TrimPrefix(encoded.String(), `"`), "\"\n")
 	return []string{text, strings.ReplaceAll(text, "'", `'\''`), inJSON}
 }
+
+// LooksRandom reports whether a word looks like a generated token.
+func LooksRandom(word string) bool { return isLongRandom(word) }
 
 // LooksSecret reports whether a word looks like a token or a chosen password, and unlike the name of a variable.
 func LooksSecret(word string) bool { return isLongRandom(word) || chosen.MatchString(word) }

@@ -34,6 +34,7 @@ func TestOnlyValuesThatAreNotJudgedAreKeptOutOfCommands(t *testing.T) {
 		"etcd-prod.service": false, "sudo systemctl": false, "kube-apiserver": false, "etcd-1": false, "snapshot restore": false,
 
 		"marmalade": true, "etcd-marmalade": true, "etcd-4711": true, "12-34-56": true, "etcd\nmarmalade": true,
+		"Backup-Restore-42": true, "Password-1": true, "password-1": true, "rest-tore-port": true, "etcd-X1": true,
 	} {
 		var m Masker
 		m.LearnSecret("X", value)
@@ -49,5 +50,15 @@ func TestOnlyValuesThatAreNotJudgedAreKeptOutOfCommands(t *testing.T) {
 	m.LearnSecret("API_TOKEN", "4711")
 	if !m.IsSecret("API_TOKEN", "4711") {
 		t.Error("got no secret in API_TOKEN, want one because of its name")
+	}
+}
+
+func TestPhrasesInTheInputAreMasked(t *testing.T) {
+	for _, line := range []string{"Password-1", "backup-restore-42", "sudo systemctl"} {
+		var m Masker
+		m.LearnSecret("", line)
+		if got, want := m.Text("read "+line), "read "+mask; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

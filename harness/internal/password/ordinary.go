@@ -11,13 +11,17 @@ import (
 // ordinaryWords are the words of at least minLearned bytes that firedrill looks for in commands and in messages when it
 // judges a drill. If "restore" were masked everywhere, no step would restore a snapshot, and the verdict could change. The
 // mask would not hide such a password either, because everybody can tell the word from its place.
-var ordinaryWords = strings.Fields(`
+var ordinaryWords = slices.Concat(commandWords, messageWords)
+
+var commandWords = strings.Fields(`
 	ansible apiserver containerd crictl docker etcdctl etcdutl firedrill iptables journalctl kubeadm kubectl kubelet kubernetes
 	python rclone systemctl systemd
 
 	assert backup cluster compose container defrag delete disable enable endpoint export members promote reboot
 	remove restart restore return service snapshot status timeout update version
+`)
 
+var messageWords = strings.Fields(`
 	action authentication cannot command compacted connection couldn't deadline defined denied directory disaster exceeded
 	execute failed installed invalid loaded module package password permission permitted profile prompt provided quorum
 	recovered refused request required resolve response terminal unable unbound unhealthy unknown variable waiting
@@ -34,29 +38,31 @@ func isInOrdinaryWord(text string) bool {
 	return slices.ContainsFunc(ordinaryWords, func(word string) bool { return strings.Contains(word, lower) })
 }
 
-// isJudged reports whether a variable's value may be something that firedrill reads in a command when it judges a drill: an
-// ordinary word or several, a path, or a unit of systemd.
+// isJudged reports whether a value may be something that firedrill reads in a command when it judges a drill: an ordinary
+// word, a path, or a unit of systemd.
 func isJudged(value string) bool {
 	isPath := path.IsAbs(value) && isPlainName(value)
 	isUnit := unitName.MatchString(value) && randomLength(value) == 0
-	return isOrdinary(value) || isPath || isUnit || isOrdinaryPhrase(value)
+	return isOrdinary(value) || isPath || isUnit
 }
 
 var (
 	unitName = lazyregexp.New(`^[a-z][a-z0-9@_.-]*\.(service|socket|timer|target)$`)
-	// filler matches the short words that go with ordinary words in a command or in a name.
-	filler = lazyregexp.New(`^(sudo|ssh|env|bin|sbin|usr|local|stop|save|yaml|[a-zA-Z]?\d{0,2})$`)
+	// filler matches the short words that go with commandWords in a command or in a name.
+	filler = lazyregexp.New(`^(sudo|ssh|env|bin|sbin|usr|local|stop|save|yaml|[a-z]?\d{0,2})$`)
+	// stem matches the beginnings of commandWords that are words too.
+	stem = lazyregexp.New(`^(etcd|kube|member|system)$`)
 )
 
-// isOrdinaryPhrase reports whether a value consists of ordinary words, as "sudo systemctl", "kube-apiserver" and "etcd-1" do.
-func isOrdinaryPhrase(value string) bool {
-	const minWord = 4 // as in "etcd"
+// isCommandPhrase reports whether a value consists of whole commandWords in lower case, as "sudo systemctl", "kube-apiserver"
+// and "etcd-1" do.
+func isCommandPhrase(value string) bool {
 	hasWord := false
 	for _, part := range strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(" -_./", r) }) {
 		if filler.MatchString(part) {
 			continue
 		}
-		if len(part) < minWord || !isInOrdinaryWord(part) {
+		if !slices.Contains(commandWords, part) && !stem.MatchString(part) {
 			return false
 		}
 		hasWord = true

@@ -37,11 +37,16 @@ func checkEnvironment(env []string) error {
 // mayBeSecret reports whether an entry looks like a secret by itself, as after the slip --env "$TOKEN". It must not count as a
 // name, because names are printed and stored. The padding of base64 looks like an assignment.
 func mayBeSecret(entry string) bool {
-	const minBase64 = 12 // a shorter entry, such as Node123=, is rather an empty variable
 	name := strings.TrimRight(entry, "=")
-	isPadded := len(entry) >= minBase64 && len(entry)%4 == 0 && !strings.Contains(name, "=")
-	_, isSet := os.LookupEnv(name)
-	return (!strings.Contains(entry, "=") || isPadded) && !isSet && password.LooksSecret(name)
+	if _, isSet := os.LookupEnv(name); isSet || strings.Contains(name, "=") {
+		return false
+	}
+	if name == entry {
+		return password.LooksSecret(name)
+	}
+
+	// An empty variable such as MyEtcdHost1= has the form of base64 too, and its name may look like a chosen password.
+	return len(entry)%4 == 0 && password.LooksRandom(name)
 }
 
 // inheritVariables gives each variable without a value the one that it has in firedrill's environment. An empty value counts

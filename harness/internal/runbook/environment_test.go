@@ -32,7 +32,7 @@ func TestWrongVariablesAreRefusedWithoutTheirValues(t *testing.T) {
 }
 
 func TestUnusualNamesAndValuesAreAccepted(t *testing.T) {
-	env := []string{"Node123=", "Etcd3Host1=db-1", "KEY=aHVudGVyMjI=", "ETCD_V3_API=", "SIGN=="}
+	env := []string{"Node123=", "MyEtcdHost1=", "backup_host2024=", "Etcd3Host1=db-1", "KEY=aHVudGVyMjI=", "ETCD_V3_API=", "SIGN=="}
 	if err := checkEnvironment(env); err != nil {
 		t.Errorf("got %v for %q, want no error", err, env)
 	}
