@@ -139,7 +139,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.StringVar(&o.html.Path, "html", "", "write the result as one HTML page to this `file`")
 	f.StringVar(&o.prometheus.Path, "prometheus", "", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter")
 	f.BoolVar(&o.options.NoKeys, "no-keys", false, "leave key prefixes out of the report")
-	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report the whole last line of a failed --verify, although it may contain the snapshot's data")
+	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's whole reason for an exit, and the whole last line of a failed --verify, although they may contain the snapshot's data")
 	a.console.AddFormatFlags(c)
 	a.quietFlag(c)
 	return c

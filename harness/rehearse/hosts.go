@@ -27,7 +27,7 @@ type member struct {
 	peerURL, clientURL string
 	plain              *tlsproxy.Proxy       // nil: the member has no plain endpoint
 	restricted         *socketowner.Listener // of plain; nil: it accepts every user
-	output             *withhold.Filter      // for etcd's reasons for its exits
+	output             *withhold.Filter      // for etcd's reasons for its exits; nil: they are shown whole
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // its etcd may be seen to be killed, which is no news
 
@@ -56,8 +56,22 @@ func (m *member) Etcd(ctx context.Context) (harness.EtcdState, error) {
 // redacted returns an exit without the words that may be the snapshot's keys or values.
 func (m *member) redacted(exit harness.EtcdExit) *harness.EtcdExit {
 	m.output.AddExit(exit.Words)
-	exit.Words = m.output.Text(exit.Words)
+	if filtered := m.output.Text(exit.Words); filtered != exit.Words {
+		exit.Words = filtered + " (" + withhold.Note + ")"
+	}
 	return &exit
+}
+
+// exitFilter returns the filter for etcd's reasons for its exits, or nil if the user has asked to see them.
+func (r *rehearsal) exitFilter() *withhold.Filter {
+	if r.o.ShowOutput {
+		return nil
+	}
+
+	filter := withhold.New()
+	filter.Learn(r.o.EtcdArgs...)
+	filter.Learn(r.plan.hosts...)
+	return filter
 }
 
 // provision starts all hosts at once, and records their version of etcd.
@@ -68,9 +82,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	if r.rack, err = rt.Build(ctx, r.report.ID); err != nil {
 		return diskfull.FromText(err)
 	}
-	output := withhold.New()
-	output.Learn(r.o.EtcdArgs...)
-	output.Learn(r.plan.hosts...)
+	output := r.exitFilter()
 	for _, name := range r.plan.hosts {
 		r.members = append(r.members, &member{output: output, report: reports.RehearsedHost{Host: name}})
 	}

@@ -48,7 +48,8 @@ type Options struct {
 	Prefixes []string
 	// Verify is a program that is run with the restored cluster as ETCDCTL_ENDPOINTS; "": none.
 	Verify string
-	// ShowOutput reports the last line of a failed Verify as it is. Otherwise the words that may be the snapshot's data are withheld.
+	// ShowOutput reports etcd's reason for an exit, and the last line of a failed Verify, as they are. Otherwise the
+	// words that may be the snapshot's data are withheld.
 	ShowOutput bool
 	// Strict makes the rehearsal inconclusive if it skipped a newer file that it could not identify.
 	Strict bool

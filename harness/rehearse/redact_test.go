@@ -16,12 +16,13 @@ import (
 var placeholder = regexp.MustCompile(`\[withheld-\w+\]`)
 
 func TestLastMessageOfEtcdIsRedacted(t *testing.T) {
+	const note = " (" + withhold.Note + ")"
 	for message, want := range map[string]string{
 		"":                                  "",
 		"failed to open: disk":              "failed to open: disk",
 		"flag provided but not defined: -x": "flag provided but not defined: -x",
-		`failed to parse: parsing "/registry/secrets/x": invalid`: `failed to parse: parsing "/registry/#": invalid`,
-		"panic: /registry/secrets/x":                              "panic: /registry/#",
+		`failed to parse: parsing "/registry/secrets/x": invalid`: `failed to parse: parsing "/registry/#": invalid` + note,
+		"panic: /registry/secrets/x":                              "panic: /registry/#" + note,
 		"panic: runtime error: index out of range [3]":            "panic: runtime error: index out of range [3]",
 	} {
 		exit := harness.EtcdExit{Code: 2, Words: message}
@@ -34,6 +35,17 @@ func TestLastMessageOfEtcdIsRedacted(t *testing.T) {
 		(&rehearsal{o: Options{Progress: told.take}}).hostEvent(m, harness.HostEvent{Kind: harness.EtcdExited, Exit: &exit, Text: exit.String()})
 		if len(told.lines) != 1 || !strings.HasSuffix(told.lines[0], state.LastExit.Words) {
 			t.Errorf("%q was reported as %q, want %q", message, told.lines, want)
+		}
+	}
+}
+
+func TestShowOutputShowsTheLastMessageOfEtcd(t *testing.T) {
+	const message = "panic: /registry/secrets/x"
+	for _, show := range []bool{false, true} {
+		r := &rehearsal{o: Options{ShowOutput: show}}
+		m := &member{output: r.exitFilter()}
+		if got := m.redacted(harness.EtcdExit{Words: message}).Words; (got == message) != show {
+			t.Errorf("got %q with ShowOutput %t, want the whole message only with it", got, show)
 		}
 	}
 }

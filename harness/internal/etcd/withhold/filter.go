@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -28,7 +29,17 @@ type Filter struct {
 func New() *Filter {
 	f := &Filter{seed: maphash.MakeSeed(), known: map[string]bool{}}
 	f.Learn(usualWords)
+	f.Learn(systemErrors()...)
 	return f
+}
+
+// systemErrors returns Go's texts for the errors of system calls, such as "cannot allocate memory".
+func systemErrors() (texts []string) {
+	const last = 132 // ERFKILL of Linux
+	for errno := syscall.Errno(1); errno <= last; errno++ {
+		texts = append(texts, errno.Error())
+	}
+	return texts
 }
 
 // Learn adds the words of texts that cannot contain the snapshot's data, except where they quote an exit of etcd.

@@ -127,3 +127,15 @@ func TestFilteredErrorKeepsItsCauseAndHint(t *testing.T) {
 		t.Errorf("got %q, want %q with its cause", err, want)
 	}
 }
+
+func TestSystemErrorsAreKept(t *testing.T) {
+	f := withhold.New()
+	for _, text := range []string{
+		"cannot allocate memory", "too many open files", "input/output error", "read-only file system", "disk quota exceeded",
+		"fatal error: runtime: out of memory",
+	} {
+		if got := f.Text(text); got != text {
+			t.Errorf("got %q, want %q", got, text)
+		}
+	}
+}
