@@ -12,7 +12,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
 
 	bolt "go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -28,8 +27,6 @@ type privacyLab struct {
 	marker   dataMarker
 	snapshot string
 	node     *onenode.Cluster // nil: no run has pods
-
-	probeTimeout time.Duration // after which a silent listener counts as giving no access
 }
 
 func newPrivacyLab(t *testing.T) *privacyLab {
@@ -48,7 +45,6 @@ func newPrivacyLab(t *testing.T) *privacyLab {
 		t.Fatal(err)
 	}
 	lab := &privacyLab{binary: binary, marker: dataMarker(rand.Text()[:26]), snapshot: filepath.Join(t.TempDir(), "snapshot.db.gz")}
-	lab.probeTimeout = 15 * time.Second
 	if err := lab.writeSnapshot(t); err != nil {
 		t.Fatalf("write the marked snapshot: %v", err)
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 // A suspended firedrill keeps its connections open, like a client that has vanished from a remote engine.
@@ -42,14 +41,13 @@ func TestHostsOfAKilledRunServeOnWithKeep(t *testing.T) {
 	c := privacyCase{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"}
 	kept := lab.newRun(t, c)
 	kept.start(endsKilled, "--keep")
+	kept.awaitPause()
+	kept.end(endsKilled)
+
+	// The control is the clock. It starts after the kill, so when its hosts have stopped, the kept ones would have stopped too.
 	control := lab.newRun(t, c)
 	control.start(endsKilled)
-	kept.awaitPause()
 	control.awaitPause()
-
-	// The control is the clock: when its hosts have stopped, those of the earlier kill would have stopped too.
-	kept.end(endsKilled)
-	<-time.After(5 * time.Second) // more than the interval of the heartbeats
 	control.end(endsKilled)
 	control.awaitNothingRuns()
 

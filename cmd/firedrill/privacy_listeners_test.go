@@ -14,7 +14,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
+
+// probeTimeout is how long a listener may take to answer. A silent listener fails the test, because it may only be slow.
+const probeTimeout = 30 * time.Second
 
 // checkListeners connects to every listener of the run as another user.
 func (r *markedRun) checkListeners() {
@@ -22,20 +26,20 @@ func (r *markedRun) checkListeners() {
 	r.t.Logf("listeners that this machine can address: %q %q", tcp, unix)
 	r.checkOwnerGetsMarker(tcp)
 
-	probe := accessProbe{Marker: r.marker, AsNobody: true, Timeout: r.probeTimeout, Sockets: unix}
+	probe := accessProbe{Marker: r.marker, AsNobody: true, Timeout: probeTimeout, Sockets: unix}
 	if !r.exposed {
 		probe.Endpoints = tcp
 		probe.Writes = true
 	}
 	for _, access := range probe.run(r.t) {
-		r.t.Errorf("listeners: another user %s %s, want no access", access.Kind, access.Target)
+		r.t.Errorf("listeners: another user %s %s, want a refusal", access.Kind, access.Target)
 	}
 }
 
 // checkOwnerGetsMarker is the positive control. It shows that the discovery finds the cluster, and that the probe can read it.
 // The program of --verify must get the value by plain HTTP.
 func (r *markedRun) checkOwnerGetsMarker(discovered []string) {
-	probe := accessProbe{Marker: r.marker, Timeout: r.probeTimeout, Endpoints: discovered}
+	probe := accessProbe{Marker: r.marker, Timeout: probeTimeout, Endpoints: discovered}
 	scheme := ""
 	if r.command == "rehearse" {
 		endpoint := r.verifyEndpoint()
@@ -74,6 +78,9 @@ func (r *markedRun) discoverListeners() (tcp, unix []string) {
 
 	for _, p := range r.processes() {
 		for _, listener := range p.tcpListeners("/proc/self") {
+			if r.hosts == processHosts && isBlockKeeper(listener.Addr()) {
+				continue
+			}
 			tcp = append(tcp, netip.AddrPortFrom(loopbackIfAny(listener.Addr()), listener.Port()).String())
 		}
 		for _, listener := range p.tcpListeners(p.dir()) {
@@ -89,6 +96,12 @@ func (r *markedRun) discoverListeners() (tcp, unix []string) {
 	slices.Sort(tcp)
 	slices.Sort(unix)
 	return slices.Compact(tcp), slices.Compact(unix)
+}
+
+// isBlockKeeper reports whether an address is the one by which hosts that are processes reserve their block of loopback
+// addresses. Its listeners never accept a connection: see harness/process/block.go.
+func isBlockKeeper(address netip.Addr) bool {
+	return address.Is4() && address.IsLoopback() && address.As4()[3] == 254
 }
 
 // isNeighbour reports whether this machine has an interface in the network of an address. Otherwise no user can reach the

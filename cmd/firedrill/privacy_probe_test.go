@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"sync"
 	"syscall"
 	"testing"
@@ -34,7 +35,7 @@ type accessProbe struct {
 	Files     []string
 }
 
-// gainedAccess is an attempt that has succeeded.
+// gainedAccess is an attempt that was not refused.
 type gainedAccess struct {
 	Kind   accessKind
 	Target string
@@ -47,6 +48,7 @@ const (
 	writesKey    accessKind = "writes a key at"
 	listsMembers accessKind = "gets the members from the peer API at"
 	connects     accessKind = "connects to"
+	timesOut     accessKind = "gets no answer in time from"
 )
 
 // run runs the probe, and returns the access that it has gained.
@@ -93,57 +95,78 @@ func answerAccessProbe() error {
 		}
 	}
 
-	// The attempts run at once, because a listener that only reserves its address never answers.
-	var gained []gainedAccess
+	return json.NewEncoder(os.Stdout).Encode(probe.try())
+}
+
+// try makes all attempts as the current user.
+func (p accessProbe) try() (gained []gainedAccess) {
 	var mu sync.Mutex
 	var running sync.WaitGroup
-	for access, succeeds := range probe.networkAttempts() {
+	for access, attempt := range p.networkAttempts() {
 		running.Go(func() {
-			if succeeds() {
-				mu.Lock()
-				defer mu.Unlock()
+			succeeded, err := attempt()
+
+			mu.Lock()
+			defer mu.Unlock()
+			var netErr net.Error
+			if succeeded {
 				gained = append(gained, access)
+			} else if errors.As(err, &netErr) && netErr.Timeout() {
+				gained = append(gained, gainedAccess{timesOut, access.Target})
 			}
 		})
 	}
 	running.Wait()
 
-	for _, file := range probe.Files {
-		if probe.Marker.isInFile(file) {
+	for _, file := range p.Files {
+		if p.Marker.isInFile(file) {
 			gained = append(gained, gainedAccess{readsMarker, file})
 		}
 	}
-	return json.NewEncoder(os.Stdout).Encode(gained)
+	return gained
 }
 
 // networkAttempts treats each endpoint as etcd's client port, as its peer port, and as another web server.
-func (p accessProbe) networkAttempts() map[gainedAccess]func() bool {
-	attempts := map[gainedAccess]func() bool{}
+func (p accessProbe) networkAttempts() map[gainedAccess]func() (bool, error) {
+	attempts := map[gainedAccess]func() (bool, error){}
 
 	for _, endpoint := range p.Endpoints {
 		for _, url := range []string{"http://" + endpoint, "https://" + endpoint} {
-			attempts[gainedAccess{readsMarker, url}] = func() bool {
-				return p.Marker.isIn(p.callKV(url, "Range", &etcdserverpb.RangeRequest{Key: []byte(markedKey)}))
+			attempts[gainedAccess{readsMarker, url}] = func() (bool, error) {
+				body, err := p.callKV(url, "Range", &etcdserverpb.RangeRequest{Key: []byte(markedKey)})
+				return p.Marker.isIn(body), err
 			}
-			attempts[gainedAccess{readsMarker, url + "/"}] = func() bool { return p.Marker.isIn(p.get(url + "/")) }
-			attempts[gainedAccess{listsMembers, url}] = func() bool { return bytes.Contains(p.get(url+"/members"), []byte("peerURLs")) }
-			attempts[gainedAccess{writesKey, url}] = func() bool {
-				return p.Writes && len(p.callKV(url, "Put", &etcdserverpb.PutRequest{Key: []byte("/written-by-another-user")})) > 0
+			attempts[gainedAccess{readsMarker, url + "/"}] = func() (bool, error) {
+				body, err := p.get(url + "/")
+				return p.Marker.isIn(body), err
+			}
+			attempts[gainedAccess{listsMembers, url}] = func() (bool, error) {
+				body, err := p.get(url + "/members")
+				return bytes.Contains(body, []byte("peerURLs")), err
+			}
+			if p.Writes {
+				attempts[gainedAccess{writesKey, url}] = func() (bool, error) {
+					body, err := p.callKV(url, "Put", &etcdserverpb.PutRequest{Key: []byte("/written-by-another-user")})
+					return len(body) > 0, err
+				}
 			}
 		}
 	}
 
 	for _, socket := range p.Sockets {
-		attempts[gainedAccess{connects, socket}] = func() bool {
+		attempts[gainedAccess{connects, socket}] = func() (bool, error) {
 			conn, err := net.Dial("unix", socket)
-			return err == nil && conn.Close() == nil
+			if err != nil {
+				return false, err
+			}
+			return true, conn.Close()
 		}
 	}
 	return attempts
 }
 
 // callKV calls a method of etcd's gRPC service KV, and returns the encoded response. A call that fails has none.
-func (p accessProbe) callKV(url, method string, request proto.Message) []byte {
+func (p accessProbe) callKV(url, method string, request proto.Message) ([]byte, error) {
 	message, err := proto.Marshal(request)
 	if err != nil {
 		panic(err)
@@ -157,27 +180,26 @@ func (p accessProbe) callKV(url, method string, request proto.Message) []byte {
 	protocols.SetUnencryptedHTTP2(true)
 	response, err := p.newClient(&protocols).Post(url+"/etcdserverpb.KV/"+method, "application/grpc", bytes.NewReader(frame))
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer response.Body.Close()
 
-	body, _ := io.ReadAll(response.Body)
+	body, err := io.ReadAll(response.Body)
 	if response.Trailer.Get("Grpc-Status") != "0" {
-		return nil
+		return nil, err
 	}
-	return body
+	return body, err
 }
 
 // get returns the body of the response, or nil if there is none.
-func (p accessProbe) get(url string) []byte {
+func (p accessProbe) get(url string) ([]byte, error) {
 	response, err := p.newClient(nil).Get(url)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	defer response.Body.Close()
 
-	body, _ := io.ReadAll(response.Body)
-	return body
+	return io.ReadAll(response.Body)
 }
 
 // newClient returns a client that has no certificate and trusts every server. It uses no proxy and follows no redirect,
@@ -187,5 +209,19 @@ func (p accessProbe) newClient(protocols *http.Protocols) *http.Client {
 		Timeout:       p.Timeout,
 		Transport:     &http.Transport{Protocols: protocols, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+}
+
+func TestAccessProbeReportsASilentListener(t *testing.T) {
+	silent, err := net.Listen("tcp4", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+
+	probe := accessProbe{Marker: "ABCDEFGHIJKLMNOPQRSTUVWXYZ", Timeout: 50 * time.Millisecond, Endpoints: []string{silent.Addr().String()}}
+	want := gainedAccess{timesOut, "http://" + silent.Addr().String()}
+	if got := probe.try(); !slices.Contains(got, want) {
+		t.Errorf("got %q, want %q among them", got, want)
 	}
 }

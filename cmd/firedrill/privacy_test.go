@@ -7,7 +7,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 )
 
 // These tests follow a snapshot with a marked value through the commands that take one. They check this rule: a user's data
@@ -85,10 +84,7 @@ func TestUserDataStaysPrivateOnPods(t *testing.T)     { runPrivacyCases(t, nodeT
 
 func runPrivacyCases(t *testing.T, tier testTier) {
 	lab := newPrivacyLab(t)
-	switch tier {
-	case quickTier:
-		lab.probeTimeout = 2 * time.Second // the other endings of the same cases wait longer
-	case nodeTier:
+	if tier == nodeTier {
 		lab.startNode(t)
 	}
 
