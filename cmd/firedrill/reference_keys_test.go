@@ -27,7 +27,7 @@ func TestReferenceOfKeysIsCurrent(t *testing.T) {
 var keyMeanings = map[string]string{
 	"disasters":    "the [disasters](../09-choose-a-disaster.md) to drill, by their names. Each needs a `runbook`.",
 	"complication": "add a drill for each [complication](../10-add-complications.md) in this list, or for `all` that are possible",
-	"env":          "set these variables for the runbook, each as `NAME=VALUE`, or as `NAME` to read a secret from the environment. Only these lists add up: that of the top, that of the disaster, and `--env`.",
+	"env":          "set these variables for the runbook, each as `NAME=VALUE`, or as `NAME` to read a secret from the environment. The lists of the top, of the disaster and of `--env` add up.",
 	"expect-loss":  "the writes that the runbook may lose: `none`, `snapshot` for those after the newest backup, or `survivor=HOST`",
 	"etcd-bin":     "run the etcd, etcdctl and etcdutl of this directory",
 	"image":        "run the etcd of this image",

@@ -52,7 +52,7 @@ func (s Style) Explain(sc harness.Scenario) (string, error) {
 	s.checks(&b, "premises: if one is not met, the drill proves nothing", sc.Premises)
 	s.checks(&b, "promises", sc.Promises)
 	s.checks(&b, "promises if Kubernetes runs on the cluster", sc.OnKubernetes)
-	s.checks(&b, "hazards: present where one of these does not hold; promises with --strict", sc.Hazards)
+	s.checks(&b, "hazards: present where one of these does not hold; promises with --strict, unless accepted", sc.Hazards)
 	return b.String(), nil
 }
 
