@@ -261,12 +261,12 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 
 	// Another plan is refused, and costs nothing.
 	for says, args := range map[string][]string{
-		"sweep.runs is 4, and was 3":                   {"--runs", "4"},
-		"the list of etcd flags is --snapshot-count=1": {"--etcd-arg", "--snapshot-count=1"},
-		"policy.interval is 30m, and was 1h":           {"other.yaml"},
-		"give one of them":                             {"--out", "t"},
-		"there is no sweep":                            {"--resume", "nowhere"},
-		"scenario task-crash restores no backup":       {"--procedures", "task-crash"},
+		"sweep.runs is 4, and was 3":              {"--runs", "4"},
+		"the list of etcd flags has other values": {"--etcd-arg", "--snapshot-count=1"},
+		"policy.interval is 30m, and was 1h":      {"other.yaml"},
+		"give one of them":                        {"--out", "t"},
+		"there is no sweep":                       {"--resume", "nowhere"},
+		"scenario task-crash restores no backup":  {"--procedures", "task-crash"},
 	} {
 		th.write(t, "other.yaml", strings.Replace(small, "1h", "30m", 1))
 		before := len(th.options)

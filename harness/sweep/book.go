@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -238,7 +239,9 @@ func differences(is, was policy.Result) []string {
 		say("memory", gibibytes(a), gibibytes(b))
 	}
 	say("the file system that hosts lie on, which TMPDIR chooses,", is.Machine.Disk, was.Machine.Disk)
-	say("the list of etcd flags", strings.Join(is.EtcdArgs, " "), strings.Join(was.EtcdArgs, " "))
+	if !slices.Equal(is.EtcdArgs, was.EtcdArgs) { // they are not quoted, because they may contain passwords
+		lines = append(lines, "the list of etcd flags has other values")
+	}
 	return lines
 }
 

@@ -256,7 +256,7 @@ func TestAnotherPlanIsRefused(t *testing.T) {
 		"policy.interval is 2h, and was 1h":    func(r *policy.Result) { r.Policy.Interval *= 2 },
 		"the runtime is container, and was pr": func(r *policy.Result) { r.Runtime = "container" },
 		"the image is etcd:3.5, and was none":  func(r *policy.Result) { r.Image = "etcd:3.5" },
-		"the list of etcd flags is --x=1":      func(r *policy.Result) { r.EtcdArgs = []string{"--x=1"} },
+		"etcd flags has other values":          func(r *policy.Result) { r.EtcdArgs = []string{"--x=1"} },
 		"the version of firedrill is v2":       func(r *policy.Result) { r.Firedrill = "v2" },
 		"the processor is 64":                  func(r *policy.Result) { r.Machine.CPUs = 64 },
 		"the directory of etcd's binaries is ": func(r *policy.Result) { r.EtcdBin = "/opt" },

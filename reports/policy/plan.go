@@ -154,11 +154,19 @@ func each[T comparable](wrong *Problems, key string, values []T, what string, go
 	}
 }
 
-// Differences lists the keys that differ between two plans, with both values.
+// Differences lists the keys that differ between two plans, with both values. It omits the values of a runbook's lists,
+// because they may contain passwords.
 func (p Plan) Differences(from Plan) []string {
 	var lines []string
 	for _, key := range Keys() {
-		if is, was := p.Get(key), from.Get(key); is != was {
+		is, was := p.Get(key), from.Get(key)
+		if is == was {
+			continue
+		}
+
+		if _, isWords := fieldOf(&p, key).value.Interface().(Words); isWords {
+			lines = append(lines, key+" has other values")
+		} else {
 			lines = append(lines, fmt.Sprintf("%s is %s, and was %s", key, oneLine(is), oneLine(was)))
 		}
 	}

@@ -230,10 +230,14 @@ func TestDifferencesOfPlans(t *testing.T) {
 	is.Sweep.Runs = 20
 	is.Sweep.Sizes[0]++ // prints as before
 	is.Policy.Store = "/backups"
+	is.Sweep.Runbook.Arg = []string{"--password=hunter22"}
+	is.Sweep.Runbook.Set = []string{"PASSWORD=hunter22"}
 	if diff := cmp.Diff([]string{
 		"policy.store is /backups, and was ",
 		"sweep.sizes is 16777217 B,64 MiB,256 MiB, and was 16 MiB,64 MiB,256 MiB",
 		"sweep.runs is 20, and was 5",
+		"sweep.runbook.arg has other values",
+		"sweep.runbook.set has other values",
 	}, is.Differences(was)); diff != "" {
 		t.Error(diff)
 	}
