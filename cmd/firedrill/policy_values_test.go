@@ -78,9 +78,10 @@ func expectNoValue(t *testing.T, name, text string) {
 	}
 }
 
-// expectRunbookGot fails unless the last drill got these variables and this input, and was told to mask them.
-func (th *policyApp) expectRunbookGot(t *testing.T, env, input string) {
+// expectRunbookGot fails unless the last drill got these variables and the input of these tests, and was told to mask them.
+func (th *policyApp) expectRunbookGot(t *testing.T, env string) {
 	t.Helper()
+	const input = "periwinkle"
 	o := th.options[len(th.options)-1]
 	if got := o.Runbook; !slices.Equal(got.Env, strings.Fields(env)) || !slices.Equal(got.Input, strings.Fields(input)) || !got.MaskValues {
 		t.Errorf("got the options %+v, want the variables %q and the input %q, masked", got, env, input)
@@ -105,7 +106,7 @@ func TestSweepNeitherStoresNorPrintsValues(t *testing.T) {
 	th.expect(t, sweep+" --dry-run", exitHeld, "CUSTOMER=*** TICKET=*** REGION FORCE=")
 	th.expect(t, sweep+" --dry-run --json --arg=--password=marmalade --etcd-arg=--discovery-password=marmalade", exitHeld, `"input":["***"]`)
 	th.expect(t, sweep+" --out out/s --json"+everyFile, exitHeld, `"CUSTOMER=***"`)
-	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711 REGION FORCE=", "periwinkle")
+	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711 REGION FORCE=")
 	if got, want := th.options[0].Rerun, "--input '***' --env 'CUSTOMER=***' --env 'TICKET=***' --env REGION --env 'FORCE='"; !strings.Contains(got, want) {
 		t.Errorf("got the command %q, want %q in it", got, want)
 	}
@@ -130,7 +131,7 @@ func TestResumedSweepGetsItsValuesAgain(t *testing.T) {
 	th.expect(t, "--resume out/s --input periwinkle --input 2 --env springfield+/==", exitBroke, "the sweep did not have", "--input has 2 lines, and had 1")
 
 	th.expect(t, "--resume out/s --input periwinkle --env CUSTOMER --env TICKET=4711", exitHeld)
-	th.expectRunbookGot(t, "CUSTOMER TICKET=4711 REGION", "periwinkle")
+	th.expectRunbookGot(t, "CUSTOMER TICKET=4711 REGION")
 }
 
 func TestResumedSweepGetsItsValuesFromThePolicyFile(t *testing.T) {
@@ -140,7 +141,7 @@ func TestResumedSweepGetsItsValuesFromThePolicyFile(t *testing.T) {
 	th.interrupt(t, "p.yaml "+runbookSweep+"--out out/s")
 
 	th.expect(t, "p.yaml "+runbookSweep+"--resume out/s", exitHeld)
-	th.expectRunbookGot(t, "CUSTOMER=marmalade REGION", "periwinkle")
+	th.expectRunbookGot(t, "CUSTOMER=marmalade REGION")
 }
 
 // The release 39e6cf1 ran one of three drills, with --env CUSTOMER=marmalade --env TICKET=4711 --input periwinkle.
@@ -174,7 +175,7 @@ func TestReleasedSweepIsResumedWithItsValuesAndPrintedWithout(t *testing.T) {
 	th.expect(t, "--resume sweep --dry-run", exitHeld, "CUSTOMER=*** TICKET=***")
 	th.expect(t, "--resume sweep --env CUSTOMER=springfield --input yes", exitBroke, "--env CUSTOMER has another value", "--input has other lines")
 	th.expect(t, "--resume sweep"+everyFile, exitHeld, "3 of 3 drills", "39e6cf142938 began this sweep")
-	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711", "periwinkle")
+	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711")
 	if got, want := fileText(t, "out/s.md"), "39e6cf142938, "; !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant both versions of firedrill: %q", got, want)
 	}

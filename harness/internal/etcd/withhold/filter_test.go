@@ -52,7 +52,7 @@ func TestOnlyKnownWordsAreKept(t *testing.T) {
 		"h u n t e r 2":                       "#",
 		"!#%?~!^+":                            "#",
 		"пароль \x00\xff":                     "#",
-		fmt.Sprint([]byte(value)):             "[#]",
+		fmt.Sprintf("%d", []byte(value)):      "[#]",
 		fmt.Sprintf("% x", value):             "#",
 		hex.EncodeToString([]byte(value)):     "#",
 		`{"key":"` + encoded(value) + `"}`:    `{"key":"#"}`,
@@ -79,7 +79,9 @@ func TestPlaceholdersCanBeComparedOnlyWithinOneFilter(t *testing.T) {
 	if f.Text("hunter3") == first && f.Text("hunter4") == first {
 		t.Errorf("got %s for other words too, want other placeholders", first)
 	}
-	if withhold.New().Text("hunter2") == first && withhold.New().Text("hunter2") == first {
+	second := withhold.New().Text("hunter2")
+	third := withhold.New().Text("hunter2")
+	if second == first && third == first {
 		t.Errorf("got %s from other filters too, want placeholders that nobody can compute", first)
 	}
 }
