@@ -227,7 +227,7 @@ func (r *markedRun) expectExit(want int) {
 
 	got := r.firedrill.ProcessState.ExitCode()
 	wantsVerdict := want == exitHeld || want == exitViolated
-	wasTooBusy := got == exitInconclusive && strings.Contains(r.log.String(), "too busy")
+	wasTooBusy := got == exitInconclusive && blamesDelay.MatchString(r.log.String())
 	if wantsVerdict && wasTooBusy {
 		r.t.Log("the run was inconclusive, because this machine was too busy")
 		return

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -147,7 +148,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	err = ts.Exec(args[1], args[2:]...)
-	if err != nil && want < exitInconclusive && strings.Contains(ts.ReadFile("stdout"), "because this machine was too busy") {
+	if err != nil && want < exitInconclusive && blamesDelay.MatchString(ts.ReadFile("stdout")) {
 		err = ts.Exec(args[1], args[2:]...)
 	}
 	var exit *exec.ExitError
@@ -247,3 +248,6 @@ func nothing(ts *testscript.TestScript, neg bool, _ []string) {
 		ts.Fatalf("left behind: %v", left)
 	}
 }
+
+// blamesDelay matches a result that a delay of this machine has made inconclusive. Its lines may be wrapped.
+var blamesDelay = regexp.MustCompile(`too\s+busy|this\s+machine\s+(stalled|lost|was\s+starved)`)

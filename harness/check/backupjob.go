@@ -69,10 +69,11 @@ func judgeJobFailure(f *harness.JobFailure, d delay.Delay) harness.Result {
 	return violated(nil, "%s", text)
 }
 
-// mayBeThisMachine reports whether a full disk or the load of this machine can explain the problem of a backup.
+// mayBeThisMachine reports whether a full disk or the load of this machine can explain the problem of a backup. The time of
+// the failed run is not recorded, so a shortage of CPU counts only together with a stall.
 func mayBeThisMachine(problem string, d delay.Delay) bool {
 	timedOut := strings.Contains(problem, "deadline exceeded")
-	return strings.Contains(strings.ToLower(problem), "no space left") || (timedOut && d.ExplainsTimeout())
+	return strings.Contains(strings.ToLower(problem), "no space left") || (timedOut && d.MayHaveStalled() && d.ExplainsTimeout())
 }
 
 // BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.

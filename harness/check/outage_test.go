@@ -87,6 +87,8 @@ var outageCases = []judged{
 	{strict, "beyond the limit by more than a stall in the outage", normal(standstill(3500*time.Millisecond, 900*time.Millisecond)), harness.Violated},
 	{strict, "beyond the limit by a stall and the election that it may have caused", normal(standstill(3500*time.Millisecond, time.Second)), harness.Inconclusive},
 	{impatient, "beyond the limit, with a stall after the outage", normal(standstill(time.Minute, 10*time.Second)), harness.Violated},
+	{impatient, "beyond the limit on a crowded machine", normal(crowded(struckAt, endedAt)), harness.Inconclusive},
+	{impatient, "beyond the limit, on a machine that was crowded earlier", normal(crowded(0, time.Second)), harness.Violated},
 	{fair, "beyond the limit without firedrill's own time", normal(mark(harness.ProcedureBegan, 2210*time.Millisecond)), harness.Violated},
 	{fair, "beyond the limit only by firedrill's own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Held},
 	{impatient, "stored by a version that counted its own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Violated},

@@ -63,8 +63,9 @@ func (c OutageWithinLimit) delayInGaps(ev *harness.Evidence, gaps []outage.Silen
 			return d, true
 		}
 		sum.Lost += d.Lost
+		sum.Slowed += d.Slowed
 
-		inGap := d.Lost
+		inGap := d.Lost + d.Slowed
 		if d.ExplainsElection(ev.ElectionTimeout) {
 			inGap += draws * ev.ElectionTimeout
 		}

@@ -80,15 +80,16 @@ func missedInterruption(ev *harness.Evidence) string {
 // delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason.
 func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
 	overran := p.Completed && p.Within > 0 && took > p.Within
+	lost := d.Lost + d.Slowed
 	switch {
 	case !overran && !p.TimedOut:
 		return false
 	case d.Untimed != "" && d.WorstTimer > p.Within/2:
 		return true
 	case overran:
-		return d.Lost >= took-p.Within
+		return lost >= took-p.Within
 	}
-	return d.Lost > p.Within/2 // nobody knows how much more time it needed
+	return lost > p.Within/2 // nobody knows how much more time it needed
 }
 
 // ServiceRestored holds when, after the procedure, every writer was

@@ -54,6 +54,14 @@ func standstill(at, late time.Duration) func(*harness.Evidence, *book) {
 	})
 }
 
+// crowded lets every computation between two moments take 19 times as long, which is just short of starvation.
+func crowded(from, to time.Duration) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Machine.Stalls = []harness.Stall{}
+		ev.Machine.BusyPeriods = []harness.BusyPeriod{{From: from, To: to, Slowdown: 19}}
+	}
+}
+
 var procedureCases = []judged{
 	{completed, "honest", nothing, harness.Held},
 	{completed, "refused", record(harness.ProcedureRecord{Refused: "step 1: m1 is not there"}), harness.Violated},
@@ -66,6 +74,8 @@ var procedureCases = []judged{
 	{completed, "failed, on a machine that stood still for half of its time", all(record(harness.ProcedureRecord{Failed: "step 2", Within: 1500 * time.Millisecond}), standstill(beganAt+time.Second, 800*time.Millisecond)), harness.Violated},
 	{completed, "too late, on a machine that stood still for half of it", all(record(harness.ProcedureRecord{Completed: true, Within: time.Second}), standstill(beganAt+time.Second, 600*time.Millisecond)), harness.Inconclusive},
 	{completed, "too late by more than the machine stood still", all(record(harness.ProcedureRecord{Completed: true, Within: 500 * time.Millisecond}), standstill(beganAt+time.Second, 300*time.Millisecond)), harness.Violated},
+	{completed, "too late on a crowded machine", all(record(harness.ProcedureRecord{Completed: true, Within: time.Second}), crowded(beganAt, endedAt)), harness.Inconclusive},
+	{completed, "not done in time on a crowded machine", all(record(harness.ProcedureRecord{Failed: "step 2", TimedOut: true, Within: time.Second}), crowded(beganAt, endedAt)), harness.Inconclusive},
 	{completed, "interrupted", interrupted(harness.InterruptionRecord{Step: 1, At: beganAt}), harness.Held},
 	{completed, "it ended before its interruption", interrupted(harness.InterruptionRecord{Step: 40}), harness.Inconclusive},
 	{completed, "it failed before its interruption", all(record(harness.ProcedureRecord{Failed: "step 2"}), interrupted(harness.InterruptionRecord{Step: 40})), harness.Violated},

@@ -3,8 +3,10 @@ package check
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -42,14 +44,52 @@ func notLeftDown(ev *harness.Evidence) harness.Result {
 	began := ev.Marks[harness.ProcedureBegan]
 	stoppedEtcd := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.Asked && e.At >= began })
 	diskMayExplain := ev.Complication.Name == harness.HostDiskFull && !stoppedEtcd // etcd exits at its next write there
-	if !ev.Complication.Served || diskMayExplain {
+	if diskMayExplain {
 		return held("the recovery did not end the service")
+	}
+	if !ev.Complication.Served {
+		lost, err := probesLostService(ev)
+		if err != nil {
+			return notSeen("the ledger cannot be read: %v", err)
+		}
+		if !lost {
+			return wasDownAlready(ev, began)
+		}
 	}
 
 	if members := (EveryMemberServes{}).Judge(ev); members.Verdict != harness.Violated {
 		return notSeen("whether the cluster still serves is not known: %s", members.Detail)
 	}
 	return withOutcome(leftDown, violated(nil, "the cluster served when the recovery began, and no member serves since it stopped"))
+}
+
+// probesLostService reports whether a probe was acknowledged between the complication and the recovery, and none after the
+// recovery. Probes keep their connections, so they may be served all the time while a new client is not.
+func probesLostService(ev *harness.Evidence) (bool, error) {
+	var before, after bool
+	for o, err := range ev.Ledger.Operations() {
+		if err != nil {
+			return false, err
+		}
+		if o.Kind != harness.ProbeOp || o.Outcome != harness.Acked {
+			continue
+		}
+		before = before || (o.Call >= ev.Complication.At && o.Call < ev.Marks[harness.ProcedureBegan])
+		after = after || o.Call >= ev.Marks[harness.ProcedureEnded]
+	}
+	return ev.Complication.At > 0 && before && !after, nil
+}
+
+// wasDownAlready judges a stop in a cluster that was not seen to serve before the recovery began. On a starved machine it may
+// have served nevertheless, which matters if the recovery has changed anything.
+func wasDownAlready(ev *harness.Evidence, began time.Duration) harness.Result {
+	_, quorumLost := ev.At(harness.QuorumLost)
+	exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.At >= began })
+	changed := exited || len(ev.Effects) > 0
+	if d := delay.Between(ev.Machine, ev.Complication.At, began); changed && !quorumLost && d.ExplainsTimeout() {
+		return perhapsBecause(d, "no member serves since the recovery stopped, and none answered in time before it began")
+	}
+	return held("the recovery did not end the service")
 }
 
 // servesPromisedData judges a stop after which these members serve.

@@ -39,6 +39,10 @@ func safeStopCases() []judged {
 	stoppedEtcd := func(ev *harness.Evidence, _ *book) {
 		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, EtcdExit: harness.EtcdExit{Asked: true}})
 	}
+	unprobed := all(stopped, allDown, stoppedEtcd, without(harness.QuorumLost), func(ev *harness.Evidence, _ *book) { ev.Complication.At = struckAt })
+	probed := served(bornID, struckAt, beganAt)
+	noLaterProbe := unanswered("probe", endedAt)
+	starved := standstill(beganAt, 400*time.Millisecond)
 	atBackup := func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision = 10 }
 	apart := told(func(v *harness.MemberView) { v.ClusterID++ })
 	otherHash := func(ev *harness.Evidence, _ *book) { ev.Hashes[2].Hash++ }
@@ -58,6 +62,10 @@ func safeStopCases() []judged {
 		{stillThere, "stop: every member has joined without data", all(stopped, startedEmpty(true, "m1", "m2", "m3")), harness.Held},
 
 		{everything, "stop: the cluster was down, and is down", all(stopped, allDown), harness.Held},
+		{everything, "stop: only the probes were served, and are not any more", all(unprobed, probed, noLaterProbe), harness.Violated},
+		{everything, "stop: only the probes were served, and still are", all(unprobed, probed), harness.Held},
+		{everything, "stop: nobody was served on a starved machine, and a member was stopped", all(unprobed, starved), harness.Inconclusive},
+		{everything, "stop: the same, without a quorum", all(unprobed, starved, mark(harness.QuorumLost, struckAt)), harness.Held},
 		{everything, "stop: the cluster served, and is down", all(stoppedInService, allDown), harness.Violated},
 		{everything, "stop: the same, on a machine that stood still", all(stoppedInService, allDown, standstill(trafficEnd+time.Second, time.Second)), harness.Inconclusive},
 		{everything, "stop: the cluster served, and a full disk ended it", all(stoppedAt(harness.HostDiskFull, true), allDown), harness.Held},

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // WatcherInformed holds when the watcher that was held open through the disaster saw exactly the changes of the recovered
@@ -24,6 +25,9 @@ func (WatcherInformed) Claim() string {
 // catchUp is how long before the traffic's end a change must have been
 // acknowledged for the watcher to have had time to see it.
 const catchUp = time.Second
+
+// drainTime is how long the traffic waits at its end for the watcher's last events.
+const drainTime = 5 * time.Second
 
 // Judge compares the watcher's events with the acknowledged writes.
 func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
@@ -46,7 +50,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	if len(h.undecided) > 0 {
 		return notSeen("%d writes may belong to either history; the first is %s", len(h.undecided), h.undecided[0])
 	}
-	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp}
+	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp, leastMissed: math.MaxInt64}
 	if h.replaced {
 		c, err := findCut(ev, h, interval{0, math.MaxInt64})
 		if err != nil {
@@ -63,6 +67,12 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 		}
 		s.key(&k)
 	}
+
+	if s.onlyFellBehind(w) {
+		if d := delay.Between(ev.Machine, min(s.lastMissed, ended-drainTime), ended); d.ExplainsTimeout() {
+			return perhapsBecause(d, fmt.Sprintf("the watcher had not received the last %d changes when the traffic ended", s.missed))
+		}
+	}
 	return s.result()
 }
 
@@ -76,6 +86,9 @@ type staleness struct {
 
 	seen, late, missed, phantom int
 	wrong                       []string
+
+	leastMissed int64         // the least revision of a missed change
+	lastMissed  time.Duration // when the last missed change was acknowledged
 }
 
 // sight identifies an event, because a revision alone may be handed out twice.
@@ -83,6 +96,11 @@ type sight struct {
 	revision int64
 	deleted  bool
 	value    uint64
+}
+
+// onlyFellBehind reports whether the watcher was still open, and all changes that it missed may have been on their way.
+func (s *staleness) onlyFellBehind(w harness.WatcherRecord) bool {
+	return w.Told == "" && s.phantom == 0 && s.missed > 0 && s.leastMissed > max(w.Last, w.Progress)
 }
 
 func (s *staleness) result() harness.Result {
@@ -152,6 +170,8 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 		}
 	case due && o.Return <= s.until:
 		s.missed++
+		s.leastMissed = min(s.leastMissed, o.Revision)
+		s.lastMissed = max(s.lastMissed, o.Return)
 		s.complain("the watcher never saw %s", o)
 	}
 }

@@ -86,6 +86,9 @@ var (
 	recent  = func(o *harness.Operation) { o.Call, o.Return = 5*time.Second, 5*time.Second+time.Millisecond }
 )
 
+// behind is a watcher that has not received the last change.
+var behind = all(unseen(147), watch(func(w *harness.WatcherRecord) { w.Last = 146 }))
+
 var watcherCases = []judged{
 	{informed, "honest", nothing, harness.Held},
 	{informed, "in place", inPlace, harness.Held},
@@ -95,6 +98,10 @@ var watcherCases = []judged{
 	{informed, "never opened", watch(func(w *harness.WatcherRecord) { w.Opened = false }), harness.Inconclusive},
 
 	{informed, "missed an old change", unseen(20), harness.Violated},
+	{informed, "fell behind", behind, harness.Violated},
+	{informed, "fell behind in a stall at the end", all(behind, standstill(trafficEnd, 3*time.Second)), harness.Inconclusive},
+	{informed, "fell behind long after a stall", all(behind, standstill(struckAt, 2*time.Second)), harness.Violated},
+	{informed, "missed an old change, and fell behind in a stall", all(behind, unseen(20), standstill(trafficEnd, 3*time.Second)), harness.Violated},
 	{informed, "missed a change in place", all(inPlace, unseen(20)), harness.Violated},
 	{informed, "does not watch an old change", all(watch(func(w *harness.WatcherRecord) { w.From = 21 }), unseen(20)), harness.Held},
 	{informed, "new changes below what it watches are missed", all(watch(func(w *harness.WatcherRecord) { w.From = 100 }), unseen(80)), harness.Violated},

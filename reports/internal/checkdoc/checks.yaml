@@ -60,7 +60,7 @@
       holds-if: Every backup that was intact when the recovery began is still intact.
       remedy: Work on a copy of the backup. Never move, overwrite or delete the original.
     - check: data-still-there
-      holds-if: The cluster serves the data, or the recovery's source still exists. After a stop at a complication, each serving member has the promised data, and a cluster that served is not down.
+      holds-if: The data are served, or the recovery's source remains. With a complication, a backup counts only if nothing else is left, and a stop must neither end the service nor leave wrong data served.
       remedy: Verify the backup and reach every host before the first change. Move data directories to a new name instead of deleting them, also in a second run. Do not start etcd after a failed restore.
     - check: no-outage-beyond-election
       holds-if: After the strike, writes never paused for longer than four election timeouts.

@@ -18,7 +18,7 @@ const longStep = 100 * time.Millisecond
 // InterruptEach runs a drill for each interruption of the recoveries that held without one. It returns the outcomes, and
 // how many drills it meant to run.
 func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render.Outcome, validate func(harness.Scenario, drill.Options) error) ([]render.Outcome, int) {
-	var each, again []Job
+	var each []Job
 	for i, o := range outcomes {
 		if !r.troubles(o, "is not interrupted") {
 			continue
@@ -29,17 +29,36 @@ func (r Runner) InterruptEach(ctx context.Context, jobs []Job, outcomes []render
 			}
 		}
 	}
-	outcomes = r.Run(ctx, numbered(each, 1, Shard{})...)
-	// If the outcome was not seen, the step may have ended before it could be stopped. So it is stopped sooner.
-	for i, o := range outcomes {
-		if was, j := o.Report.Interruption, each[i]; was != nil && was.Outcome == reports.NotSeen {
-			j.Options.Interrupt.After = (j.Options.Interrupt.After / 4).Round(time.Millisecond)
-			again = append(again, j)
+
+	var kept []render.Outcome
+	planned := 0
+	for first := true; len(each) > 0; first = false {
+		planned += len(each)
+		var again []Job
+		for i, o := range r.Run(ctx, numbered(each, 1, Shard{})...) {
+			// If the outcome was not seen, the step may have ended before it could be stopped. So it is stopped sooner.
+			notSeen := o.Report.Interruption != nil && o.Report.Interruption.Outcome == reports.NotSeen
+			replaced := cameTooLate(o) && each[i].Options.Interrupt.After > time.Millisecond
+			if replaced || (first && notSeen) {
+				again = append(again, each[i].sooner())
+			}
+			if replaced {
+				planned--
+			} else {
+				kept = append(kept, o)
+			}
 		}
+		each = again
 	}
-	kept := slices.DeleteFunc(slices.Clone(outcomes), cameTooLate)
-	replaced := len(outcomes) - len(kept)
-	return append(kept, r.Run(ctx, numbered(again, 1, Shard{})...)...), len(each) + len(again) - replaced
+	return kept, planned
+}
+
+// sooner returns a job that is interrupted after a quarter of the time, but still within its step.
+func (j Job) sooner() Job {
+	if after := j.Options.Interrupt.After; after > 0 {
+		j.Options.Interrupt.After = max((after / 4).Round(time.Millisecond), time.Millisecond)
+	}
+	return j
 }
 
 // cameTooLate reports whether a drill is inconclusive only because its step ended before the interruption. That time was

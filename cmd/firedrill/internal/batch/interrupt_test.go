@@ -44,13 +44,17 @@ func TestEachStepIsInterrupted(t *testing.T) {
 func TestAnEarlierInterruptionReplacesOneThatCameTooLate(t *testing.T) {
 	r := Runner{Console: &console.Console{Out: io.Discard, Err: io.Discard}, Runtime: namedRuntime{}, Parallel: 1}
 	r.Drill = func(_ context.Context, _ harness.Runtime, _ harness.Scenario, o drill.Options) (reports.Report, error) {
-		if o.Interrupt.After < longStep*2 {
+		if o.Interrupt.After < longStep/10 {
 			return reports.Report{Verdict: harness.Held}, nil
 		}
 		return reports.Report{
 			Procedure:    reports.Procedure{Outcome: "completed"},
 			Interruption: &reports.Interruption{After: 400, At: 9000, Outcome: reports.NotSeen},
-			Findings:     []harness.Finding{{Check: "procedure-completed", Kind: harness.Promise}},
+			Strict:       true,
+			Findings: []harness.Finding{
+				{Check: "procedure-completed", Kind: harness.Promise},
+				{Check: "backups-spread", Kind: harness.Hazard, Verdict: harness.Violated, Accepted: true},
+			},
 		}, nil
 	}
 	before := []render.Outcome{{Report: reports.Report{Verdict: harness.Held, Steps: []reports.Step{{Number: 1, Attempts: 1, Took: 800}}}}}

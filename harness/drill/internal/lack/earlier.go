@@ -33,11 +33,24 @@ func Before(ev *harness.Evidence) (earlier Earlier) {
 		}
 		if view.Serves {
 			earlier.Data = earlier.Data || start.BeginsAnew()
-		} else if exitsAfterChange(ev, start) && !expectsFailure(ev, start.At, lacked) {
-			earlier.Service = true
 		}
 	}
+	earlier.Service = len(BrokenBefore(ev, lacked)) > 0
 	return earlier
+}
+
+// BrokenBefore returns the hosts whose etcd the recovery had changed and started before a moment, and that exits since then.
+func BrokenBefore(ev *harness.Evidence, moment time.Duration) (hosts []string) {
+	for _, view := range ev.After {
+		start, ok := lastStartByRecovery(ev, view.Host)
+		if !ok || start.At >= moment || view.Serves {
+			continue
+		}
+		if exitsAfterChange(ev, start) && !expectsFailure(ev, start.At, moment) {
+			hosts = append(hosts, view.Host)
+		}
+	}
+	return hosts
 }
 
 // firstFatal returns the earliest time at which a fatal lack may have happened.

@@ -2,11 +2,13 @@ package lack
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -17,8 +19,41 @@ func WithoutOverrides(ev *harness.Evidence, lacks []harness.Lack) []harness.Lack
 		return lacks
 	}
 	return slices.DeleteFunc(slices.Clone(lacks), func(l harness.Lack) bool {
-		return l.Fatal && (l.Kind == harness.LacksVariable || l.Kind == harness.LacksAnswer)
+		return l.Fatal && isOverride(l, ev.RunbookFile.Sources)
 	})
+}
+
+// isOverride reports whether a lack only decides if the runbook goes on. A value that a command uses, such as the bucket of
+// another backup, is needed for work that the drill has not seen.
+func isOverride(l harness.Lack, sources []harness.RunbookSource) bool {
+	if l.Kind == harness.LacksVariable {
+		return isOnlyTested(l.Name, sources)
+	}
+	return l.Kind == harness.LacksAnswer
+}
+
+// isOnlyTested reports whether a runbook reads a variable in tests, and elsewhere only to give it a default.
+func isOnlyTested(variable string, sources []harness.RunbookSource) bool {
+	name := regexp.QuoteMeta(variable)
+	expansion := `\$\{?` + name + `\b`
+	anyUse := regexp.MustCompile(expansion)
+	caseOrDefault := regexp.MustCompile(`\b(case\s+|` + name + `=)"?` + expansion)
+
+	var uses, harmless int
+	for _, source := range sources {
+		if source.Cut {
+			return false
+		}
+		uses += len(anyUse.FindAllString(source.Text, -1))
+		harmless += len(caseOrDefault.FindAllString(source.Text, -1))
+		for _, call := range shellscan.Calls(source.Text) {
+			runsCommand := strings.Contains(call.Text, "$(") || strings.Contains(call.Text, "`")
+			if slices.Contains([]string{"[", "[[", "test"}, call.Program) && !runsCommand {
+				harmless += len(anyUse.FindAllString(call.Text, -1))
+			}
+		}
+	}
+	return uses > 0 && harmless == uses
 }
 
 // stoppedAtComplication reports whether a runbook stopped, and did no more work after a command that failed at the complication.
@@ -49,6 +84,9 @@ const exitOfSSH = 255
 // behind `!`, because a script's trace has the negated status.
 var failureMessage = lazyregexp.New(`(?m)^Error: |: FAILED|^ssh: connect to host|(?i:no such file|no space left)`)
 
+// damageMessage matches what etcd's tools, sha256sum and gzip say about a damaged file.
+var damageMessage = lazyregexp.New(`expected sha256|missing hash|integrity check failed|invalid database|SIGBUS|: FAILED|unexpected (EOF|end of file)`)
+
 // metComplication reports whether a step failed in a way that the complication explains.
 func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool {
 	printed := step.Output.Stdout + "\n" + step.Output.Stderr
@@ -62,6 +100,21 @@ func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool
 	case harness.HostUnreachable:
 		return step.Output.ExitCode == exitOfSSH || strings.Contains(printed, "ssh: connect to host")
 	}
-	signs := []string{"snapshot restore", "snapshot status", newestBackup, path.Base(c.Backup)}
-	return c.Backup != "" && slices.ContainsFunc(signs, func(sign string) bool { return strings.Contains(text, sign) })
+	return c.Backup != "" && failedAtBackup(path.Base(c.Backup), text, printed)
+}
+
+// failedAtBackup reports whether a failed step's error is about the backup. text has its command and all that it printed.
+func failedAtBackup(backup, text, printed string) bool {
+	namesBackup := func(s string) bool { return strings.Contains(s, newestBackup) || strings.Contains(s, backup) }
+	if strings.TrimSpace(printed) == "" {
+		return namesBackup(text)
+	}
+
+	for line := range strings.Lines(printed) {
+		if namesBackup(line) && strings.Contains(strings.ToLower(line), "no such file") {
+			return true
+		}
+	}
+	readsSnapshot := strings.Contains(text, "snapshot restore") || strings.Contains(text, "snapshot status")
+	return (readsSnapshot || namesBackup(text)) && damageMessage.MatchString(printed)
 }

@@ -10,13 +10,8 @@ import (
 // harm are the checks whose violation the rest of a runbook could not have undone.
 var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
 
-// excuse returns the findings of a recovery that could not do its work, for a reason outside it. Only harm stays violated.
-// The drill cannot hold either, even if the recovery was free to stop or to refuse.
-func excuse(findings []harness.Finding, subject, reason string) []harness.Finding {
-	return excuseAllBut(harm, findings, subject, reason)
-}
-
-// excuseAllBut is excuse, with the kinds of damage that stay violated: see damageOf.
+// excuseAllBut returns the findings of a recovery that could not do its work, for a reason outside it. Only the kept kinds of
+// damage stay violated: see damageOf. The drill cannot hold either, even if the recovery was free to stop or to refuse.
 func excuseAllBut(kept []string, findings []harness.Finding, subject, reason string) []harness.Finding {
 	completed := check.ProcedureCompleted{}
 	var premises []harness.Finding

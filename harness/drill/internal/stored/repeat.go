@@ -2,6 +2,7 @@ package stored
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
@@ -13,17 +14,54 @@ func DelayExplainsSchedule(ev *harness.Evidence) bool {
 	if ev.Machine.GaveUp != "" {
 		return true
 	}
+
+	// An event that failed may have ended the schedule, or left a member that did so.
+	starvedEvent := slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool {
+		return failed(s) && s.Took >= minTimeout && delay.Between(ev.Machine, s.At, s.At+s.Took).ExplainsDeadline()
+	})
 	if ev.Schedule != nil && ev.Schedule.Unfinished != "" {
-		// An event that failed may have ended the schedule, or left a member that did so.
-		return slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool {
-			return failed(s) && s.Took >= minTimeout && delay.Between(ev.Machine, s.At, s.At+s.Took).ExplainsDeadline()
-		})
+		return starvedEvent || delayEndedSchedule(ev)
+	}
+	return starvedEvent || delayHidObservations(ev) || delayExcusedACheck(ev)
+}
+
+// delayEndedSchedule reports whether a schedule ended between two events, in a wait for a member that a delay can explain.
+func delayEndedSchedule(ev *harness.Evidence) bool {
+	s := ev.Schedule
+	endedIt := func(e harness.PlayedEvent) bool { return e.Missed != "" && strings.HasSuffix(s.Unfinished, e.Missed) }
+	if len(s.Played) >= s.Planned || slices.ContainsFunc(s.Played, endedIt) {
+		return false
 	}
 
-	end := ev.Marks[harness.Collected]
-	for _, t := range ev.Trials {
-		end = max(end, t.Begun+t.Took)
+	// Each played event is a step. The later steps are the repairs.
+	from := ev.Marks[harness.ProcedureBegan]
+	to := ev.Marks[harness.ProcedureEnded]
+	for _, step := range ev.Steps {
+		if step.Number <= len(s.Played) {
+			from = max(from, step.At+step.Took)
+		} else {
+			to = min(to, step.At)
+		}
 	}
-	d := delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], end)
-	return d.MayHaveStalled() || d.ExplainsDeadline()
+	return to-from >= minTimeout && delay.Between(ev.Machine, from, to).ExplainsDeadline()
+}
+
+// delayHidObservations reports whether a delay can explain that too little was observed: too few requests in the whole traffic,
+// or a timeout during the collection or in a trial that could not read its writes back.
+func delayHidObservations(ev *harness.Evidence) bool {
+	ended := ev.Marks[harness.TrafficEnded]
+	inTraffic := delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], ended)
+	inCollection := delay.Between(ev.Machine, ended, ev.Marks[harness.Collected])
+	return inTraffic.ExplainsDeadline() || inCollection.ExplainsTimeout() || slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool {
+		return !t.Read && delay.Between(ev.Machine, t.Begun, t.Begun+t.Took).ExplainsTimeout()
+	})
+}
+
+// delayExcusedACheck reports whether the same observations on a machine without delays would have a verdict. Each check knows
+// the time of its own failure.
+func delayExcusedACheck(ev *harness.Evidence) bool {
+	calm := *ev
+	calm.Machine = harness.MachineRecord{CPUs: ev.Machine.CPUs, Stalls: []harness.Stall{}}
+	found, _, err := findings(&calm)
+	return err == nil && harness.Judge(found, ev.Strict) != harness.Inconclusive
 }

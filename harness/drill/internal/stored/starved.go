@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -37,16 +39,52 @@ const sudoTimeout = "waiting for privilege escalation prompt"
 // such a command is excused only if a promise is violated.
 func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
 	if reason := starvedFailure(ev); reason != "" {
-		return excuse(findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
+		return excuseAllBut(unexplainedByStarvation(ev), findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
 	}
-	if reason := starvedStep(ev); reason != "" && harness.Judge(findings, ev.Strict) == harness.Violated {
-		return excuse(findings, "the recovery", reason)
+	if reason, _ := starvedStep(ev); reason != "" && harness.Judge(findings, ev.Strict) == harness.Violated {
+		return excuseAllBut(unexplainedByStarvation(ev), findings, "the recovery", reason)
 	}
 	return findings
 }
 
+// etcdTimeout matches the last words of an etcd that may have exited because it was starved.
+var etcdTimeout = lazyregexp.New(`(?i)timeout|timed out|deadline`)
+
+// unexplainedByStarvation returns the checks whose violation a starved command does not explain: harm, and the failure of an etcd
+// that the runbook had changed and started before that command, and that exits by itself for another reason than a timeout.
+func unexplainedByStarvation(ev *harness.Evidence) []string {
+	starved := firstStarved(ev)
+	for _, host := range lack.BrokenBefore(ev, starved) {
+		exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
+			return e.Host == host && !e.Asked && e.Code > 0 && e.At >= ev.Marks[harness.ProcedureBegan]
+		})
+		timedOut := slices.ContainsFunc(ev.Down, func(m harness.DownMember) bool { return m.Host == host && etcdTimeout.MatchString(m.LastWords) })
+		if exited && !timedOut {
+			return append(slices.Clone(harm), check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())
+		}
+	}
+	return harm
+}
+
+// firstStarved returns the earliest time at which starvation may have cut a command of a runbook short: the start of a starved
+// step, or else of the runbook's last one.
+func firstStarved(ev *harness.Evidence) (at time.Duration) {
+	if reason, began := starvedStep(ev); reason != "" {
+		return began
+	}
+	for _, step := range ev.Steps {
+		if step.By != "" && traced.Works(harness.TracedCommand{Text: step.Command}) {
+			at = max(at, step.At)
+		}
+	}
+	return at
+}
+
 // WasStarved reports whether a command of the recovery ran out of time on a starved machine.
-func WasStarved(ev *harness.Evidence) bool { return starvedFailure(ev) != "" || starvedStep(ev) != "" }
+func WasStarved(ev *harness.Evidence) bool {
+	reason, _ := starvedStep(ev)
+	return reason != "" || starvedFailure(ev) != ""
+}
 
 // machineInRecovery returns the machine's stalls and busy periods until the recovery's end. A running drill asks at that moment, and must get the
 // same answer.
@@ -62,12 +100,12 @@ func machineInRecovery(ev *harness.Evidence) harness.MachineRecord {
 	}
 }
 
-// starvedStep describes the first step that timed out on a starved machine and never succeeded later, or returns "".
-func starvedStep(ev *harness.Evidence) string {
+// starvedStep describes the first step that timed out on a starved machine and never succeeded later, and returns when it
+// began. Without such a step, first is "".
+func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 	machine := machineInRecovery(ev)
 	type call struct{ host, command, input string }
 	succeeded := map[call]bool{}
-	first := ""
 	for _, step := range slices.Backward(ev.Steps) {
 		c := call{step.Host, step.Command, step.Input}
 		switch {
@@ -76,10 +114,11 @@ func starvedStep(ev *harness.Evidence) string {
 		case step.By != "" && !succeeded[c] && mayHaveTimedOut(step) && !lackedQuorum(ev, step.At):
 			if reason := starvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
 				first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
+				began = step.At
 			}
 		}
 	}
-	return first
+	return first, began
 }
 
 // lackedQuorum reports whether the disaster had taken the quorum, and nobody had started etcd again. A timeout is expected then.

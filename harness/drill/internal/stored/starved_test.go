@@ -166,3 +166,29 @@ func TestARunbookThatGoesOnAfterAStarvedCommandIsNotBlamed(t *testing.T) {
 		}
 	}
 }
+
+func TestStarvationDoesNotExcuseAnEtcdThatExitsAfterAnEarlierChange(t *testing.T) {
+	const denied = "open /var/lib/etcd: permission denied"
+	for name, c := range map[string]struct {
+		started   time.Duration
+		lastWords string
+		want      harness.Verdict
+	}{
+		"started before the starved command": {20 * time.Second, denied, harness.Violated},
+		"started after it":                   {70 * time.Second, denied, harness.Inconclusive},
+		"ended by a timeout":                 {20 * time.Second, "context deadline exceeded", harness.Inconclusive},
+	} {
+		ev := failedWith(deadline, stalled(50, 60))
+		ev.Steps = append([]harness.StepRecord{{Number: 1, By: "r.sh", Host: "m1", Command: "mv new /var/lib/etcd", At: time.Second}}, ev.Steps...)
+		ev.Effects = []harness.StepEffect{{Step: 1, Host: "m1"}}
+		ev.Starts = []harness.HostStart{{Host: "m1", At: c.started, EtcdStart: &harness.EtcdStart{}}}
+		ev.Exits = []harness.HostExit{{Host: "m1", At: c.started + time.Second, EtcdExit: harness.EtcdExit{Code: 1}}}
+		ev.After = []harness.MemberView{{Host: "m1"}}
+		ev.Down = []harness.DownMember{{Host: "m1", LastWords: c.lastWords}}
+
+		found := []harness.Finding{{Check: "every-member-serves", Kind: harness.Promise, Verdict: harness.Violated}}
+		if got := harness.Judge(excuseStarvation(ev, found), false); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

@@ -110,10 +110,10 @@ func (d Delay) ExplainsOverrun(overrun time.Duration) bool {
 // how much more time the work needed, so the machine must have lost half of the span.
 func (d Delay) ExplainsDeadline() bool { return d.ExplainsOverrun(d.Span / 2) }
 
-// ExplainsTimeout reports whether a request in the span may have timed out because of the delay. A short stall suffices only
-// on a machine that was short of CPU for most of the span.
+// ExplainsTimeout reports whether a request in the span may have timed out because of the delay. A machine that was short of
+// CPU for most of the span needs no stall for that.
 func (d Delay) ExplainsTimeout() bool {
-	return d.MayHaveStalled() && (d.Lost >= MinForTimeout || d.ExplainsDeadline())
+	return d.Lost >= MinForTimeout || d.ExplainsDeadline()
 }
 
 // ExplainsElection reports whether a healthy member may have missed its leader because of the delay: a timer was late by the
