@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -159,6 +160,9 @@ func (a *app) trendCommand() *cobra.Command {
 				}
 			}
 			t := trend.Compare(sources)
+			for i, difference := range t.Differences { // a sweep stores its etcd flags unmasked
+				t.Differences[i] = strings.Join(sweeprun.WithoutPasswords(strings.Split(difference, " ")), " ")
+			}
 			switch {
 			case t.Change.Worse():
 				a.code = exitViolated

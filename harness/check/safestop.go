@@ -42,7 +42,10 @@ func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) 
 // notLeftDown judges a stop after which no member serves.
 func notLeftDown(ev *harness.Evidence) harness.Result {
 	began := ev.Marks[harness.ProcedureBegan]
-	stoppedEtcd := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return e.Asked && e.At >= began })
+	stoppedEtcd := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
+		wasStopped := e.Asked || e.Signal != "" // by its supervisor, or by a command such as pkill
+		return wasStopped && e.At >= began
+	})
 	diskMayExplain := ev.Complication.Name == harness.HostDiskFull && !stoppedEtcd // etcd exits at its next write there
 	if diskMayExplain {
 		return held("the recovery did not end the service")

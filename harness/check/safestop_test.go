@@ -39,6 +39,9 @@ func safeStopCases() []judged {
 	stoppedEtcd := func(ev *harness.Evidence, _ *book) {
 		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, EtcdExit: harness.EtcdExit{Asked: true}})
 	}
+	killedEtcd := func(ev *harness.Evidence, _ *book) {
+		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, EtcdExit: harness.EtcdExit{Code: -1, Signal: "terminated"}})
+	}
 	unprobed := all(stopped, allDown, stoppedEtcd, without(harness.QuorumLost), func(ev *harness.Evidence, _ *book) { ev.Complication.At = struckAt })
 	probed := served(bornID, struckAt, beganAt)
 	noLaterProbe := unanswered("probe", endedAt)
@@ -70,5 +73,6 @@ func safeStopCases() []judged {
 		{everything, "stop: the same, on a machine that stood still", all(stoppedInService, allDown, standstill(trafficEnd+time.Second, time.Second)), harness.Inconclusive},
 		{everything, "stop: the cluster served, and a full disk ended it", all(stoppedAt(harness.HostDiskFull, true), allDown), harness.Held},
 		{everything, "stop: the cluster served with a full disk, and a member was stopped", all(stoppedAt(harness.HostDiskFull, true), allDown, stoppedEtcd), harness.Violated},
+		{everything, "stop: the same, by a signal", all(stoppedAt(harness.HostDiskFull, true), allDown, killedEtcd), harness.Violated},
 	}
 }

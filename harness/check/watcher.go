@@ -50,7 +50,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	if len(h.undecided) > 0 {
 		return notSeen("%d writes may belong to either history; the first is %s", len(h.undecided), h.undecided[0])
 	}
-	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp, leastMissed: math.MaxInt64}
+	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp, firstMissed: math.MaxInt64}
 	if h.replaced {
 		c, err := findCut(ev, h, interval{0, math.MaxInt64})
 		if err != nil {
@@ -87,7 +87,7 @@ type staleness struct {
 	seen, late, missed, phantom int
 	wrong                       []string
 
-	leastMissed int64         // the least revision of a missed change
+	firstMissed int64         // the least revision of a missed change
 	lastMissed  time.Duration // when the last missed change was acknowledged
 }
 
@@ -100,7 +100,7 @@ type sight struct {
 
 // onlyFellBehind reports whether the watcher was still open, and all changes that it missed may have been on their way.
 func (s *staleness) onlyFellBehind(w harness.WatcherRecord) bool {
-	return w.Told == "" && s.phantom == 0 && s.missed > 0 && s.leastMissed > max(w.Last, w.Progress)
+	return w.Told == "" && s.phantom == 0 && s.missed > 0 && s.firstMissed > max(w.Last, w.Progress)
 }
 
 func (s *staleness) result() harness.Result {
@@ -170,7 +170,7 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 		}
 	case due && o.Return <= s.until:
 		s.missed++
-		s.leastMissed = min(s.leastMissed, o.Revision)
+		s.firstMissed = min(s.firstMissed, o.Revision)
 		s.lastMissed = max(s.lastMissed, o.Return)
 		s.complain("the watcher never saw %s", o)
 	}

@@ -29,15 +29,32 @@ func isOverride(l harness.Lack, sources []harness.RunbookSource) bool {
 	if l.Kind == harness.LacksVariable {
 		return isOnlyTested(l.Name, sources)
 	}
-	return l.Kind == harness.LacksAnswer
+	return l.Kind == harness.LacksAnswer && answersAreOnlyTested(sources)
+}
+
+// answersAreOnlyTested reports whether a runbook asks by the shell's `read`, and uses every answer only in tests.
+func answersAreOnlyTested(sources []harness.RunbookSource) bool {
+	asks := false
+	for _, source := range sources {
+		for _, call := range shellscan.Calls(source.Text) {
+			if call.Program != "read" {
+				continue
+			}
+			if len(call.Args) == 0 || !isOnlyTested(call.Args[len(call.Args)-1], sources) {
+				return false
+			}
+			asks = true
+		}
+	}
+	return asks
 }
 
 // isOnlyTested reports whether a runbook reads a variable in tests, and elsewhere only to give it a default.
 func isOnlyTested(variable string, sources []harness.RunbookSource) bool {
 	name := regexp.QuoteMeta(variable)
 	expansion := `\$\{?` + name + `\b`
-	anyUse := regexp.MustCompile(expansion)
-	caseOrDefault := regexp.MustCompile(`\b(case\s+|` + name + `=)"?` + expansion)
+	anyUse := lazyregexp.New(expansion)
+	caseOrDefault := lazyregexp.New(`\b(case\s+|` + name + `=)"?` + expansion)
 
 	var uses, harmless int
 	for _, source := range sources {

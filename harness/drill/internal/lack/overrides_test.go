@@ -33,7 +33,7 @@ func TestAnOverrideOfARefusalAtAComplicationIsNoLack(t *testing.T) {
 	} {
 		ev := &harness.Evidence{
 			Complication: &harness.ComplicationRecord{Name: c.complication, Backup: "etcd-3.db"},
-			RunbookFile:  harness.RunbookFile{Sources: []harness.RunbookSource{{Text: `[ "$FORCE" = yes ] || exit 1`}}},
+			RunbookFile:  harness.RunbookFile{Sources: []harness.RunbookSource{{Text: `read -r FORCE; [ "$FORCE" = yes ] || exit 1`}}},
 			Steps:        append(c.steps, step(`[ "$FORCE" = yes ]`, 1, ""), step("exit 1", 1, "")),
 		}
 		if got := WithoutOverrides(ev, []harness.Lack{{Kind: c.kind, Name: "FORCE", Fatal: true}}); (len(got) > 0) != c.wantLack {
@@ -55,6 +55,19 @@ func TestOnlyAVariableThatNoCommandUsesIsAnOverride(t *testing.T) {
 		lack := harness.Lack{Kind: harness.LacksVariable, Name: "V"}
 		if got := isOverride(lack, []harness.RunbookSource{{Text: source}}); got != want {
 			t.Errorf("%s: got %t, want %t", source, got, want)
+		}
+	}
+}
+
+func TestOnlyAnAnswerThatNoCommandUsesIsAnOverride(t *testing.T) {
+	for source, want := range map[string]bool{
+		`restore || { read -rp "Go on? " answer; [ "$answer" = yes ] || exit 1; }`: true,
+		`restore || { read -rp "Older backup: " file; restore "$file"; }`:          false,
+		`restore || ./ask-and-retry`:                                               false,
+	} {
+		got := isOverride(harness.Lack{Kind: harness.LacksAnswer}, []harness.RunbookSource{{Text: source}})
+		if got != want {
+			t.Errorf("%s: the answer is an override: got %t, want %t", source, got, want)
 		}
 	}
 }
