@@ -54,7 +54,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	prisoners := captured(ev, t, back)
 	harm := slices.Concat(prisoners, harmed(t, back))
 	silent := silenced(t, back)
-	if !delayInTrial(ev, t).ExplainsTimeout() {
+	if d := delayInTrial(ev, t); !d.MayHaveStalled() || !d.ExplainsTimeout() {
 		harm = append(harm, silent...)
 	}
 	apart := servedApart(back)

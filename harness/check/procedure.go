@@ -77,19 +77,19 @@ func missedInterruption(ev *harness.Evidence) string {
 	return ""
 }
 
-// delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason.
+// delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason. A CPU that
+// was merely shared is no reason, because a procedure that hangs does not compute.
 func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
 	overran := p.Completed && p.Within > 0 && took > p.Within
-	lost := d.Lost + d.Slowed
 	switch {
 	case !overran && !p.TimedOut:
 		return false
 	case d.Untimed != "" && d.WorstTimer > p.Within/2:
 		return true
 	case overran:
-		return lost >= took-p.Within
+		return d.Lost >= took-p.Within
 	}
-	return lost > p.Within/2 // nobody knows how much more time it needed
+	return d.Lost > p.Within/2 // nobody knows how much more time it needed
 }
 
 // ServiceRestored holds when, after the procedure, every writer was
@@ -152,7 +152,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		}
 		return violated(nil, "%s", said)
 	}
-	if !calm && d.ExplainsTimeout() {
+	if !calm && d.MayHaveStalled() && d.ExplainsTimeout() {
 		return perhapsBecause(d, fmt.Sprintf("all %d writers were acknowledged again, but there were no 2 s without a gap", len(writers)))
 	}
 	if !calm {
