@@ -108,7 +108,7 @@ var refusedFlags = []struct {
 		},
 	},
 	{
-		why: "has no effect: the cluster does not use TLS", hint: "leave it out", plain: true,
+		why: "has no effect here: it is only for scenarios with TLS", hint: "leave it out", plain: true,
 		names: []string{
 			"tls-min-version", "tls-max-version", "cipher-suites",
 			"client-cert-allowed-hostname", "peer-cert-allowed-cn", "peer-cert-allowed-hostname", "peer-skip-client-san-verification",
