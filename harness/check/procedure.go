@@ -78,18 +78,17 @@ func missedInterruption(ev *harness.Evidence) string {
 }
 
 // delayExplainsLateness reports whether a procedure missed its deadline, and this machine may be the reason. A CPU that
-// was merely shared is no reason, because a procedure that hangs does not compute.
+// was merely shared is no reason, because a procedure that hangs does not compute. A runbook that was starved until its deadline
+// is excused as a whole, by harness/drill/internal/stored.
 func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
 	overran := p.Completed && p.Within > 0 && took > p.Within
 	switch {
 	case !overran && !p.TimedOut:
 		return false
-	case d.Untimed != "" && d.WorstTimer > p.Within/2:
-		return true
-	case overran:
+	case overran && d.Untimed == "":
 		return d.Lost >= took-p.Within
 	}
-	return d.Lost > p.Within/2 // nobody knows how much more time it needed
+	return d.MayHaveStalled() && d.WorstTimer > p.Within/2 // nobody knows how much more time it needed
 }
 
 // ServiceRestored holds when, after the procedure, every writer was
