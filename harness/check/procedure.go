@@ -85,8 +85,10 @@ func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.D
 	switch {
 	case !overran && !p.TimedOut:
 		return false
+	case overran && d.Lost >= took-p.Within:
+		return true
 	case overran && d.Untimed == "":
-		return d.Lost >= took-p.Within
+		return false
 	}
 	return d.MayHaveStalled() && d.WorstTimer > p.Within/2 // nobody knows how much more time it needed
 }

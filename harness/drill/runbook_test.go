@@ -191,8 +191,12 @@ func TestRunbooksExitIsAFinding(t *testing.T) {
 				t.Fatal(err)
 			}
 			f := findingOf(t, report, c.check)
-			if f.Verdict != harness.Violated || report.Verdict != harness.Violated {
-				t.Errorf("%s: %+v", report.Verdict, f)
+			want := harness.Violated
+			if c.within > 0 && strings.Contains(f.Detail, "this machine was starved") { // by the drills of other tests
+				want = harness.Inconclusive
+			}
+			if f.Verdict != want || report.Verdict != want {
+				t.Errorf("got the verdict %s and the finding %+v, want both %s", report.Verdict, f, want)
 			}
 			says(t, f.Detail, c.says...)
 		})

@@ -37,10 +37,14 @@ func answersAreOnlyTested(sources []harness.RunbookSource) bool {
 	asks := false
 	for _, source := range sources {
 		for _, call := range shellscan.Calls(source.Text) {
-			if call.Program != "read" {
+			if call.Program != "read" || call.Fed {
 				continue
 			}
-			if len(call.Args) == 0 || !isOnlyTested(call.Args[len(call.Args)-1], sources) {
+			variables := call.Sets
+			if len(variables) == 0 {
+				variables = []string{"REPLY"}
+			}
+			if slices.ContainsFunc(variables, func(name string) bool { return !isOnlyTested(name, sources) }) {
 				return false
 			}
 			asks = true

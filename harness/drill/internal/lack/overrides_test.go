@@ -61,9 +61,11 @@ func TestOnlyAVariableThatNoCommandUsesIsAnOverride(t *testing.T) {
 
 func TestOnlyAnAnswerThatNoCommandUsesIsAnOverride(t *testing.T) {
 	for source, want := range map[string]bool{
-		`restore || { read -rp "Go on? " answer; [ "$answer" = yes ] || exit 1; }`: true,
-		`restore || { read -rp "Older backup: " file; restore "$file"; }`:          false,
-		`restore || ./ask-and-retry`:                                               false,
+		`restore || { read -rp "Go on? " answer; [ "$answer" = yes ] || exit 1; }`:    true,
+		`restore || { read -rp "Older backup: " file; restore "$file"; }`:             false,
+		`restore || { read -r file ok; [ "$ok" = yes ] || exit 1; restore "$file"; }`: false,
+		`restore || { read -p "Go on? "; [ "$REPLY" = y ] || exit 1; }`:               true,
+		`restore || ./ask-and-retry`:                                                  false,
 	} {
 		got := isOverride(harness.Lack{Kind: harness.LacksAnswer}, []harness.RunbookSource{{Text: source}})
 		if got != want {
