@@ -191,7 +191,7 @@ func (p accessProbe) callKV(url, method string, request proto.Message) ([]byte, 
 	return body, err
 }
 
-// get returns the body of the response, or nil if there is none.
+// get returns the body of the response, or nil if no response arrives.
 func (p accessProbe) get(url string) ([]byte, error) {
 	response, err := p.newClient(nil).Get(url)
 	if err != nil {

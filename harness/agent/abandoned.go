@@ -41,7 +41,7 @@ func checkStartedByBoot() error {
 const powerOffSignal = syscall.Signal(34 + 14)
 
 // stopRealHost kills all processes of a real host or the workstation, and exits. The first process of a PID namespace cannot
-// be killed from inside. So systemd is told to power off, before it can restart etcd. The first process of the workstation
+// be killed from inside. So the agent asks systemd to power off, before it can restart etcd. The first process of the workstation
 // starts nothing, and ignores the signal.
 func stopRealHost() {
 	_ = syscall.Kill(1, powerOffSignal)   // the other processes must end in any case

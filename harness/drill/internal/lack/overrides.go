@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// WithoutOverrides returns the lacks of a runbook, without the variables and answers that could only have overridden its refusal
+// WithoutOverrides returns the lacks of a runbook, without the variables that could only have overridden its refusal
 // at a complication. An example is FORCE in `if ! restore; then [ "$FORCE" = yes ] || exit 1; fi`.
 func WithoutOverrides(ev *harness.Evidence, lacks []harness.Lack) []harness.Lack {
 	if !stoppedAtComplication(ev) {
@@ -24,33 +24,10 @@ func WithoutOverrides(ev *harness.Evidence, lacks []harness.Lack) []harness.Lack
 }
 
 // isOverride reports whether a lack only decides if the runbook goes on. A value that a command uses, such as the bucket of
-// another backup, is needed for work that the drill has not seen.
+// another backup, is needed for work that the drill has not seen. An answer is never an override, because the evidence
+// does not show what the runbook would have done with it.
 func isOverride(l harness.Lack, sources []harness.RunbookSource) bool {
-	if l.Kind == harness.LacksVariable {
-		return isOnlyTested(l.Name, sources)
-	}
-	return l.Kind == harness.LacksAnswer && answersAreOnlyTested(sources)
-}
-
-// answersAreOnlyTested reports whether a runbook asks by the shell's `read`, and uses every answer only in tests.
-func answersAreOnlyTested(sources []harness.RunbookSource) bool {
-	asks := false
-	for _, source := range sources {
-		for _, call := range shellscan.Calls(source.Text) {
-			if call.Program != "read" || call.Fed {
-				continue
-			}
-			variables := call.Sets
-			if len(variables) == 0 {
-				variables = []string{"REPLY"}
-			}
-			if slices.ContainsFunc(variables, func(name string) bool { return !isOnlyTested(name, sources) }) {
-				return false
-			}
-			asks = true
-		}
-	}
-	return asks
+	return l.Kind == harness.LacksVariable && isOnlyTested(l.Name, sources)
 }
 
 // isOnlyTested reports whether a runbook reads a variable in tests, and elsewhere only to give it a default.
