@@ -20,11 +20,14 @@ type MachineRecord struct {
 	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`
 }
 
-// BusyPeriod is a stall of more than 200 ms, or about a second in which many threads waited for a CPU. Periods may overlap.
+// BusyPeriod is a stall of more than 200 ms, an fsync of more than 500 ms, or about a second in which many threads waited for a
+// CPU. Periods may overlap.
 type BusyPeriod struct {
 	From    time.Duration `json:"from_ns"`
 	To      time.Duration `json:"to_ns"`
 	Stalled bool          `json:"stalled,omitempty"`
+	// Disk is true if the stall was a slow fsync. Older versions stored only FsyncWorst.
+	Disk bool `json:"disk,omitempty"`
 	// Slowdown is the time that a short computation took at its end, divided by that computation's CPU time.
 	Slowdown int `json:"slowdown,omitempty"`
 	// Host is the host that was slow, or "" for firedrill's own process.

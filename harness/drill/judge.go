@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
-	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -96,10 +96,14 @@ func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err erro
 // Judge runs the evidence's own checks over it.
 func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(ev) }
 
-// figuresFit reports whether a busy machine left the figures right: it kept up from the strike until the
-// cluster had settled, and its disk was never too slow.
+// figuresFit reports whether a busy machine left the figures right: its timers and its disk kept up from the strike until
+// the cluster had settled.
 func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
 	struck, began := marks[harness.Struck]
 	settled, ended := marks[harness.Settled]
-	return m.Unfit != "" && began && ended && m.FsyncWorst <= hardware.FsyncLimit && m.WorstStall(struck, settled) <= hardware.StallLimit
+	if m.Unfit == "" || !began || !ended {
+		return false
+	}
+	d := delay.Between(m, struck, settled)
+	return !d.MayHaveStalled() && d.WorstTimer <= delay.StallLimit
 }

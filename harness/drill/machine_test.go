@@ -11,6 +11,12 @@ import (
 // figure of the recovery.
 func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 	at := func(s int) time.Duration { return time.Duration(s) * time.Second }
+	slowFsync := func(second int) func(*harness.Evidence) {
+		return func(ev *harness.Evidence) {
+			ev.Machine.FsyncWorst = time.Second
+			ev.Machine.BusyPeriods = []harness.BusyPeriod{{From: at(second), To: at(second + 1), Stalled: true, Disk: true}}
+		}
+	}
 	for name, c := range map[string]struct {
 		stall time.Duration
 		alter func(*harness.Evidence)
@@ -23,6 +29,8 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 		"at the settling":        {at(20), nil, false},
 		"it never settled":       {at(2), func(ev *harness.Evidence) { delete(ev.Marks, harness.Settled) }, false},
 		"by a slow disk":         {at(2), func(ev *harness.Evidence) { ev.Machine.FsyncWorst = time.Second }, false},
+		"by an early fsync":      {at(2), slowFsync(3), true},
+		"by an fsync meanwhile":  {at(2), slowFsync(12), false},
 		"older evidence":         {at(2), func(ev *harness.Evidence) { ev.Machine.Stalls = nil }, false},
 		"it was never too busy":  {at(2), func(ev *harness.Evidence) { ev.Machine.Unfit = "" }, false},
 	} {

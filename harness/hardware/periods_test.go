@@ -18,7 +18,7 @@ func TestOnlyALongStallIsABusyPeriod(t *testing.T) {
 	w.note(harness.Stall{At: time.Second, Late: StallLimit})
 	w.note(harness.Stall{At: 5 * time.Second, Late: 3 * time.Second})
 	want := []harness.BusyPeriod{{From: 2 * time.Second, To: 5 * time.Second, Stalled: true}}
-	if got := w.SoFar(t.TempDir()).BusyPeriods; !slices.Equal(got, want) {
+	if got := w.record.BusyPeriods; !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

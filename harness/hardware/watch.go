@@ -3,7 +3,6 @@ package hardware
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime"
 	"strconv"
 	"strings"
@@ -36,24 +35,26 @@ type Watch struct {
 	queued, samples int // threads that ran or waited for a CPU, in all samples
 }
 
-// Begin measures how late a 10 ms timer fires, and now and at the end how long an fsync in dir
+// Begin measures how late a 10 ms timer fires, and how long an fsync in dir
 // takes. now returns the offset of the present moment. broke is called if it cannot go on.
 func Begin(dir string, now func() time.Duration, broke func(error)) *Watch {
 	w := &Watch{stop: make(chan struct{}), done: make(chan struct{}), now: now, record: harness.MachineRecord{CPUs: runtime.NumCPU(), Stalls: []harness.Stall{}}}
+	probe := openProbe(dir)
 	go func() {
 		defer close(w.done)
-		if err := crew.Caught(w.measure); err != nil {
+		defer probe.close()
+		if err := crew.Caught(func() { w.measure(probe) }); err != nil {
 			broke(fmt.Errorf("the watch of the machine panicked: %w", err))
 		}
 	}()
-	w.record.FsyncWorst = fsync(dir)
 	return w
 }
 
-func (w *Watch) measure() {
+func (w *Watch) measure(probe diskProbe) {
 	var measuring crew.Crew
 	measuring.Go(w.stalls)
 	measuring.Go(w.slowdowns)
+	measuring.Go(func() { w.watchDisk(probe.sync) })
 	measuring.Wait()
 }
 
@@ -119,22 +120,6 @@ func (w *Watch) LateSince(at time.Duration) time.Duration {
 	return w.record.WorstStall(at, w.now())
 }
 
-// fsync times one small synced write; 0 if it could not be tried.
-func fsync(dir string) time.Duration {
-	path := filepath.Join(dir, ".fsync")
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return 0
-	}
-	defer os.Remove(path)
-	defer f.Close()
-	begun := time.Now()
-	if _, err := f.Write(make([]byte, 4096)); err != nil || f.Sync() != nil {
-		return 0
-	}
-	return time.Since(begun)
-}
-
 // Busy says how busy the machine was until now, "" if it kept up. dir is where an fsync is tried again.
 func (w *Watch) Busy(dir string) string {
 	if unfit := w.unfit(dir); unfit != "" {
@@ -150,10 +135,12 @@ func (w *Watch) Busy(dir string) string {
 
 // unfit says why figures that were measured until now are unfit, "" if they are not.
 func (w *Watch) unfit(dir string) string {
-	took := fsync(dir)
+	probe := openProbe(dir)
+	defer probe.close()
+	w.timeFsync(probe.sync)
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.record.FsyncWorst = max(w.record.FsyncWorst, took)
 	switch {
 	case w.record.StallWorst > StallLimit:
 		return fmt.Sprintf("the machine was too busy: a 10 ms timer was late by %v", w.record.StallWorst.Round(time.Millisecond))

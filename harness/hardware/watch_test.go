@@ -1,6 +1,7 @@
 package hardware
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -40,12 +41,13 @@ func TestTheWorstStallOfASecondIsKept(t *testing.T) {
 
 // Threads that wait for a CPU make it busy although timers are in time.
 func TestMoreThreadsThanCPUsAreBusy(t *testing.T) {
+	noDisk := filepath.Join(t.TempDir(), "missing")
 	for _, c := range []struct {
 		queued int
 		want   string
 	}{{80, ""}, {81, "too busy"}, {600, "on average 60 threads wanted its 2 CPUs"}} {
 		w := Watch{record: harness.MachineRecord{CPUs: 2}, queued: c.queued, samples: 10}
-		if got := w.Busy(t.TempDir()); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := w.Busy(noDisk); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%d in 10 samples: %q, want %q", c.queued, got, c.want)
 		}
 	}

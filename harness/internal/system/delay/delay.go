@@ -30,25 +30,29 @@ type Delay struct {
 	// Slowed is the time that a computation lost in the rest of Span, because it had to share the CPUs. A program that mostly
 	// waits loses far less.
 	Slowed time.Duration
-	// Stalled is true if a stall falls into Span.
+	// Stalled is true if a stall of a timer, a host or the disk falls into Span.
 	Stalled bool
 	// WorstTimer is how late a timer fired at worst, also if that was less than StallLimit.
 	WorstTimer time.Duration
-	// Untimed describes a delay whose time and extent are unknown, or is "". That is a slow disk, which is only sampled, or
-	// a stall in evidence of older versions. It may have fallen into any span.
+	// Untimed describes a delay whose time and extent are unknown, or is "". That is a slow disk or a stall in evidence of
+	// older versions. It may have fallen into any span.
 	Untimed string
 
+	// worstFsync is the longest slow fsync that may have fallen into Span.
 	worstFsync time.Duration
 }
 
 // Between returns the time that the machine lost between two moments.
 func Between(m harness.MachineRecord, from, to time.Duration) Delay {
-	d := Delay{Span: max(to-from, 0), WorstTimer: m.WorstStall(from, to), worstFsync: m.FsyncWorst}
+	d := Delay{Span: max(to-from, 0), WorstTimer: m.WorstStall(from, to)}
 	switch {
 	case m.Stalls == nil:
 		d.Untimed = m.Unfit
-	case m.FsyncWorst > FsyncLimit:
+	case m.FsyncWorst > FsyncLimit && !slices.ContainsFunc(m.BusyPeriods, isOfDisk):
 		d.Untimed = fmt.Sprintf("the disk was too busy: a 4 KiB fsync took %v", m.FsyncWorst.Round(time.Millisecond))
+	}
+	if d.Untimed != "" {
+		d.worstFsync = m.FsyncWorst
 	}
 
 	var severe, crowded []harness.BusyPeriod
@@ -57,6 +61,9 @@ func Between(m harness.MachineRecord, from, to time.Duration) Delay {
 			continue
 		}
 		d.Stalled = d.Stalled || p.Stalled
+		if p.Disk {
+			d.worstFsync = max(d.worstFsync, p.To-p.From)
+		}
 		if p.Stalled || p.Slowdown >= StarvedFactor {
 			severe = append(severe, p)
 		} else if p.Slowdown > 1 {
@@ -72,6 +79,8 @@ func Between(m harness.MachineRecord, from, to time.Duration) Delay {
 	}
 	return d
 }
+
+func isOfDisk(p harness.BusyPeriod) bool { return p.Disk }
 
 // busyPeriods returns the recorded periods and the stalls, in order. Some older versions recorded only the stalls.
 func busyPeriods(m harness.MachineRecord) []harness.BusyPeriod {
@@ -122,7 +131,7 @@ func (d Delay) ExplainsElection(timeout time.Duration) bool {
 	if timeout <= 0 || !d.MayHaveStalled() {
 		return false
 	}
-	return d.WorstTimer >= timeout || (d.Untimed != "" && d.worstFsync >= timeout/2)
+	return d.WorstTimer >= timeout || d.worstFsync >= timeout/2
 }
 
 // String describes the delay as a clause, such as "this machine stalled for 0.6 s".
@@ -132,6 +141,8 @@ func (d Delay) String() string {
 		return d.Untimed
 	case d.Slowed > d.Lost:
 		return fmt.Sprintf("this machine lost %.1f s to other work", (d.Lost + d.Slowed).Seconds())
+	case d.worstFsync > 0:
+		return fmt.Sprintf("this machine or its disk stalled for %.1f s", d.Lost.Seconds())
 	}
 	return fmt.Sprintf("this machine stalled for %.1f s", d.Lost.Seconds())
 }

@@ -33,6 +33,15 @@ func slowed(m harness.MachineRecord, factor int) harness.MachineRecord {
 	return m
 }
 
+// slowFsync returns the record of a machine with one slow fsync.
+func slowFsync(from, to time.Duration) harness.MachineRecord {
+	m := stalls()
+	m.Unfit = "the disk was too busy"
+	m.FsyncWorst = to - from
+	m.BusyPeriods = []harness.BusyPeriod{{From: from, To: to, Stalled: true, Disk: true}}
+	return m
+}
+
 func TestTheDelayBetweenSecond10And20(t *testing.T) {
 	short := harness.Stall{At: 15000 * ms, Late: 400 * ms}
 	long := harness.Stall{At: 15000 * ms, Late: 1200 * ms}
@@ -53,7 +62,11 @@ func TestTheDelayBetweenSecond10And20(t *testing.T) {
 		{"half of the CPU and a short stall", slowed(stalls(short), 2), 400 * ms, 4800 * ms, "overrun deadline timeout"},
 		{"starvation and a stall", slowed(stalls(short), StarvedFactor), 10000 * ms, 0, "overrun deadline timeout"},
 		{"a stall without its time", harness.MachineRecord{Unfit: "a timer was late", StallWorst: 300 * ms}, 0, 0, "overrun deadline timeout"},
-		{"a slow disk", harness.MachineRecord{Stalls: []harness.Stall{}, FsyncWorst: 600 * ms}, 0, 0, "overrun deadline timeout election"},
+		{"a slow fsync before", slowFsync(2000*ms, 9000*ms), 0, 0, ""},
+		{"a slow fsync after", slowFsync(21000*ms, 29000*ms), 0, 0, ""},
+		{"a slow fsync", slowFsync(12000*ms, 12600*ms), 600 * ms, 0, "election"},
+		{"an fsync that takes most of the time", slowFsync(12000*ms, 19000*ms), 7000 * ms, 0, "overrun deadline timeout election"},
+		{"a slow fsync without its time", harness.MachineRecord{Stalls: []harness.Stall{}, FsyncWorst: 600 * ms}, 0, 0, "overrun deadline timeout election"},
 	} {
 		d := Between(c.machine, 10*time.Second, 20*time.Second)
 		if d.Lost != c.lost || d.Slowed != c.slowed {
