@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-recordings test-live test-kubernetes test-race soak recordings compile-tests base-image
+.PHONY: short test test-all test-slice test-packages test-recordings test-live test-kubernetes test-race soak recordings mutants compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -118,6 +118,12 @@ recordings: SUITE_FLAGS = -record
 recordings: $(if $(PART),,kubernetes) compile-tests
 	$(call specs,recorded,recorded && ($(or $(PART),drill)))
 	$(call control-plane-specs,recorded,recorded && ($(or $(PART),drill)))
+
+# Drops operands from the conditions that decide verdicts, and lists those that no test misses.
+MUTATED := ./harness/check/... ./harness/drill/internal/stored/... ./harness/drill/internal/lack/... ./harness/snapshot/...
+REPLAY  := ./scenarios -test.run=^TestScenarios$$ -ginkgo.label-filter=replay -ginkgo.fail-fast
+mutants:
+	$(GO) run ./fixtures/internal/mutants $(SEED:%=-seed=%) $(COUNT:%=-count=%) -only='$(ONLY)' -then='$(REPLAY)' $(MUTATED)
 
 # The image on which tests build real hosts. Without it those tests are skipped.
 BASE_IMAGE := fixtures/debian/base-image.sh
