@@ -54,9 +54,11 @@ type ApplicationStage string
 
 // The stages, in the order of a drill.
 const (
-	BeforeStrike   ApplicationStage = "before-strike"
-	AfterRecovery  ApplicationStage = "after-recovery"
-	AfterPowerCuts ApplicationStage = "after-power-cuts"
+	BeforeStrike  ApplicationStage = "before-strike"
+	AfterRecovery ApplicationStage = "after-recovery"
+	// AfterRevisionAdvanced only finds the cause of a failure after the recovery: the drill has closed the RevisionGap.
+	AfterRevisionAdvanced ApplicationStage = "after-revision-advanced"
+	AfterPowerCuts        ApplicationStage = "after-power-cuts"
 )
 
 // ForeignKeys describes the keys that belong neither to the drill nor to a declared application.

@@ -210,7 +210,7 @@ var borders = []border{
 		why: "one package links etcd itself",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/fixtures/..."}, never: []string{serverv3 + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/fixtures/...", "ours/harness/internal/etcd/ageing"}, never: []string{serverv3 + "/..."},
 		why: "etcd's internals are for making fixtures, not for judging etcd",
 	},
 	{

@@ -20,6 +20,7 @@ type StepEffect struct {
 	After  string `json:"after,omitempty"`
 	// Added and Removed are the lines that a configuration file gained and lost: trimmed, with passwords masked, and
 	// only the first of very many. A file that was removed and is created again is compared with its last content.
+	// For a data directory that is modified, Removed names the files that it lost.
 	Added   []string `json:"added,omitempty"`
 	Removed []string `json:"removed,omitempty"`
 }
@@ -45,7 +46,7 @@ type EffectChange string
 const (
 	ChangeCreated  EffectChange = "created"
 	ChangeRemoved  EffectChange = "removed"  // a file, a directory or a member
-	ChangeModified EffectChange = "modified" // a file has another content
+	ChangeModified EffectChange = "modified" // a file has another content, or a data directory has lost files
 	ChangeReplaced EffectChange = "replaced" // a data directory is another one now
 	ChangeMode     EffectChange = "mode"
 	ChangeOwner    EffectChange = "owner"

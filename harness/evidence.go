@@ -73,6 +73,11 @@ type Evidence struct {
 	// ElectionTimeout is the members' --election-timeout. Absent in evidence of older versions.
 	ElectionTimeout time.Duration `json:"election_timeout_ns,omitempty"`
 
+	// Aged says that the cluster began with Raft snapshots and a log whose beginning was purged, as a long-running one has.
+	Aged bool `json:"aged,omitempty"`
+	// RevisionGap is nil unless the drill wrote one.
+	RevisionGap *RevisionGap `json:"revision_gap,omitempty"`
+
 	// OutputWithheld: the cluster had a user's own data, so words in the output of programs are replaced by placeholders.
 	OutputWithheld bool `json:"output_withheld,omitempty"`
 
@@ -241,7 +246,7 @@ type FaultRecord struct {
 	Hosts []string      `json:"hosts"`
 	At    time.Duration `json:"at_ns"`
 	Took  time.Duration `json:"took_ns"`
-	// LogRemoved: it left its hosts without a write-ahead log. Absent in evidence of older versions.
+	// LogRemoved: it removed its hosts' write-ahead log, or the newest file of it. Absent in evidence of older versions.
 	LogRemoved bool `json:"log_removed,omitempty"`
 }
 

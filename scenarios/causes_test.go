@@ -47,6 +47,11 @@ var causes = map[string]string{
 	"unwiped-m2":                       "old-data-kept",
 	"wrong-member-removed":             "member-change-refused",
 
+	"database deleted":              "data-files-deleted",
+	"only the newest log file kept": "wal-deleted",
+	"revision not bumped":           "application-awaits-revision",
+	"revision bumped too little":    "application-awaits-revision",
+
 	"Patroni left paused": "application-down",
 	"down after a reboot": "application-down-after-reboot",
 

@@ -97,7 +97,9 @@ func (c realDrill) asCase() drillCase {
 }
 
 func (c realDrill) run(ctx SpecContext, _ place) reports.Report {
-	return drillAsUser(ctx, c.arguments()...)
+	report := drillAsUser(ctx, c.arguments()...)
+	expectAged(report)
+	return report
 }
 
 func (c realDrill) expect(report reports.Report) {

@@ -72,6 +72,9 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 		switch w := app.Wait(stage); {
 		case w == nil:
 			unseen = append(unseen, fmt.Sprintf("the drill did not wait for the application %s %s", app.Name, when))
+		case w.Status == harness.ApplicationUp && mayHaveWaitedForRevision(ev.RevisionGap, app, *w):
+			unseen = append(unseen, fmt.Sprintf("the revision went backwards, and the application %s worked only after the drill's own "+
+				"writes had passed the old revision, which can take hours in production; restore with --bump-revision", app.Name))
 		case w.Status == harness.ApplicationUp:
 			up = append(up, strings.TrimSuffix(app.Name+" passed its check: "+w.Text, ": "))
 		case w.Status == harness.ApplicationDown:
@@ -86,4 +89,21 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 		}
 	}
 	return conclude(down, unseen, "%s", strings.Join(up, "; "))
+}
+
+// mayHaveWaitedForRevision reports whether the traffic closed the revision gap before an application had recovered.
+func mayHaveWaitedForRevision(gap *harness.RevisionGap, app harness.ApplicationRecord, w harness.ApplicationWait) bool {
+	if gap == nil || w.Stage != harness.AfterRecovery {
+		return false
+	}
+	if gap.Closed == 0 || gap.Closed > w.Until {
+		return false
+	}
+	worked := false
+	for _, state := range app.States {
+		if state.At <= gap.Closed {
+			worked = state.Status == harness.ApplicationUp
+		}
+	}
+	return !worked
 }

@@ -32,7 +32,18 @@ func applicationCases() []judged {
 	second := func(ev *harness.Evidence, _ *book) {
 		ev.Applications = append(ev.Applications, harness.ApplicationRecord{Name: "shop"})
 	}
+	gapClosed := func(closed, appBack time.Duration) func(*harness.Evidence, *book) {
+		return func(ev *harness.Evidence, _ *book) {
+			ev.RevisionGap = &harness.RevisionGap{From: 100, To: 20_000, Closed: closed}
+			ev.Applications[0].States = []harness.ApplicationState{{Status: harness.ApplicationDown}, {At: appBack, Status: harness.ApplicationUp}}
+		}
+	}
 	return []judged{
+		{work, "it works only after the traffic has passed the old revision", all(up(harness.AfterRecovery), gapClosed(30*time.Second, 31*time.Second)), harness.Inconclusive},
+		{work, "it works before the traffic has passed the old revision", all(up(harness.AfterRecovery), gapClosed(30*time.Second, 20*time.Second)), harness.Held},
+		{work, "it works, and the traffic never passes the old revision", all(up(harness.AfterRecovery), gapClosed(0, 20*time.Second)), harness.Held},
+		{work, "the traffic passes the old revision after the wait", all(up(harness.AfterRecovery), gapClosed(2*time.Minute, 3*time.Minute)), harness.Held},
+		{survive, "the revision gap is not its subject", all(powerCut, up(harness.AfterPowerCuts), gapClosed(30*time.Second, 31*time.Second)), harness.Held},
 		{worked, "it worked", up(harness.BeforeStrike), harness.Held},
 		{worked, "it worked, and then stopped", all(up(harness.BeforeStrike), down(harness.BeforeStrike)), harness.Inconclusive},
 		{work, "it works", up(harness.AfterRecovery), harness.Held},

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
@@ -43,6 +44,9 @@ func (d *drill) newApplications() (all []application) {
 	owners.Unknown = d.plan.hasUserFiles()
 	for _, app := range all {
 		owners.Applications = append(owners.Applications, app.prefix())
+	}
+	if len(all) > 0 {
+		owners.Applications = append(owners.Applications, revisiongap.Key)
 	}
 	return all
 }

@@ -59,13 +59,16 @@ func (d *drill) writing(each int) time.Duration {
 	return time.Duration(traffic.Writers*each) * time.Second / time.Duration(traffic.Rate)
 }
 
+// probeRate is about how many writes per second the probes add to the traffic's rate.
+const probeRate = 60
+
 // writtenUntilStrike estimates generously by how many bytes clients let the database grow before the strike.
 func (d *drill) writtenUntilStrike() int64 {
-	const probes, key, overhead = 60, 100, 3 // more writes per second, bytes beside a value, and bytes of database for each
+	const key, overhead = 100, 3 // bytes beside a value, and bytes of database for each
 	until := 10 * time.Second
 	if g := d.opts.GameDay; g != nil {
 		_, longest := g.quiet()
 		until += longest
 	}
-	return int64(until.Seconds()) * int64(d.plan.traffic.Rate+probes) * int64(d.plan.traffic.ValueSize+key) * overhead
+	return int64(until.Seconds()) * int64(d.plan.traffic.Rate+probeRate) * int64(d.plan.traffic.ValueSize+key) * overhead
 }

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	applicationStarts  = 2 * time.Minute // its check passes before the strike
-	applicationReturns = time.Minute     // its check passes again, from the end of its leases
+	applicationStarts    = 2 * time.Minute  // its check passes before the strike
+	applicationReturns   = time.Minute      // its check passes again, from the end of its leases
+	applicationCatchesUp = 10 * time.Second // its check passes once the revision is no longer behind
 )
 
 // errApplicationDown ends a drill before its strike. The application's record has the reason.
@@ -22,13 +23,13 @@ var errApplicationDown = errors.New("an application does not work")
 
 // declaredApplication is an application of cluster.yaml.
 type declaredApplication struct {
-	drill    *drill
-	declared layout.Application
-	probe    *appcheck.Probe
-	endProbe func()
-	ready    time.Duration // when it first worked
-	lease    time.Duration // the longest of its keys
-	worked   bool          // after the recovery
+	drill     *drill
+	declared  layout.Application
+	probe     *appcheck.Probe
+	endProbe  func()
+	ready     time.Duration             // when it first worked
+	lease     time.Duration             // the longest of its keys
+	recovered harness.ApplicationStatus // after the recovery; "": the drill did not wait
 }
 
 func newDeclaredApplication(d *drill, app layout.Application) *declaredApplication {
@@ -59,10 +60,14 @@ func (a *declaredApplication) confirm(ctx context.Context) error {
 	return a.awaitBeforeStrike(ctx, max(0, a.ready+a.lease-a.drill.recorder.Now()))
 }
 
-// change runs the user's command. A sweep leaves it out, because its time would count against the policy.
+// change runs the user's command, and then checks the application, which thereby also sees the end of a revision gap. A sweep
+// leaves it out, because its time would count against the policy.
 func (a *declaredApplication) change(ctx context.Context) error {
-	if a.declared.BeforeStrike == "" || a.drill.judges(check.LossWithinPolicy{}) {
+	if a.drill.judges(check.LossWithinPolicy{}) {
 		return nil
+	}
+	if a.declared.BeforeStrike == "" {
+		return a.awaitBeforeStrike(ctx, 0)
 	}
 	if problem := a.probe.RunBeforeStrike(ctx); problem != "" {
 		a.recordUnseen(harness.BeforeStrike, problem)
@@ -83,14 +88,20 @@ func (a *declaredApplication) recordRecovery(ctx context.Context) error {
 	case d.allStuck(ctx):
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because no member of etcd serves")
 	default:
-		a.worked = a.await(ctx, harness.AfterRecovery, a.lease, a.returnTimeout())
+		a.recovered = a.await(ctx, harness.AfterRecovery, a.lease, a.returnTimeout())
 	}
 	return nil
 }
 
+// recordAfterRevisionGap checks the application again, after its probe has ended and the drill has advanced the revision.
+func (a *declaredApplication) recordAfterRevisionGap(ctx context.Context) {
+	waited := a.probe.AwaitOnePass(ctx, harness.AfterRevisionAdvanced, applicationCatchesUp)
+	a.drill.recorder.AddApplicationWait(a.declared.Name, waited)
+}
+
 // recordPowerCuts ends the probe, because the later trials promise nothing about the application.
 func (a *declaredApplication) recordPowerCuts(ctx context.Context) error {
-	if a.worked {
+	if a.recovered == harness.ApplicationUp {
 		a.await(ctx, harness.AfterPowerCuts, a.lease, a.returnTimeout())
 	}
 	return a.close()
@@ -102,7 +113,8 @@ func (a *declaredApplication) close() error {
 }
 
 func (a *declaredApplication) awaitBeforeStrike(ctx context.Context, lease time.Duration) error {
-	if !a.await(ctx, harness.BeforeStrike, lease, a.drill.site.Limit(applicationStarts)) && ctx.Err() == nil {
+	status := a.await(ctx, harness.BeforeStrike, lease, a.drill.site.Limit(applicationStarts))
+	if status != harness.ApplicationUp && ctx.Err() == nil {
 		return errApplicationDown
 	}
 	return ctx.Err()
@@ -112,11 +124,11 @@ func (a *declaredApplication) returnTimeout() time.Duration {
 	return cmp.Or(a.drill.opts.Patience, a.drill.site.Limit(applicationReturns))
 }
 
-// await records a wait for the application, and reports whether it works.
-func (a *declaredApplication) await(ctx context.Context, stage harness.ApplicationStage, lease, timeout time.Duration) bool {
+// await records a wait for the application, and returns its result.
+func (a *declaredApplication) await(ctx context.Context, stage harness.ApplicationStage, lease, timeout time.Duration) harness.ApplicationStatus {
 	waited := a.probe.Await(ctx, stage, lease, timeout)
 	a.drill.recorder.AddApplicationWait(a.declared.Name, waited)
-	return waited.Status == harness.ApplicationUp
+	return waited.Status
 }
 
 func (a *declaredApplication) recordUnseen(stage harness.ApplicationStage, why string) {

@@ -69,7 +69,7 @@ func (d *drill) steady(ctx context.Context) error {
 func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) error {
 	config := workload.Config{
 		Seed: d.opts.Seed, Prefix: d.recorder.Evidence().TrafficPrefix, Traffic: d.plan.traffic, Clock: d.recorder.Now,
-		Ledger: d.ledger, Endpoints: site.Endpoints(targets), TLS: d.site.Certificates.TLS, Ended: d.recoverer.Answered,
+		Ledger: d.ledger, Endpoints: site.Endpoints(targets), TLS: d.site.Certificates.TLS, Ended: d.operationEnded,
 		Serving: func(at time.Duration, serving bool) { d.recorder.Service(at, serving); d.recoverer.Serves(at, serving) },
 	}
 	traffic, err := workload.Start(ctx, config)
@@ -83,6 +83,11 @@ func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) erro
 	}
 	d.recorder.Mark(harness.TrafficBegan)
 	return nil
+}
+
+func (d *drill) operationEnded(o harness.Operation) {
+	d.revisions.See(o)
+	d.recoverer.Answered(o)
 }
 
 // askMembers returns the view of every member. One that answers late on a busy machine is asked again.
@@ -131,6 +136,9 @@ func (d *drill) awaitStrike(ctx context.Context) error {
 		return d.untilTheStrike(ctx)
 	})
 	if err != nil || !ready {
+		return err
+	}
+	if err := d.openRevisionGap(ctx); err != nil {
 		return err
 	}
 	return d.eachApplication(application.change)(ctx)

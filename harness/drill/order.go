@@ -54,6 +54,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"read the members' pace", paceDeadline, d.readPace},
 		{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle},
 		{"record the applications", 0, d.eachApplication(application.recordRecovery)},
+		{"record the revision gap", 0, d.recordRevisionGap},
 		{"collect evidence", collectDeadline, d.collect},
 		{"try the recovered cluster", 0, d.try},
 		{"read the settings again", collectDeadline, d.recordFinalSettings},

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -47,6 +48,7 @@ type drill struct {
 	abort      context.CancelCauseFunc // ends the drill, see broke
 
 	applications []application
+	revisions    revisiongap.Watch
 	partBegan    time.Duration // of the part that runs, or that failed
 
 	occurrence  harness.Occurrence
@@ -80,7 +82,8 @@ func newDrill(p plan, o Options) *drill {
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
-	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo}}
+	preload := bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo, Aged: p.aged()}
+	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: preload}
 	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
 	d.applications = d.newApplications()
 	return d

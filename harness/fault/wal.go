@@ -34,8 +34,8 @@ func (f TruncateWAL) Inject(ctx context.Context, s harness.Strike) ([]string, er
 	return each(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error { return damageWAL(ctx, h, "truncate") })
 }
 
-// RemoveWALSegment removes the newest segment of the write-ahead log, and kills etcd. A log has only one until it has grown
-// to 64 MB.
+// RemoveWALSegment removes the newest segment of the write-ahead log, and kills etcd. A new cluster has only one
+// until its log has grown to 64 MB.
 type RemoveWALSegment struct{ Who harness.Selector }
 
 func (f RemoveWALSegment) String() string {

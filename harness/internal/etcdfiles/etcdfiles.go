@@ -42,6 +42,8 @@ type File struct {
 	// Identity changes with the content of a file, and when data are replaced. It is "" if the file does not exist, and
 	// for a directory without data.
 	Identity string `json:",omitempty"`
+	// Parts names the files of a directory with data that etcd needs at its start.
+	Parts []string `json:",omitempty"`
 	// Text is the content of a configuration file, unless that has a private key or is very large.
 	Text string `json:",omitempty"`
 }

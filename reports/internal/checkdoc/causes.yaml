@@ -210,6 +210,9 @@
     - cause: node-not-ready
       mistake: A real node, or one of its Pods, does not become ready again.
       remedy: Check the address in `kubelet.conf` and in the manifests' probes. A kubelet registers its node only when it starts.
+    - cause: application-awaits-revision
+      mistake: The restore took the revision back. An application failed its check until the drill advanced the revision.
+      remedy: Restore with `--bump-revision 1000000000 --mark-compacted`. The bump must exceed the writes since the backup.
     - cause: application-down
       mistake: etcd is back, but an application of `cluster.yaml` fails its check.
       remedy: At the end, resume or restart the application, and wait until its check passes.
@@ -258,6 +261,9 @@
     - cause: wal-deleted
       mistake: Files of etcd's write-ahead log were deleted. They are a part of the member's data.
       remedy: Delete nothing in etcd's data directory. Replace a member that has lost its log.
+    - cause: data-files-deleted
+      mistake: The database, the Raft snapshots or a part of the log were removed from a data directory, and etcd cannot start.
+      remedy: Delete nothing in etcd's data directory. Replace or restore a member that has lost such a file.
     - cause: data-removed-under-etcd
       mistake: Data were moved or deleted under a running etcd, which loses them at its next restart.
       remedy: Leave the data directory alone while etcd runs.

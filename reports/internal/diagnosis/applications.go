@@ -6,6 +6,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
+// applicationAwaitsRevision fits an application that was down until the drill advanced the revision.
+func applicationAwaitsRevision(d *drill) *mistake {
+	restored := d.hosts(d.restored)
+	if restored == nil || d.violated(broken) != nil {
+		return nil
+	}
+	for _, app := range d.Applications {
+		if w := app.Wait(harness.AfterRevisionAdvanced); w != nil && w.Status == harness.ApplicationUp {
+			return &mistake{
+				text:   fmt.Sprintf("The restore took the revision back, and the application %s fails until etcd passes the old revision again.", app.Name),
+				remedy: "Raise the revision by more than the writes since the backup, as --bump-revision 1000000000 --mark-compacted does.",
+				line:   d.restoreFor(restored[0]),
+			}
+		}
+	}
+	return nil
+}
+
 func applicationDown(d *drill) *mistake {
 	return d.failedApplication(harness.AfterRecovery, "etcd is back, but the application %s does not work: %s.",
 		"At the end, resume or restart the application, and wait until its check passes.")

@@ -13,16 +13,23 @@ import (
 func walDeleted(d *drill) *mistake {
 	for _, was := range d.DisksBegan {
 		is := lists.Find(d.DisksAfter, func(is harness.HostDisk) bool { return is.Host == was.Host && !is.Off && is.Error == "" })
-		if is == nil || is.LogRestored || is.LogHead == was.LogHead {
+		if is == nil || is.LogRestored {
+			continue
+		}
+		if is.LogHead == was.LogHead && countLogFiles(*is) >= countLogFiles(was) {
 			continue
 		}
 		return &mistake{
 			fmt.Sprintf("etcd's write-ahead log on %s was deleted: it is a part of the member's data, not a log file.", was.Host),
 			"Delete nothing in etcd's data directory; a member that has lost its log must be replaced.",
-			cmp.Or(lastOf(d.on(was.Host), all(removes, mentions("wal"))), d.wiper(was.Host)),
+			cmp.Or(lastOf(d.on(was.Host), all(removes, mentions("wal"))), d.wiper(was.Host), d.lineOf(d.effect(was.Host, harness.ObjectData, harness.ChangeModified), removes)),
 		}
 	}
 	return nil
+}
+
+func countLogFiles(disk harness.HostDisk) int {
+	return lists.Count(disk.Files, func(f harness.DiskFile) bool { return strings.HasSuffix(f.Path, harness.LogExt) })
 }
 
 func diskStillFull(d *drill) *mistake {

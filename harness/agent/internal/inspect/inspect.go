@@ -169,6 +169,7 @@ func (in *inspection) describe(f *etcdfiles.File) {
 		if len(segments) > 0 { // etcd has data if it has a log: wal.Exist in server/etcdserver/bootstrap.go
 			f.Identity = directoryIdentity(filepath.Dir(segments[0]))
 		}
+		f.Parts = dataParts(f.Path, segments)
 		f.Readers, f.Writers = in.accounts.access(append(segments, f.Path+"/member/snap/db")...)
 		return
 	}
@@ -180,6 +181,19 @@ func (in *inspection) describe(f *etcdfiles.File) {
 	case f.Object == harness.ObjectConfiguration && bytes.IndexByte(content, 0) < 0 && !userdir.HasPrivateKey(content):
 		f.Text = string(content)
 	}
+}
+
+// dataParts returns etcdfiles.File.Parts. It does not name single snapshots or log files, because etcd itself purges them.
+func dataParts(dir string, segments []string) (parts []string) {
+	for _, pattern := range []string{"member/snap/db", "member/snap/*.snap"} {
+		if len(glob(dir+"/"+pattern)) > 0 {
+			parts = append(parts, pattern)
+		}
+	}
+	if len(segments) > 1 {
+		parts = append(parts, "all but one file of the write-ahead log")
+	}
+	return parts
 }
 
 // directoryIdentity tells a directory from an earlier one at its path. It includes the time of birth where the file

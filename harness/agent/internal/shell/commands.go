@@ -83,6 +83,7 @@ var commands = map[string]command{
 	"wget":      getURL,
 	"xargs":     eachArgs,
 
+	"firedrill-age":    ageMember,
 	"firedrill-damage": damageFile,
 }
 

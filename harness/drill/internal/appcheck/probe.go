@@ -159,6 +159,17 @@ func (p *Probe) Await(ctx context.Context, stage harness.ApplicationStage, lease
 	return harness.ApplicationWait{Stage: stage, From: from, Until: p.recorder.Now(), Status: r.state.Status, Text: r.state.Text}
 }
 
+// AwaitOnePass runs the check until it passes, and records no state. Run must have ended.
+func (p *Probe) AwaitOnePass(ctx context.Context, stage harness.ApplicationStage, timeout time.Duration) harness.ApplicationWait {
+	from := p.recorder.Now()
+	state := harness.ApplicationState{Status: harness.ApplicationUnseen}
+	_ = wait.Until(ctx, interval, p.app.Name+" works", func(ctx context.Context) (bool, string) { // state has the result
+		state = p.check(ctx).state
+		return state.Status == harness.ApplicationUp || p.recorder.Now() >= from+timeout, ""
+	})
+	return harness.ApplicationWait{Stage: stage, From: from, Until: p.recorder.Now(), Status: state.Status, Text: state.Text}
+}
+
 // RunBeforeStrike runs the application's command before-strike. It returns the problem, "" if the command succeeds.
 func (p *Probe) RunBeforeStrike(ctx context.Context) (problem string) {
 	p.say("running before-strike of %s", p.app.Name)

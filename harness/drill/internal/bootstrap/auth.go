@@ -58,8 +58,10 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 		return err
 	}
 	defer to.Close()
-	if err := growLog(ctx, to, prefix+"never"); err != nil {
-		return fmt.Errorf("let the log grow: %w", err)
+	if !c.Site.Recorder.Evidence().Aged {
+		if err := growLog(ctx, to, prefix+"never"); err != nil {
+			return fmt.Errorf("let the log grow: %w", err)
+		}
 	}
 	for _, do := range []func() error{
 		func() error { return addAdmins(ctx, to, admins) },

@@ -42,6 +42,9 @@ func (c *Cluster) Boot(ctx context.Context) error {
 	}
 	c.Site.Recorder.Mark(harness.Booted)
 	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "%s serving after %d ms", words.Count(len(c.Site.Cluster.Initial), "member"), (c.Site.Recorder.Now() - begun).Milliseconds())
+	if err := c.confirmAge(ctx); err != nil {
+		return err
+	}
 	return c.authenticate(ctx)
 }
 

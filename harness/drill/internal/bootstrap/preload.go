@@ -27,9 +27,11 @@ type Preload struct {
 	Generated dataset.Spec  // keys that are made up
 	From      string        // where a snapshot of the user's is, instead; "": none
 	Info      *dataset.Info // describes From; nil: it is not known
+	Aged      bool          // see package ageing
 }
 
-// Preload gives every host that the cluster is created on the same snapshot, if the user asked for one.
+// Preload gives every host that the cluster is created on the same snapshot, if the user asked for keys or the
+// cluster is aged.
 func (c *Cluster) Preload(ctx context.Context) (err error) {
 	path, info, err := c.file(ctx)
 	if err != nil || path == "" {
@@ -38,9 +40,11 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 	if path == c.snapshotFile() {
 		defer func() { err = errors.Join(err, os.Remove(path)) }()
 	}
-	c.Site.Cluster.KeyOwners.Preloaded = info.Revision
-	c.Site.Recorder.SetPreloaded(c.Kept(info.Dataset))
-	c.Site.Recorder.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", words.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
+	if c.Plan.From != "" || c.Plan.Generated.Keys > 0 {
+		c.Site.Cluster.KeyOwners.Preloaded = info.Revision
+		c.Site.Recorder.SetPreloaded(c.Kept(info.Dataset))
+		c.Site.Recorder.Say(harness.DrillEvent, "", "preloading %s (%d bytes)", words.Count(int(info.Dataset.Keys), "key"), info.Dataset.Bytes)
+	}
 	founders := c.founders()
 	return c.Site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
 		if !slices.Contains(founders, h.Name()) {
@@ -62,8 +66,9 @@ func (c *Cluster) Preload(ctx context.Context) (err error) {
 // exists.
 const restoreScript = `set -e; data=%s wal=%s
 %s snapshot restore ` + snapshotOnHost + ` --data-dir "$data/preload"%s
+%s
 mv "$data/preload/member" "$data/member"
-if [ "$wal" != "$data/member/wal" ]; then mkdir -p "$wal"; mv "$data"/member/wal/* "$wal"; fi
+if [ "$wal" != "$data/member/wal" ]; then mkdir -p "$wal"; chmod 700 "$wal"; mv "$data"/member/wal/* "$wal"; fi
 rm -r "$data/preload" ` + snapshotOnHost
 
 // restore makes a host's data directory from the snapshot that lies on it.
@@ -74,13 +79,13 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	for _, name := range []string{"name", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token"} {
 		member += " --" + name + " " + words.Quote(etcdconfig.Of(flags).Get(name))
 	}
-	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member))
+	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member, c.ageCommands()))
 	if err != nil {
 		return err
 	}
 	if out.ExitCode != 0 {
 		printed := withhold.Error(errors.New(out.Stderr), c.Site.Recorder.Output.EtcdLog) // it quotes the data that it cannot read
-		return fmt.Errorf("restore the preloaded snapshot on %s: %s exited with status %d: %w", h.Name(), hosts.Etcdutl(), out.ExitCode, printed)
+		return fmt.Errorf("create the data directory on %s with %s: exit status %d: %w", h.Name(), hosts.Etcdutl(), out.ExitCode, printed)
 	}
 	return c.Site.GiveToEtcd(ctx, h, at.Dir, at.WAL)
 }
@@ -133,7 +138,7 @@ func (c *Cluster) file(ctx context.Context) (string, dataset.Info, error) {
 		info, err := dataset.Read(ctx, c.Plan.From, c.Site.Recorder.Evidence().TrafficPrefix)
 		return c.Plan.From, info, err
 	}
-	if c.Plan.Generated.Keys == 0 {
+	if c.Plan.Generated.Keys == 0 && !c.Plan.Aged {
 		return "", dataset.Info{}, nil
 	}
 	path := c.snapshotFile()

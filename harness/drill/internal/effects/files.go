@@ -29,6 +29,7 @@ func (f *files) update(now etcdfiles.State, byEtcd bool) (found []harness.StepEf
 			e.Added, e.Removed = onlyIn(after, before), onlyIn(before, after)
 			found = append(found, e)
 		}
+		found = append(found, lostParts(was, is)...)
 		found = append(found, accessChanges(was, is)...)
 		if is.Mode == "" {
 			is.Text, is.Mode, is.Owner, is.Readers = was.Text, was.Mode, was.Owner, was.Readers
@@ -72,6 +73,15 @@ func contentChange(was, is etcdfiles.File, byEtcd bool) harness.EffectChange {
 		return harness.ChangeReplaced
 	}
 	return harness.ChangeModified
+}
+
+// lostParts returns an effect if the same data have lost files. New files are no effect, because etcd creates them.
+func lostParts(was, is etcdfiles.File) []harness.StepEffect {
+	lost := onlyIn(was.Parts, is.Parts)
+	if len(lost) == 0 || was.Identity != is.Identity {
+		return nil
+	}
+	return []harness.StepEffect{{Object: is.Object, Name: is.Path, Change: harness.ChangeModified, Removed: lost}}
 }
 
 // accessChanges compares the owner and the mode. If the access has changed by a directory above or by a file within, that

@@ -98,6 +98,16 @@ func (r *Recorder) SetPreloaded(keys *harness.Dataset) {
 	r.update(func(ev *harness.Evidence) { ev.DatasetBefore = keys })
 }
 
+// SetAged records that the cluster serves from aged data.
+func (r *Recorder) SetAged() {
+	r.update(func(ev *harness.Evidence) { ev.Aged = true })
+}
+
+// SetRevisionGap records the revisions that were written after the last backup.
+func (r *Recorder) SetRevisionGap(gap *harness.RevisionGap) {
+	r.update(func(ev *harness.Evidence) { ev.RevisionGap = gap })
+}
+
 // SetSteadyState records the cluster in its steady state.
 func (r *Recorder) SetSteadyState(version string, members []harness.MemberView, leases []harness.LeaseView) {
 	r.update(func(ev *harness.Evidence) { ev.EtcdVersion, ev.Before, ev.LeasesBefore = version, members, leases })

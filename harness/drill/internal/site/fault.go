@@ -29,10 +29,10 @@ func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []
 	return hosts, err
 }
 
-// RemovesLog reports whether a fault leaves a member without a write-ahead log.
+// RemovesLog reports whether a fault leaves a member without the log entries of this drill.
 func RemovesLog(f harness.Fault) bool {
 	switch f.(type) {
-	case fault.WipeData, fault.RemoveWALSegment: // a young log has one segment
+	case fault.WipeData, fault.RemoveWALSegment: // they fit into one segment
 		return true
 	}
 	return false

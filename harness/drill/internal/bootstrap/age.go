@@ -1,0 +1,48 @@
+package bootstrap
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/observe"
+)
+
+// ageCommands returns the lines of restoreScript that age the restored member.
+func (c *Cluster) ageCommands() string {
+	if !c.Plan.Aged {
+		return ""
+	}
+	const ageLog = `firedrill-age log "$data/preload/member"`
+	if c.Plan.From != "" && c.Plan.Info == nil {
+		return ageLog // a user's snapshot has its real history
+	}
+	return ageLog + `; firedrill-age history "$data/preload/member"`
+}
+
+// confirmAge records that the cluster serves from the aged data. It may not, because a unit or a wrapper script can give etcd
+// another data directory than its settings name.
+func (c *Cluster) confirmAge(ctx context.Context) error {
+	if !c.Plan.Aged {
+		return nil
+	}
+	var view harness.MemberView
+	err := wait.Until(ctx, wait.Often, "the cluster's Raft term is known", func(ctx context.Context) (bool, string) {
+		view = observe.Members(ctx, c.Site.Hosts.Targets()[:1])[0]
+		return view.Error == "", fmt.Sprintf("%s: %s", view.Host, view.Error)
+	})
+	if err != nil {
+		return err
+	}
+
+	recorder := c.Site.Recorder
+	if view.Term < ageing.Term {
+		recorder.Say(harness.WarningEvent, view.Host, "the cluster could not be aged, because etcd did not start from the data in %s", c.Site.Hosts.DataDir(view.Host).Dir)
+		return nil
+	}
+	recorder.SetAged()
+	recorder.SayRoutine(harness.DrillEvent, "", "the cluster is aged: it has Raft snapshots, and the beginning of its log is purged")
+	return nil
+}

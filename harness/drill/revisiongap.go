@@ -1,0 +1,85 @@
+package drill
+
+import (
+	"context"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
+	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+)
+
+const (
+	// gapSeconds is how long the traffic needs to close the gap. It exceeds the longest wait for an application.
+	gapSeconds = 150
+	// maxGap and maxLag limit the writes before and after the recovery. They stay below
+	// the longest run of other clients' revisions that check.Linearizable accepts.
+	maxGap = 40_000
+	maxLag = 60_000
+	// advanceTimeout bounds the writes. A slow cluster gets a smaller gap.
+	advanceTimeout = time.Minute
+	// unseenRevisions allows for the revisions that applications were told after the traffic's last write.
+	unseenRevisions = 500
+)
+
+// needsRevisionGap reports whether a restore could take the revision back under an application. A sweep has no gap, because
+// its time would count against the policy. Neither has a scenario whose space quota leaves no room for it.
+func (d *drill) needsRevisionGap() bool {
+	mayRestore := d.plan.kind.manual && d.site.Backups.Job.Every > 0
+	hasRoom := d.scenario.Given.Room == 0
+	return mayRestore && hasRoom && len(d.applications) > 0 && !d.judges(check.LossWithinPolicy{})
+}
+
+// openRevisionGap advances the revision between the last backup and the strike: see package revisiongap.
+func (d *drill) openRevisionGap(ctx context.Context) error {
+	if !d.needsRevisionGap() {
+		return nil
+	}
+	size := min(int64(d.plan.traffic.Rate+probeRate)*gapSeconds, maxGap)
+	gap := harness.RevisionGap{From: d.revisions.Highest()}
+	gap.To = max(gap.From, d.advanceRevision(ctx, gap.From+size))
+
+	d.revisions.Open(gap, d.recorder.Now())
+	d.recorder.SetRevisionGap(&gap)
+	d.recorder.Say(harness.DrillEvent, "", "wrote %d revisions after the last backup, as if that backup were hours old", gap.To-gap.From)
+	return ctx.Err()
+}
+
+// advanceRevision returns the revision that it has reached. A failure is only a warning, because the checks allow for a gap
+// that the traffic closes.
+func (d *drill) advanceRevision(ctx context.Context, target int64) int64 {
+	bounded, cancel := context.WithTimeout(ctx, advanceTimeout)
+	defer cancel()
+	reached, err := revisiongap.Advance(bounded, d.site.Hosts, target)
+	if err != nil && ctx.Err() == nil {
+		d.recorder.Say(harness.WarningEvent, "", "the revision could not be advanced to %d: %v", target, err)
+	}
+	return reached
+}
+
+// recordRevisionGap records whether the traffic has closed the gap. If it is still open and applications are down, the drill
+// closes it and checks them again. That shows whether the revision is the cause.
+func (d *drill) recordRevisionGap(ctx context.Context) error {
+	d.recorder.SetRevisionGap(d.revisions.Gap())
+
+	var down []*declaredApplication
+	for _, app := range d.applications {
+		if declared, ok := app.(*declaredApplication); ok && declared.recovered == harness.ApplicationDown {
+			down = append(down, declared)
+		}
+	}
+	if lag := d.revisions.Lag(); len(down) == 0 || lag == 0 || lag > maxLag {
+		return nil
+	}
+
+	for _, app := range down {
+		app.endProbe() // its outage must not end by our help
+	}
+	target := d.revisions.Highest() + unseenRevisions
+	d.recorder.Say(harness.DrillEvent, "", "the revision went backwards: advancing it to %d, to see whether the applications wait for it", target)
+	if d.advanceRevision(ctx, target) >= target {
+		parallel.Each(down, func(_ int, app *declaredApplication) { app.recordAfterRevisionGap(ctx) })
+	}
+	return nil
+}

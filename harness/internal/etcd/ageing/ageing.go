@@ -1,0 +1,73 @@
+package ageing
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
+	"go.uber.org/zap"
+)
+
+// The position of an aged member. All members of a cluster get the same one.
+const (
+	// Term is the Raft term. A new or restored cluster serves from term 2.
+	Term = 40
+	// Revision is the revision at which Compact leaves a database, unless its keys are newer.
+	Revision = 1_000_000
+
+	lastPurgedIndex = 2_000_000 // the log begins after this entry
+	snapshotCount   = 5         // etcd's default for --max-snapshots
+	// entriesPerSnapshot makes the oldest log file longer than the 4 KiB by which a drill recognises a member's data.
+	entriesPerSnapshot = 100
+	lastIndex          = lastPurgedIndex + (snapshotCount+1)*entriesPerSnapshot
+)
+
+// fileAge is the age of the files that etcd no longer writes to. A quiet cluster needs such old files at its next start.
+const fileAge = 40 * 24 * time.Hour
+
+// Age gives a member Raft snapshots, and a log whose beginning is purged. memberDir is the directory "member" that
+// `etcdutl snapshot restore` has created. The member keeps its ID, its peers and its keys.
+func Age(memberDir string) error {
+	snapDir := filepath.Join(memberDir, "snap")
+	snapshotter := snap.New(zap.NewNop(), snapDir)
+	restored, err := snapshotter.Load()
+	if err != nil {
+		return fmt.Errorf("read the Raft snapshot in %s: %w", snapDir, err)
+	}
+	if err := os.Remove(filesIn(snapDir, ".snap")[0]); err != nil {
+		return err
+	}
+
+	walDir := filepath.Join(memberDir, "wal")
+	if err := replaceLog(walDir, snapshotter, restored); err != nil {
+		return fmt.Errorf("replace the write-ahead log in %s: %w", walDir, err)
+	}
+	if err := markApplied(memberDir, restored.GetMetadata().GetConfState()); err != nil {
+		return err
+	}
+	return backdate(append(filesIn(snapDir, ".snap"), filesIn(walDir, ".wal")[0]))
+}
+
+// filesIn returns the paths of the files with an extension, the oldest first.
+func filesIn(dir, extension string) (paths []string) {
+	entries, _ := os.ReadDir(dir) // etcd's packages have just read or written it
+	for _, entry := range entries {
+		if filepath.Ext(entry.Name()) == extension {
+			paths = append(paths, filepath.Join(dir, entry.Name()))
+		}
+	}
+	return paths
+}
+
+// backdate makes the last file fileAge old, and each earlier one a day older than the next.
+func backdate(paths []string) error {
+	for i, path := range paths {
+		modified := time.Now().Add(-fileAge).AddDate(0, 0, i+1-len(paths))
+		if err := os.Chtimes(path, modified, modified); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,29 @@
+package diagnosis
+
+import (
+	"fmt"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// dataFilesDeleted fits a member that exits, if the last change to its data removed some of their files.
+func dataFilesDeleted(d *drill) *mistake {
+	for _, host := range d.Hosts {
+		e := d.effect(host, harness.ObjectData, harness.ChangeModified, harness.ChangeRemoved, harness.ChangeReplaced, harness.ChangeCreated)
+		if e == nil || e.Change != harness.ChangeModified || len(e.Removed) == 0 {
+			continue
+		}
+		exit := d.lastExit(host)
+		exitsSince := exit != nil && !exit.Asked && exit.At > d.began
+		if !exitsSince || d.serves(host) {
+			continue
+		}
+		return &mistake{
+			text:   fmt.Sprintf("etcd on %s cannot start, because the recovery removed %s from %s.", host, words.And(e.Removed), e.Name),
+			remedy: "Delete nothing in etcd's data directory; a member that has lost such a file must be replaced or restored.",
+			line:   d.lineOf(e, all(removes, mentions(e.Name)), removes),
+		}
+	}
+	return nil
+}
