@@ -11,6 +11,7 @@ retry() {
         "$@" && return
         sleep 1
     done
+    echo "timed out waiting for: $*" >&2
     return 1
 }
 

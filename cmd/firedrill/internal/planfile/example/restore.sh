@@ -32,6 +32,6 @@ done
 
 deadline=$((SECONDS + 60))
 until etcdctl --endpoints "http://${nodes[0]}:2379" endpoint health --cluster; do
-    [ "$SECONDS" -lt "$deadline" ] || exit 1
+    ((SECONDS < deadline)) || { echo "timed out waiting for etcd to become healthy" >&2; exit 1; }
     sleep 1
 done
