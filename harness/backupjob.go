@@ -62,10 +62,15 @@ type JobFailure struct {
 	Host     string `json:"host"`
 	ExitCode int    `json:"exit_code"`
 	Problem  string `json:"problem"` // completes a sentence that begins with "the job"
+	// Begun and Took are the time of the run. They are 0 if the job removed a backup, and in evidence of older versions.
+	Begun time.Duration `json:"begun_ns,omitempty"`
+	Took  time.Duration `json:"took_ns,omitempty"`
 	// Unscheduled: its timer or cron would not start it.
 	Unscheduled bool `json:"unscheduled,omitempty"`
-	// InOutage: etcd did not answer, and the job destroyed the older backups.
+	// InOutage: etcd did not answer, and the job destroyed its newest good backup.
 	InOutage bool `json:"in_outage,omitempty"`
+	// AmongOldBackups: the job found many old backups, and removed the wrong ones.
+	AmongOldBackups bool `json:"among_old_backups,omitempty"`
 	// Doubt says why the drill may be the cause; "": it is not.
 	Doubt string `json:"doubt,omitempty"`
 

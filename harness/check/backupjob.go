@@ -29,7 +29,7 @@ func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	switch job := ev.BackupJob; {
 	case job != nil && job.Failure != nil:
 		// The job begins after the traffic, and its failure ends the drill.
-		return judgeJobFailure(job.Failure, delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], endOfJob(ev)))
+		return judgeJobFailure(job.Failure, ev.Machine, delay.Between(ev.Machine, ev.Marks[harness.TrafficBegan], endOfJob(ev)))
 	case job == nil || job.Delivered == 0:
 		return notSeen("the backup job was not seen to end")
 	default:
@@ -52,18 +52,22 @@ func endOfJob(ev *harness.Evidence) time.Duration {
 	return end
 }
 
-// judgeJobFailure judges a failure of the user's job. d is the delay while the job ran.
-func judgeJobFailure(f *harness.JobFailure, d delay.Delay) harness.Result {
+// judgeJobFailure judges a failure of the user's job. d is the delay in that phase of the drill, for evidence that lacks
+// the time of the run.
+func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Delay) harness.Result {
 	text := fmt.Sprintf("the job on %s %s", f.Host, f.Problem)
 	if f.Output != "" {
 		text += "; it printed: " + f.Output
 	}
+	starved := delay.StarvedAtTheEnd(m, f.Begun, f.Begun+f.Took)
 	switch {
 	case f.Doubt != "" && f.File != "":
 		return notSeen("%s; at %s:%d, %s", f.Doubt, path.Base(f.File), f.Line, text)
 	case f.Doubt != "":
 		return notSeen("%s; %s", f.Doubt, text)
-	case mayBeThisMachine(text, d):
+	case starved != "" && delay.IsTimeout(f.ExitCode, f.Output):
+		return notSeen("%s: %s", starved, text)
+	case isDiskFull(text), f.Took == 0 && mayBeThisMachine(text, d):
 		return notSeen("this machine may be the cause: %s", text)
 	}
 	return violated(nil, "%s", text)
@@ -73,7 +77,11 @@ func judgeJobFailure(f *harness.JobFailure, d delay.Delay) harness.Result {
 // the failed run is not recorded, so a shortage of CPU counts only together with a stall.
 func mayBeThisMachine(problem string, d delay.Delay) bool {
 	timedOut := strings.Contains(problem, "deadline exceeded")
-	return strings.Contains(strings.ToLower(problem), "no space left") || (timedOut && d.MayHaveStalled() && d.ExplainsTimeout())
+	return isDiskFull(problem) || (timedOut && d.MayHaveStalled() && d.ExplainsTimeout())
+}
+
+func isDiskFull(problem string) bool {
+	return strings.Contains(strings.ToLower(problem), "no space left")
 }
 
 // BackupSurvives holds when the disaster leaves a usable file of the user's own backup job.

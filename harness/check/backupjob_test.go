@@ -1,6 +1,8 @@
 package check_test
 
 import (
+	"time"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
@@ -17,6 +19,17 @@ func jobFailed(f harness.JobFailure) func(*harness.Evidence, *book) {
 	return usersJob(harness.BackupJobRecord{Delivered: 1, Failure: &f, FailureAfter: &f})
 }
 
+// starvedFrom starves the machine for ten seconds, without a stall.
+func starvedFrom(from time.Duration) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Machine.BusyPeriods = []harness.BusyPeriod{{From: from, To: from + 10*time.Second, Slowdown: 30}}
+	}
+}
+
+func jobFailedAfterAMinute(output string) func(*harness.Evidence, *book) {
+	return jobFailed(harness.JobFailure{Output: output, Begun: time.Minute, Took: 5 * time.Second})
+}
+
 func jobFiles(files ...harness.BackupFile) func(*harness.Evidence, *book) {
 	return usersJob(harness.BackupJobRecord{Files: files})
 }
@@ -26,6 +39,9 @@ var backupJobCases = []judged{
 	{delivers, "the second run left nothing", jobFailed(harness.JobFailure{}), harness.Violated},
 	{delivers, "the hosts lack a program", jobFailed(harness.JobFailure{Doubt: "the drill's hosts lack gsutil"}), harness.Inconclusive},
 	{delivers, "a timeout on a busy machine", all(jobFailed(harness.JobFailure{Output: slowBackup.Problem}), whileTooBusy), harness.Inconclusive},
+	{delivers, "a timeout while starved", all(jobFailedAfterAMinute("Connection timed out"), starvedFrom(time.Minute)), harness.Inconclusive},
+	{delivers, "another error while starved", all(jobFailedAfterAMinute("unknown flag"), starvedFrom(time.Minute)), harness.Violated},
+	{delivers, "a timeout long after a delay", all(jobFailedAfterAMinute(slowBackup.Problem), starvedFrom(0), whileTooBusy), harness.Violated},
 	{delivers, "no run ended", usersJob(harness.BackupJobRecord{}), harness.Inconclusive},
 	{backupJob, "the user's job left nothing", jobFailed(harness.JobFailure{}), harness.Violated},
 	{backupJob, "the user's job delivered", all(usersJob(harness.BackupJobRecord{}), func(ev *harness.Evidence, _ *book) {

@@ -59,7 +59,7 @@ func (BackupJobWorks) Judge(ev *harness.Evidence) harness.Result {
 	inCollection := delay.Between(ev.Machine, ev.Marks[harness.TrafficEnded], ev.Marks[harness.Collected])
 	switch b := ev.BackupAfter; {
 	case ev.BackupJob != nil && ev.BackupJob.FailureAfter != nil:
-		return judgeJobFailure(ev.BackupJob.FailureAfter, inCollection)
+		return judgeJobFailure(ev.BackupJob.FailureAfter, ev.Machine, inCollection)
 	case b == nil:
 		return notSeen("the backup job was not run at the end, because no member served")
 	case b.Verified:

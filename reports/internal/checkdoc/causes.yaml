@@ -70,7 +70,7 @@
       mistake: The runbook uses the wrong name or location for the backup.
       remedy: Use the name that the job gives the backup, and a place that outlasts the disaster.
     - cause: backup-job-broken
-      mistake: Your backup job fails after the recovery, was left stopped, or destroys the backups during an outage.
+      mistake: Your backup job fails after the recovery, was left stopped, or destroys its newest backup when it prunes or during an outage.
       remedy: Start and enable the job at the end of the runbook, and run it once. Let it remove old backups only after it has verified the new one.
     - cause: backups-stopped
       mistake: When the disaster struck, the newest backup was older than the job's schedule allows.

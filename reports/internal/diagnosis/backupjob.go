@@ -92,6 +92,9 @@ func jobBrokenByRecovery(d *drill) *mistake {
 		return nil
 	}
 	f := d.BackupJob.FailureAfter
+	if f.AmongOldBackups {
+		return &mistake{"The backup job " + f.Problem + ".", "Sort the backups by time and remove only the oldest, as in `ls -t | tail -n +8`.", lineOfJob(f)}
+	}
 	if f.InOutage {
 		return &mistake{"The backup job " + f.Problem + ".", "Remove or overwrite a backup only after the new one is verified.", lineOfJob(f)}
 	}

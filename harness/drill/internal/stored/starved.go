@@ -19,19 +19,6 @@ import (
 // minTimeout is etcdctl's dial timeout, the shortest of the usual tools.
 const minTimeout = 2 * time.Second
 
-// A long command is judged by its last seconds, because the timeout passed there. These cover the default of etcdctl, and
-// those of Ansible.
-const (
-	shortTimeout = 5 * time.Second
-	longTimeout  = 15 * time.Second
-)
-
-// exitOfTimeout is the status with which timeout(1) exits when the time is up.
-const exitOfTimeout = 124
-
-// timeoutMessage matches the messages of etcdctl, ssh, curl, systemd and Ansible, but no flag such as --dial-timeout.
-var timeoutMessage = lazyregexp.New(`(?i)deadline ?exceeded|unhealthy cluster|timed out|i/o timeout|\btimeout (was|when|waiting|exceeded)|expected time frame`)
-
 // sudoTimeout is Ansible's message for a sudo that did not answer. The hosts' sudo asks for no password, so it was slow.
 const sudoTimeout = "waiting for privilege escalation prompt"
 
@@ -112,7 +99,7 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 		case !failed(step):
 			succeeded[c] = true
 		case step.By != "" && !succeeded[c] && mayHaveTimedOut(step) && !lackedQuorum(ev, step.At):
-			if reason := starvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
+			if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
 				first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
 				began = step.At
 			}
@@ -138,15 +125,15 @@ func starvedFailure(ev *harness.Evidence) string {
 	}
 	machine := machineInRecovery(ev)
 	if ev.Procedure.TimedOut {
-		return starvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
+		return delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
 	}
 	failure := *ev.Procedure.Failure
-	timedOut := failure.ExitCode == exitOfTimeout || timeoutMessage.MatchString(failure.Output)
+	timedOut := delay.IsTimeout(failure.ExitCode, failure.Output)
 	// A starved host may run a command after the runbook has given it up.
 	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
 	// An ssh that times out before it reaches its host leaves no step.
 	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
-		if reason := starvedAtTheEnd(machine, last, ended); reason != "" {
+		if reason := delay.StarvedAtTheEnd(machine, last, ended); reason != "" {
 			return reason
 		}
 	}
@@ -158,7 +145,7 @@ func starvedFailure(ev *harness.Evidence) string {
 	case strings.Contains(failure.Output, sudoTimeout) && delay.Between(ev.Machine, began, ended).ExplainsOverrun(0):
 		return "this machine was too busy"
 	case timedOut:
-		return starvedAtTheEnd(machine, began, ended)
+		return delay.StarvedAtTheEnd(machine, began, ended)
 	}
 	return ""
 }
@@ -195,20 +182,6 @@ func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
 // a timeout also counts, if it was silent or was killed.
 func mayHaveTimedOut(step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	said := step.Output.ExitCode == exitOfTimeout || timeoutMessage.MatchString(words.LastLine(printed))
+	said := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
 	return failed(step) && (said || (printed == "" || step.ExitUnknown) && step.Took >= minTimeout)
-}
-
-// starvedAtTheEnd describes the starvation in the last seconds of a command, or returns "".
-func starvedAtTheEnd(machine harness.MachineRecord, began, ended time.Duration) string {
-	return cmp.Or(starvedDuring(machine, max(began, ended-longTimeout), ended), starvedDuring(machine, max(began, ended-shortTimeout), ended))
-}
-
-// starvedDuring describes the starvation between two moments, or returns "" if it took less than half of that time.
-func starvedDuring(machine harness.MachineRecord, from, to time.Duration) string {
-	d := delay.Between(machine, from, to)
-	if d.Lost < max(delay.MinForTimeout, d.Span/2) {
-		return ""
-	}
-	return fmt.Sprintf("this machine was starved for %.1f s of the %.1f s before the failure", d.Lost.Seconds(), d.Span.Seconds())
 }

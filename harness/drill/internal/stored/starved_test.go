@@ -8,6 +8,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
+// exitOfTimeout is the status of timeout(1) when the time is up.
+const exitOfTimeout = 124
+
 const deadline = "Error: context deadline exceeded"
 
 // failedWith returns the evidence of a runbook whose last step ran from second 30 to second 60, and printed an error.

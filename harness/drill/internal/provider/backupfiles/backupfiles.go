@@ -58,12 +58,6 @@ func Write(ctx context.Context, h harness.Host, path string, content io.Reader) 
 	return run(ctx, h, harness.Streams{In: content}, `cat >"$1"`, rclone+`rcat "$1"`, path)
 }
 
-// Copy copies a file within its location. A new directory gets the owner and the mode of the file's directory.
-func Copy(ctx context.Context, h harness.Host, from, to string) error {
-	const inDir = `install -d $(stat -c '-o %u -g %g -m %a' "${1%/*}") "${2%/*}"; cp -p "$1" "$2"`
-	return run(ctx, h, harness.Streams{}, inDir, rclone+`copyto "$1" ":s3:${2#s3://}"`, from, to)
-}
-
 // Remove removes a file if it exists, and the directories below location that this leaves empty.
 func Remove(ctx context.Context, h harness.Host, location, path string) error {
 	const inDir = `rm -f "$1"; cd "$2"; rmdir -p --ignore-fail-on-non-empty "$(dirname "${1#"$2"}")" || true`

@@ -17,6 +17,7 @@ import (
 type attempt struct {
 	asked       time.Duration // when the drill began to prepare it
 	begun, took time.Duration
+	started     time.Time // begun, by the hosts' clock
 	results     []result
 	written     []file // are new or changed
 	fresh       []file // those of them that hold the current data, the newest first
@@ -67,6 +68,9 @@ func (a attempt) mayCollideWith(last attempt) bool {
 	return !slices.Equal(a.formats(), last.formats())
 }
 
+// timeZones are the offsets from UTC at which it may be another day.
+var timeZones = []time.Duration{0, -12 * time.Hour, 14 * time.Hour}
+
 // isDated reports whether a backup's path has today's day and month, in any time zone.
 func (a attempt) isDated() bool {
 	for _, f := range a.fresh {
@@ -103,8 +107,7 @@ const catchUp = time.Second
 
 // try starts the job once.
 func (j *Job) try(ctx context.Context) (a attempt, err error) {
-	now := j.site.Recorder.Now
-	a.asked = now()
+	asked := j.site.Recorder.Now()
 	current := j.lowestRevision(ctx)
 	if err := wait.For(ctx, catchUp); err != nil {
 		return a, err
@@ -114,9 +117,18 @@ func (j *Job) try(ctx context.Context) (a attempt, err error) {
 			return a, err
 		}
 	}
+	a, err = j.tryNow(ctx, current)
+	a.asked = asked
+	return a, err
+}
+
+// tryNow starts the job on the files of the last scan. Its backups must have the current revision.
+func (j *Job) tryNow(ctx context.Context, current int64) (a attempt, err error) {
+	now := j.site.Recorder.Now
 	before := j.catalog.files
 	start := j.scheduler.prepare(ctx)
 	a.begun = now()
+	a.started = time.Now()
 	a.results = start()
 	a.took = now() - a.begun
 	for _, r := range a.results {
@@ -128,6 +140,10 @@ func (j *Job) try(ctx context.Context) (a attempt, err error) {
 	a.written = slices.DeleteFunc(slices.Clone(j.catalog.files), func(f file) bool { return slices.Contains(before, f) })
 	a.fresh = slices.DeleteFunc(slices.Clone(a.written), func(f file) bool { return f.content.problem != "" || f.content.revision < current })
 	a.failure = j.judge(a, current)
+	if a.failure != nil {
+		a.failure.Begun = a.begun
+		a.failure.Took = a.took
+	}
 	return a, nil
 }
 

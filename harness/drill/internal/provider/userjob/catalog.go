@@ -40,6 +40,7 @@ type catalog struct {
 	site     *site.Site
 	cluster  *layout.Cluster
 	files    []file                  // the newest snapshot first, and then the other files by size
+	given    map[string]bool         // the paths that were there before the first run
 	contents map[string]*content     // by SHA-256
 	unpacked map[int64]snapshot.Copy // the snapshots that were read since the last release, by revision
 }
@@ -90,6 +91,13 @@ func (c *catalog) scan(ctx context.Context) error {
 		return cmp.Or(cmp.Compare(b.content.revision, a.content.revision), cmp.Compare(b.content.size, a.content.size), cmp.Compare(a.path, b.path))
 	})
 	c.files = found
+
+	if c.given == nil {
+		c.given = map[string]bool{}
+		for _, f := range found {
+			c.given[f.path] = true
+		}
+	}
 	return nil
 }
 
@@ -100,6 +108,26 @@ func (c *catalog) machines(ctx context.Context, location string) ([]harness.Host
 		return []harness.Host{workstation}, err
 	}
 	return c.site.Hosts.WithOthers(), err
+}
+
+// onEachMachine calls a function for each machine that is on and has the files of a place.
+func (c *catalog) onEachMachine(ctx context.Context, p place, do func(harness.Host) error) error {
+	machines, err := c.machines(ctx, p.location)
+	if err != nil {
+		return err
+	}
+	if c.cluster.Job.IsOnVolume(p.location) { // sharing does not notice a change of a file's time
+		machines = append(machines, c.site.Hosts.PoweredOn(ctx)...)
+	}
+	for _, machine := range machines {
+		if p.host != "" && p.host != machine.Name() {
+			continue
+		}
+		if err := do(machine); err != nil && !errors.Is(err, harness.ErrHostOff) {
+			return err
+		}
+	}
+	return nil
 }
 
 // maxDepth is enough for a directory for each year, month, day and host.

@@ -2,12 +2,9 @@ package userjob
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 )
 
@@ -55,44 +52,4 @@ func (c *catalog) addPlaceholders(ctx context.Context) error {
 		}
 	}
 	return c.scan(ctx)
-}
-
-// backdate renames each file of today to the day before, so that the job's next run is like tomorrow's. It reports whether a
-// usable backup was among them.
-func (c *catalog) backdate(ctx context.Context, now time.Time) (usable bool, err error) {
-	var copied []file
-	for _, f := range c.files {
-		earlier := dayBefore(strings.TrimPrefix(f.path, f.location), now)
-		if earlier == "" {
-			continue
-		}
-		switch err := backupfiles.Copy(ctx, f.machine, f.path, f.location+earlier); {
-		case errors.Is(err, harness.ErrHostOff):
-		case err != nil:
-			return false, err
-		default:
-			copied = append(copied, f)
-			usable = usable || f.content.problem == ""
-		}
-	}
-	return usable, c.remove(ctx, copied)
-}
-
-// timeZones are the offsets from UTC at which it may be another day.
-var timeZones = []time.Duration{0, -12 * time.Hour, 14 * time.Hour}
-
-// dateForms are the usual ways to write a day into a file's name, as layouts for time.Format.
-var dateForms = strings.Fields("2006-01-02 20060102 2006/01/02 2006_01_02 2006.01.02 02-01-2006 02.01.2006 02012006 01-02-2006 01022006 02-Jan-2006 06-01-02 060102")
-
-// dayBefore returns a path with the day before in the place of today, in any time zone; "" if it has no known form of today.
-func dayBefore(name string, now time.Time) string {
-	for _, form := range dateForms {
-		for _, offset := range timeZones {
-			day := now.UTC().Add(offset)
-			if today := day.Format(form); strings.Contains(name, today) {
-				return strings.ReplaceAll(name, today, day.AddDate(0, 0, -1).Format(form))
-			}
-		}
-	}
-	return ""
 }

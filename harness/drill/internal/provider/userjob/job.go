@@ -48,6 +48,7 @@ func New(s *site.Site, cluster *layout.Cluster) *Job {
 // Inherit lets the job go on from its last run in an earlier drill, whose files may have today's name.
 func (j *Job) Inherit(former *Job) {
 	j.catalog.contents = former.catalog.contents
+	j.catalog.given = former.catalog.given
 	j.last = former.last
 	// The run in an outage may have written to the same paths.
 	j.last.written = slices.DeleteFunc(slices.Clone(former.catalog.files), func(f file) bool {
@@ -65,6 +66,11 @@ func (j *Job) run(ctx context.Context, n int) (taken []harness.Backup, err error
 		}
 		if j.record.Schedule, err = j.scheduler.schedule(ctx); err != nil {
 			return nil, err
+		}
+	}
+	if n == backups.BeforeStrike {
+		if err := j.backdateFirstRun(ctx); err != nil {
+			return nil, fmt.Errorf("backdate the first files of the backup job %s: %w", j.record.Name, err)
 		}
 	}
 	a, err := j.deliver(ctx)
@@ -227,7 +233,7 @@ func (j *Job) TryBackup(ctx context.Context, _ []harness.Host, _ string) (*harne
 	if err == nil && a.failure != nil {
 		err = j.explain(ctx, a)
 	} else if err == nil {
-		a.failure, err = j.tryInOutage(ctx, a)
+		a.failure, err = j.tryRetention(ctx, a)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("run the backup job %s after the recovery: %w", j.record.Name, err)

@@ -15,7 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/jobmanifest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -146,7 +145,7 @@ func (k *inKubernetes) pruning(string) jobLine {
 		if c.Script != nil {
 			text = c.Script.Source.Text()
 		}
-		return slices.ContainsFunc(shellscan.Calls(text), func(call shellscan.Call) bool { return call.Is(shellscan.Removes) })
+		return removes(text)
 	})
 	return k.lineOf(containers[max(0, at)])
 }

@@ -92,6 +92,11 @@ shift; for script; do sed -i '1a ` + readTracer + `' "$script"; done`
 
 // trace runs the job once more on a host, with a line in its scripts that logs each command.
 func (o *onHosts) trace(ctx context.Context, h jobHost) (traced, error) {
+	return o.traceWith(ctx, h, nil)
+}
+
+// traceWith is trace with further variables.
+func (o *onHosts) traceWith(ctx context.Context, h jobHost, env []string) (traced, error) {
 	var scripts []string
 	for _, f := range h.job.Scripts {
 		scripts = append(scripts, f.Path)
@@ -102,7 +107,7 @@ func (o *onHosts) trace(ctx context.Context, h jobHost) (traced, error) {
 	if err := wait.For(ctx, catchUp); err != nil {
 		return traced{}, err
 	}
-	r := o.start(ctx, h, conditions{prelude: readTracer + "; "})
+	r := o.start(ctx, h, conditions{prelude: readTracer + "; ", env: env})
 	logged, _, err := h.sh(ctx, removeTrace, scripts...)
 	sameLine := func(_ layout.File, line int) int { return line }
 	return traced{log: logged, scripts: h.job.Scripts, lineInFile: sameLine}, errors.Join(r.err, err)

@@ -31,50 +31,26 @@ const (
 	pauseTimeout = 15 * time.Second
 )
 
-// tryInOutage runs the job while every etcd is paused, as its scheduler would during a disaster. It returns a failure if that
-// leaves no usable backup. a is the last attempt.
-func (j *Job) tryInOutage(ctx context.Context, a attempt) (*harness.JobFailure, error) {
-	if len(j.hosts(ctx)) == 0 {
-		return j.judge(attempt{}, 0), nil
-	}
-	if a.isDated() && a.rewrites(j.last) {
-		moved, err := j.catalog.backdate(ctx, time.Now())
-		if err != nil {
-			return nil, err
-		}
-		if !moved {
-			j.note("", "The backup job was not tried while etcd is down, because the drill cannot give its only backup the name of an earlier day.")
-			return nil, nil
-		}
-	}
-	if err := wait.For(ctx, catchUp); err != nil {
-		return nil, err
-	}
-	seen, err := j.runInOutage(ctx, maxOutage+a.took)
-	if err != nil {
-		return nil, err
-	}
-	return j.judgeOutage(a.results[0].host, seen), nil
-}
-
 // outage has the observations of the job's run in an outage.
 type outage struct {
 	notPaused  []string      // the hosts whose etcd ran before the job; the job was not started then
 	restarted  []string      // the hosts whose etcd ran after the job
 	waited     time.Duration // after which the job had not ended; 0: it had
 	notStarted string        // why the job was not started
-	usable     int           // files, before etcd was back
+	results    []result
 }
 
-// judgeOutage returns the failure of a run in an outage, or nil. It notes what the run did not show.
-func (j *Job) judgeOutage(host string, seen outage) *harness.JobFailure {
+// isComplete reports whether the job ran to its end while etcd was down.
+func (o outage) isComplete() bool {
+	stayedDown := len(o.notPaused) == 0 && len(o.restarted) == 0
+	return stayedDown && o.waited == 0 && o.notStarted == ""
+}
+
+// judgeIncomplete returns a failure if the job was not tried in an outage. Otherwise it notes what the run did not show.
+func (j *Job) judgeIncomplete(host string, seen outage) *harness.JobFailure {
 	switch {
 	case len(seen.notPaused) > 0:
 		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: "the drill could not pause etcd on " + words.And(seen.notPaused)}
-	case seen.usable == 0:
-		f := &harness.JobFailure{Host: host, InOutage: true, Problem: "destroys every backup if it runs while etcd is down"}
-		j.scheduler.pruning(host).locate(f)
-		return f
 	case seen.notStarted != "":
 		return &harness.JobFailure{Host: host, Problem: "was not tried while etcd is down", Doubt: seen.notStarted}
 	case len(seen.restarted) > 0:
@@ -87,9 +63,8 @@ func (j *Job) judgeOutage(host string, seen outage) *harness.JobFailure {
 
 // runInOutage pauses etcd, starts the job, and lists its files when it has ended or the limit has passed. A job that still waits
 // gets etcd back, because it may be halfway through a change of the host.
-func (j *Job) runInOutage(ctx context.Context, limit time.Duration) (seen outage, err error) {
+func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func() []result) (seen outage, err error) {
 	members := j.site.Hosts.PoweredOn(ctx)
-	start := j.scheduler.prepare(ctx, failingEtcdctl)
 	j.signalEtcd(ctx, members, syscall.SIGSTOP)
 	if seen.notPaused = withRunningEtcd(ctx, members); len(seen.notPaused) > 0 {
 		j.resumeEtcd(ctx, members)
@@ -109,11 +84,10 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration) (seen outage
 		seen.waited = limit
 	}
 	err = j.catalog.scan(ctx)
-	seen.usable = len(j.catalog.usable())
 	seen.restarted = withRunningEtcd(ctx, members)
 	j.resumeEtcd(ctx, members)
 	job.Wait()
-	j.keepOutput(harness.JobInOutage, results)
+	seen.results = results
 	for _, r := range results {
 		seen.notStarted = cmp.Or(seen.notStarted, r.unscheduled)
 		err = errors.Join(err, r.err)

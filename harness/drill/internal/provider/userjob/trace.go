@@ -23,6 +23,7 @@ type tracedLine struct {
 	number   int
 	statuses []string // of its last pipeline
 	printed  string
+	backups  int // on the host before the line, if the trace counts them
 }
 
 // parseTrace returns the lines in a log, in order.
@@ -30,10 +31,11 @@ func parseTrace(logged string, scripts []layout.File) (lines []tracedLine) {
 	for _, event := range strings.Split(logged, "\036")[1:] {
 		head, printed, _ := strings.Cut(event, "\n")
 		fields := strings.Split(head, "\037")
-		if len(fields) != 3 {
+		if len(fields) != 4 {
 			continue
 		}
 		next := tracedLine{printed: printed}
+		next.backups, _ = strconv.Atoi(fields[3])
 		at := slices.IndexFunc(scripts, func(f layout.File) bool { return path.Base(f.Path) == path.Base(fields[1]) })
 		if at >= 0 {
 			number, _ := strconv.Atoi(fields[2])
@@ -90,7 +92,7 @@ func culprit(lines []tracedLine, gone bool) (found tracedLine, ok bool) {
 		case text == "":
 		case l.failed() && (!slices.ContainsFunc(calls, shellscan.Call.Answers) || strings.Contains(l.printed, "command not found")):
 			failed = append(failed, l)
-		case gone && slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Is(shellscan.Removes) }):
+		case gone && removes(text):
 			found, ok = l, true
 		}
 	}

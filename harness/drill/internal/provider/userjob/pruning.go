@@ -1,0 +1,84 @@
+package userjob
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+)
+
+// locatePruning gives a failure the line that has removed the backup in a scene. For that it takes a new backup, and repeats the
+// scene with a trace. A Pod cannot be traced while etcd is down, and has other paths than its node.
+func (j *Job) locatePruning(ctx context.Context, h *history, s scene, f *harness.JobFailure) error {
+	j.scheduler.pruning(f.Host).locate(f)
+	scheduler, isOnHosts := j.scheduler.(*onHosts)
+	hosts := j.hosts(ctx)
+	at := slices.IndexFunc(hosts, func(host jobHost) bool { return host.machine.Name() == f.Host })
+	if !isOnHosts || at < 0 || len(hosts[at].job.Scripts) == 0 {
+		return nil
+	}
+
+	h.newest = nil
+	a, err := j.tryIn(ctx, h, scene{age: 1})
+	if err != nil || len(a.fresh) == 0 {
+		return err
+	}
+	h.adopt(a)
+	if err := h.arrange(ctx, s); err != nil {
+		return err
+	}
+
+	env := []string{
+		"FIREDRILL_BACKUP_DIRS=" + strings.Join(slices.DeleteFunc(slices.Clone(j.cluster.Job.Files), harness.InS3), ":"),
+		fmt.Sprint("FIREDRILL_BACKUP_BYTES=", a.fresh[len(a.fresh)-1].content.size/2),
+	}
+	var run traced
+	if f.InOutage {
+		_, err = j.runInOutage(ctx, maxOutage+a.took, func() []result {
+			var r result
+			run, r.err = scheduler.traceWith(ctx, hosts[at], append(env, failingEtcdctl))
+			return []result{r}
+		})
+	} else {
+		run, err = scheduler.traceWith(ctx, hosts[at], env)
+	}
+	if l, ok := pruningLine(parseTrace(run.log, run.scripts)); ok {
+		f.File = filepath.Join(j.cluster.Name, l.script.From)
+		f.Line, f.Command = l.source()
+	}
+	return errors.Join(err, j.catalog.scan(ctx))
+}
+
+// pruningLine returns the last line after which the host had fewer backups. The trace does not see a bucket or another host, so
+// it falls back on the lines that remove files, and prefers one that does more than a plain rm.
+func pruningLine(lines []tracedLine) (tracedLine, bool) {
+	for i := len(lines) - 2; i >= 0; i-- {
+		if lines[i+1].backups < lines[i].backups {
+			_, text := lines[i].source()
+			return lines[i], text != ""
+		}
+	}
+
+	var plain tracedLine
+	for _, l := range slices.Backward(lines) {
+		_, text := l.source()
+		if !removes(text) || strings.HasPrefix(text, "trap ") {
+			continue
+		}
+		if !strings.HasPrefix(text, "rm ") {
+			return l, true
+		}
+		plain = l
+	}
+	return plain, plain.number > 0
+}
+
+// removes reports whether shell text has a command that removes files.
+func removes(text string) bool {
+	return slices.ContainsFunc(shellscan.Calls(text), func(c shellscan.Call) bool { return c.Is(shellscan.Removes) })
+}
