@@ -12,12 +12,17 @@ type Schedule struct {
 	Seed    int64 // of the clients' traffic
 	Members int
 	Events  []ScheduleEvent
+	// Aged makes the members begin with a Raft snapshot, a truncated log and a compacted history. Otherwise the cluster is new.
+	Aged bool
 }
 
 // String returns the text of the schedule's file.
 func (s Schedule) String() string {
-	head := fmt.Sprintf("# A schedule for `firedrill chaos --replay`.\nseed: %d\nmembers: %d\nevents:", s.Seed, s.Members)
-	return strings.Join(append([]string{head}, s.Lines()...), "\n  - ") + "\n"
+	head := fmt.Sprintf("# A schedule for `firedrill chaos --replay`.\nseed: %d\nmembers: %d\n", s.Seed, s.Members)
+	if s.Aged {
+		head += "aged: true\n"
+	}
+	return strings.Join(append([]string{head + "events:"}, s.Lines()...), "\n  - ") + "\n"
 }
 
 // Lines returns the text of each event.
@@ -66,6 +71,8 @@ type ScheduleRecord struct {
 	Unfinished string `json:"unfinished,omitempty"`
 	// Crashes has etcd's last words at the exits that no fault explains, each text once.
 	Crashes []string `json:"crashes,omitempty"`
+	// Aged is true if the schedule began on an aged cluster.
+	Aged bool `json:"aged,omitempty"`
 }
 
 // PlayedEvent is an event with its outcome.

@@ -34,6 +34,8 @@ type Search struct {
 	// Held counts the schedules that held, and Sizes counts them by their number of members.
 	Held  int         `json:"held"`
 	Sizes map[int]int `json:"held_by_members,omitempty"`
+	// Aged counts those of them that began on an aged cluster.
+	Aged int `json:"held_aged,omitempty"`
 	// Kinds counts the events of those schedules, and Overlaps their faults that struck in the middle of an operation.
 	Kinds    []KindTally `json:"kinds"`
 	Overlaps int         `json:"overlaps"`
@@ -60,6 +62,7 @@ type SearchViolation struct {
 	Detail   string   `json:"detail"`
 	Seed     int64    `json:"seed"`
 	Members  int      `json:"members"`
+	Aged     bool     `json:"aged,omitempty"`
 	Events   []string `json:"events"`
 	Original int      `json:"original_events"`
 	// Candidates counts the drills that shrinking took. Minimal: no candidate was left to try.
@@ -116,6 +119,7 @@ func (s *Search) Add(other Search) {
 	s.Took = max(s.Took, other.Took)
 	s.Interrupted = s.Interrupted || other.Interrupted
 	s.Held += other.Held
+	s.Aged += other.Aged
 	s.Overlaps += other.Overlaps
 	for members, held := range other.Sizes {
 		if s.Sizes == nil {

@@ -42,7 +42,13 @@ var exitCodes = map[harness.Verdict]int{harness.Held: 0, harness.Violated: 1, ha
 // stored evidence agree with that.
 func drillAsUser(ctx SpecContext, args ...string) reports.Report {
 	GinkgoHelper()
-	args = append([]string{"run", "--json", "--out", runsDir()}, args...)
+	return reportOfCommand(ctx, "run", args...)
+}
+
+// reportOfCommand calls a subcommand of firedrill that runs a drill, and returns the report.
+func reportOfCommand(ctx SpecContext, subcommand string, args ...string) reports.Report {
+	GinkgoHelper()
+	args = append([]string{subcommand, "--json", "--out", runsDir()}, args...)
 	return seen(func() (report reports.Report) {
 		cmd := commandOf(ctx, args...)
 		var out bytes.Buffer

@@ -182,7 +182,7 @@ func (a *app) printSchedule(o *chaosOptions, s harness.Schedule) error {
 	if err := a.checkJobs(&o.drillFlags, []batch.Job{o.jobOf(s)}); err != nil {
 		return err
 	}
-	return a.console.Result(s.String(), console.Line(map[string]any{"seed": s.Seed, "members": s.Members, "events": s.Lines()}))
+	return a.console.Result(s.String(), console.Line(map[string]any{"seed": s.Seed, "members": s.Members, "aged": s.Aged, "events": s.Lines()}))
 }
 
 // search runs a search, and prints its result.

@@ -1,7 +1,10 @@
 package drill
 
 // aged reports whether the cluster begins with the history of a long-running one. Published procedures keep a new cluster,
-// and so does a disaster that strikes while the cluster is created.
+// and so does a disaster that strikes while the cluster is created. A schedule chooses for itself.
 func (p *plan) aged() bool {
+	if s := p.scenario.Schedule; s != nil {
+		return s.Aged
+	}
 	return p.kind.manual && !p.scenario.AtBirth
 }

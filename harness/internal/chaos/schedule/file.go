@@ -28,7 +28,7 @@ const (
 )
 
 // fileKeys are the keys of a schedule's file.
-var fileKeys = []string{"seed", "members", "events"}
+var fileKeys = []string{"seed", "members", "aged", "events"}
 
 // Save writes a schedule into a directory. It returns the command that replays it with these flags, which are quoted already.
 func Save(s harness.Schedule, dir string, flags []string) (command string, err error) {
@@ -66,6 +66,10 @@ func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
 		case "members":
 			if s.Members, err = readMembers(value.Value, limits); err != nil {
 				return s, fmt.Errorf("line %d: %w", key.Line, err)
+			}
+		case "aged":
+			if err := value.Decode(&s.Aged); err != nil {
+				return s, fmt.Errorf("line %d: aged must be true or false, got %q", key.Line, value.Value)
 			}
 		case "events":
 			events = value

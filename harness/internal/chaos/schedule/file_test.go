@@ -13,6 +13,7 @@ func TestABadScheduleGetsAnErrorWithItsLine(t *testing.T) {
 		"- restart m1":             "line 1: a schedule has the keys",
 		"seed: 1\nevent: []":       `line 2: there is no key "event"`,
 		"seed: x":                  "line 1: seed must be a whole number",
+		"aged: 1y":                 "line 1: aged must be true or false",
 		"members: 10":              "line 1: members must be from 1 to 9",
 		"seed: 1\nevents: []":      "line 2: a schedule needs the key events",
 		events("restart: m1"):      "line 2: an event is one line of words",
@@ -47,6 +48,16 @@ func TestABadScheduleGetsAnErrorWithItsLine(t *testing.T) {
 	} {
 		if _, err := Read(strings.NewReader(text), Limits{NoNetwork: errors.New("no relay")}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestAScheduleIsAgedOnlyIfItsFileSaysSo(t *testing.T) {
+	// jq writes null for a key that a report omits.
+	for line, want := range map[string]bool{"": false, "aged: null": false, "aged: false": false, "aged: true": true} {
+		s, err := Read(strings.NewReader(line+"\nevents: restart m1"), Limits{})
+		if err != nil || s.Aged != want {
+			t.Errorf("%q: got aged %t and the error %v, want %t", line, s.Aged, err, want)
 		}
 	}
 }

@@ -29,6 +29,7 @@ const (
 	faultLasts        = 0.4 // a fault stays in force while other events happen
 	repairNext        = 0.3 // the next event undoes an earlier one
 	repairForQuorum   = 0.8 // the same without a quorum
+	startsAged        = 0.5 // some bugs need a Raft snapshot, and others need a log that is replayed from its first entry
 
 	maxAfter = 500 * time.Millisecond
 	maxFor   = 3 * time.Second // longer than an election with etcd's default timeout
@@ -62,6 +63,7 @@ func Generate(seed int64, limits Limits) harness.Schedule {
 			g.model = g.model.After(e)
 		}
 	}
+	s.Aged = g.chance(startsAged) // drawn last, so that the events do not depend on it
 	return s
 }
 

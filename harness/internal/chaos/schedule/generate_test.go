@@ -120,7 +120,7 @@ func TestEveryKindIsInSomeSchedulesButNotInAll(t *testing.T) {
 			in[word]++
 		}
 	}
-	for _, word := range append(Kinds(), "meanwhile") {
+	for _, word := range append(Kinds(), "meanwhile", "aged:") {
 		if in[word] == 0 || in[word] > seeds*4/5 {
 			t.Errorf("%s is in %d of %d schedules, want some, and at most four fifths", word, in[word], seeds)
 		}

@@ -26,7 +26,7 @@ type Candidate struct {
 	lacks    parts
 }
 
-// parts is a set of the parts of a schedule. Each event has three, and extraMembers is the last.
+// parts is a set of the parts of a schedule. Each event has three, and extraMembers and clusterAge are the last.
 type parts uint64
 
 const (
@@ -37,6 +37,7 @@ const (
 
 	wholeEvent         = itself | itsPause | itsOverlap
 	extraMembers parts = 1 << (partsPerEvent * Length) // those beyond UsualMembers
+	clusterAge         = extraMembers << 1
 )
 
 func (p parts) ofEvent(i int) parts   { return p << (partsPerEvent * i) }
@@ -96,7 +97,8 @@ func (s *Shrinker) candidates() (all []Candidate) {
 	return all
 }
 
-// steps returns the sets of parts to leave out: each half, each kind, each event, each overlap, all pauses, and the extra members.
+// steps returns the sets of parts to leave out: each half, each kind, each event, each overlap, all pauses, the extra members,
+// and the age of the cluster.
 func (s *Shrinker) steps() (steps []parts) {
 	var halves [2]parts
 	var pauses parts
@@ -116,6 +118,9 @@ func (s *Shrinker) steps() (steps []parts) {
 	if s.resizable && s.original.Members > UsualMembers {
 		steps = append(steps, extraMembers)
 	}
+	if s.original.Aged {
+		steps = append(steps, clusterAge)
+	}
 	return steps
 }
 
@@ -131,6 +136,7 @@ func (s *Shrinker) ofKind(kind string) (events parts) {
 // without returns the original without some parts, and without the events that the model then refuses.
 func (s *Shrinker) without(lacks parts) Candidate {
 	rest := harness.Schedule{Seed: s.original.Seed, Members: s.original.Members}
+	rest.Aged = s.original.Aged && !lacks.has(clusterAge)
 	if lacks.has(extraMembers) {
 		rest.Members = UsualMembers
 	}

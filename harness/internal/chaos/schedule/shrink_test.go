@@ -76,6 +76,19 @@ func TestSchedulesShrinkToAPlantedCause(t *testing.T) {
 	}
 }
 
+func TestAShrunkScheduleIsAgedOnlyIfItsCauseNeedsThat(t *testing.T) {
+	onAnyCluster := inOrder("pause-etcd")
+	onAgedCluster := func(s harness.Schedule) bool { return s.Aged && onAnyCluster(s) }
+	for _, s := range (cause{shows: onAgedCluster}).violated(5) {
+		if best, _ := shrink(t, s, onAnyCluster); best.Aged {
+			t.Errorf("got\n%s\nwant a schedule on a new cluster", best)
+		}
+		if best, _ := shrink(t, s, onAgedCluster); !best.Aged || len(best.Events) != 1 {
+			t.Errorf("got\n%s\nwant one event on an aged cluster", best)
+		}
+	}
+}
+
 // A step is given up by bad luck once in 27 times, and a schedule takes about six steps.
 func TestACauseThatShowsTwoTimesInThreeShrinksToo(t *testing.T) {
 	const schedules, atLeast = 40, 28

@@ -55,6 +55,9 @@ func (a attempt) first(matches func(harness.Finding) bool) harness.Finding {
 // tally returns a drill that held as a search of one schedule.
 func (a attempt) tally() reports.Search {
 	one := reports.Search{EtcdVersion: a.report.EtcdVersion, VersionMismatch: a.report.VersionMismatch, Held: 1, Sizes: map[int]int{a.schedule.Members: 1}}
+	if a.report.Schedule.Aged {
+		one.Aged = 1
+	}
 	for _, e := range a.report.Schedule.Played {
 		k := reports.KindTally{Kind: e.Kind, Played: 1, Missed: e.Missed}
 		if e.Missed == "" {

@@ -52,7 +52,7 @@ func searchWith(t *testing.T, limit, shrinkFor time.Duration, judge func(harness
 }
 
 func reportOf(s harness.Schedule, dir, check string) (reports.Report, error) {
-	r := reports.Report{Directory: dir, Schedule: &harness.ScheduleRecord{}}
+	r := reports.Report{Directory: dir, Schedule: &harness.ScheduleRecord{Aged: s.Aged}}
 	for _, e := range s.Events {
 		r.Schedule.Played = append(r.Schedule.Played, harness.PlayedEvent{Kind: e.Kind, Missed: map[string]string{"compact": "refused"}[e.Kind]})
 	}
@@ -85,6 +85,22 @@ func TestASearchThatHoldsCountsItsEventsAndKeepsNoEvidence(t *testing.T) {
 	}
 	if r.Verdict != harness.Held || r.Held != 40 || played != 400 || len(r.kept) > 0 {
 		t.Errorf("got %s, %d schedules, %d events and the evidence %v, want held, 40, 400 and none", r.Verdict, r.Held, played, r.kept)
+	}
+}
+
+func TestASearchSaysWhichSchedulesWereAged(t *testing.T) {
+	if r := searchWith(t, time.Hour, time.Hour, holds); r.Aged == 0 || r.Aged == r.Held {
+		t.Errorf("got %d aged schedules of %d, want some but not all", r.Aged, r.Held)
+	}
+
+	r := searchWith(t, time.Hour, time.Hour, func(s harness.Schedule) string {
+		if s.Aged {
+			return "linearizable"
+		}
+		return ""
+	})
+	if len(r.Violations) != 1 || !r.Violations[0].Aged {
+		t.Errorf("got the violations %+v, want one on an aged cluster", r.Violations)
 	}
 }
 

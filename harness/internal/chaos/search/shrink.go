@@ -26,6 +26,7 @@ func (s *search) shrink(ctx context.Context, found attempt) reports.SearchViolat
 	}
 	v.Events = best.schedule.Lines()
 	v.Members = best.schedule.Members
+	v.Aged = best.schedule.Aged
 	v.Detail = best.finding(v.Check).Detail
 	v.Report = best.report
 	if played := best.report.Schedule; played != nil {

@@ -56,6 +56,9 @@ func searchSentence(s reports.Search) string {
 
 func violationOf(v reports.SearchViolation) Section {
 	s := Section{Title: fmt.Sprintf("The schedule, on %s", words.Count(v.Members, "member")), List: v.Events}
+	if v.Aged {
+		s.Title += " of an aged cluster"
+	}
 	s.addFact("violated", v.Check+": "+words.FirstLine(v.Detail))
 	if played := v.Report.Schedule; played != nil {
 		for _, e := range lists.Filter(played.Played, func(e harness.PlayedEvent) bool { return e.Missed != "" }) {
@@ -134,6 +137,10 @@ func coverageOf(search reports.Search) Section {
 	s.addFact("schedules", strings.Join(lists.Map(slices.Sorted(maps.Keys(search.Sizes)), func(members int) string {
 		return fmt.Sprintf("%d on %s", search.Sizes[members], words.Count(members, "member"))
 	}), ", "))
+	if search.Aged > 0 {
+		s.addFact("aged", fmt.Sprintf("%d of them began with Raft snapshots and a compacted history", search.Aged))
+	}
+
 	var played, tookEffect int
 	var counts []string
 	for _, k := range slices.SortedStableFunc(slices.Values(search.Kinds), func(a, b reports.KindTally) int { return cmp.Compare(b.TookEffect, a.TookEffect) }) {
@@ -192,6 +199,9 @@ func scheduleOf(r reports.Report) Section {
 	s := Section{Title: "The schedule"}
 	if r.Schedule == nil {
 		return s
+	}
+	if r.Schedule.Aged {
+		s.Title += ", on an aged cluster"
 	}
 	for _, e := range r.Schedule.Played {
 		if e.Missed != "" {

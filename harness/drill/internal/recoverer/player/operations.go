@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
@@ -64,9 +65,17 @@ func (p *player) maintain(ctx context.Context, e harness.ScheduleEvent, underWay
 			_, err = member.Defragment(ctx, &etcdserverpb.DefragmentRequest{})
 			return err
 		}
-		_, err = c.Compact(ctx, status.Header.Revision/2, clientv3.WithCompactPhysical()) // the checks of watchers read the newer half
+		_, err = c.Compact(ctx, p.middleOfHistory(status.Header.Revision), clientv3.WithCompactPhysical()) // the checks of watchers read the newer half
 		return err
 	})
+}
+
+// middleOfHistory returns the revision halfway between the cluster's first revision and the current one.
+func (p *player) middleOfHistory(current int64) int64 {
+	if p.site.Recorder.Evidence().Aged {
+		return (ageing.Revision + current) / 2
+	}
+	return current / 2
 }
 
 func (p *player) moveLeader(ctx context.Context, to string) error {

@@ -85,7 +85,7 @@ func (o outcome) broke() bool {
 
 // play plays the events until one stalls, repairs everything, and records how it went.
 func (p *player) play(ctx context.Context) error {
-	record := harness.ScheduleRecord{Planned: len(p.events)}
+	record := harness.ScheduleRecord{Planned: len(p.events), Aged: p.site.Recorder.Evidence().Aged}
 	var again []harness.ScheduleEvent
 	for rest := p.events; len(rest) > 0 && record.Unfinished == ""; {
 		if err := p.checkSound(ctx, rest[0]); err != nil {

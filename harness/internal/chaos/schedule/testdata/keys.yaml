@@ -8,6 +8,9 @@
     - key: members
       meaning: the size of the cluster, from 1 to 9. m1 leads at the start.
       default: 3, or the members of `--cluster`
+    - key: aged
+      meaning: if `true`, the members begin with a Raft snapshot, a truncated log and a compacted history
+      default: "`false`"
     - key: events
       meaning: a list of 1 to 1,000 events; required
 
