@@ -87,6 +87,9 @@ var siteCases = []judged{
 	{members, "another peer's address", lists(func(m []harness.Member) { m[1].PeerURLs = m[0].PeerURLs }), harness.Violated},
 	{members, "an address that is nobody's", lists(func(m []harness.Member) { m[1].ClientURLs = append(m[1].ClientURLs, "http://old:2379") }), harness.Violated},
 	{members, "no address", lists(func(m []harness.Member) { m[1].ClientURLs = nil }), harness.Violated},
+	{members, "no address, and it does not serve", all(lists(func(m []harness.Member) { m[1].ClientURLs = nil }), func(ev *harness.Evidence, _ *book) {
+		ev.After[1].Serves = false
+	}), harness.Violated},
 	{members, "names exchanged", lists(func(m []harness.Member) { m[1].Name, m[2].Name = "m3", "m2" }), harness.Violated},
 	{members, "another one was added", all(sited, func(ev *harness.Evidence, _ *book) {
 		ev.Hosts = append(ev.Hosts, "m4")

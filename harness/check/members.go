@@ -173,6 +173,9 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 			return fmt.Sprintf("lists %s to its peers at %s", m.Name, text)
 		}
 		if len(m.ClientURLs) == 0 { // a member publishes them once it takes part
+			if its, _ := viewOf(ev.After, own.Host); its.Serves && its.MemberID == m.ID {
+				return fmt.Sprintf("lists %s without a client URL, although that member serves", m.Name)
+			}
 			return fmt.Sprintf("lists %s, whose etcd never joined it", m.Name)
 		}
 		if text := leadsElsewhere(ev, m.ClientURLs, own.ClientURL, alsoOwn(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })); text != "" {
