@@ -86,3 +86,101 @@ func TestALackExplainsNothingThatCameBeforeIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAMemberWasBrokenEarlierOnlyByItsOwnChangeAndStart(t *testing.T) {
+	laterStart := func(host string, start *harness.EtcdStart) func(*harness.Evidence) {
+		return func(ev *harness.Evidence) {
+			ev.Starts = append(ev.Starts, harness.HostStart{Host: host, At: 5 * time.Second, EtcdStart: start})
+		}
+	}
+	failedTask := func(step harness.StepRecord) func(*harness.Evidence) {
+		step.Number = 3
+		step.Kind = harness.StepTask
+		step.Output.ExitCode = 1
+		return func(ev *harness.Evidence) { ev.Steps = append(ev.Steps, step) }
+	}
+	afterTheLack := func(call harness.StepCall) func(*harness.Evidence) {
+		return func(ev *harness.Evidence) {
+			inOneStep(ev, "tool")
+			ev.Calls = append(ev.Calls, call)
+		}
+	}
+	for name, c := range map[string]struct {
+		alter func(*harness.Evidence)
+		want  bool
+	}{
+		"another host starts later":    {laterStart("m2", &harness.EtcdStart{}), true},
+		"its crash loop goes on":       {laterStart("m1", &harness.EtcdStart{Unasked: true}), true},
+		"a later start has no details": {laterStart("m1", nil), true},
+		"it started before the recovery": {func(ev *harness.Evidence) {
+			ev.Marks = map[harness.Mark]time.Duration{harness.ProcedureBegan: 3 * time.Second}
+		}, false},
+		"another host was changed":           {func(ev *harness.Evidence) { ev.Effects[0].Host = "m2" }, false},
+		"it was changed after its start":     {func(ev *harness.Evidence) { ev.Steps[0].At = 3 * time.Second }, false},
+		"another member exits":               {func(ev *harness.Evidence) { ev.Down[0].Host = "m2" }, false},
+		"it exits since the disaster":        {func(ev *harness.Evidence) { ev.Down[0].SinceDisaster = true }, false},
+		"a failure was handled meanwhile":    {failedTask(harness.StepRecord{By: "p.yml", At: 3 * time.Second}), false},
+		"a failure was handled earlier":      {failedTask(harness.StepRecord{By: "p.yml", At: time.Second}), true},
+		"a failure was handled later":        {failedTask(harness.StepRecord{By: "p.yml", At: 5 * time.Second}), true},
+		"a failed read was handled":          {failedTask(harness.StepRecord{By: "p.yml", At: 3 * time.Second, Looks: true}), true},
+		"the whole runbook failed":           {failedTask(harness.StepRecord{At: 3 * time.Second}), true},
+		"the step only waits after the lack": {afterTheLack(harness.StepCall{Step: 2, Host: "m1", Action: harness.ActionIdle}), true},
+		"the step exits after the lack":      {afterTheLack(harness.StepCall{Step: 2, Host: "m1", Action: harness.ActionExit}), true},
+		"the step works on another host":     {afterTheLack(harness.StepCall{Step: 2, Host: "m2"}), true},
+		"the lack is somewhere in the step":  {func(ev *harness.Evidence) { inOneStep(ev) }, false},
+		"the lack is on another host": {func(ev *harness.Evidence) {
+			inOneStep(ev)
+			ev.Runbook.Lacks[0].Host = "m2"
+		}, true},
+	} {
+		ev := lateLack()
+		c.alter(ev)
+		if got := Before(ev).Service; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestTheDataAreDecidedByAStartBetweenTheRecoverysBeginningAndTheLack(t *testing.T) {
+	for name, c := range map[string]struct {
+		alter func(*harness.Evidence)
+		want  bool
+	}{
+		"it started before the recovery": {func(ev *harness.Evidence) {
+			ev.Marks = map[harness.Mark]time.Duration{harness.ProcedureBegan: 3 * time.Second}
+		}, false},
+		"it started after the lack": {func(ev *harness.Evidence) { ev.Starts[0].At = 5 * time.Second }, false},
+		"another member kept its data": {func(ev *harness.Evidence) {
+			ev.After = append(ev.After, harness.MemberView{Host: "m2", Serves: true})
+			ev.Starts = append(ev.Starts, harness.HostStart{Host: "m2", EtcdStart: &harness.EtcdStart{Data: harness.OwnData}})
+		}, true},
+	} {
+		ev := lateLack()
+		ev.After[0].Serves = true
+		c.alter(ev)
+		if got := Before(ev).Data; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyALastRestoreThatEtcdRefusedDecidesTheData(t *testing.T) {
+	for name, c := range map[string]struct {
+		alter func(*harness.Evidence)
+		want  bool
+	}{
+		"it was refused": {func(*harness.Evidence) {}, true},
+		"it was repeated": {func(ev *harness.Evidence) {
+			ev.Calls = append(ev.Calls, harness.StepCall{Step: 2, Host: "m1", Subcommand: "snapshot restore"})
+		}, false},
+		"its failure was ignored": {func(ev *harness.Evidence) { ev.Steps[0].Outcome = harness.StepIgnored }, false},
+		"it was killed":           {func(ev *harness.Evidence) { ev.Steps[0].Output.Stderr = "Killed" }, false},
+	} {
+		ev := lateLack()
+		failRestore(ev)
+		c.alter(ev)
+		if got := Before(ev).Data; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

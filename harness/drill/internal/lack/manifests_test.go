@@ -48,3 +48,47 @@ func TestPartsOfManifestsAreLacksIfTheRecoveryNeedsThem(t *testing.T) {
 		}
 	}
 }
+
+func TestAPartIsComparedWithEveryEarlierPartOfItsName(t *testing.T) {
+	for name, c := range map[string]struct {
+		part harness.ManifestPart
+		want string
+	}{
+		"it is as on one host":         {harness.ManifestPart{Name: "p", Content: "a", Action: "x"}, ""},
+		"it acts as on one host":       {harness.ManifestPart{Name: "p", Content: "c", Action: "x"}, "fatal false"},
+		"it has another name":          {harness.ManifestPart{Name: "q", Content: "a", Action: "x"}, "fatal true"},
+		"etcd started on another host": {harness.ManifestPart{Host: "m1", Name: "p", Content: "a", AtStart: true}, ""},
+	} {
+		c.part.At = 20
+		ev := &harness.Evidence{
+			Marks:      map[harness.Mark]time.Duration{harness.ProcedureBegan: 10},
+			Unimitated: []harness.ManifestPart{{Name: "p", Content: "a", Action: "x"}, {Name: "p", Content: "b", Action: "y"}, c.part},
+			Starts:     []harness.HostStart{{Host: "m2", At: 20}},
+		}
+		lacks := ""
+		for _, l := range OfManifests(ev) {
+			lacks += fmt.Sprint("fatal ", l.Fatal)
+		}
+		if got := lacks; got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAPartIsBlamedOnTheStepThatWroteItsManifest(t *testing.T) {
+	steps := []harness.StepRecord{{Number: 1, Host: "m1", Place: "r.sh:1"}, {Number: 2, Host: "m2", Place: "r.sh:2"}, {Number: 2, Host: "m1", Place: "r.sh:3"}}
+	for name, c := range map[string]struct {
+		effect harness.StepEffect
+		want   string
+	}{
+		"an edit":         {harness.StepEffect{Step: 2, Host: "m1", Name: "/pod.yaml", Change: harness.ChangeModified}, "r.sh:3"},
+		"another host":    {harness.StepEffect{Step: 2, Host: "m2", Name: "/pod.yaml", Change: harness.ChangeModified}, ""},
+		"another file":    {harness.StepEffect{Step: 2, Host: "m1", Name: "/etcd.yaml", Change: harness.ChangeModified}, ""},
+		"an unknown step": {harness.StepEffect{Step: 9, Host: "m1", Name: "/pod.yaml", Change: harness.ChangeModified}, ""},
+	} {
+		_, place := writerOf(&harness.Evidence{Steps: steps, Effects: []harness.StepEffect{c.effect}}, harness.ManifestPart{Host: "m1", File: "/pod.yaml"})
+		if got := place; got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

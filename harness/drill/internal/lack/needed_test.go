@@ -84,3 +84,27 @@ func TestTheArgumentsThatWereSeenShowWhetherACallIsHarmless(t *testing.T) {
 		}
 	}
 }
+
+func TestACallIsHarmlessOnlyIfEverythingKnownAboutItIs(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind               harness.LackKind
+		name, args, source string
+		want               bool
+	}{
+		"the first of two outputs is used": {harness.LacksProgram, "kubectl", "", "n=$(kubectl get nodes); kubectl get pods", true},
+		"a notification in a condition":    {harness.LacksProgram, "mail", "", "if mail -s done ops; then", false},
+		"an image behind a function":       {harness.LacksImage, "tool", "ps", "run_tool", true},
+		"a container behind a function":    {harness.LacksContainer, "app", "ps", "run_tool", true},
+		"the log of a container":           {harness.LacksContainer, "app", "", "docker logs app", false},
+		"the arguments are harmless":       {harness.LacksProgram, "kubectl", "get pods", `kubectl exec "$@"`, false},
+		"nothing is known":                 {harness.LacksProgram, "restore", "", "", true},
+		"a missing wrapper":                {harness.LacksProgram, "timeout", "", "timeout 5 ls", true},
+		"-c is the program's own flag":     {harness.LacksProgram, "kubectl", "-c etcd exec etcd-1", "kubectl get pods", true},
+		"an argument has its name":         {harness.LacksProgram, "restore", "restore || true", "", true},
+	} {
+		seen := harness.Sighting{Missing: harness.Lack{Kind: c.kind, Name: c.name}, Args: c.args, Source: c.source}
+		if got := mayBeNeeded(seen, ""); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

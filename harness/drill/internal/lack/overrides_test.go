@@ -58,3 +58,48 @@ func TestOnlyAVariableThatNoCommandUsesIsAnOverride(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOverrideStaysALackUnlessTheRunbookStoppedForIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		alter func(*harness.Evidence)
+		want  bool
+	}{
+		"it stopped": {func(*harness.Evidence) {}, false},
+		"it asked, and stopped": {func(ev *harness.Evidence) {
+			ev.Steps = append(ev.Steps, harness.StepRecord{By: "r.sh", Command: "read -r answer"})
+		}, false},
+		"no complication":          {func(ev *harness.Evidence) { ev.Complication = nil }, true},
+		"it completed":             {func(ev *harness.Evidence) { ev.Procedure.Completed = true }, true},
+		"it hung":                  {func(ev *harness.Evidence) { ev.Procedure.TimedOut = true }, true},
+		"the lack was not fatal":   {func(ev *harness.Evidence) { ev.Runbook.Lacks[0].Fatal = false }, true},
+		"a command uses the value": {func(ev *harness.Evidence) { ev.RunbookFile = source("[ -n \"`fetch $FORCE`\" ]") }, true},
+	} {
+		ev := &harness.Evidence{
+			Complication: &harness.ComplicationRecord{Name: harness.HostUnreachable},
+			RunbookFile:  source(`[ "$FORCE" = yes ] || exit 1`),
+			Steps:        []harness.StepRecord{{By: "r.sh", Command: "scp a m3:", Output: harness.Output{ExitCode: 1, Stderr: "ssh: connect to host m3"}}},
+			Runbook:      harness.RunbookRecord{Lacks: []harness.Lack{{Kind: harness.LacksVariable, Name: "FORCE", Fatal: true}}},
+		}
+		c.alter(ev)
+		if got := len(WithoutOverrides(ev, ev.Runbook.Lacks)) > 0; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAStepMetADamagedBackupOnlyIfItsErrorSaysSo(t *testing.T) {
+	for name, c := range map[string]struct {
+		backup, command, stderr string
+		want                    bool
+	}{
+		"its status":            {"etcd-3.db", "etcdutl snapshot status $f", "Error: invalid database", true},
+		"its checksum":          {"etcd-3.db", "sha256sum -c sums", "etcd-3.db: FAILED", true},
+		"its permissions":       {"etcd-3.db", "cp $f .", "cp: etcd-3.db: Permission denied", false},
+		"no backup was damaged": {"", "test -s a.db", "", false},
+	} {
+		step := harness.StepRecord{Command: c.command, Output: harness.Output{ExitCode: 1, Stderr: c.stderr}}
+		if got := metComplication(harness.ComplicationRecord{Name: harness.BackupDamaged, Backup: c.backup}, step); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

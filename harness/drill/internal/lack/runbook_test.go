@@ -1,6 +1,7 @@
 package lack
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,5 +70,65 @@ func TestALackIsFatalIfAFunctionExitsForItsStatus(t *testing.T) {
 	}}
 	if got := OfRunbook(&harness.RunbookTrace{Sightings: []harness.Sighting{seen}, Shells: []harness.TracedShell{shell}}, nil); len(got) != 1 || !got[0].Fatal {
 		t.Errorf("got %+v, want one fatal lack", got)
+	}
+}
+
+func TestARunbookWithoutAShellHasNoLacks(t *testing.T) {
+	for _, trace := range []*harness.RunbookTrace{nil, {}} {
+		if got := OfRunbook(trace, nil); got != nil {
+			t.Errorf("%+v: got %+v, want no lacks", trace, got)
+		}
+	}
+}
+
+func TestALackThatEndedNothingIsFatalOnlyWithoutAnotherReason(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind  harness.LackKind
+		shell harness.TracedShell
+		want  bool
+	}{
+		"a login after a success":       {harness.LacksLogin, harness.TracedShell{}, true},
+		"a login after a failure":       {harness.LacksLogin, harness.TracedShell{Failed: true}, false},
+		"the only missing program":      {harness.LacksProgram, harness.TracedShell{Hung: true}, true},
+		"a program beside a fatal lack": {harness.LacksProgram, harness.TracedShell{Hung: true, Awaited: []harness.Sighting{missing(harness.LacksProgram, "aws")}}, false},
+	} {
+		lacks := OfRunbook(&harness.RunbookTrace{Sightings: []harness.Sighting{missing(c.kind, "tool")}, Shells: []harness.TracedShell{c.shell}}, nil)
+		if got := slices.ContainsFunc(lacks, func(l harness.Lack) bool { return l.Name == "tool" && l.Fatal }); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestALackIsListedOnceForEachHostAndPlace(t *testing.T) {
+	for name, c := range map[string]struct {
+		listed harness.LackKind
+		seen   harness.Sighting
+		want   int
+	}{
+		"the pull of the image":       {harness.LacksImage, harness.Sighting{Missing: harness.Lack{Name: fromRegistry, Place: "r.sh:1"}}, 1},
+		"a pull after a program":      {harness.LacksProgram, harness.Sighting{Missing: harness.Lack{Name: fromRegistry, Place: "r.sh:1"}}, 2},
+		"another image":               {harness.LacksImage, harness.Sighting{Missing: harness.Lack{Name: "other", Place: "r.sh:1"}}, 2},
+		"its message on another host": {harness.LacksProgram, harness.Sighting{Missing: harness.Lack{Name: "tool", Host: "m1"}, Printed: true}, 1},
+		"a probe at another place":    {harness.LacksProgram, harness.Sighting{Missing: harness.Lack{Name: "tool", Place: "r.sh:2"}, Probe: true}, 1},
+	} {
+		if got := len(addTo(c.seen, []harness.Lack{{Kind: c.listed, Name: "tool", Place: "r.sh:1"}})); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestTheFirstFatalCallAtAPlaceCounts(t *testing.T) {
+	for name, c := range map[string]struct {
+		firstFatal, secondFatal bool
+		want                    int
+	}{
+		"neither is fatal":    {false, false, 1},
+		"the second is fatal": {false, true, 2},
+		"both are fatal":      {true, true, 1},
+	} {
+		lacks := addTo(harness.Sighting{Missing: harness.Lack{Step: 2, Fatal: c.secondFatal}}, []harness.Lack{{Step: 1, Fatal: c.firstFatal}})
+		if got := lacks[0].Step; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
 	}
 }

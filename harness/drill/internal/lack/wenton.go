@@ -50,7 +50,7 @@ func exitsAfter(script traced.Script, s harness.Sighting) bool {
 // wasToMake reports whether a command that could not run was to make a file that a later command did not find, as with a
 // backup that was not downloaded.
 func wasToMake(s, later harness.Sighting) bool {
-	if s.Probe || later.Missing.Kind != harness.LacksFile || later.Last < s.Missing.At {
+	if later.Missing.Kind != harness.LacksFile || later.Last < s.Missing.At {
 		return false
 	}
 	return slices.ContainsFunc(strings.Fields(s.Args), func(arg string) bool {

@@ -81,3 +81,15 @@ func promise(t *testing.T, ev *harness.Evidence, c harness.Check) {
 	}
 	ev.Checks = append(ev.Checks, entry)
 }
+
+func TestAViolationWithoutACauseOrAFailedProcedureIsNotCertain(t *testing.T) {
+	ev := beforeTrials(t, "b4bb7dd-real-job")
+	ev.Starts[0].EtcdStart = nil // as in evidence of older versions
+	ev.Checks = nil
+	promise(t, ev, check.ProcedureCompleted{})
+	promise(t, ev, check.ProcedureRefused{})
+	ev.Procedure.Failure = &harness.StepFailure{Place: "r.sh:1"}
+	if cause := CertainCause(*ev); cause != nil && cause.Check == "procedure-completed" {
+		t.Errorf("got %+v, want no cause in a check that held", cause)
+	}
+}

@@ -74,3 +74,86 @@ func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestAnotherVersionExcusesTheBackupJobOnlyIfTheJobFailed(t *testing.T) {
+	for name, c := range map[string]struct {
+		job            *harness.BackupJobRecord
+		delivers, want harness.Verdict
+	}{
+		"it failed":         {&harness.BackupJobRecord{Failure: &harness.JobFailure{}}, harness.Violated, harness.Inconclusive},
+		"its PATH is wrong": {&harness.BackupJobRecord{Failure: &harness.JobFailure{OffPath: "/opt/etcdctl"}}, harness.Violated, harness.Violated},
+		"its check held":    {&harness.BackupJobRecord{Failure: &harness.JobFailure{}}, harness.Held, harness.Held},
+		"it has no failure": {&harness.BackupJobRecord{}, harness.Violated, harness.Violated},
+		"it has no record":  {nil, harness.Violated, harness.Violated},
+	} {
+		ev := &harness.Evidence{
+			EtcdVersion: "3.7.3", NodesEtcdVersion: "3.5.21", BackupJob: c.job,
+			VersionedCalls: []harness.VersionedCall{{Call: "etcdctl endpoint status", Since: "3.6"}},
+		}
+		found := []harness.Finding{{Check: "quorum-was-lost"}, {Check: "backup-job-delivers", Verdict: c.delivers}}
+		if excused, difference := excuseVersion(ev, reports.Report{Findings: found}); difference != "" {
+			found = excused
+		}
+		if got := found[1].Verdict; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestARestoreFailedOnlyWithAnErrorOfEtcdsTools(t *testing.T) {
+	for name, c := range map[string]struct {
+		number  int
+		outcome harness.StepOutcome
+		stderr  string
+		want    bool
+	}{
+		"the restore failed":      {1, harness.StepFailed, "Error: no such file", true},
+		"another step failed":     {2, harness.StepFailed, "Error: no such file", false},
+		"the failure was ignored": {1, harness.StepIgnored, "Error: no such file", false},
+		"another program failed":  {1, harness.StepFailed, "chown: invalid user", false},
+	} {
+		ev := &harness.Evidence{
+			Calls: []harness.StepCall{{Step: 1, Subcommand: "snapshot restore"}, {Step: 1, Program: "chown"}},
+			Steps: []harness.StepRecord{{Number: c.number, Outcome: c.outcome, Output: harness.Output{Stderr: c.stderr}}},
+		}
+		if got := restoreFailed(ev); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestTheNodesMayHaveAFlagOfTheirOwnFilesOrOfANewerEtcd(t *testing.T) {
+	for name, c := range map[string]struct {
+		theirs  string
+		reached harness.Mark
+		want    bool
+	}{
+		"their own flag":                    {"3.5.21", harness.Booted, true},
+		"the runbook's flag on newer nodes": {"3.7.3", harness.ProcedureBegan, true},
+		"the runbook's flag on older nodes": {"3.5.21", harness.ProcedureBegan, false},
+	} {
+		ev := &harness.Evidence{EtcdVersion: "3.6.5", NodesEtcdVersion: c.theirs, Marks: map[harness.Mark]time.Duration{c.reached: time.Second}}
+		if got := nodesMayHave(ev, "--unknown"); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestARemovedStatusCommandCountsOnlyIfTheDrillMissedIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		ours, theirs        string
+		outputMatters, want bool
+	}{
+		"its output matters":     {"3.7.3", "3.5.21", true, true},
+		"the backup is intact":   {"3.7.3", "3.5.21", false, false},
+		"only the nodes lack it": {"3.5.21", "3.7.3", true, false},
+	} {
+		ev := &harness.Evidence{
+			EtcdVersion: c.ours, NodesEtcdVersion: c.theirs, Complication: &harness.ComplicationRecord{Name: harness.HostDiskFull},
+			VersionedCalls: []harness.VersionedCall{{Call: "etcdctl snapshot status", Since: "3.6", Removed: true}},
+		}
+		if got := differenceMet(ev, c.outputMatters) != ""; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

@@ -70,3 +70,11 @@ func TestEvidenceWithoutSightingsKeepsItsDecision(t *testing.T) {
 		t.Errorf("got %+v and %+v, want both as stored", got.Runbook.Lacks, got.BackupJob.Failure)
 	}
 }
+
+func TestABackupJobWithoutAFailureHasNoLack(t *testing.T) {
+	for _, job := range []*harness.BackupJobRecord{nil, {Trace: &harness.JobTrace{TestsMount: true}}} {
+		if got := withLacks(&harness.Evidence{BackupJob: job}).BackupJob; got != job {
+			t.Errorf("got %+v, want %+v", got, job)
+		}
+	}
+}

@@ -1,7 +1,9 @@
 package stored
 
 import (
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
@@ -26,6 +28,44 @@ func TestOlderStepsGetTheirKindAndOutcome(t *testing.T) {
 		Upgrade(ev)
 		if s := ev.Steps[0]; string(s.Kind)+" "+string(s.Outcome)+" "+s.Output.Stdout != want {
 			t.Errorf("got %s, %s and the output %q, want %q", s.Kind, s.Outcome, s.Output.Stdout, want)
+		}
+	}
+}
+
+func TestOlderCommandsAreNotTakenForOtherKindsOfSteps(t *testing.T) {
+	for name, c := range map[string]struct {
+		step harness.StepRecord
+		want string
+	}{
+		"a script that runs another":  {harness.StepRecord{By: "r.sh", Name: "run b.sh", Command: "./b.sh"}, "command succeeded"},
+		"a line that calls firedrill": {harness.StepRecord{By: "r.sh", Place: "r.sh:3", Command: "firedrill host stop m1"}, "command succeeded"},
+		"a task without a status":     {harness.StepRecord{By: "p.yml", Place: "p.yml:3"}, "task succeeded"},
+	} {
+		upgradeStep(&c.step)
+		if got := fmt.Sprint(c.step.Kind, " ", c.step.Outcome); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestOlderEvidenceGetsTheMembersThatStayedDown(t *testing.T) {
+	for name, c := range map[string]struct {
+		problem string
+		started time.Duration
+		want    int
+	}{
+		"it exited":               {"etcd there has exited", 1, 1},
+		"it was started again":    {"etcd there has exited", 3, 0},
+		"it only does not answer": {deadline, 1, 0},
+	} {
+		ev := &harness.Evidence{
+			After:  []harness.MemberView{{Host: "m1", Error: c.problem}},
+			Exits:  []harness.HostExit{{Host: "m1", At: 2}},
+			Starts: []harness.HostStart{{Host: "m1", At: c.started, EtcdStart: &harness.EtcdStart{}}},
+		}
+		Upgrade(ev)
+		if got := len(ev.Down); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
 }

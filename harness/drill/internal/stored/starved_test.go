@@ -1,6 +1,7 @@
 package stored
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -191,6 +192,152 @@ func TestStarvationDoesNotExcuseAnEtcdThatExitsAfterAnEarlierChange(t *testing.T
 
 		found := []harness.Finding{{Check: "every-member-serves", Kind: harness.Promise, Verdict: harness.Violated}}
 		if got := harness.Judge(excuseStarvation(ev, found), false); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAnEtcdThatExitsByItselfOutweighsStarvation(t *testing.T) {
+	for name, c := range map[string]struct {
+		alter func(*harness.Evidence)
+		want  bool
+	}{
+		"it exits with an error": {func(*harness.Evidence) {}, true},
+		"another member timed out": {func(ev *harness.Evidence) {
+			ev.Down = append(ev.Down, harness.DownMember{Host: "m2", LastWords: deadline})
+		}, true},
+		"the exit was on another host":  {func(ev *harness.Evidence) { ev.Exits[0].Host = "m2" }, false},
+		"it was asked to exit":          {func(ev *harness.Evidence) { ev.Exits[0].Asked = true }, false},
+		"it was killed":                 {func(ev *harness.Evidence) { ev.Exits[0].Code = -1 }, false},
+		"it exited before the recovery": {func(ev *harness.Evidence) { ev.Exits[0].At = -time.Second }, false},
+	} {
+		ev := failedWith(deadline, stalled(50, 60))
+		ev.Steps = slices.Insert(ev.Steps, 0, harness.StepRecord{Number: 1, By: "r.sh", Host: "m1", At: time.Second})
+		ev.Effects = []harness.StepEffect{{Step: 1, Host: "m1"}}
+		ev.Starts = []harness.HostStart{{Host: "m1", At: 20 * time.Second, EtcdStart: &harness.EtcdStart{}}}
+		ev.Exits = []harness.HostExit{{Host: "m1", At: 21 * time.Second, EtcdExit: harness.EtcdExit{Code: 1}}}
+		ev.After = []harness.MemberView{{Host: "m1"}}
+		ev.Down = []harness.DownMember{{Host: "m1", LastWords: "permission denied"}}
+		c.alter(ev)
+
+		if got := slices.Contains(unexplainedByStarvation(ev), "every-member-serves"); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestWithoutAStarvedStepTheLastWorkMayHaveBeenCutShort(t *testing.T) {
+	for name, c := range map[string]struct {
+		later harness.StepRecord
+		want  time.Duration
+	}{
+		"work follows":                {harness.StepRecord{By: "r.sh", Command: "mv a b", At: 70 * time.Second}, 70 * time.Second},
+		"a message follows":           {harness.StepRecord{By: "r.sh", Command: "echo sorry", At: 70 * time.Second}, 30 * time.Second},
+		"a step of the drill follows": {harness.StepRecord{Command: "mv a b", At: 70 * time.Second}, 30 * time.Second},
+	} {
+		ev := failedWith("")
+		ev.Steps = append(ev.Steps, c.later)
+		if got := firstStarved(ev); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestARecoveryWasStarvedIfItsFailureOrAStepTimedOut(t *testing.T) {
+	timedOut := harness.Output{ExitCode: 1, Stderr: deadline}
+	mistake := harness.Output{ExitCode: 1, Stderr: "no such file"}
+	for name, c := range map[string]struct {
+		step    harness.StepRecord
+		failure *harness.StepFailure
+		want    bool
+	}{
+		"a runbook went on":                {harness.StepRecord{By: "r.sh", Output: timedOut}, nil, true},
+		"a documented procedure went on":   {harness.StepRecord{Output: timedOut}, nil, false},
+		"a documented step timed out":      {harness.StepRecord{Output: timedOut}, &harness.StepFailure{}, true},
+		"only the failure has the status":  {harness.StepRecord{Output: mistake}, &harness.StepFailure{ExitCode: exitOfTimeout}, true},
+		"only the failure has the message": {harness.StepRecord{Output: mistake}, &harness.StepFailure{Output: deadline}, true},
+		"the step succeeded silently":      {harness.StepRecord{}, &harness.StepFailure{}, false},
+		"another step failed":              {harness.StepRecord{Output: timedOut}, &harness.StepFailure{Step: 7}, false},
+		"the step failed on another host":  {harness.StepRecord{Output: timedOut}, &harness.StepFailure{Host: "m2"}, false},
+	} {
+		ev := failedWith("", stalled(50, 60))
+		c.step.Took = time.Minute
+		ev.Steps = []harness.StepRecord{c.step}
+		ev.Procedure.Failure = c.failure
+		if got := WasStarved(ev); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestStarvationExcusesOnlyARunbookThatHasEnded(t *testing.T) {
+	for name, c := range map[string]struct {
+		alter func(*harness.Evidence)
+		want  bool
+	}{
+		"a runbook":        {func(*harness.Evidence) {}, true},
+		"a team":           {func(ev *harness.Evidence) { ev.GameDay = &harness.GameDayRecord{} }, false},
+		"it has not ended": {func(ev *harness.Evidence) { delete(ev.Marks, harness.ProcedureEnded) }, false},
+	} {
+		ev := unfit(failedWith(deadline, stalled(50, 60)))
+		ev.Procedure.Failure.Output = sudoTimeout
+		c.alter(ev)
+		if got := WasStarved(ev); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAnExitSoonAfterTheLastStepHidesNoTimeout(t *testing.T) {
+	for name, c := range map[string]struct {
+		pause time.Duration
+		want  bool
+	}{
+		"shorter than any timeout": {1500 * time.Millisecond, false},
+		"as long as a timeout":     {minTimeout, true},
+	} {
+		ev := gaveUp(succeeded(failedWith("", stalled(70, 80))))
+		ev.Steps[0].Took = 50*time.Second - c.pause
+		if got := WasStarved(ev); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAStartByTheRecoveryEndsTheLackOfAQuorum(t *testing.T) {
+	for name, c := range map[string]struct {
+		start harness.HostStart
+		want  bool
+	}{
+		"a start in between":      {harness.HostStart{At: 15, EtcdStart: &harness.EtcdStart{}}, false},
+		"a start before the loss": {harness.HostStart{At: 5, EtcdStart: &harness.EtcdStart{}}, true},
+		"a later start":           {harness.HostStart{At: 25, EtcdStart: &harness.EtcdStart{}}, true},
+		"a start without details": {harness.HostStart{At: 15}, true},
+		"a crash loop":            {harness.HostStart{At: 15, EtcdStart: &harness.EtcdStart{Unasked: true}}, true},
+	} {
+		ev := &harness.Evidence{Marks: map[harness.Mark]time.Duration{harness.QuorumLost: 10}, Starts: []harness.HostStart{c.start}}
+		if got := lackedQuorum(ev, 20); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAnExitIsAboutTheLastWorkOnItsHost(t *testing.T) {
+	steps := []harness.StepRecord{
+		{Number: 1, By: "r.sh", Host: "m1", Command: "mv a b"},
+		{Number: 2, By: "r.sh", Host: "m2", Command: "mv a b"},
+		{Number: 3, By: "r.sh", Host: "m1", Command: "echo sorry"},
+		{Number: 4, Command: "/srv/r.sh"},
+	}
+	for name, c := range map[string]struct {
+		host string
+		want int
+	}{
+		"on a host":          {"m1", 1},
+		"on the workstation": {"", 2},
+	} {
+		step, _ := failedStep(steps, harness.StepFailure{Command: "exit 1", Host: c.host})
+		if got := step.Number; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

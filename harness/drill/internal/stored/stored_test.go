@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // The loss is by whoever found it first, the bound by whoever held it against one.
@@ -20,5 +21,22 @@ func TestFirstLossGetsThePolicysBound(t *testing.T) {
 	}
 	if got := lossOf(&a, &b); *got != (harness.Loss{LostWrites: 1, Bound: 5}) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestNothingIsDrawnForALinearizableHistory(t *testing.T) {
+	report := reports.Report{Findings: []harness.Finding{{Check: "linearizable", Verdict: harness.Held}, {Check: "members-are", Verdict: harness.Violated}}}
+	if path, err := Draw(t.TempDir(), "", report); path != "" || err != nil {
+		t.Errorf("got the picture %q and the error %v, want neither", path, err)
+	}
+}
+
+func TestSettingsThatWereSeenOnlyOnceHaveNoChanges(t *testing.T) {
+	seen := harness.Settings{Members: map[string][]string{"m1": {"pre-vote=false"}}, Auth: []string{"auth=true"}}
+	onlyAuth := harness.Settings{Auth: []string{"auth=false"}}
+	for _, s := range []harness.SettingsRecord{{Before: seen, After: onlyAuth}, {Before: onlyAuth, After: seen}} {
+		if got := changes(&harness.Evidence{Settings: s}); got != nil {
+			t.Errorf("%+v: got %+v, want nil", s, got)
+		}
 	}
 }

@@ -42,3 +42,40 @@ func TestMessagesOfDockerAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 		}
 	}
 }
+
+func TestAContainerIsALackUnlessTheRunbookMeansEtcds(t *testing.T) {
+	cluster := &layout.Cluster{Members: []layout.Member{{}, {Container: &layout.Container{Name: "kv-store"}}}}
+	for name, c := range map[string]struct {
+		container, source string
+		want              bool
+	}{
+		"a filter for another":           {lack.UnlistedContainer, "docker ps -qf name=app", true},
+		"a filter for etcd":              {lack.UnlistedContainer, "docker ps -qf name=etcd", false},
+		"a filter for its name":          {lack.UnlistedContainer, "docker ps -qf name=kv-store", false},
+		"no filter":                      {lack.UnlistedContainer, "docker ps -q", false},
+		"a filter of another program":    {lack.UnlistedContainer, "crictl ps -f name=app", false},
+		"a filter of another subcommand": {lack.UnlistedContainer, "docker rm -f name=app", false},
+		"a tool after an empty name":     {"etcdctl", "docker ps -qf name=app", false},
+		"a shell after an empty name":    {"sh", "", false},
+		"a typo in a fixed name":         {"kv_store", "", false},
+	} {
+		if got := confirms(Scope{Cluster: cluster, Calls: CallsIn(c.source)}, harness.Lack{Kind: harness.LacksContainer, Name: c.container}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAComposeFileIsALackUnlessTheRunbookChoseTheDirectory(t *testing.T) {
+	for name, c := range map[string]struct {
+		source string
+		want   bool
+	}{
+		"an absolute directory": {"cd /srv/kv", false},
+		"a relative directory":  {"cd kv", true},
+		"another command":       {"ls /srv/kv", true},
+	} {
+		if got := confirms(Scope{Calls: CallsIn(c.source)}, harness.Lack{Kind: harness.LacksFile, Name: lack.ComposeFile}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"testing/fstest"
 
@@ -137,6 +138,126 @@ func TestAForgottenSSHIsNoLackOfTheWorkstation(t *testing.T) {
 		s.Calls = CallsIn("ssh m1 uptime")
 		if _, got := s.Confirm(seen); got != c.isLack {
 			t.Errorf("%+v: got a lack: %v", c, got)
+		}
+	}
+}
+
+func confirms(s Scope, l harness.Lack) bool {
+	_, ok := s.Confirm(harness.Sighting{Missing: l})
+	return ok
+}
+
+func TestAnAddressOfTheDrillItselfIsNoLack(t *testing.T) {
+	s := Scope{Cluster: &layout.Cluster{Members: []layout.Member{{IPv6: []netip.Addr{netip.MustParseAddr("2001:db8::1")}}}}}
+	for name, c := range map[string]struct {
+		address string
+		want    bool
+	}{
+		"loopback":    {"127.0.0.1:2379", false},
+		"any address": {"0.0.0.0", false},
+		"a member's":  {"2001:db8::1", false},
+		"a registry":  {"images.example", true},
+	} {
+		_, ok := s.Confirm(harness.Sighting{Missing: harness.Lack{Kind: harness.LacksNetwork, Name: c.address}, Program: "kubeadm"})
+		if got := ok; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAnSSHPortIsALackOnlyIfTheClusterDeclaresNone(t *testing.T) {
+	for name, c := range map[string]struct {
+		declared uint16
+		tried    string
+		want     bool
+	}{
+		"another port":          {22, "2222", true},
+		"the default":           {22, "22", false},
+		"not the declared port": {2200, "2222", false},
+	} {
+		if got := confirms(Scope{Cluster: &layout.Cluster{SSHPort: c.declared}}, harness.Lack{Kind: harness.LacksSSHPort, Name: c.tried}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAnUnknownBuiltinModuleIsNoLack(t *testing.T) {
+	for name, c := range map[string]struct {
+		module string
+		want   bool
+	}{
+		"builtin":         {"ansible.builtin.etcd", false},
+		"of a collection": {"community.general.etcd3", true},
+	} {
+		if got := confirms(Scope{}, harness.Lack{Kind: harness.LacksAnsibleModule, Name: c.module}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAProgramIsALackUnlessTheUsersFilesRuleItOut(t *testing.T) {
+	cluster := &layout.Cluster{Members: []layout.Member{
+		{Host: "m1", System: layout.System{Tools: []string{"/opt/bin/etcd"}}},
+		{Host: "m2", Files: []layout.File{{Path: "/usr/bin/restore", Mode: 0o755}, {Path: "/etc/backups", Mode: 0o644}}},
+	}}
+	for name, c := range map[string]struct {
+		program, host, source string
+		want                  bool
+	}{
+		"a tool that the node's list lacks": {"/usr/bin/etcdctl", "m1", "", false},
+		"a tool in an unusual directory":    {"/srv/etcdctl", "m1", "", true},
+		"a tool of a node without a list":   {"/usr/bin/etcdctl", "m2", "", true},
+		"no tool of etcd":                   {"aws", "m1", "", true},
+		"a typo of the user's program":      {"restor", "m2", "", false},
+		"nearly the name of a data file":    {"backup", "m2", "", true},
+		"a function":                        {"fetch", "m2", "fetch() {\nsudo ls\n}\nfetch", false},
+		"a function around the program":     {"fetch", "m2", "fetch() {\ncommand fetch\n}", true},
+		"an argument":                       {"fetch", "m2", "echo fetch", true},
+	} {
+		s := Scope{Cluster: cluster, Calls: CallsIn(c.source), CopiedTo: "/opt/runbook"}
+		if got := confirms(s, harness.Lack{Kind: harness.LacksProgram, Name: c.program, Host: c.host}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestSSHWasForgottenOnlyIfTheWorkstationIsAskedAboutEtcd(t *testing.T) {
+	s := Scope{Cluster: &layout.Cluster{Members: []layout.Member{{Host: "m1"}}}, Calls: CallsIn("ssh m1 uptime")}
+	for name, c := range map[string]struct {
+		host, source string
+		want         bool
+	}{
+		"on the workstation":         {"", "systemctl stop etcd", true},
+		"on a host":                  {"m1", "systemctl stop etcd", false},
+		"another program names etcd": {"", "echo etcd; systemctl reload haproxy", false},
+		"an empty name":              {"", "systemctl stop .service", false},
+	} {
+		if got := s.forgetsSSH(harness.Sighting{Missing: harness.Lack{Name: "systemctl", Host: c.host}, Source: c.source}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAFileIsALackOnlyIfTheUserIsKnownToHaveIt(t *testing.T) {
+	files := userdir.Copy{Dir: ".", Files: []userdir.File{{Name: "scope.go"}}}
+	node := layout.Member{Files: []layout.File{{From: "all/etc/default/etcd"}}, Sources: []string{"all/etc/default/etcd"}}
+	job := &layout.BackupJob{Volumes: map[string]string{"backups": "/mnt/backups"}}
+	for name, c := range map[string]struct {
+		file    string
+		members int
+		want    bool
+	}{
+		"it was left out":                    {"doc.go", 1, true},
+		"it was copied":                      {"scope.go", 1, false},
+		"the directory itself":               {".", 1, false},
+		"of kubeadm, under systemd":          {"/etc/kubernetes/admin.conf", 3, false},
+		"on a shared volume":                 {"/mnt/backups/a.db", 3, true},
+		"on the volume of the only node":     {"/mnt/backups/a.db", 1, false},
+		"etcd's settings on the workstation": {"/etc/default/etcd", 1, false},
+	} {
+		cluster := &layout.Cluster{Members: slices.Repeat([]layout.Member{node}, c.members), Job: job}
+		if got := confirms(Scope{Cluster: cluster, Files: files, CopiedTo: "/opt/runbook"}, harness.Lack{Kind: harness.LacksFile, Name: c.file}); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
 }

@@ -1,0 +1,61 @@
+package lack
+
+import (
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func TestOnlyAWholeNameCounts(t *testing.T) {
+	for text, want := range map[string]bool{
+		"sudo aws s3": true, "${CLI:-aws}": true,
+		"aws_region": false, "laws": false, "aws2": false, "my-aws": false, "cp a .": false,
+	} {
+		if got := IsNamedIn(missing(harness.LacksProgram, "aws"), text); got != want {
+			t.Errorf("%s: got %t, want %t", text, got, want)
+		}
+	}
+}
+
+func TestALackBelongsToACommandUnlessAnotherOnItsLineNamesIt(t *testing.T) {
+	byVariable := harness.TracedCommand{Place: "r.sh:1", Text: "$CLI s3 ls"}
+	for name, c := range map[string]struct {
+		command, other harness.TracedCommand
+		want           bool
+	}{
+		"another command names it": {byVariable, harness.TracedCommand{Place: "r.sh:1", Text: "aws s3 ls"}, false},
+		"a message names it":       {byVariable, harness.TracedCommand{Place: "r.sh:1", Text: "echo aws"}, true},
+		"another line names it":    {byVariable, harness.TracedCommand{Place: "r.sh:2", Text: "aws s3 ls"}, true},
+		"a call of a function":     {harness.TracedCommand{Place: "r.sh:1", Text: "aws", Function: true}, byVariable, false},
+	} {
+		if got := Missed(script{c.other, c.command}, c.command, missing(harness.LacksProgram, "aws")); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
+	aws := missing(harness.LacksProgram, "aws")
+	image := missing(harness.LacksImage, "tool")
+	const mistake = "mv: cannot move a to b\n"
+	const noRegistry = `Error response from daemon: Get "https://images.example/v2/": dial tcp`
+	for name, c := range map[string]struct {
+		seen            harness.Sighting
+		command, output string
+		want            bool
+	}{
+		"another command may fail":      {aws, "mkdir a || true; aws s3 ls", "", true},
+		"a message may fail":            {aws, "echo aws || true; aws s3 ls", "", true},
+		"a later error":                 {aws, "aws s3 ls; mv a b", mistake, false},
+		"the last error names it":       {aws, "./fetch", mistake + "fetch: aws failed", true},
+		"an error of the pipe's reader": {aws, "./fetch", "gzip: unexpected end of file", true},
+		"an error of apt":               {missing(harness.LacksNetwork, Repository), "./fetch", mistake + "E: Unable to locate package awscli", true},
+		"a failed pull":                 {image, "./fetch", mistake + noRegistry, true},
+		"a pull is not about a program": {aws, "./fetch", mistake + noRegistry, false},
+		"a later error than the pull":   {image, "./fetch", mistake, false},
+	} {
+		if got := Explains(c.seen, c.command, c.output); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
