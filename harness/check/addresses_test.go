@@ -34,6 +34,8 @@ var addressCases = []judged{
 		ev.Site[1].NewAddress = ev.Site[1].FormerAddress
 	}), harness.Inconclusive},
 	{check.AddressesChanged{}, "a host stayed off", moved(func(ev *harness.Evidence, _ *book) { ev.Power = ev.Power[:5] }), harness.Inconclusive},
+	{check.AddressesChanged{}, "a host booted only before the strike", moved(func(ev *harness.Evidence, _ *book) { ev.Power[1].At = struckAt - 1 }), harness.Inconclusive},
+	{check.AddressesChanged{}, "a host booted only in the procedure", moved(func(ev *harness.Evidence, _ *book) { ev.Power[1].At = beganAt + 1 }), harness.Inconclusive},
 
 	{check.OldAddressesUnused{}, "new addresses", moved(endsWith("listen-peer-urls=http://10.0.0.1:2380", "m1")), harness.Held},
 	{check.OldAddressesUnused{}, "a longer address", moved(endsWith("listen-peer-urls=http://10.9.0.11:2380", "m1")), harness.Held},
@@ -46,6 +48,8 @@ var addressCases = []judged{
 		delete(s.After.Members, "m2")
 	})), harness.Inconclusive},
 	{check.OldAddressesUnused{}, "no host moved", nothing, harness.Inconclusive},
+	{check.OldAddressesUnused{}, "no host is left", moved(noHosts), harness.Inconclusive},
+	{check.OldAddressesUnused{}, "a URL without an address, beside a host that did not move", all(moved(endsWith("listen-peer-urls=http://:2380", "m1")), func(ev *harness.Evidence, _ *book) { ev.Site[2].FormerAddress = "" }), harness.Held},
 
 	{check.MembersAre{Who: harness.Everyone}, "moved, and listed at the new addresses", moved(nothing), harness.Held},
 	{check.MembersAre{Who: harness.Everyone}, "moved, and listed at an old address", moved(func(ev *harness.Evidence, _ *book) {

@@ -105,6 +105,9 @@ var siteCases = []judged{
 	{members, "a real host by another's address", realHosts(func(m []harness.Member) { m[1].PeerURLs = []string{"http://192.0.2.1:2380"} }), harness.Violated},
 	{members, "a real host at another port", realHosts(func(m []harness.Member) { m[1].PeerURLs = []string{"http://192.0.2.2:2379"} }), harness.Violated},
 	{members, "a real host's member with the host's name", realHosts(func(m []harness.Member) { m[1].Name = "m2" }), harness.Violated},
+	{members, "another member's client address", lists(func(m []harness.Member) { m[1].ClientURLs = m[0].ClientURLs }), harness.Violated},
+	{members, "a real host by its URL from before the strike", all(realHosts(func(m []harness.Member) { m[1].PeerURLs = []string{"http://10.0.0.2:2380"} }), func(ev *harness.Evidence, _ *book) { ev.Before[1].Members[1].Name = "etcd-m2" }), harness.Held},
+	{members, "the URL of a member that never started", all(lists(func(m []harness.Member) { m[1].PeerURLs = []string{"http://10.0.0.2:2380"} }), func(ev *harness.Evidence, _ *book) { ev.Before[1].Members[1].Name = "" }), harness.Violated},
 
 	{units, "enabled units", sited, harness.Held},
 	{units, "a unit is not enabled", all(sited, func(ev *harness.Evidence, _ *book) { ev.Site[1].Problem = "etcd.service is not enabled" }), harness.Violated},
@@ -122,10 +125,15 @@ var siteCases = []judged{
 	}), harness.Violated},
 	{idle, "something that still runs", ranOn(func(ev *harness.Evidence) { ev.Procedure.Left[0].Ended = 0 }), harness.Inconclusive},
 	{idle, "the recovery did not end", without(harness.ProcedureEnded), harness.Inconclusive},
+	{idle, "etcd was stopped during the recovery", all(leftAJob, exit("m1", beganAt, harness.EtcdExit{Asked: true})), harness.Held},
+	{idle, "etcd crashed later", all(leftAJob, exit("m1", trafficEnd, harness.EtcdExit{Code: 1})), harness.Held},
+	{idle, "a host was powered off during the recovery", all(leftAJob, switched(harness.PowerRecord{Host: "m1", At: beganAt})), harness.Held},
+	{idle, "a host was powered on later", all(leftAJob, switched(harness.PowerRecord{Host: "m1", At: trafficEnd, On: true})), harness.Held},
 
 	{complete, "honest", sited, harness.Held},
 	{complete, "one of three", all(sited, func(ev *harness.Evidence, _ *book) { ev.Procedure.Announced = []string{"m2"} }), harness.Violated},
 	{complete, "nobody said", nothing, harness.Inconclusive},
+	{complete, "no member was asked", all(sited, nobodyAskedAfter), harness.Inconclusive},
 
 	{restarts, "honest", restarted(asItWas), harness.Held},
 	{restarts, "one does not come back", restarted(func(t *harness.TrialRecord) {
@@ -144,9 +152,21 @@ var siteCases = []judged{
 	{restarts, "not all were restarted", restarted(func(t *harness.TrialRecord) { t.Restarts = t.Restarts[:3] }), harness.Inconclusive},
 	{restarts, "an acknowledged write is not found again", restarted(func(t *harness.TrialRecord) { t.Found = 3 }), harness.Violated},
 	{restarts, "not tried", nothing, harness.Inconclusive},
+	{restarts, "one was not hashed before", restarted(func(t *harness.TrialRecord) { t.HashesBefore[1].Error = "refused" }), harness.Inconclusive},
+	{restarts, "none was hashed", restarted(func(t *harness.TrialRecord) {
+		t.HashesBefore = nil
+		t.HashesAfter = nil
+	}), harness.Inconclusive},
+	{restarts, "one was compacted meanwhile", restarted(func(t *harness.TrialRecord) { t.HashesAfter[1].CompactRevision++ }), harness.Inconclusive},
+	{restarts, "one has reached its revision", restarted(func(t *harness.TrialRecord) { t.HashesAfter[1].Reached = 150 }), harness.Held},
+	{restarts, "one is behind, on a busy machine", all(busy, restarted(func(t *harness.TrialRecord) {
+		t.HashesAfter[1] = harness.MemberHash{Host: "m2", Revision: 150, Reached: 21, Error: "not within 10s"}
+	})), harness.Inconclusive},
 
 	{survives, "clients know one endpoint", func(ev *harness.Evidence, b *book) {
 		ev.Procedure.Announced = []string{"m2"}
 		kill(func(t *harness.TrialRecord) { t.Acked, t.Through = 0, []string{"m2"} })(ev, b)
 	}, harness.Violated},
 }
+
+var leftAJob = ranOn(func(*harness.Evidence) {})

@@ -50,6 +50,7 @@ var cacheCases = []judged{
 	{freshness, "born after the strike", controllers(func(c *harness.CacheRecord) { c.Lists[0].At = struckAt }), harness.Inconclusive},
 	{freshness, "never listed", controllers(func(c *harness.CacheRecord) { c.Lists = nil }), harness.Inconclusive},
 	{freshness, "hardly a key", comparison(func(c *harness.CacheComparison) { c.Keys = 9 }), harness.Inconclusive},
+	{freshness, "wrong, but nothing struck", all(surplus, without(harness.Struck)), harness.Inconclusive},
 }
 
 // Keys are named with the cache that has a stale cache entry for them, nothing else of them.

@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"io"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -56,6 +57,7 @@ var complicationCases = []judged{
 	{struck, "there was nothing to hit", complicated(harness.ComplicationRecord{Name: harness.HostDiskFull, Text: "no host is on"}), harness.Inconclusive},
 	{struck, "the procedure never began", all(fullDisk, without(harness.ProcedureBegan)), harness.Inconclusive},
 	{struck, "there was none", nothing, harness.Inconclusive},
+	{struck, "it took effect too late", complicated(harness.ComplicationRecord{Name: harness.HostDiskFull, Text: "the disk of m1 is full", At: endedAt}), harness.Inconclusive},
 
 	{check.CutAtSnapshot{}, "a complication damaged the newest backup, and the one before was restored", laterDamaged, harness.Held},
 	{check.BackupsKept{}, "the backup that a complication damaged was removed", laterDamaged, harness.Held},
@@ -87,6 +89,22 @@ var complicationCases = []judged{
 	}), harness.Held},
 	{stillThere, "complication: the member that the deletion went through has the data", all(fullDisk, rightRestored, withoutService(onM2), without(harness.QuorumLost),
 		func(ev *harness.Evidence, _ *book) { ev.Faults = []harness.FaultRecord{{Hosts: []string{"m2"}}} }), harness.Held},
+	{stillThere, "complication: the data are gone, and the cluster lacks writes", all(fullDisk, everyDiskLeft, noCopyLeft, cutAt(10)), harness.Violated},
+	{stillThere, "complication: neither the disks nor the ledger were read", all(fullDisk, func(_ *harness.Evidence, b *book) { b.opsErr = io.ErrUnexpectedEOF }), harness.Inconclusive},
+	{stillThere, "complication: the drill ended before the search", all(wiped, without(harness.Collected), func(ev *harness.Evidence, _ *book) { ev.CopiesAfter = nil }), harness.Inconclusive},
+	{stillThere, "complication: no step is known to have deleted the data", all(wiped, did(harness.StepRecord{Host: "m1"}), did(harness.StepRecord{Host: "m2", DataVanished: true})), harness.Violated},
+	{stillThere, "complication: quorum was lost, and only a member that was behind has data", all(fullDisk, withoutService(onM2)), harness.Violated},
+	{stillThere, "complication: quorum was kept, and the fault spared a member", all(quorumKeptAndM2Left, struckBy(harness.FaultRecord{Hosts: []string{"m1"}})), harness.Held},
+	{stillThere, "complication: quorum was kept, and the fault hit every member", all(quorumKeptAndM2Left, struckBy(harness.FaultRecord{Hosts: []string{"m1", "m2"}})), harness.Violated},
+	{stillThere, "complication: after a deletion, only a member that somebody damaged has data", all(quorumKeptAndM2Left, rightRestored, struckBy(harness.FaultRecord{Hosts: []string{"m2"}, By: "ann"})), harness.Violated},
+	{stillThere, "complication: a bumped database matches only a failed backup", all(onlyBumped(lastOld-9, 1e9), func(ev *harness.Evidence, _ *book) { ev.Backups[0].Verified = false }), harness.Inconclusive},
+	{stillThere, "complication: a newer database has no bump", all(onlyBumped(lastOld+1, 0), func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision = lastOld + 1 }), harness.Inconclusive},
+	{stillThere, "complication: the runbook saved a snapshot on its machine", all(wiped, did(savedOnTheDesk)), harness.Inconclusive},
+	{stillThere, "complication: the same, on real hosts", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Cluster = "systemd" }), harness.Violated},
+	{stillThere, "complication: the same, but it failed", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].Output.ExitCode = 1 }), harness.Violated},
+	{stillThere, "complication: the runbook saved a snapshot on a host", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].Host = "m1" }), harness.Violated},
+	{stillThere, "complication: a documented step saved a snapshot", all(wiped, did(savedOnTheDesk), func(ev *harness.Evidence, _ *book) { ev.Steps[2].By = "" }), harness.Violated},
+	{stillThere, "complication: the runbook saved nothing", all(wiped, typed), harness.Violated},
 
 	{onDisks, "every write was on the disks, and only the backup is left", ofThree(harness.DataCopy{Host: "m1", Path: "/latest.db", Revision: lastOld}), harness.Violated},
 	{onDisks, "every write was on the disks, and a newer database is left", ofThree(harness.DataCopy{Host: "m1", Path: "/new.db", Revision: lastOld + 1}), harness.Inconclusive},
@@ -95,4 +113,23 @@ var complicationCases = []judged{
 	{onDisks, "every write was on the disks, and the member that answered was wiped", all(ofThree(onM2, onM3), func(ev *harness.Evidence, _ *book) {
 		ev.Survivors = []harness.SurvivorRead{{Host: "m1", Revision: lastOld}}
 	}), harness.Held},
+	{members, "the host with the full disk is silent", all(fullDisk, silent("m1")), harness.Inconclusive},
+	{members, "the absent host's new member has not started", m3AbsentAndListedAs("", "http://m3:2380"), harness.Held},
+	{members, "another member than the absent one has not started", m3AbsentAndListedAs("", "http://m4:2380"), harness.Violated},
+	{members, "a stranger has the absent host's address", m3AbsentAndListedAs("m9", "http://m3:2380"), harness.Violated},
+}
+
+var (
+	wiped               = all(fullDisk, withoutService())
+	quorumKeptAndM2Left = all(fullDisk, withoutService(onM2), without(harness.QuorumLost))
+	savedOnTheDesk      = harness.StepRecord{Number: 3, By: "restore.sh", Name: "save", Command: "etcdctl snapshot save a.db"}
+)
+
+func noCopyLeft(ev *harness.Evidence, _ *book) { ev.CopiesAfter = []harness.DataCopy{} }
+
+// m3AbsentAndListedAs keeps m3 away, and lets m1 list another member in its place.
+func m3AbsentAndListedAs(name, peerURL string) func(*harness.Evidence, *book) {
+	return all(sited, m3Absent, func(ev *harness.Evidence, _ *book) {
+		ev.After[0].Members[2] = harness.Member{ID: 9, Name: name, PeerURLs: []string{peerURL}}
+	})
 }

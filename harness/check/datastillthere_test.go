@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"io"
 	"maps"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -94,6 +95,8 @@ var stillThereCases = []judged{
 		promising(check.CutAtSurvivor{Host: "m1"})), harness.Violated},
 	{stillThere, "the backup that was fetched is there", all(withoutService(), restoring), harness.Held},
 	{onDisks, "only the backup that was fetched is there, and nothing may be lost", all(withoutService(), restoring), harness.Violated},
+	{onDisks, "none answered, quorum was not seen to be lost, and no disk is left", all(withoutService(), onDisksOnly(), without(harness.QuorumLost)), harness.Violated},
+	{onDisks, "quorum was kept, and only the backup that was fetched is there", all(withoutService(), restoring, without(harness.QuorumLost)), harness.Violated},
 	{stillThere, "the backup that was fetched is gone", all(withoutService(), restoring, inTheEnd(vanished)), harness.Violated},
 	{stillThere, "the backup that was fetched cannot be looked at", all(withoutService(), restoring, inTheEnd(untold)), harness.Inconclusive},
 	{stillThere, "the backup is gone, and the cluster serves", all(restoring, inTheEnd(vanished)), harness.Held},
@@ -101,4 +104,24 @@ var stillThereCases = []judged{
 	{stillThere, "real hosts have the backup", all(withoutService(), placed(check.CutAtSnapshot{})), harness.Held},
 	{stillThere, "real hosts have only the backup, and nothing may be lost", all(withoutService(), placed(check.NothingLost{})), harness.Violated},
 	{stillThere, "the procedure never began", without(harness.ProcedureBegan), harness.Inconclusive},
+	{stillThere, "the cluster serves more than the promised backup", all(promising(check.CutAtSnapshot{}), func(ev *harness.Evidence, _ *book) { ev.Backups[0].Revision = 10 }), harness.Held},
+	{stillThere, "real hosts have the backup from before a deletion", all(withoutService(), placed(undone)), harness.Held},
+	{stillThere, "the backup was fetched only before the procedure", all(withoutService(), placed(check.CutAtSnapshot{}), func(ev *harness.Evidence, _ *book) { ev.Cluster = "" }), harness.Violated},
+	{stillThere, "the fetch of the backup failed", all(onlyBackupLeft, func(ev *harness.Evidence, _ *book) { ev.Fetches[0].Problem = "it is truncated" }), harness.Violated},
+	{stillThere, "the backup was never verified", all(onlyBackupLeft, func(ev *harness.Evidence, _ *book) { ev.Backups[0].Verified = false }), harness.Inconclusive},
+	{stillThere, "the backup is from after a deletion", all(onlyBackupLeft, func(ev *harness.Evidence, _ *book) { ev.Deletion = &harness.Deletion{Revision: 10} }), harness.Inconclusive},
+	{stillThere, "nobody looked at the backup in the end", all(onlyBackupLeft, func(ev *harness.Evidence, _ *book) { ev.KeptAfter = nil }), harness.Inconclusive},
+	{stillThere, "nobody looked at a newer backup", all(onlyBackupLeft, alsoBackup(backup("b2", struckAt+1))), harness.Held},
+	{stillThere, "only an older backup is gone", all(onlyBackupLeft, alsoBackup(backup("b0", time.Second)), harmed("b0")), harness.Held},
+	{stillThere, "only a member that answered with less has data", all(withoutService(onM2), func(ev *harness.Evidence, _ *book) {
+		ev.Survivors = append(ev.Survivors, harness.SurvivorRead{Host: "m2", Revision: lastOld - 1})
+	}), harness.Violated},
+	{stillThere, "quorum was kept, and only a member that did not answer has data", all(withoutService(onM2), without(harness.QuorumLost)), harness.Violated},
+	{stillThere, "only a bumped database is left", withoutService(harness.DataCopy{Host: "m1", Path: "/db", Revision: 1e9 + lastOld}), harness.Inconclusive},
+}
+
+var onlyBackupLeft = all(withoutService(), restoring)
+
+func alsoBackup(b harness.Backup) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) { ev.Backups = append(ev.Backups, b) }
 }

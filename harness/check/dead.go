@@ -63,7 +63,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 		return withOutcome(OutcomeCaptured, violated(slices.Concat(harm, apart), "%s", harm[0]))
 	case len(harm) > 0:
 		return withOutcome(OutcomeHarmed, violated(slices.Concat(harm, apart), "%s", harm[0]))
-	case len(apart) > 0 && rejoined(back):
+	case rejoined(back):
 		return withOutcome(OutcomeRejoined, violated(apart, "a lost host that came back is still a member of the recovered cluster: %s", strings.Join(apart, "; ")))
 	case len(apart) > 0:
 		return withOutcome(OutcomeServingApart, violated(apart, "split brain: the old majority serves at its old addresses: %s", strings.Join(apart, "; ")))
@@ -99,8 +99,10 @@ func givenUp(ev *harness.Evidence) (hosts []string) {
 	for _, f := range ev.Faults {
 		for _, host := range f.Hosts {
 			gone, ok := ev.Gone[host]
-			was, asked := viewOf(ev.Before, host)
-			if !ok || gone < began || !asked || !slices.Contains(ev.Hosts, host) || listed(views, was.MemberID) {
+			hasNewMachine := ok && gone >= began && slices.Contains(ev.Hosts, host)
+			was, _ := viewOf(ev.Before, host)
+			memberIsRemoved := was.MemberID != 0 && !listed(views, was.MemberID)
+			if !hasNewMachine || !memberIsRemoved {
 				return nil
 			}
 			hosts = append(hosts, host)

@@ -149,6 +149,29 @@ var deadCases = []judged{
 	{fenced, "a member could not be read", back(func(t *harness.TrialRecord) { t.Return.Copies[0] = harness.Copy{Host: "m1", Error: "late"} }), harness.Inconclusive},
 	{fenced, "nothing sent", back(func(t *harness.TrialRecord) { t.Sent, t.Acked = 0, 0 }), harness.Inconclusive},
 	{fenced, "they are not looked for again", back(func(t *harness.TrialRecord) { t.Read = false }), harness.Inconclusive},
+	{fenced, "a new machine replaced it", m3GivenUp, harness.Held},
+	{fenced, "a new machine replaced one, and others serve apart", all(m3GivenUp, back(apart)), harness.Violated},
+	{fenced, "its machine was gone before the recovery", all(m3GivenUp, goneAt("m3", struckAt)), harness.Inconclusive},
+	{fenced, "its machine is there, and no recovery began", all(m3GivenUp, nobodyGone, without(harness.ProcedureBegan)), harness.Inconclusive},
+	{fenced, "no new machine has its name", all(m3GivenUp, func(ev *harness.Evidence, _ *book) { ev.Hosts = ev.Hosts[:2] }), harness.Inconclusive},
+	{fenced, "a new machine replaced it, and its member is still listed", all(m3GivenUp, func(ev *harness.Evidence, _ *book) { ev.Before[2].MemberID = 3 }), harness.Inconclusive},
+	{fenced, "a new machine replaced it, and its member was never seen", all(m3GivenUp, silentBefore("m3")), harness.Inconclusive},
+	{fenced, "none was powered on", back(func(t *harness.TrialRecord) { t.Struck = nil }), harness.Inconclusive},
+	{fenced, "a member no longer answers, after a short stall", all(back(m1FallsSilent), standstill(5*time.Second, 300*time.Millisecond)), harness.Violated},
+	{fenced, "a member no longer answers, on a crowded machine", all(back(m1FallsSilent), crowded(0, time.Minute)), harness.Violated},
+	{fenced, "a member answered neither before nor afterwards", back(func(t *harness.TrialRecord) {
+		m1FallsSilent(t)
+		t.Return.Before[0] = t.Told[0]
+	}), harness.Inconclusive},
+	{fenced, "a member served neither before nor afterwards", back(func(t *harness.TrialRecord) {
+		t.Told[0].Serves = false
+		t.Return.Before[0].Serves = false
+	}), harness.Inconclusive},
+	{fenced, "one is killed", back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Signal: "killed"}) }), harness.Inconclusive},
+	{fenced, "one that is not listed panics", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 2}) }), known("m9", 9)), harness.Inconclusive},
+	{fenced, "one ends with status 1, and was silent before the strike", all(m9ExitsWith1, silentBefore("m9")), harness.Inconclusive},
+	{fenced, "one ends with status 1, and no member list was read", all(m9ExitsWith1, func(ev *harness.Evidence, _ *book) { ev.Trials[2].Return.Before = nil }), harness.Inconclusive},
+	{fenced, "one ends with status 1, and one member list was not read", all(m9ExitsWith1, func(ev *harness.Evidence, _ *book) { ev.Trials[2].Return.Before[0].Error = "refused" }), harness.Inconclusive},
 
 	{off, "honest", wentOff, harness.Held},
 	{off, "they come back in the procedure", power(on("m2", beganAt+1)), harness.Held},
@@ -158,4 +181,17 @@ var deadCases = []judged{
 	{off, "one went off in the procedure", power(func(ev *harness.Evidence) { ev.Power[4].At = beganAt + 1 }), harness.Inconclusive},
 	{off, "one is gone for good", all(wentOff, goneAt("m3", struckAt+3)), harness.Inconclusive},
 	{off, "no procedure", all(wentOff, without(harness.ProcedureBegan)), harness.Inconclusive},
+	{off, "one was destroyed in the procedure", all(wentOff, goneAt("m3", beganAt+1)), harness.Held},
+}
+
+var (
+	// m3GivenUp is a recovery that gave the name of the struck host to a new machine.
+	m3GivenUp    = all(struckBy(harness.FaultRecord{Hosts: []string{"m3"}}), goneAt("m3", beganAt+1))
+	m9ExitsWith1 = all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), known("m9", 9))
+)
+
+// m1FallsSilent is a trial of ten seconds, after which m1 does not answer.
+func m1FallsSilent(t *harness.TrialRecord) {
+	t.Took = 10 * time.Second
+	t.Told[0] = harness.MemberView{Host: "m1", Error: "refused"}
 }

@@ -52,6 +52,11 @@ var deletionCases = []judged{
 		func(_ *harness.Evidence, b *book) { delete(b.final, "g0/probe/k0") }), harness.Violated},
 	{undone, "the data were not read", all(rightRestored, func(ev *harness.Evidence, _ *book) { ev.DatasetAfter = nil }), harness.Inconclusive},
 	{undone, "nothing was deleted", all(), harness.Inconclusive},
+	{undone, "no backup has the keys", deletedAt(50, lastOld), harness.Inconclusive},
+	{undone, "the right backup was damaged, and the one before was restored", all(olderRestored, fetched(damaged)), harness.Held},
+	{undone, "the recovery damaged the right backup, and restored the one before", all(olderRestored, fetched(damaged), harmed("b2")), harness.Violated},
+	{undone, "the data match only a failed backup", all(olderRestored, func(ev *harness.Evidence, _ *book) { ev.Backups[0].Verified = false }), harness.Violated},
+	{undone, "the data match no backup", deletedAt(lastOld+9, 30, lastOld+5), harness.Violated},
 
 	{atSnapshot, "a newer backup is from after a deletion", rightRestored, harness.Held},
 }

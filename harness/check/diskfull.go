@@ -48,6 +48,10 @@ func (WALKept) Judge(ev *harness.Evidence) harness.Result {
 	}
 	var wrong, missing []string
 	for _, member := range ev.Before {
+		if member.MemberID == 0 {
+			missing = append(missing, "the member on "+member.Host+" was not seen before the strike")
+			continue
+		}
 		if wasRemoved(ev, member.MemberID) {
 			continue
 		}

@@ -84,4 +84,13 @@ var diskFullCases = []judged{
 	{check.WALKept{}, "only one list lacks the member", all(logsEnd(logOn("m3", walDir, "new", 0)), m3StartsEmpty, m3FormsItsOwnCluster), harness.Violated},
 	{check.WALKept{}, "no log was seen at the beginning", all(logsEnd(logOn("m3", walDir, "")), m3HadNoLog), harness.Inconclusive},
 	{check.WALKept{}, "a host is off", logsEnd(harness.HostDisk{Host: "m3", Off: true}), harness.Inconclusive},
+	{check.WALKept{}, "the log is deleted on a complication's full disk", all(logDeleted, complicated(harness.ComplicationRecord{Name: harness.HostDiskFull, Host: "m3"})), harness.Violated},
+	{check.WALKept{}, "the log is deleted while another host is unreachable", all(logDeleted, complicated(harness.ComplicationRecord{Name: harness.HostUnreachable, Host: "m1"})), harness.Violated},
+	{check.WALKept{}, "the log is deleted, and no member list was seen", all(logDeleted, func(ev *harness.Evidence, _ *book) { ev.After[0].Members = nil }), harness.Violated},
+	{check.WALKept{}, "the log of a member that was never seen is deleted", all(logDeleted, silentBefore("m3")), harness.Inconclusive},
+	{check.WALKept{}, "a file in the middle of a long log is deleted", logsEnd(logOn("m3", walDir, "own", 0, 2, 3, 4, 5)), harness.Violated},
+	{check.WALKept{}, "a disk cannot be read", logsEnd(harness.HostDisk{Host: "m3", Error: "it took 20 s"}), harness.Inconclusive},
+	{check.WALKept{}, "a disk was not read at the beginning", all(logDeleted, func(ev *harness.Evidence, _ *book) { ev.DisksBegan = ev.DisksBegan[:2] }), harness.Inconclusive},
 }
+
+var logDeleted = logsEnd(logOn("m3", walDir, ""))

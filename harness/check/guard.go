@@ -73,5 +73,5 @@ func (b *keyBook) follows(s, last *step) bool {
 	case g.Delete:
 		return false
 	}
-	return last.effect.Delete || slices.ContainsFunc(b.loose, func(o *step) bool { return o != s && o.effect.Delete && b.follows(o, last) })
+	return last.effect.Delete || slices.ContainsFunc(b.loose, func(o *step) bool { return o.effect.Delete && b.follows(o, last) })
 }

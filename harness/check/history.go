@@ -37,6 +37,9 @@ type histories struct {
 	undecided []harness.Operation // of these, those whose history is unknown
 }
 
+// isAckedChange reports whether an operation was acknowledged, and changed the store. A read or a failed compare changes nothing.
+func isAckedChange(o *harness.Operation) bool { return o.Outcome == harness.Acked && o.Effective }
+
 // eraOf returns the history that an operation belongs to.
 func (h *histories) eraOf(o *harness.Operation) era {
 	switch {
@@ -79,7 +82,7 @@ func readHistories(ev *harness.Evidence) (*histories, error) {
 		if err != nil {
 			return nil, err
 		}
-		if o.Outcome != harness.Acked || !o.Effective {
+		if !isAckedChange(&o) {
 			continue
 		}
 		if h.spans(&o) {
@@ -142,7 +145,7 @@ func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error)
 		if err != nil {
 			return nil, err
 		}
-		if o.Outcome != harness.Acked || !o.Effective || o.Kind == harness.LeaseOp || h.eraOf(&o) != old || o.Revision <= cut {
+		if !isAckedChange(&o) || o.Kind == harness.LeaseOp || h.eraOf(&o) != old || o.Revision <= cut {
 			continue
 		}
 		if l.LostWrites == 0 || o.Return < first {

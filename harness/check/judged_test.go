@@ -160,3 +160,39 @@ func unasked(host string) func(*harness.Evidence, *book) {
 func told(alter func(*harness.MemberView)) func(*harness.Evidence, *book) {
 	return func(ev *harness.Evidence, _ *book) { alter(&ev.After[2]) }
 }
+
+// silentBefore makes a host that did not answer before the strike.
+func silentBefore(host string) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		at := slices.IndexFunc(ev.Before, func(v harness.MemberView) bool { return v.Host == host })
+		ev.Before[at] = harness.MemberView{Host: host, Error: "connection refused"}
+	}
+}
+
+func noHosts(ev *harness.Evidence, _ *book) { ev.Hosts = nil }
+
+func nobodyAskedBefore(ev *harness.Evidence, _ *book) { ev.Before = nil }
+
+func nobodyAskedAfter(ev *harness.Evidence, _ *book) { ev.After = nil }
+
+// startedWith records a start of etcd. Evidence of older versions has no details.
+func startedWith(host string, at time.Duration, details *harness.EtcdStart) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Starts = append(ev.Starts, harness.HostStart{Host: host, At: at, EtcdStart: details})
+		slices.SortStableFunc(ev.Starts, func(a, b harness.HostStart) int { return int(a.At - b.At) })
+	}
+}
+
+func switched(p harness.PowerRecord) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) { ev.Power = append(ev.Power, p) }
+}
+
+func struckBy(f harness.FaultRecord) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) { ev.Faults = append(ev.Faults, f) }
+}
+
+// failedCompare makes a write that was acknowledged, and changed nothing.
+func failedCompare(o *harness.Operation) {
+	o.Outcome = harness.Acked
+	o.Effective = false
+}

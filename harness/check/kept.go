@@ -33,7 +33,7 @@ func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if o.Kind == harness.WriteOp && o.Outcome == harness.Acked && o.Effective && o.Call >= ended && h.eraOf(&o) != zombie {
+		if o.Kind == harness.WriteOp && isAckedChange(&o) && o.Call >= ended && h.eraOf(&o) != zombie {
 			writers[o.Client]++
 		}
 	}

@@ -55,5 +55,8 @@ var keptCases = []judged{
 	{newKept, "a writer wrote too little", all(installed, onlyAfter("writer-1", 9)), harness.Inconclusive},
 	{newKept, "nobody wrote", keep(func(*harness.Operation) bool { return false }), harness.Inconclusive},
 	{newKept, "the procedure did not end", without(harness.ProcedureEnded), harness.Inconclusive},
+	{newKept, "a writer wrote only before the procedure", onlyAfter("writer-1", 0), harness.Inconclusive},
+	{newKept, "a writer changed nothing", each("writer-1", failedCompare), harness.Inconclusive},
+	{newKept, "a writer wrote to the cluster that was replaced", each("writer-1", by(0xdead)), harness.Inconclusive},
 	{check.NothingLost{}, "nothing before the strike", installed, harness.Inconclusive},
 }

@@ -40,9 +40,9 @@ func (h *histories) bookOf(k harness.KeyHistory) *keyBook {
 		switch {
 		case o.Outcome == harness.Unknown:
 			b.loose = append(b.loose, s)
-		case o.Outcome == harness.Acked && o.Effective && s.era == old:
+		case isAckedChange(o) && s.era == old:
 			b.old = append(b.old, s)
-		case o.Outcome == harness.Acked && o.Effective && s.era == renewed:
+		case isAckedChange(o) && s.era == renewed:
 			b.anew = append(b.anew, s)
 		}
 	}

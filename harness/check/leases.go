@@ -112,7 +112,7 @@ const leaseLag = 3 * time.Second
 // outlives reports whether a lease cannot have expired before it was looked at again. Renewals and new leaders only
 // extend it.
 func outlives(before, after harness.LeaseView) bool {
-	return before.Remaining >= 0 && after.At-before.At+leaseLag < before.Remaining
+	return after.At-before.At+leaseLag < before.Remaining
 }
 
 // duty is the required state of leases that cannot have expired.

@@ -125,4 +125,25 @@ var leaseCases = []judged{
 			l.Keys, l.Found = nil, nil
 		}
 	}, harness.Inconclusive},
+	{leases, "none at the end", func(ev *harness.Evidence, _ *book) { ev.LeasesAfter = nil }, harness.Inconclusive},
+	{leases, "its key was seen only at the end", func(ev *harness.Evidence, _ *book) { ev.LeasesBefore[0].Found = nil }, harness.Held},
+	{leases, "is gone and had little left, and another never had a key", all(short, gone, func(ev *harness.Evidence, _ *book) {
+		ev.LeasesBefore = append(ev.LeasesBefore, harness.LeaseView{ID: 8})
+		ev.LeasesAfter = append(ev.LeasesAfter, harness.LeaseView{ID: 8})
+	}), harness.Inconclusive},
+	{leases, "a new lease has no key", func(ev *harness.Evidence, _ *book) { ev.LeasesAfter = append(ev.LeasesAfter, harness.LeaseView{ID: 8}) }, harness.Held},
+	{leases, "has run out, and does not know its key", all(expired, lease(func(l *harness.LeaseView) { l.Keys = nil })), harness.Violated},
+	{leases, "was revoked, and its key stays", all(expired, lease(func(l *harness.LeaseView) { l.Granted = 0 })), harness.Violated},
+	{leases, "has run out, and its key went first", all(expired, lease(func(l *harness.LeaseView) { l.Found = nil })), harness.Inconclusive},
+	{leases, "its key was first put with another lease", all(keyless, firstPutWith(8)), harness.Inconclusive},
+	{leases, "its key was first put without a lease", all(keyless, firstPutWith(0)), harness.Inconclusive},
+}
+
+var expired = all(short, lease(func(l *harness.LeaseView) { l.Remaining = -time.Second }))
+
+// firstPutWith adds an earlier put of the leased key, whose outcome is unknown.
+func firstPutWith(id int64) func(*harness.Evidence, *book) {
+	return func(_ *harness.Evidence, b *book) {
+		b.ops = slices.Insert(b.ops, 0, harness.Operation{Kind: harness.LeaseOp, Effects: []harness.Effect{{Key: "lease/l0/k0", Value: 1, Lease: id}}})
+	}
 }

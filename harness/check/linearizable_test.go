@@ -68,6 +68,16 @@ var linearizableCases = []judged{
 	{check.Linearizable{}, "hardly anything was written", func(_ *harness.Evidence, b *book) {
 		b.ops, b.seen, b.final = nil, nil, map[string]*harness.KeyState{}
 	}, harness.Inconclusive},
+	{check.Linearizable{}, "a revision was handed out twice in the new history", func(_ *harness.Evidence, b *book) { b.ops[80].Revision-- }, harness.Violated},
+	{check.Linearizable{}, "a second cluster answered, in one history", all(inPlace, op(func(o *harness.Operation) {
+		took(20)(o)
+		o.ClusterID = 0xdead
+	})), harness.Violated},
+	{check.Linearizable{}, "too many revisions of the new history are unknown", func(_ *harness.Evidence, b *book) { b.ops[len(b.ops)-1].Revision += 1e6 }, harness.Inconclusive},
+	{check.Linearizable{UntilOutage: true}, "an unanswered read is no outage", all(unread, func(_ *harness.Evidence, b *book) {
+		b.add(harness.Operation{Kind: harness.ReadOp, Read: &harness.Read{Key: "none"}})
+		b.ops[20].Revision--
+	}), harness.Violated},
 }
 
 // What has no order is drawn, and nothing else.

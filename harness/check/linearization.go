@@ -133,7 +133,7 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 			told := func(r harness.WatchEvent) bool {
 				return r.Revision == o.Revision && r.Delete == e.Delete && r.Value == e.Value
 			}
-			if o.Outcome == harness.Acked && o.Effective && c.eraOf(o) == old && slices.ContainsFunc(k.Replayed, told) {
+			if isAckedChange(o) && c.eraOf(o) == old && slices.ContainsFunc(k.Replayed, told) {
 				revision = max(revision, o.Revision)
 			}
 		}

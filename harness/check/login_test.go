@@ -61,6 +61,7 @@ var loginCases = []judged{
 	{users, "was not answered before", older(func(v *harness.LoginView) { v.Elsewhere = failed }), harness.Inconclusive},
 	{users, "nobody asked at the end", unprobed, harness.Inconclusive},
 	{users, "nobody logged in", nobody, harness.Inconclusive},
+	{users, "an older version tried no write, and any password does", all(older(noWrite), fresh(func(v *harness.LoginView) { v.Mistyped = granted })), harness.Violated},
 
 	{tokens, "honest", nothing, harness.Held},
 	{tokens, "hangs", keeper(hung), harness.Violated},
@@ -72,4 +73,7 @@ var loginCases = []judged{
 	{tokens, "everybody is slow", fresh(func(v *harness.LoginView) { v.Below.Took = 600 * time.Millisecond }), harness.Inconclusive},
 	{tokens, "was not served before", older(func(v *harness.LoginView) { v.Below = failed }), harness.Inconclusive},
 	{tokens, "nobody asked at the end", unprobed, harness.Inconclusive},
+	{tokens, "was not logged in before", older(func(v *harness.LoginView) { v.Login = failed }), harness.Inconclusive},
+	{tokens, "only a fresh client was tried", func(ev *harness.Evidence, _ *book) { ev.Login.Held = nil }, harness.Inconclusive},
+	{tokens, "no fresh client was tried", func(ev *harness.Evidence, _ *book) { ev.Login.After = nil }, harness.Inconclusive},
 }

@@ -324,7 +324,7 @@ func cutAtBackup(ev *harness.Evidence, b harness.Backup) harness.Result {
 // olderBackup returns the name of the older backup that was restored instead of the newest, or "".
 func olderBackup(ev *harness.Evidence, newest harness.Backup, began time.Duration) string {
 	for _, b := range slices.Backward(ev.Backups) {
-		if b.Name == newest.Name || !b.KeptAt(began) || b.Revision >= newest.Revision {
+		if !b.KeptAt(began) || b.Revision >= newest.Revision {
 			continue
 		}
 		if cutAtBackup(ev, b).Verdict == harness.Held {

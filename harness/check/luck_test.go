@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -94,6 +95,7 @@ var luckCases = []judged{
 	{spread, "also in a bucket", backupsOn("m1", ""), harness.Held},
 	{spread, "on a host without etcd", backupsOn("vault"), harness.Held},
 	{spread, "no files were listed", backupsOn(), harness.Inconclusive},
+	{spread, "on two hosts, and the recovery destroys a second", all(backupsOn("m1", "m2"), goneAt("m2", beganAt+1)), harness.Held},
 
 	{stoppedFirst, "nothing was restored", nothing, harness.Held},
 	{stoppedFirst, "restored into another directory", all(swapped(harness.ChangeRemoved), ranUntil(restoredStart)), harness.Held},
@@ -112,6 +114,33 @@ var luckCases = []judged{
 	{stoppedFirst, "the same step restarted it", all(dataReplaced, called(harness.CallRestart, swapBegins), ranUntil(swapEnds)), harness.Violated},
 	{stoppedFirst, "it ran on after a stop that failed", all(dataReplaced, called(harness.CallStop, beforeSwap), ranUntil(restoredStart)), harness.Violated},
 	{stoppedFirst, "no call was seen at all", dataReplaced, harness.Inconclusive},
+	{stoppedFirst, "only a late stop was seen", all(dataReplaced, called(harness.CallStop, afterSwap)), harness.Inconclusive},
+	{stoppedFirst, "only another host's start was seen", all(dataReplaced, calledOnM2(harness.CallStart)), harness.Inconclusive},
+	{stoppedFirst, "only another host was told to stop", all(neverStopped, calledOnM2(harness.CallStop)), harness.Violated},
+	{stoppedFirst, "only another host's etcd exited on request", all(neverStopped, exit("m2", beforeSwap, harness.EtcdExit{Asked: true})), harness.Violated},
+	{stoppedFirst, "it crashed in time", all(neverStopped, exit("m1", beforeSwap, harness.EtcdExit{Code: 1})), harness.Violated},
+	{stoppedFirst, "the fault had stopped it", all(neverStopped, ranUntil(struckAt)), harness.Violated},
+	{stoppedFirst, "it exited on request just too late", all(neverStopped, ranUntil(afterSwap)), harness.Violated},
+	{stoppedFirst, "another host's data were replaced", all(neverStopped, func(ev *harness.Evidence, _ *book) { ev.Effects[0].Host = "m2" }), harness.Held},
+	{stoppedFirst, "only its configuration was replaced", all(neverStopped, func(ev *harness.Evidence, _ *book) { ev.Effects[0].Object = harness.ObjectConfiguration }), harness.Held},
+	{stoppedFirst, "its data were only created", swapped(harness.ChangeCreated), harness.Held},
+	{stoppedFirst, "its data were removed, and another directory was created", all(dataRefilled, func(ev *harness.Evidence, _ *book) { ev.Effects[1].Name = "/srv/etcd" }), harness.Held},
+	{stoppedFirst, "its data were removed, and another host's were created", all(dataRefilled, func(ev *harness.Evidence, _ *book) { ev.Effects[1].Host = "m2" }), harness.Held},
+	{stoppedFirst, "its own data were put back", all(neverStopped, func(ev *harness.Evidence, _ *book) { ev.Starts[1].Data = harness.OwnData }), harness.Held},
+	{stoppedFirst, "it had started from other data before the step", all(neverStopped, func(ev *harness.Evidence, _ *book) { ev.Starts[1].At = beforeSwap }), harness.Held},
+	{stoppedFirst, "the new etcd was started by hand", all(neverStopped, func(ev *harness.Evidence, _ *book) { ev.Starts[1].ByHand = true }), harness.Held},
+	{stoppedFirst, "it was told to stop, and other starts followed", all(toldToStop, startedWith("m2", beforeSwap, &harness.EtcdStart{}), startedWith("m1", afterSwap, nil)), harness.Held},
+	{stoppedFirst, "it was told to stop on a new machine", all(toldToStop, noExits, goneAt("m1", struckAt)), harness.Held},
+	{stoppedFirst, "it was told to stop after a power failure", all(toldToStop, noExits, switched(harness.PowerRecord{Host: "m1", At: struckAt})), harness.Held},
+	{stoppedFirst, "it ran on while another host lost power", all(toldToStop, noExits,
+		switched(harness.PowerRecord{Host: "m1", At: time.Second, On: true}), switched(harness.PowerRecord{Host: "m2", At: struckAt})), harness.Violated},
+	{stoppedFirst, "its crash loop found the data, and another host rebooted", all(toldToStop, restartedBySupervisor, switched(harness.PowerRecord{Host: "m2", At: afterSwap})), harness.Violated},
+	{stoppedFirst, "its crash loop found the data between two reboots", all(toldToStop, restartedBySupervisor,
+		switched(harness.PowerRecord{Host: "m1", At: struckAt}), switched(harness.PowerRecord{Host: "m1", At: trafficEnd})), harness.Violated},
+	{stoppedFirst, "its manifest was removed in time, and again later", all(dataReplaced, called(harness.CallRemoveManifest, beforeSwap), manifestRemovedBy(3)), harness.Held},
+	{stoppedFirst, "its manifest was removed too late, after other changes", all(dataRefilled, manifestRemovedBy(3),
+		changedFirst(harness.StepEffect{Host: "m2", Object: harness.ObjectConfiguration, Change: harness.ChangeRemoved}),
+		changedFirst(harness.StepEffect{Host: "m1", Object: harness.ObjectConfiguration, Change: harness.ChangeModified})), harness.Violated},
 
 	{wipedReplaced, "it joined with a new ID", cameBack(2, harness.NoData, 78), harness.Held},
 	{wipedReplaced, "it kept its data", cameBack(0, harness.OwnData, 77), harness.Held},
@@ -122,4 +151,33 @@ var luckCases = []judged{
 	{wipedReplaced, "a lost host started from a copy", cameBack(1, harness.OtherData, 77), harness.Violated},
 	{wipedReplaced, "the recovery wiped it", cameBack(0, harness.NoData, 77), harness.Violated},
 	{wipedReplaced, "it does not answer", all(cameBack(2, harness.NoData, 77), silent("m3")), harness.Inconclusive},
+	{wipedReplaced, "nobody was asked before", nobodyAskedBefore, harness.Inconclusive},
+	{wipedReplaced, "nobody was asked afterwards", nobodyAskedAfter, harness.Inconclusive},
+	{wipedReplaced, "its old ID was never seen", all(cameBack(2, harness.NoData, 77), silentBefore("m3")), harness.Inconclusive},
+	{wipedReplaced, "two started empty in the old history, and the survivor is silent", all(bothStartedEmpty, inPlace, silent("m1")), harness.Violated},
+	{wipedReplaced, "two began a new history, and the survivor is silent", all(bothStartedEmpty, silent("m1")), harness.Held},
+	{wipedReplaced, "the survivor was forced into a new history", all(bothStartedEmpty, startedWith("m1", beganAt, &harness.EtcdStart{Data: harness.OwnData, Forced: true})), harness.Held},
+	{wipedReplaced, "the survivor began a new history, in older evidence", all(bothStartedEmpty, startedWith("m1", beganAt, nil)), harness.Held},
+	{wipedReplaced, "the survivor was empty only when it was created", all(bothStartedEmpty, startedWith("m1", 0, &harness.EtcdStart{Data: harness.NoData})), harness.Violated},
+	{wipedReplaced, "it lost its log, and started from a copy", all(cameBack(0, harness.OtherData, 77), struckBy(harness.FaultRecord{Hosts: []string{"m1"}, LogRemoved: true})), harness.Violated},
+	{wipedReplaced, "it crashed, and only another lost its log", all(cameBack(0, harness.OtherData, 77),
+		struckBy(harness.FaultRecord{Hosts: []string{"m1"}}), struckBy(harness.FaultRecord{Hosts: []string{"m2"}, LogRemoved: true})), harness.Held},
+}
+
+var (
+	dataRefilled = swapped(harness.ChangeRemoved, harness.ChangeCreated)
+	neverStopped = all(dataReplaced, called(harness.CallStart, afterSwap))
+	toldToStop   = all(dataReplaced, called(harness.CallStop, beforeSwap))
+)
+
+func calledOnM2(kind harness.SupervisorCallKind) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.SupervisorCalls = append(ev.SupervisorCalls, harness.SupervisorCall{Host: "m2", At: beforeSwap, Kind: kind})
+	}
+}
+
+// changedFirst adds an effect of the first step.
+func changedFirst(e harness.StepEffect) func(*harness.Evidence, *book) {
+	e.Step = 1
+	return func(ev *harness.Evidence, _ *book) { ev.Effects = slices.Insert(ev.Effects, 0, e) }
 }

@@ -69,8 +69,11 @@ func (c MembersAre) Judge(ev *harness.Evidence) harness.Result {
 
 func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	want, err := expected(who, site(ev))
-	if err != nil || len(want) == 0 {
+	if err != nil {
 		return notSeen("the expected members are not known: %v", err)
+	}
+	if len(want) == 0 {
+		return notSeen("no host is expected to be a member")
 	}
 	ev, want = withoutAbsent(ev, want)
 	views, missing := heard(ev, slices.Sorted(slices.Values(want)))

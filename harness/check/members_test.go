@@ -44,6 +44,7 @@ var memberCases = []judged{
 	{another, "nobody has its name", told(func(v *harness.MemberView) { v.Members = v.Members[:2] }), harness.Violated},
 	{another, "who was there before is not known", func(ev *harness.Evidence, _ *book) { ev.Before[2].Error = "refused" }, harness.Inconclusive},
 	{another, "one is silent", silent("m2"), harness.Inconclusive},
+	{another, "it reported no ID before", func(ev *harness.Evidence, _ *book) { ev.Before[2].MemberID = 0 }, harness.Inconclusive},
 	{removed, "nobody has its name", told(func(v *harness.MemberView) { v.Members = v.Members[:2] }), harness.Held},
 	{removed, "the old one is still listed", func(ev *harness.Evidence, _ *book) {
 		ev.After[0].Members = append(ev.After[0].Members, harness.Member{ID: 33, Name: "m3"})
@@ -90,6 +91,7 @@ var memberCases = []judged{
 	{alarms, "one of a member that is no more", told(func(v *harness.MemberView) { v.Alarms = []string{"NOSPACE of 21"} }), harness.Violated},
 	{alarms, "one that tells of no member", told(func(v *harness.MemberView) { v.Alarms = []string{"etcdserver: out of order"} }), harness.Violated},
 	{alarms, "one is silent", silent("m1"), harness.Inconclusive},
+	{alarms, "one of a member that has stayed", told(func(v *harness.MemberView) { v.Alarms = []string{"NOSPACE of 1"} }), harness.Violated},
 
 	{serving, "honest", nothing, harness.Held},
 	{serving, "one does not", told(func(v *harness.MemberView) { v.Serves, v.ServeError = false, "no leader" }), harness.Violated},
@@ -100,4 +102,9 @@ var memberCases = []judged{
 	{serving, "one refuses, on a machine that stood still", all(silent("m2"), standstill(trafficEnd+time.Second, time.Second)), harness.Violated},
 	{serving, "one was not in time and another does not serve, on a machine that stood still", all(tooLate, all(standstill(trafficEnd+time.Second, time.Second), told(func(v *harness.MemberView) { v.Serves, v.ServeError = false, "no leader" }))), harness.Violated},
 	{serving, "one was not asked", unasked("m2"), harness.Inconclusive},
+	{serving, "the only one that answers has no quorum", all(silent("m2"), told(func(v *harness.MemberView) { v.Error = "no member list" }), func(ev *harness.Evidence, _ *book) { ev.After[0].Serves = false }), harness.Violated},
+	{serving, "no host is left", noHosts, harness.Inconclusive},
+	{serving, "none was asked", nobodyAskedAfter, harness.Inconclusive},
+	{check.MemberReplaced{Host: "m2"}, "it is not the last in the lists", nothing, harness.Held},
+	{check.MembersAre{Who: harness.AllBut("m1", "m2", "m3")}, "nobody is expected", nothing, harness.Inconclusive},
 }

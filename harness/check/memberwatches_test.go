@@ -50,4 +50,11 @@ var memberWatchCases = []judged{
 	{check.WatchersAgree{}, "an earlier process had the history that was replaced", all(watched(nil), earlierProcess), harness.Held},
 	{check.WatchersAgree{}, "an earlier process sent what is gone, in one history", all(watched(nil), earlierProcess, inPlace), harness.Violated},
 	{check.WatchersAgree{}, "the history was not read", all(watched(nil), func(ev *harness.Evidence, _ *book) { ev.Replay = nil }), harness.Inconclusive},
+	{check.WatchersAgree{}, "no host is left", all(watched(nil), noHosts), harness.Inconclusive},
+	{check.WatchersAgree{}, "a host that has left had the history that was replaced", all(watched(oneLeftOut), func(ev *harness.Evidence, _ *book) { ev.Hosts = ev.Hosts[:2] }), harness.Held},
+	{check.WatchersAgree{}, "one was watched only from a later revision", all(watched(nil), func(ev *harness.Evidence, _ *book) { ev.MemberWatches[2].Spans = ev.MemberWatches[2].Spans[1:] }), harness.Held},
+	{check.WatchersAgree{}, "one falls silent after a restart", all(inPlace, watched(nil), func(ev *harness.Evidence, _ *book) {
+		ev.MemberWatches[2].Awaited = 200
+		ev.MemberWatches = slices.Insert(ev.MemberWatches, 0, harness.MemberWatch{Host: "m3"})
+	}), harness.Inconclusive},
 }

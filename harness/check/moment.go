@@ -71,7 +71,7 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 		if err != nil {
 			return err
 		}
-		if a.Outcome != harness.Acked || !a.Effective || h.spans(&a) {
+		if !isAckedChange(&a) || h.spans(&a) {
 			continue
 		}
 		e := h.eraOf(&a)

@@ -153,7 +153,15 @@ var momentCases = []judged{
 	{atSurvivor, "given to a connection before quorum was lost, and gone", all(sameTerms, nobodyGone, stalled, later(1), mark(harness.QuorumLost, 2950*time.Millisecond), span(false, sent(2940*time.Millisecond))), harness.Inconclusive},
 	{atSurvivor, "given to a connection only after the moment, and gone", all(unheard, later(1), span(false, sent(replacedAt))), harness.Violated},
 	{atSurvivor, "given to a connection just before the moment, and gone", all(unheard, later(1), span(false, sent(replacedAt-time.Millisecond))), harness.Inconclusive},
+	{atSurvivor, "a later read of the survivor returned less", all(readAgain(10), cutAt(10)), harness.Violated},
 	{lossless, "a value nobody wrote", found("g0/nobody", 9, 60), harness.Violated},
+	{lossless, "nothing tells of two, and both are there", all(unheard, later(2), span(true, term(2)), found("g1/y", 555, firstNew+1), span(false, func(o *harness.Operation) {
+		o.Revision = firstNew + 1
+		o.Effects[0].Key = "g1/y"
+	})), harness.Held},
+	{lossless, "only a leased key was written before the strike", mark(harness.Struck, 150*time.Millisecond), harness.Inconclusive},
+	{lossless, "no member answered in the end", nobodyAskedAfter, harness.Held},
+	{lossless, "a value that nobody wrote, beside a lost write", all(found("g0/probe/k0", 9, 60), lastLost), harness.Violated},
 }
 
 // An old history whose terms came to nothing says nothing of a new one.

@@ -56,9 +56,15 @@ func nodeCases() (cases []judged) {
 		ev.Nodes[0].Until = time.Minute
 		ev.Nodes[0].Nodes[1].APIServer = silent
 	}
+	waitEndsAt := func(at time.Duration) func(*harness.Evidence, *book) {
+		return func(ev *harness.Evidence, _ *book) { ev.Nodes[0].Until = at }
+	}
 	ready := check.OfNodes()[0]
 	return append(cases,
 		judged{ready, "the machine stalled during the wait", all(unready, standstill(50*time.Second, 3*time.Second)), unseen},
+		judged{ready, "the machine stalled just after the wait", all(unready, waitEndsAt(60100*time.Millisecond), standstill(63100*time.Millisecond, 3*time.Second)), violated},
+		judged{ready, "it is ready in spite of a stall", all(waitEndsAt(time.Minute), standstill(50*time.Second, 3*time.Second)), held},
+		judged{ready, "the nodes were not asked", func(ev *harness.Evidence, _ *book) { ev.Nodes = nil }, unseen},
 		judged{ready, "the machine stalled before the wait", all(unready, standstill(30*time.Second, 3*time.Second)), violated},
 	)
 }

@@ -93,6 +93,7 @@ var outageCases = []judged{
 	{fair, "beyond the limit only by firedrill's own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Held},
 	{impatient, "stored by a version that counted its own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Violated},
 	{patient, "service never came back", out(), harness.Inconclusive},
+	{patient, "firedrill took no time of its own", normal(mark(harness.ProcedureBegan, time.Second)), harness.Held},
 	{check.OutageWithinLimit{}, "no limit", normal(), harness.Inconclusive},
 	{elected, "honest", normal(), harness.Held},
 	{elected, "no gap at all", normal(served(bornID, 1500*time.Millisecond, 6*time.Second)), harness.Held},
@@ -127,4 +128,5 @@ var outageCases = []judged{
 	{elected, "struck before anybody was served", normal(mark(harness.TrafficBegan, 3*time.Second)), harness.Inconclusive},
 	{elected, "the procedure never ended", normal(without(harness.ProcedureEnded)), harness.Inconclusive},
 	{elected, "nobody knows the time-out", func(ev *harness.Evidence, _ *book) { ev.ElectionTimeout = 0 }, harness.Inconclusive},
+	{elected, "the traffic never ended", normal(without(harness.TrafficEnded)), harness.Inconclusive},
 }

@@ -145,12 +145,18 @@ var policyCases = []judged{
 	{bounded, "only after the strike", begun(struckAt + 1), harness.Inconclusive},
 	{bounded, "none kept", backups(harness.Backup{Name: "b1", Begun: time.Second, Problem: "no leader"}), harness.Inconclusive},
 	{bounded, "none kept by the strike", begun(1950 * time.Millisecond), harness.Inconclusive},
+	{bounded, "a second cluster took writes", all(backedUp, zombie, typed), harness.Inconclusive},
 
 	{atSnapshot, "the newest is damaged", all(beside(1500*time.Millisecond, func(b *harness.Backup) { b.Revision-- }), fetched(damaged)), harness.Held},
 	{atSnapshot, "the newest was damaged on one host only", all(beside(1500*time.Millisecond, func(b *harness.Backup) { b.Revision-- }), fetched(damaged, brought)), harness.Violated},
 	{atSnapshot, "the newest was removed", beside(1500*time.Millisecond, func(b *harness.Backup) { b.Revision, b.Removed = lastOld-1, 1900*time.Millisecond }), harness.Held},
 	{atSnapshot, "kept unverified, and nobody looked", beside(1500*time.Millisecond, unverified), harness.Inconclusive},
 	{atSnapshot, "only damaged ones", all(func(ev *harness.Evidence, b *book) { backups(backup("b2", time.Second))(ev, b) }, fetched(damaged)), harness.Inconclusive},
+	{atSnapshot, "kept unverified, and checked in the recovery", all(beside(1500*time.Millisecond, unverified), fetched(brought)), harness.Held},
+	{atSnapshot, "the data match only a removed backup of the same run", backups(
+		harness.Backup{Name: "b1", Run: 1, Verified: true, Revision: lastOld, Removed: time.Second},
+		harness.Backup{Name: "b2", Run: 1, Verified: true, Revision: lastOld + 1},
+	), harness.Violated},
 }
 
 // The bound is told with the loss, whatever the verdict.

@@ -104,7 +104,7 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if o.Outcome != harness.Acked || !o.Effective || o.Return >= struck {
+		if !isAckedChange(&o) || o.Return >= struck {
 			continue
 		}
 		switch o.Kind {
@@ -322,7 +322,7 @@ func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if o.Outcome == harness.Acked && o.Effective && o.Kind != harness.LeaseOp && o.Return <= read && o.Revision > had {
+		if isAckedChange(&o) && o.Kind != harness.LeaseOp && o.Return <= read && o.Revision > had {
 			lacks++
 		}
 	}

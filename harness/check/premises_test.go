@@ -68,6 +68,7 @@ var premiseCases = []judged{
 	{quorum, "nothing struck", without(harness.Struck), harness.Inconclusive},
 	{quorum, "before the strike", mark(harness.QuorumLost, time.Second), harness.Inconclusive},
 	{quorum, "after the procedure began", mark(harness.QuorumLost, beganAt+1), harness.Inconclusive},
+	{quorum, "the procedure never began", without(harness.ProcedureBegan), harness.Held},
 
 	{acked, "honest", nothing, harness.Held},
 	{acked, "nothing struck", without(harness.Struck), harness.Inconclusive},

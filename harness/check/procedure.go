@@ -132,7 +132,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		if o.Call >= ended {
 			sent[o.Client]++
 		}
-		if o.Outcome == harness.Acked && o.Effective && o.Call >= ended && (len(clusters) == 0 || slices.Contains(clusters, o.ClusterID)) {
+		if isAckedChange(&o) && o.Call >= ended && (len(clusters) == 0 || slices.Contains(clusters, o.ClusterID)) {
 			writers[o.Client]++
 		}
 	}

@@ -85,6 +85,11 @@ var procedureCases = []judged{
 	{completed, "no step", func(ev *harness.Evidence, _ *book) { ev.Steps = nil }, harness.Inconclusive},
 	{completed, "never began", without(harness.ProcedureBegan), harness.Inconclusive},
 	{completed, "how it ended is not known", record(harness.ProcedureRecord{}), harness.Inconclusive},
+	{completed, "it ended before it began again", interrupted(harness.InterruptionRecord{Step: 1, At: beganAt, Again: trafficEnd}), harness.Inconclusive},
+	{completed, "it had no deadline", all(record(harness.ProcedureRecord{Completed: true}), standstill(endedAt, 2*time.Second)), harness.Held},
+	{completed, "failed after its deadline, on a machine that stood still", all(record(harness.ProcedureRecord{Failed: "step 2", Within: time.Second}), standstill(endedAt, time.Second)), harness.Violated},
+	{completed, "too late, with a long stall at an unknown time", all(record(harness.ProcedureRecord{Completed: true, Within: time.Second}), busy, late(time.Second, time.Second, 0)), harness.Inconclusive},
+	{completed, "not done in time, and a stall followed", all(record(harness.ProcedureRecord{Failed: "step 2", TimedOut: true, Within: time.Second}), standstill(endedAt+900*time.Millisecond, 800*time.Millisecond)), harness.Violated},
 
 	{restored, "honest", nothing, harness.Held},
 	{restored, "three of a writer", after("writer-1", func(n int, o *harness.Operation) { o.Effective = n <= 3 }), harness.Held},
@@ -106,4 +111,9 @@ var procedureCases = []judged{
 	{restored, "a writer never wrote", keep(func(o *harness.Operation) bool { return o.Client != "writer-1" }), harness.Inconclusive},
 	{restored, "the procedure never ended", without(harness.ProcedureEnded), harness.Inconclusive},
 	{restored, "no member answered in the end", func(ev *harness.Evidence, _ *book) { ev.After = nil }, harness.Inconclusive},
+	{restored, "the traffic never ended", without(harness.TrafficEnded), harness.Inconclusive},
+	{restored, "there was no writer", all(keep(func(o *harness.Operation) bool { return o.Kind != harness.WriteOp }), func(ev *harness.Evidence, _ *book) { ev.Writers = 0 }), harness.Inconclusive},
+	{restored, "it was calm on a busy machine", busy, harness.Held},
+	{restored, "it never was calm, on a crowded machine", all(without(harness.Settled), crowded(0, trafficEnd)), harness.Violated},
+	{restored, "it never was calm, with a short stall", all(without(harness.Settled), standstill(endedAt+time.Second, 300*time.Millisecond)), harness.Violated},
 }

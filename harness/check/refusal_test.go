@@ -128,6 +128,7 @@ var refusalCases = []judged{
 	{check.ProcedureRefused{Because: "there is no disaster"}, "for another reason", refusal, harness.Inconclusive},
 	{check.ProcedureRefused{Because: "there is no disaster"}, "completed, and not for that reason", nothing, harness.Violated},
 	{stopped, "no step", all(refusal, func(ev *harness.Evidence, _ *book) { ev.Steps = nil }), harness.Inconclusive},
+	{stopped, "never ended", all(refusal, without(harness.ProcedureEnded)), harness.Inconclusive},
 
 	{untouched, "honest", refusal, harness.Held},
 	{untouched, "etcd died before it", all(refusal, exit("m1", beganAt-1, harness.EtcdExit{Code: -1, Signal: "killed"})), harness.Held},
@@ -179,4 +180,20 @@ var refusalCases = []judged{
 	{untouched, "one was not asked", all(refusal, func(ev *harness.Evidence, _ *book) { ev.After = ev.After[:2] }), harness.Inconclusive},
 	{untouched, "one did not answer before", all(refusal, func(ev *harness.Evidence, _ *book) { ev.Before[0].Error = "refused" }), harness.Inconclusive},
 	{untouched, "never began", all(refusal, without(harness.ProcedureBegan)), harness.Inconclusive},
+	{untouched, "no disk was looked at after", all(refusal, func(ev *harness.Evidence, _ *book) { ev.DisksAfter = nil }), harness.Inconclusive},
+	{untouched, "one could not be looked at after", ended(unlooked), harness.Inconclusive},
+	{untouched, "one could not be looked at, and does not answer", all(began(unlooked), silent("m1")), harness.Inconclusive},
+	{untouched, "the log has another beginning after a purge", all(ended(logs(2, 3, 4, 5, 6)), func(ev *harness.Evidence, _ *book) { ev.DisksAfter[0].LogHead = "b2" }), harness.Held},
+	{untouched, "etcd wrote a snapshot", ended(gains(member + "/snap/0000000000000002-0000000000000100.snap")), harness.Held},
+	{untouched, "the log was removed, and other files are left", all(refusal, func(ev *harness.Evidence, _ *book) {
+		for _, disk := range []*harness.HostDisk{&ev.DisksBegan[0], &ev.DisksAfter[0]} {
+			gains(member + "/wal/1.tmp")(disk)
+			gains(member + "/wal2/1.wal")(disk)
+		}
+		loses(firstLog)(&ev.DisksAfter[0])
+	}), harness.Violated},
+}
+
+func gains(path string) func(*harness.HostDisk) {
+	return func(d *harness.HostDisk) { d.Files = append(d.Files, harness.DiskFile{Path: path, Inode: 200}) }
 }

@@ -38,6 +38,8 @@ var replicaCases = []judged{
 	{agree, "one is silent and another differs", all(hash(func(h *harness.MemberHash) { *h = harness.MemberHash{Host: "m3", Error: "refused"} }), func(ev *harness.Evidence, _ *book) { ev.Hashes[1].Hash++ }), harness.Violated},
 	{agree, "one serves and stands short", hash(stuck), harness.Violated},
 	{agree, "one is behind and does not serve", all(hash(stuck), told(func(v *harness.MemberView) { v.Serves = false })), harness.Inconclusive},
+	{agree, "one did not say how far it is", all(hash(stuck), hash(func(m *harness.MemberHash) { m.Reached = 0 })), harness.Inconclusive},
+	{agree, "one has reached the revision, and gave no hash", all(hash(stuck), hash(func(m *harness.MemberHash) { m.Reached = 150 })), harness.Inconclusive},
 
 	{intact, "honest", nothing, harness.Held},
 	{intact, "born with none", func(ev *harness.Evidence, _ *book) { ev.DatasetBefore, ev.DatasetAfter = nil, &harness.Dataset{} }, harness.Held},
@@ -51,4 +53,13 @@ var replicaCases = []judged{
 	{intact, "the damaged key was lost with other writes", all(witnesses(1, 0), func(_ *harness.Evidence, b *book) { delete(b.final, "g0/stock/k0") }), harness.Held},
 	{intact, "the damaged key is gone, and the loss is not known", all(witnesses(1, 0), mark(harness.Struck, 0)), harness.Inconclusive},
 	{intact, "not read", func(ev *harness.Evidence, _ *book) { ev.DatasetAfter = nil }, harness.Inconclusive},
+	{intact, "the newest key is gone", dataset(func(d *harness.Dataset) {
+		d.Keys--
+		d.Newest = "k98"
+	}), harness.Violated},
+	{intact, "a value is shorter", dataset(func(d *harness.Dataset) { d.Bytes-- }), harness.Violated},
+	{intact, "born with none, and nothing has a digest too", func(ev *harness.Evidence, _ *book) {
+		ev.DatasetBefore = nil
+		ev.DatasetAfter = &harness.Dataset{Digest: "e3"}
+	}, harness.Held},
 }

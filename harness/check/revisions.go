@@ -29,7 +29,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if o.Outcome != harness.Acked || !o.Effective {
+		if !isAckedChange(&o) {
 			continue
 		}
 		count++
@@ -53,7 +53,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if _, ok := twice[o.Revision]; ok && o.Outcome == harness.Acked && o.Effective {
+		if _, ok := twice[o.Revision]; ok && isAckedChange(&o) {
 			twice[o.Revision] = append(twice[o.Revision], o.String())
 		}
 	}

@@ -76,6 +76,8 @@ var revisionCases = []judged{
 	{unique, "to what changed nothing", all(withoutBackup, again(1, func(o *harness.Operation) { o.Effective = false })), harness.Held},
 	{unique, "only nine changes", func(_ *harness.Evidence, b *book) { b.ops = b.ops[:9] }, harness.Inconclusive},
 	{unique, "ten changes", all(withoutBackup, func(_ *harness.Evidence, b *book) { b.ops = b.ops[:10] }), harness.Held},
+	{unique, "a write beyond the backup was lost", lastLost, harness.Held},
+	{unique, "the data are not those of the backup", found("g0/nobody", 9, 60), harness.Held},
 }
 
 func TestARevisionHandedOutTwiceNamesBothRequests(t *testing.T) {

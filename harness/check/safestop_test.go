@@ -63,6 +63,10 @@ func safeStopCases() []judged {
 		{stillThere, "stop: one member is an empty cluster of its own", all(stopped, startedEmpty(false, "m3"), apart), harness.Violated},
 		{stillThere, "stop: one member began empty, and got the others' data", all(stopped, startedEmpty(false, "m3")), harness.Held},
 		{stillThere, "stop: every member has joined without data", all(stopped, startedEmpty(true, "m1", "m2", "m3")), harness.Held},
+		{stillThere, "stop: an empty member does not serve", all(stopped, startedEmpty(false, "m3"), silent("m3")), harness.Held},
+		{stillThere, "stop: a member was empty only when it was created", all(stopped, apart, startedWith("m3", 0, &harness.EtcdStart{Data: harness.NoData})), harness.Held},
+		{stillThere, "stop: an empty cluster was restarted", all(stopped, startedEmpty(false, "m3"), apart,
+			startedWith("m3", endedAt+1, &harness.EtcdStart{Data: harness.OwnData}), startedWith("m3", endedAt+2, nil)), harness.Violated},
 
 		{everything, "stop: the cluster was down, and is down", all(stopped, allDown), harness.Held},
 		{everything, "stop: only the probes were served, and are not any more", all(unprobed, probed, noLaterProbe), harness.Violated},
@@ -74,5 +78,21 @@ func safeStopCases() []judged {
 		{everything, "stop: the cluster served, and a full disk ended it", all(stoppedAt(harness.HostDiskFull, true), allDown), harness.Held},
 		{everything, "stop: the cluster served with a full disk, and a member was stopped", all(stoppedAt(harness.HostDiskFull, true), allDown, stoppedEtcd), harness.Violated},
 		{everything, "stop: the same, by a signal", all(stoppedAt(harness.HostDiskFull, true), allDown, killedEtcd), harness.Violated},
+		{everything, "stop: the data are gone, and the cluster is down", all(stoppedInService, allDown, noCopyLeft), harness.Violated},
+		{everything, "stop: the cluster is down without a complication", all(stoppedInService, allDown, func(ev *harness.Evidence, _ *book) { ev.Complication = nil }), harness.Held},
+		{everything, "stop: the cluster is down, but the recovery completed", all(stoppedInService, allDown, record(harness.ProcedureRecord{Completed: true})), harness.Held},
+		{everything, "stop: the cluster is down, but the recovery hung", all(stoppedInService, allDown, record(harness.ProcedureRecord{TimedOut: true})), harness.Held},
+		{everything, "stop: etcd exited by itself on its full disk", all(stoppedAt(harness.HostDiskFull, true), allDown, exit("m2", endedAt, harness.EtcdExit{Code: 1})), harness.Held},
+		{everything, "stop: the probes were served until the middle of the recovery", all(unprobed, served(bornID, struckAt, replacedAt), noLaterProbe), harness.Violated},
+		{everything, "stop: the probes were served only during the recovery", all(unprobed, served(bornID, beganAt, replacedAt), noLaterProbe), harness.Held},
+		{everything, "stop: the complication has no time", all(unprobed, noLaterProbe, func(ev *harness.Evidence, _ *book) { ev.Complication.At = 0 }), harness.Held},
+		{everything, "stop: nobody was served on a starved machine, and nothing was changed", all(unprobed, starved, noExits), harness.Held},
+		{everything, "stop: nobody was served on a starved machine, and a file was changed", all(unprobed, starved, noExits, changedFirst(harness.StepEffect{Host: "m1"})), harness.Inconclusive},
+		{everything, "stop: the cluster was rolled back, and gave no hashes", all(stopped, cutAt(10), noHashes), harness.Violated},
+		{everything, "stop: the only member that serves gave no hash", all(stopped, silent("m2"), silent("m3"), noHashes), harness.Held},
 	}
 }
+
+func noExits(ev *harness.Evidence, _ *book) { ev.Exits = nil }
+
+func noHashes(ev *harness.Evidence, _ *book) { ev.Hashes = nil }

@@ -49,4 +49,6 @@ var settingCases = []judged{
 	}), harness.Violated},
 	{safe, "a real host did not tell", recorded(func(s *harness.SettingsRecord) { s.Before.Hosts = restarting("always") }), harness.Inconclusive},
 	{safe, "the users were not read", recorded(func(s *harness.SettingsRecord) { s.After.Auth = nil }), harness.Inconclusive},
+	{safe, "the members' settings were not read before", recorded(func(s *harness.SettingsRecord) { s.Before.Members = nil }), harness.Inconclusive},
+	{safe, "the users were not read before", recorded(func(s *harness.SettingsRecord) { s.Before.Auth = nil }), harness.Inconclusive},
 }

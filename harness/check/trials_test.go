@@ -59,6 +59,11 @@ var trialCases = []judged{
 	{keeps, "nothing sent", restart(func(t *harness.TrialRecord) { t.Sent, t.Acked = 0, 0 }), harness.Inconclusive},
 	{keeps, "not tried", restart(notRun), harness.Inconclusive},
 	{keeps, "not seen to be restarted", restart(func(t *harness.TrialRecord) { t.Struck = nil }), harness.Inconclusive},
+	{keeps, "the restarted member exits", restart(func(t *harness.TrialRecord) { t.Exits = []harness.HostExit{{Host: "m1"}} }), harness.Held},
+	{keeps, "the others are expelled, and nothing was sent", restart(func(t *harness.TrialRecord) {
+		t.Told[0].Members = t.Told[0].Members[:1]
+		t.Sent = 0
+	}), harness.Violated},
 	{check.RestartKeepsMembers{Host: "m2"}, "of another host", nothing, harness.Inconclusive},
 }
 

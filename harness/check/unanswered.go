@@ -61,7 +61,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 		}
 		claimed := map[int64]bool{} // revisions of the key's acknowledged changes
 		for i := range k.Ops {
-			if o := &k.Ops[i]; o.Outcome == harness.Acked && o.Effective {
+			if o := &k.Ops[i]; isAckedChange(o) {
 				claimed[o.Revision] = true
 			}
 		}

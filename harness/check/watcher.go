@@ -107,7 +107,7 @@ func (s *staleness) result() harness.Result {
 	switch {
 	case s.missed+s.phantom > 0:
 		return violated(s.wrong, "the watcher got no error, but missed %d changes and saw %d that are gone or never existed", s.missed, s.phantom)
-	case s.seen < minimum || s.late < minimum:
+	case s.late < minimum:
 		return notSeen("there were only %d changes to watch, %d of them after the disaster", s.seen, s.late)
 	}
 	return held("the watcher saw all %d acknowledged changes", s.seen)
@@ -124,10 +124,10 @@ func (s *staleness) key(k *harness.KeyHistory) {
 	for i := range k.Ops {
 		o := &k.Ops[i]
 		e, _ := o.EffectOn(k.Key)
-		switch took := o.Outcome == harness.Acked && o.Effective; {
+		switch {
 		case !e.Delete:
 			puts[e.Value] = o
-		case took:
+		case isAckedChange(o):
 			erased[o.Revision] = true
 		case o.Outcome == harness.Unknown:
 			mayVanish = true // at any revision
@@ -148,7 +148,7 @@ func (s *staleness) key(k *harness.KeyHistory) {
 
 // change judges an acknowledged change that was seen or not.
 func (s *staleness) change(o *harness.Operation, seen bool) {
-	if o.Outcome != harness.Acked || !o.Effective {
+	if !isAckedChange(o) {
 		return
 	}
 	lost, due := true, false
@@ -201,7 +201,7 @@ func (s *staleness) event(k *harness.KeyHistory, e *harness.WatchEvent, o *harne
 // abandoned reports whether an event of a write of unknown outcome certainly belongs to the lost part of the old history: the
 // write cannot be of the new one, or the event came before there was one.
 func (s *staleness) abandoned(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) bool {
-	if !s.h.replaced || e.Revision <= s.gone || s.h.eraOf(o) != old && e.At >= s.h.moment {
+	if e.Revision <= s.gone || s.h.eraOf(o) != old && e.At >= s.h.moment {
 		return false
 	}
 	// Sent again by its connection, it may have got the same revision anew.

@@ -144,6 +144,19 @@ var watcherCases = []judged{
 		b.seen = kept
 	}), harness.Inconclusive},
 	{informed, "whose history a write is of cannot be told", all(unheard, later(1), op(spanning), op(unknown)), harness.Inconclusive},
+	{informed, "the traffic never ended", without(harness.TrafficEnded), harness.Inconclusive},
+	{informed, "nothing struck", without(harness.Struck), harness.Inconclusive},
+	{informed, "no cut, because an early write is gone", func(_ *harness.Evidence, b *book) { delete(b.final, "g0/probe/k0") }, harness.Inconclusive},
+	{informed, "saw everything in spite of a stall", standstill(trafficEnd, 9*time.Second), harness.Held},
+	{informed, "was cancelled in a stall at the end", all(behind, standstill(trafficEnd, 3*time.Second), watch(func(w *harness.WatcherRecord) { w.Told = "permission denied" })), harness.Violated},
+	{informed, "saw what nobody wrote, and fell behind in a stall", all(behind, standstill(trafficEnd, 3*time.Second), seenAt(60, time.Second)), harness.Violated},
+	{informed, "saw a leased key expire", event(harness.WatchEvent{Key: "lease/l0/k0", Delete: true, Revision: 148, At: trafficEnd}), harness.Held},
+	{informed, "saw an old unknown write beyond the cut, after the moment", all(op(unknown), seenAt(firstNew, endedAt)), harness.Violated},
+	{informed, "saw a write under way that got another revision anew", all(op(flying), seenAt(firstNew, 2950*time.Millisecond), found("g1/x", 555, 90)), harness.Violated},
+	{informed, "saw a write under way whose revision another write got anew", all(op(flying), seenAt(90, 2950*time.Millisecond), found("g1/x", 556, 90), op(func(o *harness.Operation) {
+		recent(o)
+		o.Effects[0].Value = 556
+	})), harness.Violated},
 }
 
 func erase(revision int64) func(*harness.Operation) {

@@ -40,6 +40,9 @@ func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 		if slices.ContainsFunc(ev.Before, hadID) {
 			wrong = append(wrong, fmt.Sprintf("the member on %s lost its data, and votes under its old ID %x", v.Host, v.MemberID))
 		}
+		if was, _ := viewOf(ev.Before, v.Host); was.Error != "" {
+			missing = append(missing, "the member on "+v.Host+" was not seen before the strike")
+		}
 	}
 	return conclude(wrong, missing, "each member that started without its data has a new ID")
 }
