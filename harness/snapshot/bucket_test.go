@@ -206,3 +206,61 @@ func TestObjectWithACustomerKeyIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAWholeKeyIsTriedAsAnObject(t *testing.T) {
+	for name, c := range map[string]struct {
+		key  string
+		want int
+	}{
+		"a key":      {"etcd", 2},
+		"a folder":   {"etcd/", 1},
+		"a pattern":  {"etcd*", 1},
+		"the bucket": {"", 1},
+	} {
+		listings := make(chan struct{}, 10)
+		q := mockS3(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Query().Has("location") {
+				fmt.Fprint(w, "<LocationConstraint/>")
+				return
+			}
+			listings <- struct{}{}
+			fmt.Fprint(w, "<ListBucketResult/>")
+		})
+		if _, err := Locate(t.Context(), "s3://backups/"+c.key, q); !IsNone(err) {
+			t.Errorf("%s: got %v, want no backup", name, err)
+		}
+		if got := len(listings); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestAnEmptyObjectIsAFailedBackupUnlessItStandsForAFolder(t *testing.T) {
+	for name, c := range map[string]struct {
+		key  string
+		size int
+		want bool
+	}{
+		"an empty object":              {"etcd/1.db", 0, true},
+		"a folder":                     {"etcd/2020-06-10/", 0, false},
+		"content with a folder's name": {"etcd/2020-06-10/", len(encrypted), true},
+	} {
+		q := mockS3(t, func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.URL.Query().Has("location"):
+				fmt.Fprint(w, "<LocationConstraint/>")
+			case r.URL.Query().Has("prefix"):
+				fmt.Fprintf(w, "<ListBucketResult><Contents><Key>%s</Key><Size>%d</Size></Contents></ListBucketResult>", c.key, c.size)
+			default:
+				http.ServeContent(w, r, "", tonight, strings.NewReader(encrypted))
+			}
+		})
+		s, err := Locate(t.Context(), "s3://backups/etcd", q)
+		if err == nil {
+			s.Close()
+		}
+		if got := err == nil; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

@@ -3,6 +3,8 @@ package snapshot
 import (
 	"bytes"
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -83,5 +85,101 @@ func TestArchivedBackups(t *testing.T) {
 	all[0].archived, all[1].archived = "GLACIER", ""
 	if _, err := chooseFrom(t.Context(), "here", all, Query{}); err == nil || IsNone(err) || !strings.Contains(err.Error(), "3.db in here: it is archived: GLACIER") {
 		t.Errorf("the newest is archived: %v", err)
+	}
+}
+
+func TestARandomPickTakesTheNewestBackupIfItIsDamaged(t *testing.T) {
+	all := []candidate{inMemory("etcd.db", "").candidate}
+	for i := range 50 {
+		all = append(all, aged(day, inMemory(fmt.Sprint(i, ".db"), "")).candidate)
+	}
+	if s, err := chooseFrom(t.Context(), "here", all, Query{Random: true}); err != nil || s.Object != "etcd.db" {
+		t.Errorf("got %+v and %v, want etcd.db", s, err)
+	}
+}
+
+func TestAnInterruptedChoiceIsAnError(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := chooseFrom(ctx, "here", []candidate{inMemory("etcd.db", "").candidate}, Query{}); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want %v", err, context.Canceled)
+	}
+}
+
+func TestLeasesThenRevisionsThenDatesTellTheNewerBackup(t *testing.T) {
+	at := func(revision int64, renewed *time.Time, b *backup) *backup {
+		b.facts.Revision = revision
+		b.facts.Renewed = renewed
+		return b
+	}
+	ours := func(revision int64, renewed *time.Time) *backup {
+		return at(revision, renewed, ofCluster("a.db", "m1"))
+	}
+	earlier := new(tonight.Add(-time.Hour))
+	for name, c := range map[string]struct {
+		rival, last *backup
+		want        bool
+	}{
+		"later Leases after a restore":         {ours(1, &tonight), ours(2, earlier), true},
+		"Leases in the future":                 {ours(1, new(time.Now().Add(day))), ours(2, earlier), false},
+		"equal Leases":                         {ours(2, earlier), ours(1, earlier), true},
+		"only the rival has Leases":            {ours(2, earlier), ours(1, nil), true},
+		"only the last has Leases":             {ours(2, nil), ours(1, earlier), true},
+		"another cluster":                      {at(2, &tonight, ofCluster("b.db", "n1")), ours(1, earlier), false},
+		"equal revisions":                      {ofCluster("2020-06-09.db", "m1"), at(0, &tonight, ofCluster("2020-06-08.db", "m1")), true},
+		"an older one was copied with damage":  {ofCluster("2020-06-09.db", "m1"), damagedBackup("2020-06-08.db"), true},
+		"the newer one was copied with damage": {ofCluster("2020-06-08.db", "m1"), damagedBackup("2020-06-09.db"), false},
+		"the damaged one was written later":    {aged(time.Hour, ofCluster("2020-06-09.db", "m1")), damagedBackup("2020-06-08.db"), false},
+	} {
+		if got := newer(t.Context(), c.rival, c.last); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestNamesAndTimesAreNotedOnlyIfTheyDisagree(t *testing.T) {
+	for name, c := range map[string]struct {
+		files []*backup
+		want  int
+	}{
+		"a name of tonight":        {[]*backup{ofCluster("2020-06-10.db", "m1")}, 0},
+		"a name of last week":      {[]*backup{ofCluster("2020-06-03.db", "m1")}, 1},
+		"a name of next week":      {[]*backup{ofCluster("2020-06-17.db", "m1")}, 1},
+		"no date after a date":     {[]*backup{ofCluster("latest.db", "m1"), ofCluster("2020-06-09.db", "m1")}, 0},
+		"many copies with dates":   {append([]*backup{ofCluster("2020-06-10.db", "m1")}, slices.Repeat([]*backup{ofCluster("2020-06-09.db", "m1")}, maxRivals+1)...), 0},
+		"a damaged earlier backup": {[]*backup{ofCluster("2020-06-10.db", "m1"), damagedBackup("2020-06-09.db")}, 0},
+	} {
+		folder := choiceOf(c.files...)
+		folder.compareWithPrevious(t.Context(), folder.newest(t.Context(), c.files[0]))
+		if got := len(folder.notes); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAFailedBackupIsChosenBeforeAnOlderOne(t *testing.T) {
+	running := inMemory("2.db.tmp", cutGzip)
+	running.modified = time.Now()
+	for name, c := range map[string]struct {
+		newer []*backup
+		want  string
+	}{
+		"an upload that runs":           {[]*backup{running}, "1.db"},
+		"an upload that has stopped":    {[]*backup{inMemory("2.db.tmp", cutGzip)}, "2.db.tmp"},
+		"a script in the series":        {[]*backup{inMemory("2.db", "#!/bin/sh\n")}, "1.db"},
+		"a data directory's log":        {[]*backup{inMemory("b/member/wal/0.wal", cutGzip)}, "1.db"},
+		"a data directory beside a log": {[]*backup{inMemory("b/member/snap/db", cutGzip), inMemory("b/backup.log", someText)}, "b/member/snap/db"},
+	} {
+		all := []candidate{aged(day, inMemory("1.db", encrypted)).candidate}
+		for _, b := range c.newer {
+			all = append(all, b.candidate)
+		}
+		s, err := chooseFrom(t.Context(), "here", all, Query{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.Object; got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
 	}
 }
