@@ -43,6 +43,7 @@ var backupJobCases = []judged{
 	{delivers, "another error while starved", all(jobFailedAfterAMinute("unknown flag"), starvedFrom(time.Minute)), harness.Violated},
 	{delivers, "a timeout long after a delay", all(jobFailedAfterAMinute(slowBackup.Problem), starvedFrom(0), whileTooBusy), harness.Violated},
 	{delivers, "no run ended", usersJob(harness.BackupJobRecord{}), harness.Inconclusive},
+	{delivers, "it failed at a known line", jobFailed(harness.JobFailure{File: "/opt/backup.sh", Line: 3}), harness.Violated},
 	{backupJob, "the user's job left nothing", jobFailed(harness.JobFailure{}), harness.Violated},
 	{backupJob, "the user's job delivered", all(usersJob(harness.BackupJobRecord{}), func(ev *harness.Evidence, _ *book) {
 		ev.BackupAfter = &harness.Backup{Host: "m1", Bytes: 1 << 20, Verified: true}

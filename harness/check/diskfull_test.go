@@ -91,6 +91,7 @@ var diskFullCases = []judged{
 	{check.WALKept{}, "a file in the middle of a long log is deleted", logsEnd(logOn("m3", walDir, "own", 0, 2, 3, 4, 5)), harness.Violated},
 	{check.WALKept{}, "a disk cannot be read", logsEnd(harness.HostDisk{Host: "m3", Error: "it took 20 s"}), harness.Inconclusive},
 	{check.WALKept{}, "a disk was not read at the beginning", all(logDeleted, func(ev *harness.Evidence, _ *book) { ev.DisksBegan = ev.DisksBegan[:2] }), harness.Inconclusive},
+	{check.WALKept{}, "the log is deleted, and the only member list came with an error", all(logDeleted, m3GetsANewID, func(ev *harness.Evidence, _ *book) { ev.After[0].Error = "no alarms" }), harness.Violated},
 }
 
 var logDeleted = logsEnd(logOn("m3", walDir, ""))

@@ -137,6 +137,8 @@ var leaseCases = []judged{
 	{leases, "has run out, and its key went first", all(expired, lease(func(l *harness.LeaseView) { l.Found = nil })), harness.Inconclusive},
 	{leases, "its key was first put with another lease", all(keyless, firstPutWith(8)), harness.Inconclusive},
 	{leases, "its key was first put without a lease", all(keyless, firstPutWith(0)), harness.Inconclusive},
+	{leases, "its key may have got another lease", all(keyless, op(func(o *harness.Operation) { o.Effects[0] = harness.Effect{Key: "lease/l0/k0", Value: 1, Lease: 8} }),
+		op(func(o *harness.Operation) { o.Effects[0] = harness.Effect{Key: "lease/l0/k0", Value: 2, Lease: 7} })), harness.Inconclusive},
 }
 
 var expired = all(short, lease(func(l *harness.LeaseView) { l.Remaining = -time.Second }))

@@ -2,6 +2,7 @@ package check_test
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -74,6 +75,12 @@ var linearizableCases = []judged{
 		o.ClusterID = 0xdead
 	})), harness.Violated},
 	{check.Linearizable{}, "too many revisions of the new history are unknown", func(_ *harness.Evidence, b *book) { b.ops[len(b.ops)-1].Revision += 1e6 }, harness.Inconclusive},
+	{check.Linearizable{}, "the first of very many keys has another value", func(_ *harness.Evidence, b *book) {
+		b.final["g0/stock/k0"].Value++
+		for i := range 300 {
+			found(fmt.Sprint("z", i), 9, 60)(nil, b)
+		}
+	}, harness.Violated},
 	{check.Linearizable{UntilOutage: true}, "an unanswered read is no outage", all(unread, func(_ *harness.Evidence, b *book) {
 		b.add(harness.Operation{Kind: harness.ReadOp, Read: &harness.Read{Key: "none"}})
 		b.ops[20].Revision--

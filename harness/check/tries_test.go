@@ -1,6 +1,8 @@
 package check_test
 
 import (
+	"time"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
@@ -52,4 +54,7 @@ var triesCases = []judged{
 	{backupJob, "the same, on a busy machine", all(lastBackup(slowBackup), whileTooBusy), harness.Inconclusive},
 	{backupJob, "the disk is full", lastBackup(harness.Backup{Problem: "Error: no space left on device"}), harness.Inconclusive},
 	{backupJob, "did not run", nothing, harness.Inconclusive},
+	{backupJob, "its key is gone, on a busy machine", all(lastBackup(harness.Backup{Problem: "Error: open root.key: no such file or directory"}), whileTooBusy), harness.Violated},
+	{backupJob, "is not answered on a crowded machine", all(lastBackup(slowBackup), crowded(0, time.Minute)), harness.Violated},
+	{backupJob, "is not answered after a short stall", all(lastBackup(slowBackup), standstill(trafficEnd+time.Second, 300*time.Millisecond)), harness.Violated},
 }

@@ -54,3 +54,26 @@ func TestAJobKeepsTheDoubtThatAnOlderVersionRecorded(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobIsNotDoubtedForATestOrAFileThatDidNotEndIt(t *testing.T) {
+	silentTest := harness.JobTrace{Line: harness.TracedCommand{Failed: true}}
+	for name, c := range map[string]struct {
+		trace    harness.JobTrace
+		exitCode int
+		output   string
+		want     bool
+	}{
+		"a silent test ended it":             {silentTest, 1, "", true},
+		"it went on after the test":          {silentTest, 0, "", false},
+		"the test succeeded":                 {harness.JobTrace{}, 1, "", false},
+		"the test has an error":              {harness.JobTrace{Line: harness.TracedCommand{Failed: true, Output: "ls: invalid option"}}, 1, "", false},
+		"it went on after a missing file":    {harness.JobTrace{}, 0, "No such file", false},
+		"even a harmless program is missing": {harness.JobTrace{Sightings: []harness.Sighting{missing(harness.LacksProgram, "mail")}}, 0, "", true},
+	} {
+		failure := &harness.JobFailure{ExitCode: c.exitCode, Command: "ls /backup/*.db >/dev/null 2>&1", Output: c.output}
+		doubt, _ := OfJob(harness.BackupJobRecord{Trace: &c.trace, Failure: failure})
+		if got := doubt != ""; got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}

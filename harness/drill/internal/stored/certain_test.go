@@ -42,6 +42,7 @@ func TestACauseIsCertainOnlyIfNoTrialCanChangeIt(t *testing.T) {
 		{"a sound runbook", "b4bb7dd-real-job", "", asStored},
 		{"a lack of the machines", "b4bb7dd-real-lack", "", asStored},
 		{"a failed restore", "b4bb7dd-real-cause", "restore-failed", asStored},
+		{"a start without details", "b4bb7dd-real-cause", "restore-failed", func(ev *harness.Evidence) { ev.Starts[0].EtcdStart = nil }},
 		{"a background job", "b4bb7dd-real-cause", "", func(ev *harness.Evidence) {
 			ev.Procedure.Left = []harness.LeftRunning{{Command: "sleep 60"}}
 		}},
@@ -82,14 +83,10 @@ func promise(t *testing.T, ev *harness.Evidence, c harness.Check) {
 	ev.Checks = append(ev.Checks, entry)
 }
 
-func TestAViolationWithoutACauseOrAFailedProcedureIsNotCertain(t *testing.T) {
-	ev := beforeTrials(t, "b4bb7dd-real-job")
-	ev.Starts[0].EtcdStart = nil // as in evidence of older versions
-	ev.Checks = nil
-	promise(t, ev, check.ProcedureCompleted{})
-	promise(t, ev, check.ProcedureRefused{})
-	ev.Procedure.Failure = &harness.StepFailure{Place: "r.sh:1"}
-	if cause := CertainCause(*ev); cause != nil && cause.Check == "procedure-completed" {
-		t.Errorf("got %+v, want no cause in a check that held", cause)
+func TestOnlyAViolatedProcedureCountsAsFailed(t *testing.T) {
+	for _, f := range []harness.Finding{{Check: "procedure-completed", Verdict: harness.Held}, {Check: "members-are", Verdict: harness.Violated}} {
+		if failedProcedure(f) {
+			t.Errorf("%+v: got a failed procedure, want none", f)
+		}
 	}
 }

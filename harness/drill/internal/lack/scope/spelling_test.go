@@ -10,6 +10,7 @@ func TestATypoIsOneWrongLetterOrASwap(t *testing.T) {
 		want         bool
 	}{
 		"a swap":                         {"ectd", "etcd", true},
+		"a swap and another letter":      {"cohxwn", "chown", false},
 		"an omission":                    {"etd", "etcd", true},
 		"a wrong letter":                 {"chawn", "chown", true},
 		"a program of its own":           {"kubectx", "kubectl", false},
