@@ -90,3 +90,10 @@ func TestBackupsOfOtherClustersAreNamedOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestADamagedBackupIsComparedWithNoOtherCluster(t *testing.T) {
+	own := damagedBackup("a.db")
+	if got := choiceOf(own, ofCluster("b.db", "n1")).otherClusters(t.Context(), own); got != nil {
+		t.Errorf("got %q, want no other cluster", got)
+	}
+}
