@@ -177,3 +177,11 @@ func TestWithoutAnAnswerOfTheNewHistoryTermsTellNothing(t *testing.T) {
 		t.Errorf("%s: %s", r.Verdict, r.Detail)
 	}
 }
+
+func TestEachWrongKeyIsNamedOnce(t *testing.T) {
+	ev, b := honest()
+	all(found("g0/probe/k0", 9, 60), lastLost)(ev, b)
+	if got := lossless.Judge(ev).Offending; len(got) != 2 {
+		t.Errorf("got %q, want the strange value and the lost write", got)
+	}
+}

@@ -420,3 +420,12 @@ func FuzzIdentify(f *testing.F) {
 		}
 	})
 }
+
+func TestAnArchiveIsNotReadBeyondASnapshotThatCannotBeKept(t *testing.T) {
+	db := aSnapshot(t, 3)
+	archive := bytes.NewReader(asTar(entry{"a.db", db}, entry{"b.db", db}))
+	diskFull := func(io.Reader, []byte) error { return unix.ENOSPC }
+	if got := unwrap.Extract(t.Context(), archive, unwrap.Options{}, unwrap.Snapshot, diskFull).Problem; !errors.Is(got, unix.ENOSPC) {
+		t.Errorf("got %v, want %v", got, unix.ENOSPC)
+	}
+}

@@ -168,3 +168,10 @@ func TestRcloneEndsOnCloseAndWithItsContext(t *testing.T) {
 		}
 	}
 }
+
+func TestRcloneFetchesAFileOfUnknownSize(t *testing.T) {
+	fakeRclone(t, "", "cat $SNAPSHOT")
+	if _, err := (remote{name: "r"}).source("a.db", remoteFile{Size: -1}).send(t.Context(), io.Discard); err != nil {
+		t.Errorf("got %v, want no error", err)
+	}
+}
