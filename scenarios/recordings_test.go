@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"flag"
 	"os"
 	"path/filepath"
@@ -36,6 +37,7 @@ func (c drillCase) replay() {
 	r, err := replay.Load(c.recordingFile())
 	Expect(err).NotTo(HaveOccurred(), "record it by: make recordings PART=%s", c.id())
 	report := judge(r)
+	expectCurrentFormat(r, report)
 	c.verify(report)
 	if report.Verdict != harness.Held {
 		expectFactsOnAScreen(report)
@@ -43,6 +45,15 @@ func (c drillCase) replay() {
 	if report.Verdict == harness.Violated {
 		expectAnEarlyStallToExcuseNothing(report)
 	}
+}
+
+// expectCurrentFormat fails if stored.Upgrade has changed the steps of a recording. Such a recording tests that conversion, and
+// not the evidence that a drill writes today.
+func expectCurrentFormat(r replay.Recording, report reports.Report) {
+	var written harness.Evidence
+	Expect(json.Unmarshal(r["evidence.json"], &written)).To(Succeed())
+	opened := evidenceOf(GinkgoT(), report)
+	Expect(reflect.DeepEqual(opened.Steps, written.Steps)).To(BeTrue(), "the recording's steps have an older format: renew it by make recordings")
 }
 
 // expectAnEarlyStallToExcuseNothing judges a violated drill again, with a stall of ten seconds before its first host booted.
