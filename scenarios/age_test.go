@@ -38,7 +38,7 @@ func ageCases() []drillCase {
 	)
 	return append(cases, waiting.asCase().expecting(func(report reports.Report) {
 		expectVerdict(report, harness.Inconclusive)
-		expectFinding(report, "applications-work", harness.Inconclusive, "only after the drill's own writes")
+		expectFinding(report, "applications-work", harness.Inconclusive, "the drill's own writes passed the old revision")
 	}))
 }
 

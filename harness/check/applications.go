@@ -73,8 +73,8 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 		case w == nil:
 			unseen = append(unseen, fmt.Sprintf("the drill did not wait for the application %s %s", app.Name, when))
 		case w.Status == harness.ApplicationUp && mayHaveWaitedForRevision(ev.RevisionGap, app, *w):
-			unseen = append(unseen, fmt.Sprintf("the revision went backwards, and the application %s worked only after the drill's own "+
-				"writes had passed the old revision, which can take hours in production; restore with --bump-revision", app.Name))
+			unseen = append(unseen, fmt.Sprintf("the revision went backwards, and the application %s was not seen to work when the drill's own "+
+				"writes passed the old revision, which can take hours in production; restore with --bump-revision", app.Name))
 		case w.Status == harness.ApplicationUp:
 			up = append(up, strings.TrimSuffix(app.Name+" passed its check: "+w.Text, ": "))
 		case w.Status == harness.ApplicationDown:

@@ -133,12 +133,12 @@ func (d *drill) awaitStrike(ctx context.Context) error {
 	ready := false // it stays so if a game day is ended before
 	err := d.recoverer.AwaitStrike(ctx, func(ctx context.Context) error {
 		ready = true
-		return d.untilTheStrike(ctx)
+		if err := d.untilTheStrike(ctx); err != nil {
+			return err
+		}
+		return d.openRevisionGap(ctx)
 	})
 	if err != nil || !ready {
-		return err
-	}
-	if err := d.openRevisionGap(ctx); err != nil {
 		return err
 	}
 	return d.eachApplication(application.change)(ctx)

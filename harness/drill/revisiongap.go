@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	// gapSeconds is how long the traffic needs to close the gap. It exceeds the longest wait for an application.
+	// gapSeconds is how long the traffic needs to close the gap, unless maxGap applies. The drill waits at most two minutes for
+	// an application, including its lease.
 	gapSeconds = 150
 	// maxGap and maxLag limit the writes before and after the recovery. They stay below
 	// the longest run of other clients' revisions that check.Linearizable accepts.

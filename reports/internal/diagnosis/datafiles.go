@@ -15,8 +15,9 @@ func dataFilesDeleted(d *drill) *mistake {
 			continue
 		}
 		exit := d.lastExit(host)
-		exitsSince := exit != nil && !exit.Asked && exit.At > d.began
-		if !exitsSince || d.serves(host) {
+		exitsSince := exit != nil && !exit.Asked && exit.At > e.At
+		failsToStart := exitsSince || d.lastWords(host) != ""
+		if !failsToStart || d.serves(host) || !d.hasOldData(host) {
 			continue
 		}
 		return &mistake{

@@ -191,7 +191,7 @@ func dataParts(dir string, segments []string) (parts []string) {
 		}
 	}
 	if len(segments) > 1 {
-		parts = append(parts, "all but one file of the write-ahead log")
+		parts = append(parts, "a part of the write-ahead log")
 	}
 	return parts
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/database"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -136,14 +137,15 @@ func (s *Searcher) filesOf(ctx context.Context, h harness.Host, script string) (
 	return found, nil
 }
 
-// logOf returns the file itself if it is a log, or else the oldest log of its data directory; "" if there is none.
+// logOf returns the file itself if it is a log, or else the oldest log of its data directory that etcd wrote; "" if there
+// is none.
 func logOf(file string, sorted []string) string {
 	if path.Ext(file) == harness.LogExt {
 		return file
 	}
 	logs := path.Join(path.Dir(path.Dir(file)), "wal") + "/"
 	for _, other := range sorted {
-		if strings.HasPrefix(other, logs) && path.Ext(other) == harness.LogExt {
+		if strings.HasPrefix(other, logs) && path.Ext(other) == harness.LogExt && path.Base(other) != ageing.HistoryLogFile {
 			return other
 		}
 	}

@@ -7,10 +7,11 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 )
 
-// firstLog is the oldest file of a write-ahead log, until etcd purges it.
-const firstLog = "../../wal/0000000000000000-0000000000000000" + harness.LogExt
+// firstLogs are the first files that etcd writes to in an aged log and in a new one.
+var firstLogs = []string{ageing.CurrentLogFile, "0000000000000000-0000000000000000" + harness.LogExt}
 
 // Watch makes Vanished follow the data directories among these copies.
 func (s *Searcher) Watch(copies []harness.DataCopy) {
@@ -32,9 +33,12 @@ func (s *Searcher) Vanished(ctx context.Context, host string) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), Timeout) // the step's caller may have hung up
 	defer cancel()
 	was := watched.(harness.DataCopy)
-	heads, err := ReadHeads(ctx, h, was.Path, path.Join(was.Path, firstLog))
-	if err != nil || heads.IsDatabase && hex.EncodeToString(heads.Log[:]) == was.LogHead {
-		return false
+	for _, name := range firstLogs {
+		heads, err := ReadHeads(ctx, h, was.Path, path.Join(was.Path, "../../wal", name))
+		inPlace := heads.IsDatabase && hex.EncodeToString(heads.Log[:]) == was.LogHead
+		if err != nil || inPlace {
+			return false
+		}
 	}
 	copies, err := s.copiesOn(ctx, h)
 	if at := slices.IndexFunc(copies, func(c harness.DataCopy) bool { return c.LogHead == was.LogHead }); at >= 0 {

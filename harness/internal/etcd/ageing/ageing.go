@@ -19,9 +19,17 @@ const (
 
 	lastPurgedIndex = 2_000_000 // the log begins after this entry
 	snapshotCount   = 5         // etcd's default for --max-snapshots
-	// entriesPerSnapshot makes the oldest log file longer than the 4 KiB by which a drill recognises a member's data.
+	// entriesPerSnapshot makes the oldest log file longer than the 4 KiB by which a drill recognises a log.
 	entriesPerSnapshot = 100
 	lastIndex          = lastPurgedIndex + (snapshotCount+1)*entriesPerSnapshot
+)
+
+// The files of an aged log. etcd names them by their sequence number and their first entry.
+const (
+	// HistoryLogFile has only the entries that Age wrote, so it says nothing about a member's data.
+	HistoryLogFile = "0000000000000001-00000000001e8481.wal"
+	// CurrentLogFile gets the entries of the drill.
+	CurrentLogFile = "0000000000000002-00000000001e86d9.wal"
 )
 
 // fileAge is the age of the files that etcd no longer writes to. A quiet cluster needs such old files at its next start.
@@ -47,7 +55,7 @@ func Age(memberDir string) error {
 	if err := markApplied(memberDir, restored.GetMetadata().GetConfState()); err != nil {
 		return err
 	}
-	return backdate(append(filesIn(snapDir, ".snap"), filesIn(walDir, ".wal")[0]))
+	return backdate(append(filesIn(snapDir, ".snap"), filepath.Join(walDir, HistoryLogFile)))
 }
 
 // filesIn returns the paths of the files with an extension, the oldest first.

@@ -69,7 +69,9 @@ func TestAnAgedMemberServesItsKeysWithoutTheirHistory(t *testing.T) {
 // etcd 3.5 reads its log from the beginning if it finds no snapshot file.
 func TestAnAgedLogCannotBeReadFromItsFirstEntry(t *testing.T) {
 	_, dir := agedCluster(t, 0)
-	NewWithT(t).Expect(wal.OpenForRead(zap.NewNop(), dir+"/wal", &walpb.Snapshot{})).Error().To(HaveOccurred())
+	g := NewWithT(t)
+	g.Expect(filepath.Glob(dir + "/wal/*")).To(ConsistOf(dir+"/wal/"+ageing.HistoryLogFile, dir+"/wal/"+ageing.CurrentLogFile))
+	g.Expect(wal.OpenForRead(zap.NewNop(), dir+"/wal", &walpb.Snapshot{})).Error().To(HaveOccurred())
 }
 
 func TestAnAgedMemberDoesNotStartWithoutItsOldFiles(t *testing.T) {

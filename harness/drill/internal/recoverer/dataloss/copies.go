@@ -15,13 +15,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
 // data is what is seen of etcd's data on a host.
 type data struct {
 	there bool // a database is
-	// The oldest part of the write-ahead log: its name and the hash of its beginning,
+	// The oldest part of the write-ahead log that etcd wrote: its name and the hash of its beginning,
 	// which is never written again, and holds what only this history has.
 	wal  string
 	head [sha256.Size]byte
@@ -40,12 +41,13 @@ const smallest = 16 << 10
 // look looks at a host's data. An error says that it could not be looked at.
 func (m *Detector) look(ctx context.Context, h harness.Host) (is data, err error) {
 	at := m.site.Hosts.DataDir(h.Name())
-	out, err := h.Run(ctx, fmt.Sprintf("for f in %s/*.wal; do echo \"$f\"; break; done", at.WAL))
+	const printOldest = `for f in %s/*.wal; do if [ "${f##*/}" != %s ]; then echo "$f"; break; fi; done`
+	out, err := h.Run(ctx, fmt.Sprintf(printOldest, at.WAL, ageing.HistoryLogFile))
 	if err != nil {
 		return data{}, err
 	}
 	oldest := strings.TrimSpace(out.Stdout)
-	if path.Base(oldest) == "*.wal" {
+	if oldest == "" || path.Base(oldest) == "*.wal" {
 		return data{}, nil
 	}
 	heads, err := disks.ReadHeads(ctx, h, at.DB, oldest)
