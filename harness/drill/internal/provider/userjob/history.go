@@ -117,6 +117,8 @@ func (h *history) copies() []file {
 
 // follow finds the newest backup after a failed run, and reports whether that run has renamed or packed it.
 func (h *history) follow(s scene) (moved bool) {
+	h.spareOverwritten()
+
 	known := len(h.newest)
 	h.newest = slices.DeleteFunc(h.newest, func(d datedFile) bool { return !slices.Contains(h.catalog.files, d.file) })
 	lost := len(h.newest) < known
@@ -127,6 +129,17 @@ func (h *history) follow(s scene) (moved bool) {
 		}
 	}
 	return moved
+}
+
+// spareOverwritten keeps each unusable file that a failed run has left under the fixed name of the newest backup. The next run
+// may rotate it over the last good copy.
+func (h *history) spareOverwritten() {
+	for _, f := range h.catalog.files {
+		hadPath := func(d datedFile) bool { return d.file.path == f.path && !d.name.IsDated() }
+		if !f.isUsable() && slices.ContainsFunc(h.newest, hadPath) {
+			h.spared[f.path] = true
+		}
+	}
 }
 
 func (h *history) isNewest(f file) bool {

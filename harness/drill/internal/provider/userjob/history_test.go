@@ -1,0 +1,30 @@
+package userjob
+
+import (
+	"testing"
+	"time"
+)
+
+func fileWith(name string, c *content) file {
+	return file{location: "/backups", host: "m1", path: "/backups/" + name, content: c}
+}
+
+// historyOf returns the history of an hourly job that has written one backup at noon.
+func historyOf(backup file) *history {
+	noon := time.Date(2027, time.March, 1, 12, 0, 0, 0, time.UTC)
+	files := []file{backup}
+	h := &history{catalog: &catalog{files: files}, step: time.Hour, spared: map[string]bool{}, now: noon}
+	h.adopt(attempt{started: noon, written: files, fresh: files})
+	return h
+}
+
+func TestTheNextRunFindsTheEmptyFileOfAFailedRotation(t *testing.T) {
+	latest := fileWith("latest.gz", &content{revision: 7})
+	h := historyOf(latest)
+	h.catalog.files = []file{fileWith("previous.gz", latest.content), fileWith("latest.gz", &content{problem: "it is empty"})}
+
+	h.follow(scene{age: 1})
+	if got := h.changesIn(latest.place(), scene{age: 2}).Remove; len(got) > 0 {
+		t.Errorf("got the removal of %q, want none", got)
+	}
+}
