@@ -22,12 +22,12 @@ type debris struct {
 const maxDebris = 64 << 10
 
 // findDebris returns the dated files and empty directories that have appeared since the last scene was arranged.
-func (h *history) findDebris(ctx context.Context, before []file) (found []debris, err error) {
+func (h *history) findDebris(ctx context.Context, s scene, before []file) (found []debris, err error) {
 	ended := time.Now()
 	places := map[place]bool{}
 	for _, f := range h.catalog.files {
 		places[f.place()] = true
-		if f.isUsable() || slices.Contains(before, f) {
+		if f.isUsable() || slices.Contains(before, f) || h.isFromScene(f, s) {
 			continue
 		}
 		name := datedname.Find(f.relativePath(), h.now, ended, h.zones...)

@@ -179,6 +179,18 @@ func (h *history) has(p place, name datedname.Name, age int) bool {
 	return slices.ContainsFunc(h.catalog.files, func(f file) bool { return f.place() == p && f.relativePath() == want })
 }
 
+// isFromScene reports whether a file is an old backup of a scene, which the job may have copied, moved or packed. Its name may
+// have today's date, and the newest has the current revision, so it would otherwise count as the work of the last run.
+func (h *history) isFromScene(f file, s scene) bool {
+	for _, d := range h.datedBackups() {
+		hasName := func(age int) bool { return strings.Contains(f.relativePath(), d.name.At(h.timeOf(age))) }
+		if hasName(s.age) || slices.ContainsFunc(s.older[d.file.place()], hasName) {
+			return true
+		}
+	}
+	return false
+}
+
 // arrange replaces the job's files by those of a scene.
 func (h *history) arrange(ctx context.Context, s scene) error {
 	h.now = time.Now()

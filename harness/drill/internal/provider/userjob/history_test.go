@@ -28,3 +28,14 @@ func TestTheNextRunFindsTheEmptyFileOfAFailedRotation(t *testing.T) {
 		t.Errorf("got the removal of %q, want none", got)
 	}
 }
+
+func TestAPackedOrMovedOldBackupIsNotNew(t *testing.T) {
+	backup := fileWith("20270301-1200.db", &content{revision: 7})
+	h := historyOf(backup)
+	s := scene{age: 1, older: map[place][]int{backup.place(): {2}}}
+	for name, want := range map[string]bool{"20270301-1200.db": false, "20270301-1100.db.gz": true, "old/20270301-1000.db": true} {
+		if got := h.isFromScene(fileWith(name, backup.content), s); got != want {
+			t.Errorf("%s: got %v, want %v", name, got, want)
+		}
+	}
+}

@@ -109,7 +109,12 @@ func (j *Job) tryIn(ctx context.Context, h *history, s scene) (attempt, error) {
 		return attempt{}, err
 	}
 	// A copy of a member's database file may lag behind, if an application still writes.
-	return j.tryNow(ctx, slices.Min(append([]int64{current}, h.revisions...)))
+	a, err := j.tryNow(ctx, slices.Min(append([]int64{current}, h.revisions...)))
+
+	isOld := func(f file) bool { return h.isFromScene(f, s) }
+	a.written = slices.DeleteFunc(a.written, isOld)
+	a.fresh = slices.DeleteFunc(a.fresh, isOld)
+	return a, err
 }
 
 // wasCutShort reports whether the job did not run from its start to its end.
@@ -206,7 +211,7 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 		}
 
 		if run == 1 {
-			s.debris, err = h.findDebris(ctx, before)
+			s.debris, err = h.findDebris(ctx, s, before)
 			later = h.riskyAges(s)
 		} else {
 			s.debris, err = h.lastingDebris(ctx, s)
