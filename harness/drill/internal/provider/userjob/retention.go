@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -50,6 +51,7 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 		next.older, f, err = j.tryAmongOldBackups(ctx, h)
 	case !a.rewrites(j.last):
 		j.note("", j.ownWords("The backup job was not tried among old backups, because the drill finds no date in the names of its files."))
+		err = wait.For(ctx, catchUp) // the names may have the time of day, and the next run must get another
 	case a.isDated():
 		j.note("", "The backup job was not tried while etcd is down, because the drill cannot give its only backup the name of an earlier day.")
 		return nil, nil
@@ -196,6 +198,11 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 		if err := h.arrange(ctx, s); err != nil {
 			return nil, err
 		}
+		if len(h.copies()) == 0 {
+			doubt := "the drill lost the newest backup when it moved the files into the past"
+			return &harness.JobFailure{Host: a.results[0].host, Problem: "was not tried while etcd is down", Doubt: j.ownWords(doubt)}, nil
+		}
+
 		before := j.catalog.files
 		seen, err := j.runInOutage(ctx, maxOutage+a.took, j.scheduler.prepare(ctx, failingEtcdctl))
 		if err != nil {
