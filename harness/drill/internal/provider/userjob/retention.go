@@ -267,7 +267,7 @@ func (h *history) lossIn(s scene) string {
 	problem := "destroys its newest good backup if it runs while etcd is down"
 	switch {
 	case s.age >= h.oldest():
-		problem += " for long"
+		problem += " for a long time"
 	case s.age > 1:
 		problem += " for " + words.Roughly(time.Duration(s.age)*h.step)
 	}
