@@ -58,6 +58,9 @@ func mayOweItsVerdictToTheMachine(report reports.Report) bool {
 		return false
 	}
 	ev.Machine.Stalls = nil
+	for i := range ev.Machine.BusyPeriods {
+		ev.Machine.BusyPeriods[i].Disk = false
+	}
 	withoutTimes, err := drill.Judge(ev)
 	Expect(err).NotTo(HaveOccurred())
 	return withoutTimes.Verdict == harness.Inconclusive

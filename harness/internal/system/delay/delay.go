@@ -46,9 +46,11 @@ type Delay struct {
 func Between(m harness.MachineRecord, from, to time.Duration) Delay {
 	d := Delay{Span: max(to-from, 0), WorstTimer: m.WorstStall(from, to)}
 	switch {
+	case slices.ContainsFunc(m.BusyPeriods, isOfDisk):
+		// Every delay has its time. Stalls may still be nil, because stored evidence omits an empty list.
 	case m.Stalls == nil:
 		d.Untimed = m.Unfit
-	case m.FsyncWorst > FsyncLimit && !slices.ContainsFunc(m.BusyPeriods, isOfDisk):
+	case m.FsyncWorst > FsyncLimit:
 		d.Untimed = fmt.Sprintf("the disk was too busy: a 4 KiB fsync took %v", m.FsyncWorst.Round(time.Millisecond))
 	}
 	if d.Untimed != "" {

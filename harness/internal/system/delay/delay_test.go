@@ -33,9 +33,9 @@ func slowed(m harness.MachineRecord, factor int) harness.MachineRecord {
 	return m
 }
 
-// slowFsync returns the record of a machine with one slow fsync.
+// slowFsync returns the stored record of a machine with one slow fsync and no late timer.
 func slowFsync(from, to time.Duration) harness.MachineRecord {
-	m := stalls()
+	var m harness.MachineRecord
 	m.Unfit = "the disk was too busy"
 	m.FsyncWorst = to - from
 	m.BusyPeriods = []harness.BusyPeriod{{From: from, To: to, Stalled: true, Disk: true}}
