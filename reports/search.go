@@ -34,9 +34,9 @@ type Search struct {
 	// Held counts the schedules that held, and Sizes counts them by their number of members.
 	Held  int         `json:"held"`
 	Sizes map[int]int `json:"held_by_members,omitempty"`
-	// Aged counts those of them that began on an aged cluster.
+	// Aged counts the schedules that held on an aged cluster.
 	Aged int `json:"held_aged,omitempty"`
-	// Kinds counts the events of those schedules, and Overlaps their faults that struck in the middle of an operation.
+	// Kinds counts the events of all schedules that held, and Overlaps their faults that struck in the middle of an operation.
 	Kinds    []KindTally `json:"kinds"`
 	Overlaps int         `json:"overlaps"`
 

@@ -79,7 +79,7 @@ func (s *Searcher) copiesOn(ctx context.Context, h harness.Host) (copies []harne
 // File is a file that may hold etcd's data: a database, an archive, or a part of a write-ahead log.
 type File struct {
 	Path  string
-	Heads Heads // for a database in a data directory, also of the oldest log there
+	Heads Heads // for a database in a data directory, also of the log file that logOf chooses
 	InUse bool  // the host's etcd has locked it
 }
 
