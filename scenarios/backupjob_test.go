@@ -70,6 +70,7 @@ var jobDrills = []jobDrill{
 	{name: "needs a program that the hosts lack", files: "lacks-program", verdict: harness.Inconclusive, says: "lack gsutil"},
 	{name: "uploads to a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack a way to archive.invalid"},
 	{name: "needs an earlier backup", files: "needs-earlier", verdict: harness.Inconclusive, says: "at backup.sh:3"},
+	{name: "reads its old backups", files: "checks-old", verdict: harness.Inconclusive, says: "placeholders for old backups"},
 	{name: "encrypts", files: "encrypted", verdict: harness.Inconclusive, says: "a command to decrypt"},
 }
 

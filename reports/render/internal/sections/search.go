@@ -178,7 +178,7 @@ func untriedOf(search reports.Search) Section {
 	for _, k := range lists.Filter(search.Kinds, func(k reports.KindTally) bool { return k.Played > 0 && k.TookEffect == 0 }) {
 		s.addFact("no effect", fmt.Sprintf("%s×%d (%s)", k.Kind, k.Played, words.FirstLine(k.Missed)))
 	}
-	s.addFact("never", "backups, restores, and clusters that have run for long")
+	s.addFact("never", "backups, restores, and long periods of operation")
 	return s
 }
 

@@ -30,6 +30,9 @@ func (h *history) findDebris(ctx context.Context, s scene, before []file) (found
 		if f.isUsable() || slices.Contains(before, f) || h.isFromScene(f, s) {
 			continue
 		}
+		if strings.HasSuffix(f.path, ".part") {
+			continue // etcdctl removes this file when it fails, unless the drill has killed it (Save in etcd's client/v3/snapshot)
+		}
 		name := datedname.Find(f.relativePath(), h.now, ended, h.zones...)
 		if !name.IsDated() {
 			continue

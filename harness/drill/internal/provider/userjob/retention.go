@@ -153,12 +153,21 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 	if len(h.copies()) == 0 {
 		return control.failure, nil
 	}
-	if !delivers || (failed && keptLast) {
+	if !delivers {
 		j.note("", j.ownWords("The backup job took no backup among the drill's placeholders for old backups, so the drill did not see which ones it removes."))
 		return nil, nil
 	}
 	problem := fmt.Sprintf("does not keep its new backup once %s has many old ones", location)
 	f := &harness.JobFailure{Host: a.results[0].host, AmongOldBackups: true, Problem: j.ownWords(problem)}
+	if run := a.failure; run != nil { // for the check, because a starved machine or a full disk can explain it too
+		f.Begun = run.Begun
+		f.Took = run.Took
+		f.Output = run.Output
+	}
+	if failed && keptLast {
+		f.Doubt = j.ownWords("the job may have failed because it cannot read the drill's placeholders for old backups")
+		return f, nil
+	}
 	return f, j.locatePruning(ctx, h, s, f)
 }
 
