@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-var updateReference = flag.Bool("update", false, "rewrite the generated pages of the manual")
+var updateReference = flag.Bool("update", false, "rewrite the generated pages of the manual, and the golden files")
 
 // referenceTable is a table of flags or keys.
 type referenceTable struct {
@@ -53,9 +53,14 @@ func goldenReference(t *testing.T, name string, data any) {
 	if err := templates.ExecuteTemplate(&page, name+".tmpl", data); err != nil {
 		t.Fatal(err)
 	}
-	path := "manual/reference/" + name + ".md"
+	compareGolden(t, "manual/reference/"+name+".md", page.String(), "run `make manual`")
+}
+
+// compareGolden compares a file with the text that the code gives today. With -update it writes the file.
+func compareGolden(t *testing.T, path, text, remedy string) {
+	t.Helper()
 	if *updateReference {
-		if err := os.WriteFile(path, page.Bytes(), 0o644); err != nil {
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -63,7 +68,7 @@ func goldenReference(t *testing.T, name string, data any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(page.String(), string(stored)); diff != "" {
-		t.Errorf("%s is out of date: run `make manual` (-want +got):\n%s", path, diff)
+	if diff := cmp.Diff(text, string(stored)); diff != "" {
+		t.Errorf("%s is out of date: %s (-want +got):\n%s", path, remedy, diff)
 	}
 }
