@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/drillclient"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -66,7 +67,11 @@ func (a *app) execute(ctx context.Context, args []string) int {
 	root.SetOut(a.console.Out)
 	root.SetErr(a.console.Err)
 	var err error
-	if crash := crew.Caught(func() { err = root.ExecuteContext(ctx) }); crash != nil {
+	crash := crew.Caught(func() {
+		c, refused := root.ExecuteContextC(ctx)
+		err = option.FitHint(commandOf(c), refused)
+	})
+	if crash != nil {
 		err = fmt.Errorf("firedrill itself panicked: %w", crash)
 	}
 	if err = errors.Join(err, a.console.Lost()); err != nil {

@@ -7,13 +7,11 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -33,9 +31,6 @@ type chaosOptions struct {
 	repeat int
 	dryRun bool
 }
-
-// searchFlags are the flags that a replay does not take.
-var searchFlags = []string{"for", "shrink-for", "without", "seed", "shard"}
 
 // maxParallel limits the default of --parallel, because all hosts share one disk.
 const maxParallel = 8
@@ -59,7 +54,11 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
   firedrill chaos --replay schedule.yaml`,
 		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := a.checkChaosFlags(o); err != nil {
+			o.complete(c.Flags())
+			if err := a.checkRules(&o.hosts); err != nil {
+				return err
+			}
+			if err := o.validate(); err != nil {
 				return err
 			}
 			if err := o.completeSearch(c.Context()); err != nil {
@@ -97,14 +96,9 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
 	return c
 }
 
-// checkChaosFlags returns an error for flags that are wrong on any hosts.
-func (a *app) checkChaosFlags(o *chaosOptions) error {
-	typed := func(name string) bool { return o.hosts.flags.Changed(name) && !a.isDefault("--"+name) }
-	switch at := slices.IndexFunc(searchFlags, typed); {
-	case o.replay != "" && at >= 0:
-		return hint.Add(fmt.Errorf("--%s is for a search, and does not go with --replay", searchFlags[at]), "edit the schedule instead; --repeat runs it several times")
-	case o.replay == "" && typed("repeat"):
-		return hint.Add(errors.New("--repeat is given without --replay"), "--for sets the length of a search")
+// validate returns an error for values that are wrong on any hosts.
+func (o *chaosOptions) validate() error {
+	switch {
 	case o.search.For <= 0:
 		return hint.Add(fmt.Errorf("--for must be positive, got %s", o.search.For), "give a time such as 30m")
 	case o.search.ShrinkFor < 0:
@@ -120,11 +114,9 @@ func (a *app) checkChaosFlags(o *chaosOptions) error {
 
 // completeSearch sets the options that no flag sets directly, and finds out which faults the hosts can have.
 func (o *chaosOptions) completeSearch(ctx context.Context) error {
-	o.complete(o.hosts.flags)
 	if err := o.hosts.validate(); err != nil {
 		return err
 	}
-	o.drill.Flags = config.Words(o.hosts.flags, slices.Concat(notRerun, searchFlags, []string{"replay"})...)
 	s := &o.search
 	s.Options = o.drill
 	s.TwoVersions = o.hosts.Upgrade

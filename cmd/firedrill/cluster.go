@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
@@ -58,7 +59,7 @@ func (a *app) newClusterCommand() *cobra.Command {
 
 // needsCluster returns the error for something that works only on real hosts.
 func needsCluster(what string) error {
-	return hint.Add(errors.New(what+" is for real hosts, and --cluster is not given"), "add --cluster systemd, --cluster kubeadm or --cluster DIR")
+	return hint.Add(errors.New(what+" is for real hosts, and --cluster is not given"), option.AddCluster)
 }
 
 // refuseCluster has a command say that it does not run on real hosts. It has no such flag, so that a default of
@@ -66,7 +67,7 @@ func needsCluster(what string) error {
 func refuseCluster(c *cobra.Command) {
 	c.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
 		if missing := (*pflag.NotExistError)(nil); errors.As(err, &missing) && missing.GetSpecifiedName() == "cluster" {
-			return hint.Add(fmt.Errorf("%s does not run on real hosts", c.Name()), "leave out --cluster, which is for run, test, policy, gameday and chaos")
+			return hint.Add(fmt.Errorf("%s does not run on real hosts", c.Name()), "leave out --cluster, which is for %s", words.And(option.Named("cluster").Commands.Names()))
 		}
 		return usage.FlagError(c, err)
 	})

@@ -32,10 +32,13 @@ func (a *app) doctorCommand() *cobra.Command {
   firedrill doctor --runtime container`,
 		Args: usage.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if err := a.checkRules(&hosts); err != nil {
+				return err
+			}
 			if err := hosts.validate(); err != nil {
 				return err
 			}
-			if err := a.checkRelease(release, true, kubernetesBin); err != nil {
+			if err := checkRelease(release, true); err != nil {
 				return err
 			}
 			a.sayDefaults()

@@ -2,12 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
 
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 )
 
 func addReleaseFlags(f *pflag.FlagSet, r *download.Release) {
@@ -15,25 +14,12 @@ func addReleaseFlags(f *pflag.FlagSet, r *download.Release) {
 	f.StringVar(&r.Mirror, "kubernetes-mirror", "", "download Kubernetes from this `URL` (default: "+download.KubernetesURL+")")
 }
 
-// checkRelease returns an error if the flags for a download are invalid, or are typed and have no effect.
-func (a *app) checkRelease(r download.Release, kubernetes bool, bin string) error {
-	if r.Version == "" {
-		for flag, mirror := range map[string]string{"--kubernetes-mirror": r.Mirror, "--crictl-mirror": r.CrictlMirror} {
-			if mirror != "" && !a.isDefault(flag) {
-				return hint.Add(errors.New(flag+" is given without --kubernetes-version"), "add the version to download")
-			}
-		}
+// checkRelease returns an error if Kubernetes runs, and the flags for its download are invalid.
+func checkRelease(r download.Release, kubernetes bool) error {
+	if r.Version == "" || !kubernetes {
 		return nil
 	}
-	switch {
-	case !kubernetes && a.isDefault("--kubernetes-version"):
-		return nil
-	case !kubernetes:
-		return hint.Add(errors.New("--kubernetes-version is given without --kubernetes"), "add --kubernetes")
-	case bin != "":
-		return hint.Add(errors.New("--kubernetes-version does not go with --kubernetes-bin"), "leave out one of them")
-	}
-	return r.Validate()
+	return option.Refuse(r.Validate(), "kubernetes-version")
 }
 
 // fetchRelease returns a directory with these programs of a release, and shows the progress of downloads.

@@ -92,14 +92,14 @@ func TestDryRunsAndMisuseDownloadNothing(t *testing.T) {
 	const valid = "--kubernetes --kubernetes-version 1.34.1"
 	for flags, want := range map[string]string{
 		valid + " --dry-run":                               "",
-		valid + " --kubernetes-bin bin":                    "does not go with --kubernetes-bin",
+		valid + " --kubernetes-bin bin":                    "cannot be combined with --kubernetes-bin",
 		valid + " --kubernetes-mirror=":                    "--kubernetes-mirror is empty",
 		valid + " --kubernetes-mirror /srv":                "is not a URL",
 		"--kubernetes --kubernetes-version=":               "--kubernetes-version is empty",
 		"--kubernetes --kubernetes-version 1.34 --dry-run": `got "1.34"`,
 		"--kubernetes --kubernetes-version ../1.34.1":      "must be a version",
-		"--kubernetes-version 1.34.1":                      "without --kubernetes",
-		"--kubernetes-mirror /srv":                         "without --kubernetes-version",
+		"--kubernetes-version 1.34.1":                      "needs --kubernetes",
+		"--kubernetes-mirror /srv":                         "needs --kubernetes-version",
 	} {
 		for _, command := range [][]string{{"run", "held"}, {"rehearse", backup}} {
 			t.Run(command[0]+" "+flags, func(t *testing.T) {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -32,14 +32,6 @@ type drillFlags struct {
 	victims []string // as typed
 	files   drillFiles
 	release download.Release // of Kubernetes
-}
-
-// notRerun are the flags that the command to run one drill again does not need, and those that the runner adds to it.
-var notRerun = []string{
-	"all", "label", "repeat", "shard", "parallel", "keep", "dry-run",
-	"out", "output", "json", "quiet", "verbose", "report", "junit", "html", "markdown",
-	"runtime", "seed", "victim", "twice", "interrupt", "complication",
-	"kubernetes-mirror", "crictl-mirror", "etcd-mirror", // their URLs may have passwords
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.
@@ -80,8 +72,11 @@ func (o *drillFlags) addKubernetes(c *cobra.Command) {
 	f.StringArrayVar(&o.drill.ControllerManagerArgs, "kube-controller-manager-arg", nil, "pass this `flag` to the kube-controller-manager of --kubernetes, as --name=value; may be repeated")
 }
 
+// outputGroup is the heading of the flags that addOutputFlags adds.
+const outputGroup = "Output"
+
 func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
-	f := flagGroup(c, "Output")
+	f := flagGroup(c, outputGroup)
 	f.StringVar(&o.drill.Out, "out", "firedrill-runs", "store each drill's evidence and report below this `directory`")
 	addDrillFiles(f, &o.files)
 	a.console.AddFormatFlags(c)
@@ -97,24 +92,20 @@ func (o *drillFlags) complete(flags *pflag.FlagSet) {
 	if o.hosts.Cluster != "" && !config.Given(flags.Lookup("runtime")) {
 		o.hosts.Runtime = "auto" // the configuration file's choice is for other hosts
 	}
-	o.drill.Version, o.drill.EtcdArgs, o.drill.Flags = version(), o.hosts.etcdArgs, config.Words(flags, notRerun...)
+	o.drill.Version = version()
+	o.drill.EtcdArgs = o.hosts.etcdArgs
+	o.drill.Flags = config.Words(flags, option.With(option.NotRerun)...)
 }
 
 // checkJobs returns an error if one of the drills cannot run with its options.
 func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
-	if o.drill.Within < 0 {
-		return hint.Add(fmt.Errorf("--within must be positive, got %s", o.drill.Within), "firedrill run --help lists the flags")
-	}
-	if o.hosts.BaseImage != "" && o.hosts.Cluster == "" && !a.isDefault("--base-image") {
-		return needsCluster("--base-image")
-	}
-	if err := a.checkRelease(o.release, o.drill.Kubernetes, o.drill.KubernetesBin); err != nil {
+	if err := checkRelease(o.release, o.drill.Kubernetes); err != nil {
 		return err
 	}
 	o.hosts.Upgrade = slices.ContainsFunc(jobs, func(j batch.Job) bool { return j.Scenario.TwoVersions })
 	for _, j := range jobs {
 		if err := o.hosts.EtcdBin.Fits(j.Scenario, o.hosts.Upgrade); err != nil {
-			return err
+			return option.Refuse(err, "etcd-bin")
 		}
 		err := a.validate(j.Scenario, j.Options)
 		if errors.Is(err, drill.ErrUnsuited) && j.Scenario.Schedule == nil {
@@ -124,7 +115,7 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 			return err
 		}
 	}
-	return errors.Join(a.checkEtcdMirror(&o.hosts), o.hosts.validate())
+	return o.hosts.validate()
 }
 
 // newRunner checks all that the drills need before anything is started, and returns their runner. It sets the directory
@@ -151,24 +142,21 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 }
 
 // findKubernetes returns the directory of Kubernetes' programs before the first drill, because a build or a download takes
-// long. Without --kubernetes it refuses the flags for them, unless they are defaults.
+// long. Without --kubernetes it returns "".
 func (a *app) findKubernetes(ctx context.Context, o drill.Options, release download.Release) (string, error) {
-	if o.Kubernetes {
-		find, names := programs.Find, download.ControlPlane
-		if o.Cluster != "" {
-			find, names = programs.FindForNodes, programs.OfNodes()
-		}
-		if release.Version != "" {
-			return a.fetchRelease(ctx, release, names...)
-		}
-		return find(ctx, o.KubernetesBin, a.console.Say)
+	if !o.Kubernetes {
+		return "", nil
 	}
-	for name, given := range map[string]bool{"--kubernetes-bin": o.KubernetesBin != "", "--kube-controller-manager-arg": len(o.ControllerManagerArgs) > 0} {
-		if given && !a.isDefault(name) {
-			return "", hint.Add(errors.New(name+" is given without --kubernetes"), "add --kubernetes to run a control plane on the cluster")
-		}
+	find := programs.Find
+	names := download.ControlPlane
+	if o.Cluster != "" {
+		find = programs.FindForNodes
+		names = programs.OfNodes()
 	}
-	return "", nil
+	if release.Version != "" {
+		return a.fetchRelease(ctx, release, names...)
+	}
+	return find(ctx, o.KubernetesBin, a.console.Say)
 }
 
 // drillFiles are the output files of run, gameday, chaos and report merge.

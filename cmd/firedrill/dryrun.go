@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -73,7 +74,7 @@ func (a *app) printForecast(o *runOptions, plan render.DrillsPlan) error {
 func limitsOf(flags *pflag.FlagSet) string {
 	var limits []string
 	flags.Visit(func(f *pflag.Flag) {
-		if strings.HasPrefix(f.Name, "expect-") || slices.Contains([]string{"max-outage", "within", "strict", "accept-hazard"}, f.Name) {
+		if option.Named(f.Name).Is(option.Limit) {
 			limits = append(limits, f.Name+" "+f.Value.String())
 		}
 	})

@@ -20,9 +20,6 @@ import (
 // ofNodes is the value of --etcd-version that stands for the version in the cluster's directory.
 const ofNodes = "nodes"
 
-// etcdFlags are the flags that choose the etcd of the hosts. They exclude each other.
-var etcdFlags = []string{"etcd-version", "etcd-bin", "image"}
-
 func (h *hostFlags) addEtcdVersion() {
 	h.flags.StringVar(&h.etcdVersion, "etcd-version", "", "run this `version` of etcd, such as 3.5.21, or nodes for the version in the directory of --cluster. "+
 		"The official release is downloaded once, unless firedrill contains that version")
@@ -37,8 +34,8 @@ func (h *hostFlags) releaseToRun() (string, error) {
 	switch {
 	case h.etcdVersion != ofNodes:
 		return strings.TrimPrefix(h.etcdVersion, "v"), nil
-	case h.Cluster == "" && !config.Given(h.flags.Lookup("etcd-version")):
-		return "", nil // the configuration file's choice is for real hosts
+	case h.ignoresEtcdVersion():
+		return "", nil
 	case h.Cluster == "":
 		return "", hint.Add(errors.New("--etcd-version nodes reads the directory of a cluster, and this command has none"), "give the version, such as --etcd-version 3.5.21")
 	}
@@ -58,12 +55,9 @@ func (h *hostFlags) releaseToRun() (string, error) {
 	return release.Version, nil
 }
 
-// checkEtcdMirror refuses a typed --etcd-mirror that has no effect.
-func (a *app) checkEtcdMirror(h *hostFlags) error {
-	if h.Etcd.Mirror != "" && h.etcdVersion == "" && !a.isDefault("--etcd-mirror") {
-		return hint.Add(errors.New("--etcd-mirror is given without --etcd-version"), "add the version to download")
-	}
-	return nil
+// ignoresEtcdVersion reports whether the configuration file asks for the nodes' version, which only real hosts have.
+func (h *hostFlags) ignoresEtcdVersion() bool {
+	return h.etcdVersion == ofNodes && h.Cluster == "" && !config.Given(h.flags.Lookup("etcd-version"))
 }
 
 // checkKubeadm refuses real nodes whose Kubernetes cannot work with their etcd. It downloads and builds nothing.

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/drillclient"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -34,12 +35,6 @@ type gameDayOptions struct {
 	flags        *pflag.FlagSet
 	message      drillclient.Message
 }
-
-// Flags that are left out of the commands that run the team's drill, or the comparison, again.
-var (
-	notOfGameDay    = []string{"surprise", "listen", "no-comparison"}
-	notOfComparison = []string{"within", "quiet-least", "quiet-most", "faulty-network", "expect-members", "expect-cluster-id", "expect-loss", "expect-setting"}
-)
 
 func (a *app) gameDayCommand() *cobra.Command {
 	var o gameDayOptions
@@ -75,6 +70,9 @@ func (a *app) gameDayCommand() *cobra.Command {
 			}
 			o.flags = c.Flags()
 			o.complete(o.flags)
+			if err := a.checkRules(&o.hosts); err != nil {
+				return err
+			}
 			return a.holdGameDay(c.Context(), o, args)
 		},
 	}
@@ -223,8 +221,8 @@ func (o gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, e
 		return team, documented, err
 	}
 	team, documented = batch.Job{Options: aims[0].drill}, batch.Job{Scenario: sc, Options: o.drill}
-	team.Options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay)...)
-	documented.Options.Flags = config.Words(o.flags, slices.Concat(notRerun, notOfGameDay, notOfComparison)...)
+	team.Options.Flags = config.Words(o.flags, option.With(option.NotRerun)...)
+	documented.Options.Flags = config.Words(o.flags, option.With(option.NotRerun|option.OfTeam)...)
 	documented.Options.Within = 0 // the team's time is not the procedure's
 	if team.Scenario, err = aims[0].runbook.expected(sc); err != nil {
 		return team, documented, err

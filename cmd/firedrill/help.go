@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -39,24 +40,22 @@ func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 // groupAt returns the annotation with the heading that stands before the n-th flag of a command.
 func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
 
-// usualFlags are the flags that -h shows, for the commands with more than a dozen.
-var usualFlags = map[string]string{
-	"firedrill run":      "all cluster runbook arg input on victim etcd-version dry-run keep html verbose",
-	"firedrill test":     "plan dry-run keep parallel shard etcd-version env strict junit html markdown verbose",
-	"firedrill rehearse": "max-age rto min-keys pick s3-endpoint decrypt-command encryption-config kubernetes etcd-version dry-run junit prometheus",
-	"firedrill policy":   "interval retention-count rto rpo sizes runs cluster runbook arg resume dry-run html",
-	"firedrill gameday":  "surprise victim complication within listen cluster members kubernetes etcd-version done stop html",
-	"firedrill doctor":   "runtime base-image image etcd-bin kubernetes-bin output",
-	"firedrill chaos":    "for without seed replay repeat cluster members etcd-version etcd-arg shard junit html",
+// usualFlags returns the flags that -h shows. Only the commands with more than a dozen flags have any.
+func usualFlags(c *cobra.Command) []string {
+	return option.Names(func(o option.Option) bool { return o.Usual.Has(commandOf(c)) })
 }
 
 // printShortHelp prints the purpose of a command, two examples, and its usual flags.
 func printShortHelp(c *cobra.Command, width int) {
 	usual := pflag.NewFlagSet("", pflag.ContinueOnError)
 	usual.SortFlags = false
-	for name := range strings.FieldsSeq(usualFlags[c.CommandPath()]) {
-		usual.AddFlag(c.Flags().Lookup(name))
-	}
+	names := usualFlags(c)
+	c.Flags().SortFlags = false
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if slices.Contains(names, f.Name) {
+			usual.AddFlag(f)
+		}
+	})
 	examples := strings.Split(c.Example, "\n\n")
 	fmt.Fprintf(c.OutOrStdout(), "%s.\n\nExamples:\n%s\n\nUsual flags:\n%s\nUsage:\n  %s\n\n%s --help shows all flags.\n",
 		words.Capital(c.Short), strings.Join(examples[:min(2, len(examples))], "\n\n"), usual.FlagUsagesWrapped(width), c.UseLine(), c.CommandPath())
@@ -67,7 +66,7 @@ func printShortHelp(c *cobra.Command, width int) {
 func printHelp(c *cobra.Command, args []string) {
 	w := c.OutOrStdout()
 	width := min(cmp.Or(terminal.Style(w).Width, helpWidth), helpWidth)
-	if usualFlags[c.CommandPath()] != "" && slices.Contains(args, "-h") && !slices.Contains(args, "--help") {
+	if usualFlags(c) != nil && slices.Contains(args, "-h") && !slices.Contains(args, "--help") {
 		printShortHelp(c, width)
 		return
 	}

@@ -2,18 +2,17 @@ package main
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/container"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -22,6 +21,7 @@ import (
 // hostFlags are the flags of every command that starts hosts.
 type hostFlags struct {
 	runtimes.Options
+	command      option.Commands
 	etcdArgs     []string
 	etcdVersion  string         // as it was given; validate sets Etcd.Version
 	flags        *pflag.FlagSet // all of the command's
@@ -35,6 +35,7 @@ var releasedVersion = lazyregexp.New(`^v\d+\.\d+\.\d+$`)
 func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 	f := flagGroup(c, "Hosts")
 	h.flags = f
+	h.command = option.Command(c.Name())
 	f.StringVar(&h.Runtime, "runtime", "auto", "`kind` of hosts: process, container, kubernetes (pods) or auto, which uses containers if a Docker engine answers")
 	usage.Complete(c, "runtime", runtimes.Names...)
 	f.StringVar(&h.Image, "image", "", "`image` of etcd for hosts that are containers, or of firedrill for hosts that are pods")
@@ -43,7 +44,7 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 		etcdBin += ". Real hosts take one directory. An upgrade scenario takes the flag twice, the old version first"
 	}
 	f.Var(&h.EtcdBin, "etcd-bin", etcdBin)
-	if c.Name() != "doctor" { // the version decides nothing that it examines
+	if h.command != option.Doctor { // the version decides nothing that it examines
 		h.addEtcdVersion()
 	}
 	flagGroup(c, "Hosts as pods, with --runtime kubernetes")
@@ -100,21 +101,18 @@ func podFlags(o *pods.Options) *pflag.FlagSet {
 	return f
 }
 
-// validate also refuses flags without effect: a second --etcd-bin without an upgrade, and flags for pods on other hosts.
+// validate returns an error for a runtime or an etcd that the hosts cannot have. It sets the release of etcd.
 func (h *hostFlags) validate() (err error) {
 	if h.Etcd.Version, err = h.releaseToRun(); err != nil {
+		return option.Refuse(err, "etcd-version")
+	}
+	if err := h.Validate(h.etcdArgs); err != nil {
 		return err
 	}
-	err = h.Validate(h.etcdArgs)
-	if err == nil && !h.Upgrade && h.flags.Changed("etcd-bin") {
-		err = h.EtcdBin.Single()
+	if !h.Upgrade && h.flags.Changed("etcd-bin") {
+		return option.Refuse(h.EtcdBin.Single(), "etcd-bin")
 	}
-	h.pod.VisitAll(func(f *pflag.Flag) {
-		if err == nil && h.Runtime != "kubernetes" && config.Given(f) {
-			err = hint.Add(errors.New("--"+f.Name+" is for hosts that are pods"), "add --runtime kubernetes")
-		}
-	})
-	return err
+	return nil
 }
 
 // podWords returns the flags for pods that are set, for a command that uses the same hosts again.

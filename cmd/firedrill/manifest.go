@@ -80,7 +80,7 @@ func (a *app) manifestRehearseCommand() *cobra.Command {
 				return hint.Add(fmt.Errorf("%s is not a flag", names[0]), "the location of the backups is a value in the manifest")
 			}
 			job.Args = []string{"rehearse", "$(BACKUPS)", "--report=$(RESULTS)/$(JOB)/report.json", "--prometheus=$(RESULTS)/firedrill.prom"}
-			if err := job.add(&o.hosts, args); err != nil {
+			if err := a.addArguments(&job, &o.hosts, args); err != nil {
 				return err
 			}
 			return a.printManifest("cronjob.yaml", job)
@@ -150,7 +150,7 @@ func (a *app) manifestChaosCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := errors.Join(usage.NoArgs(chaos, names), a.checkChaosFlags(&o)); err != nil {
+			if err := errors.Join(usage.NoArgs(chaos, names), o.validate()); err != nil {
 				return err
 			}
 			if o.replay != "" || o.dryRun {
@@ -182,7 +182,7 @@ func (a *app) printShardedJob(c *cobra.Command, job cronJob, hosts *hostFlags, a
 	if job.Pods > 1 {
 		job.Args = append(job.Args, fmt.Sprintf("--shard=$(JOB_COMPLETION_INDEX)/%d", job.Pods))
 	}
-	if err := job.add(hosts, args); err != nil {
+	if err := a.addArguments(&job, hosts, args); err != nil {
 		return err
 	}
 	switch {
@@ -215,9 +215,9 @@ func (j *cronJob) flags(c *cobra.Command) {
 	c.Flags().StringVar(&j.Image, "image", latestImage, "container `image` of firedrill that the job runs")
 }
 
-// add adds the flags that choose the runtime, and then the user's arguments. It returns an error for hosts that the job's
-// command would refuse or that a pod cannot have, and for a name that Kubernetes refuses.
-func (j *cronJob) add(hosts *hostFlags, args []string) error {
+// addArguments adds the flags that choose the runtime, and then the user's arguments. It returns an error for hosts that the
+// job's command would refuse or that a pod cannot have, and for a name that Kubernetes refuses.
+func (a *app) addArguments(j *cronJob, hosts *hostFlags, args []string) error {
 	// Kubernetes adds 11 characters to the name of a CronJob for each Job.
 	if wrong := validation.IsDNS1123Label(j.Name); len(wrong) > 0 || len(j.Name) > validation.DNS1123LabelMaxLength-11 {
 		return hint.Add(fmt.Errorf("--name must be a name of Kubernetes with at most 52 characters, got %q", j.Name), "nightly-west is one")
@@ -228,6 +228,9 @@ func (j *cronJob) add(hosts *hostFlags, args []string) error {
 	if !hosts.flags.Changed("runtime") {
 		hosts.Runtime = "process"
 		j.Args = append(j.Args, "--runtime=process")
+	}
+	if err := a.checkRules(hosts); err != nil {
+		return err
 	}
 	if err := hosts.validate(); err != nil {
 		return err

@@ -26,8 +26,8 @@ var (
 	placeholder = lazyregexp.New(`^[A-Z][A-Z_]*$|^\[|…`)
 )
 
-// expansion stands for a word that only a running shell knows.
-const expansion = "EXPANSION"
+// shellExpansion stands for a word that only a running shell knows.
+const shellExpansion = "EXPANSION"
 
 func TestManualCommandsWithMistakesAreFound(t *testing.T) {
 	t.Parallel()
@@ -97,7 +97,7 @@ func callArguments(code string) (args []string, _ error) {
 		}
 		arg, err := expand.Literal(&expand.Config{NoUnset: true}, word)
 		if err != nil {
-			arg = expansion
+			arg = shellExpansion
 		}
 		args = append(args, arg)
 		if callEnd.MatchString(code[word.End().Offset():]) {
@@ -154,7 +154,7 @@ func parseCall(line []string, complete bool) error {
 func parseCallFlags(c *cobra.Command, args []string, complete bool) error {
 	c.InitDefaultHelpFlag()
 	err := c.Flags().ParseAll(args, func(f *pflag.Flag, value string) error {
-		if value == expansion || !complete && placeholder.MatchString(value) {
+		if value == shellExpansion || !complete && placeholder.MatchString(value) {
 			return nil
 		}
 		choices, hasChoices := c.GetFlagCompletionFunc(f.Name)

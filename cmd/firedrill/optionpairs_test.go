@@ -7,17 +7,20 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -204,10 +207,29 @@ func resultWith(t *testing.T, command string, options ...string) string {
 	result := "accepted"
 	if code == exitBroke && !strings.HasPrefix(refusal, "--junit") {
 		result = "refused: " + strings.TrimSpace(refusal)
+		expectUsableHints(t, args, refusal)
 	} else if len(drills) > 0 {
 		result = strings.Join(drills, "\n")
 	}
 	return strings.ReplaceAll(result, embedded.Version, "BUILT-IN")
+}
+
+// flagInHint matches a flag, or the rest of a hint that names a command of its own.
+var flagInHint = regexp.MustCompile(`firedrill .*|--([\w-]+)`)
+
+// expectUsableHints fails if a hint asks for a flag that its command lacks.
+func expectUsableHints(t *testing.T, args []string, refusal string) {
+	t.Helper()
+	_, hints := hint.Cut(refusal)
+	for _, found := range flagInHint.FindAllStringSubmatch(hints, -1) {
+		name := found[1]
+		if name == "" || name == "help" || slices.Contains(args, "--"+name) {
+			continue
+		}
+		if !option.Named(name).TakenBy().Has(option.Command(args[0])) {
+			t.Errorf("%v: got the hint %q, want none with --%s, which the command lacks", args, hints, name)
+		}
+	}
 }
 
 // newRecordingApp returns an app whose drills hold at once. It passes each to record, and those of a policy as they are validated.

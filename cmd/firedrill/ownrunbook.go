@@ -1,16 +1,14 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -54,35 +52,20 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 // assignment matches a value of --set. In its name, \= stands for an equals sign.
 var assignment = lazyregexp.New(`^(?s)((?:\\=|[^=])+)=(.*)$`)
 
-// options returns the values of realHostFlags, and refuses them without real hosts or without a runbook.
-func (r *ownRunbook) options(cluster string) (drill.RunbookOptions, error) {
+// options returns the values of realHostFlags.
+func (r *ownRunbook) options() (drill.RunbookOptions, error) {
 	o := r.run
 	if len(r.sections) > 0 {
 		o.Section, o.MoreSections = r.sections[0], r.sections[1:]
 	}
-	given := map[string]bool{
-		"--arg": o.Args != nil, "--input": o.Input != nil, "--on": o.On != "", "--set": r.set != nil, "--section": o.Section != "", "--bare-blocks": o.BareBlocks,
-		"--follow-text":  o.FollowText,
-		"--project-root": o.Root != "",
-		"--env":          o.Env != nil,
-	}
-	for _, flag := range slices.Sorted(maps.Keys(given)) {
-		switch {
-		case !given[flag]:
-		case cluster == "":
-			return o, needsCluster(flag)
-		case r.path == "":
-			return o, needsRunbook(flag)
-		}
-	}
 	for _, pair := range r.set {
 		parts := assignment.FindStringSubmatch(pair)
 		if parts == nil {
-			return o, hint.Add(fmt.Errorf("--set %q is not NAME=VALUE", pair), "--set BAD-SERVER=m3 fills in <BAD-SERVER>")
+			return o, option.Refuse(hint.Add(fmt.Errorf("--set %q is not NAME=VALUE", pair), "--set BAD-SERVER=m3 fills in <BAD-SERVER>"), "set")
 		}
 		name, value := strings.ReplaceAll(parts[1], `\=`, "="), parts[2]
 		if _, twice := o.Set[name]; twice {
-			return o, hint.Add(fmt.Errorf("--set has two values for %q", name), "give one of them")
+			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "give one of them"), "set")
 		}
 		if o.Set == nil {
 			o.Set = map[string]string{}
@@ -90,10 +73,6 @@ func (r *ownRunbook) options(cluster string) (drill.RunbookOptions, error) {
 		o.Set[name] = value
 	}
 	return o, nil
-}
-
-func needsRunbook(flag string) error {
-	return hint.Add(errors.New(flag+" is for a runbook of yours, and none is given"), "give --runbook FILE as well")
 }
 
 // expectations adds the flags that replace the promises of the documented procedure, where a
@@ -110,22 +89,17 @@ func (r *ownRunbook) expects() bool {
 	return r.members != "" || r.expect.ClusterID != "" || r.expect.Loss != "" || len(r.expect.Settings) > 0
 }
 
-// instead replaces a scenario's procedure by the runbook, and its promises by the expectations.
-func (r *ownRunbook) instead(sc harness.Scenario, cluster string, warn func(string, ...any)) (harness.Scenario, error) {
-	switch {
-	case r.path == "" && r.unsafe:
-		return sc, needsRunbook("--" + allowUnsafe)
-	case r.path == "" && !r.expects():
+// replaceProcedure replaces a scenario's procedure by the runbook, and its promises by the expectations.
+func (r *ownRunbook) replaceProcedure(sc harness.Scenario, cluster string, warn func(string, ...any)) (harness.Scenario, error) {
+	if r.path == "" {
 		return sc, nil
-	case r.path == "":
-		return sc, needsRunbook("--expect-…")
 	}
 	path, err := filepath.Abs(r.path)
 	if err == nil && cluster == "" {
 		err = r.guard(path, warn)
 	}
 	if err != nil {
-		return sc, fmt.Errorf("--runbook: %w", err)
+		return sc, option.Refuse(fmt.Errorf("--runbook: %w", err), "runbook")
 	}
 	if sc, err = r.expected(sc); err != nil {
 		return sc, err
@@ -141,16 +115,33 @@ func (r *ownRunbook) expected(sc harness.Scenario) (_ harness.Scenario, err erro
 	expected := r.expect
 	expected.Members = hostList(r.members)
 	if r.members != "" && len(expected.Members) == 0 {
-		return sc, hint.Add(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\"")
+		return sc, option.Refuse(hint.Add(fmt.Errorf("--expect-members %q names no host", r.members), "name hosts, as \"m1 m4 m5\""), "expect-members")
 	}
-	if _, err = expected.Of(sc.Promises); err != nil {
-		return sc, hint.Add(err, "firedrill run --help shows what each flag takes")
+	if err := validateExpectation(expected, sc.Promises); err != nil {
+		return sc, err
 	}
 	return sc.Changed(func(sc *harness.Scenario) {
 		if sc.Promises, err = expected.Of(sc.Promises); err != nil {
 			panic(err) // it was checked above
 		}
 	}), nil
+}
+
+// validateExpectation checks each part of an expectation alone, so that a refusal names its option.
+func validateExpectation(e check.Expectation, promises []harness.Check) error {
+	parts := map[string]check.Expectation{
+		"expect-members":    {Members: e.Members},
+		"expect-cluster-id": {ClusterID: e.ClusterID},
+		"expect-loss":       {Loss: e.Loss},
+		"expect-setting":    {Settings: e.Settings},
+	}
+	for _, name := range option.With(option.Expectation) {
+		if _, err := parts[name].Of(promises); err != nil {
+			return option.Refuse(hint.Add(err, "firedrill run --help shows what each flag takes"), name)
+		}
+	}
+	_, err := e.Of(promises)
+	return err
 }
 
 // allowUnsafe is the flag that runs a runbook which guard refuses.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
@@ -16,7 +17,7 @@ func TestRerunKeepsAllowUnsafeRunbook(t *testing.T) {
 		t.Fatal(err)
 	}
 	var j batch.Job
-	j.Options.Flags = config.Words(c.Flags(), notRerun...)
+	j.Options.Flags = config.Words(c.Flags(), option.With(option.NotRerun)...)
 	if flags := j.Rerun("process"); !slices.Contains(flags, "--allow-unsafe-runbook=true") {
 		t.Errorf("the drill is run again with %q, which would be refused", flags)
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
@@ -78,7 +79,7 @@ func (a *app) policyCommand() *cobra.Command {
 	}
 	o.plan.add(flagGroup(c, "The policy"), "policy.")
 	o.plan.add(flagGroup(c, "The sweep"), "sweep.")
-	ofPage, others := o.plan.split("set", "section", "bare-blocks", "follow-text")
+	ofPage, others := o.plan.split(option.With(option.OfPage)...)
 	others.add(flagGroup(c, "Your runbook"), runbookKeys)
 	ofPage.add(flagGroup(c, "A page as your runbook"), runbookKeys)
 	o.hosts.addRealHosts(flagGroup(c, "Real hosts, with --cluster"))
@@ -103,8 +104,8 @@ func (a *app) policyCommand() *cobra.Command {
 
 // runPolicy runs or resumes a sweep, and prints its result.
 func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.FlagSet) error {
-	if o.resume != "" && o.out != "" {
-		return hint.Add(errors.New("--resume and --out name two directories"), "give one of them")
+	if err := option.Check(option.Policy, a.optionsInUse(&o.hosts).Only("resume", "out")); err != nil { // before the sweep is read
+		return err
 	}
 	stored, err := o.stored(flags)
 	if err != nil {
@@ -114,6 +115,11 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 	if err != nil {
 		return err
 	}
+	o.hosts.Cluster = plan.Sweep.Runbook.Cluster
+	if err := a.checkPolicyRules(&o.hosts, plan); err != nil {
+		return err
+	}
+
 	newDir := filepath.Join("firedrill-runs", time.Now().Format("20060102-150405")+"-policy-"+strings.ReplaceAll(plan.Policy.Name, " ", "-"))
 	s := sweeprun.Sweep{
 		Plan: plan, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
@@ -131,9 +137,6 @@ func (a *app) runPolicy(ctx context.Context, o *policyOptions, flags *pflag.Flag
 		return err
 	}
 	if err := s.Choose(a.scenarios()); err != nil {
-		return err
-	}
-	if err := a.checkEtcdMirror(&o.hosts); err != nil {
 		return err
 	}
 	if err := o.validateHosts(plan.Sweep); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/nearest"
@@ -33,33 +34,41 @@ type planFlags struct {
 
 func newPlanFlags() planFlags {
 	defaults := policy.Defaults()
-	say := func(key, text string) string { return fmt.Sprintf("%s (default: %s)", text, defaults.Get(key)) }
-	return planFlags{keys: []*planFlag{
-		{key: "policy.name", flag: "name", kind: "name", usage: "name of the policy (default: the file's name)"},
-		{key: "policy.interval", flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, such as 30m"},
-		{key: "policy.retention.count", flag: "retention-count", kind: "n", usage: "keep the newest n snapshots (default: all)"},
-		{key: "policy.retention.age", flag: "retention-age", kind: "duration", usage: "delete snapshots that are older than this, such as 72h (default: never)"},
-		{key: "policy.store", flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: with each drill's evidence)"},
-		{key: "policy.s3_endpoint", flag: "s3-endpoint", kind: "url", usage: s3EndpointHelp},
-		{key: "policy.verify", flag: "verify", kind: "method", usage: say("policy.verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
-		{key: "policy.targets.rto", flag: "rto", kind: "duration", usage: "recovery time objective: the longest time from the fault to the first acknowledged write"},
-		{key: "policy.targets.rpo", flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
-		{key: "sweep.sizes", flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB"},
-		{key: "sweep.value_sizes", flag: "value-sizes", kind: "list", usage: say("sweep.value_sizes", "value sizes to measure, in bytes")},
-		{key: "sweep.members", flag: "members", kind: "list", usage: say("sweep.members", "numbers of members to measure, such as 1,3,5")},
-		{key: "sweep.procedures", flag: "procedures", kind: "list", usage: "scenarios to measure; each must restore a snapshot"},
-		{key: "sweep.runs", flag: "runs", kind: "n", usage: say("sweep.runs", "run n drills for each combination of size, value size, members and procedure")},
-		{key: "sweep.seed", flag: "seed", kind: "n", usage: say("sweep.seed", "give the first drill seed n, and each later drill the next seed")},
-		{key: "sweep.time_scale", flag: "time-scale", kind: "factor", usage: say("sweep.time_scale", "speed the drills up: divide the snapshot interval and the retention age by this factor")},
-		{key: "sweep.within", flag: "within", kind: "duration", usage: "give each recovery this much time (default: the scenario's deadline or the RTO, and more for large databases)"},
-		{key: "sweep.writers", flag: "writers", kind: "n", usage: "run n clients that write (default: set by the scenario)"},
-		{key: "sweep.rate", flag: "rate", kind: "n", usage: "send n writes per second in total (default: set by the scenario)"},
-		{key: runbookKeys + "file", flag: "runbook", kind: "file", usage: "measure this script, playbook or page, beside the procedures; it must restore the newest backup"},
-		{key: runbookKeys + "cluster", flag: "cluster", kind: "cluster", usage: "run it on real hosts of this cluster: systemd, kubeadm, docker or a directory"},
-		{key: runbookKeys + "disaster", flag: "disaster", kind: "name", usage: "let it recover from data-lost or quorum-lost (default: data-lost)"},
-		flagOfRun("arg"), flagOfRun("input"), flagOfRun("env"), flagOfRun("on"), flagOfRun("set"), flagOfRun("section"), flagOfRun("project-root"),
-		flagOfRun("bare-blocks"), flagOfRun("follow-text"), flagOfRun("expect-setting"),
-	}}
+	say := func(flag, text string) string {
+		return fmt.Sprintf("%s (default: %s)", text, defaults.Get(option.Named(flag).Policy))
+	}
+	keys := []*planFlag{
+		{flag: "name", kind: "name", usage: "name of the policy (default: the file's name)"},
+		{flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, such as 30m"},
+		{flag: "retention-count", kind: "n", usage: "keep the newest n snapshots (default: all)"},
+		{flag: "retention-age", kind: "duration", usage: "delete snapshots that are older than this, such as 72h (default: never)"},
+		{flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: with each drill's evidence)"},
+		{flag: "s3-endpoint", kind: "url", usage: s3EndpointHelp},
+		{flag: "verify", kind: "method", usage: say("verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
+		{flag: "rto", kind: "duration", usage: "recovery time objective: the longest time from the fault to the first acknowledged write"},
+		{flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
+		{flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB"},
+		{flag: "value-sizes", kind: "list", usage: say("value-sizes", "value sizes to measure, in bytes")},
+		{flag: "members", kind: "list", usage: say("members", "numbers of members to measure, such as 1,3,5")},
+		{flag: "procedures", kind: "list", usage: "scenarios to measure; each must restore a snapshot"},
+		{flag: "runs", kind: "n", usage: say("runs", "run n drills for each combination of size, value size, members and procedure")},
+		{flag: "seed", kind: "n", usage: say("seed", "give the first drill seed n, and each later drill the next seed")},
+		{flag: "time-scale", kind: "factor", usage: say("time-scale", "speed the drills up: divide the snapshot interval and the retention age by this factor")},
+		{flag: "within", kind: "duration", usage: "give each recovery this much time (default: the scenario's deadline or the RTO, and more for large databases)"},
+		{flag: "writers", kind: "n", usage: "run n clients that write (default: set by the scenario)"},
+		{flag: "rate", kind: "n", usage: "send n writes per second in total (default: set by the scenario)"},
+		{flag: "runbook", kind: "file", usage: "measure this script, playbook or page, beside the procedures; it must restore the newest backup"},
+		{flag: "cluster", kind: "cluster", usage: "run it on real hosts of this cluster: systemd, kubeadm, docker or a directory"},
+		{flag: "disaster", kind: "name", usage: "let it recover from data-lost or quorum-lost (default: data-lost)"},
+	}
+	for _, o := range option.All() {
+		if i := slices.IndexFunc(keys, func(f *planFlag) bool { return f.flag == o.Name }); i >= 0 {
+			keys[i].key = o.Policy
+		} else if o.Policy != "" {
+			keys = append(keys, flagOfRun(o))
+		}
+	}
+	return planFlags{keys: keys}
 }
 
 // split returns the flags with these names, and the others.

@@ -264,7 +264,7 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 		"sweep.runs is 4, and was 3":              {"--runs", "4"},
 		"the list of etcd flags has other values": {"--etcd-arg", "--snapshot-count=1"},
 		"policy.interval is 30m, and was 1h":      {"other.yaml"},
-		"give one of them":                        {"--out", "t"},
+		"leave out one of them":                   {"--out", "t"},
 		"there is no sweep":                       {"--resume", "nowhere"},
 		"scenario task-crash restores no backup":  {"--procedures", "task-crash"},
 	} {
@@ -342,7 +342,7 @@ func TestMisusedPoliciesStartNothing(t *testing.T) {
 		"small.yaml --value-sizes 4":                  {"values of 4 bytes", "hint: firedrill explain restore-here"},
 		"small.yaml --members 3,12":                   {"12 is none of members"},
 		"small.yaml --runtime prozess":                {"did you mean process?"},
-		"small.yaml --image x --etcd-bin y":           {"both were given"},
+		"small.yaml --image x --etcd-bin y":           {"--image cannot be combined with --etcd-bin"},
 		"small.yaml --markdown no/such/dir/x":         {"--markdown: ", "hint: the directory must exist"},
 		"small.yaml --csv .":                          {"--csv: . is a directory"},
 		"small.yaml --time-scale 100000":              {"sweep.time_scale (--time-scale): compressed 100000 times"},

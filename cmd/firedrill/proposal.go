@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -35,20 +36,17 @@ func (a *app) acceptMissingFlags() (restore func()) {
 // proposeEtcd adds the nodes' version of etcd to a proposal, if the drill would run another one that the user has not chosen.
 func proposeEtcd(review reports.PlanReview, flags *pflag.FlagSet) {
 	isOther := slices.ContainsFunc(review.Warnings, func(w reports.PlanWarning) bool { return w.Kind == "etcd-version" })
-	if p := review.Proposal; p != nil && isOther && !slices.ContainsFunc(etcdFlags, flags.Changed) {
+	if p := review.Proposal; p != nil && isOther && !slices.ContainsFunc(option.With(option.ChoosesEtcd), flags.Changed) {
 		p.Flags = append(p.Flags, reports.PlanFlag{Name: "etcd-version", Value: ofNodes})
 		p.Command += " --etcd-version " + ofNodes
 	}
 }
 
-// ofDryRun are the flags that a proposed command does not repeat.
-var ofDryRun = []string{"dry-run", "verbose", "output"}
-
 // typedWords returns the flags that the user has typed, in their order, as words for a shell.
 func (a *app) typedWords(flags *pflag.FlagSet) (line []string) {
 	flags.SortFlags = false
 	flags.Visit(func(f *pflag.Flag) {
-		if slices.Contains(ofDryRun, f.Name) || f.Value.Type() == "boolfunc" || a.isDefault("--"+f.Name) {
+		if option.Named(f.Name).Is(option.NotProposed) || f.Value.Type() == "boolfunc" || a.isDefault("--"+f.Name) {
 			return
 		}
 		one := pflag.NewFlagSet(f.Name, pflag.ContinueOnError)

@@ -18,7 +18,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
@@ -180,16 +179,16 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 		return fmt.Errorf("--max-unpacked: %w", err)
 	}
 	o.options.Unpacking.MaxBytes = int64(limit)
-	if o.options.KubernetesBin != "" && !o.options.Kubernetes && !a.isDefault("--kubernetes-bin") {
-		return hint.Add(errors.New("--kubernetes-bin is given without --kubernetes"), "add --kubernetes to read every object through an API server")
+	if err := a.checkRules(&o.hosts); err != nil {
+		return err
 	}
-	if err := a.checkRelease(o.release, o.options.Kubernetes, o.options.KubernetesBin); err != nil {
+	if err := checkRelease(o.release, o.options.Kubernetes); err != nil {
 		return err
 	}
 	if len(o.encryption) > 0 {
 		o.options.EncryptionConfig, o.options.MoreEncryptionConfigs = o.encryption[0], o.encryption[1:]
 	}
-	if err := errors.Join(o.options.Validate(), a.checkEtcdMirror(&o.hosts), o.hosts.validate()); err != nil {
+	if err := errors.Join(o.options.Validate(), o.hosts.validate()); err != nil {
 		return err
 	}
 	if o.dryRun {

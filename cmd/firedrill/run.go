@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -134,7 +134,15 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	return c
 }
 
-// validate returns an error for flags that are wrong whichever scenario is run.
+// checkRunOptions returns an error for options that are wrong whichever scenario is run.
+func (a *app) checkRunOptions(o *runOptions) error {
+	if err := o.validate(); err != nil {
+		return err
+	}
+	return a.checkRules(&o.hosts)
+}
+
+// validate returns an error for a wrong value. It parses the complication and the interruption.
 func (o *runOptions) validate() (err error) {
 	switch {
 	case o.repeat < 1:
@@ -142,19 +150,7 @@ func (o *runOptions) validate() (err error) {
 	case o.parallel < 1:
 		return hint.Add(fmt.Errorf("--parallel must be at least 1, got %d", o.parallel), "firedrill run --help lists the flags")
 	case o.maxOutage <= 0 && o.hosts.flags.Changed("max-outage"):
-		return hint.Add(fmt.Errorf("--max-outage must be positive, got %s", o.maxOutage), "a pause of up to %s is not counted as an outage", harness.GapThreshold)
-	case o.drill.S3Endpoint != "" && o.drill.Store == "":
-		return hint.Add(errors.New("--s3-endpoint is given without an S3 store"), "give --store s3://bucket/prefix as well")
-	case o.interrupt == everyStep && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
-		return hint.Add(errors.New("--interrupt every-step does not go with --repeat, --shard or --keep"), "--interrupt STEP does")
-	case o.variesVictims() && (o.interrupt == everyStep || o.complication == everyComplication):
-		return hint.Add(errors.New("--victim each does not go with --interrupt every-step or --complication all"), "name one victim, one step or one complication")
-	case o.complication != "" && o.interrupt != "":
-		return hint.Add(errors.New("--complication does not go with --interrupt"), "run the command once with each")
-	case o.drill.Twice && (o.complication != "" || o.interrupt != ""):
-		return hint.Add(errors.New("--twice does not go with --complication or --interrupt"), "run the command once with each")
-	case o.complication == everyComplication && (o.repeat > 1 || o.shard != batch.Shard{} || o.drill.Keep):
-		return hint.Add(errors.New("--complication all does not go with --repeat, --shard or --keep"), "--complication NAME does")
+		return option.Refuse(hint.Add(fmt.Errorf("--max-outage must be positive, got %s", o.maxOutage), "a pause of up to %s is not counted as an outage", harness.GapThreshold), "max-outage")
 	}
 	for _, name := range o.drill.AcceptedHazards {
 		if err := validateHazard(name); err != nil {
@@ -167,7 +163,7 @@ func (o *runOptions) validate() (err error) {
 		}
 	}
 	if _, err := os.Stat(o.drill.PreloadFrom); o.drill.PreloadFrom != "" && err != nil {
-		return hint.Add(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote")
+		return option.Refuse(hint.Add(fmt.Errorf("--preload-from: %w", err), "name a file that `etcdctl snapshot save` wrote"), "preload-from")
 	}
 	if o.interrupt != "" && o.interrupt != everyStep {
 		if o.drill.Interrupt, err = harness.ParseInterruption(o.interrupt); err != nil {
@@ -226,7 +222,7 @@ func (a *app) conclude(files drillFiles, outcomes []render.Outcome, planned int)
 
 // planJobs returns the drills that the flags and arguments ask for.
 func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]batch.Job, error) {
-	if err := o.validate(); err != nil {
+	if err := a.checkRunOptions(o); err != nil {
 		return nil, err
 	}
 	chosen, err := a.choose(ctx, o, args)
@@ -234,8 +230,8 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 		return nil, err
 	}
 	if len(o.skip) > 0 {
-		if len(chosen) != 1 || o.runbook.path != "" {
-			return nil, hint.Add(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario, without --runbook")
+		if len(chosen) != 1 {
+			return nil, hint.Add(errors.New("--skip-step is for the documented procedure of one scenario"), "name one scenario")
 		}
 		if chosen[0], o.skip, err = a.skip(chosen[0], o.drill.Members, o.skip); err != nil {
 			return nil, err
@@ -244,46 +240,16 @@ func (a *app) planJobs(ctx context.Context, o *runOptions, args []string) ([]bat
 	if len(chosen) > 1 && o.runbook.path != "" {
 		return nil, hint.Add(fmt.Errorf("--runbook is for one scenario, but got %d", len(chosen)), "name the scenario that it is written for")
 	}
-	var round []batch.Job
+
+	var requests []request
 	for _, sc := range chosen {
-		jobs, err := a.jobsOf(o, sc)
-		if err != nil {
-			return nil, err
-		}
-		round = append(round, jobs...)
+		requests = append(requests, request{scenario: sc, options: o})
 	}
-	jobs, err := batch.Plan(round, o.repeat, o.shard)
-	if o.drill.Keep && len(jobs) > 1 {
-		return nil, hint.Add(errors.New("--keep is for one drill"), "name one scenario, without --repeat or --victim each")
+	jobs, err := a.expand(ctx, requests, expansion{repeat: o.repeat, shard: o.shard, keep: o.drill.Keep})
+	if errors.Is(err, errKeepsSeveral) {
+		return nil, hint.Add(err, "name one scenario, without --repeat or --victim each")
 	}
 	return jobs, err
-}
-
-// jobsOf returns the drills of one scenario: one for each choice of victims.
-func (a *app) jobsOf(o *runOptions, sc harness.Scenario) (jobs []batch.Job, err error) {
-	aims, err := o.aims(sc)
-	if err != nil {
-		return nil, err
-	}
-	warn := a.console.Say
-	o.warnOfPlaceholders(warn)
-	for _, aim := range aims {
-		j := batch.Job{Options: aim.drill, Varied: aim.varied}
-		if j.Options.Runbook, err = aim.runbook.options(o.drill.Cluster); err != nil {
-			return nil, err
-		}
-		if j.Scenario, err = aim.runbook.instead(sc, o.drill.Cluster, warn); err != nil {
-			return nil, err
-		}
-		warn = func(string, ...any) {} // the other drills have the same runbook
-		if o.maxOutage > 0 {
-			j.Scenario = j.Scenario.Changed(func(sc *harness.Scenario) {
-				sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage, WithoutOwnTime: true})
-			})
-		}
-		jobs = append(jobs, j)
-	}
-	return jobs, nil
 }
 
 // choose returns the scenarios of the names, of --all or of --label.

@@ -7,8 +7,10 @@ import (
 	"strconv"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -54,32 +56,34 @@ A flag or a variable wins over the plan. The exit codes are those of run.`,
 			return err
 		},
 	}
-	run := a.flagsOfRun(&o.run)
-	share := func(flags ...string) {
-		for _, name := range flags {
-			c.Flags().AddFlag(run.Flags().Lookup(name))
-		}
-	}
-	f := flagGroup(c, "Choosing drills")
+	f := flagGroup(c, "The plan")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
 	f.BoolFunc("schema", "print the JSON Schema of a plan", func(value string) (err error) { // no variable can set such a flag
 		o.schema, err = strconv.ParseBool(value)
 		return err
 	})
-	share("seed", "repeat", "parallel", "shard", "dry-run", "keep")
+	shareFlags(c, a.flagsOfRun(&o.run))
 	f.Lookup("keep").Usage = "run only the first drill of one disaster, leave its cluster running, and print how to enter its hosts"
-	flagGroup(c, "For all drills")
-	share(except(planfile.DrillKeys, []string{"project-root"})...)
-	flagGroup(c, "The etcd cluster and its traffic")
-	share(planfile.ClusterKeys...)
-	share("show-output")
-	flagGroup(c, "Real hosts")
-	share(planfile.HostKeys...)
-	share("etcd-mirror", "kubernetes-mirror", "crictl-mirror")
 	o.run.files = drillFiles{} // those of run are never set
 	a.addOutputFlags(c, &o.run.drillFlags)
 	a.quietFlag(c)
 	return c
+}
+
+// shareFlags adds the flags of run that test has too, under the same headings. It leaves out the output flags, because they
+// belong to another app.
+func shareFlags(test, run *cobra.Command) {
+	for _, group := range flagGroups(run) {
+		if group.Name() == outputGroup {
+			continue
+		}
+		shared := flagGroup(test, group.Name())
+		group.VisitAll(func(f *pflag.Flag) {
+			if option.Named(f.Name).Commands.Has(option.Test) {
+				shared.AddFlag(f)
+			}
+		})
+	}
 }
 
 // flagsOfRun returns a command whose flags set o. It belongs to another app, because defining a flag resets its value.
@@ -105,43 +109,43 @@ func (a *app) test(c *cobra.Command, o *testOptions, chosen []string) error {
 	if err != nil {
 		return err
 	}
+
 	var listed []string
-	var planned []plannedDisaster
-	var round []batch.Job
+	var requests []request
 	for _, d := range disasters {
-		if listed = append(listed, d.Name); len(chosen) > 0 && !slices.Contains(chosen, d.Name) {
+		listed = append(listed, d.Name)
+		if len(chosen) > 0 && !slices.Contains(chosen, d.Name) {
 			continue
 		}
-		p, err := a.planDisaster(c, d)
+		r, err := a.requestOf(c, d)
 		if err != nil {
 			return err
 		}
-		planned, round = append(planned, p), append(round, p.jobs...)
+		requests = append(requests, r)
 	}
 	if unknown := except(chosen, listed); len(unknown) > 0 {
 		return usage.Unknown("runbook for", unknown[0], listed, "add it below `disasters` in "+o.plan)
 	}
-	if o.run.drill.Keep {
-		if len(planned) > 1 || o.run.repeat > 1 {
-			return hint.Add(errors.New("--keep is for one drill"), "name one disaster, without --repeat: firedrill test %s --keep", planned[0].disaster.Name)
-		}
-		if len(round) > 1 {
-			a.console.Say("--keep runs only the first of the %d drills of %s", len(round), planned[0].disaster.Name)
-		}
-		round = round[:1]
-		round[0].Options.Keep = true
+
+	jobs, err := a.expand(c.Context(), requests, expansion{
+		repeat: o.run.repeat, shard: o.run.shard, keep: o.run.drill.Keep,
+		complicationsAddDrills: true, keepTakesFirst: true, alwaysBatch: true,
+	})
+	if errors.Is(err, errKeepsSeveral) {
+		return hint.Add(err, "name one disaster, without --repeat: firedrill test %s --keep", requests[0].scenario.Name)
 	}
-	jobs, err := batch.Deal(round, o.run.repeat, o.run.shard)
 	if err != nil {
 		return err
 	}
 	for _, j := range jobs {
-		j.Options.Batch.Plan, j.Options.Batch.WithoutRunbook = planfile.Digest(disasters), except(names(a.disasters), listed)
+		j.Options.Batch.Plan = planfile.Digest(disasters)
+		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
 	}
+
 	if o.run.dryRun {
-		return a.forecastPlan(c.Context(), o.plan, planned, jobs)
+		return a.forecastPlan(c.Context(), o.plan, requests, jobs)
 	}
-	shared := planned[0].options // all have the same hosts
+	shared := requests[0].options // all have the same hosts
 	shared.files = o.run.files
 	return a.runPlan(c.Context(), shared, jobs)
 }
@@ -164,24 +168,24 @@ func (a *app) runPlan(ctx context.Context, o *runOptions, jobs []batch.Job) erro
 }
 
 // forecastPlan prints a dry run for each disaster that has one of the jobs, and then the lines that the plan's pages need.
-func (a *app) forecastPlan(ctx context.Context, file string, planned []plannedDisaster, jobs []batch.Job) error {
+func (a *app) forecastPlan(ctx context.Context, file string, requests []request, jobs []batch.Job) error {
 	var lines planfile.Additions
-	for _, p := range planned {
-		own := slices.DeleteFunc(slices.Clone(jobs), func(j batch.Job) bool { return j.Scenario.Name != p.jobs[0].Scenario.Name })
+	for _, r := range requests {
+		own := slices.DeleteFunc(slices.Clone(jobs), func(j batch.Job) bool { return j.Scenario.Name != r.scenario.Name })
 		if len(own) == 0 {
 			continue
 		}
-		plan, err := a.forecastDrills(ctx, p.options, own)
+		plan, err := a.forecastDrills(ctx, r.options, own)
 		if err != nil {
 			return err
 		}
 		if plan.Proposal != nil {
 			plan.Proposal.Command = ""
 			for _, flag := range plan.Proposal.Flags {
-				lines.Add(p.disaster, flag.Name, flag.Value)
+				lines.Add(*r.disaster, r.options.hosts.flags.Lookup(flag.Name), flag.Value)
 			}
 		}
-		if err := a.printForecast(p.options, plan); err != nil {
+		if err := a.printForecast(r.options, plan); err != nil {
 			return err
 		}
 		if !a.console.JSON() {

@@ -28,10 +28,10 @@ func TestTwiceIsRefusedWhereItCannotWork(t *testing.T) {
 	enterExample(t)
 	const own = "run quorum-lost --twice --cluster systemd --runbook runbooks/restore.sh "
 	for line, want := range map[string]string{
-		"run held --twice":                    "--twice needs real hosts\nhint: add --cluster",
+		"run held --twice":                    "--twice needs --cluster, because only real hosts can be struck again\nhint: add --cluster",
 		"manifest run held -- --twice":        "--twice needs real hosts, which a pod cannot have",
-		own + "--complication backup-damaged": "--twice does not go with",
-		own + "--interrupt 2":                 "--twice does not go with",
+		own + "--complication backup-damaged": "--twice cannot be combined with",
+		own + "--interrupt 2":                 "--twice cannot be combined with",
 		own + "--expect-members m1":           "needs 3 members, and the recovery is expected to leave only m1",
 	} {
 		s, code := withDisasters(t, line)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -53,11 +54,11 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 	case o.victims == nil:
 		return []aim{{drill: o.drill, runbook: o.runbook}}, nil
 	case len(names) == 0:
-		return nil, hint.Add(errors.New("--victim names no host"), "give %s, or a host such as m1", eachVictim)
+		return nil, option.Refuse(hint.Add(errors.New("--victim names no host"), "give %s, or a host such as m1", eachVictim), "victim")
 	case !o.variesVictims():
 		options.Victims = names
 	case len(names) > 1:
-		return nil, hint.Add(fmt.Errorf("--victim has %s, and further hosts", eachVictim), "give one or the other")
+		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim has %s, and further hosts", eachVictim), "give one or the other"), "victim")
 	default:
 		options.EachVictim = true
 	}
@@ -69,7 +70,7 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 		}
 		runbook, err := o.runbook.filledIn(v, options.Victims, hostnames[v.Survivor])
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", sc.Name, err)
+			return nil, option.Refuse(fmt.Errorf("%s: %w", sc.Name, err), "victim")
 		}
 		one := aim{drill: options, runbook: runbook}
 		if len(choices) > 1 {

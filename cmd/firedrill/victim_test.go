@@ -70,7 +70,7 @@ func TestWrongVictimsStartNothing(t *testing.T) {
 		"member-lost --victim each,db-1":                 "and further hosts",
 		"member-lost --victim ,":                         "names no host",
 		"member-lost --victim each --keep":               "--keep is for one drill",
-		"member-lost --victim each --complication all":   "does not go with",
+		"member-lost --victim each --complication all":   "cannot be combined with",
 		"data-lost --victim each --input {survivor}":     "{survivor} has no value",
 		"data-lost --victim each --env GOOD={survivor}a": "{survivor} has no value",
 		"held --victim each":                             "its document names them",

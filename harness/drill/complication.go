@@ -2,7 +2,6 @@ package drill
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -20,9 +19,6 @@ func (p *plan) complicate(o Options) error {
 	}
 	if why := p.cannotHave(c); why != "" {
 		return &complicationError{name: c, reason: why}
-	}
-	if p.interruption != nil {
-		return errors.New("a drill has either an interruption or a complication")
 	}
 	p.complication, p.faultable = &harness.ComplicationRecord{Name: c}, p.faultable.With(c.Needs())
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/workload"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -161,118 +162,181 @@ const sampleID = "00000000"
 func planned(s harness.Scenario, o Options) (plan, error) {
 	p, err := drafted(s, o)
 	if err == nil && p.runbook != nil && p.runbook.Refusal != nil {
-		return plan{}, &unsuitedError{scenario: s.Name, reason: p.runbook.Refusal}
+		return plan{}, &unsuitedError{scenario: s.Name, reason: refusal.Of(p.runbook.Refusal, "set", "runbook")}
 	}
 	return p, err
 }
 
 // drafted is planned for a dry run. It accepts a page that still needs flags.
 func drafted(s harness.Scenario, o Options) (plan, error) {
-	unsuited := func(format string, args ...any) (plan, error) {
-		return plan{}, &unsuitedError{scenario: s.Name, reason: fmt.Errorf(format, args...)}
-	}
-	if s.NeedsRecovery && s.Recover == nil {
-		return unsuited("%w", hint.Add(errors.New("it is a disaster without a procedure"), "give your own by --runbook FILE, or let a team recover it: firedrill gameday %s", s.Name))
-	}
-	cluster, err := loadLayout(s, o)
-	if err != nil {
-		return unsuited("%w", err)
-	}
-	written := s
-	if s, err = resized(s, o, cluster); err != nil {
-		return unsuited("%w", err)
-	}
-	if cluster != nil && (s.NeedsRecovery || aboutCertificates(s)) { // real hosts have their own certificates, or none
-		s.Given.TLS, s.Backups.Bundle = harness.TLSFiles{}, ""
-	}
-	p := plan{scenario: s, layout: cluster, within: s.Within, traffic: s.Under, hosts: s.Given.Hosts()}
-	if s.Recover != nil {
-		steps, err := s.Recover.Steps(p.hosts)
-		if err != nil {
-			return unsuited("%w", err)
+	p := plan{scenario: s}
+	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults} {
+		if err := stage(o); err != nil {
+			return plan{}, &unsuitedError{scenario: s.Name, reason: err}
 		}
-		p.steps = steps
 	}
-	p.kind = kindOf(p.steps)
-	if err := p.loadRunbook(o); err != nil {
-		return unsuited("%w", err)
+
+	p.checks = checksOfPlan(p, s, o)
+	p.checks.assignTo(&p.scenario)
+	if err := p.twice(o); err != nil { // it depends on the checks
+		return plan{}, &unsuitedError{scenario: s.Name, reason: refusal.Of(err, "twice")}
 	}
-	if why := o.GameDay.unsuited(s, p.kind.gameDay); why != "" {
-		return unsuited("%s", why)
-	}
-	if p.kind.manual && cluster == nil {
+
+	if p.recoversFromThisMachine() {
 		if err := operator.CheckTemp(sampleID); err != nil {
 			return plan{}, err
 		}
 	}
-	p.within = cmp.Or(o.Within, max(p.within, p.kind.within))
-	if o.Within < 0 || (len(p.steps) > 0 && p.within <= 0) {
-		return unsuited("a procedure of %d steps needs time: its deadline is %v", len(p.steps), p.within)
+	return p, nil
+}
+
+// load reads the cluster and the runbook, and sizes the scenario and its steps for the hosts.
+func (p *plan) load(o Options) (err error) {
+	s := &p.scenario
+	if s.NeedsRecovery && s.Recover == nil {
+		return hint.Add(errors.New("it is a disaster without a procedure"), "give your own by --runbook FILE, or let a team recover it: firedrill gameday %s", s.Name)
 	}
-	if o.PreloadKeys < 0 || o.ValueSize < 0 || o.Writers < 0 || o.Rate < 0 || o.Maintenance < 0 {
-		return unsuited("numbers of keys, bytes, writers and writes, and times between them, cannot be negative")
+
+	if p.layout, err = loadLayout(*s, o); err != nil {
+		return err
 	}
-	if o.PreloadFrom != "" && o.PreloadKeys > 0 {
-		return unsuited("the cluster starts either from a snapshot or with preloaded keys, not both")
+	if *s, err = resized(*s, o, p.layout); err != nil {
+		return err
 	}
-	if s.AtBirth && o.PreloadFrom != "" {
-		return unsuited("the cluster is struck while it is first created, and its procedure installs an empty one: it cannot start from a snapshot")
+	if p.layout != nil && (s.NeedsRecovery || aboutCertificates(*s)) { // real hosts have their own certificates, or none
+		s.Given.TLS = harness.TLSFiles{}
+		s.Backups.Bundle = ""
 	}
-	if s.AtBirth && (s.Backups.Every > 0 || s.Given.Grown) {
-		return unsuited("a cluster that is struck while it is created cannot have backups, or grow from one member")
-	}
-	if o.Kubernetes && cluster == nil {
-		if s.AtBirth {
-			return unsuited("the cluster is struck while it is first created, so no Kubernetes can run on it before")
+	p.hosts = s.Given.Hosts()
+	p.traffic = s.Under
+
+	if s.Recover != nil {
+		if p.steps, err = s.Recover.Steps(p.hosts); err != nil {
+			return err
 		}
-		if o.Within == 0 {
-			p.within += kubernetesSteps
-		}
 	}
+	p.kind = kindOf(p.steps)
+	p.within = cmp.Or(o.Within, max(s.Within, p.kind.within))
+	return refusal.Of(p.loadRunbook(o), "runbook")
+}
+
+// validate returns an error if the options, or the scenario with these options, make no drill.
+func (p *plan) validate(o Options) error {
+	if err := o.validate(); err != nil {
+		return err
+	}
+	s := p.scenario
+	if why := o.GameDay.unsuited(s, p.kind.gameDay); why != "" {
+		return errors.New(why)
+	}
+
+	hasCertificate := s.Given.TLS.ClientCert != "" && s.Given.TLS.ClientKey != ""
+	switch {
+	case len(p.steps) > 0 && p.within <= 0:
+		return fmt.Errorf("a procedure of %d steps needs time: its deadline is %v", len(p.steps), p.within)
+	case s.AtBirth && o.PreloadFrom != "":
+		return refusal.Of(errors.New("the cluster is struck while it is first created, and its procedure installs an empty one: it cannot start from a snapshot"), "preload-from")
+	case s.AtBirth && (s.Backups.Every > 0 || s.Given.Grown):
+		return errors.New("a cluster that is struck while it is created cannot have backups, or grow from one member")
+	case s.AtBirth && o.Kubernetes && p.layout == nil:
+		return refusal.Of(errors.New("the cluster is struck while it is first created, so no Kubernetes can run on it before"), "kubernetes")
+	case s.Given.Auth && (!hasCertificate || s.AtBirth):
+		return errors.New("with authentication the operator's etcdctl needs a certificate of its own, and a cluster that is there before the strike")
+	}
+	return nil
+}
+
+// validate returns an error for options that no scenario can have.
+func (o Options) validate() error {
+	negative := func(name string, value any) error {
+		return refusal.Of(fmt.Errorf("--%s cannot be negative, got %v", name, value), name)
+	}
+	conflict := func(name, other, reason string) error {
+		err := fmt.Errorf("--%s cannot be combined with --%s, because %s", name, other, reason)
+		return refusal.Of(hint.Add(err, "leave out one of them"), name, other)
+	}
+	const mayStop = "such a recovery need not leave a whole cluster"
+	interrupted := o.Interrupt.Step > 0
+
+	switch {
+	case o.Within < 0:
+		return refusal.Of(fmt.Errorf("--within must be positive, got %s", o.Within), "within")
+	case o.PreloadKeys < 0:
+		return negative("preload-keys", o.PreloadKeys)
+	case o.ValueSize < 0:
+		return negative("value-size", o.ValueSize)
+	case o.Writers < 0:
+		return negative("writers", o.Writers)
+	case o.Rate < 0:
+		return negative("rate", o.Rate)
+	case o.Maintenance < 0:
+		return negative("maintenance", o.Maintenance)
+
+	case o.PreloadFrom != "" && o.PreloadKeys > 0:
+		return conflict("preload-from", "preload-keys", "each of them chooses the cluster's first data")
+	case o.Complication != "" && interrupted:
+		return conflict("complication", "interrupt", "each of them judges the recovery by its own rules")
+	case o.Twice && o.Complication != "":
+		return conflict("twice", "complication", mayStop)
+	case o.Twice && interrupted:
+		return conflict("twice", "interrupt", mayStop)
+	case o.Twice && o.Cluster == "":
+		err := errors.New("--twice needs --cluster, because only real hosts can be struck again")
+		return refusal.Of(hint.Add(err, "add --cluster systemd, --cluster kubeadm or --cluster DIR"), "twice", "cluster")
+	}
+	return nil
+}
+
+// adapt changes the plan for a backup policy, a schedule, real hosts, an interruption and a complication.
+func (p *plan) adapt(o Options) error {
 	if err := p.policy(o); err != nil {
-		return unsuited("%w", err)
+		return err
 	}
-	p.faultable = o.Faultable.With(harness.NeededBy(s.Break...))
+	p.faultable = o.Faultable.With(harness.NeededBy(p.scenario.Break...))
 	if err := p.addSchedule(o); err != nil {
-		return unsuited("%w", err)
+		return err
 	}
-	if cluster != nil {
+	if p.layout != nil {
 		if err := p.onRealHosts(o); err != nil {
-			return unsuited("%w", err)
+			return err
 		}
 	}
 	if err := p.interrupt(o); err != nil {
-		return unsuited("%w", err)
+		return refusal.Of(err, "interrupt")
 	}
-	if err := p.complicate(o); err != nil {
-		return unsuited("%w", err)
+	return refusal.Of(p.complicate(o), "complication")
+}
+
+// applyDefaults completes the traffic, etcd's flags and the deadline. An option wins over the scenario's value.
+func (p *plan) applyDefaults(o Options) error {
+	t := &p.traffic
+	t.Writers = cmp.Or(o.Writers, t.Writers)
+	t.Rate = cmp.Or(o.Rate, t.Rate)
+	t.ValueSize = cmp.Or(o.ValueSize, t.ValueSize)
+	t.Maintenance = cmp.Or(o.Maintenance, t.Maintenance)
+	if t.ValueSize < workload.MinValueSize {
+		return refusal.Of(fmt.Errorf("values of %d bytes: they are unique only from %d", t.ValueSize, workload.MinValueSize), "value-size", "value-sizes")
 	}
-	if tls := s.Given.TLS; s.Given.Auth && (tls.ClientCert == "" || tls.ClientKey == "" || s.AtBirth) {
-		return unsuited("with authentication the operator's etcdctl needs a certificate of its own, and a cluster that is there before the strike")
+	if t.Writers < 1 || t.Rate < 1 || t.Leases < 0 {
+		return fmt.Errorf("traffic of %d writers, %d writes per second and %d leases: at least one writer and one write are needed", t.Writers, t.Rate, t.Leases)
 	}
-	p.traffic.Writers = cmp.Or(o.Writers, p.traffic.Writers)
-	p.traffic.Rate = cmp.Or(o.Rate, p.traffic.Rate)
-	p.traffic.ValueSize = cmp.Or(o.ValueSize, p.traffic.ValueSize)
-	p.traffic.Maintenance = cmp.Or(o.Maintenance, p.traffic.Maintenance)
-	if t := p.traffic; t.ValueSize < workload.MinValueSize {
-		return unsuited("values of %d bytes: they are unique only from %d", t.ValueSize, workload.MinValueSize)
-	} else if t.Writers < 1 || t.Rate < 1 || t.Leases < 0 {
-		return unsuited("traffic of %d writers, %d writes per second and %d leases: at least one writer and one write are needed", t.Writers, t.Rate, t.Leases)
-	}
-	args, err := s.Given.UserFlags(o.EtcdArgs)
+
+	args, err := p.scenario.Given.UserFlags(o.EtcdArgs)
 	if err != nil {
-		return unsuited("%w", err)
+		return refusal.Of(err, "etcd-arg")
 	}
-	p.args = harness.ChangeFlags(s.Given.Args, args...)
-	if o.Within == 0 && !p.kind.manual && len(p.steps) > 0 { // a documented procedure may wait for each member in turn
+	p.args = harness.ChangeFlags(p.scenario.Given.Args, args...)
+
+	if o.Within != 0 {
+		return nil
+	}
+	if o.Kubernetes && p.layout == nil {
+		p.within += kubernetesSteps
+	}
+	if !p.kind.manual && len(p.steps) > 0 { // a documented procedure may wait for each member in turn
 		p.within += time.Duration(len(p.hosts)) * p.pace().Slack()
 	}
-	p.checks = checksOfPlan(p, written, o)
-	p.checks.assignTo(&p.scenario)
-	if err := p.twice(o); err != nil {
-		return unsuited("%w", err)
-	}
-	return p, nil
+	return nil
 }
 
 // policy applies the options of the backup job, and validates the promises of its policy.
@@ -304,7 +368,7 @@ func (p *plan) policy(o Options) error {
 	case b.Every < 0 || b.Keep.Count < 0 || b.Keep.Age < 0 || b.Dies < 0:
 		return errors.New("intervals, numbers and ages of backups cannot be negative")
 	case b.Every == 0 && (b.Age != 0 || b.Keep != (harness.Retention{}) || b.Unverified || b.Dies != 0):
-		return errors.New("it takes no backups that could be kept in some way")
+		return errors.New("the scenario takes no backups, so it cannot have a retention")
 	case b.Age < 0 || b.Age > 0 && b.Age >= b.Every:
 		return fmt.Errorf("the newest backup cannot be %v old when one is begun every %v", b.Age, b.Every)
 	case b.Age > 0 && b.Dies > 0:

@@ -20,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -44,14 +45,15 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 		return nil, nil
 	}
 	if _, err := harness.UserFlags(o.EtcdArgs); err != nil {
-		return nil, err
+		return nil, refusal.Of(err, "etcd-arg")
 	}
 	members := o.Members
 	if slices.Contains(layout.Builtins, o.Cluster) {
 		members = cmp.Or(members, s.Given.Members)
 	}
 	moves := harness.NeededBy(s.Break...).Address
-	return layout.Variant{TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes}.Load(o.Cluster, members, o.EtcdArgs)
+	cluster, err := layout.Variant{TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes}.Load(o.Cluster, members, o.EtcdArgs)
+	return cluster, refusal.Of(err, "cluster")
 }
 
 // portable is a documented procedure that also has steps for real hosts.
@@ -71,7 +73,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return err
 	}
 	if p.layout.Job != nil && o.Store != "" {
-		return hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "leave out the store")
+		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "leave out the store"), "store")
 	}
 	procedure, ok := s.Recover.(portable)
 	why := ""
@@ -109,7 +111,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	for _, c := range s.Promises {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
-				return hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "give --expect-members with only these hosts")
+				return refusal.Of(hint.Add(fmt.Errorf("it expects the members %s, and the real hosts are %s", c.Who, harness.Hosts(p.hosts...)), "give --expect-members with only these hosts"), "expect-members")
 			}
 		}
 	}
@@ -127,13 +129,13 @@ func (p *plan) onRealNodes(o Options) error {
 	hasManager := func(m layout.Member) bool { return m.Components[programs.ControllerManager] != "" }
 	switch {
 	case !o.Kubernetes && p.layout.Job != nil && p.layout.Job.InKubernetes != nil && p.scenario.Backups.Every > 0:
-		return hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which needs real nodes", o.Cluster), "give --kubernetes, or write kubernetes: true in the plan")
+		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which needs real nodes", o.Cluster), "give --kubernetes, or write kubernetes: true in the plan"), "kubernetes")
 	case !o.Kubernetes:
 		return nil
 	case o.PreloadFrom != "":
-		return hint.Add(errors.New("real nodes cannot start from a snapshot, because they would act on its objects"), "firedrill rehearse --kubernetes checks a snapshot")
+		return refusal.Of(hint.Add(errors.New("real nodes cannot start from a snapshot, because they would act on its objects"), "firedrill rehearse --kubernetes checks a snapshot"), "preload-from", "kubernetes")
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
-		return hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0])
+		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}
 	p.layout.Kubernetes.ManagerArgs, p.traffic.Rate = o.ControllerManagerArgs, min(p.traffic.Rate, lightRate)
 	return nil

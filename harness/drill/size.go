@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -17,11 +18,12 @@ func resized(s harness.Scenario, o Options, cluster *layout.Cluster) (harness.Sc
 	}
 	switch {
 	case members != s.Given.Members && s.Given.OnlyBecause != "":
-		return s, fmt.Errorf("it has %s and no other number, because %s", words.Count(s.Given.Members, "member"), s.Given.OnlyBecause)
+		return s, refusal.Of(fmt.Errorf("it has %s and no other number, because %s", words.Count(s.Given.Members, "member"), s.Given.OnlyBecause), "members")
 	case members < 1 || members > 9:
-		return s, fmt.Errorf("%d members: from 1 to 9 are possible", members)
+		return s, refusal.Of(fmt.Errorf("%d members: from 1 to 9 are possible", members), "members")
 	case members < s.Given.AtLeast:
-		return s, fmt.Errorf("it needs at least %d members, not %d", s.Given.AtLeast, members)
+		return s, refusal.Of(fmt.Errorf("it needs at least %d members, not %d", s.Given.AtLeast, members), "members")
 	}
-	return aimed(s.WithMembers(members), o.Victims, cluster)
+	s, err := aimed(s.WithMembers(members), o.Victims, cluster)
+	return s, refusal.Of(err, "victim")
 }

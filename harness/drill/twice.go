@@ -20,12 +20,8 @@ func (p *plan) twice(o Options) error {
 	}
 	var why string
 	switch members := p.promisedMembers(); {
-	case p.layout == nil:
-		return hint.Add(errors.New("--twice needs real hosts"), "add --cluster systemd, --cluster kubeadm or --cluster DIR")
 	case p.kind.gameDay:
 		why = "a team recovers it"
-	case p.complication != nil || p.interruption != nil:
-		why = "a recovery with a complication or an interruption need not leave a whole cluster"
 	case hasCheck(p.scenario.Promises, check.ProcedureRefused{}):
 		why = "its recovery must refuse, and leaves the cluster broken"
 	case hasCheck(slices.Concat(p.scenario.Promises, p.scenario.Hazards), check.DeadStayOut{}):

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -36,7 +37,7 @@ func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, ho
 func hasVictims(s harness.Scenario) bool { return s.NeedsRecovery && len(s.Choices) > 0 }
 
 func notADisaster() error {
-	return hint.Add(errors.New("its victims cannot be chosen, because its document names them"), "give --victim with a disaster, such as member-lost or quorum-lost")
+	return refusal.Of(hint.Add(errors.New("its victims cannot be chosen, because its document names them"), "give --victim with a disaster, such as member-lost or quorum-lost"), "victim")
 }
 
 func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string {

@@ -5,6 +5,7 @@ import (
 	"path"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
 // Auth describes etcd's own authentication. All its users have the role root.
@@ -24,7 +25,7 @@ func (c *Cluster) readAuth(given settings, first *node) error {
 	case given.Auth == "" && len(given.Passwords) == 0:
 		return nil
 	case c.Kubernetes != nil:
-		return hint.Add(fmt.Errorf("%s: --kubernetes needs an etcd without authentication, as kubeadm sets it up", file), "leave out --kubernetes")
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes needs an etcd without authentication, as kubeadm sets it up", file), "leave out --kubernetes"), "kubernetes")
 	case given.Auth == byCertificate && !first.config.Bool("client-cert-auth"): // AuthInfoFromCtx in server/etcdserver/v3_server.go
 		return hint.Add(fmt.Errorf("%s: etcd takes no user from a certificate, because %s lacks client-cert-auth", file, first.Hostname), "write `auth: %s`", byPassword)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -75,11 +76,11 @@ func (n *node) readControlPlane() error {
 	case n.cluster.Kubernetes == nil:
 		return nil
 	case n.pod == nil:
-		return hint.Add(fmt.Errorf("--kubernetes cannot run on an etcd under systemd, and %s runs it as %s", n.Hostname, n.Unit), withoutKubernetes)
+		return refusal.Of(hint.Add(fmt.Errorf("--kubernetes cannot run on an etcd under systemd, and %s runs it as %s", n.Hostname, n.Unit), withoutKubernetes), "kubernetes")
 	case path.Dir(n.Manifest) != path.Dir(harness.ManifestPath):
-		return hint.Add(fmt.Errorf("%s: --kubernetes needs the static Pods in %s", n.start, path.Dir(harness.ManifestPath)), withoutKubernetes)
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes needs the static Pods in %s", n.start, path.Dir(harness.ManifestPath)), withoutKubernetes), "kubernetes")
 	case n.TLS.Cert != CertificatesDir+"/etcd/server.crt":
-		return hint.Add(n.errorf("cert-file", "--kubernetes needs an etcd with kubeadm's certificates, in %s/etcd", CertificatesDir), withoutKubernetes)
+		return refusal.Of(hint.Add(n.errorf("cert-file", "--kubernetes needs an etcd with kubeadm's certificates, in %s/etcd", CertificatesDir), withoutKubernetes), "kubernetes")
 	}
 	n.Components = map[string]string{}
 	for _, f := range n.Files {
@@ -109,7 +110,7 @@ func (n *node) readContainer(f File, c podContainer) error {
 	case c.isAlwaysPulled():
 		return hint.Add(fmt.Errorf("%s: a kubelet would pull %s, and a drill has no registry", at("image"), c.Image), "set imagePullPolicy: IfNotPresent in this copy")
 	case isEtcd && (program != "etcd" || n.config.File != ""):
-		return hint.Add(fmt.Errorf("%s: --kubernetes needs etcd as the container's command, without a script or a configuration file", n.start), withoutKubernetes)
+		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes needs etcd as the container's command, without a script or a configuration file", n.start), withoutKubernetes), "kubernetes")
 	case program == Components[0] && port != "" && port != APIServerPort:
 		return hint.Add(fmt.Errorf("%s: the API server has the port %s", at("--secure-port"), port), "change it to %s in this copy, also in the probes", APIServerPort)
 	case !isEtcd:

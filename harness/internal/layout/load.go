@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -35,21 +36,22 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		if err != nil {
 			return nil, err
 		}
-		return c.read(files)
+		c, err = c.read(files)
+		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these change the built-in files
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir() {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
 			"name %s, or a directory with the files of your nodes; `firedrill cluster import HOST…` or `firedrill cluster new DIR` writes one", strings.Join(Builtins, " or "))
 	}
 	if len(etcdArgs) > 0 {
-		return nil, hint.Add(fmt.Errorf("etcd flag %s cannot be given: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files")
+		return nil, refusal.Of(hint.Add(fmt.Errorf("etcd flag %s cannot be given: etcd's settings come from the files in %s", etcdArgs[0], name), "set it in those files"), "etcd-arg")
 	}
 	files, err := c.list()
 	if err != nil {
 		return nil, err
 	}
 	if c, err = c.read(files); err == nil && members != 0 && members != len(c.Members) {
-		return nil, hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "give --members %d", len(c.Members))
+		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members), "give --members %d", len(c.Members)), "members")
 	}
 	return c, err
 }

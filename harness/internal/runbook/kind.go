@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
 // Kind is a *Script, a *Playbook or a *Page. Its String is "script", "playbook" or "page".
@@ -69,7 +70,8 @@ func (r *Runbook) refusePageOptions() error {
 	if o := r.Options; len(o.Set) == 0 && o.Section == "" && !o.BareBlocks && !o.FollowText {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text are for Markdown pages, and %s is a %s", r.Name, r.Kind), "--arg gives it an argument")
+	err := hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text are for Markdown pages, and %s is a %s", r.Name, r.Kind), "--arg gives it an argument")
+	return refusal.Of(err, "set", "section", "bare-blocks", "follow-text")
 }
 
 // machineName returns a value of --on as a part of a sentence.

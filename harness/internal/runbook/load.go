@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -62,11 +63,11 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 	} else if !info.Mode().IsRegular() {
 		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file), "name a script, a playbook or a page: its directory is copied with it")
 	}
-	if err = errors.Join(checkEnvironment(o.Env), checkFilledIn(o)); err != nil {
+	if err = errors.Join(refusal.Of(checkEnvironment(o.Env), "env"), checkFilledIn(o)); err != nil {
 		return nil, err
 	}
 	if err = r.inheritVariables(); err != nil {
-		return nil, err
+		return nil, refusal.Of(err, "env")
 	}
 	if r.Files, err = userdir.Around(file, omit...); err != nil {
 		return nil, err
@@ -84,7 +85,7 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 		r.File.InProject = r.Name
 	}
 	if r.Hosts, err = hostsOf(c, o.On); err != nil {
-		return nil, fmt.Errorf("--on: %w", err)
+		return nil, refusal.Of(fmt.Errorf("--on: %w", err), "on")
 	}
 	if err = r.Kind.read(r, c); err != nil {
 		return nil, err
@@ -113,7 +114,8 @@ func checkFilledIn(o Options) error {
 	if open == nil {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%s is still in %s", page.FillIn, words.And(open)), "replace it by your value, or leave the flag out")
+	first, _, _ := strings.Cut(strings.TrimPrefix(open[0], "--"), " ")
+	return refusal.Of(hint.Add(fmt.Errorf("%s is still in %s", page.FillIn, words.And(open)), "replace it by your value, or leave the flag out"), first)
 }
 
 // LineAt returns the source line at a place such as "restore.sh:12", with its continuation lines. It returns "" for an

@@ -6,6 +6,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
 // Playbook is a playbook of Ansible.
@@ -20,7 +21,7 @@ func (p *Playbook) read(r *Runbook, _ *layout.Cluster) error {
 		return err
 	}
 	if r.Options.On != "" {
-		return hint.Add(fmt.Errorf("--on is for scripts and pages, and %s is a playbook", r.Name), "leave it out: a play names its own hosts")
+		return refusal.Of(hint.Add(fmt.Errorf("--on is for scripts and pages, and %s is a playbook", r.Name), "leave it out: a play names its own hosts"), "on")
 	}
 	p.Argv = []string{"ansible-playbook", "./" + r.Name}
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -18,7 +19,7 @@ import (
 func (r *Runbook) findProject(omit []string) error {
 	if r.Options.Root != "" {
 		if err := r.widen(r.Options.Root, omit); err != nil {
-			return fmt.Errorf("--project-root: %w", err)
+			return refusal.Of(fmt.Errorf("--project-root: %w", err), "project-root")
 		}
 		return nil
 	}

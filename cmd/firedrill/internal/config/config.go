@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -24,23 +25,11 @@ const Help = "A flag that is not typed is read from a variable, such as FIREDRIL
 	"  runtime: process\n" +
 	"  policy:\n" +
 	"    runs: 10\n\n" +
-	"These flags must be typed: --all, --label, --shard, --surprise, --dry-run, --keep, --resume, --skip-step, --interrupt,\n" +
-	"--complication, --allow-unsafe-runbook, --arg, --input, --env, --set, --on, --section, --bare-blocks,\n" +
-	"--follow-text, --project-root, --show-output, --accept-hazard, --replay, --notice, --done, --leave-it, --stop,\n" +
-	"and --strict of rehearse.\n\n" +
+	"Some flags must be typed, such as --dry-run and --keep: `firedrill help configuration` lists them.\n\n" +
 	"An empty flag, variable or key is an error if it would switch off a check or the runbook, or choose another etcd."
 
 // FileVariable may name the configuration file.
 const FileVariable = "FIREDRILL_CONFIG"
-
-// typedOnly are flags that neither a variable nor the file sets. With a forgotten FIREDRILL_DRY_RUN a pipeline would pass
-// without a drill, and with FIREDRILL_KEEP it would wait for Ctrl-C. With FIREDRILL_SHOW_OUTPUT it would publish a snapshot's
-// data. Completion, whose only flag is --no-descriptions, must not need the file.
-var typedOnly = []string{
-	"help", "version", "no-descriptions", "json", "all", "label", "shard", "surprise", "skip-step", "interrupt", "dry-run", "keep", "resume", "notice", "done", "leave-it", "stop",
-	"allow-unsafe-runbook", "arg", "input", "env", "set", "on", "section", "bare-blocks", "follow-text", "project-root", "complication", "replay",
-	"show-output", "accept-hazard",
-}
 
 // setting is a flag's value that was not typed.
 type setting struct {
@@ -146,11 +135,10 @@ func (s setting) apply(c *cobra.Command, f *pflag.Flag) error {
 
 // Set sets a flag of c by the key of a file. from is its line.
 func Set(c *cobra.Command, flag string, values []string, from string) error {
-	s := setting{values: values, from: from}
-	if s.isEmpty() && !HarmlessIfEmpty(flag) {
-		return fmt.Errorf("%s: %w", from, EmptyError("the value of "+flag))
+	if err := RefuseEmptyKey(flag, values, from); err != nil {
+		return err
 	}
-	return s.apply(c, c.Flags().Lookup(flag))
+	return setting{values: values, from: from}.apply(c, c.Flags().Lookup(flag))
 }
 
 // Given reports whether a flag was typed or set by a variable, and so was not taken from the file.
@@ -171,7 +159,7 @@ func Settable(f *pflag.Flag) bool {
 	if _, marked := f.Annotations[onlyTyped]; marked {
 		return false
 	}
-	return f.Value.Type() != "boolfunc" && !slices.Contains(typedOnly, f.Name)
+	return f.Value.Type() != "boolfunc" && !option.Named(f.Name).Is(option.TypedOnly)
 }
 
 // flagsOf returns the names of the settable flags of a command and of those below it.

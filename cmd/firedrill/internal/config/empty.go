@@ -8,51 +8,30 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// harmlessIfEmpty are the flags that may be empty, because a command proves no less without them. Every other flag refuses
-// an empty value: that is what an unset variable of a script leaves, and the command would pass without the check, the
-// runbook or the etcd that was meant.
-var harmlessIfEmpty = slices.Concat(
-	// Output.
-	[]string{"output", "quiet", "verbose", "out", "report", "junit", "html", "markdown", "csv", "prometheus", "write", "keep-backups", "no-comparison"},
-	// Names.
-	[]string{"name", "by", "operator", "from"},
-	// Where the hosts run. As for kubectl, an empty value means the default.
-	[]string{"runtime", "kubeconfig", "context", "namespace", "image-pull-policy", "image-pull-secret", "storage-class", "storage-size", "requests", "node-selector"},
-	// Access to a backup, which fails visibly if it needs them.
-	[]string{"s3-endpoint", "age-identity", "decrypt-command", "max-unpacked", "pick"},
-	// Allowances, without which the checks are stricter.
-	[]string{"skip-hash-check", "expect-setting", "accept-hazard", "without"},
-	// Sizes and counts, which have defaults.
-	[]string{"members", "seed", "repeat", "parallel", "writers", "rate", "value-size", "preload-keys", "maintenance"},
-	[]string{"interval", "retention-count", "retention-age", "sizes", "value-sizes", "procedures", "runs", "time-scale"},
-	// Passed on to other programs.
-	[]string{"arg", "input", "etcd-arg", "kube-controller-manager-arg"},
-	// Game days.
-	[]string{"listen", "socket", "after", "quiet-least", "quiet-most"},
-)
-
 // HarmlessIfEmpty reports whether a flag may be empty in every command.
-func HarmlessIfEmpty(flag string) bool { return slices.Contains(harmlessIfEmpty, flag) }
-
-// usedOnlyWith names, for a flag that has no effect alone, the flag that gives it one.
-var usedOnlyWith = map[string]string{
-	"base-image":         "cluster",
-	"etcd-mirror":        "etcd-version",
-	"kubernetes-bin":     "kubernetes",
-	"kubernetes-version": "kubernetes",
-	"kubernetes-mirror":  "kubernetes-version",
-	"crictl-mirror":      "kubernetes-version",
-}
+func HarmlessIfEmpty(flag string) bool { return option.Named(flag).Is(option.MayBeEmpty) }
 
 // mayBeEmpty reports whether an empty value of a flag does no harm to a command whose other flags are set.
 func mayBeEmpty(c *cobra.Command, flag string) bool {
-	if other := c.Flags().Lookup(usedOnlyWith[flag]); other != nil {
+	if HarmlessIfEmpty(flag) {
+		return true
+	}
+	if other := c.Flags().Lookup(option.EnabledBy(flag)); other != nil {
 		return other.Value.String() == other.DefValue
 	}
-	return HarmlessIfEmpty(flag) || flag == "label" && c.Name() == "list"
+	return flag == "label" && c.Name() == "list"
+}
+
+// RefuseEmptyKey returns an error if a key of a file must not be empty, and is. from is its line.
+func RefuseEmptyKey(key string, values []string, from string) error {
+	if (setting{values: values}).isEmpty() && !HarmlessIfEmpty(key) {
+		return fmt.Errorf("%s: %w", from, EmptyError("the value of "+key))
+	}
+	return nil
 }
 
 // IsEmpty reports whether a value has nothing but white space.

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
@@ -69,7 +70,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 				if strings.HasPrefix(c.CommandPath()+" ", sub.CommandPath()+" ") {
 					deeper, deeperOwner = value, sub
 				}
-			case slices.Contains(typedOnly, key):
+			case option.Named(key).Is(option.TypedOnly):
 				return fmt.Errorf("%s: --%s must be typed", from, key)
 			case !slices.Contains(known, key):
 				return fmt.Errorf("%s: %w", from, usage.Unknown("flag", key, known, owner.CommandPath()+" --help lists the flags"))

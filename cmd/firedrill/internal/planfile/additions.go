@@ -4,7 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 )
 
 // Additions are keys that a plan should get.
@@ -12,22 +15,20 @@ type Additions struct {
 	top, disasters yaml.Node
 }
 
-// listKeys are the keys of Additions that take a list.
-var listKeys = []string{"set", "section", Env}
-
 // Add adds a flag for a disaster. A switch has the value "".
-func (a *Additions) Add(d Disaster, flag, value string) {
+func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
+	_, isList := f.Value.(pflag.SliceValue)
 	in := &a.top
-	if !slices.Contains(HostKeys, flag) {
+	if option.Named(f.Name).Plan != option.Top {
 		_, in = pairOf(&a.disasters, d.Name)
 	}
-	key, node := pairOf(in, flag)
+	key, node := pairOf(in, f.Name)
 	switch {
 	case value == "":
 		*node = yaml.Node{Kind: yaml.ScalarNode, Value: "true"}
-	case slices.Contains(listKeys, flag):
+	case isList:
 		node.Kind, node.Content = yaml.SequenceNode, append(node.Content, text(value))
-		if _, has := d.Settings[flag]; has {
+		if setting, has := d.Settings[f.Name]; has && !setting.FromFlag {
 			key.LineComment = "before the entries that it has"
 		}
 	default:

@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
@@ -27,8 +28,9 @@ type Disaster struct {
 
 // Setting has the values of one key.
 type Setting struct {
-	Values []string
-	Place  string
+	Values   []string
+	Place    string
+	FromFlag bool // the values are not from the file
 
 	written []string // with the paths as the file has them
 }
@@ -87,7 +89,7 @@ func (r Reader) readTop(top *yaml.Node) (disasters []Disaster, err error) {
 		entries = slices.Delete(entries, at, at+1)
 	}
 	shared := map[string]Setting{}
-	if err := r.readSettings(entries, append([]string{disastersKey}, topKeys...), shared); err != nil {
+	if err := r.readSettings(entries, append([]string{disastersKey}, option.PlanKeys(option.Top)...), shared); err != nil {
 		return nil, err
 	}
 	for _, e := range listed {
@@ -109,7 +111,7 @@ func (r Reader) readDisaster(e entry, shared map[string]Setting) (Disaster, erro
 	if err != nil {
 		return d, err
 	}
-	if err := r.readSettings(entries, disasterKeys, d.Settings); err != nil {
+	if err := r.readSettings(entries, option.PlanKeys(option.Disaster), d.Settings); err != nil {
 		return d, err
 	}
 	if _, ok := d.Settings["runbook"]; !ok {
@@ -122,9 +124,9 @@ func (r Reader) readSettings(entries []entry, known []string, into map[string]Se
 	for _, e := range entries {
 		switch {
 		case slices.Contains(known, e.key):
-		case slices.Contains(HostKeys, e.key):
+		case option.Named(e.key).Plan == option.Top:
 			return hint.Add(fmt.Errorf("%s: %s is the same for all disasters", e.place, e.key), "move it to the top of the file")
-		case slices.Contains(runbookKeys, e.key):
+		case option.Named(e.key).Plan == option.Disaster:
 			return hint.Add(fmt.Errorf("%s: %s belongs to one disaster", e.place, e.key), "indent it below that disaster")
 		default:
 			return fmt.Errorf("%s: %w", e.place, usage.Unknown("key", e.key, known, "the keys here are "+strings.Join(known, ", ")))
@@ -137,7 +139,7 @@ func (r Reader) readSettings(entries []entry, known []string, into map[string]Se
 		for _, value := range values {
 			s.Values = append(s.Values, r.resolve(e.key, value))
 		}
-		if AddsUp(e.key) {
+		if option.Named(e.key).Is(option.AddsUp) {
 			s.Values = slices.Concat(into[e.key].Values, s.Values)
 			s.written = slices.Concat(into[e.key].written, s.written)
 		}
@@ -171,7 +173,7 @@ func (r Reader) values(e entry) (values []string, err error) {
 // resolve returns a relative path as it is reached from the working directory.
 func (r Reader) resolve(key, value string) string {
 	dir, isBuiltIn := filepath.Dir(r.Path), key == "cluster" && slices.Contains(r.Clusters, value)
-	if !slices.Contains(pathKeys, key) || isBuiltIn || dir == "." || filepath.IsAbs(value) || strings.TrimSpace(value) == "" {
+	if !option.Named(key).Is(option.Path) || isBuiltIn || dir == "." || filepath.IsAbs(value) || strings.TrimSpace(value) == "" {
 		return value
 	}
 	if value = filepath.Join(dir, value); key == "cluster" && filepath.IsLocal(value) {

@@ -4,13 +4,16 @@ import (
 	"encoding/json"
 
 	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 )
 
 type object = map[string]any
 
 // Schema returns the JSON Schema of a plan. It takes the types and the descriptions of the keys from the flags of run.
 func Schema(run *pflag.FlagSet, disasters, complications, hazards []string) ([]byte, error) {
-	top, disaster := properties(run, topKeys), properties(run, disasterKeys)
+	top := properties(run, option.PlanKeys(option.Top))
+	disaster := properties(run, option.PlanKeys(option.Disaster))
 	disaster[Complication] = oneOrList(object{"enum": complications}, "run a further drill with each of these complications")
 	accepted := oneOrList(object{"enum": hazards}, "let a strict drill hold although it has these hazards")
 	top[AcceptHazard] = accepted

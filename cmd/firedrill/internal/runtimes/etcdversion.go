@@ -2,7 +2,6 @@ package runtimes
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,16 +23,12 @@ func (o Options) validateEtcd() error {
 	switch err := o.Etcd.Validate(); {
 	case err != nil:
 		return err
-	case o.EtcdBin != "":
-		return hint.Add(errors.New("--etcd-version and --etcd-bin both name the etcd of the hosts"), "give one of them")
 	case o.Runtime == "kubernetes" && o.downloadsEtcd():
 		return hint.Add(fmt.Errorf("hosts that are pods run the etcd %s in firedrill, but --etcd-version is %s", embedded.Version, o.Etcd.Version),
 			"use --runtime process or --runtime container")
-	case o.Runtime != "kubernetes" && o.Image != "":
-		return hint.Add(errors.New("--etcd-version and --image both name the etcd of the hosts"), "give one of them")
 	case o.Cluster == "" && !o.Etcd.HasEtcdutl():
 		return hint.Add(fmt.Errorf("etcd %s has no etcdutl, which the documented procedures and rehearsals need", o.Etcd.Version),
-			"give a version from 3.5.0 on, or run your own runbook with --cluster")
+			"give a version from 3.5.0 on, or test your own runbook by firedrill run --cluster")
 	}
 	return nil
 }

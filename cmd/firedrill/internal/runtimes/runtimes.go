@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -41,34 +42,22 @@ type Options struct {
 	Progress  io.Writer // gets warnings, and the progress of building images; nil: nobody
 }
 
-// Validate returns an error for options that contradict each other, and for a server flag that etcd does not have.
+// Validate returns an error for a runtime or an etcd that the hosts cannot have, and for a server flag that etcd does not have.
 func (o Options) Validate(etcdArgs []string) error {
 	if o.Etcd.Version != "" {
 		if err := o.validateEtcd(); err != nil {
-			return err
+			return option.Refuse(err, "etcd-version")
 		}
 	}
 	switch {
 	case !slices.Contains(Names, o.Runtime):
 		return usage.Unknown("runtime", o.Runtime, Names, "--runtime takes auto, process, container or kubernetes")
-	case o.Cluster != "" && o.Runtime != "auto" && o.Runtime != "container":
-		return hint.Add(fmt.Errorf("--cluster needs containers, but --runtime %s was given", o.Runtime), "leave out --runtime")
-	case o.Cluster != "" && o.Image != "" && o.EtcdBin != "":
-		return hint.Add(errors.New("--image and --etcd-bin both name the etcd of real hosts"), "give one of them")
 	case o.Cluster != "" && o.EtcdBin != "":
-		return o.EtcdBin.same()
-	case o.Image != "" && o.EtcdBin != "":
-		return hint.Add(errors.New("--image is for containers and --etcd-bin for processes: both were given"), "give one of them")
-	case o.Image != "" && o.Runtime == "process":
-		return hint.Add(errors.New("--image needs containers, but --runtime process was given"), "--etcd-bin gives the process runtime other binaries")
-	case o.EtcdBin != "" && o.Runtime == "kubernetes":
-		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime kubernetes was given"), "hosts that are pods run the etcd in firedrill")
-	case o.EtcdBin != "" && o.Runtime == "container":
-		return hint.Add(errors.New("--etcd-bin needs processes, but --runtime container was given"), "--image gives the container runtime another etcd")
+		return option.Refuse(o.EtcdBin.same(), "etcd-bin")
 	case o.EtcdBin != "", o.downloadsEtcd(), o.Image != "" && o.Runtime != "kubernetes":
 		return nil // the flags of another etcd are not known before it runs
 	}
-	return checkEtcdArgs(etcdArgs)
+	return option.Refuse(checkEtcdArgs(etcdArgs), "etcd-arg")
 }
 
 // checkEtcdArgs returns an error for a flag with which the etcd in firedrill would not start.

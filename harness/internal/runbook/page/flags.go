@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -70,7 +71,7 @@ const maxReadings = 12
 func Parse(name string, source []byte, o Options) (Page, error) {
 	for _, key := range slices.Sorted(maps.Keys(o.Set)) {
 		if strings.ContainsAny(key+o.Set[key], "\r\n") {
-			return Page{}, fmt.Errorf("--set %s has a value of several lines", words.Quote(key))
+			return Page{}, refusal.Of(fmt.Errorf("--set %s has a value of several lines", words.Quote(key)), "set")
 		}
 	}
 	o.Host = acceptingFillIn(o.Host)
@@ -153,8 +154,8 @@ func refusalOf(refusals []error, flags []Flag) error {
 		return nil
 	}
 	var problems, hints, typed []string
-	for _, refusal := range refusals {
-		problem, advice := hint.Cut(refusal.Error())
+	for _, err := range refusals {
+		problem, advice := hint.Cut(err.Error())
 		if !slices.Contains(problems, problem) {
 			problems = append(problems, problem)
 		}

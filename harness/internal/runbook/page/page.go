@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -110,7 +111,7 @@ func parseOnce(name string, source []byte, o Options) (p Page, err error) {
 	}
 	blocks, outside, err := inSections(name, blocks, headings, o.Sections)
 	if err != nil {
-		return Page{}, err
+		return Page{}, refusal.Of(err, "section")
 	}
 	for _, b := range outside {
 		if !b.inline {

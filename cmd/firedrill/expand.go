@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// request is a scenario with its options: a name on the command line of run, or a disaster of a plan.
+type request struct {
+	scenario      harness.Scenario
+	options       *runOptions
+	complications []string           // for expansion.complicationsAddDrills
+	disaster      *planfile.Disaster // nil: it is not from a plan
+}
+
+// expansion says how requests become drills. run and test differ only in these parameters.
+type expansion struct {
+	repeat int
+	shard  batch.Shard
+	keep   bool
+
+	// complicationsAddDrills says that each complication of a request adds one drill, on the first choice of victims. Otherwise
+	// the complication of the options is part of every drill.
+	complicationsAddDrills bool
+	// keepTakesFirst says that keep runs only the first drill of a request. Otherwise keep refuses a request with several.
+	keepTakesFirst bool
+	// alwaysBatch says that even a single drill records its batch.
+	alwaysBatch bool
+}
+
+// errKeepsSeveral is returned by expand. Each command adds its own hint.
+var errKeepsSeveral = option.Refuse(errors.New("--keep is for one drill"), "keep")
+
+// expand returns the drills of the requests: for each choice of victims, for each complication and for each repeat, as far as
+// they are in the shard.
+func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]batch.Job, error) {
+	var round []batch.Job
+	for _, r := range requests {
+		r.options.warnOfPlaceholders(a.console.Say)
+		jobs, err := a.victimJobs(r.options, r.scenario)
+		if err == nil && e.complicationsAddDrills {
+			jobs, err = a.addComplicationJobs(ctx, r, jobs)
+		}
+		if err != nil {
+			return nil, withPlace(r.disaster, err)
+		}
+		round = append(round, jobs...)
+	}
+
+	takesFirst := e.keep && e.keepTakesFirst && len(requests) == 1
+	if takesFirst && len(round) > 1 {
+		a.console.Say("--keep runs only the first of the %d drills of %s", len(round), requests[0].scenario.Name)
+		round = round[:1]
+	}
+
+	deal := batch.Plan
+	if e.alwaysBatch {
+		deal = batch.Deal
+	}
+	jobs, err := deal(round, e.repeat, e.shard)
+	if e.keep && len(jobs) > 1 {
+		return nil, errKeepsSeveral
+	}
+	return jobs, option.Refuse(err, "shard")
+}
+
+// victimJobs returns the drills of one scenario: one for each choice of victims.
+func (a *app) victimJobs(o *runOptions, sc harness.Scenario) (jobs []batch.Job, err error) {
+	aims, err := o.aims(sc)
+	if err != nil {
+		return nil, err
+	}
+	warn := a.console.Say
+	for _, aim := range aims {
+		j := batch.Job{Options: aim.drill, Varied: aim.varied}
+		if j.Options.Runbook, err = aim.runbook.options(); err != nil {
+			return nil, err
+		}
+		if j.Scenario, err = aim.runbook.replaceProcedure(sc, o.drill.Cluster, warn); err != nil {
+			return nil, err
+		}
+		warn = func(string, ...any) {} // the other drills have the same runbook
+		if o.maxOutage > 0 {
+			j.Scenario = j.Scenario.Changed(func(sc *harness.Scenario) {
+				sc.Promises = append(slices.Clone(sc.Promises), check.OutageWithinLimit{Limit: o.maxOutage, WithoutOwnTime: true})
+			})
+		}
+		jobs = append(jobs, j)
+	}
+	return jobs, nil
+}
+
+// addComplicationJobs appends a job for each complication of a request. It checks the plain jobs first, so that their errors
+// are not blamed on a complication.
+func (a *app) addComplicationJobs(ctx context.Context, r request, plain []batch.Job) ([]batch.Job, error) {
+	if err := a.checkJobs(&r.options.drillFlags, plain); err != nil {
+		return nil, err
+	}
+	more, err := a.complicationJobs(plain[0], r.complications, a.possible(ctx, r.options))
+	return append(plain, more...), option.Refuse(err, "complication")
+}
+
+// complicationJobs returns a copy of a job for each of the complications.
+func (a *app) complicationJobs(j batch.Job, names []string, possible func(batch.Job) error) (jobs []batch.Job, err error) {
+	j.Options.Twice = false      // a recovery may stop at a complication
+	j.Options.EachVictim = false // only the first choice gets complications
+	j.Varied = nil
+	if slices.Equal(names, []string{everyComplication}) {
+		return batch.Complicated(j, possible, a.console.Say), nil
+	}
+	if slices.Contains(names, everyComplication) {
+		return nil, hint.Add(errors.New("the list has all, and further complications"), "write `complication: all`")
+	}
+
+	for _, name := range names {
+		if j.Options.Complication, err = parseComplication(name); err != nil {
+			return nil, err
+		}
+		if err := possible(j); err != nil {
+			return nil, err
+		}
+		jobs = append(jobs, j)
+	}
+	return jobs, nil
+}

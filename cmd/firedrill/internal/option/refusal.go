@@ -1,0 +1,52 @@
+package option
+
+import (
+	"errors"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+// withOptions is an error that names the options which cause it. The refusals of package drill have this method too.
+type withOptions interface {
+	error
+	Options() []string
+}
+
+type optionsError struct {
+	error
+	names []string
+}
+
+func (e *optionsError) Unwrap() error     { return e.error }
+func (e *optionsError) Options() []string { return e.names }
+
+// Refuse returns err with the names of its options, the likeliest cause first. It returns nil for nil.
+func Refuse(err error, names ...string) error {
+	if err == nil {
+		return nil
+	}
+	return &optionsError{error: err, names: names}
+}
+
+// Causes returns the names of the options that cause an error, the likeliest first.
+func Causes(err error) []string {
+	if refused, ok := errors.AsType[withOptions](err); ok {
+		return refused.Options()
+	}
+	return nil
+}
+
+// FitHint replaces the hints of an error that asks for an option which the command lacks.
+func FitHint(command Commands, err error) error {
+	causes := Causes(err)
+	if command == 0 || len(causes) == 0 {
+		return err
+	}
+	takenBy := takingAny(causes...)
+	if takenBy.Has(command) {
+		return err
+	}
+	problem, _ := hint.Cut(err.Error())
+	return hint.Add(errors.New(problem), "firedrill %s does not support this, because only %s have the option %s", command.Names()[0], words.And(takenBy.Names()), causes[0])
+}

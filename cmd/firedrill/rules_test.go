@@ -1,0 +1,116 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
+)
+
+func TestCommandsHaveTheFlagsOfTheTable(t *testing.T) {
+	for _, c := range newHelpApp().command().Commands() {
+		if commandOf(c) == 0 {
+			continue
+		}
+		var got []string
+		c.Flags().VisitAll(func(f *pflag.Flag) { got = append(got, f.Name) })
+		want := option.Names(func(o option.Option) bool { return o.Commands.Has(commandOf(c)) })
+		if extra, missing := except(got, want), except(want, got); len(extra)+len(missing) > 0 {
+			t.Errorf("%s has the further flags %v and lacks %v, want those of internal/option/table.go", c.Name(), extra, missing)
+		}
+	}
+}
+
+// TestEveryRuleRefusesItsOptions also holds that package drill enforces its rules, for the reasons that the manual gives.
+func TestEveryRuleRefusesItsOptions(t *testing.T) {
+	enterPairsDirectory(t)
+	for _, rule := range option.Rules() {
+		if rule.Commands() == 0 {
+			t.Errorf("the rule for %v binds no command, want at least one", rule.Terms)
+		}
+		for _, term := range rule.Terms {
+			if rule.Needs != "" {
+				expectRefusal(t, rule, term, "needs", rule.Needs)
+			}
+			for _, other := range rule.Excludes {
+				expectRefusal(t, rule, term, "cannot be combined with", other)
+			}
+		}
+	}
+}
+
+// expectRefusal breaks a rule with the first command that it binds.
+func expectRefusal(t *testing.T, rule option.Rule, term, relation, other string) {
+	t.Helper()
+	command := rule.Commands().Names()[0]
+	line := map[string]string{"run": "run etcd-snapshot-restore", "chaos": "chaos", "policy": pairsOfPolicy}[command]
+	flags := []string{sampleFlag(term)}
+	if rule.Needs == "" {
+		flags = append(flags, sampleFlag(other))
+	}
+	if rule.If != "" {
+		flags = append(flags, sampleFlag(rule.If))
+	}
+
+	// Satisfy the earlier rules.
+	if other == "runbook" || rule.If == "runbook" {
+		flags = append(flags, "--cluster systemd")
+	}
+	if other == "kubernetes-bin" {
+		flags = append(flags, "--kubernetes")
+	}
+
+	want := fmt.Sprintf("--%s %s --%s, because %s", term, relation, other, rule.Reason)
+	if got := resultWith(t, line, flags...); !strings.Contains(got, want) {
+		t.Errorf("%s %v: got %q, want a refusal with %q", line, flags, got, want)
+	}
+}
+
+// sampleFlag returns the term of a rule as a flag with a valid value.
+func sampleFlag(term string) string {
+	if strings.Contains(term, " ") {
+		return "--" + term
+	}
+	values := map[string]string{
+		"repeat": "2", "shard": "1/2", "complication": "backup-damaged", "preload-from": "backup.db", "for": "1m", "shrink-for": "1m",
+		"cluster": "systemd", "requests": "cpu=1", "node-selector": "disk=ssd",
+	}
+	return "--" + term + "=" + cmp.Or(values[term], "1")
+}
+
+func TestPolicyDoesNotAskForKubernetes(t *testing.T) {
+	s, code := withDisasters(t, pairsOfPolicy+" --dry-run --members 1 --cluster ../../fixtures/clusters/cronjob --runbook ../../fixtures/clusters/tls/restore.sh")
+	const want = "is a CronJob, which needs real nodes\nhint: firedrill policy does not support this"
+	if got := s.stderr.String(); code != exitBroke || !strings.Contains(got, want) {
+		t.Errorf("got exit %d and %s, want a refusal with %q", code, got, want)
+	}
+}
+
+func TestReferenceOfCombinationsIsCurrent(t *testing.T) {
+	flags := func(terms ...string) string { return "`--" + strings.Join(terms, "`, `--") + "`" }
+	ignored := map[option.Source]string{
+		option.File:     "; a value from the configuration file is ignored instead",
+		option.Variable: "; a value from a variable or the configuration file is ignored instead",
+	}
+
+	type row struct{ Options, Rule, Reason, Commands string }
+	var rows []row
+	for _, rule := range option.Rules() {
+		text := "excludes " + flags(rule.Excludes...)
+		if rule.Needs != "" {
+			text = "needs " + flags(rule.Needs)
+		}
+		if rule.If != "" {
+			text += ", if there is a " + flags(rule.If)
+		}
+		if rule.Unless != "" {
+			text += ", except with " + flags(rule.Unless)
+		}
+		rows = append(rows, row{flags(rule.Terms...), text + ignored[rule.Ignores], rule.Reason, strings.Join(rule.Commands().Names(), ", ")})
+	}
+	goldenReference(t, "combinations", rows)
+}
