@@ -94,10 +94,7 @@ func (a *app) command() *cobra.Command {
 			config.Help,
 		Example: `  # Write a sample plan with a cluster and runbooks, and run its drills
   firedrill init
-  firedrill test
-
-  # Lose two of three members, and recover as kubeadm's documentation says
-  firedrill run kubeadm-force-new-cluster`,
+  firedrill test`,
 		Version:           version(),
 		PersistentPreRunE: a.defaults,
 		SilenceErrors:     true,
@@ -106,10 +103,10 @@ func (a *app) command() *cobra.Command {
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.SetHelpFunc(printHelp)
 	root.SetHelpCommand(a.helpCommand())
-	commandGroup(root, "Main commands", a.runCommand(&runOptions{}), a.testCommand(), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
+	commandGroup(root, mainGroup, a.testCommand(), a.runCommand(&runOptions{}), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
 	commandGroup(root, "Commands that prepare a drill", a.initCommand(), a.doctorCommand(), a.listCommand(), a.explainCommand(), a.clusterCommand(), a.runbookCommand(), a.manifestCommand())
 	commandGroup(root, "Commands that read stored results", a.checkCommand(), a.reportCommand(), a.catalogueCommand())
-	commandGroup(root, "Commands that work only inside a runbook or a game day's shell", a.client().Commands()...)
+	commandGroup(root, inDrillGroup, a.client().Commands()...)
 	return usage.Group(root, a.client().ShellCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand())
 }
 

@@ -3,14 +3,17 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -62,8 +65,40 @@ func printShortHelp(c *cobra.Command, width int) {
 	printTopics(c)
 }
 
+// The headings of the commands that the first screen can show.
+const (
+	mainGroup    = "Main commands"
+	inDrillGroup = "Commands that work only inside a runbook or a game day's shell"
+)
+
+const moreHelp = `Usage:
+  firedrill COMMAND --help   describe a command
+  firedrill list             list the disasters and the documented scenarios
+  firedrill doctor           check this machine
+  firedrill help commands    list all commands
+  firedrill help manual      list the pages of the manual
+
+Exit codes: 0 held, 1 violated, 2 inconclusive, 3 an error or a wrong command.
+`
+
+// printRootHelp prints one screen, which begins with the plan. Inside a drill it lists the commands that work there instead.
+func printRootHelp(root *cobra.Command) {
+	w := root.OutOrStdout()
+	fmt.Fprintf(w, "%s\n\n", words.FirstLine(root.Long))
+	group := inDrillGroup
+	if os.Getenv(bastion.SocketVariable) == "" {
+		group = mainGroup
+		fmt.Fprintf(w, "Start with a plan:\n%s\n\n", root.Example)
+	}
+	fmt.Fprintf(w, "%s:\n%s\n%s", group, listCommands(root, group), moreHelp)
+}
+
 // printHelp prints the help of a command in kubectl's order: description, examples, commands, flags and usage.
 func printHelp(c *cobra.Command, args []string) {
+	if !c.HasParent() {
+		printRootHelp(c)
+		return
+	}
 	w := c.OutOrStdout()
 	width := min(cmp.Or(terminal.Style(w).Width, helpWidth), helpWidth)
 	if usualFlags(c) != nil && slices.Contains(args, "-h") && !slices.Contains(args, "--help") {
@@ -75,18 +110,9 @@ func printHelp(c *cobra.Command, args []string) {
 			fmt.Fprintf(w, "\n%s:\n%s\n", title, strings.TrimRight(body, "\n"))
 		}
 	}
-	description, notes := cmp.Or(c.Long, c.Short), ""
-	if !c.HasParent() { // the commands belong on the first screen
-		description, notes, _ = strings.Cut(description, "\n\n")
-	}
-	fmt.Fprintln(w, strings.TrimRight(description, "\n"))
+	fmt.Fprintln(w, strings.TrimRight(cmp.Or(c.Long, c.Short), "\n"))
 	section("Examples", c.Example)
-	ungrouped := "Commands"
-	for _, g := range c.Groups() {
-		section(g.Title, listCommands(c, g.ID))
-		ungrouped = "Other commands"
-	}
-	section(ungrouped, listCommands(c, ""))
+	section("Commands", listCommands(c, ""))
 	for _, group := range flagGroups(c) {
 		section(group.Name(), group.FlagUsagesWrapped(width))
 	}
@@ -96,18 +122,17 @@ func printHelp(c *cobra.Command, args []string) {
 	}
 	section("Usage", "  "+use)
 	printTopics(c)
-	if notes != "" {
-		fmt.Fprintf(w, "\n%s\n", notes)
-	}
 }
 
 func listCommands(c *cobra.Command, group string) string {
 	var list strings.Builder
+	columns := tabwriter.NewWriter(&list, 0, 0, 3, ' ', 0)
 	for _, sub := range c.Commands() {
 		if sub.GroupID == group && sub.IsAvailableCommand() {
-			fmt.Fprintf(&list, "  %-*s  %s\n", sub.NamePadding(), sub.Name(), sub.Short)
+			fmt.Fprintf(columns, "  %s\t%s\n", sub.Name(), sub.Short)
 		}
 	}
+	_ = columns.Flush() // a builder takes everything
 	return list.String()
 }
 

@@ -64,7 +64,7 @@ func TestMainCommandsNameExistingPages(t *testing.T) {
 // The help of a command shows each of its commands and flags, and no heading has more than a dozen flags.
 func TestHelpShowsEverythingInSmallGroups(t *testing.T) {
 	t.Parallel()
-	for _, c := range allCommands(newHelpApp().command()) {
+	for _, c := range allCommands(newHelpApp().command())[1:] { // the root has a page of the manual instead
 		var help strings.Builder
 		c.SetOut(&help)
 		printHelp(c, nil)

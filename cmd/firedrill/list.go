@@ -2,6 +2,7 @@ package main
 
 import (
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -15,8 +16,8 @@ func (a *app) listCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "list",
 		Short: "list the scenarios",
-		Long: "List the scenarios. Most are a documented disaster with its recovery. Those without a document in brackets are\n" +
-			"recovered by your runbook or your team.",
+		Long: "List the scenarios. The disasters come first, which your runbook or your team recovers. The others have a documented\n" +
+			"recovery, and name their document in brackets.",
 		Example: `  # List all scenarios
   firedrill list
 
@@ -28,9 +29,14 @@ func (a *app) listCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			text := a.console.Style.List(all)
+			// People see the disasters first, because a plan consists of them. JSON has the order of the catalogue.
+			shown, err := labelled(slices.Concat(a.disasters, a.scenarios(), a.upgrades), label)
+			if err != nil {
+				return err
+			}
+			text := a.console.Style.List(shown)
 			if a.console.Format == console.Wide {
-				text = a.console.Style.WideList(all)
+				text = a.console.Style.WideList(shown)
 			}
 			return a.console.Result(text, func(w io.Writer) error { return render.ListJSON(w, all) })
 		},

@@ -22,6 +22,21 @@ func TestReferenceOfFlagsIsCurrent(t *testing.T) {
 	goldenReference(t, "flags", sections)
 }
 
+func TestReferenceOfCommandsIsCurrent(t *testing.T) {
+	root := newHelpApp().command()
+	var tables []referenceTable
+	for _, group := range append(root.Groups(), &cobra.Group{Title: "Other commands"}) {
+		table := referenceTable{Text: group.Title + ":", Column: "command"}
+		for _, c := range root.Commands() {
+			if c.GroupID == group.ID {
+				table.Rows = append(table.Rows, referenceRow{Key: c.Name(), Meaning: helpAsMarkdown(c.Short)})
+			}
+		}
+		tables = append(tables, table)
+	}
+	goldenReference(t, "commands", tables)
+}
+
 // commandsInReference returns the commands in the groups of the help. run comes first, because the others share its flags.
 func commandsInReference(root *cobra.Command) (commands []*cobra.Command) {
 	rank := func(c *cobra.Command) int {
