@@ -48,5 +48,5 @@ func FitHint(command Commands, err error) error {
 		return err
 	}
 	problem, _ := hint.Cut(err.Error())
-	return hint.Add(errors.New(problem), "firedrill %s does not support this, because only %s have the option %s", command.Names()[0], words.And(takenBy.Names()), causes[0])
+	return hint.Add(errors.New(problem), "firedrill %s does not support this, because the option %s is only for %s", command.Names()[0], causes[0], words.And(takenBy.Names()))
 }

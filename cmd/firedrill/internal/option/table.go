@@ -1,6 +1,6 @@
 package option
 
-// table has a row for each option. A test holds that the commands have exactly these flags.
+// table has a row for each option. A test checks that the commands have exactly these flags.
 var table = []Option{
 	// Choosing drills.
 	{Name: "all", Commands: Run, Usual: Run, Traits: TypedOnly | NotRerun},

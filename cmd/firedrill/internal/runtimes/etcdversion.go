@@ -28,7 +28,7 @@ func (o Options) validateEtcd() error {
 			"use --runtime process or --runtime container")
 	case o.Cluster == "" && !o.Etcd.HasEtcdutl():
 		return hint.Add(fmt.Errorf("etcd %s has no etcdutl, which the documented procedures and rehearsals need", o.Etcd.Version),
-			"give a version from 3.5.0 on, or test your own runbook by firedrill run --cluster")
+			"give a version from 3.5.0 on, or test your own runbook with firedrill run --cluster")
 	}
 	return nil
 }
