@@ -140,7 +140,7 @@
       holds-if: The disaster leaves a usable file of your own backup job.
       remedy: Let the job copy each backup to a bucket, or to a machine outside the cluster.
     - check: backup-job-works
-      holds-if: The backup job can back up the recovered cluster with its old credentials. Your own job is still scheduled, begins to fail on no host, and keeps its newest good backup, both among old backups and while etcd is down.
+      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and keeps its newest good backup among old backups and while etcd is down.
       remedy: Keep the job's endpoint, user and client certificate working. Renew that certificate with those of the members.
     - check: certificates-valid
       holds-if: The certificates of the members, and of the clients on their hosts, are valid for more than a day. Clients accept those of the members.
