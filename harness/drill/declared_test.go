@@ -82,7 +82,7 @@ func TestAnApplicationIsWatchedUntilItsLeaseHasEnded(t *testing.T) {
 	s.Recorder.AddApplication(harness.ApplicationRecord{Name: declared.Name})
 	app := &declaredApplication{
 		drill: &drill{site: s.Site, recorder: s.Recorder}, declared: declared, probe: appcheck.New(declared, ofProbe, nil),
-		endProbe: func() {}, worked: true,
+		endProbe: func() {}, recovered: harness.ApplicationUp,
 	}
 
 	g.Expect(app.confirm(beginWait())).To(MatchError(context.Canceled))
