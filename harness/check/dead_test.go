@@ -46,10 +46,10 @@ func ends(t *harness.TrialRecord, how harness.EtcdExit) {
 	t.Return.Dead[1].Exits, t.Return.Dead[1].Last = 1, &how
 }
 
-// known tells which member a host had before the strike.
-func known(host string, member uint64) func(*harness.Evidence, *book) {
+// m9Was tells which member m9 had before the strike.
+func m9Was(member uint64) func(*harness.Evidence, *book) {
 	return func(ev *harness.Evidence, _ *book) {
-		ev.Before = append(slices.Clone(ev.Before), view(host, member))
+		ev.Before = append(slices.Clone(ev.Before), view("m9", member))
 	}
 }
 
@@ -130,8 +130,8 @@ var deadCases = []judged{
 	{fenced, "one follows somebody", back(func(t *harness.TrialRecord) { t.Return.Dead[1].View.Leader = 8 }), harness.Inconclusive},
 	{fenced, "one knows no leader, on a busy machine", all(deadReturn, busy), harness.Inconclusive},
 	{fenced, "all of them are expelled, on a busy machine", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{}) }), busy), harness.Held},
-	{fenced, "one is expelled, and started again", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), known("m9", 9)), harness.Held},
-	{fenced, "one ends with status 1, and is still listed", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), known("m9", 3)), harness.Inconclusive},
+	{fenced, "one is expelled, and started again", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), m9Was(9)), harness.Held},
+	{fenced, "one ends with status 1, and is still listed", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), m9Was(3)), harness.Inconclusive},
 	{fenced, "one ends with status 1, and nobody knows who it was", back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), harness.Inconclusive},
 	{fenced, "one fails", back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 2}) }), harness.Inconclusive},
 	{fenced, "one ended, and nobody knows how", back(func(t *harness.TrialRecord) { t.Return.Dead[1].Exits = 1 }), harness.Inconclusive},
@@ -168,7 +168,7 @@ var deadCases = []judged{
 		t.Return.Before[0].Serves = false
 	}), harness.Inconclusive},
 	{fenced, "one is killed", back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Signal: "killed"}) }), harness.Inconclusive},
-	{fenced, "one that is not listed panics", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 2}) }), known("m9", 9)), harness.Inconclusive},
+	{fenced, "one that is not listed panics", all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 2}) }), m9Was(9)), harness.Inconclusive},
 	{fenced, "one ends with status 1, and was silent before the strike", all(m9ExitsWith1, silentBefore("m9")), harness.Inconclusive},
 	{fenced, "one ends with status 1, and no member list was read", all(m9ExitsWith1, func(ev *harness.Evidence, _ *book) { ev.Trials[2].Return.Before = nil }), harness.Inconclusive},
 	{fenced, "one ends with status 1, and one member list was not read", all(m9ExitsWith1, func(ev *harness.Evidence, _ *book) { ev.Trials[2].Return.Before[0].Error = "refused" }), harness.Inconclusive},
@@ -187,7 +187,7 @@ var deadCases = []judged{
 var (
 	// m3GivenUp is a recovery that gave the name of the struck host to a new machine.
 	m3GivenUp    = all(struckBy(harness.FaultRecord{Hosts: []string{"m3"}}), goneAt("m3", beganAt+1))
-	m9ExitsWith1 = all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), known("m9", 9))
+	m9ExitsWith1 = all(back(func(t *harness.TrialRecord) { ends(t, harness.EtcdExit{Code: 1}) }), m9Was(9))
 )
 
 // m1FallsSilent is a trial of ten seconds, after which m1 does not answer.

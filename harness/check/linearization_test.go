@@ -81,8 +81,8 @@ func TestTheModelGetsEveryAnswerThatItCanExplain(t *testing.T) {
 		c.op.ClusterID = 1
 		l := &linearization{ev: evidenceOf(historyOfX(ops{c.op}, nil)), h: twoHistories(), unanswered: &unanswered{cut: cut}}
 		given := false
-		for range l.opsOf(c.of) {
-			given = true
+		for _, err := range l.opsOf(c.of) {
+			given = err == nil
 		}
 		if got := given; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
