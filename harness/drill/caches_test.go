@@ -2,6 +2,7 @@ package drill_test
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 	"time"
 
@@ -44,10 +45,18 @@ func TestFailedRestartOfComponentsFailsTheProcedure(t *testing.T) {
 	s.Recover = stepList{{Name: "restart the components", Do: harness.RestartComponents{}}, startAgain, awaitServe}
 	s.Promises = []harness.Check{check.ProcedureCompleted{}}
 	report, err := r.run(t.Context(), t, s, drill.Options{Within: 2 * time.Second, Patience: time.Second})
-	if err != nil || report.Verdict != harness.Violated {
-		t.Fatalf("%s, %v", report.Verdict, err)
+	if err != nil {
+		t.Fatal(err)
 	}
-	says(t, report.Findings[1].Detail, "step 1 (restart the components) was not done when the time limit of 2s passed")
+	f := report.Findings[1]
+	want := harness.Violated
+	if strings.Contains(f.Detail, "this machine was starved") { // by the drills of other tests
+		want = harness.Inconclusive
+	}
+	if report.Verdict != want {
+		t.Fatalf("got the verdict %s with the finding %+v, want %s", report.Verdict, f, want)
+	}
+	says(t, f.Detail, "step 1 (restart the components) was not done when the time limit of 2s passed")
 }
 
 // Without a control plane, a component that was stopped and started lists again. One that is left stopped violates

@@ -32,7 +32,8 @@ func TestFacilitatorImpairsAHost(t *testing.T) {
 		order("flip-database", gameday.ErrRefused)
 		m.does(ctx, bastion.Start, "m1")
 		m.await(ctx, "it serves", serves)
-		order("flip-snapshot", gameday.ErrRefused) // etcd has not written a snapshot yet
+		m.does(ctx, bastion.Exec, "m1", "sh", "-c", "rm "+harness.DataDir+"/member/snap/*.snap")
+		order("flip-snapshot", gameday.ErrRefused) // there is no file to damage
 		for kind, text := range map[string]string{"cut-clients": "cut m1 off from the clients", "disk-full": "fill the file system of m1"} {
 			order(kind, nil)
 			m.await(ctx, "nothing serves", down)

@@ -147,8 +147,8 @@ func TestOrderOfParts(t *testing.T) {
 		atBirth bool
 		want    string
 	}{
-		{false, "provision hosts, preload, boot the cluster, wait for the applications, reach a steady state, check the applications again, wait for the strike, strike, detect, recover, let the recovery take effect, read the calls of etcd's tools, read the members' pace, settle, record the applications, collect evidence, try the recovered cluster, read the settings again, end what was left running"},
-		{true, "provision hosts, strike, install the cluster, recover, see what was created, preload, open to clients, let the recovery take effect, read the calls of etcd's tools, read the members' pace, settle, record the applications, collect evidence, try the recovered cluster, read the settings again, end what was left running"},
+		{false, "provision hosts, preload, boot the cluster, wait for the applications, reach a steady state, check the applications again, wait for the strike, strike, detect, recover, let the recovery take effect, read the calls of etcd's tools, read the members' pace, settle, record the applications, record the revision gap, collect evidence, try the recovered cluster, read the settings again, end what was left running"},
+		{true, "provision hosts, strike, install the cluster, recover, see what was created, preload, open to clients, let the recovery take effect, read the calls of etcd's tools, read the members' pace, settle, record the applications, record the revision gap, collect evidence, try the recovered cluster, read the settings again, end what was left running"},
 	} {
 		s.AtBirth = c.atBirth
 		p, err := planned(s, Options{})
