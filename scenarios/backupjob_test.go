@@ -59,6 +59,7 @@ var jobDrills = []jobDrill{
 	{name: "prunes by names that sort wrongly", files: "day-first", verdict: harness.Violated, cause: "backup-job-broken", place: "backup.sh:4", says: "do not sort by time"},
 	{name: "counts empty directories", files: "empty-directories", verdict: harness.Violated, cause: "backup-job-broken", place: "backup.sh:5", says: "each failed run leaves"},
 	{name: "counts empty files", files: "empty-files", verdict: harness.Violated, cause: "backup-job-broken", place: "backup.sh:4", says: "down for 7.0 days"},
+	{name: "counts its own partial files", files: "partial-files", verdict: harness.Violated, cause: "backup-job-broken", place: "backup.sh:4", says: "each failed run leaves"},
 	{name: "has its oldest file restored", files: "takes-oldest", verdict: harness.Violated, cause: "wrong-backup"},
 	{name: "works only once", files: "fixed-name", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "no new file"},
 	{name: "saves old data", files: "stale", verdict: harness.Violated, cause: "backup-job-fails", place: "backup:2", says: "before the job began"},

@@ -22,7 +22,7 @@ type debris struct {
 const maxDebris = 64 << 10
 
 // findDebris returns the dated files and empty directories that have appeared since the last scene was arranged.
-func (h *history) findDebris(ctx context.Context, s scene, before []file) (found []debris, err error) {
+func (h *history) findDebris(ctx context.Context, s scene, before []file, seen outage) (found []debris, err error) {
 	ended := time.Now()
 	places := map[place]bool{}
 	for _, f := range h.catalog.files {
@@ -30,7 +30,7 @@ func (h *history) findDebris(ctx context.Context, s scene, before []file) (found
 		if f.isUsable() || slices.Contains(before, f) || h.isFromScene(f, s) {
 			continue
 		}
-		if strings.HasSuffix(f.path, ".part") {
+		if seen.killedClient && strings.HasSuffix(f.path, ".part") {
 			continue // etcdctl removes this file when it fails, unless the drill has killed it (Save in etcd's client/v3/snapshot)
 		}
 		name := datedname.Find(f.relativePath(), h.now, ended, h.zones...)

@@ -6,6 +6,8 @@ import (
 	_ "embed" // for the script
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -33,11 +35,12 @@ const (
 
 // outage has the observations of the job's run in an outage.
 type outage struct {
-	notPaused  []string      // the hosts whose etcd ran before the job; the job was not started then
-	restarted  []string      // the hosts whose etcd ran after the job
-	waited     time.Duration // after which the job had not ended; 0: it had
-	notStarted string        // why the job was not started
-	results    []result
+	notPaused    []string      // the hosts whose etcd ran before the job; the job was not started then
+	restarted    []string      // the hosts whose etcd ran after the job
+	waited       time.Duration // after which the job had not ended; 0: it had
+	notStarted   string        // why the job was not started
+	killedClient bool          // the drill ended an etcdctl that waited for etcd
+	results      []result
 }
 
 // isComplete reports whether the job ran to its end while etcd was down.
@@ -79,7 +82,7 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 		defer ended()
 		results = start()
 	})
-	j.endWaitingClients(ctx, running)
+	seen.killedClient = j.endWaitingClients(ctx, running)
 	if errors.Is(running.Err(), context.DeadlineExceeded) {
 		seen.waited = limit
 	}
@@ -95,15 +98,18 @@ func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func()
 	return seen, err
 }
 
-// endWaitingClients ends each etcdctl that the job has started and that waits for etcd, until running ends.
-func (j *Job) endWaitingClients(ctx, running context.Context) {
+// endWaitingClients ends each etcdctl that the job has started and that waits for etcd, until running ends. It reports
+// whether there was one.
+func (j *Job) endWaitingClients(ctx, running context.Context) (killed bool) {
 	began := time.Now()
 	for wait.For(running, time.Second) == nil {
-		parallel.Map(j.site.Hosts.WithOthers(), func(h harness.Host) error { // a host that is off has no etcdctl
-			_, _, err := jobHost{machine: h}.sh(ctx, giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
-			return err
+		byHost := parallel.Map(j.site.Hosts.WithOthers(), func(h harness.Host) bool { // a host that is off has no etcdctl
+			printed, _, err := jobHost{machine: h}.sh(ctx, giveUpScript, fmt.Sprint(int(time.Since(began).Seconds())+1))
+			return err == nil && strings.Contains(printed, "killed")
 		})
+		killed = killed || slices.Contains(byHost, true)
 	}
+	return killed
 }
 
 // signalEtcd sends a signal to each etcd that runs. Its callers look at the effect.

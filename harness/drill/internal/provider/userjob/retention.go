@@ -153,22 +153,27 @@ func (j *Job) judgeMissedBackup(ctx context.Context, h *history, a attempt, s sc
 	if len(h.copies()) == 0 {
 		return control.failure, nil
 	}
+
+	f := a.failureAmongOldBackups(j.ownWords(fmt.Sprintf("does not keep its new backup once %s has many old ones", location)))
 	if !delivers {
-		j.note("", j.ownWords("The backup job took no backup among the drill's placeholders for old backups, so the drill did not see which ones it removes."))
-		return nil, nil
-	}
-	problem := fmt.Sprintf("does not keep its new backup once %s has many old ones", location)
-	f := &harness.JobFailure{Host: a.results[0].host, AmongOldBackups: true, Problem: j.ownWords(problem)}
-	if run := a.failure; run != nil { // for the check, because a starved machine or a full disk can explain it too
-		f.Begun = run.Begun
-		f.Took = run.Took
-		f.Output = run.Output
+		f.Doubt = j.ownWords("the job took no backup without the old ones either, so the drill did not see which ones it removes")
+		return f, nil
 	}
 	if failed && keptLast {
 		f.Doubt = j.ownWords("the job may have failed because it cannot read the drill's placeholders for old backups")
 		return f, nil
 	}
 	return f, j.locatePruning(ctx, h, s, f)
+}
+
+// failureAmongOldBackups describes a run with its time and its last output, because the check asks whether a starved machine or
+// a full disk explains it. It prefers a host on which the job exited with an error.
+func (a attempt) failureAmongOldBackups(problem string) *harness.JobFailure {
+	failed := slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 })
+	r := a.results[max(failed, 0)]
+	return &harness.JobFailure{
+		Host: r.host, AmongOldBackups: true, Problem: problem, Begun: a.begun, Took: a.took, ExitCode: r.code, Output: r.message,
+	}
 }
 
 // survivors divides the ages of a backup's predecessors in a scene by whether their files are still there.
@@ -227,7 +232,7 @@ func (j *Job) tryInOutage(ctx context.Context, h *history, a attempt, s scene) (
 		}
 
 		if run == 1 {
-			s.debris, err = h.findDebris(ctx, s, before)
+			s.debris, err = h.findDebris(ctx, s, before, seen)
 			later = h.riskyAges(s)
 		} else {
 			s.debris, err = h.lastingDebris(ctx, s)
