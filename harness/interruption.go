@@ -111,7 +111,7 @@ const WritesLost = "writes-lost"
 type DataCopy struct {
 	Host string `json:"host"`
 	Path string `json:"path,omitempty"`
-	// LogHead identifies the write-ahead log beside it, by the oldest file that etcd wrote to; "" if there is none.
+	// LogHead is a hash of the start of the oldest log file that etcd wrote for this database. It is empty without a log.
 	LogHead string `json:"log_head_sha256,omitempty"`
 	// Revision is the database's revision as `etcdutl snapshot status` prints it; 0 if it is in use, or damaged.
 	Revision int64  `json:"revision,omitempty"`

@@ -137,8 +137,8 @@ func (s *Searcher) filesOf(ctx context.Context, h harness.Host, script string) (
 	return found, nil
 }
 
-// logOf returns the file itself if it is a log, or else the oldest log of its data directory that etcd wrote; "" if there
-// is none.
+// logOf returns the log file that identifies a file. A log file identifies itself. For other files, logOf returns the oldest
+// log file that etcd wrote in the same data directory, or "" if there is no such file.
 func logOf(file string, sorted []string) string {
 	if path.Ext(file) == harness.LogExt {
 		return file

@@ -11,7 +11,7 @@ import (
 // revision bump, or the answer of another cluster.
 const maxStep = 1000
 
-// Watch follows the revisions that the traffic is told. The zero value is ready for concurrent use.
+// Watch tracks the revisions of acknowledged writes. The zero value is ready for concurrent use.
 type Watch struct {
 	mu      sync.Mutex
 	gap     *harness.RevisionGap // nil: it is not written yet
