@@ -28,6 +28,26 @@ type GameDayRecord struct {
 	// GivenUp is data that was destroyed in a scenario whose recovery restores a backup and gives up everything else. That is
 	// not a mistake.
 	GivenUp []WrongMove `json:"given_up,omitempty"`
+
+	// The remaining fields are absent in evidence of older versions.
+
+	Summary     string       `json:"summary,omitempty"` // of a disaster; absent for a documented scenario
+	Symptom     string       `json:"symptom,omitempty"` // the reason for the alarm
+	Checkpoints []Checkpoint `json:"checkpoints,omitempty"`
+}
+
+// Checkpoint is a state of the cluster during a team's recovery. It lets the debrief explain a mistake that the team corrected
+// before the end. No check reads it.
+type Checkpoint struct {
+	// From and To are the beginnings of the first and the last poll that found this state.
+	From time.Duration `json:"from_ns"`
+	To   time.Duration `json:"to_ns"`
+
+	// These fields correspond to After, Site, Peerings and FlawedCertificates of Evidence.
+	Members            []MemberView        `json:"members,omitempty"`
+	Site               []SiteHost          `json:"site,omitempty"`
+	Peerings           []Peering           `json:"peerings,omitempty"`
+	FlawedCertificates []FlawedCertificate `json:"flawed_certificates,omitempty"`
 }
 
 // Deed is something that a person did. The zero value: nobody did.
