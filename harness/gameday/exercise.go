@@ -93,6 +93,17 @@ type Wall struct {
 
 	// OtherEtcd names both versions beside the verdict, if the cluster ran another minor version than the user's nodes.
 	OtherEtcd string `json:"other_etcd,omitempty"`
+
+	// Symptom is the reason for the alarm, as monitoring would report it.
+	Symptom string `json:"symptom,omitempty"`
+	// Debrief says what broke and what to learn. It is empty until the game day is Over.
+	Debrief []DebriefSection `json:"debrief,omitempty"`
+}
+
+// DebriefSection is one part of the debrief, in plain text.
+type DebriefSection struct {
+	Title string   `json:"title"`
+	Lines []string `json:"lines"`
 }
 
 // Second is what clients got in one second.
@@ -159,6 +170,9 @@ type Stage struct {
 	Faults     []Kind              `json:"faults"` // what can be injected
 
 	Pauses []harness.PauseRecord `json:"pauses,omitempty"`
+
+	// PreparedHints are hints that the facilitator can send, the weakest first.
+	PreparedHints []string `json:"prepared_hints,omitempty"`
 }
 
 // Step is a command of the team.
