@@ -62,6 +62,8 @@ type Evidence struct {
 	ValueSize int `json:"value_size_bytes,omitempty"`
 	// Cluster names the cluster of real hosts: "systemd", "kubeadm" or a directory; "": the hosts were the runtime's own.
 	Cluster string `json:"cluster,omitempty"`
+	// Inputs is absent in evidence of older versions.
+	Inputs *Inputs `json:"inputs,omitempty"`
 	// Occurrence is absent unless the disaster was to strike twice.
 	Occurrence Occurrence `json:"occurrence,omitempty"`
 	// NodesEtcdVersion is the version that the cluster's directory names for the user's nodes. Absent in evidence of older versions.
