@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
-// LossWithinPolicy holds when no more was lost than a snapshot policy explains. The bound is the sum of:
+// LossWithinPolicy holds when no more was lost than is expected under a snapshot policy. The bound is the sum of:
 //
 //	the policy's interval
 //	+ the longest duration of a backup that was kept before the strike. A backup that
@@ -102,7 +102,7 @@ func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job
 	loss.Bound = c.Interval + j.longest + strike + late
 	age := struck - j.newest.Begun
 	text := fmt.Sprintf("%d of %d acknowledged writes are lost, %.2f s of them, and the newest backup was begun %.2f s before the strike; "+
-		"the policy explains %.2f s: an interval of %v, a backup of %.2f s, a strike of %.2f s, timers late by %.2f s",
+		"at most %.2f s is expected: an interval of %v, a backup of %.2f s, a strike of %.2f s, timers late by %.2f s",
 		loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds(), age.Seconds(),
 		loss.Bound.Seconds(), c.Interval, j.longest.Seconds(), strike.Seconds(), late.Seconds())
 	var wrong []string
