@@ -1,0 +1,34 @@
+package starter
+
+import (
+	"errors"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/recovery"
+)
+
+// Disasters are those that have a starter runbook.
+var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corrupt"}
+
+// ErrNoFit matches the error for a disaster or a cluster that has no starter runbook.
+var ErrNoFit = errors.ErrUnsupported
+
+// Runbook is a script for the workstation, and the keys with which a plan tests it.
+type Runbook struct {
+	File, Script     string
+	Args, Input, Env []string
+	ExpectLoss       string
+	AcceptHazards    []string
+	Warnings         []string // whole sentences, which the script repeats as comments
+}
+
+// For returns the runbook for the cluster of the options. It starts nothing. logins are destinations of ssh that are known to
+// work, such as admin@192.0.2.11. The script reaches the other hosts by their host names.
+func For(o drill.Options, disaster string, logins ...string) (Runbook, error) {
+	cluster, err := drill.ReadCluster(o)
+	if err != nil {
+		return Runbook{}, err
+	}
+	runbook, err := cluster.StarterRunbook(recovery.StarterTemplates(), disaster, logins)
+	return Runbook(runbook), err
+}

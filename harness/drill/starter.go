@@ -1,0 +1,17 @@
+package drill
+
+import (
+	"errors"
+	"io/fs"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/starter"
+)
+
+// StarterRunbook fills in the template for a disaster. It is for firedrill's own use. logins are the names or addresses by
+// which ssh is known to reach the hosts. If no template fits, the error matches errors.ErrUnsupported.
+func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string, logins []string) (starter.Runbook, error) {
+	if c.files == nil {
+		return starter.Runbook{}, errors.New("a starter runbook needs a cluster of real hosts")
+	}
+	return starter.Generate(templates, c.files, disaster, logins)
+}

@@ -1,0 +1,118 @@
+package starter
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// checkCluster returns why the script does not fit the cluster as a whole, or nil.
+func (s *site) checkCluster() error {
+	c := s.cluster
+	v := s.version()
+	isSupported := c.EtcdVersion == "" || (5 <= v.minor && v.minor <= 7)
+	lacksBump := v.minor == 5 && 0 <= v.patch && v.patch < 10
+
+	switch {
+	case !isSupported:
+		return fmt.Errorf("it is written for etcd 3.5 to 3.7, and the nodes run %s", c.EtcdVersion)
+	case lacksBump && !s.Joins:
+		return fmt.Errorf("etcd %s cannot bump the revision in a restore, which needs 3.5.10 or later", c.EtcdVersion)
+	case s.Joins && len(s.members) < 3:
+		return errors.New("a cluster of fewer than three members loses its quorum with one member")
+	case s.NeedsPassword && len(c.Auth.Passwords) == 0:
+		return errors.New("it must log in, but cluster.yaml has no passwords")
+	case s.file == restoreFile && c.Job != nil && c.Job.Decrypt != "":
+		return errors.New("the backups are encrypted")
+	}
+	return nil
+}
+
+// checkMember returns why the script does not fit a host, or nil.
+func (s *site) checkMember(m member) error {
+	switch {
+	case m.Container != nil && m.Container.Provisional:
+		return fmt.Errorf("the image %s may change etcd's settings or data when it starts", m.Image)
+	case m.setup() != s.setup:
+		return fmt.Errorf("etcd differs from that on %s in how it is started, in its kind of volume, or in how clients connect", s.members[0].Hostname)
+	case strings.Contains(m.setting("initial-advertise-peer-urls"), ","):
+		return errors.New("the member has several peer URLs")
+	case m.setting("listen-client-http-urls") != "":
+		return errors.New("listen-client-http-urls moves etcd's health check away from its client URL")
+	case s.HasTLS && m.client(s.cluster.Auth).CA == "":
+		return errors.New("no file names the authority of etcd's certificate: add it to client-certificates in cluster.yaml")
+	case s.anyMember(func(other member) bool { return other.Host != m.Host && other.ClientURL == m.ClientURL }) && !localURL.MatchString(m.ClientURL):
+		return fmt.Errorf("the client URL %s may lead to another member", m.ClientURL)
+	}
+
+	if err := checkDirectories(m); err != nil {
+		return err
+	}
+	switch {
+	case s.InPod:
+		return checkPod(m)
+	case s.InDocker:
+		return s.checkContainer(m)
+	}
+	return nil
+}
+
+var (
+	localURL = lazyregexp.New(`//(localhost|127\.[\d.]+|0\.0\.0\.0):`)
+	// ownFileSystem matches the settings of a unit with which etcd's paths or user are not those of the host (systemd.exec(5)).
+	ownFileSystem = lazyregexp.New(`(?im)^\s*(DynamicUser\s*=\s*(1|y|t|on)|(RootDirectory|RootImage)\s*=\s*/).*`)
+)
+
+func checkDirectories(m member) error {
+	wal := m.walDir()
+	if wal != "" && (isWithin(m.DataDir, wal) || isWithin(wal, m.DataDir+"/member")) {
+		return fmt.Errorf("wal-dir %s overlaps the data in %s", wal, m.DataDir)
+	}
+	for _, target := range m.BindTargets {
+		if isWithin(m.DataDir, target) || isWithin(target, m.DataDir) || isWithin(wal, target) {
+			return fmt.Errorf("the unit's BindPaths= mounts %s, so the host may have etcd's data at another path", target)
+		}
+	}
+	for _, f := range m.sources() {
+		if line := ownFileSystem.Find(f.Content); line != nil {
+			return fmt.Errorf("%s has %s, so etcd's paths and user are not those of the host", pathOnNode(f), strings.TrimSpace(string(line)))
+		}
+	}
+	return nil
+}
+
+func isWithin(name, dir string) bool { return strings.HasPrefix(name+"/", dir+"/") }
+
+func checkPod(m member) error {
+	if path.Dir(m.Manifest) != path.Dir(harness.ManifestPath) {
+		return fmt.Errorf("%s is not in kubeadm's directory, so another program may manage etcd", m.Manifest)
+	}
+	at := slices.IndexFunc(m.Files, func(f layout.File) bool { return f.Path == m.Manifest })
+	if at < 0 {
+		return fmt.Errorf("%s is not among the node's files", m.Manifest)
+	}
+	pod, err := staticpod.Parse(m.Files[at].Content)
+	if err == nil && (pod.Container != "etcd" || pod.Namespace != "kube-system") {
+		return errors.New("etcd is not the container etcd in the namespace kube-system, as with kubeadm")
+	}
+	return err
+}
+
+func (s *site) checkContainer(m member) error {
+	switch {
+	case !s.FindsContainer && (!s.HasUnit || s.IsUnpublished):
+		return errors.New("etcd's container has no name")
+	case s.IsUnpublished && (s.Joins || s.HasTLS):
+		return errors.New("the host cannot reach etcd's client URL, because its port is not published")
+	case isWithin(m.walDir(), layout.DockerVolumes) && !isWithin(m.walDir(), path.Join(layout.DockerVolumes, m.volume(), "_data")):
+		return errors.New("the write-ahead log has a named volume of its own")
+	}
+	return nil
+}

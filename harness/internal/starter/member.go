@@ -1,0 +1,159 @@
+package starter
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// member is a host as a script sees it.
+type member struct {
+	layout.Member
+	sshHost string
+	join    joinEdit
+}
+
+func (m member) setup() setup {
+	s := setup{InPod: m.HasKubelet(), HasUnit: m.Unit != "", HasTLS: strings.HasPrefix(m.ClientURL, "https:")}
+	if c := m.Container; c != nil {
+		s.InDocker = true
+		s.HasCompose = c.Compose != nil
+		s.FindsContainer = c.RunningName() != ""
+		s.HasVolume = m.volume() != ""
+		s.IsUnpublished = c.Unpublished != 0
+	}
+	return s
+}
+
+func (m member) setting(name string) string { return settingsOf(m.Flags)[name] }
+
+func settingsOf(flags []string) map[string]string {
+	settings := map[string]string{}
+	for _, flag := range flags {
+		name, value, _ := strings.Cut(flag, "=")
+		settings[name] = value
+	}
+	return settings
+}
+
+// sources returns the files from which etcd gets its settings.
+func (m member) sources() []layout.File {
+	return slices.DeleteFunc(slices.Clone(m.Files), func(f layout.File) bool { return !slices.Contains(m.Sources, f.From) })
+}
+
+// pathOnNode returns the path that a file has on the real node, where /lib need not be a link to /usr/lib.
+func pathOnNode(f layout.File) string {
+	_, below, _ := strings.Cut(f.From, "/")
+	return "/" + below
+}
+
+// walDir returns "" if the write-ahead log is at its default place.
+func (m member) walDir() string {
+	if dir := m.setting("wal-dir"); dir != path.Join(m.DataDir, "member/wal") {
+		return dir
+	}
+	return ""
+}
+
+// volume returns the named volume with the data, or "".
+func (m member) volume() string {
+	below, ok := strings.CutPrefix(m.DataDir, layout.DockerVolumes+"/")
+	name, _, _ := strings.Cut(below, "/")
+	if !ok || !slices.Contains(m.Container.Volumes, name) {
+		return ""
+	}
+	return name
+}
+
+// knowsOwner reports whether the host can name etcd's user. A container's user may come from its image.
+func (m member) knowsOwner() bool {
+	return m.Supervisor() == layout.Systemd || isNumber(m.User)
+}
+
+func isNumber(text string) bool { return strings.Trim(text, "0123456789") == "" }
+
+// owner returns the argument for chown. "etcd:" stands for that user's login group, which is systemd's default too.
+func (m member) owner() string {
+	switch {
+	case m.Container != nil && !isNumber(m.Group):
+		return m.User
+	case m.Group == m.User && !isNumber(m.User):
+		return m.User + ":"
+	}
+	return m.User + ":" + m.Group
+}
+
+// toolPath returns the command for etcdctl or etcdutl, or "" if the node lacks it. It avoids the user's wrappers, because etcdctl
+// refuses a flag that a variable sets too.
+func (m member) toolPath(tool string) string {
+	for _, name := range m.Tools() {
+		if path.Base(name) == tool {
+			return name
+		}
+	}
+	isWrapped := slices.ContainsFunc(m.Wrappers(), func(f layout.File) bool { return path.Base(f.Path) == tool })
+	switch {
+	case m.System.Tools != nil || m.HasKubelet() || isWrapped:
+		return ""
+	case m.hasShortPath() || path.Dir(m.Program) == layout.ToolDir:
+		return path.Join(layout.ToolDir, tool)
+	}
+	return tool
+}
+
+// hasShortPath reports whether sudo's PATH lacks /usr/local/bin, as on Red Hat's systems.
+func (m member) hasShortPath() bool {
+	return m.System.SudoPath != "" && !slices.Contains(strings.Split(m.System.SudoPath, ":"), layout.ToolDir)
+}
+
+// client returns a certificate on the node with which a client can connect.
+func (m member) client(auth *layout.Auth) harness.TLSFiles {
+	// Those of cluster.yaml come first. They may exist only on a workstation, but they are the likeliest to name an administrator.
+	namesUser := auth != nil && auth.ByCertificate
+	for _, c := range m.Clients {
+		if namesUser || !slices.Contains(m.OperatorKeys, c.ClientKey) {
+			return c
+		}
+	}
+	if len(m.Clients) > 0 {
+		return m.Clients[0]
+	}
+
+	// Unlike a server's certificate, a peer's must also be valid for a client.
+	if m.TLS.PeerCert != "" && m.setting("peer-trusted-ca-file") == m.TLS.CA {
+		return harness.TLSFiles{CA: m.TLS.CA, ClientCert: m.TLS.PeerCert, ClientKey: m.TLS.PeerKey}
+	}
+	return harness.TLSFiles{CA: m.TLS.CA, ClientCert: m.TLS.Cert, ClientKey: m.TLS.Key}
+}
+
+// dependents returns the units that systemd stops with etcd's, and does not start again (systemd.unit(5), "Requires=").
+func (m member) dependents() []string {
+	stopped := []string{m.Unit}
+	for i := 0; i < len(stopped); i++ {
+		for _, service := range m.Services {
+			follows := slices.ContainsFunc([]string{"Requires=", "BindsTo=", "PartOf="}, func(key string) bool {
+				return slices.Contains(service.Dependencies, key+stopped[i])
+			})
+			if follows && !slices.Contains(stopped, service.Unit) {
+				stopped = append(stopped, service.Unit)
+			}
+		}
+	}
+	return stopped[1:]
+}
+
+// composeCommand uses the standalone docker-compose if the node's own start command does.
+func (m member) composeCommand() string {
+	if strings.Contains(m.Container.Start, "docker-compose ") {
+		return strings.Replace(m.Container.ComposeCommand, "docker compose", "docker-compose", 1)
+	}
+	return m.Container.ComposeCommand
+}
+
+func (m member) searchPath() string {
+	return layout.ToolDir + ":" + cmp.Or(m.System.SudoPath, "/usr/sbin:/usr/bin:/sbin:/bin")
+}

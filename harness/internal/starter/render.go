@@ -1,0 +1,77 @@
+package starter
+
+import (
+	"io/fs"
+	"regexp"
+	"strings"
+	"text/template"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// factsLine is the line of a template that the declarations replace.
+const factsLine = "\n@FACTS@\n"
+
+// lineWidth is the length above which comments and arrays are wrapped.
+const lineWidth = 130
+
+// render returns the script. The facts go in last, so that none of their values is mistaken for a part of the template.
+func (s *site) render(templates fs.FS) (string, error) {
+	t, err := template.New("").Funcs(template.FuncMap{"quote": quote, "comment": comment}).ParseFS(templates, "starter/*.tmpl")
+	if err != nil {
+		return "", err
+	}
+	var text strings.Builder
+	if err := t.ExecuteTemplate(&text, s.file+".tmpl", s); err != nil {
+		return "", err
+	}
+
+	head, body, _ := strings.Cut(text.String(), factsLine)
+	lines := append([]string{head}, s.declareCluster()...)
+	for _, f := range s.facts() {
+		use := regexp.MustCompile(`\$\{` + f.name + `\[\$\w+\]\}`)
+		if !use.MatchString(body) {
+			continue
+		}
+		assignment, isPlain := s.declare(f)
+		lines = append(lines, assignment)
+		if isPlain {
+			body = use.ReplaceAllLiteralString(body, "$"+f.name)
+		}
+	}
+	return strings.Join(append(lines, body), "\n"), nil
+}
+
+var plainWord = lazyregexp.New(`^[\w@./:-]+$`)
+
+// quote returns a value as bash reads it back. Unlike words.Quote, it is also safe for characters that cannot be printed.
+func quote(value string) string {
+	if plainWord.MatchString(value) {
+		return value
+	}
+	return alwaysQuote(value)
+}
+
+// alwaysQuote is for assignments, where ShellCheck takes a bare word such as admin for a forgotten command substitution.
+func alwaysQuote(value string) string {
+	return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+}
+
+func array(name string, items []string) string {
+	if line := name + "=(" + strings.Join(items, " ") + ")"; len(line) <= lineWidth {
+		return line
+	}
+	return name + "=(\n    " + strings.Join(items, "\n    ") + "\n)"
+}
+
+// comment wraps a text into lines of comment. The text's own line breaks become spaces.
+func comment(text string) string {
+	lines := []string{"#"}
+	for word := range strings.FieldsSeq(text) {
+		if len(lines[len(lines)-1])+len(word) >= lineWidth {
+			lines = append(lines, "#")
+		}
+		lines[len(lines)-1] += " " + word
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,74 @@
+package starter
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+)
+
+// Runbook is a script for the workstation, and the keys with which a plan tests it.
+type Runbook struct {
+	File, Script     string
+	Args, Input, Env []string
+	ExpectLoss       string
+	AcceptHazards    []string
+	Warnings         []string
+}
+
+const (
+	restoreFile = "restore.sh"
+	rebuildFile = "rebuild.sh"
+	replaceFile = "replace-member.sh"
+)
+
+// unfitError is the reason why no template fits.
+type unfitError struct{ error }
+
+func (unfitError) Is(target error) bool { return target == errors.ErrUnsupported }
+
+func unfit(reason error) error {
+	return hint.Add(unfitError{reason}, "write your own, starting from the samples in fixtures/runbooks/real of firedrill's repository")
+}
+
+// Generate returns the runbook for a disaster. logins are destinations of ssh that are known to work. If no template fits, the
+// error matches errors.ErrUnsupported.
+func Generate(templates fs.FS, c *layout.Cluster, disaster string, logins []string) (Runbook, error) {
+	r, ok := choose(disaster, len(c.Members))
+	if !ok {
+		return Runbook{}, unfit(fmt.Errorf("there is no starter runbook for %s", disaster))
+	}
+	s, err := newSite(c, r.File, logins)
+	if err != nil {
+		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not fit %s: %w", r.File, c.Name, err))
+	}
+
+	r.Input = []string{"yes"}
+	r.Warnings = s.Warnings
+	r.AcceptHazards = []string{"lease-terms-kept"}
+	if c.Auth != nil {
+		r.AcceptHazards = append(r.AcceptHazards, "old-tokens-work")
+	}
+	if s.NeedsPassword {
+		user := slices.Min(slices.Collect(maps.Keys(c.Auth.Passwords)))
+		r.Env = []string{"ETCDCTL_USER=" + user + ":" + c.Auth.Passwords[user]}
+	}
+	r.Script, err = s.render(templates)
+	return r, err
+}
+
+func choose(disaster string, members int) (Runbook, bool) {
+	switch {
+	case disaster == "quorum-lost" && members > 1:
+		return Runbook{File: rebuildFile, Args: []string{"{survivor}"}, ExpectLoss: "survivor={survivor}"}, true
+	case disaster == "quorum-lost", disaster == "data-lost":
+		return Runbook{File: restoreFile, Args: []string{"{backup}"}, ExpectLoss: "snapshot"}, true
+	case disaster == "member-lost", disaster == "member-corrupt":
+		return Runbook{File: replaceFile, Args: []string{"{victim}"}, ExpectLoss: "none"}, true
+	}
+	return Runbook{}, false
+}

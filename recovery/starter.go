@@ -1,0 +1,13 @@
+package recovery
+
+import (
+	"embed"
+	"io/fs"
+)
+
+//go:embed starter/*.tmpl
+var starterTemplates embed.FS
+
+// StarterTemplates returns the templates of the runbooks that `firedrill init` writes. It is for firedrill's own use: the
+// names and the contents of the files may change.
+func StarterTemplates() fs.FS { return starterTemplates }
