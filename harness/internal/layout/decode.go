@@ -18,8 +18,8 @@ import (
 const maxQuoted = 60
 
 // fitted returns the value of a key so that it decodes into a type: a single value becomes a list of one. It refuses
-// unknown keys, and values of another form. An error begins with the line's number.
-func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, error) {
+// unknown keys, and values of another form. Each error begins with the line's number.
+func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	switch kind := t.Kind(); {
 	case n.ShortTag() == "!!null":
 		return n, nil
@@ -30,48 +30,48 @@ func fitted(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, error) {
 	case kind == reflect.Struct || kind == reflect.Map:
 		return fittedMapping(key, n, t)
 	case n.Kind != yaml.ScalarNode:
-		return nil, hint.Add(fmt.Errorf("%d: %s takes a value here, not a list or keys", n.Line, key), "quote a value that has a colon, a bracket or a brace")
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes a value here, not a list or keys", n.Line, key), "quote a value that has a colon, a bracket or a brace")}
 	case n.Decode(reflect.New(t).Interface()) == nil && (kind != reflect.Int || n.ShortTag() == "!!int"):
 		return n, nil
 	}
 	wanted := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.Int: "a whole number"}[t.Kind()]
-	return nil, fmt.Errorf("%d: %s takes %s, not %q", n.Line, key, cmp.Or(wanted, "a text"), words.Clip(n.Value, maxQuoted))
+	return nil, []error{fmt.Errorf("%d: %s takes %s, not %q", n.Line, key, cmp.Or(wanted, "a text"), words.Clip(n.Value, maxQuoted))}
 }
 
-func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, err error) {
+func fittedList(key string, n *yaml.Node, itemType reflect.Type) (list *yaml.Node, errs []error) {
 	items := n.Content
 	if n.Kind != yaml.SequenceNode {
 		items = []*yaml.Node{n}
 	}
 	if n.Kind == yaml.ScalarNode && n.Style == 0 && strings.ContainsAny(n.Value, ", ") {
-		return nil, hint.Add(fmt.Errorf("%d: %s takes a list, and %q may be several values", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes a list, and %q may be several values", n.Line, key, words.Clip(n.Value, maxQuoted)), "write %s: [A, B]", key)}
 	}
 	list = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Content: make([]*yaml.Node, len(items))}
 	for i, item := range items {
-		if list.Content[i], err = fitted(key, item, itemType); err != nil {
-			return nil, err
-		}
+		value, ofItem := fitted(key, item, itemType)
+		list.Content[i] = value
+		errs = append(errs, ofItem...)
 	}
-	return list, nil
+	return list, errs
 }
 
-func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, error) {
+func fittedMapping(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	if n.Kind != yaml.MappingNode {
-		return nil, hint.Add(fmt.Errorf("%d: %s takes keys with their values", n.Line, key), "write each as KEY: VALUE, with a space after the colon")
+		return nil, []error{hint.Add(fmt.Errorf("%d: %s takes keys with their values", n.Line, key), "write each as KEY: VALUE, with a space after the colon")}
 	}
 	mapping := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line}
+	var errs []error
 	for pair := range slices.Chunk(n.Content, 2) {
 		valueType, err := typeOfKey(pair[0], t)
 		if err != nil {
-			return nil, err
+			errs = append(errs, err)
+			continue
 		}
-		value, err := fitted(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
-		if err != nil {
-			return nil, err
-		}
+		value, ofValue := fitted(words.Clip(pair[0].Value, maxQuoted), pair[1], valueType)
+		errs = append(errs, ofValue...)
 		mapping.Content = append(mapping.Content, pair[0], value)
 	}
-	return mapping, nil
+	return mapping, errs
 }
 
 // typeOfKey returns the type of a key's value in a map or a struct.

@@ -2,6 +2,7 @@ package layout
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -26,23 +27,25 @@ func (d ImageDirs) Of(image string) string {
 	return cmp.Or(d[image], d[tagged], d[registry+repository])
 }
 
-// takeImageDirs reads the key images, and returns the files that belong to no image.
+// takeImageDirs reads the key images, and returns the files that belong to no image, also with an error.
 func (c *Cluster) takeImageDirs(given settings, files []File) ([]File, error) {
 	if len(given.Images) == 0 {
 		return files, nil
 	}
 	c.ImageDirs = ImageDirs{}
+	var errs []error
 	for _, image := range slices.Sorted(maps.Keys(given.Images)) {
 		dir := path.Clean(given.Images[image])
 		hasDockerfile := slices.ContainsFunc(files, func(f File) bool { return f.From == dir+"/Dockerfile" })
 		if !hasDockerfile || !strings.HasPrefix(dir, imagesDir+"/") {
 			place := c.place(given.file, lineIn(&given.top, "images", given.Images[image]))
-			return nil, hint.Add(fmt.Errorf("%s: %q is not a directory below %s/ with a Dockerfile", place, words.Clip(dir, maxQuoted), imagesDir),
-				"for images/tools/Dockerfile beside %s, write images: {example.org/tools: images/tools}", settingsFile)
+			errs = append(errs, hint.Add(fmt.Errorf("%s: %q is not a directory below %s/ with a Dockerfile", place, words.Clip(dir, maxQuoted), imagesDir),
+				"for images/tools/Dockerfile beside %s, write images: {example.org/tools: images/tools}", settingsFile))
+			continue
 		}
 		c.ImageDirs[image] = path.Join(c.Name, dir)
 	}
-	return slices.DeleteFunc(slices.Clone(files), func(f File) bool { return strings.HasPrefix(f.From, imagesDir+"/") }), nil
+	return slices.DeleteFunc(slices.Clone(files), func(f File) bool { return strings.HasPrefix(f.From, imagesDir+"/") }), errors.Join(errs...)
 }
 
 // EtcdVersionOf returns etcd's version by the tag of its image, or "".

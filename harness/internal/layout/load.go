@@ -96,7 +96,7 @@ func (c *Cluster) list() (files []File, err error) {
 var versionTag = lazyregexp.New(`:v?(3\.\d+\.\d+)[^/]*$`)
 
 func (c *Cluster) read(files []File) (_ *Cluster, err error) {
-	given, err := c.readSettings(files)
+	given, mistakes, err := c.readSettings(files)
 	if err != nil {
 		return nil, hint.Default(err, "`firedrill cluster new DIR` writes a "+settingsFile+" with examples")
 	}
@@ -108,29 +108,32 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 			}
 		}()
 	}
-	if files, err = c.takeImageDirs(given, files); err != nil {
-		return nil, err
-	}
+
+	obstacles := &Obstacles{Cluster: c}
+	obstacles.Add(mistakes...)
+	files, err = c.takeImageDirs(given, files)
+	obstacles.Add(err)
 	c.SettingsFile = given.file.From
 	c.SSHUser, c.SSHPort, c.Backup, c.EtcdVersion = given.SSHUser, given.port(), given.Backup, strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)
 	if err != nil {
-		return nil, c.blamePlatform(err, files, given)
+		return nil, obstacles.endWith(c.blamePlatform(err, files, given))
+	}
+	for _, n := range all {
+		obstacles.hostnames = append(obstacles.hostnames, n.Hostname)
 	}
 	nodes, others, err := readNodes(all, given)
+	if err != nil {
+		err = c.blamePlatform(err, files, given)
+	}
 	if nodes == nil {
-		return nil, c.blamePlatform(listed(err), files, given)
+		return nil, obstacles.endWith(err)
 	}
 
-	obstacles := &Obstacles{Cluster: c}
-	if err != nil {
-		obstacles.Add(c.blamePlatform(err, files, given))
-	}
-	obstacles.Add(arrange(nodes, others))
+	obstacles.Add(err, arrange(nodes, others))
 	for _, n := range nodes {
 		if c.Supervisor = nodes[0].Supervisor(); n.Supervisor() != c.Supervisor {
-			obstacles.Add(n.errorf("", "%s runs etcd on %s, but %s does on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
-			return nil, listed(obstacles.List...)
+			return nil, obstacles.endWith(n.errorf("", "%s runs etcd on %s, but %s does on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
 		}
 		n.chooseFiles()
 		n.chooseServices(given)

@@ -3,7 +3,6 @@ package layout
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -12,6 +11,8 @@ type Obstacles struct {
 	List []error
 	// Cluster serves only a dry run. It is nil if the files do not tell how a member's etcd is started.
 	Cluster *Cluster
+
+	hostnames []string // of the nodes, whose equal obstacles are listed once
 }
 
 // Add adds the errors that are new. It splits those of errors.Join, and skips nil.
@@ -22,8 +23,8 @@ func (o *Obstacles) Add(errs ...error) {
 		}
 		if parts := partsOf(err); parts != nil {
 			o.Add(parts...)
-		} else if !slices.ContainsFunc(o.List, func(old error) bool { return old.Error() == err.Error() }) {
-			o.List = append(o.List, err)
+		} else {
+			o.addOnce(err)
 		}
 	}
 }
@@ -68,9 +69,9 @@ func (c *Cluster) Obstruct(err error) {
 	c.Obstacles.Add(err)
 }
 
-// listed returns the errors as Obstacles after which nothing more can be read.
-func listed(errs ...error) error {
-	o := &Obstacles{}
-	o.Add(errs...)
+// endWith adds an obstacle after which nothing more can be read, and returns all obstacles.
+func (o *Obstacles) endWith(err error) error {
+	o.Add(err)
+	o.Cluster = nil
 	return o
 }

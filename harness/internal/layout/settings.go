@@ -3,6 +3,7 @@ package layout
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"net/netip"
 	"os"
@@ -122,37 +123,85 @@ func isAuth(text string) bool { return text == "" || text == byPassword || text 
 
 func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
 
-// decode sets the keys that the file has. Errors call the file by name.
-func (s *settings) decode(name string) error {
-	whole, err := s.file.Whole()
+// decodeSettings returns the settings with these keys of a file, or all their mistakes. top may be nil.
+func (c *Cluster) decodeSettings(file File, top *yaml.Node) (settings, []error) {
+	s := settings{SSHUser: "ops", SSHPort: "22", Backup: "/var/backups/etcd/latest.db", file: file}
+	if top == nil {
+		return s, nil
+	}
+	top, errs := fitted("the file", top, reflect.TypeOf(s))
+	for i, err := range errs {
+		errs[i] = fmt.Errorf("%s:%w", path.Join(c.Name, file.From), err)
+	}
+	if errs != nil {
+		return s, errs
+	}
+
+	s.top = *top
+	if err := top.Decode(&s); err != nil {
+		return s, []error{c.yamlError(file, err)}
+	}
+	if s.Job == nil && slices.ContainsFunc(top.Content, func(n *yaml.Node) bool { return n.Value == "backup-job" }) {
+		s.Job = &BackupJob{} // an empty key must not pass for no job
+	}
+	return s, c.checkValues(s)
+}
+
+// readSettings reads cluster.yaml. It leaves out the keys with mistakes, so that a dry run can go on. err means that the file
+// cannot be read at all.
+func (c *Cluster) readSettings(files []File) (s settings, mistakes []error, err error) {
+	at := slices.IndexFunc(files, func(f File) bool { return isSettingsFile(f.From) })
+	if at < 0 {
+		s, _ = c.decodeSettings(File{}, nil)
+		return s, nil, nil
+	}
+	file := files[at]
+	whole, err := file.Whole()
 	if err != nil {
-		return err
+		return s, nil, err
 	}
 	top, err := yamlfile.Read(bytes.NewReader(whole.Content))
 	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+		return s, nil, fmt.Errorf("%s: %w", path.Join(c.Name, file.From), err)
 	}
-	if top == nil {
-		return nil
-	}
-	if top, err = fitted("the file", top, reflect.TypeOf(s)); err != nil {
-		return fmt.Errorf("%s:%w", name, err)
-	}
-	s.top = *top
-	return top.Decode(s)
+
+	top = keepKeys(top, nil, func(alone *yaml.Node) bool {
+		_, errs := c.decodeSettings(file, alone)
+		mistakes = append(mistakes, errs...)
+		return errs == nil
+	})
+	s, errs := c.decodeSettings(file, top)
+	return s, mistakes[:min(len(mistakes), maxListed)], errors.Join(errs...)
 }
 
-func (c *Cluster) readSettings(files []File) (s settings, err error) {
-	s = settings{SSHUser: "ops", SSHPort: "22", Backup: "/var/backups/etcd/latest.db"}
-	at := slices.IndexFunc(files, func(f File) bool { return isSettingsFile(f.From) })
-	if at < 0 {
-		return s, nil
+// keepKeys returns a mapping of cluster.yaml without the keys that isValid refuses. That gets a file with one key of the top
+// level or of a host. parents are the keys that lead to the mapping.
+func keepKeys(n *yaml.Node, parents []*yaml.Node, isValid func(alone *yaml.Node) bool) *yaml.Node {
+	if n == nil || n.Kind != yaml.MappingNode {
+		return n
 	}
-	s.file = files[at]
-	if err := s.decode(path.Join(c.Name, s.file.From)); err != nil {
-		return s, err
+	kept := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line}
+	for pair := range slices.Chunk(n.Content, 2) {
+		keys := append(slices.Clip(parents), pair[0])
+		value := pair[1]
+		leadsToHostKeys := keys[0].Value == "hosts" && len(keys) <= 2
+		if leadsToHostKeys && value.Kind == yaml.MappingNode {
+			kept.Content = append(kept.Content, pair[0], keepKeys(value, keys, isValid))
+			continue
+		}
+
+		for _, key := range slices.Backward(keys) {
+			value = &yaml.Node{Kind: yaml.MappingNode, Line: key.Line, Content: []*yaml.Node{key, value}}
+		}
+		if isValid(value) {
+			kept.Content = append(kept.Content, pair...)
+		}
 	}
-	var errs []error
+	return kept
+}
+
+// checkValues returns an error for each invalid value.
+func (c *Cluster) checkValues(s settings) (errs []error) {
 	check := func(key string, valid func(string) bool, noun string, values ...string) {
 		for _, value := range values {
 			if len(errs) < maxListed && !valid(value) {
@@ -169,8 +218,6 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 	if s.Job != nil {
 		check("files", isLocation, "the absolute path of a directory, or s3://BUCKET/PREFIX", s.Job.Files...)
 		check("user", userName.MatchString, "a valid user name", cmp.Or(s.Job.User, "root"))
-	} else if slices.ContainsFunc(s.top.Content, func(n *yaml.Node) bool { return n.Value == "backup-job" }) {
-		s.Job = &BackupJob{} // an empty key must not pass for no job
 	}
 	check("ssh-port", func(string) bool { return s.port() != 0 }, "a port", s.SSHPort)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
@@ -190,10 +237,7 @@ func (c *Cluster) readSettings(files []File) (s settings, err error) {
 		check("units", isService, "the name of a service", host.Units...)
 		check("address", IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
 	}
-	if errs != nil {
-		return s, listed(errs...)
-	}
-	return s, nil
+	return errs
 }
 
 var (
