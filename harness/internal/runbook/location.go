@@ -53,8 +53,11 @@ var reachesOtherMachines = lazyregexp.New(`(?i)ssh|\b(scp|rsync|ansible|paramiko
 // IsLocalScript reports whether the runbook is a script that logs in to no other machine.
 func (r *Runbook) IsLocalScript() bool {
 	_, isScript := r.Kind.(*Script)
-	return isScript && !reachesOtherMachines.MatchString(r.Kind.code(r.Source))
+	return isScript && r.IsLocal()
 }
+
+// IsLocal reports whether the runbook's commands log in to no other machine.
+func (r *Runbook) IsLocal() bool { return !reachesOtherMachines.MatchString(r.Kind.code(r.Source)) }
 
 // InstalledOn returns the names of the hosts that have the runbook's own file among their files.
 func (r *Runbook) InstalledOn(c *layout.Cluster) (hostnames []string) {

@@ -62,6 +62,7 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 		}
 		r.checkLocation()
 		r.checkBackupPaths()
+		r.checkBackupHandover()
 		r.propose(ctx)
 	}
 	if unread := r.unread; len(unread) > 0 {

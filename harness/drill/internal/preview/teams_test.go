@@ -220,3 +220,19 @@ spec:
 			"activeDeadlineSeconds [nodes/job.yaml:8]", "resources.limits.memory [nodes/job.yaml:15]", "overrides schedule and backoffLimit")
 	}
 }
+
+func TestDryRunWarnsIfNothingCopiesTheBackupToEachHost(t *testing.T) {
+	enterTeams(t, "-- book/local.sh --\nls $1\n-- book/fetches.sh --\nscp m1:$1 .\n")
+	must(t, layout.Write("nodes", "systemd"))
+	must(t, os.WriteFile("nodes/cluster.yaml", []byte("backup-job: {script: /etc/save, files: [/srv/b]}\n"), 0o600))
+	must(t, os.WriteFile("nodes/m1/etc/save", []byte("#!/bin/sh\n"), 0o700))
+
+	const warning = "only the first host of --on gets"
+	for _, c := range []struct{ file, on, want string }{
+		{"book/local.sh", "each", warning},
+		{"book/local.sh", "m2", "!" + warning},
+		{"book/fetches.sh", "each", "!" + warning},
+	} {
+		expectParts(t, dryRun(t, "./nodes", c.file, runbook.Options{On: c.on, Args: []string{"{backup}"}}), c.want)
+	}
+}

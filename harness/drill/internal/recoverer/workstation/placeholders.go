@@ -115,9 +115,9 @@ func (r *runner) fillPlaceholders(ctx context.Context) error {
 	return nil
 }
 
-// handOverBackup copies the file of {backup} to the machines on which the runbook is started, as the person who picks it would.
-// It runs after a complication, so a damaged backup stays damaged, and a missing one stays missing. Any other failure of the
-// copy is the drill's.
+// handOverBackup copies the file of {backup} to one machine on which the runbook is started, as the person who picks it would.
+// Further copies are a step of the recovery, which a runbook can forget. It runs after a complication, so a damaged backup stays
+// damaged, and a missing one stays missing. Any other failure of the copy is the drill's.
 func (r *runner) handOverBackup(ctx context.Context) {
 	file := r.backup
 	r.backup = harness.BackupFile{}
@@ -126,16 +126,18 @@ func (r *runner) handOverBackup(ctx context.Context) {
 	}
 
 	recorder := r.procedure.Recorder
-	for _, host := range r.runbook.StartHosts {
-		machine := cmp.Or(host, "the workstation")
-		switch copied, err := r.copyBackup(ctx, file, host); {
-		case err != nil && !withholdsBackup(recorder.Evidence().Complication, host):
-			recorder.Broke(host, fmt.Errorf("copy %s from %s to %s for %s: %w", file.Path, file.Host, machine, runbook.Backup, err))
-		case err != nil:
-			recorder.Say(harness.WarningEvent, "", "%s was not copied to %s: %v", file.Path, machine, err)
-		case copied:
-			recorder.AddNote("", "", fmt.Sprintf("The drill copied %s from %s to %s. If the runbook reads it there, someone must copy it in a real recovery.", file.Path, file.Host, machine))
-		}
+	host := r.runbook.StartHosts[0]
+	machine := cmp.Or(host, "the workstation")
+	switch copied, err := r.copyBackup(ctx, file, host); {
+	case err != nil && !withholdsBackup(recorder.Evidence().Complication, host):
+		recorder.Broke(host, fmt.Errorf("copy %s from %s to %s for %s: %w", file.Path, file.Host, machine, runbook.Backup, err))
+	case err != nil:
+		recorder.Say(harness.WarningEvent, "", "%s was not copied to %s: %v", file.Path, machine, err)
+	case copied:
+		recorder.AddNote("", "", fmt.Sprintf("The drill copied %s from %s to %s. If the runbook reads it there, someone must copy it in a real recovery.", file.Path, file.Host, machine))
+	}
+	if len(r.runbook.StartHosts) > 1 {
+		recorder.AddNote("", "", fmt.Sprintf("The drill provides %s only on %s. The runbook must copy it to the other hosts.", runbook.Backup, machine))
 	}
 }
 

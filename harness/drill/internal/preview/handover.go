@@ -1,0 +1,21 @@
+package preview
+
+import (
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// checkBackupHandover warns of a runbook that expects the backup job's file on several hosts, and cannot copy it there.
+func (r *review) checkBackupHandover() {
+	rb := r.runbook
+	option := rb.Options.OptionWith(runbook.Backup)
+	savesOnHosts := r.cluster.Job != nil && !harness.InS3(r.cluster.BackupLocations()[0])
+	if option == "" || !savesOnHosts || len(rb.StartHosts) < 2 || !rb.IsLocal() {
+		return
+	}
+	r.warn(reports.PlanWarning{
+		Kind: "backup", Problem: "all members must restore the same file, but only the first host of --on gets",
+		Hint: "unless your backup job copies it to every host, add that step: for example, a script for the workstation that runs scp, and then your runbook by ssh",
+	}, runbook.Backup, "--"+option)
+}
