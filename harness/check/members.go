@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 )
 
 // heard returns the views of these hosts at the end. missing names the hosts that did not answer, and why. Without any
@@ -184,8 +185,22 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 		if text := leadsElsewhere(ev, m.ClientURLs, own.ClientURL, alsoOwn(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })); text != "" {
 			return fmt.Sprintf("lists %s to clients at %s", m.Name, text)
 		}
+		if url := newUnpublishedURL(ev, own, m); url != "" {
+			return fmt.Sprintf("lists %s to clients at %s, but its container does not publish that port", m.Name, url)
+		}
 	}
 	return ""
+}
+
+// newUnpublishedURL returns a client URL that a member has got in the recovery, and that does not lead into its container, or "".
+func newUnpublishedURL(ev *harness.Evidence, h harness.SiteHost, m harness.Member) string {
+	view, _ := viewOf(ev.Before, h.Host)
+	former, _ := find(view.Members, func(other harness.Member) bool { return other.Name == h.Member })
+	url, _ := find(m.ClientURLs, func(url string) bool {
+		isNew := url != h.ClientURL && !slices.Contains(former.ClientURLs, url)
+		return isNew && settings.IsUnpublished(ev.Settings.After.Hosts[h.Host].Supervision, url)
+	})
+	return url
 }
 
 // alsoOwn returns the URLs of a host that are as good as its own: that one with each name of the host, and those that a

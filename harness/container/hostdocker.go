@@ -62,7 +62,7 @@ func (k *realRack) giveImages(ctx context.Context, h realhost.Host, m layout.Mem
 			missing = append(missing, name)
 		}
 	}
-	if k.runtime.opt.choosesEtcd() {
+	if k.runtime.opt.replacesEtcd(k.cluster) {
 		if err := h.Upload(ctx, realhost.ChosenEtcdPath, 0o644, strings.NewReader(m.Image)); err != nil {
 			return err
 		}
@@ -88,7 +88,7 @@ func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.M
 		return err
 	}
 	version := strings.TrimSpace(out.Stdout)
-	isChosen := k.runtime.opt.choosesEtcd()
+	isChosen := k.runtime.opt.replacesEtcd(k.cluster)
 
 	var images []podimage.Image
 	for _, name := range names {

@@ -155,6 +155,9 @@ func (i *imageReader) Describe(ref string) (*layout.ImageConfig, error) {
 		passwd, _ := e.copyFile(i.ctx, id, "/etc/passwd") // an image without it has a numeric user
 		config.User = numericUser(config.User, string(passwd))
 		config.EtcdPath, err = e.lookPath(i.ctx, id, etcdDirs(image), "etcd")
+		if err == nil && config.EtcdPath != "" {
+			config.Unportable, err = e.whyUnportable(i.ctx, id, etcdDirs(image))
+		}
 		return err
 	})
 	if err != nil {

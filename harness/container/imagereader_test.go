@@ -50,3 +50,21 @@ func TestAnUnusableImageSuggestsAnOfficialEtcd(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHostsTakeOnlyProgramsThatTheyCanRun(t *testing.T) {
+	glibc := []byte("\x7fELF /lib64/ld-linux-x86-64.so.2")
+	musl := []byte("\x7fELF /lib/ld-musl-x86_64.so.1")
+	for want, heads := range map[string]map[string][]byte{
+		"":                    {"etcd": glibc, "etcdctl": glibc},
+		"no etcdctl":          {"etcd": glibc},
+		"etcd needs musl":     {"etcd": musl, "etcdctl": musl},
+		"etcdutl needs musl":  {"etcd": glibc, "etcdctl": glibc, "etcdutl": musl},
+		"etcdctl is a script": {"etcd": glibc, "etcdctl": []byte("#!/bin/sh")},
+	} {
+		image := &layout.ImageConfig{Ref: "own", Unportable: unportableProgram(heads)}
+		source := Options{}.etcdImage(&layout.Cluster{Members: []layout.Member{{Container: &layout.Container{Image: image}}}})
+		if !strings.Contains(image.Unportable, want) || (source == "own") != (want == "") {
+			t.Errorf("got the reason %q and the source %q, want %q, and the image only without a reason", image.Unportable, source, want)
+		}
+	}
+}

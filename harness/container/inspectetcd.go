@@ -44,7 +44,7 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 	if ref := r.opt.etcdImage(of); ref != "" {
 		return r.etcdOfImage(ctx, ref)
 	}
-	if m := of.Members[0]; m.Container != nil && (m.Container.Provisional || of.Builds(m.Image)) {
+	if m := of.Members[0]; m.Container != nil && m.Container.Image == nil && (m.Container.Provisional || of.Builds(m.Image)) {
 		return unavailable(fmt.Errorf("the image %s is not available yet", m.Image))
 	}
 	if of.BuildDir != "" && !host.Built {

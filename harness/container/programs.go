@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,9 +42,16 @@ type etcdSource struct {
 // choosesEtcd reports whether the user has chosen the version of etcd.
 func (o Options) choosesEtcd() bool { return o.EtcdBin != "" || o.EtcdVersion != "" || o.Image != "" }
 
+// replacesEtcd reports whether the drill's etcd runs instead of the nodes' version, and also inside their own image.
+func (o Options) replacesEtcd(of *layout.Cluster) bool {
+	return o.choosesEtcd() || slices.ContainsFunc(of.Members, func(m layout.Member) bool {
+		return m.Container != nil && m.Container.Image != nil && m.Container.Image.Unportable != ""
+	})
+}
+
 // etcdImage returns the image with the hosts' etcd: that of the options, or else the one that the members run. It may be "".
 func (o Options) etcdImage(of *layout.Cluster) string {
-	if c := of.Members[0].Container; o.Image == "" && c != nil && c.Image != nil {
+	if c := of.Members[0].Container; !o.replacesEtcd(of) && c != nil && c.Image != nil {
 		return c.Image.Ref
 	}
 	return o.Image
@@ -125,6 +133,11 @@ func (e *engine) copyPrograms(ctx context.Context, image string, dirs []string, 
 
 // copyFile returns the content of a file in a container.
 func (e *engine) copyFile(ctx context.Context, id, at string) ([]byte, error) {
+	return e.copyHead(ctx, id, at, math.MaxInt64)
+}
+
+// copyHead returns the first bytes of a file in a container.
+func (e *engine) copyHead(ctx context.Context, id, at string, size int64) ([]byte, error) {
 	answer, err := e.api.CopyFromContainer(ctx, id, client.CopyFromContainerOptions{SourcePath: at})
 	if err != nil {
 		return nil, err
@@ -134,5 +147,5 @@ func (e *engine) copyFile(ctx context.Context, id, at string) ([]byte, error) {
 	if _, err := in.Next(); err != nil {
 		return nil, err
 	}
-	return io.ReadAll(in)
+	return io.ReadAll(io.LimitReader(in, size))
 }

@@ -39,7 +39,7 @@ func (m *realMachine) Booted(h realhost.Host) {
 
 // PowerOn boots the machine, and takes clients until the session is closed.
 func (m *realMachine) PowerOn(ctx context.Context) (io.ReadWriteCloser, error) {
-	etcd, err := url.Parse(m.member.At(m.place().address).ClientURL)
+	etcd, err := url.Parse(m.member.At(m.place().address).DialURL())
 	if err != nil {
 		return nil, err
 	}

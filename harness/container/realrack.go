@@ -207,7 +207,7 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	if m.Host == realhost.Workstation {
 		b.S3 = k.cluster.S3
 	}
-	if etcd, err := url.Parse(m.ClientURL); err == nil {
+	if etcd, err := url.Parse(m.DialURL()); err == nil {
 		b.ClientAddress = etcd.Host
 	}
 	for n := range k.machines {

@@ -1,10 +1,25 @@
 package layout
 
+import "strings"
+
 // DockerVolumes is the directory of Docker's named volumes. The files of a volume lie in NAME/_data.
 const DockerVolumes = "/var/lib/docker/volumes"
 
 // ForwardedPort is the host's port by which the drill reaches an etcd whose client port is not published.
 const ForwardedPort = "29379"
+
+// DialURL returns the URL to which the drill's own clients connect. It is ClientURL, unless that is not published.
+func (m Member) DialURL() string {
+	if m.Container == nil || m.Container.Unpublished == 0 {
+		return m.ClientURL
+	}
+	scheme, _, _ := strings.Cut(m.ClientURL, ":")
+	host, _ := hostAndPort(m.ClientURL)
+	if scheme == "http" { // with TLS, the certificate decides the name
+		host = m.Hostname
+	}
+	return scheme + "://" + host + ":" + ForwardedPort
+}
 
 // Container describes the container of an etcd in Docker.
 type Container struct {
@@ -64,4 +79,6 @@ type Dockerd struct {
 type Warning struct {
 	Problem              string // is followed by Subject
 	Subject, Place, Hint string
+	// Departs means that the drill runs something else than the user's nodes do, so its result must say so too.
+	Departs bool
 }

@@ -259,14 +259,9 @@ func (d *inDocker) reachClientPort() error {
 		return nil
 	}
 
-	scheme, _, _ := strings.Cut(n.ClientURL, ":")
-	host, port := hostAndPort(n.ClientURL)
-	if scheme == "http" { // with TLS, the certificate decides the name
-		host = n.Hostname
-	}
+	_, port := hostAndPort(n.ClientURL)
 	n.Container.Unpublished = open[max(0, slices.Index(open, port))]
-	n.notes = append(n.notes, fmt.Sprintf("%s: %s is not published, so the drill's own clients reach the container through the host's port %s", n.start, n.ClientURL, ForwardedPort))
-	n.ClientURL = scheme + "://" + host + ":" + ForwardedPort
+	n.notes = append(n.notes, fmt.Sprintf("%s: %s is not published, so the drill's own clients connect to the container's address, as another container would", n.start, n.ClientURL))
 	return nil
 }
 

@@ -84,7 +84,7 @@ func (d *inDocker) readImage() error {
 		if !isEtcdImage(d.Image) {
 			n.cluster.warn(Warning{
 				Problem: "the drill's etcd runs without the entrypoint and the programs of the missing image", Subject: d.Image, Place: n.start,
-				Hint: "pull the image, or copy its build context into the cluster directory",
+				Hint: "pull the image, or copy its build context into the cluster directory", Departs: true,
 			})
 		}
 		return d.err
@@ -95,6 +95,12 @@ func (d *inDocker) readImage() error {
 	image, err := n.cluster.Engine.Describe(ref)
 	if err != nil {
 		return fmt.Errorf("read the image %s: %w", d.Image, err)
+	}
+	if image.Unportable != "" {
+		n.cluster.warn(Warning{
+			Problem: "the drill's etcd replaces the server in the image", Subject: d.Image + " (" + image.Unportable + ")", Place: n.start, Departs: true,
+			Hint: "--etcd-version nodes chooses the official release of the same version",
+		})
 	}
 	d.useImage(image)
 	if d.err == nil && !d.readsConfigOfImage() {

@@ -92,9 +92,9 @@ func TestOrdinaryProjectsAreAccepted(t *testing.T) {
 		"the project's name":   {withVolume(`"/srv/${COMPOSE_PROJECT_NAME}:/d"`) + "name: shop", "warnings [], data /srv/shop,"},
 		"an unset variable":    {withVolume(`"${BASE}/etcd:/d"`), "unset variable BASE c/n1/srv/My.App/compose.yaml:6"},
 		"no restart policy":    {withVolume("/srv:/d", "deploy: {restart_policy: {condition: none}}"), "neither a restart policy nor a unit starts kv"},
-		"a published port":     {withVolume("/srv:/d", "ports: ['2379:2379']"), "URL http://kv:2379,"},
-		"a port on loopback":   {withVolume("/srv:/d", "ports: ['127.0.0.1:2379:2379']"), "URL http://n1:29379,"},
-		"no published port":    {withVolume("/srv:/d"), "URL http://n1:29379,"},
+		"a published port":     {withVolume("/srv:/d", "ports: ['2379:2379']"), "URL http://kv:2379 by http://kv:2379,"},
+		"a port on loopback":   {withVolume("/srv:/d", "ports: ['127.0.0.1:2379:2379']"), "URL http://kv:2379 by http://n1:29379,"},
+		"no published port":    {withVolume("/srv:/d"), "URL http://kv:2379 by http://n1:29379,"},
 		"a missing image": {
 			withVolume("/srv:/d") + "  ui: {image: tool, depends_on: [app]}\n  app: {image: missing}\n  log: {image: tool}\n",
 			"docker compose up -d kv log.",
@@ -106,7 +106,7 @@ func TestOrdinaryProjectsAreAccepted(t *testing.T) {
 			continue
 		}
 		m := cluster.Members[0]
-		got := fmt.Sprintf("warnings %v, data %s, URL %s, start %s.", cluster.DockerWarnings, m.DataDir, m.ClientURL, m.Container.PartialStart)
+		got := fmt.Sprintf("warnings %v, data %s, URL %s by %s, start %s.", cluster.DockerWarnings, m.DataDir, m.ClientURL, m.DialURL(), m.Container.PartialStart)
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %s, want %q in it", name, got, c.want)
 		}
@@ -208,6 +208,27 @@ func TestOnlyAnEntrypointGetsTheMountAboveTheData(t *testing.T) {
 		}
 		if got := c.Members[0].Container.DataMount; got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestSkippedStepsOfDockerStartAreNamed(t *testing.T) {
+	const up = "cd /srv/My.App && docker compose up -d"
+	for _, c := range []struct {
+		image, start string
+		want         bool
+	}{
+		{"missing", up, false},
+		{"missing", "mkdir /srv/logs; " + up, true},
+		{"missing", up + " && touch ready", true},
+		{"tool", up + " && touch ready", false},
+	} {
+		cluster, err := loadWith(t, new(fakeEngine), withVolume("/srv:/d")+"  app: {image: "+c.image+"}\n-- cluster.yaml --\ndocker-start: "+c.start)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(cluster.DockerWarnings); strings.Contains(got, "skips every other step") != c.want {
+			t.Errorf("%s with the image %s: got %s, want a warning of skipped steps: %t", c.start, c.image, got, c.want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/dockerconfig"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // planServices finds the images of the project's other services. If a host cannot run some of them, the drill starts the rest.
@@ -37,8 +38,8 @@ func (d *inDocker) planServices() error {
 				continue
 			}
 			n.cluster.warn(Warning{
-				Problem: "the drill replaces your start command by Compose's `up`, without the service", Subject: s.Service + " (" + why + ")", Place: n.cluster.place(f, s.Line),
-				Hint: "a runbook that starts it cannot be judged: provide its image, or change or remove the service in the copy",
+				Problem: "the drill does not start the service", Subject: s.Service + " (" + why + ")", Place: n.cluster.place(f, s.Line),
+				Hint: "a runbook that starts it cannot be judged: provide its image, or change or remove the service in the copy", Departs: true,
 			})
 			continue
 		}
@@ -63,9 +64,26 @@ func (d *inDocker) planServices() error {
 	c.Create = networks + c.ComposeCommand + " up --no-start " + services
 	if len(leftOut) > 0 {
 		c.PartialStart = networks + c.ComposeCommand + " up -d " + services
+		n.warnOfPartialStart()
 	}
 	return errors.Join(obstacles...)
 }
+
+// warnOfPartialStart warns if Container.PartialStart replaces more than a call of Compose.
+func (n *node) warnOfPartialStart() {
+	start := n.Container.Start
+	if start == "" || onlyCompose.MatchString(start) {
+		return
+	}
+	n.cluster.warn(Warning{
+		Problem: "because a service cannot start, the drill runs only Compose's `up` for the other services, and skips every other step of",
+		Subject: "docker-start", Place: n.start, Departs: true,
+		Hint: "docker-start runs as written once all its services can start",
+	})
+}
+
+// onlyCompose matches a command that does nothing but call Compose in a directory.
+var onlyCompose = lazyregexp.New(`^(cd [^;&|\n]+&& *)?docker[ -]compose [^;&|\n]*\s*$`)
 
 // servicesLeftOut returns the started services that a host cannot run, each with its reason. etcd is never among them.
 func (d *inDocker) servicesLeftOut() map[string]string {

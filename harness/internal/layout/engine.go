@@ -34,6 +34,9 @@ type ImageConfig struct {
 	Dir                      string
 	User                     string // with a numeric ID
 	EtcdPath, EtcdVersion    string
+	// Unportable says why the hosts cannot take etcd's programs from the image, or is "". The drill's etcd then replaces its server,
+	// because the hosts' tools must have the server's version.
+	Unportable string
 }
 
 // Launch describes how the entrypoint of an image was seen to start etcd.

@@ -24,7 +24,7 @@ type ImageReader interface {
 const (
 	// ContainerShim is mounted over the etcd of a user's image, and reports each start.
 	ContainerShim = "/usr/lib/firedrill-etcd-shim"
-	// ChosenEtcdPath names the member's image if a flag has chosen the drill's etcd, which then replaces the server of that image.
+	// ChosenEtcdPath names the member's image if the drill's etcd replaces the server of that image.
 	ChosenEtcdPath = "/usr/lib/firedrill-etcd-is-chosen"
 	// BuildSumsPath has the checksums of the files from which the images of Compose were built. docker-command.bash reads it.
 	BuildSumsPath = "/usr/lib/firedrill-build-sums"
@@ -45,7 +45,7 @@ type Images struct {
 	Lacks func(ctx context.Context, name string) bool
 	// Has is the opposite of Lacks, but also reports false without an engine.
 	Has func(ctx context.Context, name string) bool
-	// EtcdIsChosen reports whether a flag has chosen the version of etcd.
+	// EtcdIsChosen reports whether the drill's etcd replaces that of the nodes, as it does if a flag has chosen its version.
 	EtcdIsChosen bool
 	// Etcd runs etcd, etcdctl or etcdutl of the chosen version, and returns both its outputs, whatever its exit status. The
 	// error is fs.ErrNotExist if that version has no such program. It may run on this machine, so ask only for help.

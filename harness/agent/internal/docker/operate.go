@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/agent/internal/systemd"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -40,15 +41,18 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 	start := exec.CommandContext(ctx, "/bin/bash", "-c", cmp.Or(w.declared.PartialStart, w.declared.Start))
 	start.Dir, start.Env = "/", append(start.Environ(), "HOME=/root")
 	if out, err := start.CombinedOutput(); err != nil {
-		return startError(w.declared.Source, err, string(out))
+		return startError(w.declared, err, string(out))
 	}
 	return nil
 }
 
 // startError describes the failure of the user's start command.
-func startError(source string, err error, output string) error {
-	return hint.Add(fmt.Errorf("start the containers of %s: %w: %s", source, err, password.Mask(words.LastLine(output))),
-		"the command runs as written; if some of its steps need the network, remove them from the copy")
+func startError(c *layout.Container, err error, output string) error {
+	err = fmt.Errorf("start the containers of %s: %w: %s", c.Source, err, password.Mask(words.LastLine(output)))
+	if c.PartialStart != "" {
+		return hint.Add(err, "only Compose's `up` ran, because a service cannot start; --dry-run names it")
+	}
+	return hint.Add(err, "the command runs as written; if some of its steps need the network, remove them from the copy")
 }
 
 // StopEtcd stops the unit, the container and any other etcd, and waits until they have ended.

@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -17,6 +18,7 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 		is := harness.SiteHost{Host: name, FormerAddress: change.From, NewAddress: change.To}
 		is.PeerURL, is.ClientURL = s.Hosts.URLs(name)
 		m := s.Provider.Member(name)
+		is.ClientURL = cmp.Or(m.UnpublishedURL, is.ClientURL)
 		is.Member, is.Names = m.Name, strings.Join(m.Names, " ")
 		if h := s.Hosts.Named(name); h != nil {
 			state, err := h.Etcd(ctx) // one that is off runs nothing

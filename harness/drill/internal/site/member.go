@@ -32,6 +32,9 @@ type Member struct {
 	TLS      harness.TLSFiles
 	Clients  []harness.TLSFiles // of the clients on the host
 	Operator harness.TLSFiles   // the operator's certificates, unless Clients already has them
+
+	// UnpublishedURL is the advertised client URL if only other containers reach it. Hosts.URLs then has the drill's own route.
+	UnpublishedURL string
 }
 
 // Files returns the query for etcd's files. It includes the files that etcd's settings do not name: those of clients, and

@@ -11,10 +11,12 @@ import (
 )
 
 // hosts compares the supervision, the firewall and the files of each host that is known both times.
-func (c *comparison) hosts(before, after map[string]harness.HostSettings) {
+func (c *comparison) hosts(from, to harness.Settings) {
+	before := from.Hosts
+	after := to.Hosts
 	for _, host := range slices.Sorted(maps.Keys(after)) {
 		was, is := parse(before[host].Supervision), parse(after[host].Supervision)
-		c.supervision(host, was, is)
+		c.supervision(host, was.withFlags(from.Members[host]), is.withFlags(to.Members[host]), namesOf(was))
 		if former, known := before[host]; known {
 			c.firewall(host, former.Firewall, after[host].Firewall)
 		}

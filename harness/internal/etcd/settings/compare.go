@@ -23,8 +23,8 @@ func Compare(r harness.SettingsRecord, expected []string) []harness.Change {
 			c.changes[i].Harm = "each restart will remove the members that were added"
 		}
 	}
-	c.hosts(r.Before.Hosts, r.After.Hosts)
-	c.hosts(r.Before.Hosts, r.Restarted.Hosts)
+	c.hosts(r.Before, r.After)
+	c.hosts(r.Before, r.Restarted)
 	if r.Before.Auth != nil && r.After.Auth != nil {
 		before, after := parse(r.Before.Auth), parse(r.After.Auth)
 		for _, name := range namesOf(before, after) {

@@ -111,6 +111,8 @@ func containerHarm(name string, before, after set) string {
 	usesHostNetwork := before.value(containerNetwork) == "host" || after.value(containerNetwork) == "host"
 	runsAsRoot := func(s set) bool { return isRoot(strings.Split(s.value(containerUser), ":")[0]) }
 	switch {
+	case name == containerNetwork && before.value(name) == "host":
+		return leftHostNetworkHarm(before, after)
 	case name == containerNetwork:
 		return networkHarm(was, is, before.value(containerSiblings) != "" || !servesOtherHosts(before))
 	case name == containerPorts && !usesHostNetwork:
@@ -183,9 +185,6 @@ func servesOtherHosts(s set) bool {
 
 // networkHarm counts a network that the container has left only if other containers are likely to be its clients.
 func networkHarm(was, is []string, servesContainers bool) string {
-	if slices.Contains(was, "host") {
-		return ""
-	}
 	if slices.Contains(is, "host") {
 		return "all ports of etcd's container are open on the host"
 	}

@@ -29,7 +29,6 @@ func TestChangesOfAContainerAreJudged(t *testing.T) {
 		{network("kv"), network("host"), containerNetwork},
 		{network("kv"), network("bridge"), containerNetwork},
 		{network("kv") + "," + port(""), network("bridge") + "," + port(""), ""},
-		{network("host"), network("bridge") + "," + port(""), ""},
 		{`"Config": {"User": "1001"}`, `"Config": {"User": "0:0"}`, containerUser},
 		{"", `"Config": {"User": "1001"}`, ""},
 		{"", host(`"Privileged": true`), containerPrivileges},

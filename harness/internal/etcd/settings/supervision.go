@@ -2,6 +2,7 @@ package settings
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -60,9 +61,16 @@ func isSupervision(name string) bool {
 	return name == restartPolicy || name == livenessProbe || name == KubeletState || known && (of == "unit" || daemons[of] != "")
 }
 
-// supervision compares the settings that a host has both times.
-func (c *comparison) supervision(host string, before, after set) {
-	for _, name := range namesOf(before) {
+// withFlags returns a host's settings together with those of its etcd, because the harm of a change may depend on both.
+func (s set) withFlags(flags []string) set {
+	all := parse(flags)
+	maps.Copy(all, s)
+	return all
+}
+
+// supervision compares the named settings, if a host still has them.
+func (c *comparison) supervision(host string, before, after set, names []string) {
+	for _, name := range names {
 		if after[name].value != "" {
 			c.add(name, []string{host}, before, after, supervisionHarm(name, before, after))
 		}

@@ -29,7 +29,7 @@ func (p *Provider) Member(host string) site.Member {
 		units = append(units, s.Unit)
 	}
 	return site.Member{
-		Name: m.Name, Names: namesOf(m, p.site.Hosts.Named(host)),
+		Name: m.Name, Names: namesOf(m, p.site.Hosts.Named(host)), UnpublishedURL: p.unpublishedURL(m),
 		Unit: m.Unit, Container: m.Container, ManifestDir: supervision.ManifestDir(), StopCommand: supervision.StopCommand(),
 		Units: append(units, m.StandIns...), Birth: m.Birth, SharesHost: true,
 		DataDir: m.DataDir, Owner: cmp.Or(m.User, "root") + ":" + m.Group, TLS: m.TLS, Clients: m.Clients, Operator: p.layout.Operator,
@@ -44,13 +44,30 @@ func namesOf(m layout.Member, h harness.Host) []string {
 	return append(m.Names(), h.PeerAddress())
 }
 
-// URLs returns the URLs of the host's files. Those with an address follow the host.
+// URLs returns the URLs at which the drill reaches a host's etcd.
 func (p *Provider) URLs(h harness.Host) (peer, client string) {
+	m := p.currentLayout(h)
+	return m.PeerURL, m.DialURL()
+}
+
+// currentLayout returns the layout of a host, with its present address in the URLs.
+func (p *Provider) currentLayout(h harness.Host) layout.Member {
 	m := p.layoutOf(h.Name())
 	if address, err := netip.ParseAddr(h.PeerAddress()); err == nil {
-		m = m.At(address)
+		return m.At(address)
 	}
-	return m.PeerURL, m.ClientURL
+	return m
+}
+
+// unpublishedURL returns site.Member.UnpublishedURL.
+func (p *Provider) unpublishedURL(m layout.Member) string {
+	if m.DialURL() == m.ClientURL {
+		return ""
+	}
+	if h := p.site.Hosts.Named(m.Host); h != nil {
+		return p.currentLayout(h).ClientURL
+	}
+	return m.ClientURL
 }
 
 // InitialFlags returns the settings with which a real host's etcd founds the cluster.

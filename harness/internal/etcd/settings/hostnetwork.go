@@ -1,0 +1,67 @@
+package settings
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// leftHostNetworkHarm compares the ports that etcd had in the host's network with those that its container publishes now.
+func leftHostNetworkHarm(before, after set) string {
+	listened := listenedPorts(before)
+	listening := listenedPorts(after)
+	published := map[string]reach{}
+	for mapping, r := range reachOf(strings.Fields(after.value(containerPorts))) {
+		onHost, inside, _ := strings.Cut(mapping, ":")
+		if listening[inside] > fromHost { // Docker does not forward to the container's loopback address
+			published[onHost] = max(published[onHost], r)
+		}
+	}
+
+	for _, port := range slices.Sorted(maps.Keys(listened)) {
+		if published[port] < listened[port] {
+			return "clients can no longer reach port " + port + ", which etcd had in the host's network"
+		}
+		if listened[port] == fromHost && published[port] > fromHost {
+			return "other hosts can reach port " + port + ", which etcd had only on the host's loopback address"
+		}
+	}
+	return ""
+}
+
+// listenedPorts returns the reach of etcd's ports for clients and metrics: fromHost or fromOneNetwork. It leaves out the peer
+// port, because a single member does not need it, and a larger cluster fails other checks without it.
+func listenedPorts(s set) map[string]reach {
+	ports := map[string]reach{}
+	for _, name := range []string{"listen-client-urls", "listen-client-http-urls", "listen-metrics-urls"} {
+		for _, text := range list(s.value(name)) {
+			u, err := url.Parse(text)
+			if err != nil || !strings.HasPrefix(u.Scheme, "http") {
+				continue
+			}
+			r := fromOneNetwork
+			if Loopback(text) {
+				r = fromHost
+			}
+			ports[u.Port()] = max(ports[u.Port()], r)
+		}
+	}
+	return ports
+}
+
+// IsUnpublished reports whether a host's etcd runs in a container that other hosts cannot reach at the port of a URL.
+func IsUnpublished(supervision []string, clientURL string) bool {
+	s := parse(supervision)
+	network := s.value(containerNetwork)
+	u, err := url.Parse(clientURL)
+	if err != nil || network == "" || network == "host" {
+		return false
+	}
+	for mapping, r := range reachOf(strings.Fields(s.value(containerPorts))) {
+		if r > fromHost && strings.HasPrefix(mapping, u.Port()+":") {
+			return false
+		}
+	}
+	return true
+}
