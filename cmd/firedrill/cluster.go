@@ -44,17 +44,23 @@ func (a *app) newClusterCommand() *cobra.Command {
 			if err := drill.WriteCluster(dir, from); err != nil {
 				return err
 			}
-			if filepath.IsLocal(dir) {
-				dir = "./" + dir // it may be called systemd
-			}
 			a.console.Say("wrote %s; replace its files by those of your nodes, and then see what firedrill understands:\n"+
-				"  firedrill run quorum-lost --cluster %[1]s --runbook FILE --dry-run", words.Quote(dir))
+				"  firedrill run quorum-lost --cluster %[1]s --runbook FILE --dry-run", words.Quote(clusterPath(dir)))
 			return nil
 		},
 	}
 	c.Flags().StringVar(&from, "from", builtInClusters[0], "start from this `cluster`: systemd, kubeadm or docker")
 	usage.Complete(c, "from", builtInClusters...)
 	return c
+}
+
+// clusterPath returns a directory as a value of --cluster, which cannot be mistaken for the name of a built-in cluster.
+func clusterPath(dir string) string {
+	dir = filepath.Clean(dir)
+	if filepath.IsLocal(dir) && dir != "." {
+		return "./" + dir
+	}
+	return dir
 }
 
 // needsCluster returns the error for something that works only on real hosts.

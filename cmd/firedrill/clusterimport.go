@@ -1,12 +1,14 @@
 package main
 
 import (
+	"context"
 	"math"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 const importExample = `  # See the commands, and then read three nodes
@@ -16,27 +18,31 @@ const importExample = `  # See the commands, and then read three nodes
   # Go through a jump host, and also copy a script that the runbook calls
   firedrill cluster import admin@db-1 admin@db-2 admin@db-3 --ssh-arg=-Jbastion --add /usr/local/sbin/restore-etcd`
 
+const sshArgUsage = "give this `argument` to ssh, such as -p2222 (repeatable)"
+
 func (a *app) importClusterCommand() *cobra.Command {
-	o := drill.ImportOptions{Progress: func(line string) { a.console.Say("%s", line) }}
+	var o drill.ImportOptions
 	c := &cobra.Command{
 		Use:   "import [USER@]HOST...",
 		Short: "make the directory from your running nodes, by ssh",
 		Long: "Copy etcd's unit or static Pod, and the files that it reads, from each node by your own ssh. Name every member, and\n" +
-			"the other nodes that your runbook logs in on.\n\n" +
+			"the other nodes that your runbook logs in on. A backup job in cron or a timer is copied too.\n\n" +
 			"It only reads, with sudo -n where the user lacks a permission. Files with a private key stay on the nodes. Passwords\n" +
 			"and tokens are replaced in the copies, and each line that still looks secret is listed.",
 		Example: importExample,
 		Args:    usage.Args(1, math.MaxInt, "takes at least one host"),
 		RunE: func(c *cobra.Command, hosts []string) error {
 			o.Hosts = hosts
-			text, err := drill.ImportCluster(c.Context(), o)
-			a.console.Print(text)
-			return err
+			if err := a.importCluster(c.Context(), o); err != nil || o.DryRun {
+				return err
+			}
+			a.console.Print(stepsAfterImport(clusterPath(o.Dir)))
+			return nil
 		},
 	}
 	f := c.Flags()
 	f.StringVar(&o.Dir, "dir", "our-cluster", "write this `directory`, which must be new or empty")
-	f.StringArrayVar(&o.SSHArgs, "ssh-arg", nil, "give this `argument` to ssh, such as -p2222 (repeatable)")
+	f.StringArrayVar(&o.SSHArgs, "ssh-arg", nil, sshArgUsage)
 	f.StringVar(&o.Unit, "unit", "", "the `name` of etcd's unit (default: search for it)")
 	f.StringVar(&o.Manifest, "manifest", "", "the `path` of etcd's static Pod (default: search for it)")
 	f.StringArrayVar(&o.Add, "add", nil, "also copy this `path`, pattern or NAME.service (repeatable)")
@@ -44,4 +50,21 @@ func (a *app) importClusterCommand() *cobra.Command {
 	f.BoolVar(&o.DryRun, "dry-run", false, "print the commands, and connect to nothing")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "print each command before it runs")
 	return c
+}
+
+// importCluster imports the nodes, and prints the progress and the result.
+func (a *app) importCluster(ctx context.Context, o drill.ImportOptions) error {
+	o.Progress = func(line string) { a.console.Say("%s", line) }
+	text, err := drill.ImportCluster(ctx, o)
+	a.console.Print(text)
+	return err
+}
+
+func stepsAfterImport(cluster string) string {
+	flag := "--cluster " + words.Quote(cluster)
+	preview := "firedrill run quorum-lost " + flag + " --runbook FILE --dry-run"
+	if namesEtcdRelease(cluster) {
+		preview += " --etcd-version " + ofNodes
+	}
+	return "Next, write a plan with runbooks, or preview a drill of your own runbook:\n  firedrill init " + flag + "\n  " + preview + "\n"
 }

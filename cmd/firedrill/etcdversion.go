@@ -39,17 +39,28 @@ func (h *hostFlags) releaseToRun() (string, error) {
 	case h.Cluster == "":
 		return "", hint.Add(errors.New("--etcd-version nodes reads the directory of a cluster, and this command has none"), "give the version, such as --etcd-version 3.5.21")
 	}
-	version, err := drill.NodesEtcdVersion(h.Cluster)
+	return releaseOfNodes(h.Cluster)
+}
+
+// namesEtcdRelease reports whether --etcd-version nodes works for a cluster.
+func namesEtcdRelease(cluster string) bool {
+	_, err := releaseOfNodes(cluster)
+	return err == nil
+}
+
+// releaseOfNodes returns the release of etcd that the files of a cluster name.
+func releaseOfNodes(cluster string) (string, error) {
+	version, err := drill.NodesEtcdVersion(cluster)
 	if err != nil {
 		return "", err
 	}
 	release := download.Etcd{Version: releaseOfEtcd.FindString(version)}
 	switch {
 	case version == "":
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names no version of etcd", h.Cluster),
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names no version of etcd", cluster),
 			"write it in the cluster.yaml of a directory, as in `etcd-version: 3.5.21`, or give it to --etcd-version")
 	case !release.IsRelease():
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names etcd %s, which is no release from 3.4.1 on", h.Cluster, version),
+		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s names etcd %s, which is no release from 3.4.1 on", cluster, version),
 			"write all three numbers in its cluster.yaml, as in `etcd-version: 3.5.21`")
 	}
 	return release.Version, nil

@@ -15,6 +15,9 @@ type ImportOptions struct {
 	Backup          string   // the path at which the runbook expects the newest backup
 	DryRun, Verbose bool     // only list the commands; give each command to Progress
 	Progress        func(line string)
+
+	// RequireAllMembers makes it an error, and not a warning, if etcd lists a member that is not among Hosts.
+	RequireAllMembers bool
 }
 
 // ImportCluster makes a directory for Options.Cluster from running nodes, which it only reads, by the ssh on the PATH. It

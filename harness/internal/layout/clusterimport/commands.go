@@ -40,12 +40,14 @@ var (
 	showCron        = command{line: "pgrep -a -P 1 -x 'crond?'", purpose: "the kind of cron, and whether it sets a PATH"}
 	showServicePath = command{line: "systemctl show-environment", purpose: "the PATH that cron inherits, if it sets none"}
 
-	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts and etcd's tools", true}
+	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files and etcd's tools", true}
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and where its links lead", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "its mode and its size", true}
 	showOwner   = command{"stat -c '%U %m' -- <DIR>", "the owner and the mount point of the data directory", true}
 	countText   = command{"grep -c -I '' -- <PATH>", "whether it is text", true}
 	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether it may hold a key", true}
+	countEtcd   = command{"grep -c -I -i etcd -- <PATH>", "whether a cron file mentions etcd", true}
+	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(snapshotSave) + " -- <PATH>", "whether a script of such a cron file takes a backup", true}
 	readFile    = command{"cat -- <PATH>", "its content, if it is text without a key", true}
 
 	listAfterDocker = command{line: "systemctl show -p Before docker.service", purpose: "the units that may create etcd's container"}
@@ -62,7 +64,7 @@ var (
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
 		listUsers, showPath, showSudoPath, showCron, showServicePath, listAfterDocker,
-		listDir, resolvePath, showStatus, countText, countKeys, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
+		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS, showLabels, showContainer,
 	}
 
 	// keyCues also finds the keys with which an API server encrypts Secrets.

@@ -16,18 +16,23 @@ func (n *node) findPeers() {
 	}
 }
 
-// forgotten returns a line about the members that were not imported, or "".
-func forgotten(members []*node) string {
+// missingMembers returns the names of the members that etcd has listed, and that were not imported.
+func missingMembers(members []*node) []string {
 	var listed []string
 	for _, n := range members {
 		listed = append(listed, n.peers...)
 	}
-	if len(listed) == 0 {
-		return "etcd did not list its members, so check that you have named them all.\n"
-	}
-	missing := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(listed))), func(name string) bool {
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(listed))), func(name string) bool {
 		return name == "" || slices.ContainsFunc(members, func(n *node) bool { return n.member.Name == name })
 	})
+}
+
+// forgotten returns a line about the members that were not imported, or "".
+func forgotten(members []*node) string {
+	if !slices.ContainsFunc(members, func(n *node) bool { return len(n.peers) > 0 }) {
+		return "etcd did not list its members, so check that you have named them all.\n"
+	}
+	missing := missingMembers(members)
 	if len(missing) == 0 {
 		return ""
 	}

@@ -22,6 +22,7 @@ type node struct {
 	survey *layout.Survey
 	files  map[string]file // by path; the survey has those that are copied
 	notes  []string
+	jobs   []backupJob
 
 	hostname, user string
 	aliases        []string
@@ -61,6 +62,7 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	n.refusal = refusePlatform(units)
 	n.addKubernetes(units)
 	n.addNamed(o.Add)
+	n.addBackupJobs(units)
 	n.readSystem()
 	n.noteOthers(units)
 	n.noteRedacted()
@@ -141,13 +143,19 @@ func (n *node) addNamed(names []string) {
 	}
 }
 
+// isSettled reports whether a file was copied, or was found to be one that cannot be copied.
+func (n *node) isSettled(name string) bool {
+	f, seen := n.files[name]
+	return seen && (f.content == nil || n.survey.Has(name))
+}
+
 // noteOthers names the scripts and the units that seem to belong to etcd, and that were not copied.
 func (n *node) noteOthers(units map[string]string) {
 	var flags []string
 	for _, dir := range []string{"/usr/local/bin", "/usr/local/sbin"} {
 		for name := range strings.SplitSeq(n.shell.ask(listDir, dir), "\n") {
 			name = path.Join(dir, name)
-			if _, seen := n.files[name]; !seen && strings.Contains(name, "etcd") && !etcdTool.MatchString(name) {
+			if !n.isSettled(name) && strings.Contains(name, "etcd") && !etcdTool.MatchString(name) {
 				flags = append(flags, "--add "+words.Quote(name))
 			}
 		}
@@ -158,6 +166,6 @@ func (n *node) noteOthers(units map[string]string) {
 		}
 	}
 	if len(flags) > 0 {
-		n.note("if your runbook uses these, import again with: %s", strings.Join(flags, " "))
+		n.note("if your runbook uses these, copy them by `firedrill cluster import` with: %s", strings.Join(flags, " "))
 	}
 }

@@ -22,6 +22,8 @@ type Options struct {
 	Backup          string
 	DryRun, Verbose bool
 	Progress        func(line string)
+
+	RequireAllMembers bool
 }
 
 func (o Options) say(format string, args ...any) {
@@ -36,7 +38,7 @@ var destination = lazyregexp.New(`^(ssh://)?[\w\[:][\w.@:%+\\\[\]-]*$`)
 func (o Options) checked() (Options, error) {
 	for _, host := range o.Hosts {
 		if !destination.MatchString(host) {
-			return o, hint.Add(fmt.Errorf("%q is not a host", host), "write HOST or USER@HOST, with spaces between hosts; --dir names the directory")
+			return o, hint.Add(fmt.Errorf("%q is not a host", host), "write HOST or USER@HOST; `firedrill cluster import` takes spaces between hosts, and the directory by --dir")
 		}
 	}
 	if o.Unit != "" {

@@ -32,13 +32,24 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if len(members) == 0 {
 		return "", cmp.Or(nodes[0].refusal, errNoEtcd)
 	}
+	if missing := missingMembers(members); o.RequireAllMembers && len(missing) > 0 {
+		err := fmt.Errorf("etcd's members also include %s, so nothing was written", harness.Printable(words.And(missing)))
+		return "", hint.Add(err, "name the host of every member, because a recovery that leaves one out can split the cluster")
+	}
+
+	jobs, err := proposeJobs(nodes)
+	if err != nil {
+		return "", err
+	}
 	settings, err := settingsOf(nodes, members, o.Backup)
 	if err != nil {
 		return "", err
 	}
+	settings = append(settings, commentOnJobs(jobs)...)
 	if err := write(o.Dir, nodes, settings); err != nil {
 		return "", fmt.Errorf("write %s: %w", o.Dir, err)
 	}
+
 	next := fmt.Sprintf("firedrill run quorum-lost --cluster %s --runbook FILE --dry-run", words.Quote(o.Dir))
 	text := describe(nodes) + listSuspects(nodes)
 	cluster, err := load(o.Dir, members)
@@ -50,10 +61,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if o.Backup == "" {
 		text += fmt.Sprintf("A drill puts the backup at %s; `backup` in %s names another path.\n", cluster.Backup, settingsFile)
 	}
-	if cluster.EtcdVersion != "" {
-		next += " --etcd-version nodes"
-	}
-	return harness.Printable(text + "Next:\n  " + next + "\n"), nil
+	return harness.Printable(text + describeJobs(jobs)), nil
 }
 
 // load loads the directory, and checks that a drill finds each etcd that the import has found.

@@ -141,7 +141,7 @@ func TestImportFollowsARunningUnit(t *testing.T) {
 	wantFiles(t, "out/a", "etc/closed/main.env etc/kv.yaml etc/root.pw etc/systemd/system/app.service etc/systemd/system/kv@main.service.d/a.conf opt/prepare opt/start usr/lib/systemd/system/kv@.service")
 	wantIn(t, content("out/cluster.yaml"), "ssh-user: admin", "ssh-port: 2222", "etcd-version: 3.5.21", "unit: kv@main.service", "address: 192.0.2.7", "aliases: [a.example]", "backup: /srv/a.db")
 	wantIn(t, text, "a: etcd 3.5.21 by kv@main.service", "main.env:2: a secret was replaced", "since systemd read them", "lacks the drop-in /run/",
-		"--add /usr/local/sbin/restore-etcd --add etcd-backup.service", "--cluster ./out --runbook FILE --dry-run")
+		"--add /usr/local/sbin/restore-etcd --add etcd-backup.service", "wrote ./out, with 1 member")
 	for name, want := range map[string]string{
 		"logins":                    "-p2222 -T -- admin@a env LC_ALL=C sh\n",
 		"out/a/etc/closed/main.env": "CONFIG=/etc/kv.yaml\nCONSUL_TOKEN=REDACTED\n",
@@ -233,6 +233,10 @@ WantedBy=multi-user.target
 
 func TestImportNamesAForgottenMember(t *testing.T) {
 	fakeNodes(t, podNode+"\n-- a/says/list --\n"+`{"members":[{"name":"cp-9"},{}]}`)
+	refusal, _ := run(t, Options{RequireAllMembers: true}, "a")
+	wantIn(t, refusal, "members also include cp-9, so nothing was written")
+	wantFiles(t, "out", "")
+
 	text, err := run(t, Options{}, "a")
 	must(t, err)
 	wantIn(t, text, "members also include cp-9. ")

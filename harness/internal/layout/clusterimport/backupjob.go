@@ -1,0 +1,146 @@
+package clusterimport
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// backupJob is a scheduled command that saves a snapshot, with the keys of backup-job in cluster.yaml.
+type backupJob struct {
+	Cron  string   `yaml:"cron,omitempty"`
+	Lines []int    `yaml:"lines,omitempty"`
+	Timer string   `yaml:"timer,omitempty"`
+	Files []string `yaml:"files"`
+}
+
+// snapshotSave is a pattern for both grep -E and Go.
+const snapshotSave = "snapshot +save( |$)"
+
+var (
+	savesSnapshot = lazyregexp.New("(?m)" + snapshotSave)
+	redirection   = lazyregexp.New(`>+\s*\S+`)
+	absolutePath  = lazyregexp.New(`(?:^|[\s'";&|(])(/[\w./-]+)`)
+
+	// cronDirs has the users' crontabs twice: Debian's cron keeps them in a subdirectory, and cronie does not.
+	cronDirs = []string{"/etc/cron.d", "/etc/cron.hourly", "/etc/cron.daily", "/etc/cron.weekly", "/var/spool/cron", "/var/spool/cron/crontabs"}
+)
+
+// addBackupJobs finds the node's backup jobs, and copies their files. It skips files that the ssh user cannot read, because
+// a drill does not need the job.
+func (n *node) addBackupJobs(units map[string]string) {
+	for _, name := range n.cronFilesAboutEtcd() {
+		for _, f := range n.fetchReadable(name) {
+			n.addCronJob(f)
+		}
+	}
+	for _, unit := range sortedKeys(units) {
+		if strings.Contains(unit, "etcd") && unit != n.etcd.unit {
+			n.addTimerJob(unit)
+		}
+	}
+}
+
+// cronFilesAboutEtcd returns the cron files with "etcd" in their name or content. The others never leave the node.
+func (n *node) cronFilesAboutEtcd() []string {
+	names := []string{"/etc/crontab"}
+	for _, dir := range cronDirs {
+		for name := range strings.FieldsSeq(n.shell.ask(listDir, dir)) {
+			names = append(names, path.Join(dir, name))
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
+		return !strings.Contains(name, "etcd") && n.shell.ask(countEtcd, name) == ""
+	})
+}
+
+// fetchReadable is like fetch, but an unreadable file does not end the import.
+func (n *node) fetchReadable(pattern string) (files []layout.File) {
+	for _, name := range n.expand(pattern) {
+		if n.shell.ask(countText, name) != "" {
+			files = append(files, n.fetch(name)...)
+		}
+	}
+	return files
+}
+
+// addCronJob adds a cron file if one of its entries saves a snapshot.
+func (n *node) addCronJob(cron layout.File) {
+	entries, err := crontab.Parse(cron.Path, string(cron.Content))
+	if err != nil {
+		n.note("this cron file was not searched for a backup job: %s:%v", cron.Path, err)
+		return
+	}
+
+	job := backupJob{Cron: cron.Path}
+	var source []string
+	for _, entry := range entries {
+		scripts := n.backupScriptsIn(entry.Command)
+		if len(scripts) == 0 && !savesSnapshot.MatchString(entry.Command) {
+			continue
+		}
+		n.addFiles(append(scripts, cron))
+		job.Lines = append(job.Lines, entry.Line)
+		source = slices.Concat(source, entry.Env, []string{entry.Command, joinContents(scripts)})
+	}
+	if len(job.Lines) == 0 {
+		return
+	}
+
+	if len(job.Lines) == len(entries) {
+		job.Lines = nil
+	}
+	job.Files = backupLocations(strings.Join(source, "\n"))
+	n.jobs = append(n.jobs, job)
+}
+
+// backupScriptsIn returns the scripts that a command names by their absolute paths, and that save a snapshot.
+func (n *node) backupScriptsIn(command string) (scripts []layout.File) {
+	withoutLogs := redirection.ReplaceAllString(command, "")
+	for _, match := range absolutePath.FindAllStringSubmatch(withoutLogs, -1) {
+		name := match[1]
+		if strings.HasSuffix(name, ".log") || layout.IsHostsOwn(name) {
+			continue
+		}
+		if n.shell.ask(countSaves, name) != "" {
+			scripts = append(scripts, n.fetch(name)...)
+		}
+	}
+	return scripts
+}
+
+// addTimerJob adds a service with the timer of the same name, if the service saves a snapshot.
+func (n *node) addTimerJob(service string) {
+	timer := strings.TrimSuffix(service, ".service") + ".timer"
+	probe := layout.NewSurvey(n.hostname, n.aliases, n.fetchReadable)
+	probe.AddUnit(timer)
+	if !probe.HasUnit(timer) {
+		return
+	}
+
+	probe.AddUnit(service)
+	source := joinContents(probe.Files())
+	if savesSnapshot.MatchString(source) {
+		n.addFiles(probe.Files())
+		n.jobs = append(n.jobs, backupJob{Timer: timer, Files: backupLocations(source)})
+	}
+}
+
+func (n *node) addFiles(files []layout.File) {
+	for _, f := range files {
+		n.survey.Add(f.Path)
+	}
+}
+
+func joinContents(files []layout.File) string {
+	var text strings.Builder
+	for _, f := range files {
+		text.Write(f.Content)
+		text.WriteByte('\n')
+	}
+	return text.String()
+}

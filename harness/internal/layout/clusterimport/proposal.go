@@ -1,0 +1,95 @@
+package clusterimport
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+// proposeJobs returns a line of cluster.yaml for each different backup job of the nodes.
+func proposeJobs(nodes []*node) (lines []string, err error) {
+	type proposal struct {
+		Job backupJob `yaml:"backup-job,flow"`
+	}
+	for _, n := range nodes {
+		for _, job := range n.jobs {
+			line, err := yaml.Marshal(proposal{job})
+			if err != nil {
+				return nil, err
+			}
+			lines = append(lines, strings.TrimSpace(string(line)))
+		}
+	}
+	slices.Sort(lines)
+	return slices.Compact(lines), nil
+}
+
+// commentOnJobs returns the proposals as a comment for cluster.yaml. The user must confirm one, because its locations are a guess.
+func commentOnJobs(proposals []string) string {
+	if len(proposals) == 0 {
+		return ""
+	}
+	return "\n# Drills take their own backups. To test your backup job instead, uncomment its line, and make sure that `files` lists\n" +
+		"# the directories or buckets in which it leaves backups. If your restore is a starter runbook, write it again with\n" +
+		"# `firedrill runbook new data-lost`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
+}
+
+// describeJobs returns the proposals as a part of the import's output.
+func describeJobs(proposals []string) string {
+	if len(proposals) == 0 {
+		return "No backup job was found in cron or among systemd's timers. To add yours, see `firedrill help test-your-backup-job`.\n"
+	}
+	return fmt.Sprintf("A backup job was found. To test it too, uncomment its line in %s, and check that `files` says where it writes:\n  %s\n",
+		settingsFile, strings.Join(proposals, "\n  "))
+}
+
+var (
+	assignment = lazyregexp.New(`^\s*(?:export |readonly |local |Environment=)?(\w+)=(\S*)`)
+	// These two match the directories of a location, up to the first one with a computed name.
+	bucketPrefix = lazyregexp.New(`(s3://[\w.-]+(?:/[\w.-]+)*)/`)
+	snapshotDir  = lazyregexp.New(`snapshot +save +((?:/[\w.-]+)+)/`)
+	scratchDir   = lazyregexp.New(`^/(tmp|var/tmp|dev|run)(/|$)`)
+	withoutQuote = strings.NewReplacer(`"`, "", `'`, "", "\\\n", " ")
+)
+
+// backupLocations guesses from the source of a job where it leaves backups: in the buckets that it names, or else in the
+// directory to which it saves the snapshot. It follows only plain assignments.
+func backupLocations(source string) []string {
+	const unknown = "?"
+	variables := map[string]string{}
+	lookup := func(expression string) string {
+		name, fallback, _ := strings.Cut(expression, ":-")
+		return cmp.Or(variables[name], fallback, unknown)
+	}
+
+	var buckets, dirs []string
+	for line := range strings.Lines(withoutQuote.Replace(source)) {
+		if strings.HasPrefix(strings.TrimSpace(line), "#") {
+			continue
+		}
+		line = os.Expand(line, lookup)
+		if match := assignment.FindStringSubmatch(line); match != nil {
+			variables[match[1]] = match[2]
+			line = line[len(match[0]):]
+		}
+		if match := bucketPrefix.FindStringSubmatch(line); match != nil {
+			buckets = append(buckets, match[1])
+		}
+		if match := snapshotDir.FindStringSubmatch(line); match != nil && !scratchDir.MatchString(match[1]) {
+			dirs = append(dirs, match[1])
+		}
+	}
+
+	locations := buckets
+	if len(locations) == 0 {
+		locations = dirs
+	}
+	slices.Sort(locations)
+	return slices.Compact(locations)
+}
