@@ -65,7 +65,7 @@ shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh $(USERJOB)/*.sh harness/drill/internal/toolcalls/*.sh
 	$(SHELLCHECK) --shell=bash $(USERJOB)/*.bash harness/drill/internal/provider/backupfiles/*.bash harness/container/internal/firstboot/*.bash
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
-	$(SHELLCHECK) .ci/licences.sh fixtures/engines/*.sh $(EXAMPLE)/*.sh
+	$(SHELLCHECK) .ci/licences.sh fixtures/engines/*.sh
 
 # Programs written against a released version must still compile. .ci/released holds the bin/today.api of the newest
 # release, which has the exported names of the older ones too.

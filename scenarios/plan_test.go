@@ -22,7 +22,7 @@ var _ = Describe("the example of firedrill init", func() {
 			return string(out)
 		}
 		firedrill("init")
-		const table = `(?is)quorum-lost with backup-damaged \(m\d survives\) +\d+ +held.*member-lost \(m1 is lost\), second time +\d+ +held.*disk-full +no runbook.*5 drills: 5 held`
+		const table = `(?is)data-lost, second time +\d+ +held.*data-lost with backup-damaged +\d+ +held.*member-lost \(m1 is lost\) +\d+ +held.*disk-full +no runbook.*6 drills: 6 held`
 		Expect(firedrill("test", "--victim", "m1", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")).To(MatchRegexp(table))
 		Expect(firedrill("report", "merge", "firedrill-runs")).To(MatchRegexp(table))
 		Expect(os.ReadFile(filepath.Join(dir, "junit.xml"))).To(ContainSubstring("the plan has no runbook for it"))

@@ -93,7 +93,7 @@ func (a *app) command() *cobra.Command {
 			"`firedrill help manual` lists the pages of the manual, and `firedrill help TOPIC` prints one.\n\n" +
 			"Exit codes: 0 every promise held, 1 one was violated, 2 inconclusive, 3 firedrill failed or the command was wrong.\n\n" +
 			config.Help,
-		Example:           "  firedrill init       # write a sample firedrill.yaml\n" + planCommands,
+		Example:           "  firedrill init       # write a plan and runbooks: an example, or yours with --from HOSTS\n" + planCommands,
 		Version:           version(),
 		PersistentPreRunE: a.defaults,
 		SilenceErrors:     true,

@@ -11,6 +11,7 @@ import (
 
 	"github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 )
 
@@ -29,14 +30,48 @@ func TestRealHostsAreImported(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			drill := []string{"run", "quorum-lost", "--runbook", samples + c.cluster + "/restore.sh", "--on", "each", "--within", "5m", "--out", t.TempDir()}
 			useSSHOfKeptDrill(t, slices.Concat(drill, []string{"--cluster", samples + c.cluster, "--keep"}))
-			for host := range strings.FieldsSeq(c.hosts) { // the last trial has rebooted one
-				findEtcd := func() error { return exec.Command("ssh", host, "pgrep -x etcd").Run() }
-				gomega.NewWithT(t).Eventually(findEtcd, "1m", "1s").Should(gomega.Succeed())
-			}
+			awaitEtcd(t, strings.Fields(c.hosts))
 			dir := t.TempDir()
 			wantOutput(t, `: etcd 3\.\d+\.\d+ by `+c.found, append([]string{"cluster", "import", "--dir", dir}, strings.Fields(c.hosts)...))
 			wantOutput(t, `(?m)^HELD `, slices.Concat(drill, []string{"--cluster", dir}))
 		})
+	}
+}
+
+// The hosts of a kept drill stand in for production, and the plan that init writes for them holds without an edit.
+func TestRealHostsGetAPlanThatHolds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it starts hosts")
+	}
+	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
+	t.Setenv("FIREDRILL_RATE", "40")
+	dir := t.TempDir()
+
+	imported := t.Run("init", func(t *testing.T) { // its cleanup removes the kept hosts
+		const sample = "../../fixtures/clusters/backup-job"
+		hosts := []string{"ops@db-1", "ops@db-2", "ops@db-3"}
+		useSSHOfKeptDrill(t, []string{"run", "quorum-lost", "--cluster", sample, "--runbook", sample + "/restore.sh", "--out", t.TempDir(), "--keep"})
+		awaitEtcd(t, hosts)
+
+		const output = `(?s)backup-job: \{cron: /etc/cron.d/etcd-backup, files: \['?s3://etcd-backups/prod'?\]\}.*firedrill test`
+		wantOutput(t, output, []string{"init", dir, "--from", strings.Join(hosts, ",")})
+	})
+	if !imported {
+		return
+	}
+
+	t.Chdir(dir)
+	for _, disaster := range starter.Disasters {
+		t.Run(disaster, func(t *testing.T) { wantOutput(t, `3 drills: 3 held`, []string{"test", disaster}) })
+	}
+}
+
+// awaitEtcd waits until etcd runs on the hosts of a kept drill, because the drill's last trial has rebooted one.
+func awaitEtcd(t *testing.T, hosts []string) {
+	t.Helper()
+	for _, host := range hosts {
+		findEtcd := func() error { return exec.Command("ssh", host, "pgrep -x etcd").Run() }
+		gomega.NewWithT(t).Eventually(findEtcd, "1m", "1s").Should(gomega.Succeed())
 	}
 }
 

@@ -2,52 +2,177 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
+const testPlanCommand = "  firedrill test       # do our runbooks work?"
+
 // planCommands are the commands that need no arguments next to a plan.
-const planCommands = `  firedrill test       # do our runbooks work?
+const planCommands = testPlanCommand + `
   firedrill policy     # how long does a restore take, and how much can we lose?
   firedrill rehearse   # does last night's backup restore?`
 
+type initOptions struct {
+	dir     string
+	hosts   []string
+	sshArgs []string
+	cluster string
+}
+
 func (a *app) initCommand() *cobra.Command {
-	return &cobra.Command{
+	var o initOptions
+	c := &cobra.Command{
 		Use:   "init [DIR]",
-		Short: "write a sample plan, with a cluster and runbooks",
-		Long: "Write a working firedrill.yaml with its schema, a cluster, two runbooks, a backup and a workflow for GitHub Actions,\n" +
-			"here or into DIR. In a Git repository, the workflow goes into .github at the repository's root. It overwrites nothing.",
-		Example: `  # Write the example, and run its drills
-  firedrill init
-  firedrill test`,
-		Args: usage.Args(0, 1, "takes at most one directory"),
+		Short: "write a plan and runbooks for your cluster, or an example",
+		Long: "Write firedrill.yaml with its schema, runbooks for four disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
+			"In a Git repository, the workflow goes into .github at the repository's root. Nothing is overwritten.\n\n" +
+			"--from first copies the configuration of your nodes by ssh. Like `firedrill cluster import`, it only reads them.\n" +
+			"Without --from or --cluster, init writes an example with its own cluster and a backup.",
+		Example: `  # Write a plan for your nodes, and run its drills in containers
+  firedrill init --from db-1,db-2,db-3
+  firedrill test
+
+  # Start from a directory with your nodes' files
+  firedrill init --cluster ./our-cluster
+
+  # Write the example
+  firedrill init`,
+		Args: usage.Args(0, 1, "takes at most one directory; separate the hosts of --from by commas"),
 		RunE: func(c *cobra.Command, args []string) error {
-			dir := cmp.Or(append(args, ".")...)
-			schema, err := a.planSchema()
-			if err != nil {
-				return err
+			o.dir = cmp.Or(append(args, ".")...)
+			o.hosts = hostList(strings.Join(o.hosts, ","))
+			imports := c.Flags().Changed("from")
+			switch {
+			case imports && len(o.hosts) == 0:
+				return config.EmptyError("the value of --from")
+			case imports && o.cluster != "":
+				return hint.Add(errors.New("--from cannot be combined with --cluster"), "--from imports your nodes, and --cluster takes a directory that you already have")
+			case !imports && len(o.sshArgs) > 0:
+				return errors.New("--ssh-arg needs --from")
 			}
-			written, err := planfile.WriteExample(c.Context(), dir, schema)
-			if err != nil {
-				return err
-			}
-			next := planCommands
-			if dir != "." {
-				next = "  cd " + words.Quote(dir) + "\n" + next
-			}
-			a.console.Say("wrote:\n  %s\ntry it, and then replace the cluster, the runbooks and the backup by your own:\n%s", strings.Join(written.Names, "\n  "), next)
-			a.console.Say("the workflow builds firedrill, whose releases and repository are not published:\n" +
-				"  push a copy of its source to GitHub, and set the variable FIREDRILL_REPOSITORY, as the workflow's first lines say")
-			if !written.InRepository {
-				a.console.Say("GitHub reads .github only at the root of a repository:\n" +
-					"  if this directory becomes a subdirectory of one, move the workflow to the root, and set its working-directory")
-			}
-			return nil
+			return a.initPlan(c.Context(), o)
 		},
 	}
+
+	f := c.Flags()
+	f.StringArrayVar(&o.hosts, "from", nil, "import these `hosts` by ssh: every member as [USER@]HOST, separated by commas")
+	f.StringArrayVar(&o.sshArgs, "ssh-arg", nil, sshArgUsage)
+	f.StringVar(&o.cluster, "cluster", "", "write the plan for this `cluster`: a directory, systemd, kubeadm or docker")
+	f.VisitAll(config.MarkTypedOnly) // FIREDRILL_FROM and FIREDRILL_CLUSTER are defaults for other commands
+	return c
+}
+
+func (a *app) initPlan(ctx context.Context, o initOptions) error {
+	schema, err := a.planSchema()
+	if err != nil {
+		return err
+	}
+	dir, err := planfile.NewDirectory(o.dir, schema)
+	if err != nil {
+		return err
+	}
+
+	switch {
+	case len(o.hosts) > 0:
+		return a.initFromNodes(ctx, dir, o)
+	case o.cluster != "":
+		return a.initFromCluster(dir, o)
+	}
+	return a.initExample(ctx, dir, o)
+}
+
+func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOptions) error {
+	draft, _, err := draftPlan(planfile.ExampleCluster)
+	if err != nil {
+		return err
+	}
+	written, err := dir.WriteExample(ctx, draft.Runbooks)
+	if err != nil {
+		return err
+	}
+
+	a.listWritten(dir, written)
+	a.sayNext(o.dir, "this is an example; `firedrill init DIR --from HOSTS` writes a plan for your own nodes. Try it", planCommands)
+	return nil
+}
+
+func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o initOptions) error {
+	o.cluster = clusterPath(filepath.Join(o.dir, planfile.ClusterDir))
+	resume := fmt.Sprintf("firedrill init %s --cluster %s", words.Quote(o.dir), words.Quote(o.cluster))
+	if err := dir.CheckAbsent(planfile.ClusterDir); err != nil {
+		return hint.Add(err, "or write the plan for that cluster: %s", resume)
+	}
+
+	err := a.importCluster(ctx, drill.ImportOptions{Hosts: o.hosts, SSHArgs: o.sshArgs, Dir: o.cluster, RequireAllMembers: true})
+	if err != nil && !exists(o.cluster) {
+		return hint.Add(err, "for more options, such as --unit, run `firedrill cluster import HOST... --dir %s`, and then `%s`", words.Quote(o.cluster), resume)
+	}
+	if err == nil {
+		err = a.initFromCluster(dir, o)
+	}
+	return hint.Add(err, "only the nodes' files were written; when the problem is solved, continue with: %s", resume)
+}
+
+func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
+	draft, warnings, err := draftPlan(o.cluster, o.hosts...)
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(builtInClusters, o.cluster) {
+		if draft.Cluster, err = dir.PathToCluster(o.cluster); err != nil {
+			return err
+		}
+	}
+	written, err := dir.Write(draft)
+	if err != nil {
+		return err
+	}
+
+	a.listWritten(dir, written)
+	if len(o.sshArgs) > 0 {
+		warnings = append(warnings, "the runbooks do not use --ssh-arg; put these options into ~/.ssh/config before you run them on your nodes")
+	}
+	for _, warning := range warnings {
+		a.console.WarnOnce(warning)
+	}
+
+	advice := "read the runbooks, and test them in containers that cannot reach your nodes"
+	if len(draft.Runbooks) == 0 {
+		advice = "no runbook was written; name your own in " + planfile.Name + ", and test it"
+	}
+	a.sayNext(o.dir, advice, testPlanCommand)
+	return nil
+}
+
+// listWritten lists the new files, and says what the workflow still needs.
+func (a *app) listWritten(dir *planfile.Directory, names []string) {
+	a.console.Say("wrote:\n  %s", strings.Join(names, "\n  "))
+	a.console.Say("the workflow builds firedrill, whose releases and repository are not published:\n" +
+		"  push a copy of its source to GitHub, and set the variable FIREDRILL_REPOSITORY, as the workflow's first lines say")
+	if !dir.InRepository {
+		a.console.Say("GitHub reads .github only at the root of a repository:\n" +
+			"  if this directory becomes a subdirectory of one, move the workflow to the root, and set its working-directory")
+	}
+}
+
+// sayNext prints the commands to type next, in the plan's directory.
+func (a *app) sayNext(dir, advice, commands string) {
+	if dir != "." {
+		commands = "  cd " + words.Quote(dir) + "\n" + commands
+	}
+	a.console.Say("%s:\n%s", advice, commands)
 }

@@ -104,11 +104,12 @@ func rtoOf(j batch.Job) time.Duration {
 
 func TestCommandsShareThePlansObjectives(t *testing.T) {
 	p := newPlanApp(t)
+	p.edit("member-corrupt:", "member-corrupt:\n    rto: 30s")
 	p.call("test --victim m1", exitHeld)
-	p.same("the RTO of quorum-lost", rtoOf(p.jobs[0]), "5m0s")
-	p.same("the RTO of member-lost", rtoOf(p.jobs[len(p.jobs)-1]), "30s")
+	p.same("the RTO of data-lost", rtoOf(p.jobs[0]), "5m0s")
+	p.same("the RTO of member-corrupt", rtoOf(p.jobs[len(p.jobs)-1]), "30s")
 
-	p.call("policy --dry-run", exitHeld, "targets.rto 5m targets.rpo 25h", "sizes 32", "repeat 4", "runbook.disaster quorum-lost runbook.victim m", "16 s in the drills", "disk space about")
+	p.call("policy --dry-run", exitHeld, "targets.rto 5m targets.rpo 25h", "sizes 32", "repeat 4", "runbook.disaster data-lost", "16 s in the drills", "disk space about")
 
 	p.call("rehearse --markdown out/r.md", exitHeld)
 	r := p.rehearsal
@@ -169,11 +170,12 @@ func TestPlanWinsOnlyOverTheConfigurationFile(t *testing.T) {
 
 func TestGameDayUsesThePlan(t *testing.T) {
 	p := newPlanApp(t)
+	p.edit("member-lost:", "member-lost:\n    rto: 30s")
 	p.call("gameday member-lost --plan firedrill.yaml --victim m2", exitHeld, "recovered by your runbook replace-member.sh: held")
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 30s]")
-	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "2")
-	expectTexts(t, strings.Join(team.Options.GameDay.Book, "\n"), "replace-member.sh m2 m", "etcdctl member remove")
+	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "4")
+	expectTexts(t, strings.Join(team.Options.GameDay.Book, "\n"), "replace-member.sh m2", "member remove")
 	o := comparison.Options
 	p.same("the comparison", []any{o.Victims, o.Runbook.Args[0], o.Strict, o.Twice, o.Seed == team.Options.Seed}, "[[m2] m2 false false true]")
 	p.call("run member-lost "+strings.ReplaceAll(strings.Join(o.Flags, " "), "'", ""), exitHeld)
@@ -181,7 +183,7 @@ func TestGameDayUsesThePlan(t *testing.T) {
 
 	p.call("gameday", exitHeld)
 	p.same("the victims of a surprise's comparison", p.jobs[1].Options.Victims, fmt.Sprint(p.jobs[0].Options.Victims))
-	p.call("gameday data-lost --plan firedrill.yaml", exitHeld)
+	p.call("gameday prefix-deleted --plan firedrill.yaml", exitHeld)
 	p.same("the drills of a disaster without a runbook", len(p.jobs), "1")
 	p.call("gameday --dry-run", exitHeld, "drill 2 is recovered by your runbook")
 	p.same("the drills of a dry run", len(p.jobs), "0")
@@ -189,7 +191,7 @@ func TestGameDayUsesThePlan(t *testing.T) {
 
 func TestPlanCannotWeakenItsChecksSilently(t *testing.T) {
 	p := newPlanApp(t)
-	p.edit("twice: true", "preload-from: sample-backup.db\nvalue-size: 4096\nkubernetes-bin: ours")
+	p.edit("strict: true", "preload-from: sample-backup.db\nvalue-size: 4096\nkubernetes-bin: ours")
 	p.call("rehearse --kubernetes", exitHeld)
 	p.same("the rehearsal's Kubernetes", p.rehearsal.KubernetesBin, "ours")
 

@@ -83,7 +83,15 @@ func TestPolicyMeasuresTheUsersSnapshot(t *testing.T) {
 
 func TestSweepOfAPlanIsResumedWithItsValues(t *testing.T) {
 	p := newPlanApp(t)
-	p.edit("arg: [/var/backups/etcd/latest.db]", `arg: ["{survivor}", "two\nlines"]`+"\n    env: [CUSTOMER=marmalade]\n    input: periwinkle")
+	writeInput(t, "firedrill.yaml", `cluster: ./cluster
+policy: {interval: 24h}
+disasters:
+  quorum-lost:
+    runbook: runbooks/restore.sh
+    arg: ["{survivor}", "two\nlines"]
+    env: [CUSTOMER=marmalade]
+    input: periwinkle
+`)
 	p.interrupt(t, "--sizes 1MiB --victim m1,m2 --out s")
 	expectTexts(t, p.stderr.String(), "--resume s --plan firedrill.yaml continues")
 

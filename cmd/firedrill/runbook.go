@@ -1,63 +1,145 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports/outline"
 )
 
+const runbookExample = `  # Write a runbook for your servers; the output has the command that tests it
+  firedrill runbook new member-lost replace.sh --cluster ./cluster
+
+  # Write a documented procedure as a script for drills, and test it
+  firedrill runbook new etcd-snapshot-restore restore.sh
+  firedrill run etcd-snapshot-restore --runbook ./restore.sh`
+
 func (a *app) runbookCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "runbook",
-		Short: "turn a documented procedure into a script for drills",
-		Long:  "Turn a documented procedure into a script that you can change, and run in a drill.",
-		Example: `  # Write a runbook, and test it
-  firedrill runbook new etcd-snapshot-restore restore.sh
-  firedrill run etcd-snapshot-restore --runbook ./restore.sh`,
+		Use:     "runbook",
+		Short:   "write a runbook to start from",
+		Long:    "Write a runbook for your cluster, or turn a documented procedure into a script for drills.",
+		Example: runbookExample,
 	}
 	return usage.Group(c, a.newRunbookCommand())
 }
 
 func (a *app) newRunbookCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "new SCENARIO [FILE]",
-		Short: "write a documented scenario's steps as a script for drills",
-		Long: "Write a runbook in POSIX sh that follows the scenario's procedure. Each step names its place in the document. The\n" +
-			"runbook is printed, or written to FILE and made executable. An existing FILE is not changed.\n\n" +
-			"The script reaches the hosts by `firedrill host`, so it runs only in a drill, and not on your servers. Disasters such as\n" +
-			"quorum-lost have no documented steps. For sample runbooks that use ssh and systemctl, run `firedrill init`.",
-		Example: `  # Write a runbook, and test it
-  firedrill runbook new etcd-snapshot-restore restore.sh
-  firedrill run etcd-snapshot-restore --runbook ./restore.sh`,
-		Args:              usage.Args(1, 2, "takes a scenario and maybe a file"),
+	var cluster string
+	c := &cobra.Command{
+		Use:   "new DISASTER|SCENARIO [FILE]",
+		Short: "write a runbook for a disaster, or a documented scenario's steps",
+		Long: "Print a runbook, or write it to FILE and make it executable. An existing FILE is not changed.\n\n" +
+			"For " + words.And(starter.Disasters) + ", it is a bash script with the hosts, paths and\n" +
+			"certificates of --cluster. It uses ssh, and runs on your servers without firedrill.\n\n" +
+			"For a documented scenario, it is a script in POSIX sh whose steps name their places in the document. That script\n" +
+			"reaches the hosts by `firedrill host`, so it runs only in a drill.",
+		Example:           runbookExample,
+		Args:              usage.Args(1, 2, "takes a disaster or a scenario, and maybe a file"),
 		ValidArgsFunction: a.completeNames,
 		RunE: func(_ *cobra.Command, args []string) error {
 			sc, err := a.named(args[0])
 			if err != nil {
 				return err
 			}
+			if slices.Contains(args, "") {
+				return config.EmptyError("the name of the file")
+			}
+			file := cmp.Or(args[1:]...)
 			if sc.NeedsRecovery {
-				err := hint.Add(fmt.Errorf("%s has no documented steps to write a runbook from", sc.Name), "name a scenario with a document, such as etcd-snapshot-restore; firedrill init writes sample runbooks for two disasters")
-				return hint.Add(err, "or run the runbook that you have: firedrill run %s --cluster systemd --runbook FILE", sc.Name)
+				return a.newStarterRunbook(sc.Name, cluster, file)
+			}
+
+			if cluster != "" {
+				err := fmt.Errorf("--cluster is for disasters, and %s is a documented scenario", sc.Name)
+				return hint.Add(err, "leave out --cluster, or name one of %s", words.And(starter.Disasters))
 			}
 			text, err := outline.Runbook(sc, sc.Given.Hosts())
 			if err != nil {
 				return err
 			}
-			if len(args) == 1 {
-				_, err = io.WriteString(a.console.Out, text)
-				return err
-			}
-			return writeRunbook(args[1], text)
+			return a.outputRunbook(file, text)
 		},
 	}
+	c.Flags().StringVar(&cluster, "cluster", "", "write a disaster's runbook for this `cluster`: a directory, systemd, kubeadm or docker")
+	config.MarkTypedOnly(c.Flags().Lookup("cluster"))
+	return c
+}
+
+// newStarterRunbook writes the starter runbook of a disaster, and prints the command that tests it.
+func (a *app) newStarterRunbook(disaster, cluster, file string) error {
+	if cluster == "" && slices.Contains(starter.Disasters, disaster) {
+		err := fmt.Errorf("a runbook for %s needs --cluster, because it names your hosts and paths", disaster)
+		return hint.Add(err, "add --cluster DIR, with a directory from `firedrill cluster import`; or try --cluster systemd")
+	}
+	draft, err := emptyDraft(cmp.Or(cluster, planfile.ExampleCluster)) // the other disasters are refused for any cluster
+	if err != nil {
+		return err
+	}
+	runbook, err := starterFor(draft, disaster)
+	if err != nil {
+		return err
+	}
+	if err := a.outputRunbook(file, runbook.Script); err != nil {
+		return err
+	}
+
+	for _, warning := range runbook.Warnings {
+		a.console.WarnOnce(warning)
+	}
+	if file != "" {
+		a.console.Say("wrote %s; read it, and test it:\n  %s", words.Quote(file), commandToTest(draft, runbook, file))
+	}
+	return nil
+}
+
+// commandToTest returns the command line that tests a starter runbook in a file.
+func commandToTest(draft planfile.Draft, runbook planfile.Runbook, file string) string {
+	line := []string{"firedrill run", runbook.Disaster}
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			line = append(line, flag, words.Quote(value))
+		}
+	}
+
+	add("--cluster", draft.Cluster)
+	if draft.HasEtcdVersion {
+		add("--etcd-version", ofNodes)
+	}
+	if draft.Kubernetes {
+		line = append(line, "--kubernetes")
+	}
+	add("--victim", eachVictim)
+	add("--runbook", file)
+	add("--arg", runbook.Args...)
+	add("--input", runbook.Input...)
+	add("--env", runbook.Env...)
+	if runbook.ExpectLoss != "" {
+		add("--expect-loss", runbook.ExpectLoss)
+	}
+	return strings.Join(line, " ")
+}
+
+// outputRunbook writes a runbook to a new file, or prints it if file is "".
+func (a *app) outputRunbook(file, text string) error {
+	if file != "" {
+		return writeRunbook(file, text)
+	}
+	_, err := io.WriteString(a.console.Out, text)
+	return err
 }
 
 // writeRunbook writes a new file.

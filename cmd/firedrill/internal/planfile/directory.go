@@ -1,0 +1,113 @@
+package planfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/hint"
+)
+
+// ClusterDir is the directory next to a new plan into which its cluster is written.
+const ClusterDir = "cluster"
+
+const schemaFile = "firedrill.schema.json"
+
+// Directory is the place of a new plan. Its methods overwrite nothing.
+type Directory struct {
+	InRepository bool // whether it is in a Git repository
+
+	path  string            // absolute, without symbolic links
+	files map[string][]byte // the schema and the workflow, by their paths from the directory
+}
+
+// NewDirectory checks that a directory has no plan, schema or workflow yet. It writes nothing.
+func NewDirectory(dir string, schema []byte) (*Directory, error) {
+	realDir, err := realPath(dir)
+	if err != nil {
+		return nil, err
+	}
+	root, inRepository := repositoryRoot(realDir)
+	d := &Directory{InRepository: inRepository, path: realDir, files: map[string][]byte{schemaFile: schema}}
+
+	workflow, content, err := workflowFor(root, realDir)
+	if err != nil {
+		return nil, err
+	}
+	// Someone who removes the plan's directory to start again still has its workflow.
+	existing, _ := os.ReadFile(filepath.Join(realDir, workflow))
+	if !bytes.Equal(existing, content) {
+		d.files[workflow] = content
+	}
+	return d, d.CheckAbsent(append([]string{Name}, slices.Sorted(maps.Keys(d.files))...)...)
+}
+
+// CheckAbsent returns an error if the directory has a file with one of the names.
+func (d *Directory) CheckAbsent(names ...string) error {
+	for _, name := range names {
+		file := filepath.Join(d.path, name)
+		_, err := os.Lstat(file)
+		if err == nil {
+			return hint.Add(fmt.Errorf("%s exists already, so nothing was written", file), "name a new directory: firedrill init DIR")
+		}
+		if !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
+
+// PathToCluster returns the path by which the plan names the directory of a cluster.
+func (d *Directory) PathToCluster(cluster string) (string, error) {
+	realCluster, err := realPath(cluster)
+	if err != nil {
+		return "", err
+	}
+	if inside, err := filepath.Rel(realCluster, d.path); err == nil && filepath.IsLocal(inside) {
+		err := fmt.Errorf("the plan cannot be inside the cluster's directory %s, because each directory there is read as a node", cluster)
+		return "", hint.Add(err, "name a directory outside it: firedrill init DIR")
+	}
+
+	relative, err := filepath.Rel(d.path, realCluster)
+	if filepath.IsLocal(relative) {
+		relative = "./" + relative // it may be called systemd
+	}
+	return relative, err
+}
+
+// Write writes a plan with its schema and runbooks, and a workflow for it into the root of the repository. It returns their
+// paths from the directory. If one of the files exists, it writes nothing.
+func (d *Directory) Write(draft Draft) (names []string, err error) {
+	files, err := draft.files()
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(files, d.files)
+
+	names = slices.Sorted(maps.Keys(files))
+	if err := d.CheckAbsent(names...); err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		if err := writeFile(filepath.Join(d.path, name), files[name]); err != nil {
+			return nil, err
+		}
+	}
+	return names, nil
+}
+
+func writeFile(file string, content []byte) error {
+	mode := fs.FileMode(0o644)
+	if filepath.Ext(file) == ".sh" {
+		mode = 0o755
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(file, content, mode)
+}

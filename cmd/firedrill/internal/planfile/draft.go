@@ -1,0 +1,75 @@
+package planfile
+
+import (
+	"bytes"
+	"embed"
+	"path"
+	"slices"
+	"strings"
+	"text/template"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
+)
+
+//go:embed example
+var example embed.FS
+
+// leaseHazard is accepted at the top of each new plan, because no runbook can avoid it.
+const leaseHazard = "lease-terms-kept"
+
+// Draft is the content of a new plan.
+type Draft struct {
+	Cluster        string // a built-in cluster, or a path from the plan's directory
+	HasEtcdVersion bool   // the cluster's files name a release of etcd
+	HasBackupJob   bool
+	Kubernetes     bool   // its drills need real nodes
+	SampleBackup   string // the file for rehearsals; "": none
+	Runbooks       []Runbook
+}
+
+// Runbook is the starter runbook of one disaster.
+type Runbook struct {
+	Disaster string
+	starter.Runbook
+}
+
+// Path returns the path of the script from the plan's directory.
+func (r Runbook) Path() string { return path.Join("runbooks", r.File) }
+
+// files returns the plan and its runbooks, by their paths from the plan's directory.
+func (d Draft) files() (map[string][]byte, error) {
+	const name = Name + ".tmpl"
+	t, err := template.New(name).Funcs(template.FuncMap{
+		"yaml":        inlineYAML,
+		"leaseHazard": func() string { return leaseHazard },
+		"otherHazards": func(hazards []string) []string {
+			return slices.DeleteFunc(slices.Clone(hazards), func(hazard string) bool { return hazard == leaseHazard })
+		},
+	}).ParseFS(example, "example/"+name)
+	if err != nil {
+		return nil, err
+	}
+	var plan bytes.Buffer
+	if err := t.Execute(&plan, d); err != nil {
+		return nil, err
+	}
+
+	files := map[string][]byte{Name: plan.Bytes()}
+	for _, r := range d.Runbooks {
+		files[r.Path()] = []byte(r.Script)
+	}
+	return files, nil
+}
+
+// inlineYAML returns a string or a list of strings as a value of YAML, with quotes where it needs them.
+func inlineYAML(value any) (string, error) {
+	var node yaml.Node
+	if err := node.Encode(value); err != nil {
+		return "", err
+	}
+	node.Style |= yaml.FlowStyle
+	encoded, err := yaml.Marshal(&node)
+	return strings.TrimSpace(string(encoded)), err
+}
