@@ -58,6 +58,6 @@ func TestStaleCacheNamesItsKeys(t *testing.T) {
 	ev, b := honest()
 	surplus(ev, b)
 	if r := freshness.Judge(ev); !slices.Equal(r.Offending, []string{"kube-controller-manager has a stale cache entry for g0/w0/k3"}) {
-		t.Errorf("%q", r.Offending)
+		t.Errorf("got the offenders %q, want only kube-controller-manager's entry for g0/w0/k3", r.Offending)
 	}
 }

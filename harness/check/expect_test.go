@@ -16,7 +16,7 @@ func TestAnExpectedOpenPortIsNotTried(t *testing.T) {
 	for setting, promises := range map[string]int{"client-cert-auth=false": 1, "listen-client-urls=http://m1:1": 1, "listen-client-urls": 2, "trusted-ca-file": 2, "auth-token-ttl": 2} {
 		got, err := check.Expectation{Settings: []string{setting}}.Of([]harness.Check{check.AsSafeAsBefore{}, check.CredentialsRequired{}})
 		if err != nil || len(got) != promises || !reflect.DeepEqual(got[0], check.AsSafeAsBefore{Expected: []string{setting}}) {
-			t.Errorf("%s: %v, %v", setting, got, err)
+			t.Errorf("%s: got %v, %v, want %d promises, the first with this setting", setting, got, err, promises)
 		}
 	}
 }
@@ -37,7 +37,7 @@ func TestExpectation(t *testing.T) {
 	} {
 		got, err := c.of.Of(scenario)
 		if err != nil || !reflect.DeepEqual(got, c.want) {
-			t.Errorf("%+v: %v, %v", c.of, got, err)
+			t.Errorf("%+v: got %v, %v, want %v", c.of, got, err, c.want)
 		}
 	}
 	// Who was lost is gone, whoever is expected; its name is a new one's if it is expected.
@@ -49,19 +49,19 @@ func TestExpectation(t *testing.T) {
 		names := strings.Fields(members)
 		got, err := check.Expectation{Members: names}.Of(replaced)
 		if err != nil || !reflect.DeepEqual(got, []harness.Check{check.NothingLost{}, check.MembersAre{Who: harness.Hosts(names...)}, want}) {
-			t.Errorf("%s: %v, %v", members, got, err)
+			t.Errorf("%s: got %v, %v, want NothingLost, these members and %+v", members, got, err, want)
 		}
 	}
 	if replaced[2] != (check.MemberReplaced{Host: "m3"}) {
-		t.Errorf("the scenario's own promises were changed: %v", replaced)
+		t.Errorf("got %v, want the scenario's own promises unchanged", replaced)
 	}
 	// What the scenario does not promise is promised then.
 	got, err := check.Expectation{Loss: "none", ClusterID: "kept", Members: []string{"m1"}}.Of(nil)
 	if err != nil || len(got) != 3 {
-		t.Errorf("of nothing: %v, %v", got, err)
+		t.Errorf("without promises of the scenario: got %v, %v, want 3 promises", got, err)
 	}
 	if scenario[1] != (check.CutAtSurvivor{Host: "m1"}) {
-		t.Errorf("the scenario's own promises were changed: %v", scenario)
+		t.Errorf("got %v, want the scenario's own promises unchanged", scenario)
 	}
 	for bad, says := range map[expected]string{
 		{ClusterID: "old"}:    "kept or new",
@@ -70,10 +70,10 @@ func TestExpectation(t *testing.T) {
 		{Loss: "survivor=M1"}: "survivor=HOST",
 	} {
 		if _, err := (check.Expectation{ClusterID: bad.ClusterID, Loss: bad.Loss}).Of(scenario); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%+v: %v", bad, err)
+			t.Errorf("%+v: got %v, want an error with %q", bad, err, says)
 		}
 	}
 	if _, err := (check.Expectation{Members: []string{"M 1"}}).Of(scenario); err == nil {
-		t.Error("a member that is not a host is expected")
+		t.Error("got no error, want one for an invalid host name")
 	}
 }

@@ -43,10 +43,10 @@ func TestChecks(t *testing.T) {
 				t.Errorf("%s, want %s: %s", r.Verdict, c.want, r.Detail)
 			}
 			if len(r.Offending) > 0 && r.Verdict != harness.Violated {
-				t.Errorf("%s, and yet it blames %q", r.Verdict, r.Offending)
+				t.Errorf("got %s with the offenders %q, want offenders only in a violation", r.Verdict, r.Offending)
 			}
 			if again := c.check.Judge(ev); again.Detail != r.Detail {
-				t.Errorf("judged again, it says %q instead of %q", again.Detail, r.Detail)
+				t.Errorf("judged again: got %q, want %q", again.Detail, r.Detail)
 			}
 			all := findings[c.check.Name()]
 			if all == nil {
@@ -100,7 +100,7 @@ func TestEveryCheckIsSeenWithEachVerdict(t *testing.T) {
 func TestNothingIsConcludedFromNothing(t *testing.T) {
 	for _, c := range honestChecks() {
 		if r := c.Judge(&harness.Evidence{Ledger: &book{}}); r.Verdict != harness.Inconclusive || r.Detail == "" {
-			t.Errorf("%s says of an empty drill %s: %q", c.Name(), r.Verdict, r.Detail)
+			t.Errorf("%s without evidence: got %s (%q), want inconclusive with a reason", c.Name(), r.Verdict, r.Detail)
 		}
 	}
 }
@@ -114,14 +114,14 @@ func TestADamagedLedgerProvesNothing(t *testing.T) {
 		ev, b := honest()
 		b.opsErr = damage
 		if r := c.Judge(ev); r.Verdict != harness.Inconclusive || !strings.Contains(r.Detail, damage.Error()) {
-			t.Errorf("%s: %s: %s", c.Name(), r.Verdict, r.Detail)
+			t.Errorf("%s: got %s (%s), want inconclusive with %q", c.Name(), r.Verdict, r.Detail, damage)
 		}
 	}
 	for _, c := range []harness.Check{check.WatcherInformed{}, check.LeasesAgree{}, check.NothingLost{}, check.NewWritesKept{}, check.Linearizable{}, check.CutAtSurvivor{Host: "m1"}, check.CutAtSnapshot{}, bounded} {
 		ev, b := honest()
 		b.keysErr = damage
 		if r := c.Judge(ev); r.Verdict != harness.Inconclusive || !strings.Contains(r.Detail, damage.Error()) {
-			t.Errorf("%s: %s: %s", c.Name(), r.Verdict, r.Detail)
+			t.Errorf("%s: got %s (%s), want inconclusive with %q", c.Name(), r.Verdict, r.Detail, damage)
 		}
 	}
 }

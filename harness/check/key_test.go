@@ -2,6 +2,7 @@ package check
 
 import (
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -108,6 +109,25 @@ func TestAKeyOfTheNewHistoryHasItsLastWriteOrALaterOne(t *testing.T) {
 		_, wrong := twoHistories().bookOf(historyOfX(append(ops{acked(inNew, 20, put(1))}, c.later...), c.final)).cuts()
 		if got := wrong == ""; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// This is the example at the top of guard.go.
+func TestAGuardLimitsTheCutsThatExplainAnUnansweredPut(t *testing.T) {
+	for name, c := range map[string]struct {
+		sent     time.Duration
+		revision int64
+		want     admissible
+	}{
+		"before the next put": {inOld, 7, admissible{{7, 8}}},
+		"after the next put":  {inOld, 12, nil},
+		"in the new history":  {inNew, 12, admissible{{5, 8}}},
+	} {
+		writes := ops{acked(inOld, 5, put('a')), timedOut(c.sent, ifAt(5, put('b'))), acked(inOld, 9, put('c'))}
+		got, _ := twoHistories().bookOf(historyOfX(writes, holds('b', c.revision))).cuts()
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got the cuts %v, want %v", name, got, c.want)
 		}
 	}
 }

@@ -97,7 +97,7 @@ func TestPicture(t *testing.T) {
 		var page strings.Builder
 		drawn, err := check.Linearizable{}.Picture(ev, &page)
 		if err != nil || drawn != falsified || falsified != strings.Contains(page.String(), "g0/stock/k0") {
-			t.Errorf("falsified %v: drawn %v, %v: %d bytes", falsified, drawn, err, page.Len())
+			t.Errorf("falsified=%v: got drawn=%v, %v and %d bytes, want a picture with the key only for a falsified history", falsified, drawn, err, page.Len())
 		}
 	}
 }
@@ -110,7 +110,7 @@ func TestEverythingAtOnce(t *testing.T) {
 			w.ops[i].Call, w.ops[i].Return = time.Millisecond, w.now
 		}
 		if r := (check.Linearizable{}).Judge(w.ev); r.Verdict != harness.Held && !strings.HasPrefix(r.Detail, "only ") {
-			t.Errorf("seed %d: %v: %s", seed, r.Verdict, r.Detail)
+			t.Errorf("seed %d: got %v (%s), want held", seed, r.Verdict, r.Detail)
 		}
 	}
 }
@@ -144,7 +144,7 @@ func TestJudgesAgree(t *testing.T) {
 			w := (&world{careful: true}).begin(seed, m)
 			r := check.Linearizable{}.Judge(w.ev)
 			if ours := w.check().Judge(w.ev); r.Verdict != ours.Verdict && !strings.HasPrefix(r.Detail, "only ") {
-				t.Errorf("mode %d seed %d: R=%d: %v: %s; and ours says %v: %s", m, seed, w.cut, r.Verdict, r.Detail, ours.Verdict, ours.Detail)
+				t.Errorf("mode %d, seed %d, cut %d: got %v (%s), want the verdict of the cut's check, %v (%s)", m, seed, w.cut, r.Verdict, r.Detail, ours.Verdict, ours.Detail)
 			}
 		}
 	}
@@ -163,14 +163,14 @@ func TestFalsifiedHistoriesHaveNoOrder(t *testing.T) {
 				done++
 				if r := (check.Linearizable{}).Judge(w.ev); r.Verdict != harness.Violated && (m < snapshot || w.check().Judge(w.ev).Verdict != harness.Violated) {
 					if missed++; missed <= 4 {
-						t.Errorf("%s: mode %d seed %d R=%d: %v: %s", name, m, seed, w.cut, r.Verdict, r.Detail)
+						t.Errorf("%s: mode %d, seed %d, cut %d: got %v (%s), want violated", name, m, seed, w.cut, r.Verdict, r.Detail)
 					}
 				}
 			}
 		}
 		t.Logf("%s: %d falsified, %d missed", name, done, missed)
 		if done == 0 {
-			t.Errorf("%s: nothing was falsified, so nothing was shown", name)
+			t.Errorf("%s: got no falsified history, want at least one", name)
 		}
 	}
 }

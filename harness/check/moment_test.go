@@ -174,7 +174,7 @@ func TestWithoutAnAnswerOfTheNewHistoryTermsTellNothing(t *testing.T) {
 		}
 	}
 	if r := atSurvivor.Judge(ev); r.Verdict != harness.Inconclusive {
-		t.Errorf("%s: %s", r.Verdict, r.Detail)
+		t.Errorf("got %s (%s), want inconclusive", r.Verdict, r.Detail)
 	}
 }
 

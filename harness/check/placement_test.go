@@ -90,7 +90,7 @@ func TestUnseenDeletionThatWasKeptIsNoViolation(t *testing.T) {
 	b.add(read)
 	delete(b.final, key)
 	if r := (check.Linearizable{}).Judge(ev); r.Verdict == harness.Violated {
-		t.Errorf("got a violation in a true history: %s", r.Detail)
+		t.Errorf("got the violation %q, want none in a true history", r.Detail)
 	}
 }
 
@@ -100,7 +100,7 @@ func TestWatcherThatHangsAtTheCutCausesNoViolation(t *testing.T) {
 			w := (&world{careful: true}).begin(seed, m)
 			w.seen = slices.DeleteFunc(w.seen, func(e harness.WatchEvent) bool { return e.Revision > w.cut })
 			if r := (check.Linearizable{}).Judge(w.ev); r.Verdict == harness.Violated {
-				t.Errorf("mode %d seed %d: got a violation in a true history: %s", m, seed, r.Detail)
+				t.Errorf("mode %d, seed %d: got the violation %q, want none in a true history", m, seed, r.Detail)
 			}
 		}
 	}

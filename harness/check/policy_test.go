@@ -169,7 +169,7 @@ func TestBoundIsReportedWithTheLoss(t *testing.T) {
 		all(begun(c.at), cutAt(40))(ev, b)
 		r := bounded.Judge(ev)
 		if r.Verdict != c.want || r.Loss == nil || r.Loss.Bound != 1100*time.Millisecond || r.Loss.LostWrites != 32 || r.Loss.LostSpan != 940*time.Millisecond {
-			t.Errorf("a backup begun at %v: %s, %+v", c.at, r.Verdict, r.Loss)
+			t.Errorf("a backup begun at %v: got %s and %+v, want %s, a bound of 1.1s, and 32 lost writes in 940ms", c.at, r.Verdict, r.Loss, c.want)
 		}
 	}
 }

@@ -89,7 +89,7 @@ func TestARevisionHandedOutTwiceNamesBothRequests(t *testing.T) {
 	}
 	for _, text := range r.Offending {
 		if strings.Count(text, "acked at") != 2 {
-			t.Errorf("two operations should be named: %s", text)
+			t.Errorf("got %q, want two operations in it", text)
 		}
 	}
 }

@@ -31,18 +31,18 @@ func TestStoredChecksRoundTrip(t *testing.T) {
 			}
 			loaded, err := check.Load(read)
 			if err != nil {
-				t.Fatalf("%d: %s: %v", i, text, err)
+				t.Fatalf("check %d: load %s: %v", i, text, err)
 			}
 			if !reflect.DeepEqual(loaded, c) {
-				t.Errorf("%#v comes back as %#v", c, loaded)
+				t.Errorf("got %#v, want %#v", loaded, c)
 			}
 			if diff := cmp.Diff(c.Needs(), loaded.Needs()); diff != "" || loaded.Claim() != c.Claim() || read.Kind != kind {
-				t.Errorf("%s comes back as %q, %q %s", text, read.Kind, loaded.Claim(), diff)
+				t.Errorf("%s: got %q and %q, want %q and %q; trials (-want +got):\n%s", text, read.Kind, loaded.Claim(), kind, c.Claim(), diff)
 			}
 		}
 	}
 	if len(names) != len(zero) {
-		t.Errorf("%d checks have %d names", len(zero), len(names))
+		t.Errorf("got %d distinct names, want %d, one for each check", len(names), len(zero))
 	}
 }
 
@@ -52,7 +52,7 @@ func TestOlderParametersAreLoaded(t *testing.T) {
 	for params, was := range map[string]harness.Check{`{"Host":"m3"}`: another, `{}`: stopped} {
 		loaded, err := check.Load(harness.StoredCheck{Kind: harness.Promise, Name: was.Name(), Params: json.RawMessage(params)})
 		if err != nil || loaded != was {
-			t.Errorf("%s: %#v, %v", was.Name(), loaded, err)
+			t.Errorf("%s: got %#v, %v, want %#v", was.Name(), loaded, err, was)
 		}
 	}
 }
@@ -64,7 +64,7 @@ func TestHonestChecksHaveParameters(t *testing.T) {
 		kind := reflect.TypeOf(c)
 		for f := range kind.NumField() {
 			if kind.Field(f).IsExported() && reflect.ValueOf(c).Field(f).IsZero() {
-				t.Errorf("%s: %s is zero", check.All()[i].Name(), kind.Field(f).Name)
+				t.Errorf("%s: got the zero value for %s, want another value", check.All()[i].Name(), kind.Field(f).Name)
 			}
 		}
 	}
@@ -93,12 +93,12 @@ func TestUnknownChecksAndParametersAreRefused(t *testing.T) {
 		stored := harness.StoredCheck{Kind: harness.FindingKind(c.kind), Name: c.name, Params: json.RawMessage(c.params)}
 		loaded, err := check.Load(stored)
 		if err == nil {
-			t.Errorf("%s %s is loaded as %#v", c.name, c.params, loaded)
+			t.Errorf("%s %s: got %#v, want an error", c.name, c.params, loaded)
 		} else if !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s %s: %v, want …%s…", c.name, c.params, err, c.says)
 		}
 	}
 	if stored, err := check.Store("promis", check.NothingLost{}); err == nil {
-		t.Errorf("stored as %v", stored)
+		t.Errorf("got %v, want an error for an unknown kind", stored)
 	}
 }

@@ -19,7 +19,7 @@ func TestTrueHistoriesAreHeld(t *testing.T) {
 			r := w.check().Judge(w.ev)
 			if r.Verdict != harness.Held {
 				if bad++; bad <= 3 {
-					t.Errorf("mode %d seed %d: R=%d: %v: %s", m, seed, w.cut, r.Verdict, r.Detail)
+					t.Errorf("mode %d, seed %d, cut %d: got %v (%s), want held", m, seed, w.cut, r.Verdict, r.Detail)
 				}
 				continue
 			}
@@ -27,7 +27,7 @@ func TestTrueHistoriesAreHeld(t *testing.T) {
 			// from one that was overwritten: the loss is never told too high.
 			if lost := w.lost(); r.Loss == nil || r.Loss.LostWrites > lost || w.replaced && m != survivor && r.Loss.LostWrites != lost {
 				if bad++; bad <= 3 {
-					t.Errorf("mode %d seed %d: R=%d: loss %+v, truly lost %d", m, seed, w.cut, r.Loss, lost)
+					t.Errorf("mode %d, seed %d, cut %d: got the loss %+v, want %d lost writes", m, seed, w.cut, r.Loss, lost)
 				}
 			}
 		}
@@ -264,7 +264,7 @@ func TestFalsifiedHistoriesAreViolated(t *testing.T) {
 				done++
 				if r := w.check().Judge(w.ev); r.Verdict != harness.Violated {
 					if missed++; missed <= 2 {
-						t.Errorf("%s: mode %d seed %d R=%d: %v: %s", name, m, seed, w.cut, r.Verdict, r.Detail)
+						t.Errorf("%s: mode %d, seed %d, cut %d: got %v (%s), want violated", name, m, seed, w.cut, r.Verdict, r.Detail)
 					}
 				}
 			}
@@ -272,7 +272,7 @@ func TestFalsifiedHistoriesAreViolated(t *testing.T) {
 			ever += done
 		}
 		if ever == 0 {
-			t.Errorf("%s: nothing was falsified, so nothing was shown", name)
+			t.Errorf("%s: got no falsified history, want at least one", name)
 		}
 	}
 }

@@ -90,7 +90,7 @@ func TestCredentialsThatMayOnlyGetOneKey(t *testing.T) {
 	}
 	defer s.Close()
 	if !s.Taken.Equal(taken) || s.Bytes != int64(len(content)) {
-		t.Errorf("it has %d bytes from %v", s.Bytes, s.Taken)
+		t.Errorf("got %d bytes from %v, want %d from %v", s.Bytes, s.Taken, len(content), taken)
 	}
 	if _, err := fetchFrom(t, "s3://backups/etcd/latest.db", q); err != nil {
 		t.Error(err)
@@ -131,7 +131,7 @@ func TestArchivedObjects(t *testing.T) {
 				}
 			})
 			if got, err := fetchFrom(t, "s3://backups", q); c.readable && (err != nil || got != "b.db") {
-				t.Errorf("took %q: %v", got, err)
+				t.Errorf("got %q, %v, want b.db", got, err)
 			} else if !c.readable && (err == nil || IsUnfit(err) || !strings.Contains(err.Error(), c.err)) {
 				t.Errorf("took %q, want an error with %q: %v", got, c.err, err)
 			}

@@ -57,7 +57,7 @@ func TestOnlyTheNewestOfOneSeriesIsOpened(t *testing.T) {
 	opened := map[string]int{}
 	s, err := chooseFrom(t.Context(), "here", listed(good(t, 10), opened, "3.db", "3.log", "2.db", "2.log", "1.db"), Query{})
 	if err != nil || s.Object != "3.db" || len(opened) != 1 || opened["3.db"] != 1 {
-		t.Errorf("%+v, %v, opened %v", s, err, opened)
+		t.Errorf("got %+v, %v after opening %v, want 3.db after opening only that file, once", s, err, opened)
 	}
 }
 
@@ -80,11 +80,11 @@ func TestArchivedBackups(t *testing.T) {
 	all[0].bytes, all[1].archived, all[2].archived = int64(len(content)), "GLACIER", "GLACIER"
 	s, err := chooseFrom(t.Context(), "here", slices.Clone(all), Query{Random: true})
 	if err != nil || s.Object != "3.db" || !slices.Equal(s.Notes, []string{"the random pick passed over 2 archived files"}) {
-		t.Errorf("%+v, %v", s, err)
+		t.Errorf("got %+v, %v, want 3.db with a note on 2 archived files", s, err)
 	}
 	all[0].archived, all[1].archived = "GLACIER", ""
 	if _, err := chooseFrom(t.Context(), "here", all, Query{}); err == nil || IsNone(err) || !strings.Contains(err.Error(), "3.db in here: it is archived: GLACIER") {
-		t.Errorf("the newest is archived: %v", err)
+		t.Errorf("got %v, want an error that 3.db is archived", err)
 	}
 }
 

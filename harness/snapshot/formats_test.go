@@ -147,7 +147,7 @@ func expectWhole(t *testing.T, file, want []byte, u snapshot.Unpacking, layers s
 		t.Errorf("%d bytes, want %d in %q: %+v", len(got), len(want), layers, c)
 	}
 	if id, err := unwrap.Identify(t.Context(), bytes.NewReader(file), unwrap.Options(u)); err != nil || id.Kind != unwrap.Snapshot || strings.Join(id.Layers, ", ") != layers {
-		t.Errorf("identified as %d in %q, %v", id.Kind, id.Layers, err)
+		t.Errorf("got kind %d in %q, %v, want a snapshot in %q", id.Kind, id.Layers, err, layers)
 	}
 }
 
@@ -213,13 +213,13 @@ func TestEveryWrappingIsOpenedToItsEnd(t *testing.T) {
 		file := asGzip(asTar(entry{"etcd/member/wal/0-0.wal", wal}, entry{"etcd/member/snap/db", bare}))
 		expectError(t, file, u, true, "no checksum at its end")
 		if c, err := fetch(t.Context(), t, file, snapshot.Options{SkipHashCheck: true}); err != nil || c.Bytes != int64(len(bare)) {
-			t.Errorf("%+v, %v", c, err)
+			t.Errorf("got %+v, %v, want a copy of %d bytes", c, err, len(bare))
 		}
 	})
 	t.Run("for a preload", func(t *testing.T) {
 		path, err := snapshot.File(t.Context(), onDisk(t, asGzip(k0s)), snapshot.Query{}, filepath.Join(t.TempDir(), "copy"))
 		if err != nil || !bytes.Equal(must(os.ReadFile(path)), db) {
-			t.Errorf("%s, %v", path, err)
+			t.Errorf("got %q, %v, want a file with the database", path, err)
 		}
 	})
 }
@@ -292,7 +292,7 @@ func TestKeysOfAge(t *testing.T) {
 	expectError(t, file, snapshot.Unpacking{AgeIdentity: filepath.Join(t.TempDir(), "none")}, false, "no such file")
 	_, err := fetch(t.Context(), t, file, snapshot.Options{Unpacking: key("my-secret-word")})
 	if err == nil || snapshot.IsUnfit(err) || strings.Contains(err.Error(), "my-secret-word") {
-		t.Errorf("a malformed key: %v", err)
+		t.Errorf("a malformed key: got %v, want an error that neither blames the backup nor shows the key", err)
 	}
 }
 
@@ -337,7 +337,7 @@ func TestACommandEndsWithItsChildren(t *testing.T) {
 	}()
 	_, err := fetch(ctx, t, []byte("Salted__12345678"), snapshot.Options{Unpacking: snapshot.Unpacking{DecryptCommand: "sleep 600 3>'" + pipe + "' & wait"}})
 	if !errors.Is(err, context.Canceled) || snapshot.IsUnfit(err) {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want a cancellation that does not blame the backup", err)
 	}
 	<-ended
 }
@@ -351,7 +351,7 @@ func TestAnErrorOfTheSourceIsNoDamage(t *testing.T) {
 		for _, at := range []int{0, 3, 100, len(file) / 2, len(file) - 1} {
 			r := io.MultiReader(bytes.NewReader(file[:at]), iotest.ErrReader(io.ErrUnexpectedEOF))
 			if err := unwrap.Extract(t.Context(), r, o, unwrap.Snapshot, discard).Problem; !errors.Is(err, io.ErrUnexpectedEOF) || snapshot.IsUnfit(err) {
-				t.Errorf("file %d, at %d: %v", n, at, err)
+				t.Errorf("file %d, at %d: got %v, want an unexpected EOF that does not blame the backup", n, at, err)
 			}
 		}
 	}
@@ -362,7 +362,7 @@ func TestIdentifyReadsOnlyTheBeginning(t *testing.T) {
 	for n, file := range [][]byte{long, asGzip(asTar(entry{"x", long})), asZip(entry{"x", long})} {
 		r := bytes.NewReader(file)
 		if id, err := unwrap.Identify(t.Context(), r, unwrap.Options{}); err != nil || id.Kind != unwrap.Snapshot || r.Len() < 1<<20 {
-			t.Errorf("file %d: kind %d, %d bytes unread, %v", n, id.Kind, r.Len(), err)
+			t.Errorf("file %d: got kind %d with %d bytes unread, %v, want a snapshot with at least 1 MiB unread", n, id.Kind, r.Len(), err)
 		}
 	}
 }
@@ -377,11 +377,11 @@ func TestADeltaIsComparedWithItsChecksum(t *testing.T) {
 	whole := aDelta()
 	for n, wrap := range []func([]byte) []byte{bytes.Clone, asGzip, asZlib, asLZW} {
 		if err := unwrap.VerifyDelta(t.Context(), bytes.NewReader(wrap(whole)), unwrap.Options{}); err != nil {
-			t.Errorf("wrapping %d: %v", n, err)
+			t.Errorf("wrapping %d: got %v, want no error", n, err)
 		}
 		for _, file := range [][]byte{wrap(bytes.Replace(whole, []byte("7"), []byte("8"), 1)), wrap(whole)[:60], wrap(nil)} {
 			if err := unwrap.VerifyDelta(t.Context(), bytes.NewReader(file), unwrap.Options{}); !errors.Is(err, dataset.ErrDamaged) {
-				t.Errorf("wrapping %d, %q: %v", n, file, err)
+				t.Errorf("wrapping %d, %q: got %v, want ErrDamaged", n, file, err)
 			}
 		}
 	}
@@ -403,7 +403,7 @@ func TestAGzipAbove4GiBIsWhole(t *testing.T) {
 	must(packed.Write(sum.Sum(nil)))
 	check(packed.Close())
 	if c, err := fetch(t.Context(), t, file.Bytes(), snapshot.Options{}); err != nil || c.Bytes != 4<<30+int64(len(db)) {
-		t.Errorf("%+v, %v", c, err)
+		t.Errorf("got %+v, %v, want a copy of 4 GiB and %d bytes", c, err, len(db))
 	}
 }
 
@@ -416,7 +416,7 @@ func FuzzIdentify(f *testing.F) {
 	f.Fuzz(func(t *testing.T, file []byte) {
 		id, err := unwrap.Identify(t.Context(), bytes.NewReader(file), unwrap.Options{MaxBytes: 1 << 20})
 		if err == nil && (id.Kind == 0 || (id.Kind == unwrap.Snapshot) != (id.Problem == nil)) {
-			t.Errorf("kind %d, %v", id.Kind, id.Problem)
+			t.Errorf("got kind %d with the problem %v, want a snapshot without a problem, or another kind with one", id.Kind, id.Problem)
 		}
 	})
 }

@@ -62,10 +62,10 @@ func TestRcloneDecryptsByAConnectionString(t *testing.T) {
 	}
 	remote := fmt.Sprintf(":crypt,remote=':local:%s',password=%s:etcd", kept, strings.TrimSpace(string(password)))
 	if out, err := exec.Command("rclone", "copy", plain, remote).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
+		t.Fatalf("rclone copy: %v: %s", err, out)
 	}
 	if got, err := fetchFrom(t, "rclone:"+remote, Query{}); err != nil || got != "snapshot.db" {
-		t.Errorf("took %q: %v", got, err)
+		t.Errorf("got %q, %v, want snapshot.db", got, err)
 	}
 }
 
@@ -160,11 +160,11 @@ func TestRcloneEndsOnCloseAndWithItsContext(t *testing.T) {
 		if cancelled {
 			cancel()
 			if _, err := io.ReadAll(r); !errors.Is(err, context.Canceled) {
-				t.Errorf("the stream ended with %v", err)
+				t.Errorf("got %v at the end of the stream, want context.Canceled", err)
 			}
 		}
 		if err := r.Close(); err != nil || syscall.Kill(pid, 0) == nil {
-			t.Errorf("rclone still runs: %v", err)
+			t.Errorf("got %v from Close, want no error and rclone to have exited", err)
 		}
 	}
 }

@@ -269,7 +269,7 @@ func TestLocationSelectsAFileDirectoryOrPrefix(t *testing.T) {
 		"/x*":   "no backup in " + dir + "/x\nhint: ", "/none": "no such file", "/fifo": "not a regular file",
 	} {
 		if _, err := Locate(t.Context(), dir+location, Query{}); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "\nhint: ") {
-			t.Errorf("%s: %v", location, err)
+			t.Errorf("%s: got %v, want an error with %q and a hint", location, err, want)
 		}
 	}
 	bucket, o := served(t)
@@ -295,7 +295,7 @@ func TestABackupThatIsStillCopied(t *testing.T) {
 	defer s.Close()
 	go func() { _ = os.WriteFile(path, whole, 0o600) }()
 	if _, err := s.Fetch(t.Context(), Options{}); !errors.Is(err, ErrChanged) || IsUnfit(err) {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want an ErrChanged that does not blame the backup", err)
 	}
 }
 
@@ -313,7 +313,7 @@ func TestADatabaseWithoutChecksum(t *testing.T) {
 		}
 		c, err := s.Fetch(t.Context(), Options{SkipHashCheck: skip})
 		if (err == nil) != skip || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%v: %v", skip, err)
+			t.Errorf("SkipHashCheck=%v: got the error %v, want %q", skip, err, want)
 		}
 		if err = s.Close(); c.File != nil {
 			err = errors.Join(err, c.File.Close())

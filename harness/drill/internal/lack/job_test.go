@@ -50,7 +50,7 @@ func TestAJobsFailureIsDoubtedByItsEvidence(t *testing.T) {
 func TestAJobKeepsTheDoubtThatAnOlderVersionRecorded(t *testing.T) {
 	for _, trace := range []harness.JobTrace{{TestsMount: true}, {EndedAtTest: true}, {NotAFile: "/srv/log"}} {
 		if got, _ := OfJob(harness.BackupJobRecord{Trace: &trace, Failure: &harness.JobFailure{}}); got == "" {
-			t.Errorf("%+v: got no doubt", trace)
+			t.Errorf("%+v: got no doubt, want one", trace)
 		}
 	}
 }

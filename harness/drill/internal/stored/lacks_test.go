@@ -28,7 +28,7 @@ func TestAFatalLackExcusesEverythingButHarm(t *testing.T) {
 		ev.Runbook.Lacks = []harness.Lack{{Kind: harness.LacksProgram, Name: "kubectl", Fatal: c.fatal}}
 		findings := excuseLacks(ev, []harness.Finding{{Check: c.check, Kind: harness.Promise, Verdict: c.found}})
 		if got := harness.Judge(findings, false); got != c.want {
-			t.Errorf("%+v: got %v", c, got)
+			t.Errorf("%+v: got %v, want %v", c, got, c.want)
 		}
 	}
 }
@@ -57,7 +57,7 @@ func TestSightingsOverruleTheStoredDecision(t *testing.T) {
 		t.Errorf("got the doubt %q, want %q", got, want)
 	}
 	if len(ev.Runbook.FatalLacks()) > 0 || ev.BackupJob.Failure.Doubt != "" {
-		t.Error("judging changed the caller's evidence")
+		t.Error("got a fatal lack or a doubt in the caller's evidence, want it unchanged")
 	}
 }
 

@@ -11,16 +11,16 @@ import (
 func TestFirstLossGetsThePolicysBound(t *testing.T) {
 	a, b := harness.Loss{LostWrites: 1}, harness.Loss{LostWrites: 2, Bound: 5}
 	if got := lossOf(nil, nil); got != nil {
-		t.Errorf("%+v", got)
+		t.Errorf("no loss: got %+v, want nil", got)
 	}
 	if got := lossOf(nil, &b); *got != b {
-		t.Errorf("%+v", got)
+		t.Errorf("only the second loss: got %+v, want %+v", got, b)
 	}
 	if got := lossOf(&a, nil); *got != a {
-		t.Errorf("%+v", got)
+		t.Errorf("only the first loss: got %+v, want %+v", got, a)
 	}
 	if got := lossOf(&a, &b); *got != (harness.Loss{LostWrites: 1, Bound: 5}) {
-		t.Errorf("%+v", got)
+		t.Errorf("both losses: got %+v, want 1 lost write and the bound 5", got)
 	}
 }
 
