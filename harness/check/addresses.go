@@ -22,10 +22,13 @@ func (AddressesChanged) Claim() string { return "every host came back with its d
 // Judge compares each host's addresses, and looks for its boot.
 func (AddressesChanged) Judge(ev *harness.Evidence) harness.Result {
 	return seenOnEach(ev, harness.Everyone, func(host string, struck, began time.Duration) string {
-		is, _ := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host })
-		booted := func(p harness.PowerRecord) bool { return p.Host == host && p.On && p.At >= struck && p.At <= began }
+		siteHost, _ := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host })
+		booted := func(p harness.PowerRecord) bool {
+			inTime := p.At >= struck && p.At <= began
+			return p.Host == host && p.On && inTime
+		}
 		switch {
-		case is.FormerAddress == is.NewAddress:
+		case siteHost.FormerAddress == siteHost.NewAddress:
 			return host + " was not seen to get a new address"
 		case !slices.ContainsFunc(ev.Power, booted):
 			return host + " was not seen to boot between the strike and the procedure"
@@ -51,6 +54,7 @@ func (OldAddressesUnused) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Hosts) == 0 || !slices.ContainsFunc(ev.Site, func(h harness.SiteHost) bool { return h.FormerAddress != "" }) {
 		return notSeen("no host was seen to get a new address")
 	}
+
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		after := ev.Settings.After.Members[host]

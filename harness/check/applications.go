@@ -67,6 +67,7 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 	if len(ev.Applications) == 0 {
 		return notSeen("no application was checked")
 	}
+
 	var down, unseen, up []string
 	for _, app := range ev.Applications {
 		switch w := app.Wait(stage); {
@@ -99,6 +100,7 @@ func mayHaveWaitedForRevision(gap *harness.RevisionGap, app harness.ApplicationR
 	if gap.Closed == 0 || gap.Closed > w.Until {
 		return false
 	}
+
 	worked := false
 	for _, state := range app.States {
 		if state.At <= gap.Closed {

@@ -19,7 +19,7 @@ type BackupJobDelivers struct{ none }
 // Name is backup-job-delivers.
 func (BackupJobDelivers) Name() string { return "backup-job-delivers" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (BackupJobDelivers) Claim() string {
 	return "the backup job leaves a usable backup of the current data"
 }
@@ -37,7 +37,7 @@ func (BackupJobDelivers) Judge(ev *harness.Evidence) harness.Result {
 	}
 }
 
-// endOfJob returns the strike, or else the end of the machine's record.
+// endOfJob returns the time of the strike. Without a strike, it returns the end of the machine's record.
 func endOfJob(ev *harness.Evidence) time.Duration {
 	end, struck := ev.At(harness.Struck)
 	if struck {
@@ -59,6 +59,7 @@ func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Del
 	if f.Output != "" {
 		text += "; it printed: " + f.Output
 	}
+
 	starved := delay.StarvedAtTheEnd(m, f.Begun, f.Begun+f.Took)
 	switch {
 	case f.Doubt != "" && f.File != "":
@@ -77,7 +78,8 @@ func judgeJobFailure(f *harness.JobFailure, m harness.MachineRecord, d delay.Del
 // the failed run is not recorded, so a shortage of CPU counts only together with a stall.
 func mayBeThisMachine(problem string, d delay.Delay) bool {
 	timedOut := strings.Contains(problem, "deadline exceeded")
-	return isDiskFull(problem) || (timedOut && d.MayHaveStalled() && d.ExplainsTimeout())
+	delayExplains := d.MayHaveStalled() && d.ExplainsTimeout()
+	return isDiskFull(problem) || (timedOut && delayExplains)
 }
 
 func isDiskFull(problem string) bool {
@@ -90,7 +92,7 @@ type BackupSurvives struct{ none }
 // Name is backup-survives.
 func (BackupSurvives) Name() string { return "backup-survives" }
 
-// Claim says what Held affirms.
+// Claim returns the statement that Held affirms.
 func (BackupSurvives) Claim() string { return "the disaster leaves a backup" }
 
 // Judge counts the files that were lost.
@@ -98,12 +100,14 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
 		return notSeen("no file of the backup job was seen at the strike")
 	}
+
 	var lostOn []string
 	for _, f := range ev.BackupJob.Files {
 		if f.Lost {
 			lostOn = append(lostOn, cmp.Or(f.Host, "S3"))
 		}
 	}
+
 	all, hosts := len(ev.BackupJob.Files), words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
 	switch len(lostOn) {
 	case 0:

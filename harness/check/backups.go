@@ -24,12 +24,14 @@ func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 	if !ok {
 		return notSeen("the procedure never began")
 	}
+
 	var wrong, missing []string
 	whole := 0
 	for _, b := range ev.Backups {
 		if !b.KeptAt(began) {
 			continue
 		}
+
 		was, looked := ev.KeptAsBegan(b.Name)
 		if !looked {
 			was.Error = "it was not checked"
@@ -40,19 +42,21 @@ func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 				is = k
 			}
 		}
+
 		switch harm := ev.Harmed(b); {
 		case harm != "":
 			wrong = append(wrong, harm)
 		case was.Error != "":
 			missing = append(missing, fmt.Sprintf("whether %s was intact when the procedure began is not known: %s", b.Name, was.Error))
 		case !was.Whole(b):
-			// The recovery found it so, and is not to blame for it.
+			// The backup was already damaged, so the recovery is not to blame.
 		case is.Error != "":
 			missing = append(missing, fmt.Sprintf("whether %s is still intact is not known: %s", b.Name, is.Error))
 		default:
 			whole++
 		}
 	}
+
 	if len(wrong)+len(missing)+whole == 0 {
 		return notSeen("no backup was intact when the procedure began")
 	}

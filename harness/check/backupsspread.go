@@ -23,6 +23,7 @@ func (BackupsSpread) Judge(ev *harness.Evidence) harness.Result {
 	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
 		return notSeen("no file of the backup job was seen at the strike")
 	}
+
 	var holders []string
 	for _, f := range ev.BackupJob.Files {
 		if !slices.Contains(ev.BornHosts, f.Host) {
@@ -31,6 +32,7 @@ func (BackupsSpread) Judge(ev *harness.Evidence) harness.Result {
 		holders = append(holders, f.Host)
 	}
 	holders = slices.Compact(slices.Sorted(slices.Values(holders)))
+
 	lost := 0
 	for _, host := range ev.BornHosts {
 		if at, gone := ev.Gone[host]; gone && at <= ev.Marks[harness.ProcedureBegan] {

@@ -8,14 +8,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// These checks are for manual recoveries, by a runbook or by a team. Only they can get this wrong.
+// These checks are for manual recoveries, by a runbook or by a team. A documented procedure cannot make these mistakes.
 
 // ManifestsSound holds when a kubelet would run the same etcd from the manifests on each host, now and after a restart.
 type ManifestsSound struct {
 	none
-	// Units: the hosts have etcd as a unit of systemd, and not as a static Pod.
+	// Units is true if etcd runs as a systemd unit, and not as a static Pod.
 	Units bool `json:",omitempty"`
-	// Containers: the hosts have etcd in Docker.
+	// Containers is true if etcd runs in Docker.
 	Containers bool `json:",omitempty"`
 }
 
@@ -41,6 +41,7 @@ func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 	} else if c.Containers {
 		files = "containers"
 	}
+
 	var wrong []string
 	seen := 0
 	for _, h := range ev.Site {
@@ -51,6 +52,7 @@ func (c ManifestsSound) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("on %s %s", h.Host, h.Problem))
 		}
 	}
+
 	var missing []string
 	if seen == 0 || seen < len(ev.Hosts) {
 		missing = append(missing, fmt.Sprintf("the %s of only %d of %d hosts were read", files, seen, len(ev.Hosts)))
@@ -79,6 +81,7 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 	if len(left) == 0 {
 		return held("nothing was left running")
 	}
+
 	var programs, still []string
 	for _, l := range left {
 		programs = append(programs, l.String())
@@ -86,6 +89,7 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 			still = append(still, l.String())
 		}
 	}
+
 	var harm []string
 	for _, e := range ev.Exits {
 		if e.At > ended && e.Asked {
@@ -97,6 +101,7 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 			harm = append(harm, fmt.Sprintf("%s was powered off at %.1f s", p.Host, p.At.Seconds()))
 		}
 	}
+
 	switch {
 	case len(harm) > 0:
 		return violated(slices.Concat(harm, programs), "after the recovery had ended %s; it had left this running: %s", harm[0], strings.Join(programs, "; "))
@@ -116,13 +121,14 @@ func (EndpointsComplete) Name() string { return "endpoints-complete" }
 // Claim returns the statement that Held affirms.
 func (EndpointsComplete) Claim() string { return "clients were given the endpoints of all members" }
 
-// Judge compares where clients were pointed with the members.
+// Judge compares the endpoints that clients were given with the members.
 func (EndpointsComplete) Judge(ev *harness.Evidence) harness.Result {
 	announced := ev.Procedure.Announced
 	views, _ := heard(ev, ev.Hosts)
 	if len(announced) == 0 || len(views) == 0 {
 		return notSeen("the clients' endpoints or the member list were not seen")
 	}
+
 	var unknown []string
 	for _, v := range views {
 		if !slices.Contains(announced, v.Host) {

@@ -19,15 +19,16 @@ func (CachesFresh) Name() string { return "caches-fresh" }
 // Claim returns the statement that Held affirms.
 func (CachesFresh) Claim() string { return "every long-lived client's cache matches the cluster" }
 
-// Judge reads how each differed from the cluster after the traffic had ended.
+// Judge reads how each cache differed from the cluster after the traffic had ended.
 func (CachesFresh) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok || len(ev.Caches) == 0 {
 		return notSeen("no long-lived client was running at the strike")
 	}
+
 	var stale, wrong, unseen, fresh []string
 	for i, c := range ev.Caches {
-		if ev.Kubernetes == nil { // the components that they stand for did not run
+		if ev.Kubernetes == nil { // the caches are named after Kubernetes components, which did not run
 			c.Name = fmt.Sprintf("client %d", i+1)
 		}
 		switch found := c.Compared; {
@@ -46,13 +47,14 @@ func (CachesFresh) Judge(ev *harness.Evidence) harness.Result {
 			fresh = append(fresh, fmt.Sprintf("%s holds all %d keys%s", c.Name, found.Keys, past(c)))
 		}
 	}
+
 	if len(stale) > 0 {
 		return violated(wrong, "%s", strings.Join(stale, "; "))
 	}
 	return conclude(nil, unseen, "%s", strings.Join(fresh, "; "))
 }
 
-// past says when and why a cache last listed again, and for how long it was stale.
+// past describes when and why a cache last listed its keys again, and for how long it was stale.
 func past(c harness.CacheRecord) (text string) {
 	if n := len(c.Lists); n > 1 {
 		text = fmt.Sprintf("; it listed again (%s) at %.2f s", c.Lists[n-1].Reason, c.Lists[n-1].At.Seconds())

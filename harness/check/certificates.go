@@ -55,12 +55,14 @@ func (CertificatesValid) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.CertificatesAfter) == 0 {
 		return notSeen("the certificates were not looked at")
 	}
+
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		if !slices.ContainsFunc(ev.CertificatesAfter, func(c harness.Certificate) bool { return c.Host == host }) {
 			missing = append(missing, "the certificates of "+host+" were not looked at")
 		}
 	}
+
 	least := ev.CertificatesAfter[0].Left
 	for _, c := range ev.CertificatesAfter {
 		least = min(least, c.Left)

@@ -31,26 +31,28 @@ func (ComplicationStruck) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s", c.Text)
 }
 
-// spoiled reports whether a complication has hit this backup.
+// spoiled reports whether a complication has affected this backup, or another of the same run.
 func spoiled(ev *harness.Evidence, b harness.Backup) bool {
 	return ev.Complication != nil && slices.ContainsFunc(ev.Backups, func(hit harness.Backup) bool {
 		return hit.Name == ev.Complication.Backup && hit.SameRun(b)
 	})
 }
 
-// withoutAbsent takes a host that a complication kept away out of the member lists, and out of the expected hosts. A
-// recovery may remove its member, or keep it for later.
+// withoutAbsent removes a host that a complication made unavailable from the member lists and from the expected hosts,
+// because a recovery may either remove its member or keep it for later.
 func withoutAbsent(ev *harness.Evidence, hosts []string) (*harness.Evidence, []string) {
 	if ev.Complication == nil || !ev.Complication.Absent {
 		return ev, hosts
 	}
 	absent := ev.Complication.Host
 	at, _ := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == absent })
+
 	rest := *ev
 	rest.After = slices.Clone(ev.After)
 	for i, v := range rest.After {
 		rest.After[i].Members = slices.DeleteFunc(slices.Clone(v.Members), func(m harness.Member) bool {
-			return m.Name == memberOn(ev, absent) || m.Name == "" && slices.Contains(m.PeerURLs, at.PeerURL)
+			isUnstartedThere := m.Name == "" && slices.Contains(m.PeerURLs, at.PeerURL)
+			return m.Name == memberOn(ev, absent) || isUnstartedThere
 		})
 	}
 	return &rest, slices.DeleteFunc(hosts, func(host string) bool { return host == absent })

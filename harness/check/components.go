@@ -25,22 +25,28 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 	if _, collected := ev.At(harness.Collected); !collected {
 		return notSeen("the drill did not reach its end")
 	}
+
 	runs := maps.Collect(maps.All(ev.Components)) // unlike a clone, it is never nil
 	if ev.Kubernetes != nil {
 		for _, e := range ev.Kubernetes.Components {
 			runs[e.Component] = e.Started
 		}
 	}
+
 	var stopped, exited []string
 	for _, name := range slices.Sorted(maps.Keys(ev.Components)) {
-		switch host := componentHost(ev, name); {
-		case runs[name], slices.Contains(ev.BornHosts, host) && !slices.Contains(ev.Hosts, host): // the host has left the cluster
-		case ev.Components[name]:
+		host := componentHost(ev, name)
+		hostLeftCluster := slices.Contains(ev.BornHosts, host) && !slices.Contains(ev.Hosts, host)
+		if runs[name] || hostLeftCluster {
+			continue
+		}
+		if ev.Components[name] {
 			exited = append(exited, name+" was started again, but has exited")
-		default:
+		} else {
 			stopped = append(stopped, name)
 		}
 	}
+
 	if len(stopped) > 0 {
 		return violated(nil, "the recovery left %s stopped", words.And(stopped))
 	}
@@ -55,6 +61,6 @@ func componentHost(ev *harness.Evidence, name string) string {
 	if ev.ComponentHosts != nil {
 		return ev.ComponentHosts[name]
 	}
-	_, host, _ := strings.Cut(name, " on ") // evidence of older versions has it only there
+	_, host, _ := strings.Cut(name, " on ") // evidence of older versions has the host only in the component's name
 	return host
 }

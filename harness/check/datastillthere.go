@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// DataStillThere holds when nothing is lost for good, whatever became of the recovery. Either the cluster serves the
+// DataStillThere holds when nothing is permanently lost, however the recovery ended. Either the cluster serves the
 // data, or the recovery's source is still there: the fetched backup if the scenario allows losing the writes after it,
 // and otherwise the members' data. It is for recoveries that are interrupted, or have a complication.
 // With a complication, a backup counts only if nothing else is left, because it lacks the writes after it.
@@ -20,8 +20,8 @@ import (
 // cluster that served before the recovery is not down.
 type DataStillThere struct {
 	none
-	// OnDisks: the disaster leaves every acknowledged write on the members' disks, even if no member answers. A backup
-	// is then never enough.
+	// OnDisks is true if the disaster leaves every acknowledged write on the members' disks, even if no member answers.
+	// A backup is then never enough.
 	OnDisks bool `json:",omitempty"`
 	// Promised is the scenario's promise about the data, if the recovery stopped at a complication. Absent in evidence of
 	// older versions.
@@ -64,18 +64,21 @@ func (c DataStillThere) judgeData(ev *harness.Evidence) harness.Result {
 func (c DataStillThere) source(ev *harness.Evidence) harness.Result {
 	_, quorumLost := ev.At(harness.QuorumLost)
 	_, needsSurvivor := promisedData(ev).(CutAtSurvivor)
-	complicated, answered := ev.Complication != nil, len(ev.Survivors) > 0
+	survivorAnswered := len(ev.Survivors) > 0
+	needsMemberData := c.OnDisks || needsSurvivor
+
 	switch {
-	case c.OnDisks && (!answered || quorumLost):
+	case c.OnDisks && (!survivorAnswered || quorumLost):
 		return disksStillThere(ev)
-	case complicated && !answered, !complicated && !c.OnDisks && !needsSurvivor && backupFetched(ev):
+	case ev.Complication != nil && !survivorAnswered,
+		ev.Complication == nil && !needsMemberData && backupFetched(ev):
 		return backupStillThere(ev, newestIntact(ev))
 	}
 	return copyStillThere(ev)
 }
 
-// withServedData corrects the finding about the source, by the writes that the cluster serves after an interruption. It
-// may lack only those that the scenario gives up.
+// withServedData adjusts the result for the source to the writes that the cluster serves after an interruption. The cluster
+// may lack only the writes that the scenario allows it to lose.
 func withServedData(ev *harness.Evidence, source harness.Result) harness.Result {
 	served := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if served.Verdict == harness.Held && served.Loss.LostWrites > 0 {
@@ -92,7 +95,7 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	return source
 }
 
-// lackingWrites adds to the finding of intact data that the cluster serves without some of them.
+// lackingWrites adds to a Held result that the cluster serves without some acknowledged writes.
 func lackingWrites(r harness.Result) harness.Result {
 	if r.Verdict == harness.Held {
 		r.Outcome = harness.WritesLost
@@ -127,8 +130,8 @@ func promisedData(ev *harness.Evidence) harness.Check {
 	return NothingLost{}
 }
 
-// backupFetched reports whether a backup was fetched since the procedure began. On real hosts it lies there before, and
-// counts if the recovery may lose the writes after it.
+// backupFetched reports whether a backup was fetched since the procedure began. On real hosts the backup is put in place
+// earlier, and counts if the recovery may lose the writes after it.
 func backupFetched(ev *harness.Evidence) bool {
 	began, _ := ev.At(harness.ProcedureBegan)
 	placed := ev.Cluster != "" && slices.ContainsFunc(ev.Checks, func(c harness.StoredCheck) bool {
@@ -141,7 +144,9 @@ func backupFetched(ev *harness.Evidence) bool {
 func newestIntact(ev *harness.Evidence) (newest harness.Backup) {
 	began, _ := ev.At(harness.ProcedureBegan)
 	for _, b := range ev.Backups {
-		if was, looked := ev.KeptAsBegan(b.Name); looked && was.Whole(b) && b.KeptAt(began) && b.Begun >= newest.Begun && !followsDeletion(ev, b) {
+		was, checked := ev.KeptAsBegan(b.Name)
+		intact := checked && was.Whole(b) && b.KeptAt(began)
+		if intact && b.Begun >= newest.Begun && !followsDeletion(ev, b) {
 			newest = b
 		}
 	}
@@ -162,7 +167,7 @@ func backupStillThere(ev *harness.Evidence, b harness.Backup) harness.Result {
 	return held("%s is still in the store", b.Name)
 }
 
-// copyStillThere looks for the data of the members that had most after the strike.
+// copyStillThere looks for the data of the members that had the highest revision after the strike.
 func copyStillThere(ev *harness.Evidence) harness.Result {
 	var revision int64
 	for _, s := range ev.Survivors {
@@ -172,6 +177,7 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 	if len(origins) == 0 {
 		return notSeen("no data were seen on a member that answered between the strike and the procedure")
 	}
+
 	for _, is := range ev.CopiesAfter {
 		switch where := is.Host + ":" + is.Path; {
 		case slices.ContainsFunc(origins, func(was harness.DataCopy) bool { return was.LogHead == is.LogHead }):
@@ -183,8 +189,8 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 	return notFound(ev, origins, revision)
 }
 
-// disksStillThere looks for the data of so many members that one of them was in each quorum. It is not known which
-// member has the last writes.
+// disksStillThere looks for the data of enough members that every quorum includes one of them, because it is not known
+// which member has the last writes.
 func disksStillThere(ev *harness.Evidence) harness.Result {
 	var left, gone []string
 	origins := slices.DeleteFunc(slices.Clone(ev.CopiesBegan), func(c harness.DataCopy) bool { return c.LogHead == "" })
@@ -195,11 +201,14 @@ func disksStillThere(ev *harness.Evidence) harness.Result {
 			gone = append(gone, was.Host)
 		}
 	}
-	unsearched, partly := find(ev.CopiesBegan, func(c harness.DataCopy) bool { return c.Error != "" })
+
+	unsearched, searchFailed := find(ev.CopiesBegan, func(c harness.DataCopy) bool { return c.Error != "" })
+	allAreLeft := len(gone) == 0 && !searchFailed
+	overlapsEveryQuorum := 2*len(left) >= len(ev.BornHosts)
 	switch {
 	case len(origins) == 0:
 		return notSeen("no member's data were seen when the procedure began")
-	case len(gone) == 0 && !partly || 2*len(left) >= len(ev.BornHosts):
+	case allAreLeft || overlapsEveryQuorum:
 		return held("the data of %s are still there", words.And(left))
 	case len(gone) == 0:
 		return notSeen("the data of %s may lack the last writes, and %s could not be searched when the procedure began: %s",
@@ -225,6 +234,7 @@ func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) 
 			unsure = append(unsure, fmt.Sprintf("%s has revision %d, and whether it has the data is not known", where, is.Revision))
 		}
 	}
+
 	if _, collected := ev.At(harness.Collected); ev.CopiesAfter == nil && (ev.Complication == nil || !collected) {
 		unsure = append(unsure, "the hosts were not searched at the end")
 	}
@@ -234,6 +244,7 @@ func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) 
 	if len(unsure) > 0 {
 		return notSeen("the data that the recovery started from were not found: %s", strings.Join(unsure, "; "))
 	}
+
 	lost := fmt.Sprintf("the data of %s are on no host any more", origins[0].Host)
 	for _, s := range ev.Steps {
 		if s.DataVanished && slices.ContainsFunc(origins, func(c harness.DataCopy) bool { return c.Host == s.Host }) {
@@ -244,7 +255,7 @@ func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) 
 }
 
 // originsOf returns the data directories of the members that had this revision after the strike. If a cluster with a
-// complication kept its quorum, it returns the directories of all members that nothing has hit.
+// complication kept its quorum, it returns the directories of all members that no fault has affected.
 func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 	var fullest, unharmed []harness.DataCopy
 	for _, c := range ev.CopiesBegan {
@@ -254,13 +265,14 @@ func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 		if slices.ContainsFunc(ev.Survivors, func(s harness.SurvivorRead) bool { return s.Host == c.Host && s.Revision == revision }) {
 			fullest = append(fullest, c)
 		}
-		hit := func(f harness.FaultRecord) bool { // a deletion only goes through a host
+		hit := func(f harness.FaultRecord) bool { // a deletion is sent through a host, but does not damage it
 			return slices.Contains(f.Hosts, c.Host) && (ev.Deletion == nil || f.By != "")
 		}
 		if !slices.ContainsFunc(ev.Faults, hit) {
 			unharmed = append(unharmed, c)
 		}
 	}
+
 	if _, lost := ev.At(harness.QuorumLost); ev.Complication != nil && !lost && len(unharmed) > 0 {
 		return unharmed
 	}
@@ -270,7 +282,7 @@ func originsOf(ev *harness.Evidence, revision int64) []harness.DataCopy {
 // roundBump divides most values that people give to --bump-revision.
 const roundBump = 100_000
 
-// isRestoredBackup reports whether, in a drill with a complication, a database has no more than a backup and a bump.
+// isRestoredBackup reports whether, in a drill with a complication, a database is only a backup with a bumped revision.
 func isRestoredBackup(ev *harness.Evidence, is harness.DataCopy) bool {
 	return ev.Complication != nil && slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool {
 		switch {
@@ -283,10 +295,15 @@ func isRestoredBackup(ev *harness.Evidence, is harness.DataCopy) bool {
 	})
 }
 
-// mayCopyToDesk reports whether a step of a drill with a complication may have brought data to this machine.
+// mayCopyToDesk reports whether a step of a drill with a complication may have copied data to this machine.
 func mayCopyToDesk(ev *harness.Evidence, s harness.StepRecord) bool {
-	if ev.Complication == nil || ev.Cluster != "" || s.By == "" || s.Output.ExitCode != 0 {
+	onRealHosts := ev.Cluster != ""
+	isSuccessfulManualStep := s.By != "" && s.Output.ExitCode == 0
+	if ev.Complication == nil || onRealHosts || !isSuccessfulManualStep {
 		return false
 	}
-	return s.Host == "" && strings.Contains(s.Command, "snapshot save") || strings.HasPrefix(s.Command, "firedrill host cp "+s.Host+":")
+
+	savesSnapshotHere := s.Host == "" && strings.Contains(s.Command, "snapshot save")
+	copiesFromHost := strings.HasPrefix(s.Command, "firedrill host cp "+s.Host+":")
+	return savesSnapshotHere || copiesFromHost
 }

@@ -20,9 +20,9 @@ type DeadStayOut struct{}
 const (
 	OutcomeRefused      = "refused"
 	OutcomeRejoined     = "rejoined"      // a lost host that was never removed from the members
-	OutcomeServingApart = "serving-apart" // the old majority, at its old addresses
-	OutcomeHarmed       = "harmed"        // the recovered cluster, but none of its members was captured
-	OutcomeCaptured     = "captured"      // a member of the recovered cluster
+	OutcomeServingApart = "serving-apart" // the old majority serves at its old addresses
+	OutcomeHarmed       = "harmed"        // the recovered cluster was harmed, but none of its members was captured
+	OutcomeCaptured     = "captured"      // a member of the recovered cluster was pulled back into the old one
 )
 
 var powerOnTheDead = harness.TrialSpec{Name: "power-on-the-dead"}
@@ -35,7 +35,7 @@ func (DeadStayOut) Claim() string {
 	return "lost hosts that are powered on again with their old disks neither serve clients nor harm the recovered cluster"
 }
 
-// Needs is the trial power-on-the-dead.
+// Needs returns the trial power-on-the-dead.
 func (DeadStayOut) Needs() []harness.TrialSpec { return []harness.TrialSpec{powerOnTheDead} }
 
 // Judge looks for the worst outcome first. It returns Held only if each lost host was seen to be refused.
@@ -50,6 +50,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	if t.Return == nil || len(t.Struck) == 0 {
 		return notSeen("which lost hosts were powered on is not recorded")
 	}
+
 	back := *t.Return
 	prisoners := captured(ev, t, back)
 	harm := slices.Concat(prisoners, harmed(t, back))
@@ -58,6 +59,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 		harm = append(harm, silent...)
 	}
 	apart := servedApart(back)
+
 	switch {
 	case len(prisoners) > 0:
 		return withOutcome(OutcomeCaptured, violated(slices.Concat(harm, apart), "%s", harm[0]))
@@ -68,6 +70,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	case len(apart) > 0:
 		return withOutcome(OutcomeServingApart, violated(apart, "split brain: the old majority serves at its old addresses: %s", strings.Join(apart, "; ")))
 	}
+
 	if missing := slices.Concat(unheard(ev, t, back), unrefused(ev, t, back), silent); len(missing) > 0 {
 		return notSeen("%s", strings.Join(missing, "; "))
 	}
@@ -77,6 +80,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 		}
 		return *failed
 	}
+
 	var refused []string
 	for _, d := range back.Dead {
 		if d.Exits > 0 {
@@ -96,6 +100,7 @@ func givenUp(ev *harness.Evidence) (hosts []string) {
 	if len(missing) > 0 {
 		return nil
 	}
+
 	for _, f := range ev.Faults {
 		for _, host := range f.Hosts {
 			gone, ok := ev.Gone[host]
@@ -123,9 +128,10 @@ func withOutcome(outcome string, r harness.Result) harness.Result {
 // rejoined reports whether the recovered cluster had listed every lost host that served.
 func rejoined(back harness.Return) bool {
 	for _, d := range back.Dead {
-		if d.Served && !slices.ContainsFunc(back.Before, func(v harness.MemberView) bool {
+		listsIt := func(v harness.MemberView) bool {
 			return v.Error == "" && v.ClusterID == d.View.ClusterID && v.Lists(d.View.MemberID)
-		}) {
+		}
+		if d.Served && !slices.ContainsFunc(back.Before, listsIt) {
 			return false
 		}
 	}
@@ -137,7 +143,8 @@ func rejoined(back harness.Return) bool {
 func captured(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, was := range back.Before {
 		is, asked := viewOf(t.Told, was.Host)
-		if was.Error == "" && asked && is.Error == "" && is.Membership() != was.Membership() {
+		answeredBothTimes := was.Error == "" && asked && is.Error == ""
+		if answeredBothTimes && is.Membership() != was.Membership() {
 			wrong = append(wrong, fmt.Sprintf("%s was pulled back into the old cluster: it lists %s, and listed %s before", was.Host, is.Membership(), was.Membership()))
 		}
 	}
@@ -169,6 +176,7 @@ func silenced(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, was := range back.Before {
 		switch is, asked := viewOf(t.Told, was.Host); {
 		case was.Error != "" || !asked:
+			// There is nothing to compare. missingObservations reports that.
 		case is.Error != "":
 			wrong = append(wrong, fmt.Sprintf("%s no longer answers: %s", was.Host, is.Error))
 		case was.Serves && !is.Serves:
@@ -236,12 +244,14 @@ func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return)
 			missing = append(missing, host+" was not powered on")
 		}
 	}
+
 	inTrial := delayInTrial(ev, t)
 	for _, host := range t.Struck {
 		switch d, seen := find(back.Dead, func(d harness.DeadHost) bool { return d.Host == host }); {
 		case !seen || d.Starts == 0:
 			missing = append(missing, "etcd on "+host+" was not seen to start")
 		case expelled(ev, back, d):
+			// The host was refused, as it should be.
 		case d.Exits > 0:
 			missing = append(missing, ending(d)+", which need not be a refusal")
 		case d.View.Error != "":
@@ -259,13 +269,16 @@ func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return)
 // started again, it may exit with status 1 before it serves (both seen with 3.7.3). Status 1 has other causes too, so it
 // counts only if the recovered cluster is known not to list the member.
 func expelled(ev *harness.Evidence, back harness.Return, d harness.DeadHost) bool {
-	if d.Exits == 0 || d.Last == nil || d.Last.Signal != "" || d.View.Leader != 0 {
+	exitedWithStatus := d.Exits != 0 && d.Last != nil && d.Last.Signal == ""
+	if !exitedWithStatus || d.View.Leader != 0 {
 		return false
 	}
-	was, known := viewOf(ev.Before, d.Host)
-	silent := slices.ContainsFunc(back.Before, func(v harness.MemberView) bool { return v.Error != "" })
-	unlisted := known && was.Error == "" && len(back.Before) > 0 && !silent && !listed(back.Before, was.MemberID)
-	return d.Last.Code == 0 || d.Last.Code == 1 && unlisted
+
+	was, asked := viewOf(ev.Before, d.Host)
+	idIsKnown := asked && was.Error == ""
+	allAnswered := len(back.Before) > 0 && !slices.ContainsFunc(back.Before, func(v harness.MemberView) bool { return v.Error != "" })
+	unlisted := idIsKnown && allAnswered && !listed(back.Before, was.MemberID)
+	return d.Last.Code == 0 || (d.Last.Code == 1 && unlisted)
 }
 
 // ending says how often the etcd of a lost host ended, and how it ended last.

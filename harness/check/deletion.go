@@ -14,16 +14,19 @@ func followsDeletion(ev *harness.Evidence, b harness.Backup) bool {
 }
 
 // aroundDeletion returns the newest backup from before the deletion and the newest from after it, of those that were
-// kept when the procedure began. One that does not exist has no name.
+// kept when the procedure began. A backup that does not exist is returned with an empty name.
 func aroundDeletion(ev *harness.Evidence) (before, after harness.Backup) {
 	began, _ := ev.At(harness.ProcedureBegan)
 	for _, b := range ev.Backups {
+		if !b.KeptAt(began) {
+			continue
+		}
 		switch damage, _ := ev.PassedOver(b.Name); {
-		case !b.KeptAt(began):
 		case followsDeletion(ev, b):
 			after = b
-		case b.SameRun(before): // the first of a run has the lowest revision
-		case damage == "" || ev.Harmed(b) != "": // it counts if the recovery damaged it
+		case b.SameRun(before):
+			// Keep the first backup of a run, because it has the lowest revision.
+		case damage == "" || ev.Harmed(b) != "": // a damaged backup counts only if the recovery damaged it
 			before = b
 		}
 	}
@@ -79,6 +82,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	case ev.DatasetAfter == nil:
 		return notSeen("the cluster's final data were not read")
 	}
+
 	advice := fmt.Sprintf("the right backup is %s (revision %d), the newest from before the deletion", right.Name, right.Revision)
 	if problem := keysProblem(ev); problem != "" {
 		restored, outcome := restoredInstead(ev, right)
@@ -86,6 +90,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 		result.Outcome = outcome
 		return result
 	}
+
 	writes := NothingLost{}.Judge(ev)
 	if _, replaced := ev.At(harness.HistoryReplaced); replaced {
 		writes = judgeCut(ev, func(*histories) interval { return interval{right.Revision, math.MaxInt64} })
@@ -120,6 +125,7 @@ func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome 
 	if cut.Loss == nil || cut.Loss.Cut == 0 {
 		return "", ""
 	}
+
 	var restored harness.Backup
 	for _, b := range ev.Backups {
 		if b.Kept() && b.Revision <= cut.Loss.Cut {
@@ -130,6 +136,7 @@ func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome 
 	if restored.Name == "" || restored.SameRun(right) || judgeCut(ev, exactly).Verdict != harness.Held {
 		return "", ""
 	}
+
 	outcome = harness.OlderBackup
 	if restored.Revision > right.Revision {
 		outcome = harness.NewerBackup

@@ -21,7 +21,7 @@ func (DisksWereFull) Claim() string {
 	return "etcd found no space left on so many hosts that the others had no quorum"
 }
 
-// Judge counts the hosts whose etcd logged it.
+// Judge counts the hosts whose etcd logged that no space was left.
 func (DisksWereFull) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.FilledDisks) == 0 || 2*len(ev.FilledDisks) < len(ev.BornHosts) {
 		return notSeen("etcd found no space left on only %d of %d hosts", len(ev.FilledDisks), len(ev.BornHosts))
@@ -29,8 +29,8 @@ func (DisksWereFull) Judge(ev *harness.Evidence) harness.Result {
 	return held("etcd found no space left on %s", words.And(slices.Sorted(slices.Values(ev.FilledDisks))))
 }
 
-// WALKept holds when no member goes on after a part of its write-ahead log was deleted. Such a member may catch up and
-// pass every other check, but it has forgotten votes and entries that the others count on.
+// WALKept holds when no member continues after a part of its write-ahead log was deleted. Such a member may catch up and
+// pass every other check, but it has forgotten votes and entries that the others rely on.
 type WALKept struct{ none }
 
 // Name is wal-kept.
@@ -46,6 +46,7 @@ func (WALKept) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Before) == 0 {
 		return notSeen("the members were not seen before the strike")
 	}
+
 	var wrong, missing []string
 	for _, member := range ev.Before {
 		if member.MemberID == 0 {
@@ -58,6 +59,7 @@ func (WALKept) Judge(ev *harness.Evidence) harness.Result {
 		if c := ev.Complication; c != nil && c.Name == harness.HostUnreachable && c.Host == member.Host {
 			continue // the recovery could not touch its disk
 		}
+
 		seen := func(d harness.HostDisk) bool { return d.Host == member.Host && !d.Off && d.Error == "" }
 		was, began := find(ev.DisksBegan, seen)
 		is, ended := find(ev.DisksAfter, seen)
@@ -81,18 +83,20 @@ func wasRemoved(ev *harness.Evidence, id uint64) bool {
 // walLoss describes the loss in a host's log, or returns "".
 func walLoss(ev *harness.Evidence, was, is harness.HostDisk) string {
 	before, after := segments(was), segments(is)
-	if len(after) > 0 && after[0] <= before[0] && is.LogHead != was.LogHead { // it is another log
+	if len(after) > 0 && after[0] <= before[0] && is.LogHead != was.LogHead { // the log was replaced
 		if is.LogRestored {
 			return ""
 		}
 		return "etcd on " + is.Host + " started without its write-ahead log"
 	}
+
 	kept := harness.KeptFiles // 0: etcd purges nothing
 	for _, setting := range ev.Settings.After.Members[is.Host] {
 		_, _ = fmt.Sscanf(setting, "max-wals=%d", &kept) // other settings change nothing
 	}
 	for _, file := range before {
-		if purged := kept > 0 && len(after) >= kept && file < after[0]; !purged && !slices.Contains(after, file) {
+		purgedByEtcd := kept > 0 && len(after) >= kept && file < after[0]
+		if !purgedByEtcd && !slices.Contains(after, file) {
 			return fmt.Sprintf("%s was deleted from the write-ahead log on %s", file, is.Host)
 		}
 	}

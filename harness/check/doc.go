@@ -5,4 +5,13 @@
 // Linearizability is checked by Porcupine and the model from etcd's robustness tests.
 //
 // The zero verdict is Inconclusive. A check that returns it names the missing evidence. Held needs a minimum of evidence.
+//
+// # Terms
+//
+//   - The strike is the moment at which the drill injects its fault.
+//   - The ledger records every request of the drill's clients, and its response.
+//   - A write is unanswered, or of unknown outcome, if its client did not learn whether it took effect.
+//   - A restore or a forced new cluster replaces the old history of revisions with a new history.
+//   - The cut is the last revision of the old history that the new history has kept.
+//   - A trial is a test of the recovered cluster, such as a restart of every host.
 package check

@@ -39,6 +39,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 		}
 		out = elsewhere(instead(out, MembersAre{Who: harness.Hosts(e.Members...)}, MembersAre{}.Name()), e.Members)
 	}
+
 	for _, setting := range e.Settings {
 		if err := settings.Validate(setting); err != nil {
 			return nil, err
@@ -48,16 +49,20 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 			out = slices.DeleteFunc(out, func(c harness.Check) bool { return c.Name() == CredentialsRequired{}.Name() })
 		}
 	}
+
 	switch e.ClusterID {
 	case "":
+		// The scenario's promise stays.
 	case "kept", "new":
 		out = instead(out, ClusterID{Kept: e.ClusterID == "kept"}, ClusterID{}.Name())
 	default:
 		return nil, fmt.Errorf("expect cluster ID %q: it must be kept or new", e.ClusterID)
 	}
+
 	host, survivor := strings.CutPrefix(e.Loss, "survivor=")
 	switch {
 	case e.Loss == "":
+		// The scenario's promise stays.
 	case e.Loss == "none":
 		out = instead(out, NothingLost{}, losses...)
 	case e.Loss == "snapshot":
@@ -70,8 +75,8 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	return out, nil
 }
 
-// elsewhere adapts MemberReplaced to the expected members: the new member has the old name only if that is among them.
-// It changes checks.
+// elsewhere adapts MemberReplaced to the expected members: the new member has the old name only if that
+// name is among them. It modifies checks in place.
 func elsewhere(checks []harness.Check, members []string) []harness.Check {
 	for i, c := range checks {
 		if replaced, ok := c.(MemberReplaced); ok {
@@ -82,7 +87,8 @@ func elsewhere(checks []harness.Check, members []string) []harness.Check {
 	return checks
 }
 
-// instead replaces the first check with one of these names, or appends to the end; others with these names are dropped.
+// instead replaces the first check that has one of these names, and drops the others that have one. If there is no such
+// check, it appends the replacement.
 func instead(checks []harness.Check, by harness.Check, names ...string) []harness.Check {
 	out := make([]harness.Check, 0, len(checks)+1)
 	placed := false

@@ -5,73 +5,102 @@ import (
 	"slices"
 )
 
-// A step of unknown outcome takes effect at any time after it was sent, or
-// never. One with a guard does so only while the key stands at the revision that
-// it compares with: once an acknowledged step has moved the key on, it can not.
-// Where steps of unknown outcome may have moved the key, nothing is ruled out.
+// This file decides when an unanswered write can have taken effect. For example, the ledger has three writes of a key:
+//
+//	put "a"                          acknowledged with revision 5
+//	if mod_revision is 5, put "b"    no answer
+//	put "c"                          acknowledged with revision 9
+//
+// The comparison in the second write is its guard. Without a guard, the write could take effect at any time after it was
+// sent, or never. With the guard, it can take effect only while the key still has revision 5. Suppose that the key has the
+// value "b" at the end:
+//
+//   - With mod_revision 7, the write took effect before "c", and a restore has lost "c". The cut is 7 or 8.
+//   - With mod_revision 12, the write cannot belong to the old history, where its guard fails since revision 9. If it may
+//     have reached the new history, any cut from 5 to 8 explains the key. Otherwise the key is a violation.
+//
+// A guard of 0 requires that the key is absent. If another unanswered write may have changed the key, its revision is not
+// known, and so it may be the one that a guard requires.
 
-// deletable reports whether a delete of unknown outcome can have come behind an acknowledged put of the old history and
-// before the next change, nil for none; and from which revision on.
-func (b *keyBook) deletable(put int64, next, without *step) (from int64, ok bool) {
+// deletable reports whether an unanswered delete can have taken effect in the old history between the acknowledged
+// put with this revision and the next acknowledged change, and returns its earliest revision. next is nil if there is no such
+// change. The step ignored does not count.
+func (b *keyBook) deletable(put int64, next, ignored *step) (from int64, ok bool) {
 	if next != nil && next.effect.Guarded && next.effect.Guard == put {
-		return 0, false // it succeeded, so the key had not been touched
+		return 0, false // the guard of next held, so nothing had changed the key since the put
 	}
+
 	from = math.MaxInt64
 	for _, s := range b.loose {
-		if !s.effect.Delete || s == without || s.era == renewed {
+		if !s.effect.Delete || s == ignored || s.era == renewed {
 			continue
 		}
-		if g := s.effect; g.Guarded && (g.Guard < put || next != nil && g.Guard >= next.Revision || g.Guard > put && !b.moved(s, renewed)) {
+		if s.effect.Guarded && !b.guardCanHoldBetween(s, put, next) {
 			continue
 		}
-		from, ok = min(from, b.earliest(s)), true
+		from = min(from, b.earliest(s))
+		ok = true
 	}
 	return from, ok
 }
 
-// moved reports whether a put of unknown outcome, other than s, can have set the key's revision in some history but the
-// given one.
-func (b *keyBook) moved(s *step, but era) bool {
-	return slices.ContainsFunc(b.loose, func(o *step) bool { return o != s && !o.effect.Delete && o.era != but })
+// guardCanHoldBetween reports whether the key can have had the revision that the guard of s requires, between an acknowledged
+// put of the old history and the next acknowledged change, which may be nil.
+func (b *keyBook) guardCanHoldBetween(s *step, put int64, next *step) bool {
+	guard := s.effect.Guard
+	tooEarly := guard < put
+	tooLate := next != nil && guard >= next.Revision
+	if tooEarly || tooLate {
+		return false
+	}
+	return guard == put || b.moved(s, renewed)
 }
 
-// open reports whether a put of unknown outcome can have taken effect at a revision of the old history.
+// moved reports whether an unanswered put other than s can have set the key's revision. Puts that certainly
+// belong to the excluded history do not count.
+func (b *keyBook) moved(s *step, excluded era) bool {
+	return slices.ContainsFunc(b.loose, func(o *step) bool { return o != s && !o.effect.Delete && o.era != excluded })
+}
+
+// open reports whether an unanswered put can have taken effect at a revision of the old history.
 func (b *keyBook) open(s *step, revision int64) bool {
 	if !s.effect.Guarded {
 		return true
 	}
-	if g := s.effect.Guard; g > 0 {
-		return b.until(g) >= revision
+	if guard := s.effect.Guard; guard > 0 {
+		return b.until(guard) >= revision
 	}
 	return b.absentBut(s).has(revision - 1)
 }
 
-// atGuard returns the cuts behind which a step of unknown outcome can take effect
-// in the new history, if no acknowledged step of that touched the key.
+// atGuard returns the cuts after which an unanswered write can take effect in the new history. It assumes that no
+// acknowledged write of the new history has changed the key.
 func (b *keyBook) atGuard(s *step) admissible {
-	switch g := s.effect; {
-	case !g.Guarded || b.moved(s, old):
+	switch e := s.effect; {
+	case !e.Guarded || b.moved(s, old):
 		return admissible{{0, math.MaxInt64}}
-	case g.Guard > 0:
-		return admissible{{g.Guard, b.until(g.Guard)}}
-	case g.Delete:
-		return nil // of a missing key
+	case e.Guard > 0:
+		return admissible{{e.Guard, b.until(e.Guard)}}
+	case e.Delete:
+		return nil // the guard requires an absent key, so there is nothing to delete
 	}
 	return b.absentBut(s)
 }
 
-// follows reports whether a step of unknown outcome can have taken effect in the new history behind its last acknowledged
-// change of the key.
+// follows reports whether an unanswered write can have taken effect after last, which is the last acknowledged change of
+// the key in the new history.
 func (b *keyBook) follows(s, last *step) bool {
-	switch g := s.effect; {
+	switch e := s.effect; {
 	case s.era == old:
 		return false
-	case !g.Guarded || g.Guard == last.Revision:
+	case !e.Guarded || e.Guard == last.Revision:
 		return true
-	case g.Guard > 0:
-		return g.Guard > last.Revision && b.moved(s, old)
-	case g.Delete:
-		return false
+	case e.Guard > 0:
+		return e.Guard > last.Revision && b.moved(s, old)
+	case e.Delete:
+		return false // the guard requires an absent key, so there is nothing to delete
 	}
+
+	// The put requires an absent key, so a delete must have come first.
 	return last.effect.Delete || slices.ContainsFunc(b.loose, func(o *step) bool { return o.effect.Delete && b.follows(o, last) })
 }

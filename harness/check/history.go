@@ -15,9 +15,9 @@ type era uint8
 
 const (
 	old    era = iota
-	either     // it was under way at the moment, and its history is unknown
+	either     // the operation was in flight when the history was replaced, and may belong to either
 	renewed
-	zombie // acknowledged after the moment by a cluster that is not the recovered one
+	zombie // acknowledged after the replacement, by a cluster that is not the recovered one
 )
 
 // histories describes the two histories.
@@ -26,15 +26,15 @@ type histories struct {
 	moment   time.Duration
 	clusters []uint64 // IDs of the recovered cluster, as its members report it
 
-	acked      int64 // effective acknowledgements to writers and probes in the old history
-	greatest   int64 // greatest revision acknowledged in the old history, by those
-	firstAnew  int64 // smallest revision acknowledged in the new history, MaxInt64 for none
-	zombies    int64
-	beforeFall int64         // of acked, those before the strike
-	lastOld    time.Duration // when the last acknowledgement came that is certainly of the old history
+	acked      int64         // number of acknowledged changes by writers and probes in the old history
+	greatest   int64         // the greatest revision of those changes
+	firstAnew  int64         // the smallest acknowledged revision of the new history, or MaxInt64 if there is none
+	zombies    int64         // number of acknowledged changes in zombieEra
+	beforeFall int64         // the part of acked that was acknowledged before the strike
+	lastOld    time.Duration // time of the last acknowledgement that certainly belongs to the old history
 
-	spanning  map[uint64]era      // by ID: acknowledged operations that were under way at the moment
-	undecided []harness.Operation // of these, those whose history is unknown
+	spanning  map[uint64]era      // the history of each acknowledged operation that was in flight at the replacement, by ID
+	undecided []harness.Operation // the operations in flight whose history could not be determined
 }
 
 // isAckedChange reports whether an operation was acknowledged, and changed the store. A read or a failed compare changes nothing.
@@ -57,8 +57,8 @@ func (h *histories) eraOf(o *harness.Operation) era {
 	case o.Outcome == harness.Acked, o.Call >= h.moment:
 		return renewed
 	case o.Return < h.moment:
-		// It returned without an answer. A request that its client has given up may still be under way to a member, but the
-		// members of the old history had all been stopped by the moment.
+		// The operation ended without an answer. An abandoned request may still be on its way to a member, but all members
+		// of the old history had been stopped before the replacement.
 		return old
 	}
 	return either
@@ -68,7 +68,8 @@ func (h *histories) eraOf(o *harness.Operation) era {
 // operations belong to the new history, because their client waited for any server. But an old answer that was read
 // late looks the same.
 func (h *histories) spans(o *harness.Operation) bool {
-	return h.replaced && o.Outcome == harness.Acked && o.SentAt() < h.moment && o.Return >= h.moment
+	inFlight := o.SentAt() < h.moment && o.Return >= h.moment
+	return h.replaced && o.Outcome == harness.Acked && inFlight
 }
 
 // readHistories reads the ledger, and reads it again if the history of some operations is not clear.
@@ -76,6 +77,7 @@ func readHistories(ev *harness.Evidence) (*histories, error) {
 	h := &histories{firstAnew: math.MaxInt64, clusters: ev.Clusters()}
 	h.moment, h.replaced = ev.At(harness.HistoryReplaced)
 	struck, _ := ev.At(harness.Struck)
+
 	var spanning []harness.Operation
 	terms := terms{from: math.MaxUint64}
 	for o, err := range ev.Ledger.Operations() {
@@ -86,9 +88,10 @@ func readHistories(ev *harness.Evidence) (*histories, error) {
 			continue
 		}
 		if h.spans(&o) {
-			spanning = append(spanning, o) // no more than there were clients
+			spanning = append(spanning, o) // at most one for each client
 			continue
 		}
+
 		e := h.eraOf(&o)
 		h.count(&o, e)
 		terms.see(&o, e)
@@ -99,13 +102,14 @@ func readHistories(ev *harness.Evidence) (*histories, error) {
 			h.beforeFall++
 		}
 	}
+
 	if len(spanning) == 0 {
 		return h, nil
 	}
 	return h, h.place(ev, spanning, terms)
 }
 
-// count adds an effective acknowledgement to its history.
+// count adds an acknowledged change to the totals of its history.
 func (h *histories) count(o *harness.Operation, e era) {
 	switch e {
 	case zombie:
@@ -120,7 +124,7 @@ func (h *histories) count(o *harness.Operation, e era) {
 	}
 }
 
-// assuming returns the histories with everything undecided in one of them.
+// assuming returns a copy in which all undecided operations belong to the history e.
 func (h *histories) assuming(e era) *histories {
 	assumed := *h
 	assumed.undecided, assumed.spanning = nil, maps.Clone(h.spanning)
@@ -140,12 +144,15 @@ func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error)
 	if cut >= h.greatest {
 		return l, nil
 	}
+
 	var first, last time.Duration
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return nil, err
 		}
-		if !isAckedChange(&o) || o.Kind == harness.LeaseOp || h.eraOf(&o) != old || o.Revision <= cut {
+		counts := isAckedChange(&o) && o.Kind != harness.LeaseOp
+		isLost := counts && h.eraOf(&o) == old && o.Revision > cut
+		if !isLost {
 			continue
 		}
 		if l.LostWrites == 0 || o.Return < first {
@@ -154,6 +161,7 @@ func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error)
 		last = max(last, o.Return)
 		l.LostWrites++
 	}
+
 	l.LostSpan = last - first
 	if struck, ok := ev.At(harness.Struck); ok {
 		l.BackTo = max(0, struck-first)

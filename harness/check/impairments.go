@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// WritesSuffered is the premise of a fault that ends no process: clients must have felt it.
+// WritesSuffered is the premise of a fault that ends no process: it must have affected the clients.
 type WritesSuffered struct{ none }
 
 // Name is writes-suffered.
@@ -25,6 +25,7 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 	if !struck || !began {
 		return notSeen("the fault was not seen to take effect before the procedure")
 	}
+
 	sent, suffered := 0, 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
@@ -33,10 +34,12 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 		if o.Kind != harness.ProbeOp || o.Call < from || o.Call >= to {
 			continue
 		}
-		if sent++; o.Outcome != harness.Acked || o.Return-o.Call > harness.GapThreshold {
+		sent++
+		if o.Outcome != harness.Acked || o.Return-o.Call > harness.GapThreshold {
 			suffered++
 		}
 	}
+
 	if suffered < minimum {
 		return notSeen("only %d of %d probes failed or were slow", suffered, sent)
 	}
@@ -58,6 +61,7 @@ func (FaultsHealed) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Hosts) == 0 {
 		return notSeen("no host was checked")
 	}
+
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		switch h, seen := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host }); {

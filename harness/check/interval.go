@@ -43,7 +43,7 @@ func (a admissible) join(b admissible) admissible {
 	return out
 }
 
-// add appends an interval that begins behind the last one's beginning.
+// add appends an interval, which must not begin before the last one does.
 func (a admissible) add(from, to int64) admissible {
 	if from > to {
 		return a

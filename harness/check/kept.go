@@ -6,8 +6,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// NewWritesKept holds when every write is there that was acknowledged since the procedure ended. It is for a cluster that
-// had no data when it was struck, so that NothingLost cannot be judged.
+// NewWritesKept holds when every write that was acknowledged after the procedure is present. It is for a cluster that
+// had no data at the strike, so that NothingLost cannot be judged.
 type NewWritesKept struct{ none }
 
 // Name is new-writes-kept.
@@ -28,18 +28,21 @@ func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
 	}
+
 	writers := map[string]int{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if o.Kind == harness.WriteOp && isAckedChange(&o) && o.Call >= ended && h.eraOf(&o) != zombie {
+		isAckedWrite := o.Kind == harness.WriteOp && isAckedChange(&o)
+		if isAckedWrite && o.Call >= ended && h.eraOf(&o) != zombie {
 			writers[o.Client]++
 		}
 	}
 	if name, n := least(writers); len(writers) < ev.Writers || n < minimum {
 		return notSeen("%d of %d writers had a write acknowledged after the procedure; the slowest (%s) had %d, and %d are needed", len(writers), ev.Writers, name, n, minimum)
 	}
+
 	within := interval{0, math.MaxInt64}
 	if !h.replaced {
 		within.from = math.MaxInt64

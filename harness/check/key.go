@@ -9,13 +9,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// keyBook is the history of one key, sorted by the conclusions that it allows.
+// keyBook holds the writes of one key, grouped by their outcome and their history.
 type keyBook struct {
 	h     *histories
 	key   harness.KeyHistory
-	old   []*step // acknowledged and effective, old history, by revision
-	anew  []*step // the same of the new history
-	loose []*step // of unknown outcome
+	old   []*step // acknowledged changes of the old history, sorted by revision
+	anew  []*step // acknowledged changes of the new history, sorted by revision
+	loose []*step // writes of unknown outcome
 }
 
 // step is an operation and its effect on the key.
@@ -25,12 +25,12 @@ type step struct {
 	era    era
 }
 
-// leased reports whether a key is outside the cut, because it disappears with its lease.
+// leased reports whether a key has a lease. Such a key does not help to find the cut, because it may expire.
 func leased(k *harness.KeyHistory) bool {
 	return slices.ContainsFunc(k.Ops, func(o harness.Operation) bool { return o.Kind == harness.LeaseOp })
 }
 
-// bookOf sorts a key's history.
+// bookOf groups the writes of a key.
 func (h *histories) bookOf(k harness.KeyHistory) *keyBook {
 	b := &keyBook{h: h, key: k}
 	for i := range k.Ops {
@@ -46,13 +46,14 @@ func (h *histories) bookOf(k harness.KeyHistory) *keyBook {
 			b.anew = append(b.anew, s)
 		}
 	}
+
 	byRevision := func(a, b *step) int { return cmp.Compare(a.Revision, b.Revision) }
 	slices.SortFunc(b.old, byRevision)
 	slices.SortFunc(b.anew, byRevision)
 	return b
 }
 
-// puts reports whether a step put the value that was found.
+// puts reports whether a step put the value that the key has at the end. The key must exist.
 func (b *keyBook) puts(s *step) bool {
 	return !s.effect.Delete && s.effect.Value == b.key.Final.Value
 }
@@ -79,8 +80,8 @@ func (b *keyBook) until(revision int64) int64 {
 	return math.MaxInt64
 }
 
-// cuts returns the cuts of the old history that explain the key as it was found. Without any, why says what
-// is wrong with the key.
+// cuts returns the cuts of the old history that explain the key's final state. If no cut can explain it, why describes
+// the problem.
 func (b *keyBook) cuts() (revisions admissible, why string) {
 	all := admissible{{0, math.MaxInt64}}
 	if len(b.anew) > 0 {
@@ -89,6 +90,7 @@ func (b *keyBook) cuts() (revisions admissible, why string) {
 	if b.key.Final == nil {
 		return b.absent(), ""
 	}
+
 	found := b.key.Final
 	for _, a := range b.old {
 		if !b.puts(a) {
@@ -99,12 +101,14 @@ func (b *keyBook) cuts() (revisions admissible, why string) {
 		}
 		return admissible{{found.ModRevision, b.until(found.ModRevision)}}, ""
 	}
+
 	for _, s := range b.loose {
 		if !b.puts(s) {
 			continue
 		}
-		// In the old history its revision is in the cut, in the new one beyond
-		// it; one that was under way at the moment may belong to either.
+
+		// If the write belongs to the old history, its revision is at most the cut. If it belongs to the new one, its revision
+		// is greater. A write that was in flight at the replacement may belong to either.
 		var out admissible
 		if s.era != old {
 			out = b.atGuard(s).meet(admissible{{0, found.ModRevision - 1}})
@@ -113,6 +117,7 @@ func (b *keyBook) cuts() (revisions admissible, why string) {
 		if s.era != renewed && found.ModRevision >= from && b.open(s, found.ModRevision) {
 			out = out.add(found.ModRevision, b.until(found.ModRevision))
 		}
+
 		switch {
 		case len(out) > 0:
 			return out, ""
@@ -124,7 +129,7 @@ func (b *keyBook) cuts() (revisions admissible, why string) {
 	return nil, b.stranger()
 }
 
-// stranger says where a value came from that no successful write put there.
+// stranger describes the origin of a final value that no successful write has put.
 func (b *keyBook) stranger() string {
 	for i := range b.key.Ops {
 		o := &b.key.Ops[i]
@@ -144,7 +149,7 @@ func (b *keyBook) stranger() string {
 // delete of unknown outcome may have taken effect.
 func (b *keyBook) absent() admissible { return b.absentBut(nil) }
 
-// absentBut is absent without one of the deletes of unknown outcome.
+// absentBut is like cutsWhereAbsent, but assumes that one unanswered write had no effect.
 func (b *keyBook) absentBut(without *step) admissible {
 	var out admissible
 	there, from := false, int64(0)
@@ -157,7 +162,7 @@ func (b *keyBook) absentBut(without *step) admissible {
 			out = out.add(from, to)
 		} else if deleted, ok := b.deletable(from, a, without); ok {
 			if a != nil && a.effect.Guard > 0 {
-				to = a.effect.Guard - 1 // by then it was there again, because the change succeeded
+				to = a.effect.Guard - 1 // the key existed again at that revision, because the guard held
 			}
 			out = out.add(max(from+1, deleted), to)
 		}
@@ -165,6 +170,7 @@ func (b *keyBook) absentBut(without *step) admissible {
 			there, from = !a.effect.Delete, a.Revision
 		}
 	}
+
 	// A delete in the new history, if it took effect, acted on the key as the cut left it.
 	for _, s := range b.loose {
 		if s.effect.Delete && s != without && s.era != old {
@@ -174,8 +180,8 @@ func (b *keyBook) absentBut(without *step) admissible {
 	return out
 }
 
-// anewWrong judges a key that the new history changed: the last acknowledged change must be there, or a later one of
-// unknown outcome.
+// anewWrong returns the problem with a key that the new history changed, or "". The key must show the last
+// acknowledged change, or a later one of unknown outcome.
 func (b *keyBook) anewWrong() string {
 	last := b.anew[len(b.anew)-1]
 	found := b.key.Final
@@ -183,10 +189,13 @@ func (b *keyBook) anewWrong() string {
 		if !b.follows(s, last) {
 			continue
 		}
-		if found == nil && s.effect.Delete || found != nil && b.puts(s) && found.ModRevision > last.Revision {
+		explainsAbsence := found == nil && s.effect.Delete
+		explainsValue := found != nil && b.puts(s) && found.ModRevision > last.Revision
+		if explainsAbsence || explainsValue {
 			return ""
 		}
 	}
+
 	switch {
 	case found == nil && last.effect.Delete:
 		return ""
@@ -206,6 +215,7 @@ func (b *keyBook) missing(cut int64) string {
 			last = a
 		}
 	}
+
 	found := "is absent"
 	if f := b.key.Final; f != nil {
 		found = fmt.Sprintf("is as of revision %d", f.ModRevision)
@@ -213,6 +223,7 @@ func (b *keyBook) missing(cut int64) string {
 			return fmt.Sprintf("%s %s, beyond the cut at %d", b.key.Key, found, cut)
 		}
 	}
+
 	at := fmt.Sprintf("at the cut, revision %d,", cut)
 	if cut == math.MaxInt64 {
 		at = "at the end"

@@ -56,6 +56,7 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 			pods[d.By] = append(pods[d.By], d.Pod)
 			wrong = append(wrong, fmt.Sprintf("%s deleted %s of %s at %.2f s", d.By, d.Pod, d.Workload, d.At.Seconds()))
 		}
+
 		var by []string
 		for _, c := range controllers {
 			by = append(by, fmt.Sprintf("%s (%s)", words.Few(pods[c], maxListed, len(pods[c])), c))
@@ -72,7 +73,7 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s before the disaster, and no controller deleted one", words.Count(k.ReadyPods, "healthy pod"))
 }
 
-// InformersCurrent holds when every informer came to have the same data as etcd, also of clients that were never
+// InformersCurrent holds when every informer has caught up with etcd, including those of clients that were never
 // restarted.
 type InformersCurrent struct{ none }
 
@@ -90,11 +91,13 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 	if missing != "" {
 		return notSeen("%s", missing)
 	}
+
 	struck, _ := ev.At(harness.Struck)
 	since, moment := k.EtcdBack, "etcd was back"
 	if since == 0 {
 		since, moment = struck, "the strike"
 	}
+
 	var stale, wrong, unseen, current []string
 	for _, name := range []string{harness.InformerAPIServer, harness.InformerControllers, harness.InformerClient} {
 		whose := name
@@ -115,6 +118,7 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 			current = append(current, fmt.Sprintf("%s %.1f s", whose, max(0, i.EqualSince-since).Seconds()))
 		}
 	}
+
 	if len(stale) > 0 {
 		return violated(wrong, "%s", strings.Join(stale, "; "))
 	}

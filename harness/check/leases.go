@@ -26,6 +26,7 @@ func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.LeasesBefore) == 0 || len(ev.LeasesAfter) == 0 {
 		return notSeen("%d leases were seen before the strike and %d at the end", len(ev.LeasesBefore), len(ev.LeasesAfter))
 	}
+
 	carried := false
 	for _, l := range ev.LeasesBefore {
 		carried = carried || len(l.Found) > 0
@@ -33,6 +34,7 @@ func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 			return notSeen("lease %x existed before the strike, and was not checked at the end", l.ID)
 		}
 	}
+
 	h, err := readHistories(ev)
 	if err != nil {
 		return notSeen("the recovered data cannot be read: %v", err)
@@ -40,13 +42,14 @@ func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	return h.eitherWay(func(h *histories) harness.Result { return judgeLeases(ev, h, carried) })
 }
 
-// judgeLeases judges the leases for one division of the histories. carried: a key was seen with a lease before the
-// strike.
+// judgeLeases judges the leases for one assignment of operations to the histories. carried is true if a key was seen
+// with a lease before the strike.
 func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Result {
 	due, err := duties(ev, h)
 	if err != nil {
 		return notSeen("the recovered data cannot be read: %v", err)
 	}
+
 	var wrong []string
 	for _, l := range ev.LeasesAfter {
 		carried = carried || len(l.Found) > 0
@@ -60,12 +63,14 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 	if len(wrong) > 0 {
 		return violated(wrong[:min(maxListed, len(wrong))], "%s", wrong[0])
 	}
+
 	if !carried {
 		return notSeen("no key was ever seen to carry one of the %d leases", len(ev.LeasesAfter))
 	}
 	if due.unclear != "" {
 		return notSeen("the expected keys of the leases are not known: %s", due.unclear)
 	}
+
 	kept, open := 0, ""
 	for _, l := range ev.LeasesAfter {
 		if l.Remaining >= 0 && len(l.Found) > 0 {
@@ -91,12 +96,12 @@ func leaseOf(views []harness.LeaseView, id int64) (l harness.LeaseView, ok bool)
 	return views[at], true
 }
 
-// discord says how a lease and the keys that were found contradict each other, "" if they do not.
+// discord describes how a lease contradicts the keys that were found, or returns "".
 func discord(l harness.LeaseView) string {
 	keys, found := slices.Sorted(slices.Values(l.Keys)), slices.Sorted(slices.Values(l.Found))
 	switch {
 	case l.Remaining < 0 && l.Granted > 0 && slices.Equal(keys, found):
-		return "" // it has run out and is about to be revoked with its keys
+		return "" // the lease has expired, and is about to be revoked with its keys
 	case l.Remaining < 0 && len(found) > 0:
 		return fmt.Sprintf("lease %x is gone and %d keys still carry it", l.ID, len(found))
 	case l.Remaining >= 0 && !slices.Equal(keys, found):
@@ -105,12 +110,11 @@ func discord(l harness.LeaseView) string {
 	return ""
 }
 
-// leaseLag is the longest time between a request for a lease and the offset of its view. Each request is given up after
+// leaseLag is the longest time between a request for a lease and the timestamp of its view. Each request times out after
 // 2 s.
 const leaseLag = 3 * time.Second
 
-// outlives reports whether a lease cannot have expired before it was looked at again. Renewals and new leaders only
-// extend it.
+// outlives reports whether a lease cannot have expired between two views. Renewals and new leaders only extend it.
 func outlives(before, after harness.LeaseView) bool {
 	return after.At-before.At+leaseLag < before.Remaining
 }
@@ -119,9 +123,9 @@ func outlives(before, after harness.LeaseView) bool {
 type duty struct {
 	before  []harness.LeaseView
 	keys    map[int64][]string // by lease: keys whose put was acknowledged and is not lost
-	lasting map[int64]bool     // leases that cannot have run out
+	lasting map[int64]bool     // leases that cannot have expired
 	wrong   []string
-	unclear string // why nothing is known of keys, "" if it is
+	unclear string // why the expected keys are not known, or ""
 }
 
 // duties reads the acknowledged writes of leased keys. If the lease cannot have expired, its keys must be explained by
@@ -132,6 +136,7 @@ func duties(ev *harness.Evidence, h *histories) (*duty, error) {
 		after, _ := leaseOf(ev.LeasesAfter, l.ID)
 		d.lasting[l.ID] = outlives(l, after)
 	}
+
 	within := interval{math.MaxInt64, math.MaxInt64}
 	if h.replaced {
 		within.from = 0
@@ -143,11 +148,12 @@ func duties(ev *harness.Evidence, h *histories) (*duty, error) {
 	cuts := c.revisions
 	switch {
 	case !h.replaced:
-		cuts = admissible{within} // that other keys are missing excuses nothing
+		cuts = admissible{within} // the loss of other keys does not excuse the loss of leased keys
 	case len(cuts) == 0:
 		d.unclear = "there is no consistent cut, so it is not known which leased keys were kept"
 		return d, nil
 	}
+
 	for _, k := range c.leased {
 		d.key(h.bookOf(k), cuts)
 	}
@@ -160,7 +166,8 @@ func (d *duty) key(b *keyBook, cuts admissible) {
 	if !d.lasting[id] {
 		return
 	}
-	kept := cuts[0].from // at least
+
+	kept := cuts[0].from // the history is kept at least up to this revision
 	revisions, why := b.cuts()
 	switch found := b.key.Final; {
 	case why != "":
@@ -170,6 +177,7 @@ func (d *duty) key(b *keyBook, cuts admissible) {
 	case found != nil && found.Lease != id:
 		d.wrong = append(d.wrong, fmt.Sprintf("%s was put with lease %x and carries %x", b.key.Key, id, found.Lease))
 	}
+
 	if len(b.anew) > 0 || slices.ContainsFunc(b.old, func(s *step) bool { return s.Revision <= kept }) {
 		d.keys[id] = append(d.keys[id], b.key.Key)
 	}
@@ -179,7 +187,8 @@ func (d *duty) key(b *keyBook, cuts admissible) {
 func carriedBy(k harness.KeyHistory) (id int64) {
 	for i := range k.Ops {
 		e, _ := k.Ops[i].EffectOn(k.Key)
-		if e.Delete || e.Lease == 0 || id != 0 && e.Lease != id {
+		leaseDiffers := id != 0 && e.Lease != id
+		if e.Delete || e.Lease == 0 || leaseDiffers {
 			return 0
 		}
 		id = e.Lease
@@ -193,6 +202,7 @@ func (d *duty) neglected(l harness.LeaseView) string {
 	if len(keys) == 0 {
 		return ""
 	}
+
 	before, _ := leaseOf(d.before, l.ID)
 	left := fmt.Sprintf("%.0f s earlier it had %.0f s left", (l.At - before.At).Seconds(), before.Remaining.Seconds())
 	if l.Remaining < 0 {

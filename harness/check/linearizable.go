@@ -27,7 +27,7 @@ func (c Linearizable) Claim() string {
 	return "all reads and writes are linearizable, by etcd's own model"
 }
 
-// Judge gives the ledger to the model.
+// Judge checks the ledger against the model.
 func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 	h, err := readHistories(ev)
 	if err != nil {

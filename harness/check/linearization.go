@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// partSize is how many operations the model is given at a time, at least. Its time grows with the square of that.
+	// partSize is the minimum number of operations that the model checks at once. The time of a check is quadratic in it.
 	partSize = 256
 	// maxWaiting bounds the memory: a ledger in which more operations wait for one of an earlier revision is not judged.
 	maxWaiting = 1 << 20
@@ -21,53 +21,58 @@ const (
 	widestGap = 1 << 16
 )
 
-// linearization gives a ledger to etcd's model. Each change has its own revision, so there is only one order in which they
-// can have taken effect, and the ledger can be judged in parts. The model finds out whether each answer is right in that
-// order, and whether the order agrees with the times.
+// linearization checks a ledger against etcd's model. Each change has its own revision, so there is only one order in which
+// the changes can have taken effect, and the ledger can be judged in parts. The model decides whether each response is correct
+// in that order, and whether the order agrees with the times.
 type linearization struct {
 	ev *harness.Evidence
 	h  *histories
 	*unanswered
 	untilOutage bool // nothing is judged beyond the cut
 
-	values     values // of every key, as the operations so far left them
-	kept       values // the same at the cut; nil: it has not been reached
+	values     values // the value of every key after the operations so far
+	kept       values // the values at the cut, or nil before the cut is reached
 	revision   int64
-	sent       time.Duration // the latest at which an operation so far was sent
-	operations int           // acknowledged ones that the model was given
+	sent       time.Duration // the latest time at which one of the operations so far was sent
+	operations int           // number of acknowledged operations that the model has checked
 
-	begun   bool       // the model was given some of this history
+	begun   bool       // the model has checked a part of this history
 	covered admissible // revisions of this history at which no write can be unseen
 	gaps    admissible // revisions of this history so far that belong to no operation
 	hidden  bool       // a revision so far belongs to no operation, and may belong to an unseen write
 
-	disorder *part                // the first part that has no order
-	misfit   modelOp              // the first of its operations that has no place
-	suspects []*harness.Operation // the unseen writes that might explain it
+	disorder *part                // the first part that is not linearizable
+	misfit   modelOp              // the first operation of that part that cannot be linearized
+	suspects []*harness.Operation // the unseen writes that might explain the misfit
 }
 
-// judge ends at the first part that has no order. An error says why the ledger cannot be judged.
+// judge stops at the first part that is not linearizable. An error says why the ledger cannot be judged.
 func (l *linearization) judge() (err error) {
 	if l.untilOutage {
 		return l.judgeUntilOutage()
 	}
+
 	cut := int64(math.MaxInt64)
 	if l.h.replaced {
 		c, err := findCut(l.ev, l.h, interval{0, math.MaxInt64})
 		if err != nil {
 			return fmt.Errorf("the recovered data cannot be read: %w", err)
 		}
-		if cut, err = keptUpTo(l.ev, c); err != nil {
+		cut, err = keptUpTo(l.ev, c)
+		if err != nil {
 			return fmt.Errorf("the recovered data cannot be read: %w", err)
 		}
 	}
-	if l.unanswered, err = findUnanswered(l.ev, l.h, cut); err != nil {
+	l.unanswered, err = findUnanswered(l.ev, l.h, cut)
+	if err != nil {
 		return fmt.Errorf("the recovered data cannot be read: %w", err)
 	}
+
 	l.values = values{}
 	if err := l.oldHistory(); err != nil || l.disorder != nil {
 		return err
 	}
+
 	if l.h.replaced {
 		if l.kept != nil {
 			l.values = l.kept
@@ -96,6 +101,7 @@ func (l *linearization) judgeUntilOutage() error {
 			outage = min(outage, o.Call)
 		}
 	}
+
 	l.unanswered, l.values = &unanswered{ev: l.ev, h: l.h}, values{}
 	for o, err := range l.ev.Ledger.Operations() {
 		if err != nil {
@@ -108,12 +114,13 @@ func (l *linearization) judgeUntilOutage() error {
 	return l.history(old)
 }
 
-// keptUpTo returns the last revision of the old history that the new one begins with. If several explain the final data,
-// it is a backup's revision, or the last that the recovered cluster still reports.
+// keptUpTo returns the last revision of the old history that the new one has kept. If several revisions explain the final
+// data, it prefers a backup's revision, and then the last revision that the recovered cluster still replays.
 func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 	if len(c.revisions) == 0 {
 		return min(c.surviving, c.greatest), nil
 	}
+
 	for _, b := range ev.Backups {
 		if c.revisions.has(b.Revision) {
 			revision = max(revision, b.Revision)
@@ -122,6 +129,7 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 	if revision > 0 {
 		return revision, nil
 	}
+
 	revision = c.revisions[len(c.revisions)-1].from
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -144,7 +152,8 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 // history judges one history. The ledger has its operations nearly in order of revision.
 func (l *linearization) history(e era) error {
 	l.begun, l.covered, l.gaps = false, l.unanswered.covered(e), nil
-	greatest, late := int64(0), int64(0)
+	greatest := int64(0)
+	late := int64(0) // the most revisions by which an operation is out of order in the ledger
 	for t, err := range l.opsOf(e) {
 		if err != nil {
 			return err
@@ -152,6 +161,7 @@ func (l *linearization) history(e era) error {
 		greatest = max(greatest, t.revision)
 		late = max(late, greatest-t.revision)
 	}
+
 	var waiting []modelOp
 	greatest = 0
 	enough := 2 * partSize
@@ -160,16 +170,21 @@ func (l *linearization) history(e era) error {
 			return err
 		}
 		greatest = max(greatest, t.revision)
-		if waiting = append(waiting, t); len(waiting) < enough {
+		waiting = append(waiting, t)
+		if len(waiting) < enough {
 			continue
 		}
-		if waiting, err = l.parts(waiting, greatest-late); err != nil || l.disorder != nil {
+
+		waiting, err = l.parts(waiting, greatest-late)
+		if err != nil || l.disorder != nil {
 			return err
 		}
-		if enough = 2 * max(partSize, len(waiting)); enough > maxWaiting {
+		enough = 2 * max(partSize, len(waiting))
+		if enough > maxWaiting {
 			return fmt.Errorf("more than %d operations wait for one of an earlier revision", maxWaiting/2)
 		}
 	}
+
 	waiting, err := l.parts(waiting, math.MaxInt64)
 	if err == nil && l.disorder == nil && len(waiting) > 0 {
 		err = l.part(waiting)
@@ -182,19 +197,24 @@ func (l *linearization) history(e era) error {
 func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) {
 	slices.SortStableFunc(waiting, func(a, b modelOp) int {
 		if a.revision == b.revision && a.changes != b.changes {
-			return map[bool]int{true: -1, false: 1}[a.changes] // reads and failed compares see the state after the change
+			if a.changes { // reads and failed compares see the state after the change
+				return -1
+			}
+			return 1
 		}
 		if a.revision == b.revision && !a.changes {
 			return cmp.Compare(a.SentAt(), b.SentAt()) // this order agrees with the times: see readsInTurn
 		}
 		return cmp.Compare(a.revision, b.revision)
 	})
-	answered := make([]time.Duration, len(waiting)) // the earliest from here on
+
+	answered := make([]time.Duration, len(waiting)) // for each index, the earliest response to that operation or a later one
 	earliest := time.Duration(math.MaxInt64)
 	for i := range slices.Backward(waiting) {
 		earliest = min(earliest, waiting[i].back)
 		answered[i] = earliest
 	}
+
 	begin := 0
 	for i := 1; i < len(waiting) && waiting[i].revision <= upTo; i++ {
 		l.sent = max(l.sent, waiting[i-1].SentAt())
@@ -222,6 +242,7 @@ func (l *linearization) part(list []modelOp) error {
 		l.revision = first
 	}
 	l.begun = true
+
 	p := &part{revision: l.revision, values: l.values}
 	for _, t := range list {
 		before := t.revision
@@ -240,9 +261,11 @@ func (l *linearization) part(list []modelOp) error {
 			l.operations++
 		}
 	}
+
 	if err := l.order(p); err != nil || l.disorder != nil {
 		return err
 	}
+
 	l.revision = p.last()
 	for i := range list {
 		if list[i].revision > l.cut && l.kept == nil {
@@ -253,7 +276,7 @@ func (l *linearization) part(list []modelOp) error {
 	return nil
 }
 
-// others notes revisions that belong to no operation.
+// others records revisions that belong to no operation.
 func (l *linearization) others(from, to int64) {
 	l.gaps = l.gaps.add(from, to)
 	gap := admissible{}.add(from, to)
@@ -275,7 +298,7 @@ func (l *linearization) order(p *part) error {
 	return nil
 }
 
-// found reads every key as it was found at the end. Keys of leases are left out, because they may run out.
+// found checks the final state of every key as one more read. It skips leased keys, because they may expire.
 func (l *linearization) found() error {
 	p := &part{revision: l.revision, values: l.values}
 	at := l.sent
@@ -286,6 +309,7 @@ func (l *linearization) found() error {
 		if leased(&k) {
 			continue
 		}
+
 		at++
 		o := harness.Operation{Client: "at the end", Call: at, Return: at, Effects: []harness.Effect{{Key: k.Key}}}
 		p.ops = append(p.ops, modelOp{Operation: o, revision: l.revision, back: at, read: true, found: k.Final})
@@ -305,28 +329,34 @@ func (l *linearization) found() error {
 // was neither the first nor the recovered one are left out: that cluster had a history of its own.
 func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 	born := bornAs(l.ev)
+	onlyOriginalCluster := l.h.replaced && e == old && born != 0
+	mayDoNothing := func(f harness.Effect) bool { return !f.Guarded || (f.Delete && f.Guard == 0) }
+
 	return func(yield func(modelOp, error) bool) {
 		for o, err := range l.ev.Ledger.Operations() {
 			if err != nil {
 				yield(modelOp{}, fmt.Errorf("the ledger cannot be read: %w", err))
 				return
 			}
+
 			t := modelOp{Operation: o, revision: o.Revision, changes: o.Effective, back: o.Return}
+			isSerializableRead := o.Read != nil && o.Read.Serializable
+			fromOtherCluster := onlyOriginalCluster && o.ClusterID != born
 			switch at := l.took[o.ID].in(e); {
 			case l.untilOutage && o.Revision > l.cut:
 				continue
 			case o.Outcome == harness.Unknown && at > 0:
 				t.revision, t.changes, t.back = at, true, math.MaxInt64
-			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || l.h.replaced && e == old && born != 0 && o.ClusterID != born:
+			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || fromOtherCluster:
 				continue
-			case o.Read != nil && o.Read.Serializable && e == renewed && o.Revision <= l.cut:
+			case isSerializableRead && e == renewed && o.Revision <= l.cut:
 				continue // a new member that has not caught up answers from the old history
 			case o.Read != nil:
 				t.Effects, t.read, t.found = []harness.Effect{{Key: o.Read.Key}}, true, o.Read.Found
-				if o.Read.Serializable { // at any time
+				if isSerializableRead { // it may return the state of any time
 					t.Call, t.Sent, t.back = 0, 0, math.MaxInt64
 				}
-			case !o.Effective && slices.ContainsFunc(o.Effects, func(f harness.Effect) bool { return !f.Guarded || f.Delete && f.Guard == 0 }):
+			case !o.Effective && slices.ContainsFunc(o.Effects, mayDoNothing):
 				continue
 			}
 			if !yield(t, nil) {

@@ -37,11 +37,12 @@ func (UsersBind) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "%s is served below %s, and refused elsewhere and with a wrong password", l.User, l.Prefix)
 }
 
-// unbound lists the answers that contradict the user's role, and the questions that were not answered.
+// unbound lists the responses that contradict the user's role, and the requests that got no response.
 func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []string) {
 	if strings.Contains(v.Login.Error, rpctypes.ErrorDesc(rpctypes.ErrAuthNotEnabled)) {
 		return []string{"authentication is off: every request is served"}, nil
 	}
+
 	for _, c := range []struct {
 		what string
 		told harness.Answer
@@ -54,7 +55,8 @@ func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []stri
 		{"a write below " + l.Prefix, v.Write, true},
 	} {
 		switch {
-		case l.Before.Write.Within == 0 && strings.HasPrefix(c.what, "a write"): // older versions tried none
+		case l.Before.Write.Within == 0 && strings.HasPrefix(c.what, "a write"):
+			// Older versions did not try a write.
 		case c.told.Granted() && !c.may:
 			wrong = append(wrong, fmt.Sprintf("%s was granted %s", l.User, c.what))
 		case c.told.Refused && c.may:
@@ -103,6 +105,7 @@ func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 	case l.After.Below.Took > l.Held.Within/2:
 		return notSeen("a fresh client was answered after %d ms, which is too slow for a comparison", l.After.Below.Took.Milliseconds())
 	}
+
 	fresh := fmt.Sprintf("a fresh client was answered after %d ms", l.After.Below.Took.Milliseconds())
 	index := fmt.Sprintf("its token is from log index %d, and the log is at %d", l.Before.Index, l.After.Index)
 	_, anew := ev.At(harness.HistoryReplaced)

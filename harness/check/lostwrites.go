@@ -18,17 +18,18 @@ type cut struct {
 	revisions admissible           // possible values of R
 	surviving int64                // greatest mod_revision of the old history among the keys found
 	wrong     []string             // the observations that no R explains
-	leased    []harness.KeyHistory // outside the cut; a few for each lease
+	leased    []harness.KeyHistory // the leased keys, which are not used to find R; each lease has only a few
 }
 
 // findCut looks for R within the given bounds.
 func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) {
 	c := &cut{histories: h}
 	if h.replaced {
-		// The new history goes on from R, or, bumped, from beyond it.
+		// The new history continues from R, or from a later revision after a bump.
 		within.to = min(within.to, h.firstAnew-1)
 	}
 	c.revisions = admissible{}.add(within.from, within.to)
+
 	var torn halves
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -38,6 +39,7 @@ func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) 
 			c.leased = append(c.leased, k)
 			continue
 		}
+
 		b := h.bookOf(k)
 		c.keys++
 		revisions, why := b.cuts()
@@ -51,20 +53,21 @@ func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) 
 		c.revisions = c.revisions.meet(revisions)
 		torn.key(b)
 	}
+
 	for _, text := range torn.torn(c.revisions) {
 		c.complain(text)
 	}
 	return c, nil
 }
 
-// complain keeps the first few complaints.
+// complain records a problem, unless maxListed problems are recorded already.
 func (c *cut) complain(text string) {
 	if len(c.wrong) < maxListed {
 		c.wrong = append(c.wrong, text)
 	}
 }
 
-// at returns the cut that loses least.
+// at returns the possible cut that loses the fewest writes.
 func (c *cut) at() int64 {
 	if len(c.revisions) == 0 {
 		return 0
@@ -77,7 +80,7 @@ func (c *cut) at() int64 {
 	return max(last.from, min(last.to, c.greatest))
 }
 
-// blame reads the keys again and names those that do not admit a cut at this revision.
+// blame reads the keys again, and records a problem for each key that contradicts a cut at this revision.
 func (c *cut) blame(ev *harness.Evidence, revision int64) error {
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -116,11 +119,14 @@ func (h *histories) eitherWay(judge func(*histories) harness.Result) harness.Res
 	if len(h.undecided) == 0 {
 		return judge(h)
 	}
-	asOld, asNew := judge(h.assuming(old)), judge(h.assuming(renewed))
+
+	asOld := judge(h.assuming(old))
+	asNew := judge(h.assuming(renewed))
+	bothHold := asOld.Verdict == harness.Held && asNew.Verdict == harness.Held
 	switch {
-	case asOld.Verdict == harness.Held && asNew.Verdict == harness.Held && asNew.Loss != nil && asNew.Loss.LostWrites > asOld.Loss.LostWrites:
+	case bothHold && asNew.Loss != nil && asNew.Loss.LostWrites > asOld.Loss.LostWrites:
 		return asNew
-	case asOld.Verdict == asNew.Verdict && (asOld.Verdict == harness.Held || len(h.undecided) == 1):
+	case bothHold, asOld.Verdict == asNew.Verdict && len(h.undecided) == 1:
 		return asOld
 	}
 	return notSeen("%d writes may belong to either history; the first is %s. In the old history: %s. In the new history: %s",
@@ -135,6 +141,7 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 	if c.keys == 0 {
 		return notSeen("no key was written or found")
 	}
+
 	if len(c.revisions) == 0 {
 		if err := c.blame(ev, cmp.Or(within.from, c.surviving)); err != nil {
 			return notSeen("the recovered data cannot be read: %v", err)
@@ -153,6 +160,7 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	loss, err := c.loss(ev, c.at())
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
+
 	}
 	text := fmt.Sprintf("all %d acknowledged writes are there", loss.AckedWrites)
 	if c.replaced {
@@ -161,6 +169,7 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 			text += fmt.Sprintf("; %d of %d acknowledged writes are lost, %.2f s of them", loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds())
 		}
 	}
+
 	if c.zombies > 0 && (byHand(ev) || ev.Interruption != nil) {
 		// A documented procedure is known to leave such writes behind. In a manual recovery, or one that began twice, they
 		// are lost: clients could write to a cluster that was replaced afterwards.
@@ -189,7 +198,7 @@ func (NothingLost) Name() string { return "nothing-lost" }
 // Claim returns the statement that Held affirms.
 func (NothingLost) Claim() string { return "every acknowledged write is present and unchanged" }
 
-// Judge holds every key against its whole history.
+// Judge compares every key with its whole history.
 func (NothingLost) Judge(ev *harness.Evidence) harness.Result {
 	return judgeCut(ev, func(h *histories) interval {
 		if !h.replaced {
@@ -209,8 +218,8 @@ type CutAtSurvivor struct {
 // Name is cut-at-survivor.
 func (CutAtSurvivor) Name() string { return "cut-at-survivor" }
 
-// heldBy returns the greatest revision that a serializable read of a host returned between the loss of quorum and its stop,
-// and when; 0: it was not read then.
+// heldBy returns the greatest revision that a serializable read of a host returned between the loss of quorum and
+// its stop, and the time of that read. The revision is 0 if there was no such read.
 func heldBy(ev *harness.Evidence, host string) (revision int64, at time.Duration) {
 	for _, r := range ev.Survivors {
 		if r.Host == host && !r.HasLeader && r.Revision > revision {
@@ -242,7 +251,7 @@ func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 // the site kept unverified must have been checked in the recovery. A backup from after a deleted prefix does not count.
 type CutAtSnapshot struct {
 	none
-	// OrSurvivor is a host that survived, so that a fresh snapshot of it is as good as the backup; "": no host did.
+	// OrSurvivor is a host that survived, so that a fresh snapshot of it is as good as the backup. It is empty if none did.
 	OrSurvivor string `json:",omitempty"`
 }
 
@@ -265,10 +274,12 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 			return fresh
 		}
 	}
+
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
 		return notSeen("the procedure never began")
 	}
+
 	var newest *harness.Backup
 	passed := ""
 	for i, b := range ev.Backups {
@@ -281,6 +292,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 		}
 		newest, passed = &ev.Backups[i], ""
 	}
+
 	if newest == nil {
 		return notSeen("no backup was taken and verified before the procedure began")
 	}
@@ -290,6 +302,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
 		return notSeen("no member was seen to start from a restored backup")
 	}
+
 	found := cutAtRun(ev, *newest, began)
 	if found.Verdict == harness.Violated {
 		if older := olderBackup(ev, *newest, began); older != "" {

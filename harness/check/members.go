@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 )
 
-// heard returns the views of these hosts at the end. missing names the hosts that did not answer, and why. Without any
-// host, that is missing.
+// heard returns the views of these hosts at the end. missing names the hosts that did not answer, and why. An empty
+// list of hosts counts as missing evidence too.
 func heard(ev *harness.Evidence, hosts []string) (views []harness.MemberView, missing []string) {
 	if len(hosts) == 0 {
 		missing = append(missing, "there was no host to ask")
@@ -38,10 +38,10 @@ func viewOf(views []harness.MemberView, host string) (v harness.MemberView, ok b
 // started, each under its host's name and addresses.
 type MembersAre struct {
 	none
-	// Who is chosen among the hosts that the site was born with, or names others.
+	// Who selects among the hosts that the cluster was created on, or names other hosts.
 	Who harness.Selector
-	// Or is as good as Who: a new host may have the name of the one that it replaces, or one of
-	// its own. Zero: nothing else is.
+	// Or is an optional alternative to Who, because a new host may either take the name of the host that it replaces, or
+	// have its own.
 	Or harness.Selector `json:",omitzero"`
 }
 
@@ -76,13 +76,16 @@ func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	if len(want) == 0 {
 		return notSeen("no host is expected to be a member")
 	}
+
 	ev, want = withoutAbsent(ev, want)
 	views, missing := heard(ev, slices.Sorted(slices.Values(want)))
 	for i, host := range want {
 		want[i] = memberOn(ev, host)
 	}
 	slices.Sort(want)
-	for _, wrongIn := range []func(*harness.Evidence, harness.MemberView, []string) string{wrongNames, wrongOwnName, wrongURLs} { // each explains the next
+
+	// A problem of one kind causes problems of the later kinds, so only the first kind is reported.
+	for _, wrongIn := range []func(*harness.Evidence, harness.MemberView, []string) string{wrongNames, wrongOwnName, wrongURLs} {
 		var wrong []string
 		for _, v := range views {
 			if text := wrongIn(ev, v, want); text != "" {
@@ -96,7 +99,7 @@ func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	return conclude(nil, missing, "each member lists %s", strings.Join(want, ", "))
 }
 
-// memberOn returns the name of a host's member. Only on a real host it may differ from the host's.
+// memberOn returns the name of a host's member. It can differ from the host's name only on real hosts.
 func memberOn(ev *harness.Evidence, host string) string {
 	is, _ := find(ev.Site, func(h harness.SiteHost) bool { return h.Host == host })
 	return cmp.Or(is.Member, host)
@@ -140,6 +143,7 @@ func wrongNames(ev *harness.Evidence, v harness.MemberView, want []string) strin
 		}
 		names = append(names, m.Name)
 	}
+
 	slices.Sort(names)
 	switch {
 	case len(names) != len(want) && ev.Site != nil:
@@ -155,7 +159,8 @@ func wrongOwnName(ev *harness.Evidence, v harness.MemberView, _ []string) string
 	if ev.Site == nil { // evidence of an older version
 		return ""
 	}
-	if own := slices.IndexFunc(v.Members, func(m harness.Member) bool { return m.ID == v.MemberID }); own >= 0 && v.Members[own].Name != memberOn(ev, v.Host) {
+	own := slices.IndexFunc(v.Members, func(m harness.Member) bool { return m.ID == v.MemberID })
+	if own >= 0 && v.Members[own].Name != memberOn(ev, v.Host) {
 		return fmt.Sprintf("is the member %s: its name belongs to another host", v.Members[own].Name)
 	}
 	return ""
@@ -166,23 +171,28 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 	if ev.Site == nil {
 		return ""
 	}
+
 	for _, m := range v.Members {
 		at := slices.IndexFunc(ev.Site, func(h harness.SiteHost) bool { return memberOn(ev, h.Host) == m.Name })
 		if at < 0 {
 			return fmt.Sprintf("lists %s, and there is no host of that name", m.Name)
 		}
+
 		own := ev.Site[at]
-		_, excused := lostPeerURL(ev, v) // a member without peers does not use it: see PeerURLKept
-		if text := leadsElsewhere(ev, m.PeerURLs, own.PeerURL, alsoOwn(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })); text != "" && !excused {
+		_, excused := lostPeerURL(ev, v) // a member without peers does not use its peer URL: see PeerURLKept
+		peerAliases := alsoOwn(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })
+		if text := leadsElsewhere(ev, m.PeerURLs, own.PeerURL, peerAliases); text != "" && !excused {
 			return fmt.Sprintf("lists %s to its peers at %s", m.Name, text)
 		}
-		if len(m.ClientURLs) == 0 { // a member publishes them once it takes part
+
+		if len(m.ClientURLs) == 0 { // a member publishes its client URLs when it has joined
 			if its, _ := viewOf(ev.After, own.Host); its.Serves && its.MemberID == m.ID {
 				return fmt.Sprintf("lists %s without a client URL, although that member serves", m.Name)
 			}
 			return fmt.Sprintf("lists %s, whose etcd never joined it", m.Name)
 		}
-		if text := leadsElsewhere(ev, m.ClientURLs, own.ClientURL, alsoOwn(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })); text != "" {
+		clientAliases := alsoOwn(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })
+		if text := leadsElsewhere(ev, m.ClientURLs, own.ClientURL, clientAliases); text != "" {
 			return fmt.Sprintf("lists %s to clients at %s", m.Name, text)
 		}
 		if url := newUnpublishedURL(ev, own, m); url != "" {
@@ -203,13 +213,14 @@ func newUnpublishedURL(ev *harness.Evidence, h harness.SiteHost, m harness.Membe
 	return url
 }
 
-// alsoOwn returns the URLs of a host that are as good as its own: that one with each name of the host, and those that a
-// real host's member had before the strike, unless the host has left their address.
+// alsoOwn returns the accepted alternatives to a host's own URL: the same URL with each name of the host, and the URLs
+// that a real host's member had before the strike. It omits the URLs with an address that the host no longer has.
 func alsoOwn(ev *harness.Evidence, h harness.SiteHost, own string, of func(harness.Member) []string) (urls []string) {
 	scheme, rest, _ := strings.Cut(own, "://")
 	for name := range strings.FieldsSeq(h.Names + " " + h.Aliases) {
 		urls = append(urls, scheme+"://"+name+rest[max(0, strings.LastIndex(rest, ":")):])
 	}
+
 	before, _ := viewOf(ev.Before, h.Host)
 	if m, ok := find(before.Members, func(m harness.Member) bool { return h.Member != "" && m.Name == h.Member }); ok {
 		urls = append(urls, of(m)...)
@@ -220,9 +231,11 @@ func alsoOwn(ev *harness.Evidence, h harness.SiteHost, own string, of func(harne
 // leadsElsewhere names the first of a member's URLs that is not its own, or "".
 func leadsElsewhere(ev *harness.Evidence, urls []string, own string, also []string) string {
 	for _, url := range urls {
-		if url = strings.TrimSuffix(url, "/"); url == own || slices.Contains(also, url) {
+		url = strings.TrimSuffix(url, "/")
+		if url == own || slices.Contains(also, url) {
 			continue
 		}
+
 		leads := "leads to no host"
 		for _, h := range ev.Site {
 			if url == h.PeerURL || url == h.ClientURL {
@@ -237,7 +250,7 @@ func leadsElsewhere(ev *harness.Evidence, urls []string, own string, also []stri
 // ClusterID holds when the cluster ID is kept or new, as the procedure promises.
 type ClusterID struct {
 	none
-	Kept bool // else it must be a new one, so that nothing of the old cluster takes part
+	Kept bool // if false, the ID must be new, so that no member of the old cluster can take part
 }
 
 // Name is cluster-id.
@@ -257,6 +270,7 @@ func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
 	if before == 0 {
 		return notSeen("no single cluster ID was seen before the strike")
 	}
+
 	views, missing := heard(ev, ev.Hosts)
 	var wrong []string
 	var after uint64
@@ -303,6 +317,7 @@ func whence(ev *harness.Evidence, alarm string) string {
 	if slices.ContainsFunc(ev.Before, func(v harness.MemberView) bool { return slices.Contains(v.Alarms, alarm) }) {
 		return ", which was there before the strike"
 	}
+
 	_, id, _ := strings.Cut(alarm, " of ")
 	of := func(v harness.MemberView) bool { return fmt.Sprintf("%x", v.MemberID) == id }
 	was := slices.IndexFunc(ev.Before, of)
@@ -325,6 +340,7 @@ func noQuorum(ev *harness.Evidence, v harness.MemberView) string {
 			answer = append(answer, name)
 		}
 	}
+
 	if 2*len(answer) > len(voters) {
 		return ""
 	}
@@ -340,11 +356,12 @@ func (EveryMemberServes) Name() string { return "every-member-serves" }
 // Claim returns the statement that Held affirms.
 func (EveryMemberServes) Claim() string { return "every member answers a linearizable read" }
 
-// Judge reads the answers. A time-out proves nothing if this machine stood still meanwhile.
+// Judge reads the responses. A timeout proves nothing if this machine stalled at that time.
 func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.Hosts) == 0 || len(ev.After) == 0 {
 		return notSeen("no member was asked")
 	}
+
 	over, _ := ev.At(harness.TrafficEnded)
 	collected, _ := ev.At(harness.Collected)
 	inCollection := delayOfCluster(ev, over, collected)
@@ -361,6 +378,7 @@ func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("%s does not serve: %s", host, cmp.Or(noQuorum(ev, v), v.ServeError)))
 		}
 	}
+
 	if len(ev.Hosts) == 1 {
 		return conclude(wrong, missing, "the only member serves requests")
 	}
@@ -371,8 +389,8 @@ func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 type MemberReplaced struct {
 	none
 	Host string
-	// Elsewhere: the new member has another name, or no new member exists. Only the old ID is looked for. Absent in evidence
-	// of older versions.
+	// Elsewhere is true if the new member has another name, or if there is no new member. Then only the old ID is checked.
+	// Evidence of older versions does not have this field.
 	Elsewhere bool `json:",omitempty"`
 }
 
@@ -393,6 +411,7 @@ func (c MemberReplaced) Judge(ev *harness.Evidence) harness.Result {
 	if !asked || was.Error != "" || was.MemberID == 0 {
 		return notSeen("it is not known which member was on %s before", c.Host)
 	}
+
 	views, missing := heard(ev, ev.Hosts)
 	for _, v := range views {
 		named := false
@@ -406,6 +425,7 @@ func (c MemberReplaced) Judge(ev *harness.Evidence) harness.Result {
 			return violated(nil, "%s lists no member %s", v.Host, c.Host)
 		}
 	}
+
 	if c.Elsewhere {
 		return conclude(nil, missing, "no member lists %x any longer", was.MemberID)
 	}

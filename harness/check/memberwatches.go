@@ -10,7 +10,7 @@ import (
 
 // WatchersAgree holds when every member sent its own watcher the changes of the recovered cluster's history: all of them,
 // once, in order, and up to the last one. Where that history was compacted, members are compared with each other. If it
-// was replaced, only the order is judged of processes that have ended, because they may have had another history.
+// was replaced, etcd processes that have exited may have had another history, so only the order of their events is judged.
 type WatchersAgree struct{ none }
 
 // Name is watchers-agree.
@@ -30,10 +30,12 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 		if w.Disorder != "" {
 			wrong = append(wrong, fmt.Sprintf("%s sent its watcher %s", w.Host, w.Disorder))
 		}
-		if !replaced || w.Current && slices.Contains(ev.Hosts, w.Host) {
+		ofCurrentMember := w.Current && slices.Contains(ev.Hosts, w.Host)
+		if !replaced || ofCurrentMember {
 			watches = append(watches, w)
 		}
 	}
+
 	if ev.Replay == nil || len(ev.Hosts) == 0 {
 		return conclude(wrong, []string{"the history of the recovered cluster was not read"}, "")
 	}
@@ -41,6 +43,7 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return conclude(wrong, []string{fmt.Sprintf("the recovered data cannot be read: %v", err)}, "")
 	}
+
 	compared, total, since := map[string]int64{}, int64(0), ""
 	for i, w := range watches {
 		for j, sent := range w.Spans {
@@ -51,11 +54,13 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 			if want := history[i][j]; sent != want {
 				wrong = append(wrong, fmt.Sprintf("the %d changes that %s sent of revisions %d to %d are not the %d of the cluster's history", sent.Events, w.Host, sent.From, sent.To, want.Events))
 			}
-			if total += sent.Events; w.Current {
+			total += sent.Events
+			if w.Current {
 				compared[w.Host] += sent.Events
 			}
 		}
 	}
+
 	for _, host := range ev.Hosts {
 		w, _ := find(watches, func(w harness.MemberWatch) bool { return w.Host == host && w.Current })
 		switch {
@@ -76,6 +81,7 @@ func replayedSpans(ev *harness.Evidence, watches []harness.MemberWatch) ([][]har
 			all[i] = append(all[i], harness.WatchSpan{From: s.From, To: s.To})
 		}
 	}
+
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return nil, err

@@ -16,25 +16,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// maxSteps is how often the model may be asked about one part, beside once for each operation. It bounds time and memory.
+// maxSteps limits the model's steps for one part, in addition to one step for each operation. It bounds time and memory.
 const maxSteps = 1 << 16
 
-// orderBits is room for 1,048,576 operations in a part, and for parts of two hours.
+// orderBits is the number of low bits of a timestamp that hold an operation's position in its part. That allows 1,048,576
+// operations in a part, and parts that last two hours.
 const orderBits = 20
 
-// otherKeys stands in the model for all keys that are not the traffic's.
+// otherKeys is the one key in the model that represents all keys outside the drill's traffic.
 const otherKeys = "keys of other clients"
 
-// values are keys as the model knows them. Absent keys are not in it.
+// values holds the model's state of each key that exists.
 type values map[string]model.ValueRevision
 
 // modelOp is one operation as the model takes it.
 type modelOp struct {
 	harness.Operation
-	revision int64         // of the store, when it was done
-	changes  bool          // the store
-	back     time.Duration // when its client had the answer; MaxInt64 if it had none
-	read     bool          // it is not a write: its key was found like this
+	revision int64         // the store's revision after the operation
+	changes  bool          // the operation changed the store
+	back     time.Duration // when the client got the response, or MaxInt64 if it got none
+	read     bool          // the operation is a read, and found is its result
 	found    *harness.KeyState
 }
 
@@ -69,7 +70,7 @@ func valueOf(hash uint64) model.ValueOrHash {
 	return model.ValueOrHash{Value: strconv.FormatUint(hash, 16)}
 }
 
-// part is operations whose revisions follow each other, with the state before them.
+// part is a sequence of operations with consecutive revisions, and the state before them.
 type part struct {
 	revision int64
 	values   values
@@ -107,7 +108,7 @@ func (p *part) keys() []string {
 	return slices.Compact(keys)
 }
 
-// model returns etcd's model in the state before the part. Its type of state has no exported name.
+// model returns etcd's model in the state before the part. It uses reflection, because the state's type is not exported.
 func (p *part) model(steps *int) porcupine.Model {
 	keys := p.keys()
 	m := model.NonDeterministicModel(keys)
@@ -125,8 +126,10 @@ func (p *part) model(steps *int) porcupine.Model {
 		first.Set(reflect.ValueOf(state))
 		return states
 	}
+
 	m.Step = func(state, request, answer any) (bool, any) {
-		if *steps++; *steps > maxSteps+len(p.ops) {
+		*steps++
+		if *steps > maxSteps+len(p.ops) {
 			return false, state
 		}
 		return step(state, request, answer)
@@ -134,16 +137,16 @@ func (p *part) model(steps *int) porcupine.Model {
 	return readsInTurn(m)
 }
 
-// turn is a request with the number of operations before it in its part that change nothing, or a state with the number of
-// those that have their place.
+// turn wraps a request or a state for readsInTurn. For a request, reads counts the earlier operations of its part that change
+// nothing. For a state, it counts those that are linearized already.
 type turn struct {
 	of      any
 	reads   int
 	changes bool
 }
 
-// readsInTurn keeps porcupine from trying each subset of the reads when a history has no order. No order is lost by that: an
-// answer names its revision, so a read that is passed over finds no place later, and reads of one revision commute.
+// readsInTurn keeps Porcupine from trying each subset of the reads when a history is not linearizable. This excludes no valid
+// order: a response names its revision, so a skipped read cannot be placed later, and reads of one revision commute.
 func readsInTurn(m porcupine.Model) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return turn{of: m.Init()} },
@@ -164,16 +167,17 @@ func readsInTurn(m porcupine.Model) porcupine.Model {
 	}
 }
 
-// history returns the part as porcupine takes it. An operation took effect no sooner than one with a smaller revision, so
-// it may as well have been sent later. Porcupine tries operations in the order in which they were sent: then its first try
-// is the right one, however many were under way at once.
+// history converts the part for Porcupine. An operation took effect no sooner than one with a smaller revision, so its call
+// can be moved after the call of that one. Porcupine tries operations in the order of their calls, so its first attempt is
+// then the right one, however many operations were concurrent.
 func (p *part) history() []porcupine.Operation {
 	begin, end := time.Duration(math.MaxInt64), time.Duration(0)
 	for _, t := range p.ops {
 		begin, end = min(begin, t.SentAt(), t.back), max(end, t.Return, t.SentAt())
 	}
-	// Between two nanoseconds there is room for the order of the part.
+	// The low bits order the operations that have the same nanosecond.
 	moment := func(at time.Duration, place int) int64 { return int64(min(at, end+1)-begin)<<orderBits + int64(place) }
+
 	sent, reads := begin, 0
 	clients := map[string]int{}
 	now := values{}
@@ -182,6 +186,7 @@ func (p *part) history() []porcupine.Operation {
 			now[key] = v
 		}
 	}
+
 	list := make([]porcupine.Operation, 0, len(p.ops))
 	for i := range p.ops {
 		t := &p.ops[i]
@@ -190,6 +195,7 @@ func (p *part) history() []porcupine.Operation {
 			client = len(clients)
 			clients[t.Client] = client
 		}
+
 		sent = max(sent, t.SentAt())
 		o := porcupine.Operation{ClientId: client, Return: moment(t.back, 1<<orderBits-1)}
 		o.Call = min(moment(sent, i), o.Return)
@@ -208,7 +214,7 @@ func (p *part) history() []porcupine.Operation {
 	return list
 }
 
-// writing returns the transaction, and the answer that its client had.
+// writing returns a write as a transaction of the model, and the response that its client got.
 func writing(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	txn := &model.TxnRequest{}
 	answer := &model.TxnResponse{Failure: !t.changes, Results: []model.EtcdOperationResult{}}
@@ -226,6 +232,7 @@ func writing(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 			answer.Results = append(answer.Results, result)
 		}
 	}
+
 	request := model.EtcdRequest{Type: model.Txn, Txn: txn}
 	if t.Outcome != harness.Acked {
 		return request, model.MaybeEtcdResponse{Persisted: true, PersistedRevision: t.revision}
@@ -233,8 +240,8 @@ func writing(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	return request, model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Txn: answer, Revision: t.revision}}
 }
 
-// reading returns the request for a key, and the answer with the value that was found. Its version is the model's own: an
-// unobserved write may have raised it.
+// reading returns a read as a request of the model, and the response with the value that was found. The key's version is
+// taken from the model, because an unobserved write may have raised the real one.
 func reading(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	key := t.Effects[0].Key
 	answer := &model.RangeResponse{KVs: []model.KeyValue{}}
@@ -260,7 +267,7 @@ func (p *part) ordered() (bool, error) {
 	return false, nil
 }
 
-// misfit returns the first operation that the longest order does not have.
+// misfit returns the first operation that is missing from the longest partial linearization.
 func (p *part) misfit() modelOp {
 	steps := 0
 	_, info := porcupine.CheckOperationsVerbose(p.model(&steps), p.history(), 0)

@@ -11,8 +11,8 @@ import (
 
 // terms are the raft terms of the two histories, from acknowledgements that certainly belong to one of them.
 type terms struct {
-	upTo uint64 // greatest of the old history
-	from uint64 // smallest of the new one, MaxUint64 for none
+	upTo uint64 // the greatest term of the old history
+	from uint64 // the smallest term of the new history, or MaxUint64 if there is none
 }
 
 func (t *terms) see(o *harness.Operation, e era) {
@@ -24,13 +24,15 @@ func (t *terms) see(o *harness.Operation, e era) {
 	}
 }
 
-// place decides to which history each acknowledged operation belongs that was under way when history was replaced.
-// Operations that nothing decides go to undecided.
+// place assigns a history to each acknowledged operation that was in flight when the history was replaced. The first
+// of these criteria that applies decides. If none does, the operation is added to undecided.
 //
-// The cluster ID is looked at first: an ID that the recovered cluster does not have is the old one's, and an ID that the
-// cluster was not created with is the new one's. Then the term, if all terms of the new history are greater than the old
-// one's. (After a restore with the old token terms start again.) Then revisions, see contradicted. Last, whether the old
-// history still served when the operation was sent, or when it was answered.
+//  1. The cluster ID. An ID that the recovered cluster does not have means the old history. An ID that the cluster was not
+//     created with means the new history.
+//  2. The term, if all terms of the new history are greater than those of the old one. (After a restore with the old
+//     cluster token, the terms start again.)
+//  3. The revision: see assignByRevision.
+//  4. Whether the old history still served when the operation was sent, or when it was answered.
 func (h *histories) place(ev *harness.Evidence, spanning []harness.Operation, t terms) error {
 	born := bornAs(ev)
 	h.spanning = map[uint64]era{}
@@ -52,6 +54,7 @@ func (h *histories) place(ev *harness.Evidence, spanning []harness.Operation, t 
 	if err := h.contradicted(ev, unclear); err != nil {
 		return err
 	}
+
 	for i := range spanning {
 		if e, ok := h.spanning[spanning[i].ID]; ok {
 			h.count(&spanning[i], e)
@@ -60,12 +63,13 @@ func (h *histories) place(ev *harness.Evidence, spanning []harness.Operation, t 
 	return nil
 }
 
-// contradicted decides by revisions. Within one history they follow time: an operation that was acknowledged before
-// another was sent has the smaller one. An operation that breaks this in one history belongs to the other.
+// contradicted assigns histories by revisions. Within one history, an operation that was acknowledged before another was
+// sent has the smaller revision. An operation that breaks this rule in one history belongs to the other.
 func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operation) error {
 	if len(unclear) == 0 {
 		return nil
 	}
+
 	notOld, notNew := make([]bool, len(unclear)), make([]bool, len(unclear))
 	for a, err := range ev.Ledger.Operations() {
 		if err != nil {
@@ -77,10 +81,18 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 		e := h.eraOf(&a)
 		for i := range unclear {
 			o := &unclear[i]
-			notOld[i] = notOld[i] || e == old && (a.Revision == o.Revision || a.Return < o.SentAt() && a.Revision > o.Revision)
-			notNew[i] = notNew[i] || e == renewed && (a.Revision == o.Revision || a.SentAt() > o.Return && a.Revision < o.Revision)
+			sameRevision := a.Revision == o.Revision
+			switch e {
+			case old:
+				earlierButGreater := a.Return < o.SentAt() && a.Revision > o.Revision
+				notOld[i] = notOld[i] || sameRevision || earlierButGreater
+			case renewed:
+				laterButSmaller := a.SentAt() > o.Return && a.Revision < o.Revision
+				notNew[i] = notNew[i] || sameRevision || laterButSmaller
+			}
 		}
 	}
+
 	for i, o := range unclear {
 		switch {
 		case notOld[i] && !notNew[i]:
@@ -106,12 +118,15 @@ func (h *histories) sentToNobody(ev *harness.Evidence, o *harness.Operation) boo
 			gone++
 		}
 	}
+
 	members := len(ev.BornHosts)
+	tooFewHosts := members-gone < members/2+1
 	lost, seen := ev.At(harness.QuorumLost)
-	return h.lastOld < sent && (members-gone < members/2+1 || seen && h.lastOld < lost && lost <= sent)
+	leaderless := seen && h.lastOld < lost && lost <= sent
+	return h.lastOld < sent && (tooFewHosts || leaderless)
 }
 
-// soonRead is how soon a client reads an answer if this process can run.
+// soonRead is the longest time that a response waits for its client to read it, unless this process is stalled.
 const soonRead = 250 * time.Millisecond
 
 // readTooLate reports whether the operation was acknowledged so long after all of the old history had stopped that the
@@ -124,13 +139,13 @@ func (h *histories) readTooLate(ev *harness.Evidence, o *harness.Operation) bool
 // bornAs returns the cluster ID before the strike, 0 if the members did not answer or disagreed.
 func bornAs(ev *harness.Evidence) (id uint64) {
 	for _, v := range ev.Before {
-		switch {
-		case v.Error != "" || v.ClusterID == id:
-		case id != 0:
-			return 0
-		default:
-			id = v.ClusterID
+		if v.Error != "" {
+			continue
 		}
+		if id != 0 && v.ClusterID != id {
+			return 0
+		}
+		id = v.ClusterID
 	}
 	return id
 }

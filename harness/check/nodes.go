@@ -64,16 +64,18 @@ func (kubernetesSurvivesReboot) Judge(ev *harness.Evidence) harness.Result {
 	return judgeNodes(ev, true, "Kubernetes worked again after the reboot", brokenAPIServers, refusedTokens, idleControllers, unreadyNodes)
 }
 
-// judgeNodes judges the view of after the recovery, or of after the reboot.
+// judgeNodes judges the state of the nodes after the recovery, or after the reboot.
 func judgeNodes(ev *harness.Evidence, afterReboot bool, seen string, problems ...func(harness.NodesView) []string) harness.Result {
 	view, ok := find(ev.Nodes, func(v harness.NodesView) bool { return v.AfterReboot == afterReboot })
 	if !ok && afterReboot {
 		return notSeen("not tried, because Kubernetes did not work before the reboot, or etcd did not after it")
 	}
+
 	var wrong []string
 	for _, of := range problems {
 		wrong = append(wrong, of(view)...)
 	}
+
 	d, delayExplains := delayOfApplication(ev, view.Until-view.Waited, view.Until)
 	switch {
 	case len(wrong) > 0 && delayExplains:

@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// NoOutageBeyondElection holds when clients never waited for longer than it takes to elect a leader. While a quorum is
-// there, a lost member may cost them no more, even if it was the leader. Each gap between acknowledged probes, from the
+// NoOutageBeyondElection holds when clients never waited for longer than it takes to elect a leader. While there is a
+// quorum, the loss of a member must not take longer, even if it was the leader. Each gap between acknowledged probes, from the
 // strike until the drill had settled, is compared with four election time-outs:
 //
 //	two until the lost leader is missed: raft draws each member's time-out anew
@@ -23,8 +23,8 @@ import (
 // A healthy machine needs one or two.
 //
 // A longer gap proves nothing if hardly any probe was sent, or if this machine can explain it: the time that the machine lost
-// during the gap does not count, and a stall there may have caused one more election. A gap that is short enough is so on any
-// machine.
+// during the gap does not count, and a stall there may have caused one more election. A gap within the bound passes however
+// busy the machine was.
 type NoOutageBeyondElection struct{ none }
 
 // draws is how many election time-outs an election may take.
@@ -54,12 +54,13 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 	})
 }
 
-// judgeOutage lets judge decide on the probes. It holds only if the outage was watched from its start to its end.
+// judgeOutage calls judge with the probes. The result is Held only if the outage was watched from its start to its end.
 func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result) harness.Result {
 	_, ended := ev.At(harness.ProcedureEnded)
 	if _, over := ev.At(harness.TrafficEnded); !ended || !over {
 		return notSeen("traffic was not watched until after the procedure")
 	}
+
 	seen, err := outage.Of(ev)
 	switch {
 	case err != nil:
@@ -71,10 +72,12 @@ func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result
 	case seen.Probes.Acks == 0:
 		return notSeen("no probe was ever acknowledged, so no service was seen that could be lost")
 	}
+
 	result := judge(seen.Probes)
 	if result.Verdict != harness.Held {
 		return result
 	}
+
 	_, settled := ev.At(harness.Settled)
 	switch {
 	case seen.Probes.Open:

@@ -15,7 +15,7 @@ import (
 type OutageWithinLimit struct {
 	none
 	Limit time.Duration
-	// WithoutOwnTime leaves out firedrill's own part of the outage; see outage.Own. --rto sets it.
+	// WithoutOwnTime leaves out the part of the outage that is firedrill's overhead; see outage.Own. --rto sets it.
 	WithoutOwnTime bool `json:",omitempty"`
 }
 

@@ -12,7 +12,7 @@ const maxPlacements = 64
 
 // oldHistory judges the history before the recovery.
 //
-// The recovered cluster cannot replay the revisions beyond the cut, and the held watcher misses them if its member hangs. So
+// The recovered cluster cannot replay the revisions beyond the cut, and the drill's watcher misses them if its member hangs. So
 // a write of unknown outcome can take effect there unseen, and later responses can depend on it. Such writes are tried at the
 // lost revisions that belong to no operation. A placement counts only if the model then orders the whole old history. It
 // remains an assumption, so a misfit of the same key in the new history is still inconclusive.
@@ -33,7 +33,8 @@ func (l *linearization) placeUnseen(tries *int) *linearization {
 		return l
 	}
 	for write, revision := range l.placements() {
-		if *tries--; *tries < 0 {
+		*tries--
+		if *tries < 0 {
 			return nil
 		}
 		next := l.withWriteAt(write, revision)
@@ -71,6 +72,7 @@ func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
 	if l.misfit.revision <= l.cut {
 		return nil
 	}
+
 	before := l.cut
 	for t, err := range l.opsOf(old) {
 		if err != nil {
@@ -80,6 +82,7 @@ func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
 			before = max(before, t.revision)
 		}
 	}
+
 	lost := admissible{}.add(before+1, l.misfit.revision)
 	for _, e := range l.misfit.Effects {
 		if _, changed := write.EffectOn(e.Key); changed && l.misfit.changes && e.Guard > 0 {
@@ -99,5 +102,9 @@ func (l *linearization) withWriteAt(write *harness.Operation, revision int64) *l
 
 // gotBeyond reports whether placing a write for a misfit led to an order, or to another misfit that is no earlier.
 func (l *linearization) gotBeyond(misfit modelOp, write *harness.Operation) bool {
-	return l.disorder == nil || l.misfit.revision >= misfit.revision && l.misfit.ID != misfit.ID && l.misfit.ID != write.ID
+	if l.disorder == nil {
+		return true
+	}
+	isAnotherOperation := l.misfit.ID != misfit.ID && l.misfit.ID != write.ID
+	return isAnotherOperation && l.misfit.revision >= misfit.revision
 }

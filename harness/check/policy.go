@@ -26,7 +26,7 @@ import (
 // nothing about the policy.
 type LossWithinPolicy struct {
 	none
-	Interval time.Duration // from the beginning of one backup to the beginning of the next, as the drill had it
+	Interval time.Duration // the drill's configured time from the start of one backup to the start of the next
 }
 
 // Name is loss-within-policy.
@@ -48,10 +48,12 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 	case !replaced:
 		return notSeen("no member was seen to start from a restored backup")
 	}
+
 	found := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if found.Verdict != harness.Held || found.Loss == nil {
 		return notSeen("the loss is not known: %s", found.Detail)
 	}
+
 	job := jobAt(ev, struck)
 	switch {
 	case job.begun == 0:
@@ -64,10 +66,10 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 
 // job is the state of the backup job at the strike.
 type job struct {
-	begun   int // how many backups
+	begun   int // number of backups that were started
 	newest  *harness.Backup
-	longest time.Duration // that a backup took
-	busiest time.Duration // that the job was with one
+	longest time.Duration // the longest duration of a backup
+	busiest time.Duration // the longest duration of a backup together with its inspection
 }
 
 func jobAt(ev *harness.Evidence, struck time.Duration) job {
@@ -87,12 +89,13 @@ func jobAt(ev *harness.Evidence, struck time.Duration) job {
 			j.newest = &ev.Backups[i]
 		}
 	}
+
 	j.longest = max(j.longest, min(underWay, 2*j.longest))
 	j.busiest = max(j.busiest, j.longest)
 	return j
 }
 
-// hold compares the figures with the bound.
+// hold compares the span of the lost writes and the age of the newest backup with the bound.
 func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job, loss *harness.Loss) harness.Result {
 	var strike time.Duration
 	if at, ok := ev.At(harness.TookEffect); ok {
@@ -100,11 +103,13 @@ func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job
 	}
 	late := delay.Between(ev.Machine, j.newest.Begun, struck).WorstTimer // the next backup's timer, and the strike's
 	loss.Bound = c.Interval + j.longest + strike + late
+
 	age := struck - j.newest.Begun
 	text := fmt.Sprintf("%d of %d acknowledged writes are lost, %.2f s of them, and the newest backup was begun %.2f s before the strike; "+
 		"at most %.2f s is expected: an interval of %v, a backup of %.2f s, a strike of %.2f s, timers late by %.2f s",
 		loss.LostWrites, loss.AckedWrites, loss.LostSpan.Seconds(), age.Seconds(),
 		loss.Bound.Seconds(), c.Interval, j.longest.Seconds(), strike.Seconds(), late.Seconds())
+
 	var wrong []string
 	slow := max(j.busiest-c.Interval, 0)
 	if over := loss.LostSpan - loss.Bound; over > slow {
@@ -114,6 +119,7 @@ func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job
 		wrong = append(wrong, fmt.Sprintf("%s, the newest of %d backups that could be restored, was begun at %.2f s and the strike came at %.2f s, %.2f s too late for it",
 			j.newest.Name, j.begun, j.newest.Begun.Seconds(), struck.Seconds(), over.Seconds()))
 	}
+
 	result := held("%s", text)
 	switch {
 	case len(wrong) > 0:

@@ -22,7 +22,7 @@ func (QuorumWasLost) Claim() string {
 	return "after the strike no member knew a leader and a fresh client was not served"
 }
 
-// Judge looks for the moment at which it was seen.
+// Judge looks for the moment at which the loss of quorum was seen.
 func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 	lost, ok := ev.At(harness.QuorumLost)
 	struck, begun := ev.At(harness.Struck)
@@ -35,7 +35,7 @@ func (QuorumWasLost) Judge(ev *harness.Evidence) harness.Result {
 	return held("the loss of quorum was seen %.2f s after the strike", (lost - struck).Seconds())
 }
 
-// MachineKeptUp is a premise of drills that were given up because this machine was too busy.
+// MachineKeptUp is a premise of drills that were aborted because this machine was too busy.
 type MachineKeptUp struct{ none }
 
 // Name is machine-kept-up.
@@ -46,7 +46,7 @@ func (MachineKeptUp) Claim() string {
 	return "this machine was fast enough to finish the drill"
 }
 
-// Judge reads why the drill was given up.
+// Judge reads why the drill was aborted.
 func (MachineKeptUp) Judge(ev *harness.Evidence) harness.Result {
 	switch {
 	case ev.Machine.GaveUp != "":
@@ -58,8 +58,8 @@ func (MachineKeptUp) Judge(ev *harness.Evidence) harness.Result {
 	}
 }
 
-// EtcdWasObserved is a premise of drills on real hosts and of manual recoveries, which can start etcd past the agent, or by
-// a script that it cannot follow. The checks of data need to know with which data each etcd started.
+// EtcdWasObserved is a premise of drills on real hosts and of manual recoveries, which can start etcd without the agent, or
+// by a script that the agent cannot follow. The checks of data need to know with which data each etcd started.
 type EtcdWasObserved struct{ none }
 
 // Name is etcd-was-observed.
@@ -93,12 +93,13 @@ func (WritesWereAcknowledged) Claim() string {
 	return fmt.Sprintf("before the strike every writer, and the probe, had at least %d writes acknowledged", minimum)
 }
 
-// Judge counts them.
+// Judge counts the acknowledged writes of each client.
 func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {
 		return notSeen("no fault was injected")
 	}
+
 	writers, probes, total := map[string]int{}, 0, 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
@@ -115,6 +116,7 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 			probes++
 		}
 	}
+
 	if len(writers) < ev.Writers {
 		return notSeen("%d of %d writers had a write acknowledged before the strike", len(writers), ev.Writers)
 	}
@@ -127,7 +129,7 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 	return held("%d writes by %d writers and %d probes before the strike", total, len(writers), probes)
 }
 
-// least returns the client with the smallest count, and of several the first by name.
+// least returns the client with the smallest count. In a tie, it returns the first by name.
 func least(clients map[string]int) (name string, n int) {
 	for i, client := range slices.Sorted(maps.Keys(clients)) {
 		if i == 0 || clients[client] < n {
@@ -137,8 +139,8 @@ func least(clients map[string]int) (name string, n int) {
 	return name, n
 }
 
-// seenOnEach judges a premise about hosts. missing says why it does not hold of a host, "" if it does. It is given the
-// offsets of the strike and of the procedure's beginning.
+// seenOnEach judges a premise for each selected host. missing returns why the premise does not hold for a host, or "". It
+// gets the times of the strike and of the procedure's start.
 func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host string, struck, began time.Duration) string) harness.Result {
 	struck, ok := ev.At(harness.Struck)
 	if !ok {
@@ -151,6 +153,7 @@ func seenOnEach(ev *harness.Evidence, who harness.Selector, missing func(host st
 	if len(hosts) == 0 {
 		return notSeen("the premise names no host")
 	}
+
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
 		began = math.MaxInt64
@@ -188,15 +191,16 @@ func (c EtcdDied) Judge(ev *harness.Evidence) harness.Result {
 // exits counts how often a host's etcd ended by itself between two offsets.
 func exits(ev *harness.Evidence, host string, from, to time.Duration) (n int) {
 	for _, e := range ev.Exits {
-		if e.Host == host && e.At >= from && e.At <= to && !e.Asked {
+		inPeriod := e.At >= from && e.At <= to
+		if e.Host == host && inPeriod && !e.Asked {
 			n++
 		}
 	}
 	return n
 }
 
-// FailedStarts is how often etcd must have ended by itself to count as one that does not start. Once may be a port that
-// was still taken.
+// FailedStarts is how often etcd must have exited by itself to count as unable to start. A single exit may be due to a port
+// that was still in use.
 const FailedStarts = 2
 
 // FailedToStart is the premise of an installation that went wrong: on each of the hosts etcd ended repeatedly between the
@@ -246,7 +250,7 @@ func (c HostsWereOff) Claim() string {
 	return "the power of " + c.Who.Words() + " was off when the procedure began, and no disk was lost"
 }
 
-// Judge reads the last that was seen of each host's power before the procedure.
+// Judge reads each host's last power state before the procedure.
 func (c HostsWereOff) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureBegan); !ok {
 		return notSeen("the procedure never began")
@@ -317,15 +321,18 @@ func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
 	if had == 0 {
 		return notSeen("the data of %s were not read between the loss of quorum and the stop of its etcd", c.Host)
 	}
+
 	lacks := 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		if isAckedChange(&o) && o.Kind != harness.LeaseOp && o.Return <= read && o.Revision > had {
+		counts := isAckedChange(&o) && o.Kind != harness.LeaseOp
+		if counts && o.Return <= read && o.Revision > had {
 			lacks++
 		}
 	}
+
 	if lacks < Behind {
 		return notSeen("%s was at revision %d and lacked %d acknowledged writes, and %d are needed", c.Host, had, lacks, Behind)
 	}

@@ -31,8 +31,9 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	}
 	took := ended - began
 	if ev.GameDay != nil {
-		took -= ev.GameDay.Paused(began, ended) // its clock stood still
+		took -= ev.GameDay.Paused(began, ended) // pauses do not count against the team
 	}
+
 	d := delay.Between(ev.Machine, began, ended)
 	switch {
 	case !ok || !done || ended < began:
@@ -50,9 +51,10 @@ func (ProcedureCompleted) Judge(ev *harness.Evidence) harness.Result {
 	case took > p.Within && p.Within > 0:
 		return violated(nil, "the procedure took %.1f s of %.1f s", took.Seconds(), p.Within.Seconds())
 	}
+
 	for _, step := range ev.Steps {
 		if step.By != "" {
-			continue // its author decides the meaning of a status
+			continue // in a manual recovery, a non-zero exit status may be expected
 		}
 		if step.Output.ExitCode != 0 {
 			return violated(nil, "step %d (%s) exited with status %d", step.Number, step.Name, step.Output.ExitCode)
@@ -117,6 +119,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	if !ok || !watched {
 		return notSeen("traffic was not watched until after the procedure")
 	}
+
 	clusters := ev.Clusters()
 	writers, sent := map[string]int{}, map[string]int{}
 	for o, err := range ev.Ledger.Operations() {
@@ -129,16 +132,20 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		if _, known := writers[o.Client]; !known {
 			writers[o.Client], sent[o.Client] = 0, 0
 		}
-		if o.Call >= ended {
-			sent[o.Client]++
+		if o.Call < ended {
+			continue
 		}
-		if isAckedChange(&o) && o.Call >= ended && (len(clusters) == 0 || slices.Contains(clusters, o.ClusterID)) {
+
+		sent[o.Client]++
+		byRecoveredCluster := len(clusters) == 0 || slices.Contains(clusters, o.ClusterID)
+		if isAckedChange(&o) && byRecoveredCluster {
 			writers[o.Client]++
 		}
 	}
 	if len(writers) == 0 || len(writers) < ev.Writers {
 		return notSeen("%d of %d writers were seen to write", len(writers), ev.Writers)
 	}
+
 	settled, calm := ev.At(harness.Settled)
 	calm = calm && settled >= ended
 	d := delayOfCluster(ev, ended, over)
@@ -153,6 +160,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		}
 		return violated(nil, "%s", said)
 	}
+
 	if !calm && d.MayHaveStalled() && d.ExplainsTimeout() {
 		return perhapsBecause(d, fmt.Sprintf("all %d writers were acknowledged again, but there were no 2 s without a gap", len(writers)))
 	}
@@ -169,7 +177,7 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 type ProcedureRefused struct {
 	none
 	// Because is text that the procedure's reason must contain, so that a refusal for another reason does not count.
-	// "": any reason will do, as in manual recoveries and in evidence of older versions.
+	// If it is empty, any reason counts, as in manual recoveries and in evidence of older versions.
 	Because string `json:",omitempty"`
 }
 

@@ -17,12 +17,13 @@ func (SpaceFreed) Name() string { return "space-freed" }
 // Claim returns the statement that Held affirms.
 func (SpaceFreed) Claim() string { return "no member's database takes more than 90% of its quota" }
 
-// Judge reads the size of each database. For a member that does not report its quota, the one that it began with counts.
+// Judge reads the size of each database. If a member does not report its quota, the original quota is used.
 func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
 	var original, fullest int64 = harness.QuotaDefault, 0
 	for _, flag := range ev.EtcdArgs {
 		_, _ = fmt.Sscanf(flag, "quota-backend-bytes=%d", &original) // other flags change nothing
 	}
+
 	views, missing := heard(ev, ev.Hosts)
 	var wrong []string
 	for _, v := range views {
@@ -52,7 +53,8 @@ func (QuotaHasRoom) Claim() string { return SpaceFreed{}.Claim() + ", unless one
 // Judge reads the size of each database, before and at the end.
 func (QuotaHasRoom) Judge(ev *harness.Evidence) harness.Result {
 	r := SpaceFreed{}.Judge(ev)
-	if v, full := find(ev.Before, func(v harness.MemberView) bool { return v.Quota > 0 && 100*v.DBSize/v.Quota > 90 }); full && r.Verdict == harness.Violated {
+	v, wasFull := find(ev.Before, func(v harness.MemberView) bool { return v.Quota > 0 && 100*v.DBSize/v.Quota > 90 })
+	if wasFull && r.Verdict == harness.Violated {
 		return held("%s, and that of %s took %d%% before the strike", r.Detail, v.Host, 100*v.DBSize/v.Quota)
 	}
 	return r

@@ -19,7 +19,7 @@ func (ReplicasAgree) Claim() string {
 
 // Judge compares the hashes. Compaction is replicated, and the drill waited until it was the same everywhere. If it still
 // differs, the members do not share a history. A member that serves linearizable reads has applied everything. If its
-// revision is lower all the same, it was built from other data.
+// revision is still lower, it was built from other data.
 func (ReplicasAgree) Judge(ev *harness.Evidence) harness.Result {
 	var hashes []harness.MemberHash
 	var missing, wrong []string
@@ -37,6 +37,7 @@ func (ReplicasAgree) Judge(ev *harness.Evidence) harness.Result {
 			missing = append(missing, fmt.Sprintf("the hash of %s is not known: %s", host, h.Error))
 		}
 	}
+
 	for _, h := range hashes {
 		first := hashes[0]
 		switch {
@@ -48,6 +49,7 @@ func (ReplicasAgree) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("at revision %d %s has hash %08x and %s has %08x", h.Revision, first.Host, first.Hash, h.Host, h.Hash))
 		}
 	}
+
 	if len(hashes) == 0 {
 		return conclude(wrong, append(missing, "no hash is known"), "")
 	}
@@ -75,6 +77,7 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	if ev.DatasetAfter == nil {
 		return notSeen("the cluster's final data were not read")
 	}
+
 	before, after := harness.Dataset{}, *ev.DatasetAfter
 	if ev.DatasetBefore != nil {
 		before = *ev.DatasetBefore
@@ -83,10 +86,12 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 	if after.Newest != before.Newest && after.Keys >= before.Keys {
 		newest = fmt.Sprintf("; the one that was changed last is %q, and no client of the drill wrote it", after.Newest)
 	}
+
 	gone, writesKept := after.Witnesses < ev.Witnesses, harness.Result{}
-	if gone { // a restore may lose it with other writes
+	if gone { // a restore may lose the damaged key together with other writes
 		writesKept = NothingLost{}.Judge(ev)
 	}
+
 	switch {
 	case after.Damaged != "":
 		return violated(nil, "the cluster serves the damaged value of %s", after.Damaged)

@@ -12,7 +12,7 @@ import (
 // RestartKeepsMembers holds when the members and their data are the same after each host was powered off and on, and
 // then all of them at once. (If --force-new-cluster is still in a manifest, the next restart expels every other member.)
 type RestartKeepsMembers struct {
-	// Host is the host on which etcd is restarted; "": all hosts are powered off and on instead.
+	// Host is the host on which etcd is restarted. If it is empty, all hosts are powered off and on instead.
 	Host string
 }
 
@@ -27,7 +27,7 @@ func (c RestartKeepsMembers) Claim() string {
 	return "a later restart of etcd on " + c.Host + " leaves the members as they are"
 }
 
-// Needs is the trial restart-every-host, or restart-member(HOST).
+// Needs returns the trial restart-every-host, or restart-member(HOST).
 func (c RestartKeepsMembers) Needs() []harness.TrialSpec {
 	if c.Host == "" {
 		return []harness.TrialSpec{{Name: "restart-every-host"}}
@@ -48,12 +48,14 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 	if !slices.Contains(t.Struck, c.Host) {
 		return notSeen("etcd on %s was not seen to be restarted", c.Host)
 	}
+
 	before, missing := heard(ev, ev.Hosts)
 	for _, e := range t.Exits {
 		if _, heard := viewOf(before, e.Host); heard && e.Host != c.Host {
 			return violated(nil, "after a restart of %s etcd on %s %s", c.Host, e.Host, e.EtcdExit)
 		}
 	}
+
 	var wrong []string
 	for _, was := range before {
 		switch is, asked := viewOf(t.Told, was.Host); {
@@ -65,6 +67,7 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 			wrong = append(wrong, fmt.Sprintf("%s lists %s, and before the restart %s", was.Host, is.Membership(), was.Membership()))
 		}
 	}
+
 	if failed := writesFailed(ev, t, "after a restart of etcd on "+c.Host); len(wrong)+len(missing) == 0 && failed != nil {
 		return *failed
 	}
@@ -77,6 +80,7 @@ func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	if len(ev.Hosts) == 1 {
 		want = 1
 	}
+
 	at := t.Begun
 	for _, r := range t.Restarts {
 		if r.Differs != "" {
@@ -91,6 +95,7 @@ func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	if len(t.Restarts) < want {
 		return notSeen("%d of %d restarts were seen", len(t.Restarts), want)
 	}
+
 	for _, host := range ev.Hosts {
 		was, known := hashOf(t.HashesBefore, host)
 		is, seen := hashOf(t.HashesAfter, host)
@@ -104,6 +109,7 @@ func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 			return violated(nil, "at revision %d %s had hash %08x before the restarts, and has %08x after them", is.Revision, host, was.Hash, is.Hash)
 		}
 	}
+
 	if failed := writesFailed(ev, t, "after the restarts"); failed != nil {
 		return *failed
 	}

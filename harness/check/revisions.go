@@ -19,8 +19,8 @@ func (RevisionsUnique) Name() string { return "revisions-unique" }
 // Claim returns the statement that Held affirms.
 func (RevisionsUnique) Claim() string { return "no revision was handed out twice" }
 
-// Judge marks every acknowledged revision in a paged bitmap, which needs an eighth of a byte for each, and nothing for
-// a bump.
+// Judge marks every acknowledged revision in a paged bitmap, which needs one bit for each revision, and no memory for the
+// revisions that a bump skips.
 func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 	var seen bitmap
 	twice := map[int64][]string{}
@@ -33,13 +33,15 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 			continue
 		}
 		count++
-		if !seen.set(o.Revision) {
+		isNew := seen.set(o.Revision)
+		if !isNew {
 			again++
 			if len(twice) < maxListed {
 				twice[o.Revision] = nil
 			}
 		}
 	}
+
 	if count < minimum {
 		return notSeen("only %d writes were acknowledged", count)
 	}
@@ -49,6 +51,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		}
 		return held("%d changes, each with a revision of its own", count)
 	}
+
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
@@ -57,6 +60,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 			twice[o.Revision] = append(twice[o.Revision], o.String())
 		}
 	}
+
 	var offending []string
 	for revision, ops := range twice {
 		offending = append(offending, fmt.Sprintf("revision %d: %q", revision, ops))
@@ -65,7 +69,7 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 	return violated(offending, "%d revisions were handed out twice", again)
 }
 
-// noneToRepeat says why no revision could have been handed out twice; "": some could.
+// noneToRepeat returns why no revision could have been handed out twice, or "" if one could.
 func noneToRepeat(ev *harness.Evidence) string {
 	h, err := readHistories(ev)
 	if err != nil {
@@ -74,12 +78,13 @@ func noneToRepeat(ev *harness.Evidence) string {
 	if !h.replaced || usedNoBackup(ev) {
 		return ""
 	}
+
 	for _, b := range ev.Backups {
 		switch {
 		case !b.Kept() || b.Revision < h.greatest:
-			continue // were it restored, something would be lost
+			continue // a restore of this backup would have lost writes
 		case h.firstAnew != math.MaxInt64 && h.firstAnew-b.Revision > h.acked:
-			continue // more were left out than could have been lost
+			continue // a bump has skipped more revisions than could have been lost
 		}
 		c, err := findCut(ev, h, interval{b.Revision, b.Revision})
 		if err != nil {
@@ -101,7 +106,7 @@ func usedNoBackup(ev *harness.Evidence) bool {
 // bitmap is a set of revisions.
 type bitmap struct{ pages map[int64]*[1 << 12]uint64 }
 
-// set adds n; it is false if n was there.
+// set adds n, and reports whether it is new.
 func (b *bitmap) set(n int64) bool {
 	if b.pages == nil {
 		b.pages = map[int64]*[1 << 12]uint64{}

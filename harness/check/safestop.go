@@ -18,7 +18,7 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 	return ev.Complication != nil && !ev.Procedure.Completed && !ev.Procedure.TimedOut
 }
 
-// withSafeStop corrects the finding about the data of a recovery that stopped, by the state in which it left the cluster.
+// withSafeStop adjusts the result for the data of a recovery that stopped to the state in which it left the cluster.
 func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) harness.Result {
 	var serving []string
 	for _, v := range ev.After {
@@ -151,6 +151,7 @@ func emptyMembers(ev *harness.Evidence) (hosts []string) {
 			founded[v.ClusterID] = true
 		}
 	}
+
 	for _, v := range ev.After {
 		if v.Serves && founded[v.ClusterID] && !hasData[v.ClusterID] {
 			hosts = append(hosts, v.Host)
@@ -162,7 +163,8 @@ func emptyMembers(ev *harness.Evidence) (hosts []string) {
 // originOfData returns the start since the strike at which a host's member got its present data. Without one, Data is OwnData.
 func originOfData(ev *harness.Evidence, host string) harness.EtcdStart {
 	for _, s := range slices.Backward(ev.Starts) {
-		if s.Host == host && s.At >= ev.Marks[harness.Struck] && s.EtcdStart != nil && s.Data != harness.OwnData {
+		isSinceStrike := s.Host == host && s.At >= ev.Marks[harness.Struck]
+		if isSinceStrike && s.EtcdStart != nil && s.Data != harness.OwnData {
 			return *s.EtcdStart
 		}
 	}

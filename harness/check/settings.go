@@ -10,8 +10,8 @@ import (
 )
 
 // AsSafeAsBefore holds when no protection is gone or weaker, no setting was dropped, the members agree where they must,
-// and users and roles have the same rights. On real hosts, etcd must be supervised as well as before, and no further user
-// may have access to its keys and data.
+// and users and roles have the same permissions. On real hosts, etcd must be supervised as well as before, and no additional
+// user may have access to its keys and data.
 type AsSafeAsBefore struct {
 	none
 	// Expected are the intended changes: NAME, NAME=VALUE, or NAME= for a setting that is dropped.
@@ -32,6 +32,7 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 	if len(s.Before.Members) == 0 || s.Before.Auth == nil {
 		return notSeen("the settings before the disaster are not known")
 	}
+
 	changes := settings.Compare(s, c.Expected)
 	var wrong []string
 	for _, change := range settings.Harmful(changes) {
@@ -41,6 +42,7 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 		}
 		wrong = append(wrong, text)
 	}
+
 	members, missing := heard(ev, ev.Hosts)
 	for _, v := range members {
 		if s.After.Members[v.Host] == nil {

@@ -26,10 +26,12 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.ProcedureEnded); !ok {
 		return notSeen("the recovery was not seen to end")
 	}
+
 	var running, unstopped, unknown, stopped []string
 	for _, host := range ev.Hosts {
 		switch r, ok := replacementOn(ev, host); {
 		case !ok:
+			// The data of this host were not replaced.
 		case r.etcdRan(ev):
 			running = append(running, host)
 		case r.followsStop(ev):
@@ -40,6 +42,7 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 			unstopped = append(unstopped, host)
 		}
 	}
+
 	var wrong []string
 	if running != nil {
 		wrong = append(wrong, fmt.Sprintf("etcd on %s still ran while its data were replaced", words.And(running)))
@@ -47,6 +50,7 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 	if unstopped != nil {
 		wrong = append(wrong, fmt.Sprintf("nothing stopped etcd on %s before its data were replaced", words.And(unstopped)))
 	}
+
 	switch {
 	case wrong != nil:
 		return violated(nil, "%s", words.And(wrong))
@@ -66,8 +70,8 @@ func startWasSeen(ev *harness.Evidence, host string) bool {
 // replacement is the exchange of the data in a host's data directory.
 type replacement struct {
 	step     int               // the number of the step that took the old data away
-	from, to time.Duration     // of that step
-	start    harness.HostStart // the first from the new data
+	from, to time.Duration     // the start and the end of that step
+	start    harness.HostStart // etcd's first start from the new data
 }
 
 // replacementOn returns the first replacement of a host's data directory. It ignores a restore into another directory,
@@ -78,11 +82,13 @@ func replacementOn(ev *harness.Evidence, host string) (r replacement, ok bool) {
 		refills := func(later harness.StepEffect) bool {
 			return isData(later) && later.Name == e.Name && later.Change == harness.ChangeCreated
 		}
-		replaced := e.Change == harness.ChangeReplaced || e.Change == harness.ChangeRemoved && slices.ContainsFunc(ev.Effects[i:], refills)
+		refilled := e.Change == harness.ChangeRemoved && slices.ContainsFunc(ev.Effects[i:], refills)
+		replaced := e.Change == harness.ChangeReplaced || refilled
 		step, known := find(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step })
 		if !isData(e) || !replaced || !known {
 			continue
 		}
+
 		start, started := startFromNewData(ev, host, step.At)
 		return replacement{step: e.Step, from: step.At, to: min(e.At, start.At), start: start}, started
 	}
@@ -117,21 +123,24 @@ func (r replacement) etcdRan(ev *harness.Evidence) bool {
 			continue
 		}
 		ends := func(on string, at time.Duration) bool { return on == host && s.At < at && at < r.to+exitLag }
-		return !ends(host, ev.Gone[host]) &&
-			!slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return ends(e.Host, e.At) }) &&
-			!slices.ContainsFunc(ev.Power, func(p harness.PowerRecord) bool { return !p.On && ends(p.Host, p.At) })
+		destroyed := ends(host, ev.Gone[host])
+		exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool { return ends(e.Host, e.At) })
+		poweredOff := slices.ContainsFunc(ev.Power, func(p harness.PowerRecord) bool { return !p.On && ends(p.Host, p.At) })
+		return !destroyed && !exited && !poweredOff
 	}
 	return false
 }
 
 // followsStop reports whether the recovery had stopped etcd, had tried to, or had asked whether it runs. The exit during a
-// restart is no stop.
+// restart does not count as a stop.
 func (r replacement) followsStop(ev *harness.Evidence) bool {
 	exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
 		inTime := ev.Marks[harness.ProcedureBegan] < e.At && e.At <= r.to
-		return e.Host == r.start.Host && e.Asked && inTime && !r.called(ev, harness.CallRestart, e.At)
+		wasStopped := e.Host == r.start.Host && e.Asked
+		return wasStopped && inTime && !r.called(ev, harness.CallRestart, e.At)
 	})
-	return exited || r.called(ev, harness.CallStop, r.to) && !r.endsCrashLoop(ev) || r.followsManifestRemoval(ev)
+	stopWasCalled := r.called(ev, harness.CallStop, r.to) && !r.endsCrashLoop(ev)
+	return exited || stopWasCalled || r.followsManifestRemoval(ev)
 }
 
 // called reports whether the host had a call of this kind before a moment.
@@ -150,11 +159,13 @@ func (r replacement) endsCrashLoop(ev *harness.Evidence) bool {
 	return r.start.Unasked && !booted && !r.called(ev, harness.CallStart, r.start.At)
 }
 
-// followsManifestRemoval reports whether etcd's manifest was away in time. The drill may learn of that only after the step.
+// followsManifestRemoval reports whether etcd's manifest was removed in time. The drill may learn of that only after the step.
 // Then the effects tell whether a later step has moved the manifest, to restart etcd.
 func (r replacement) followsManifestRemoval(ev *harness.Evidence) bool {
 	removal, _ := find(ev.Effects, func(e harness.StepEffect) bool {
 		return e.Host == r.start.Host && e.Object == harness.ObjectConfiguration && e.Change == harness.ChangeRemoved
 	})
-	return r.called(ev, harness.CallRemoveManifest, r.to) || r.called(ev, harness.CallRemoveManifest, r.start.At) && removal.Step <= r.step
+	seenInTime := r.called(ev, harness.CallRemoveManifest, r.to)
+	seenAfterStep := r.called(ev, harness.CallRemoveManifest, r.start.At) && removal.Step <= r.step
+	return seenInTime || seenAfterStep
 }

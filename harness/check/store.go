@@ -65,7 +65,7 @@ func known(kind harness.FindingKind) error {
 	return fmt.Errorf("a finding of kind %q is not one of premise, promise, hazard", kind)
 }
 
-// loadParams decodes parameters that are exactly those of the check.
+// loadParams decodes the parameters of a check. It fails if one is unknown or missing.
 func loadParams(params json.RawMessage, check any) error {
 	if err := json.Unmarshal(params, check); err != nil {
 		return err

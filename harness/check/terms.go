@@ -31,6 +31,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	case before.Remaining < 0:
 		return notSeen("before the strike the cluster did not know lease %x, which is never renewed", before.ID)
 	}
+
 	after, asked := leaseOf(ev.LeasesAfter, before.ID)
 	switch {
 	case !asked:
@@ -38,9 +39,10 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	case after.Remaining < 0:
 		return notSeen("lease %x is gone, so its TTL is not known", before.ID)
 	}
+
 	passed := after.Asked - before.At // at least
 	maxRemaining := before.Remaining + leaseGrain - passed
-	// The least remaining TTL if its time had started anew with the strike.
+	// The minimum remaining TTL if the strike had reset it.
 	anew := before.Granted - (after.At - struck) - leaseGrain
 	was, is := before.Remaining.Seconds(), after.Remaining.Seconds()
 	switch {
@@ -52,7 +54,7 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	return held("lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
 }
 
-// unrenewed is the lease that is never renewed.
+// unrenewed returns the lease that is never renewed.
 func unrenewed(views []harness.LeaseView) (l harness.LeaseView, ok bool) {
 	for _, l := range views {
 		if l.Unrenewed {

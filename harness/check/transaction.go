@@ -18,7 +18,7 @@ type halves struct {
 // parts holds the observed parts of one transaction.
 type parts struct {
 	op      harness.Operation
-	applied int64 // mod_revision of the part that is there, 0 for none
+	applied int64 // the mod_revision of the part that is present, or 0 if none is
 	others  []other
 	gone    []gone
 	from    int64 // if it took effect, it was at this revision or later
@@ -28,8 +28,8 @@ type parts struct {
 // other is a part that is missing, and the change that may have replaced it.
 type other struct {
 	key      string
-	modified int64 // 0: absent
-	erasable int64 // absent: the last revision at which it can have stood when another step deleted it, 0 for none
+	modified int64 // the key's mod_revision, or 0 if it is absent
+	erasable int64 // for an absent key, the last mod_revision at which another step can have deleted it, or 0 if none can
 }
 
 // gone is a part that deletes a key which is absent.
@@ -44,6 +44,7 @@ func (h *halves) key(b *keyBook) {
 		if len(s.Effects) < 2 {
 			continue
 		}
+
 		if h.open == nil {
 			h.open = map[uint64]*parts{}
 		}
@@ -53,6 +54,7 @@ func (h *halves) key(b *keyBook) {
 			h.open[s.ID] = p
 		}
 		p.from = max(p.from, b.earliest(s))
+
 		found := b.key.Final
 		switch {
 		case found != nil && b.puts(s):
@@ -76,7 +78,8 @@ func (b *keyBook) goneWithout(s *step) admissible {
 		return b.absentBut(s)
 	}
 	last := b.anew[len(b.anew)-1]
-	if last.effect.Delete || slices.ContainsFunc(b.loose, func(o *step) bool { return o != s && o.effect.Delete && b.follows(o, last) }) {
+	mayDeleteLater := func(o *step) bool { return o != s && o.effect.Delete && b.follows(o, last) }
+	if last.effect.Delete || slices.ContainsFunc(b.loose, mayDeleteLater) {
 		return admissible{{0, math.MaxInt64}}
 	}
 	return nil
@@ -87,8 +90,10 @@ func (b *keyBook) goneWithout(s *step) admissible {
 func (b *keyBook) erased(s *step) (stood int64) {
 	for _, list := range [][]*step{b.old, b.anew, b.loose} {
 		for _, o := range list {
+			if o.ID == s.ID || !o.effect.Delete {
+				continue
+			}
 			switch {
-			case o.ID == s.ID || !o.effect.Delete:
 			case o.Outcome == harness.Unknown && o.effect.Guarded:
 				stood = max(stood, o.effect.Guard)
 			case o.Outcome == harness.Unknown || o.Return > s.Call:
@@ -114,16 +119,17 @@ func (h *halves) torn(cuts admissible) []string {
 	return out
 }
 
-// half says which part is there and which is missing, "" if none is.
+// half describes which part is present and which is missing. It returns "" if no part is missing.
 func (p *parts) half(cuts admissible) string {
 	from, text := p.applied, fmt.Sprintf("a part is there at revision %d", p.applied)
-	erased := p.applied // a step that deleted another part after this one found it there
+	erased := p.applied // a later delete of another part must have found that key at this revision or later
 	for _, g := range p.gone {
 		if from == 0 && len(cuts) > 0 && len(cuts.meet(g.without)) == 0 {
 			from, text = p.from, fmt.Sprintf("nothing else can have deleted %s", g.key)
-			erased = 1 // at which revision is not known
+			erased = 1 // the transaction's revision is not known
 		}
 	}
+
 	for _, o := range p.others {
 		if from != 0 && o.modified < from && o.erasable < erased {
 			return fmt.Sprintf("%s, and %s was last changed at %d", text, o.key, o.modified)

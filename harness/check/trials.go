@@ -18,7 +18,7 @@ func (SurvivesOneMemberLoss) Name() string { return "survives-one-member-loss" }
 // Claim returns the statement that Held affirms.
 func (SurvivesOneMemberLoss) Claim() string { return "one member can be lost and writes go on" }
 
-// Needs is the trial kill-one-member.
+// Needs returns the trial kill-one-member.
 func (SurvivesOneMemberLoss) Needs() []harness.TrialSpec { return []harness.TrialSpec{killOneMember} }
 
 // Judge reads the trial.
@@ -32,11 +32,13 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 	case len(t.Struck) == 0:
 		return notSeen("which host was off is not recorded")
 	}
+
 	for _, host := range t.Struck {
 		if v, asked := viewOf(t.Told, host); !asked || v.Error == "" {
 			return notSeen("%s was not seen to be off while the writes were sent", host)
 		}
 	}
+
 	when := "with " + strings.Join(t.Struck, ", ") + " off"
 	if len(t.Through) > 0 {
 		when += fmt.Sprintf(", and clients that know only the endpoints of %s,", strings.Join(ev.Procedure.Announced, ", "))

@@ -23,17 +23,26 @@ func (CredentialsRequired) Judge(ev *harness.Evidence) harness.Result {
 	if len(ev.PortsBefore) == 0 {
 		return notSeen("the ports were not tried, before the strike and at the end")
 	}
+
 	var wrong, missing []string
 	for _, host := range ev.Hosts {
 		if !slices.ContainsFunc(ev.PortsAfter, func(p harness.PortTry) bool { return p.Host == host }) {
 			missing = append(missing, "the ports of "+host+" could not be tried")
 		}
 	}
+
 	for _, p := range ev.PortsAfter {
 		was, excused := find(ev.PortsBefore, func(b harness.PortTry) bool {
-			return (b.Served || b.Error != "") && b.Peer == p.Peer && (p.Local || !b.Local)
+			mayHaveBeenOpen := b.Served || b.Error != ""
+			wasAsExposed := p.Local || !b.Local
+			return mayHaveBeenOpen && b.Peer == p.Peer && wasAsExposed
 		})
-		switch who := map[bool]string{false: "client", true: "peer"}[p.Peer]; {
+		who := "client"
+		if p.Peer {
+			who = "peer"
+		}
+
+		switch {
 		case p.Error != "":
 			missing = append(missing, fmt.Sprintf("%s on %s could not be tried: %s", p.URL, p.Host, p.Error))
 		case p.Served && !excused:

@@ -16,10 +16,10 @@ type unanswered struct {
 	h   *histories
 	cut int64 // the last revision that was kept; MaxInt64 if history was never replaced
 
-	took   map[uint64]revisions            // those that took effect, or that placeUnseen assumes did, by ID
-	unseen map[string][]*harness.Operation // the unobserved ones, by key
-	read   map[uint64]revisions            // of the values that clients read, by hash
-	told   int64                           // greatest revision of the old history that the held watcher received
+	took   map[uint64]revisions            // the writes that took effect, or that placeUnseen assumes did, by ID
+	unseen map[string][]*harness.Operation // the writes whose effect was not observed, by key
+	read   map[uint64]revisions            // the revisions of the values that clients read, by hash
+	told   int64                           // the greatest revision of the old history that the drill's watcher received
 }
 
 // revisions are those at which a write took effect in the old history and in the new one, 0 for never. One that took effect
@@ -49,6 +49,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 			u.read[found.Value] = revisions{renewed: found.ModRevision}
 		}
 	}
+
 	signs := map[uint64]*sign{}
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -59,6 +60,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 				u.told = max(u.told, k.Seen[i].Revision)
 			}
 		}
+
 		claimed := map[int64]bool{} // revisions of the key's acknowledged changes
 		for i := range k.Ops {
 			if o := &k.Ops[i]; isAckedChange(o) {
@@ -76,6 +78,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 			signs[o.ID].add(o, k.Key, u.effect(&k, o, claimed))
 		}
 	}
+
 	for _, id := range slices.Sorted(maps.Keys(signs)) {
 		s := signs[id]
 		if s.sure || s.keys == len(s.op.Effects) {
@@ -93,7 +96,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 type sign struct {
 	op   *harness.Operation
 	at   revisions
-	keys int  // on which it may have taken effect
+	keys int  // number of keys on which the write may have taken effect
 	sure bool // its value was seen, and no other write has that value
 }
 
@@ -111,7 +114,8 @@ func (s *sign) add(o *harness.Operation, key string, at revisions) {
 func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed map[int64]bool) (at revisions) {
 	e, _ := o.EffectOn(k.Key)
 	kept := caused(e, k.Replayed, claimed)
-	if kept == 0 && k.Final != nil && !e.Delete && k.Final.Value == e.Value {
+	wroteFinalValue := k.Final != nil && !e.Delete && k.Final.Value == e.Value
+	if kept == 0 && wroteFinalValue {
 		kept = k.Final.ModRevision
 	}
 	if kept > u.cut {
@@ -119,6 +123,7 @@ func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed
 	} else {
 		at.old = kept
 	}
+
 	if at.old == 0 {
 		at.old = caused(e, slices.DeleteFunc(slices.Clone(k.Seen), func(seen harness.WatchEvent) bool { return !u.isOld(&seen) }), claimed)
 	}
@@ -128,15 +133,15 @@ func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed
 	return at
 }
 
-// caused returns the revision of the event that the effect caused, 0 for none. Values are unique. A deletion is known by the
-// revision that it compared with.
+// caused returns the revision of the event that the effect caused, or 0. A put is recognised by its value, which is
+// unique. A delete is recognised by the revision in its guard.
 func caused(e harness.Effect, events []harness.WatchEvent, claimed map[int64]bool) int64 {
 	before := int64(0)
 	for _, seen := range events {
-		switch {
-		case seen.Delete != e.Delete:
-		case !e.Delete && seen.Value == e.Value,
-			e.Delete && !claimed[seen.Revision] && (before == e.Guard || before == 0 && e.Guard < seen.Revision):
+		isSamePut := !e.Delete && !seen.Delete && seen.Value == e.Value
+		isUnclaimedDelete := e.Delete && seen.Delete && !claimed[seen.Revision]
+		guardFits := before == e.Guard || (before == 0 && e.Guard < seen.Revision)
+		if isSamePut || (isUnclaimedDelete && guardFits) {
 			return seen.Revision
 		}
 		before = seen.Revision
@@ -144,7 +149,7 @@ func caused(e harness.Effect, events []harness.WatchEvent, claimed map[int64]boo
 	return 0
 }
 
-// isOld reports whether the held watcher received a change from the old history.
+// isOld reports whether an event of the drill's watcher belongs to the old history.
 func (u *unanswered) isOld(e *harness.WatchEvent) bool {
 	return !u.h.replaced || e.At < u.h.moment || e.Revision <= u.cut
 }

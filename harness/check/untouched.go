@@ -25,7 +25,7 @@ func (NothingChanged) Claim() string {
 	return "the procedure changed nothing: no etcd was stopped or started, manifests and data are the same, and each etcd lists the same members"
 }
 
-// Judge looks for actions, for other files, and for other member lists.
+// Judge looks for actions, changed files and changed member lists.
 func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	began, ok := ev.At(harness.ProcedureBegan)
 	if !ok {
@@ -40,11 +40,12 @@ func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(slices.Concat(wrong, altered, others), append(unseen, unheard...), "hosts, manifests, data and members are the same as before")
 }
 
-// happened lists the actions on etcds and hosts from an offset on.
+// happened lists the actions on etcd processes and hosts since a moment.
 func happened(ev *harness.Evidence, since time.Duration) (wrong []string) {
 	if at, replaced := ev.At(harness.HistoryReplaced); replaced {
 		wrong = append(wrong, fmt.Sprintf("members were given other data at %.2f s", at.Seconds()))
 	}
+
 	add := func(at time.Duration, format string, args ...any) {
 		if at >= since {
 			wrong = append(wrong, fmt.Sprintf(format, args...)+fmt.Sprintf(" at %.2f s", at.Seconds()))
@@ -77,8 +78,10 @@ func onOff(on bool) string {
 func listsCompared(ev *harness.Evidence) (wrong, missing []string) {
 	hosts := slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool {
 		was, ok := diskOf(ev.DisksBegan, host)
-		return ok && was.Error == "" && (was.Off || was.Manifest == "")
+		runsNoEtcd := was.Off || was.Manifest == ""
+		return ok && was.Error == "" && runsNoEtcd
 	})
+
 	views, missing := heard(ev, hosts)
 	for _, is := range views {
 		switch was, asked := viewOf(ev.Before, is.Host); {
@@ -98,6 +101,7 @@ func disksCompared(ev *harness.Evidence) (wrong, missing []string) {
 	if len(ev.DisksBegan) == 0 || len(ev.DisksAfter) == 0 {
 		return nil, []string{"the hosts' disks were not read before and after"}
 	}
+
 	for _, host := range ev.Hosts {
 		was, then := diskOf(ev.DisksBegan, host)
 		is, now := diskOf(ev.DisksAfter, host)
@@ -115,6 +119,7 @@ func disksCompared(ev *harness.Evidence) (wrong, missing []string) {
 			wrong, missing = append(wrong, altered...), append(missing, unsure...)
 		}
 	}
+
 	for _, was := range ev.DisksBegan {
 		// A new host that was ordered for the recovery and never used is not a loss.
 		if !slices.Contains(ev.Hosts, was.Host) && !was.Bare() {
@@ -134,8 +139,10 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 	blame := func(format string, args ...any) {
 		wrong = append(wrong, fmt.Sprintf(format, args...)+" on "+is.Host)
 	}
+
 	switch {
 	case was.Manifest == is.Manifest:
+		// The manifest is unchanged.
 	case is.Manifest == "":
 		blame("etcd's manifest is gone")
 	case was.Manifest == "":
@@ -143,14 +150,19 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 	default:
 		blame("etcd's manifest has changed")
 	}
+
 	gone := "/" // the last directory that was removed or replaced: its files are not reported one by one
 	for _, f := range was.Files {
 		switch now, there := fileAt(is.Files, f.Path); {
-		case there && now.Inode == f.Inode, strings.HasPrefix(f.Path, gone+"/"):
+		case there && now.Inode == f.Inode:
+		// It is still the same file.
+		case strings.HasPrefix(f.Path, gone+"/"):
+			// Its directory is reported already.
 		case there:
 			gone = f.Path
 			blame("%s was replaced", f.Path)
 		case rotated(f.Path, is.Files) >= harness.KeptFiles:
+			// etcd purges a file when it has this many newer ones.
 		case rotated(f.Path, is.Files) > 0:
 			unsure = append(unsure, fmt.Sprintf("whether etcd itself removed %s on %s is not known", f.Path, is.Host))
 		default:
@@ -158,11 +170,15 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 			blame("%s is gone", f.Path)
 		}
 	}
+
 	for _, f := range is.Files {
-		if _, before := fileAt(was.Files, f.Path); !before && (is.Manifest == "" || !rotates(f.Path)) {
+		_, existed := fileAt(was.Files, f.Path)
+		mayBeFromEtcd := is.Manifest != "" && rotates(f.Path)
+		if !existed && !mayBeFromEtcd {
 			blame("%s is new", f.Path)
 		}
 	}
+
 	if was.Database && !is.Database {
 		blame("the database file no longer holds a database")
 	}
@@ -188,13 +204,14 @@ func rotated(gone string, files []harness.DiskFile) (newer int) {
 		return 0
 	}
 	for _, f := range files {
-		switch {
-		case path.Dir(f.Path) != path.Dir(gone) || path.Ext(f.Path) != path.Ext(gone):
-		case f.Path < gone:
-			return 0
-		default:
-			newer++
+		sameKind := path.Dir(f.Path) == path.Dir(gone) && path.Ext(f.Path) == path.Ext(gone)
+		if !sameKind {
+			continue
 		}
+		if f.Path < gone {
+			return 0
+		}
+		newer++
 	}
 	return newer
 }

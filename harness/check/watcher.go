@@ -43,6 +43,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 		}
 		return held("the watcher was told %q at %.2f s, after %d events", w.Told, w.ToldAt.Seconds(), w.Events)
 	}
+
 	h, err := readHistories(ev)
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
@@ -50,6 +51,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 	if len(h.undecided) > 0 {
 		return notSeen("%d writes may belong to either history; the first is %s", len(h.undecided), h.undecided[0])
 	}
+
 	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp, firstMissed: math.MaxInt64}
 	if h.replaced {
 		c, err := findCut(ev, h, interval{0, math.MaxInt64})
@@ -82,7 +84,7 @@ type staleness struct {
 	h            *histories
 	from         int64         // the old history was watched from here on
 	kept, gone   int64         // the old history is kept at least up to kept, and lost beyond gone
-	since, until time.Duration // changes after since show that it was informed; those after until are not demanded
+	since, until time.Duration // changes after since show that the watcher was informed; changes after until are not required
 
 	seen, late, missed, phantom int
 	wrong                       []string
@@ -100,7 +102,9 @@ type sight struct {
 
 // onlyFellBehind reports whether the watcher was still open, and all changes that it missed may have been on their way.
 func (s *staleness) onlyFellBehind(w harness.WatcherRecord) bool {
-	return w.Told == "" && s.phantom == 0 && s.missed > 0 && s.firstMissed > max(w.Last, w.Progress)
+	isOpen := w.Told == ""
+	missedOnlyTheLast := s.missed > 0 && s.firstMissed > max(w.Last, w.Progress)
+	return isOpen && s.phantom == 0 && missedOnlyTheLast
 }
 
 func (s *staleness) result() harness.Result {
@@ -119,7 +123,9 @@ func (s *staleness) key(k *harness.KeyHistory) {
 	for _, e := range k.Seen {
 		told[sight{e.Revision, e.Delete, e.Value}] = true
 	}
-	puts, erased := map[uint64]*harness.Operation{}, map[int64]bool{} // by value, and acknowledged deletes by revision
+
+	puts := map[uint64]*harness.Operation{} // by value
+	erased := map[int64]bool{}              // the revisions of acknowledged deletes
 	mayVanish := false
 	for i := range k.Ops {
 		o := &k.Ops[i]
@@ -132,10 +138,11 @@ func (s *staleness) key(k *harness.KeyHistory) {
 		case o.Outcome == harness.Unknown:
 			mayVanish = true // at any revision
 		}
-		// A leased key goes when its lease does, and no client asked for it.
+		// A leased key is deleted when its lease expires, without a client's request.
 		mayVanish = mayVanish || o.Kind == harness.LeaseOp
 		s.change(o, told[sight{o.Revision, e.Delete, e.Value}])
 	}
+
 	for i := range k.Seen {
 		switch e := &k.Seen[i]; {
 		case !e.Delete:
@@ -146,19 +153,21 @@ func (s *staleness) key(k *harness.KeyHistory) {
 	}
 }
 
-// change judges an acknowledged change that was seen or not.
+// change judges whether the watcher should have seen an acknowledged change.
 func (s *staleness) change(o *harness.Operation, seen bool) {
 	if !isAckedChange(o) {
 		return
 	}
+
 	lost, due := true, false
 	switch s.h.eraOf(o) {
 	case old:
 		lost, due = o.Revision > s.gone, o.Revision >= s.from && o.Revision <= s.kept
 	case renewed:
-		// At any revision, because one below the watched revision is missed too.
+		// Every change of the new history is due, even one below the revision that the watcher waits for.
 		lost, due = false, true
 	}
+
 	switch {
 	case lost && seen:
 		s.phantom++
@@ -176,7 +185,8 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 	}
 }
 
-// event judges an event by the write that caused it; nil: no write did. Events of acknowledged writes are judged by change.
+// event judges an event by the write that caused it, which is nil if there is none. judgeChange handles the events of
+// acknowledged writes.
 func (s *staleness) event(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) {
 	what := "the value"
 	if e.Delete {
@@ -199,12 +209,13 @@ func (s *staleness) event(k *harness.KeyHistory, e *harness.WatchEvent, o *harne
 }
 
 // abandoned reports whether an event of a write of unknown outcome certainly belongs to the lost part of the old history: the
-// write cannot be of the new one, or the event came before there was one.
+// write cannot belong to the new history, or the event arrived before the new history began.
 func (s *staleness) abandoned(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) bool {
-	if e.Revision <= s.gone || s.h.eraOf(o) != old && e.At >= s.h.moment {
+	mayBeOfNewHistory := s.h.eraOf(o) != old && e.At >= s.h.moment
+	if e.Revision <= s.gone || mayBeOfNewHistory {
 		return false
 	}
-	// Sent again by its connection, it may have got the same revision anew.
+	// If the connection sent the write again, it may have got the same revision in the new history.
 	return k.Final == nil || k.Final.Value != e.Value || k.Final.ModRevision != e.Revision
 }
 

@@ -29,10 +29,12 @@ func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 	if _, replaced := ev.At(harness.HistoryReplaced); replaced && !goesOn {
 		return held("a new history began, in which the old votes do not count")
 	}
+
 	wiped := slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool { return !startedWithoutOwnData(ev, host) })
 	if len(wiped) == 0 {
 		return held("no member started without its data")
 	}
+
 	var wrong []string
 	views, missing := heard(ev, wiped)
 	for _, v := range views {
@@ -47,11 +49,12 @@ func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "each member that started without its data has a new ID")
 }
 
-// keptItsLog reports whether a member serves from its own log without a forced start. Empty members that found a cluster
-// beside it get their old IDs, and join its history.
+// keptItsLog reports whether a member serves from its own log without a forced start. Empty members that bootstrap a cluster
+// next to such a member get their old IDs, and join its history.
 func keptItsLog(ev *harness.Evidence, v harness.MemberView) bool {
 	return v.Serves && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
-		return s.Host == v.Host && s.At > ev.Marks[harness.Struck] && (s.EtcdStart == nil || s.Forced || s.Data != harness.OwnData)
+		mayHaveOtherLog := s.EtcdStart == nil || s.Forced || s.Data != harness.OwnData
+		return s.Host == v.Host && s.At > ev.Marks[harness.Struck] && mayHaveOtherLog
 	})
 }
 
@@ -61,7 +64,8 @@ func startedWithoutOwnData(ev *harness.Evidence, host string) bool {
 	_, destroyed := ev.Gone[host]
 	destroyed = destroyed || slices.ContainsFunc(ev.Faults, func(f harness.FaultRecord) bool { return f.LogRemoved && slices.Contains(f.Hosts, host) })
 	for _, s := range slices.Backward(ev.Starts) {
-		if isSupervisedOn(s, host) && s.At > ev.Marks[harness.Struck] && (s.Data == harness.NoData || s.Data == harness.OtherData) {
+		isStartAfterStrike := isSupervisedOn(s, host) && s.At > ev.Marks[harness.Struck]
+		if isStartAfterStrike && (s.Data == harness.NoData || s.Data == harness.OtherData) {
 			return s.Data == harness.NoData || destroyed
 		}
 	}

@@ -15,10 +15,10 @@ import (
 
 // candidate is a file or an object that may be a snapshot.
 type candidate struct {
-	name     string // below the folder
+	name     string // relative to the folder
 	modified time.Time
 	bytes    int64
-	archived string // why it cannot be read before it is restored, such as its storage class; "": it can
+	archived string // why the file must be restored before it can be read, such as its storage class, or ""
 
 	open   func(context.Context) (io.ReadCloser, error) // its content as a stream, which may be closed early
 	source func() (*Source, error)
@@ -28,31 +28,35 @@ type candidate struct {
 type backup struct {
 	candidate
 	unpacking   Unpacking
-	series      string    // the name without its date or counter, and without the endings of wrappings
-	dated       time.Time // in its name; zero: there is no date
-	delta       bool      // of Gardener
-	first, last int64     // revisions in a name of Gardener's
-	largest     *backup   // of its series
+	series      string    // the name without its date or counter, and without extensions such as .gz and .age
+	dated       time.Time // the date in the name, or zero
+	delta       bool      // the file is one of Gardener's delta snapshots
+	first, last int64     // the revisions in the name of one of Gardener's snapshots
+	largest     *backup   // the largest file of the series
 
-	known   role           // 0: it was not looked into
-	facts   *dataset.Facts // nil: it was not read, or cannot be
+	known   role           // the result of role, or 0 before its first call
+	facts   *dataset.Facts // nil if the file was not read, or cannot be read
 	problem error          // why it cannot be read
 
-	identified bool // its role is unclear, but it is known to be no snapshot, as a log or a program is
+	identified bool // the role is unclear, but the file is certainly not a snapshot: for example, a log or a program
 }
 
-// stream passes the content to look, and records an error as the problem of the file.
-func (b *backup) stream(ctx context.Context, look func(io.Reader) error) {
-	if b.problem == nil {
-		var r io.ReadCloser
-		if r, b.problem = b.open(ctx); b.problem == nil {
-			defer r.Close()
-			b.problem = look(r)
-		}
+// stream passes the content to consume, and records an error as the file's problem. It does nothing if there is one already.
+func (b *backup) stream(ctx context.Context, consume func(io.Reader) error) {
+	if b.problem != nil {
+		return
 	}
+
+	r, err := b.open(ctx)
+	if err != nil {
+		b.problem = err
+		return
+	}
+	defer r.Close()
+	b.problem = consume(r)
 }
 
-// read fetches a backup for its facts, and reports whether that succeeded.
+// read reports whether the facts of a backup are available. The first call downloads and examines the file.
 func (b *backup) read(ctx context.Context) bool {
 	if b.role(ctx) == isBackup && b.facts == nil {
 		b.stream(ctx, func(r io.Reader) error {
@@ -62,6 +66,7 @@ func (b *backup) read(ctx context.Context) bool {
 				return err
 			}
 			defer c.File.Close()
+
 			if err := dataset.CheckPages(ctx, c.File); err != nil {
 				return err
 			}
@@ -75,12 +80,12 @@ func (b *backup) read(ctx context.Context) bool {
 	return b.facts != nil
 }
 
-// leased reports whether Leases tell the age of the content.
+// leased reports whether Kubernetes Leases in the backup show the age of its content.
 func (b *backup) leased() bool {
 	return b.facts != nil && b.facts.Renewed != nil && time.Until(*b.facts.Renewed) < dataset.ClockSkew
 }
 
-// unreached reports whether the file cannot be read, although nothing is known against its content.
+// unreached reports whether the file cannot be read, for a reason that says nothing about its content.
 func (b *backup) unreached() bool { return b.problem != nil && !IsUnfit(b.problem) }
 
 // when returns the date in the name, or else that of the Leases if they were read, or else the time of the file.
@@ -98,51 +103,77 @@ func (b *backup) apart(other *backup) time.Duration { return b.modified.Sub(othe
 type role int
 
 const (
-	isBackup  role = iota + 1 // or may be one, and cannot be opened
-	isUnclear                 // a failed backup if its series has backups
-	isOther
+	isBackup  role = iota + 1 // a backup, or a file that may be one and cannot be opened
+	isUnclear                 // counts as a failed backup if its series has backups
+	isOther                   // never counts as a backup
 )
 
-// role reads the beginning of the file, once.
+// role classifies the file by its name and its first bytes. Only the first call reads the file.
 func (b *backup) role(ctx context.Context) role {
 	if b.known != 0 {
 		return b.known
 	}
-	found := unwrap.Identity{Kind: unwrap.Other}
-	if b.bytes != 0 {
-		b.stream(ctx, func(r io.Reader) (err error) {
-			peeked, o := bufio.NewReader(r), unwrap.Options(b.unpacking)
-			if head, _ := peeked.Peek(peeked.Size()); dataset.Format(head) == "" {
-				o.DecryptCommand = "" // it would fail for a marker, which would then look encrypted
-			}
-			found, err = unwrap.Identify(ctx, peeked, o)
-			return err
-		})
-	}
+
+	found := b.identify(ctx)
 	unopened := b.problem != nil || found.Kind == unwrap.Locked || found.Kind == unwrap.Damaged
 	binary := bytes.Contains(found.Head, []byte{0})
 	base64 := dataset.Format(found.Head) == "" && !bytes.Contains(found.Head, []byte(" "))
 	text := len(found.Head) > 0 && !binary && dataset.Format(found.Head) == "plain"
-	large := len(found.Head) >= 4096 // as every database is, and no key or marker
+	readableText := !unopened && text
+	large := len(found.Head) >= 4096 // every database is this large, and no key or marker is
+	hasOtherFormat := found.Kind == unwrap.Bundle || programOrDocument.Match(found.Head)
+
 	switch {
 	case found.Kind == unwrap.Snapshot:
+		// etcd.db or etcd.db.gz with a database in it, even a truncated one.
 		b.known = isBackup
 	case found.Kind == unwrap.Delta, found.Kind == unwrap.Other && pemOrScript.Match(found.Head):
+		// Gardener's Incr-101-200-1591758000, the certificate ca.crt, or the script backup.sh.
 		b.known = isOther
 	case b.encodedAsText(found):
+		// etcd.db.json, a backup that SOPS has encrypted.
 		b.known = isBackup
-	case found.Kind == unwrap.Bundle, b.namedAsCompanion(), programOrDocument.Match(found.Head):
+	case hasOtherFormat, b.namedAsCompanion():
+		// pki.tar without a snapshot in it, the program etcdctl, or backup.log.
 		b.known = isUnclear
 		readable := !unopened && !binary && found.Opaque == 0
-		b.identified = found.Kind == unwrap.Bundle || programOrDocument.Match(found.Head) || readable || b.isSmallCompanion()
-	case !unopened && text && !b.namedAsDatabase() && !b.seriesHasBackup(ctx): // such as an inventory with a date
+		b.identified = hasOtherFormat || readable || b.isSmallCompanion()
+	case readableText && !b.namedAsDatabase() && !b.seriesHasBackup(ctx):
+		// nodes-2020-06-10, an inventory that has a date like a backup.
 		b.known = isUnclear
-	case unopened, large && (binary || base64), b.namedAsBackup(large):
+	case unopened:
+		// etcd.db.age without its key, or an etcd.db that this user may not read.
+		b.known = isBackup
+	case large && (binary || base64):
+		// etcd.bin, a backup in a format that is not known here.
+		b.known = isBackup
+	case b.namedAsBackup(large):
+		// An etcd.db that a failed job left empty, or with an error message in it.
 		b.known = isBackup
 	default:
+		// etcd.db.uploaded, an empty marker.
 		b.known = isUnclear
 	}
 	return b.known
+}
+
+// identify reads as much of the file as is needed to tell its kind.
+func (b *backup) identify(ctx context.Context) unwrap.Identity {
+	found := unwrap.Identity{Kind: unwrap.Other}
+	if b.bytes == 0 {
+		return found
+	}
+
+	b.stream(ctx, func(r io.Reader) (err error) {
+		peeked := bufio.NewReader(r)
+		options := unwrap.Options(b.unpacking)
+		if head, _ := peeked.Peek(peeked.Size()); dataset.Format(head) == "" {
+			options.DecryptCommand = "" // it would fail for a marker, which would then look encrypted
+		}
+		found, err = unwrap.Identify(ctx, peeked, options)
+		return err
+	})
+	return found
 }
 
 // minDatabase is the size of an empty database: four pages.

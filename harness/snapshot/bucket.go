@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// locateObject finds the object that a location in S3 means.
+// locateObject finds the snapshot at a location in S3.
 func locateObject(ctx context.Context, location string, q Query) (*Source, error) {
 	b, key, err := store.OpenBucket(ctx, location, q.S3)
 	if err != nil {
@@ -27,23 +27,24 @@ func locateObject(ctx context.Context, location string, q Query) (*Source, error
 	return s, nil
 }
 
-// below chooses the newest snapshot below a key, as below a folder; if there is none, the
-// object of that very key. A key that ends in a star stands for the newest of all that
-// begin so. In this order no more need be listed than is asked for, which may be all
-// that the credentials allow.
+// below chooses the newest snapshot under a key, which it treats as a folder. If there is none, it takes the object
+// with exactly that key. A key that ends in a star is a prefix. This order avoids listing more than the user asked for,
+// because the credentials may allow no more.
 func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, error) {
 	prefix, begins := strings.CutSuffix(key, "*")
 	if !begins {
-		if prefix = strings.TrimRight(key, "/"); prefix != "" {
+		prefix = strings.TrimRight(key, "/")
+		if prefix != "" {
 			prefix += "/"
 		}
 	}
 	whole := !begins && key != "" && !strings.HasSuffix(key, "/")
+
 	all, err := b.Below(ctx, prefix)
 	if err == nil {
 		var found []candidate
 		for _, o := range all {
-			if o.Bytes > 0 || !strings.HasSuffix(o.Name, "/") { // or it stands for a folder
+			if o.Bytes > 0 || !strings.HasSuffix(o.Name, "/") { // other objects are placeholders for folders
 				found = append(found, candidateOf(o.Name[strings.LastIndex(prefix, "/")+1:], o.Tier, objectOf(b, o)))
 			}
 		}
@@ -51,14 +52,19 @@ func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, 
 		if !IsNone(none) || !whole {
 			return s, none
 		}
-		below := len(all)
-		if all, err = b.Below(ctx, key); err == nil && (len(all) == 0 || all[0].Name != key) {
-			return nil, fmt.Errorf("%w%s", none, hintOthers(b.At(key), len(all)-below))
+
+		inFolder := len(all)
+		all, err = b.Below(ctx, key)
+		keyExists := len(all) > 0 && all[0].Name == key
+		if err == nil && !keyExists {
+			return nil, fmt.Errorf("%w%s", none, hintOthers(b.At(key), len(all)-inFolder))
 		}
 	}
+
 	if whole && (err == nil || errors.Is(err, fs.ErrPermission)) {
 		var o store.Object
-		if o, err = b.Look(ctx, key); err == nil {
+		o, err = b.Look(ctx, key)
+		if err == nil {
 			return objectOf(b, o), nil
 		}
 	}
@@ -72,6 +78,7 @@ func candidateOf(name, tier string, s *Source) candidate {
 	if tier == "GLACIER" || tier == "DEEP_ARCHIVE" || tier == "Archive" {
 		c.archived = tier
 	}
+
 	c.open = func(ctx context.Context) (io.ReadCloser, error) {
 		if s.Bytes == 0 { // a store refuses to get an empty object
 			return io.NopCloser(strings.NewReader("")), nil
@@ -103,8 +110,8 @@ func objectOf(b *store.Bucket, o store.Object) *Source {
 	}}
 }
 
-// hintOthers says how to ask for keys that begin as what was asked for, and do not lie
-// below it. They may be another cluster's, so they are not taken unasked.
+// hintOthers says how to ask for the n keys that have the requested key as a prefix, but are not in that folder. They may
+// belong to another cluster, so they are used only on request.
 func hintOthers(asked string, n int) string {
 	if n == 0 {
 		return ""

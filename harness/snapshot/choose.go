@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	maxRivals = 32          // files without a date that are read to find the newest
-	oneCopy   = time.Minute // files that were modified within it may have been copied together, in any order
-	cheap     = 64 << 20    // bytes of a file that is read only for a note
+	maxRivals = 32          // the most files without a date that are read to find the newest
+	oneCopy   = time.Minute // files that were modified within this time may have been copied together, in any order
+	cheap     = 64 << 20    // the largest file that is read only to write a note
 	day       = 24 * time.Hour
-	zones     = 14 * time.Hour // the furthest from UTC
+	zones     = 14 * time.Hour // the largest offset of a time zone from UTC
 )
 
 // choice holds the files to choose from, the last modified first, and the notes for the user.
@@ -29,7 +29,7 @@ type choice struct {
 	series map[string][]*backup
 	notes  []string
 
-	uploads []*backup // were skipped, because they may be incomplete
+	uploads []*backup // files that were skipped, because they may be incomplete
 }
 
 func (c *choice) note(format string, args ...any) {
@@ -52,6 +52,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 			b.largest = largest
 		}
 	}
+
 	c.skipRunningUploads(ctx)
 	if q.Member != "" {
 		c.files, place = c.ofMember(ctx, q.Member), place+" has the member "+q.Member
@@ -60,6 +61,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if last == nil {
 		return nil, noneIn(place, passedOver)
 	}
+
 	newest := c.newest(ctx, last)
 	c.compareWithPrevious(ctx, newest)
 	taken := newest
@@ -71,6 +73,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 		rand.Shuffle(len(online), func(i, j int) { online[i], online[j] = online[j], online[i] })
 		taken, _ = firstBackup(ctx, online)
 	}
+
 	others := c.otherClusters(ctx, newest)
 	if len(others) > 0 {
 		c.note("other clusters may have backups here, which are not tried: %s", Names(others))
@@ -78,6 +81,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if taken.unreached() || ctx.Err() != nil {
 		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
 	}
+
 	s, err := taken.source()
 	if err != nil {
 		return nil, err
@@ -123,8 +127,8 @@ func (c *choice) skipRunningUploads(ctx context.Context) {
 
 const hintUnreadable = "a backup there may be the newest: let this user read it, or name the backups by a prefix: 'PATH*'"
 
-// dataDirectory matches files of a member's data directory, and the folder that it is in. Kubespray copies one to each
-// snapshot, and where no snapshot was taken, the database in it may be all that there is.
+// dataDirectory matches the files of a member's data directory, and captures its parent folder. Kubespray copies a data
+// directory next to each snapshot. If no snapshot was taken, the database in that copy may be the only backup.
 var dataDirectory = lazyregexp.New(`^(.*/)?member/(snap|wal)/`)
 
 // sorted returns the files that may be backups, the last modified first, and Gardener's deltas.
@@ -135,19 +139,23 @@ func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
 			accompanied[c.name[:strings.LastIndex(c.name, "/")+1]] = true
 		}
 	}
+
 	for _, c := range all {
 		b := &backup{candidate: c, unpacking: u}
 		if c.archived != "" {
 			b.problem = hint.Add(fmt.Errorf("it is archived: %s", c.archived), "restore it from the archive, and keep the newest backup out of it")
 		}
+
 		in := dataDirectory.FindStringSubmatch(c.name)
 		loneDatabase := in != nil && !accompanied[in[1]] && strings.HasSuffix(c.name, "/db")
-		if b.readName(); b.delta {
+		b.readName()
+		if b.delta {
 			deltas = append(deltas, b)
 		} else if in == nil || loneDatabase {
 			files = append(files, b)
 		}
 	}
+
 	slices.SortFunc(files, func(a, b *backup) int {
 		return cmp.Or(b.modified.Compare(a.modified), b.dated.Compare(a.dated), strings.Compare(b.name, a.name))
 	})
@@ -167,7 +175,8 @@ func firstBackup(ctx context.Context, files []*backup) (first *backup, passedOve
 	return nil, passedOver
 }
 
-// newest compares the last modified backup with its rivals, because copying changes the times of files.
+// newest compares the last modified backup with its rivals, which are the backups that may be newer although they were
+// modified earlier. That happens because copying changes the times of files.
 func (c *choice) newest(ctx context.Context, last *backup) *backup {
 	rivals := where(c.files, func(b *backup) bool { return b != last && b.dated.IsZero() && b.apart(last) < oneCopy })
 	if len(rivals) > maxRivals {
@@ -175,15 +184,18 @@ func (c *choice) newest(ctx context.Context, last *backup) *backup {
 		rivals = rivals[:maxRivals]
 	}
 	rivals = where(rivals, func(b *backup) bool { return b.role(ctx) == isBackup })
+
 	later := where(c.files, func(b *backup) bool { return b.dated.After(last.dated.Add(oneCopy)) })
 	slices.SortStableFunc(later, func(a, b *backup) int { return b.dated.Compare(a.dated) })
 	latest, _ := firstBackup(ctx, later)
+
 	newest := last
 	for _, b := range append(rivals, latest) {
 		if b != nil && newer(ctx, b, newest) {
 			newest = b
 		}
 	}
+
 	if newest != last {
 		c.note("names, times and content disagree: %s was modified last, but %s is taken as newer", last.name, newest.name)
 	} else if latest != nil && !last.dated.IsZero() {
@@ -198,13 +210,16 @@ func (c *choice) newest(ctx context.Context, last *backup) *backup {
 // newer reports whether a rival is newer than a backup that was modified after it. Leases come before revisions, because
 // a restored cluster can have a lower revision.
 func newer(ctx context.Context, rival, b *backup) bool {
-	rivalOpens, opens := rival.read(ctx), b.read(ctx)
+	rivalOpens := rival.read(ctx)
+	opens := b.read(ctx)
+	leasesAreComparable := rival.leased() && b.leased() && sameLineage(rival, b)
+
 	switch {
 	case !opens:
 		return rival.when().After(b.when()) && rival.apart(b) < oneCopy
 	case !rivalOpens:
 		return !rival.when().Before(b.when())
-	case rival.leased() && b.leased() && sameLineage(rival, b) && !rival.facts.Renewed.Equal(*b.facts.Renewed):
+	case leasesAreComparable && !rival.facts.Renewed.Equal(*b.facts.Renewed):
 		return rival.facts.Renewed.After(*b.facts.Renewed)
 	case sameCluster(rival, b) && rival.facts.Revision != b.facts.Revision:
 		return rival.facts.Revision > b.facts.Revision
@@ -215,10 +230,19 @@ func newer(ctx context.Context, rival, b *backup) bool {
 // compareWithPrevious notes a change of cluster, or a revision that went back, since the previous backup of the series.
 func (c *choice) compareWithPrevious(ctx context.Context, b *backup) {
 	earlier := where(c.series[b.series], func(e *backup) bool { return e.when().Before(b.when()) })
-	if len(earlier) == 0 || max(earlier[0].bytes, b.bytes) > cheap || !b.read(ctx) || !earlier[0].read(ctx) {
+	if len(earlier) == 0 {
 		return
 	}
-	switch previous := earlier[0]; {
+	previous := earlier[0]
+	if max(previous.bytes, b.bytes) > cheap {
+		return
+	}
+	bothWereRead := b.read(ctx) && previous.read(ctx)
+	if !bothWereRead {
+		return
+	}
+
+	switch {
 	case !sameLineage(b, previous):
 		c.note("the cluster has changed: %s has the members %s, and the earlier %s has %s", b.name, Names(b.facts.Members), previous.name, Names(previous.facts.Members))
 	case previous.facts.Revision > b.facts.Revision:
@@ -231,7 +255,7 @@ func where(files []*backup, keep func(*backup) bool) []*backup {
 	return slices.DeleteFunc(slices.Clone(files), func(b *backup) bool { return !keep(b) })
 }
 
-// None is returned by Locate for a place that holds no snapshot. A backup job that died leaves that.
+// None is the error of Locate for a location that holds no snapshot, for example because the backup job has died.
 type None struct{ hinted error }
 
 func (n *None) Error() string { return n.hinted.Error() }
@@ -251,5 +275,5 @@ func noneIn(place string, passedOver []string) error {
 // Names lists some of the names.
 func Names(all []string) string { return words.Few(all, 5, len(all)) }
 
-// IsNone reports whether there is no snapshot at a place that could be looked into.
+// IsNone reports whether the error says that a location could be listed, but holds no snapshot.
 func IsNone(err error) bool { return errors.As(err, new(*None)) }

@@ -11,7 +11,7 @@ import (
 const (
 	maxCompared = 8                // backups that are read to notice another cluster
 	maxTries    = 3                // files of a series that are read to learn its cluster
-	oneRun      = 10 * time.Minute // in which a job may back up several clusters
+	oneRun      = 10 * time.Minute // the time in which one run of a job may back up several clusters
 )
 
 func newestFew(files []*backup) []*backup { return files[:min(maxTries, len(files))] }
@@ -33,44 +33,60 @@ func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 	if i < 0 {
 		return where(c.files, func(b *backup) bool { return b.known == isBackup && (b.unreached() || unidentified(b)) })
 	}
+
 	own := c.files[i]
 	return where(c.files, func(b *backup) bool {
 		if b.series != own.series {
 			return sameFolder(b, own) && unidentified(b)
 		}
-		// Two clusters may share a series. But if a later night has only the other one, the job has changed its cluster.
+		// Two clusters may share a series. But if a later night has only the other cluster, the job has switched to it.
 		return b == own || b.facts == nil || b.modified.Sub(own.modified) > day/2
 	})
 }
 
-// otherClusters describes the backups that are not of the cluster of own, or may not be. It reads one of each other
-// series, and the files of the same run in its own, whose names may differ in the number of a cluster.
+// otherClusters describes the backups that belong, or may belong, to a different cluster than own. It reads one backup of each
+// other series. It also reads the files of the same run in the series of own, because their names may differ only in the
+// number of a cluster.
 func (c *choice) otherClusters(ctx context.Context, own *backup) (others []string) {
 	compared := 0
 	for _, b := range c.files {
 		leadsSeries := b.series != own.series && b == c.series[b.series][0]
-		sameRun := b.series == own.series && b != own && b.apart(own) < oneRun && b.dated.Sub(own.dated).Abs() < oneRun
-		metadata := b.namedAsCompanion() && (!b.namedAsText() || b.bytes < minDatabase)
-		if !leadsSeries && !sameRun || metadata || unfinished.MatchString(b.name) {
+		sameTime := b.apart(own) < oneRun && b.dated.Sub(own.dated).Abs() < oneRun
+		sameRun := b.series == own.series && b != own && sameTime
+		if !leadsSeries && !sameRun {
 			continue
 		}
+		metadata := b.namedAsCompanion() && (!b.namedAsText() || b.bytes < minDatabase)
+		if metadata || unfinished.MatchString(b.name) {
+			continue
+		}
+
 		group := []*backup{b}
 		if leadsSeries {
 			group = c.series[b.series]
 		}
 		hasBackup := slices.ContainsFunc(newestFew(group), func(b *backup) bool { return b.role(ctx) == isBackup })
-		if !hasBackup || !own.read(ctx) {
+		canCompare := hasBackup && own.read(ctx)
+		if !canCompare {
 			continue
 		}
-		if compared++; compared > maxCompared {
+		compared++
+		if compared > maxCompared {
 			return append(others, fmt.Sprintf("%s (not read: the search ended after %d backups)", b.name, maxCompared))
 		}
-		w, ended := witness(ctx, group), b.apart(own) > day
-		retired := ended && (sameFolder(b, own) || b.archived != "") // the job has changed its names, or its storage
-		if w == nil && !retired {
-			others = append(others, b.name+" (it cannot be read)")
-		} else if w != nil && !sameCluster(w, own) && (!ended || !sameLineage(w, own)) {
-			others = append(others, w.name+" (members: "+Names(w.facts.Members)+")")
+
+		sample := witness(ctx, group)
+		ended := b.apart(own) > day
+		if sample == nil {
+			retired := ended && (sameFolder(b, own) || b.archived != "") // the job has changed its names, or its storage
+			if !retired {
+				others = append(others, b.name+" (it cannot be read)")
+			}
+			continue
+		}
+		isPredecessor := ended && sameLineage(sample, own)
+		if !sameCluster(sample, own) && !isPredecessor {
+			others = append(others, sample.name+" (members: "+Names(sample.facts.Members)+")")
 		}
 	}
 	return others

@@ -17,8 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/unwrap"
 )
 
-// deltasAfter returns the deltas that a restore applies to a full snapshot, by their revisions. A delta begins with the
-// revision after the last of the file before it, so one that begins later has a gap as its problem.
+// deltasAfter returns the deltas that a restore applies to a full snapshot, sorted by revision. Each delta must begin right
+// after the last revision of the previous file. If it begins later, the gap is recorded as its problem.
 func deltasAfter(full *backup, deltas []*backup) (following []*backup) {
 	slices.SortFunc(deltas, func(a, b *backup) int { return cmp.Compare(a.first, b.first) })
 	revision := full.last
@@ -46,6 +46,7 @@ func (s *Source) VerifyDeltas(ctx context.Context) (problems []string, err error
 				return unwrap.VerifyDelta(ctx, peeked, unwrap.Options(b.unpacking))
 			})
 		})
+
 		for _, b := range where(some, func(b *backup) bool { return b.problem != nil }) {
 			if b.unreached() {
 				return nil, fmt.Errorf("read the delta %s: %w", b.name, b.problem)

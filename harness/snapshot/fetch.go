@@ -24,26 +24,26 @@ import (
 
 // Copy is our own copy of a snapshot.
 type Copy struct {
-	File   *os.File      // has no name
-	Bytes  int64         // of the snapshot, unpacked
-	SHA256 string        // of the file at its source
-	Taken  time.Time     // when that was last modified; zero: nothing tells
-	Packed string        // its wrappings there, from the outside in, such as "gzip, tar"
-	Verify time.Duration // what unpacking and verifying still took after the last byte had arrived
+	File   *os.File      // a temporary file without a name
+	Bytes  int64         // the size of the unpacked snapshot
+	SHA256 string        // the checksum of the source file
+	Taken  time.Time     // when the source file was last modified, or zero if that is not known
+	Packed string        // the layers of the source file, from the outside in, such as "gzip, tar"
+	Verify time.Duration // how long unpacking and verification took after the last byte had arrived
 }
 
-// Options say what is accepted.
+// Options control how a snapshot is unpacked and verified.
 type Options struct {
-	// SkipHashCheck takes a database without a checksum, as a copy of a data directory has none.
+	// SkipHashCheck accepts a database without a checksum, such as one from a copy of a data directory.
 	SkipHashCheck bool
 	Unpacking     Unpacking
 }
 
 // Unpacking says how a backup is decrypted, and how large it may become.
 type Unpacking struct {
-	AgeIdentity    string // a file with keys of age; "": none
-	DecryptCommand string // a shell command that turns its standard input into the plain backup; "": none
-	MaxBytes       int64  // after unpacking; 0: DefaultMaxBytes
+	AgeIdentity    string // an optional file with age keys
+	DecryptCommand string // an optional shell command that decrypts its standard input
+	MaxBytes       int64  // the maximum size after unpacking; 0 means DefaultMaxBytes
 }
 
 // DefaultMaxBytes is four times the largest quota that etcd recommends.
@@ -54,16 +54,18 @@ func IsUnfit(err error) bool {
 	return errors.Is(err, dataset.ErrDamaged) || errors.Is(err, store.ErrDamaged)
 }
 
-// HasRoom refuses early what would not fit: etcd does not take a full disk well.
+// HasRoom returns an error if the disk of f has no room for need bytes. It lets callers fail early, because etcd handles a
+// full disk badly.
 func HasRoom(f *os.File, need int64) error { return scratch.HasRoom(f, need) }
 
-// Fetch copies a snapshot, unpacks it meanwhile, and compares it with its checksum. If it is unfit, the copy has no file.
+// Fetch copies and unpacks a snapshot, and verifies its checksum. If the snapshot is damaged, the copy has no file.
 func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
 	c := Copy{Taken: s.Taken, Bytes: max(s.Bytes, 0)}
 	file, err := scratch.New()
 	if err != nil {
 		return c, err
 	}
+
 	sending, stop := context.WithCancel(ctx)
 	from, to := io.Pipe()
 	var sender crew.Crew
@@ -74,10 +76,12 @@ func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
 		taken, err = s.send(sending, to)
 		arrived = time.Now()
 	})
+
 	err = (&intake{file: file, Options: o}).receive(ctx, bufio.NewReaderSize(from, dataset.SniffBytes), &c)
 	stop()
 	from.CloseWithError(context.Canceled)
 	sender.Wait()
+
 	c.Taken = cmp.Or(taken, c.Taken)
 	if err == nil {
 		c.File, c.Verify = file, time.Since(arrived)
@@ -98,16 +102,19 @@ func File(ctx context.Context, location string, q Query, path string) (_ string,
 			return location, nil
 		}
 	}
+
 	source, err := Locate(ctx, location, q)
 	if err != nil {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
+
 	c, err := source.Fetch(ctx, Options{Unpacking: q.Unpacking})
 	if err != nil {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, c.File.Close()) }()
+
 	to, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return "", err
@@ -131,9 +138,10 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	head, _ := from.Peek(from.Size()) // a pipe returns its error again
 	plain, sum := dataset.Sniff(head, -1) == nil, sha256.New()
 	source := io.TeeReader(from, sum)
-	if plain { // take hashes these very bytes, so once is enough
+	if plain { // write hashes the same bytes, so they need not be hashed here
 		source = from
 	}
+
 	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.take)
 	c.Packed, c.Bytes = strings.Join(id.Layers, ", "), cmp.Or(in.size, c.Bytes)
 	err := id.Problem
@@ -143,8 +151,10 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	if interrupted := err != nil && !IsUnfit(err); interrupted || len(head) == 0 {
 		return err
 	}
-	// An unfit file has a sum too, unless much of it is still unread.
-	if _, end := io.CopyN(io.Discard, source, 1<<20); errors.Is(end, io.EOF) || IsUnfit(end) {
+
+	// A damaged file gets a checksum too, unless much of it is still unread.
+	_, end := io.CopyN(io.Discard, source, 1<<20)
+	if errors.Is(end, io.EOF) || IsUnfit(end) {
 		c.SHA256 = hex.EncodeToString(sum.Sum(nil))
 		if plain {
 			c.SHA256 = hex.EncodeToString(in.sum.Sum())
@@ -153,20 +163,24 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	return err
 }
 
-// take writes r to the copy, in place of its earlier content. One MiB is hashed and written while the next is unpacked.
+// take replaces the content of the copy with r. One MiB is hashed and written while the next is unpacked.
 func (in *intake) take(r io.Reader, head []byte) error {
 	in.head, in.size, in.sum = head, 0, dataset.NewChecksum()
 	_, err := in.file.Seek(0, io.SeekStart)
 	err = errors.Join(err, in.file.Truncate(0), HasRoom(in.file, dataset.DatabaseBytes(head)))
+
 	var busy crew.Crew
 	for next, previous := new(bytes.Buffer), new(bytes.Buffer); ; next, previous = previous, next {
 		next.Reset()
 		n, unread := next.ReadFrom(io.LimitReader(r, 1<<20))
-		if busy.Wait(); err != nil { // of preparing the file, or of writing the previous MiB
+		busy.Wait()
+		if err != nil { // from preparing the file, or from writing the previous MiB
 			return fmt.Errorf("keep a copy of the snapshot in %s: %w", os.TempDir(), err)
-		} else if n == 0 {
+		}
+		if n == 0 {
 			return unread
 		}
+
 		in.size += n
 		p := next.Bytes()
 		busy.Go(func() { _, _ = in.sum.Write(p) })
@@ -176,7 +190,7 @@ func (in *intake) take(r io.Reader, head []byte) error {
 
 // verify returns a dataset.ErrDamaged if the copy is not a whole snapshot.
 func (in *intake) verify() error {
-	if in.SkipHashCheck && in.size%512 == 0 { // whole pages, and no checksum behind them
+	if in.SkipHashCheck && in.size%512 == 0 { // whole pages, without a checksum after them
 		return dataset.Sniff(in.head, in.size+sha256.Size)
 	}
 	sum := hint.Add(in.sum.Check(), "take an older backup, and check the disk or the network that this one passed through")

@@ -21,43 +21,43 @@ import (
 // StandardInput is the location of a snapshot that is piped in.
 const StandardInput = "-"
 
-// Source is a snapshot where it lies.
+// Source is a snapshot that was located, and can be fetched.
 type Source struct {
-	Object     string    // what was chosen below the location; "": the location is the snapshot itself
-	Among      int       // how many files are below the location
-	Taken      time.Time // when it was last modified; zero: nothing tells
-	Bytes      int64     // -1: nothing tells
-	PassedOver []string  // newer files below the location that are something else
+	Object     string    // the chosen file under the location, or "" if the location is the snapshot itself
+	Among      int       // the number of files under the location
+	Taken      time.Time // when the snapshot was last modified, or zero if that is not known
+	Bytes      int64     // the size, or -1 if it is not known
+	PassedOver []string  // newer files under the location that are not backups
 
 	Unidentified  []string // skipped files that are newer than the newest backup, and are not known to be something else
-	OtherClusters []string // backups below the location that are of another cluster, or may be
-	Notes         []string // on the choice, for the user; names of files in them are not escaped
+	OtherClusters []string // backups under the location that belong, or may belong, to another cluster
+	Notes         []string // remarks on the choice, for the user; file names in them are not escaped
 	Newest        *Newest  // nil unless a random pick took another backup
 	Deltas        int      // how many of Gardener's deltas follow the snapshot
 
 	deltas []*backup
-	// send writes all of it to w, and returns when it was last modified.
+	// send writes the whole file to w, and returns when it was last modified.
 	send func(ctx context.Context, w io.Writer) (taken time.Time, err error)
-	// complete returns an error if the file is still being written; nil: nothing tells.
+	// complete returns an error if the file is still being written. It is nil if the source cannot tell.
 	complete func(context.Context) error
 	close    func() error
 }
 
-// Close gives the source back.
+// Close releases the source's file or connection.
 func (s *Source) Close() error { return s.close() }
 
 // Newest has the times of the newest backup: see Source and dataset.Facts.
 type Newest struct{ Taken, Renewed *time.Time }
 
-// Query says which snapshot is wanted of several, and how to reach them.
+// Query says which of several snapshots is wanted, and how to access them.
 type Query struct {
 	S3        store.Options
-	Random    bool   // any of them; false: the newest
-	Member    string // the name of a member of the wanted cluster; "": any cluster
+	Random    bool   // pick a random backup instead of the newest
+	Member    string // the name of a member of the wanted cluster, or "" for any cluster
 	Unpacking Unpacking
 }
 
-// Locate finds a snapshot: a file, standard input, or one of a folder, a bucket, or a pattern, which ends in a star. The
+// Locate finds a snapshot. The location is a file, standard input, a folder, a bucket, or a prefix that ends in a star. The
 // error is a None if there is no snapshot.
 func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	if location == StandardInput {
@@ -71,6 +71,7 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	if strings.HasPrefix(location, "rclone:") {
 		return locateRemote(ctx, location, q)
 	}
+
 	info, err := os.Stat(location)
 	if begins, is := strings.CutSuffix(location, "*"); is && errors.Is(err, fs.ErrNotExist) {
 		dir := begins[:strings.LastIndex(begins, "/")+1]
@@ -85,28 +86,35 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 // maxFiles is how many files a folder may have. People keep far fewer backups.
 const maxFiles = 100_000
 
-// fileBelow chooses a snapshot below a directory, of those whose paths begin like this.
+// fileBelow chooses a snapshot among the files under a directory whose relative paths have the prefix.
 func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error) {
 	var all []candidate
 	err := filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
 		below, _ := filepath.Rel(dir, path)
-		if below != "." && e.IsDir() && (unwanted.MatchString(below+"/") || !strings.HasPrefix(below, begins)) {
+		hasPrefix := strings.HasPrefix(below, begins)
+		isSubdirectory := below != "." && e.IsDir()
+		if isSubdirectory && (unwanted.MatchString(below+"/") || !hasPrefix) {
 			return fs.SkipDir
 		}
 		if err != nil {
 			return hint.Add(err, hintUnreadable)
 		}
-		ignored := unwanted.MatchString(below) && !isPartOfUpload(below) // chooseFrom reports those
-		if err := ctx.Err(); err != nil || e.IsDir() || ignored || !strings.HasPrefix(below, begins) {
+		if err := ctx.Err(); err != nil {
 			return err
 		}
-		info, err := os.Stat(path) // of what a symbolic link leads to
+		ignored := unwanted.MatchString(below) && !isPartOfUpload(below) // chooseFrom reports partial uploads
+		if e.IsDir() || ignored || !hasPrefix {
+			return nil
+		}
+
+		info, err := os.Stat(path) // follows a symbolic link
 		if errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
-			return nil // it went just now, or is not a file
+			return nil // it was just removed, or is not a regular file
 		}
 		if err != nil {
 			return err
 		}
+
 		if len(all) == maxFiles {
 			return hint.Add(fmt.Errorf("there are more than %d files", maxFiles), "name the directory that holds the backups")
 		}
@@ -123,25 +131,28 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 	return chooseFrom(ctx, filepath.Join(dir, begins), all, q)
 }
 
-// unwanted matches paths that are never a complete backup of a cluster: a hidden file, a checksum, an upload that goes
-// on, a chunk of an upload by Gardener, and what a drill or fsck keeps.
+// unwanted matches paths that are never a complete backup of a cluster: a hidden file, a checksum, a partial upload, a chunk
+// of an upload by Gardener, and the files of a drill or of fsck.
 var unwanted = lazyregexp.New(`(^|/)(\.[^/]*$|` + store.DrillPrefix + `|lost\+found/|(Full|Incr)-\d+-\d+-\d+[^/]*/)|\.(sha256|part)$`)
 
 func openFile(path string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err == nil && !info.Mode().IsRegular() {
-		err = fmt.Errorf("%s is not a regular file", path) // opening one may wait for ever
+		err = fmt.Errorf("%s is not a regular file", path) // opening it could block forever
 	}
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("find the snapshot: %w", err), "name a file that `etcdctl snapshot save` wrote, or a directory of them")
 	}
+
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("open the snapshot to read: %w", err), "this user needs only the right to read it")
 	}
-	if info, err = f.Stat(); err != nil {
+	info, err = f.Stat()
+	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open the snapshot to read: %w", err), f.Close())
 	}
+
 	return &Source{
 		Taken: info.ModTime(), Bytes: info.Size(), close: f.Close,
 		send:     func(ctx context.Context, w io.Writer) (time.Time, error) { return sendFile(ctx, f, info, w) },
@@ -149,7 +160,7 @@ func openFile(path string) (*Source, error) {
 	}, nil
 }
 
-// ErrChanged is wrapped by errors of a file that somebody writes to.
+// ErrChanged is wrapped by the error for a file that is still being written.
 var ErrChanged = errors.New("somebody is writing to the file")
 
 // copying is how long after its last change a file may still be growing.
@@ -162,10 +173,12 @@ func sendFile(ctx context.Context, f *os.File, was fs.FileInfo, w io.Writer) (ti
 	return was.ModTime(), unchanged(f, was)
 }
 
-// complete returns an error if somebody still writes to a file. It waits if the last change was a moment ago.
+// complete returns an error if a file is still being written. It waits first if the last change was a moment ago.
 func complete(ctx context.Context, f *os.File, was fs.FileInfo) error {
-	if young := copying - time.Since(was.ModTime()); young > 0 && wait.For(ctx, young) != nil {
-		return context.Cause(ctx)
+	if remaining := copying - time.Since(was.ModTime()); remaining > 0 {
+		if err := wait.For(ctx, remaining); err != nil {
+			return context.Cause(ctx)
+		}
 	}
 	return unchanged(f, was)
 }
@@ -181,7 +194,7 @@ func unchanged(f *os.File, was fs.FileInfo) error {
 	return nil
 }
 
-// pour copies all of a snapshot, unless nobody waits for it any more.
+// pour copies from a reader until its end, or until the context is done.
 func pour(ctx context.Context, w io.Writer, from io.Reader) error {
 	buffer := make([]byte, 1<<20)
 	for {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// Names only suggest which files to compare, and tell an empty backup from a marker.
+// File names are used only to suggest which files to compare, and to tell an empty backup from a marker.
 var (
 	unixTime = lazyregexp.New(`^(?:.*\D)?(1[4-9]\d{8})(?:\d{3})*(?:\D|$)`)
 	calendar = lazyregexp.New(`^(?:.*\D)?(20\d\d)[-_./]?(0[1-9]|1[0-2])[-_./]?([0-3]\d)(?:[-_./T ]?([0-2]\d)[-_.:]?([0-5]\d)[-_.:]?([0-5]\d)?)?`)
@@ -38,7 +38,8 @@ func (b *backup) readName() {
 	if !stamps.MatchString(b.name) {
 		b.series = counter.ReplaceAllString(b.series, "$1#$2")
 	}
-	number := func(digits string) int64 { n, _ := strconv.ParseInt(digits, 10, 64); return n } // 18 at most
+
+	number := func(digits string) int64 { n, _ := strconv.ParseInt(digits, 10, 64); return n } // at most 18 digits, so it cannot fail
 	if found := unixTime.FindStringSubmatch(b.name); found != nil {
 		b.dated = time.Unix(number(found[1]), 0)
 	} else if found := calendar.FindStringSubmatch(b.name); found != nil && !yearLast.MatchString(b.name) {
@@ -58,7 +59,8 @@ func (b *backup) namedAsText() bool {
 	return textEnding.MatchString(b.name) && !companion.MatchString(textEnding.ReplaceAllString(b.name, ""))
 }
 
-// namedAsDatabase reports whether a file has a last ending that no text has. People add .backup to the copy of any file.
+// namedAsDatabase reports whether a file's last extension is one that no text file has. It ignores .backup, because people add
+// that to the copy of any file.
 func (b *backup) namedAsDatabase() bool {
 	return backupEnding.MatchString(path.Ext(strings.ReplaceAll(b.series, ".backup", "")))
 }

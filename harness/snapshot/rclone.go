@@ -44,12 +44,13 @@ type remoteFile struct {
 	IsDir      bool
 }
 
-// locateRemote finds the file that rclone:REMOTE:PATH means.
+// locateRemote finds the snapshot at rclone:REMOTE:PATH.
 func locateRemote(ctx context.Context, location string, q Query) (*Source, error) {
 	part := remotePath.FindStringSubmatch(location)
 	if part == nil {
 		return nil, hint.Add(errors.New("find the snapshot: the location is not rclone:REMOTE:PATH"), "in a connection string, put quotes around values that have a colon or a comma")
 	}
+
 	r, folder, begins := remote{part[1], part[2]}, part[3], ""
 	if prefix, is := strings.CutSuffix(folder, "*"); is {
 		at := strings.LastIndex(prefix, "/") + 1
@@ -60,11 +61,12 @@ func locateRemote(ctx context.Context, location string, q Query) (*Source, error
 		if err := r.run(ctx, "lsjson", folder, func(out io.Reader) error { return pour(ctx, &stat, out) }, "--stat"); err != nil {
 			return nil, err
 		}
-		if json.Unmarshal(stat.Bytes(), &f) == nil && !f.IsDir {
+		if err := json.Unmarshal(stat.Bytes(), &f); err == nil && !f.IsDir {
 			return r.source(folder, f), nil
 		}
 		folder += "/"
 	}
+
 	all, err := r.list(ctx, folder, begins)
 	if err != nil {
 		return nil, err
@@ -72,18 +74,21 @@ func locateRemote(ctx context.Context, location string, q Query) (*Source, error
 	return chooseFrom(ctx, Redacted(location), all, q)
 }
 
-// list returns the files below a folder whose paths begin like this. rclone prints one to a line.
+// list returns the files under a folder whose paths have the prefix. rclone prints one file on each line.
 func (r remote) list(ctx context.Context, folder, begins string) (all []candidate, err error) {
 	glob := "--filter=+ /" + regexp.QuoteMeta(begins) + "*"
 	err = r.run(ctx, "lsjson", folder, func(out io.Reader) error {
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {
-			var f remoteFile
-			if line := bytes.Trim(lines.Bytes(), "[],"); len(line) == 0 {
+			line := bytes.Trim(lines.Bytes(), "[],")
+			if len(line) == 0 {
 				continue
-			} else if err := json.Unmarshal(line, &f); err != nil {
+			}
+			var f remoteFile
+			if err := json.Unmarshal(line, &f); err != nil {
 				return fmt.Errorf("read the output of rclone lsjson: %w", err)
 			}
+
 			if len(all) == maxFiles {
 				return hint.Add(fmt.Errorf("rclone lists more than %d files", maxFiles), "name the directory that holds the backups")
 			}
@@ -94,7 +99,8 @@ func (r remote) list(ctx context.Context, folder, begins string) (all []candidat
 	return all, err
 }
 
-// source compares the size too, because `rclone cat` prints nothing and succeeds if an object has left its bucket.
+// source returns a remote file as a Source. Its transfer checks the size, because `rclone cat` prints nothing and succeeds if
+// the object was removed from its bucket.
 func (r remote) source(path string, f remoteFile) *Source {
 	return &Source{Taken: f.ModTime, Bytes: f.Size, close: func() error { return nil }, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
 		var n int64
@@ -115,6 +121,7 @@ func (r remote) run(ctx context.Context, verb, path string, read func(io.Reader)
 	defer stop(nil)
 	args := append([]string{verb, "--ask-password=false", "--progress=false", "--log-file=", "--no-traverse"}, flags...)
 	cmd, log := program.Command(ctx, "rclone", append(args, "--", r.name+r.parameters+":"+path)...)
+
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -125,9 +132,11 @@ func (r remote) run(ctx context.Context, verb, path string, read func(io.Reader)
 		}
 		err = cmd.Wait()
 	}
-	if ctx.Err() != nil || cmd.ProcessState != nil && cmd.ProcessState.Success() {
+	succeeded := cmd.ProcessState != nil && cmd.ProcessState.Success()
+	if ctx.Err() != nil || succeeded {
 		return context.Cause(ctx)
 	}
+
 	reason := quoted.ReplaceAllString(log.Tail[max(0, strings.LastIndex(log.Tail, "Failed to ")):], "…")
 	for _, value := range longValue.FindAllStringSubmatch(r.parameters, -1) {
 		reason = strings.ReplaceAll(reason, value[1], "…")

@@ -30,7 +30,7 @@ func (c *choice) unidentifiedAfter(ctx context.Context, newest *backup, files []
 	return names
 }
 
-// isUnidentified reports whether a file that was not chosen may be a backup that should have been.
+// isUnidentified reports whether a skipped file may be a backup that should have been chosen.
 func (c *choice) isUnidentified(ctx context.Context, b *backup) bool {
 	if slices.Contains(c.uploads, b) {
 		return true

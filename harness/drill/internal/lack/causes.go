@@ -9,10 +9,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// causes returns the sightings because of which a shell has failed or hung.
+// causes returns the sightings that made a shell fail or hang.
 func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Sighting {
 	seen := trace.Sightings
 	failed, before := trace.FailedStep, trace.StepBefore
+
 	var isCause func(harness.Sighting) bool
 	switch {
 	case shell.Hung:
@@ -32,9 +33,11 @@ func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Si
 	default:
 		isCause = func(s harness.Sighting) bool {
 			gaveUp := s.Probe && s.Missing.Kind != harness.LacksUnit // see the workstation's firedrill_lacks.py
-			return gaveUp || misses(shell.LastError, s) || shell.Host == "" && stepFailedFor(failed, s)
+			failedInStep := shell.Host == "" && stepFailedFor(failed, s)
+			return gaveUp || misses(shell.LastError, s) || failedInStep
 		}
 	}
+
 	found := slices.DeleteFunc(slices.Clone(seen), func(s harness.Sighting) bool { return s.Missing.Kind == harness.LacksVariable || !isCause(s) })
 	return append(found, endingVariables(trace, shell)...)
 }
@@ -47,11 +50,13 @@ func endingVariables(trace *harness.RunbookTrace, shell harness.TracedShell) (fo
 	if trace.FailedInTask {
 		message = trace.FailedStep.Output
 	}
+
 	for _, s := range trace.Sightings {
 		if s.Missing.Kind != harness.LacksVariable || s.Missing.Host != shell.Host || s.Confirmed == nil {
 			continue
 		}
-		if slices.Contains(names, s.Missing.Name) || len(names) == 0 && shell.Failed && s.Line == "" && IsNamedIn(s, message) {
+		mayBeUntraced := len(names) == 0 && shell.Failed && s.Line == ""
+		if slices.Contains(names, s.Missing.Name) || (mayBeUntraced && IsNamedIn(s, message)) {
 			l := *s.Confirmed
 			if len(names) > 0 {
 				l.Place = place
@@ -63,12 +68,12 @@ func endingVariables(trace *harness.RunbookTrace, shell harness.TracedShell) (fo
 	return found
 }
 
-// inTrap reports whether a thing was missed by a trap, after the script's last command.
+// inTrap reports whether the sighting comes from a trap, which ran after the script's last command.
 func inTrap(shell harness.TracedShell, s harness.Sighting) bool {
 	return shell.TrapAt != 0 && s.Missing.At > shell.TrapAt
 }
 
-// misses reports whether an error message is about a missing thing.
+// misses reports whether an error message is about the sighting's dependency.
 func misses(message string, s harness.Sighting) bool {
 	if s.Missing.Kind == harness.LacksNetwork && hasName(message, s.Missing.Name) {
 		return true
@@ -100,7 +105,7 @@ func stepFailedFor(step harness.TracedStep, s harness.Sighting) bool {
 	return s.Missing.Step != 0 && inStep && Explains(s, step.Command, step.Output)
 }
 
-// onlyDecides reports whether a task fails only by the results of others, or by an answer.
+// onlyDecides reports whether a task can fail only because of the results of other tasks, or of the answer to a prompt.
 func onlyDecides(step harness.TracedStep) bool {
 	return step.Task && shellscan.OfModule(step.Command).Is(shellscan.Exits, shellscan.Verifies, shellscan.Sleeps)
 }

@@ -12,14 +12,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// IsNamedIn reports whether a text has the whole name of the missing thing, or of the program that could not reach it.
+// IsNamedIn reports whether a text has the whole name of the missing dependency, or of the program that could not reach it.
 func IsNamedIn(s harness.Sighting, text string) bool {
 	return hasName(text, path.Base(s.Missing.Name)) || s.Program != "" && hasName(text, path.Base(s.Program))
 }
 
 // hasName reports whether a text has a name, also as the default of a variable. A part of a longer name does not count.
 func hasName(text, name string) bool {
-	inName := func(r rune) bool { return r == '_' || r == '-' || unicode.IsLetter(r) || unicode.IsDigit(r) }
+	inName := func(r rune) bool {
+		isAlphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)
+		return isAlphanumeric || r == '_' || r == '-'
+	}
+
 	for from := 0; name != ""; {
 		at := strings.Index(text[from:], name)
 		if at < 0 {
@@ -27,7 +31,8 @@ func hasName(text, name string) bool {
 		}
 		before, after := text[:from+at], text[from+at+len(name):]
 		begins := before == "" || !inName(rune(before[len(before)-1])) || strings.HasSuffix(before, ":-")
-		if begins && (after == "" || !inName(rune(after[0]))) {
+		ends := after == "" || !inName(rune(after[0]))
+		if begins && ends {
 			return true
 		}
 		from += at + 1
@@ -35,12 +40,12 @@ func hasName(text, name string) bool {
 	return false
 }
 
-// isAbout reports whether a call names a missing thing, and is no message.
+// isAbout reports whether a call names the missing dependency, and does not merely print a message.
 func isAbout(c shellscan.Call, s harness.Sighting) bool {
 	return !c.Is(shellscan.Prints) && IsNamedIn(s, c.Text)
 }
 
-// Missed reports whether a command, and no other one on its line, has missed something.
+// Missed reports whether the sighting comes from this command, and not from another one on its line.
 func Missed(script traced.Script, c harness.TracedCommand, s harness.Sighting) bool {
 	if c.Function || !traced.IsWithin(s.Line, c.Place) {
 		return false
@@ -51,14 +56,14 @@ func Missed(script traced.Script, c harness.TracedCommand, s harness.Sighting) b
 }
 
 var (
-	// toolError matches the way in which programs, unlike runbooks, word an error.
+	// toolError matches the usual form of a program's error message, as opposed to a runbook's own message.
 	toolError = lazyregexp.New(`^(([a-z/][\w./-]*|[\w.]*Error): |Job for |Failed to )`)
-	// followsUp matches programs that complain after the program that feeds them.
+	// followsUp matches the errors of programs that fail when the program that feeds them has failed.
 	followsUp = lazyregexp.New(`^(scp|rsync|curl|jq|tar|gzip): `)
 )
 
-// Explains reports whether a command that missed something has failed for that reason. It may be a whole script, as behind
-// ssh, which went on and failed later.
+// Explains reports whether a command that lacked a dependency has failed for that reason. The command may be a whole script,
+// such as one passed to ssh, which continued and failed later for another reason.
 func Explains(s harness.Sighting, command, output string) bool {
 	calls := shellscan.Calls(command)
 	if slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Ignored && isAbout(c, s) }) {
@@ -67,8 +72,11 @@ func Explains(s harness.Sighting, command, output string) bool {
 	if IsNamedIn(s, command) && traced.IsOneCommand(calls) {
 		return true
 	}
+
 	for _, line := range slices.Backward(strings.Split(output, "\n")) {
-		if l, _ := In(line); IsNamedIn(s, line) || l.Name == s.Missing.Name || l.Name == fromRegistry && s.Missing.Kind == harness.LacksImage {
+		l, _ := In(line)
+		isFailedPull := l.Name == fromRegistry && s.Missing.Kind == harness.LacksImage
+		if IsNamedIn(s, line) || l.Name == s.Missing.Name || isFailedPull {
 			return true
 		}
 		if toolError.MatchString(line) && !followsUp.MatchString(line) {

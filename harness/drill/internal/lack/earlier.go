@@ -15,7 +15,7 @@ import (
 type Earlier struct {
 	// Service is true if a member could not serve, whatever the missing command would have done.
 	Service bool
-	// Data is true if the cluster's data were decided.
+	// Data is true if the recovery had already determined which data the cluster has.
 	Data bool
 }
 
@@ -39,7 +39,7 @@ func Before(ev *harness.Evidence) (earlier Earlier) {
 	return earlier
 }
 
-// BrokenBefore returns the hosts whose etcd the recovery had changed and started before a moment, and that exits since then.
+// BrokenBefore returns the hosts whose etcd the recovery had changed and started before a moment, and has been exiting since.
 func BrokenBefore(ev *harness.Evidence, moment time.Duration) (hosts []string) {
 	for _, view := range ev.After {
 		start, ok := lastStartByRecovery(ev, view.Host)
@@ -129,11 +129,12 @@ func exitsAfterChange(ev *harness.Evidence, start harness.HostStart) bool {
 	return slices.ContainsFunc(ev.Down, exits) && slices.ContainsFunc(ev.Effects, changedBefore)
 }
 
-// expectsFailure reports whether the runbook has a plan for the failure of a change between two moments. The missing command may
-// be that plan.
+// expectsFailure reports whether the runbook handles the failure of a change that it made between two moments. The missing
+// command may be part of that handling.
 func expectsFailure(ev *harness.Evidence, from, to time.Duration) bool {
 	return slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool {
 		isChange := s.By != "" && !s.Looks
-		return isChange && s.At+s.Took >= from && s.At < to && derived.HandlesFailure(ev, s)
+		inPeriod := s.At+s.Took >= from && s.At < to
+		return isChange && inPeriod && derived.HandlesFailure(ev, s)
 	})
 }

@@ -18,7 +18,7 @@ var (
 )
 
 // OfJob returns why the drill's hosts may be the cause of a backup job's failure, or else the program that the job did not
-// find on its PATH. The first sighting that gives either decides. The job has a Trace and a Failure.
+// find on its PATH. The first sighting that gives either decides. The job must have a Trace and a Failure.
 func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 	trace, f := job.Trace, job.Failure
 	for _, s := range trace.Sightings {
@@ -28,13 +28,16 @@ func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
 		if s.Confirmed == nil {
 			continue
 		}
-		// The job may have gone on after a message that it could not send.
-		if s.Missing = *s.Confirmed; s.Program == "" || IsNamedIn(s, trace.Line.Text+"\n"+trace.Line.Output) || mayBeNeeded(s, "") {
+		// The job may have continued after a notification that it could not send.
+		s.Missing = *s.Confirmed
+		if s.Program == "" || IsNamedIn(s, trace.Line.Text+"\n"+trace.Line.Output) || mayBeNeeded(s, "") {
 			return "the drill's hosts lack " + Describe(s.Missing), ""
 		}
 	}
+
 	failed := shellscan.Calls(f.Command)
-	endedAtTest := f.ExitCode != 0 && trace.Line.Failed && trace.Line.Output == "" && slices.ContainsFunc(failed, shellscan.Call.Answers)
+	failedSilently := f.ExitCode != 0 && trace.Line.Failed && trace.Line.Output == ""
+	endedAtTest := failedSilently && slices.ContainsFunc(failed, shellscan.Call.Answers)
 	switch notAFile := cmp.Or(trace.NotAFile, usedAsFile(trace.Created, trace.Output)); {
 	case notAFile != "":
 		return "the drill has created " + notAFile + " as a directory: if it is a file on your nodes, copy it into the cluster's directory", ""

@@ -22,6 +22,7 @@ func OfManifests(ev *harness.Evidence) (lacks []harness.Lack) {
 				actsAnew = actsAnew && old.Action != part.Action
 			}
 		}
+
 		l := harness.Lack{Kind: harness.LacksManifestPart, Name: part.Name, Host: part.Host, At: part.At}
 		switch {
 		case isNew:
@@ -44,7 +45,8 @@ func startedSince(ev *harness.Evidence, host string, since time.Duration) bool {
 // writerOf returns the last step that had written a part's manifest when the part was seen; 0 if none is known.
 func writerOf(ev *harness.Evidence, part harness.ManifestPart) (number int, place string) {
 	for _, e := range ev.Effects {
-		if e.Host != part.Host || e.Name != part.File || e.Change != harness.ChangeCreated && e.Change != harness.ChangeModified {
+		isWrite := e.Change == harness.ChangeCreated || e.Change == harness.ChangeModified
+		if e.Host != part.Host || e.Name != part.File || !isWrite {
 			continue
 		}
 		at := slices.IndexFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step && s.Host == e.Host })

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// message is a program's way to say that something is missing.
+// message describes an error message about a missing dependency.
 type message struct {
 	kind    harness.LackKind
 	marker  string // a part of each such line, which is quicker to find than the pattern
@@ -15,15 +15,17 @@ type message struct {
 	name    string // a template for Regexp.Expand
 }
 
+// says returns a message that names the dependency, in the first group of the pattern.
 func says(kind harness.LackKind, marker, pattern string) message {
 	return message{kind, marker, lazyregexp.New(pattern), "$1"}
 }
 
+// means returns a message that always stands for the same dependency.
 func means(kind harness.LackKind, marker, name string) message {
 	return message{kind, marker, lazyregexp.New(""), name}
 }
 
-// Repository is the name of the lack of any repository of packages.
+// Repository is the name of a lack for any package repository that cannot be reached.
 const Repository = "a package repository"
 
 // ComposeFile is the name of a file that Compose did not find in the working directory.
@@ -83,7 +85,7 @@ var messages = []message{
 	means(harness.LacksPrivilege, "missing kernel module", "iptables"),
 	means(harness.LacksPrivilege, "RTNETLINK answers: Operation not permitted", "ip"),
 
-	// Docker's and Compose's.
+	// Messages of Docker and Compose.
 	says(harness.LacksImage, "Unable to find image", `Unable to find image '(\S+?)(?::latest)?' locally`),
 	{harness.LacksImage, " Error Get ", lazyregexp.New(`([\w.-]+) Error Get \\?"https?://\S+/v2/`), "of the service $1"},
 	{harness.LacksImage, "/v2/", lazyregexp.New(`Error response from daemon: Get \\?"https?://\S+/v2/`), fromRegistry},
@@ -93,7 +95,7 @@ var messages = []message{
 	means(harness.LacksFile, "no configuration file provided", ComposeFile),
 	means(harness.LacksPrivilege, "NanoCPUs can not be set", "docker with --cpus"),
 
-	// kubectl's. Nodes and static Pods are not among them, because the drill has those.
+	// Messages of kubectl. Nodes and static Pods are not listed, because the drill has those.
 	{harness.LacksObject, "(NotFound)", lazyregexp.New(`\(NotFound\): (deployment|daemonset|statefulset|service|namespace)s\S* \\?"([\w.-]+)`), "$1/$2"},
 
 	means(harness.LacksLogin, "Authentication Enabled", "a login for etcd"), // etcdctl
@@ -112,7 +114,7 @@ var messages = []message{
 	says(harness.LacksFile, "Could not find or access", `Could not find or access '([^']+)'`),
 }
 
-// In returns the thing that a line of output calls missing. Package scope decides whether that is a lack.
+// In returns the dependency that a line of output reports as missing. Package scope decides whether that is a lack.
 func In(line string) (l harness.Lack, ok bool) {
 	for _, m := range messages {
 		if !strings.Contains(line, m.marker) {

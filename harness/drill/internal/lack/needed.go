@@ -23,6 +23,7 @@ func mayBeNeeded(s harness.Sighting, script string) bool {
 	for line := range strings.Lines(s.Source) {
 		texts = append(texts, shellscan.Calls(line))
 	}
+
 	program := programOf(s, slices.Concat(texts...))
 	var typed []shellscan.Call
 	used := false
@@ -33,12 +34,14 @@ func mayBeNeeded(s harness.Sighting, script string) bool {
 			return false
 		}
 		for _, at := range counted {
-			used = used || isOutputUsed(calls[at:]) || calls[at].Is(shellscan.Verifies) && calls[at].Condition
+			decidesBranch := calls[at].Is(shellscan.Verifies) && calls[at].Condition
+			used = used || isOutputUsed(calls[at:]) || decidesBranch
 			if runs(calls[at], program) {
 				typed = append(typed, calls[at])
 			}
 		}
 	}
+
 	switch {
 	case s.Missing.Kind == harness.LacksFile:
 		return !credentials.MatchString(s.Missing.Name) && !ofKubeadm.MatchString(s.Missing.Name)
@@ -62,7 +65,7 @@ func programOf(s harness.Sighting, calls []shellscan.Call) string {
 		return path.Base(cmp.Or(s.Program, l.Name))
 	case l.Kind == harness.LacksImage, l.Kind == harness.LacksContainer:
 		return "docker"
-	case l.Kind != harness.LacksNetwork, l.Name == Repository: // a package is missed again when its program is called
+	case l.Kind != harness.LacksNetwork, l.Name == Repository: // a missing package is seen again when its program is called
 		return ""
 	case s.Program != "":
 		return path.Base(s.Program)
@@ -75,8 +78,8 @@ func programOf(s harness.Sighting, calls []shellscan.Call) string {
 	return ""
 }
 
-// suspects returns the indexes of the calls that may have missed something. These are the calls of its program, or else those
-// that name it, or else those of unknown programs, because a function or a variable looks like one.
+// suspects returns the indexes of the calls that the sighting may come from. It prefers the calls of the program, then the
+// calls that name the dependency, and then the calls of unknown programs, because a function or a variable looks like one.
 func suspects(s harness.Sighting, program string, calls []shellscan.Call) (found []int) {
 	for _, fits := range []func(shellscan.Call) bool{
 		func(c shellscan.Call) bool { return runs(c, program) },
@@ -99,8 +102,8 @@ func runs(c shellscan.Call, program string) bool {
 	return program != "" && (c.Program == program || slices.Contains(c.Wrappers, program))
 }
 
-// isOutputUsed reports whether the output of the first call goes into a variable, a test, a loop or a change. The others
-// follow it in its text.
+// isOutputUsed reports whether the output of the first call goes into a variable, a test, a loop or a change. The other
+// calls are those that follow it in the script.
 func isOutputUsed(calls []shellscan.Call) bool {
 	for i, c := range calls {
 		onlyShows := c.Is(shellscan.Prints, shellscan.Reads, shellscan.Verifies, shellscan.Notifies, shellscan.Sends)
@@ -116,7 +119,7 @@ func isOutputUsed(calls []shellscan.Call) bool {
 	return true
 }
 
-// isHarmless reports whether a call can be no part of etcd's recovery, unless its output or its answer is used.
+// isHarmless reports whether a call cannot affect etcd's recovery, provided that its output and its exit status are not used.
 func isHarmless(c shellscan.Call) bool {
 	return c.Is(shellscan.Notifies, shellscan.Sends, shellscan.Verifies, shellscan.CallsKubernetes) ||
 		c.Action.Purpose() < shellscan.Guard || c.SeemsReadOnly()

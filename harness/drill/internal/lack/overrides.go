@@ -78,8 +78,8 @@ const newestBackup = "latest."
 // exitOfSSH is the status with which ssh exits if it cannot connect.
 const exitOfSSH = 255
 
-// failureMessage matches the errors of etcd's tools, sha256sum, ssh and the file system. Only they show that a command has failed
-// behind `!`, because a script's trace has the negated status.
+// failureMessage matches the errors of etcd's tools, sha256sum, ssh and the file system. They are the only sign that a command
+// after `!` has failed, because a script's trace has the negated status.
 var failureMessage = lazyregexp.New(`(?m)^Error: |: FAILED|^ssh: connect to host|(?i:no such file|no space left)`)
 
 // damageMessage matches what etcd's tools, sha256sum and gzip say about a damaged file.

@@ -20,6 +20,7 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 			fatal = append(fatal, confirmed(causes(trace, shell))...)
 		}
 	}
+
 	for _, s := range fatal {
 		if !strings.Contains(s.Missing.Place, ":") {
 			s.Missing.Place = cmp.Or(trace.FailedAt, s.Missing.Place)
@@ -27,6 +28,7 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 		s.Missing.Fatal = true
 		lacks = addTo(s, lacks)
 	}
+
 	for _, s := range confirmed(trace.Sightings) {
 		if s.Probe {
 			continue
@@ -56,8 +58,11 @@ func confirmed(seen []harness.Sighting) (lacks []harness.Sighting) {
 // addTo adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
 func addTo(s harness.Sighting, lacks []harness.Lack) []harness.Lack {
 	at := slices.IndexFunc(lacks, func(l harness.Lack) bool {
-		isSame := l.Name == s.Missing.Name || l.Kind == harness.LacksImage && s.Missing.Name == fromRegistry // the pull of that image
-		return isSame && (l.Host == s.Missing.Host || s.Printed) && (l.Place == s.Missing.Place || s.Missing.Place == "" || s.Probe)
+		isPullOfImage := l.Kind == harness.LacksImage && s.Missing.Name == fromRegistry
+		nameFits := l.Name == s.Missing.Name || isPullOfImage
+		hostFits := l.Host == s.Missing.Host || s.Printed
+		placeFits := l.Place == s.Missing.Place || s.Missing.Place == "" || s.Probe
+		return nameFits && hostFits && placeFits
 	})
 	if at < 0 {
 		return append(lacks, s.Missing)

@@ -12,9 +12,13 @@ import (
 
 // mayHaveNeeded reports whether a runbook went on after a command that could not run, and may have depended on it.
 func mayHaveNeeded(s harness.Sighting, first harness.TracedShell, steps []harness.StepRecord) bool {
-	if first.Failed && (inTrap(first, s) || s.Missing.Host == first.Host && exitsAfter(first.Commands, s)) {
-		return false // it had failed already
+	if first.Failed {
+		justBeforeExit := s.Missing.Host == first.Host && exitsAfter(first.Commands, s)
+		if inTrap(first, s) || justBeforeExit {
+			return false // the runbook had failed already
+		}
 	}
+
 	script := ""
 	for _, step := range steps {
 		if step.Number != s.Missing.Step || step.Host != s.Missing.Host {
@@ -23,21 +27,21 @@ func mayHaveNeeded(s harness.Sighting, first harness.TracedShell, steps []harnes
 		if s.InTask && mayFail(step) {
 			return false
 		}
-		if s.InTask || step.Host != first.Host { // otherwise the trace has the very line
+		if s.InTask || step.Host != first.Host { // otherwise the trace has the exact line
 			script = step.Command + "\n" + step.Input
 		}
 	}
 	return mayBeNeeded(s, script)
 }
 
-// mayFail reports whether a playbook went on by its own choice after a task that missed something. Only a script of
+// mayFail reports whether a playbook deliberately continued after a task that lacked a dependency. Only a script of
 // several commands can hide a failure from Ansible.
 func mayFail(task harness.StepRecord) bool {
 	programs := slices.DeleteFunc(shellscan.Calls(task.Command), func(c shellscan.Call) bool { return c.Program == ">" })
 	return task.Outcome == harness.StepIgnored || len(programs) <= 1
 }
 
-// exitsAfter reports whether a script did no more work between a command that missed something and its `exit`.
+// exitsAfter reports whether a script did no more work between the sighting's command and its `exit`.
 func exitsAfter(script traced.Script, s harness.Sighting) bool {
 	for _, c := range slices.Backward(script) {
 		if traced.Works(c) {
@@ -47,8 +51,8 @@ func exitsAfter(script traced.Script, s harness.Sighting) bool {
 	return false
 }
 
-// wasToMake reports whether a command that could not run was to make a file that a later command did not find, as with a
-// backup that was not downloaded.
+// wasToMake reports whether a command that could not run would have created a file that a later command did not find,
+// such as a backup that was not downloaded.
 func wasToMake(s, later harness.Sighting) bool {
 	if later.Missing.Kind != harness.LacksFile || later.Last < s.Missing.At {
 		return false

@@ -17,19 +17,26 @@ func CertainCause(ev harness.Evidence) *reports.Cause {
 	if len(ev.Procedure.Left) > 0 || slices.ContainsFunc(ev.Starts, forced) {
 		return nil
 	}
+
 	Upgrade(&ev) // the calls are recorded only at the end
 	report, err := Judge(&ev)
 	if err != nil || report.Verdict != harness.Violated {
 		return nil
 	}
+
 	var failed *reports.Cause
 	if report.StoppedAt != nil && slices.ContainsFunc(report.Findings, failedProcedure) {
 		failed = &reports.Cause{Check: check.ProcedureCompleted{}.Name()}
 	}
 	cause := cmp.Or(report.Cause, failed)
-	if cause == nil || ev.Procedure.Completed && slices.Contains(triedAnyway, cause.Check) {
+	if cause == nil {
 		return nil
 	}
+	if ev.Procedure.Completed && slices.Contains(triedAnyway, cause.Check) {
+		return nil
+	}
+
+	// Assume that every trial fails, and see whether the cause changes.
 	for i, f := range report.Findings {
 		if needsTrial(f.Check) {
 			report.Findings[i].Verdict = harness.Violated
@@ -45,7 +52,7 @@ func failedProcedure(f harness.Finding) bool {
 	return f.Check == check.ProcedureCompleted{}.Name() && f.Verdict == harness.Violated
 }
 
-// triedAnyway are the checks whose violation leaves the trials of a completed recovery in place.
+// triedAnyway are the checks whose violation does not cancel the trials of a completed recovery.
 var triedAnyway = []string{
 	check.EveryMemberServes{}.Name(), // a trial shows the cost of the missing member
 	check.AsSafeAsBefore{}.Name(),    // more settings take effect at a restart

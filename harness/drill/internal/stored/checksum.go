@@ -9,9 +9,8 @@ import (
 	"slices"
 )
 
-// checksumFile holds a checksum for each line of evidence.json, in its order. Most
-// flipped bits in JSON leave JSON, with another number in it: without this they
-// would quietly change a verdict. The ledger carries checksums of its own.
+// checksumFile holds a checksum for each line of evidence.json, in the same order. A flipped bit usually leaves valid JSON
+// with a different number, which could silently change a verdict. The ledger has its own checksums.
 const checksumFile = "evidence.crc32c"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -25,14 +24,14 @@ func checksums(text []byte) []byte {
 	return out.Bytes()
 }
 
-// verify compares the evidence with its checksums. The error names the first line
-// that is not what the drill wrote.
+// verify compares the evidence with its checksums. The error names the first line that has changed.
 func verify(dir string, text []byte) error {
 	path := filepath.Join(dir, checksumFile)
 	stored, err := os.ReadFile(path)
 	if err != nil {
 		return fmt.Errorf("read the evidence's checksums: %w", err)
 	}
+
 	// Line ends are included, so that a text that was cut off within a line differs.
 	found, want := slices.Collect(bytes.Lines(checksums(text))), slices.Collect(bytes.Lines(stored))
 	for i := range max(len(found), len(want)) {

@@ -20,9 +20,11 @@ var ofAnyVersion = []string{check.BackupsKept{}.Name(), check.BackupSurvives{}.N
 // excuseVersion returns the findings of a drill that failed after it met a difference between its etcd and that of the user's
 // nodes, and names the difference. It returns "" for any other drill.
 func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Finding, difference string) {
-	if !ev.RanOtherEtcd() || ev.Procedure.Completed && r.Verdict != harness.Violated {
+	succeeded := ev.Procedure.Completed && r.Verdict != harness.Violated
+	if !ev.RanOtherEtcd() || succeeded {
 		return nil, ""
 	}
+
 	delivers := slices.IndexFunc(r.Findings, func(f harness.Finding) bool {
 		return f.Check == check.BackupJobDelivers{}.Name() && f.Verdict != harness.Held
 	})
@@ -30,9 +32,12 @@ func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Fi
 	if jobFailed && ev.BackupJob.Failure.OffPath != "" {
 		return nil, ""
 	}
-	if difference = differenceMet(ev, jobFailed || failedWithoutReason(ev, r.Cause)); difference == "" {
+
+	difference = differenceMet(ev, jobFailed || failedWithoutReason(ev, r.Cause))
+	if difference == "" {
 		return nil, ""
 	}
+
 	reason := fmt.Sprintf("the drill ran etcd %s instead of %s, and %s", ev.EtcdVersion, ev.NodesEtcdVersion, difference)
 	if !jobFailed {
 		return excuseAllBut(ofAnyVersion, r.Findings, "the recovery", reason), difference
@@ -43,8 +48,8 @@ func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Fi
 	return excused, difference
 }
 
-// failedWithoutReason reports whether a recovery ended at a command, and neither a diagnosis, a failed restore nor an exit of
-// etcd says what led there.
+// failedWithoutReason reports whether a recovery failed at a command, and no diagnosis, failed restore or exit of etcd
+// explains the failure.
 func failedWithoutReason(ev *harness.Evidence, cause *reports.Cause) bool {
 	switch {
 	case ev.Procedure.Failed == "":
@@ -74,7 +79,7 @@ var notInTool = lazyregexp.New(`(?m)^Error: unknown (?:flag: |command ")([\w-]+)
 var removedFlag = lazyregexp.New(`^--(experimental-.*|proxy(-.*)?|discovery(-proxy)?|enable-v2|debug|log-output|log-package-levels)$`)
 
 // nodesMayHave reports whether the etcd of the user's nodes may have a flag that the drill's etcd refused. Before the recovery,
-// each flag is from their files. A recovery's flag may be a typo.
+// every flag comes from the nodes' files. A flag that the recovery added may be a typo.
 func nodesMayHave(ev *harness.Evidence, flag string) bool {
 	_, began := ev.At(harness.ProcedureBegan)
 	return !began || harness.MinorOf(ev.NodesEtcdVersion) > harness.MinorOf(ev.EtcdVersion) || removedFlag.MatchString(flag)
@@ -87,17 +92,21 @@ func differenceMet(ev *harness.Evidence, outputMatters bool) string {
 	if flag := ev.RefusedFlag(); flag != "" && nodesMayHave(ev, flag) {
 		return "this etcd has no flag " + flag
 	}
+
 	for _, c := range ev.VersionedCalls {
 		switch since := harness.MinorOf(c.Since); {
 		case (ours >= since) == (theirs >= since):
+		// The command behaves the same in both versions.
 		case c.Call == "etcdctl snapshot status" && !outputMatters && !backupWasDamaged(ev):
+			// The command only reads, and nothing depended on its result.
 		case c.Removed && ours >= since:
 			return fmt.Sprintf("etcd %s has removed `%s`", c.Since, c.Call)
 		case !c.Removed && outputMatters:
 			return fmt.Sprintf("etcd %s has changed the output of `%s`", c.Since, c.Call)
 		}
 	}
-	if found := notInTool.FindStringSubmatch(failureOutput(ev)); found != nil && ours < theirs { // it may have come with their version
+
+	if found := notInTool.FindStringSubmatch(failureOutput(ev)); found != nil && ours < theirs { // the nodes' newer version may have added it
 		return "the tools of this etcd have no " + found[1]
 	}
 	return ""

@@ -10,8 +10,8 @@ import (
 // harm are the checks whose violation the rest of a runbook could not have undone.
 var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
 
-// excuseAllBut returns the findings of a recovery that could not do its work, for a reason outside it. Only the kept kinds of
-// damage stay violated: see damageOf. The drill cannot hold either, even if the recovery was free to stop or to refuse.
+// excuseAllBut returns the findings of a recovery that could not do its work, for an external reason. Only the kinds of damage
+// in kept stay violated: see damageOf. The drill cannot hold either, even if the recovery was allowed to stop or to refuse.
 func excuseAllBut(kept []string, findings []harness.Finding, subject, reason string) []harness.Finding {
 	completed := check.ProcedureCompleted{}
 	var premises []harness.Finding
@@ -34,8 +34,8 @@ func excuseAllBut(kept []string, findings []harness.Finding, subject, reason str
 	return append(premises, excused...)
 }
 
-// damageOf returns the name of a finding's check, or else the outcome of an unsafe stop. That is no harm, because the data are
-// intact, and the rest of the runbook could have undone it.
+// damageOf returns the name of a finding's check. For an unsafe stop it returns the outcome instead. Such a stop is not
+// permanent harm, because the data are intact, and the rest of the runbook could have undone it.
 func damageOf(f harness.Finding) string {
 	if f.Check == (check.DataStillThere{}).Name() && f.Outcome != "" {
 		return f.Outcome

@@ -17,6 +17,7 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 		decided.Runbook.Lacks = lack.WithoutOverrides(ev, lack.OfRunbook(ev.RunbookTrace, ev.Steps))
 	}
 	decided.Runbook.Lacks = slices.Concat(decided.Runbook.Lacks, lack.OfManifests(ev))
+
 	if ev.BackupJob != nil && ev.BackupJob.Trace != nil && ev.BackupJob.Failure != nil {
 		job := *ev.BackupJob
 		failure := *job.Failure
@@ -35,14 +36,15 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 			names = append(names, name)
 		}
 	}
+
 	if len(names) == 0 || ev.Procedure.Completed && harness.Judge(findings, ev.Strict) == harness.Held {
 		return findings
 	}
 	return excuseAllBut(unexplainedByLacks(ev), findings, "the runbook", "the drill's machines lack "+words.And(names))
 }
 
-// unexplainedByLacks returns the checks whose violation no lack of this drill explains: harm, and the results of the work that
-// came before the first lack.
+// unexplainedByLacks returns the checks whose violation no lack of this drill explains: permanent harm, and the results of
+// the work that came before the first lack.
 func unexplainedByLacks(ev *harness.Evidence) []string {
 	names := slices.Clone(harm)
 	earlier := lack.Before(ev)
@@ -55,5 +57,5 @@ func unexplainedByLacks(ev *harness.Evidence) []string {
 	return names
 }
 
-// HasFatalLack reports whether a lack of the machines may have kept the recovery from its work.
+// HasFatalLack reports whether a dependency that the drill's machines lack may have prevented the recovery.
 func HasFatalLack(ev *harness.Evidence) bool { return len(withLacks(ev).Runbook.FatalLacks()) > 0 }

@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 )
 
-// Upgrade adds the fields that evidence of older versions lacks. Those versions had the same facts in texts of their own,
-// which only this file may know.
+// Upgrade adds the fields that evidence of older versions lacks. Those versions recorded the same facts as free text, and
+// only this file may depend on its wording.
 func Upgrade(ev *harness.Evidence) {
 	if len(ev.Steps) > 0 && ev.Steps[0].Kind == "" {
 		ev.Steps = slices.Clone(ev.Steps) // another copy of the evidence may share them
@@ -26,7 +26,7 @@ func Upgrade(ev *harness.Evidence) {
 	}
 }
 
-// olderOutcomes are the first lines of the output of a task.
+// olderOutcomes maps the first line of an Ansible task's output to its outcome.
 var olderOutcomes = map[string]harness.StepOutcome{
 	"changed":             harness.StepSucceeded,
 	"ok":                  harness.StepUnchanged,

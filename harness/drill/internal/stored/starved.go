@@ -34,16 +34,18 @@ func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harnes
 	return findings
 }
 
-// etcdTimeout matches the last words of an etcd that may have exited because it was starved.
+// etcdTimeout matches the last log message of an etcd that may have exited because it was starved.
 var etcdTimeout = lazyregexp.New(`(?i)timeout|timed out|deadline`)
 
-// unexplainedByStarvation returns the checks whose violation a starved command does not explain: harm, and the failure of an etcd
-// that the runbook had changed and started before that command, and that exits by itself for another reason than a timeout.
+// unexplainedByStarvation returns the checks whose violation a starved command does not explain. These are the checks of
+// permanent harm. The checks of service are added if the runbook had changed and started an etcd before that command, and
+// that etcd exits by itself for a reason other than a timeout.
 func unexplainedByStarvation(ev *harness.Evidence) []string {
 	starved := firstStarved(ev)
 	for _, host := range lack.BrokenBefore(ev, starved) {
 		exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
-			return e.Host == host && !e.Asked && e.Code > 0 && e.At >= ev.Marks[harness.ProcedureBegan]
+			crashed := !e.Asked && e.Code > 0
+			return e.Host == host && crashed && e.At >= ev.Marks[harness.ProcedureBegan]
 		})
 		timedOut := slices.ContainsFunc(ev.Down, func(m harness.DownMember) bool { return m.Host == host && etcdTimeout.MatchString(m.LastWords) })
 		if exited && !timedOut {
@@ -73,8 +75,8 @@ func WasStarved(ev *harness.Evidence) bool {
 	return reason != "" || starvedFailure(ev) != ""
 }
 
-// machineInRecovery returns the machine's stalls and busy periods until the recovery's end. A running drill asks at that moment, and must get the
-// same answer.
+// machineInRecovery returns the machine's stalls and busy periods until the recovery's end. Later ones are left out, because
+// a running drill asks at that moment, and must get the same answer as a later judgement.
 func machineInRecovery(ev *harness.Evidence) harness.MachineRecord {
 	ended, done := ev.At(harness.ProcedureEnded)
 	if !done || ev.GameDay != nil {
@@ -95,14 +97,18 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 	succeeded := map[call]bool{}
 	for _, step := range slices.Backward(ev.Steps) {
 		c := call{step.Host, step.Command, step.Input}
-		switch {
-		case !failed(step):
+		if !failed(step) {
 			succeeded[c] = true
-		case step.By != "" && !succeeded[c] && mayHaveTimedOut(step) && !lackedQuorum(ev, step.At):
-			if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
-				first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
-				began = step.At
-			}
+			continue
+		}
+
+		isFinalFailure := step.By != "" && !succeeded[c]
+		if !isFinalFailure || !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) {
+			continue
+		}
+		if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
+			first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
+			began = step.At
 		}
 	}
 	return first, began
@@ -112,7 +118,8 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 func lackedQuorum(ev *harness.Evidence, at time.Duration) bool {
 	lost, wasLost := ev.At(harness.QuorumLost)
 	return wasLost && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
-		return lost < s.At && s.At < at && s.EtcdStart != nil && !s.Unasked
+		wasRequested := s.EtcdStart != nil && !s.Unasked
+		return wasRequested && lost < s.At && s.At < at
 	})
 }
 
@@ -123,20 +130,24 @@ func starvedFailure(ev *harness.Evidence) string {
 	if !done || ev.Procedure.Failure == nil || ev.GameDay != nil {
 		return ""
 	}
+
 	machine := machineInRecovery(ev)
 	if ev.Procedure.TimedOut {
 		return delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
 	}
+
 	failure := *ev.Procedure.Failure
 	timedOut := delay.IsTimeout(failure.ExitCode, failure.Output)
 	// A starved host may run a command after the runbook has given it up.
 	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
+
 	// An ssh that times out before it reaches its host leaves no step.
 	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
 		if reason := delay.StarvedAtTheEnd(machine, last, ended); reason != "" {
 			return reason
 		}
 	}
+
 	if step, ok := failedStep(steps, failure); ok {
 		began, ended = step.At, step.At+step.Took
 		timedOut = timedOut || mayHaveTimedOut(step)
@@ -153,19 +164,20 @@ func starvedFailure(ev *harness.Evidence) string {
 // failedStep returns the step of a failure. If a script gave up by `exit`, that is its last step, if that step failed.
 func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.StepRecord, ok bool) {
 	for _, step := range slices.Backward(steps) {
+		hostFits := f.Host == "" || step.Host == f.Host
 		switch {
 		case !traced.Exits(f.Command):
 			if step.Number == f.Step && step.Host == f.Host {
 				return step, true
 			}
-		case step.By != "" && (f.Host == "" || step.Host == f.Host) && traced.Works(harness.TracedCommand{Text: step.Command}):
+		case step.By != "" && hostFits && traced.Works(harness.TracedCommand{Text: step.Command}):
 			return step, failed(step)
 		}
 	}
 	return harness.StepRecord{}, false
 }
 
-// failed also reports a step that was not run to its end, as after timeout(1) has killed its ssh.
+// failed reports whether a step exited with an error or did not run to its end, as when timeout(1) kills its ssh.
 func failed(step harness.StepRecord) bool { return step.Output.ExitCode != 0 || step.Error != "" }
 
 // lastStepEnded returns when the last step of a runbook ended, 0 if it has none.
@@ -182,6 +194,7 @@ func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
 // a timeout also counts, if it was silent or was killed.
 func mayHaveTimedOut(step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	said := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
-	return failed(step) && (said || (printed == "" || step.ExitUnknown) && step.Took >= minTimeout)
+	reportsTimeout := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
+	looksLikeTimeout := (printed == "" || step.ExitUnknown) && step.Took >= minTimeout
+	return failed(step) && (reportsTimeout || looksLikeTimeout)
 }

@@ -49,19 +49,21 @@ func WriteReport(dir string, report reports.Report) error {
 	return errors.Join(report.Encode(f), f.Close())
 }
 
-// Draw writes the picture of the operations for which etcd's own model finds no order, and returns its path; "": the
-// report has no such finding.
+// Draw writes a picture of the operations that are not linearizable, and returns its path. It returns "" if the report has
+// no such finding.
 func Draw(dir, scratch string, report reports.Report) (path string, err error) {
 	if !slices.ContainsFunc(report.Findings, func(f harness.Finding) bool {
 		return f.Check == check.Linearizable{}.Name() && f.Verdict == harness.Violated
 	}) {
 		return "", nil
 	}
+
 	ev, done, err := Open(dir, scratch)
 	if err != nil {
 		return "", err
 	}
 	defer func() { err = errors.Join(err, done()) }()
+
 	var page bytes.Buffer
 	if _, err := (check.Linearizable{UntilOutage: ev.DatasetAfter == nil}).Picture(ev, &page); err != nil {
 		return "", fmt.Errorf("draw the operations that have no order: %w", err)
@@ -73,33 +75,35 @@ func Draw(dir, scratch string, report reports.Report) (path string, err error) {
 	return path, nil
 }
 
-// Rejudge judges the evidence in a run directory with the checks stored in it. It reads
-// nothing else, and changes nothing there. It sorts in a directory below scratch, or in
-// the usual one if scratch is "". Damaged evidence is an error that names the file and
-// the place in it.
+// Rejudge judges the evidence in a run directory with the checks stored in it. It reads nothing else, and changes nothing
+// there. It sorts the ledger in a directory under scratch, or under the default temporary directory if scratch is "". If the
+// evidence is damaged, the error names the file and the position.
 func Rejudge(dir, scratch string) (report reports.Report, err error) {
 	ev, done, err := Open(dir, scratch)
 	if err != nil {
 		return reports.Report{}, err
 	}
 	defer func() { err = errors.Join(err, done()) }()
-	if report, err = Judge(ev); err != nil {
+
+	report, err = Judge(ev)
+	if err != nil {
 		return reports.Report{}, err
 	}
 	report.Directory = dir
 	return report, nil
 }
 
-// Open reads the evidence in a run directory. done closes it and removes what was sorted
-// below scratch.
+// Open reads the evidence in a run directory. done closes it, and removes the temporary files under scratch.
 func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err error) {
-	if ev, err = read(dir); err != nil {
+	ev, err = read(dir)
+	if err != nil {
 		return nil, nil, err
 	}
 	opened, done, err := OpenLedger(dir, scratch)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	if ev.DatasetAfter != nil && !opened.HasFinal() {
 		err := fmt.Errorf("%s: the evidence is damaged: the dump of the cluster's keys is missing", filepath.Join(dir, "final.bin"))
 		return nil, nil, errors.Join(err, done())
@@ -126,6 +130,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	ev = new(*ev)
 	Upgrade(ev)
 	ev = withLacks(ev)
+
 	found, loss, err := findings(ev)
 	if err != nil {
 		return reports.Report{}, err
@@ -134,6 +139,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	if err != nil {
 		return reports.Report{}, err
 	}
+
 	reportOf := func(found []harness.Finding) reports.Report {
 		report := reports.New(ev, found, loss, timings)
 		report.Changes = changes(ev)
@@ -142,7 +148,8 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	}
 	report := reportOf(found)
 	if excused, difference := excuseVersion(ev, report); difference != "" {
-		if report = reportOf(excused); report.Verdict == harness.Inconclusive {
+		report = reportOf(excused)
+		if report.Verdict == harness.Inconclusive {
 			report.VersionMismatch.Difference = difference
 		}
 	}
@@ -170,6 +177,7 @@ func read(dir string) (*harness.Evidence, error) {
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("read the evidence: %w", err), "give the directory of one drill, such as firedrill-runs/latest")
 	}
+
 	ev := &harness.Evidence{}
 	if err := json.Unmarshal(text, ev); err != nil {
 		return nil, fmt.Errorf("%s:%d: the evidence is damaged: %w", path, lineOf(text, err), err)
@@ -180,11 +188,12 @@ func read(dir string) (*harness.Evidence, error) {
 	if ev.Schema != harness.EvidenceSchema {
 		return nil, fmt.Errorf("%s: this is evidence of schema %d, and this firedrill reads schema %d", path, ev.Schema, harness.EvidenceSchema)
 	}
+
 	Upgrade(ev)
 	return ev, nil
 }
 
-// lineOf finds the line on which JSON went wrong, from 1.
+// lineOf returns the line of a JSON error, counted from 1.
 func lineOf(text []byte, err error) int {
 	offset := int64(len(text))
 	var syntax *json.SyntaxError
@@ -211,6 +220,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 		if crash := crew.Caught(func() { result = c.Judge(ev) }); crash != nil {
 			return nil, nil, fmt.Errorf("check %s panicked: %w", c.Name(), crash)
 		}
+
 		loss = lossOf(loss, result.Loss)
 		all = append(all, harness.Finding{
 			Check: c.Name(), Kind: stored.Kind, Verdict: result.Verdict, Claim: c.Claim(), Detail: result.Detail, Outcome: result.Outcome, Offending: result.Offending,
