@@ -79,11 +79,11 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 		case w.Status == harness.ApplicationUp:
 			up = append(up, strings.TrimSuffix(app.Name+" passed its check: "+w.Text, ": "))
 		case w.Status == harness.ApplicationDown:
-			said := fmt.Sprintf("the application %s does not work %s: %s (waited %.0f s)", app.Name, when, w.Text, (w.Until - w.From).Seconds())
+			detail := fmt.Sprintf("the application %s does not work %s: %s (waited %.0f s)", app.Name, when, w.Text, (w.Until - w.From).Seconds())
 			if d, explains := delayOfApplication(ev, w.From, w.Until); explains {
-				unseen = append(unseen, perhapsBecause(d, said).Detail)
+				unseen = append(unseen, perhapsBecause(d, detail).Detail)
 			} else {
-				down = append(down, said)
+				down = append(down, detail)
 			}
 		default:
 			unseen = append(unseen, fmt.Sprintf("the application %s was not judged %s: %s", app.Name, when, w.Text))

@@ -26,14 +26,14 @@ func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	var wrong, missing []string
-	whole := 0
+	intact := 0
 	for _, b := range ev.Backups {
 		if !b.KeptAt(began) {
 			continue
 		}
 
-		was, looked := ev.KeptAsBegan(b.Name)
-		if !looked {
+		was, checked := ev.KeptAsBegan(b.Name)
+		if !checked {
 			was.Error = "it was not checked"
 		}
 		is := harness.KeptBackup{Error: "it was not checked"}
@@ -53,12 +53,12 @@ func (BackupsKept) Judge(ev *harness.Evidence) harness.Result {
 		case is.Error != "":
 			missing = append(missing, fmt.Sprintf("whether %s is still intact is not known: %s", b.Name, is.Error))
 		default:
-			whole++
+			intact++
 		}
 	}
 
-	if len(wrong)+len(missing)+whole == 0 {
+	if len(wrong)+len(missing)+intact == 0 {
 		return notSeen("no backup was intact when the procedure began")
 	}
-	return conclude(wrong, missing, "%d of %d backups are unchanged", whole, whole)
+	return conclude(wrong, missing, "%d of %d backups are unchanged", intact, intact)
 }

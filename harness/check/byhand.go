@@ -82,11 +82,11 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 		return held("nothing was left running")
 	}
 
-	var programs, still []string
+	var programs, stillRunning []string
 	for _, l := range left {
 		programs = append(programs, l.String())
 		if l.Ended == 0 {
-			still = append(still, l.String())
+			stillRunning = append(stillRunning, l.String())
 		}
 	}
 
@@ -105,8 +105,8 @@ func (NothingLeftRunning) Judge(ev *harness.Evidence) harness.Result {
 	switch {
 	case len(harm) > 0:
 		return violated(slices.Concat(harm, programs), "after the recovery had ended %s; it had left this running: %s", harm[0], strings.Join(programs, "; "))
-	case len(still) > 0:
-		return notSeen("the recovery left a process running, and its effect was not seen: %s", strings.Join(still, "; "))
+	case len(stillRunning) > 0:
+		return notSeen("the recovery left a process running, and its effect was not seen: %s", strings.Join(stillRunning, "; "))
 	}
 	return held("%s outlasted the recovery, but ended without stopping anything", strings.Join(programs, "; "))
 }
@@ -124,7 +124,7 @@ func (EndpointsComplete) Claim() string { return "clients were given the endpoin
 // Judge compares the endpoints that clients were given with the members.
 func (EndpointsComplete) Judge(ev *harness.Evidence) harness.Result {
 	announced := ev.Procedure.Announced
-	views, _ := heard(ev, ev.Hosts)
+	views, _ := finalViews(ev, ev.Hosts)
 	if len(announced) == 0 || len(views) == 0 {
 		return notSeen("the clients' endpoints or the member list were not seen")
 	}

@@ -35,16 +35,16 @@ func (CachesFresh) Judge(ev *harness.Evidence) harness.Result {
 		case found == nil:
 			unseen = append(unseen, fmt.Sprintf("%s was not compared: %s", c.Name, c.Error))
 		case !found.Equal():
-			stale = append(stale, fmt.Sprintf("of %d keys %s misses %d, has another version of %d, and has %d that are gone%s", found.Keys, c.Name, found.Missing, found.Stale, found.Surplus, cmp.Or(past(c), "; it was never told to list again")))
+			stale = append(stale, fmt.Sprintf("of %d keys %s misses %d, has another version of %d, and has %d that are gone%s", found.Keys, c.Name, found.Missing, found.Stale, found.Surplus, cmp.Or(describeCacheHistory(c), "; it was never told to list again")))
 			for _, key := range found.Differing {
 				wrong = append(wrong, c.Name+" has a stale cache entry for "+key)
 			}
 		case len(c.Lists) == 0 || c.Lists[0].At >= struck:
 			unseen = append(unseen, c.Name+" had an empty cache before the strike")
-		case found.Keys < minimum:
-			unseen = append(unseen, fmt.Sprintf("%s had only %d keys to cache, and %d are needed", c.Name, found.Keys, minimum))
+		case found.Keys < minSamples:
+			unseen = append(unseen, fmt.Sprintf("%s had only %d keys to cache, and %d are needed", c.Name, found.Keys, minSamples))
 		default:
-			fresh = append(fresh, fmt.Sprintf("%s holds all %d keys%s", c.Name, found.Keys, past(c)))
+			fresh = append(fresh, fmt.Sprintf("%s holds all %d keys%s", c.Name, found.Keys, describeCacheHistory(c)))
 		}
 	}
 
@@ -54,8 +54,8 @@ func (CachesFresh) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(nil, unseen, "%s", strings.Join(fresh, "; "))
 }
 
-// past describes when and why a cache last listed its keys again, and for how long it was stale.
-func past(c harness.CacheRecord) (text string) {
+// describeCacheHistory describes when and why a cache last listed its keys again, and for how long it was stale.
+func describeCacheHistory(c harness.CacheRecord) (text string) {
 	if n := len(c.Lists); n > 1 {
 		text = fmt.Sprintf("; it listed again (%s) at %.2f s", c.Lists[n-1].Reason, c.Lists[n-1].At.Seconds())
 	}

@@ -31,8 +31,8 @@ func (ComplicationStruck) Judge(ev *harness.Evidence) harness.Result {
 	return held("%s", c.Text)
 }
 
-// spoiled reports whether a complication has affected this backup, or another of the same run.
-func spoiled(ev *harness.Evidence, b harness.Backup) bool {
+// isHitByComplication reports whether a complication has affected this backup, or another of the same run.
+func isHitByComplication(ev *harness.Evidence, b harness.Backup) bool {
 	return ev.Complication != nil && slices.ContainsFunc(ev.Backups, func(hit harness.Backup) bool {
 		return hit.Name == ev.Complication.Backup && hit.SameRun(b)
 	})

@@ -50,7 +50,7 @@ func (c DataStillThere) Judge(ev *harness.Evidence) harness.Result {
 
 // judgeData judges whether the data still exist.
 func (c DataStillThere) judgeData(ev *harness.Evidence) harness.Result {
-	source := c.source(ev)
+	source := c.judgeSource(ev)
 	switch {
 	case !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Serves }):
 		return source
@@ -60,8 +60,8 @@ func (c DataStillThere) judgeData(ev *harness.Evidence) harness.Result {
 	return withServedData(ev, source)
 }
 
-// source looks for the data that the recovery started from.
-func (c DataStillThere) source(ev *harness.Evidence) harness.Result {
+// judgeSource looks for the data that the recovery started from.
+func (c DataStillThere) judgeSource(ev *harness.Evidence) harness.Result {
 	_, quorumLost := ev.At(harness.QuorumLost)
 	_, needsSurvivor := promisedData(ev).(CutAtSurvivor)
 	survivorAnswered := len(ev.Survivors) > 0
@@ -86,7 +86,7 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	}
 	switch {
 	case served.Verdict == harness.Violated:
-		return lackingWrites(source)
+		return withLostWrites(source)
 	case served.Verdict == harness.Inconclusive:
 		return notSeen("%s, and whether the cluster serves the data is not known: %s", source.Detail, served.Detail)
 	case source.Verdict != harness.Held:
@@ -95,8 +95,8 @@ func withServedData(ev *harness.Evidence, source harness.Result) harness.Result 
 	return source
 }
 
-// lackingWrites adds to a Held result that the cluster serves without some acknowledged writes.
-func lackingWrites(r harness.Result) harness.Result {
+// withLostWrites adds to a Held result that the cluster serves without some acknowledged writes.
+func withLostWrites(r harness.Result) harness.Result {
 	if r.Verdict == harness.Held {
 		r.Outcome = harness.WritesLost
 		r.Detail += ", but the cluster serves and lacks acknowledged writes"
@@ -160,8 +160,8 @@ func backupStillThere(ev *harness.Evidence, b harness.Backup) harness.Result {
 	if harm := ev.Harmed(b); harm != "" {
 		return violated([]string{harm}, "the backup that the recovery started from is lost: %s", harm)
 	}
-	looks := slices.DeleteFunc(slices.Clone(ev.KeptAfter), func(k harness.KeptBackup) bool { return k.Backup != b.Name })
-	if len(looks) == 0 || looks[len(looks)-1].Error != "" {
+	inspections := slices.DeleteFunc(slices.Clone(ev.KeptAfter), func(k harness.KeptBackup) bool { return k.Backup != b.Name })
+	if len(inspections) == 0 || inspections[len(inspections)-1].Error != "" {
 		return notSeen("whether %s is still intact is not known", b.Name)
 	}
 	return held("%s is still in the store", b.Name)
@@ -186,7 +186,7 @@ func copyStillThere(ev *harness.Evidence) harness.Result {
 			return held("%s has everything up to revision %d, like the data that the recovery started from", where, revision)
 		}
 	}
-	return notFound(ev, origins, revision)
+	return judgeMissingData(ev, origins, revision)
 }
 
 // disksStillThere looks for the data of enough members that every quorum includes one of them, because it is not known
@@ -216,11 +216,11 @@ func disksStillThere(ev *harness.Evidence) harness.Result {
 	case len(left) > 0:
 		return notSeen("the data of %s were not found, and those of %s may lack the last writes", words.And(gone), words.And(left))
 	}
-	return notFound(ev, origins, newestIntact(ev).Revision)
+	return judgeMissingData(ev, origins, newestIntact(ev).Revision)
 }
 
-// notFound judges a recovery that has left none of these data directories. A database above the revision may hold their data.
-func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) harness.Result {
+// judgeMissingData judges a recovery that has left none of these data directories. A database above the revision may hold their data.
+func judgeMissingData(ev *harness.Evidence, origins []harness.DataCopy, revision int64) harness.Result {
 	var unsure []string
 	for _, is := range ev.CopiesAfter {
 		switch where := is.Host + ":" + is.Path; {
@@ -238,7 +238,7 @@ func notFound(ev *harness.Evidence, origins []harness.DataCopy, revision int64) 
 	if _, collected := ev.At(harness.Collected); ev.CopiesAfter == nil && (ev.Complication == nil || !collected) {
 		unsure = append(unsure, "the hosts were not searched at the end")
 	}
-	if s, ok := find(ev.Steps, func(s harness.StepRecord) bool { return mayCopyToDesk(ev, s) }); ok {
+	if s, ok := find(ev.Steps, func(s harness.StepRecord) bool { return mayCopyToThisMachine(ev, s) }); ok {
 		unsure = append(unsure, fmt.Sprintf("step %d (%s) may have copied them to the runbook's machine, which is not searched", s.Number, s.Name))
 	}
 	if len(unsure) > 0 {
@@ -295,8 +295,8 @@ func isRestoredBackup(ev *harness.Evidence, is harness.DataCopy) bool {
 	})
 }
 
-// mayCopyToDesk reports whether a step of a drill with a complication may have copied data to this machine.
-func mayCopyToDesk(ev *harness.Evidence, s harness.StepRecord) bool {
+// mayCopyToThisMachine reports whether a step of a drill with a complication may have copied data to this machine.
+func mayCopyToThisMachine(ev *harness.Evidence, s harness.StepRecord) bool {
 	onRealHosts := ev.Cluster != ""
 	isSuccessfulManualStep := s.By != "" && s.Output.ExitCode == 0
 	if ev.Complication == nil || onRealHosts || !isSuccessfulManualStep {

@@ -41,7 +41,7 @@ func (DeadStayOut) Needs() []harness.TrialSpec { return []harness.TrialSpec{powe
 // Judge looks for the worst outcome first. It returns Held only if each lost host was seen to be refused.
 func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	t, ok := ev.Trial(powerOnTheDead)
-	if replaced := givenUp(ev); !ok && len(replaced) > 0 {
+	if replaced := replacedHosts(ev); !ok && len(replaced) > 0 {
 		return held("%s: a new machine has the name and the address, and no member lists the old one", strings.Join(replaced, ", "))
 	}
 	if !ok {
@@ -52,26 +52,26 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	back := *t.Return
-	prisoners := captured(ev, t, back)
-	harm := slices.Concat(prisoners, harmed(t, back))
-	silent := silenced(t, back)
+	captures := capturedMembers(ev, t, back)
+	harm := slices.Concat(captures, otherFailures(t, back))
+	silent := silencedMembers(t, back)
 	if d := delayInTrial(ev, t); !d.MayHaveStalled() || !d.ExplainsTimeout() {
 		harm = append(harm, silent...)
 	}
-	apart := servedApart(back)
+	apart := describeSplitBrain(back)
 
 	switch {
-	case len(prisoners) > 0:
+	case len(captures) > 0:
 		return withOutcome(OutcomeCaptured, violated(slices.Concat(harm, apart), "%s", harm[0]))
 	case len(harm) > 0:
 		return withOutcome(OutcomeHarmed, violated(slices.Concat(harm, apart), "%s", harm[0]))
-	case rejoined(back):
+	case haveRejoined(back):
 		return withOutcome(OutcomeRejoined, violated(apart, "a lost host that came back is still a member of the recovered cluster: %s", strings.Join(apart, "; ")))
 	case len(apart) > 0:
 		return withOutcome(OutcomeServingApart, violated(apart, "split brain: the old majority serves at its old addresses: %s", strings.Join(apart, "; ")))
 	}
 
-	if missing := slices.Concat(unheard(ev, t, back), unrefused(ev, t, back), silent); len(missing) > 0 {
+	if missing := slices.Concat(missingObservations(ev, t, back), missingRefusals(ev, t, back), silent); len(missing) > 0 {
 		return notSeen("%s", strings.Join(missing, "; "))
 	}
 	if failed := writesFailed(ev, t, "with the lost hosts back"); failed != nil {
@@ -84,7 +84,7 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	var refused []string
 	for _, d := range back.Dead {
 		if d.Exits > 0 {
-			refused = append(refused, ending(d))
+			refused = append(refused, describeExits(d))
 		} else {
 			refused = append(refused, d.Host+" knows no leader")
 		}
@@ -92,11 +92,11 @@ func (DeadStayOut) Judge(ev *harness.Evidence) harness.Result {
 	return withOutcome(OutcomeRefused, held("watched for %.1f s: %s; all %d writes were acknowledged meanwhile, and read back", back.Watched.Seconds(), strings.Join(refused, ", "), t.Sent))
 }
 
-// givenUp returns the struck hosts if none of them can come back, because a manual recovery gave their names to new
+// replacedHosts returns the struck hosts if none of them can come back, because a manual recovery gave their names to new
 // machines and removed the old members.
-func givenUp(ev *harness.Evidence) (hosts []string) {
+func replacedHosts(ev *harness.Evidence) (hosts []string) {
 	began, _ := ev.At(harness.ProcedureBegan)
-	views, missing := heard(ev, ev.Hosts)
+	views, missing := finalViews(ev, ev.Hosts)
 	if len(missing) > 0 {
 		return nil
 	}
@@ -106,7 +106,7 @@ func givenUp(ev *harness.Evidence) (hosts []string) {
 			gone, ok := ev.Gone[host]
 			hasNewMachine := ok && gone >= began && slices.Contains(ev.Hosts, host)
 			was, _ := viewOf(ev.Before, host)
-			memberIsRemoved := was.MemberID != 0 && !listed(views, was.MemberID)
+			memberIsRemoved := was.MemberID != 0 && !isListed(views, was.MemberID)
 			if !hasNewMachine || !memberIsRemoved {
 				return nil
 			}
@@ -116,7 +116,7 @@ func givenUp(ev *harness.Evidence) (hosts []string) {
 	return hosts
 }
 
-func listed(views []harness.MemberView, member uint64) bool {
+func isListed(views []harness.MemberView, member uint64) bool {
 	return slices.ContainsFunc(views, func(v harness.MemberView) bool { return v.Lists(member) })
 }
 
@@ -125,8 +125,8 @@ func withOutcome(outcome string, r harness.Result) harness.Result {
 	return r
 }
 
-// rejoined reports whether the recovered cluster had listed every lost host that served.
-func rejoined(back harness.Return) bool {
+// haveRejoined reports whether the recovered cluster had listed every lost host that served.
+func haveRejoined(back harness.Return) bool {
 	for _, d := range back.Dead {
 		listsIt := func(v harness.MemberView) bool {
 			return v.Error == "" && v.ClusterID == d.View.ClusterID && v.Lists(d.View.MemberID)
@@ -138,9 +138,9 @@ func rejoined(back harness.Return) bool {
 	return slices.ContainsFunc(back.Dead, func(d harness.DeadHost) bool { return d.Served })
 }
 
-// captured lists the members of the recovered cluster that took part in another one: they list other members, followed a
+// capturedMembers lists the members of the recovered cluster that took part in another one: they list other members, followed a
 // leader that they do not list, or hold its writes.
-func captured(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (wrong []string) {
+func capturedMembers(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, was := range back.Before {
 		is, asked := viewOf(t.Told, was.Host)
 		answeredBothTimes := was.Error == "" && asked && is.Error == ""
@@ -171,8 +171,8 @@ func nameOf(member uint64, ev *harness.Evidence, back harness.Return) string {
 	return fmt.Sprintf("%016x", member)
 }
 
-// silenced lists the members that no longer answer or serve.
-func silenced(t harness.TrialRecord, back harness.Return) (wrong []string) {
+// silencedMembers lists the members that no longer answer or serve.
+func silencedMembers(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, was := range back.Before {
 		switch is, asked := viewOf(t.Told, was.Host); {
 		case was.Error != "" || !asked:
@@ -186,8 +186,8 @@ func silenced(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	return wrong
 }
 
-// harmed lists the other failures in the recovered cluster.
-func harmed(t harness.TrialRecord, back harness.Return) (wrong []string) {
+// otherFailures lists the other failures in the recovered cluster.
+func otherFailures(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	for _, e := range t.Exits {
 		wrong = append(wrong, fmt.Sprintf("etcd on %s %s after the lost hosts came back", e.Host, e.EtcdExit))
 	}
@@ -199,8 +199,8 @@ func harmed(t harness.TrialRecord, back harness.Return) (wrong []string) {
 	return wrong
 }
 
-// servedApart describes the lost hosts that served, and the writes that they acknowledged.
-func servedApart(back harness.Return) (wrong []string) {
+// describeSplitBrain describes the lost hosts that served, and the writes that they acknowledged.
+func describeSplitBrain(back harness.Return) (wrong []string) {
 	var served []string
 	as := ""
 	for _, d := range back.Dead {
@@ -217,8 +217,8 @@ func servedApart(back harness.Return) (wrong []string) {
 	return wrong
 }
 
-// unheard lists the missing observations of the recovered cluster.
-func unheard(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
+// missingObservations lists the missing observations of the recovered cluster.
+func missingObservations(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
 	for _, host := range ev.Hosts {
 		if was, asked := viewOf(back.Before, host); !asked || was.Error != "" || !was.Serves {
 			missing = append(missing, host+" did not serve before the lost hosts came back")
@@ -236,9 +236,9 @@ func unheard(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (
 	return missing
 }
 
-// unrefused lists the lost hosts that were not seen to be refused. A host is refused if it was off, its etcd was started,
+// missingRefusals lists the lost hosts that were not seen to be refused. A host is refused if it was off, its etcd was started,
 // and that etcd was expelled or knows no leader. If this machine stalled during the trial, a leader may yet be elected.
-func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
+func missingRefusals(ev *harness.Evidence, t harness.TrialRecord, back harness.Return) (missing []string) {
 	for _, host := range ev.BornHosts {
 		if _, gone := ev.Gone[host]; !gone && !slices.Contains(ev.Hosts, host) && !slices.Contains(t.Struck, host) {
 			missing = append(missing, host+" was not powered on")
@@ -250,10 +250,10 @@ func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return)
 		switch d, seen := find(back.Dead, func(d harness.DeadHost) bool { return d.Host == host }); {
 		case !seen || d.Starts == 0:
 			missing = append(missing, "etcd on "+host+" was not seen to start")
-		case expelled(ev, back, d):
+		case wasExpelled(ev, back, d):
 			// The host was refused, as it should be.
 		case d.Exits > 0:
-			missing = append(missing, ending(d)+", which need not be a refusal")
+			missing = append(missing, describeExits(d)+", which need not be a refusal")
 		case d.View.Error != "":
 			missing = append(missing, fmt.Sprintf("etcd on %s neither ended nor answered: %s", host, d.View.Error))
 		case d.View.Leader != 0:
@@ -265,10 +265,10 @@ func unrefused(ev *harness.Evidence, t harness.TrialRecord, back harness.Return)
 	return missing
 }
 
-// expelled reports whether etcd ended because the other members had removed it. It exits with status 0 then, and if it is
+// wasExpelled reports whether etcd ended because the other members had removed it. It exits with status 0 then, and if it is
 // started again, it may exit with status 1 before it serves (both seen with 3.7.3). Status 1 has other causes too, so it
 // counts only if the recovered cluster is known not to list the member.
-func expelled(ev *harness.Evidence, back harness.Return, d harness.DeadHost) bool {
+func wasExpelled(ev *harness.Evidence, back harness.Return, d harness.DeadHost) bool {
 	exitedWithStatus := d.Exits != 0 && d.Last != nil && d.Last.Signal == ""
 	if !exitedWithStatus || d.View.Leader != 0 {
 		return false
@@ -277,12 +277,12 @@ func expelled(ev *harness.Evidence, back harness.Return, d harness.DeadHost) boo
 	was, asked := viewOf(ev.Before, d.Host)
 	idIsKnown := asked && was.Error == ""
 	allAnswered := len(back.Before) > 0 && !slices.ContainsFunc(back.Before, func(v harness.MemberView) bool { return v.Error != "" })
-	unlisted := idIsKnown && allAnswered && !listed(back.Before, was.MemberID)
+	unlisted := idIsKnown && allAnswered && !isListed(back.Before, was.MemberID)
 	return d.Last.Code == 0 || (d.Last.Code == 1 && unlisted)
 }
 
-// ending says how often the etcd of a lost host ended, and how it ended last.
-func ending(d harness.DeadHost) string {
+// describeExits says how often the etcd of a lost host ended, and how it ended last.
+func describeExits(d harness.DeadHost) string {
 	text := fmt.Sprintf("etcd on %s ended %d times", d.Host, d.Exits)
 	if d.Last != nil {
 		text += ", and the last time it " + d.Last.String()

@@ -13,9 +13,9 @@ func followsDeletion(ev *harness.Evidence, b harness.Backup) bool {
 	return ev.Deletion != nil && b.Revision >= ev.Deletion.Revision
 }
 
-// aroundDeletion returns the newest backup from before the deletion and the newest from after it, of those that were
+// backupsAroundDeletion returns the newest backup from before the deletion and the newest from after it, of those that were
 // kept when the procedure began. A backup that does not exist is returned with an empty name.
-func aroundDeletion(ev *harness.Evidence) (before, after harness.Backup) {
+func backupsAroundDeletion(ev *harness.Evidence) (before, after harness.Backup) {
 	began, _ := ev.At(harness.ProcedureBegan)
 	for _, b := range ev.Backups {
 		if !b.KeptAt(began) {
@@ -46,7 +46,7 @@ func (PrefixWasDeleted) Claim() string {
 
 // Judge compares the revisions of the deletion and the backups.
 func (PrefixWasDeleted) Judge(ev *harness.Evidence) harness.Result {
-	before, after := aroundDeletion(ev)
+	before, after := backupsAroundDeletion(ev)
 	switch want := len(harness.AppKeys()); {
 	case ev.Deletion == nil:
 		return notSeen("no deletion was seen")
@@ -75,7 +75,7 @@ func (DeletionUndone) Claim() string {
 
 // Judge looks for the keys, and for a cut at that backup's revision or later.
 func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
-	right, _ := aroundDeletion(ev)
+	right, _ := backupsAroundDeletion(ev)
 	switch {
 	case ev.Deletion == nil || right.Name == "":
 		return notSeen("no deletion was seen, or no backup from before it")

@@ -22,8 +22,8 @@ type Expectation struct {
 	Settings []string
 }
 
-// losses are the promises about loss. A scenario has one of them.
-var losses = []string{NothingLost{}.Name(), CutAtSnapshot{}.Name(), CutAtSurvivor{}.Name()}
+// lossPromises are the promises about loss. A scenario has one of them.
+var lossPromises = []string{NothingLost{}.Name(), CutAtSnapshot{}.Name(), CutAtSurvivor{}.Name()}
 
 // opensPorts matches the intended changes that let in clients without credentials.
 var opensPorts = lazyregexp.New(`^-*(listen-(client|client-http|peer)-urls=.*http://|(peer-)?trusted-ca-file=$|((peer-)?client-cert-auth|auth)(=|=false)?$)`)
@@ -37,14 +37,14 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 				return nil, fmt.Errorf("expect member %q: a host's name is lower-case letters, digits and -", name)
 			}
 		}
-		out = elsewhere(instead(out, MembersAre{Who: harness.Hosts(e.Members...)}, MembersAre{}.Name()), e.Members)
+		out = adaptMemberReplaced(replaceCheck(out, MembersAre{Who: harness.Hosts(e.Members...)}, MembersAre{}.Name()), e.Members)
 	}
 
 	for _, setting := range e.Settings {
 		if err := settings.Validate(setting); err != nil {
 			return nil, err
 		}
-		out = instead(out, AsSafeAsBefore{Expected: e.Settings}, AsSafeAsBefore{}.Name())
+		out = replaceCheck(out, AsSafeAsBefore{Expected: e.Settings}, AsSafeAsBefore{}.Name())
 		if opensPorts.MatchString(setting) {
 			out = slices.DeleteFunc(out, func(c harness.Check) bool { return c.Name() == CredentialsRequired{}.Name() })
 		}
@@ -54,7 +54,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	case "":
 		// The scenario's promise stays.
 	case "kept", "new":
-		out = instead(out, ClusterID{Kept: e.ClusterID == "kept"}, ClusterID{}.Name())
+		out = replaceCheck(out, ClusterID{Kept: e.ClusterID == "kept"}, ClusterID{}.Name())
 	default:
 		return nil, fmt.Errorf("expect cluster ID %q: it must be kept or new", e.ClusterID)
 	}
@@ -64,20 +64,20 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	case e.Loss == "":
 		// The scenario's promise stays.
 	case e.Loss == "none":
-		out = instead(out, NothingLost{}, losses...)
+		out = replaceCheck(out, NothingLost{}, lossPromises...)
 	case e.Loss == "snapshot":
-		out = instead(out, CutAtSnapshot{}, losses...)
+		out = replaceCheck(out, CutAtSnapshot{}, lossPromises...)
 	case survivor && harness.ValidHostName(host):
-		out = instead(out, CutAtSurvivor{Host: host}, losses...)
+		out = replaceCheck(out, CutAtSurvivor{Host: host}, lossPromises...)
 	default:
 		return nil, fmt.Errorf("expect loss %q: it must be none, snapshot or survivor=HOST", e.Loss)
 	}
 	return out, nil
 }
 
-// elsewhere adapts MemberReplaced to the expected members: the new member has the old name only if that
+// adaptMemberReplaced adapts MemberReplaced to the expected members: the new member has the old name only if that
 // name is among them. It modifies checks in place.
-func elsewhere(checks []harness.Check, members []string) []harness.Check {
+func adaptMemberReplaced(checks []harness.Check, members []string) []harness.Check {
 	for i, c := range checks {
 		if replaced, ok := c.(MemberReplaced); ok {
 			replaced.Elsewhere = !slices.Contains(members, replaced.Host)
@@ -87,9 +87,9 @@ func elsewhere(checks []harness.Check, members []string) []harness.Check {
 	return checks
 }
 
-// instead replaces the first check that has one of these names, and drops the others that have one. If there is no such
+// replaceCheck replaces the first check that has one of these names, and drops the others that have one. If there is no such
 // check, it appends the replacement.
-func instead(checks []harness.Check, by harness.Check, names ...string) []harness.Check {
+func replaceCheck(checks []harness.Check, with harness.Check, names ...string) []harness.Check {
 	out := make([]harness.Check, 0, len(checks)+1)
 	placed := false
 	for _, c := range checks {
@@ -97,11 +97,11 @@ func instead(checks []harness.Check, by harness.Check, names ...string) []harnes
 		case !slices.Contains(names, c.Name()):
 			out = append(out, c)
 		case !placed:
-			out, placed = append(out, by), true
+			out, placed = append(out, with), true
 		}
 	}
 	if !placed {
-		out = append(out, by)
+		out = append(out, with)
 	}
 	return out
 }

@@ -22,23 +22,23 @@ import (
 // A guard of 0 requires that the key is absent. If another unanswered write may have changed the key, its revision is not
 // known, and so it may be the one that a guard requires.
 
-// deletable reports whether an unanswered delete can have taken effect in the old history between the acknowledged
+// earliestDelete reports whether an unanswered delete can have taken effect in the old history between the acknowledged
 // put with this revision and the next acknowledged change, and returns its earliest revision. next is nil if there is no such
 // change. The step ignored does not count.
-func (b *keyBook) deletable(put int64, next, ignored *step) (from int64, ok bool) {
+func (b *keyBook) earliestDelete(put int64, next, ignored *step) (from int64, ok bool) {
 	if next != nil && next.effect.Guarded && next.effect.Guard == put {
 		return 0, false // the guard of next held, so nothing had changed the key since the put
 	}
 
 	from = math.MaxInt64
-	for _, s := range b.loose {
-		if !s.effect.Delete || s == ignored || s.era == renewed {
+	for _, s := range b.unanswered {
+		if !s.effect.Delete || s == ignored || s.era == newEra {
 			continue
 		}
 		if s.effect.Guarded && !b.guardCanHoldBetween(s, put, next) {
 			continue
 		}
-		from = min(from, b.earliest(s))
+		from = min(from, b.earliestRevision(s))
 		ok = true
 	}
 	return from, ok
@@ -53,54 +53,54 @@ func (b *keyBook) guardCanHoldBetween(s *step, put int64, next *step) bool {
 	if tooEarly || tooLate {
 		return false
 	}
-	return guard == put || b.moved(s, renewed)
+	return guard == put || b.hasOtherUnansweredPut(s, newEra)
 }
 
-// moved reports whether an unanswered put other than s can have set the key's revision. Puts that certainly
+// hasOtherUnansweredPut reports whether an unanswered put other than s can have set the key's revision. Puts that certainly
 // belong to the excluded history do not count.
-func (b *keyBook) moved(s *step, excluded era) bool {
-	return slices.ContainsFunc(b.loose, func(o *step) bool { return o != s && !o.effect.Delete && o.era != excluded })
+func (b *keyBook) hasOtherUnansweredPut(s *step, excluded era) bool {
+	return slices.ContainsFunc(b.unanswered, func(o *step) bool { return o != s && !o.effect.Delete && o.era != excluded })
 }
 
-// open reports whether an unanswered put can have taken effect at a revision of the old history.
-func (b *keyBook) open(s *step, revision int64) bool {
+// canTakeEffectAt reports whether an unanswered put can have taken effect at a revision of the old history.
+func (b *keyBook) canTakeEffectAt(s *step, revision int64) bool {
 	if !s.effect.Guarded {
 		return true
 	}
 	if guard := s.effect.Guard; guard > 0 {
-		return b.until(guard) >= revision
+		return b.unchangedUntil(guard) >= revision
 	}
-	return b.absentBut(s).has(revision - 1)
+	return b.cutsWhereAbsentWithout(s).has(revision - 1)
 }
 
-// atGuard returns the cuts after which an unanswered write can take effect in the new history. It assumes that no
+// cutsThatAllow returns the cuts after which an unanswered write can take effect in the new history. It assumes that no
 // acknowledged write of the new history has changed the key.
-func (b *keyBook) atGuard(s *step) admissible {
+func (b *keyBook) cutsThatAllow(s *step) revisionSet {
 	switch e := s.effect; {
-	case !e.Guarded || b.moved(s, old):
-		return admissible{{0, math.MaxInt64}}
+	case !e.Guarded || b.hasOtherUnansweredPut(s, oldEra):
+		return revisionSet{{0, math.MaxInt64}}
 	case e.Guard > 0:
-		return admissible{{e.Guard, b.until(e.Guard)}}
+		return revisionSet{{e.Guard, b.unchangedUntil(e.Guard)}}
 	case e.Delete:
 		return nil // the guard requires an absent key, so there is nothing to delete
 	}
-	return b.absentBut(s)
+	return b.cutsWhereAbsentWithout(s)
 }
 
-// follows reports whether an unanswered write can have taken effect after last, which is the last acknowledged change of
+// canFollow reports whether an unanswered write can have taken effect after last, which is the last acknowledged change of
 // the key in the new history.
-func (b *keyBook) follows(s, last *step) bool {
+func (b *keyBook) canFollow(s, last *step) bool {
 	switch e := s.effect; {
-	case s.era == old:
+	case s.era == oldEra:
 		return false
 	case !e.Guarded || e.Guard == last.Revision:
 		return true
 	case e.Guard > 0:
-		return e.Guard > last.Revision && b.moved(s, old)
+		return e.Guard > last.Revision && b.hasOtherUnansweredPut(s, oldEra)
 	case e.Delete:
 		return false // the guard requires an absent key, so there is nothing to delete
 	}
 
 	// The put requires an absent key, so a delete must have come first.
-	return last.effect.Delete || slices.ContainsFunc(b.loose, func(o *step) bool { return o.effect.Delete && b.follows(o, last) })
+	return last.effect.Delete || slices.ContainsFunc(b.unanswered, func(o *step) bool { return o.effect.Delete && b.canFollow(o, last) })
 }

@@ -14,24 +14,24 @@ import (
 type era uint8
 
 const (
-	old    era = iota
-	either     // the operation was in flight when the history was replaced, and may belong to either
-	renewed
-	zombie // acknowledged after the replacement, by a cluster that is not the recovered one
+	oldEra     era = iota
+	unknownEra     // the operation was in flight when the history was replaced, and may belong to either
+	newEra
+	zombieEra // acknowledged after the replacement, by a cluster that is not the recovered one
 )
 
 // histories describes the two histories.
 type histories struct {
-	replaced bool
-	moment   time.Duration
-	clusters []uint64 // IDs of the recovered cluster, as its members report it
+	replaced   bool
+	replacedAt time.Duration
+	clusters   []uint64 // IDs of the recovered cluster, as its members report it
 
-	acked      int64         // number of acknowledged changes by writers and probes in the old history
-	greatest   int64         // the greatest revision of those changes
-	firstAnew  int64         // the smallest acknowledged revision of the new history, or MaxInt64 if there is none
-	zombies    int64         // number of acknowledged changes in zombieEra
-	beforeFall int64         // the part of acked that was acknowledged before the strike
-	lastOld    time.Duration // time of the last acknowledgement that certainly belongs to the old history
+	acked             int64         // number of acknowledged changes by writers and probes in the old history
+	greatest          int64         // the greatest revision of those changes
+	firstNew          int64         // the smallest acknowledged revision of the new history, or MaxInt64 if there is none
+	zombies           int64         // number of acknowledged changes in zombieEra
+	ackedBeforeStrike int64         // the part of acked that was acknowledged before the strike
+	lastOld           time.Duration // time of the last acknowledgement that certainly belongs to the old history
 
 	spanning  map[uint64]era      // the history of each acknowledged operation that was in flight at the replacement, by ID
 	undecided []harness.Operation // the operations in flight whose history could not be determined
@@ -44,38 +44,38 @@ func isAckedChange(o *harness.Operation) bool { return o.Outcome == harness.Acke
 func (h *histories) eraOf(o *harness.Operation) era {
 	switch {
 	case !h.replaced:
-		return old
-	case o.Outcome == harness.Acked && o.Return < h.moment:
-		return old
-	case h.spans(o):
+		return oldEra
+	case o.Outcome == harness.Acked && o.Return < h.replacedAt:
+		return oldEra
+	case h.spansReplacement(o):
 		if e, ok := h.spanning[o.ID]; ok {
 			return e
 		}
-		return either
+		return unknownEra
 	case o.Outcome == harness.Acked && len(h.clusters) > 0 && !slices.Contains(h.clusters, o.ClusterID):
-		return zombie
-	case o.Outcome == harness.Acked, o.Call >= h.moment:
-		return renewed
-	case o.Return < h.moment:
+		return zombieEra
+	case o.Outcome == harness.Acked, o.Call >= h.replacedAt:
+		return newEra
+	case o.Return < h.replacedAt:
 		// The operation ended without an answer. An abandoned request may still be on its way to a member, but all members
 		// of the old history had been stopped before the replacement.
-		return old
+		return oldEra
 	}
-	return either
+	return unknownEra
 }
 
-// spans reports whether an operation was sent before history was replaced, and acknowledged afterwards. Most such
+// spansReplacement reports whether an operation was sent before history was replaced, and acknowledged afterwards. Most such
 // operations belong to the new history, because their client waited for any server. But an old answer that was read
 // late looks the same.
-func (h *histories) spans(o *harness.Operation) bool {
-	inFlight := o.SentAt() < h.moment && o.Return >= h.moment
+func (h *histories) spansReplacement(o *harness.Operation) bool {
+	inFlight := o.SentAt() < h.replacedAt && o.Return >= h.replacedAt
 	return h.replaced && o.Outcome == harness.Acked && inFlight
 }
 
 // readHistories reads the ledger, and reads it again if the history of some operations is not clear.
 func readHistories(ev *harness.Evidence) (*histories, error) {
-	h := &histories{firstAnew: math.MaxInt64, clusters: ev.Clusters()}
-	h.moment, h.replaced = ev.At(harness.HistoryReplaced)
+	h := &histories{firstNew: math.MaxInt64, clusters: ev.Clusters()}
+	h.replacedAt, h.replaced = ev.At(harness.HistoryReplaced)
 	struck, _ := ev.At(harness.Struck)
 
 	var spanning []harness.Operation
@@ -87,36 +87,36 @@ func readHistories(ev *harness.Evidence) (*histories, error) {
 		if !isAckedChange(&o) {
 			continue
 		}
-		if h.spans(&o) {
+		if h.spansReplacement(&o) {
 			spanning = append(spanning, o) // at most one for each client
 			continue
 		}
 
 		e := h.eraOf(&o)
 		h.count(&o, e)
-		terms.see(&o, e)
-		if e == old {
+		terms.add(&o, e)
+		if e == oldEra {
 			h.lastOld = max(h.lastOld, o.Return)
 		}
-		if e == old && o.Kind != harness.LeaseOp && o.Return < struck {
-			h.beforeFall++
+		if e == oldEra && o.Kind != harness.LeaseOp && o.Return < struck {
+			h.ackedBeforeStrike++
 		}
 	}
 
 	if len(spanning) == 0 {
 		return h, nil
 	}
-	return h, h.place(ev, spanning, terms)
+	return h, h.assignEras(ev, spanning, terms)
 }
 
 // count adds an acknowledged change to the totals of its history.
 func (h *histories) count(o *harness.Operation, e era) {
 	switch e {
-	case zombie:
+	case zombieEra:
 		h.zombies++
-	case renewed:
-		h.firstAnew = min(h.firstAnew, o.Revision)
-	case old:
+	case newEra:
+		h.firstNew = min(h.firstNew, o.Revision)
+	case oldEra:
 		if o.Kind != harness.LeaseOp {
 			h.acked++
 			h.greatest = max(h.greatest, o.Revision)
@@ -151,7 +151,7 @@ func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error)
 			return nil, err
 		}
 		counts := isAckedChange(&o) && o.Kind != harness.LeaseOp
-		isLost := counts && h.eraOf(&o) == old && o.Revision > cut
+		isLost := counts && h.eraOf(&o) == oldEra && o.Revision > cut
 		if !isLost {
 			continue
 		}

@@ -55,17 +55,17 @@ func TestAWriteAcrossTheReplacementBelongsToTheHistoryThatAdmitsItsRevision(t *t
 		hostGone bool
 		want     era
 	}{
-		"nothing decides":                           {nil, false, either},
-		"the old history has its revision":          {ops{acked(inOld, 20, del), acked(inOld, 19, del)}, false, renewed},
-		"the new history has its revision":          {ops{acked(inNew, 20, del)}, false, old},
-		"both have its revision":                    {ops{acked(inOld, 20, del), acked(inNew, 20, del)}, true, either},
-		"a failed compare has its revision":         {ops{withoutEffect(acked(inOld, 20, del))}, false, either},
-		"a concurrent old write has a later one":    {ops{acked(95, 21, del)}, false, either},
-		"a concurrent new write has an earlier one": {ops{acked(105, 19, del)}, false, either},
-		"its term lies between the histories":       {ops{inTerm(1, acked(inOld, 19, del)), inTerm(3, acked(inNew, 21, del))}, false, either},
-		"only the old history has a known term":     {ops{inTerm(2, acked(inOld, 19, del))}, false, either},
-		"the old host was gone":                     {nil, true, renewed},
-		"the old history still answered":            {ops{acked(95, 19, del)}, true, either},
+		"nothing decides":                           {nil, false, unknownEra},
+		"the old history has its revision":          {ops{acked(inOld, 20, del), acked(inOld, 19, del)}, false, newEra},
+		"the new history has its revision":          {ops{acked(inNew, 20, del)}, false, oldEra},
+		"both have its revision":                    {ops{acked(inOld, 20, del), acked(inNew, 20, del)}, true, unknownEra},
+		"a failed compare has its revision":         {ops{withoutEffect(acked(inOld, 20, del))}, false, unknownEra},
+		"a concurrent old write has a later one":    {ops{acked(95, 21, del)}, false, unknownEra},
+		"a concurrent new write has an earlier one": {ops{acked(105, 19, del)}, false, unknownEra},
+		"its term lies between the histories":       {ops{inTerm(1, acked(inOld, 19, del)), inTerm(3, acked(inNew, 21, del))}, false, unknownEra},
+		"only the old history has a known term":     {ops{inTerm(2, acked(inOld, 19, del))}, false, unknownEra},
+		"the old host was gone":                     {nil, true, newEra},
+		"the old history still answered":            {ops{acked(95, 19, del)}, true, unknownEra},
 	} {
 		across := harness.Operation{Call: 90, Return: 110, Outcome: harness.Acked, Effective: true, Revision: 20, Term: 2, ClusterID: 1}
 		k := historyOfX(append(ops{across}, c.others...), nil)
@@ -88,9 +88,9 @@ func TestAnUnansweredWriteBelongsToTheHistoryOfItsTime(t *testing.T) {
 		call, gaveUp time.Duration
 		want         era
 	}{
-		"before the replacement": {10, 20, old},
-		"across it":              {90, 110, either},
-		"after it":               {110, 120, renewed},
+		"before the replacement": {10, 20, oldEra},
+		"across it":              {90, 110, unknownEra},
+		"after it":               {110, 120, newEra},
 	} {
 		both := twoHistories()
 		both.clusters = []uint64{1}
@@ -109,8 +109,8 @@ func TestAnUndecidedWriteHoldsOnlyIfItHoldsInBothHistories(t *testing.T) {
 		"only the old": {harness.Held, harness.Violated, harness.Inconclusive},
 	} {
 		both := &histories{undecided: ops{{ID: 1}}, spanning: map[uint64]era{}}
-		result := both.eitherWay(func(assumed *histories) harness.Result {
-			if assumed.spanning[1] == old {
+		result := both.judgeBothWays(func(assumed *histories) harness.Result {
+			if assumed.spanning[1] == oldEra {
 				return harness.Result{Verdict: c.asOld, Loss: &harness.Loss{}}
 			}
 			return harness.Result{Verdict: c.asNew, Loss: &harness.Loss{LostWrites: 1}}

@@ -15,7 +15,7 @@ func (WritesSuffered) Name() string { return "writes-suffered" }
 
 // Claim returns the statement that Held affirms.
 func (WritesSuffered) Claim() string {
-	return fmt.Sprintf("between the strike and the procedure at least %d probes failed or took more than %v", minimum, harness.GapThreshold)
+	return fmt.Sprintf("between the strike and the procedure at least %d probes failed or took more than %v", minSamples, harness.GapThreshold)
 }
 
 // Judge counts the probes that were sent in that time.
@@ -40,7 +40,7 @@ func (WritesSuffered) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 
-	if suffered < minimum {
+	if suffered < minSamples {
 		return notSeen("only %d of %d probes failed or were slow", suffered, sent)
 	}
 	return held("%d of %d probes failed or were slow", suffered, sent)

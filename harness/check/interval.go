@@ -8,12 +8,12 @@ import (
 // interval is a range of revisions, both ends included.
 type interval struct{ from, to int64 }
 
-// admissible is a set of revisions: disjoint intervals in order.
-type admissible []interval
+// revisionSet is a set of revisions: disjoint intervals in order.
+type revisionSet []interval
 
-// meet returns the intersection.
-func (a admissible) meet(b admissible) admissible {
-	var out admissible
+// intersect returns the intersection.
+func (a revisionSet) intersect(b revisionSet) revisionSet {
+	var out revisionSet
 	for i, j := 0, 0; i < len(a) && j < len(b); {
 		both := interval{max(a[i].from, b[j].from), min(a[i].to, b[j].to)}
 		if both.from <= both.to {
@@ -28,15 +28,15 @@ func (a admissible) meet(b admissible) admissible {
 	return out
 }
 
-func (a admissible) has(revision int64) bool {
-	return len(a.meet(admissible{{revision, revision}})) > 0
+func (a revisionSet) has(revision int64) bool {
+	return len(a.intersect(revisionSet{{revision, revision}})) > 0
 }
 
-// join returns the union.
-func (a admissible) join(b admissible) admissible {
+// union returns the union.
+func (a revisionSet) union(b revisionSet) revisionSet {
 	all := slices.Concat(a, b)
 	slices.SortFunc(all, func(x, y interval) int { return cmp.Compare(x.from, y.from) })
-	var out admissible
+	var out revisionSet
 	for _, i := range all {
 		out = out.add(i.from, i.to)
 	}
@@ -44,7 +44,7 @@ func (a admissible) join(b admissible) admissible {
 }
 
 // add appends an interval, which must not begin before the last one does.
-func (a admissible) add(from, to int64) admissible {
+func (a revisionSet) add(from, to int64) revisionSet {
 	if from > to {
 		return a
 	}

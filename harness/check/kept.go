@@ -35,17 +35,17 @@ func (NewWritesKept) Judge(ev *harness.Evidence) harness.Result {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
 		isAckedWrite := o.Kind == harness.WriteOp && isAckedChange(&o)
-		if isAckedWrite && o.Call >= ended && h.eraOf(&o) != zombie {
+		if isAckedWrite && o.Call >= ended && h.eraOf(&o) != zombieEra {
 			writers[o.Client]++
 		}
 	}
-	if name, n := least(writers); len(writers) < ev.Writers || n < minimum {
-		return notSeen("%d of %d writers had a write acknowledged after the procedure; the slowest (%s) had %d, and %d are needed", len(writers), ev.Writers, name, n, minimum)
+	if name, n := slowestClient(writers); len(writers) < ev.Writers || n < minSamples {
+		return notSeen("%d of %d writers had a write acknowledged after the procedure; the slowest (%s) had %d, and %d are needed", len(writers), ev.Writers, name, n, minSamples)
 	}
 
 	within := interval{0, math.MaxInt64}
 	if !h.replaced {
 		within.from = math.MaxInt64
 	}
-	return h.eitherWay(func(h *histories) harness.Result { return judgeCutOf(ev, h, within) })
+	return h.judgeBothWays(func(h *histories) harness.Result { return judgeCutOf(ev, h, within) })
 }

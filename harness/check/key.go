@@ -11,11 +11,11 @@ import (
 
 // keyBook holds the writes of one key, grouped by their outcome and their history.
 type keyBook struct {
-	h     *histories
-	key   harness.KeyHistory
-	old   []*step // acknowledged changes of the old history, sorted by revision
-	anew  []*step // acknowledged changes of the new history, sorted by revision
-	loose []*step // writes of unknown outcome
+	h          *histories
+	key        harness.KeyHistory
+	ackedOld   []*step // acknowledged changes of the old history, sorted by revision
+	ackedNew   []*step // acknowledged changes of the new history, sorted by revision
+	unanswered []*step // writes of unknown outcome
 }
 
 // step is an operation and its effect on the key.
@@ -25,8 +25,8 @@ type step struct {
 	era    era
 }
 
-// leased reports whether a key has a lease. Such a key does not help to find the cut, because it may expire.
-func leased(k *harness.KeyHistory) bool {
+// isLeased reports whether a key has a lease. Such a key does not help to find the cut, because it may expire.
+func isLeased(k *harness.KeyHistory) bool {
 	return slices.ContainsFunc(k.Ops, func(o harness.Operation) bool { return o.Kind == harness.LeaseOp })
 }
 
@@ -39,30 +39,30 @@ func (h *histories) bookOf(k harness.KeyHistory) *keyBook {
 		s := &step{o, e, h.eraOf(o)}
 		switch {
 		case o.Outcome == harness.Unknown:
-			b.loose = append(b.loose, s)
-		case isAckedChange(o) && s.era == old:
-			b.old = append(b.old, s)
-		case isAckedChange(o) && s.era == renewed:
-			b.anew = append(b.anew, s)
+			b.unanswered = append(b.unanswered, s)
+		case isAckedChange(o) && s.era == oldEra:
+			b.ackedOld = append(b.ackedOld, s)
+		case isAckedChange(o) && s.era == newEra:
+			b.ackedNew = append(b.ackedNew, s)
 		}
 	}
 
 	byRevision := func(a, b *step) int { return cmp.Compare(a.Revision, b.Revision) }
-	slices.SortFunc(b.old, byRevision)
-	slices.SortFunc(b.anew, byRevision)
+	slices.SortFunc(b.ackedOld, byRevision)
+	slices.SortFunc(b.ackedNew, byRevision)
 	return b
 }
 
-// puts reports whether a step put the value that the key has at the end. The key must exist.
-func (b *keyBook) puts(s *step) bool {
+// wroteFinalValue reports whether a step put the value that the key has at the end. The key must exist.
+func (b *keyBook) wroteFinalValue(s *step) bool {
 	return !s.effect.Delete && s.effect.Value == b.key.Final.Value
 }
 
-// earliest returns the smallest revision at which a step of unknown outcome can have taken effect: after everything
+// earliestRevision returns the smallest revision at which a step of unknown outcome can have taken effect: after everything
 // that was acknowledged before it was sent, and after the revision of its guard.
-func (b *keyBook) earliest(s *step) int64 {
+func (b *keyBook) earliestRevision(s *step) int64 {
 	from := max(1, s.effect.Guard+1)
-	for _, a := range b.old {
+	for _, a := range b.ackedOld {
 		if a.Return < s.Call {
 			from = max(from, a.Revision+1)
 		}
@@ -70,9 +70,9 @@ func (b *keyBook) earliest(s *step) int64 {
 	return from
 }
 
-// until returns the last revision before the next acknowledged change of the old history.
-func (b *keyBook) until(revision int64) int64 {
-	for _, a := range b.old {
+// unchangedUntil returns the last revision before the next acknowledged change of the old history.
+func (b *keyBook) unchangedUntil(revision int64) int64 {
+	for _, a := range b.ackedOld {
 		if a.Revision > revision {
 			return a.Revision - 1
 		}
@@ -82,40 +82,40 @@ func (b *keyBook) until(revision int64) int64 {
 
 // cuts returns the cuts of the old history that explain the key's final state. If no cut can explain it, why describes
 // the problem.
-func (b *keyBook) cuts() (revisions admissible, why string) {
-	all := admissible{{0, math.MaxInt64}}
-	if len(b.anew) > 0 {
-		return all, b.anewWrong()
+func (b *keyBook) cuts() (revisions revisionSet, why string) {
+	all := revisionSet{{0, math.MaxInt64}}
+	if len(b.ackedNew) > 0 {
+		return all, b.problemInNewHistory()
 	}
 	if b.key.Final == nil {
-		return b.absent(), ""
+		return b.cutsWhereAbsent(), ""
 	}
 
 	found := b.key.Final
-	for _, a := range b.old {
-		if !b.puts(a) {
+	for _, a := range b.ackedOld {
+		if !b.wroteFinalValue(a) {
 			continue
 		}
 		if a.Revision != found.ModRevision {
 			return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value was acknowledged with %d: %s", found.Key, found.ModRevision, a.Revision, a)
 		}
-		return admissible{{found.ModRevision, b.until(found.ModRevision)}}, ""
+		return revisionSet{{found.ModRevision, b.unchangedUntil(found.ModRevision)}}, ""
 	}
 
-	for _, s := range b.loose {
-		if !b.puts(s) {
+	for _, s := range b.unanswered {
+		if !b.wroteFinalValue(s) {
 			continue
 		}
 
 		// If the write belongs to the old history, its revision is at most the cut. If it belongs to the new one, its revision
 		// is greater. A write that was in flight at the replacement may belong to either.
-		var out admissible
-		if s.era != old {
-			out = b.atGuard(s).meet(admissible{{0, found.ModRevision - 1}})
+		var out revisionSet
+		if s.era != oldEra {
+			out = b.cutsThatAllow(s).intersect(revisionSet{{0, found.ModRevision - 1}})
 		}
-		from := b.earliest(s)
-		if s.era != renewed && found.ModRevision >= from && b.open(s, found.ModRevision) {
-			out = out.add(found.ModRevision, b.until(found.ModRevision))
+		from := b.earliestRevision(s)
+		if s.era != newEra && found.ModRevision >= from && b.canTakeEffectAt(s, found.ModRevision) {
+			out = out.add(found.ModRevision, b.unchangedUntil(found.ModRevision))
 		}
 
 		switch {
@@ -126,18 +126,18 @@ func (b *keyBook) cuts() (revisions admissible, why string) {
 		}
 		return nil, fmt.Sprintf("%s has mod_revision %d, and the write of its value required mod_revision %d, which the key did not have: %s", found.Key, found.ModRevision, s.effect.Guard, s)
 	}
-	return nil, b.stranger()
+	return nil, b.describeUnexpectedValue()
 }
 
-// stranger describes the origin of a final value that no successful write has put.
-func (b *keyBook) stranger() string {
+// describeUnexpectedValue describes the origin of a final value that no successful write has put.
+func (b *keyBook) describeUnexpectedValue() string {
 	for i := range b.key.Ops {
 		o := &b.key.Ops[i]
 		e, _ := o.EffectOn(b.key.Key)
 		if e.Delete || e.Value != b.key.Final.Value {
 			continue
 		}
-		if b.h.eraOf(o) == zombie {
+		if b.h.eraOf(o) == zombieEra {
 			return fmt.Sprintf("%s holds a write that the old cluster acknowledged after it was replaced: %s", b.key.Key, o)
 		}
 		return fmt.Sprintf("%s holds a write that was refused or had no effect: %s", b.key.Key, o)
@@ -145,52 +145,52 @@ func (b *keyBook) stranger() string {
 	return fmt.Sprintf("%s holds a value that no client wrote, at revision %d", b.key.Key, b.key.Final.ModRevision)
 }
 
-// absent returns the cuts at which the key is absent: before it was put, from a delete to the next put, and where a
+// cutsWhereAbsent returns the cuts at which the key is absent: before it was put, from a delete to the next put, and where a
 // delete of unknown outcome may have taken effect.
-func (b *keyBook) absent() admissible { return b.absentBut(nil) }
+func (b *keyBook) cutsWhereAbsent() revisionSet { return b.cutsWhereAbsentWithout(nil) }
 
-// absentBut is like cutsWhereAbsent, but assumes that one unanswered write had no effect.
-func (b *keyBook) absentBut(without *step) admissible {
-	var out admissible
-	there, from := false, int64(0)
-	for _, a := range append(slices.Clone(b.old), nil) {
+// cutsWhereAbsentWithout is like cutsWhereAbsent, but assumes that one unanswered write had no effect.
+func (b *keyBook) cutsWhereAbsentWithout(without *step) revisionSet {
+	var out revisionSet
+	exists, from := false, int64(0)
+	for _, a := range append(slices.Clone(b.ackedOld), nil) {
 		to := int64(math.MaxInt64)
 		if a != nil {
 			to = a.Revision - 1
 		}
-		if !there {
+		if !exists {
 			out = out.add(from, to)
-		} else if deleted, ok := b.deletable(from, a, without); ok {
+		} else if deleted, ok := b.earliestDelete(from, a, without); ok {
 			if a != nil && a.effect.Guard > 0 {
 				to = a.effect.Guard - 1 // the key existed again at that revision, because the guard held
 			}
 			out = out.add(max(from+1, deleted), to)
 		}
 		if a != nil {
-			there, from = !a.effect.Delete, a.Revision
+			exists, from = !a.effect.Delete, a.Revision
 		}
 	}
 
 	// A delete in the new history, if it took effect, acted on the key as the cut left it.
-	for _, s := range b.loose {
-		if s.effect.Delete && s != without && s.era != old {
-			out = out.join(b.atGuard(s))
+	for _, s := range b.unanswered {
+		if s.effect.Delete && s != without && s.era != oldEra {
+			out = out.union(b.cutsThatAllow(s))
 		}
 	}
 	return out
 }
 
-// anewWrong returns the problem with a key that the new history changed, or "". The key must show the last
+// problemInNewHistory returns the problem with a key that the new history changed, or "". The key must show the last
 // acknowledged change, or a later one of unknown outcome.
-func (b *keyBook) anewWrong() string {
-	last := b.anew[len(b.anew)-1]
+func (b *keyBook) problemInNewHistory() string {
+	last := b.ackedNew[len(b.ackedNew)-1]
 	found := b.key.Final
-	for _, s := range b.loose {
-		if !b.follows(s, last) {
+	for _, s := range b.unanswered {
+		if !b.canFollow(s, last) {
 			continue
 		}
 		explainsAbsence := found == nil && s.effect.Delete
-		explainsValue := found != nil && b.puts(s) && found.ModRevision > last.Revision
+		explainsValue := found != nil && b.wroteFinalValue(s) && found.ModRevision > last.Revision
 		if explainsAbsence || explainsValue {
 			return ""
 		}
@@ -201,16 +201,16 @@ func (b *keyBook) anewWrong() string {
 		return ""
 	case found == nil:
 		return fmt.Sprintf("%s is gone, and the recovered cluster acknowledged its write: %s", b.key.Key, last)
-	case b.puts(last) && found.ModRevision == last.Revision:
+	case b.wroteFinalValue(last) && found.ModRevision == last.Revision:
 		return ""
 	}
 	return fmt.Sprintf("%s is at revision %d, and the recovered cluster last acknowledged: %s", b.key.Key, found.ModRevision, last)
 }
 
-// missing describes the problem with the key if the cut is at this revision.
-func (b *keyBook) missing(cut int64) string {
+// problemAtCut describes the problem with the key if the cut is at this revision.
+func (b *keyBook) problemAtCut(cut int64) string {
 	var last *step
-	for _, a := range b.old {
+	for _, a := range b.ackedOld {
 		if a.Revision <= cut {
 			last = a
 		}

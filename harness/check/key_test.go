@@ -19,7 +19,7 @@ const (
 type ops = []harness.Operation
 
 func twoHistories() *histories {
-	return &histories{replaced: true, moment: replacedAt, firstAnew: math.MaxInt64}
+	return &histories{replaced: true, replacedAt: replacedAt, firstNew: math.MaxInt64}
 }
 
 func put(value uint64) harness.Effect { return harness.Effect{Key: "x", Value: value} }
@@ -118,11 +118,11 @@ func TestAGuardLimitsTheCutsThatExplainAnUnansweredPut(t *testing.T) {
 	for name, c := range map[string]struct {
 		sent     time.Duration
 		revision int64
-		want     admissible
+		want     revisionSet
 	}{
-		"before the next put": {inOld, 7, admissible{{7, 8}}},
+		"before the next put": {inOld, 7, revisionSet{{7, 8}}},
 		"after the next put":  {inOld, 12, nil},
-		"in the new history":  {inNew, 12, admissible{{5, 8}}},
+		"in the new history":  {inNew, 12, revisionSet{{5, 8}}},
 	} {
 		writes := ops{acked(inOld, 5, put('a')), timedOut(c.sent, ifAt(5, put('b'))), acked(inOld, 9, put('c'))}
 		got, _ := twoHistories().bookOf(historyOfX(writes, holds('b', c.revision))).cuts()

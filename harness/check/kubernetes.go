@@ -15,8 +15,8 @@ func OfKubernetes() []harness.Check {
 	return []harness.Check{PodsUndisturbed{}, InformersCurrent{}, ObjectsKept{}}
 }
 
-// recorded returns the record of Kubernetes, or why it proves nothing.
-func recorded(ev *harness.Evidence) (k *harness.KubernetesRecord, missing string) {
+// kubernetesRecord returns the record of Kubernetes, or why it proves nothing.
+func kubernetesRecord(ev *harness.Evidence) (k *harness.KubernetesRecord, missing string) {
 	if ev.Kubernetes == nil {
 		return nil, "no Kubernetes ran on the cluster"
 	}
@@ -42,7 +42,7 @@ func (PodsUndisturbed) Claim() string {
 
 // Judge reads which pods were deleted, and by which controllers.
 func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
-	k, missing := recorded(ev)
+	k, missing := kubernetesRecord(ev)
 	switch {
 	case missing != "":
 		return notSeen("%s", missing)
@@ -87,7 +87,7 @@ func (InformersCurrent) Claim() string {
 
 // Judge reads the last comparison of each informer with etcd.
 func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
-	k, missing := recorded(ev)
+	k, missing := kubernetesRecord(ev)
 	if missing != "" {
 		return notSeen("%s", missing)
 	}
@@ -138,7 +138,7 @@ func (ObjectsKept) Claim() string {
 
 // Judge counts the wrong objects.
 func (ObjectsKept) Judge(ev *harness.Evidence) harness.Result {
-	k, missing := recorded(ev)
+	k, missing := kubernetesRecord(ev)
 	switch {
 	case missing != "":
 		return notSeen("%s", missing)

@@ -39,13 +39,13 @@ func (LeasesAgree) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return notSeen("the recovered data cannot be read: %v", err)
 	}
-	return h.eitherWay(func(h *histories) harness.Result { return judgeLeases(ev, h, carried) })
+	return h.judgeBothWays(func(h *histories) harness.Result { return judgeLeases(ev, h, carried) })
 }
 
 // judgeLeases judges the leases for one assignment of operations to the histories. carried is true if a key was seen
 // with a lease before the strike.
 func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Result {
-	due, err := duties(ev, h)
+	due, err := findDueLeases(ev, h)
 	if err != nil {
 		return notSeen("the recovered data cannot be read: %v", err)
 	}
@@ -53,9 +53,9 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 	var wrong []string
 	for _, l := range ev.LeasesAfter {
 		carried = carried || len(l.Found) > 0
-		if text := discord(l); text != "" {
+		if text := leaseMismatch(l); text != "" {
 			wrong = append(wrong, text)
-		} else if text := due.neglected(l); text != "" {
+		} else if text := due.describeMissing(l); text != "" {
 			wrong = append(wrong, text)
 		}
 	}
@@ -71,19 +71,19 @@ func judgeLeases(ev *harness.Evidence, h *histories, carried bool) harness.Resul
 		return notSeen("the expected keys of the leases are not known: %s", due.unclear)
 	}
 
-	kept, open := 0, ""
+	kept, whyNotJudged := 0, ""
 	for _, l := range ev.LeasesAfter {
 		if l.Remaining >= 0 && len(l.Found) > 0 {
 			kept++
-		} else if open == "" {
-			open = due.excuse(l)
+		} else if whyNotJudged == "" {
+			whyNotJudged = due.whyNotDue(l)
 		}
 	}
 	switch {
 	case kept == 0:
-		return notSeen("none of %d leases is alive with keys, and none had to be: %s", len(ev.LeasesAfter), open)
+		return notSeen("none of %d leases is alive with keys, and none had to be: %s", len(ev.LeasesAfter), whyNotJudged)
 	case kept < len(ev.LeasesAfter):
-		return held("%d of %d leases are alive with their keys; the others are not judged: %s", kept, len(ev.LeasesAfter), open)
+		return held("%d of %d leases are alive with their keys; the others are not judged: %s", kept, len(ev.LeasesAfter), whyNotJudged)
 	}
 	return held("%d of %d leases are alive with their keys", kept, len(ev.LeasesAfter))
 }
@@ -96,8 +96,8 @@ func leaseOf(views []harness.LeaseView, id int64) (l harness.LeaseView, ok bool)
 	return views[at], true
 }
 
-// discord describes how a lease contradicts the keys that were found, or returns "".
-func discord(l harness.LeaseView) string {
+// leaseMismatch describes how a lease contradicts the keys that were found, or returns "".
+func leaseMismatch(l harness.LeaseView) string {
 	keys, found := slices.Sorted(slices.Values(l.Keys)), slices.Sorted(slices.Values(l.Found))
 	switch {
 	case l.Remaining < 0 && l.Granted > 0 && slices.Equal(keys, found):
@@ -114,13 +114,13 @@ func discord(l harness.LeaseView) string {
 // 2 s.
 const leaseLag = 3 * time.Second
 
-// outlives reports whether a lease cannot have expired between two views. Renewals and new leaders only extend it.
-func outlives(before, after harness.LeaseView) bool {
+// cannotHaveExpired reports whether a lease cannot have expired between two views. Renewals and new leaders only extend it.
+func cannotHaveExpired(before, after harness.LeaseView) bool {
 	return after.At-before.At+leaseLag < before.Remaining
 }
 
-// duty is the required state of leases that cannot have expired.
-type duty struct {
+// dueLeases is the required state of leases that cannot have expired.
+type dueLeases struct {
 	before  []harness.LeaseView
 	keys    map[int64][]string // by lease: keys whose put was acknowledged and is not lost
 	lasting map[int64]bool     // leases that cannot have expired
@@ -128,13 +128,13 @@ type duty struct {
 	unclear string // why the expected keys are not known, or ""
 }
 
-// duties reads the acknowledged writes of leased keys. If the lease cannot have expired, its keys must be explained by
+// findDueLeases reads the acknowledged writes of leased keys. If the lease cannot have expired, its keys must be explained by
 // the cut, like all others.
-func duties(ev *harness.Evidence, h *histories) (*duty, error) {
-	d := &duty{before: ev.LeasesBefore, keys: map[int64][]string{}, lasting: map[int64]bool{}}
+func findDueLeases(ev *harness.Evidence, h *histories) (*dueLeases, error) {
+	d := &dueLeases{before: ev.LeasesBefore, keys: map[int64][]string{}, lasting: map[int64]bool{}}
 	for _, l := range ev.LeasesBefore {
 		after, _ := leaseOf(ev.LeasesAfter, l.ID)
-		d.lasting[l.ID] = outlives(l, after)
+		d.lasting[l.ID] = cannotHaveExpired(l, after)
 	}
 
 	within := interval{math.MaxInt64, math.MaxInt64}
@@ -148,21 +148,21 @@ func duties(ev *harness.Evidence, h *histories) (*duty, error) {
 	cuts := c.revisions
 	switch {
 	case !h.replaced:
-		cuts = admissible{within} // the loss of other keys does not excuse the loss of leased keys
+		cuts = revisionSet{within} // the loss of other keys does not excuse the loss of leased keys
 	case len(cuts) == 0:
 		d.unclear = "there is no consistent cut, so it is not known which leased keys were kept"
 		return d, nil
 	}
 
 	for _, k := range c.leased {
-		d.key(h.bookOf(k), cuts)
+		d.addKey(h.bookOf(k), cuts)
 	}
 	return d, nil
 }
 
-// key judges a leased key, and adds it to its lease if it must be there.
-func (d *duty) key(b *keyBook, cuts admissible) {
-	id := carriedBy(b.key)
+// addKey judges a leased key, and adds it to its lease if it must be there.
+func (d *dueLeases) addKey(b *keyBook, cuts revisionSet) {
+	id := attachedLease(b.key)
 	if !d.lasting[id] {
 		return
 	}
@@ -172,19 +172,19 @@ func (d *duty) key(b *keyBook, cuts admissible) {
 	switch found := b.key.Final; {
 	case why != "":
 		d.wrong = append(d.wrong, why)
-	case len(revisions.meet(cuts)) == 0:
-		d.wrong = append(d.wrong, b.missing(kept))
+	case len(revisions.intersect(cuts)) == 0:
+		d.wrong = append(d.wrong, b.problemAtCut(kept))
 	case found != nil && found.Lease != id:
 		d.wrong = append(d.wrong, fmt.Sprintf("%s was put with lease %x and carries %x", b.key.Key, id, found.Lease))
 	}
 
-	if len(b.anew) > 0 || slices.ContainsFunc(b.old, func(s *step) bool { return s.Revision <= kept }) {
+	if len(b.ackedNew) > 0 || slices.ContainsFunc(b.ackedOld, func(s *step) bool { return s.Revision <= kept }) {
 		d.keys[id] = append(d.keys[id], b.key.Key)
 	}
 }
 
-// carriedBy returns the lease that every write of a key attached to it, 0 if they differ or one was a delete.
-func carriedBy(k harness.KeyHistory) (id int64) {
+// attachedLease returns the lease that every write of a key attached to it, 0 if they differ or one was a delete.
+func attachedLease(k harness.KeyHistory) (id int64) {
 	for i := range k.Ops {
 		e, _ := k.Ops[i].EffectOn(k.Key)
 		leaseDiffers := id != 0 && e.Lease != id
@@ -196,8 +196,8 @@ func carriedBy(k harness.KeyHistory) (id int64) {
 	return id
 }
 
-// neglected describes the missing parts of a lease, "" if there are none.
-func (d *duty) neglected(l harness.LeaseView) string {
+// describeMissing describes the missing parts of a lease, "" if there are none.
+func (d *dueLeases) describeMissing(l harness.LeaseView) string {
 	keys := d.keys[l.ID]
 	if len(keys) == 0 {
 		return ""
@@ -216,8 +216,8 @@ func (d *duty) neglected(l harness.LeaseView) string {
 	return ""
 }
 
-// excuse says why a lease need not be alive with keys.
-func (d *duty) excuse(l harness.LeaseView) string {
+// whyNotDue says why a lease need not be alive with keys.
+func (d *dueLeases) whyNotDue(l harness.LeaseView) string {
 	before, known := leaseOf(d.before, l.ID)
 	switch {
 	case !known || before.Remaining < 0:

@@ -33,7 +33,7 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
 	}
-	return h.eitherWay(func(h *histories) harness.Result {
+	return h.judgeBothWays(func(h *histories) harness.Result {
 		l := &linearization{ev: ev, h: h, untilOutage: c.UntilOutage}
 		if err := l.judge(); err != nil {
 			return notSeen("%v", err)
@@ -44,11 +44,11 @@ func (c Linearizable) Judge(ev *harness.Evidence) harness.Result {
 
 func (l *linearization) result() harness.Result {
 	switch {
-	case l.disorder != nil && len(l.suspects) > 0:
+	case l.failedPart != nil && len(l.suspects) > 0:
 		return notSeen("cannot linearize %s; but this operation may have taken effect unseen: %s", l.misfit, l.suspects[0])
-	case l.disorder != nil:
+	case l.failedPart != nil:
 		return violated([]string{l.misfit.String()}, "cannot linearize %s", l.misfit)
-	case l.operations < minimum:
+	case l.operations < minSamples:
 		return notSeen("only %d reads and writes were acknowledged", l.operations)
 	case l.untilOutage:
 		return held("all %d reads and writes until the outage are linearizable", l.operations)
@@ -64,9 +64,9 @@ func (c Linearizable) Picture(ev *harness.Evidence, page io.Writer) (drawn bool,
 	if err != nil {
 		return false, err
 	}
-	l := &linearization{ev: ev, h: h.assuming(old), untilOutage: c.UntilOutage}
-	if err := l.judge(); err != nil || l.disorder == nil {
+	l := &linearization{ev: ev, h: h.assuming(oldEra), untilOutage: c.UntilOutage}
+	if err := l.judge(); err != nil || l.failedPart == nil {
 		return false, err
 	}
-	return true, l.disorder.draw(page)
+	return true, l.failedPart.draw(page)
 }

@@ -17,8 +17,8 @@ const (
 	partSize = 256
 	// maxWaiting bounds the memory: a ledger in which more operations wait for one of an earlier revision is not judged.
 	maxWaiting = 1 << 20
-	// widestGap is the longest run of revisions that may belong to other clients.
-	widestGap = 1 << 16
+	// maxRevisionGap is the longest run of revisions that may belong to other clients.
+	maxRevisionGap = 1 << 16
 )
 
 // linearization checks a ledger against etcd's model. Each change has its own revision, so there is only one order in which
@@ -36,14 +36,14 @@ type linearization struct {
 	sent       time.Duration // the latest time at which one of the operations so far was sent
 	operations int           // number of acknowledged operations that the model has checked
 
-	begun   bool       // the model has checked a part of this history
-	covered admissible // revisions of this history at which no write can be unseen
-	gaps    admissible // revisions of this history so far that belong to no operation
-	hidden  bool       // a revision so far belongs to no operation, and may belong to an unseen write
+	begun   bool        // the model has checked a part of this history
+	covered revisionSet // revisions of this history at which no write can be unseen
+	gaps    revisionSet // revisions of this history so far that belong to no operation
+	hidden  bool        // a revision so far belongs to no operation, and may belong to an unseen write
 
-	disorder *part                // the first part that is not linearizable
-	misfit   modelOp              // the first operation of that part that cannot be linearized
-	suspects []*harness.Operation // the unseen writes that might explain the misfit
+	failedPart *part                // the first part that is not linearizable
+	misfit     modelOp              // the first operation of that part that cannot be linearized
+	suspects   []*harness.Operation // the unseen writes that might explain the misfit
 }
 
 // judge stops at the first part that is not linearizable. An error says why the ledger cannot be judged.
@@ -69,7 +69,7 @@ func (l *linearization) judge() (err error) {
 	}
 
 	l.values = values{}
-	if err := l.oldHistory(); err != nil || l.disorder != nil {
+	if err := l.judgeOldHistory(); err != nil || l.failedPart != nil {
 		return err
 	}
 
@@ -79,14 +79,14 @@ func (l *linearization) judge() (err error) {
 		}
 		l.revision, l.sent = min(l.revision, cut), 0
 		before := l.operations
-		if err := l.history(renewed); err != nil || l.disorder != nil {
+		if err := l.judgeHistory(newEra); err != nil || l.failedPart != nil {
 			return err
 		}
-		if n := l.operations - before; n < minimum {
+		if n := l.operations - before; n < minSamples {
 			return fmt.Errorf("only %d reads and writes were acknowledged in the new history", n)
 		}
 	}
-	return l.found()
+	return l.judgeFinalState()
 }
 
 // judgeUntilOutage judges the revisions that were acknowledged before the first write of unknown outcome was sent. No such
@@ -111,7 +111,7 @@ func (l *linearization) judgeUntilOutage() error {
 			l.cut = max(l.cut, o.Revision)
 		}
 	}
-	return l.history(old)
+	return l.judgeHistory(oldEra)
 }
 
 // keptUpTo returns the last revision of the old history that the new one has kept. If several revisions explain the final
@@ -138,10 +138,10 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 		for i := range k.Ops {
 			o := &k.Ops[i]
 			e, _ := o.EffectOn(k.Key)
-			told := func(r harness.WatchEvent) bool {
+			isItsEvent := func(r harness.WatchEvent) bool {
 				return r.Revision == o.Revision && r.Delete == e.Delete && r.Value == e.Value
 			}
-			if isAckedChange(o) && c.eraOf(o) == old && slices.ContainsFunc(k.Replayed, told) {
+			if isAckedChange(o) && c.eraOf(o) == oldEra && slices.ContainsFunc(k.Replayed, isItsEvent) {
 				revision = max(revision, o.Revision)
 			}
 		}
@@ -149,52 +149,52 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 	return revision, nil
 }
 
-// history judges one history. The ledger has its operations nearly in order of revision.
-func (l *linearization) history(e era) error {
+// judgeHistory judges one history. The ledger has its operations nearly in order of revision.
+func (l *linearization) judgeHistory(e era) error {
 	l.begun, l.covered, l.gaps = false, l.unanswered.covered(e), nil
 	greatest := int64(0)
-	late := int64(0) // the most revisions by which an operation is out of order in the ledger
+	maxLag := int64(0) // the most revisions by which an operation is out of order in the ledger
 	for t, err := range l.opsOf(e) {
 		if err != nil {
 			return err
 		}
 		greatest = max(greatest, t.revision)
-		late = max(late, greatest-t.revision)
+		maxLag = max(maxLag, greatest-t.revision)
 	}
 
 	var waiting []modelOp
 	greatest = 0
-	enough := 2 * partSize
+	batchSize := 2 * partSize
 	for t, err := range l.opsOf(e) {
 		if err != nil {
 			return err
 		}
 		greatest = max(greatest, t.revision)
 		waiting = append(waiting, t)
-		if len(waiting) < enough {
+		if len(waiting) < batchSize {
 			continue
 		}
 
-		waiting, err = l.parts(waiting, greatest-late)
-		if err != nil || l.disorder != nil {
+		waiting, err = l.judgeParts(waiting, greatest-maxLag)
+		if err != nil || l.failedPart != nil {
 			return err
 		}
-		enough = 2 * max(partSize, len(waiting))
-		if enough > maxWaiting {
+		batchSize = 2 * max(partSize, len(waiting))
+		if batchSize > maxWaiting {
 			return fmt.Errorf("more than %d operations wait for one of an earlier revision", maxWaiting/2)
 		}
 	}
 
-	waiting, err := l.parts(waiting, math.MaxInt64)
-	if err == nil && l.disorder == nil && len(waiting) > 0 {
-		err = l.part(waiting)
+	waiting, err := l.judgeParts(waiting, math.MaxInt64)
+	if err == nil && l.failedPart == nil && len(waiting) > 0 {
+		err = l.judgePart(waiting)
 	}
 	return err
 }
 
-// parts judges the operations up to a revision and returns the rest. Operations that are still to come have greater
+// judgeParts judges the operations up to a revision and returns the rest. Operations that are still to come have greater
 // revisions. A part does not end where a later operation was answered before an earlier one was sent.
-func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) {
+func (l *linearization) judgeParts(waiting []modelOp, upTo int64) ([]modelOp, error) {
 	slices.SortStableFunc(waiting, func(a, b modelOp) int {
 		if a.revision == b.revision && a.changes != b.changes {
 			if a.changes { // reads and failed compares see the state after the change
@@ -211,7 +211,7 @@ func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) 
 	answered := make([]time.Duration, len(waiting)) // for each index, the earliest response to that operation or a later one
 	earliest := time.Duration(math.MaxInt64)
 	for i := range slices.Backward(waiting) {
-		earliest = min(earliest, waiting[i].back)
+		earliest = min(earliest, waiting[i].answeredAt)
 		answered[i] = earliest
 	}
 
@@ -221,7 +221,7 @@ func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) 
 		if i-begin < partSize || waiting[i].revision == waiting[i-1].revision || answered[i] < l.sent {
 			continue
 		}
-		if err := l.part(waiting[begin:i]); err != nil || l.disorder != nil {
+		if err := l.judgePart(waiting[begin:i]); err != nil || l.failedPart != nil {
 			return nil, err
 		}
 		begin = i
@@ -229,15 +229,15 @@ func (l *linearization) parts(waiting []modelOp, upTo int64) ([]modelOp, error) 
 	return slices.Delete(waiting, 0, begin), nil
 }
 
-// part judges some operations by the model, and records their effects.
-func (l *linearization) part(list []modelOp) error {
+// judgePart judges some operations by the model, and records their effects.
+func (l *linearization) judgePart(list []modelOp) error {
 	first := list[0].revision
 	if list[0].changes {
 		first--
 	}
 	if first > l.revision {
 		if l.begun {
-			l.others(l.revision+1, first)
+			l.recordGap(l.revision+1, first)
 		}
 		l.revision = first
 	}
@@ -249,12 +249,12 @@ func (l *linearization) part(list []modelOp) error {
 		if t.changes {
 			before--
 		}
-		if next := p.last() + 1; before >= next {
-			if before-next > widestGap {
+		if next := p.lastRevision() + 1; before >= next {
+			if before-next > maxRevisionGap {
 				return fmt.Errorf("no operation is known for revisions %d to %d", next, before)
 			}
-			l.others(next, before)
-			p.others(before)
+			l.recordGap(next, before)
+			p.addForeignWrites(before)
 		}
 		p.ops = append(p.ops, t)
 		if t.Outcome == harness.Acked {
@@ -262,11 +262,11 @@ func (l *linearization) part(list []modelOp) error {
 		}
 	}
 
-	if err := l.order(p); err != nil || l.disorder != nil {
+	if err := l.linearize(p); err != nil || l.failedPart != nil {
 		return err
 	}
 
-	l.revision = p.last()
+	l.revision = p.lastRevision()
 	for i := range list {
 		if list[i].revision > l.cut && l.kept == nil {
 			l.kept = maps.Clone(l.values)
@@ -276,20 +276,20 @@ func (l *linearization) part(list []modelOp) error {
 	return nil
 }
 
-// others records revisions that belong to no operation.
-func (l *linearization) others(from, to int64) {
+// recordGap records revisions that belong to no operation.
+func (l *linearization) recordGap(from, to int64) {
 	l.gaps = l.gaps.add(from, to)
-	gap := admissible{}.add(from, to)
-	l.hidden = l.hidden || !slices.Equal(gap.meet(l.covered), gap)
+	gap := revisionSet{}.add(from, to)
+	l.hidden = l.hidden || !slices.Equal(gap.intersect(l.covered), gap)
 }
 
-// order asks the model for an order of the part.
-func (l *linearization) order(p *part) error {
-	ordered, err := p.ordered()
+// linearize asks the model for an order of the part.
+func (l *linearization) linearize(p *part) error {
+	ordered, err := p.isLinearizable()
 	if err != nil || ordered {
 		return err
 	}
-	l.disorder, l.misfit = p, p.misfit()
+	l.failedPart, l.misfit = p, p.misfit()
 	if l.hidden {
 		for _, e := range l.misfit.Effects {
 			l.suspects = append(l.suspects, l.unseen[e.Key]...)
@@ -298,38 +298,38 @@ func (l *linearization) order(p *part) error {
 	return nil
 }
 
-// found checks the final state of every key as one more read. It skips leased keys, because they may expire.
-func (l *linearization) found() error {
+// judgeFinalState checks the final state of every key as one more read. It skips leased keys, because they may expire.
+func (l *linearization) judgeFinalState() error {
 	p := &part{revision: l.revision, values: l.values}
 	at := l.sent
 	for k, err := range l.ev.Ledger.Keys() {
 		if err != nil {
 			return fmt.Errorf("the recovered data cannot be read: %w", err)
 		}
-		if leased(&k) {
+		if isLeased(&k) {
 			continue
 		}
 
 		at++
 		o := harness.Operation{Client: "at the end", Call: at, Return: at, Effects: []harness.Effect{{Key: k.Key}}}
-		p.ops = append(p.ops, modelOp{Operation: o, revision: l.revision, back: at, read: true, found: k.Final})
+		p.ops = append(p.ops, modelOp{Operation: o, revision: l.revision, answeredAt: at, read: true, found: k.Final})
 		if len(p.ops) < partSize {
 			continue
 		}
-		if err := l.order(p); err != nil || l.disorder != nil {
+		if err := l.linearize(p); err != nil || l.failedPart != nil {
 			return err
 		}
 		p = &part{revision: l.revision, values: l.values}
 	}
-	return l.order(p)
+	return l.linearize(p)
 }
 
 // opsOf yields the operations of one history for the model, in the ledger's order. A write that changed nothing is
 // included only if it compared each of its keys, because otherwise the model cannot explain it. Answers of a cluster that
 // was neither the first nor the recovered one are left out: that cluster had a history of its own.
 func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
-	born := bornAs(l.ev)
-	onlyOriginalCluster := l.h.replaced && e == old && born != 0
+	originalID := originalClusterID(l.ev)
+	onlyOriginalCluster := l.h.replaced && e == oldEra && originalID != 0
 	mayDoNothing := func(f harness.Effect) bool { return !f.Guarded || (f.Delete && f.Guard == 0) }
 
 	return func(yield func(modelOp, error) bool) {
@@ -339,22 +339,22 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 				return
 			}
 
-			t := modelOp{Operation: o, revision: o.Revision, changes: o.Effective, back: o.Return}
+			t := modelOp{Operation: o, revision: o.Revision, changes: o.Effective, answeredAt: o.Return}
 			isSerializableRead := o.Read != nil && o.Read.Serializable
-			fromOtherCluster := onlyOriginalCluster && o.ClusterID != born
-			switch at := l.took[o.ID].in(e); {
+			fromOtherCluster := onlyOriginalCluster && o.ClusterID != originalID
+			switch at := l.applied[o.ID].in(e); {
 			case l.untilOutage && o.Revision > l.cut:
 				continue
 			case o.Outcome == harness.Unknown && at > 0:
-				t.revision, t.changes, t.back = at, true, math.MaxInt64
+				t.revision, t.changes, t.answeredAt = at, true, math.MaxInt64
 			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || fromOtherCluster:
 				continue
-			case isSerializableRead && e == renewed && o.Revision <= l.cut:
+			case isSerializableRead && e == newEra && o.Revision <= l.cut:
 				continue // a new member that has not caught up answers from the old history
 			case o.Read != nil:
 				t.Effects, t.read, t.found = []harness.Effect{{Key: o.Read.Key}}, true, o.Read.Found
 				if isSerializableRead { // it may return the state of any time
-					t.Call, t.Sent, t.back = 0, 0, math.MaxInt64
+					t.Call, t.Sent, t.answeredAt = 0, 0, math.MaxInt64
 				}
 			case !o.Effective && slices.ContainsFunc(o.Effects, mayDoNothing):
 				continue

@@ -45,7 +45,7 @@ func TestALongHistoryIsJudgedInPartsWithoutMissingAnything(t *testing.T) {
 		}, "cannot linearize"},
 		"a part has too wide a gap": {func(list ops) ops {
 			for i := 5; i < count; i++ {
-				list[i].Revision += 2 * widestGap
+				list[i].Revision += 2 * maxRevisionGap
 			}
 			return list
 		}, "no operation is known"},
@@ -69,14 +69,14 @@ func TestTheModelGetsEveryAnswerThatItCanExplain(t *testing.T) {
 		of   era
 		want bool
 	}{
-		"a linearizable read of the past":              {readOf(inNew, holds(1, 12)), renewed, true},
-		"a serializable read of the past":              {serializable(inNew, 12), renewed, false},
-		"a serializable read of the new history":       {serializable(inNew, 20), renewed, true},
-		"a serializable read in the old history":       {serializable(inOld, 12), old, true},
-		"a failed create":                              {withoutEffect(acked(inOld, 12, ifAt(0, put(1)))), old, true},
-		"a failed delete":                              {withoutEffect(acked(inOld, 12, ifAt(10, del))), old, true},
-		"a delete of an absent key":                    {withoutEffect(acked(inOld, 12, ifAt(0, del))), old, false},
-		"a put that compared nothing, and did nothing": {withoutEffect(acked(inOld, 12, put(1))), old, false},
+		"a linearizable read of the past":              {readOf(inNew, holds(1, 12)), newEra, true},
+		"a serializable read of the past":              {serializable(inNew, 12), newEra, false},
+		"a serializable read of the new history":       {serializable(inNew, 20), newEra, true},
+		"a serializable read in the old history":       {serializable(inOld, 12), oldEra, true},
+		"a failed create":                              {withoutEffect(acked(inOld, 12, ifAt(0, put(1)))), oldEra, true},
+		"a failed delete":                              {withoutEffect(acked(inOld, 12, ifAt(10, del))), oldEra, true},
+		"a delete of an absent key":                    {withoutEffect(acked(inOld, 12, ifAt(0, del))), oldEra, false},
+		"a put that compared nothing, and did nothing": {withoutEffect(acked(inOld, 12, put(1))), oldEra, false},
 	} {
 		c.op.ClusterID = 1
 		l := &linearization{ev: evidenceOf(historyOfX(ops{c.op}, nil)), h: twoHistories(), unanswered: &unanswered{cut: cut}}
@@ -103,7 +103,7 @@ func TestTheNewHistoryBeginsAfterTheLastWriteThatItReplays(t *testing.T) {
 		"a failed delete":    {withoutEffect(acked(inOld, 12, del)), harness.WatchEvent{Revision: 12, Delete: true}, 10},
 	} {
 		ev := evidenceOf(harness.KeyHistory{Key: "x", Ops: ops{c.write}, Replayed: []harness.WatchEvent{c.replayed}})
-		kept, err := keptUpTo(ev, &cut{histories: twoHistories(), revisions: admissible{{10, 15}}})
+		kept, err := keptUpTo(ev, &cut{histories: twoHistories(), revisions: revisionSet{{10, 15}}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,14 +119,14 @@ func TestAnUnseenWriteIsTriedOnlyAtRevisionsThatItCanHave(t *testing.T) {
 		want  string
 	}{
 		"every free revision":          {func(*linearization) {}, "[11 12]"},
-		"a watcher covers one":         {func(l *linearization) { l.covered = admissible{{11, 11}} }, "[12]"},
-		"it is placed already":         {func(l *linearization) { l.took = map[uint64]revisions{0: {old: 11}} }, "[]"},
+		"a watcher covers one":         {func(l *linearization) { l.covered = revisionSet{{11, 11}} }, "[12]"},
+		"it is placed already":         {func(l *linearization) { l.applied = map[uint64]revisions{0: {old: 11}} }, "[]"},
 		"it was sent too late":         {func(l *linearization) { l.suspects[0].Call = 50 }, "[]"},
 		"a compare names its revision": {func(l *linearization) { l.misfit.Effects[0].Guard = 12 }, "[12]"},
 		"a compare of another key":     {func(l *linearization) { l.misfit.Effects[0] = harness.Effect{Key: "y", Guard: 12} }, "[11 12]"},
 	} {
 		l := &linearization{
-			ev: evidenceOf(harness.KeyHistory{}), h: twoHistories(), unanswered: &unanswered{cut: 10}, gaps: admissible{{11, 12}},
+			ev: evidenceOf(harness.KeyHistory{}), h: twoHistories(), unanswered: &unanswered{cut: 10}, gaps: revisionSet{{11, 12}},
 			suspects: []*harness.Operation{new(timedOut(inOld, put(1)))},
 			misfit:   modelOp{Operation: acked(20, 13, put(2)), revision: 13, changes: true},
 		}
@@ -154,7 +154,7 @@ func TestAPlacementIsPursuedOnlyIfItLeadsToALaterMisfit(t *testing.T) {
 		"the same operation":   {misfit, 13, false},
 		"the placed write":     {write, 13, false},
 	} {
-		l := &linearization{disorder: &part{}, misfit: modelOp{Operation: harness.Operation{ID: c.id}, revision: c.revision}}
+		l := &linearization{failedPart: &part{}, misfit: modelOp{Operation: harness.Operation{ID: c.id}, revision: c.revision}}
 		if got := l.gotBeyond(modelOp{Operation: harness.Operation{ID: misfit}, revision: 13}, &harness.Operation{ID: write}); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}

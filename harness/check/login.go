@@ -27,26 +27,26 @@ func (UsersBind) Judge(ev *harness.Evidence) harness.Result {
 	if l == nil {
 		return notSeen("no client logged in before the strike")
 	}
-	if wrong, missing := unbound(l, l.Before); len(wrong)+len(missing) > 0 {
+	if wrong, missing := roleViolations(l, l.Before); len(wrong)+len(missing) > 0 {
 		return notSeen("before the strike %s", append(wrong, missing...)[0])
 	}
 	if l.After == nil {
 		return notSeen("no client logged in at the end")
 	}
-	wrong, missing := unbound(l, *l.After)
+	wrong, missing := roleViolations(l, *l.After)
 	return conclude(wrong, missing, "%s is served below %s, and refused elsewhere and with a wrong password", l.User, l.Prefix)
 }
 
-// unbound lists the responses that contradict the user's role, and the requests that got no response.
-func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []string) {
+// roleViolations lists the responses that contradict the user's role, and the requests that got no response.
+func roleViolations(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []string) {
 	if strings.Contains(v.Login.Error, rpctypes.ErrorDesc(rpctypes.ErrAuthNotEnabled)) {
 		return []string{"authentication is off: every request is served"}, nil
 	}
 
 	for _, c := range []struct {
-		what string
-		told harness.Answer
-		may  bool
+		what    string
+		answer  harness.Answer
+		allowed bool
 	}{
 		{"a login", v.Login, true},
 		{"a read below " + l.Prefix, v.Below, true},
@@ -57,18 +57,18 @@ func unbound(l *harness.LoginRecord, v harness.LoginView) (wrong, missing []stri
 		switch {
 		case l.Before.Write.Within == 0 && strings.HasPrefix(c.what, "a write"):
 			// Older versions did not try a write.
-		case c.told.Granted() && !c.may:
+		case c.answer.Granted() && !c.allowed:
 			wrong = append(wrong, fmt.Sprintf("%s was granted %s", l.User, c.what))
-		case c.told.Refused && c.may:
-			wrong = append(wrong, fmt.Sprintf("%s was refused %s: %s", l.User, c.what, told(c.told)))
-		case !c.told.Granted() && !c.told.Refused:
-			missing = append(missing, fmt.Sprintf("it is not known whether %s is granted %s: %s", l.User, c.what, told(c.told)))
+		case c.answer.Refused && c.allowed:
+			wrong = append(wrong, fmt.Sprintf("%s was refused %s: %s", l.User, c.what, describeAnswer(c.answer)))
+		case !c.answer.Granted() && !c.answer.Refused:
+			missing = append(missing, fmt.Sprintf("it is not known whether %s is granted %s: %s", l.User, c.what, describeAnswer(c.answer)))
 		}
 	}
 	return wrong, missing
 }
 
-func told(a harness.Answer) string {
+func describeAnswer(a harness.Answer) string {
 	switch {
 	case a.Within == 0:
 		return "it was not requested"
@@ -101,22 +101,22 @@ func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 	case l.Held == nil || l.After == nil:
 		return notSeen("the client was not tested at the end")
 	case !l.After.Below.Granted():
-		return notSeen("at the end a fresh client was not served either: %s", told(l.After.Below))
+		return notSeen("at the end a fresh client was not served either: %s", describeAnswer(l.After.Below))
 	case l.After.Below.Took > l.Held.Within/2:
 		return notSeen("a fresh client was answered after %d ms, which is too slow for a comparison", l.After.Below.Took.Milliseconds())
 	}
 
 	fresh := fmt.Sprintf("a fresh client was answered after %d ms", l.After.Below.Took.Milliseconds())
 	index := fmt.Sprintf("its token is from log index %d, and the log is at %d", l.Before.Index, l.After.Index)
-	_, anew := ev.At(harness.HistoryReplaced)
+	_, replaced := ev.At(harness.HistoryReplaced)
 	switch {
 	case l.Held.Hung:
 		return violated(nil, "the client hung until its deadline of %.0f s, while %s: %s", l.Held.Within.Seconds(), fresh, index)
 	case l.Held.Refused:
 		return violated(nil, "the client was refused with %q, while %s: %s", l.Held.Error, fresh, index)
 	case !l.Held.Granted():
-		return notSeen("the client was not answered: %s", told(*l.Held))
-	case anew && l.After.Index >= l.Before.Index:
+		return notSeen("the client was not answered: %s", describeAnswer(*l.Held))
+	case replaced && l.After.Index >= l.Before.Index:
 		return notSeen("the client was answered after %d ms, because %s", l.Held.Took.Milliseconds(), index)
 	}
 	return held("the client was answered after %d ms, and %s: %s", l.Held.Took.Milliseconds(), fresh, index)

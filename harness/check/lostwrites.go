@@ -15,7 +15,7 @@ import (
 type cut struct {
 	*histories
 	keys      int
-	revisions admissible           // possible values of R
+	revisions revisionSet          // possible values of R
 	surviving int64                // greatest mod_revision of the old history among the keys found
 	wrong     []string             // the observations that no R explains
 	leased    []harness.KeyHistory // the leased keys, which are not used to find R; each lease has only a few
@@ -26,16 +26,16 @@ func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) 
 	c := &cut{histories: h}
 	if h.replaced {
 		// The new history continues from R, or from a later revision after a bump.
-		within.to = min(within.to, h.firstAnew-1)
+		within.to = min(within.to, h.firstNew-1)
 	}
-	c.revisions = admissible{}.add(within.from, within.to)
+	c.revisions = revisionSet{}.add(within.from, within.to)
 
-	var torn halves
+	var torn transactions
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return nil, err
 		}
-		if leased(&k) {
+		if isLeased(&k) {
 			c.leased = append(c.leased, k)
 			continue
 		}
@@ -44,31 +44,31 @@ func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) 
 		c.keys++
 		revisions, why := b.cuts()
 		if why != "" {
-			c.complain(why)
+			c.addProblem(why)
 			continue
 		}
-		if k.Final != nil && len(b.anew) == 0 && k.Final.ModRevision < h.firstAnew {
+		if k.Final != nil && len(b.ackedNew) == 0 && k.Final.ModRevision < h.firstNew {
 			c.surviving = max(c.surviving, k.Final.ModRevision)
 		}
-		c.revisions = c.revisions.meet(revisions)
-		torn.key(b)
+		c.revisions = c.revisions.intersect(revisions)
+		torn.addKey(b)
 	}
 
 	for _, text := range torn.torn(c.revisions) {
-		c.complain(text)
+		c.addProblem(text)
 	}
 	return c, nil
 }
 
-// complain records a problem, unless maxListed problems are recorded already.
-func (c *cut) complain(text string) {
+// addProblem records a problem, unless maxListed problems are recorded already.
+func (c *cut) addProblem(text string) {
 	if len(c.wrong) < maxListed {
 		c.wrong = append(c.wrong, text)
 	}
 }
 
-// at returns the possible cut that loses the fewest writes.
-func (c *cut) at() int64 {
+// bestRevision returns the possible cut that loses the fewest writes.
+func (c *cut) bestRevision() int64 {
 	if len(c.revisions) == 0 {
 		return 0
 	}
@@ -80,18 +80,18 @@ func (c *cut) at() int64 {
 	return max(last.from, min(last.to, c.greatest))
 }
 
-// blame reads the keys again, and records a problem for each key that contradicts a cut at this revision.
-func (c *cut) blame(ev *harness.Evidence, revision int64) error {
+// addConflictingKeys reads the keys again, and records a problem for each key that contradicts a cut at this revision.
+func (c *cut) addConflictingKeys(ev *harness.Evidence, revision int64) error {
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return err
 		}
-		if leased(&k) {
+		if isLeased(&k) {
 			continue
 		}
 		b := c.bookOf(k)
 		if revisions, why := b.cuts(); why == "" && !revisions.has(revision) {
-			c.complain(b.missing(revision))
+			c.addProblem(b.problemAtCut(revision))
 		}
 		if len(c.wrong) == maxListed {
 			return nil
@@ -106,22 +106,22 @@ func judgeCut(ev *harness.Evidence, bounds func(*histories) interval) harness.Re
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
 	}
-	if h.beforeFall == 0 {
+	if h.ackedBeforeStrike == 0 {
 		return notSeen("no write was acknowledged before the strike, so nothing could be lost")
 	}
-	return h.eitherWay(func(h *histories) harness.Result { return judgeCutOf(ev, h, bounds(h)) })
+	return h.judgeBothWays(func(h *histories) harness.Result { return judgeCutOf(ev, h, bounds(h)) })
 }
 
-// eitherWay judges twice if the history of some writes is not known: with all of them in the old one, and with all of them
+// judgeBothWays judges twice if the history of some writes is not known: with all of them in the old one, and with all of them
 // in the new one. A check that holds both ways holds. A failure both ways is a violation only if there is one such write,
 // because several may be divided between the histories.
-func (h *histories) eitherWay(judge func(*histories) harness.Result) harness.Result {
+func (h *histories) judgeBothWays(judge func(*histories) harness.Result) harness.Result {
 	if len(h.undecided) == 0 {
 		return judge(h)
 	}
 
-	asOld := judge(h.assuming(old))
-	asNew := judge(h.assuming(renewed))
+	asOld := judge(h.assuming(oldEra))
+	asNew := judge(h.assuming(newEra))
 	bothHold := asOld.Verdict == harness.Held && asNew.Verdict == harness.Held
 	switch {
 	case bothHold && asNew.Loss != nil && asNew.Loss.LostWrites > asOld.Loss.LostWrites:
@@ -143,11 +143,11 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 	}
 
 	if len(c.revisions) == 0 {
-		if err := c.blame(ev, cmp.Or(within.from, c.surviving)); err != nil {
+		if err := c.addConflictingKeys(ev, cmp.Or(within.from, c.surviving)); err != nil {
 			return notSeen("the recovered data cannot be read: %v", err)
 		}
 		if len(c.wrong) == 0 {
-			c.complain(fmt.Sprintf("the new history begins with revision %d, and revision %d should be kept", h.firstAnew, within.from))
+			c.addProblem(fmt.Sprintf("the new history begins with revision %d, and revision %d should be kept", h.firstNew, within.from))
 		}
 	}
 	if len(c.wrong) > 0 {
@@ -157,7 +157,7 @@ func judgeCutOf(ev *harness.Evidence, h *histories, within interval) harness.Res
 }
 
 func (c *cut) describe(ev *harness.Evidence) harness.Result {
-	loss, err := c.loss(ev, c.at())
+	loss, err := c.loss(ev, c.bestRevision())
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
 
@@ -170,7 +170,7 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 		}
 	}
 
-	if c.zombies > 0 && (byHand(ev) || ev.Interruption != nil) {
+	if c.zombies > 0 && (isManualRecovery(ev) || ev.Interruption != nil) {
 		// A documented procedure is known to leave such writes behind. In a manual recovery, or one that began twice, they
 		// are lost: clients could write to a cluster that was replaced afterwards.
 		loss.AckedWrites += c.zombies
@@ -184,8 +184,8 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	return harness.Result{Verdict: harness.Held, Detail: text, Loss: loss}
 }
 
-// byHand reports whether a runbook or a team recovered the cluster, and not the scenario's own procedure.
-func byHand(ev *harness.Evidence) bool {
+// isManualRecovery reports whether a runbook or a team recovered the cluster, and not the scenario's own procedure.
+func isManualRecovery(ev *harness.Evidence) bool {
 	return slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.By != "" })
 }
 
@@ -218,9 +218,9 @@ type CutAtSurvivor struct {
 // Name is cut-at-survivor.
 func (CutAtSurvivor) Name() string { return "cut-at-survivor" }
 
-// heldBy returns the greatest revision that a serializable read of a host returned between the loss of quorum and
+// survivorRevision returns the greatest revision that a serializable read of a host returned between the loss of quorum and
 // its stop, and the time of that read. The revision is 0 if there was no such read.
-func heldBy(ev *harness.Evidence, host string) (revision int64, at time.Duration) {
+func survivorRevision(ev *harness.Evidence, host string) (revision int64, at time.Duration) {
 	for _, r := range ev.Survivors {
 		if r.Host == host && !r.HasLeader && r.Revision > revision {
 			revision, at = r.Revision, r.At
@@ -236,7 +236,7 @@ func (c CutAtSurvivor) Claim() string {
 
 // Judge looks for the cut.
 func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
-	had, _ := heldBy(ev, c.Host)
+	had, _ := survivorRevision(ev, c.Host)
 	if had == 0 {
 		return notSeen("the data of %s were not read between the loss of quorum and the stop of its etcd", c.Host)
 	}
@@ -283,7 +283,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	var newest *harness.Backup
 	passed := ""
 	for i, b := range ev.Backups {
-		if !b.KeptAt(began) || followsDeletion(ev, b) || spoiled(ev, b) {
+		if !b.KeptAt(began) || followsDeletion(ev, b) || isHitByComplication(ev, b) {
 			continue
 		}
 		if why, _ := ev.PassedOver(b.Name); why != "" && ev.Harmed(b) == "" {
@@ -296,7 +296,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 	if newest == nil {
 		return notSeen("no backup was taken and verified before the procedure began")
 	}
-	if _, looked := ev.PassedOver(newest.Name); newest.Unverified && !looked {
+	if _, checked := ev.PassedOver(newest.Name); newest.Unverified && !checked {
 		return notSeen("%s was kept without verification, and nobody checked it", newest.Name)
 	}
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {

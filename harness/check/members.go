@@ -10,9 +10,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 )
 
-// heard returns the views of these hosts at the end. missing names the hosts that did not answer, and why. An empty
+// finalViews returns the views of these hosts at the end. missing names the hosts that did not answer, and why. An empty
 // list of hosts counts as missing evidence too.
-func heard(ev *harness.Evidence, hosts []string) (views []harness.MemberView, missing []string) {
+func finalViews(ev *harness.Evidence, hosts []string) (views []harness.MemberView, missing []string) {
 	if len(hosts) == 0 {
 		missing = append(missing, "there was no host to ask")
 	}
@@ -69,7 +69,7 @@ func (c MembersAre) Judge(ev *harness.Evidence) harness.Result {
 }
 
 func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
-	want, err := expected(who, site(ev))
+	want, err := expected(who, selectableHosts(ev))
 	if err != nil {
 		return notSeen("the expected members are not known: %v", err)
 	}
@@ -78,7 +78,7 @@ func membersAre(ev *harness.Evidence, who harness.Selector) harness.Result {
 	}
 
 	ev, want = withoutAbsent(ev, want)
-	views, missing := heard(ev, slices.Sorted(slices.Values(want)))
+	views, missing := finalViews(ev, slices.Sorted(slices.Values(want)))
 	for i, host := range want {
 		want[i] = memberOn(ev, host)
 	}
@@ -105,9 +105,9 @@ func memberOn(ev *harness.Evidence, host string) string {
 	return cmp.Or(is.Member, host)
 }
 
-// site returns the hosts that "everyone" selects: those that the cluster was created on. In evidence of older versions
+// selectableHosts returns the hosts that "everyone" selects: those that the cluster was created on. In evidence of older versions
 // they are all hosts of the drill, in the order in which they were provisioned.
-func site(ev *harness.Evidence) []string {
+func selectableHosts(ev *harness.Evidence) []string {
 	all := slices.Clone(ev.BornHosts)
 	if ev.Site != nil {
 		return all
@@ -180,8 +180,8 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 
 		own := ev.Site[at]
 		_, excused := lostPeerURL(ev, v) // a member without peers does not use its peer URL: see PeerURLKept
-		peerAliases := alsoOwn(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })
-		if text := leadsElsewhere(ev, m.PeerURLs, own.PeerURL, peerAliases); text != "" && !excused {
+		peerAliases := equivalentURLs(ev, own, own.PeerURL, func(m harness.Member) []string { return m.PeerURLs })
+		if text := describeForeignURL(ev, m.PeerURLs, own.PeerURL, peerAliases); text != "" && !excused {
 			return fmt.Sprintf("lists %s to its peers at %s", m.Name, text)
 		}
 
@@ -191,8 +191,8 @@ func wrongURLs(ev *harness.Evidence, v harness.MemberView, _ []string) string {
 			}
 			return fmt.Sprintf("lists %s, whose etcd never joined it", m.Name)
 		}
-		clientAliases := alsoOwn(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })
-		if text := leadsElsewhere(ev, m.ClientURLs, own.ClientURL, clientAliases); text != "" {
+		clientAliases := equivalentURLs(ev, own, own.ClientURL, func(m harness.Member) []string { return m.ClientURLs })
+		if text := describeForeignURL(ev, m.ClientURLs, own.ClientURL, clientAliases); text != "" {
 			return fmt.Sprintf("lists %s to clients at %s", m.Name, text)
 		}
 		if url := newUnpublishedURL(ev, own, m); url != "" {
@@ -213,9 +213,9 @@ func newUnpublishedURL(ev *harness.Evidence, h harness.SiteHost, m harness.Membe
 	return url
 }
 
-// alsoOwn returns the accepted alternatives to a host's own URL: the same URL with each name of the host, and the URLs
+// equivalentURLs returns the accepted alternatives to a host's own URL: the same URL with each name of the host, and the URLs
 // that a real host's member had before the strike. It omits the URLs with an address that the host no longer has.
-func alsoOwn(ev *harness.Evidence, h harness.SiteHost, own string, of func(harness.Member) []string) (urls []string) {
+func equivalentURLs(ev *harness.Evidence, h harness.SiteHost, own string, of func(harness.Member) []string) (urls []string) {
 	scheme, rest, _ := strings.Cut(own, "://")
 	for name := range strings.FieldsSeq(h.Names + " " + h.Aliases) {
 		urls = append(urls, scheme+"://"+name+rest[max(0, strings.LastIndex(rest, ":")):])
@@ -228,11 +228,11 @@ func alsoOwn(ev *harness.Evidence, h harness.SiteHost, own string, of func(harne
 	return slices.DeleteFunc(urls, func(url string) bool { return atFormerAddress(h, url) })
 }
 
-// leadsElsewhere names the first of a member's URLs that is not its own, or "".
-func leadsElsewhere(ev *harness.Evidence, urls []string, own string, also []string) string {
+// describeForeignURL names the first of a member's URLs that is not its own, or "".
+func describeForeignURL(ev *harness.Evidence, urls []string, own string, aliases []string) string {
 	for _, url := range urls {
 		url = strings.TrimSuffix(url, "/")
-		if url == own || slices.Contains(also, url) {
+		if url == own || slices.Contains(aliases, url) {
 			continue
 		}
 
@@ -266,12 +266,12 @@ func (c ClusterID) Claim() string {
 
 // Judge compares the ID before with the ID that each member reports after.
 func (c ClusterID) Judge(ev *harness.Evidence) harness.Result {
-	before := bornAs(ev)
+	before := originalClusterID(ev)
 	if before == 0 {
 		return notSeen("no single cluster ID was seen before the strike")
 	}
 
-	views, missing := heard(ev, ev.Hosts)
+	views, missing := finalViews(ev, ev.Hosts)
 	var wrong []string
 	var after uint64
 	for _, v := range views {
@@ -301,19 +301,19 @@ func (NoAlarms) Claim() string { return "no member reports an alarm" }
 
 // Judge reads every member's alarms.
 func (NoAlarms) Judge(ev *harness.Evidence) harness.Result {
-	views, missing := heard(ev, ev.Hosts)
+	views, missing := finalViews(ev, ev.Hosts)
 	var wrong []string
 	for _, v := range views {
 		for _, a := range v.Alarms {
-			wrong = append(wrong, v.Host+" reports "+a+whence(ev, a))
+			wrong = append(wrong, v.Host+" reports "+a+alarmOrigin(ev, a))
 		}
 	}
 	return conclude(wrong, missing, "no alarm on %d of %d members", len(views), len(ev.Hosts))
 }
 
-// whence says where an alarm comes from, as far as the evidence shows it. A backup holds the alarms that were active
+// alarmOrigin says where an alarm comes from, as far as the evidence shows it. A backup holds the alarms that were active
 // when it was taken, under the member IDs of that time.
-func whence(ev *harness.Evidence, alarm string) string {
+func alarmOrigin(ev *harness.Evidence, alarm string) string {
 	if slices.ContainsFunc(ev.Before, func(v harness.MemberView) bool { return slices.Contains(v.Alarms, alarm) }) {
 		return ", which was there before the strike"
 	}
@@ -327,8 +327,8 @@ func whence(ev *harness.Evidence, alarm string) string {
 	return fmt.Sprintf(", the member that %s had before: it was carried over, and only disarming all alarms at once clears it", ev.Before[was].Host)
 }
 
-// noQuorum explains why a member has no quorum, "" if it has one.
-func noQuorum(ev *harness.Evidence, v harness.MemberView) string {
+// whyNoQuorum explains why a member has no quorum, "" if it has one.
+func whyNoQuorum(ev *harness.Evidence, v harness.MemberView) string {
 	var voters, answer []string
 	for _, m := range v.Members {
 		if m.Learner {
@@ -375,7 +375,7 @@ func (EveryMemberServes) Judge(ev *harness.Evidence) harness.Result {
 		case v.Error != "":
 			wrong = append(wrong, fmt.Sprintf("%s does not answer: %s", host, v.Error))
 		case !v.Serves:
-			wrong = append(wrong, fmt.Sprintf("%s does not serve: %s", host, cmp.Or(noQuorum(ev, v), v.ServeError)))
+			wrong = append(wrong, fmt.Sprintf("%s does not serve: %s", host, cmp.Or(whyNoQuorum(ev, v), v.ServeError)))
 		}
 	}
 
@@ -412,7 +412,7 @@ func (c MemberReplaced) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("it is not known which member was on %s before", c.Host)
 	}
 
-	views, missing := heard(ev, ev.Hosts)
+	views, missing := finalViews(ev, ev.Hosts)
 	for _, v := range views {
 		named := false
 		for _, m := range v.Members {

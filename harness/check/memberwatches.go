@@ -66,7 +66,7 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 		switch {
 		case w.Last() < w.Awaited:
 			missing = append(missing, fmt.Sprintf("%s sent changes up to revision %d, and %d was acknowledged", host, w.Last(), w.Awaited))
-		case compared[host] < minimum:
+		case compared[host] < minSamples:
 			missing = append(missing, fmt.Sprintf("%s sent only %d changes that can be compared", host, compared[host]))
 		}
 	}

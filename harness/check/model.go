@@ -32,11 +32,11 @@ type values map[string]model.ValueRevision
 // modelOp is one operation as the model takes it.
 type modelOp struct {
 	harness.Operation
-	revision int64         // the store's revision after the operation
-	changes  bool          // the operation changed the store
-	back     time.Duration // when the client got the response, or MaxInt64 if it got none
-	read     bool          // the operation is a read, and found is its result
-	found    *harness.KeyState
+	revision   int64         // the store's revision after the operation
+	changes    bool          // the operation changed the store
+	answeredAt time.Duration // when the client got the response, or MaxInt64 if it got none
+	read       bool          // the operation is a read, and found is its result
+	found      *harness.KeyState
 }
 
 func (t modelOp) String() string {
@@ -77,23 +77,23 @@ type part struct {
 	ops      []modelOp
 }
 
-// last returns the revision after the part.
-func (p *part) last() int64 {
+// lastRevision returns the revision after the part.
+func (p *part) lastRevision() int64 {
 	if len(p.ops) == 0 {
 		return p.revision
 	}
 	return p.ops[len(p.ops)-1].revision
 }
 
-// others adds the writes of other clients that led to this revision.
-func (p *part) others(upTo int64) {
+// addForeignWrites adds the writes of other clients that led to this revision.
+func (p *part) addForeignWrites(upTo int64) {
 	var sent time.Duration
 	for i := range p.ops {
 		sent = max(sent, p.ops[i].SentAt())
 	}
-	for revision := p.last() + 1; revision <= upTo; revision++ {
+	for revision := p.lastRevision() + 1; revision <= upTo; revision++ {
 		o := harness.Operation{Client: "another client", Call: sent, Effects: []harness.Effect{{Key: otherKeys}}}
-		p.ops = append(p.ops, modelOp{Operation: o, revision: revision, changes: true, back: math.MaxInt64})
+		p.ops = append(p.ops, modelOp{Operation: o, revision: revision, changes: true, answeredAt: math.MaxInt64})
 	}
 }
 
@@ -173,7 +173,7 @@ func readsInTurn(m porcupine.Model) porcupine.Model {
 func (p *part) history() []porcupine.Operation {
 	begin, end := time.Duration(math.MaxInt64), time.Duration(0)
 	for _, t := range p.ops {
-		begin, end = min(begin, t.SentAt(), t.back), max(end, t.Return, t.SentAt())
+		begin, end = min(begin, t.SentAt(), t.answeredAt), max(end, t.Return, t.SentAt())
 	}
 	// The low bits order the operations that have the same nanosecond.
 	moment := func(at time.Duration, place int) int64 { return int64(min(at, end+1)-begin)<<orderBits + int64(place) }
@@ -197,12 +197,12 @@ func (p *part) history() []porcupine.Operation {
 		}
 
 		sent = max(sent, t.SentAt())
-		o := porcupine.Operation{ClientId: client, Return: moment(t.back, 1<<orderBits-1)}
+		o := porcupine.Operation{ClientId: client, Return: moment(t.answeredAt, 1<<orderBits-1)}
 		o.Call = min(moment(sent, i), o.Return)
 		if t.read {
-			o.Input, o.Output = reading(t, now[t.Effects[0].Key].Version)
+			o.Input, o.Output = modelRead(t, now[t.Effects[0].Key].Version)
 		} else {
-			o.Input, o.Output = writing(t)
+			o.Input, o.Output = modelWrite(t)
 			now.apply(t)
 		}
 		o.Input = turn{of: o.Input, reads: reads, changes: t.changes}
@@ -214,8 +214,8 @@ func (p *part) history() []porcupine.Operation {
 	return list
 }
 
-// writing returns a write as a transaction of the model, and the response that its client got.
-func writing(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
+// modelWrite returns a write as a transaction of the model, and the response that its client got.
+func modelWrite(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	txn := &model.TxnRequest{}
 	answer := &model.TxnResponse{Failure: !t.changes, Results: []model.EtcdOperationResult{}}
 	for _, e := range t.Effects {
@@ -240,9 +240,9 @@ func writing(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	return request, model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Txn: answer, Revision: t.revision}}
 }
 
-// reading returns a read as a request of the model, and the response with the value that was found. The key's version is
+// modelRead returns a read as a request of the model, and the response with the value that was found. The key's version is
 // taken from the model, because an unobserved write may have raised the real one.
-func reading(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdResponse) {
+func modelRead(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	key := t.Effects[0].Key
 	answer := &model.RangeResponse{KVs: []model.KeyValue{}}
 	if t.found != nil {
@@ -255,8 +255,8 @@ func reading(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdRespo
 
 var errExhausted = errors.New("etcd's model had to try too many orders")
 
-// ordered reports whether the model finds an order.
-func (p *part) ordered() (bool, error) {
+// isLinearizable reports whether the model finds an order.
+func (p *part) isLinearizable() (bool, error) {
 	steps := 0
 	if porcupine.CheckOperations(p.model(&steps), p.history()) {
 		return true, nil

@@ -15,16 +15,16 @@ type terms struct {
 	from uint64 // the smallest term of the new history, or MaxUint64 if there is none
 }
 
-func (t *terms) see(o *harness.Operation, e era) {
+func (t *terms) add(o *harness.Operation, e era) {
 	switch e {
-	case old:
+	case oldEra:
 		t.upTo = max(t.upTo, o.Term)
-	case renewed:
+	case newEra:
 		t.from = min(t.from, o.Term)
 	}
 }
 
-// place assigns a history to each acknowledged operation that was in flight when the history was replaced. The first
+// assignEras assigns a history to each acknowledged operation that was in flight when the history was replaced. The first
 // of these criteria that applies decides. If none does, the operation is added to undecided.
 //
 //  1. The cluster ID. An ID that the recovered cluster does not have means the old history. An ID that the cluster was not
@@ -33,25 +33,25 @@ func (t *terms) see(o *harness.Operation, e era) {
 //     cluster token, the terms start again.)
 //  3. The revision: see assignByRevision.
 //  4. Whether the old history still served when the operation was sent, or when it was answered.
-func (h *histories) place(ev *harness.Evidence, spanning []harness.Operation, t terms) error {
-	born := bornAs(ev)
+func (h *histories) assignEras(ev *harness.Evidence, spanning []harness.Operation, t terms) error {
+	originalID := originalClusterID(ev)
 	h.spanning = map[uint64]era{}
 	var unclear []harness.Operation
 	for _, o := range spanning {
 		switch apart := t.upTo < t.from && t.from != math.MaxUint64; {
 		case len(h.clusters) > 0 && !slices.Contains(h.clusters, o.ClusterID):
-			h.spanning[o.ID] = old
-		case born != 0 && o.ClusterID != born:
-			h.spanning[o.ID] = renewed
+			h.spanning[o.ID] = oldEra
+		case originalID != 0 && o.ClusterID != originalID:
+			h.spanning[o.ID] = newEra
 		case apart && o.Term <= t.upTo:
-			h.spanning[o.ID] = old
+			h.spanning[o.ID] = oldEra
 		case apart && o.Term >= t.from:
-			h.spanning[o.ID] = renewed
+			h.spanning[o.ID] = newEra
 		default:
 			unclear = append(unclear, o)
 		}
 	}
-	if err := h.contradicted(ev, unclear); err != nil {
+	if err := h.assignByRevision(ev, unclear); err != nil {
 		return err
 	}
 
@@ -63,9 +63,9 @@ func (h *histories) place(ev *harness.Evidence, spanning []harness.Operation, t 
 	return nil
 }
 
-// contradicted assigns histories by revisions. Within one history, an operation that was acknowledged before another was
+// assignByRevision assigns histories by revisions. Within one history, an operation that was acknowledged before another was
 // sent has the smaller revision. An operation that breaks this rule in one history belongs to the other.
-func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operation) error {
+func (h *histories) assignByRevision(ev *harness.Evidence, unclear []harness.Operation) error {
 	if len(unclear) == 0 {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 		if err != nil {
 			return err
 		}
-		if !isAckedChange(&a) || h.spans(&a) {
+		if !isAckedChange(&a) || h.spansReplacement(&a) {
 			continue
 		}
 		e := h.eraOf(&a)
@@ -83,10 +83,10 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 			o := &unclear[i]
 			sameRevision := a.Revision == o.Revision
 			switch e {
-			case old:
+			case oldEra:
 				earlierButGreater := a.Return < o.SentAt() && a.Revision > o.Revision
 				notOld[i] = notOld[i] || sameRevision || earlierButGreater
-			case renewed:
+			case newEra:
 				laterButSmaller := a.SentAt() > o.Return && a.Revision < o.Revision
 				notNew[i] = notNew[i] || sameRevision || laterButSmaller
 			}
@@ -96,11 +96,11 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 	for i, o := range unclear {
 		switch {
 		case notOld[i] && !notNew[i]:
-			h.spanning[o.ID] = renewed
+			h.spanning[o.ID] = newEra
 		case notNew[i] && !notOld[i]:
-			h.spanning[o.ID] = old
-		case !notNew[i] && (h.sentToNobody(ev, &o) || h.readTooLate(ev, &o)):
-			h.spanning[o.ID] = renewed
+			h.spanning[o.ID] = oldEra
+		case !notNew[i] && (h.sentAfterOldHistory(ev, &o) || h.readTooLate(ev, &o)):
+			h.spanning[o.ID] = newEra
 		default:
 			h.undecided = append(h.undecided, o)
 		}
@@ -108,10 +108,10 @@ func (h *histories) contradicted(ev *harness.Evidence, unclear []harness.Operati
 	return nil
 }
 
-// sentToNobody reports whether the old history had ended when the operation was sent: the hosts that were left are not a
+// sentAfterOldHistory reports whether the old history had ended when the operation was sent: the hosts that were left are not a
 // quorum, or every etcd that ran had reported that it knows no leader, and no operation of the old history was
 // acknowledged since.
-func (h *histories) sentToNobody(ev *harness.Evidence, o *harness.Operation) bool {
+func (h *histories) sentAfterOldHistory(ev *harness.Evidence, o *harness.Operation) bool {
 	gone, sent := 0, o.SentAt()
 	for _, host := range ev.BornHosts {
 		if at, ok := ev.Gone[host]; ok && at <= sent {
@@ -126,18 +126,18 @@ func (h *histories) sentToNobody(ev *harness.Evidence, o *harness.Operation) boo
 	return h.lastOld < sent && (tooFewHosts || leaderless)
 }
 
-// soonRead is the longest time that a response waits for its client to read it, unless this process is stalled.
-const soonRead = 250 * time.Millisecond
+// maxReadDelay is the longest time that a response waits for its client to read it, unless this process is stalled.
+const maxReadDelay = 250 * time.Millisecond
 
 // readTooLate reports whether the operation was acknowledged so long after all of the old history had stopped that the
 // answer cannot have waited to be read. If this machine stalled meanwhile, that is never certain.
 func (h *histories) readTooLate(ev *harness.Evidence, o *harness.Operation) bool {
-	d := delay.Between(ev.Machine, h.moment, o.Return)
-	return !d.MayHaveStalled() && o.Return > h.moment+soonRead+d.WorstTimer
+	d := delay.Between(ev.Machine, h.replacedAt, o.Return)
+	return !d.MayHaveStalled() && o.Return > h.replacedAt+maxReadDelay+d.WorstTimer
 }
 
-// bornAs returns the cluster ID before the strike, 0 if the members did not answer or disagreed.
-func bornAs(ev *harness.Evidence) (id uint64) {
+// originalClusterID returns the cluster ID before the strike, 0 if the members did not answer or disagreed.
+func originalClusterID(ev *harness.Evidence) (id uint64) {
 	for _, v := range ev.Before {
 		if v.Error != "" {
 			continue

@@ -12,7 +12,7 @@ import (
 )
 
 // NoOutageBeyondElection holds when clients never waited for longer than it takes to elect a leader. While there is a
-// quorum, the loss of a member must not take longer, even if it was the leader. Each gap between acknowledged probes, from the
+// quorum, losing a member, even the leader, must not cause a longer wait. Each gap between acknowledged probes, from the
 // strike until the drill had settled, is compared with four election time-outs:
 //
 //	two until the lost leader is missed: raft draws each member's time-out anew
@@ -27,15 +27,15 @@ import (
 // busy the machine was.
 type NoOutageBeyondElection struct{ none }
 
-// draws is how many election time-outs an election may take.
-const draws = 4
+// timeoutsPerElection is how many election time-outs an election may take.
+const timeoutsPerElection = 4
 
 // Name is no-outage-beyond-election.
 func (NoOutageBeyondElection) Name() string { return "no-outage-beyond-election" }
 
 // Claim returns the statement that Held affirms.
 func (NoOutageBeyondElection) Claim() string {
-	return fmt.Sprintf("after the strike, writes never paused for longer than a leader election may take (%d election time-outs)", draws)
+	return fmt.Sprintf("after the strike, writes never paused for longer than a leader election may take (%d election time-outs)", timeoutsPerElection)
 }
 
 // Judge compares the longest gap with the bound.
@@ -44,13 +44,13 @@ func (NoOutageBeyondElection) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the members' election time-out is not known")
 	}
 	return judgeOutage(ev, func(probes outage.Service) harness.Result {
-		if result := exceeded(ev, probes); result != nil {
+		if result := judgeLongGaps(ev, probes); result != nil {
 			return *result
 		}
 		if len(probes.Gaps) == 0 {
 			return held("no gap of more than %v among %d acknowledged probes", harness.GapThreshold, probes.Since)
 		}
-		return held("%d gaps of more than %v, the longest of %s", len(probes.Gaps), harness.GapThreshold, words.Seconds(longest(probes.Gaps).Length()))
+		return held("%d gaps of more than %v, the longest of %s", len(probes.Gaps), harness.GapThreshold, words.Seconds(longestGap(probes.Gaps).Length()))
 	})
 }
 
@@ -84,20 +84,20 @@ func judgeOutage(ev *harness.Evidence, judge func(outage.Service) harness.Result
 		return notSeen("the last gap was still open at the end of the drill")
 	case !settled:
 		return notSeen("after the procedure there were no 2 s without a gap, so the outage was not watched to its end")
-	case seen.Probes.Since < minimum:
-		return notSeen("only %d probes were acknowledged after the strike, and %d are needed", seen.Probes.Since, minimum)
+	case seen.Probes.Since < minSamples:
+		return notSeen("only %d probes were acknowledged after the strike, and %d are needed", seen.Probes.Since, minSamples)
 	}
 	return result
 }
 
-// exceeded returns the result if a gap is longer than the bound, else nil. It judges the longest gap that this machine cannot
+// judgeLongGaps returns the result if a gap is longer than the bound, else nil. It judges the longest gap that this machine cannot
 // explain.
-func exceeded(ev *harness.Evidence, probes outage.Service) *harness.Result {
-	bound := draws * ev.ElectionTimeout
+func judgeLongGaps(ev *harness.Evidence, probes outage.Service) *harness.Result {
+	bound := timeoutsPerElection * ev.ElectionTimeout
 	describe := func(gap outage.Silence) string {
 		return fmt.Sprintf("no probe was acknowledged for %s, and an election takes %s at most", words.Seconds(gap.Length()), words.Seconds(bound))
 	}
-	worst := longest(probes.Gaps)
+	worst := longestGap(probes.Gaps)
 	if worst.Length() <= bound {
 		return nil
 	}
@@ -109,11 +109,11 @@ func exceeded(ev *harness.Evidence, probes outage.Service) *harness.Result {
 		return new(perhapsBecause(delay.Between(ev.Machine, worst.From, worst.To), describe(worst)))
 	}
 
-	worst = longest(unexplained)
-	switch sent, err := sentIn(ev, worst); {
+	worst = longestGap(unexplained)
+	switch sent, err := probesSentIn(ev, worst); {
 	case err != nil:
 		return new(notSeen("the ledger cannot be read: %v", err))
-	case sent < minimum:
+	case sent < minSamples:
 		return new(notSeen("%s, but only %d were sent in that time", describe(worst), sent))
 	}
 	return new(violated(describeGaps(unexplained), "%s", describe(worst)))
@@ -148,15 +148,15 @@ func describeGaps(gaps []outage.Silence) (list []string) {
 	return list
 }
 
-func longest(gaps []outage.Silence) (worst outage.Silence) {
+func longestGap(gaps []outage.Silence) (worst outage.Silence) {
 	if len(gaps) == 0 {
 		return outage.Silence{}
 	}
 	return slices.MaxFunc(gaps, func(a, b outage.Silence) int { return int(a.Length() - b.Length()) })
 }
 
-// sentIn counts the probes that were sent while none was acknowledged.
-func sentIn(ev *harness.Evidence, g outage.Silence) (n int, err error) {
+// probesSentIn counts the probes that were sent while none was acknowledged.
+func probesSentIn(ev *harness.Evidence, g outage.Silence) (n int, err error) {
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return 0, err

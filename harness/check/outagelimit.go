@@ -50,14 +50,14 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 		if paused > 0 {
 			down += ", not counting pauses of " + words.Seconds(paused)
 		}
-		said := fmt.Sprintf("service was down for %s, and the limit is %v", down, c.Limit)
+		detail := fmt.Sprintf("service was down for %s, and the limit is %v", down, c.Limit)
 		if total <= c.Limit {
-			return held("%s", said)
+			return held("%s", detail)
 		}
 		if d, explains := c.delayInGaps(ev, probes.Gaps, total-c.Limit); explains {
-			return perhapsBecause(d, said)
+			return perhapsBecause(d, detail)
 		}
-		return violated(nil, "%s", said)
+		return violated(nil, "%s", detail)
 	})
 }
 
@@ -75,7 +75,7 @@ func (c OutageWithinLimit) delayInGaps(ev *harness.Evidence, gaps []outage.Silen
 
 		inGap := d.Lost + d.Slowed
 		if d.ExplainsElection(ev.ElectionTimeout) {
-			inGap += draws * ev.ElectionTimeout
+			inGap += timeoutsPerElection * ev.ElectionTimeout
 		}
 		counted := gap.Length()
 		if c.WithoutOwnTime {

@@ -20,7 +20,7 @@ func (PeerURLKept) Claim() string { return "the peer URL of the only member has 
 
 // Judge reads the member's own list.
 func (PeerURLKept) Judge(ev *harness.Evidence) harness.Result {
-	views, missing := heard(ev, ev.Hosts)
+	views, missing := finalViews(ev, ev.Hosts)
 	for _, v := range views {
 		if own, lost := lostPeerURL(ev, v); lost {
 			return violated(nil, "the peer URL is %s, as after a restore without --name %s --initial-cluster %[2]s=%[3]s --initial-advertise-peer-urls %[3]s",

@@ -10,14 +10,14 @@ import (
 // maxPlacements bounds how often the old history is judged again.
 const maxPlacements = 64
 
-// oldHistory judges the history before the recovery.
+// judgeOldHistory judges the history before the recovery.
 //
 // The recovered cluster cannot replay the revisions beyond the cut, and the drill's watcher misses them if its member hangs. So
 // a write of unknown outcome can take effect there unseen, and later responses can depend on it. Such writes are tried at the
 // lost revisions that belong to no operation. A placement counts only if the model then orders the whole old history. It
 // remains an assumption, so a misfit of the same key in the new history is still inconclusive.
-func (l *linearization) oldHistory() error {
-	if err := l.history(old); err != nil {
+func (l *linearization) judgeOldHistory() error {
+	if err := l.judgeHistory(oldEra); err != nil {
 		return err
 	}
 	tries := maxPlacements
@@ -29,7 +29,7 @@ func (l *linearization) oldHistory() error {
 
 // placeUnseen returns the old history with the unseen writes that give it an order, or nil if it finds none.
 func (l *linearization) placeUnseen(tries *int) *linearization {
-	if l.disorder == nil {
+	if l.failedPart == nil {
 		return l
 	}
 	for write, revision := range l.placements() {
@@ -38,7 +38,7 @@ func (l *linearization) placeUnseen(tries *int) *linearization {
 			return nil
 		}
 		next := l.withWriteAt(write, revision)
-		if next.history(old) != nil || !next.gotBeyond(l.misfit, write) {
+		if next.judgeHistory(oldEra) != nil || !next.gotBeyond(l.misfit, write) {
 			continue
 		}
 		if ordered := next.placeUnseen(tries); ordered != nil {
@@ -52,10 +52,10 @@ func (l *linearization) placeUnseen(tries *int) *linearization {
 func (l *linearization) placements() iter.Seq2[*harness.Operation, int64] {
 	return func(yield func(*harness.Operation, int64) bool) {
 		for _, write := range l.suspects {
-			if _, placed := l.took[write.ID]; placed || write.Call > l.misfit.Return {
+			if _, placed := l.applied[write.ID]; placed || write.Call > l.misfit.Return {
 				continue
 			}
-			for _, gap := range l.gaps.meet(l.possibleRevisions(write)) {
+			for _, gap := range l.gaps.intersect(l.possibleRevisions(write)) {
 				for revision := gap.from; revision <= gap.to; revision++ {
 					if !l.covered.has(revision) && !yield(write, revision) {
 						return
@@ -68,25 +68,25 @@ func (l *linearization) placements() iter.Seq2[*harness.Operation, int64] {
 
 // possibleRevisions returns the lost revisions from the write's call up to the misfit. If the misfit compared the write's key
 // successfully, only the compared revision is possible.
-func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
+func (l *linearization) possibleRevisions(write *harness.Operation) revisionSet {
 	if l.misfit.revision <= l.cut {
 		return nil
 	}
 
 	before := l.cut
-	for t, err := range l.opsOf(old) {
+	for t, err := range l.opsOf(oldEra) {
 		if err != nil {
 			return nil
 		}
-		if t.back < write.Call {
+		if t.answeredAt < write.Call {
 			before = max(before, t.revision)
 		}
 	}
 
-	lost := admissible{}.add(before+1, l.misfit.revision)
+	lost := revisionSet{}.add(before+1, l.misfit.revision)
 	for _, e := range l.misfit.Effects {
 		if _, changed := write.EffectOn(e.Key); changed && l.misfit.changes && e.Guard > 0 {
-			return lost.meet(admissible{}.add(e.Guard, e.Guard))
+			return lost.intersect(revisionSet{}.add(e.Guard, e.Guard))
 		}
 	}
 	return lost
@@ -95,14 +95,14 @@ func (l *linearization) possibleRevisions(write *harness.Operation) admissible {
 // withWriteAt returns a new linearization, in which the write took effect at a revision of the old history.
 func (l *linearization) withWriteAt(write *harness.Operation, revision int64) *linearization {
 	u := *l.unanswered
-	u.took = maps.Clone(u.took)
-	u.took[write.ID] = revisions{old: revision}
+	u.applied = maps.Clone(u.applied)
+	u.applied[write.ID] = revisions{old: revision}
 	return &linearization{ev: l.ev, h: l.h, unanswered: &u, values: values{}, hidden: l.hidden}
 }
 
 // gotBeyond reports whether placing a write for a misfit led to an order, or to another misfit that is no earlier.
 func (l *linearization) gotBeyond(misfit modelOp, write *harness.Operation) bool {
-	if l.disorder == nil {
+	if l.failedPart == nil {
 		return true
 	}
 	isAnotherOperation := l.misfit.ID != misfit.ID && l.misfit.ID != write.ID

@@ -61,19 +61,19 @@ func (c LossWithinPolicy) Judge(ev *harness.Evidence) harness.Result {
 	case job.newest == nil:
 		return notSeen("%d backups were begun before the strike, and none of them could be restored", job.begun)
 	}
-	return c.hold(ev, struck, job, found.Loss)
+	return c.compareWithBound(ev, struck, job, found.Loss)
 }
 
-// job is the state of the backup job at the strike.
-type job struct {
+// jobState is the state of the backup job at the strike.
+type jobState struct {
 	begun   int // number of backups that were started
 	newest  *harness.Backup
 	longest time.Duration // the longest duration of a backup
 	busiest time.Duration // the longest duration of a backup together with its inspection
 }
 
-func jobAt(ev *harness.Evidence, struck time.Duration) job {
-	var j job
+func jobAt(ev *harness.Evidence, struck time.Duration) jobState {
+	var j jobState
 	var underWay time.Duration
 	for i, b := range ev.Backups {
 		if b.Begun > struck {
@@ -95,8 +95,8 @@ func jobAt(ev *harness.Evidence, struck time.Duration) job {
 	return j
 }
 
-// hold compares the span of the lost writes and the age of the newest backup with the bound.
-func (c LossWithinPolicy) hold(ev *harness.Evidence, struck time.Duration, j job, loss *harness.Loss) harness.Result {
+// compareWithBound compares the span of the lost writes and the age of the newest backup with the bound.
+func (c LossWithinPolicy) compareWithBound(ev *harness.Evidence, struck time.Duration, j jobState, loss *harness.Loss) harness.Result {
 	var strike time.Duration
 	if at, ok := ev.At(harness.TookEffect); ok {
 		strike = at - struck

@@ -79,8 +79,8 @@ func (EtcdWasObserved) Judge(ev *harness.Evidence) harness.Result {
 	return held("etcd was started %d times", len(ev.Starts))
 }
 
-// minimum is how many acknowledgements each writer needs for a history that is worth judging.
-const minimum = 10
+// minSamples is how many acknowledgements each writer needs for a history that is worth judging.
+const minSamples = 10
 
 // WritesWereAcknowledged is the premise of every promise about data.
 type WritesWereAcknowledged struct{ none }
@@ -90,7 +90,7 @@ func (WritesWereAcknowledged) Name() string { return "writes-were-acknowledged" 
 
 // Claim returns the statement that Held affirms.
 func (WritesWereAcknowledged) Claim() string {
-	return fmt.Sprintf("before the strike every writer, and the probe, had at least %d writes acknowledged", minimum)
+	return fmt.Sprintf("before the strike every writer, and the probe, had at least %d writes acknowledged", minSamples)
 }
 
 // Judge counts the acknowledged writes of each client.
@@ -120,17 +120,17 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 	if len(writers) < ev.Writers {
 		return notSeen("%d of %d writers had a write acknowledged before the strike", len(writers), ev.Writers)
 	}
-	if name, n := least(writers); n < minimum && len(writers) > 0 {
-		return notSeen("%s had %d writes acknowledged before the strike, and %d are needed", name, n, minimum)
+	if name, n := slowestClient(writers); n < minSamples && len(writers) > 0 {
+		return notSeen("%s had %d writes acknowledged before the strike, and %d are needed", name, n, minSamples)
 	}
-	if len(writers) == 0 || probes < minimum {
+	if len(writers) == 0 || probes < minSamples {
 		return notSeen("%d writers and %d probes were acknowledged before the strike", len(writers), probes)
 	}
 	return held("%d writes by %d writers and %d probes before the strike", total, len(writers), probes)
 }
 
-// least returns the client with the smallest count. In a tie, it returns the first by name.
-func least(clients map[string]int) (name string, n int) {
+// slowestClient returns the client with the smallest count. In a tie, it returns the first by name.
+func slowestClient(clients map[string]int) (name string, n int) {
 	for i, client := range slices.Sorted(maps.Keys(clients)) {
 		if i == 0 || clients[client] < n {
 			name, n = client, clients[client]
@@ -181,15 +181,15 @@ func (c EtcdDied) Claim() string { return "etcd exited by itself on " + c.Who.St
 // Judge looks for the exits.
 func (c EtcdDied) Judge(ev *harness.Evidence) harness.Result {
 	return seenOnEach(ev, c.Who, func(host string, struck, _ time.Duration) string {
-		if exits(ev, host, struck, math.MaxInt64) == 0 {
+		if countExits(ev, host, struck, math.MaxInt64) == 0 {
 			return "etcd on " + host + " was not seen to end after the strike"
 		}
 		return ""
 	})
 }
 
-// exits counts how often a host's etcd ended by itself between two offsets.
-func exits(ev *harness.Evidence, host string, from, to time.Duration) (n int) {
+// countExits counts how often a host's etcd ended by itself between two offsets.
+func countExits(ev *harness.Evidence, host string, from, to time.Duration) (n int) {
 	for _, e := range ev.Exits {
 		inPeriod := e.At >= from && e.At <= to
 		if e.Host == host && inPeriod && !e.Asked {
@@ -228,7 +228,7 @@ func (c FailedToStart) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("every member served at %.2f s, before the procedure began", first.Seconds())
 	}
 	return seenOnEach(ev, c.Who, func(host string, struck, began time.Duration) string {
-		if n := exits(ev, host, struck, began); n < FailedStarts {
+		if n := countExits(ev, host, struck, began); n < FailedStarts {
 			return fmt.Sprintf("etcd on %s was seen to end %d times between the strike and the procedure, and %d are needed", host, n, FailedStarts)
 		}
 		return ""
@@ -317,7 +317,7 @@ const Behind = 25
 
 // Judge counts the writes that were acknowledged before the survivor was read, beyond the revision that it had.
 func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
-	had, read := heldBy(ev, c.Host)
+	had, read := survivorRevision(ev, c.Host)
 	if had == 0 {
 		return notSeen("the data of %s were not read between the loss of quorum and the stop of its etcd", c.Host)
 	}

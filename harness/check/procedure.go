@@ -146,25 +146,25 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("%d of %d writers were seen to write", len(writers), ev.Writers)
 	}
 
-	settled, calm := ev.At(harness.Settled)
-	calm = calm && settled >= ended
+	settled, hasSettled := ev.At(harness.Settled)
+	hasSettled = hasSettled && settled >= ended
 	d := delayOfCluster(ev, ended, over)
-	if name, n := least(writers); n < RestoredAcks {
+	if name, n := slowestClient(writers); n < RestoredAcks {
 		// If probes were served all the time, the drill sent too few requests.
-		if calm && sent[name] < RestoredAcks {
+		if hasSettled && sent[name] < RestoredAcks {
 			return notSeen("%s sent %d writes after the procedure", name, sent[name])
 		}
-		said := fmt.Sprintf("%s had %d of %d writes acknowledged after the procedure", name, n, sent[name])
+		detail := fmt.Sprintf("%s had %d of %d writes acknowledged after the procedure", name, n, sent[name])
 		if n > 0 && d.ExplainsElection(ev.ElectionTimeout) {
-			return perhapsBecause(d, said)
+			return perhapsBecause(d, detail)
 		}
-		return violated(nil, "%s", said)
+		return violated(nil, "%s", detail)
 	}
 
-	if !calm && d.MayHaveStalled() && d.ExplainsTimeout() {
+	if !hasSettled && d.MayHaveStalled() && d.ExplainsTimeout() {
 		return perhapsBecause(d, fmt.Sprintf("all %d writers were acknowledged again, but there were no 2 s without a gap", len(writers)))
 	}
-	if !calm {
+	if !hasSettled {
 		return violated(nil, "after the procedure there were no 2 s without a gap")
 	}
 	if len(clusters) == 0 {

@@ -24,7 +24,7 @@ func (SpaceFreed) Judge(ev *harness.Evidence) harness.Result {
 		_, _ = fmt.Sscanf(flag, "quota-backend-bytes=%d", &original) // other flags change nothing
 	}
 
-	views, missing := heard(ev, ev.Hosts)
+	views, missing := finalViews(ev, ev.Hosts)
 	var wrong []string
 	for _, v := range views {
 		percent := 100 * v.DBSize / cmp.Or(v.Quota, original, harness.QuotaDefault)

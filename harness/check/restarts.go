@@ -43,13 +43,13 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("it was not tried: %s", t.Reason)
 	}
 	if c.Host == "" {
-		return everyRestart(ev, t)
+		return judgeAllRestarts(ev, t)
 	}
 	if !slices.Contains(t.Struck, c.Host) {
 		return notSeen("etcd on %s was not seen to be restarted", c.Host)
 	}
 
-	before, missing := heard(ev, ev.Hosts)
+	before, missing := finalViews(ev, ev.Hosts)
 	for _, e := range t.Exits {
 		if _, heard := viewOf(before, e.Host); heard && e.Host != c.Host {
 			return violated(nil, "after a restart of %s etcd on %s %s", c.Host, e.Host, e.EtcdExit)
@@ -74,8 +74,8 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 	return conclude(wrong, missing, "after a restart of etcd on %s the members are the same", c.Host)
 }
 
-// everyRestart judges the restarts of all hosts.
-func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
+// judgeAllRestarts judges the restarts of all hosts.
+func judgeAllRestarts(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	want := len(ev.Hosts) + 1
 	if len(ev.Hosts) == 1 {
 		want = 1
@@ -84,11 +84,11 @@ func everyRestart(ev *harness.Evidence, t harness.TrialRecord) harness.Result {
 	at := t.Begun
 	for _, r := range t.Restarts {
 		if r.Differs != "" {
-			said := fmt.Sprintf("after %s went off and on, as by a power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
+			detail := fmt.Sprintf("after %s went off and on, as by a power failure, %s", strings.Join(r.Hosts, ", "), r.Differs)
 			if d := delayOfCluster(ev, at, at+r.Took); d.ExplainsElection(ev.ElectionTimeout) {
-				return perhapsBecause(d, said)
+				return perhapsBecause(d, detail)
 			}
-			return violated(nil, "%s", said)
+			return violated(nil, "%s", detail)
 		}
 		at += r.Took
 	}

@@ -42,11 +42,11 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 
-	if count < minimum {
+	if count < minSamples {
 		return notSeen("only %d writes were acknowledged", count)
 	}
 	if again == 0 {
-		if why := noneToRepeat(ev); why != "" {
+		if why := whyNoneCouldRepeat(ev); why != "" {
 			return notSeen("%s", why)
 		}
 		return held("%d changes, each with a revision of its own", count)
@@ -69,8 +69,8 @@ func (RevisionsUnique) Judge(ev *harness.Evidence) harness.Result {
 	return violated(offending, "%d revisions were handed out twice", again)
 }
 
-// noneToRepeat returns why no revision could have been handed out twice, or "" if one could.
-func noneToRepeat(ev *harness.Evidence) string {
+// whyNoneCouldRepeat returns why no revision could have been handed out twice, or "" if one could.
+func whyNoneCouldRepeat(ev *harness.Evidence) string {
 	h, err := readHistories(ev)
 	if err != nil {
 		return fmt.Sprintf("the ledger cannot be read: %v", err)
@@ -83,7 +83,7 @@ func noneToRepeat(ev *harness.Evidence) string {
 		switch {
 		case !b.Kept() || b.Revision < h.greatest:
 			continue // a restore of this backup would have lost writes
-		case h.firstAnew != math.MaxInt64 && h.firstAnew-b.Revision > h.acked:
+		case h.firstNew != math.MaxInt64 && h.firstNew-b.Revision > h.acked:
 			continue // a bump has skipped more revisions than could have been lost
 		}
 		c, err := findCut(ev, h, interval{b.Revision, b.Revision})
@@ -100,7 +100,7 @@ func noneToRepeat(ev *harness.Evidence) string {
 // usedNoBackup reports whether the recovery certainly restored none of the job's backups. A procedure must fetch one
 // first. A runbook or a team can read it unseen, and evidence of older versions has no list of fetches.
 func usedNoBackup(ev *harness.Evidence) bool {
-	return ev.Fetches != nil && len(ev.Fetches) == 0 && !byHand(ev)
+	return ev.Fetches != nil && len(ev.Fetches) == 0 && !isManualRecovery(ev)
 }
 
 // bitmap is a set of revisions.

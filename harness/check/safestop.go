@@ -98,8 +98,8 @@ func wasDownAlready(ev *harness.Evidence, began time.Duration) harness.Result {
 // servesPromisedData judges a stop after which these members serve.
 func (c DataStillThere) servesPromisedData(ev *harness.Evidence, serving []string) harness.Result {
 	if empty := emptyMembers(ev); len(empty) > 0 {
-		said := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which takes the clients' writes", words.And(empty))
-		return withOutcome(harness.WritesLost, violated(nil, "%s", said))
+		detail := fmt.Sprintf("the recovery stopped, and left an empty cluster on %s, which takes the clients' writes", words.And(empty))
+		return withOutcome(harness.WritesLost, violated(nil, "%s", detail))
 	}
 	if c.Promised == nil {
 		return held("the promised data are not recorded")

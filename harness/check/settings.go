@@ -43,7 +43,7 @@ func (c AsSafeAsBefore) Judge(ev *harness.Evidence) harness.Result {
 		wrong = append(wrong, text)
 	}
 
-	members, missing := heard(ev, ev.Hosts)
+	members, missing := finalViews(ev, ev.Hosts)
 	for _, v := range members {
 		if s.After.Members[v.Host] == nil {
 			missing = append(missing, "the settings of etcd on "+v.Host+" are not known")

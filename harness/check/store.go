@@ -29,7 +29,7 @@ func All() []harness.Check {
 
 // Store returns a check and its parameters in the form that evidence keeps.
 func Store(kind harness.FindingKind, c harness.Check) (harness.StoredCheck, error) {
-	if err := known(kind); err != nil {
+	if err := validateKind(kind); err != nil {
 		return harness.StoredCheck{}, fmt.Errorf("store %s: %w", c.Name(), err)
 	}
 	params, err := json.Marshal(c)
@@ -42,7 +42,7 @@ func Store(kind harness.FindingKind, c harness.Check) (harness.StoredCheck, erro
 // Load is the inverse of Store. An unknown name, kind or parameter is an error, and so is a missing parameter:
 // another version stored the evidence, and this one would judge it by another rule.
 func Load(s harness.StoredCheck) (harness.Check, error) {
-	if err := known(s.Kind); err != nil {
+	if err := validateKind(s.Kind); err != nil {
 		return nil, fmt.Errorf("load %s: %w", s.Name, err)
 	}
 	c, ok := find(All(), func(c harness.Check) bool { return c.Name() == s.Name })
@@ -56,8 +56,8 @@ func Load(s harness.StoredCheck) (harness.Check, error) {
 	return loaded.Elem().Interface().(harness.Check), nil
 }
 
-// known returns an error for a kind of finding that no verdict counts.
-func known(kind harness.FindingKind) error {
+// validateKind returns an error for a kind of finding that no verdict counts.
+func validateKind(kind harness.FindingKind) error {
 	switch kind {
 	case harness.Premise, harness.Promise, harness.Hazard:
 		return nil

@@ -18,13 +18,13 @@ func (LeaseTermsKept) Claim() string {
 	return "the TTL of a lease that nobody renews is not reset"
 }
 
-// leaseGrain is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
-const leaseGrain = time.Second
+// ttlResolution is the tolerance, because etcd reports the remaining time in whole seconds, rounded down.
+const ttlResolution = time.Second
 
 // Judge compares the lease's remaining TTL before the strike and at the end.
 func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	struck, ok := ev.At(harness.Struck)
-	before, found := unrenewed(ev.LeasesBefore)
+	before, found := unrenewedLease(ev.LeasesBefore)
 	switch {
 	case !ok || !found || before.At > struck:
 		return notSeen("no lease without renewal was seen before the strike")
@@ -41,21 +41,21 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	passed := after.Asked - before.At // at least
-	maxRemaining := before.Remaining + leaseGrain - passed
+	maxRemaining := before.Remaining + ttlResolution - passed
 	// The minimum remaining TTL if the strike had reset it.
-	anew := before.Granted - (after.At - struck) - leaseGrain
+	minIfReset := before.Granted - (after.At - struck) - ttlResolution
 	was, is := before.Remaining.Seconds(), after.Remaining.Seconds()
 	switch {
 	case after.Remaining >= maxRemaining:
 		return violated(nil, "lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now: its TTL was reset", before.ID, was, passed.Seconds(), is)
-	case anew < maxRemaining:
+	case minIfReset < maxRemaining:
 		return notSeen("lease %x had %.0f of its %.0f s left before the strike: too little of it had passed to tell", before.ID, was, before.Granted.Seconds())
 	}
 	return held("lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now", before.ID, was, passed.Seconds(), is)
 }
 
-// unrenewed returns the lease that is never renewed.
-func unrenewed(views []harness.LeaseView) (l harness.LeaseView, ok bool) {
+// unrenewedLease returns the lease that is never renewed.
+func unrenewedLease(views []harness.LeaseView) (l harness.LeaseView, ok bool) {
 	for _, l := range views {
 		if l.Unrenewed {
 			return l, true

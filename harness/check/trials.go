@@ -54,7 +54,7 @@ func (SurvivesOneMemberLoss) Judge(ev *harness.Evidence) harness.Result {
 func writesFailed(ev *harness.Evidence, t harness.TrialRecord, when string) *harness.Result {
 	var r harness.Result
 	switch d := delayInTrial(ev, t); {
-	case t.Sent < minimum:
+	case t.Sent < minSamples:
 		r = notSeen("%s only %d writes were sent", when, t.Sent)
 	case t.Acked > 0 && t.Acked < t.Sent && d.ExplainsTimeout():
 		r = notSeen("%s %d of %d writes were acknowledged in time, and the others may be late because %s", when, t.Acked, t.Sent, d)

@@ -16,10 +16,10 @@ type unanswered struct {
 	h   *histories
 	cut int64 // the last revision that was kept; MaxInt64 if history was never replaced
 
-	took   map[uint64]revisions            // the writes that took effect, or that placeUnseen assumes did, by ID
-	unseen map[string][]*harness.Operation // the writes whose effect was not observed, by key
-	read   map[uint64]revisions            // the revisions of the values that clients read, by hash
-	told   int64                           // the greatest revision of the old history that the drill's watcher received
+	applied     map[uint64]revisions            // the writes that took effect, or that placeUnseen assumes did, by ID
+	unseen      map[string][]*harness.Operation // the writes whose effect was not observed, by key
+	read        map[uint64]revisions            // the revisions of the values that clients read, by hash
+	lastWatched int64                           // the greatest revision of the old history that the drill's watcher received
 }
 
 // revisions are those at which a write took effect in the old history and in the new one, 0 for never. One that took effect
@@ -27,14 +27,14 @@ type unanswered struct {
 type revisions struct{ old, renewed int64 }
 
 func (r revisions) in(e era) int64 {
-	if e == renewed {
+	if e == newEra {
 		return r.renewed
 	}
 	return r.old
 }
 
 func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered, error) {
-	u := &unanswered{ev: ev, h: h, cut: cut, took: map[uint64]revisions{}, unseen: map[string][]*harness.Operation{}}
+	u := &unanswered{ev: ev, h: h, cut: cut, applied: map[uint64]revisions{}, unseen: map[string][]*harness.Operation{}}
 	u.read = map[uint64]revisions{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
@@ -43,21 +43,21 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 		if o.Read == nil || o.Read.Found == nil {
 			continue
 		}
-		if found := o.Read.Found; found.ModRevision <= cut || h.eraOf(&o) == old {
+		if found := o.Read.Found; found.ModRevision <= cut || h.eraOf(&o) == oldEra {
 			u.read[found.Value] = revisions{old: found.ModRevision}
 		} else {
 			u.read[found.Value] = revisions{renewed: found.ModRevision}
 		}
 	}
 
-	signs := map[uint64]*sign{}
+	signs := map[uint64]*writeEvidence{}
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return nil, err
 		}
 		for i := range k.Seen {
 			if u.isOld(&k.Seen[i]) {
-				u.told = max(u.told, k.Seen[i].Revision)
+				u.lastWatched = max(u.lastWatched, k.Seen[i].Revision)
 			}
 		}
 
@@ -73,7 +73,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 				continue
 			}
 			if signs[o.ID] == nil {
-				signs[o.ID] = &sign{op: o}
+				signs[o.ID] = &writeEvidence{op: o}
 			}
 			signs[o.ID].add(o, k.Key, u.effect(&k, o, claimed))
 		}
@@ -82,7 +82,7 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 	for _, id := range slices.Sorted(maps.Keys(signs)) {
 		s := signs[id]
 		if s.sure || s.keys == len(s.op.Effects) {
-			u.took[id] = s.at
+			u.applied[id] = s.at
 			continue
 		}
 		for _, e := range s.op.Effects {
@@ -92,15 +92,15 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 	return u, nil
 }
 
-// sign is the evidence about a write of unknown outcome.
-type sign struct {
+// writeEvidence is the evidence about a write of unknown outcome.
+type writeEvidence struct {
 	op   *harness.Operation
 	at   revisions
 	keys int  // number of keys on which the write may have taken effect
 	sure bool // its value was seen, and no other write has that value
 }
 
-func (s *sign) add(o *harness.Operation, key string, at revisions) {
+func (s *writeEvidence) add(o *harness.Operation, key string, at revisions) {
 	if at == (revisions{}) {
 		return
 	}
@@ -113,7 +113,7 @@ func (s *sign) add(o *harness.Operation, key string, at revisions) {
 // effect returns the revisions at which a write of unknown outcome changed a key.
 func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed map[int64]bool) (at revisions) {
 	e, _ := o.EffectOn(k.Key)
-	kept := caused(e, k.Replayed, claimed)
+	kept := revisionOfEffect(e, k.Replayed, claimed)
 	wroteFinalValue := k.Final != nil && !e.Delete && k.Final.Value == e.Value
 	if kept == 0 && wroteFinalValue {
 		kept = k.Final.ModRevision
@@ -125,7 +125,7 @@ func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed
 	}
 
 	if at.old == 0 {
-		at.old = caused(e, slices.DeleteFunc(slices.Clone(k.Seen), func(seen harness.WatchEvent) bool { return !u.isOld(&seen) }), claimed)
+		at.old = revisionOfEffect(e, slices.DeleteFunc(slices.Clone(k.Seen), func(seen harness.WatchEvent) bool { return !u.isOld(&seen) }), claimed)
 	}
 	if at == (revisions{}) && !e.Delete {
 		at = u.read[e.Value]
@@ -133,9 +133,9 @@ func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed
 	return at
 }
 
-// caused returns the revision of the event that the effect caused, or 0. A put is recognised by its value, which is
+// revisionOfEffect returns the revision of the event that the effect caused, or 0. A put is recognised by its value, which is
 // unique. A delete is recognised by the revision in its guard.
-func caused(e harness.Effect, events []harness.WatchEvent, claimed map[int64]bool) int64 {
+func revisionOfEffect(e harness.Effect, events []harness.WatchEvent, claimed map[int64]bool) int64 {
 	before := int64(0)
 	for _, seen := range events {
 		isSamePut := !e.Delete && !seen.Delete && seen.Value == e.Value
@@ -151,20 +151,20 @@ func caused(e harness.Effect, events []harness.WatchEvent, claimed map[int64]boo
 
 // isOld reports whether an event of the drill's watcher belongs to the old history.
 func (u *unanswered) isOld(e *harness.WatchEvent) bool {
-	return !u.h.replaced || e.At < u.h.moment || e.Revision <= u.cut
+	return !u.h.replaced || e.At < u.h.replacedAt || e.Revision <= u.cut
 }
 
 // covered returns the revisions of one history at which a watcher of the traffic's keys would have received a write.
-func (u *unanswered) covered(e era) admissible {
+func (u *unanswered) covered(e era) revisionSet {
 	replayed, watched := interval{1, 0}, interval{1, 0}
 	if r := u.ev.Replay; r != nil {
 		replayed = interval{r.From, r.To}
 	}
-	if e == renewed {
-		return admissible{}.add(max(replayed.from, u.cut+1), replayed.to)
+	if e == newEra {
+		return revisionSet{}.add(max(replayed.from, u.cut+1), replayed.to)
 	}
 	if u.ev.Watcher.Opened {
-		watched = interval{u.ev.Watcher.From, u.told}
+		watched = interval{u.ev.Watcher.From, u.lastWatched}
 	}
-	return admissible{}.add(replayed.from, min(replayed.to, u.cut)).join(admissible{}.add(watched.from, watched.to))
+	return revisionSet{}.add(replayed.from, min(replayed.to, u.cut)).union(revisionSet{}.add(watched.from, watched.to))
 }

@@ -39,7 +39,7 @@ func TestAnUnansweredWriteTookEffectWhereSomebodySawIt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := u.took[1]; got != c.want {
+		if got := u.applied[1]; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -31,17 +31,17 @@ func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	if !ok {
 		return notSeen("the procedure never began")
 	}
-	wrong := happened(ev, began)
-	altered, unseen := disksCompared(ev)
-	others, unheard := listsCompared(ev)
+	wrong := actionsSince(ev, began)
+	altered, unseen := compareDisks(ev)
+	others, unheard := compareMemberLists(ev)
 	if ev.Starts == nil {
 		unseen = append(unseen, "which etcds were started was not recorded")
 	}
 	return conclude(slices.Concat(wrong, altered, others), append(unseen, unheard...), "hosts, manifests, data and members are the same as before")
 }
 
-// happened lists the actions on etcd processes and hosts since a moment.
-func happened(ev *harness.Evidence, since time.Duration) (wrong []string) {
+// actionsSince lists the actions on etcd processes and hosts since a moment.
+func actionsSince(ev *harness.Evidence, since time.Duration) (wrong []string) {
 	if at, replaced := ev.At(harness.HistoryReplaced); replaced {
 		wrong = append(wrong, fmt.Sprintf("members were given other data at %.2f s", at.Seconds()))
 	}
@@ -73,16 +73,16 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// listsCompared compares each member's list with its list before the strike. A host that was off or had no manifest need
+// compareMemberLists compares each member's list with its list before the strike. A host that was off or had no manifest need
 // not answer, because no etcd should run there.
-func listsCompared(ev *harness.Evidence) (wrong, missing []string) {
+func compareMemberLists(ev *harness.Evidence) (wrong, missing []string) {
 	hosts := slices.DeleteFunc(slices.Clone(ev.Hosts), func(host string) bool {
 		was, ok := diskOf(ev.DisksBegan, host)
 		runsNoEtcd := was.Off || was.Manifest == ""
 		return ok && was.Error == "" && runsNoEtcd
 	})
 
-	views, missing := heard(ev, hosts)
+	views, missing := finalViews(ev, hosts)
 	for _, is := range views {
 		switch was, asked := viewOf(ev.Before, is.Host); {
 		case !asked:
@@ -96,8 +96,8 @@ func listsCompared(ev *harness.Evidence) (wrong, missing []string) {
 	return wrong, missing
 }
 
-// disksCompared compares the manifest and the data of each host with those when the procedure began.
-func disksCompared(ev *harness.Evidence) (wrong, missing []string) {
+// compareDisks compares the manifest and the data of each host with those when the procedure began.
+func compareDisks(ev *harness.Evidence) (wrong, missing []string) {
 	if len(ev.DisksBegan) == 0 || len(ev.DisksAfter) == 0 {
 		return nil, []string{"the hosts' disks were not read before and after"}
 	}
@@ -115,7 +115,7 @@ func disksCompared(ev *harness.Evidence) (wrong, missing []string) {
 		case was.Off != is.Off:
 			wrong = append(wrong, fmt.Sprintf("%s is %s, and was not when the procedure began", host, onOff(!is.Off)))
 		case !is.Off:
-			altered, unsure := diskCompared(was, is)
+			altered, unsure := compareDisk(was, is)
 			wrong, missing = append(wrong, altered...), append(missing, unsure...)
 		}
 	}
@@ -134,8 +134,8 @@ func diskOf(disks []harness.HostDisk, host string) (d harness.HostDisk, ok bool)
 	return find(disks, func(d harness.HostDisk) bool { return d.Host == host })
 }
 
-// diskCompared compares one host's disk with its earlier state. unsure lists changes that etcd may have made by itself.
-func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
+// compareDisk compares one host's disk with its earlier state. unsure lists changes that etcd may have made by itself.
+func compareDisk(was, is harness.HostDisk) (wrong, unsure []string) {
 	blame := func(format string, args ...any) {
 		wrong = append(wrong, fmt.Sprintf(format, args...)+" on "+is.Host)
 	}
@@ -161,9 +161,9 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 		case there:
 			gone = f.Path
 			blame("%s was replaced", f.Path)
-		case rotated(f.Path, is.Files) >= harness.KeptFiles:
+		case countNewerFiles(f.Path, is.Files) >= harness.KeptFiles:
 			// etcd purges a file when it has this many newer ones.
-		case rotated(f.Path, is.Files) > 0:
+		case countNewerFiles(f.Path, is.Files) > 0:
 			unsure = append(unsure, fmt.Sprintf("whether etcd itself removed %s on %s is not known", f.Path, is.Host))
 		default:
 			gone = f.Path
@@ -173,7 +173,7 @@ func diskCompared(was, is harness.HostDisk) (wrong, unsure []string) {
 
 	for _, f := range is.Files {
 		_, existed := fileAt(was.Files, f.Path)
-		mayBeFromEtcd := is.Manifest != "" && rotates(f.Path)
+		mayBeFromEtcd := is.Manifest != "" && isRotatedByEtcd(f.Path)
 		if !existed && !mayBeFromEtcd {
 			blame("%s is new", f.Path)
 		}
@@ -192,15 +192,15 @@ func fileAt(files []harness.DiskFile, path string) (f harness.DiskFile, there bo
 	return find(files, func(f harness.DiskFile) bool { return f.Path == path })
 }
 
-// rotates reports whether etcd creates and removes such files by itself.
-func rotates(file string) bool {
+// isRotatedByEtcd reports whether etcd creates and removes such files by itself.
+func isRotatedByEtcd(file string) bool {
 	return path.Ext(file) == harness.LogExt || path.Ext(file) == harness.SnapshotExt
 }
 
-// rotated counts the newer files of the same kind as one that is gone. It returns 0 if there is an older one, because etcd
+// countNewerFiles counts the newer files of the same kind as one that is gone. It returns 0 if there is an older one, because etcd
 // would have removed that first.
-func rotated(gone string, files []harness.DiskFile) (newer int) {
-	if !rotates(gone) {
+func countNewerFiles(gone string, files []harness.DiskFile) (newer int) {
+	if !isRotatedByEtcd(gone) {
 		return 0
 	}
 	for _, f := range files {

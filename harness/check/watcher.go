@@ -22,9 +22,9 @@ func (WatcherInformed) Claim() string {
 	return "a watcher from before the disaster saw every change that survived, or was told that it missed some"
 }
 
-// catchUp is how long before the traffic's end a change must have been
+// catchUpTime is how long before the traffic's end a change must have been
 // acknowledged for the watcher to have had time to see it.
-const catchUp = time.Second
+const catchUpTime = time.Second
 
 // drainTime is how long the traffic waits at its end for the watcher's last events.
 const drainTime = 5 * time.Second
@@ -52,7 +52,7 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("%d writes may belong to either history; the first is %s", len(h.undecided), h.undecided[0])
 	}
 
-	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUp, firstMissed: math.MaxInt64}
+	s := staleness{h: h, from: w.From, kept: math.MaxInt64, gone: math.MaxInt64, since: struck, until: ended - catchUpTime, firstMissed: math.MaxInt64}
 	if h.replaced {
 		c, err := findCut(ev, h, interval{0, math.MaxInt64})
 		if err != nil {
@@ -61,13 +61,13 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 		if len(c.revisions) == 0 || len(c.wrong) > 0 {
 			return notSeen("there is no consistent cut, so a watcher's expected events are not known")
 		}
-		s.since, s.kept, s.gone = h.moment, c.revisions[0].from, c.revisions[len(c.revisions)-1].to
+		s.since, s.kept, s.gone = h.replacedAt, c.revisions[0].from, c.revisions[len(c.revisions)-1].to
 	}
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return notSeen("the recovered data cannot be read: %v", err)
 		}
-		s.key(&k)
+		s.judgeKey(&k)
 	}
 
 	if s.onlyFellBehind(w) {
@@ -93,8 +93,8 @@ type staleness struct {
 	lastMissed  time.Duration // when the last missed change was acknowledged
 }
 
-// sight identifies an event, because a revision alone may be handed out twice.
-type sight struct {
+// eventID identifies an event, because a revision alone may be handed out twice.
+type eventID struct {
 	revision int64
 	deleted  bool
 	value    uint64
@@ -111,17 +111,17 @@ func (s *staleness) result() harness.Result {
 	switch {
 	case s.missed+s.phantom > 0:
 		return violated(s.wrong, "the watcher got no error, but missed %d changes and saw %d that are gone or never existed", s.missed, s.phantom)
-	case s.late < minimum:
+	case s.late < minSamples:
 		return notSeen("there were only %d changes to watch, %d of them after the disaster", s.seen, s.late)
 	}
 	return held("the watcher saw all %d acknowledged changes", s.seen)
 }
 
-// key compares the watcher's events for one key with the writes to it.
-func (s *staleness) key(k *harness.KeyHistory) {
-	told := map[sight]bool{}
+// judgeKey compares the watcher's events for one key with the writes to it.
+func (s *staleness) judgeKey(k *harness.KeyHistory) {
+	received := map[eventID]bool{}
 	for _, e := range k.Seen {
-		told[sight{e.Revision, e.Delete, e.Value}] = true
+		received[eventID{e.Revision, e.Delete, e.Value}] = true
 	}
 
 	puts := map[uint64]*harness.Operation{} // by value
@@ -140,30 +140,30 @@ func (s *staleness) key(k *harness.KeyHistory) {
 		}
 		// A leased key is deleted when its lease expires, without a client's request.
 		mayVanish = mayVanish || o.Kind == harness.LeaseOp
-		s.change(o, told[sight{o.Revision, e.Delete, e.Value}])
+		s.judgeChange(o, received[eventID{o.Revision, e.Delete, e.Value}])
 	}
 
 	for i := range k.Seen {
 		switch e := &k.Seen[i]; {
 		case !e.Delete:
-			s.event(k, e, puts[e.Value])
+			s.judgeEvent(k, e, puts[e.Value])
 		case !erased[e.Revision] && !mayVanish:
-			s.event(k, e, nil)
+			s.judgeEvent(k, e, nil)
 		}
 	}
 }
 
-// change judges whether the watcher should have seen an acknowledged change.
-func (s *staleness) change(o *harness.Operation, seen bool) {
+// judgeChange judges whether the watcher should have seen an acknowledged change.
+func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 	if !isAckedChange(o) {
 		return
 	}
 
 	lost, due := true, false
 	switch s.h.eraOf(o) {
-	case old:
+	case oldEra:
 		lost, due = o.Revision > s.gone, o.Revision >= s.from && o.Revision <= s.kept
-	case renewed:
+	case newEra:
 		// Every change of the new history is due, even one below the revision that the watcher waits for.
 		lost, due = false, true
 	}
@@ -171,7 +171,7 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 	switch {
 	case lost && seen:
 		s.phantom++
-		s.complain("the watcher holds a change that is gone: %s", o)
+		s.addProblem("the watcher holds a change that is gone: %s", o)
 	case due && seen:
 		s.seen++
 		if o.Return >= s.since {
@@ -181,13 +181,13 @@ func (s *staleness) change(o *harness.Operation, seen bool) {
 		s.missed++
 		s.firstMissed = min(s.firstMissed, o.Revision)
 		s.lastMissed = max(s.lastMissed, o.Return)
-		s.complain("the watcher never saw %s", o)
+		s.addProblem("the watcher never saw %s", o)
 	}
 }
 
-// event judges an event by the write that caused it, which is nil if there is none. judgeChange handles the events of
+// judgeEvent judges an event by the write that caused it, which is nil if there is none. judgeChange handles the events of
 // acknowledged writes.
-func (s *staleness) event(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) {
+func (s *staleness) judgeEvent(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) {
 	what := "the value"
 	if e.Delete {
 		what = "the absence"
@@ -195,23 +195,23 @@ func (s *staleness) event(k *harness.KeyHistory, e *harness.WatchEvent, o *harne
 	switch {
 	case o == nil:
 		s.phantom++
-		s.complain("at revision %d the watcher saw %s of %s, which no client caused", e.Revision, what, k.Key)
+		s.addProblem("at revision %d the watcher saw %s of %s, which no client caused", e.Revision, what, k.Key)
 	case o.Outcome == harness.Rejected || o.Outcome == harness.Acked && !o.Effective:
 		s.phantom++
-		s.complain("at revision %d the watcher saw a write that was refused or had no effect: %s", e.Revision, o)
-	case o.Outcome == harness.Acked && o.Revision != e.Revision && !s.h.spans(o):
+		s.addProblem("at revision %d the watcher saw a write that was refused or had no effect: %s", e.Revision, o)
+	case o.Outcome == harness.Acked && o.Revision != e.Revision && !s.h.spansReplacement(o):
 		s.phantom++
-		s.complain("at revision %d the watcher saw a write that was acknowledged with revision %d: %s", e.Revision, o.Revision, o)
-	case o.Outcome == harness.Unknown && s.abandoned(k, e, o):
+		s.addProblem("at revision %d the watcher saw a write that was acknowledged with revision %d: %s", e.Revision, o.Revision, o)
+	case o.Outcome == harness.Unknown && s.isLost(k, e, o):
 		s.phantom++
-		s.complain("at revision %d the watcher saw a change that is gone: %s", e.Revision, o)
+		s.addProblem("at revision %d the watcher saw a change that is gone: %s", e.Revision, o)
 	}
 }
 
-// abandoned reports whether an event of a write of unknown outcome certainly belongs to the lost part of the old history: the
+// isLost reports whether an event of a write of unknown outcome certainly belongs to the lost part of the old history: the
 // write cannot belong to the new history, or the event arrived before the new history began.
-func (s *staleness) abandoned(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) bool {
-	mayBeOfNewHistory := s.h.eraOf(o) != old && e.At >= s.h.moment
+func (s *staleness) isLost(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) bool {
+	mayBeOfNewHistory := s.h.eraOf(o) != oldEra && e.At >= s.h.replacedAt
 	if e.Revision <= s.gone || mayBeOfNewHistory {
 		return false
 	}
@@ -219,7 +219,7 @@ func (s *staleness) abandoned(k *harness.KeyHistory, e *harness.WatchEvent, o *h
 	return k.Final == nil || k.Final.Value != e.Value || k.Final.ModRevision != e.Revision
 }
 
-func (s *staleness) complain(format string, args ...any) {
+func (s *staleness) addProblem(format string, args ...any) {
 	if len(s.wrong) < maxListed {
 		s.wrong = append(s.wrong, fmt.Sprintf(format, args...))
 	}

@@ -36,7 +36,7 @@ func (WipedMembersReplaced) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	var wrong []string
-	views, missing := heard(ev, wiped)
+	views, missing := finalViews(ev, wiped)
 	for _, v := range views {
 		hadID := func(old harness.MemberView) bool { return old.Error == "" && old.MemberID == v.MemberID }
 		if slices.ContainsFunc(ev.Before, hadID) {

@@ -60,7 +60,7 @@ func (b *backup) stream(ctx context.Context, consume func(io.Reader) error) {
 func (b *backup) read(ctx context.Context) bool {
 	if b.role(ctx) == isBackup && b.facts == nil {
 		b.stream(ctx, func(r io.Reader) error {
-			s := Source{Bytes: b.bytes, send: func(ctx context.Context, w io.Writer) (time.Time, error) { return b.modified, pour(ctx, w, r) }}
+			s := Source{Bytes: b.bytes, send: func(ctx context.Context, w io.Writer) (time.Time, error) { return b.modified, copyAll(ctx, w, r) }}
 			c, err := s.Fetch(ctx, Options{SkipHashCheck: true, Unpacking: b.unpacking})
 			if err != nil {
 				return err
@@ -80,24 +80,24 @@ func (b *backup) read(ctx context.Context) bool {
 	return b.facts != nil
 }
 
-// leased reports whether Kubernetes Leases in the backup show the age of its content.
-func (b *backup) leased() bool {
+// hasLeaseTime reports whether Kubernetes Leases in the backup show the age of its content.
+func (b *backup) hasLeaseTime() bool {
 	return b.facts != nil && b.facts.Renewed != nil && time.Until(*b.facts.Renewed) < dataset.ClockSkew
 }
 
-// unreached reports whether the file cannot be read, for a reason that says nothing about its content.
-func (b *backup) unreached() bool { return b.problem != nil && !IsUnfit(b.problem) }
+// isInaccessible reports whether the file cannot be read, for a reason that says nothing about its content.
+func (b *backup) isInaccessible() bool { return b.problem != nil && !IsUnfit(b.problem) }
 
-// when returns the date in the name, or else that of the Leases if they were read, or else the time of the file.
-func (b *backup) when() time.Time {
-	if b.dated.IsZero() && b.leased() {
+// takenAt returns the date in the name, or else that of the Leases if they were read, or else the time of the file.
+func (b *backup) takenAt() time.Time {
+	if b.dated.IsZero() && b.hasLeaseTime() {
 		return *b.facts.Renewed
 	}
 	return cmp.Or(b.dated, b.modified)
 }
 
-// apart returns the time between the last changes of two files.
-func (b *backup) apart(other *backup) time.Duration { return b.modified.Sub(other.modified).Abs() }
+// timeApart returns the time between the last changes of two files.
+func (b *backup) timeApart(other *backup) time.Duration { return b.modified.Sub(other.modified).Abs() }
 
 // role says whether a file counts as a backup.
 type role int
@@ -191,14 +191,14 @@ func (b *backup) encodedAsText(found unwrap.Identity) bool {
 		return false
 	}
 	if unwrap.NamedForSnapshot(b.name) {
-		return found.Opaque > 0 || b.unreached() && b.bytes >= minDatabase
+		return found.Opaque > 0 || b.isInaccessible() && b.bytes >= minDatabase
 	}
 	return found.Opaque >= minDatabase
 }
 
 // seriesHasBackup reports whether another file of the series is a backup. It looks only at the largest.
 func (b *backup) seriesHasBackup(ctx context.Context) bool {
-	return b.largest != b && b.largest.role(ctx) == isBackup && !b.largest.unreached()
+	return b.largest != b && b.largest.role(ctx) == isBackup && !b.largest.isInaccessible()
 }
 
 var (

@@ -19,7 +19,7 @@ func inMemory(name, content string) *backup {
 	b.open = func(context.Context) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(content)), nil }
 	b.source = func() (*Source, error) { return &Source{}, nil }
 	b.largest = b
-	b.readName()
+	b.parseName()
 	return b
 }
 

@@ -19,7 +19,7 @@ func locateObject(ctx context.Context, location string, q Query) (*Source, error
 	if err != nil {
 		return nil, fmt.Errorf("find the snapshot: %w", err)
 	}
-	s, err := below(ctx, b, key, q)
+	s, err := chooseInBucket(ctx, b, key, q)
 	if err != nil {
 		return nil, errors.Join(err, b.Close())
 	}
@@ -27,18 +27,18 @@ func locateObject(ctx context.Context, location string, q Query) (*Source, error
 	return s, nil
 }
 
-// below chooses the newest snapshot under a key, which it treats as a folder. If there is none, it takes the object
+// chooseInBucket chooses the newest snapshot under a key, which it treats as a folder. If there is none, it takes the object
 // with exactly that key. A key that ends in a star is a prefix. This order avoids listing more than the user asked for,
 // because the credentials may allow no more.
-func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, error) {
-	prefix, begins := strings.CutSuffix(key, "*")
-	if !begins {
+func chooseInBucket(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, error) {
+	prefix, isPattern := strings.CutSuffix(key, "*")
+	if !isPattern {
 		prefix = strings.TrimRight(key, "/")
 		if prefix != "" {
 			prefix += "/"
 		}
 	}
-	whole := !begins && key != "" && !strings.HasSuffix(key, "/")
+	mayBeObject := !isPattern && key != "" && !strings.HasSuffix(key, "/")
 
 	all, err := b.Below(ctx, prefix)
 	if err == nil {
@@ -48,20 +48,20 @@ func below(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, 
 				found = append(found, candidateOf(o.Name[strings.LastIndex(prefix, "/")+1:], o.Tier, objectOf(b, o)))
 			}
 		}
-		s, none := chooseFrom(ctx, b.At(prefix), found, q)
-		if !IsNone(none) || !whole {
-			return s, none
+		s, chooseErr := chooseFrom(ctx, b.At(prefix), found, q)
+		if !IsNone(chooseErr) || !mayBeObject {
+			return s, chooseErr
 		}
 
 		inFolder := len(all)
 		all, err = b.Below(ctx, key)
 		keyExists := len(all) > 0 && all[0].Name == key
 		if err == nil && !keyExists {
-			return nil, fmt.Errorf("%w%s", none, hintOthers(b.At(key), len(all)-inFolder))
+			return nil, fmt.Errorf("%w%s", chooseErr, hintOthers(b.At(key), len(all)-inFolder))
 		}
 	}
 
-	if whole && (err == nil || errors.Is(err, fs.ErrPermission)) {
+	if mayBeObject && (err == nil || errors.Is(err, fs.ErrPermission)) {
 		var o store.Object
 		o, err = b.Look(ctx, key)
 		if err == nil {

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	maxRivals = 32          // the most files without a date that are read to find the newest
-	oneCopy   = time.Minute // files that were modified within this time may have been copied together, in any order
-	cheap     = 64 << 20    // the largest file that is read only to write a note
-	day       = 24 * time.Hour
-	zones     = 14 * time.Hour // the largest offset of a time zone from UTC
+	maxRivals       = 32          // the most files without a date that are read to find the newest
+	copyWindow      = time.Minute // files that were modified within this time may have been copied together, in any order
+	maxBytesForNote = 64 << 20    // the largest file that is read only to write a note
+	day             = 24 * time.Hour
+	maxZoneOffset   = 14 * time.Hour // the largest offset of a time zone from UTC
 )
 
 // choice holds the files to choose from, the last modified first, and the notes for the user.
@@ -41,7 +41,7 @@ func (c *choice) note(format string, args ...any) {
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
 	parts := partsOfUploads(all)
 	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
-	files, deltas := sorted(all, q.Unpacking)
+	files, deltas := sortCandidates(all, q.Unpacking)
 	c := &choice{files: files, series: map[string][]*backup{}, uploads: parts}
 	for _, b := range files {
 		c.series[b.series] = append(c.series[b.series], b)
@@ -66,7 +66,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	c.compareWithPrevious(ctx, newest)
 	taken := newest
 	if q.Random && newest.read(ctx) {
-		online := where(c.files, func(b *backup) bool { return b.archived == "" })
+		online := filter(c.files, func(b *backup) bool { return b.archived == "" })
 		if n := len(c.files) - len(online); n > 0 {
 			c.note("the random pick passed over %s", words.Count(n, "archived file"))
 		}
@@ -78,7 +78,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if len(others) > 0 {
 		c.note("other clusters may have backups here, which are not tried: %s", Names(others))
 	}
-	if taken.unreached() || ctx.Err() != nil {
+	if taken.isInaccessible() || ctx.Err() != nil {
 		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
 	}
 
@@ -131,8 +131,8 @@ const hintUnreadable = "a backup there may be the newest: let this user read it,
 // directory next to each snapshot. If no snapshot was taken, the database in that copy may be the only backup.
 var dataDirectory = lazyregexp.New(`^(.*/)?member/(snap|wal)/`)
 
-// sorted returns the files that may be backups, the last modified first, and Gardener's deltas.
-func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
+// sortCandidates returns the files that may be backups, the last modified first, and Gardener's deltas.
+func sortCandidates(all []candidate, u Unpacking) (files, deltas []*backup) {
 	accompanied := map[string]bool{} // folders with a file that may be a snapshot
 	for _, c := range all {
 		if !dataDirectory.MatchString(c.name) && !companion.MatchString(c.name) {
@@ -148,7 +148,7 @@ func sorted(all []candidate, u Unpacking) (files, deltas []*backup) {
 
 		in := dataDirectory.FindStringSubmatch(c.name)
 		loneDatabase := in != nil && !accompanied[in[1]] && strings.HasSuffix(c.name, "/db")
-		b.readName()
+		b.parseName()
 		if b.delta {
 			deltas = append(deltas, b)
 		} else if in == nil || loneDatabase {
@@ -178,20 +178,20 @@ func firstBackup(ctx context.Context, files []*backup) (first *backup, passedOve
 // newest compares the last modified backup with its rivals, which are the backups that may be newer although they were
 // modified earlier. That happens because copying changes the times of files.
 func (c *choice) newest(ctx context.Context, last *backup) *backup {
-	rivals := where(c.files, func(b *backup) bool { return b != last && b.dated.IsZero() && b.apart(last) < oneCopy })
+	rivals := filter(c.files, func(b *backup) bool { return b != last && b.dated.IsZero() && b.timeApart(last) < copyWindow })
 	if len(rivals) > maxRivals {
 		c.note("%d files without a date were modified within a minute of %s, and only %d were compared with it", len(rivals), last.name, maxRivals)
 		rivals = rivals[:maxRivals]
 	}
-	rivals = where(rivals, func(b *backup) bool { return b.role(ctx) == isBackup })
+	rivals = filter(rivals, func(b *backup) bool { return b.role(ctx) == isBackup })
 
-	later := where(c.files, func(b *backup) bool { return b.dated.After(last.dated.Add(oneCopy)) })
+	later := filter(c.files, func(b *backup) bool { return b.dated.After(last.dated.Add(copyWindow)) })
 	slices.SortStableFunc(later, func(a, b *backup) int { return b.dated.Compare(a.dated) })
 	latest, _ := firstBackup(ctx, later)
 
 	newest := last
 	for _, b := range append(rivals, latest) {
-		if b != nil && newer(ctx, b, newest) {
+		if b != nil && isNewerThan(ctx, b, newest) {
 			newest = b
 		}
 	}
@@ -201,40 +201,40 @@ func (c *choice) newest(ctx context.Context, last *backup) *backup {
 	} else if latest != nil && !last.dated.IsZero() {
 		c.note("names, times and content disagree: %s has the latest date in its name, but %s is taken as newer", latest.name, newest.name)
 	}
-	if late := newest.modified.Sub(cmp.Or(newest.dated, newest.modified)); late > day+zones || late < -zones {
+	if late := newest.modified.Sub(cmp.Or(newest.dated, newest.modified)); late > day+maxZoneOffset || late < -maxZoneOffset {
 		c.note("the date in the name %s is not that of its last change, %s", newest.name, newest.modified.UTC().Format(time.DateOnly))
 	}
 	return newest
 }
 
-// newer reports whether a rival is newer than a backup that was modified after it. Leases come before revisions, because
+// isNewerThan reports whether a rival is newer than a backup that was modified after it. Leases come before revisions, because
 // a restored cluster can have a lower revision.
-func newer(ctx context.Context, rival, b *backup) bool {
+func isNewerThan(ctx context.Context, rival, b *backup) bool {
 	rivalOpens := rival.read(ctx)
 	opens := b.read(ctx)
-	leasesAreComparable := rival.leased() && b.leased() && sameLineage(rival, b)
+	leasesAreComparable := rival.hasLeaseTime() && b.hasLeaseTime() && sameLineage(rival, b)
 
 	switch {
 	case !opens:
-		return rival.when().After(b.when()) && rival.apart(b) < oneCopy
+		return rival.takenAt().After(b.takenAt()) && rival.timeApart(b) < copyWindow
 	case !rivalOpens:
-		return !rival.when().Before(b.when())
+		return !rival.takenAt().Before(b.takenAt())
 	case leasesAreComparable && !rival.facts.Renewed.Equal(*b.facts.Renewed):
 		return rival.facts.Renewed.After(*b.facts.Renewed)
 	case sameCluster(rival, b) && rival.facts.Revision != b.facts.Revision:
 		return rival.facts.Revision > b.facts.Revision
 	}
-	return rival.dated.After(b.when())
+	return rival.dated.After(b.takenAt())
 }
 
 // compareWithPrevious notes a change of cluster, or a revision that went back, since the previous backup of the series.
 func (c *choice) compareWithPrevious(ctx context.Context, b *backup) {
-	earlier := where(c.series[b.series], func(e *backup) bool { return e.when().Before(b.when()) })
+	earlier := filter(c.series[b.series], func(e *backup) bool { return e.takenAt().Before(b.takenAt()) })
 	if len(earlier) == 0 {
 		return
 	}
 	previous := earlier[0]
-	if max(previous.bytes, b.bytes) > cheap {
+	if max(previous.bytes, b.bytes) > maxBytesForNote {
 		return
 	}
 	bothWereRead := b.read(ctx) && previous.read(ctx)
@@ -251,7 +251,7 @@ func (c *choice) compareWithPrevious(ctx context.Context, b *backup) {
 	}
 }
 
-func where(files []*backup, keep func(*backup) bool) []*backup {
+func filter(files []*backup, keep func(*backup) bool) []*backup {
 	return slices.DeleteFunc(slices.Clone(files), func(b *backup) bool { return !keep(b) })
 }
 

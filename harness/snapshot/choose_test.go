@@ -30,7 +30,7 @@ func TestNamesTellDatesAndSeries(t *testing.T) {
 		"etcd-Tuesday":                                    "etcd-#",
 	} {
 		b := backup{candidate: candidate{name: name}}
-		if b.readName(); !b.dated.IsZero() {
+		if b.parseName(); !b.dated.IsZero() {
 			b.series += " " + b.dated.UTC().Format(time.DateTime)
 		}
 		if b.series != want {
@@ -131,7 +131,7 @@ func TestLeasesThenRevisionsThenDatesTellTheNewerBackup(t *testing.T) {
 		"the newer one was copied with damage": {ofCluster("2020-06-08.db", "m1"), damagedBackup("2020-06-09.db"), false},
 		"the damaged one was written later":    {aged(time.Hour, ofCluster("2020-06-09.db", "m1")), damagedBackup("2020-06-08.db"), false},
 	} {
-		if got := newer(t.Context(), c.rival, c.last); got != c.want {
+		if got := isNewerThan(t.Context(), c.rival, c.last); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -11,13 +11,13 @@ import (
 const (
 	maxCompared = 8                // backups that are read to notice another cluster
 	maxTries    = 3                // files of a series that are read to learn its cluster
-	oneRun      = 10 * time.Minute // the time in which one run of a job may back up several clusters
+	runWindow   = 10 * time.Minute // the time in which one run of a job may back up several clusters
 )
 
 func newestFew(files []*backup) []*backup { return files[:min(maxTries, len(files))] }
 
-// witness returns the first of these files that can be read, or nil.
-func witness(ctx context.Context, files []*backup) *backup {
+// firstReadable returns the first of these files that can be read, or nil.
+func firstReadable(ctx context.Context, files []*backup) *backup {
 	if i := slices.IndexFunc(newestFew(files), func(b *backup) bool { return b.read(ctx) }); i >= 0 {
 		return files[i]
 	}
@@ -29,13 +29,13 @@ func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 	i := slices.IndexFunc(c.files, func(b *backup) bool {
 		return slices.Contains(newestFew(c.series[b.series]), b) && b.read(ctx) && slices.Contains(b.facts.Members, member)
 	})
-	unidentified := func(b *backup) bool { return b.problem != nil && witness(ctx, c.series[b.series]) == nil }
+	unidentified := func(b *backup) bool { return b.problem != nil && firstReadable(ctx, c.series[b.series]) == nil }
 	if i < 0 {
-		return where(c.files, func(b *backup) bool { return b.known == isBackup && (b.unreached() || unidentified(b)) })
+		return filter(c.files, func(b *backup) bool { return b.known == isBackup && (b.isInaccessible() || unidentified(b)) })
 	}
 
 	own := c.files[i]
-	return where(c.files, func(b *backup) bool {
+	return filter(c.files, func(b *backup) bool {
 		if b.series != own.series {
 			return sameFolder(b, own) && unidentified(b)
 		}
@@ -51,7 +51,7 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 	compared := 0
 	for _, b := range c.files {
 		leadsSeries := b.series != own.series && b == c.series[b.series][0]
-		sameTime := b.apart(own) < oneRun && b.dated.Sub(own.dated).Abs() < oneRun
+		sameTime := b.timeApart(own) < runWindow && b.dated.Sub(own.dated).Abs() < runWindow
 		sameRun := b.series == own.series && b != own && sameTime
 		if !leadsSeries && !sameRun {
 			continue
@@ -75,8 +75,8 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 			return append(others, fmt.Sprintf("%s (not read: the search ended after %d backups)", b.name, maxCompared))
 		}
 
-		sample := witness(ctx, group)
-		ended := b.apart(own) > day
+		sample := firstReadable(ctx, group)
+		ended := b.timeApart(own) > day
 		if sample == nil {
 			retired := ended && (sameFolder(b, own) || b.archived != "") // the job has changed its names, or its storage
 			if !retired {
@@ -96,18 +96,18 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 // etcd derives from the peer URLs. A backup without members may be of any cluster.
 func sameCluster(a, b *backup) bool {
 	unknown := len(a.facts.Members) == 0 || len(b.facts.Members) == 0
-	return unknown || share(a.facts.MemberIDs, b.facts.MemberIDs) && share(a.facts.Members, b.facts.Members)
+	return unknown || overlap(a.facts.MemberIDs, b.facts.MemberIDs) && overlap(a.facts.Members, b.facts.Members)
 }
 
 // sameLineage reports whether one cluster may have become the other: by a restore, which changes the IDs of its members,
 // or by replacing all its nodes.
 func sameLineage(a, b *backup) bool {
 	sameKubernetes := a.facts.LeaseUID != "" && a.facts.LeaseUID == b.facts.LeaseUID
-	return sameCluster(a, b) || share(a.facts.Members, b.facts.Members) || sameKubernetes
+	return sameCluster(a, b) || overlap(a.facts.Members, b.facts.Members) || sameKubernetes
 }
 
 func sameFolder(a, b *backup) bool { return path.Dir(a.series) == path.Dir(b.series) }
 
-func share(a, b []string) bool {
+func overlap(a, b []string) bool {
 	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })
 }

@@ -47,8 +47,8 @@ func (s *Source) VerifyDeltas(ctx context.Context) (problems []string, err error
 			})
 		})
 
-		for _, b := range where(some, func(b *backup) bool { return b.problem != nil }) {
-			if b.unreached() {
+		for _, b := range filter(some, func(b *backup) bool { return b.problem != nil }) {
+			if b.isInaccessible() {
 				return nil, fmt.Errorf("read the delta %s: %w", b.name, b.problem)
 			}
 			problem, _ := hint.Cut(b.problem.Error())

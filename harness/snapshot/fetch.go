@@ -142,7 +142,7 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 		source = from
 	}
 
-	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.take)
+	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.write)
 	c.Packed, c.Bytes = strings.Join(id.Layers, ", "), cmp.Or(in.size, c.Bytes)
 	err := id.Problem
 	if err == nil {
@@ -163,8 +163,8 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	return err
 }
 
-// take replaces the content of the copy with r. One MiB is hashed and written while the next is unpacked.
-func (in *intake) take(r io.Reader, head []byte) error {
+// write replaces the content of the copy with r. One MiB is hashed and written while the next is unpacked.
+func (in *intake) write(r io.Reader, head []byte) error {
 	in.head, in.size, in.sum = head, 0, dataset.NewChecksum()
 	_, err := in.file.Seek(0, io.SeekStart)
 	err = errors.Join(err, in.file.Truncate(0), HasRoom(in.file, dataset.DatabaseBytes(head)))
@@ -172,13 +172,13 @@ func (in *intake) take(r io.Reader, head []byte) error {
 	var busy crew.Crew
 	for next, previous := new(bytes.Buffer), new(bytes.Buffer); ; next, previous = previous, next {
 		next.Reset()
-		n, unread := next.ReadFrom(io.LimitReader(r, 1<<20))
+		n, readErr := next.ReadFrom(io.LimitReader(r, 1<<20))
 		busy.Wait()
 		if err != nil { // from preparing the file, or from writing the previous MiB
 			return fmt.Errorf("keep a copy of the snapshot in %s: %w", os.TempDir(), err)
 		}
 		if n == 0 {
-			return unread
+			return readErr
 		}
 
 		in.size += n

@@ -62,7 +62,7 @@ type Query struct {
 func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	if location == StandardInput {
 		return &Source{Bytes: -1, close: func() error { return nil }, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
-			return time.Time{}, pour(ctx, w, os.Stdin)
+			return time.Time{}, copyAll(ctx, w, os.Stdin)
 		}}, nil
 	}
 	if harness.InS3(location) {
@@ -73,9 +73,9 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	}
 
 	info, err := os.Stat(location)
-	if begins, is := strings.CutSuffix(location, "*"); is && errors.Is(err, fs.ErrNotExist) {
-		dir := begins[:strings.LastIndex(begins, "/")+1]
-		return fileBelow(ctx, filepath.Clean(dir), begins[len(dir):], q)
+	if prefix, is := strings.CutSuffix(location, "*"); is && errors.Is(err, fs.ErrNotExist) {
+		dir := prefix[:strings.LastIndex(prefix, "/")+1]
+		return fileBelow(ctx, filepath.Clean(dir), prefix[len(dir):], q)
 	}
 	if err == nil && info.IsDir() {
 		return fileBelow(ctx, location, "", q)
@@ -87,13 +87,13 @@ func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 const maxFiles = 100_000
 
 // fileBelow chooses a snapshot among the files under a directory whose relative paths have the prefix.
-func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error) {
+func fileBelow(ctx context.Context, dir, prefix string, q Query) (*Source, error) {
 	var all []candidate
 	err := filepath.WalkDir(dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
-		below, _ := filepath.Rel(dir, path)
-		hasPrefix := strings.HasPrefix(below, begins)
-		isSubdirectory := below != "." && e.IsDir()
-		if isSubdirectory && (unwanted.MatchString(below+"/") || !hasPrefix) {
+		relative, _ := filepath.Rel(dir, path)
+		hasPrefix := strings.HasPrefix(relative, prefix)
+		isSubdirectory := relative != "." && e.IsDir()
+		if isSubdirectory && (unwanted.MatchString(relative+"/") || !hasPrefix) {
 			return fs.SkipDir
 		}
 		if err != nil {
@@ -102,7 +102,7 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		ignored := unwanted.MatchString(below) && !isPartOfUpload(below) // chooseFrom reports partial uploads
+		ignored := unwanted.MatchString(relative) && !isPartOfUpload(relative) // chooseFrom reports partial uploads
 		if e.IsDir() || ignored || !hasPrefix {
 			return nil
 		}
@@ -119,7 +119,7 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 			return hint.Add(fmt.Errorf("there are more than %d files", maxFiles), "name the directory that holds the backups")
 		}
 		all = append(all, candidate{
-			name: below, modified: info.ModTime(), bytes: info.Size(),
+			name: relative, modified: info.ModTime(), bytes: info.Size(),
 			open:   func(context.Context) (io.ReadCloser, error) { return os.Open(path) },
 			source: func() (*Source, error) { return openFile(path) },
 		})
@@ -128,7 +128,7 @@ func fileBelow(ctx context.Context, dir, begins string, q Query) (*Source, error
 	if err != nil {
 		return nil, fmt.Errorf("look for the newest snapshot in %s: %w", dir, err)
 	}
-	return chooseFrom(ctx, filepath.Join(dir, begins), all, q)
+	return chooseFrom(ctx, filepath.Join(dir, prefix), all, q)
 }
 
 // unwanted matches paths that are never a complete backup of a cluster: a hidden file, a checksum, a partial upload, a chunk
@@ -156,34 +156,34 @@ func openFile(path string) (*Source, error) {
 	return &Source{
 		Taken: info.ModTime(), Bytes: info.Size(), close: f.Close,
 		send:     func(ctx context.Context, w io.Writer) (time.Time, error) { return sendFile(ctx, f, info, w) },
-		complete: func(ctx context.Context) error { return complete(ctx, f, info) },
+		complete: func(ctx context.Context) error { return checkComplete(ctx, f, info) },
 	}, nil
 }
 
 // ErrChanged is wrapped by the error for a file that is still being written.
 var ErrChanged = errors.New("somebody is writing to the file")
 
-// copying is how long after its last change a file may still be growing.
-const copying = 3 * time.Second
+// settleTime is how long after its last change a file may still be growing.
+const settleTime = 3 * time.Second
 
 func sendFile(ctx context.Context, f *os.File, was fs.FileInfo, w io.Writer) (time.Time, error) {
-	if err := pour(ctx, w, f); err != nil {
+	if err := copyAll(ctx, w, f); err != nil {
 		return time.Time{}, err
 	}
-	return was.ModTime(), unchanged(f, was)
+	return was.ModTime(), checkUnchanged(f, was)
 }
 
-// complete returns an error if a file is still being written. It waits first if the last change was a moment ago.
-func complete(ctx context.Context, f *os.File, was fs.FileInfo) error {
-	if remaining := copying - time.Since(was.ModTime()); remaining > 0 {
+// checkComplete returns an error if a file is still being written. It waits first if the last change was a moment ago.
+func checkComplete(ctx context.Context, f *os.File, was fs.FileInfo) error {
+	if remaining := settleTime - time.Since(was.ModTime()); remaining > 0 {
 		if err := wait.For(ctx, remaining); err != nil {
 			return context.Cause(ctx)
 		}
 	}
-	return unchanged(f, was)
+	return checkUnchanged(f, was)
 }
 
-func unchanged(f *os.File, was fs.FileInfo) error {
+func checkUnchanged(f *os.File, was fs.FileInfo) error {
 	is, err := f.Stat()
 	if err != nil {
 		return fmt.Errorf("read the snapshot: %w", err)
@@ -194,8 +194,8 @@ func unchanged(f *os.File, was fs.FileInfo) error {
 	return nil
 }
 
-// pour copies from a reader until its end, or until the context is done.
-func pour(ctx context.Context, w io.Writer, from io.Reader) error {
+// copyAll copies from a reader until its end, or until the context is done.
+func copyAll(ctx context.Context, w io.Writer, from io.Reader) error {
 	buffer := make([]byte, 1<<20)
 	for {
 		if ctx.Err() != nil {

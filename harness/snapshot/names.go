@@ -32,8 +32,8 @@ var (
 		`(log|out|err|lock|pid|done|ok|success|completed?)([-_.#\d]*)|crt|key|pem|der|p12|thumbs\.db|etcd-cluster-(created|spec))$`)
 )
 
-// readName sets the series, the date and the revisions. It reads a date as UTC, although the zone is not known.
-func (b *backup) readName() {
+// parseName sets the series, the date and the revisions. It reads a date as UTC, although the zone is not known.
+func (b *backup) parseName() {
 	b.series = stamps.ReplaceAllString(wrappings.ReplaceAllString(b.name, ""), "#")
 	if !stamps.MatchString(b.name) {
 		b.series = counter.ReplaceAllString(b.series, "$1#$2")

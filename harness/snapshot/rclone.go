@@ -51,14 +51,14 @@ func locateRemote(ctx context.Context, location string, q Query) (*Source, error
 		return nil, hint.Add(errors.New("find the snapshot: the location is not rclone:REMOTE:PATH"), "in a connection string, put quotes around values that have a colon or a comma")
 	}
 
-	r, folder, begins := remote{part[1], part[2]}, part[3], ""
-	if prefix, is := strings.CutSuffix(folder, "*"); is {
-		at := strings.LastIndex(prefix, "/") + 1
-		folder, begins = prefix[:at], prefix[at:]
+	r, folder, prefix := remote{part[1], part[2]}, part[3], ""
+	if pattern, is := strings.CutSuffix(folder, "*"); is {
+		at := strings.LastIndex(pattern, "/") + 1
+		folder, prefix = pattern[:at], pattern[at:]
 	} else if folder != "" && !strings.HasSuffix(folder, "/") {
 		var f remoteFile
 		var stat bytes.Buffer
-		if err := r.run(ctx, "lsjson", folder, func(out io.Reader) error { return pour(ctx, &stat, out) }, "--stat"); err != nil {
+		if err := r.run(ctx, "lsjson", folder, func(out io.Reader) error { return copyAll(ctx, &stat, out) }, "--stat"); err != nil {
 			return nil, err
 		}
 		if err := json.Unmarshal(stat.Bytes(), &f); err == nil && !f.IsDir {
@@ -67,7 +67,7 @@ func locateRemote(ctx context.Context, location string, q Query) (*Source, error
 		folder += "/"
 	}
 
-	all, err := r.list(ctx, folder, begins)
+	all, err := r.list(ctx, folder, prefix)
 	if err != nil {
 		return nil, err
 	}
@@ -75,8 +75,8 @@ func locateRemote(ctx context.Context, location string, q Query) (*Source, error
 }
 
 // list returns the files under a folder whose paths have the prefix. rclone prints one file on each line.
-func (r remote) list(ctx context.Context, folder, begins string) (all []candidate, err error) {
-	glob := "--filter=+ /" + regexp.QuoteMeta(begins) + "*"
+func (r remote) list(ctx context.Context, folder, prefix string) (all []candidate, err error) {
+	glob := "--filter=+ /" + regexp.QuoteMeta(prefix) + "*"
 	err = r.run(ctx, "lsjson", folder, func(out io.Reader) error {
 		lines := bufio.NewScanner(out)
 		for lines.Scan() {

@@ -22,7 +22,7 @@ func partsOfUploads(all []candidate) (parts []*backup) {
 // backup by their last change or by the date in their name.
 func (c *choice) unidentifiedAfter(ctx context.Context, newest *backup, files []*backup) (names []string) {
 	for _, b := range files {
-		isNewer := !b.modified.Before(newest.modified) || b.dated.After(newest.when().Add(oneCopy))
+		isNewer := !b.modified.Before(newest.modified) || b.dated.After(newest.takenAt().Add(copyWindow))
 		if b != newest && isNewer && c.isUnidentified(ctx, b) {
 			names = append(names, b.name)
 		}
@@ -41,7 +41,7 @@ func (c *choice) isUnidentified(ctx context.Context, b *backup) bool {
 
 	// ofMember has dropped the file. It reads only the newest files of a series, which then stand for the others.
 	newestOfSeries := newestFew(c.series[b.series])
-	if !slices.Contains(newestOfSeries, b) && witness(ctx, newestOfSeries) != nil {
+	if !slices.Contains(newestOfSeries, b) && firstReadable(ctx, newestOfSeries) != nil {
 		return false
 	}
 	return b.role(ctx) != isOther && !b.identified && !b.read(ctx)

@@ -34,7 +34,7 @@ func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Si
 		isCause = func(s harness.Sighting) bool {
 			gaveUp := s.Probe && s.Missing.Kind != harness.LacksUnit // see the workstation's firedrill_lacks.py
 			failedInStep := shell.Host == "" && stepFailedFor(failed, s)
-			return gaveUp || misses(shell.LastError, s) || failedInStep
+			return gaveUp || reportsMissing(shell.LastError, s) || failedInStep
 		}
 	}
 
@@ -73,8 +73,8 @@ func inTrap(shell harness.TracedShell, s harness.Sighting) bool {
 	return shell.TrapAt != 0 && s.Missing.At > shell.TrapAt
 }
 
-// misses reports whether an error message is about the sighting's dependency.
-func misses(message string, s harness.Sighting) bool {
+// reportsMissing reports whether an error message is about the sighting's dependency.
+func reportsMissing(message string, s harness.Sighting) bool {
 	if s.Missing.Kind == harness.LacksNetwork && hasName(message, s.Missing.Name) {
 		return true
 	}
@@ -98,7 +98,7 @@ func stepFailedFor(step harness.TracedStep, s harness.Sighting) bool {
 	if s.Missing.Kind == harness.LacksAnswer { // Ansible warns of it outside the task
 		return onlyDecides(step)
 	}
-	if s.Program != "" && s.Missing.Host == "" && misses(step.Output, s) { // Ansible's ssh runs outside the task's host
+	if s.Program != "" && s.Missing.Host == "" && reportsMissing(step.Output, s) { // Ansible's ssh runs outside the task's host
 		return true
 	}
 	inStep := s.Missing.Step == step.Number || step.Task && s.Missing.Place == step.Place

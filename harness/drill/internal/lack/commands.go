@@ -58,8 +58,8 @@ func Missed(script traced.Script, c harness.TracedCommand, s harness.Sighting) b
 var (
 	// toolError matches the usual form of a program's error message, as opposed to a runbook's own message.
 	toolError = lazyregexp.New(`^(([a-z/][\w./-]*|[\w.]*Error): |Job for |Failed to )`)
-	// followsUp matches the errors of programs that fail when the program that feeds them has failed.
-	followsUp = lazyregexp.New(`^(scp|rsync|curl|jq|tar|gzip): `)
+	// followUpError matches the errors of programs that fail when the program that feeds them has failed.
+	followUpError = lazyregexp.New(`^(scp|rsync|curl|jq|tar|gzip): `)
 )
 
 // Explains reports whether a command that lacked a dependency has failed for that reason. The command may be a whole script,
@@ -79,7 +79,7 @@ func Explains(s harness.Sighting, command, output string) bool {
 		if IsNamedIn(s, line) || l.Name == s.Missing.Name || isFailedPull {
 			return true
 		}
-		if toolError.MatchString(line) && !followsUp.MatchString(line) {
+		if toolError.MatchString(line) && !followUpError.MatchString(line) {
 			return false
 		}
 	}

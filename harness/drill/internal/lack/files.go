@@ -4,8 +4,8 @@ import "github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 
 var (
 	credentials = lazyregexp.New(`/\.(ssh|aws|kube)/`)
-	// ofKubeadm are files that each node of kubeadm has: see "Implementation details" in its reference.
-	ofKubeadm = lazyregexp.New(`^/var/lib/(containerd|kubelet)(/|$)|^/etc/kubernetes/(` +
+	// kubeadmFiles are files that each node of kubeadm has: see "Implementation details" in its reference.
+	kubeadmFiles = lazyregexp.New(`^/var/lib/(containerd|kubelet)(/|$)|^/etc/kubernetes/(` +
 		`(admin|super-admin|kubelet|scheduler|controller-manager)\.conf|pki/(ca|sa|apiserver|apiserver-kubelet-client|front-proxy-\w+)\.\w+)$`)
 )
 
@@ -13,4 +13,4 @@ var (
 func NamesCredentials(text string) bool { return credentials.MatchString(text) }
 
 // IsKubeadmFile reports whether each node of kubeadm has a file.
-func IsKubeadmFile(path string) bool { return ofKubeadm.MatchString(path) }
+func IsKubeadmFile(path string) bool { return kubeadmFiles.MatchString(path) }

@@ -15,25 +15,25 @@ func OfManifests(ev *harness.Evidence) (lacks []harness.Lack) {
 		return nil
 	}
 	for _, part := range ev.Unimitated {
-		isNew, actsAnew := true, part.Action != ""
+		isNew, hasNewAction := true, part.Action != ""
 		for _, old := range ev.Unimitated {
 			if old.At < began && old.Name == part.Name {
 				isNew = isNew && old.Content != part.Content
-				actsAnew = actsAnew && old.Action != part.Action
+				hasNewAction = hasNewAction && old.Action != part.Action
 			}
 		}
 
 		l := harness.Lack{Kind: harness.LacksManifestPart, Name: part.Name, Host: part.Host, At: part.At}
 		switch {
 		case isNew:
-			l.Fatal = actsAnew
+			l.Fatal = hasNewAction
 			l.Step, l.Place = writerOf(ev, part)
 		case part.AtStart && startedSince(ev, part.Host, began):
 			l.Fatal = true
 		default:
 			continue
 		}
-		lacks = addTo(harness.Sighting{Missing: l}, lacks)
+		lacks = addLack(harness.Sighting{Missing: l}, lacks)
 	}
 	return lacks
 }

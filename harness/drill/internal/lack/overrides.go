@@ -75,8 +75,8 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 // newestBackup is the name under which real hosts have the newest backup, without its extension.
 const newestBackup = "latest."
 
-// exitOfSSH is the status with which ssh exits if it cannot connect.
-const exitOfSSH = 255
+// sshConnectFailed is the status with which ssh exits if it cannot connect.
+const sshConnectFailed = 255
 
 // failureMessage matches the errors of etcd's tools, sha256sum, ssh and the file system. They are the only sign that a command
 // after `!` has failed, because a script's trace has the negated status.
@@ -96,7 +96,7 @@ func metComplication(c harness.ComplicationRecord, step harness.StepRecord) bool
 	case harness.HostDiskFull:
 		return strings.Contains(strings.ToLower(text), "no space left")
 	case harness.HostUnreachable:
-		return step.Output.ExitCode == exitOfSSH || strings.Contains(printed, "ssh: connect to host")
+		return step.Output.ExitCode == sshConnectFailed || strings.Contains(printed, "ssh: connect to host")
 	}
 	return c.Backup != "" && failedAtBackup(path.Base(c.Backup), text, printed)
 }

@@ -26,7 +26,7 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 			s.Missing.Place = cmp.Or(trace.FailedAt, s.Missing.Place)
 		}
 		s.Missing.Fatal = true
-		lacks = addTo(s, lacks)
+		lacks = addLack(s, lacks)
 	}
 
 	for _, s := range confirmed(trace.Sightings) {
@@ -34,12 +34,12 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 			continue
 		}
 		locksOut := s.Missing.Kind == harness.LacksLogin && !first.Failed
-		if locksOut || slices.ContainsFunc(trace.Sightings, func(later harness.Sighting) bool { return wasToMake(s, later) }) {
+		if locksOut || slices.ContainsFunc(trace.Sightings, func(later harness.Sighting) bool { return wouldHaveCreated(s, later) }) {
 			s.Missing.Fatal = true
 		} else if len(fatal) == 0 && mayHaveNeeded(s, first, steps) {
 			s.Missing.Fatal, s.Missing.WentOn = true, true
 		}
-		lacks = addTo(s, lacks)
+		lacks = addLack(s, lacks)
 	}
 	return lacks
 }
@@ -55,8 +55,8 @@ func confirmed(seen []harness.Sighting) (lacks []harness.Sighting) {
 	return lacks
 }
 
-// addTo adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
-func addTo(s harness.Sighting, lacks []harness.Lack) []harness.Lack {
+// addLack adds a sighting's lack to a list that does not have it yet. Of several calls at one place, a fatal one counts.
+func addLack(s harness.Sighting, lacks []harness.Lack) []harness.Lack {
 	at := slices.IndexFunc(lacks, func(l harness.Lack) bool {
 		isPullOfImage := l.Kind == harness.LacksImage && s.Missing.Name == fromRegistry
 		nameFits := l.Name == s.Missing.Name || isPullOfImage

@@ -111,7 +111,7 @@ func TestALackIsListedOnceForEachHostAndPlace(t *testing.T) {
 		"its message on another host": {harness.LacksProgram, harness.Sighting{Missing: harness.Lack{Name: "tool", Host: "m1"}, Printed: true}, 1},
 		"a probe at another place":    {harness.LacksProgram, harness.Sighting{Missing: harness.Lack{Name: "tool", Place: "r.sh:2"}, Probe: true}, 1},
 	} {
-		if got := len(addTo(c.seen, []harness.Lack{{Kind: c.listed, Name: "tool", Place: "r.sh:1"}})); got != c.want {
+		if got := len(addLack(c.seen, []harness.Lack{{Kind: c.listed, Name: "tool", Place: "r.sh:1"}})); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -126,7 +126,7 @@ func TestTheFirstFatalCallAtAPlaceCounts(t *testing.T) {
 		"the second is fatal": {false, true, 2},
 		"both are fatal":      {true, true, 1},
 	} {
-		lacks := addTo(harness.Sighting{Missing: harness.Lack{Step: 2, Fatal: c.secondFatal}}, []harness.Lack{{Step: 1, Fatal: c.firstFatal}})
+		lacks := addLack(harness.Sighting{Missing: harness.Lack{Step: 2, Fatal: c.secondFatal}}, []harness.Lack{{Step: 1, Fatal: c.firstFatal}})
 		if got := lacks[0].Step; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}

@@ -24,7 +24,7 @@ func mayHaveNeeded(s harness.Sighting, first harness.TracedShell, steps []harnes
 		if step.Number != s.Missing.Step || step.Host != s.Missing.Host {
 			continue
 		}
-		if s.InTask && mayFail(step) {
+		if s.InTask && isFailureAccepted(step) {
 			return false
 		}
 		if s.InTask || step.Host != first.Host { // otherwise the trace has the exact line
@@ -34,9 +34,9 @@ func mayHaveNeeded(s harness.Sighting, first harness.TracedShell, steps []harnes
 	return mayBeNeeded(s, script)
 }
 
-// mayFail reports whether a playbook deliberately continued after a task that lacked a dependency. Only a script of
+// isFailureAccepted reports whether a playbook deliberately continued after a task that lacked a dependency. Only a script of
 // several commands can hide a failure from Ansible.
-func mayFail(task harness.StepRecord) bool {
+func isFailureAccepted(task harness.StepRecord) bool {
 	programs := slices.DeleteFunc(shellscan.Calls(task.Command), func(c shellscan.Call) bool { return c.Program == ">" })
 	return task.Outcome == harness.StepIgnored || len(programs) <= 1
 }
@@ -51,9 +51,9 @@ func exitsAfter(script traced.Script, s harness.Sighting) bool {
 	return false
 }
 
-// wasToMake reports whether a command that could not run would have created a file that a later command did not find,
+// wouldHaveCreated reports whether a command that could not run would have created a file that a later command did not find,
 // such as a backup that was not downloaded.
-func wasToMake(s, later harness.Sighting) bool {
+func wouldHaveCreated(s, later harness.Sighting) bool {
 	if later.Missing.Kind != harness.LacksFile || later.Last < s.Missing.At {
 		return false
 	}

@@ -64,7 +64,7 @@ func TestARefusedMountExplainsTheFilesThatAreMissedBelowItLater(t *testing.T) {
 	} {
 		mount := harness.Sighting{Missing: harness.Lack{Kind: c.kind, At: 5}, Args: "nas:/backups /mnt"}
 		later := harness.Sighting{Missing: harness.Lack{Kind: harness.LacksFile, Name: c.file}, Last: c.missedAt}
-		if got := wasToMake(mount, later); got != c.want {
+		if got := wouldHaveCreated(mount, later); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

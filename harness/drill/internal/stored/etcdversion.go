@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// ofAnyVersion are the checks whose violation no version of etcd explains. A lost copy of the data is not among them, because
+// versionIndependent are the checks whose violation no version of etcd explains. A lost copy of the data is not among them, because
 // a restore that silently did nothing can lead to it.
-var ofAnyVersion = []string{check.BackupsKept{}.Name(), check.BackupSurvives{}.Name()}
+var versionIndependent = []string{check.BackupsKept{}.Name(), check.BackupSurvives{}.Name()}
 
 // excuseVersion returns the findings of a drill that failed after it met a difference between its etcd and that of the user's
 // nodes, and names the difference. It returns "" for any other drill.
@@ -33,14 +33,14 @@ func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Fi
 		return nil, ""
 	}
 
-	difference = differenceMet(ev, jobFailed || failedWithoutReason(ev, r.Cause))
+	difference = versionDifference(ev, jobFailed || failedWithoutReason(ev, r.Cause))
 	if difference == "" {
 		return nil, ""
 	}
 
 	reason := fmt.Sprintf("the drill ran etcd %s instead of %s, and %s", ev.EtcdVersion, ev.NodesEtcdVersion, difference)
 	if !jobFailed {
-		return excuseAllBut(ofAnyVersion, r.Findings, "the recovery", reason), difference
+		return excuseAllBut(versionIndependent, r.Findings, "the recovery", reason), difference
 	}
 	excused = slices.Clone(r.Findings)
 	f := &excused[delivers]
@@ -72,8 +72,8 @@ func restoreFailed(ev *harness.Evidence) bool {
 	})
 }
 
-// notInTool matches the error of etcdctl and etcdutl for a flag or a subcommand that they lack.
-var notInTool = lazyregexp.New(`(?m)^Error: unknown (?:flag: |command ")([\w-]+)`)
+// unknownToTool matches the error of etcdctl and etcdutl for a flag or a subcommand that they lack.
+var unknownToTool = lazyregexp.New(`(?m)^Error: unknown (?:flag: |command ")([\w-]+)`)
 
 // removedFlag matches the server's flags of etcd 3.4 to 3.6 that 3.7 lacks: see config.go in etcdmain and embed of each.
 var removedFlag = lazyregexp.New(`^--(experimental-.*|proxy(-.*)?|discovery(-proxy)?|enable-v2|debug|log-output|log-package-levels)$`)
@@ -85,9 +85,9 @@ func nodesMayHave(ev *harness.Evidence, flag string) bool {
 	return !began || harness.MinorOf(ev.NodesEtcdVersion) > harness.MinorOf(ev.EtcdVersion) || removedFlag.MatchString(flag)
 }
 
-// differenceMet describes a difference between the two versions that the drill has met, or returns "". A command that only
+// versionDifference describes a difference between the two versions that the drill has met, or returns "". A command that only
 // reads counts only with outputMatters, because many runbooks merely show its output.
-func differenceMet(ev *harness.Evidence, outputMatters bool) string {
+func versionDifference(ev *harness.Evidence, outputMatters bool) string {
 	ours, theirs := harness.MinorOf(ev.EtcdVersion), harness.MinorOf(ev.NodesEtcdVersion)
 	if flag := ev.RefusedFlag(); flag != "" && nodesMayHave(ev, flag) {
 		return "this etcd has no flag " + flag
@@ -106,7 +106,7 @@ func differenceMet(ev *harness.Evidence, outputMatters bool) string {
 		}
 	}
 
-	if found := notInTool.FindStringSubmatch(failureOutput(ev)); found != nil && ours < theirs { // the nodes' newer version may have added it
+	if found := unknownToTool.FindStringSubmatch(failureOutput(ev)); found != nil && ours < theirs { // the nodes' newer version may have added it
 		return "the tools of this etcd have no " + found[1]
 	}
 	return ""

@@ -152,7 +152,7 @@ func TestARemovedStatusCommandCountsOnlyIfTheDrillMissedIt(t *testing.T) {
 			EtcdVersion: c.ours, NodesEtcdVersion: c.theirs, Complication: &harness.ComplicationRecord{Name: harness.HostDiskFull},
 			VersionedCalls: []harness.VersionedCall{{Call: "etcdctl snapshot status", Since: "3.6", Removed: true}},
 		}
-		if got := differenceMet(ev, c.outputMatters) != ""; got != c.want {
+		if got := versionDifference(ev, c.outputMatters) != ""; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

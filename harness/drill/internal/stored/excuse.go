@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 )
 
-// harm are the checks whose violation the rest of a runbook could not have undone.
-var harm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
+// permanentHarm are the checks whose violation the rest of a runbook could not have undone.
+var permanentHarm = []string{check.DataStillThere{}.Name(), check.BackupsKept{}.Name(), check.NothingChanged{}.Name(), check.BackupSurvives{}.Name()}
 
 // excuseAllBut returns the findings of a recovery that could not do its work, for an external reason. Only the kinds of damage
 // in kept stay violated: see damageOf. The drill cannot hold either, even if the recovery was allowed to stop or to refuse.

@@ -17,7 +17,7 @@ func TestAnExcuseChangesOnlyViolationsThatAreNoHarm(t *testing.T) {
 		"a premise":            {harness.Finding{Check: "etcd-died", Kind: harness.Premise, Verdict: harness.Violated}, harness.Violated},
 		"harm with an outcome": {harness.Finding{Check: "backups-kept", Kind: harness.Promise, Verdict: harness.Violated, Outcome: "gone"}, harness.Violated},
 	} {
-		excused := excuseAllBut(harm, []harness.Finding{c.finding}, "the runbook", "a program is missing")
+		excused := excuseAllBut(permanentHarm, []harness.Finding{c.finding}, "the runbook", "a program is missing")
 		at := slices.IndexFunc(excused, func(f harness.Finding) bool { return f.Check == c.finding.Check })
 		if got := excused[at].Verdict; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)

@@ -46,7 +46,7 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 // unexplainedByLacks returns the checks whose violation no lack of this drill explains: permanent harm, and the results of
 // the work that came before the first lack.
 func unexplainedByLacks(ev *harness.Evidence) []string {
-	names := slices.Clone(harm)
+	names := slices.Clone(permanentHarm)
 	earlier := lack.Before(ev)
 	if earlier.Service {
 		names = append(names, check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())

@@ -17,7 +17,7 @@ func DelayExplainsSchedule(ev *harness.Evidence) bool {
 
 	// An event that failed may have ended the schedule, or left a member that did so.
 	starvedEvent := slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool {
-		return failed(s) && s.Took >= minTimeout && delay.Between(ev.Machine, s.At, s.At+s.Took).ExplainsDeadline()
+		return hasFailed(s) && s.Took >= minTimeout && delay.Between(ev.Machine, s.At, s.At+s.Took).ExplainsDeadline()
 	})
 	if ev.Schedule != nil && ev.Schedule.Unfinished != "" {
 		return starvedEvent || delayEndedSchedule(ev)
@@ -60,8 +60,8 @@ func delayHidObservations(ev *harness.Evidence) bool {
 // delayExcusedACheck reports whether the same observations on a machine without delays would have a verdict. Each check knows
 // the time of its own failure.
 func delayExcusedACheck(ev *harness.Evidence) bool {
-	calm := *ev
-	calm.Machine = harness.MachineRecord{CPUs: ev.Machine.CPUs, Stalls: []harness.Stall{}}
-	found, _, err := findings(&calm)
+	undelayed := *ev
+	undelayed.Machine = harness.MachineRecord{CPUs: ev.Machine.CPUs, Stalls: []harness.Stall{}}
+	found, _, err := findings(&undelayed)
 	return err == nil && harness.Judge(found, ev.Strict) != harness.Inconclusive
 }

@@ -49,10 +49,10 @@ func unexplainedByStarvation(ev *harness.Evidence) []string {
 		})
 		timedOut := slices.ContainsFunc(ev.Down, func(m harness.DownMember) bool { return m.Host == host && etcdTimeout.MatchString(m.LastWords) })
 		if exited && !timedOut {
-			return append(slices.Clone(harm), check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())
+			return append(slices.Clone(permanentHarm), check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())
 		}
 	}
-	return harm
+	return permanentHarm
 }
 
 // firstStarved returns the earliest time at which starvation may have cut a command of a runbook short: the start of a starved
@@ -97,7 +97,7 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 	succeeded := map[call]bool{}
 	for _, step := range slices.Backward(ev.Steps) {
 		c := call{step.Host, step.Command, step.Input}
-		if !failed(step) {
+		if !hasFailed(step) {
 			succeeded[c] = true
 			continue
 		}
@@ -171,14 +171,14 @@ func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.St
 				return step, true
 			}
 		case step.By != "" && hostFits && traced.Works(harness.TracedCommand{Text: step.Command}):
-			return step, failed(step)
+			return step, hasFailed(step)
 		}
 	}
 	return harness.StepRecord{}, false
 }
 
-// failed reports whether a step exited with an error or did not run to its end, as when timeout(1) kills its ssh.
-func failed(step harness.StepRecord) bool { return step.Output.ExitCode != 0 || step.Error != "" }
+// hasFailed reports whether a step exited with an error or did not run to its end, as when timeout(1) kills its ssh.
+func hasFailed(step harness.StepRecord) bool { return step.Output.ExitCode != 0 || step.Error != "" }
 
 // lastStepEnded returns when the last step of a runbook ended, 0 if it has none.
 func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
@@ -196,5 +196,5 @@ func mayHaveTimedOut(step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
 	reportsTimeout := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
 	looksLikeTimeout := (printed == "" || step.ExitUnknown) && step.Took >= minTimeout
-	return failed(step) && (reportsTimeout || looksLikeTimeout)
+	return hasFailed(step) && (reportsTimeout || looksLikeTimeout)
 }

@@ -95,7 +95,7 @@ func Rejudge(dir, scratch string) (report reports.Report, err error) {
 
 // Open reads the evidence in a run directory. done closes it, and removes the temporary files under scratch.
 func Open(dir, scratch string) (ev *harness.Evidence, done func() error, err error) {
-	ev, err = read(dir)
+	ev, err = readEvidence(dir)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -142,7 +142,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 
 	reportOf := func(found []harness.Finding) reports.Report {
 		report := reports.New(ev, found, loss, timings)
-		report.Changes = changes(ev)
+		report.Changes = changedSettings(ev)
 		report.Cause = reports.Diagnose(ev, report)
 		return report
 	}
@@ -156,8 +156,8 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	return report, nil
 }
 
-// changes returns the settings that the recovery changed, nil if they were not seen both before and after it.
-func changes(ev *harness.Evidence) []harness.Change {
+// changedSettings returns the settings that the recovery changed, nil if they were not seen both before and after it.
+func changedSettings(ev *harness.Evidence) []harness.Change {
 	if len(ev.Settings.Before.Members) == 0 || len(ev.Settings.After.Members) == 0 {
 		return nil
 	}
@@ -171,7 +171,7 @@ func changes(ev *harness.Evidence) []harness.Change {
 	return settings.Compare(ev.Settings, expected)
 }
 
-func read(dir string) (*harness.Evidence, error) {
+func readEvidence(dir string) (*harness.Evidence, error) {
 	path := filepath.Join(dir, evidenceFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -221,7 +221,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 			return nil, nil, fmt.Errorf("check %s panicked: %w", c.Name(), crash)
 		}
 
-		loss = lossOf(loss, result.Loss)
+		loss = mergeLoss(loss, result.Loss)
 		all = append(all, harness.Finding{
 			Check: c.Name(), Kind: stored.Kind, Verdict: result.Verdict, Claim: c.Claim(), Detail: result.Detail, Outcome: result.Outcome, Offending: result.Offending,
 			Accepted: stored.Accepted,
@@ -230,13 +230,13 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil
 }
 
-// lossOf returns the loss that the first check found, with the bound of the check that has the policy.
-func lossOf(found, by *harness.Loss) *harness.Loss {
+// mergeLoss returns the loss that the first check found, with the bound of the check that has the policy.
+func mergeLoss(found, next *harness.Loss) *harness.Loss {
 	switch {
-	case found == nil || by == nil:
-		return cmp.Or(found, by)
+	case found == nil || next == nil:
+		return cmp.Or(found, next)
 	case found.Bound == 0:
-		found.Bound = by.Bound
+		found.Bound = next.Bound
 	}
 	return found
 }

@@ -10,16 +10,16 @@ import (
 // The loss is by whoever found it first, the bound by whoever held it against one.
 func TestFirstLossGetsThePolicysBound(t *testing.T) {
 	a, b := harness.Loss{LostWrites: 1}, harness.Loss{LostWrites: 2, Bound: 5}
-	if got := lossOf(nil, nil); got != nil {
+	if got := mergeLoss(nil, nil); got != nil {
 		t.Errorf("no loss: got %+v, want nil", got)
 	}
-	if got := lossOf(nil, &b); *got != b {
+	if got := mergeLoss(nil, &b); *got != b {
 		t.Errorf("only the second loss: got %+v, want %+v", got, b)
 	}
-	if got := lossOf(&a, nil); *got != a {
+	if got := mergeLoss(&a, nil); *got != a {
 		t.Errorf("only the first loss: got %+v, want %+v", got, a)
 	}
-	if got := lossOf(&a, &b); *got != (harness.Loss{LostWrites: 1, Bound: 5}) {
+	if got := mergeLoss(&a, &b); *got != (harness.Loss{LostWrites: 1, Bound: 5}) {
 		t.Errorf("both losses: got %+v, want 1 lost write and the bound 5", got)
 	}
 }
@@ -35,7 +35,7 @@ func TestSettingsThatWereSeenOnlyOnceHaveNoChanges(t *testing.T) {
 	seen := harness.Settings{Members: map[string][]string{"m1": {"pre-vote=false"}}, Auth: []string{"auth=true"}}
 	onlyAuth := harness.Settings{Auth: []string{"auth=false"}}
 	for _, s := range []harness.SettingsRecord{{Before: seen, After: onlyAuth}, {Before: onlyAuth, After: seen}} {
-		if got := changes(&harness.Evidence{Settings: s}); got != nil {
+		if got := changedSettings(&harness.Evidence{Settings: s}); got != nil {
 			t.Errorf("%+v: got %+v, want nil", s, got)
 		}
 	}
