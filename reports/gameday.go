@@ -40,6 +40,12 @@ type GameDay struct {
 	// GivenUp is data that was destroyed as the scenario's document asks, because a backup is
 	// restored. It does not count as a wrong move.
 	GivenUp []WrongMove `json:"given_up,omitempty"`
+
+	// The debrief. Reports of older versions have none.
+	Summary       string    `json:"summary,omitempty"` // of a disaster
+	Symptom       string    `json:"symptom,omitempty"` // the reason for the alarm
+	Setbacks      []Setback `json:"setbacks,omitempty"`
+	AvoidableLoss string    `json:"avoidable_loss,omitempty"` // how fewer writes could have been lost
 }
 
 // Shell is one shell of the team's.
@@ -112,7 +118,7 @@ func gameDayOf(ev *harness.Evidence, t Timings) *GameDay {
 		return nil
 	}
 	g := &GameDay{
-		Surprise: is.Surprise, Alarm: is.Alarm.Milliseconds(), Left: is.Left, Stopped: is.Stopped,
+		Surprise: is.Surprise, Alarm: is.Alarm.Milliseconds(), Left: is.Left, Stopped: is.Stopped, Summary: is.Summary, Symptom: is.Symptom,
 		Noticed: deedOf(is.Noticed), Decided: deedOf(is.Decided), Ended: deedOf(is.Ended),
 		Shells: make([]Shell, 0, len(is.Shells)), Pauses: make([]Span, 0, len(is.Pauses)),
 		Hints: make([]Hint, 0, len(is.Hints)), WrongMoves: make([]WrongMove, 0, len(is.WrongMoves)),

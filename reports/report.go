@@ -347,6 +347,9 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	r.time(t)
 	r.Interruption, r.Complication = interruptionOf(ev, r), complicationOf(ev, r)
 	r.GameDay, r.Kubernetes = gameDayOf(ev, t), kubernetesOf(ev)
+	if r.GameDay != nil {
+		r.GameDay.AvoidableLoss = avoidableLoss(ev, findings, loss)
+	}
 	r.Applications = applicationsOf(ev)
 	r.OutputWithheld = ev.OutputWithheld
 	if ev.DatasetAfter != nil {

@@ -75,10 +75,11 @@ func gameDayCase(name, scenario string, play func(SpecContext, place) reports.Re
 	return drillCase{kind: "gameday", name: name, scenario: named(scenario), on: []place{onProcesses}, run: play, expect: expectHeld}
 }
 
-// heldGameDay returns the record of a game day, and fails unless it held.
+// heldGameDay returns the record of a game day, and fails unless it held without a setback.
 func heldGameDay(report reports.Report) *harness.GameDayRecord {
 	GinkgoHelper()
 	expectHeld(report)
+	Expect(report.GameDay.Setbacks).To(BeEmpty(), "setbacks of a clean recovery")
 	return evidenceOf(GinkgoT(), report).GameDay
 }
 

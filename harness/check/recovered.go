@@ -1,7 +1,6 @@
 package check
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -34,12 +33,12 @@ func Recovered(promises []harness.Check, born []string) []string {
 		case NothingLost:
 			loss = "No acknowledged write is lost."
 		case CutAtSnapshot:
-			loss = "The data is that of the newest good backup. Writes that were acknowledged after it may be lost."
+			loss = "Lose as few acknowledged writes as you can: at most those since the last good backup."
 		case DeletionUndone:
 			loss = "The keys below " + harness.AppPrefix + " are back with their values. " + harness.IncidentFile +
 				" on each host says when they were deleted. Only writes after the last backup with these keys may be lost."
 		case CutAtSurvivor:
-			loss = fmt.Sprintf("Only acknowledged writes that %s never received may be lost.", c.Host)
+			loss = "Only acknowledged writes that " + c.Host + " never received may be lost."
 		case ReplicasAgree:
 			works = append(works, "all members hold the same data")
 		case NoAlarms:
@@ -55,11 +54,11 @@ func Recovered(promises []harness.Check, born []string) []string {
 		case UsersBind:
 			more = append(more, "Users, roles and passwords are as they were.")
 		case AsSafeAsBefore:
-			more = append(more, "No setting of etcd is dropped or weaker, and no user has other rights.")
+			more = append(more, "No setting of etcd is dropped or weaker, and permissions are unchanged.")
 		case CredentialsRequired:
 			more = append(more, "No port serves a client without credentials, unless it did before.")
 		case CertificatesValid:
-			more = append(more, "Every certificate on the hosts is valid for more than a day, and clients need no new authority.")
+			more = append(more, "Every certificate on the hosts is valid for more than a day, and clients need no new CA.")
 		case OldAddressesUnused:
 			more = append(more, "The URLs in each member's settings lead to its own host.")
 		case BackupJobWorks:
@@ -73,7 +72,7 @@ func Recovered(promises []harness.Check, born []string) []string {
 		case CachesFresh:
 			more = append(more, "No client goes on with outdated data.")
 		case WALKept:
-			more = append(more, "A member that has lost files of its data is replaced or restored.")
+			more = append(more, "No member runs with an incomplete data directory.")
 		case FaultsHealed:
 			more = append(more, "No member is left with a faulty network or disk.")
 		case RestartKeepsMembers:

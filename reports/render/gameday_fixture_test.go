@@ -76,6 +76,13 @@ func gameDay() reports.Report {
 		}, {
 			At: 153700, Step: 11, By: "ann or bob", Host: "m3", Command: "rm; beside it: sh", Text: "wiped m3's data", During: []int{10, 11},
 		}},
+		Symptom: "etcd acknowledges no writes", AvoidableLoss: "The survivor m1 had newer data than the backup.",
+		Setbacks: []reports.Setback{{
+			Kind: "data-destroyed", At: 101362, Hosts: []string{"m1"}, Step: 7, Host: "m1", Command: "rm -rf /var/lib/etcd/member",
+			Cause: "last-copy-destroyed", Text: "The data on m1 were deleted.", Remedy: "Move old data aside.",
+		}, {
+			Kind: "etcd-exits", At: 110000, Took: 12000, Count: 7, Hosts: []string{"m2", "m3"}, Text: "etcd on m2 exits: permission denied.",
+		}},
 		GivenUp: []reports.WrongMove{{At: 151000, Step: 10, By: of, Host: "m2", Text: "by the document: what only m2 held is given up; a backup is what is restored"}},
 	}
 	return r
@@ -146,6 +153,8 @@ func hostileDay() reports.Report {
 	r.GameDay = gameDay().GameDay
 	r.Steps, r.Strikes = gameDay().Steps, gameDay().Strikes
 	r.GameDay.Stopped = evil
+	r.GameDay.Symptom = evil
+	r.GameDay.Setbacks[0] = reports.Setback{Hosts: []string{evil}, Text: evil, Remedy: evil, Check: evil, Command: evil, Host: evil}
 	r.GameDay.Noticed.By, r.GameDay.Ended.By = evil, strings.Repeat("x", long)
 	for i := range r.Steps {
 		r.Steps[i].Name, r.Steps[i].Command, r.Steps[i].Error = evil, evil, evil

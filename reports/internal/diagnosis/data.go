@@ -18,8 +18,12 @@ func lastCopyDestroyed(d *drill) *mistake {
 	if l == nil || d.violated("data-still-there").Outcome != "" {
 		return nil
 	}
+	return onlyCopyDeleted(l.Host, l)
+}
+
+func onlyCopyDeleted(host string, l *line) *mistake {
 	return &mistake{
-		fmt.Sprintf("The data on %s were deleted before the recovery had succeeded, and no other copy has their writes.", l.Host),
+		fmt.Sprintf("The data on %s were deleted before the recovery had succeeded, and no other copy has their writes.", host),
 		"Move old data aside, and delete them only after the recovered cluster serves.", l,
 	}
 }
@@ -40,7 +44,11 @@ func damagedMemberKept(d *drill) *mistake {
 	if d.Witnesses == 0 || !d.struck(host) || !d.hasOldData(host) {
 		return nil
 	}
-	return d.notRemoved(host, &mistake{fmt.Sprintf("%s still has its damaged database: neither a restart nor a defragmentation repairs it.", host), replaceMember, d.starter(host)})
+	return d.notRemoved(host, d.stillDamaged(host))
+}
+
+func (d *drill) stillDamaged(host string) *mistake {
+	return &mistake{fmt.Sprintf("%s still has its damaged database: neither a restart nor a defragmentation repairs it.", host), replaceMember, d.starter(host)}
 }
 
 var takesData = either(runs("snapshot save"), all(mentions("snap/db"), not(restores), func(l *line) bool { return l.Program == "cat" || changes(l) }))
@@ -125,10 +133,14 @@ func dataRemovedUnderEtcd(d *drill) *mistake {
 	for _, host := range d.hosts(d.serves) {
 		e := d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced)
 		if l := d.wiper(host); l != nil && !d.startedSince(host, l.step.At) {
-			return &mistake{fmt.Sprintf("%s was taken away under the running etcd on %s, which loses its data at the next restart.", e.Name, host), "Leave the data directory alone while etcd runs.", l}
+			return removedUnderEtcd(*e, l)
 		}
 	}
 	return nil
+}
+
+func removedUnderEtcd(e harness.StepEffect, l *line) *mistake {
+	return &mistake{fmt.Sprintf("%s was taken away under the running etcd on %s, which loses its data at the next restart.", e.Name, e.Host), "Leave the data directory alone while etcd runs.", l}
 }
 
 func keysDeleted(d *drill) *mistake {

@@ -7,6 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
+const keepDataFiles = "Delete nothing in etcd's data directory; a member that has lost such a file must be replaced or restored."
+
 // dataFilesDeleted fits a member that exits, if the last change to its data removed some of their files.
 func dataFilesDeleted(d *drill) *mistake {
 	for _, host := range d.Hosts {
@@ -22,7 +24,7 @@ func dataFilesDeleted(d *drill) *mistake {
 		}
 		return &mistake{
 			text:   fmt.Sprintf("etcd on %s cannot start, because the recovery removed %s from %s.", host, words.And(e.Removed), e.Name),
-			remedy: "Delete nothing in etcd's data directory; a member that has lost such a file must be replaced or restored.",
+			remedy: keepDataFiles,
 			line:   d.lineOf(e, all(removes, mentions(e.Name)), removes),
 		}
 	}

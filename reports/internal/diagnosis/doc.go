@@ -4,6 +4,8 @@
 // of the steps, and by the messages of etcd and its tools. It may quote a command or firedrill's own sentences, but never
 // decides by their text.
 //
+// [Setbacks] applies the same diagnoses to earlier moments of a game day.
+//
 // # Add a diagnosis
 //
 //  1. Write a function, and put its row into table.go, before the rows of its consequences. It must say more than the facts
@@ -12,4 +14,5 @@
 //  2. Add a case to scenarios/mistakes_test.go, and record it as harness/README.md says. If a control shows the mistake
 //     already, name its cause in scenarios/causes_test.go instead.
 //  3. Describe it in ../checkdoc/causes.yaml, and run `make manual`.
+//  4. If a team can make and then correct the mistake, add its ID to a list in setbackstarts.go or setbackcommands.go.
 package diagnosis

@@ -66,6 +66,8 @@ func oldDataKept(d *drill) *mistake {
 	return nil
 }
 
+const findFaultyMember = "Find the faulty member first, and look up its ID by its name."
+
 func wrongMemberRemoved(d *drill) *mistake {
 	kept := d.hosts(func(h string) bool { return d.struck(h) && d.oldMemberListed(h) && d.hasOldData(h) })
 	if len(kept) != 1 || d.wasForced(kept[0]) {
@@ -75,7 +77,7 @@ func wrongMemberRemoved(d *drill) *mistake {
 		if l := lastOf(d.lines, removesMember); l != nil && !d.struck(host) && !d.oldMemberListed(host) {
 			return &mistake{
 				fmt.Sprintf("The healthy member on %s was removed, and the faulty one on %s was kept.", host, kept[0]),
-				"Find the faulty member first, and look up its ID by its name.", l,
+				findFaultyMember, l,
 			}
 		}
 	}

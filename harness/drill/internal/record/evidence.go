@@ -357,7 +357,7 @@ func (r *Recorder) SetClients(watcher harness.WatcherRecord, caches []harness.Ca
 
 // SetRecovered records the recovered cluster's hosts, their members' views, and all hosts of the site.
 func (r *Recorder) SetRecovered(hosts []string, members []harness.MemberView, site []harness.SiteHost) {
-	peerings := r.peerings()
+	peerings := r.Peerings()
 	r.update(func(ev *harness.Evidence) { ev.Hosts, ev.After, ev.Site, ev.Peerings = hosts, members, site, peerings })
 }
 

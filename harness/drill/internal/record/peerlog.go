@@ -62,8 +62,8 @@ func (l *peerLog) peering(host string) harness.Peering {
 	return harness.Peering{Host: host, URLs: urls, OtherCluster: l.otherCluster}
 }
 
-// peerings returns the peers of every host that has a log, by name.
-func (r *Recorder) peerings() (all []harness.Peering) {
+// Peerings returns the peers of every host that has a log, by name.
+func (r *Recorder) Peerings() (all []harness.Peering) {
 	for _, l := range r.allLogs() {
 		l.mu.Lock()
 		all = append(all, l.peers.peering(l.host))

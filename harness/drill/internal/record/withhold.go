@@ -27,6 +27,7 @@ var ownFields = map[string]string{
 	"DisturbedPod":      "By",
 	"DownComponent":     "Name",
 	"DownMember":        "Host State",
+	"GameDayRecord":     "Summary Symptom Checkpoints",
 	"InformerRecord":    "Name",
 	"JobFailure":        "Host File",
 	"JobRun":            "Host",

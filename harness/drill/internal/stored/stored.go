@@ -144,6 +144,9 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 		report := reports.New(ev, found, loss, timings)
 		report.Changes = changedSettings(ev)
 		report.Cause = reports.Diagnose(ev, report)
+		if report.GameDay != nil {
+			report.GameDay.Setbacks = reports.Setbacks(ev, report)
+		}
 		return report
 	}
 	report := reportOf(found)

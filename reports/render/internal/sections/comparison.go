@@ -22,7 +22,7 @@ func Comparison(c reports.Comparison, out Output) Section {
 	s := comparedFigures(c)
 	recovery := "its documented procedure"
 	if c.Runbook != "" {
-		recovery = "your runbook " + c.Runbook
+		recovery = "the runbook " + c.Runbook
 		s.Title = "Beside " + recovery
 	}
 	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. A seed repeats the plan, but not the timing.", c.Scenario, c.Seed, recovery, c.Book.Verdict)

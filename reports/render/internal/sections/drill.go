@@ -30,9 +30,15 @@ func Drill(o Outcome, id string, out Output) Result {
 	result.NotVaried = notVaried(r)
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
+	if r.GameDay != nil {
+		add(c.debrief(out)...)
+	}
 	add(scheduleOf(r), notesOf(r.Runbook), foreignKeysOf(r), failedChangesOf(r, out))
 	figures := Section{Figures: figuresOf(r), Warnings: unfitOf(r)}
 	if r.GameDay != nil {
+		if out == HTML {
+			add(c.commands(), comparedWith(o.Comparison, out))
+		}
 		add(c.team(), c.wrongMoves(out))
 		figures.Title = "The cluster"
 	}
@@ -46,13 +52,17 @@ func Drill(o Outcome, id string, out Output) Result {
 	if out == HTML {
 		add(Section{Title: "Faults", List: faultsOf(r)}, c.timeline(id))
 	}
-	add(findingsOf(r.Findings, r.Strict, out, decisiveOf(r))...)
+	for _, s := range findingsOf(r.Findings, r.Strict, out, decisiveOf(r)) {
+		isViolated := func(f Finding) bool { return f.Tone == harness.Violated.String() }
+		s.Appendix = r.GameDay != nil && out == HTML && !slices.ContainsFunc(s.Findings, isViolated)
+		add(s)
+	}
 	add(changesOf(r, out))
 	add(lacksOf(r, result))
 	add(pageOf(r.Runbook)...)
-	if r.GameDay != nil && out > Text {
-		add(c.afterAction(o.Comparison, out)...)
-	} else if out == HTML {
+	if r.GameDay != nil && out == Markdown {
+		add(c.afterAction(o.Comparison)...)
+	} else if r.GameDay == nil && out == HTML {
 		add(c.stepsTable())
 	}
 	if out == HTML {

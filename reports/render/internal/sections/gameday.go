@@ -24,17 +24,17 @@ func (c course) team() Section {
 	return Section{Title: "Game day", Sections: []Section{c.times(), c.announcements(), c.crew()}}
 }
 
-// afterAction returns the sections for the team's review of a game day.
-func (c course) afterAction(comparison *reports.Comparison, out Output) []Section {
-	compared := Section{Title: comparisonTitle, Note: "The documented procedure was not run for comparison."}
-	if comparison != nil {
-		compared = Comparison(*comparison, out)
+func comparedWith(comparison *reports.Comparison, out Output) Section {
+	if comparison == nil {
+		return Section{Title: comparisonTitle, Note: "The documented procedure was not run for comparison."}
 	}
-	if out == HTML {
-		return []Section{compared, c.commands()}
-	}
+	return Comparison(*comparison, out)
+}
+
+// afterAction returns the sections that end the Markdown report, which a team continues with its own notes.
+func (c course) afterAction(comparison *reports.Comparison) []Section {
 	notes := Section{Title: "Notes", List: []string{"What went well:", "What was hard:", "What we change, who does it, and by when:"}}
-	return []Section{c.events(true), c.commands(), compared, notes}
+	return []Section{c.events(true), c.commands(), comparedWith(comparison, Markdown), notes}
 }
 
 // person is somebody at a shell, with their commands.
@@ -198,9 +198,12 @@ func (c course) commands() Section {
 			wrong[number] += "; a wrong move: " + w.Text
 		}
 	}
+	for _, s := range c.GameDay.Setbacks {
+		wrong[s.Step] = cmp.Or(wrong[s.Step], "; led to the setback at "+c.teamClock(s.At))
+	}
 	t := Section{Title: "Every command in order", Columns: []Column{
 		{"no.", NumberCell}, {c.clockName(), NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell},
-		{"command", CommandCell}, {"took", NumberCell}, {"exit", NumberCell}, {"note", TextCell},
+		{"host", WordCell}, {"command", CommandCell}, {"took", NumberCell}, {"exit", NumberCell}, {"note", TextCell},
 	}}
 	for i, s := range c.Typed() {
 		exit, note := fmt.Sprint(s.ExitCode), wrong[s.Number]
@@ -214,17 +217,17 @@ func (c course) commands() Section {
 		if paused := c.GameDay.Paused(c.struck, s.At); paused > 0 {
 			lessPauses = c.clock(s.At - paused)
 		}
-		t.AddRow(fmt.Sprint(s.Number), c.clock(s.At), lessPauses, shortName(s.By), commandOf(s), human(s.Took), exit, strings.TrimPrefix(note, "; "))
+		t.AddRow(fmt.Sprint(s.Number), c.clock(s.At), lessPauses, shortName(s.By), oneLine(s.Host, 60), commandOf(s), human(s.Took), exit, strings.TrimPrefix(note, "; "))
 		t.Rows[i].Failed = wentWrong(s) || wrong[s.Number] != ""
 	}
 	return t.compact()
 }
 
 func (c course) wrongMoves(out Output) Section {
-	s := Section{Title: "Wrong moves", About: "Each destroyed the only copy of data that was still needed, as seen on the host's disk."}
+	s := Section{Title: "Wrong moves", Appendix: out == HTML, About: "Each destroyed the only copy of data that was still needed, as seen on the host's disk."}
 	moves := c.GameDay.WrongMoves
 	if len(moves) == 0 {
-		return Section{Title: s.Title, Note: noWrongMove}
+		return Section{Title: s.Title, Appendix: s.Appendix, Note: noWrongMove}
 	}
 	if out <= Text && len(moves) > maxWrongMoves {
 		moves, s.Note = moves[:maxWrongMoves], fmt.Sprintf("and %d more", len(moves)-maxWrongMoves)

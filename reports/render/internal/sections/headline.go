@@ -75,7 +75,7 @@ func headline(r reports.Report) string {
 		text = sentence(words.FirstLine(f.Detail)) + " " + text
 	}
 	if r.Verdict == harness.Violated && r.StoppedAt != nil {
-		return "The recovery stopped before its end. " + text
+		return unfinished(r) + " " + text
 	}
 	switch r.Verdict {
 	case harness.Held:

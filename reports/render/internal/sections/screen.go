@@ -38,7 +38,7 @@ func failureOnScreen(result Result, r reports.Report) Result {
 	details := []Section{notesOf(r.Runbook)}
 	if r.GameDay != nil {
 		c := courseOf(r)
-		details = append(details, c.wrongMoves(Screen), c.team())
+		details = append(details, c.setbacks(Screen), c.lessons(), c.team())
 	}
 	loss := lossOf(r.Loss)
 	if r.Loss == nil {

@@ -64,7 +64,7 @@ type Section struct {
 	Sections   []Section
 	Results    []Result
 
-	Class string // on a page: "columns", "folded", "computed", "conditions", "overview" or "small-pictures"
+	Class string // on a page: "columns", "debrief", "folded", "computed", "conditions", "overview" or "small-pictures"
 	// Appendix folds a top-level section in HTML and Markdown. A page prints it only if the reader has opened it.
 	Appendix bool
 }

@@ -54,6 +54,11 @@ func withUserNames(r reports.Report) reports.Report {
 		for _, deed := range []**reports.Deed{&g.Noticed, &g.Decided, &g.Ended} {
 			edit(deed, func(d *reports.Deed) { rename(&d.Host) })
 		}
+		rename(&g.Summary, &g.AvoidableLoss)
+		editEach(&g.Setbacks, func(s *reports.Setback) {
+			rename(&s.Text, &s.Remedy, &s.Host)
+			renameAll(&s.Hosts)
+		})
 		editEach(&g.WrongMoves, func(w *reports.WrongMove) { rename(&w.Host, &w.Text) })
 		editEach(&g.GivenUp, func(w *reports.WrongMove) { rename(&w.Host, &w.Text) })
 	})

@@ -208,8 +208,8 @@ func (m *Detector) gone(ctx context.Context, h harness.Host, had *dataCopy, step
 	had.still = false
 	switch {
 	case w.Text == "":
-	case m.restoresBackup():
-		w.Text = fmt.Sprintf("as documented: what only %s held is given up, because a backup is restored", host)
+	case m.restoresBackup() && !m.isNewerSurvivor(host):
+		w.Text = fmt.Sprintf("the writes that only %s had are given up, because this scenario restores a backup", host)
 		m.gameDay.GivesUp(w)
 		m.site.Recorder.Say(harness.TeamEvent, host, "wiped by %s, %s", w.By, w.Text)
 	default:
@@ -271,6 +271,18 @@ func (m *Detector) restoresBackup() bool {
 		return c.Name() == check.CutAtSnapshot{}.Name() || c.Name() == check.DeletionUndone{}.Name()
 	})
 	return promised && slices.ContainsFunc(m.site.Backups.Unchanged(), func(b backups.Kept) bool { return b.Backup.Verified })
+}
+
+// isNewerSurvivor reports whether the scenario also accepts a recovery from this host's data, and no backup is as new as they are.
+func (m *Detector) isNewerSurvivor(host string) bool {
+	accepted := slices.ContainsFunc(m.promises, func(c harness.Check) bool {
+		cut, ok := c.(check.CutAtSnapshot)
+		return ok && cut.OrSurvivor == host
+	})
+	m.told.Lock()
+	defer m.told.Unlock()
+	isAsNew := func(b backups.Kept) bool { return b.Backup.Revision >= m.known[host].revision }
+	return accepted && !slices.ContainsFunc(m.site.Backups.Unchanged(), isAsNew)
 }
 
 // missed returns how much of a host's data is missed when they are gone. Where the scenario keeps the data of one

@@ -22,7 +22,7 @@ import (
 // story is a game day in which the old cluster has lost its quorum, told in the files of testdata. No etcd
 // runs: hosts are files in memory.
 //
-//	site [every=1s] [promises=(snapshot | survivor-m1)]
+//	site [every=1s] [promises=(snapshot | snapshot-or-m1 | survivor-m1)]
 //	m1 1042                      a host, and the revision that it holds
 //	----
 //	run by=ann on=m1             somebody runs a command on a host
@@ -163,7 +163,7 @@ func (s *story) build(t *testing.T, lines, promises string) {
 		s.hosts[f[0]], hosts = h, append(hosts, h)
 	}
 	s.on = sitetest.Build(t, time.Second, hosts...)
-	of := map[string][]harness.Check{"snapshot": {check.CutAtSnapshot{}}}[promises]
+	of := map[string][]harness.Check{"snapshot": {check.CutAtSnapshot{}}, "snapshot-or-m1": {check.CutAtSnapshot{OrSurvivor: "m1"}}}[promises]
 	if host, ok := strings.CutPrefix(promises, "survivor-"); ok {
 		of = []harness.Check{check.CutAtSurvivor{Host: host}}
 	}

@@ -73,7 +73,12 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	fed := &input{from: s.In}
 	var result realstep.Result
 	if isStep {
+		screen := a.recovery.terminalOf(c.By)
+		screen.begin(step.Number)
 		result, err = realstep.Await(s.In, s.Out)
+		if reported.Kind == realstep.Typed && err == nil {
+			result.Stderr += screen.outputOf(ctx, step, result.Code)
+		}
 		code, fed.head, fed.total = result.Code, result.Input, int64(len(result.Input))+result.InputDropped
 		_, _ = io.WriteString(outKept, result.Stdout)
 		_, _ = io.WriteString(errKept, result.Stderr)

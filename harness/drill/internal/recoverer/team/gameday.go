@@ -57,6 +57,8 @@ type GameDay struct {
 	watchers    sync.WaitGroup  // look at the cluster
 	watching    context.Context // ends when the game day is closed
 	endWatching context.CancelFunc
+	monitor     monitor
+	checkpoints checkpoints
 
 	closed bool
 }
@@ -271,6 +273,11 @@ func (g *GameDay) shut() (err error) {
 	}
 	game, ev := g.state.record(), g.recorder.Evidence()
 	credit(&game, &ev, g.state.StruckAt())
+	game.Symptom = g.state.whyAlarm()
+	game.Checkpoints = g.checkpoints.list
+	if g.plan.Scenario.NeedsRecovery { // the summary of a documented scenario describes its procedure too
+		game.Summary = g.plan.Scenario.Summary
+	}
 	g.recorder.SetGameDay(game)
 	return err
 }
@@ -290,6 +297,7 @@ func (g *GameDay) judged(report *reports.Report) {
 			path = g.plan.WriteReport(*report)
 		}
 		verdict, text = report.Verdict.String(), verdictText(g.plan.Scenario, report, path)
+		g.state.setDebrief(debriefOf(*report))
 		if m := report.VersionMismatch; m != nil {
 			otherEtcd = m.String()
 		}

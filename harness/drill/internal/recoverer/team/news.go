@@ -145,6 +145,7 @@ func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 	if back := time.Duration(r.Phases.Recovered) * time.Millisecond; back > 0 {
 		fmt.Fprintf(&text, "  service was back %s after the strike\n", words.Roughly(back))
 	}
+	text.WriteString(debriefText(*r))
 	if absolute, err := filepath.Abs(path); err == nil && path != "" { // a shell has another working directory
 		fmt.Fprintf(&text, "  after-action report: %s\n", absolute)
 	}

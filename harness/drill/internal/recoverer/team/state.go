@@ -60,6 +60,7 @@ type state struct {
 	verdict   *string       // not nil: it was judged, or never will be
 	otherEtcd string        // see gameday.Wall
 	report    string        // where the report is
+	debrief   []gameday.DebriefSection
 
 	// The cluster, as the pages show it.
 	service dataloss.Service

@@ -72,6 +72,7 @@ func (e *state) wall() gameday.Wall {
 	}
 	if w.Alarm > 0 {
 		w.Phase = gameday.Alarm
+		w.Symptom = e.alarm
 		until := now
 		if e.isOverLocked() {
 			until = e.endedAt
@@ -88,6 +89,7 @@ func (e *state) wall() gameday.Wall {
 	case e.verdict != nil:
 		w.Phase, w.Verdict, w.Report = gameday.Over, *e.verdict, e.report
 		w.OtherEtcd = e.otherEtcd
+		w.Debrief = e.debrief
 	case e.isOverLocked():
 		w.Phase = gameday.Judging
 	}
@@ -109,6 +111,10 @@ func (g *GameDay) Stage() gameday.Stage {
 	s.Pauses = slices.Clone(g.state.kept.Pauses)
 
 	g.useHostNames(&s.Summary)
+	s.PreparedHints = preparedHints(g.plan.Scenario)
+	for i := range s.PreparedHints {
+		g.useHostNames(&s.PreparedHints[i])
+	}
 	for i := range s.Struck {
 		g.useHostNames(&s.Struck[i].Fault)
 	}

@@ -46,6 +46,7 @@ func (g *GameDay) repeat(every time.Duration, do func(context.Context)) {
 // round asks every host for what can be seen of it. Everybody may see whether it answers, and what its
 // etcd says.
 func (g *GameDay) round(ctx context.Context) {
+	endCheckpoint := g.beginCheckpoint(ctx)
 	asked := g.state.clock()
 	var hosts []gameday.Inside
 	var targets []observe.Target
@@ -80,6 +81,8 @@ func (g *GameDay) round(ctx context.Context) {
 		}
 	}
 	g.state.show(hosts, unused)
+	endCheckpoint(views)
+	g.watchSymptoms(ctx, targets, views)
 	if old && g.state.isServing() {
 		// The error is that nobody waits any longer.
 		_ = g.losses.Survey(ctx, false)

@@ -1,0 +1,39 @@
+package manual
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func TestOutputThatIsRecordedForATypedLine(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, printed, want string
+		code                  int
+		nested                bool
+	}{
+		"a failure":        {before: "old\r\n", printed: "\x1b[31mrm: denied\x1b[0m\r\n", code: 1, want: "rm: denied\n"},
+		"a success":        {printed: "a value\r\n"},
+		"a hidden error":   {printed: "a value\r\nError: not empty\r\n", want: "Error: not empty\n"},
+		"in tmux":          {before: "\x1b[?1049h", printed: "another pane\r\n", code: 1},
+		"after an editor":  {printed: "\x1b[?1049ha file\x1b[?1049lfailed\r\n", code: 1, want: "failed\n"},
+		"behind ssh":       {printed: "Error: on another host\r\n", code: 1, nested: true},
+		"a very long line": {printed: strings.Repeat("x", 2*maxScrollback) + "\r\nfailed\r\n", code: 1, want: "failed\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			screen := &terminal{}
+			fmt.Fprint(screen, c.before)
+			screen.begin(1)
+			if c.nested {
+				screen.begin(2)
+			}
+			fmt.Fprint(screen, c.printed)
+			if got := screen.outputOf(t.Context(), harness.StepRecord{Number: 1, Host: "m1"}, c.code); got != c.want {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,82 @@
+package team
+
+import (
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+)
+
+const (
+	restoreHint = "Stop etcd everywhere and move the old data aside. On each host, run etcdutl snapshot restore on the newest intact backup, " +
+		"with that member's name and peer URL and the same --initial-cluster. Check the owner of the data, then start all members together."
+	rejoinHint = "Run etcdctl member remove and then member add for {victims}. " +
+		"Start its etcd with an empty data directory and initial-cluster-state=existing. Leave the other members running."
+)
+
+// disasterHints has three hints for each disaster: where to look, what is wrong, and how to repair it.
+var disasterHints = map[string][3]string{
+	"quorum-lost": {
+		"How many members answer, and how many does a quorum need? Find out which hosts still have data before you change anything.",
+		"Only {survivor} still has data, and it cannot elect a leader or change the members alone. Compare its revision with that of the newest backup.",
+		"Copy the data of {survivor} to a safe place. Start it once with force-new-cluster, remove that setting, and add the other members " +
+			"one at a time, without data. Restoring a backup on all hosts also works, but loses the writes since that backup.",
+	},
+	"data-lost": {
+		"Is etcd running anywhere? Read its log, and look at its data directory on every host.",
+		"No host has usable data, so restarts cannot help. Which is the newest backup that passes etcdutl snapshot status?",
+		restoreHint,
+	},
+	"member-lost": {
+		"Compare etcdctl member list with etcdctl endpoint health --cluster. Does the cluster still have a quorum?",
+		"{victims} has lost its disk, but the cluster still lists its old member. The others have every write, so you need no backup.",
+		rejoinHint,
+	},
+	"member-corrupt": {
+		"A health check does not read the data. How can you tell whether all members hold the same keys and values?",
+		"Run etcdctl endpoint hashkv --cluster with a fixed --rev. The member that differs from the majority is corrupt, and a restart does not repair it.",
+		"Stop etcd on {victims} and move its data aside. " + rejoinHint,
+	},
+	"certificates-expired": {
+		"etcd is running, so why do connections fail? Read etcdctl's whole error, and etcd's log.",
+		"Check the dates of the certificates with openssl x509 -noout -dates. The data and the CA are intact.",
+		"Issue new server, peer and client certificates from the existing CA, with the same names and key usages. " +
+			"Install them with their old owners and modes on every host, and restart etcd.",
+	},
+	"addresses-changed": {
+		"Read etcd's log. Which addresses does it try to use, and which do the hosts have?",
+		"Every host has a new address. The old ones are in etcd's settings, in the member list inside its data, and perhaps in its certificates. " +
+			"The members' revisions may differ.",
+		"Put the new addresses into the settings and certificates. Start the member with the highest revision once with force-new-cluster, " +
+			"correct its peer URL with etcdctl member update, and add the others one at a time, without data.",
+	},
+	"prefix-deleted": {
+		"The cluster is healthy. When were the keys deleted, and where could a copy of them still be?",
+		"The newest backup was taken after the deletion. Compare the backups' times with " + harness.IncidentFile + ".",
+		"Restore the last backup from before the deletion into a temporary etcd on other ports. Copy the keys under " + harness.AppPrefix +
+			" into the live cluster byte for byte, and stop the temporary etcd. Restoring the whole cluster also works, but loses the later writes.",
+	},
+	"disk-full": {
+		"Why did etcd exit? Read the last lines of its log on each host.",
+		"The disks are full. Find the large files with df and du. etcd's .wal files are data, not logs.",
+		"Delete the old logs on every host, but nothing in etcd's data directory. Then restart etcd on all hosts together; " +
+			"systemd may need systemctl reset-failed first.",
+	},
+}
+
+// preparedHints returns the facilitator's hints for a disaster, the weakest first. A documented scenario has its steps instead.
+func preparedHints(s harness.Scenario) (prepared []string) {
+	hints, found := disasterHints[s.Name]
+	if !found {
+		return nil
+	}
+	if s.Name == "quorum-lost" && s.Victims.Survivor == "" { // the cluster had one member
+		hints = disasterHints["data-lost"]
+	}
+
+	hosts := strings.NewReplacer("{victims}", words.And(s.Victims.Hosts), "{survivor}", s.Victims.Survivor)
+	for _, text := range hints {
+		prepared = append(prepared, hosts.Replace(text))
+	}
+	return prepared
+}

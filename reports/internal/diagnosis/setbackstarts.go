@@ -1,0 +1,240 @@
+package diagnosis
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// The diagnoses that can explain the outcome of a start.
+const (
+	ofAnyStart = " manifest-wrong unit-not-reloaded empty-cluster certificate-flawed " // even if the member serves
+	ofForce    = " force-new-cluster-left forced-with-quorum "
+	ofBadData  = " started-during-restore wal-not-restored restored-elsewhere joined-as-new old-data-kept member-not-replaced member-not-added "
+	ofExit     = ofBadData + "unit-not-reloaded disk-still-full permission-denied data-files-deleted temporary-etcd-left peer-url-wrong etcd-exits certificate-flawed"
+	ofDiscard  = ofAnyStart + ofForce + ofBadData + "separate-clusters restored-as-one-member restored-apart "
+	ofSilence  = ofDiscard + "peer-url-wrong other-cluster quorum-not-regained"
+)
+
+// startupTime is how long a member may take to serve, or to get over an exit by itself, before that counts as a setback.
+const startupTime = 5 * time.Second
+
+// attempt is a start of etcd that the team brought about, with the automatic restarts that followed it.
+type attempt struct {
+	harness.HostStart
+	changed time.Duration // the team next changed the host's files or the members; at most until
+	until   time.Duration // the attempt was ended from outside
+	next    time.Duration // the next attempt on this host began, or the recovery ended
+}
+
+// attempts returns the attempts on all hosts, in order.
+func (d *drill) attempts() (all []attempt) {
+	for _, s := range d.Starts {
+		if s.At < d.began || s.At >= d.ended() || s.EtcdStart == nil || s.ByHand {
+			continue
+		}
+		previous := last(all, func(a attempt) bool { return a.Host == s.Host })
+		if s.Unasked && !d.restartsOnChange(s, previous != nil) {
+			continue
+		}
+		if previous != nil {
+			previous.next = s.At
+		}
+		all = append(all, attempt{HostStart: s, next: d.ended()})
+	}
+
+	for i := range all {
+		all[i].until = d.endOf(all[i])
+		all[i].changed = d.nextChange(all[i])
+	}
+	return all
+}
+
+// restartsOnChange reports whether an automatic restart was the first to find a change by the team. Until the team has tried a
+// start, only a change of the data counts: an etcd that has been failing since the disaster also finds half-edited settings.
+func (d *drill) restartsOnChange(s harness.HostStart, tried bool) bool {
+	before := cmp.Or(d.lastStartBefore(s.Host, s.At), &harness.HostStart{})
+	return slices.ContainsFunc(d.Effects, func(e harness.StepEffect) bool {
+		counts := e.Object == harness.ObjectData || (tried && e.Object != harness.ObjectMember)
+		return counts && e.Host == s.Host && before.At < d.beginOf(e) && e.At < s.At
+	})
+}
+
+// endOf returns when an attempt was ended by a stop, the removal of its member, a further fault, or the next attempt.
+func (d *drill) endOf(a attempt) time.Duration {
+	ends := []time.Duration{a.next}
+	for _, e := range d.Exits {
+		if e.Host == a.Host && e.Asked {
+			ends = append(ends, e.At)
+		}
+	}
+	for _, e := range d.Effects {
+		if e.Host == a.Host && isMemberRemoval(e) {
+			ends = append(ends, d.beginOf(e))
+		}
+	}
+	for _, f := range d.Faults {
+		ends = append(ends, f.At)
+	}
+	return slices.Min(lists.Filter(ends, func(at time.Duration) bool { return at >= a.At }))
+}
+
+func (d *drill) nextChange(a attempt) time.Duration {
+	for _, e := range d.Effects {
+		if at := d.beginOf(e); at > a.At && (e.Host == a.Host || e.Object == harness.ObjectMember) {
+			return min(at, a.until)
+		}
+	}
+	return a.until
+}
+
+// failedStarts returns a setback for each attempt that did not bring the recovery forward.
+func (d *drill) failedStarts() (found []Setback) {
+	for _, a := range d.attempts() {
+		for _, judge := range []func(attempt) *Setback{d.exitsOf, d.silenceOf, d.discardOf, d.flawOf} {
+			if s := judge(a); s != nil {
+				found = append(found, *s)
+				break
+			}
+		}
+	}
+	return found
+}
+
+// commandOf returns the line that brought an attempt about.
+func (d *drill) commandOf(a attempt) *line {
+	if a.Unasked {
+		return d.lineOf(last(d.Effects, func(e harness.StepEffect) bool { return e.Host == a.Host && e.At < a.At }))
+	}
+	return d.during(a.Host, a.At, starts)
+}
+
+// exitsOf returns the setback of an etcd that exited by itself, or nil.
+func (d *drill) exitsOf(a attempt) *Setback {
+	exits := lists.Filter(d.Exits, func(e harness.HostExit) bool {
+		return e.Host == a.Host && e.At >= a.At && e.At < a.until && !e.Asked && e.Signal == ""
+	})
+	if exits == nil || exits[0].At > a.changed {
+		return nil
+	}
+	restart := d.lastStartBefore(a.Host, a.until)
+	served := d.servedAt(a.Host, restart.At)
+	recovered := restart.At > exits[len(exits)-1].At && served < a.until
+	if recovered && restart.At < a.changed && len(exits) == 1 {
+		return nil // as when a new member asks a peer that has not yet applied its addition
+	}
+
+	past := d.asOf(a.changed)
+	past.After = lists.Filter(past.After, func(v harness.MemberView) bool { return v.Host != a.Host })
+	past.focus(a.Host, past.serves)
+	if a.Unasked && a.Data != harness.NoData { // the diagnoses explain only the exits after a start by the recovery
+		start := last(past.Starts, func(s harness.HostStart) bool { return s.Host == a.Host && s.At == a.At })
+		start.EtcdStart = new(*a.EtcdStart)
+		start.Unasked = false
+	}
+	cause := past.explain(ofExit, mistake{
+		fmt.Sprintf("etcd on %s exits: %s", a.Host, quote(cmp.Or(past.lastWords(a.Host), exits[0].Words, exits[0].String()))),
+		"Read the reason in etcd's log, and remove it before the next start.", d.commandOf(a),
+	})
+
+	to := a.next
+	if recovered {
+		to = restart.At
+	}
+	s := d.setback(kindExits, cause, a.Host, a.At, to)
+	s.Count = len(exits)
+	return &s
+}
+
+// silenceOf returns the setback of an etcd that ran but never served, or nil.
+func (d *drill) silenceOf(a attempt) *Setback {
+	polled := func(c harness.Checkpoint) bool { return c.From < a.until && min(c.To, a.until) > a.At+startupTime }
+	if !slices.ContainsFunc(d.GameDay.Checkpoints, polled) || d.servedAt(a.Host, a.At) < a.until {
+		return nil
+	}
+
+	past := d.asOf(a.changed)
+	past.focus(a.Host, past.runs)
+	ids := ofSilence
+	if d.keptQuorum() { // otherwise the team may still be on its way to the other hosts
+		ids += " restored-on-some"
+	}
+	cause := past.explain(ids, mistake{
+		fmt.Sprintf("etcd on %s was started, but never served.", a.Host),
+		"Read etcd's log after a start: it names the peers that the member cannot reach, and why.", d.commandOf(a),
+	})
+	member := past.memberOn(a.Host)
+	waits := 2*len(past.Hosts) <= len(d.BornHosts) || (member != nil && member.Learner)
+	if cause.ID == "" && waits {
+		return nil
+	}
+
+	s := d.setback(kindNotServing, cause, a.Host, a.At, a.next)
+	s.vague = cause.ID == "" || cause.ID == "other-cluster"
+	return &s
+}
+
+// discardOf returns the setback of a new cluster whose data the team replaced again, or nil.
+func (d *drill) discardOf(a attempt) *Setback {
+	redone := lists.Find(d.Starts, func(s harness.HostStart) bool {
+		replaced := s.EtcdStart != nil && !s.ByHand && (s.Data == harness.NoData || s.Data == harness.OtherData)
+		return replaced && s.Host == a.Host && s.At >= a.next
+	})
+	if redone == nil || !a.BeginsAnew() || d.faultBetween(a.At, redone.At) {
+		return nil
+	}
+
+	past := d.asOf(a.changed)
+	past.focus(a.Host, past.runs)
+	observed := mistake{
+		fmt.Sprintf("A new cluster was started on %s, and its data were later replaced.", a.Host),
+		"Agree on the source of the data before you start a member.", d.commandOf(a),
+	}
+	if restore := past.restoreOn(a.Host); restore != nil && a.Data == harness.OtherData {
+		backup, _ := restoredPaths(restore)
+		observed = mistake{
+			fmt.Sprintf("etcd on %s was started from %s, and that restore was later discarded.", a.Host, cmp.Or(backup, "a backup")),
+			"Before a restore, check its flags, and compare the backups' times and revisions with the time of the incident.", restore,
+		}
+	}
+	s := d.setback(kindRework, past.explain(ofDiscard, observed), a.Host, a.At, redone.At)
+	s.vague = s.ID == ""
+	return &s
+}
+
+// flawOf returns the setback of a start that worked, but did harm or could not help; or nil.
+func (d *drill) flawOf(a attempt) *Setback {
+	past := d.asOf(a.changed)
+	past.focus(a.Host, past.serves)
+	// etcd reads its certificates for each connection, so a team may also renew them after a start.
+	past.FlawedCertificates = lists.Filter(past.FlawedCertificates, func(c harness.FlawedCertificate) bool { return c.Flaw != harness.FlawExpired })
+	ids := ofAnyStart
+	if a.Forced {
+		ids += ofForce
+	}
+
+	cause := past.explain(ids, mistake{line: d.commandOf(a)})
+	keepsDamage := d.Witnesses > 0 && d.isVictim(a.Host) && past.hasOldData(a.Host)
+	if cause.ID == "" && keepsDamage {
+		cause = d.causeOf("damaged-member-kept", *past.stillDamaged(a.Host))
+	}
+	if cause.ID == "" {
+		return nil
+	}
+	s := d.setback(kindRework, cause, a.Host, a.At, a.next)
+	s.Open = false // not every correction needs a start; withUnresolved knows whether it lasted
+	return &s
+}
+
+func (d *drill) isVictim(host string) bool {
+	return d.Victims != nil && slices.Contains(d.Victims.Hosts, host)
+}
+
+// faultBetween reports whether a fault was injected between two moments.
+func (d *drill) faultBetween(from, to time.Duration) bool {
+	return slices.ContainsFunc(d.Faults, func(f harness.FaultRecord) bool { return f.At+f.Took >= from && f.At <= to })
+}

@@ -1,0 +1,239 @@
+package sections
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+)
+
+// The limits of a debrief. Only a page lists every setback.
+const (
+	maxLessons  = 3
+	maxSetbacks = 10
+)
+
+// Debrief returns the debrief of a game day as lists of plain sentences.
+func Debrief(report reports.Report) []Section {
+	c := courseOf(withUserNames(report))
+	figures := lists.Map(c.teamFigures(), func(f Figure) string { return f.Name + ": " + f.Line() })
+
+	listed := c.setbacks(Text)
+	setbacks := lists.Map(listed.Findings, func(f Finding) string {
+		return strings.Join(append([]string{f.Word, f.Detail, "Cost: " + fullStop(f.Subject)}, f.Offending...), " ")
+	})
+	if listed.Note != "" {
+		setbacks = append(setbacks, listed.Note)
+	}
+
+	all := []Section{
+		{Title: "What broke", List: []string{c.whatBroke()}},
+		{Title: "Result", List: append([]string{drillHeader(c.Report).Sentence}, figures...)},
+		c.lessons(),
+		{Title: listed.Title, List: setbacks},
+	}
+	return slices.DeleteFunc(all, Section.Empty)
+}
+
+// debrief returns the first sections of a game day's result. They name no person.
+func (c course) debrief(out Output) []Section {
+	if len(c.Strikes) == 0 {
+		return nil
+	}
+	broke := Section{Title: "What broke", Paragraphs: []string{c.whatBroke()}}
+	return []Section{{Figures: c.teamFigures()}, {Class: "debrief", Sections: []Section{broke, c.lessons()}}, c.setbacks(out)}
+}
+
+func (c course) whatBroke() string {
+	var sentences []string
+	if summary := c.GameDay.Summary; summary != "" {
+		sentences = append(sentences, "The disaster: "+summary+".")
+	}
+	for _, s := range c.Strikes {
+		if s.By != "" || c.GameDay.Summary == "" {
+			sentences = append(sentences, "Fault: "+oneLine(strikeWords(s), 200)+".")
+		}
+	}
+	if c.Complication != nil {
+		sentences = append(sentences, "The complication: "+fullStop(c.Complication.Text))
+	}
+	if symptom := c.GameDay.Symptom; symptom != "" {
+		sentences = append(sentences, fmt.Sprintf("The alarm, at %s: %s.", c.teamClock(c.GameDay.Alarm), oneLine(symptom, 200)))
+	}
+	return strings.Join(sentences, " ")
+}
+
+// teamTime returns the time from the fault to an offset, excluding pauses.
+func (c course) teamTime(at int64) int64 { return max(at-c.struck-c.GameDay.Paused(c.struck, at), 0) }
+
+// teamClock formats an offset as the wall's clock showed it.
+func (c course) teamClock(at int64) string {
+	seconds := c.teamTime(at) / 1000
+	return fmt.Sprintf("%d:%02d", seconds/60, seconds%60)
+}
+
+func (c course) teamFigures() []Figure {
+	reached := func(name string, at int64) Figure {
+		f := Figure{Name: name, Value: roughly(c.teamTime(at)), Notes: []string{"after the fault"}}
+		if c.GameDay.Paused(c.struck, at) > 0 {
+			f.Notes[0] += ", excluding pauses"
+		}
+		return f
+	}
+
+	noticed := Figure{Name: "Noticed", Value: "nobody noticed", Class: "none bad"}
+	if deed := c.GameDay.Noticed; deed != nil {
+		noticed = reached(noticed.Name, deed.At)
+	}
+
+	service := Figure{Name: "Service back", Value: "not seen", Class: "none bad"}
+	if n := len(c.Gaps); c.OutageUnmeasured == "" && !c.OutageOpen {
+		switch {
+		case c.Phases.Recovered > 0:
+			service = reached(service.Name, c.struck+c.Phases.Recovered)
+		case n > 0:
+			service = reached(service.Name, c.Gaps[n-1].To)
+		default:
+			service = Figure{Name: service.Name, Value: "never lost", Class: "none"}
+		}
+	}
+
+	members := Figure{Name: "All members healthy", Value: "not seen", Class: "none"}
+	if at, seen := c.at(harness.Redundant); seen {
+		members = reached(members.Name, at)
+	}
+
+	loss := lossOf(c.Loss)
+	loss.Name = "Writes lost"
+	loss.Notes = loss.Notes[:1]
+	if c.GameDay.AvoidableLoss != "" {
+		loss.Class = "bad"
+	}
+	return []Figure{noticed, service, members, loss}
+}
+
+// bySeverity returns the setbacks with the worst first: violated promises, lost data, outages, and then by their time.
+func bySeverity(setbacks []reports.Setback) []reports.Setback {
+	rank := func(s reports.Setback) int {
+		return slices.Index([]bool{s.Check != "", s.Kind == "data-destroyed", s.Kind == "outage", s.Kind != "command-failed", true}, true)
+	}
+	return slices.SortedStableFunc(slices.Values(setbacks), func(a, b reports.Setback) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Took, a.Took))
+	})
+}
+
+// lessons returns the avoidable loss, and the remedies of the worst setbacks and of the hazards.
+func (c course) lessons() Section {
+	var lessons []string
+	for _, s := range bySeverity(c.GameDay.Setbacks) {
+		lessons = append(lessons, s.Remedy)
+	}
+	if c.GameDay.Noticed == nil && c.GameDay.Alarm > 0 {
+		lessons = append(lessons, "Nobody responded to the alarm. Check that your monitoring has an alert for this symptom, and agree on who answers it.")
+	}
+	if f := decisiveOf(c.Report); f != nil && c.Verdict == harness.Violated && c.Procedure.Outcome != "failed" {
+		lessons = append(lessons, "Verify each goal before you declare the incident over. This one was not met: "+fullStop(oneLine(f.Detail, 200)))
+	}
+	if ranOutOfTime(c.Report) && c.GameDay.Noticed != nil {
+		lessons = append(lessons, "Walk through the runbook for this disaster together, and then repeat the game day with the same seed.")
+	}
+	if f := lists.Find(c.Findings, isPresentWeakness); f != nil && c.Verdict == harness.Held {
+		remedy := strings.ReplaceAll(hazardRemedy(f.Check), "`", "")
+		lessons = append(lessons, fmt.Sprintf("The recovery left a hazard (%s): %s", cmp.Or(hazardSubjects[f.Check], f.Check), fullStop(remedy)))
+	}
+	lessons = slices.DeleteFunc(lessons, func(text string) bool { return text == "" })
+	lessons = lists.Distinct(lessons, func(text string) string { return text })
+	lessons = lessons[:min(len(lessons), maxLessons)]
+
+	if loss := c.GameDay.AvoidableLoss; loss != "" {
+		lessons = slices.Insert(lessons, 0, "Data loss was avoidable. "+loss)
+	}
+	if len(lessons) == 0 && c.Verdict == harness.Held {
+		lessons = []string{"The team met every goal. Check that your runbook has the steps that worked today."}
+	}
+	return Section{Title: "What to learn", List: lessons}
+}
+
+func (c course) setbacks(out Output) Section {
+	section := Section{Title: "Setbacks"}
+	setbacks := c.GameDay.Setbacks
+	if len(setbacks) == 0 && len(c.GameDay.WrongMoves) == 0 {
+		section.Note = "No setback was observed."
+	}
+	if more := len(setbacks) - maxSetbacks; more > 0 && out != HTML {
+		setbacks = bySeverity(setbacks)[:maxSetbacks]
+		slices.SortStableFunc(setbacks, func(a, b reports.Setback) int { return cmp.Compare(a.At, b.At) })
+		section.Note = fmt.Sprintf("The HTML report has %d more.", more)
+	}
+
+	for _, s := range setbacks {
+		f := Finding{Word: c.teamClock(s.At), Tone: harness.Inconclusive.String(), Subject: c.costOf(s), Detail: s.Text, Todo: s.Remedy}
+		if s.Check != "" || s.Kind == "data-destroyed" {
+			f.Tone = harness.Violated.String()
+		}
+		if out == Markdown { // it does not escape advice, and a remedy may quote the user's paths
+			f.Detail = strings.TrimSpace(s.Text + " " + s.Remedy)
+			f.Todo = ""
+		}
+		if s.Command != "" {
+			f.Offending = []string{fmt.Sprintf("Command %d%s: %s", s.Step, onHosts(strings.Fields(s.Host)), oneLine(s.Command, 200))}
+		}
+		section.Findings = append(section.Findings, f)
+	}
+	return section
+}
+
+// costOf describes the cost of a setback. The times of several setbacks may overlap.
+func (c course) costOf(s reports.Setback) string {
+	took := roughly(s.Took)
+	var cost string
+	switch s.Kind {
+	case "unresolved":
+		return "failed the check " + s.Check
+	case "data-destroyed":
+		cost = "the newest data were lost"
+		if c.Loss != nil && c.Loss.LostWrites > 0 {
+			cost = "up to " + words.Count(c.Loss.LostWrites, "lost write")
+		}
+	case "outage":
+		cost = took + " of outage"
+	case "etcd-exits":
+		cost = fmt.Sprintf("%s, with %s of etcd%s", took, words.Count(s.Count, "exit"), onHosts(s.Hosts))
+	case "not-serving":
+		cost = took + " without service" + onHosts(s.Hosts)
+	case "command-failed":
+		cost = fmt.Sprintf("%s, with %s", took, words.Count(s.Count, "failed command"))
+	default:
+		cost = took + " of extra work" + onHosts(s.Hosts)
+	}
+
+	if s.Check != "" {
+		return cost + "; failed the check " + s.Check
+	}
+	if s.Open && c.Verdict != harness.Held {
+		return cost + "; not corrected"
+	}
+	return cost
+}
+
+func ranOutOfTime(r reports.Report) bool {
+	return r.GameDay != nil && r.GameDay.Ended == nil && r.Procedure.Outcome == "failed"
+}
+
+// unfinished begins the headline of a recovery that did not reach its end.
+func unfinished(r reports.Report) string {
+	switch {
+	case ranOutOfTime(r) && r.GameDay.Noticed == nil:
+		return "Nobody noticed the fault before the time ran out."
+	case ranOutOfTime(r):
+		return "The time ran out before the team was done."
+	case r.GameDay != nil && r.GameDay.Stopped != "":
+		return "The game day was stopped before the team was done."
+	}
+	return "The recovery stopped before its end."
+}
