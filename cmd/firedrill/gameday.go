@@ -167,6 +167,11 @@ func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) er
 	if err != nil {
 		return err
 	}
+	removeStarter, err := a.useStarter(team, &documented)
+	defer removeStarter()
+	if err != nil {
+		return err
+	}
 	if o.dryRun {
 		return a.forecastGameDay(ctx, o, team, documented)
 	}

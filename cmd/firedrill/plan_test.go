@@ -171,7 +171,7 @@ func TestPlanWinsOnlyOverTheConfigurationFile(t *testing.T) {
 func TestGameDayUsesThePlan(t *testing.T) {
 	p := newPlanApp(t)
 	p.edit("member-lost:", "member-lost:\n    rto: 30s")
-	p.call("gameday member-lost --plan firedrill.yaml --victim m2", exitHeld, "recovered by your runbook replace-member.sh: held")
+	p.call("gameday member-lost --plan firedrill.yaml --victim m2", exitHeld, "recovered by the runbook replace-member.sh: held")
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 30s]")
 	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "4")
@@ -185,7 +185,7 @@ func TestGameDayUsesThePlan(t *testing.T) {
 	p.same("the victims of a surprise's comparison", p.jobs[1].Options.Victims, fmt.Sprint(p.jobs[0].Options.Victims))
 	p.call("gameday prefix-deleted --plan firedrill.yaml", exitHeld)
 	p.same("the drills of a disaster without a runbook", len(p.jobs), "1")
-	p.call("gameday --dry-run", exitHeld, "drill 2 is recovered by your runbook")
+	p.call("gameday --dry-run", exitHeld, "drill 2 is recovered by the runbook")
 	p.same("the drills of a dry run", len(p.jobs), "0")
 }
 

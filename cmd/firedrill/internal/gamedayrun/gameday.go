@@ -81,7 +81,7 @@ func (g *GameDay) Conduct(ctx context.Context, team, documented batch.Job) (outc
 // RecoveryOf names the recovery of the drill for comparison.
 func RecoveryOf(documented batch.Job) string {
 	if name := runbookOf(documented); name != "" {
-		return "your runbook " + harness.Printable(name)
+		return "the runbook " + harness.Printable(name)
 	}
 	return "its documented procedure"
 }

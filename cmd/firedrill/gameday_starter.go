@@ -1,0 +1,84 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+// useStarter gives a disaster without a runbook the starter runbook, if one fits the cluster: the facilitator sees it, and it runs
+// as the comparison. The team does not get it, because it would not have it in production. remove deletes the runbook's file.
+func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func(), err error) {
+	remove = func() {}
+	if !lacksRecovery(*documented) || documented.Options.Cluster == "" {
+		return remove, nil
+	}
+	runbook, err := starter.For(documented.Options, documented.Scenario.Name)
+	if err != nil { // none fits, or the cluster has an error that the team's drill reports
+		return remove, nil
+	}
+
+	dir, err := os.MkdirTemp("", "firedrill-starter-")
+	if err != nil {
+		return remove, fmt.Errorf("write the starter runbook: %w", err)
+	}
+	remove = func() { _ = os.RemoveAll(dir) }
+	path := filepath.Join(dir, "starter-"+runbook.File)
+	if err := os.WriteFile(path, []byte(runbook.Script), 0o700); err != nil {
+		return remove, fmt.Errorf("write the starter runbook: %w", err)
+	}
+
+	victims, err := victimsOf(team)
+	if err != nil {
+		return remove, err
+	}
+	job, err := a.runbookJob(starterDisaster(documented.Scenario.Name, path, runbook), documented.Options, victims)
+	if err != nil {
+		return remove, err
+	}
+	if errors.Is(a.validate(job.Scenario, job.Options), drill.ErrUnsuited) { // the game day needs no comparison
+		return remove, nil
+	}
+	*documented = job
+	team.Options.GameDay.Book, err = facilitatorSteps(drill.TeamRunbook{Path: path, Options: job.Options.Runbook})
+	return remove, err
+}
+
+// starterDisaster returns the entry that a plan would have for a starter runbook.
+func starterDisaster(name, path string, runbook starter.Runbook) planfile.Disaster {
+	settings := planfile.Settings{
+		"runbook":     {Values: []string{path}},
+		"arg":         {Values: runbook.Args},
+		"input":       {Values: runbook.Input},
+		"env":         {Values: runbook.Env},
+		"expect-loss": {Values: strings.Fields(runbook.ExpectLoss)},
+	}
+	maps.DeleteFunc(settings, func(_ string, s planfile.Setting) bool { return len(s.Values) == 0 })
+	return planfile.Disaster{Name: name, Place: "the starter runbook", Settings: settings}
+}
+
+// victimsOf returns the hosts that a disaster strikes, also if they are its default.
+func victimsOf(j batch.Job) ([]string, error) {
+	if j.Options.Victims != nil {
+		return j.Options.Victims, nil
+	}
+	_, hostnames, err := drill.VictimChoices(j.Scenario, j.Options)
+	if err != nil {
+		return nil, err
+	}
+
+	var victims []string
+	for _, host := range j.Scenario.WithMembers(len(hostnames)).WithVictims(harness.Victims{}).Victims.Hosts {
+		victims = append(victims, hostnames[host])
+	}
+	return victims, nil
+}

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestGameDayFallsBackOnTheStarterRunbook(t *testing.T) {
+	p := newPlanApp(t)
+	for disaster, command := range map[string]string{
+		"member-corrupt":             "starter-replace-member.sh m3",
+		"quorum-lost":                "starter-rebuild.sh m1",
+		"quorum-lost --victim m1,m3": "starter-rebuild.sh m2",
+		"data-lost":                  "starter-restore.sh",
+	} {
+		p.call("gameday --cluster systemd "+disaster, exitHeld, "recovered by the runbook "+strings.Fields(command)[0])
+		game := p.jobs[0].Options.GameDay
+		expectTexts(t, game.Book[0], command)
+		p.same("the runbooks on the team's workstation", len(game.Runbooks), "0")
+	}
+}
