@@ -161,6 +161,10 @@ var borders = []border{
 		why: "the pages of a game day know what they are given to show, and nothing of drills, agents and clients",
 	},
 	{
+		from: []string{"ours/cmd/firedrill/internal/sshserver"}, never: []string{"ours/...", "os/exec", "syscall"}, save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew"},
+		why: "the server that remote players reach starts no process, and knows neither drills nor the engine",
+	},
+	{
 		from: []string{"ours/harness/operator"}, never: []string{"ours/...", "outside/...", "net", "net/http"},
 		save: []string{"ours/harness", "ours/harness/crew", "ours/harness/eviction", "ours/harness/owner", "ours/harness/internal/system/ownerdir", "golang.org/x/sys/unix"}, deep: true,
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",

@@ -162,6 +162,7 @@ func playOnPages(ctx SpecContext, rt place) reports.Report {
 	wall.ReadsWithin(recovered, ".outcome", "Held")
 	facilitator.ReadsWithin(recovered, ".outcome", "Held")
 	wall.Shoot("drill-wall-over")
+	facilitator.Do(browser.Click("form[action$=close] button"))
 
 	return day.after(ctx)
 }

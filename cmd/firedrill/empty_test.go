@@ -25,7 +25,7 @@ func TestOnlyHarmlessFlagsMayBeEmpty(t *testing.T) {
 		kubernetes-mirror kubernetes-version
 		label listen maintenance markdown max-unpacked members name namespace no-comparison node-selector operator out output
 		parallel pick plan preload-keys procedures prometheus quiet quiet-least quiet-most rate repeat report requests retention-age
-		retention-count runtime s3-endpoint seed sizes skip-hash-check socket storage-class storage-size time-scale
+		retention-count runtime s3-endpoint seed sizes skip-hash-check socket ssh-listen storage-class storage-size time-scale
 		value-size value-sizes verbose without write writers`)
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	t.Setenv(config.FileVariable, file)

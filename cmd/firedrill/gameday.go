@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sshserver"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -25,6 +27,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 // gameDayOptions are the flags of gameday, which holds a game day or sends a message to one.
@@ -33,6 +36,9 @@ type gameDayOptions struct {
 	surprise     bool
 	game         drill.GameDay
 	listen       string
+	invite       []string
+	sshListen    string
+	players      sshserver.Players
 	complication string
 	noComparison bool
 	dryRun       bool
@@ -45,13 +51,15 @@ type gameDayOptions struct {
 func (a *app) gameDayCommand() *cobra.Command {
 	var o gameDayOptions
 	c := &cobra.Command{
-		Use:   "gameday [SCENARIO | --surprise] | --notice | --done | --leave-it | --unpause | --stop REASON",
+		Use:   "gameday [SCENARIO | --surprise] | --notice | --check | --done | --leave-it | --unpause | --stop REASON",
 		Short: "let your team recover a broken cluster by hand",
 		Long: "Hold a game day, on which your team recovers a broken cluster by hand.\n\n" +
 			"The cluster runs under traffic, and breaks at a random moment. Each person types `firedrill shell --name NAME` in their\n" +
 			"own terminal. One web page, the wall, is for everybody, and another is for the facilitator. Afterwards the cluster is\n" +
 			"checked as after any drill. Then the scenario runs again with its documented procedure, if it has one. The report is\n" +
 			"after-action.html, and after-action.md, in the run directory.\n\n" +
+			"With --invite, players join from their own machines with plain ssh, and you start the game day on your page. If a page\n" +
+			"is open in a browser at the end, the wall shows the debrief until you close the game day.\n\n" +
 			"With --plan, the cluster, its etcd and the limits come from your plan. The team finds the plan's runbooks on its\n" +
 			"workstation, and the one for this disaster runs as the comparison. Without SCENARIO and --surprise, the game day is a\n" +
 			"surprise from the disasters in firedrill.yaml.\n\n" +
@@ -68,6 +76,9 @@ func (a *app) gameDayCommand() *cobra.Command {
 
   # The same on hosts with the files of your nodes, where the team types ssh, systemctl and journalctl
   firedrill gameday --surprise --cluster ./our-cluster
+
+  # Invite two remote players by their public keys
+  firedrill gameday --invite ana.pub --invite ben.pub --ssh-listen 0.0.0.0:2222
 
   # Practise one scenario, with an hour for the recovery
   firedrill gameday etcd-snapshot-restore --within 1h
@@ -106,6 +117,9 @@ func (a *app) gameDayCommand() *cobra.Command {
 	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure, or the plan's runbook, afterwards")
 	complicationFlag(c, &o.complication)
 	f.BoolVar(&o.dryRun, "dry-run", false, "list the team's drill and the comparison with their checks, but start nothing; it reveals the surprise of its seed")
+	remote := flagGroup(c, "Remote players")
+	remote.StringArrayVar(&o.invite, "invite", nil, "let a player log in to the workstation with the ssh public keys in this `file`: NAME.pub, or NAME=FILE (repeatable)")
+	remote.StringVar(&o.sshListen, "ssh-listen", "", "accept the invited players at this `address`, such as 0.0.0.0:2222; :2222 means loopback")
 	o.runbook.expectations(flagGroup(c, "The expected result"), "the team")
 	o.addLimits(c)
 	o.message.AddFlags(flagGroup(c, "Messages to a running game day"))
@@ -152,9 +166,24 @@ func (o *gameDayOptions) validate() (err error) {
 	return o.validateLimits()
 }
 
+// readInvitations reads the keys of the invited players.
+func (o *gameDayOptions) readInvitations() error {
+	o.players = sshserver.Players{}
+	for _, argument := range o.invite {
+		if err := o.players.Invite(argument); err != nil {
+			return fmt.Errorf("--invite %s: %w", argument, err)
+		}
+	}
+	o.game.Invited = slices.Sorted(maps.Keys(o.players))
+	return nil
+}
+
 // holdGameDay holds a game day, or refuses before anything is started.
 func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) error {
 	if err := o.validate(); err != nil {
+		return err
+	}
+	if err := o.readInvitations(); err != nil {
 		return err
 	}
 	ctx := c.Context()
@@ -187,14 +216,25 @@ func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) er
 	g := gamedayrun.GameDay{
 		Runner: runner, Signals: a.signals, NoComparison: o.noComparison || lacksRecovery(documented),
 		Serve: func(e gameday.Exercise) (gamedayrun.Pages, error) { return a.pages(ctx, o.listen, e) },
+		Save:  func(outcomes []render.Outcome) error { return a.saveGameDay(o, outcomes) },
 	}
-	outcomes, err := g.Conduct(ctx, team, documented)
+	if len(o.players) > 0 {
+		g.SSH, err = sshserver.Listen(ctx, o.sshListen, o.players)
+		if err != nil {
+			return fmt.Errorf("--ssh-listen %s: %w", o.sshListen, err)
+		}
+	}
+	return g.Conduct(ctx, team, documented)
+}
+
+// saveGameDay sets the exit code by the team's drill, and writes the files that the flags name.
+func (a *app) saveGameDay(o *gameDayOptions, outcomes []render.Outcome) error {
 	if len(outcomes) == 0 {
 		a.code = exitBroke
 	} else {
 		a.judge(outcomes[:1])
 	}
-	return errors.Join(err, a.writeDrillFiles(o.files, outcomes))
+	return a.writeDrillFiles(o.files, outcomes)
 }
 
 // gameDayJobs chooses the victims, and returns the team's drill and the one for comparison.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -156,9 +157,11 @@ func (s *fakeExercise) Wall() gameday.Wall { return gameday.Wall{Phase: s.phase}
 // fakePages are pages that are not served.
 type fakePages struct{ closed bool }
 
-func (*fakePages) WallURL() string        { return "http://127.0.0.1:1/wall" }
-func (*fakePages) FacilitatorURL() string { return "http://127.0.0.1:1/facilitator" }
-func (s *fakePages) Close() error         { s.closed = true; return nil }
+func (*fakePages) WallURL() string                { return "http://127.0.0.1:1/wall" }
+func (*fakePages) FacilitatorURL() string         { return "http://127.0.0.1:1/facilitator" }
+func (*fakePages) WallHandler() http.Handler      { return http.NotFoundHandler() }
+func (*fakePages) Linger(context.Context, func()) {}
+func (s *fakePages) Close() error                 { s.closed = true; return nil }
 
 // While it lasts nothing is shown that tells what broke. Afterwards the same scenario is
 // recovered by the book, and the team's verdict decides.

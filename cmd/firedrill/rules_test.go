@@ -60,7 +60,7 @@ func expectRefusal(t *testing.T, rule option.Rule, term, relation, other string)
 	}
 
 	// Satisfy the earlier rules.
-	if other == "runbook" || rule.If == "runbook" {
+	if other == "runbook" || other == "ssh-listen" || rule.If == "runbook" {
 		flags = append(flags, "--cluster systemd")
 	}
 	if other == "kubernetes-bin" {

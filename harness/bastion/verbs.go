@@ -39,7 +39,7 @@ type Call struct {
 
 // The verbs. SignatureOf returns the arguments of each, and Signature.Help says what those with a command do. NAME is a
 // host. PATH and DIR are on that host, relative to its root directory. Messages go to standard error if standard output
-// is a file. Only Exec and Tool have an exit code other than 0.
+// is a file. Only Exec, Tool, Shell and Goals have an exit code other than 0.
 const (
 	List              = "ls"       // prints as PrintHosts does
 	Exec              = "exec"     // runs a command as harness.Host.Exec does, with the call's streams
@@ -70,12 +70,14 @@ const (
 	// further lines. See Main and AwaitTool.
 	Tool = "tool"
 	// Join takes part in a game day, under a name that no other shell has. It prints as Env does, and lasts until the
-	// caller hangs up or the game day is over. Standard error then says why.
+	// caller hangs up or the game day is over. Standard error then says why. With a SESSION, which Shell and Resize
+	// then get too, one person may have several shells.
 	Join    = "join"
 	Shell   = "shell"    // runs a shell on the workstation of real hosts, with the call's streams; in a terminal, unless TERM is ""
 	Resize  = "resize"   // sets the size of the caller's terminal there
 	Shells  = "shells"   // prints the names of the open shells, one on each line
 	Notice  = "notice"   // reports on a game day that something is wrong
+	Goals   = "goals"    // prints which goals of the recovery are met now
 	Done    = "done"     // reports that the team has recovered the cluster, which ends the game day
 	Leave   = "leave"    // reports that the team leaves the cluster as it is, which ends the game day
 	Resume  = "resume"   // continues a paused game day

@@ -20,6 +20,9 @@ type GameDay struct {
 	Book []string
 	// Runbooks are copied to the workstation of real hosts. They should not depend on the scenario of a surprise.
 	Runbooks []TeamRunbook
+	// Invited names the players who join from other machines. If there are any, the game day waits in a lobby until the
+	// facilitator starts it, and the facilitator's commands are refused on real hosts and on their workstation.
+	Invited []string
 	// Open is called once the team may come: it tells people how, and has the pages
 	// served. It returns soon, and ctx is for that alone. An error ends the drill. The
 	// game day outlives the drill.

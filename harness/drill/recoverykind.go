@@ -112,6 +112,7 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 	case d.plan.kind.gameDay:
 		shortest, longest := g.quiet()
 		return team.New(ctx, steps, team.Plan{
+			Invited: g.Invited, Observe: d.interimEvidence,
 			Scenario: d.scenario, Layout: d.plan.layout, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, shortest, longest),
 			StepNames: g.Book, Runbooks: d.plan.teamRunbooks, Open: g.Open, WriteReport: g.Paper,
 		})

@@ -25,13 +25,17 @@ type action func(ctx context.Context, form url.Values) error
 func (s *Server) actions() map[string]action {
 	e := s.exercise
 	return map[string]action{
-		"/notice":             with(theName, e.Notice),
-		"/done":               with(theName, e.Done),
-		"/leave":              with(theName, e.Leave),
-		"/facilitator/hint":   with(theHint, e.Hint),
-		"/facilitator/stop":   with(theReason, e.Stop),
-		"/facilitator/pause":  func(context.Context, url.Values) error { return e.Pause() },
-		"/facilitator/resume": func(context.Context, url.Values) error { return e.Resume() },
+		"/notice":               with(theName, e.Notice),
+		"/done":                 with(theName, e.Done),
+		"/leave":                with(theName, e.Leave),
+		"/check":                s.checkGoals,
+		"/facilitator/start":    s.start,
+		"/facilitator/close":    s.dismiss,
+		"/facilitator/prepared": s.sendPreparedHint,
+		"/facilitator/hint":     with(theHint, e.Hint),
+		"/facilitator/stop":     with(theReason, e.Stop),
+		"/facilitator/pause":    func(context.Context, url.Values) error { return e.Pause() },
+		"/facilitator/resume":   func(context.Context, url.Values) error { return e.Resume() },
 		"/facilitator/inject": func(ctx context.Context, form url.Values) error {
 			kind, err := theKind.of(form)
 			if err != nil {
@@ -44,6 +48,33 @@ func (s *Server) actions() map[string]action {
 			return e.Inject(ctx, Order{Kind: kind, Host: host})
 		},
 	}
+}
+
+func (s *Server) checkGoals(ctx context.Context, _ url.Values) error {
+	if e, ok := s.exercise.(goalChecker); ok {
+		return e.CheckGoals(ctx)
+	}
+	return fmt.Errorf("%w: this game day checks its goals only at the end", ErrRefused)
+}
+
+func (s *Server) start(context.Context, url.Values) error {
+	if e, ok := s.exercise.(starter); ok {
+		return e.Start()
+	}
+	return fmt.Errorf("%w: this game day has no lobby", ErrRefused)
+}
+
+// sendPreparedHint sends the weakest prepared hint that the team has not got yet.
+func (s *Server) sendPreparedHint(context.Context, url.Values) error {
+	stage := s.exercise.Stage()
+	if len(stage.Struck) == 0 {
+		return fmt.Errorf("%w: nothing is broken yet", ErrRefused)
+	}
+	unsent := stage.unsentHints()
+	if len(unsent) == 0 {
+		return fmt.Errorf("%w: no prepared hint is left", ErrRefused)
+	}
+	return s.exercise.Hint(unsent[0])
 }
 
 // question is asked before an action that cannot be taken back. With scripts it opens

@@ -28,6 +28,8 @@ var deeds = []struct {
 	{"/leave", url.Values{"by": {"bo"}, "sure": {"yes"}}, `left by "bo"`},
 	{"/facilitator/inject", url.Values{"kind": {"power-off"}, "host": {"m2"}}, `inject "power-off" on "m2"`},
 	{"/facilitator/hint", url.Values{"text": {"look\r\nat m3"}}, `hint "look\nat m3"`},
+	{"/check", nil, "check the goals"},
+	{"/facilitator/start", nil, "start"},
 	{"/facilitator/pause", nil, "pause"},
 	{"/facilitator/resume", nil, "resume"},
 	{"/facilitator/stop", url.Values{"why": {"lunch"}, "sure": {"yes"}}, `stop because "lunch"`},
@@ -51,7 +53,8 @@ func TestDeeds(t *testing.T) {
 			if got := v.post(at(t, s.WallURL(), d.path), d.form, "Accept", "text/html"); got.status != http.StatusSeeOther || got.header.Get("Location") != page {
 				t.Errorf("%d to %q: %q", got.status, got.header.Get("Location"), got.text)
 			}
-			if len(s.actions()) != len(deeds) {
+			const inDebriefTests = 2 // closing and prepared hints depend on the phase
+			if len(s.actions()) != len(deeds)+inDebriefTests {
 				t.Errorf("%d deeds are tested of %d", len(deeds), len(s.actions()))
 			}
 			// Errors of the exercise are shown to the user.

@@ -145,7 +145,7 @@ func TestAGameDayInABrowser(t *testing.T) {
 	if n := strings.Count(e.all(), "done by"); n != 1 {
 		t.Errorf("it was done %d times", n)
 	}
-	wall.Reads(".banner:not(.paused, .lost)", "the checks run")
+	wall.Reads(".banner:not(.paused, .lost, .symptom)", "the checks run")
 	wall.Gone(".deeds")
 	facilitator.Gone(".controls")
 	e.change(func(s *Stage) { *s = stageAt(Over) })

@@ -40,6 +40,12 @@ func hostileStage(phase Phase, text string) Stage {
 	s.Steps = []Step{{Number: 1, By: text, Host: text, Command: text, Error: text}, {Number: 2, By: text, Host: text, Command: text, Running: true}}
 	s.WrongMoves = []harness.WrongMove{{Step: 1, By: text, Host: text, Text: text}}
 	s.GivenUp = s.WrongMoves
+	s.PreparedHints = []string{text + " again"}
+	w.Symptom = text
+	w.Invited = []string{text}
+	w.Commands = s.Steps
+	w.Goals = []Goal{{Text: text}}
+	w.Debrief = []DebriefSection{{Title: text, Lines: []string{text}}}
 	s.Faults = []Kind{{Name: text, Text: text}}
 	return s
 }

@@ -41,6 +41,18 @@ type Exercise interface {
 	Stop(why string) error
 }
 
+// starter is an Exercise with a lobby.
+type starter interface {
+	// Start ends the lobby, and begins the countdown to the strike.
+	Start() error
+}
+
+// goalChecker is an Exercise whose goals can be checked during the recovery.
+type goalChecker interface {
+	// CheckGoals updates Wall.Goals.
+	CheckGoals(ctx context.Context) error
+}
+
 // ErrRefused is wrapped by errors that explain to the user why something cannot be done now.
 var ErrRefused = errors.New("that cannot be done now")
 
@@ -98,6 +110,27 @@ type Wall struct {
 	Symptom string `json:"symptom,omitempty"`
 	// Debrief says what broke and what to learn. It is empty until the game day is Over.
 	Debrief []DebriefSection `json:"debrief,omitempty"`
+
+	// Invited names the players who have an invitation.
+	Invited []string `json:"invited,omitempty"`
+	// LobbyEnds is when the game day starts unless the facilitator starts it earlier. It is 0 outside the lobby.
+	LobbyEnds time.Duration `json:"lobby_ends_ns,omitempty"`
+	// Commands are the team's latest commands, in order.
+	Commands []Step `json:"commands,omitempty"`
+	// Goals is the result of the team's last check of its goals, and GoalsAt is its time.
+	Goals   []Goal        `json:"goals,omitempty"`
+	GoalsAt time.Duration `json:"goals_at_ns,omitempty"`
+}
+
+// Goal is a condition of the recovery that the team can check before it is done.
+type Goal struct {
+	Text    string          `json:"text"`
+	Verdict harness.Verdict `json:"verdict"`
+}
+
+// Status returns "met", "not met" or "unknown".
+func (g Goal) Status() string {
+	return [...]string{harness.Held: "met", harness.Violated: "not met", harness.Inconclusive: "unknown"}[g.Verdict]
 }
 
 // DebriefSection is one part of the debrief, in plain text.

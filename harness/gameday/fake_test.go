@@ -125,6 +125,10 @@ func (f *fake) Hint(text string) error {
 	}, "hint %q", text)
 }
 
+func (f *fake) Start() error { return f.asks("start") }
+
+func (f *fake) CheckGoals(context.Context) error { return f.asks("check the goals") }
+
 func (f *fake) Pause() error {
 	return f.do(func(s *Stage) { s.Wall.Paused, s.Wall.PauseEnds = true, s.Wall.Now+30*time.Minute }, "pause")
 }

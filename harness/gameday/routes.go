@@ -25,23 +25,47 @@ var headers = map[string]string{
 
 // allRoutes returns all that the server answers.
 func (s *Server) allRoutes() http.Handler {
+	mux := s.wallRoutes(s.wall)
+	mux.HandleFunc("GET /facilitator", s.behind(s.facilitator, s.facilitatorPage))
+	mux.HandleFunc("GET /facilitator/events", s.behind(s.facilitator, s.stream(func() any { return stageEventOf(s.exercise.Stage()) })))
+	mux.HandleFunc("GET /facilitator/report", s.behind(s.facilitator, s.reportPage))
+	for path, do := range s.actions() {
+		if strings.HasPrefix(path, s.facilitator.page) {
+			mux.HandleFunc("POST "+path, s.behind(s.facilitator, s.act(s.facilitator, do)))
+		}
+	}
+	return s.sameOrigin(mux)
+}
+
+// wallRoutes returns the routes for the team.
+func (s *Server) wallRoutes(d *door) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /", s.notFound)
-	mux.Handle("GET /{$}", http.RedirectHandler(s.wall.page, http.StatusSeeOther))
+	mux.Handle("GET /{$}", http.RedirectHandler(d.page, http.StatusSeeOther))
 	for _, name := range []string{"page.css", "page.js", "icon.svg"} {
 		mux.HandleFunc("GET /"+name, func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, files, "pages/"+name) })
 	}
-	mux.HandleFunc("GET /wall", s.behind(s.wall, s.wallPage))
-	mux.HandleFunc("GET /wall/events", s.behind(s.wall, s.stream(func() any { return wallEventOf(s.exercise.Wall()) })))
-	mux.HandleFunc("GET /facilitator", s.behind(s.facilitator, s.facilitatorPage))
-	mux.HandleFunc("GET /facilitator/events", s.behind(s.facilitator, s.stream(func() any { return stageEventOf(s.exercise.Stage()) })))
+	mux.HandleFunc("GET /wall", s.behind(d, s.wallPage))
+	mux.HandleFunc("GET /wall/events", s.behind(d, s.stream(func() any { return wallEventOf(s.exercise.Wall()) })))
+	mux.HandleFunc("GET /wall/report", s.behind(d, s.reportPage))
 	for path, do := range s.actions() {
-		door := s.wall
-		if strings.HasPrefix(path, s.facilitator.page) {
-			door = s.facilitator
+		if !strings.HasPrefix(path, s.facilitator.page) {
+			mux.HandleFunc("POST "+path, s.behind(d, s.act(d, do)))
 		}
-		mux.HandleFunc("POST "+path, s.behind(door, s.act(door, do)))
 	}
+	return mux
+}
+
+// WallHandler serves the wall through a tunnel that has authenticated the player, and ends on that player's loopback
+// interface. It asks for no token, and has none of the facilitator's routes.
+func (s *Server) WallHandler() http.Handler {
+	routes := s.sameOrigin(s.wallRoutes(&door{page: s.wall.page, open: true}))
+	names := hostNames{loopback: true, given: localhost, shown: localhost, port: "PORT"}
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { s.answer(w, r, names, routes) })
+}
+
+// sameOrigin refuses the forms of other sites.
+func (s *Server) sameOrigin(mux *http.ServeMux) http.Handler {
 	origins := http.NewCrossOriginProtection()
 	origins.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		s.say(w, r, http.StatusForbidden, "this request came from a page of another site, and was refused\nhint: press the button on the game day's own page")
@@ -51,23 +75,25 @@ func (s *Server) allRoutes() http.Handler {
 
 // ServeHTTP answers one request, if it was sent to a name of this server. A panic does not end
 // the game day.
-func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) { s.answer(w, r, s.names, s.routes) }
+
+func (s *Server) answer(w http.ResponseWriter, r *http.Request, names hostNames, routes http.Handler) {
 	for name, value := range headers {
 		w.Header().Set(name, value)
 	}
 	allowWriting(w)
-	if !s.names.mine(r) {
-		s.say(w, r, http.StatusMisdirectedRequest, fmt.Sprintf("%q is not a name of this server, which can be reached from its own machine only\nhint: open http://%s/", r.Host, s.names.address()))
+	if !names.mine(r) {
+		s.say(w, r, http.StatusMisdirectedRequest, fmt.Sprintf("%q is not a name of this server, which can be reached from its own machine only\nhint: open http://%s/", r.Host, names.address()))
 		return
 	}
-	if crash := crew.Caught(func() { s.routes.ServeHTTP(w, r) }); crash != nil {
+	if crash := crew.Caught(func() { routes.ServeHTTP(w, r) }); crash != nil {
 		s.broke(fmt.Errorf("answer %s %s: %w", r.Method, r.URL.Path, crash))
 		s.say(w, r, http.StatusInternalServerError, "firedrill itself failed; the terminal in which the game day runs shows the error at the end")
 	}
 }
 
 func (s *Server) notFound(w http.ResponseWriter, r *http.Request) {
-	s.say(w, r, http.StatusNotFound, fmt.Sprintf("there is no page %s\nhint: the wall is at /wall, the facilitator's page at /facilitator", r.URL.Path))
+	s.say(w, r, http.StatusNotFound, fmt.Sprintf("there is no page %s\nhint: the wall is at /wall", r.URL.Path))
 }
 
 // allowWriting bounds how long the next piece of an answer may take to be accepted.

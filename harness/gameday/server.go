@@ -31,6 +31,7 @@ type Server struct {
 	names       hostNames
 	wall        *door
 	facilitator *door
+	audience    audience
 	nonce       string // differs from that of another server at the same address
 
 	ctx     context.Context // of every call to the exercise

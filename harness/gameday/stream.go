@@ -27,6 +27,7 @@ func (s *Server) stream(look func() any) http.HandlerFunc {
 		if r.Method == http.MethodHead {
 			return
 		}
+		defer s.audience.enter()()
 		send := func(text string) bool {
 			allowWriting(w)
 			_, err := fmt.Fprint(w, text)

@@ -33,6 +33,8 @@ func viewOfStage(s Stage) view {
 	switch {
 	case struck:
 		v.Texts["strike"] = cell{Text: "Struck", Tone: "violated", Count: countAgo, At: s.Struck[0].At}
+	case s.Wall.LobbyEnds > 0:
+		v.Texts["strike"] = cell{Text: "Not started", Tone: "muted"}
 	case going && s.Wall.Paused:
 		v.Texts["strike"] = cell{Text: fmt.Sprintf("Strikes %s after the pause", spoken(s.StrikeAt-s.Wall.Now)), Tone: "open"}
 	case going:
@@ -45,6 +47,10 @@ func viewOfStage(s Stage) view {
 	v.Tables["struck"] = struckTable(s)
 	v.Tables["steps"] = stepsTable(s)
 	v.Tables["book"] = table{Rows: linesOf(s.Book), None: "this scenario has no documented steps"}
+	v.Tables["prepared"] = table{Rows: linesOf(s.unsentHints()), None: "all have been sent"}
+	if going && len(s.PreparedHints) > 0 {
+		v.Flags = append(v.Flags, "prepared")
+	}
 	v.Tables["wrong"] = movesTable(s, s.WrongMoves, "violated")
 	v.Tables["given"] = movesTable(s, s.GivenUp, "")
 	kinds, hosts := table{None: "nothing"}, table{None: "no host"}
@@ -60,6 +66,9 @@ func viewOfStage(s Stage) view {
 
 // clockAt returns a moment on the team's clock, which counts from the strike and stands still during pauses.
 func (s Stage) clockAt(at time.Duration) string {
+	if s.Wall.LobbyEnds > 0 {
+		return "lobby"
+	}
 	if at < s.StrikeAt {
 		return "−" + digits(s.StrikeAt-at)
 	}
@@ -148,16 +157,7 @@ func stepsTable(s Stage) table {
 		if len(s.Steps)-i > maxSteps {
 			break
 		}
-		exit := cell{Text: "0", Tone: "held"}
-		switch {
-		case step.Running:
-			exit = cell{Text: "runs", Tone: "open", Count: countFor, At: step.At}
-		case step.Error != "":
-			exit = cell{Text: words.Clip(step.Error, longText), Tone: "violated"}
-		case step.ExitCode != 0:
-			exit = cell{Text: fmt.Sprint(step.ExitCode), Tone: "violated"}
-		}
-		r := row{Cells: []cell{{Text: s.clockAt(step.At)}, {Text: step.By}, {Text: s.hostnames(step.Host)}, {Text: words.Clip(strings.TrimSpace(step.Command), maxText)}, exit}}
+		r := row{Cells: []cell{{Text: s.clockAt(step.At)}, {Text: step.By}, {Text: s.hostnames(step.Host)}, {Text: words.Clip(strings.TrimSpace(step.Command), maxText)}, exitOf(step)}}
 		if caused(s.GivenUp, step) {
 			r.Cells[4].Text = strings.TrimSpace(r.Cells[4].Text + " · gave data up")
 		}
@@ -169,6 +169,26 @@ func stepsTable(s Stage) table {
 		t.Rows = append(t.Rows, r)
 	}
 	return t
+}
+
+// exitOf says how a command ended.
+func exitOf(step Step) cell {
+	switch {
+	case step.Running:
+		return cell{Text: "runs", Tone: "open", Count: countFor, At: step.At}
+	case step.Error != "":
+		return cell{Text: words.Clip(step.Error, longText), Tone: "violated"}
+	case step.ExitCode != 0:
+		return cell{Text: fmt.Sprint(step.ExitCode), Tone: "violated"}
+	}
+	return cell{Text: "0", Tone: "held"}
+}
+
+// unsentHints returns the prepared hints that the team has not got yet.
+func (s Stage) unsentHints() []string {
+	return slices.DeleteFunc(slices.Clone(s.PreparedHints), func(text string) bool {
+		return slices.ContainsFunc(s.Wall.Hints, func(sent harness.HintRecord) bool { return sent.Text == strings.TrimSpace(text) })
+	})
 }
 
 // movesTable lists the commands that destroyed data, in order.

@@ -279,7 +279,8 @@ func TestPlaces(t *testing.T) {
 		paused.Wall.Paused, paused.Wall.Real = true, true
 		paused.Wall.Applications = []Application{{Name: "orders"}}
 		paused.Wall.OtherEtcd = "the nodes run etcd 3.5.21"
-		for _, s := range []Stage{stageAt(phase), paused, empty} {
+		paused.Wall.LobbyEnds = time.Hour
+		for _, s := range []Stage{stageAt(phase), paused, empty, hostileStage(phase, "text")} {
 			flags = append(flags, viewOfStage(s).Flags...)
 		}
 	}

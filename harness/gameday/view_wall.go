@@ -34,6 +34,7 @@ func viewOfWall(w Wall) view {
 	}
 	v.state(w)
 	v.clocks(w)
+	v.team(w)
 	v.traffic(w.Traffic)
 	v.Texts["leader"], v.Texts["leader-by"] = leaderOf(w.Hosts)
 	v.Texts["noticed"] = cell{Text: w.Noticed}
@@ -48,6 +49,12 @@ func viewOfWall(w Wall) view {
 		v.Texts["pause-ends"] = cell{Text: "It ends by itself", Count: countIn, At: w.PauseEnds}
 	}
 	return v
+}
+
+var verdictMeanings = map[string]string{
+	"held":         "The recovery passed.",
+	"violated":     "The recovery did not meet every goal.",
+	"inconclusive": "The recovery could not be judged.",
 }
 
 // state is whether the cluster serves, and the outcome.
@@ -71,6 +78,7 @@ func (v *view) state(w Wall) {
 		outcome.Tone = w.Verdict
 	}
 	v.Texts["verdict"], v.Texts["report"] = outcome, cell{Text: w.Report}
+	v.Texts["meaning"] = cell{Text: verdictMeanings[w.Verdict]}
 	v.Texts["other-etcd"] = cell{Text: words.Capital(w.OtherEtcd)}
 
 	// For screen readers, and the title of the tab.

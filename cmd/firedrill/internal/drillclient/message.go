@@ -23,14 +23,15 @@ import (
 
 // Message is a message of the team to a running game day, as the flags of `firedrill gameday` give it.
 type Message struct {
-	notice, done, leave, resume bool
-	stop                        string
-	by, socket                  string
+	notice, check, done, leave, resume bool
+	stop                               string
+	by, socket                         string
 }
 
 // AddFlags adds the flags that set the message.
 func (m *Message) AddFlags(f *pflag.FlagSet) {
 	f.BoolVar(&m.notice, "notice", false, "tell the running game day that you have noticed a problem")
+	f.BoolVar(&m.check, "check", false, "ask the running game day which goals are met so far, without ending it; the exit code is 1 unless all are")
 	f.BoolVar(&m.done, "done", false, "tell the running game day that you have recovered the cluster; on a terminal, asks before it closes the shells of others")
 	f.BoolVar(&m.leave, "leave-it", false, "tell the running game day that you leave the cluster as it is: it needs no recovery, or must not be touched")
 	f.BoolVar(&m.resume, "unpause", false, "continue the running game day after a pause")
@@ -47,7 +48,7 @@ func socketFlag(f *pflag.FlagSet, socket *string) {
 func (m *Message) Given() bool { return len(m.verbs()) > 0 }
 
 func (m *Message) verbs() (verbs []string) {
-	for verb, given := range map[string]bool{bastion.Notice: m.notice, bastion.Done: m.done, bastion.Leave: m.leave, bastion.Resume: m.resume, bastion.CallOff: m.stop != ""} {
+	for verb, given := range map[string]bool{bastion.Notice: m.notice, bastion.Goals: m.check, bastion.Done: m.done, bastion.Leave: m.leave, bastion.Resume: m.resume, bastion.CallOff: m.stop != ""} {
 		if given {
 			verbs = append(verbs, verb)
 		}
@@ -59,7 +60,7 @@ func (m *Message) verbs() (verbs []string) {
 func (cl Client) Tell(c *cobra.Command, m Message, args []string) error {
 	verbs := m.verbs()
 	if len(verbs) != 1 || len(args) > 0 {
-		return hint.Add(errors.New("--notice, --done, --leave-it, --unpause and --stop are for a running game day"), "give one of them, and no scenario")
+		return hint.Add(errors.New("--notice, --check, --done, --leave-it, --unpause and --stop are for a running game day"), "give one of them, and no scenario")
 	}
 	call := bastion.Call{By: cmp.Or(m.by, os.Getenv(bastion.ByVariable), userName()), Verb: verbs[0]}
 	if m.stop != "" {

@@ -2,6 +2,7 @@ package drillclient
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -17,7 +18,7 @@ import (
 
 // followNews shows the news of a game day on the screen of a shell, until the drill or ctx ends. The channel then gets the
 // verdict, or "" if none came.
-func followNews(ctx context.Context, socket string, join bastion.Call, screen *os.File) <-chan string {
+func followNews(ctx context.Context, socket string, join bastion.Call, show func(line string)) <-chan string {
 	news, to := io.Pipe()
 	var verdict strings.Builder
 	go func() {
@@ -27,7 +28,7 @@ func followNews(ctx context.Context, socket string, join bastion.Call, screen *o
 	ended := make(chan string, 1)
 	go func() {
 		for lines := bufio.NewScanner(news); lines.Scan(); {
-			showNews(screen, harness.Printable(lines.Text()))
+			show(harness.Printable(lines.Text()))
 		}
 		ended <- harness.Printable(verdict.String())
 	}()
@@ -37,13 +38,23 @@ func followNews(ctx context.Context, socket string, join bastion.Call, screen *o
 // minColumns is the width of the narrowest terminal for which lines are wrapped. An unknown width is 0.
 const minColumns = 20
 
-// showNews prints a line. On a terminal it goes above the cursor, so that the prompt and a half-typed command stay intact.
+// showNews prints a line on a screen of this machine.
 func showNews(screen *os.File, line string) {
 	columns, _, err := term.GetSize(int(screen.Fd()))
+	kind := ""
+	if err == nil {
+		kind = cmp.Or(os.Getenv("TERM"), "unknown")
+	}
+	printNews(screen, kind, columns, line)
+}
+
+// printNews prints a line. On a terminal it goes above the cursor, so that the prompt and a half-typed command stay intact. kind
+// is the terminal's type, or "" if there is no terminal.
+func printNews(screen io.Writer, kind string, columns int, line string) {
 	switch {
-	case err != nil:
+	case kind == "":
 		fmt.Fprintln(screen, line)
-	case columns < minColumns || os.Getenv("TERM") == "dumb":
+	case columns < minColumns || kind == "dumb":
 		fmt.Fprintf(screen, "\r\n%s\r\n", line)
 	default:
 		for _, row := range wrap(line, columns) {

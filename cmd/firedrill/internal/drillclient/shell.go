@@ -1,14 +1,10 @@
 package drillclient
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
@@ -50,8 +46,7 @@ func (cl Client) ShellCommand() *cobra.Command {
 // defaultShell is used if SHELL is not set.
 const defaultShell = "/bin/sh"
 
-// shell takes part in a game day with a shell. The call to join lasts as long as the shell, and
-// each ends the other.
+// shell takes part in a game day with a shell.
 func (cl Client) shell(ctx context.Context, name, socket string) error {
 	in, isFile := cl.In.(*os.File)
 	out, outIsFile := cl.Console.Out.(*os.File)
@@ -67,29 +62,12 @@ func (cl Client) shell(ctx context.Context, name, socket string) error {
 	if err != nil {
 		return err
 	}
-	joined, leave := context.WithCancel(ctx)
-	defer leave()
-	shellCtx, endShell := context.WithCancelCause(ctx)
-	defer endShell(nil)
-	printed, to := io.Pipe()
-	var why bytes.Buffer // the game day is over
-	var code int
-	var callErr error
-	over := make(chan struct{})
-	go func() {
-		defer close(over)
-		code, callErr = bastion.Do(joined, socket, call, harness.Streams{Out: to, Err: &why})
-		_ = to.Close()
-		endShell(bastion.ErrGone)
-	}()
-	line, err := bufio.NewReader(printed).ReadBytes('\n')
-	_ = printed.Close()
-	var kit operator.Kit
-	if err != nil || json.Unmarshal(line, &kit) != nil {
-		leave()
-		<-over
-		return cl.finish(code, callErr)
+	joined, ok := join(ctx, socket, call)
+	if !ok {
+		return cl.finish(joined.code, joined.err)
 	}
+
+	kit := joined.kit
 	cl.Console.Say("%s takes part in the game day; `exit` leaves it", name)
 	if !kit.Workstation {
 		cl.Console.Say("once hosts are lost, `eval \"$(firedrill env)\"` updates this shell")
@@ -97,25 +75,24 @@ func (cl Client) shell(ctx context.Context, name, socket string) error {
 	cl.Console.Say("\n%s", harness.Printable(kit.Greeting))
 	following, unfollow := context.WithCancel(ctx)
 	defer unfollow()
-	verdict := followNews(following, kit.News, call, errs)
+	verdict := followNews(following, kit.News, call, func(line string) { showNews(errs, line) })
 	var shellCode int
 	if kit.Workstation {
-		shellCode, err = workstationShell{socket: socket, name: name, in: in, out: out, err: errs}.run(shellCtx)
+		shellCode, err = workstationShell{socket: socket, name: name, in: in, out: out, err: errs}.run(joined.ctx)
 	} else {
 		shellCode, err = operator.Shell{
 			Path: cmp.Or(os.Getenv("SHELL"), defaultShell), Env: kit.Environment(os.Environ()), In: in, Out: out, Err: errs,
-		}.Run(shellCtx)
+		}.Run(joined.ctx)
 	}
-	leave()
-	<-over
-	if why.Len() > 0 {
-		cl.awaitVerdict(why.String(), verdict)
+	joined.leave()
+	if joined.whyOver.Len() > 0 {
+		cl.awaitVerdict(joined.whyOver.String(), verdict)
 	}
 	if !errors.Is(err, bastion.ErrGone) {
 		*cl.ExitCode = shellCode
 		return err
 	}
-	return cl.finish(code, callErr)
+	return cl.finish(joined.code, joined.err)
 }
 
 // awaitVerdict says why the game day is over. On a terminal it then waits for the verdict.

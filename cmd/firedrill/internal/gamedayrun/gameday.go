@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sshserver"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
@@ -23,6 +25,8 @@ import (
 type Pages interface {
 	WallURL() string
 	FacilitatorURL() string
+	WallHandler() http.Handler
+	Linger(ctx context.Context, announce func())
 	Close() error
 }
 
@@ -31,25 +35,42 @@ type GameDay struct {
 	Runner       batch.Runner
 	Signals      *console.Interrupts // may be nil
 	Serve        func(gameday.Exercise) (Pages, error)
+	SSH          *sshserver.Server // nil: nobody is invited; Conduct closes it
 	NoComparison bool
+	// Save gets the outcomes before the debrief, which may be long. The team's outcome is the first.
+	Save func([]render.Outcome) error
 
-	exercise    atomic.Pointer[gameday.Exercise] // nil: not open yet
+	exercise    atomic.Pointer[gameday.Exercise]   // nil: not open yet
+	endDebrief  atomic.Pointer[context.CancelFunc] // nil: it has not begun
 	pages       Pages
 	closed      atomic.Bool // the terminal was closed
 	interrupted atomic.Bool // the team's drill was interrupted
 	judged      atomic.Bool // the team's drill has ended
 }
 
-// Conduct runs the team's drill and then the documented one, and writes the after-action report. The team's outcome is
-// the first.
-func (g *GameDay) Conduct(ctx context.Context, team, documented batch.Job) (outcomes []render.Outcome, err error) {
+// Conduct holds the game day, from the start of the cluster to the end of the debrief.
+func (g *GameDay) Conduct(ctx context.Context, team, documented batch.Job) (err error) {
 	attach := g.detach()
 	defer func() {
 		if g.pages != nil {
 			err = errors.Join(err, g.pages.Close())
 		}
+		if g.SSH != nil {
+			err = errors.Join(err, g.SSH.Close())
+		}
 		err = errors.Join(err, attach())
 	}()
+
+	outcomes, err := g.runDrills(ctx, team, documented)
+	err = errors.Join(err, g.Save(outcomes))
+	if len(outcomes) > 0 && outcomes[0].Err == nil {
+		g.holdDebrief(ctx)
+	}
+	return err
+}
+
+// runDrills runs the team's drill and then the documented one, and writes the after-action report.
+func (g *GameDay) runDrills(ctx context.Context, team, documented batch.Job) (outcomes []render.Outcome, err error) {
 	progress := g.Runner.Console.Progress
 	team.Options.GameDay.Open, team.Options.GameDay.Paper, team.Shows = g.open, earlyAfterAction, g.shows
 	team.Clock = g.clock
@@ -117,10 +138,14 @@ func (g *GameDay) detach() func() error {
 
 // handle handles a signal, or returns false to have the command torn down. A closed terminal does
 // not end a game day. The first interrupt stops it, with a report; the second, or one before it
-// is open, tears it down.
+// is open, tears it down. During the debrief an interrupt only closes the pages.
 func (g *GameDay) handle(s os.Signal) bool {
 	if s == syscall.SIGHUP {
 		g.closed.Store(true)
+		return true
+	}
+	if end := g.endDebrief.Load(); end != nil {
+		(*end)()
 		return true
 	}
 	e := g.exercise.Load()
@@ -140,6 +165,7 @@ func (g *GameDay) open(_ context.Context, e gameday.Exercise, socket string) (er
 	text := "\nthe game day is open. In other terminals:\n\n" +
 		"  firedrill shell --name YOU      a shell that reaches the hosts\n" +
 		"  firedrill gameday --notice      you have seen that something is wrong\n" +
+		"  firedrill gameday --check       which goals are met so far?\n" +
 		"  firedrill gameday --done        you have recovered the cluster\n" +
 		"  firedrill gameday --leave-it    you leave it as it is\n\n" +
 		"They find this game day themselves or, with another TMPDIR, by --socket " + socket + "\n"
@@ -148,6 +174,9 @@ func (g *GameDay) open(_ context.Context, e gameday.Exercise, socket string) (er
 		return fmt.Errorf("serve the pages: %w", err)
 	}
 	text += fmt.Sprintf("\n  the wall, for all               %s\n  the facilitator's page          %s\n\n", g.pages.WallURL(), g.pages.FacilitatorURL())
+	if g.SSH != nil {
+		text += g.admitPlayers(e, socket)
+	}
 	g.exercise.Store(&e) // from now on an interrupt ends it with a report
 	g.Runner.Console.Progress(text)
 	return nil
@@ -164,8 +193,7 @@ func (g *GameDay) shows(event harness.Event) bool {
 	if e == nil {
 		return event.Kind == harness.ApplicationEvent // the wait for an application may be long
 	}
-	phase := (*e).Wall().Phase
-	return phase == gameday.Judging || phase == gameday.Over
+	return isOver(*e)
 }
 
 // clock reads the wall's clock: the time since the strike, excluding pauses. Before the alarm, that would reveal the strike.

@@ -43,7 +43,7 @@ func Rules() []Rule {
 
 // commandRules returns the rules that Check enforces, in their order.
 func commandRules() []Rule {
-	return slices.Concat(drillRules(), runbookRules(), hostRules(), kubernetesRules())
+	return slices.Concat(drillRules(), runbookRules(), hostRules(), kubernetesRules(), invitationRules())
 }
 
 func drillRules() []Rule {
@@ -137,6 +137,23 @@ func hostRules() []Rule {
 		{
 			Terms: With(OfPods), Needs: "runtime kubernetes", Ignores: File,
 			Reason: "it is for hosts that are pods",
+		},
+	}
+}
+
+func invitationRules() []Rule {
+	return []Rule{
+		{
+			Terms: []string{"invite"}, Needs: "cluster",
+			Reason: "only real hosts keep the players away from your machine", Hint: AddCluster,
+		},
+		{
+			Terms: []string{"invite"}, Needs: "ssh-listen",
+			Reason: "firedrill opens a port for players only where you say", Hint: "add an address that the players can reach, such as --ssh-listen 0.0.0.0:2222",
+		},
+		{
+			Terms: []string{"ssh-listen"}, Needs: "invite", Ignores: Variable,
+			Reason: "only invited players can log in", Hint: "add --invite NAME.pub for each player",
 		},
 	}
 }

@@ -111,9 +111,12 @@ var table = []Option{
 	// Game days.
 	{Name: "quiet-least", Commands: GameDay, Traits: OfTeam | MayBeEmpty},
 	{Name: "quiet-most", Commands: GameDay, Traits: OfTeam | MayBeEmpty},
-	{Name: "listen", Commands: GameDay, Usual: GameDay, Traits: MayBeEmpty | NotRerun},
+	{Name: "listen", Commands: GameDay, Traits: MayBeEmpty | NotRerun},
+	{Name: "invite", Commands: GameDay, Usual: GameDay, Traits: TypedOnly | NotRerun},
+	{Name: "ssh-listen", Commands: GameDay, Traits: NotRerun},
 	{Name: "no-comparison", Commands: GameDay, Traits: MayBeEmpty | NotRerun},
 	{Name: "notice", Commands: GameDay, Traits: Message | TypedOnly},
+	{Name: "check", Commands: GameDay, Traits: Message | TypedOnly},
 	{Name: "done", Commands: GameDay, Usual: GameDay, Traits: Message | TypedOnly},
 	{Name: "leave-it", Commands: GameDay, Traits: Message | TypedOnly},
 	{Name: "unpause", Commands: GameDay, Traits: Message | TypedOnly},

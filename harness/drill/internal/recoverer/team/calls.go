@@ -22,14 +22,19 @@ type calls struct {
 
 	greeting string
 	news     string // the path of its socket
+
+	checkGoals func(context.Context) ([]gameday.Goal, error)
 }
 
 // handlers carry out the operations that work only on a game day.
 var handlers = map[string]func(context.Context, request) error{
-	bastion.Join:    func(ctx context.Context, r request) error { return r.calls.join(ctx, r.args[0], r.streams) },
+	bastion.Join: func(ctx context.Context, r request) error {
+		return r.calls.join(ctx, r.args[0], r.optional(1), r.streams)
+	},
 	bastion.Shell:   runShell,
 	bastion.Shells:  listShells,
-	bastion.Resize:  func(ctx context.Context, r request) error { return r.runScript(ctx, resizeTerminal) },
+	bastion.Resize:  resizeShell,
+	bastion.Goals:   printGoals,
 	bastion.Notice:  takeNotice,
 	bastion.Done:    func(_ context.Context, r request) error { return r.calls.state.Done(r.by) },
 	bastion.Leave:   func(_ context.Context, r request) error { return r.calls.state.Leave(r.by) },
@@ -43,6 +48,14 @@ type request struct {
 	args     []string
 	streams  harness.Streams
 	exitCode *int // a handler may set it
+}
+
+// optional returns an optional argument, or "".
+func (r request) optional(i int) string {
+	if i < len(r.args) {
+		return r.args[i]
+	}
+	return ""
 }
 
 // Do carries out one call of the team, if the rules allow it.

@@ -36,6 +36,10 @@ type Plan struct {
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 	// WriteReport writes the after-action report and returns its path; nil: no report is written.
 	WriteReport func(reports.Report) string
+	// Invited names the players who join from other machines.
+	Invited []string
+	// Observe returns the evidence with the current state of the cluster, without the ledger and the unused hosts.
+	Observe func(ctx context.Context, unused []string) harness.Evidence
 }
 
 // GameDay is a recovery by a team.
@@ -49,7 +53,8 @@ type GameDay struct {
 	plan      Plan
 	losses    *dataloss.Detector
 	drill     context.Context // the drill's own
-	ordered   sync.WaitGroup  // faults that the facilitator ordered
+	ordered   sync.WaitGroup  // faults that the facilitator ordered, and checks of the goals
+	checking  sync.Mutex      // held while the goals are checked
 	server    *bastion.Server
 	served    chan error // how the bastion ended
 	news      *news      // nil before open
@@ -98,7 +103,9 @@ func (g *GameDay) open(ctx context.Context) (err error) {
 		return err
 	}
 	rules := &calls{api: g.recovery.API(g.server.Path()), state: g.state, seat: g.seat, greeting: g.greeting(), news: g.news.server.Path()}
-	err = g.seat.open(ctx, rules)
+	rules.checkGoals = g.checkGoals
+	g.state.openLobby(g.plan.Invited)
+	err = g.seat.open(ctx, g.rulesForSeat(rules))
 	g.served = make(chan error, 1)
 	go func() {
 		err := crew.Surely(func() error { return g.server.Serve(rules) })
@@ -124,6 +131,9 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 	defer cancel()
 	if err := g.open(opening); err != nil {
 		return fmt.Errorf("open the game day: %w", err)
+	}
+	if err := g.state.awaitStart(ctx); err != nil {
+		return err
 	}
 	g.state.planStrike(g.recorder.Now() + g.plan.Quiet)
 	for {

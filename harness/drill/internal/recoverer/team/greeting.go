@@ -30,6 +30,7 @@ func (g guide) greeting() string {
 	row("try", append([]string{g.login}, g.etcdctl...)...)
 	row("report",
 		"firedrill gameday --notice     something is wrong",
+		"firedrill gameday --check      which goals are met so far?",
 		"firedrill gameday --done       the cluster is recovered",
 		"firedrill gameday --leave-it   the cluster is best left as it is")
 	return text.String()

@@ -83,6 +83,12 @@ func (n *news) follow(ctx context.Context, to io.Writer) error {
 
 // between returns the news between two views of the wall.
 func (n *news) between(before, now gameday.Wall) (lines []string) {
+	if before.LobbyEnds == 0 && now.LobbyEnds > 0 {
+		lines = append(lines, "You are in the lobby. Look around, but change nothing: the facilitator will start the game day.")
+	}
+	if before.LobbyEnds > 0 && now.LobbyEnds == 0 {
+		lines = append(lines, "The game day has started. Something may break at any moment.")
+	}
 	if before.Alarm == 0 && now.Alarm > 0 {
 		lines = append(lines, fmt.Sprintf("ALARM: %s. The team has %s left. The goal:", n.state.whyAlarm(), words.Roughly(now.Left)))
 		for _, condition := range n.goal {

@@ -30,7 +30,7 @@ type atWorkstation struct {
 	workstation *workstation.Workstation // nil before open
 }
 
-func (w *atWorkstation) open(ctx context.Context, rules *calls) error {
+func (w *atWorkstation) open(ctx context.Context, rules bastion.Estate) error {
 	w.workstation = workstation.New(w.site, w.layout, rules)
 	w.workstation.Files["/etc/bash.bashrc"] = bashrc
 	w.recovery.Left = w.workstation.Left
@@ -107,14 +107,19 @@ exec script -qec "ln -sf \$(tty) $1; stty iutf8 rows $2 columns $3; exec bash -l
 // runShell runs the caller's shell on the workstation.
 func runShell(ctx context.Context, r request) error {
 	if r.args[2] == "" {
-		return r.runScript(ctx, withoutTerminal)
+		return r.runScript(ctx, withoutTerminal, r.optional(3))
 	}
-	return r.runScript(ctx, inTerminal)
+	return r.runScript(ctx, inTerminal, r.optional(3))
 }
 
-// runScript runs one of these scripts for the caller.
-func (r request) runScript(ctx context.Context, script string) (err error) {
-	link := fmt.Sprintf("/tmp/.terminal-%.8x", sha256.Sum256([]byte(r.by)))
+// resizeShell sets the size of the caller's terminal.
+func resizeShell(ctx context.Context, r request) error {
+	return r.runScript(ctx, resizeTerminal, r.optional(2))
+}
+
+// runScript runs one of these scripts for a session of the caller.
+func (r request) runScript(ctx context.Context, script, session string) (err error) {
+	link := fmt.Sprintf("/tmp/.terminal-%.8x", sha256.Sum256([]byte(r.by+"\n"+session)))
 	*r.exitCode, err = r.calls.seat.exec(ctx, r.by, append([]string{"bash", "-c", script, "shell", link}, r.args...), r.streams)
 	return err
 }

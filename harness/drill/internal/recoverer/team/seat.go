@@ -14,7 +14,7 @@ import (
 // seat is the place from which the team works: a desk on this machine, or the workstation of real hosts.
 type seat interface {
 	// open makes the seat ready for the team. The rules answer the calls from there.
-	open(ctx context.Context, rules *calls) error
+	open(ctx context.Context, rules bastion.Estate) error
 	// prepare makes it ready for the recovery, after the strike.
 	prepare(ctx context.Context) error
 	// needsPreparing reports whether a call after the strike must wait for that.
@@ -49,12 +49,12 @@ type atDesk struct {
 	recovery *manual.Recovery
 }
 
-func (atDesk) open(context.Context, *calls) error  { return nil }
-func (d atDesk) prepare(ctx context.Context) error { return d.recovery.PrepareDesk(ctx) }
-func (atDesk) needsPreparing(bastion.Call) bool    { return false }
-func (atDesk) admit(bastion.Call) error            { return nil }
-func (atDesk) equipNewHost(context.Context) error  { return nil }
-func (atDesk) close(context.Context) error         { return nil }
+func (atDesk) open(context.Context, bastion.Estate) error { return nil }
+func (d atDesk) prepare(ctx context.Context) error        { return d.recovery.PrepareDesk(ctx) }
+func (atDesk) needsPreparing(bastion.Call) bool           { return false }
+func (atDesk) admit(bastion.Call) error                   { return nil }
+func (atDesk) equipNewHost(context.Context) error         { return nil }
+func (atDesk) close(context.Context) error                { return nil }
 
 func (atDesk) kit(ctx context.Context, api manual.HostAPI, by string) (operator.Kit, error) {
 	return api.Kit(ctx, by)

@@ -13,8 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// enter lets somebody take part by a name, until leave is called.
-func (e *state) enter(name string) (leave func(), err error) {
+// enter lets somebody take part by a name, until leave is called. With a session the name may be in use already: a player may
+// have two terminals, or an earlier connection may have dropped unnoticed.
+func (e *state) enter(name, session string) (leave func(), err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	taken := slices.ContainsFunc(e.kept.Shells, func(s harness.ShellRecord) bool { return s.Name == name && s.Closed == 0 })
@@ -23,7 +24,7 @@ func (e *state) enter(name string) (leave func(), err error) {
 		return nil, refused("the game day is over: %s", e.ended)
 	case reserved(name):
 		return nil, hint.Add(refused("nobody takes part as %q", name), "give another name, by --name")
-	case taken:
+	case taken && session == "":
 		return nil, hint.Add(refused("somebody takes part as %s already", name), "give another name, by --name")
 	case len(e.kept.Shells) >= maxShells:
 		return nil, refused("%d shells were opened by now, and no more are kept account of", maxShells)
@@ -68,16 +69,16 @@ func listShells(_ context.Context, r request) error {
 }
 
 // join lets somebody take part for as long as the call lasts.
-func (t calls) join(ctx context.Context, name string, s harness.Streams) error {
-	leave, err := t.state.enter(name)
+func (t calls) join(ctx context.Context, name, session string, s harness.Streams) error {
+	leave, err := t.state.enter(name, session)
 	if err != nil {
 		return err
 	}
 	defer leave()
-	t.state.say("%s has come", name)
+	t.state.say("%s joined", name)
 	defer func() {
 		if !t.state.IsOver() {
-			t.state.say("%s has left", name)
+			t.state.say("%s left", name)
 		}
 	}()
 	kit, err := t.seat.kit(ctx, t.api, name)

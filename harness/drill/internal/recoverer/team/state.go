@@ -50,6 +50,12 @@ type state struct {
 	kept  harness.GameDayRecord
 	alarm string // why it rang
 
+	invited   []string
+	lobbyEnds time.Duration // at the latest; 0: there is no lobby, or it has ended
+
+	goals   []gameday.Goal // the result of the team's last check
+	goalsAt time.Duration
+
 	planned  time.Duration // when strikeAt was decided
 	strikeAt time.Duration // without the pauses since then
 	armed    bool          // it strikes at any moment, and cannot be paused before
@@ -181,7 +187,7 @@ func (e *state) endBy(by string, left bool, said string) error {
 		case e.struck == 0:
 			return "", refused("nothing has happened yet")
 		case e.paused():
-			return "", hint.Add(refused("the game day is paused"), "resume it with firedrill gameday --unpause")
+			return "", hint.Add(refused("the game day is paused"), "the facilitator can resume it with firedrill gameday --unpause")
 		}
 		e.kept.Ended, e.kept.Left = harness.Deed{By: by, At: e.clock()}, left
 		e.finishLocked(by + " said that " + said)

@@ -72,7 +72,7 @@ func (r *rules) types(t *testing.T, by string, what []string) (err error) {
 	c := bastion.Call{By: strings.ReplaceAll(by, "_", " "), Verb: what[0], Args: what[1:]}
 	switch c.Verb {
 	case "join":
-		_, err = r.enter(c.By)
+		_, err = r.enter(c.By, "")
 	case bastion.CallOff:
 		err = r.stop(c.By, strings.Join(c.Args, " "))
 	case bastion.Notice, bastion.Done, bastion.Leave, bastion.Resume:

@@ -17,6 +17,9 @@ import (
 // last.
 const stepsShown = 300
 
+// stepsOnWall is how many of them the team sees.
+const stepsOnWall = 50
+
 // Wall is what everybody may see.
 func (g *GameDay) Wall() gameday.Wall {
 	w := g.state.wall()
@@ -81,10 +84,19 @@ func (e *state) wall() gameday.Wall {
 		w.Left = max(0, e.within-(until-e.struck-e.kept.Paused(e.struck, until)))
 	}
 	for _, s := range e.kept.Shells {
-		if s.Closed == 0 {
+		if s.Closed == 0 && !slices.Contains(w.Shells, s.Name) {
 			w.Shells = append(w.Shells, s.Name)
 		}
 	}
+
+	w.Invited = e.invited
+	w.Commands = slices.Clone(e.steps[max(0, len(e.steps)-stepsOnWall):])
+	w.Goals = e.goals
+	w.GoalsAt = e.goalsAt
+	if !e.isOverLocked() {
+		w.LobbyEnds = e.lobbyEnds
+	}
+
 	switch {
 	case e.verdict != nil:
 		w.Phase, w.Verdict, w.Report = gameday.Over, *e.verdict, e.report

@@ -1,0 +1,17 @@
+package gamedayrun
+
+import "context"
+
+// holdDebrief keeps the pages open while people read them. An interrupted game day has no debrief, because a signal must end
+// the command.
+func (g *GameDay) holdDebrief(ctx context.Context) {
+	if g.pages == nil || g.interrupted.Load() || ctx.Err() != nil {
+		return
+	}
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	g.endDebrief.Store(&end)
+	g.pages.Linger(ctx, func() {
+		g.Runner.Console.Progress("\nThe wall stays open for the debrief. Close the game day on your page, or press Ctrl-C.\n")
+	})
+}

@@ -1,0 +1,37 @@
+package gamedayrun
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/drillclient"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sshserver"
+	"github.com/etcd-firedrill/firedrill/harness/gameday"
+)
+
+// admitPlayers lets the invited players log in, and returns the text with their invitations.
+func (g *GameDay) admitPlayers(e gameday.Exercise, socket string) string {
+	g.SSH.Start(sshserver.Game{
+		Shell:  func(ctx context.Context, s *sshserver.Session) int { return drillclient.RemoteShell(ctx, socket, s) },
+		Wall:   g.pages.WallHandler(),
+		IsOver: func() bool { return isOver(e) },
+	})
+
+	var text strings.Builder
+	text.WriteString("Send each player their invitation:\n\n")
+	for _, player := range e.Wall().Invited {
+		fmt.Fprintf(&text, "  %s: %s\n\n", player, g.SSH.Invitation(player))
+	}
+	if g.SSH.IsLocal() {
+		text.WriteString("--ssh-listen names a loopback address, so players on other machines need this one as a jump host (ssh -J).\n")
+	}
+	text.WriteString("When they have joined, press \"Start the game day\" on your page.\n\n")
+	return text.String()
+}
+
+// isOver reports whether the team's part has ended.
+func isOver(e gameday.Exercise) bool {
+	phase := e.Wall().Phase
+	return phase == gameday.Judging || phase == gameday.Over
+}

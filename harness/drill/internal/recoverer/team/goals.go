@@ -1,0 +1,130 @@
+package team
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/gameday"
+)
+
+// interimGoals describes the promises that can be judged without the ledger and without restarting a host, by the names of
+// their checks.
+var interimGoals = map[string]string{
+	check.EveryMemberServes{}.Name():  "Every member serves requests.",
+	check.MembersAre{}.Name():         "The cluster has the expected members.",
+	check.ClusterID{}.Name():          "The cluster ID is as required.",
+	check.ReplicasAgree{}.Name():      "All members hold the same data.",
+	check.DatasetIntact{}.Name():      "The keys that the cluster started with are intact.",
+	check.DeletionUndone{}.Name():     "The deleted keys are back.",
+	check.NoAlarms{}.Name():           "No member reports an alarm.",
+	check.AsSafeAsBefore{}.Name():     "No setting or permission is weaker than before.",
+	check.CertificatesValid{}.Name():  "Every certificate is valid.",
+	check.OldAddressesUnused{}.Name(): "Each member's URLs lead to its own host.",
+	check.FaultsHealed{}.Name():       "No member has a faulty network or disk.",
+}
+
+// judgeGoals judges the promises of interimGoals. It drops the checks' details, because finding the cause is the exercise.
+func judgeGoals(promises []harness.Check, ev harness.Evidence) (goals []gameday.Goal) {
+	ev.Witnesses = 0 // only the ledger shows whether a restore was allowed to lose them
+	for _, promise := range promises {
+		text, isInterim := interimGoals[promise.Name()]
+		if !isInterim {
+			continue
+		}
+		goal := gameday.Goal{Text: text}
+		if _, needsLedger := promise.(check.DeletionUndone); needsLedger {
+			goal.Verdict = deletedKeysAreBack(&ev)
+		} else {
+			goal.Verdict = promise.Judge(&ev).Verdict
+		}
+		goals = append(goals, goal)
+	}
+	return goals
+}
+
+func deletedKeysAreBack(ev *harness.Evidence) harness.Verdict {
+	if ev.Deletion == nil || ev.DatasetAfter == nil {
+		return harness.Inconclusive
+	}
+	if ev.DatasetAfter.App != (harness.AppState{Intact: ev.Deletion.Keys}) {
+		return harness.Violated
+	}
+	return harness.Held
+}
+
+// goalsTimeout bounds one check of the goals.
+const goalsTimeout = 30 * time.Second
+
+// checkGoals examines the cluster, and shows on the wall which goals are met.
+func (g *GameDay) checkGoals(ctx context.Context) ([]gameday.Goal, error) {
+	g.checking.Lock()
+	defer g.checking.Unlock()
+	err := g.state.act(func() (string, error) {
+		if g.state.kept.Alarm == 0 { // the same answer before and after the strike
+			return "", refused("there has been no alarm, so there are no goals yet")
+		}
+		if g.state.paused() {
+			return "", refused("the game day is paused")
+		}
+		g.ordered.Add(1)
+		return "", nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer g.ordered.Done()
+	if err := g.state.awaitBegun(ctx); err != nil {
+		return nil, err
+	}
+
+	limited, cancel := context.WithTimeout(ctx, goalsTimeout)
+	defer cancel()
+	ev := g.plan.Observe(limited, g.recovery.Unused())
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	goals := judgeGoals(g.plan.Scenario.Promises, ev)
+	return goals, g.state.act(func() (string, error) {
+		g.state.goals = goals
+		g.state.goalsAt = g.state.clock()
+		return fmt.Sprintf("the team checked its goals: %d of %d are met", len(goals)-len(unmet(goals)), len(goals)), nil
+	})
+}
+
+// CheckGoals is called by the button on the wall.
+func (x exercise) CheckGoals(ctx context.Context) error {
+	_, err := x.game.checkGoals(ctx)
+	return err
+}
+
+func unmet(goals []gameday.Goal) []gameday.Goal {
+	return slices.DeleteFunc(slices.Clone(goals), func(goal gameday.Goal) bool { return goal.Verdict == harness.Held })
+}
+
+// printGoals answers `firedrill gameday --check`. The exit code is 1 unless all goals are met.
+func printGoals(ctx context.Context, r request) error {
+	goals, err := r.calls.checkGoals(ctx)
+	if err != nil {
+		return err
+	}
+	if len(unmet(goals)) > 0 {
+		*r.exitCode = 1
+	}
+
+	var text strings.Builder
+	for _, goal := range goals {
+		fmt.Fprintf(&text, "  %-8s %s\n", goal.Status(), goal.Text)
+	}
+	if slices.ContainsFunc(goals, func(goal gameday.Goal) bool { return goal.Verdict == harness.Inconclusive }) {
+		text.WriteString("Some goals stay unknown until every member answers.\n")
+	}
+	text.WriteString("The other goals, such as lost writes and surviving a restart, are checked after: firedrill gameday --done\n")
+	_, err = io.WriteString(r.streams.Out, text.String())
+	return err
+}
