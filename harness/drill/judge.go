@@ -97,7 +97,7 @@ func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err erro
 func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(ev) }
 
 // figuresFit reports whether a busy machine left the figures right: its timers and its disk kept up from the strike until
-// the cluster had settled.
+// the cluster had settled, or the stalls were negligible.
 func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
 	struck, began := marks[harness.Struck]
 	settled, ended := marks[harness.Settled]
@@ -105,5 +105,23 @@ func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) b
 		return false
 	}
 	d := delay.Between(m, struck, settled)
-	return !d.MayHaveStalled() && d.WorstTimer <= delay.StallLimit
+	keptUp := !d.MayHaveStalled() && d.WorstTimer <= delay.StallLimit
+	negligible := d.Untimed == "" && max(d.Lost, d.WorstTimer) <= restoreTime(marks)*negligiblePercent/100
+	return keptUp || negligible
+}
+
+// negligiblePercent is the share of a restore that stalls may take. Copying a large database causes slow fsyncs even on an idle
+// machine.
+const negligiblePercent = 5
+
+// restoreTime returns how long the procedure worked on a cluster without quorum before it started a restored member, or 0. The
+// outage is at least that long. In other drills a short stall can be most of the outage.
+func restoreTime(marks map[harness.Mark]time.Duration) time.Duration {
+	_, wasDown := marks[harness.QuorumLost]
+	began, hasBegun := marks[harness.ProcedureBegan]
+	replaced, wasReplaced := marks[harness.HistoryReplaced]
+	if !wasDown || !hasBegun || !wasReplaced {
+		return 0
+	}
+	return replaced - began
 }

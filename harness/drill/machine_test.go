@@ -17,6 +17,15 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 			ev.Machine.BusyPeriods = []harness.BusyPeriod{{From: at(second), To: at(second + 1), Stalled: true, Disk: true}}
 		}
 	}
+	restoring := func(seconds int, alter func(*harness.Evidence)) func(*harness.Evidence) {
+		return func(ev *harness.Evidence) {
+			ev.Marks[harness.QuorumLost] = at(11)
+			ev.Marks[harness.ProcedureBegan] = at(15)
+			ev.Marks[harness.HistoryReplaced] = at(15 + seconds)
+			ev.Marks[harness.Settled] = at(100)
+			alter(ev)
+		}
+	}
 	for name, c := range map[string]struct {
 		stall time.Duration
 		alter func(*harness.Evidence)
@@ -33,6 +42,12 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 		"by an fsync meanwhile":  {at(2), slowFsync(12), false},
 		"older evidence":         {at(2), func(ev *harness.Evidence) { ev.Machine.Stalls = nil }, false},
 		"it was never too busy":  {at(2), func(ev *harness.Evidence) { ev.Machine.Unfit = "" }, false},
+
+		"for 5% of a restore":      {at(2), restoring(20, slowFsync(12)), true},
+		"for more of a restore":    {at(2), restoring(19, slowFsync(12)), false},
+		"twice in a restore":       {at(30), restoring(20, slowFsync(12)), false},
+		"at an unknown time":       {at(2), restoring(60, func(ev *harness.Evidence) { ev.Machine.FsyncWorst = time.Second }), false},
+		"while the cluster served": {at(30), restoring(60, func(ev *harness.Evidence) { delete(ev.Marks, harness.QuorumLost) }), false},
 	} {
 		ev := &harness.Evidence{
 			Marks:   map[harness.Mark]time.Duration{harness.Struck: at(10), harness.Settled: at(20)},
