@@ -29,12 +29,12 @@ func TestRehearsedBackupIsNamedByItsFullPath(t *testing.T) {
 	}
 }
 
-func TestOnlyEventsAreNamedInTheFirstLines(t *testing.T) {
+func TestOnlyEventsAreNamedInTheLastLines(t *testing.T) {
 	for _, want := range []bool{true, false} {
 		text := (render.Style{}).Rehearsal(reports.Rehearsal{OnlyEvents: want, Source: reports.RehearsedSource{Bytes: 1, SHA256: "0a"}})
-		before, _, got := strings.Cut(text, "nothing but Kubernetes' Events")
-		if got != want || got && strings.Count(before, "\n") > 2 {
-			t.Errorf("got:\n%s\nwant Events in the first three lines: %v", text, want)
+		_, after, got := strings.Cut(text, "nothing but Kubernetes' Events")
+		if got != want || strings.Count(after, "\n") > 6 {
+			t.Errorf("got:\n%s\nwant Events in the last six lines: %v", text, want)
 		}
 	}
 }

@@ -106,8 +106,10 @@ func (s Style) Comparison(c reports.Comparison) string {
 	return s.section(sections.Comparison(legible(c), sections.Text), 0)
 }
 
-// Rehearsal returns the result of a rehearsal as text: the verdict, the snapshot, the times, the keys and the findings.
-func (s Style) Rehearsal(r reports.Rehearsal) string { return s.text(sections.Rehearsal(legible(r))) }
+// Rehearsal returns the result of a rehearsal as text: the keys, the findings, the snapshot, the times and the verdict.
+func (s Style) Rehearsal(r reports.Rehearsal) string {
+	return s.answerLast(sections.RehearsalOnScreen(legible(r)))
+}
 
 // RehearsalHTML writes a rehearsal as one page, as HTML does for drills. If broke is not nil, the page shows it instead of r.
 func RehearsalHTML(w io.Writer, r reports.Rehearsal, broke error) error {
@@ -118,14 +120,14 @@ func RehearsalHTML(w io.Writer, r reports.Rehearsal, broke error) error {
 	return writePage(w, "rehearsal", "Rehearsal: "+result.Title, result)
 }
 
-// Sweep returns the result of a policy's sweep as text: the verdict, the targets, the measurements and the computed figures.
+// Sweep returns the result of a policy's sweep as text: the measurements, the computed figures, the targets and the verdict.
 func (s Style) Sweep(r policy.Result) string {
-	return s.text(sections.Sweep(legible(r), nil, sections.Text))
+	return s.answerLast(sections.Sweep(legible(r), nil, sections.Text))
 }
 
-// SweepSummary returns the first part of Sweep: the answer, its conditions, the targets and the restore times.
+// SweepSummary returns the last part of Sweep: the restore times, the targets, the conditions and the answer.
 func (s Style) SweepSummary(r policy.Result) string {
-	return s.text(sections.Sweep(legible(r), nil, sections.Screen))
+	return s.answerLast(sections.Sweep(legible(r), nil, sections.Screen))
 }
 
 // SweepMarkdown returns the result of a policy's sweep for a pull request or the summary of a CI job.

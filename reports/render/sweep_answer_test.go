@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-func TestSweepBeginsWithItsAnswer(t *testing.T) {
+func TestSweepEndsWithItsAnswer(t *testing.T) {
 	const (
 		took  = "A restore of 256 MiB took up to 6.34 s"
 		loses = ", and the policy can lose 24 h 2 s of writes (computed): "
@@ -58,9 +58,11 @@ func TestSweepBeginsWithItsAnswer(t *testing.T) {
 		r := swept(5, false)
 		c.change(&r)
 		r = r.Assemble(r.Runs)
-		got, _, _ := strings.Cut(render.Style{}.Sweep(r), strings.ToUpper(r.Verdict().String())+"  policy")
+		text := render.Style{}.Sweep(r)
+		lastParagraph := text[strings.LastIndex(text, "\n\n"):]
+		got, _, _ := strings.Cut(lastParagraph, strings.ToUpper(r.Verdict().String())+"  policy")
 		if got = strings.Join(strings.Fields(got), " "); got != c.want {
-			t.Errorf("%s: the text begins with %q, want %q", name, got, c.want)
+			t.Errorf("%s: the text ends with %q, want %q", name, got, c.want)
 		}
 	}
 }

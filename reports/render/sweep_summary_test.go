@@ -54,7 +54,7 @@ func sweptRunbook(sizes int, members ...int) policy.Result {
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-func TestSweepStatesItsConditionsFirst(t *testing.T) {
+func TestSweepStatesItsConditionsNextToTheAnswer(t *testing.T) {
 	own := sweptRunbook(1, 3)
 	own.OwnData = &policy.OwnData{Name: "monday.db", Bytes: 8 << 20}
 	otherDisk := sweptRunbook(1, 3)
@@ -79,12 +79,13 @@ func TestSweepStatesItsConditionsFirst(t *testing.T) {
 		"pods":         {inPods, []string{"pods in a Kubernetes cluster"}},
 	} {
 		const screenLines = 24
-		text := strings.SplitN(render.Style{Width: 80}.SweepSummary(c.sweep), "\n", screenLines+1)[:screenLines]
+		text := strings.Split(strings.TrimSpace(render.Style{Width: 80}.SweepSummary(c.sweep)), "\n")
+		text = text[len(text)-screenLines:]
 		markdown, _, _ := strings.Cut(render.SweepMarkdown(c.sweep), "### Targets")
 		page, _, _ := strings.Cut(body(sweepPage(t, c.sweep, nil)), "</section>")
-		for _, beginning := range []string{strings.Join(text, "\n"), markdown, page} {
+		for _, screen := range []string{strings.Join(text, "\n"), markdown, page} {
 			for _, want := range c.want {
-				NewWithT(t).Expect(oneLine(beginning)).To(ContainSubstring(want), name)
+				NewWithT(t).Expect(oneLine(screen)).To(ContainSubstring(want), name)
 			}
 		}
 	}
@@ -124,7 +125,7 @@ func TestSummaryOfALargeSweepKeepsTheWorstResults(t *testing.T) {
 	neverBack(&r.Runs[2], 1000)
 	r.Runs[0].Unfit = []string{"busy"}
 	NewWithT(t).Expect(oneLine(render.Style{}.SweepSummary(r.Assemble(r.Runs)))).To(MatchRegexp(
-		`longest backup 8.0 MiB 1 2 of 3 \S+ s not seen to recover \d+ ms 96 MiB .* the 10 slowest of 36 configurations.* runs to look at - [^;]*number 3, seed 0: violated`))
+		`runs to look at - [^;]*number 3, seed 0: violated.* longest backup 8.0 MiB 1 2 of 3 \S+ s not seen to recover \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
 }
 
 func TestSweepPrintsOnTwoPagesInABrowser(t *testing.T) {

@@ -27,6 +27,11 @@ func (s Style) text(r sections.Result) string {
 	return joinBlocks(blocks)
 }
 
+// answerLast writes the sections before the header, because a terminal and a CI log show the end of the output.
+func (s Style) answerLast(r sections.Result) string {
+	return joinBlocks([]string{s.section(sections.Section{Sections: r.Sections}, 2), s.header(r)})
+}
+
 // joinBlocks puts an empty line between the blocks that are not empty. Each block ends with a line break.
 func joinBlocks(blocks []string) string {
 	return strings.Join(slices.DeleteFunc(blocks, func(block string) bool { return block == "" }), "\n")

@@ -14,17 +14,30 @@ import (
 // Rehearsal returns the sections of a rehearsal: the snapshot, the times, the hosts, the keys and the findings.
 func Rehearsal(r reports.Rehearsal) Result {
 	facts := Section{Facts: append(rehearsalWarnings(r), rehearsalFacts(r)...)}
+	result := rehearsalHeader(r)
+	result.Sections = slices.Concat([]Section{facts}, rehearsalDetails(r), []Section{rehearsalNotes(r)})
+	return result
+}
+
+// RehearsalOnScreen returns the sections of Rehearsal for text that ends with its header, so the most important come last.
+func RehearsalOnScreen(r reports.Rehearsal) Result {
+	result := rehearsalHeader(r)
+	result.Sentence = rehearsalSentence(r)
+	result.Sections = append(rehearsalDetails(r), Section{Facts: rehearsalFacts(r)}, rehearsalNotes(r), Section{Warnings: rehearsalWarnings(r)})
+	return result
+}
+
+func rehearsalDetails(r reports.Rehearsal) []Section {
+	tables := []Section{rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}
+	return append(tables, findingsOf(r.Findings, false, Text, nil)...)
+}
+
+func rehearsalNotes(r reports.Rehearsal) Section {
 	notes := Section{Verbatim: explainCommand(decisiveFinding(r.Verdict, r.Findings, false))}
 	for _, note := range r.Notes {
 		notes.addFact("note", note)
 	}
-	result := rehearsalHeader(r)
-	result.Sections = slices.Concat(
-		[]Section{facts, rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)},
-		findingsOf(r.Findings, false, Text, nil),
-		[]Section{notes},
-	)
-	return result
+	return notes
 }
 
 func rehearsalHeader(r reports.Rehearsal) Result {

@@ -54,9 +54,14 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	for i := range details {
 		details[i].Appendix = true
 	}
+	all := slices.Concat(summary, details)
+	if out <= Text { // it ends with the answer, so the most important sections come last
+		slices.Reverse(summary)
+		all = slices.Concat(details, summary)
+	}
 	return Result{
 		Verdict: r.Verdict().String(), Tone: r.Verdict().String(), Title: "policy " + r.Policy.Name,
-		Sentence: sweepAnswer(r), OtherEtcd: otherEtcd(r.VersionMismatch), Sections: slices.Concat(summary, details),
+		Sentence: sweepAnswer(r), OtherEtcd: otherEtcd(r.VersionMismatch), Sections: all,
 	}
 }
 
