@@ -25,12 +25,14 @@ import (
 
 var _, _ realhost.ImageReader = Options{}, (*Runtime)(nil)
 
-// ReadImages is for package drill. It shows the images that a cluster's files name, and builds those that they describe.
+// ReadImages calls read with an engine that inspects the images in a cluster's configuration, and builds those that have a
+// Dockerfile. It is exported only for package drill.
 func (r *Runtime) ReadImages(ctx context.Context, read func(layout.Engine)) {
 	read(&imageReader{ctx: ctx, runtime: r, described: map[string]*layout.ImageConfig{}})
 }
 
-// ReadImages is for package drill. It is Runtime.ReadImages for a dry run, and builds nothing.
+// ReadImages is like Runtime.ReadImages, but builds no image, so a dry run can use it. If no container engine is reachable, it
+// calls read with nil. It is exported only for package drill.
 func (o Options) ReadImages(ctx context.Context, read func(layout.Engine)) {
 	e, err := connect(ctx, connectTimeout)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// outcome is a run in a line.
+// outcome describes the result of a run in one line.
 func outcome(r policy.Run) string {
 	took := seconds(r.Took)
 	if r.Broke != "" {
@@ -26,12 +26,12 @@ func outcome(r policy.Run) string {
 	case r.Loss == nil:
 		parts = append(parts, "loss unknown")
 	case r.Loss.Undecided():
-		parts = append(parts, fmt.Sprintf("%d writes over %s lost; whether the policy explains it cannot be told: backups, and seeing what is in them, took longer than the interval", r.Loss.LostWrites, seconds(r.Loss.LostMS)))
+		parts = append(parts, fmt.Sprintf("%d writes over %s lost, not judged because taking and verifying a backup took longer than the interval", r.Loss.LostWrites, seconds(r.Loss.LostMS)))
 	case r.Loss.Exceeded():
-		parts = append(parts, fmt.Sprintf("%d writes over %s lost, by a backup %s old: MORE THAN THE %s that the policy explains",
+		parts = append(parts, fmt.Sprintf("%d writes over %s lost, and the backup was %s old: MORE THAN THE EXPECTED %s",
 			r.Loss.LostWrites, seconds(r.Loss.LostMS), seconds(r.Loss.AgeMS), seconds(r.Loss.BoundMS)))
 	default:
-		parts = append(parts, fmt.Sprintf("%d writes over %s lost, of %s that the policy explains", r.Loss.LostWrites, seconds(r.Loss.LostMS), seconds(r.Loss.BoundMS)))
+		parts = append(parts, fmt.Sprintf("%d writes over %s lost (expected: at most %s)", r.Loss.LostWrites, seconds(r.Loss.LostMS), seconds(r.Loss.BoundMS)))
 	}
 	if len(r.Failed) > 0 {
 		parts = append(parts, "not held: "+strings.Join(r.Failed, ", "))
@@ -49,7 +49,7 @@ func verdict(v harness.Verdict) string {
 	return strings.ToUpper(v.String())
 }
 
-// known is what all runs so far come to, in a line.
+// known summarizes the finished runs in one line.
 func known(r policy.Result) string {
 	var recovered, lost int64
 	counted, never, exceeded, other := 0, 0, 0, 0
@@ -75,14 +75,14 @@ func known(r policy.Result) string {
 		text += "; worst recovery " + seconds(recovered)
 	}
 	if rto := r.Policy.Targets.RTO; rto > 0 && recovered > 0 {
-		text += fmt.Sprintf(" of %s promised", rto.Words())
+		text += fmt.Sprintf(" (RTO: %s)", rto.Words())
 	}
 	if never > 0 {
 		text += fmt.Sprintf("; %d not seen to recover", never)
 	}
 	text += fmt.Sprintf("; worst loss %s", seconds(lost))
 	if exceeded > 0 {
-		text += fmt.Sprintf("; %d above what the policy explains", exceeded)
+		text += fmt.Sprintf("; %d lost more than expected", exceeded)
 	}
 	if other > 0 {
 		text += fmt.Sprintf("; %d did not hold", other)

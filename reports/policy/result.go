@@ -137,7 +137,7 @@ type Fit struct {
 // Verdict is one target against what was seen or computed.
 type Verdict struct {
 	Target string `json:"target"` // "rto", "rpo", "backup-schedule", "loss-bound", "every drill held"
-	// Wanted is what the policy's owner promised. For loss-bound it is what the policy explains
+	// Wanted is what the policy's owner promised. For loss-bound it is the largest expected loss
 	// in the run that came closest to it (computed).
 	Wanted int64 `json:"wanted_ms,omitempty"`
 	// Worst is what was seen; of rpo, the most that the policy can lose (computed),

@@ -105,7 +105,7 @@ type Loss struct {
 	// from its beginning. It shows a job that stopped even where nobody wrote much.
 	// Absent: no such backup was seen.
 	AgeMS int64 `json:"backup_age_ms,omitempty"`
-	// BoundMS is what the policy explains at most, as check.LossWithinPolicy has it:
+	// BoundMS is the largest expected loss, as check.LossWithinPolicy has it:
 	// interval (compressed) + snapshot with its verification + upload of this very
 	// run, and what strike and machine took besides.
 	BoundMS int64 `json:"bound_ms"`

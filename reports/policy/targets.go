@@ -140,7 +140,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	return v
 }
 
-// judgeBound holds each run's loss against what the policy explains. That a
+// judgeBound holds each run's loss against the largest expected loss. That a
 // machine was too busy, or that a drill did not hold, excuses none.
 func (r Result) judgeBound() Verdict {
 	v := Verdict{Target: TargetBound}

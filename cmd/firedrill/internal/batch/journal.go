@@ -30,7 +30,7 @@ const StampLayout = "20060102-150405"
 // shown again. It lists each drill before it begins, so a command that is killed does not seem to have held.
 type Journal struct {
 	Dir  string
-	Warn func(string) // is told if the list cannot be written
+	Warn func(string) // prints a warning if the journal cannot be written
 
 	mu      sync.Mutex
 	jobs    [][]journalEntry
@@ -152,7 +152,7 @@ func HasJournal(dir string) bool {
 	return err == nil
 }
 
-// newestRun returns the name of the newest directory of a drill, a search or a policy, or "" if there is none.
+// newestRun returns the name of the run directory with the latest timestamp, or "" if dir has no run directories.
 func newestRun(dir string) string { return slices.Max(append(runsIn(dir), "")) }
 
 // otherRuns counts the run directories that other commands have made since this one began.
