@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -97,6 +98,8 @@ type PlannedDrill struct {
 	Complication string `json:"complication,omitempty"`
 	// Twice: if it holds, it runs a second time on the same hosts.
 	Twice bool `json:"twice,omitempty"`
+	// Title names the drill as its result will; "": Scenario.
+	Title string `json:"-"`
 }
 
 // planFold says how much of a plan gives way to its warnings. Each includes those before it.
@@ -174,24 +177,15 @@ func (s Style) isCompact(p DrillsPlan) bool {
 func (s Style) planDrills(b *strings.Builder, p DrillsPlan) {
 	t := sections.NumberTable("drills", "scenario", "members", "seed", "deadline")
 	for _, d := range p.Drills {
-		scenario := d.Scenario
-		if d.Victims != "" {
-			scenario += " of " + d.Victims
-		}
-		if d.Interrupt != "" {
-			scenario += ", interrupted at " + d.Interrupt
-		}
-		if d.Complication != "" {
-			scenario += " with " + d.Complication
-		}
+		title := harness.Printable(cmp.Or(d.Title, d.Scenario))
 		deadline := sections.Limit(time.Duration(d.Within) * time.Millisecond)
 		if s.isCompact(p) {
-			planLine(b, "drill", fmt.Sprintf("%s, seed %d, deadline %s", scenario, d.Seed, deadline))
+			planLine(b, "drill", fmt.Sprintf("%s, seed %d, deadline %s", title, d.Seed, deadline))
 			return
 		}
-		t.AddRow(scenario, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), deadline)
+		t.AddRow(title, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), deadline)
 		if d.Twice {
-			t.AddRow(scenario+sections.SecondTime, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), deadline)
+			t.AddRow(title+sections.SecondTime, fmt.Sprint(d.Members), fmt.Sprint(d.Seed), deadline)
 		}
 	}
 	b.WriteString("\n" + s.section(t, 2))

@@ -83,7 +83,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		each = aboutDrillOnRealHosts
 	}
 	var plan render.DrillsPlan
-	for _, j := range jobs {
+	for _, j := range withVictims(jobs) {
 		sc := j.Scenario.WithMembers(j.Options.Members)
 		if _, own := sc.Recover.(recovery.Runbook); own {
 			sc.Within = max(sc.Within, drill.RunbookWithin)
@@ -93,6 +93,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 			planned.Interrupt = at.String()
 		}
 		planned.Complication, planned.Victims = string(j.Options.Complication), strings.Join(j.Options.Victims, ",")
+		planned.Title = j.title(harness.FirstTime)
 		planned.Twice = j.Options.Twice
 		plan.Drills = append(plan.Drills, planned)
 	}
