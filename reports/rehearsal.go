@@ -39,6 +39,8 @@ type Rehearsal struct {
 	Members     int             `json:"members"`                // of the throw-away cluster
 	Verdict     harness.Verdict `json:"verdict"`
 
+	Limits *RehearsalLimits `json:"limits,omitempty"` // absent in reports of older versions
+
 	Source   RehearsedSource `json:"source"`
 	Snapshot *RehearsedFile  `json:"snapshot,omitempty"` // what the file says of itself; absent if it is not a snapshot
 	Phases   RehearsalPhases `json:"phases_ms"`
@@ -58,6 +60,19 @@ type Rehearsal struct {
 	// PeakMemory is what firedrill itself had resident at most, etcd not counted;
 	// absent if the kernel does not say.
 	PeakMemory int64 `json:"peak_memory_bytes,omitempty"`
+}
+
+// RehearsalLimits are the user's limits and expectations. Those that were not set are absent.
+type RehearsalLimits struct {
+	MaxRestoreTime int64  `json:"max_restore_time_ms,omitempty"`
+	MaxAge         int64  `json:"max_age_ms,omitempty"`
+	MinKeys        int64  `json:"min_keys,omitempty"`
+	MinRevision    int64  `json:"min_revision,omitempty"`
+	Member         string `json:"member,omitempty"`
+	Verify         string `json:"verify,omitempty"`
+	SkipHashCheck  bool   `json:"skip_hash_check,omitempty"`
+	// KeyChecksums stand for the expected prefixes, because a prefix can be a whole key.
+	KeyChecksums []string `json:"key_checksums,omitempty"`
 }
 
 // RehearsedSource is where the snapshot came from.

@@ -116,6 +116,9 @@ type Report struct {
 	Picture   string   `json:"picture,omitempty"`   // the page with the operations for which etcd's own model finds no order
 	Rerun     string   `json:"rerun,omitempty"`     // the command that runs this drill again
 
+	Inputs *harness.Inputs `json:"inputs,omitempty"` // absent in reports of older versions
+	RTO    int64           `json:"rto_ms,omitempty"` // absent: none was judged, or the report is of an older version
+
 	Batch *harness.Batch `json:"batch,omitempty"` // which of several drills it is; nil: the only one, or the report is of an older version
 
 	GameDay    *GameDay    `json:"game_day,omitempty"`   // nil: no people recovered it
@@ -291,6 +294,8 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		Findings:    append([]harness.Finding{}, findings...),
 		Unfit:       slices.Clone(t.Unfit),
 		Batch:       ev.Batch,
+		Inputs:      ev.Inputs,
+		RTO:         rtoOf(ev),
 		Victims:     ev.Victims,
 		Occurrence:  ev.Occurrence,
 		Schedule:    ev.Schedule,

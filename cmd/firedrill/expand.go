@@ -80,6 +80,7 @@ func (a *app) victimJobs(o *runOptions, sc harness.Scenario) (jobs []batch.Job, 
 	warn := a.console.Say
 	for _, aim := range aims {
 		j := batch.Job{Options: aim.drill}
+		j.Options.RunbookName = aim.runbook.path
 		if j.Options.Runbook, err = aim.runbook.options(); err != nil {
 			return nil, err
 		}

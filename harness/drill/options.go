@@ -69,6 +69,8 @@ type Options struct {
 	// needs the container runtime. "": the runtime's own hosts.
 	Cluster string
 	Runbook RunbookOptions // for a runbook on real hosts
+	// RunbookName identifies the runbook in results, and is usually its path as the user typed it; "": the name of its file.
+	RunbookName string
 	// NotCopied are paths and patterns of files that stay on this machine, even if they are in a runbook's directory.
 	NotCopied []string
 

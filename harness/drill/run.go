@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -211,9 +212,21 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		BornHosts: cluster.Initial, EtcdArgs: cluster.Args, ElectionTimeout: cluster.Pace.ElectionTimeout, Cluster: d.opts.Cluster,
 		TrafficPrefix: fmt.Sprintf("/firedrill/%s/", d.recorder.ID), Writers: traffic.Writers, Rate: traffic.Rate, ValueSize: traffic.ValueSize,
 		Keeping: harness.KeepingOf(d.opts.Store), Procedure: harness.ProcedureRecord{Within: d.plan.within}, Interruption: d.plan.interruption,
-		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence,
+		Complication: d.plan.complication, Victims: victimsOf(d.scenario, d.opts), Occurrence: d.occurrence, Inputs: d.opts.inputs(),
 	})
 	return nil
+}
+
+// inputs returns the options that are part of the drill's identity.
+func (o *Options) inputs() *harness.Inputs {
+	inputs := &harness.Inputs{
+		Runbook: o.RunbookName, EtcdArgs: slices.Clone(o.EtcdArgs), Kubernetes: o.Kubernetes,
+		PreloadKeys: o.PreloadKeys, OwnSnapshot: o.hasUserData(),
+	}
+	if o.Runbook.Section != "" {
+		inputs.Sections = append([]string{o.Runbook.Section}, o.Runbook.MoreSections...)
+	}
+	return inputs
 }
 
 // rerunCommand returns harness.Evidence.Rerun. It saves a schedule in the run directory, because that command reads it.

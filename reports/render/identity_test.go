@@ -76,6 +76,15 @@ func TestOnlyTheSameDrillClosesAFailure(t *testing.T) {
 			r.Rerun = `firedrill run member-lost --arg "it's" --runbook './our runbooks/replace.sh'`
 		}, true},
 		"another spelling": {func(r *reports.Report) { r.Cluster = "cluster/" }, true},
+		"a newer firedrill": {func(r *reports.Report) {
+			r.Inputs = &harness.Inputs{Runbook: "our runbooks/replace.sh"}
+			r.RTO = 30_000
+			r.Rerun = "reworded"
+			r.Findings[0].Claim = "reworded"
+		}, true},
+
+		"another stored runbook": {func(r *reports.Report) { r.Inputs = &harness.Inputs{Runbook: "other.sh"} }, false},
+		"a raised stored limit":  {func(r *reports.Report) { r.RTO = 30_001 }, false},
 
 		"another victim":    {func(r *reports.Report) { r.Victims.Subject = "m2" }, false},
 		"another disaster":  {func(r *reports.Report) { r.Scenario = "member-corrupt" }, false},
@@ -230,7 +239,7 @@ func wantClosed(t *testing.T, name string, want bool, exercises ...document.Docu
 	}
 }
 
-func TestARelaxedLimitClosesNoRehearsal(t *testing.T) {
+func TestARelaxedLimitClosesNoRehearsalOfAnOlderVersion(t *testing.T) {
 	for _, c := range []struct {
 		check, failed, held string
 		closes              bool

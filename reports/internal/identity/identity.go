@@ -3,11 +3,10 @@ package identity
 import (
 	"cmp"
 	"path"
-	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
@@ -37,11 +36,12 @@ type Drill struct {
 
 // Of returns the identity of the drill of a report.
 func Of(r reports.Report) Drill {
+	inputs := inputsOf(r)
 	d := Drill{
 		Scenario: r.Scenario, SecondTime: r.Occurrence == harness.SecondTime, GameDay: r.GameDay != nil,
-		Kubernetes: r.Kubernetes != nil || hasKubernetesFlag(r.Rerun), Runbook: runbookOf(r), Skipped: strings.Join(r.Skipped, "; "),
+		Kubernetes: r.Kubernetes != nil || inputs.Kubernetes, Runbook: runbookOf(r, inputs), Skipped: strings.Join(r.Skipped, "; "),
 		Members: strings.Join(r.MembersBefore, ", "), Etcd: r.EtcdVersion,
-		Data: dataOf(r.Rerun), EtcdFlags: strings.Join(flagValues(r.Rerun, "--etcd-arg"), " "),
+		Data: dataOf(inputs), EtcdFlags: strings.Join(inputs.EtcdArgs, " "),
 	}
 	if r.Cluster != "" {
 		d.Cluster = path.Clean(r.Cluster)
@@ -69,54 +69,35 @@ func (d Drill) Repeats(earlier Drill) bool {
 	return d == earlier
 }
 
-func runbookOf(r reports.Report) string {
+func inputsOf(r reports.Report) harness.Inputs {
+	if r.Inputs == nil {
+		return parseInputs(r.Rerun)
+	}
+	return *r.Inputs
+}
+
+func runbookOf(r reports.Report, inputs harness.Inputs) string {
 	if r.GameDay != nil {
 		return ""
 	}
-	paths := flagValues(r.Rerun, "--runbook")
-	if len(paths) == 0 { // a Go program may have started the drill
+	if inputs.Runbook == "" { // a Go program may have started the drill
 		if s := lists.Find(r.Steps, func(s reports.Step) bool { return s.By != "" }); s != nil {
 			return s.By
 		}
 		return ""
 	}
 
-	runbook := path.Clean(paths[0])
-	if sections := flagValues(r.Rerun, "--section"); len(sections) > 0 {
-		runbook += " (" + strings.Join(sections, "; ") + ")"
+	runbook := path.Clean(inputs.Runbook)
+	if len(inputs.Sections) > 0 {
+		runbook += " (" + strings.Join(inputs.Sections, "; ") + ")"
 	}
 	return runbook
 }
 
 // dataOf leaves out the name of a snapshot, because each night has another one.
-func dataOf(command string) string {
-	if len(flagValues(command, "--preload-from")) > 0 {
+func dataOf(inputs harness.Inputs) string {
+	if inputs.OwnSnapshot {
 		return "your own snapshot"
 	}
-	if keys := flagValues(command, "--preload-keys"); len(keys) > 0 {
-		return keys[0] + " keys"
-	}
-	return ""
-}
-
-func hasKubernetesFlag(command string) bool {
-	return slices.Contains(quotedWord.FindAllString(command, -1), "--kubernetes=true")
-}
-
-var (
-	// quotedWord matches one argument in the command that runs a drill again.
-	quotedWord = lazyregexp.New(`(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s'"\\])+`)
-	quotedPart = lazyregexp.New(`'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)`)
-)
-
-// flagValues returns the values of a flag in the command that runs a drill again. Stored reports have the runbook's path only
-// there.
-func flagValues(command, flag string) (values []string) {
-	args := quotedWord.FindAllString(command, -1)
-	for i := 1; i < len(args); i++ {
-		if args[i-1] == flag {
-			values = append(values, quotedPart.ReplaceAllString(args[i], "$1$2$3"))
-		}
-	}
-	return values
+	return textIf(inputs.PreloadKeys > 0, strconv.Itoa(inputs.PreloadKeys)+" keys")
 }

@@ -14,7 +14,7 @@ import (
 // firedrill's own observations, or the user's input. Every other string is filtered, and so is that of a new field.
 // Where these fields quote etcd's reason for an exit, that part is filtered too.
 var ownFields = map[string]string{
-	"Evidence": `Drill Scenario Runtime EtcdVersion Firedrill Hosts BornHosts EtcdArgs Rerun Batch TrafficPrefix Cluster
+	"Evidence": `Drill Scenario Runtime EtcdVersion Firedrill Hosts BornHosts EtcdArgs Rerun Inputs Batch TrafficPrefix Cluster
 		NodesEtcdVersion VersionedCalls Checks Faults Settings Exits IgnoredPlaces SupervisorCalls Gone Power Starts Backups Fetches
 		Survivors Listed Before After DisksBegan DisksAfter KeptBegan KeptAfter CopiesBegan CopiesAfter RunbookFile Victims
 		Complication Schedule Site Unimitated FilledDisks FullDisks Hashes LeasesBefore LeasesAfter Watcher Caches Login Trials

@@ -23,6 +23,8 @@ type exercise struct {
 	Kind       string
 	Subject    string             // the drill's title, the snapshot or the policy
 	Drill      *identity.Drill    // nil: it is neither a drill nor a game day
+	Report     *reports.Report    // of that drill
+	Sweep      *policy.Result     // nil: it is not a policy measurement
 	Rehearsal  *reports.Rehearsal // nil: it is not a rehearsal
 	Scope      string             // of a policy: the sizes, the cluster and the version that a repetition must have too
 	Reference  string             // ID of the drill or rehearsal
@@ -37,7 +39,6 @@ type exercise struct {
 	Where      string // versions and runtime
 	Evidence   string
 	Conditions []Fact // under which the figures were measured
-	Limits     limits
 	Findings   []harness.Finding
 	Strict     bool     // hazards count as promises, unless they are accepted
 	Notes      []string // caveats of the figures
@@ -76,7 +77,7 @@ func (e exercise) settledBy(later exercise) bool {
 	}
 	for _, f := range e.Findings {
 		holds := func(l harness.Finding) bool {
-			return l.Check == f.Check && l.Verdict == harness.Held && !e.Limits.relaxedBy(later.Limits, f.Check) && expectsSame(f, l)
+			return l.Check == f.Check && l.Verdict == harness.Held && !e.relaxedBy(later, f)
 		}
 		decides := f.Kind == harness.Premise || f.CountsAsPromise(e.Strict)
 		if f.Verdict != harness.Held && decides && !slices.ContainsFunc(later.Findings, holds) {
@@ -84,6 +85,17 @@ func (e exercise) settledBy(later exercise) bool {
 		}
 	}
 	return true
+}
+
+// relaxedBy reports whether a later exercise of the same kind made it easier to pass a check that did not hold in this one.
+func (e exercise) relaxedBy(later exercise, failed harness.Finding) bool {
+	switch {
+	case e.Rehearsal != nil:
+		return relaxesRehearsal(*e.Rehearsal, *later.Rehearsal, failed)
+	case e.Sweep != nil:
+		return relaxesSweep(*e.Sweep, *later.Sweep, failed)
+	}
+	return relaxesDrill(*e.Report, *later.Report, failed)
 }
 
 func (e exercise) repeats(earlier exercise) bool {
@@ -154,8 +166,8 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup goes into a new cluster",
 		Backup: fetchedBackup{Name: snapshotName(r), Checksum: r.Source.SHA256},
 		Checks: checksHeld(r.Findings, false), Findings: r.Findings, Notes: r.Notes, Why: decisive(r.Verdict, r.Findings, false),
-		Where: ranIn(r.Firedrill, r.EtcdVersion, r.Runtime, r.Members), Limits: rehearsalLimits(r),
-		RTO: objective{Reached: "not seen"}, RPO: objective{Reached: "not seen"},
+		Where: ranIn(r.Firedrill, r.EtcdVersion, r.Runtime, r.Members),
+		RTO:   objective{Reached: "not seen"}, RPO: objective{Reached: "not seen"},
 	}
 	age, dated := r.Age()
 	if dated {
@@ -193,14 +205,13 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 func drillExercise(r reports.Report, written string) exercise {
 	r = withUserNames(r)
 	e := exercise{
-		Kind: kindDrill, Drill: new(identity.Of(r)), Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
+		Kind: kindDrill, Drill: new(identity.Of(r)), Report: &r, Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
 		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r),
 		RTO: objective{Reached: timeReached(r)}, RPO: objective{Reached: pointReached(r.Loss)},
 		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: reasonOf(r),
 		Where: ranIn(r.Firedrill, r.Etcd(), r.Runtime, len(r.MembersBefore)), Evidence: r.Directory,
 	}
 	e.RTO.Wanted = timeWanted(r)
-	e.Limits = limits{outageCheck: int64(outageLimit(r))}
 	if r.Cluster != "" {
 		e.Where = "cluster: " + r.Cluster + "; " + e.Where
 	}
@@ -257,22 +268,10 @@ func objectiveWords(ms int64) string {
 	return policy.Duration(time.Duration(ms) * time.Millisecond).Words()
 }
 
-const outageCheck = "outage-within-limit"
-
-// outageLimit returns a drill's RTO, or 0 if it had none. Stored reports have it only at the end of that check's claim.
-func outageLimit(r reports.Report) time.Duration {
-	f := finding(r, outageCheck)
-	if f == nil {
-		return 0
-	}
-	limit, _ := time.ParseDuration(f.Claim[strings.LastIndex(f.Claim, " ")+1:]) // 0 if it is none
-	return limit
-}
-
 // timeWanted returns the limit of a drill's outage, and its result.
 func timeWanted(r reports.Report) string {
 	if f := finding(r, outageCheck); f != nil {
-		limit := policy.Duration(outageLimit(r)).Words()
+		limit := policy.Duration(rtoOf(r)).Words()
 		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not judged"}[f.Verdict]
 		return "at most " + limit + " without service: " + result
 	}
@@ -372,13 +371,12 @@ func sweepExercise(r policy.Result) exercise {
 	unwanted := objective{Reached: "not judged", Wanted: "the policy has none"}
 	e := exercise{
 		RTO: unwanted, RPO: unwanted,
-		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
+		Kind: kindSweep, Sweep: &r, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: "loss of members",
 		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
 	}
 	e.Scope = sweepScope(r)
-	e.Limits = limits{policy.TargetRTO: int64(r.Policy.Targets.RTO), policy.TargetRPO: int64(r.Policy.Targets.RPO)}
 	for _, condition := range sweepConditions(r) {
 		e.Conditions = append(e.Conditions, Fact{words.Capital(condition.Name), condition.Value})
 	}

@@ -2,49 +2,99 @@ package sections
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// limits has the known limits of an exercise, by check. A minimum is negated, so a larger number is always easier to meet.
-type limits map[string]int64
+const (
+	outageCheck     = "outage-within-limit"
+	completionCheck = "procedure-completed"
+)
 
-// relaxedBy reports whether a later exercise had an easier limit for a check, or does not state its limit.
-func (l limits) relaxedBy(later limits, check string) bool {
-	before, hadLimit := l[check]
-	after, hasLimit := later[check]
-	return hadLimit && (!hasLimit || after > before)
+// isRaised reports whether an upper limit was raised or removed. Zero means no limit.
+func isRaised[T ~int64](before, after T) bool { return before > 0 && (after == 0 || after > before) }
+
+// rtoOf returns a drill's RTO, or 0 if it had none.
+func rtoOf(r reports.Report) time.Duration {
+	if r.RTO == 0 {
+		return parseRTO(r)
+	}
+	return time.Duration(r.RTO) * time.Millisecond
 }
 
-var (
-	statedLimit   = lazyregexp.New(`the limit is ([^\s,;]+)`)
-	statedMinimum = lazyregexp.New(`the minimum is (\d+)`)
-	statedMember  = lazyregexp.New(`\], and (.+) is expected$`)
-	statedProgram = lazyregexp.New(`^(.+?)(?: exited with status 0$| did not exit within |: .*; its last line: )`)
-)
-
-// rehearsalLimits reads the limits from the details of the findings, because stored rehearsals have them only there.
-func rehearsalLimits(r reports.Rehearsal) limits {
-	all := limits{}
-	for _, f := range r.Findings {
-		switch f.Check {
-		case "within-rto", "young-enough":
-			if match := statedLimit.FindStringSubmatch(f.Detail); match != nil {
-				limit, _ := time.ParseDuration(match[1]) // firedrill printed it
-				all[f.Check] = int64(limit)
-			}
-		case "enough-keys", "revision-reached":
-			if match := statedMinimum.FindStringSubmatch(f.Detail); match != nil {
-				minimum, _ := strconv.ParseInt(match[1], 10, 64) // it has only digits
-				all[f.Check] = -minimum
-			}
-		}
+// relaxesDrill reports whether a later drill had an easier limit for a check that did not hold.
+func relaxesDrill(earlier, later reports.Report, failed harness.Finding) bool {
+	if failed.Check == outageCheck && isRaised(rtoOf(earlier), rtoOf(later)) {
+		return true
 	}
-	return all
+	// Any check can fail if the deadline cuts the procedure short.
+	unfinished := earlier.Procedure.Outcome == "failed" || failed.Check == completionCheck
+	deadline := earlier.Procedure.Within
+	return unfinished && isRaised(deadline, later.Procedure.Within) && !endedWithin(later, deadline)
+}
+
+// endedWithin reports whether a drill's procedure was seen to take at most this long.
+func endedWithin(r reports.Report, ms int64) bool {
+	start := harness.ProcedureBegan
+	if r.GameDay != nil {
+		start = harness.Struck
+	}
+	began, hasBegun := r.Moments[string(start)]
+	ended, hasEnded := r.Moments[string(harness.ProcedureEnded)]
+	return hasBegun && hasEnded && ended-began <= ms
+}
+
+// relaxesSweep reports whether a later sweep had an easier limit for a target that did not hold.
+func relaxesSweep(earlier, later policy.Result, failed harness.Finding) bool {
+	switch failed.Check {
+	case policy.TargetRTO:
+		return isRaised(earlier.Policy.Targets.RTO, later.Policy.Targets.RTO)
+	case policy.TargetRPO:
+		return isRaised(earlier.Policy.Targets.RPO, later.Policy.Targets.RPO)
+	}
+
+	unfinished := slices.ContainsFunc(earlier.Runs, func(run policy.Run) bool { return slices.Contains(run.Failed, completionCheck) })
+	replacesDefault := earlier.Sweep.Within == 0 && later.Sweep.Within > 0 // a sweep does not store the default deadline
+	return unfinished && (replacesDefault || isRaised(earlier.Sweep.Within, later.Sweep.Within))
+}
+
+// relaxesRehearsal reports whether a later rehearsal had an easier limit, or another expectation, for a check that did not hold.
+func relaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) bool {
+	if failed.Verdict == harness.Inconclusive && earlier.Phases.Recovered == 0 {
+		return false // the restore failed, so this limit was not missed
+	}
+
+	before := rehearsalLimits(earlier)
+	after := rehearsalLimits(later)
+	switch failed.Check {
+	case "snapshot-whole":
+		return after.SkipHashCheck && !before.SkipHashCheck
+	case "within-rto":
+		return isRaised(before.MaxRestoreTime, after.MaxRestoreTime)
+	case "young-enough":
+		return isRaised(before.MaxAge, after.MaxAge)
+	case "enough-keys":
+		return after.MinKeys < before.MinKeys
+	case "revision-reached":
+		return after.MinRevision < before.MinRevision
+	case "right-cluster":
+		return before.Member != "" && after.Member != before.Member
+	case "verified-by-program":
+		return before.Verify != "" && after.Verify != before.Verify
+	case "keys-expected":
+		return slices.ContainsFunc(before.KeyChecksums, func(sum string) bool { return !slices.Contains(after.KeyChecksums, sum) })
+	}
+	return false
+}
+
+func rehearsalLimits(r reports.Rehearsal) reports.RehearsalLimits {
+	if r.Limits == nil {
+		return parseRehearsalLimits(r.Findings)
+	}
+	return *r.Limits
 }
 
 // hasSameConditions reports whether a later rehearsal had the same etcd, and at least as many members. A rehearsal that failed
@@ -55,24 +105,4 @@ func hasSameConditions(earlier, later reports.Rehearsal) bool {
 		return f.Check == "format-known" && f.Verdict != harness.Held
 	})
 	return (sameEtcd || needsOtherEtcd) && later.Members >= earlier.Members
-}
-
-// expectsSame reports whether a later finding has the --expect-member or --verify that an earlier one names.
-func expectsSame(earlier, later harness.Finding) bool {
-	expected := expectationOf(earlier)
-	return expected == "" || expected == expectationOf(later)
-}
-
-func expectationOf(f harness.Finding) string {
-	var match []string
-	switch f.Check {
-	case "right-cluster":
-		match = statedMember.FindStringSubmatch(f.Detail)
-	case "verified-by-program":
-		match = statedProgram.FindStringSubmatch(f.Detail)
-	}
-	if match == nil {
-		return ""
-	}
-	return match[1]
 }
