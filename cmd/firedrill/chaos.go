@@ -76,8 +76,8 @@ func (a *app) chaosCommand(o *chaosOptions) *cobra.Command {
 		},
 	}
 	f := flagGroup(c, "The search")
-	f.DurationVar(&o.search.For, "for", 10*time.Minute, "begin new schedules for this `time`")
-	f.DurationVar(&o.search.ShrinkFor, "shrink-for", 10*time.Minute, "shrink a violated schedule for at most this `time`, and then replay it four times; 0 reports it at once")
+	durationVar(f, &o.search.For, "for", 10*time.Minute, "begin new schedules for this `time`")
+	durationVar(f, &o.search.ShrinkFor, "shrink-for", 10*time.Minute, "shrink a violated schedule for at most this `time`, and then replay it four times; 0 reports it at once")
 	f.StringSliceVar(&o.search.Without, "without", nil, "leave out these `kinds` of event, such as defragment,cut-power")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "begin with the schedule of seed `n`; the next has the next seed (default: random)")
 	f.IntVar(&o.search.Parallel, "parallel", 0, "run `n` drills at a time (default: one for each CPU, up to 8; 1 on real hosts, on pods and with --replay)")

@@ -108,6 +108,7 @@ func TestCommandsShareThePlansObjectives(t *testing.T) {
 	p.call("test --victim m1", exitHeld)
 	p.same("the RTO of data-lost", rtoOf(p.jobs[0]), "5m0s")
 	p.same("the RTO of member-corrupt", rtoOf(p.jobs[len(p.jobs)-1]), "30s")
+	p.same("the runbook of data-lost", p.jobs[0].Options.RunbookName, "runbooks/restore.sh")
 
 	p.call("policy --dry-run", exitHeld, "targets.rto 5m targets.rpo 25h", "sizes 32", "repeat 4", "runbook.disaster data-lost", "16 s in the drills", "disk space about")
 
@@ -116,6 +117,29 @@ func TestCommandsShareThePlansObjectives(t *testing.T) {
 	p.same("the backup, its limits and strict", []any{r.Snapshot, r.RTO, r.MaxAge, r.Strict}, "[sample-backup.db 5m0s 25h0m0s false]")
 	p.same("the nodes' etcd", p.hosts.Etcd.Version, embedded.Version)
 	expectTexts(t, fileText(t, "out/r.md"), "HELD")
+}
+
+func TestEveryCommandReadsDays(t *testing.T) {
+	p := newPlanApp(t)
+	p.edit("rto: 5m", "rto: 1d\nwithin: 1d12h")
+	p.edit("rpo: 25h", "rpo: 2d")
+
+	for _, line := range []string{"gameday quorum-lost --plan firedrill.yaml --within 1.5d", "test quorum-lost --victim m1"} {
+		p.call(line, exitHeld)
+		p.same(line, []any{rtoOf(p.jobs[0]), p.jobs[0].Options.Within}, "[24h0m0s 36h0m0s]")
+	}
+	p.call("policy --dry-run", exitHeld, "targets.rto 24h targets.rpo 48h")
+	p.call("rehearse", exitHeld)
+	p.same("rehearse", []any{p.rehearsal.RTO, p.rehearsal.MaxAge}, "[24h0m0s 48h0m0s]")
+
+	for _, wrong := range []string{"1w", "-1d", "NaNd", "99999d999999h"} {
+		p.call("test --rto "+wrong, exitBroke, "is not a duration, such as")
+	}
+}
+
+func TestADryRunHasTheTitlesOfTheResults(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("test --dry-run", exitHeld, "data-lost with backup-damaged", "data-lost, second time", "member-lost (m2 is lost)")
 }
 
 func TestCompleteCommandsIgnoreThePlan(t *testing.T) {

@@ -128,9 +128,8 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the chosen snapshot and estimate the duration, but start nothing")
 
 	flagGroup(c, "Checks")
-	f.TextVar((*policy.Duration)(&o.options.MaxAge), "max-age", policy.Duration(0), "fail if the newest backup or its content is older than this `duration`, such as 26h or 2d")
-	f.Lookup("max-age").DefValue = "" // no limit
-	f.DurationVar(&o.options.RTO, "max-restore-time", 0, "fail unless all members serve the same data within this `duration` after the download began")
+	durationVar(f, &o.options.MaxAge, "max-age", 0, "fail if the newest backup or its content is older than this `duration`, such as 26h or 2d")
+	durationVar(f, &o.options.RTO, "max-restore-time", 0, "fail unless all members serve the same data within this `duration` after the download began")
 	f.Int64Var(&o.options.MinKeys, "min-keys", 1, "fail if the snapshot has fewer than `n` keys")
 	f.Int64Var(&o.options.Revision, "expect-revision-at-least", 0, "fail if the snapshot's revision is lower than `n`")
 	f.StringArrayVar(&o.options.Prefixes, "expect-key", nil, "fail unless a key begins with this `prefix`; may be repeated")

@@ -103,7 +103,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	complicationFlag(c, &o.complication, everyComplication)
 
 	flagGroup(c, "Limits and hazards")
-	f.DurationVar(&o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
+	durationVar(f, &o.drill.Within, "within", 0, "give the recovery this much `time`, such as 90s (default: set by the scenario)")
 	o.addLimits(c)
 
 	o.addRealHosts(c)
@@ -120,7 +120,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 
 	o.addTraffic(c)
-	f.DurationVar(&o.drill.Maintenance, "maintenance", 0, "at this `interval`, such as 5s, compact etcd and defragment one member")
+	durationVar(f, &o.drill.Maintenance, "maintenance", 0, "at this `interval`, such as 5s, compact etcd and defragment one member")
 
 	o.addKubernetes(c)
 	o.hosts.add(c, true)

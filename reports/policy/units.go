@@ -3,6 +3,7 @@ package policy
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -65,7 +66,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	rest, whole := string(text), time.Duration(0)
 	if days, after, found := strings.Cut(rest, "d"); found {
 		n, err := strconv.ParseFloat(days, 64)
-		if err != nil || n < 0 || n > 1e5 {
+		if err != nil || math.IsNaN(n) || n < 0 || n > 1e5 {
 			return notADuration(text)
 		}
 		whole = time.Duration(n * float64(24*time.Hour))
@@ -74,7 +75,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 		}
 	}
 	parsed, err := time.ParseDuration(rest)
-	if err != nil {
+	if err != nil || parsed > math.MaxInt64-whole {
 		return notADuration(text)
 	}
 	if parsed < 0 {
