@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/document"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -50,4 +51,17 @@ func TestSkippedStepsSettleNothing(t *testing.T) {
 			t.Error("the record does not name the step")
 		}
 	}
+}
+
+func TestRecordHasTheFiguresOfAPolicyWithoutTargets(t *testing.T) {
+	sweep := sweptRunbook(1, 3)
+	sweep.Policy.Targets = policy.Targets{}
+	sweep.Sweep.Runbook.Disaster = ""
+	sweep = sweep.Assemble(sweep.Runs)
+
+	var page strings.Builder
+	if err := render.RecordHTML(&page, render.Record{Exercises: []document.Document{{Sweep: &sweep}}}); err != nil {
+		t.Fatal(err)
+	}
+	wantPhrases(t, body(page.String()), "A restore of 8.0 MiB took up to", "can lose 7 days", "<dt>Failure simulated</dt><dd>data-lost</dd>")
 }

@@ -21,7 +21,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		want   string
 	}{
 		"held":       {func(*policy.Result) {}, took + loses + "the RTO of 2 min and the RPO of 25 h are met."},
-		"no targets": {func(r *policy.Result) { r.Policy.Targets = policy.Targets{} }, took + loses + "no RTO or RPO is set."},
+		"no targets": {func(r *policy.Result) { r.Policy.Targets = policy.Targets{} }, took + strings.TrimSuffix(loses, ": ") + ". No RTO or RPO is set."},
 		"one run": {
 			func(r *policy.Result) { *r = swept(1, false) },
 			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict needs 3 runs of each size, and this sweep has 1.",

@@ -368,13 +368,16 @@ func sweepScope(r policy.Result) string {
 }
 
 func sweepExercise(r policy.Result) exercise {
-	unwanted := objective{Reached: "not judged", Wanted: "the policy has none"}
+	const noTarget = "the policy has none"
 	e := exercise{
-		RTO: unwanted, RPO: unwanted,
+		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
 		Kind: kindSweep, Sweep: &r, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: "loss of members",
 		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
+	}
+	if runbook := r.Sweep.Runbook; runbook.File != "" {
+		e.Failure = disasterOf(runbook)
 	}
 	e.Scope = sweepScope(r)
 	for _, condition := range sweepConditions(r) {
@@ -384,7 +387,7 @@ func sweepExercise(r policy.Result) exercise {
 		e.Notes = append(e.Notes, m.String())
 	}
 	held := lists.Count(r.Runs, func(run policy.Run) bool { return run.Broke == "" && run.Verdict == harness.Held })
-	e.Checks = fmt.Sprintf("%d of %d drills held", held, r.Planned)
+	e.Checks = fmt.Sprintf("%d of %s held", held, words.Count(r.Planned, "drill"))
 	for _, t := range r.Targets {
 		worst, computed := "not seen", ""
 		if !Unseen(t) {

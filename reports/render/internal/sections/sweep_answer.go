@@ -15,7 +15,12 @@ import (
 
 // sweepAnswer says how long a restore takes, how much can be lost, and whether the targets are met.
 func sweepAnswer(r policy.Result) string {
-	answer := fmt.Sprintf("%s, and %s: %s.", restoreAnswer(r), lossAnswer(r), targetsAnswer(r))
+	answer := restoreAnswer(r) + ", and " + lossAnswer(r)
+	if verdicts := targetsAnswer(r); verdicts != "" {
+		answer += ": " + verdicts + "."
+	} else {
+		answer += ". No RTO or RPO is set."
+	}
 	return strings.Join(append([]string{answer}, sweepCaveats(r)...), " ")
 }
 
@@ -73,7 +78,7 @@ func targetsAnswer(r policy.Result) string {
 	add(harness.Violated, "missed")
 	add(harness.Inconclusive, "not proven")
 	add(harness.Held, "met")
-	return cmp.Or(strings.Join(clauses, ", and "), "no RTO or RPO is set")
+	return strings.Join(clauses, ", and ")
 }
 
 // sweepCaveats returns a sentence for each fact that limits the answer.

@@ -227,7 +227,7 @@ func (k spreadOf) row(p measuredPoint) chart.Row {
 		if k.bounds {
 			dot.Exceeds = r.Loss.Exceeded()
 			row.Bounds = append(row.Bounds, float64(r.Loss.BoundMS))
-			dot.Title += ", explained " + human(r.Loss.BoundMS)
+			dot.Title += ", expected at most " + human(r.Loss.BoundMS)
 		}
 		row.Dots = append(row.Dots, dot)
 	}

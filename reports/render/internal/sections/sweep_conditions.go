@@ -40,12 +40,14 @@ func recoveryCondition(r policy.Result) string {
 	if r.RunbookSHA256 != "" {
 		text += fmt.Sprintf(" (SHA-256 %.12s)", r.RunbookSHA256)
 	}
-	text += ", after the disaster " + cmp.Or(runbook.Disaster, "data-lost")
+	text += ", after the disaster " + disasterOf(runbook)
 	if len(r.Sweep.Procedures) > 0 {
 		text += "; also " + builtIn
 	}
 	return text
 }
+
+func disasterOf(runbook policy.Runbook) string { return cmp.Or(runbook.Disaster, "data-lost") }
 
 func dataCondition(r policy.Result) string {
 	if own := r.OwnData; own != nil {
