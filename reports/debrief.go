@@ -32,13 +32,14 @@ type Setback struct {
 }
 
 // Setbacks returns the setbacks of a game day in order of time. It reads the report's findings, changes and gaps.
-func Setbacks(ev *harness.Evidence, r Report) (setbacks []Setback) {
+func Setbacks(ev *harness.Evidence, r Report) []Setback {
 	outages := lists.Map(r.Gaps, func(g Gap) diagnosis.Outage {
 		return diagnosis.Outage{From: time.Duration(g.From) * time.Millisecond, To: time.Duration(g.To) * time.Millisecond}
 	})
+	setbacks := []Setback{}
 	for _, s := range diagnosis.Setbacks(ev, r.Findings, r.Changes, outages) {
 		setbacks = append(setbacks, Setback{
-			Kind: string(s.Kind), At: s.From.Milliseconds(), Took: wholeMS(s.To - s.From - ev.GameDay.Paused(s.From, s.To)),
+			Kind: s.Kind, At: s.From.Milliseconds(), Took: wholeMS(s.To - s.From - ev.GameDay.Paused(s.From, s.To)),
 			Open: s.Open, Count: s.Count, Hosts: s.Hosts,
 			Cause: s.ID, Text: s.Text, Remedy: s.Remedy, Check: s.Check,
 			Step: s.Step, Command: s.Command, Host: s.Host,
@@ -50,12 +51,12 @@ func Setbacks(ev *harness.Evidence, r Report) (setbacks []Setback) {
 // avoidableLoss explains how a recovery could have lost fewer writes, even if the loss was permitted. It returns "" if the
 // evidence shows no better source for the data.
 func avoidableLoss(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss) string {
-	moreFaults := slices.ContainsFunc(ev.Faults, func(f harness.FaultRecord) bool { return f.By != "" })
+	moreFaults := ev.Complication != nil || slices.ContainsFunc(ev.Faults, func(f harness.FaultRecord) bool { return f.By != "" })
 	if loss == nil || loss.LostWrites == 0 || moreFaults { // a further fault may have destroyed that source
 		return ""
 	}
-	if slices.ContainsFunc(findings, func(f harness.Finding) bool { return f.Check == "nothing-lost" }) {
-		return "The members' disks still had every acknowledged write after the fault."
+	if diagnosis.KeptQuorum(ev) {
+		return "The fault spared a majority of the members, which had every acknowledged write."
 	}
 	if ev.Deletion != nil {
 		return "Only the deleted keys were missing. Copying them from a backup into the running cluster would have kept all other writes."

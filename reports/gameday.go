@@ -42,9 +42,9 @@ type GameDay struct {
 	GivenUp []WrongMove `json:"given_up,omitempty"`
 
 	// The debrief. Reports of older versions have none.
-	Summary       string    `json:"summary,omitempty"` // of a disaster
-	Symptom       string    `json:"symptom,omitempty"` // the reason for the alarm
-	Setbacks      []Setback `json:"setbacks,omitempty"`
+	Summary       string    `json:"summary,omitempty"`        // of a disaster
+	Symptom       string    `json:"symptom,omitempty"`        // the reason for the alarm
+	Setbacks      []Setback `json:"setbacks,omitzero"`        // nil: they were not looked for
 	AvoidableLoss string    `json:"avoidable_loss,omitempty"` // how fewer writes could have been lost
 }
 

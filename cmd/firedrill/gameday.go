@@ -56,7 +56,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 		Long: "Hold a game day, on which your team recovers a broken cluster by hand.\n\n" +
 			"The cluster runs under traffic, and breaks at a random moment. Each person types `firedrill shell --name NAME` in their\n" +
 			"own terminal. One web page, the wall, is for everybody, and another is for the facilitator. Afterwards the cluster is\n" +
-			"checked as after any drill. Then the scenario runs again with its documented procedure, if it has one. The report is\n" +
+			"checked as after any drill. Then the scenario runs again with its documented procedure or a starter runbook. The report is\n" +
 			"after-action.html, and after-action.md, in the run directory.\n\n" +
 			"With --invite, players join from their own machines with plain ssh, and you start the game day on your page. If a page\n" +
 			"is open in a browser at the end, the wall shows the debrief until you close the game day.\n\n" +
@@ -114,7 +114,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	durationVar(f, &o.game.QuietMost, "quiet-most", drill.QuietMost, "wait at most this `time` before breaking the cluster")
 	durationVar(f, &o.drill.Within, "within", 0, "give the team this much `time` after the fault, not counting pauses (default 30m)")
 	f.StringVar(&o.listen, "listen", "127.0.0.1:0", "serve the web pages at this `address`. :8080 means loopback; on other addresses the wall needs a token too")
-	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure, or the plan's runbook, afterwards")
+	f.BoolVar(&o.noComparison, "no-comparison", false, "do not run the documented procedure or a runbook afterwards")
 	complicationFlag(c, &o.complication)
 	f.BoolVar(&o.dryRun, "dry-run", false, "list the team's drill and the comparison with their checks, but start nothing; it reveals the surprise of its seed")
 	remote := flagGroup(c, "Remote players")
@@ -196,11 +196,8 @@ func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) er
 	if err != nil {
 		return err
 	}
-	removeStarter, err := a.useStarter(team, &documented)
+	removeStarter := a.useStarter(team, &documented)
 	defer removeStarter()
-	if err != nil {
-		return err
-	}
 	if o.dryRun {
 		return a.forecastGameDay(ctx, o, team, documented)
 	}

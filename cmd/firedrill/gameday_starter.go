@@ -1,11 +1,10 @@
 package main
 
 import (
-	"errors"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
@@ -17,40 +16,52 @@ import (
 
 // useStarter gives a disaster without a runbook the starter runbook, if one fits the cluster: the facilitator sees it, and it runs
 // as the comparison. The team does not get it, because it would not have it in production. remove deletes the runbook's file.
-func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func(), err error) {
-	remove = func() {}
-	if !lacksRecovery(*documented) || documented.Options.Cluster == "" {
-		return remove, nil
-	}
-	runbook, err := starter.For(documented.Options, documented.Scenario.Name)
-	if err != nil { // none fits, or the cluster has an error that the team's drill reports
-		return remove, nil
+func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) {
+	hasStarter := documented.Options.Cluster != "" && slices.Contains(starter.Disasters, documented.Scenario.Name)
+	if !hasStarter || !lacksRecovery(*documented) {
+		return func() {}
 	}
 
 	dir, err := os.MkdirTemp("", "firedrill-starter-")
-	if err != nil {
-		return remove, fmt.Errorf("write the starter runbook: %w", err)
+	if err == nil {
+		err = a.adoptStarter(dir, team, documented)
 	}
-	remove = func() { _ = os.RemoveAll(dir) }
+	if err != nil { // only the facilitator's page says so, because the reason may reveal a surprise
+		team.Options.GameDay.Book = []string{"There is no starter runbook, and so no comparison: " + err.Error()}
+	}
+	return func() { _ = os.RemoveAll(dir) }
+}
+
+// adoptStarter writes the starter runbook into a directory, and changes the jobs if it can run.
+func (a *app) adoptStarter(dir string, team batch.Job, documented *batch.Job) error {
+	runbook, err := starter.For(documented.Options, documented.Scenario.Name)
+	if err != nil {
+		return err
+	}
 	path := filepath.Join(dir, "starter-"+runbook.File)
 	if err := os.WriteFile(path, []byte(runbook.Script), 0o700); err != nil {
-		return remove, fmt.Errorf("write the starter runbook: %w", err)
+		return err
 	}
 
 	victims, err := victimsOf(team)
 	if err != nil {
-		return remove, err
+		return err
 	}
 	job, err := a.runbookJob(starterDisaster(documented.Scenario.Name, path, runbook), documented.Options, victims)
 	if err != nil {
-		return remove, err
+		return err
 	}
-	if errors.Is(a.validate(job.Scenario, job.Options), drill.ErrUnsuited) { // the game day needs no comparison
-		return remove, nil
+	if err := a.validate(job.Scenario, job.Options); err != nil {
+		return err
 	}
+	steps, err := facilitatorSteps(drill.TeamRunbook{Path: path, Options: job.Options.Runbook})
+	if err != nil {
+		return err
+	}
+
 	*documented = job
-	team.Options.GameDay.Book, err = facilitatorSteps(drill.TeamRunbook{Path: path, Options: job.Options.Runbook})
-	return remove, err
+	team.Options.GameDay.Book = steps
+	return nil
 }
 
 // starterDisaster returns the entry that a plan would have for a starter runbook.

@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-var update = flag.Bool("update", false, "rewrite testdata/causes.txt")
+var update = flag.Bool("update", false, "rewrite causes.txt and setbacks.txt in testdata")
 
 // recorded is a real drill with one mistake, after which its file is named.
 type recorded struct {

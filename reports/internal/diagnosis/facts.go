@@ -41,3 +41,6 @@ func StoppedBy(ev *harness.Evidence, host string) string {
 	}
 	return d.locate(l).Place
 }
+
+// KeptQuorum reports whether the faults spared the keys and a majority of the members.
+func KeptQuorum(ev *harness.Evidence) bool { return (&drill{Evidence: ev}).keptQuorum() }

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -46,21 +47,36 @@ func encloses(outer, inner *harness.StepRecord) bool {
 // isScripted reports whether a step is part of a script that succeeded. Such a script expects its commands' failures.
 func (d *drill) isScripted(s *harness.StepRecord) bool {
 	return slices.ContainsFunc(d.lines, func(l *line) bool {
-		return encloses(l.step, s) && !l.step.Looks && !failed(l) && l.Action == harness.ActionChange && l.Subcommand == "" && l.Program != ""
+		return encloses(l.step, s) && !l.step.Looks && !failed(l) && runsScript(l)
 	})
+}
+
+// runsScript passes a call of a script or a playbook. It does not pass tmux or an editor, during which people type other lines.
+func runsScript(l *line) bool {
+	interprets := isAmong(l.Program, "sh bash python3 make ansible-playbook") && len(l.Operands) > 0
+	return interprets || strings.HasPrefix(l.Text, "./") || isAmong(path.Ext(l.Program), ".sh .py")
+}
+
+// offline matches the errors of the C library, curl and apt on a host without internet access.
+var offline = lazyregexp.New(`(?i)network is unreachable|temporary failure|could not resolve host:|unable to locate package`)
+
+// metLimitOfDrill reports whether a call may have failed because the drill's hosts are unprivileged containers without internet access.
+func metLimitOfDrill(l *line) bool {
+	needsKernel := isAmong(l.Program, "mount umount sysctl modprobe chattr date timedatectl ip tc")
+	return needsKernel || offline.MatchString(printed(l.step))
 }
 
 // failedCommands returns a setback for each failed command that the known setbacks do not account for.
 func (d *drill) failedCommands(known []Setback) (found []Setback) {
 	for _, step := range slices.Backward(d.teamSteps()) { // a script comes after its commands
 		l := d.failedCall(step)
-		if l == nil || d.isScripted(step) {
+		if l == nil || d.isScripted(step) || metLimitOfDrill(l) {
 			continue
 		}
 		accountsForIt := func(s Setback) bool {
 			onHost := slices.Contains(s.Hosts, step.Host)
 			if starts(l) {
-				return s.Kind != kindCommand && onHost && s.overlaps(Setback{From: step.At, To: endOfStep(step)})
+				return s.Kind != KindCommand && onHost && s.overlaps(Setback{From: step.At, To: endOfStep(step)})
 			}
 			inner := d.callsOf(s.Step, s.Host)
 			return inner != nil && encloses(step, inner[0].step)
@@ -118,7 +134,7 @@ func (d *drill) failureOf(l *line) *Setback {
 	if retry != nil {
 		to = max(to, retry.step.At)
 	}
-	s := d.setback(kindCommand, cause, step.Host, step.At, to)
+	s := d.setback(KindCommand, cause, step.Host, step.At, to)
 	s.Count = 1
 	return &s
 }
@@ -206,7 +222,7 @@ func (d *drill) unusedRestores() (found []Setback) {
 			fmt.Sprintf("The restore of %s into %s on %s was never used, and was repeated.", backup, dir, l.Host),
 			"Choose the backup first, and take --data-dir, --name and the peer URLs from the member's own settings.", l,
 		}
-		found = append(found, d.setback(kindRework, d.causeOf("", m), l.Host, l.step.At, again.step.At))
+		found = append(found, d.setback(KindRework, d.causeOf("", m), l.Host, l.step.At, again.step.At))
 	}
 	return found
 }

@@ -19,7 +19,7 @@ type Outage struct{ From, To time.Duration }
 func (d *drill) destroyedData() (found []Setback) {
 	for _, w := range d.GameDay.WrongMoves {
 		m := onlyCopyDeleted(w.Host, d.within(w.Step, w.Host, does(harness.ActionRemove), removes))
-		found = append(found, d.setback(kindDataLoss, d.causeOf("last-copy-destroyed", *m), w.Host, w.At, w.At))
+		found = append(found, d.setback(KindDataLoss, d.causeOf("last-copy-destroyed", *m), w.Host, w.At, w.At))
 	}
 	return found
 }
@@ -42,7 +42,7 @@ func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 			"The cluster was accepting writes, and stopped after this command.",
 			"Before you stop, add or remove a member, check that the running members will still be a majority. Add new members as learners.", l,
 		})
-		found = append(found, d.setback(kindOutage, cause, l.Host, o.From, o.To))
+		found = append(found, d.setback(KindOutage, cause, l.Host, o.From, o.To))
 	}
 	return found
 }
@@ -117,7 +117,7 @@ func (d *drill) healthyMemberRemoval(e harness.StepEffect) *Setback {
 		return nil // the removal repairs that earlier damage
 	}
 	m := mistake{fmt.Sprintf("The healthy member on %s was removed.", e.Host), findFaultyMember, d.lineOf(&e)}
-	return new(d.setback(kindRework, d.causeOf("wrong-member-removed", m), e.Host, from, d.rebuiltAt(e.Host, from)))
+	return new(d.setback(KindRework, d.causeOf("wrong-member-removed", m), e.Host, from, d.rebuiltAt(e.Host, from)))
 }
 
 // strayMember returns the setback of a member that was given a wrong peer URL, or nil.
@@ -136,7 +136,7 @@ func (d *drill) strayMember(e harness.StepEffect) *Setback {
 	if cause.ID == "" {
 		return nil
 	}
-	return new(d.setback(kindRework, cause, e.Host, d.beginOf(e), to))
+	return new(d.setback(KindRework, cause, e.Host, d.beginOf(e), to))
 }
 
 // damagedData returns the setback of a removal of data that a member still needed, or nil.
@@ -166,7 +166,7 @@ func (d *drill) damagedData(e harness.StepEffect) *Setback {
 	if s := lists.Find(d.Starts, func(s harness.HostStart) bool { return s.Host == e.Host && s.At > from }); s != nil {
 		to = d.servedAt(e.Host, s.At)
 	}
-	return new(d.setback(kindRework, cause, e.Host, from, to))
+	return new(d.setback(KindRework, cause, e.Host, from, to))
 }
 
 // healthyStops returns a setback for each stop of a healthy member before the faulty one was repaired.
@@ -183,7 +183,7 @@ func (d *drill) healthyStops() (found []Setback) {
 		}
 
 		m := mistake{fmt.Sprintf("The healthy member on %s was stopped before the faulty one was repaired.", e.Host), checkTheHost, l}
-		s := d.setback(kindRework, d.causeOf("", m), e.Host, e.At, d.servedAt(e.Host, e.At))
+		s := d.setback(KindRework, d.causeOf("", m), e.Host, e.At, d.servedAt(e.Host, e.At))
 		s.vague = true
 		found = append(found, s)
 	}

@@ -24,17 +24,17 @@ type Setback struct {
 }
 
 // Kind is the observation that revealed a setback.
-type Kind string
+type Kind = string
 
 // The kinds of setback.
 const (
-	kindUnresolved Kind = "unresolved"     // a promise was violated at the end
-	kindDataLoss   Kind = "data-destroyed" // the only copy of some writes was deleted
-	kindOutage     Kind = "outage"         // a working cluster stopped accepting writes
-	kindExits      Kind = "etcd-exits"
-	kindNotServing Kind = "not-serving" // etcd ran, but never served
-	kindRework     Kind = "rework"      // a change had to be undone or repeated
-	kindCommand    Kind = "command-failed"
+	KindUnresolved Kind = "unresolved"     // a promise was violated at the end
+	KindDataLoss   Kind = "data-destroyed" // the only copy of some writes was deleted
+	KindOutage     Kind = "outage"         // a working cluster stopped accepting writes
+	KindExits      Kind = "etcd-exits"
+	KindNotServing Kind = "not-serving" // etcd ran, but never served
+	KindRework     Kind = "rework"      // a change had to be undone or repeated
+	KindCommand    Kind = "command-failed"
 )
 
 // Setbacks returns the setbacks of a team's recovery, in order of time.
@@ -76,7 +76,7 @@ func (d *drill) setback(kind Kind, cause Cause, host string, from, to time.Durat
 // withoutConsequences drops each vague setback that coincides with a precise one.
 func withoutConsequences(found []Setback) []Setback {
 	return lists.Filter(found, func(s Setback) bool {
-		explains := func(other Setback) bool { return !other.vague && other.Kind != kindDataLoss && other.overlaps(s) }
+		explains := func(other Setback) bool { return !other.vague && other.Kind != KindDataLoss && other.overlaps(s) }
 		return !s.vague || !slices.ContainsFunc(found, explains)
 	})
 }
@@ -96,7 +96,7 @@ func merged(found []Setback) (distinct []Setback) {
 			first.To = max(first.To, s.To)
 			first.Open = first.Open || s.Open
 			first.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Hosts, s.Hosts))))
-		} else if s.Kind == kindOutage || s.Kind == kindExits { // it has the more telling cost
+		} else if s.Kind == KindOutage || s.Kind == KindExits { // it has the more telling cost
 			*first = s
 		}
 	}
@@ -107,7 +107,8 @@ func merged(found []Setback) (distinct []Setback) {
 const manyReasons = "etcd-exits restore-failed client-refused certificate-flawed last-copy-destroyed"
 
 func (s Setback) repeats(earlier Setback) bool {
-	if s.ID != earlier.ID || !s.overlaps(earlier) {
+	retried := s.Kind == KindCommand && earlier.Kind == KindCommand && s.Command == earlier.Command
+	if s.ID != earlier.ID || (!retried && !s.overlaps(earlier)) {
 		return false
 	}
 	if s.ID != "" && !isAmong(s.ID, manyReasons) {
@@ -127,7 +128,11 @@ func (s Setback) textWithoutHosts() string {
 // withUnresolved adds the causes of the violated promises, unless a setback has them already.
 func (d *drill) withUnresolved(found []Setback) []Setback {
 	for _, cause := range d.finalCauses() {
-		if known := last(found, func(s Setback) bool { return s.ID == cause.ID }); known != nil {
+		isSame := func(s Setback) bool {
+			sameMistake := s.Step == cause.Step || (s.To >= d.ended() && !isAmong(s.ID, manyReasons))
+			return s.ID == cause.ID && sameMistake
+		}
+		if known := last(found, isSame); known != nil {
 			known.Check = cause.Check
 			continue
 		}
@@ -136,7 +141,7 @@ func (d *drill) withUnresolved(found []Setback) []Setback {
 		if calls := d.callsOf(cause.Step, cause.Host); calls != nil {
 			from = calls[0].step.At
 		}
-		found = append(found, d.setback(kindUnresolved, cause, cause.Host, from, d.ended()))
+		found = append(found, d.setback(KindUnresolved, cause, cause.Host, from, d.ended()))
 	}
 	return found
 }

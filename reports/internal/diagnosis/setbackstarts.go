@@ -145,7 +145,7 @@ func (d *drill) exitsOf(a attempt) *Setback {
 	if recovered {
 		to = restart.At
 	}
-	s := d.setback(kindExits, cause, a.Host, a.At, to)
+	s := d.setback(KindExits, cause, a.Host, a.At, to)
 	s.Count = len(exits)
 	return &s
 }
@@ -173,7 +173,7 @@ func (d *drill) silenceOf(a attempt) *Setback {
 		return nil
 	}
 
-	s := d.setback(kindNotServing, cause, a.Host, a.At, a.next)
+	s := d.setback(KindNotServing, cause, a.Host, a.At, a.next)
 	s.vague = cause.ID == "" || cause.ID == "other-cluster"
 	return &s
 }
@@ -201,7 +201,7 @@ func (d *drill) discardOf(a attempt) *Setback {
 			"Before a restore, check its flags, and compare the backups' times and revisions with the time of the incident.", restore,
 		}
 	}
-	s := d.setback(kindRework, past.explain(ofDiscard, observed), a.Host, a.At, redone.At)
+	s := d.setback(KindRework, past.explain(ofDiscard, observed), a.Host, a.At, redone.At)
 	s.vague = s.ID == ""
 	return &s
 }
@@ -216,6 +216,9 @@ func (d *drill) flawOf(a attempt) *Setback {
 	if a.Forced {
 		ids += ofForce
 	}
+	if a.Data == harness.NoData && !a.Joins { // the reasons for an empty cluster
+		ids += "started-during-restore wal-not-restored restored-elsewhere"
+	}
 
 	cause := past.explain(ids, mistake{line: d.commandOf(a)})
 	keepsDamage := d.Witnesses > 0 && d.isVictim(a.Host) && past.hasOldData(a.Host)
@@ -225,7 +228,7 @@ func (d *drill) flawOf(a attempt) *Setback {
 	if cause.ID == "" {
 		return nil
 	}
-	s := d.setback(kindRework, cause, a.Host, a.At, a.next)
+	s := d.setback(KindRework, cause, a.Host, a.At, a.next)
 	s.Open = false // not every correction needs a start; withUnresolved knows whether it lasted
 	return &s
 }

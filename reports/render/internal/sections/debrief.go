@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/diagnosis"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -25,14 +26,14 @@ func Debrief(report reports.Report) []Section {
 
 	listed := c.setbacks(Text)
 	setbacks := lists.Map(listed.Findings, func(f Finding) string {
-		return strings.Join(append([]string{f.Word, f.Detail, "Cost: " + fullStop(f.Subject)}, f.Offending...), " ")
+		return strings.Join(append([]string{f.Word, f.Detail, fullStop(f.Subject)}, f.Offending...), " ")
 	})
 	if listed.Note != "" {
 		setbacks = append(setbacks, listed.Note)
 	}
 
 	all := []Section{
-		{Title: "What broke", List: []string{c.whatBroke()}},
+		{Title: "What broke", List: c.whatBroke()},
 		{Title: "Result", List: append([]string{drillHeader(c.Report).Sentence}, figures...)},
 		c.lessons(),
 		{Title: listed.Title, List: setbacks},
@@ -45,14 +46,13 @@ func (c course) debrief(out Output) []Section {
 	if len(c.Strikes) == 0 {
 		return nil
 	}
-	broke := Section{Title: "What broke", Paragraphs: []string{c.whatBroke()}}
+	broke := Section{Title: "What broke", Paragraphs: c.whatBroke()}
 	return []Section{{Figures: c.teamFigures()}, {Class: "debrief", Sections: []Section{broke, c.lessons()}}, c.setbacks(out)}
 }
 
-func (c course) whatBroke() string {
-	var sentences []string
+func (c course) whatBroke() (sentences []string) {
 	if summary := c.GameDay.Summary; summary != "" {
-		sentences = append(sentences, "The disaster: "+summary+".")
+		sentences = append(sentences, "Disaster: "+summary+".")
 	}
 	for _, s := range c.Strikes {
 		if s.By != "" || c.GameDay.Summary == "" {
@@ -60,12 +60,12 @@ func (c course) whatBroke() string {
 		}
 	}
 	if c.Complication != nil {
-		sentences = append(sentences, "The complication: "+fullStop(c.Complication.Text))
+		sentences = append(sentences, "Complication: "+fullStop(c.Complication.Text))
 	}
 	if symptom := c.GameDay.Symptom; symptom != "" {
-		sentences = append(sentences, fmt.Sprintf("The alarm, at %s: %s.", c.teamClock(c.GameDay.Alarm), oneLine(symptom, 200)))
+		sentences = append(sentences, fmt.Sprintf("Alarm at %s: %s.", c.teamClock(c.GameDay.Alarm), oneLine(symptom, 200)))
 	}
-	return strings.Join(sentences, " ")
+	return sentences
 }
 
 // teamTime returns the time from the fault to an offset, excluding pauses.
@@ -120,7 +120,17 @@ func (c course) teamFigures() []Figure {
 // bySeverity returns the setbacks with the worst first: violated promises, lost data, outages, and then by their time.
 func bySeverity(setbacks []reports.Setback) []reports.Setback {
 	rank := func(s reports.Setback) int {
-		return slices.Index([]bool{s.Check != "", s.Kind == "data-destroyed", s.Kind == "outage", s.Kind != "command-failed", true}, true)
+		switch {
+		case s.Check != "":
+			return 0
+		case s.Kind == diagnosis.KindDataLoss:
+			return 1
+		case s.Kind == diagnosis.KindOutage:
+			return 2
+		case s.Kind != diagnosis.KindCommand:
+			return 3
+		}
+		return 4
 	}
 	return slices.SortedStableFunc(slices.Values(setbacks), func(a, b reports.Setback) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Took, a.Took))
@@ -162,7 +172,7 @@ func (c course) lessons() Section {
 func (c course) setbacks(out Output) Section {
 	section := Section{Title: "Setbacks"}
 	setbacks := c.GameDay.Setbacks
-	if len(setbacks) == 0 && len(c.GameDay.WrongMoves) == 0 {
+	if setbacks != nil && len(setbacks) == 0 {
 		section.Note = "No setback was observed."
 	}
 	if more := len(setbacks) - maxSetbacks; more > 0 && out != HTML {
@@ -172,8 +182,8 @@ func (c course) setbacks(out Output) Section {
 	}
 
 	for _, s := range setbacks {
-		f := Finding{Word: c.teamClock(s.At), Tone: harness.Inconclusive.String(), Subject: c.costOf(s), Detail: s.Text, Todo: s.Remedy}
-		if s.Check != "" || s.Kind == "data-destroyed" {
+		f := Finding{Word: c.teamClock(s.At), Tone: harness.Inconclusive.String(), Subject: "Cost " + c.costOf(s), Detail: s.Text, Todo: s.Remedy}
+		if s.Check != "" || s.Kind == diagnosis.KindDataLoss {
 			f.Tone = harness.Violated.String()
 		}
 		if out == Markdown { // it does not escape advice, and a remedy may quote the user's paths
@@ -193,27 +203,27 @@ func (c course) costOf(s reports.Setback) string {
 	took := roughly(s.Took)
 	var cost string
 	switch s.Kind {
-	case "unresolved":
-		return "failed the check " + s.Check
-	case "data-destroyed":
-		cost = "the newest data were lost"
+	case diagnosis.KindUnresolved:
+		return "a failed check (" + s.Check + ")"
+	case diagnosis.KindDataLoss:
+		cost = "the newest data"
 		if c.Loss != nil && c.Loss.LostWrites > 0 {
-			cost = "up to " + words.Count(c.Loss.LostWrites, "lost write")
+			cost = "up to " + words.Count(c.Loss.LostWrites, "write")
 		}
-	case "outage":
+	case diagnosis.KindOutage:
 		cost = took + " of outage"
-	case "etcd-exits":
+	case diagnosis.KindExits:
 		cost = fmt.Sprintf("%s, with %s of etcd%s", took, words.Count(s.Count, "exit"), onHosts(s.Hosts))
-	case "not-serving":
+	case diagnosis.KindNotServing:
 		cost = took + " without service" + onHosts(s.Hosts)
-	case "command-failed":
+	case diagnosis.KindCommand:
 		cost = fmt.Sprintf("%s, with %s", took, words.Count(s.Count, "failed command"))
 	default:
 		cost = took + " of extra work" + onHosts(s.Hosts)
 	}
 
 	if s.Check != "" {
-		return cost + "; failed the check " + s.Check
+		return cost + ", and a failed check (" + s.Check + ")"
 	}
 	if s.Open && c.Verdict != harness.Held {
 		return cost + "; not corrected"

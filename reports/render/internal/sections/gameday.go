@@ -199,7 +199,7 @@ func (c course) commands() Section {
 		}
 	}
 	for _, s := range c.GameDay.Setbacks {
-		wrong[s.Step] = cmp.Or(wrong[s.Step], "; led to the setback at "+c.teamClock(s.At))
+		wrong[s.Step] = "; led to the setback at " + c.teamClock(s.At)
 	}
 	t := Section{Title: "Every command in order", Columns: []Column{
 		{"no.", NumberCell}, {c.clockName(), NumberCell}, {"excluding pauses", NumberCell}, {"by", NameCell},

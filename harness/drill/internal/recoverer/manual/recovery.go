@@ -38,7 +38,7 @@ type Recovery struct {
 	// interruption is nil unless a runbook runs that is to be interrupted.
 	interruption atomic.Pointer[interruption]
 	changes      changes
-	terminals    sync.Map // a *terminal for each person
+	terminals    sync.Map // the current *terminal of each person
 
 	announcing sync.Mutex     // held while clients are pointed elsewhere
 	announced  bool           // somebody announced hosts, and is responsible from then on

@@ -24,31 +24,49 @@ var (
 	// controlSequence matches the CSI and OSC sequences of ECMA-48, and other control characters.
 	controlSequence = lazyregexp.New(`\x1b\[[0-?]*[ -/]*[@-~]|\x1b\][^\a\x1b]*(\a|\x1b\\)|\x1b[=>]|[\x00-\x08\x0b-\x1f]`)
 	// toolResult matches the lines in which etcd's tools report an error, or the paths of a restore.
-	toolResult = lazyregexp.New(`(?m)^(Error: .*|.*\trestored snapshot\t.*)\n`)
+	toolResult = lazyregexp.New(`(?m)^(Error: .*|.*[\t ]restored snapshot[\t ].*)\n`)
+	// prompt matches the prompt of the team's shells.
+	prompt = lazyregexp.New(`(?m)^[\w.-]+@[\w.-]+:\S*[$#]`)
 )
 
-// terminal holds the latest output of one person's shell. A typed line writes to the terminal directly, so its error message can be
+// terminal holds the latest output of one shell. A typed line writes to the terminal directly, so its error message can be
 // read nowhere else.
 type terminal struct {
+	panes func(context.Context) []string
+
 	mu         sync.Mutex
 	output     []byte // since the last typed line began
 	fullScreen bool   // tmux or an editor draws the screen, so the output is not that of one command
 	lastStep   int
 }
 
+// terminalOf returns the terminal in which a person last pressed Enter.
 func (r *Recovery) terminalOf(by string) *terminal {
 	t, _ := r.terminals.LoadOrStore(by, &terminal{})
 	return t.(*terminal)
 }
 
-// WatchTerminal returns the streams for a person's shell. The errors that it prints are recorded with the typed lines.
-func (r *Recovery) WatchTerminal(by string, s harness.Streams) harness.Streams {
-	for _, stream := range []*io.Writer{&s.Out, &s.Err} {
-		if *stream != nil {
-			*stream = io.MultiWriter(r.terminalOf(by), *stream)
-		}
+// WatchTerminal returns the streams for one of a person's shells. The errors that it prints are recorded with the typed lines.
+// panes returns the text in each pane of tmux.
+func (r *Recovery) WatchTerminal(by string, s harness.Streams, panes func(context.Context) []string) harness.Streams {
+	if s.In == nil || s.Out == nil || s.Err == nil {
+		return s
 	}
+	t := &terminal{panes: panes}
+	s.In = io.TeeReader(s.In, onEnter(func() { r.terminals.Store(by, t) }))
+	s.Out = io.MultiWriter(t, s.Out)
+	s.Err = io.MultiWriter(t, s.Err)
 	return s
+}
+
+// onEnter is a writer that calls a function at the end of a line.
+type onEnter func()
+
+func (f onEnter) Write(p []byte) (int, error) {
+	if bytes.ContainsAny(p, "\r\n") {
+		f()
+	}
+	return len(p), nil
 }
 
 func (t *terminal) Write(p []byte) (int, error) {
@@ -64,10 +82,16 @@ func (t *terminal) Write(p []byte) (int, error) {
 		t.output = t.output[max(entered, left):]
 	}
 
-	if extra := len(t.output) - maxScrollback; extra > 0 {
-		_, t.output, _ = bytes.Cut(t.output[extra:], []byte("\n")) // a part of a password would not be masked
-	}
+	t.output = lastLines(t.output)
 	return len(p), nil
+}
+
+// lastLines cuts an output to maxScrollback. It keeps whole lines, because a part of a password would not be masked.
+func lastLines(output []byte) []byte {
+	if extra := len(output) - maxScrollback; extra > 0 {
+		_, output, _ = bytes.Cut(output[extra:], []byte("\n"))
+	}
+	return output
 }
 
 // begin is called before each of the person's steps.
@@ -84,16 +108,39 @@ func (t *terminal) outputOf(ctx context.Context, step harness.StepRecord, code i
 		return ""
 	}
 	t.mu.Lock()
-	defer t.mu.Unlock()
-
+	text := controlSequence.ReplaceAllString(string(t.output), "")
+	fullScreen := t.fullScreen
 	hadSteps := t.lastStep != step.Number // they have recorded their own output
+	t.mu.Unlock()
+
 	failedScript := code != 0 && !step.Looks && step.Host == ""
-	if t.fullScreen || (hadSteps && !failedScript) {
+	if hadSteps && !failedScript {
 		return ""
 	}
-	text := controlSequence.ReplaceAllString(string(t.output), "")
+	if fullScreen {
+		text = string(lastLines([]byte(outputInPanes(t.panes(ctx), step.Command))))
+	}
 	if code == 0 {
 		return strings.Join(toolResult.FindAllString(text, -1), "")
 	}
 	return text
+}
+
+// outputInPanes returns the text after a command, if exactly one pane has that command at its last prompt.
+func outputInPanes(panes []string, command string) string {
+	var outputs []string
+	for _, pane := range panes {
+		prompts := prompt.FindAllStringSubmatchIndex(pane, -1)
+		if prompts == nil {
+			continue
+		}
+		typed, output, _ := strings.Cut(pane[prompts[len(prompts)-1][1]:], "\n")
+		if strings.TrimSpace(typed) == strings.TrimSpace(command) {
+			outputs = append(outputs, strings.TrimSpace(output)+"\n")
+		}
+	}
+	if len(outputs) != 1 {
+		return ""
+	}
+	return outputs[0]
 }

@@ -1,7 +1,9 @@
 package manual
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -17,23 +19,45 @@ func TestOutputThatIsRecordedForATypedLine(t *testing.T) {
 		"a failure":        {before: "old\r\n", printed: "\x1b[31mrm: denied\x1b[0m\r\n", code: 1, want: "rm: denied\n"},
 		"a success":        {printed: "a value\r\n"},
 		"a hidden error":   {printed: "a value\r\nError: not empty\r\n", want: "Error: not empty\n"},
-		"in tmux":          {before: "\x1b[?1049h", printed: "another pane\r\n", code: 1},
+		"in tmux":          {before: "\x1b[?1049h", printed: "another pane\r\n", code: 1, want: "in the pane\n"},
 		"after an editor":  {printed: "\x1b[?1049ha file\x1b[?1049lfailed\r\n", code: 1, want: "failed\n"},
 		"behind ssh":       {printed: "Error: on another host\r\n", code: 1, nested: true},
 		"a very long line": {printed: strings.Repeat("x", 2*maxScrollback) + "\r\nfailed\r\n", code: 1, want: "failed\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			screen := &terminal{}
+			screen := &terminal{panes: func(context.Context) []string {
+				return []string{"ops@m2:~$ rm x\nearlier\nops@m2:~$\n", "root@m1:/var# rm x\nin the pane\n\n\n", "a log\n"}
+			}}
 			fmt.Fprint(screen, c.before)
 			screen.begin(1)
 			if c.nested {
 				screen.begin(2)
 			}
 			fmt.Fprint(screen, c.printed)
-			if got := screen.outputOf(t.Context(), harness.StepRecord{Number: 1, Host: "m1"}, c.code); got != c.want {
+			if got := screen.outputOf(t.Context(), harness.StepRecord{Number: 1, Host: "m1", Command: "rm x"}, c.code); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestASecondTerminalDoesNotAddToALinesOutput(t *testing.T) {
+	var r Recovery
+	enter := func(line string) harness.Streams {
+		s := r.WatchTerminal("ann", harness.Streams{In: strings.NewReader(line), Out: io.Discard, Err: io.Discard}, nil)
+		if _, err := io.ReadAll(s.In); err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	logs := enter("journalctl -f\r")
+	work := enter("rm x\r")
+	screen := r.terminalOf("ann")
+	screen.begin(1)
+	fmt.Fprint(work.Out, "denied\r\n")
+	fmt.Fprint(logs.Out, "\x1b[?1049ha log\r\n")
+	if got := screen.outputOf(t.Context(), harness.StepRecord{Number: 1}, 1); got != "denied\n" {
+		t.Errorf("got %q, want only the error of rm", got)
 	}
 }

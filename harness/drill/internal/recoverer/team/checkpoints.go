@@ -36,9 +36,13 @@ func (g *GameDay) beginCheckpoint(ctx context.Context) func([]harness.MemberView
 	if changes != g.checkpoints.changes {
 		ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 		defer cancel()
-		g.checkpoints.changes = changes
-		next.Site = g.site.HostEvidence(ctx)
-		next.FlawedCertificates = tlsprobe.FlawedCertificates(ctx, g.site, g.site.Hosts.Present())
+		site := g.site.HostEvidence(ctx)
+		flawed := tlsprobe.FlawedCertificates(ctx, g.site, g.site.Hosts.Present())
+		if ctx.Err() == nil { // otherwise the next poll tries again
+			g.checkpoints.changes = changes
+			next.Site = site
+			next.FlawedCertificates = flawed
+		}
 	}
 	return func(views []harness.MemberView) { g.checkpoints.add(next, views) }
 }

@@ -11,7 +11,7 @@ const (
 	restoreHint = "Stop etcd everywhere and move the old data aside. On each host, run etcdutl snapshot restore on the newest intact backup, " +
 		"with that member's name and peer URL and the same --initial-cluster. Check the owner of the data, then start all members together."
 	rejoinHint = "Run etcdctl member remove and then member add for {victims}. " +
-		"Start its etcd with an empty data directory and initial-cluster-state=existing. Leave the other members running."
+		"Start its etcd with an empty data directory, and the initial-cluster and initial-cluster-state that member add prints. Leave the other members running."
 )
 
 // disasterHints has three hints for each disaster: where to look, what is wrong, and how to repair it.
@@ -46,7 +46,7 @@ var disasterHints = map[string][3]string{
 	"addresses-changed": {
 		"Read etcd's log. Which addresses does it try to use, and which do the hosts have?",
 		"Every host has a new address. The old ones are in etcd's settings, in the member list inside its data, and perhaps in its certificates. " +
-			"The members' revisions may differ.",
+			"The members' revisions may differ: etcdutl snapshot status reads them from member/snap/db.",
 		"Put the new addresses into the settings and certificates. Start the member with the highest revision once with force-new-cluster, " +
 			"correct its peer URL with etcdctl member update, and add the others one at a time, without data.",
 	},

@@ -64,7 +64,7 @@ func (*atWorkstation) kit(context.Context, manual.HostAPI, string) (operator.Kit
 }
 
 func (w *atWorkstation) exec(ctx context.Context, by string, argv []string, s harness.Streams) (int, error) {
-	return w.workstation.Exec(ctx, by, argv, w.recovery.WatchTerminal(by, s))
+	return w.workstation.Exec(ctx, by, argv, w.recovery.WatchTerminal(by, s, w.panes))
 }
 
 // hangUp hangs up on the processes of every terminal, and waits for their end. The end of an ssh session is not enough,

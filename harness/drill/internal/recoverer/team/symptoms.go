@@ -50,6 +50,10 @@ func (g *GameDay) watchSymptoms(ctx context.Context, targets []observe.Target, v
 		return
 	}
 
+	if g.recorder.Evidence().Deletion != nil { // its alarm rings when the recovery begins
+		return
+	}
+
 	symptom := ""
 	if g.state.isServing() {
 		symptom = memberSymptom(g.site.Cluster.Initial, views)
