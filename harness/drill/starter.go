@@ -4,7 +4,7 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // StarterRunbook fills in the template for a disaster. It is for firedrill's own use. logins are the names or addresses by

@@ -19,7 +19,7 @@ type Runbook struct {
 	Args, Input, Env []string
 	ExpectLoss       string
 	AcceptHazards    []string
-	Warnings         []string // whole sentences, which the script repeats as comments
+	Warnings         []string // whole sentences, which the script prints too
 }
 
 // For returns the runbook for the cluster of the options. It starts nothing. logins are destinations of ssh that are known to

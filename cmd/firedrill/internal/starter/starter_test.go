@@ -198,7 +198,8 @@ func TestUnfitClustersAreRefused(t *testing.T) {
 func TestRisksGetWarnings(t *testing.T) {
 	wipes := files{unitFile: unit(start + "\nExecStartPre=/opt/prepare"), "all/opt/prepare": "#!/bin/sh\nrm -rf /var/lib/etcd/*\n"}
 	for dir, want := range map[string]string{
-		"kubeadm":                           "any image",
+		"kubeadm":                           "with ctr",
+		cluster(t, nil):                     "version is not known",
 		samples + "patroni":                 "does not stop Patroni",
 		samples + "compose-patroni":         "does not stop Patroni",
 		samples + "auth":                    "also stops exporter.service",
@@ -206,7 +207,7 @@ func TestRisksGetWarnings(t *testing.T) {
 		cluster(t, wipes):                   "/opt/prepare contains `rm -rf`",
 	} {
 		r := generate(t, dir, "data-lost")
-		if !strings.Contains(strings.Join(r.Warnings, "\n"), want) || strings.Count(r.Script, "# WARNING: ") != len(r.Warnings) {
+		if !strings.Contains(strings.Join(r.Warnings, "\n"), want) || strings.Count(r.Script, "\nWARNING: ") != len(r.Warnings) {
 			t.Errorf("%s has the warnings %q, want %q among them, and all in the script", dir, r.Warnings, want)
 		}
 	}

@@ -3,7 +3,6 @@ package starter
 import (
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -50,7 +49,7 @@ func (list rules) String() string {
 func (list rules) apply(text string) string {
 	lines := strings.Split(text, "\n")
 	for _, r := range list {
-		pattern := regexp.MustCompile(r.pattern)
+		pattern := lazyregexp.New(r.pattern)
 		if r.replacement == "" {
 			lines = slices.DeleteFunc(lines, pattern.MatchString)
 			continue

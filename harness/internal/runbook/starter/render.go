@@ -2,7 +2,6 @@ package starter
 
 import (
 	"io/fs"
-	"regexp"
 	"strings"
 	"text/template"
 
@@ -12,12 +11,12 @@ import (
 // factsLine is the line of a template that the declarations replace.
 const factsLine = "\n@FACTS@\n"
 
-// lineWidth is the length above which comments and arrays are wrapped.
+// lineWidth is the length above which warnings and arrays are wrapped.
 const lineWidth = 130
 
 // render returns the script. The facts go in last, so that none of their values is mistaken for a part of the template.
 func (s *site) render(templates fs.FS) (string, error) {
-	t, err := template.New("").Funcs(template.FuncMap{"quote": quote, "comment": comment}).ParseFS(templates, "starter/*.tmpl")
+	t, err := template.New("").Funcs(template.FuncMap{"quote": quote, "wrap": wrap}).ParseFS(templates, "starter/*.tmpl")
 	if err != nil {
 		return "", err
 	}
@@ -29,14 +28,14 @@ func (s *site) render(templates fs.FS) (string, error) {
 	head, body, _ := strings.Cut(text.String(), factsLine)
 	lines := append([]string{head}, s.declareCluster()...)
 	for _, f := range s.facts() {
-		use := regexp.MustCompile(`\$\{` + f.name + `\[\$\w+\]\}`)
+		use := lazyregexp.New(`\$\{` + f.name + `\[\$\w+\]\}`)
 		if !use.MatchString(body) {
 			continue
 		}
 		assignment, isPlain := s.declare(f)
 		lines = append(lines, assignment)
 		if isPlain {
-			body = use.ReplaceAllLiteralString(body, "$"+f.name)
+			body = use.ReplaceAllString(body, "$$"+f.name)
 		}
 	}
 	return strings.Join(append(lines, body), "\n"), nil
@@ -64,14 +63,14 @@ func array(name string, items []string) string {
 	return name + "=(\n    " + strings.Join(items, "\n    ") + "\n)"
 }
 
-// comment wraps a text into lines of comment. The text's own line breaks become spaces.
-func comment(text string) string {
-	lines := []string{"#"}
+// wrap breaks a text into lines. All but the first are indented, so that none can end a here-document.
+func wrap(text string) string {
+	lines := []string{""}
 	for word := range strings.FieldsSeq(text) {
 		if len(lines[len(lines)-1])+len(word) >= lineWidth {
-			lines = append(lines, "#")
+			lines = append(lines, " ")
 		}
 		lines[len(lines)-1] += " " + word
 	}
-	return strings.Join(lines, "\n")
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }

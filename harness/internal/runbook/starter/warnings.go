@@ -13,8 +13,12 @@ import (
 // findWarnings lists the risks on real servers that neither the script nor a drill can rule out.
 func (s *site) findWarnings() {
 	if s.SearchesImages {
-		s.warn("The nodes are not known to have etcd's tools, so the script runs them as root from any image that containerd has unpacked. " +
-			"If untrusted images reach these nodes, install the tools, and list them in system.tools of cluster.yaml.")
+		s.warn("The nodes are not known to have etcd's tools, so the script copies them from etcd's image with ctr. Only a drill on real " +
+			"Kubernetes nodes tests that step. To avoid it, install the tools, and list them in system.tools of cluster.yaml.")
+	}
+	if s.cluster.EtcdVersion == "" && !slices.Contains(layout.Builtins, s.cluster.Name) {
+		s.warn("The script needs etcd 3.5.10 to 3.7 and its tools, but the nodes' version is not known. Debian 12 packages 3.4. " +
+			"Set etcd-version in cluster.yaml, and generate the script again.")
 	}
 	if !s.Joins && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
 		s.warn("The script does not stop Patroni. Older data can name a former primary as the leader, and a failover can then lose " +
