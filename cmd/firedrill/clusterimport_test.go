@@ -62,7 +62,7 @@ func TestRealHostsGetAPlanThatHolds(t *testing.T) {
 
 	t.Chdir(dir)
 	for _, disaster := range starter.Disasters {
-		t.Run(disaster, func(t *testing.T) { wantOutput(t, `3 drills: 3 held`, []string{"test", disaster}) })
+		t.Run(disaster, func(t *testing.T) { wantOutput(t, `(?m)^HELD `, []string{"test", disaster, "--victim", "db-1"}) })
 	}
 }
 

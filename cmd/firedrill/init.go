@@ -116,10 +116,16 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err := dir.CheckAbsent(planfile.ClusterDir); err != nil {
 		return hint.Add(err, "or write the plan for that cluster: %s", resume)
 	}
+	if err := checkRunbooksAbsent(dir); err != nil {
+		return err
+	}
 
 	err := a.importCluster(ctx, drill.ImportOptions{Hosts: o.hosts, SSHArgs: o.sshArgs, Dir: o.cluster, RequireAllMembers: true})
 	if err != nil && !exists(o.cluster) {
 		return hint.Add(err, "for more options, such as --unit, run `firedrill cluster import HOST... --dir %s`, and then `%s`", words.Quote(o.cluster), resume)
+	}
+	if len(o.sshArgs) > 0 {
+		a.console.WarnOnce("the runbooks do not use --ssh-arg; put these options into ~/.ssh/config before you run them on your nodes")
 	}
 	if err == nil {
 		err = a.initFromCluster(dir, o)
@@ -128,7 +134,7 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 }
 
 func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
-	draft, warnings, err := draftPlan(o.cluster, o.hosts...)
+	draft, warnings, err := draftPlan(o.cluster)
 	if err != nil {
 		return err
 	}
@@ -143,11 +149,11 @@ func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
 	}
 
 	a.listWritten(dir, written)
-	if len(o.sshArgs) > 0 {
-		warnings = append(warnings, "the runbooks do not use --ssh-arg; put these options into ~/.ssh/config before you run them on your nodes")
-	}
 	for _, warning := range warnings {
 		a.console.WarnOnce(warning)
+	}
+	for _, omitted := range draft.Omitted {
+		a.console.WarnOnce("the plan has no runbook for " + omitted.Disaster)
 	}
 
 	advice := "read the runbooks, and test them in containers that cannot reach your nodes"

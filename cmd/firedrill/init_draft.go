@@ -7,20 +7,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
 // draftPlan returns a plan with the starter runbooks that fit a cluster. The warnings include the reasons why others do not.
-// logins are destinations of ssh that are known to work.
-func draftPlan(cluster string, logins ...string) (draft planfile.Draft, warnings []string, err error) {
+func draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
 	draft, err = emptyDraft(cluster)
 	if err != nil {
 		return draft, nil, err
 	}
 
 	for _, disaster := range starter.Disasters {
-		runbook, err := starterFor(draft, disaster, logins...)
+		runbook, err := starterFor(draft, disaster)
 		if errors.Is(err, starter.ErrNoFit) {
 			warnings = append(warnings, err.Error())
+			reason, _ := hint.Cut(err.Error())
+			draft.Omitted = append(draft.Omitted, planfile.Omission{Disaster: disaster, Reason: reason})
 			continue
 		}
 		if err != nil {
@@ -30,6 +32,19 @@ func draftPlan(cluster string, logins ...string) (draft planfile.Draft, warnings
 		warnings = append(warnings, runbook.Warnings...)
 	}
 	return draft, warnings, nil
+}
+
+// checkRunbooksAbsent returns an error if a directory has a file with the path of a starter runbook.
+func checkRunbooksAbsent(dir *planfile.Directory) error {
+	example, _, err := draftPlan(planfile.ExampleCluster)
+	if err != nil {
+		return err
+	}
+	var paths []string
+	for _, runbook := range example.Runbooks {
+		paths = append(paths, runbook.Path())
+	}
+	return dir.CheckAbsent(paths...)
 }
 
 // emptyDraft returns a plan for a cluster, without runbooks.
@@ -46,7 +61,7 @@ func emptyDraft(cluster string) (planfile.Draft, error) {
 	}, nil
 }
 
-func starterFor(draft planfile.Draft, disaster string, logins ...string) (planfile.Runbook, error) {
-	runbook, err := starter.For(drill.Options{Cluster: draft.Cluster, Kubernetes: draft.Kubernetes}, disaster, logins...)
+func starterFor(draft planfile.Draft, disaster string) (planfile.Runbook, error) {
+	runbook, err := starter.For(drill.Options{Cluster: draft.Cluster, Kubernetes: draft.Kubernetes}, disaster)
 	return planfile.Runbook{Disaster: disaster, Runbook: runbook}, err
 }

@@ -26,9 +26,16 @@ func TestInitWritesAValidPlanForACluster(t *testing.T) {
 
 	p.call("init one --cluster "+samples+"/cronjob", exitHeld, "replace-member.sh does not fit")
 	plan := fileText(t, "one/firedrill.yaml")
-	if !strings.Contains(plan, "\nkubernetes: true") || strings.Contains(plan, "member-lost") || strings.Contains(plan, "interval") {
+	expectTexts(t, plan, "# member-lost is NOT COVERED: ")
+	if !strings.Contains(plan, "\nkubernetes: true") || strings.Contains(plan, "member-lost:") || strings.Contains(plan, "interval") {
 		t.Errorf("want Kubernetes for the CronJob, and neither an interval nor member-lost, but got:\n%s", plan)
 	}
+}
+
+func TestStarterRunbooksUseTheSSHHostOfTheCluster(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "cluster/cluster.yaml", "hosts: {m1: {aliases: [prod-1.example], ssh-host: prod-1.example}}")
+	p.call("runbook new data-lost --cluster ./cluster", exitHeld, "prod-1.example")
 }
 
 func TestARefusedInitWritesNothing(t *testing.T) {
@@ -48,6 +55,7 @@ func TestARefusedInitWritesNothing(t *testing.T) {
 		"init new --ssh-arg=-v":                  "needs --from",
 		"init new --cluster ./absent":            "absent",
 		"init cluster/new --cluster cluster":     "cannot be inside",
+		"init ours --from db-1":                  "restore.sh exists already",
 		"init ours --cluster systemd":            "restore.sh exists already",
 	} {
 		p.call(line, exitBroke, want)

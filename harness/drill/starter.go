@@ -7,11 +7,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
-// StarterRunbook fills in the template for a disaster. It is for firedrill's own use. logins are the names or addresses by
-// which ssh is known to reach the hosts. If no template fits, the error matches errors.ErrUnsupported.
-func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string, logins []string) (starter.Runbook, error) {
+// StarterRunbook fills in the template for a disaster. It is for firedrill's own use. If no template fits, the error
+// matches errors.ErrUnsupported.
+func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string) (starter.Runbook, error) {
 	if c.files == nil {
 		return starter.Runbook{}, errors.New("a starter runbook needs a cluster of real hosts")
 	}
-	return starter.Generate(templates, c.files, disaster, logins)
+	return starter.Generate(templates, c.files, disaster)
 }

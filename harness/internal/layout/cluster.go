@@ -86,6 +86,7 @@ type Member struct {
 	Host     string       // the drill's name for it: m1, m2 and so on for the hosts of members
 	Hostname string       // what `hostname` prints
 	Aliases  []string     // other names that resolve to it
+	SSHHost  string       // the alias or address by which the user reaches it; "": Hostname
 	Address  netip.Addr   // zero: the files name none, and the runtime chooses it
 	IPv6     []netip.Addr // further addresses, at which etcd listens
 	Files    []File       // are copied to the host before its first boot

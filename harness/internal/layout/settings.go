@@ -39,6 +39,7 @@ type settings struct {
 	Hosts                  map[string]struct {
 		Address     string
 		Aliases     []string
+		SSHHost     string `yaml:"ssh-host"`
 		Etcd        *bool
 		DockerStart string `yaml:"docker-start"`
 		Units       []string
@@ -94,7 +95,7 @@ func (s settings) port() uint16 {
 // member returns a host with the facts that cluster.yaml gives it.
 func (s settings) member(hostname string) Member {
 	address, _ := netip.ParseAddr(s.Hosts[hostname].Address) // it was checked, or is empty
-	return Member{Hostname: hostname, Address: address, Aliases: slices.Clone(s.Hosts[hostname].Aliases), System: s.Hosts[hostname].System.or(s.System)}
+	return Member{Hostname: hostname, Address: address, SSHHost: s.Hosts[hostname].SSHHost, Aliases: slices.Clone(s.Hosts[hostname].Aliases), System: s.Hosts[hostname].System.or(s.System)}
 }
 
 var (
@@ -234,6 +235,9 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 	for _, host := range s.Hosts {
 		host.System.validate(check)
 		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)
+		if host.SSHHost != "" && !IsAddress(host.SSHHost) {
+			check("ssh-host", hostName.MatchString, "a host name or an IPv4 address", host.SSHHost)
+		}
 		check("units", isService, "the name of a service", host.Units...)
 		check("address", IsAddress, "an IPv4 address that a host can have", strings.Fields(host.Address)...)
 	}

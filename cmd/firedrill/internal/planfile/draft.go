@@ -27,6 +27,12 @@ type Draft struct {
 	Kubernetes     bool   // its drills need real nodes
 	SampleBackup   string // the file for rehearsals; "": none
 	Runbooks       []Runbook
+	Omitted        []Omission
+}
+
+// Omission is a disaster whose starter runbook does not fit the cluster.
+type Omission struct {
+	Disaster, Reason string
 }
 
 // Runbook is the starter runbook of one disaster.
@@ -43,6 +49,7 @@ func (d Draft) files() (map[string][]byte, error) {
 	const name = Name + ".tmpl"
 	t, err := template.New(name).Funcs(template.FuncMap{
 		"yaml":        inlineYAML,
+		"oneLine":     func(text string) string { return strings.Join(strings.Fields(text), " ") },
 		"leaseHazard": func() string { return leaseHazard },
 		"otherHazards": func(hazards []string) []string {
 			return slices.DeleteFunc(slices.Clone(hazards), func(hazard string) bool { return hazard == leaseHazard })

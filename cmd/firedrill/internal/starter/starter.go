@@ -22,13 +22,12 @@ type Runbook struct {
 	Warnings         []string // whole sentences, which the script prints too
 }
 
-// For returns the runbook for the cluster of the options. It starts nothing. logins are destinations of ssh that are known to
-// work, such as admin@192.0.2.11. The script reaches the other hosts by their host names.
-func For(o drill.Options, disaster string, logins ...string) (Runbook, error) {
+// For returns the runbook for the cluster of the options. It starts nothing.
+func For(o drill.Options, disaster string) (Runbook, error) {
 	cluster, err := drill.ReadCluster(o)
 	if err != nil {
 		return Runbook{}, err
 	}
-	runbook, err := cluster.StarterRunbook(recovery.StarterTemplates(), disaster, logins)
+	runbook, err := cluster.StarterRunbook(recovery.StarterTemplates(), disaster)
 	return Runbook(runbook), err
 }

@@ -50,9 +50,9 @@ func write(t *testing.T, name, text string) {
 	}
 }
 
-func generate(t *testing.T, dir, disaster string, logins ...string) Runbook {
+func generate(t *testing.T, dir, disaster string) Runbook {
 	t.Helper()
-	r, err := For(drill.Options{Cluster: dir}, disaster, logins...)
+	r, err := For(drill.Options{Cluster: dir}, disaster)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,10 +124,10 @@ func TestPasswordIsOnlyInThePlan(t *testing.T) {
 
 func TestFactsFollowTheCluster(t *testing.T) {
 	dir := cluster(t, files{
-		"cluster.yaml":   "ssh-user: admin\netcd-version: 3.5.21\nsystem: {tools: [/opt/bin/etcdctl]}\nhosts: {b: {address: 192.0.2.2}}",
+		"cluster.yaml":   "ssh-user: admin\netcd-version: 3.5.21\nsystem: {tools: [/opt/bin/etcdctl]}\nhosts: {b: {address: 192.0.2.2, ssh-host: 192.0.2.2}}",
 		"c/etc/etcd.env": strings.ReplaceAll(env, "HOST", "c") + "ETCD_DATA_DIR=/srv/c\n",
 	})
-	r := generate(t, dir, "data-lost", "admin@192.0.2.2")
+	r := generate(t, dir, "data-lost")
 	got := withFacts(t, r, `echo -n $ssh_user ${ssh_host[a]} ${ssh_host[b]} ${data_dir[a]} ${data_dir[c]} $etcdctl $owner`)
 	if want := "admin a 192.0.2.2 /var/lib/etcd /srv/c /opt/bin/etcdctl etcd:"; got != want {
 		t.Errorf("got the facts %q, want %q", got, want)

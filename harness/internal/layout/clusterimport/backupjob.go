@@ -26,6 +26,10 @@ var (
 	redirection   = lazyregexp.New(`>+\s*\S+`)
 	absolutePath  = lazyregexp.New(`(?:^|[\s'";&|(])(/[\w./-]+)`)
 
+	cronVariable   = lazyregexp.New(`^\s*\w+\s*=`)
+	periodicScript = lazyregexp.New(`^/etc/cron\.(hourly|daily|weekly)/`)
+	leftover       = lazyregexp.New(`^\.|~$|\.(dpkg-\w+|rpm\w+)$`) // of an editor or a package manager
+
 	// cronDirs has the users' crontabs twice: Debian's cron keeps them in a subdirectory, and cronie does not.
 	cronDirs = []string{"/etc/cron.d", "/etc/cron.hourly", "/etc/cron.daily", "/etc/cron.weekly", "/var/spool/cron", "/var/spool/cron/crontabs"}
 )
@@ -49,19 +53,21 @@ func (n *node) addBackupJobs(units map[string]string) {
 func (n *node) cronFilesAboutEtcd() []string {
 	names := []string{"/etc/crontab"}
 	for _, dir := range cronDirs {
-		for name := range strings.FieldsSeq(n.shell.ask(listDir, dir)) {
-			names = append(names, path.Join(dir, name))
+		for name := range strings.FieldsSeq(n.search(listDir, dir)) {
+			if !leftover.MatchString(name) {
+				names = append(names, path.Join(dir, name))
+			}
 		}
 	}
 	return slices.DeleteFunc(names, func(name string) bool {
-		return !strings.Contains(name, "etcd") && n.shell.ask(countEtcd, name) == ""
+		return !strings.Contains(name, "etcd") && n.search(countEtcd, name) == ""
 	})
 }
 
 // fetchReadable is like fetch, but an unreadable file does not end the import.
 func (n *node) fetchReadable(pattern string) (files []layout.File) {
 	for _, name := range n.expand(pattern) {
-		if n.shell.ask(countText, name) != "" {
+		if n.search(countText, name) != "" {
 			files = append(files, n.fetch(name)...)
 		}
 	}
@@ -83,7 +89,7 @@ func (n *node) addCronJob(cron layout.File) {
 		if len(scripts) == 0 && !savesSnapshot.MatchString(entry.Command) {
 			continue
 		}
-		n.addFiles(append(scripts, cron))
+		n.addFiles(scripts)
 		job.Lines = append(job.Lines, entry.Line)
 		source = slices.Concat(source, entry.Env, []string{entry.Command, joinContents(scripts)})
 	}
@@ -91,11 +97,48 @@ func (n *node) addCronJob(cron layout.File) {
 		return
 	}
 
+	isShared := !strings.Contains(cron.Path, "etcd") && !periodicScript.MatchString(cron.Path)
+	if isShared && !n.survey.Has(cron.Path) {
+		n.blankOtherEntries(cron, job.Lines)
+	}
+	n.survey.Add(cron.Path)
+
 	if len(job.Lines) == len(entries) {
 		job.Lines = nil
 	}
 	job.Files = backupLocations(strings.Join(source, "\n"))
 	n.jobs = append(n.jobs, job)
+}
+
+// blankOtherEntries reduces the copy of a cron file to its variables and the given lines, because other entries may have the
+// secrets of other systems. The lines keep their numbers.
+func (n *node) blankOtherEntries(cron layout.File, keep []int) {
+	lines := strings.Split(string(cron.Content), "\n")
+	for i, line := range lines {
+		if !slices.Contains(keep, i+1) && !cronVariable.MatchString(line) {
+			lines[i] = ""
+		}
+	}
+	isBlank := func(number int) bool { return number > len(lines) || lines[number-1] == "" }
+
+	f := n.files[cron.Path]
+	f.content.Content = []byte(strings.Join(lines, "\n"))
+	f.replaced = slices.DeleteFunc(f.replaced, isBlank)
+	f.suspect = slices.DeleteFunc(f.suspect, isBlank)
+	n.files[cron.Path] = f
+	n.note("the copy of %s has only its variables and the backup job", cron.Path)
+}
+
+// search returns the output of a command for a path, or "" if it fails. It notes a path that even sudo cannot read.
+func (n *node) search(c command, name string) string {
+	a, line := n.shell.try(c, name)
+	if a.ok() {
+		return a.text()
+	}
+	if strings.HasPrefix(line, sudo) && a.text() == "" && !absent.MatchString(a.complaint) {
+		n.note("%s is not readable, so it was not searched for a backup job", name)
+	}
+	return ""
 }
 
 // backupScriptsIn returns the scripts that a command names by their absolute paths, and that save a snapshot.
@@ -106,7 +149,7 @@ func (n *node) backupScriptsIn(command string) (scripts []layout.File) {
 		if strings.HasSuffix(name, ".log") || layout.IsHostsOwn(name) {
 			continue
 		}
-		if n.shell.ask(countSaves, name) != "" {
+		if n.search(countSaves, name) != "" {
 			scripts = append(scripts, n.fetch(name)...)
 		}
 	}

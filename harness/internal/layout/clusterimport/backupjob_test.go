@@ -62,6 +62,9 @@ etcdctl snapshot save "$TARGET/$(date +%F).db"
 			if sent := content("sent"); strings.Contains(sent, "CANARY") {
 				t.Errorf("want no unrelated file to leave the node, but it sent:\n%s", sent)
 			}
+			if copied := content("out/a/var/spool/cron/crontabs/root"); strings.Contains(copied, "/opt/other") {
+				t.Errorf("want no unrelated entry in the copy, but got:\n%s", copied)
+			}
 
 			settings := content("out/cluster.yaml")
 			wantIn(t, settings, "\n# "+c.proposal)
@@ -84,7 +87,7 @@ a password is required
 `)
 	text, err := run(t, Options{}, "a")
 	must(t, err)
-	wantIn(t, text, "No backup job was found")
+	wantIn(t, text, "No backup job was found", "/etc/cron.d/etcd-closed is not readable")
 }
 
 func TestBackupLocations(t *testing.T) {
@@ -92,6 +95,7 @@ func TestBackupLocations(t *testing.T) {
 		{"dir=${1:-/srv/b}\nfile=\"$dir/$(date +%F).db\"\nETCDCTL_API=3 etcdctl snapshot save \\\n  \"$file\"", "/srv/b"},
 		{"etcdctl snapshot save /srv/b/on-$HOSTNAME/etcd.db", "/srv/b"},
 		{"TO=s3://b/prod\netcdctl snapshot save /srv/a.db\naws s3 cp /srv/a.db $TO/", "s3://b/prod"},
+		{"aws s3 sync /b s3://b/prod\naws s3 cp a s3://c.d/etcd.db\naws s3 cp a s3://e.f", "s3://b/prod s3://c.d s3://e.f"},
 		{"# see s3://old/prod/\netcdctl snapshot save /tmp/a.db", ""},
 		{"etcdctl snapshot save $UNKNOWN/etcd/a.db", ""},
 	} {

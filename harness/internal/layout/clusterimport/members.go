@@ -2,8 +2,11 @@ package clusterimport
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -27,9 +30,26 @@ func missingMembers(members []*node) []string {
 	})
 }
 
+func hasMemberList(members []*node) bool {
+	return slices.ContainsFunc(members, func(n *node) bool { return len(n.peers) > 0 })
+}
+
+// requireAll returns an error if a member was not imported, or if neither etcd nor its files can show that.
+func requireAll(members []*node) error {
+	const advice = "name the host of every member, because a recovery that leaves one out can split the cluster"
+	if missing := missingMembers(members); len(missing) > 0 {
+		return hint.Add(fmt.Errorf("etcd's members also include %s, so nothing was written", words.And(missing)), advice)
+	}
+	if members[0].etcd.manifest != "" && !hasMemberList(members) {
+		err := errors.New("etcd did not list its members, and a static Pod may name only some of them, so nothing was written")
+		return hint.Add(err, "compare your hosts with `etcdctl member list`; `firedrill cluster import` then works without this check")
+	}
+	return nil
+}
+
 // forgotten returns a line about the members that were not imported, or "".
 func forgotten(members []*node) string {
-	if !slices.ContainsFunc(members, func(n *node) bool { return len(n.peers) > 0 }) {
+	if !hasMemberList(members) {
 		return "etcd did not list its members, so check that you have named them all.\n"
 	}
 	missing := missingMembers(members)

@@ -26,6 +26,7 @@ type node struct {
 
 	hostname, user string
 	aliases        []string
+	sshHost        string // as the user has typed it
 	address        string // by which ssh has reached it; "": none that a drill's host can have
 	port           int
 	system         system
@@ -79,6 +80,7 @@ func (n *node) identify(host string) {
 	if u, err := url.Parse(host); err == nil && u.Scheme == "ssh" {
 		typed = u.Hostname()
 	}
+	n.sshHost = typed
 	for _, name := range []string{n.shell.ask(showFullName), typed} {
 		if _, err := netip.ParseAddr(name); err != nil && layout.IsNodeName(name) && name != n.hostname && !slices.Contains(n.aliases, name) {
 			n.aliases = append(n.aliases, name)

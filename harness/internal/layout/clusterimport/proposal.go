@@ -37,23 +37,25 @@ func commentOnJobs(proposals []string) string {
 	}
 	return "\n# Drills take their own backups. To test your backup job instead, uncomment its line, and make sure that `files` lists\n" +
 		"# the directories or buckets in which it leaves backups. If your restore is a starter runbook, write it again with\n" +
-		"# `firedrill runbook new data-lost`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
+		"# `firedrill runbook new data-lost FILE --cluster DIR`, so that it fetches and unpacks these backups.\n# " + strings.Join(proposals, "\n# ") + "\n"
 }
 
 // describeJobs returns the proposals as a part of the import's output.
 func describeJobs(proposals []string) string {
 	if len(proposals) == 0 {
-		return "No backup job was found in cron or among systemd's timers. To add yours, see `firedrill help test-your-backup-job`.\n"
+		return "No backup job was found in the cron files and timers that mention etcd; CronJobs are not searched.\n" +
+			"To add yours, see `firedrill help test-your-backup-job`.\n"
 	}
-	return fmt.Sprintf("A backup job was found. To test it too, uncomment its line in %s, and check that `files` says where it writes:\n  %s\n",
+	return fmt.Sprintf("A backup job was found. To test it too, check that it is in use and writes to `files`, and uncomment it in %s:\n  %s\n",
 		settingsFile, strings.Join(proposals, "\n  "))
 }
 
 var (
 	assignment = lazyregexp.New(`^\s*(?:export |readonly |local |Environment=)?(\w+)=(\S*)`)
 	// These two match the directories of a location, up to the first one with a computed name.
-	bucketPrefix = lazyregexp.New(`(s3://[\w.-]+(?:/[\w.-]+)*)/`)
+	bucketPrefix = lazyregexp.New(`(s3://[\w.-]+(?:/[\w.-]+)*)(?:/|\s|$)`)
 	snapshotDir  = lazyregexp.New(`snapshot +save +((?:/[\w.-]+)+)/`)
+	fileInBucket = lazyregexp.New(`^(s3://.+)/[^/]+\.\w+$`)
 	scratchDir   = lazyregexp.New(`^/(tmp|var/tmp|dev|run)(/|$)`)
 	withoutQuote = strings.NewReplacer(`"`, "", `'`, "", "\\\n", " ")
 )
@@ -79,7 +81,7 @@ func backupLocations(source string) []string {
 			line = line[len(match[0]):]
 		}
 		if match := bucketPrefix.FindStringSubmatch(line); match != nil {
-			buckets = append(buckets, match[1])
+			buckets = append(buckets, fileInBucket.ReplaceAllString(match[1], "$1"))
 		}
 		if match := snapshotDir.FindStringSubmatch(line); match != nil && !scratchDir.MatchString(match[1]) {
 			dirs = append(dirs, match[1])

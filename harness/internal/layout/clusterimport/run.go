@@ -32,9 +32,10 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if len(members) == 0 {
 		return "", cmp.Or(nodes[0].refusal, errNoEtcd)
 	}
-	if missing := missingMembers(members); o.RequireAllMembers && len(missing) > 0 {
-		err := fmt.Errorf("etcd's members also include %s, so nothing was written", harness.Printable(words.And(missing)))
-		return "", hint.Add(err, "name the host of every member, because a recovery that leaves one out can split the cluster")
+	if o.RequireAllMembers {
+		if err := requireAll(members); err != nil {
+			return "", err
+		}
 	}
 
 	jobs, err := proposeJobs(nodes)

@@ -242,6 +242,20 @@ func TestImportNamesAForgottenMember(t *testing.T) {
 	wantIn(t, text, "members also include cp-9. ")
 }
 
+func TestImportKeepsTheNameThatSSHHasReached(t *testing.T) {
+	fakeNodes(t, podNode+"\n-- a/says/uname --\nnode1")
+	_, err := run(t, Options{}, "admin@a")
+	must(t, err)
+	wantIn(t, content("out/cluster.yaml"), "node1:\n    aliases: [a]\n    ssh-host: a\n")
+}
+
+func TestStaticPodsDoNotShowThatAllMembersAreNamed(t *testing.T) {
+	fakeNodes(t, podNode)
+	text, _ := run(t, Options{RequireAllMembers: true}, "a")
+	wantIn(t, text, "etcd did not list its members")
+	wantFiles(t, "out", "")
+}
+
 func TestKeysDoNotLeaveTheNode(t *testing.T) {
 	fakeNodes(t, podNode+`
 -- a/opt/script --

@@ -28,6 +28,7 @@ type settings struct {
 type host struct {
 	Address     string   `yaml:"address,omitempty"`
 	Aliases     []string `yaml:"aliases,omitempty,flow"`
+	SSHHost     string   `yaml:"ssh-host,omitempty"`
 	DockerStart string   `yaml:"docker-start,omitempty"`
 	Etcd        *bool    `yaml:"etcd,omitempty"`
 	System      system   `yaml:"system,omitempty"`
@@ -86,6 +87,13 @@ func (n *node) entry(nodes []*node) (h host) {
 		h.Address = n.address
 	case inURLs.String() != n.address:
 		n.note("ssh has reached it at %s, but in a drill it has only etcd's address %s", n.address, inURLs)
+	}
+
+	knownInDrill := append([]string{h.Address, n.member.Address.String()}, h.Aliases...)
+	if slices.Contains(knownInDrill, n.sshHost) {
+		h.SSHHost = n.sshHost
+	} else if n.sshHost != n.hostname {
+		n.note("a drill cannot reach it as %s, so starter runbooks use its host name; define that name in ~/.ssh/config", n.sshHost)
 	}
 	return h
 }

@@ -55,6 +55,8 @@
       meaning: its IPv4 address, if etcd's URLs do not have it
     - key: hosts.NAME.aliases
       meaning: its further names, which etcd's URLs do not have
+    - key: hosts.NAME.ssh-host
+      meaning: the alias or address by which a [starter runbook](starter-runbooks.md) reaches it; the default is its host name
     - key: hosts.NAME.etcd
       meaning: "`false` for a node without etcd, although etcd's unit is in `all/`"
     - key: hosts.NAME.docker-start

@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -45,10 +46,10 @@ type setup struct {
 }
 
 // newSite returns the site for one script, or the reason why that script does not fit.
-func newSite(c *layout.Cluster, file string, logins []string) (*site, error) {
+func newSite(c *layout.Cluster, file string) (*site, error) {
 	s := &site{file: file, cluster: c, Joins: file == replaceFile, HasPeers: len(c.Members) > 1, NeedsSudo: c.SSHUser != "root"}
 	for _, m := range c.Members {
-		s.members = append(s.members, member{Member: m, sshHost: sshHost(c, m, logins)})
+		s.members = append(s.members, member{Member: m, sshHost: cmp.Or(m.SSHHost, m.Hostname)})
 	}
 	s.setup = s.members[0].setup()
 	s.HasWALDir = s.anyMember(func(m member) bool { return m.walDir() != "" })
@@ -78,16 +79,6 @@ func newSite(c *layout.Cluster, file string, logins []string) (*site, error) {
 }
 
 func (s *site) anyMember(is func(member) bool) bool { return slices.ContainsFunc(s.members, is) }
-
-// sshHost returns the host of the login that leads to a member, or else its host name.
-func sshHost(c *layout.Cluster, m layout.Member, logins []string) string {
-	for _, login := range logins {
-		if name := login[strings.LastIndex(login, "@")+1:]; c.HostNamed(name) == m.Host {
-			return name
-		}
-	}
-	return m.Hostname
-}
 
 func (s *site) readBackups() {
 	c := s.cluster

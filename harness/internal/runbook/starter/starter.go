@@ -35,14 +35,13 @@ func unfit(reason error) error {
 	return hint.Add(unfitError{reason}, "write your own, starting from the samples in fixtures/runbooks/real of firedrill's repository")
 }
 
-// Generate returns the runbook for a disaster. logins are destinations of ssh that are known to work. If no template fits, the
-// error matches errors.ErrUnsupported.
-func Generate(templates fs.FS, c *layout.Cluster, disaster string, logins []string) (Runbook, error) {
+// Generate returns the runbook for a disaster. If no template fits, the error matches errors.ErrUnsupported.
+func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, error) {
 	r, ok := choose(disaster, len(c.Members))
 	if !ok {
 		return Runbook{}, unfit(fmt.Errorf("there is no starter runbook for %s", disaster))
 	}
-	s, err := newSite(c, r.File, logins)
+	s, err := newSite(c, r.File)
 	if err != nil {
 		return Runbook{}, unfit(fmt.Errorf("the starter runbook %s does not fit %s: %w", r.File, c.Name, err))
 	}
