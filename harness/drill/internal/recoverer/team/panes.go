@@ -20,7 +20,8 @@ func (w *atWorkstation) panes(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	out := relay.Clip{Most: maxPanesBytes}
-	if _, err := w.workstation.Exec(ctx, nobody, []string{"sh", "-c", capturePanes}, harness.Streams{Out: &out, Err: io.Discard}); err != nil {
+	_, err := w.workstation.Exec(ctx, nobody, []string{"sh", "-c", capturePanes}, harness.Streams{Out: &out, Err: io.Discard})
+	if err != nil {
 		return nil
 	}
 	text, dropped := out.Kept()
