@@ -66,6 +66,8 @@ func (g *GameDay) unsuited(s harness.Scenario, team bool) string {
 		return "a game day needs a scenario that a team recovers"
 	case s.AtBirth:
 		return "it strikes while the cluster is created, so there is no quiet time before the strike"
+	case len(g.Invited) > 0 && s.Given.Room > 0:
+		return "its small quota would fill up while the invited players wait in the lobby"
 	case g.Open == nil:
 		return "a game day needs Open, which invites the team"
 	case g.QuietLeast < 0 || g.QuietMost < g.QuietLeast:

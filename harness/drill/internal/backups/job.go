@@ -53,6 +53,7 @@ type pace struct {
 	underWay bool          // it has not ended yet
 	looking  bool          // it is kept, and the drill is looking at its content
 	held     chan struct{} // closed when another may be begun; nil: it may
+	slow     *slowdown     // nil: the job has its usual interval
 }
 
 // New returns the backups of a site. Open comes next, and Close last.
@@ -144,5 +145,6 @@ func (b *Backups) work(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
+		b.awaitSlowdown(ctx)
 	}
 }

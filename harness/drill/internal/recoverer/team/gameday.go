@@ -132,12 +132,12 @@ func (g *GameDay) awaitStrike(ctx context.Context, ready func(context.Context) e
 	if err := g.open(opening); err != nil {
 		return fmt.Errorf("open the game day: %w", err)
 	}
-	if err := g.state.awaitStart(ctx); err != nil {
+	if err := g.withFewBackups(ctx, lobbyBackupDelay, g.state.awaitStart); err != nil {
 		return err
 	}
 	g.state.planStrike(g.recorder.Now() + g.plan.Quiet)
 	for {
-		if err := g.state.passUntilStrike(ctx); errors.Is(err, errEnded) {
+		if err := g.withFewBackups(ctx, quietBackupDelay, g.state.passUntilStrike); errors.Is(err, errEnded) {
 			return nil // see strike
 		} else if err != nil {
 			return err

@@ -11,6 +11,20 @@ import (
 // longestLobby is how long a lobby waits before the game day starts automatically. The facilitator may have left.
 const longestLobby = 30 * time.Minute
 
+// The time between backups in the lobby, and from there to the strike.
+const (
+	lobbyBackupDelay = 5 * time.Minute
+	quietBackupDelay = 30 * time.Second
+)
+
+// withFewBackups slows the backup job down during a wait, if the game day has a lobby.
+func (g *GameDay) withFewBackups(ctx context.Context, delay time.Duration, await func(context.Context) error) error {
+	if len(g.plan.Invited) > 0 {
+		defer g.site.Backups.SlowDown(delay)()
+	}
+	return await(ctx)
+}
+
 // openLobby holds the game day until it is started. It does nothing if nobody is invited.
 func (e *state) openLobby(invited []string) {
 	e.mu.Lock()
