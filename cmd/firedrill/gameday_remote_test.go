@@ -109,7 +109,8 @@ func (day *remoteGameDay) expectIsolation(player *typedProgram, facilitatorURL s
 	day.ssh("ana", "ana", "-N", "-R", "0:"+page.Host).exits(255, "remote port forwarding failed")
 	day.ssh("ana", "ana", "-W", "wall:80").types("GET "+page.RequestURI()+" HTTP/1.0\nHost: localhost\n", "404 Not Found")
 
-	player.types("echo >/dev/tcp/127.0.0.1/"+page.Port(), "Connection refused")
+	player.types("echo $(sudo find /run -name docker.sock | wc -l) engine sockets", `(?m)^0 engine sockets`)
+	player.types("ssh -n m1 FIREDRILL_BASTION=$FIREDRILL_BASTION firedrill gameday --unpause", "players cannot use this command")
 	player.types("firedrill host cp m1:"+filepath.Join(day.dir, "ana.pub")+" -", "(?i)no such file|not exist")
 	player.types("firedrill gameday --stop enough", "players cannot use this command")
 	player.types("firedrill shell --name ana </dev/null", "players cannot use this command")

@@ -50,7 +50,11 @@ func (k *rack) Exposure(ctx context.Context) error {
 	if err := socketowner.Check(); err != nil {
 		return hint.Add(fmt.Errorf("the kernel does not report who owns a connection: %w", err), "load the kernel module tcp_diag")
 	}
+	return k.CheckNetworkIsClosed(ctx)
+}
 
+// CheckNetworkIsClosed returns an error unless the engine has given its machine no address in the hosts' network.
+func (k *rack) CheckNetworkIsClosed(ctx context.Context) error {
 	found, err := k.runtime.engine.api.NetworkInspect(ctx, k.network, client.NetworkInspectOptions{})
 	if err != nil {
 		return fmt.Errorf("inspect the network %s: %w", k.network, err)

@@ -20,14 +20,17 @@ type guardedRuntime struct {
 
 // guard returns the runtime that builds the drill's rack.
 func (d *drill) guard(rt harness.Runtime) harness.Runtime {
-	if !d.opts.hasUserData() {
-		return rt
-	}
 	warn := d.opts.Warn
 	if warn == nil {
 		warn = func(text string) { d.recorder.Say(harness.WarningEvent, "", "%s", text) }
 	}
-	return guardedRuntime{runtime: rt, plan: &d.plan, warn: warn}
+	if d.opts.hasUserData() {
+		rt = guardedRuntime{runtime: rt, plan: &d.plan, warn: warn}
+	}
+	if g := d.opts.GameDay; g != nil && len(g.Invited) > 0 {
+		rt = guestRuntime{runtime: rt, warn: warn}
+	}
+	return rt
 }
 
 func (g guardedRuntime) Name() string { return g.runtime.Name() }

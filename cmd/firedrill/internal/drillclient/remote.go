@@ -106,7 +106,7 @@ func (r remoteShell) call(verb string, more ...string) bastion.Call {
 
 // debrief prints the verdict. It then keeps the session open, because the wall is reached through its connection.
 func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
-	r.session.Say("The checks are running. Stay connected for the result, because you cannot log in again.\n")
+	r.session.Say("The checks are running. Stay connected, because you cannot log in again, and open the wall: %s\n", sshserver.WallURL)
 	select {
 	case text := <-verdict:
 		r.session.Say("%s\n", cmp.Or(strings.TrimSpace(text), "There is no result. Ask the facilitator."))
@@ -114,7 +114,7 @@ func (r remoteShell) debrief(ctx context.Context, verdict <-chan string) {
 		return
 	}
 
-	r.session.Say("The debrief and the report are at %s while you stay connected. Press Ctrl-C to leave.", sshserver.WallURL)
+	r.session.Say("The wall has the debrief and the report until the game day is closed. Press Ctrl-C to leave.")
 	select {
 	case <-ctx.Done():
 		r.session.Say("The game day is closed.")

@@ -10,11 +10,11 @@ import (
 
 // etcHosts returns a host's /etc/hosts, or "" if it has none.
 func etcHosts(ctx context.Context, h harness.Host) string {
-	var file strings.Builder
+	var file SmallFile
 	if err := h.Download(ctx, "/etc/hosts", &file); err != nil {
 		return ""
 	}
-	return file.String()
+	return string(file.Bytes())
 }
 
 // commonNames returns the names that each of these files gives to an address, in the format of hosts(5).

@@ -18,7 +18,8 @@ func (s strike) ExpireCertificates(ctx context.Context, h harness.Host) error {
 	}
 	served, presented := s.site.CertificateFiles(h.Name())
 	for _, path := range append(served, presented...) {
-		var file, refusal bytes.Buffer
+		var file SmallFile
+		var refusal bytes.Buffer
 		if err := h.Download(ctx, path, &file); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package tlsprobe
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/tls"
@@ -33,7 +32,7 @@ func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 	}
 	return slices.Concat(parallel.Map(hosts, func(h harness.Host) (flawed []harness.FlawedCertificate) {
 		read := func(path string) ([]byte, bool) {
-			var file bytes.Buffer
+			var file site.SmallFile
 			ok := path != "" && h.Download(ctx, path, &file) == nil
 			return file.Bytes(), ok
 		}

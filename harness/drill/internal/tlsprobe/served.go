@@ -1,7 +1,6 @@
 package tlsprobe
 
 import (
-	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -122,7 +121,7 @@ func servedAt(ctx context.Context, from optional.Dialer, port string) (chain []*
 
 func readCertificate(ctx context.Context, h harness.Host, path string) harness.Certificate {
 	seen := harness.Certificate{Host: h.Name(), Place: path}
-	var file bytes.Buffer
+	var file site.SmallFile
 	if err := h.Download(ctx, path, &file); errors.Is(err, fs.ErrNotExist) {
 		seen.Problem = "the file is gone"
 	} else if err != nil {

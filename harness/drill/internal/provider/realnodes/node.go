@@ -10,6 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubeobserve"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -43,11 +44,11 @@ func newNode(ctx context.Context, h harness.Host, name, kubeconfig string, began
 }
 
 func (n *node) connect(ctx context.Context, kubeconfig string) error {
-	text, err := download(ctx, n.host, kubeconfig)
-	if err != nil {
+	var file site.SmallFile
+	if err := n.host.Download(ctx, kubeconfig, &file); err != nil {
 		return err
 	}
-	config, err := kubeobserve.ClientConfig(text, dialAPIServer(n.host))
+	config, err := kubeobserve.ClientConfig(file.Bytes(), dialAPIServer(n.host))
 	if err != nil {
 		return err
 	}

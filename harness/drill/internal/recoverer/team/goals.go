@@ -38,7 +38,7 @@ func judgeGoals(promises []harness.Check, ev harness.Evidence) (goals []gameday.
 			continue
 		}
 		goal := gameday.Goal{Text: text}
-		if _, needsLedger := promise.(check.DeletionUndone); needsLedger {
+		if _, isDeletion := promise.(check.DeletionUndone); isDeletion { // its other half needs the ledger
 			goal.Verdict = deletedKeysAreBack(&ev)
 		} else {
 			goal.Verdict = promise.Judge(&ev).Verdict
@@ -85,6 +85,13 @@ func (g *GameDay) checkGoals(ctx context.Context) ([]gameday.Goal, error) {
 
 	limited, cancel := context.WithTimeout(ctx, goalsTimeout)
 	defer cancel()
+	go func() { // the end of the game day must not wait for a check
+		select {
+		case <-g.state.over:
+			cancel()
+		case <-limited.Done():
+		}
+	}()
 	ev := g.plan.Observe(limited, g.recovery.Unused())
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
