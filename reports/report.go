@@ -109,6 +109,8 @@ type Report struct {
 	ClusterIDBefore string            `json:"cluster_id_before,omitempty"` // hexadecimal
 	ClusterIDAfter  string            `json:"cluster_id_after,omitempty"`
 
+	// Delay is the time that a busy machine lost during the outage, if the figures count nevertheless. They include it.
+	Delay int64 `json:"delay_ms,omitempty"`
 	// Unfit says why figures are not to be compared or quoted. Verdicts on data
 	// do not suffer from it.
 	Unfit     []string `json:"unfit,omitempty"`

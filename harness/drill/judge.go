@@ -106,12 +106,12 @@ func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) b
 	}
 	d := delay.Between(m, struck, settled)
 	keptUp := !d.MayHaveStalled() && d.WorstTimer <= delay.StallLimit
-	negligible := d.Untimed == "" && max(d.Lost, d.WorstTimer) <= restoreTime(marks)*negligiblePercent/100
+	negligible := d.Untimed == "" && max(d.Lost+d.Slowed, d.WorstTimer) <= restoreTime(marks)*negligiblePercent/100
 	return keptUp || negligible
 }
 
-// negligiblePercent is the share of a restore that stalls may take. Copying a large database causes slow fsyncs even on an idle
-// machine.
+// negligiblePercent is the share of a restore that stalls and other work may take. Copying a large database causes slow fsyncs
+// even on an idle machine.
 const negligiblePercent = 5
 
 // restoreTime returns how long the procedure worked on a cluster without quorum before it started a restored member, or 0. The

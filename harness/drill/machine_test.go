@@ -17,6 +17,9 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 			ev.Machine.BusyPeriods = []harness.BusyPeriod{{From: at(second), To: at(second + 1), Stalled: true, Disk: true}}
 		}
 	}
+	crowded := func(ev *harness.Evidence) {
+		ev.Machine.BusyPeriods = []harness.BusyPeriod{{From: at(15), To: at(75), Slowdown: 10}}
+	}
 	restoring := func(seconds int, alter func(*harness.Evidence)) func(*harness.Evidence) {
 		return func(ev *harness.Evidence) {
 			ev.Marks[harness.QuorumLost] = at(11)
@@ -45,6 +48,7 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 
 		"for 5% of a restore":      {at(2), restoring(20, slowFsync(12)), true},
 		"for more of a restore":    {at(2), restoring(19, slowFsync(12)), false},
+		"in a slowed restore":      {at(30), restoring(60, crowded), false},
 		"twice in a restore":       {at(30), restoring(20, slowFsync(12)), false},
 		"at an unknown time":       {at(2), restoring(60, func(ev *harness.Evidence) { ev.Machine.FsyncWorst = time.Second }), false},
 		"while the cluster served": {at(30), restoring(60, func(ev *harness.Evidence) { delete(ev.Marks, harness.QuorumLost) }), false},

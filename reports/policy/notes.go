@@ -23,10 +23,25 @@ func (r Result) Notes() []string {
 			notes = append(notes, s.Title()+": "+recoveriesOf(out).aside(out))
 		}
 	}
+	if note := r.toleratedDelay(); note != "" {
+		notes = append(notes, note)
+	}
 	if note := r.preparation(); note != "" {
 		notes = append(notes, note)
 	}
 	return append(notes, r.quotas()...)
+}
+
+// toleratedDelay says how much time a busy machine lost in the runs that count; "" if none.
+func (r Result) toleratedDelay() string {
+	var longest int64
+	for _, run := range lists.Filter(r.Runs, Run.Counts) {
+		longest = max(longest, run.Delay)
+	}
+	if longest == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the machine was busy, which may have added up to %s to a counted run", plain(longest))
 }
 
 // quotas names the flags that members needed for the size of their database.

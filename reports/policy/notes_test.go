@@ -62,3 +62,20 @@ func TestUntriedIsNotHeld(t *testing.T) {
 		t.Errorf("%s: %+v", r.Verdict(), r.Targets[at])
 	}
 }
+
+func TestAnOverrunWithinAToleratedDelayIsInconclusive(t *testing.T) {
+	report := drilled()
+	report.Delay = 2000
+	for recovered, want := range map[int64]harness.Verdict{120_000: harness.Held, 122_000: harness.Inconclusive, 122_001: harness.Violated} {
+		runs := all(head(t))
+		runs[4].Recovered = recovered
+		runs[4].Delay = nightly(t).NewRun(runs[4].Point, 1, report, 0).Delay
+		r := head(t).Assemble(runs)
+		if got := target(t, r, policy.TargetRTO); got.Verdict != want {
+			t.Errorf("after %d ms: got %+v, want %v", recovered, got, want)
+		}
+		if got := strings.Join(r.Notes(), "; "); !strings.Contains(got, "added up to 2 s") {
+			t.Errorf("got the notes %q, want the delay of 2 s", got)
+		}
+	}
+}

@@ -94,6 +94,8 @@ type Run struct {
 	Prepared int64 `json:"prepared_ms,omitempty"`
 	// Own is the drill's own time that these figures still include, such as the strike. It does not count against the RTO.
 	Own int64 `json:"own_ms,omitempty"`
+	// Delay is the time that a busy machine lost during the outage. Missing the RTO by no more than this is inconclusive.
+	Delay int64 `json:"delay_ms,omitempty"`
 }
 
 // Loss is what a run lost, beside what the policy says it may lose at most.
@@ -140,7 +142,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		Point: point, Number: number, Seed: r.Seed, Started: r.Started, Drill: r.Drill, Directory: r.Directory,
 		Took: took.Milliseconds(), Verdict: r.Verdict, Unfit: slices.Clone(r.Unfit), Phases: map[Phase]int64{},
 		Recovered: r.Phases.Recovered, EtcdArgs: slices.Clone(r.EtcdArgs), Backups: backupsOf(r), Hosts: hostsOf(r),
-		Schedule: r.BackupSchedule, UserJob: r.UserJob,
+		Schedule: r.BackupSchedule, UserJob: r.UserJob, Delay: r.Delay,
 	}
 	run.Removed = lists.Count(r.Backups, func(b reports.Backup) bool { return b.Removed > 0 })
 	for _, f := range r.Findings {

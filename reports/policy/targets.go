@@ -87,7 +87,7 @@ func (p Point) Title() string {
 
 func (r Result) judgeRTO(wanted int64) Verdict {
 	v := Verdict{Target: TargetRTO, Wanted: wanted}
-	var seen, unseen, above, excused int
+	var seen, unseen, above, delayed, excused int
 	for _, run := range r.Runs {
 		switch {
 		case !run.Counts():
@@ -105,8 +105,10 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 			v.Worst, v.AtLeast = took, run.Recovered == 0
 		}
 		switch {
-		case took-run.Own > wanted:
+		case took-run.Own-run.Delay > wanted:
 			above++
+		case took-run.Own > wanted:
+			delayed++
 		case took > wanted:
 			excused++
 		}
@@ -117,6 +119,9 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	}
 	if above > 0 {
 		v.Detail += fmt.Sprintf(", %s longer than promised", words.Count(above, "run"))
+	}
+	if delayed > 0 {
+		v.Detail += fmt.Sprintf(", %s longer perhaps because the machine was busy", words.Count(delayed, "run"))
 	}
 	if excused > 0 {
 		v.Detail += fmt.Sprintf(", %s longer only by firedrill's own time", words.Count(excused, "run"))
@@ -131,7 +136,8 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 		v.Verdict = harness.Violated
 	case aside.longest > wanted:
 		v.Detail += ", longer than promised"
-	case aside.unseen > 0: // the detail says so
+	case aside.unseen > 0, delayed > 0:
+		v.Verdict = harness.Inconclusive
 	case why != "":
 		v.Detail = why
 	default:
