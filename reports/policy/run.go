@@ -96,6 +96,10 @@ type Run struct {
 	Own int64 `json:"own_ms,omitempty"`
 	// Delay is the time that a busy machine lost during the outage. Missing the RTO by no more than this is inconclusive.
 	Delay int64 `json:"delay_ms,omitempty"`
+
+	// Within is the procedure's deadline, and ProcedureTook is how long it ran. Both are absent in runs of older versions.
+	Within        int64 `json:"within_ms,omitempty"`
+	ProcedureTook int64 `json:"procedure_ms,omitempty"`
 }
 
 // Loss is what a run lost, beside what the policy says it may lose at most.
@@ -142,7 +146,10 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		Point: point, Number: number, Seed: r.Seed, Started: r.Started, Drill: r.Drill, Directory: r.Directory,
 		Took: took.Milliseconds(), Verdict: r.Verdict, Unfit: slices.Clone(r.Unfit), Phases: map[Phase]int64{},
 		Recovered: r.Phases.Recovered, EtcdArgs: slices.Clone(r.EtcdArgs), Backups: backupsOf(r), Hosts: hostsOf(r),
-		Schedule: r.BackupSchedule, UserJob: r.UserJob, Delay: r.Delay,
+		Schedule: r.BackupSchedule, UserJob: r.UserJob, Delay: r.Delay, Within: r.Procedure.Within,
+	}
+	if ended, ok := r.Moments[string(harness.ProcedureEnded)]; ok {
+		run.ProcedureTook = ended - r.Moments[string(harness.ProcedureBegan)]
 	}
 	run.Removed = lists.Count(r.Backups, func(b reports.Backup) bool { return b.Removed > 0 })
 	for _, f := range r.Findings {

@@ -176,3 +176,12 @@ func TestHostsOfARun(t *testing.T) {
 		t.Errorf("the slowest are %v", run.Phases)
 	}
 }
+
+func TestNewRunHasTheDeadlineAndTheTimeTaken(t *testing.T) {
+	r := drilled()
+	r.Procedure.Within = 900
+	r.Moments = map[string]int64{string(harness.ProcedureBegan): 6000, string(harness.ProcedureEnded): 6100}
+	if got := nightly(t).NewRun(policy.Point{}, 1, r, 0); got.ProcedureTook != 100 || got.Within != 900 {
+		t.Errorf("got %d of %d ms, want 100 of 900", got.ProcedureTook, got.Within)
+	}
+}

@@ -76,6 +76,30 @@ func TestALongerDeadlineClosesNoPolicy(t *testing.T) {
 	}
 }
 
+func TestARepeatedPolicyMustMeetTheMissedDeadline(t *testing.T) {
+	failed := swept(3, false)
+	failed.Runs[0].Verdict = harness.Violated
+	failed.Runs[0].Failed = []string{"procedure-completed"}
+	failed.Runs[0].Within = 100
+	failed = failed.Assemble(failed.Runs)
+
+	for name, change := range map[string]func(*policy.Result){
+		"a larger RTO": func(r *policy.Result) { r.Policy.Targets.RTO *= 2 },
+		"a deadline":   func(r *policy.Result) { r.Sweep.Within = policy.Duration(time.Minute) },
+	} {
+		for took, closes := range map[int64]bool{0: false, 100: true, 101: false} {
+			held := swept(3, false)
+			change(&held)
+			for i, run := range held.Runs {
+				if run.Point == failed.Runs[0].Point {
+					held.Runs[i].ProcedureTook = took
+				}
+			}
+			wantClosed(t, fmt.Sprint(name, ", took ", took), closes, document.Document{Sweep: &failed}, document.Document{Sweep: &held})
+		}
+	}
+}
+
 func TestAReportHasTheRTOOfItsCheck(t *testing.T) {
 	stored, err := checks.Store(harness.Promise, checks.OutageWithinLimit{Limit: time.Minute})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -56,9 +57,29 @@ func relaxesSweep(earlier, later policy.Result, failed harness.Finding) bool {
 		return isRaised(earlier.Policy.Targets.RPO, later.Policy.Targets.RPO)
 	}
 
-	unfinished := slices.ContainsFunc(earlier.Runs, func(run policy.Run) bool { return slices.Contains(run.Failed, completionCheck) })
-	replacesDefault := earlier.Sweep.Within == 0 && later.Sweep.Within > 0 // a sweep does not store the default deadline
-	return unfinished && (replacesDefault || isRaised(earlier.Sweep.Within, later.Sweep.Within))
+	return mayAllowLonger(earlier, later) && slices.ContainsFunc(earlier.Runs, func(run policy.Run) bool {
+		return slices.Contains(run.Failed, completionCheck) && !metDeadlineOf(run, later)
+	})
+}
+
+// mayAllowLonger reports whether a later sweep's settings can give a procedure more time. See policy.Plan.Limit.
+func mayAllowLonger(earlier, later policy.Result) bool {
+	if earlier.Sweep.Within > 0 {
+		return isRaised(earlier.Sweep.Within, later.Sweep.Within)
+	}
+	return later.Sweep.Within > 0 || later.Policy.Targets.RTO > earlier.Policy.Targets.RTO
+}
+
+// metDeadlineOf reports whether a later sweep repeated a run, and was always seen to end within that run's deadline.
+func metDeadlineOf(earlier policy.Run, later policy.Result) bool {
+	repeats := lists.Filter(later.Runs, func(run policy.Run) bool {
+		if later.OwnData != nil { // each snapshot has another size
+			return run.Procedure == earlier.Procedure && run.Members == earlier.Members
+		}
+		return run.Point == earlier.Point
+	})
+	mayBeLate := func(run policy.Run) bool { return run.ProcedureTook == 0 || run.ProcedureTook > earlier.Within }
+	return len(repeats) > 0 && !slices.ContainsFunc(repeats, mayBeLate)
 }
 
 // relaxesRehearsal reports whether a later rehearsal had an easier limit, or another expectation, for a check that did not hold.
