@@ -51,6 +51,7 @@ func (a *app) adoptStarter(dir string, team batch.Job, documented *batch.Job) er
 	if err != nil {
 		return err
 	}
+	job.Options.RunbookName = filepath.Base(path) // the directory differs each time
 	if err := a.validate(job.Scenario, job.Options); err != nil {
 		return err
 	}

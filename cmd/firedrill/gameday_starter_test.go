@@ -16,6 +16,7 @@ func TestGameDayFallsBackOnTheStarterRunbook(t *testing.T) {
 		p.call("gameday --cluster systemd "+disaster, exitHeld, "recovered by the runbook "+strings.Fields(command)[0])
 		game := p.jobs[0].Options.GameDay
 		expectTexts(t, game.Book[0], command)
+		p.same("the runbook of the comparison", p.jobs[1].Options.RunbookName, strings.Fields(command)[0])
 		p.same("the runbooks on the team's workstation", len(game.Runbooks), "0")
 	}
 }

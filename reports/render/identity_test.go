@@ -76,6 +76,7 @@ func TestOnlyTheSameDrillClosesAFailure(t *testing.T) {
 			r.Rerun = `firedrill run member-lost --arg "it's" --runbook './our runbooks/replace.sh'`
 		}, true},
 		"another spelling": {func(r *reports.Report) { r.Cluster = "cluster/" }, true},
+		"no runbook name":  {func(r *reports.Report) { r.Inputs = &harness.Inputs{} }, true},
 		"a newer firedrill": {func(r *reports.Report) {
 			r.Inputs = &harness.Inputs{Runbook: "our runbooks/replace.sh"}
 			r.RTO = 30_000
@@ -275,4 +276,22 @@ func TestAnotherClusterClosesNoRehearsal(t *testing.T) {
 	wantClosed(t, "fewer members", false, failed, rehearsal(harness.Held, "3.5.21", 1))
 	wantClosed(t, "another etcd", false, failed, rehearsal(harness.Held, "3.7.3", 3))
 	wantClosed(t, "no host had started", true, rehearsal(harness.Violated, "", 3), rehearsal(harness.Held, "3.7.3", 3))
+}
+
+func TestAPlannedDrillNeedsNoTitle(t *testing.T) {
+	drills := []render.PlannedDrill{{Scenario: "s", Victims: "m1", Interrupt: "2", Complication: "c"}}
+	wantPhrases(t, render.Style{}.DrillsPlan(render.DrillsPlan{Drills: drills}), "s of m1, interrupted at 2 with c")
+}
+
+func TestRecordNamesEachFailureOfAPolicy(t *testing.T) {
+	for want, procedures := range map[string][]string{"data-lost": nil, "loss of members; data-lost for the runbook": {"etcd-snapshot-restore"}} {
+		sweep := swept(3, false)
+		sweep.Sweep.Runbook.File = "restore.sh"
+		sweep.Sweep.Procedures = procedures
+		var page strings.Builder
+		if err := render.RecordHTML(&page, render.Record{Exercises: []document.Document{{Sweep: &sweep}}}); err != nil {
+			t.Fatal(err)
+		}
+		wantPhrases(t, page.String(), "<dt>Failure simulated</dt><dd>"+want+"</dd>")
+	}
 }

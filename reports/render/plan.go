@@ -1,7 +1,6 @@
 package render
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -98,8 +97,26 @@ type PlannedDrill struct {
 	Complication string `json:"complication,omitempty"`
 	// Twice: if it holds, it runs a second time on the same hosts.
 	Twice bool `json:"twice,omitempty"`
-	// Title names the drill as its result will; "": Scenario.
+	// Title names the drill as its result will; "": the other fields name it.
 	Title string `json:"-"`
+}
+
+func (d PlannedDrill) title() string {
+	if d.Title != "" {
+		return d.Title
+	}
+
+	title := d.Scenario
+	if d.Victims != "" {
+		title += " of " + d.Victims
+	}
+	if d.Interrupt != "" {
+		title += ", interrupted at " + d.Interrupt
+	}
+	if d.Complication != "" {
+		title += " with " + d.Complication
+	}
+	return title
 }
 
 // planFold says how much of a plan gives way to its warnings. Each includes those before it.
@@ -177,7 +194,7 @@ func (s Style) isCompact(p DrillsPlan) bool {
 func (s Style) planDrills(b *strings.Builder, p DrillsPlan) {
 	t := sections.NumberTable("drills", "scenario", "members", "seed", "deadline")
 	for _, d := range p.Drills {
-		title := harness.Printable(cmp.Or(d.Title, d.Scenario))
+		title := harness.Printable(d.title())
 		deadline := sections.Limit(time.Duration(d.Within) * time.Millisecond)
 		if s.isCompact(p) {
 			planLine(b, "drill", fmt.Sprintf("%s, seed %d, deadline %s", title, d.Seed, deadline))

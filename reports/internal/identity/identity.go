@@ -73,7 +73,11 @@ func inputsOf(r reports.Report) harness.Inputs {
 	if r.Inputs == nil {
 		return parseInputs(r.Rerun)
 	}
-	return *r.Inputs
+	inputs := *r.Inputs
+	if inputs.Runbook == "" { // a Go caller may name it only in the command
+		inputs.Runbook = parseInputs(r.Rerun).Runbook
+	}
+	return inputs
 }
 
 func runbookOf(r reports.Report, inputs harness.Inputs) string {

@@ -367,17 +367,26 @@ func sweepScope(r policy.Result) string {
 		runbook.Section, runbook.Victim, runbook.Kubernetes)
 }
 
+// sweepFailure names what a sweep's procedures and its runbook recover from.
+func sweepFailure(s policy.Sweep) string {
+	const ofProcedures = "loss of members"
+	switch {
+	case s.Runbook.File == "":
+		return ofProcedures
+	case len(s.Procedures) == 0:
+		return disasterOf(s.Runbook)
+	}
+	return ofProcedures + "; " + disasterOf(s.Runbook) + " for the runbook"
+}
+
 func sweepExercise(r policy.Result) exercise {
 	const noTarget = "the policy has none"
 	e := exercise{
 		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
 		Kind: kindSweep, Sweep: &r, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
-		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: "loss of members",
+		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: sweepFailure(r.Sweep),
 		Backup: fetchedBackup{Name: "the newest of each drill, taken as the policy says", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
-	}
-	if runbook := r.Sweep.Runbook; runbook.File != "" {
-		e.Failure = disasterOf(runbook)
 	}
 	e.Scope = sweepScope(r)
 	for _, condition := range sweepConditions(r) {
