@@ -235,7 +235,7 @@ type Loss struct {
 	LostSpan    int64 `json:"lost_span_ms"`           // between the first and the last lost acknowledgement; 0 if at most one was lost
 	BackTo      int64 `json:"back_to_ms,omitempty"`   // how long before the first fault the oldest lost write was acknowledged; absent: after it, or none was lost
 	Cut         int64 `json:"cut_revision,omitempty"` // absent where history was never replaced
-	// Bound is what a snapshot policy explains at most of LostSpan; see
+	// Bound is the largest LostSpan expected from a snapshot policy; see
 	// check.LossWithinPolicy. Absent where none was judged.
 	Bound int64 `json:"bound_ms,omitempty"`
 }

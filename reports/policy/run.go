@@ -121,7 +121,7 @@ type Loss struct {
 	Verdict *harness.Verdict `json:"verdict,omitempty"`
 }
 
-// Exceeded reports whether more was lost than the policy can explain.
+// Exceeded reports whether more was lost than expected.
 func (l Loss) Exceeded() bool {
 	if l.Verdict != nil {
 		return *l.Verdict == harness.Violated

@@ -84,11 +84,11 @@ func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
 	events, failing, unjudged := goodRehearsal(), goodRehearsal(), goodRehearsal()
 	events.OnlyEvents, failing.Verdict, unjudged.Verdict = true, harness.Violated, harness.Inconclusive
 	for want, page := range map[string]string{
-		"Held .* Warning: the snapshot has nothing but":                rehearsalPage(t, events, nil),
-		"Violated .* restored, but it fails a check":                   rehearsalPage(t, failing, nil),
-		"Inconclusive .* could not show":                               rehearsalPage(t, unjudged, nil),
-		"No backup was restored .* snapshot-whole: .* Hint: unpack it": rehearsalPage(t, badRehearsal(), nil),
-		"Broke .* the bucket does not answer":                          rehearsalPage(t, reports.Rehearsal{}, errors.New("the bucket does not answer")),
+		"Held .* Warning: the snapshot has nothing but":                      rehearsalPage(t, events, nil),
+		"Violated .* restored, but it fails a check":                         rehearsalPage(t, failing, nil),
+		"Inconclusive .* could not show":                                     rehearsalPage(t, unjudged, nil),
+		"No restored cluster was seen .* snapshot-whole: .* Hint: unpack it": rehearsalPage(t, badRehearsal(), nil),
+		"Broke .* the bucket does not answer":                                rehearsalPage(t, reports.Rehearsal{}, errors.New("the bucket does not answer")),
 	} {
 		g.Expect(textBefore(page, "<h2>")).To(MatchRegexp(want))
 	}

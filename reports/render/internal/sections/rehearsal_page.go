@@ -50,7 +50,7 @@ func rehearsalSentence(r reports.Rehearsal) string {
 	case r.Phases.Recovered > 0:
 		return "The backup was restored, but it fails a check."
 	}
-	return "No backup was restored into a working cluster."
+	return "No restored cluster was seen to work."
 }
 
 // rehearsalFigures returns nothing unless the backup was restored, because only then is its age a recovery point.
