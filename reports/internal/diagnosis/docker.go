@@ -41,6 +41,22 @@ func restoredInContainer(dataDir string) string {
 	return fmt.Sprintf("Mount %s in the container that restores, so that its --data-dir is the host's %s.", mount, dataDir)
 }
 
+// bindMount captures the host's and the container's path of a literal -v.
+var bindMount = lazyregexp.New(`\s(?:-v|--volume)[ =]["']?(/[^\s:$]*):(/[^\s:"']*)`)
+
+// describeContainerPath names a path of a container, and its path on the host if the command mounts it from there.
+func describeContainerPath(command, dir string) string {
+	var deepest, onHost string
+	for _, mount := range bindMount.FindAllStringSubmatch(command, -1) {
+		target := path.Clean(mount[2])
+		if below, ok := strings.CutPrefix(dir+"/", target+"/"); ok && len(target) > len(deepest) {
+			deepest = target
+			onHost = " (the host's " + path.Join(mount[1], below) + ")"
+		}
+	}
+	return dir + " in a container" + onHost
+}
+
 // keptContainer returns the line that started a host's old container after the last change of etcd's files, or nil.
 func (d *drill) keptContainer(host string) *line {
 	edit := d.lineOf(d.effect(host, harness.ObjectConfiguration))

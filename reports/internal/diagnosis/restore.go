@@ -241,6 +241,9 @@ func walNotRestored(d *drill) *mistake {
 	return nil
 }
 
+// escapedLineBreak matches a line break in a value of etcd's log, which is JSON.
+var escapedLineBreak = lazyregexp.New(`\\[nr]`)
+
 func restoredElsewhere(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l := d.unusedRestore(host)
@@ -253,7 +256,7 @@ func restoredElsewhere(d *drill) *mistake {
 		}
 		data := "the restored data"
 		if _, dir := restoredPaths(l); dir != "" && byDocker(l) {
-			data = "the data restored to " + dir + " in a container"
+			data = "the data restored to " + describeContainerPath(l.Text, dir)
 		} else if dir != "" && dir != dataDir {
 			data = "the data restored to " + dir
 		}
@@ -263,6 +266,9 @@ func restoredElsewhere(d *drill) *mistake {
 		}
 		if byDocker(l) {
 			m.remedy = restoredInContainer(dataDir)
+		}
+		if _, dir := restoredPaths(l); escapedLineBreak.MatchString(dir) {
+			m.remedy = "The value of --data-dir contains a line break. Remove it where the runbook sets that value."
 		}
 		mover := lastOf(d.after(l), either(fills(dataDir), fillsInContainer(setting(d.Settings.Before, host, "data-dir"))))
 		switch {
