@@ -71,7 +71,7 @@ func TestAHeldDrillPrintsAtMost40Lines(t *testing.T) {
 				o.Progress(harness.Event{Kind: harness.EventKind(kind), Text: long + "\n" + long})
 			}
 			r.Findings = append(r.Findings, harness.Finding{Check: "revisions-unique", Kind: harness.Hazard, Verdict: harness.Violated, Detail: long})
-			r.Runbook.Notes = append(r.Runbook.Notes, harness.RunbookNote{Text: long})
+			r.Runbook.Notes = append(r.Runbook.Notes, harness.RunbookNote{Place: "r.sh:1", Text: long})
 		}
 		return r, nil
 	}

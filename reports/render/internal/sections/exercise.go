@@ -223,7 +223,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.RPO.Reached += "; the backup schedule can lose " + scheduleLoss(*s)
 	}
 
-	e.Notes = preparationNotes(r)
+	e.Notes = append(preparationNotes(r), drillNotes(r.Runbook)...)
 	if m := r.VersionMismatch; m != nil {
 		e.Notes = append(e.Notes, m.String())
 	}

@@ -56,7 +56,10 @@ func Reservations(result Result, r reports.Report) string {
 	if r.Complication != nil { // its sentence is about the complication alone
 		add(len(r.FailedChanges) > 0, words.Count(len(r.FailedChanges), "failed change"))
 	}
-	add(len(r.Runbook.Notes) > 0, words.Count(len(r.Runbook.Notes), "note")+" on the runbook")
+	ofDrill := drillNotes(r.Runbook)
+	ofRunbook := len(r.Runbook.Notes) - len(ofDrill)
+	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" on the drill: "+words.Clip(strings.Join(ofDrill, ". "), maxScreenLacks))
+	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" on the runbook")
 	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the page did not run as written")
 	add(r.ForeignKeys != nil, "the keys of other programs were not checked")
 	add(r.Schedule != nil && len(r.Schedule.Crashes) > 0, "etcd crashed")

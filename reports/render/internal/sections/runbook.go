@@ -22,6 +22,16 @@ func notesOf(r harness.RunbookRecord) (s Section) {
 	return s
 }
 
+// drillNotes returns the notes that belong to no line and no host. They say how the drill differed from the user's setup.
+func drillNotes(r harness.RunbookRecord) (texts []string) {
+	for _, n := range r.Notes {
+		if n.Place == "" && len(n.Hosts) == 0 {
+			texts = append(texts, strings.TrimSuffix(n.Text, "."))
+		}
+	}
+	return texts
+}
+
 // pageOf returns the parts of a page that did not run as they are written.
 func pageOf(r harness.RunbookRecord) []Section {
 	return []Section{
