@@ -19,6 +19,7 @@ func checkPlaceholders(s harness.Scenario, o runbook.Options) error {
 	if s.Backups.Every == 0 {
 		reasons[runbook.Backup] = "the scenario takes no backups"
 		reasons[runbook.BackupName] = reasons[runbook.Backup]
+		reasons[runbook.BackupDir] = reasons[runbook.Backup]
 	}
 	if s.Victims.Survivor == "" {
 		reasons[runbook.SurvivorAddress] = "the disaster strikes all hosts alike"

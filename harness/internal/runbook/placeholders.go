@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -17,19 +18,26 @@ import (
 const (
 	Backup          = "{backup}"
 	BackupName      = "{backup-name}"
+	BackupDir       = "{backup-dir}"
 	VictimAddress   = "{victim-address}"
 	VictimID        = "{victim-id}"
 	SurvivorAddress = "{survivor-address}"
 )
 
 var (
-	placeholders = []string{Backup, BackupName, VictimAddress, VictimID, SurvivorAddress}
+	placeholders = []string{Backup, BackupName, BackupDir, VictimAddress, VictimID, SurvivorAddress}
 	// placeholder also matches a misspelt one, a shell's ${backup} and Ansible's {{backup}}. The last two are left alone.
-	placeholder = lazyregexp.New(`[${]?\{(?:backup|backup[_.]name|(?:backup-|victim[-_.]|survivor[-_.])[\w-]+)\}`)
+	placeholder = lazyregexp.New(`[${]?\{(?:backup|backup[_.](?:name|dir)|(?:backup-|victim[-_.]|survivor[-_.])[\w-]+)\}`)
 )
 
 // Values has the value of each placeholder.
 type Values map[string]string
+
+// ValuesOfBackup returns the placeholders of a backup with this path or URL.
+func ValuesOfBackup(backup string) Values {
+	dir, name := path.Split(backup) // path.Dir would shorten the slashes of s3://
+	return Values{Backup: backup, BackupName: name, BackupDir: cmp.Or(strings.TrimSuffix(dir, "/"), "/")}
+}
 
 // Fill replaces the placeholders in a text.
 func (v Values) Fill(text string) string {

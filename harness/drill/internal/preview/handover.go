@@ -15,7 +15,7 @@ func (r *review) checkBackupHandover() {
 		return
 	}
 	r.warn(reports.PlanWarning{
-		Kind: "backup", Problem: "all members must restore the same file, but only the first host of --on gets",
+		Kind: "backup", Problem: "all members must restore the same file, but only one host of --on has",
 		Hint: "unless your backup job copies it to every host, add that step: for example, a script for the workstation that runs scp, and then your runbook by ssh",
 	}, runbook.Backup, "--"+option)
 }

@@ -227,7 +227,7 @@ func TestDryRunWarnsIfNothingCopiesTheBackupToEachHost(t *testing.T) {
 	must(t, os.WriteFile("nodes/cluster.yaml", []byte("backup-job: {script: /etc/save, files: [/srv/b]}\n"), 0o600))
 	must(t, os.WriteFile("nodes/m1/etc/save", []byte("#!/bin/sh\n"), 0o700))
 
-	const warning = "only the first host of --on gets"
+	const warning = "only one host of --on has"
 	for _, c := range []struct{ file, on, want string }{
 		{"book/local.sh", "each", warning},
 		{"book/local.sh", "m2", "!" + warning},

@@ -22,8 +22,7 @@ import (
 
 // placeholderValues returns the values of a runbook's placeholders, once the hosts are ready for the recovery.
 func placeholderValues(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) runbook.Values {
-	backup := backupFor(s, cluster, rb).Path
-	values := runbook.Values{runbook.Backup: backup, runbook.BackupName: path.Base(backup)}
+	values := runbook.ValuesOfBackup(backupFor(s, cluster, rb).Path)
 	ev := s.Recorder.Evidence()
 	if ev.Victims == nil {
 		return values
@@ -127,6 +126,9 @@ func (r *runner) handOverBackup(ctx context.Context) {
 
 	recorder := r.procedure.Recorder
 	host := r.runbook.StartHosts[0]
+	if slices.Contains(r.runbook.StartHosts, file.Host) {
+		host = file.Host
+	}
 	machine := cmp.Or(host, "the workstation")
 	switch copied, err := r.copyBackup(ctx, file, host); {
 	case err != nil && !withholdsBackup(recorder.Evidence().Complication, host):
@@ -136,9 +138,23 @@ func (r *runner) handOverBackup(ctx context.Context) {
 	case copied:
 		recorder.AddNote("", "", fmt.Sprintf("The drill copied %s from %s to %s. If the runbook reads it there, someone must copy it in a real recovery.", file.Path, file.Host, machine))
 	}
-	if len(r.runbook.StartHosts) > 1 {
-		recorder.AddNote("", "", fmt.Sprintf("The drill provides %s only on %s. The runbook must copy it to the other hosts.", runbook.Backup, machine))
+
+	lacking := slices.DeleteFunc(slices.Clone(r.runbook.StartHosts), func(other string) bool {
+		return other == host || r.mayHaveFile(ctx, other, file.Path)
+	})
+	if len(lacking) > 0 && r.runbook.IsLocal() {
+		recorder.AddNote("", "", fmt.Sprintf("The drill did not copy %s to %s, because that is a step of the recovery.", runbook.Backup, words.And(lacking)))
 	}
+}
+
+// mayHaveFile reports false only if a host is seen to lack a file.
+func (r *runner) mayHaveFile(ctx context.Context, host, name string) bool {
+	h, err := r.workstation.machine(ctx, host)
+	if err != nil {
+		return true
+	}
+	code, err := h.Exec(ctx, []string{"test", "-e", name}, harness.Streams{})
+	return err != nil || code == 0
 }
 
 // withholdsBackup reports whether a complication is meant to leave a host without the backup.

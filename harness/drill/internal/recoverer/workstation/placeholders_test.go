@@ -42,3 +42,11 @@ func TestOnlyOurPlaceholdersAreFilledIn(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestABackupIsSplitIntoItsDirectoryAndName(t *testing.T) {
+	for backup, want := range map[string]string{"/b/run-1/a.db": "/b/run-1 a.db", "s3://b/a.db": "s3://b a.db", "/a.db": "/ a.db"} {
+		if got := runbook.ValuesOfBackup(backup).Fill("{backup-dir} {backup-name}"); got != want {
+			t.Errorf("%s: got %q, want %q", backup, got, want)
+		}
+	}
+}
