@@ -124,9 +124,6 @@ func (l Lack) remedy() string {
 	case harness.LacksObject:
 		return "If your cluster has it, " + skip + "."
 	case harness.LacksImage:
-		if strings.Contains(l.Name, "@") {
-			return "The hosts' Docker cannot load an image with a digest. Remove @sha256:… for the drill."
-		}
 		if strings.Contains(l.Name, "etcd:") {
 			return "The hosts cannot pull, and the drill's etcd stands in only for an image of its own minor version. Pull the image before the drill."
 		}

@@ -1,7 +1,6 @@
 package scenarios_test
 
 import (
-	"path/filepath"
 	"slices"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -43,7 +41,7 @@ func composeCases() []drillCase {
 	patroni := realDrill{name: "patroni", scenario: "data-lost", cluster: "compose-patroni", runbook: "restore.sh", flags: onDB1}
 	ownImage := realDrill{name: "own-image", scenario: "data-lost", cluster: composeProjects + "own-image", runbook: "restore.sh", flags: onH1}
 	newerTool := realDrill{name: "newer-tool", scenario: "data-lost", cluster: stack, runbook: "../newer-tool.sh", flags: onStack}
-	return append(append(cases, replacementCases()...),
+	return append(slices.Concat(cases, replacementCases(), departureCases()),
 		patroni.asCase().expecting(func(report reports.Report) {
 			expectHeld(report)
 			expectFinding(report, "applications-work", harness.Held, "")
@@ -71,11 +69,33 @@ func replacementCases() []drillCase {
 	empty := join.asCase()
 	empty.name = "empty-machine"
 	empty.run = func(ctx SpecContext, _ place) reports.Report {
-		dir := filepath.Join(GinkgoT().TempDir(), "cluster")
-		Expect(drill.WriteCluster(dir, "docker")).To(Succeed())
-		args := join.arguments()
-		args[slices.Index(args, "--cluster")+1] = copyWith(dir, "-- cluster.yaml --\nreplacement: empty\n")
-		return drillAsUser(ctx, args...)
+		return join.runOnCopyOfBuiltin(ctx, "-- cluster.yaml --\nreplacement: empty\n")
 	}
 	return []drillCase{prepared, empty}
+}
+
+// departureCases have projects that a drill cannot run exactly as they are deployed, so the result must name the difference.
+func departureCases() []drillCase {
+	const flags = "--rate 40 --on h1"
+	serverOnly := realDrill{name: "server-only", scenario: "data-lost", cluster: composeProjects + "server-only", runbook: "../beside-app/restore.sh", flags: flags}
+	losesMetrics := realDrill{name: "loses-metrics", scenario: "data-lost", cluster: composeProjects + "host-network", runbook: "loses-metrics.sh", flags: flags}
+	return []drillCase{
+		serverOnly.asCase().expecting(func(report reports.Report) {
+			expectHeld(report)
+			expectRunbookNote(report, "it has no etcdctl")
+			ev := evidenceOf(GinkgoT(), report)
+			Expect(ev.RanOtherEtcd()).To(BeTrue())
+			Expect(ev.Site[0].ClientURL).To(Equal("http://etcd:2379"))
+		}),
+		losesMetrics.asCase().expecting(func(report reports.Report) {
+			expectFinding(report, "as-safe-as-before", harness.Violated, "port 2381")
+			expectRunbookNote(report, "does not start the service dashboard")
+			expectRunbookNote(report, "skips the remaining steps of docker-start")
+		}),
+	}
+}
+
+func expectRunbookNote(report reports.Report, part string) {
+	GinkgoHelper()
+	Expect(report.Runbook.Notes).To(ContainElement(HaveField("Text", ContainSubstring(part))))
 }

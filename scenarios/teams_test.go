@@ -1,11 +1,15 @@
 package scenarios_test
 
 import (
+	"path/filepath"
+	"slices"
+
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -32,6 +36,7 @@ func teamRunbookCases() []drillCase {
 	)
 
 	cases = append(cases,
+		forgottenCopyCase(),
 		onTeamStack("wrapper with a mistake", "calls-installed.sh", "--on app-1 --env TARGET=/state/other").asCase().expecting(violatedAt(installed, 9)),
 		onPlainNode("script behind ssh", "by-ssh.sh", "--arg {backup}", "").asCase().expecting(func(report reports.Report) {
 			expectVerdict(report, harness.Violated)
@@ -52,6 +57,35 @@ func teamRunbookCases() []drillCase {
 		cases[i].kind = "team"
 	}
 	return cases
+}
+
+// forgottenCopyCase has a backup job on one host, and a runbook that needs its file on each.
+func forgottenCopyCase() drillCase {
+	const job = `-- cluster.yaml --
+backup-job: {script: /opt/save.sh, files: [/srv/saved]}
+-- m2/opt/save.sh --
+#!/bin/sh
+mkdir -p /srv/saved && etcdctl snapshot save "/srv/saved/$(date +%s%N).db"
+`
+	d := realDrill{
+		name: "forgotten copy", scenario: "data-lost", cluster: "systemd", runbook: "../../../scenarios/testdata/teams/forgets-the-copy.sh",
+		flags: "--rate 40 --on each --arg {backup}",
+	}
+	c := d.asCase().expecting(func(report reports.Report) {
+		expectFinding(report, "procedure-completed", harness.Violated, "")
+		expectRunbookNote(report, "did not copy {backup} to m1 and m3")
+	})
+	c.run = func(ctx SpecContext, _ place) reports.Report { return d.runOnCopyOfBuiltin(ctx, job) }
+	return c
+}
+
+// runOnCopyOfBuiltin runs the drill on the files of its built-in cluster, to which it appends those of an archive.
+func (c realDrill) runOnCopyOfBuiltin(ctx SpecContext, archive string) reports.Report {
+	dir := filepath.Join(GinkgoT().TempDir(), "cluster")
+	Expect(drill.WriteCluster(dir, c.cluster)).To(Succeed())
+	args := c.arguments()
+	args[slices.Index(args, "--cluster")+1] = copyWith(dir, archive)
+	return drillAsUser(ctx, args...)
 }
 
 func onPlainNode(name, runbook, flags, added string) realDrill {

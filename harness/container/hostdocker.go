@@ -50,7 +50,8 @@ func (k *realRack) fillDocker(ctx context.Context, h realhost.Host, m layout.Mem
 func (k *realRack) giveImages(ctx context.Context, h realhost.Host, m layout.Member) error {
 	d := k.cluster.Dockerd
 	var missing []string
-	for _, name := range loadable(slices.Concat(d.EtcdImages, d.Images)) {
+	names := slices.Concat(d.EtcdImages, d.Images)
+	for _, name := range names {
 		archive, err := k.imageFor(ctx, m, name)
 		if err == nil {
 			err = errors.Join(loadImages(ctx, h, archive), archive.Close())
@@ -67,18 +68,21 @@ func (k *realRack) giveImages(ctx context.Context, h realhost.Host, m layout.Mem
 			return err
 		}
 	}
-	return k.giveStandIns(ctx, h, m, missing)
+	if err := k.giveStandIns(ctx, h, m, missing); err != nil {
+		return err
+	}
+	return restoreDigests(ctx, h, names)
 }
 
-// imageFor is SaveImage that also knows the images that a host's Compose project builds.
+// imageFor returns an archive of an image for a host's Docker. It also knows the images that the host's Compose project builds.
 func (k *realRack) imageFor(ctx context.Context, m layout.Member, name string) (io.ReadCloser, error) {
 	if k.cluster.IsBuiltinImage(name) {
 		return nil, realhost.ErrNoImage
 	}
 	if ref := m.BuiltImages[name]; ref != "" {
-		return k.runtime.saveImageAs(ctx, ref, name)
+		return k.runtime.saveImageAs(ctx, ref, loadableName(name))
 	}
-	return k.SaveImage(ctx, name)
+	return k.runtime.saveImage(ctx, k.cluster.ImageDirs, name, loadableName(name))
 }
 
 // giveStandIns loads the drill's etcd under the names of etcd's images, except for the tags of another minor version.
@@ -93,9 +97,9 @@ func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.M
 	var images []podimage.Image
 	for _, name := range names {
 		if k.cluster.CanStandIn(name, version, isChosen) {
-			images = append(images, podimage.OfEtcdInDocker(name))
+			images = append(images, podimage.OfEtcdInDocker(name, loadableName(name)))
 		} else if m.Container != nil && name == m.Image {
-			return hint.Add(fmt.Errorf("your engine lacks the image %s, and etcd %s cannot stand in for another minor version", name, version),
+			return hint.Add(fmt.Errorf("your engine lacks the image %s, and etcd %s cannot stand in for another or an unknown minor version", name, version),
 				"pull the image, or pass --etcd-version nodes (or the full version, if the tag lacks it); "+
 					"to test another version on purpose, pass --etcd-version %s", version)
 		}
@@ -108,11 +112,6 @@ func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.M
 		return err
 	}
 	return loadImages(ctx, h, bytes.NewReader(archive))
-}
-
-// loadable returns the names without a digest, because only a registry can give an image one.
-func loadable(images []string) []string {
-	return slices.DeleteFunc(slices.Clone(images), func(name string) bool { return strings.Contains(name, "@") })
 }
 
 // loadImages waits for dockerd through its socket.

@@ -68,3 +68,15 @@ func TestTheHostsTakeOnlyProgramsThatTheyCanRun(t *testing.T) {
 		}
 	}
 }
+
+func TestADigestIsLoadedAsATag(t *testing.T) {
+	for image, want := range map[string]string{
+		"mirror:5000/etcd:v3":           "mirror:5000/etcd:v3",
+		"mirror:5000/etcd:v3@sha256:ab": "mirror:5000/etcd:firedrill-digest-ab",
+		"etcd@sha256:ab":                "etcd:firedrill-digest-ab",
+	} {
+		if got := loadableName(image); got != want {
+			t.Errorf("%s: got %s, want %s", image, got, want)
+		}
+	}
+}

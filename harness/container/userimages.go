@@ -50,23 +50,23 @@ func (r *Runtime) buildImageDir(ctx context.Context, dir string) (string, error)
 
 // SaveImage implements realhost.Rack.
 func (k *realRack) SaveImage(ctx context.Context, name string) (io.ReadCloser, error) {
-	archive, err := k.runtime.saveImage(ctx, k.cluster.ImageDirs, name)
+	archive, err := k.runtime.saveImage(ctx, k.cluster.ImageDirs, name, name)
 	if err != nil {
 		return nil, fmt.Errorf("take the image %s: %w", name, err)
 	}
 	return archive, nil
 }
 
-func (r *Runtime) saveImage(ctx context.Context, dirs layout.ImageDirs, name string) (io.ReadCloser, error) {
+func (r *Runtime) saveImage(ctx context.Context, dirs layout.ImageDirs, name, savedAs string) (io.ReadCloser, error) {
 	dir := dirs.Of(name)
 	if dir == "" {
-		return r.saveImageAs(ctx, name, name)
+		return r.saveImageAs(ctx, name, savedAs)
 	}
 	ref, err := r.buildImageDir(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	return r.saveImageAs(ctx, ref, name)
+	return r.saveImageAs(ctx, ref, savedAs)
 }
 
 // saveImageAs returns an archive in which an image of the engine has this name.

@@ -119,7 +119,6 @@ func TestErrorsOfContainersNameFileAndLine(t *testing.T) {
 		"compose.yaml:2: c/n1/srv/My.App/data/run.sh is missing":           compose(soundService, "entrypoint: /d/run.sh"),
 		"compose.yaml:8: c/n1/srv/My.App/e is missing":                     compose(soundService, "env_file: e"),
 		"compose.yaml:4: the variable TAG is required":                     compose("image: etcd:${TAG:?}"),
-		"compose.yaml:4: the image has a digest":                           compose(strings.Replace(soundService, ":v3.6.5", "@sha256:ab", 1)),
 		"compose.yaml:5: the volume v is not declared":                     compose("image: etcd", "volumes: [v:/d]"),
 		"compose.yaml:5: the services extend each other":                   compose("image: etcd", "extends: kv"),
 		"compose.yaml:8: a drill's Docker cannot follow cpus":              compose(soundService, "deploy: {resources: {limits: {cpus: 1}}}"),

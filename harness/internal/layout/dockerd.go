@@ -125,10 +125,13 @@ var minorTag = lazyregexp.New(`:v?(3\.\d+)[^/]*$`)
 // version. If the user has chosen the version by a flag, it also replaces the version of the nodes.
 func (c *Cluster) CanStandIn(image, version string, isChosen bool) bool {
 	tag := minorTag.FindStringSubmatch(image)
+	isOfMember := slices.ContainsFunc(c.Members, func(m Member) bool { return m.Image == image })
+	if tag == nil && strings.Contains(image, "@") { // the digest pins a version that only the user can tell
+		return isOfMember && (isChosen || harness.MinorOf(c.EtcdVersion) == harness.MinorOf(version))
+	}
 	if tag == nil || harness.MinorOf(tag[1]) == harness.MinorOf(version) {
 		return true
 	}
-	isOfMember := slices.ContainsFunc(c.Members, func(m Member) bool { return m.Image == image })
 	isOfNodes := isOfMember || harness.MinorOf(tag[1]) == harness.MinorOf(c.EtcdVersion)
 	return isChosen && isOfNodes
 }

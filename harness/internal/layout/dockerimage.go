@@ -99,7 +99,7 @@ func (d *inDocker) readImage() error {
 	if image.Unportable != "" {
 		n.cluster.warn(Warning{
 			Problem: "the drill's etcd replaces the server in the image", Subject: d.Image + " (" + image.Unportable + ")", Place: n.start, Departs: true,
-			Hint: "--etcd-version nodes chooses the official release of the same version",
+			Hint: "--etcd-version " + cmp.Or(image.EtcdVersion, "VERSION") + " chooses the official release of the same version",
 		})
 	}
 	d.useImage(image)

@@ -137,12 +137,16 @@ func TestARefusalNamesEachObstacleOfAProject(t *testing.T) {
 }
 
 func TestAStandInHasTheMinorVersionOfItsTag(t *testing.T) {
-	cluster := Cluster{EtcdVersion: "3.5.21"}
+	cluster := Cluster{EtcdVersion: "3.5.21", Members: []Member{{Image: "etcd@sha256:aa"}}}
 	for _, c := range []struct {
 		image          string
 		isChosen, want bool
 	}{
 		{"etcd", false, true},
+		{"etcd:v3.7.0@sha256:bb", false, true},
+		{"etcd@sha256:aa", false, false},
+		{"etcd@sha256:aa", true, true},
+		{"etcd@sha256:bb", true, false},
 		{"etcd:v3.7.0", false, true},
 		{"etcd:3.6", false, false},
 		{"etcd:v3.5.21", false, false},
@@ -227,7 +231,7 @@ func TestSkippedStepsOfDockerStartAreNamed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := fmt.Sprint(cluster.DockerWarnings); strings.Contains(got, "skips every other step") != c.want {
+		if got := fmt.Sprint(cluster.DockerWarnings); strings.Contains(got, "skips the remaining steps") != c.want {
 			t.Errorf("%s with the image %s: got %s, want a warning of skipped steps: %t", c.start, c.image, got, c.want)
 		}
 	}

@@ -17,10 +17,6 @@ func (d *inDocker) checkKeys() error {
 		err := fmt.Errorf("%s: a drill's Docker cannot follow %s, because its hosts limit no CPUs and reach no other servers", d.placeOf(word), word)
 		obstacles = append(obstacles, hint.Add(err, "remove %s from the copy", word))
 	}
-	if strings.Contains(d.Image, "@") {
-		err := fmt.Errorf("%s: the image has a digest, which the hosts' Docker can only get from a registry", d.placeOf(d.Image))
-		obstacles = append(obstacles, hint.Add(err, "remove @sha256:… from the copy and from the runbook"))
-	}
 	return errors.Join(obstacles...)
 }
 

@@ -76,7 +76,7 @@ func (n *node) warnOfPartialStart() {
 		return
 	}
 	n.cluster.warn(Warning{
-		Problem: "because a service cannot start, the drill runs only Compose's `up` for the other services, and skips every other step of",
+		Problem: "because a service cannot start, the drill runs only Compose's `up` for the other services, and skips the remaining steps of",
 		Subject: "docker-start", Place: n.start, Departs: true,
 		Hint: "docker-start runs as written once all its services can start",
 	})
@@ -110,9 +110,6 @@ func (d *inDocker) servicesLeftOut() map[string]string {
 func (n *node) whyCannotRun(c dockerconfig.Container) string {
 	if len(c.Unavailable) > 0 {
 		return "the hosts do not support its " + strings.Join(c.Unavailable, " and ")
-	}
-	if strings.Contains(c.Image, "@") {
-		return "its image has a digest"
 	}
 	_, err := n.findImage(c)
 	version := n.imageVersion()

@@ -35,7 +35,7 @@ func (c *Cluster) takeImageDirs(given settings, files []File) ([]File, error) {
 	c.ImageDirs = ImageDirs{}
 	var errs []error
 	for _, image := range slices.Sorted(maps.Keys(given.Images)) {
-		dir := path.Clean(given.Images[image])
+		dir := strings.TrimSuffix(path.Clean(given.Images[image]), "/Dockerfile")
 		hasDockerfile := slices.ContainsFunc(files, func(f File) bool { return f.From == dir+"/Dockerfile" })
 		if !hasDockerfile || !strings.HasPrefix(dir, imagesDir+"/") {
 			place := c.place(given.file, lineIn(&given.top, "images", given.Images[image]))

@@ -24,3 +24,9 @@ func TestImageNeedsADockerfileBelowImages(t *testing.T) {
 		NewWithT(t).Expect(err).To(MatchError(HavePrefix(`c/cluster.yaml:3: "` + dir + `" is not a directory below images/ with a Dockerfile`)))
 	}
 }
+
+func TestImageMayNameItsDockerfile(t *testing.T) {
+	c, err := loadWithJob(t, "images: {tools: images/old/Dockerfile}"+imageFiles)
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	NewWithT(t).Expect(c.ImageDirs.Of("tools")).To(Equal("c/images/old"))
+}

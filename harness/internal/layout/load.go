@@ -113,6 +113,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	obstacles.Add(mistakes...)
 	files, err = c.takeImageDirs(given, files)
 	obstacles.Add(err)
+	obstacles.ofSettings = len(obstacles.List)
 	c.SettingsFile = given.file.From
 	c.SSHUser, c.SSHPort, c.Backup, c.EtcdVersion = given.SSHUser, given.port(), given.Backup, strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)

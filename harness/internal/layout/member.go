@@ -146,6 +146,23 @@ func (n *node) isNamed(name string) bool {
 	return name == n.Hostname || slices.Contains(n.Aliases, name)
 }
 
+// howToNest advises on all misplaced keys at once, because moving only the certificate would leave clients unauthenticated.
+func howToNest(misplaced map[string]string) string {
+	bySection := map[string][]string{}
+	for _, key := range slices.Sorted(maps.Keys(misplaced)) {
+		section, name, _ := strings.Cut(misplaced[key], ".")
+		if name != key {
+			key += " (as " + name + ")"
+		}
+		bySection[section] = append(bySection[section], key)
+	}
+	var steps []string
+	for _, section := range slices.Sorted(maps.Keys(bySection)) {
+		steps = append(steps, "put "+strings.Join(bySection[section], ", ")+" under the key "+section)
+	}
+	return strings.Join(steps, "; ")
+}
+
 // readCertificates finds the paths of etcd's certificates, and of its clients'.
 func (n *node) readCertificates(given settings) error {
 	file := func(name string) string { return n.onHost(n.config.Path(name)) }
@@ -157,7 +174,7 @@ func (n *node) readCertificates(given settings) error {
 		for _, key := range []string{"cert-file", "key-file"} {
 			if n.config.Misplaced()[key] != "" {
 				err := fmt.Errorf("%s: clients use %s, but etcd ignores %s at the top level of its configuration file", n.placeOf(key), n.ClientURL, key)
-				return hint.Add(err, "put cert-file and key-file under the key client-transport-security")
+				return hint.Add(err, "%s", howToNest(n.config.Misplaced()))
 			}
 		}
 		return n.errorf("advertise-client-urls", "clients use %s, but etcd lacks cert-file or key-file", n.ClientURL)

@@ -12,7 +12,8 @@ type Obstacles struct {
 	// Cluster serves only a dry run. It is nil if the files do not tell how a member's etcd is started.
 	Cluster *Cluster
 
-	hostnames []string // of the nodes, whose equal obstacles are listed once
+	hostnames  []string // of the nodes, whose equal obstacles are listed once
+	ofSettings int      // how many obstacles, at the start of List, are mistakes in cluster.yaml
 }
 
 // Add adds the errors that are new. It splits those of errors.Join, and skips nil.
@@ -52,6 +53,9 @@ func (o *Obstacles) Error() string {
 	}
 	if more := len(o.List) - maxListed; more > 0 {
 		fmt.Fprintf(&text, "\n- and %d more", more)
+	}
+	if o.ofSettings > 0 && o.ofSettings < len(o.List) {
+		text.WriteString("\nCorrect " + settingsFile + " first: its wrong keys were ignored, which may cause other obstacles.")
 	}
 	return text.String()
 }

@@ -25,6 +25,7 @@ hosts:
 		want = append(want, MatchError(ContainSubstring(part)))
 	}
 	g.Expect(found.List).To(HaveExactElements(want...))
+	g.Expect(err).To(MatchError(ContainSubstring("Correct cluster.yaml first")))
 	g.Expect(found.Cluster).To(HaveField("SSHPort", BeEquivalentTo(22)))
 	g.Expect(found.Cluster.Members[0].Aliases).To(ContainElement("db"))
 }
@@ -44,4 +45,15 @@ func TestAnObstacleOfSeveralNodesIsListedOnce(t *testing.T) {
 	if len(o.List) != 3 || o.List[0].Error() != want {
 		t.Errorf("got %v, want three obstacles, the first of them %q", o, want)
 	}
+}
+
+func TestTheHintNamesEveryMisplacedKey(t *testing.T) {
+	_, err := loadWith(t, nil, unit("ExecStart=etcd --config-file /etc/kv.yml")+`-- n1/etc/kv.yml --
+advertise-client-urls: https://n1:2379
+cert-file: /etc/kv/a.crt
+client-cert-auth: true
+peer-key-file: /etc/kv/b.key
+`)
+	const want = "put cert-file, client-cert-auth under the key client-transport-security; put peer-key-file (as key-file) under the key peer-"
+	NewWithT(t).Expect(err).To(MatchError(ContainSubstring(want)))
 }

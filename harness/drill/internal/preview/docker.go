@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -112,8 +111,6 @@ func (r *review) checkStartImages(ctx context.Context) {
 
 func (r *review) checkDockerImage(ctx context.Context, name, place string) {
 	switch {
-	case strings.Contains(name, "@sha256:") && !strings.Contains(name, shellscan.Unknown):
-		r.warn(reports.PlanWarning{Kind: "image", Problem: "the hosts' Docker cannot load an image with a digest:", Hint: "remove @sha256:… for the drill"}, name, place)
 	case r.etcd.Version != "" && r.getsStandIn(ctx, name) && !r.cluster.CanStandIn(name, r.etcd.Version, r.images.EtcdIsChosen):
 		w := reports.PlanWarning{Kind: "image", Problem: "etcd " + r.etcd.Version + " cannot stand in for the missing image"}
 		w.Hint = "pull the image; if your nodes run it, you can pass its full version to --etcd-version instead"

@@ -69,10 +69,12 @@ func OfEtcd(name string) Image {
 
 const etcdPath = "usr/local/bin/etcd"
 
-// OfEtcdInDocker is OfEtcd with an etcd that reports its start to the agent. `docker load` needs a tag.
-func OfEtcdInDocker(name string) Image {
+// OfEtcdInDocker is OfEtcd with an etcd that reports its start to the agent. It is loaded under the name loadedAs, with
+// a default tag, because `docker load` needs one.
+func OfEtcdInDocker(name, loadedAs string) Image {
 	i := OfEtcd(name)
-	if !strings.Contains(path.Base(name), ":") {
+	i.name = loadedAs
+	if !strings.Contains(path.Base(loadedAs), ":") {
 		i.name += ":latest"
 	}
 	i.hasShim = true
