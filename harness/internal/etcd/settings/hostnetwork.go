@@ -2,7 +2,6 @@ package settings
 
 import (
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 )
@@ -36,30 +35,34 @@ func listenedPorts(s set) map[string]reach {
 	ports := map[string]reach{}
 	for _, name := range []string{"listen-client-urls", "listen-client-http-urls", "listen-metrics-urls"} {
 		for _, text := range list(s.value(name)) {
-			u, err := url.Parse(text)
-			if err != nil || !strings.HasPrefix(u.Scheme, "http") {
+			if !strings.HasPrefix(text, "http") {
 				continue
 			}
 			r := fromOneNetwork
 			if Loopback(text) {
 				r = fromHost
 			}
-			ports[u.Port()] = max(ports[u.Port()], r)
+			port := portOfURL(text)
+			ports[port] = max(ports[port], r)
 		}
 	}
 	return ports
+}
+
+// portOfURL returns the port of a URL that etcd accepts. Such a URL always ends with its port.
+func portOfURL(url string) string {
+	return strings.TrimSuffix(url[strings.LastIndex(url, ":")+1:], "/")
 }
 
 // IsUnpublished reports whether a host's etcd runs in a container that other hosts cannot reach at the port of a URL.
 func IsUnpublished(supervision []string, clientURL string) bool {
 	s := parse(supervision)
 	network := s.value(containerNetwork)
-	u, err := url.Parse(clientURL)
-	if err != nil || network == "" || network == "host" {
+	if network == "" || network == "host" {
 		return false
 	}
 	for mapping, r := range reachOf(strings.Fields(s.value(containerPorts))) {
-		if r > fromHost && strings.HasPrefix(mapping, u.Port()+":") {
+		if r > fromHost && strings.HasPrefix(mapping, portOfURL(clientURL)+":") {
 			return false
 		}
 	}
