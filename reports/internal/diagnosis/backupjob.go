@@ -71,10 +71,30 @@ func jobLeavesNoBackup(d *drill) *mistake {
 	if f.Output != "" {
 		text += " It printed" + endingWith(f.Output)
 	}
+	if hosts := d.hostsWhereJobSkipped(); len(hosts) > 1 {
+		return &mistake{
+			text + " It exited with status 0 on each of " + words.And(hosts) + ".",
+			"If only one host should take the backup, such as the leader, check the condition that chooses it. Let the job check its result.", lineOfJob(f),
+		}
+	}
 	return &mistake{
 		text,
 		"Correct the line, or add the files that it needs to the cluster's directory. Let the job check its result, and fail without one.", lineOfJob(f),
 	}
+}
+
+// hostsWhereJobSkipped returns the hosts of the job if it succeeded on all of them without leaving a file, or else nil.
+func (d *drill) hostsWhereJobSkipped() (hosts []string) {
+	if d.BackupJob == nil || !strings.Contains(d.jobFailure().Problem, "no new file") {
+		return nil
+	}
+	for _, run := range d.BackupJob.Runs {
+		if run.ExitCode != 0 {
+			return nil
+		}
+		hosts = append(hosts, run.Host)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(hosts)))
 }
 
 // endingWith returns the end of a sentence that may quote a message.

@@ -127,7 +127,7 @@ func (j *Job) keep(ctx context.Context, a attempt, run int) (taken []harness.Bac
 		}
 		j.site.Recorder.SayRoutine(harness.BackupEvent, f.host, "backup %s: revision %d, %d bytes", f.path, one.Revision, f.content.size)
 		if unpacked.Bytes%pageMultiple == 0 {
-			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. A copy from a running member can be torn, and a restore needs --skip-hash-check.")
+			j.site.Recorder.AddNote(f.host, "", "The backup job copies a database without a checksum. A copy from a running member can be torn, and `snapshot restore` takes it only with --skip-hash-check.")
 		}
 		taken = append(taken, one)
 	}

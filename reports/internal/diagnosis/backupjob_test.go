@@ -1,0 +1,21 @@
+package diagnosis
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func TestAJobThatSkipsEveryHostNamesThemAll(t *testing.T) {
+	for status, want := range []bool{true, false} {
+		job := &harness.BackupJobRecord{
+			Failure: &harness.JobFailure{Host: "m1", Problem: "exited with status 0, and left no new file in /b"},
+			Runs:    []harness.JobRun{{Host: "m1"}, {Host: "m2", ExitCode: status}},
+		}
+		got := jobLeavesNoBackup(&drill{Evidence: &harness.Evidence{BackupJob: job}}).text
+		if strings.Contains(got, "on each of m1 and m2") != want {
+			t.Errorf("with status %d on m2: got %q, want both hosts named: %t", status, got, want)
+		}
+	}
+}
