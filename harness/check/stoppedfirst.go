@@ -29,7 +29,11 @@ func (StoppedBeforeRestore) Judge(ev *harness.Evidence) harness.Result {
 
 	var running, unstopped, unknown, stopped []string
 	for _, host := range ev.Hosts {
-		switch r, ok := replacementOn(ev, host); {
+		r, ok := replacementOn(ev, host)
+		if !ok {
+			r, ok = overtakenReplacementOn(ev, host)
+		}
+		switch {
 		case !ok:
 			// The data of this host were not replaced.
 		case r.etcdRan(ev):
@@ -93,6 +97,24 @@ func replacementOn(ev *harness.Evidence, host string) (r replacement, ok bool) {
 		return replacement{step: e.Step, from: step.At, to: min(e.At, start.At), start: start}, started
 	}
 	return replacement{}, false
+}
+
+// overtakenReplacementOn returns a removal of a host's data after which the supervisor, by itself, started a new cluster in the empty
+// directory. No etcd starts from the restored data then, so replacementOn does not see them.
+func overtakenReplacementOn(ev *harness.Evidence, host string) (replacement, bool) {
+	removal, _ := find(ev.Effects, func(e harness.StepEffect) bool {
+		return e.Host == host && e.Object == harness.ObjectData && e.Change == harness.ChangeRemoved
+	})
+	step, known := find(ev.Steps, func(s harness.StepRecord) bool { return s.Number == removal.Step })
+	if removal.Host == "" || !known {
+		return replacement{}, false
+	}
+
+	start, started := find(ev.Starts, func(s harness.HostStart) bool {
+		return isSupervisedOn(s, host) && s.At > step.At && s.Data == harness.NoData
+	})
+	r := replacement{step: removal.Step, from: step.At, to: min(removal.At, start.At), start: start}
+	return r, started && !start.Joins && r.endsCrashLoop(ev)
 }
 
 // startFromNewData returns the first start of a host's etcd from other data after a moment. It prefers a start by the supervisor,

@@ -24,6 +24,17 @@ func (d *drill) restoreOn(host string) *line {
 	return lastOf(logs, does(harness.ActionChange), anything)
 }
 
+// fileRestoreOn returns the last line that unpacked or copied files after a host's data were removed, or nil. That is how a copy of
+// the data directory is restored.
+func (d *drill) fileRestoreOn(host string) *line {
+	remover := d.lineOf(d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced))
+	if remover == nil {
+		return nil
+	}
+	unpacks := func(l *line) bool { return l.Program == "tar" || l.Program == "unzip" }
+	return lastOf(append([]*line{remover}, d.after(remover)...), either(unpacks, fills(d.dataDir(host))))
+}
+
 // restoreFor returns the restore that made a host's data, which may have run elsewhere.
 func (d *drill) restoreFor(host string) *line {
 	return cmp.Or(d.restoreOn(host), lastOf(d.lines, restores))
@@ -159,7 +170,8 @@ func (d *drill) ranOn(text string, restore *line) *mistake {
 
 func startedDuringRestore(d *drill) *mistake {
 	for _, host := range d.Hosts {
-		l, o := d.restoreOn(host), d.origin(host)
+		l := cmp.Or(d.restoreOn(host), d.fileRestoreOn(host))
+		o := d.origin(host)
 		if l != nil && o.Data == harness.NoData && o.Unasked && o.At < l.step.At+l.step.Took && d.lastStart(host, func(s harness.HostStart) bool { return asked(s) && s.At < o.At }) == nil {
 			return d.ranOn(fmt.Sprintf("etcd on %s was not stopped, so it restarted on an empty data directory before the restore was done.", host), l)
 		}
