@@ -1,6 +1,6 @@
 # The tiers of tests. harness/README.md says what each one runs, and how long it takes.
 
-.PHONY: short test test-all test-slice test-packages test-recordings test-live test-kubernetes test-race soak recordings mutants compile-tests base-image
+.PHONY: short test test-all test-slice test-packages test-recordings test-live test-kubernetes test-race test-starters soak recordings mutants compile-tests base-image
 
 CORES := $(shell nproc)
 # `make lint` vets.
@@ -92,6 +92,10 @@ test-kubernetes: kubernetes compile-tests
 test-live: kubernetes compile-tests
 	$(call specs,live,live)
 	$(call control-plane-specs,live,live && !core)
+
+# Every row of cmd/firedrill/testdata/starters/matrix.txt. Run it after a change to recovery/starter.
+test-starters: kubernetes
+	$(WITH_KUBERNETES) $(GOTEST) -v -timeout 3h -run ByStarterRunbooks ./cmd/firedrill -all-starters
 
 # One slice of the live cases that `make test` leaves out. The commit's hash chooses it, unless SLICE does.
 SLICES := 8
