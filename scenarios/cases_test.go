@@ -32,7 +32,7 @@ var allCases = sync.OnceValue(func() []drillCase {
 	return slices.Concat(
 		scenarioCases(), refusalCases(), oneMemberCases(), upgradeCases(), controlCases(), doctoredCases(),
 		runbookCases(), slipCases(), disasterCases(), gameDayCases(), complicationCases(), interruptionCases(),
-		teamRunbookCases(),
+		teamRunbookCases(), debriefCases(),
 		ageCases(), applicationCases(), twiceCases(), luckCases(), victimCases(), scheduleCases(),
 		addressCases(), certificateCases(), strangerCases(), deletionCases(), diskFullCases(), dockerCases(),
 		casesOf(realDrills...), clusterCases(), oneNodeCases(), installerCases(), kubeletCases(), pageCases(), projectCases(),

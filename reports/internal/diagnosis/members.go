@@ -235,7 +235,9 @@ func healthyMemberStopped(d *drill) *mistake {
 		return nil
 	}
 	replaced := func(s harness.HostStart) bool {
-		return s.At > d.began && s.At < exit.At && !slices.Contains(healthy, s.Host)
+		ended := func(e harness.HostExit) bool { return e.Host == s.Host && e.At > s.At && e.At < exit.At }
+		stillRuns := s.At < exit.At && !slices.ContainsFunc(d.Exits, ended)
+		return s.At > d.began && stillRuns && !slices.Contains(healthy, s.Host)
 	}
 	if slices.ContainsFunc(d.Starts, replaced) {
 		return nil

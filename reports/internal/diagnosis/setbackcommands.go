@@ -76,7 +76,8 @@ func (d *drill) failedCommands(known []Setback) (found []Setback) {
 		accountsForIt := func(s Setback) bool {
 			onHost := slices.Contains(s.Hosts, step.Host)
 			if starts(l) {
-				return s.Kind != KindCommand && onHost && s.overlaps(Setback{From: step.At, To: endOfStep(step)})
+				outlastsStart := s.From <= endOfStep(step) && (s.From >= step.At || s.To >= endOfStep(step))
+				return s.Kind != KindCommand && onHost && outlastsStart
 			}
 			inner := d.callsOf(s.Step, s.Host)
 			return inner != nil && encloses(step, inner[0].step)
@@ -167,7 +168,7 @@ func (d *drill) explainFailure(l *line, message string) Cause {
 	if message != "" {
 		observed.text = "The command failed: " + quote(message)
 	}
-	if code == exitInterrupted || code == exitSuspended {
+	if code == exitInterrupted || code == exitSuspended || code == exitOfTimeout {
 		observed.text = "The command did not return, and was interrupted."
 		code = exitOfTimeout
 	}
@@ -187,6 +188,8 @@ func (d *drill) explainFailure(l *line, message string) Cause {
 		past.Hosts = []string{l.Host}
 	case starts(l):
 		ids += "start-waits-for-quorum"
+		running := past.hosts(past.runs) // the earlier attempts on the other hosts are over
+		past.Starts = lists.Filter(past.Starts, func(s harness.HostStart) bool { return s.Host == l.Host || slices.Contains(running, s.Host) })
 	}
 
 	cause := past.explain(ids, observed)

@@ -38,6 +38,7 @@ func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 			continue
 		}
 
+		past = d.asOf(min(endOfStep(l.step)+time.Second, o.To)) // etcd stops serving well before it exits
 		cause := past.explain("healthy-member-stopped", mistake{
 			"The cluster was accepting writes, and stopped after this command.",
 			"Before you stop, add or remove a member, check that the running members will still be a majority. Add new members as learners.", l,
@@ -144,7 +145,9 @@ func (d *drill) damagedData(e harness.StepEffect) *Setback {
 	from := d.beginOf(e)
 	l := d.lineOf(&e, empties(e.Name), removes)
 	removed := e.Change == harness.ChangeRemoved || e.Change == harness.ChangeReplaced
-	wasMember := d.asOf(from).effect(e.Host, harness.ObjectMember, harness.ChangeRemoved) == nil
+	lostFiles := e.Change == harness.ChangeModified && len(e.Removed) > 0
+	past := d.asOf(from)
+	wasMember := past.effect(e.Host, harness.ObjectMember, harness.ChangeRemoved) == nil
 	// A kubelet stops etcd only a moment after its manifest was moved away.
 	stopping := slices.ContainsFunc(d.Exits, func(x harness.HostExit) bool {
 		return x.Host == e.Host && x.Asked && x.At > from && x.At < e.At+2*time.Second
@@ -152,7 +155,7 @@ func (d *drill) damagedData(e harness.StepEffect) *Setback {
 
 	var cause Cause
 	switch {
-	case e.Change == harness.ChangeModified && len(e.Removed) > 0 && wasMember:
+	case lostFiles && wasMember && past.hasOldData(e.Host): // not the leftovers of a failed start
 		cause = d.causeOf("data-files-deleted", mistake{fmt.Sprintf("The data directory on %s lost %s, which etcd needs.", e.Host, words.And(e.Removed)), keepDataFiles, l})
 	case removed && wasMember && d.isHealthy(e.Host):
 		cause = d.causeOf("", mistake{fmt.Sprintf("The data of the healthy member on %s were taken away.", e.Host), checkTheHost, l})

@@ -141,7 +141,13 @@ func bySeverity(setbacks []reports.Setback) []reports.Setback {
 func (c course) lessons() Section {
 	var lessons []string
 	for _, s := range bySeverity(c.GameDay.Setbacks) {
-		lessons = append(lessons, s.Remedy)
+		lesson := s.Remedy
+		refersToText := s.Kind == diagnosis.KindUnresolved || s.Kind == diagnosis.KindCommand
+		inHeadline := c.Cause != nil && c.Cause.ID == s.Cause
+		if lesson != "" && refersToText && !inHeadline {
+			lesson = s.Text + " " + lesson
+		}
+		lessons = append(lessons, lesson)
 	}
 	if c.GameDay.Noticed == nil && c.GameDay.Alarm > 0 {
 		lessons = append(lessons, "Nobody responded to the alarm. Check that your monitoring has an alert for this symptom, and agree on who answers it.")

@@ -1,0 +1,140 @@
+package scenarios_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"github.com/onsi/gomega/gbytes"
+	"github.com/onsi/gomega/gexec"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+// typedDay is a game day on real hosts, on which one player types the lines of testdata/gamedays/NAME.txt in a terminal.
+type typedDay struct {
+	name, disaster, flags string
+	unattended            bool // nobody plays
+	verdict               harness.Verdict
+	setbacks              []string // in order: the cause or else the kind, a colon, and a pattern for the command
+	says                  []string // patterns for the debrief
+}
+
+var typedDays = []typedDay{
+	{
+		name: "unnoticed", disaster: "member-corrupt", flags: "--within 40s", unattended: true, verdict: harness.Violated,
+		says: []string{"the members return different data", "Nobody noticed the fault before the time ran out"},
+	},
+	{
+		name: "survivor-deleted", disaster: "quorum-lost", flags: "--victim m1,m3", verdict: harness.Held,
+		setbacks: []string{"last-copy-destroyed: rm -rf /var/lib/etcd", "permission-denied: .*snapshot restore"},
+		says:     []string{"The survivor m2 had newer data than the backup", `\d+ s, with \d+ exits of etcd on m1, m2, m3`, "chown"},
+	},
+	{
+		name: "hasty-replacement", disaster: "member-lost", verdict: harness.Held,
+		setbacks: []string{
+			"member-not-replaced: .*systemctl start", "command-failed: rm -r", "healthy-member-stopped: .*systemctl stop",
+			"dead-member-listed: .*member add", "peer-url-wrong: .*m3:2379", "joined-as-new: .*systemctl start",
+		},
+		says: []string{"health check fails on m3", "Permission denied", "s of outage"},
+	},
+	{
+		name: "three-restores", disaster: "data-lost", verdict: harness.Violated,
+		setbacks: []string{
+			"command-failed: mkdir",
+			"restore-failed: .*snapshot restore", "rework: .*latest.db$", "separate-clusters: .*snapshot restore", "restored-apart: .*snapshot restore",
+			"start-waits-for-quorum: .*systemctl start", "two-clusters-served: ", "less-safe: .*chmod",
+		},
+		says: []string{"not empty", "mkdir: cannot create directory"},
+	},
+}
+
+func debriefCases() (cases []drillCase) {
+	for _, day := range typedDays {
+		cases = append(cases, drillCase{kind: "debrief", name: day.name, scenario: named(day.disaster), on: []place{onRealHosts}, run: day.play, expect: day.expect})
+	}
+	return cases
+}
+
+func (d typedDay) expect(report reports.Report) {
+	var debrief, got []string
+	for _, lines := range render.Debrief(report) {
+		debrief = append(debrief, lines...)
+	}
+	for _, s := range report.GameDay.Setbacks {
+		got = append(got, cmp.Or(s.Cause, s.Kind)+": "+s.Command)
+	}
+	text := strings.Join(debrief, "\n")
+
+	Expect(got).To(HaveLen(len(d.setbacks)), "%s", text)
+	for i, pattern := range d.setbacks {
+		Expect(got[i]).To(MatchRegexp("^"+pattern), "%s", text)
+	}
+	for _, pattern := range d.says {
+		Expect(text).To(MatchRegexp(pattern))
+	}
+	Expect(text).NotTo(MatchRegexp(`\bann\b`), "the debrief names no person")
+	expectVerdict(report, d.verdict)
+	expectOwnHostNames(report)
+}
+
+// expectOwnHostNames renames the hosts, and fails if the debrief keeps one of the drill's names outside a quotation.
+func expectOwnHostNames(report reports.Report) {
+	report.RealHosts = nil
+	report.Steps = nil
+	for _, n := range []string{"1", "2", "3"} {
+		report.RealHosts = append(report.RealHosts, reports.RealHost{Host: "m" + n, Names: []string{"db-" + n}})
+	}
+	for _, lines := range render.Debrief(report) {
+		for _, line := range lines {
+			if !strings.HasPrefix(line, "Alarm") { // it got its names during the drill
+				own, _, _ := strings.Cut(line, " Command ")
+				Expect(own).NotTo(MatchRegexp(` m[123]\b`))
+				Expect(line).NotTo(MatchRegexp(`Command \d+ on m\d`))
+			}
+		}
+	}
+}
+
+func (d typedDay) play(ctx SpecContext, _ place) (report reports.Report) {
+	flags := append(strings.Fields(d.flags), "--rate", "40", "--cluster", "systemd", "--base-image", debian.BaseImage(GinkgoT()))
+	day := openDoors(ctx, onContainers, d.disaster, time.Second, flags...)
+	if !d.unattended {
+		lines, err := os.ReadFile(filepath.Join("testdata", "gamedays", d.name+".txt"))
+		Expect(err).NotTo(HaveOccurred())
+		day.typeAfterAlarm(ctx, string(lines)+"firedrill gameday --done\n")
+	}
+	Eventually(ctx, day.session).Should(gexec.Exit())
+	Expect(json.Unmarshal(day.out.Bytes(), &report)).To(Succeed(), "%s", day.told.Contents())
+	return report
+}
+
+// typeAfterAlarm opens a shell in a terminal, and types each line when bash asks for it.
+func (d *gameDay) typeAfterAlarm(ctx SpecContext, lines string) {
+	cmd := exec.CommandContext(ctx, "script", "-qec", `stty rows 50 columns 300; "$PROGRAM" shell --name ann --socket "$SOCKET"`, os.DevNull)
+	cmd.Env = append(os.Environ(), "SHELL=/bin/sh", "TERM=xterm", "PROGRAM="+command, "SOCKET="+d.address("by --socket "))
+	keyboard, err := cmd.StdinPipe()
+	Expect(err).NotTo(HaveOccurred())
+	shell, err := gexec.Start(cmd, GinkgoWriter, GinkgoWriter)
+	Expect(err).NotTo(HaveOccurred())
+	Eventually(ctx, shell.Out.Contents).Should(ContainSubstring("ALARM: "))
+
+	// Readline turns bracketed paste on at each prompt, and off when it accepts a line.
+	for line := range strings.Lines(lines) {
+		if !strings.HasPrefix(line, "#") {
+			Eventually(ctx, shell).WithTimeout(recovered).Should(gbytes.Say(`\x1b\[\?2004h`))
+			Expect(io.WriteString(keyboard, line)).To(Equal(len(line)))
+			Eventually(ctx, shell).Should(gbytes.Say(`\x1b\[\?2004l`))
+		}
+	}
+}
