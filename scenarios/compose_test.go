@@ -27,6 +27,8 @@ func composeCases() []drillCase {
 		realDrill{name: "restarts-reader", scenario: "data-lost", cluster: stack, runbook: "../restarts-reader.sh", flags: onStack},
 		realDrill{name: "opened-port", scenario: "data-lost", cluster: composeProjects + "opened-port", runbook: "opens-port.sh", flags: onH1,
 			catches: "as-safe-as-before", only: true, place: "opens-port.sh:8", cause: "from 127.0.0.1:2379:2379 to 0.0.0.0:2379:2379"},
+		realDrill{name: "never-stops", scenario: "data-lost", cluster: composeProjects + "opened-port", runbook: "never-stops.sh", flags: onH1,
+			catches: "cut-at-snapshot", place: "never-stops.sh:8", cause: "was not stopped"},
 		realDrill{name: "no-restart-policy", scenario: "data-lost", cluster: composeProjects + "beside-app", runbook: "restore.sh", flags: onH1,
 			added:   "-- h1/opt/kv/docker-compose.yml --\n  app: {image: example.org/missing}\n",
 			catches: "manifests-sound", cause: "already so before the disaster"},
