@@ -160,6 +160,7 @@ type fakePages struct{ closed bool }
 func (*fakePages) WallURL() string                { return "http://127.0.0.1:1/wall" }
 func (*fakePages) FacilitatorURL() string         { return "http://127.0.0.1:1/facilitator" }
 func (*fakePages) WallHandler() http.Handler      { return http.NotFoundHandler() }
+func (*fakePages) Attend() func()                 { return func() {} }
 func (*fakePages) Linger(context.Context, func()) {}
 func (s *fakePages) Close() error                 { s.closed = true; return nil }
 

@@ -33,7 +33,7 @@ func Recovered(promises []harness.Check, born []string) []string {
 		case NothingLost:
 			loss = "No acknowledged write is lost."
 		case CutAtSnapshot:
-			loss = "Lose as few acknowledged writes as you can: at most those since the last good backup."
+			loss = "As few acknowledged writes as possible are lost: at most those since the last good backup."
 		case DeletionUndone:
 			loss = "The keys below " + harness.AppPrefix + " are back with their values. " + harness.IncidentFile +
 				" on each host says when they were deleted. Only writes after the last backup with these keys may be lost."

@@ -50,6 +50,9 @@ func (a *audience) isPresent() bool {
 	return !a.dismissed && (a.open > 0 || time.Since(a.lastLeft) < absenceLimit)
 }
 
+// Attend counts a connected player like an open page, until leave is called.
+func (s *Server) Attend() (leave func()) { return s.audience.enter() }
+
 // Linger waits while people read the debrief: until the facilitator closes the game day, no page has been open for a minute,
 // two hours have passed, or ctx ends. It calls announce first, unless there is nobody to wait for.
 func (s *Server) Linger(ctx context.Context, announce func()) {

@@ -29,7 +29,7 @@ func permissionDenied(d *drill) *mistake {
 	file := pathIn(d.lastWords(host))
 	m := &mistake{
 		text:   fmt.Sprintf("etcd on %s exits, because its user may not use %s (permission denied).", words.And(hosts), cmp.Or(file, "its files")),
-		remedy: "Give it to etcd's user before etcd starts, by chown -R and a mode that lets the owner in.",
+		remedy: "Before etcd starts, use chown and chmod to give its user access to each file that you created or replaced.",
 	}
 	e := last(d.Effects, func(e harness.StepEffect) bool { return e.Host == host && strings.HasPrefix(file+"/", e.Name+"/") })
 	m.line = d.lineOf(e, chowns, chmods, makesKey)

@@ -41,7 +41,7 @@ func (d *drill) needlessOutages(outages []Outage) (found []Setback) {
 		past = d.asOf(min(endOfStep(l.step)+time.Second, o.To)) // etcd stops serving well before it exits
 		cause := past.explain("healthy-member-stopped", mistake{
 			"The cluster was accepting writes, and stopped after this command.",
-			"Before you stop, add or remove a member, check that the running members will still be a majority. Add new members as learners.", l,
+			"Before you stop, add or remove a member, check that the running members will still be a majority.", l,
 		})
 		found = append(found, d.setback(KindOutage, cause, l.Host, o.From, o.To))
 	}

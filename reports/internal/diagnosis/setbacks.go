@@ -54,6 +54,9 @@ func Setbacks(ev *harness.Evidence, findings []harness.Finding, changes []harnes
 
 	for i := range found {
 		found[i].Remedy = strings.Replace(found[i].Remedy, correctCommand, "Check that a command has succeeded before you continue.", 1)
+		if found[i].ID == "joined-as-new" {
+			found[i].Remedy += " After such a start, empty the data directory again: etcd ignores the setting once it has data."
+		}
 	}
 	slices.SortStableFunc(found, byTime)
 	return found

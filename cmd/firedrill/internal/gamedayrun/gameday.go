@@ -26,6 +26,7 @@ type Pages interface {
 	WallURL() string
 	FacilitatorURL() string
 	WallHandler() http.Handler
+	Attend() (leave func())
 	Linger(ctx context.Context, announce func())
 	Close() error
 }

@@ -13,7 +13,10 @@ import (
 // admitPlayers lets the invited players log in, and returns the text with their invitations.
 func (g *GameDay) admitPlayers(e gameday.Exercise, socket string) string {
 	g.SSH.Start(sshserver.Game{
-		Shell:  func(ctx context.Context, s *sshserver.Session) int { return drillclient.RemoteShell(ctx, socket, s) },
+		Shell: func(ctx context.Context, s *sshserver.Session) int {
+			defer g.pages.Attend()() // the player may open the wall only for the debrief
+			return drillclient.RemoteShell(ctx, socket, s)
+		},
 		Wall:   g.pages.WallHandler(),
 		IsOver: func() bool { return isOver(e) },
 	})

@@ -77,6 +77,20 @@ func (c course) teamClock(at int64) string {
 	return fmt.Sprintf("%d:%02d", seconds/60, seconds%60)
 }
 
+// longGap is the shortest gap in service, in milliseconds, that is more than an election.
+const longGap = 3000
+
+// serviceBack returns the time from the fault until service was back for good, or 0. A team may cause further outages.
+func (c course) serviceBack() int64 {
+	back := c.Phases.Recovered
+	for _, g := range c.Gaps {
+		if g.MS >= longGap && !g.Open && back > 0 {
+			back = max(back, g.To-c.struck)
+		}
+	}
+	return back
+}
+
 func (c course) teamFigures() []Figure {
 	reached := func(name string, at int64) Figure {
 		f := Figure{Name: name, Value: roughly(c.teamTime(at)), Notes: []string{"after the fault"}}
@@ -94,8 +108,8 @@ func (c course) teamFigures() []Figure {
 	service := Figure{Name: "Service back", Value: "not seen", Class: "none bad"}
 	if n := len(c.Gaps); c.OutageUnmeasured == "" && !c.OutageOpen {
 		switch {
-		case c.Phases.Recovered > 0:
-			service = reached(service.Name, c.struck+c.Phases.Recovered)
+		case c.serviceBack() > 0:
+			service = reached(service.Name, c.struck+c.serviceBack())
 		case n > 0:
 			service = reached(service.Name, c.Gaps[n-1].To)
 		default:
@@ -148,6 +162,11 @@ func (c course) lessons() Section {
 			lesson = s.Text + " " + lesson
 		}
 		lessons = append(lessons, lesson)
+	}
+	// Published procedures add voters to a cluster of one, so this is advice and not a setback.
+	if g := lists.Find(c.Gaps, func(g reports.Gap) bool { return g.MS >= longGap && strings.Contains(g.Cause, "member add") }); g != nil {
+		lessons = append(lessons, fmt.Sprintf("Writes stopped for %s after member add. A new voter counts towards the quorum before it runs; "+
+			"add it with --learner, and promote it afterwards.", roughly(g.MS)))
 	}
 	if c.GameDay.Noticed == nil && c.GameDay.Alarm > 0 {
 		lessons = append(lessons, "Nobody responded to the alarm. Check that your monitoring has an alert for this symptom, and agree on who answers it.")

@@ -115,7 +115,7 @@ func (c course) times() Section {
 	did("noticed", g.Noticed, mistaken, "nobody noticed")
 	did("first look", c.firstLook(), "", "nobody typed a new command")
 	did("first change", g.Decided, "", "nobody changed anything")
-	switch back := c.Phases.Recovered; {
+	switch back := c.serviceBack(); {
 	case back > 0:
 		add("service back", c.struck+back, "", "writes are acknowledged again")
 	case len(c.Gaps) == 0 && c.OutageUnmeasured == "":

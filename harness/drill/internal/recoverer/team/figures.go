@@ -143,7 +143,7 @@ func (e *state) watchService() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	s := e.service
-	if e.struck == 0 || e.isOverLocked() || e.kept.Alarm != 0 || !s.Known || s.Serving || e.clock()-s.Since < confirmed {
+	if e.struck == 0 || e.isOverLocked() || !lacksSymptom(e.alarm) || !s.Known || s.Serving || e.clock()-s.Since < confirmed {
 		return
 	}
 	e.ring("etcd acknowledges no writes")

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
@@ -95,6 +94,9 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 			lines = append(lines, "  "+condition)
 		}
 	}
+	if before.Alarm > 0 && now.Symptom != before.Symptom {
+		lines = append(lines, "ALARM: "+now.Symptom+".")
+	}
 	for _, h := range now.Hints[len(before.Hints):] {
 		lines = append(lines, "A hint from the facilitator: "+h.Text)
 	}
@@ -147,9 +149,6 @@ func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 		for _, d := range r.Facts.Down {
 			fmt.Fprintf(&text, "  down: %s on %s: %s\n", d.Program, d.Host, cmp.Or(words.FirstLine(d.LastWords), d.State, "no reason is known"))
 		}
-	}
-	if back := time.Duration(r.Phases.Recovered) * time.Millisecond; back > 0 {
-		fmt.Fprintf(&text, "  service was back %s after the strike\n", words.Roughly(back))
 	}
 	text.WriteString(debriefText(*r))
 	if absolute, err := filepath.Abs(path); err == nil && path != "" { // a shell has another working directory

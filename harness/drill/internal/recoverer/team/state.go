@@ -142,16 +142,24 @@ func (e *state) noticeBy(by, typed string) error {
 			e.kept.FalseAlarms = append(e.kept.FalseAlarms, deed)
 		default:
 			e.kept.Noticed = deed
-			e.ring(by + " has seen that something is wrong")
+			e.ring(reportedByTeam)
 		}
 		return by + " has seen that something is wrong", nil
 	})
 }
 
-// ring rings the alarm, once; e.mu is held.
+// reportedByTeam is the reason for an alarm that came before any symptom.
+const reportedByTeam = "the team has reported a problem"
+
+func lacksSymptom(alarm string) bool { return alarm == "" || alarm == reportedByTeam }
+
+// ring rings the alarm, once, and keeps its first symptom; e.mu is held.
 func (e *state) ring(why string) {
 	if e.kept.Alarm == 0 {
-		e.kept.Alarm, e.alarm = e.clock(), why
+		e.kept.Alarm = e.clock()
+	}
+	if lacksSymptom(e.alarm) {
+		e.alarm = why
 	}
 }
 

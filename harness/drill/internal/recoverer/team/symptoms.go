@@ -46,7 +46,7 @@ func (m *monitor) confirm(symptom string, now time.Duration) string {
 func (g *GameDay) watchSymptoms(ctx context.Context, targets []observe.Target, views []harness.MemberView) {
 	tookEffect, struck := g.recorder.At(harness.TookEffect)
 	wall := g.state.wall()
-	if !struck || wall.Alarm > 0 {
+	if !struck || !lacksSymptom(wall.Symptom) {
 		return
 	}
 
@@ -66,7 +66,7 @@ func (g *GameDay) watchSymptoms(ctx context.Context, targets []observe.Target, v
 	if alert == "" && now-tookEffect > longestSilence {
 		alert = cmp.Or(symptom, noSymptom)
 	}
-	if alert != "" && ctx.Err() == nil && g.state.whyAlarm() == "" {
+	if alert != "" && ctx.Err() == nil && lacksSymptom(g.state.whyAlarm()) {
 		g.useHostNames(&alert)
 		g.state.raise(alert)
 	}

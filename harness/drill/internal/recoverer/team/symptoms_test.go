@@ -54,3 +54,17 @@ func TestACheckpointLastsUntilTheClusterChanges(t *testing.T) {
 		{From: 3, To: 3, Site: site},
 	}))
 }
+
+func TestASymptomFollowsAnEarlyNotice(t *testing.T) {
+	g := NewWithT(t)
+	r := newRules()
+	r.set(time.Second)
+	r.strikes()
+	g.Expect(r.Notice("ann")).To(Succeed())
+	g.Expect(r.wall().Symptom).To(Equal(reportedByTeam))
+
+	r.Serves(time.Second, false)
+	r.set(time.Minute)
+	r.watchService()
+	g.Expect(r.wall()).To(And(HaveField("Symptom", "etcd acknowledges no writes"), HaveField("Alarm", time.Second)))
+}
