@@ -68,17 +68,19 @@ shellcheck:
 	$(SHELLCHECK) .ci/licences.sh fixtures/engines/*.sh
 
 # Programs written against a released version must still compile. .ci/released holds the bin/today.api of the newest
-# release, which has the exported names of the older ones too.
+# release, which has the exported names of the older ones too. .ci/unreleased-api.txt lists the names added since.
 api:
 	@mkdir -p bin
 	$(APIDIFF) -m -w bin/today.api github.com/etcd-firedrill/firedrill
-	@for released in .ci/released/*.api; do \
-		changes=$$($(APIDIFF) -m -incompatible $$released bin/today.api) || exit 1; \
-		if [ -n "$$changes" ]; then \
-			echo "These changes break programs written against $$released:" >&2; \
-			echo "$$changes" >&2; exit 1; \
-		fi; \
-	done
+	$(APIDIFF) -m .ci/released/*.api bin/today.api >bin/api-changes.txt
+	@if grep -q '^Incompatible changes' bin/api-changes.txt; then \
+		echo "These changes break programs that were written against a release:" >&2; \
+		sed '/^Compatible changes/,$$d' bin/api-changes.txt >&2; exit 1; \
+	fi
+	@sed -n 's/^- //p' bin/api-changes.txt | LC_ALL=C sort >bin/unreleased-api.txt
+	@if ! diff -u .ci/unreleased-api.txt bin/unreleased-api.txt >&2; then \
+		echo "The exported names have changed. If that is intended, run: cp bin/unreleased-api.txt .ci/" >&2; exit 1; \
+	fi
 
 format:
 	$(GOLANGCI) fmt

@@ -1,20 +1,41 @@
-// Package harness holds the nouns of firedrill: the words that scenarios, procedures, faults, trials and checks are written
-// in.
+// Package harness defines the types from which scenarios, procedures, faults and checks are built.
 //
-// A drill reads: given a cluster, under traffic, break it, recover it; promises must hold, and hazards are measured. Each of
-// these words is a type here.
+// A drill starts a cluster, sends traffic to it, breaks it, recovers it, and checks the result. The main types are:
 //
-//	Host       a machine with its own disk and at most one etcd
-//	Runtime    where hosts come from; Rack, the hosts of one cluster and their network
-//	Selector   the hosts that a fault or a step is for, resolved when it is used
-//	Fault      damages a cluster and leaves it damaged
-//	Procedure  the runbook under test: named Steps, each a command that an operator could type
-//	Site       what an on-call engineer has during the recovery: hosts, backups, a shell
-//	Trial      something done to the recovered cluster to learn more
-//	Evidence   all that a drill observed; its Ledger is what clients were told
-//	Check      a pure function from evidence to a result
-//	Verdict    Held, Violated or Inconclusive
+//   - [Host] is a machine with its own disk and at most one etcd.
+//   - [Runtime] creates hosts. A [Rack] is the hosts of one cluster, with their network.
+//   - [Selector] chooses the hosts of a fault or a step, at the time when it runs.
+//   - [Fault] damages a cluster and leaves it damaged.
+//   - [Procedure] is the recovery under test. Each [Step] is a command that an operator could type.
+//   - [Site] has the resources of an on-call engineer: hosts, backups and a shell.
+//   - [Trial] is a test of the recovered cluster, such as a restart of every host.
+//   - [Evidence] has all observations of a drill, including the ledger of every response to a client.
+//   - [Check] is a pure function from evidence to a result.
+//   - [Verdict] is Held, Violated or Inconclusive.
 //
-// This package has the shared types, and depends on no implementation. So a procedure, which is written against Site,
-// cannot see the ledger, and a check, which is written against Evidence, can be repeated years later.
+// This package depends on no implementation. A procedure receives only a Site, so it cannot see the ledger. A check receives
+// only Evidence, so it can be repeated years later.
+//
+// # Packages for your own programs
+//
+// Start with the examples of harness/drill and harness/rehearse. These packages are meant for users:
+//
+//	harness            the types that all other packages share
+//	harness/drill      runs a scenario, and judges stored evidence
+//	harness/rehearse   tests whether a backup restores
+//	harness/sweep      measures a snapshot policy
+//	harness/container  provides hosts as containers
+//	harness/process    provides hosts as processes
+//	harness/pods       provides hosts as Kubernetes Pods
+//	harness/fault      the faults for your own scenarios
+//	harness/check      the checks for your own scenarios
+//	scenarios          the built-in scenarios
+//	recovery           the published recovery procedures
+//	reports            the results of drills and rehearsals
+//	reports/policy     snapshot policies and their results
+//	reports/render     formats results as text, Markdown, HTML or JUnit
+//	fixtures/embedded  links etcd and its tools into your program
+//
+// The other packages implement the firedrill command. Their released names stay compatible. Import one of them only if a
+// package above requires one of its types.
 package harness

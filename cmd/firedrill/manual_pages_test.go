@@ -268,6 +268,9 @@ func longCells(_ documentation, p parsedPage) (problems []string) {
 }
 
 func misplacedPage(_ documentation, p parsedPage) []string {
+	if p.Path == ".github/CONTRIBUTING.md" {
+		return nil // GitHub looks for it there
+	}
 	if dir := path.Dir(p.Path); dir == manualpage.Dir || dir == manualpage.Dir+"/reference" || path.Base(p.Path) == "README.md" {
 		return nil
 	}

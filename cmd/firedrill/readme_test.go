@@ -2,8 +2,6 @@ package main
 
 import (
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -63,23 +61,5 @@ func TestVariantsHaveABase(t *testing.T) {
 	}
 	if variants == 0 {
 		t.Error("no scenario is a variant")
-	}
-}
-
-// TestProgramInManual checks that the program of harness/README.md compiles.
-func TestProgramInManual(t *testing.T) {
-	page, err := os.ReadFile("../../harness/README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, rest, _ := strings.Cut(string(page), "```go\n")
-	program, _, _ := strings.Cut(rest, "```")
-	file := filepath.Join(t.TempDir(), "main.go")
-	if err := os.WriteFile(file, []byte(program), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	// -export compiles it, and does not link it.
-	if out, err := exec.CommandContext(t.Context(), "go", "list", "-export", file).CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -1,4 +1,5 @@
 // Package agent is the program that runs on a host, and the client to it.
+// This package is for firedrill's own use.
 //
 // On the host, the Agent answers requests. Its kubelet (internal/kubelet) runs etcd from the manifest at
 // harness.ManifestPath, and its shell (internal/shell) runs scripts and commands. The agent itself transfers files. Its

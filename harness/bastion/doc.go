@@ -1,5 +1,6 @@
 // Package bastion is the way from an operator's machine to the hosts of a drill: for a runbook of
 // the operator's own, in any language, and for the shells of a game day.
+// This package is for firedrill's own use.
 //
 //	user's runbook (sh, python, …)
 //	  └─ firedrill host exec m1 -- CMD ──unix socket──▶ Server ──▶ Estate, the drill's

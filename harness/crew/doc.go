@@ -1,5 +1,6 @@
 // Package crew keeps a panic from ending the process: it waits for goroutines, and turns panics
 // into errors.
+// This package is for firedrill's own use.
 //
 // A panic that leaves its goroutine ends the program with exit code 2, which means
 // "inconclusive", and leaves every host running. So each goroutine that runs faults, steps,

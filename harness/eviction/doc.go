@@ -1,4 +1,5 @@
 // Package eviction ends all processes that match a rule.
+// This package is for firedrill's own use.
 //
 // It opens a handle to each process (a pidfd) before it looks at it, so a process ID that
 // the kernel has given away again is never mistaken, and waits for the end by that handle.

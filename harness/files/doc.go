@@ -1,4 +1,5 @@
 // Package files keeps what is written to a disk whole and in its place.
+// This package is for firedrill's own use.
 //
 // A file is replaced at once or not at all. A record that grows is summed up, and held
 // against the sum before it is believed. A directory is packed into a tar stream,

@@ -1,6 +1,7 @@
 // Package gameday serves the two pages of a game day: the wall, which shows everybody what
 // monitoring would show, and the facilitator's page, which also shows what was broken and
 // can break more.
+// This package is for firedrill's own use.
 //
 //	team's browsers ─────▶ Server ──▶ Exercise, the drill's
 //	facilitator's browser ──▶

@@ -1,5 +1,6 @@
 // Package kubernetes runs a real Kubernetes control plane on the cluster of a drill, and records what it makes of the
 // disaster and of the recovery.
+// This package is for firedrill's own use.
 //
 // kube-apiserver, kube-controller-manager and kube-scheduler are processes on this machine. Nodes and their kubelets
 // are played by a client: a pod that is bound to a node runs, and one that is deleted ends. Clients create, change and

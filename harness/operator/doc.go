@@ -1,5 +1,6 @@
 // Package operator runs the operator's own programs, such as a runbook, on the operator's
 // machine, and gives them a desk to work at.
+// This package is for firedrill's own use.
 //
 // A Desk is a private directory of a drill, with tools (bin), certificates (pki), backups and a working directory. It lies
 // in the directory that harness/owner keeps for the drill, so `firedrill clean` removes it after a SIGKILL. A program's

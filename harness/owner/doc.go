@@ -1,4 +1,5 @@
 // Package owner records which living process a drill belongs to.
+// This package is for firedrill's own use.
 //
 // Every drill has a directory, <base>/<drill>, with a lock that its process holds while it
 // lives. The kernel releases the lock with the process, however that ends. So if a lock is

@@ -1,5 +1,6 @@
 // Package relay carries the three streams of one command, and how it ended, over one
 // byte connection. Output arrives as it is printed, and nothing is dropped.
+// This package is for firedrill's own use.
 //
 // Serve is the side that has the command, and Call the side that wants it. The
 // connection is a stream of an agent's session, or a Unix socket. Who may call, and

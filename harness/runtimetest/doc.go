@@ -1,5 +1,6 @@
 // Package runtimetest is the conformance suite that every runtime passes. It holds what a
 // host promises (see harness.Host).
+// This package is for firedrill's own use.
 //
 // It is apart from the runtimes so that none can have its own idea of a host. It reaches hosts through harness alone and
 // etcd through harness/client, and knows no runtime.

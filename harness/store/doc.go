@@ -1,5 +1,6 @@
 // Package store keeps backups in a directory or in a bucket of an S3 server. Put
 // keeps a whole object or nothing, and Get verifies the SHA-256 with which it was put.
+// This package is for firedrill's own use.
 //
 // A Bucket belongs to somebody else: it shows every object, and is never written to.
 //

@@ -1,6 +1,7 @@
 // Package workload is the clients of a drill: writers as in Kubernetes, availability probes, a client with stock settings,
 // leases, a held watcher, and the caches of long-lived components. They run throughout the disaster. What they were told
 // goes to the ledger; the caches are compared with the cluster at the end.
+// This package is for firedrill's own use.
 //
 // Like real clients, they do not know what happens to the cluster. They are given endpoints (Announce), and told when to
 // use new keys (NextGeneration).

@@ -1,6 +1,7 @@
 // Package statistics computes what a number of figures can say, and no more: their median
 // and how sure it is, their 95th percentile, a line through them, and whether two sets of
 // them differ.
+// This package is for firedrill's own use.
 //
 // The figures are times whose distribution is unknown, so nothing here assumes that they
 // are normal: quantiles are figures that were measured, intervals and tests go by rank. The

@@ -1,5 +1,6 @@
 // Package disk is the file system of a host whose disk can fail. It is served by FUSE, on top of the directory that it
 // hides.
+// This package is for firedrill's own use.
 //
 // A killed process loses nothing that it wrote, because the kernel keeps its page cache. So this file system has a page
 // cache of its own, in a process on the host. When the host loses its power, that process ends, and what was not synced is

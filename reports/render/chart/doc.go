@@ -1,5 +1,6 @@
 // Package chart draws figures as SVG for an HTML page: a timeline, bars that add up, dots
 // over a line, and clouds of points with the lines computed through them.
+// This package is for firedrill's own use.
 //
 // It is apart from render because it knows no drill. It is given names, colours by what they stand for, and numbers, which
 // are milliseconds unless a field says otherwise. It measures no text.
