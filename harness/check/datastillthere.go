@@ -77,8 +77,8 @@ func (c DataStillThere) judgeSource(ev *harness.Evidence) harness.Result {
 	return copyStillThere(ev)
 }
 
-// withServedData adjusts the result for the source to the writes that the cluster serves after an interruption. The cluster
-// may lack only the writes that the scenario allows it to lose.
+// withServedData judges the writes that the cluster serves after an interruption, and combines that result with source. The
+// cluster may lack only the writes that the scenario allows it to lose.
 func withServedData(ev *harness.Evidence, source harness.Result) harness.Result {
 	served := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if served.Verdict == harness.Held && served.Loss.LostWrites > 0 {

@@ -16,6 +16,7 @@ import (
 // value "b" at the end:
 //
 //   - With mod_revision 7, the write took effect before "c", and a restore has lost "c". The cut is 7 or 8.
+//     If the write may have reached the new history, cuts 5 and 6 explain the key too.
 //   - With mod_revision 12, the write cannot belong to the old history, where its guard fails since revision 9. If it may
 //     have reached the new history, any cut from 5 to 8 explains the key. Otherwise the key is a violation.
 //

@@ -150,8 +150,8 @@ func (h *histories) loss(ev *harness.Evidence, cut int64) (*harness.Loss, error)
 		if err != nil {
 			return nil, err
 		}
-		counts := isAckedChange(&o) && o.Kind != harness.LeaseOp
-		isLost := counts && h.eraOf(&o) == oldEra && o.Revision > cut
+		isAckedUnleasedChange := isAckedChange(&o) && o.Kind != harness.LeaseOp
+		isLost := isAckedUnleasedChange && h.eraOf(&o) == oldEra && o.Revision > cut
 		if !isLost {
 			continue
 		}

@@ -120,9 +120,10 @@ func TestAGuardLimitsTheCutsThatExplainAnUnansweredPut(t *testing.T) {
 		revision int64
 		want     revisionSet
 	}{
-		"before the next put": {inOld, 7, revisionSet{{7, 8}}},
-		"after the next put":  {inOld, 12, nil},
-		"in the new history":  {inNew, 12, revisionSet{{5, 8}}},
+		"before the next put":                     {inOld, 7, revisionSet{{7, 8}}},
+		"after the next put":                      {inOld, 12, nil},
+		"in the new history":                      {inNew, 12, revisionSet{{5, 8}}},
+		"in the new history, with a low revision": {inNew, 7, revisionSet{{5, 6}}},
 	} {
 		writes := ops{acked(inOld, 5, put('a')), timedOut(c.sent, ifAt(5, put('b'))), acked(inOld, 9, put('c'))}
 		got, _ := twoHistories().bookOf(historyOfX(writes, holds('b', c.revision))).cuts()

@@ -120,7 +120,7 @@ func TestAnUnseenWriteIsTriedOnlyAtRevisionsThatItCanHave(t *testing.T) {
 	}{
 		"every free revision":          {func(*linearization) {}, "[11 12]"},
 		"a watcher covers one":         {func(l *linearization) { l.covered = revisionSet{{11, 11}} }, "[12]"},
-		"it is placed already":         {func(l *linearization) { l.applied = map[uint64]revisions{0: {old: 11}} }, "[]"},
+		"it is placed already":         {func(l *linearization) { l.applied = map[uint64]revisions{0: {inOld: 11}} }, "[]"},
 		"it was sent too late":         {func(l *linearization) { l.suspects[0].Call = 50 }, "[]"},
 		"a compare names its revision": {func(l *linearization) { l.misfit.Effects[0].Guard = 12 }, "[12]"},
 		"a compare of another key":     {func(l *linearization) { l.misfit.Effects[0] = harness.Effect{Key: "y", Guard: 12} }, "[11 12]"},

@@ -30,7 +30,7 @@ func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) 
 	}
 	c.revisions = revisionSet{}.add(within.from, within.to)
 
-	var torn transactions
+	var txns transactions
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return nil, err
@@ -51,10 +51,10 @@ func findCut(ev *harness.Evidence, h *histories, within interval) (*cut, error) 
 			c.surviving = max(c.surviving, k.Final.ModRevision)
 		}
 		c.revisions = c.revisions.intersect(revisions)
-		torn.addKey(b)
+		txns.addKey(b)
 	}
 
-	for _, text := range torn.torn(c.revisions) {
+	for _, text := range txns.listTorn(c.revisions) {
 		c.addProblem(text)
 	}
 	return c, nil
@@ -160,8 +160,8 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	loss, err := c.loss(ev, c.bestRevision())
 	if err != nil {
 		return notSeen("the ledger cannot be read: %v", err)
-
 	}
+
 	text := fmt.Sprintf("all %d acknowledged writes are there", loss.AckedWrites)
 	if c.replaced {
 		text = fmt.Sprintf("everything up to revision %d is there, and so is every write since the recovery", loss.Cut)

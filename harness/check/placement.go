@@ -96,7 +96,7 @@ func (l *linearization) possibleRevisions(write *harness.Operation) revisionSet 
 func (l *linearization) withWriteAt(write *harness.Operation, revision int64) *linearization {
 	u := *l.unanswered
 	u.applied = maps.Clone(u.applied)
-	u.applied[write.ID] = revisions{old: revision}
+	u.applied[write.ID] = revisions{inOld: revision}
 	return &linearization{ev: l.ev, h: l.h, unanswered: &u, values: values{}, hidden: l.hidden}
 }
 

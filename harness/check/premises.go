@@ -79,7 +79,7 @@ func (EtcdWasObserved) Judge(ev *harness.Evidence) harness.Result {
 	return held("etcd was started %d times", len(ev.Starts))
 }
 
-// minSamples is how many acknowledgements each writer needs for a history that is worth judging.
+// minSamples is the minimum number of observations on which a check bases a verdict.
 const minSamples = 10
 
 // WritesWereAcknowledged is the premise of every promise about data.
@@ -327,8 +327,8 @@ func (c SurvivorWasBehind) Judge(ev *harness.Evidence) harness.Result {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
 		}
-		counts := isAckedChange(&o) && o.Kind != harness.LeaseOp
-		if counts && o.Return <= read && o.Revision > had {
+		isAckedUnleasedChange := isAckedChange(&o) && o.Kind != harness.LeaseOp
+		if isAckedUnleasedChange && o.Return <= read && o.Revision > had {
 			lacks++
 		}
 	}

@@ -51,7 +51,7 @@ func (c RestartKeepsMembers) Judge(ev *harness.Evidence) harness.Result {
 
 	before, missing := finalViews(ev, ev.Hosts)
 	for _, e := range t.Exits {
-		if _, heard := viewOf(before, e.Host); heard && e.Host != c.Host {
+		if _, hasView := viewOf(before, e.Host); hasView && e.Host != c.Host {
 			return violated(nil, "after a restart of %s etcd on %s %s", c.Host, e.Host, e.EtcdExit)
 		}
 	}

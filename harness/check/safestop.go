@@ -18,7 +18,7 @@ func stoppedAtComplication(ev *harness.Evidence) bool {
 	return ev.Complication != nil && !ev.Procedure.Completed && !ev.Procedure.TimedOut
 }
 
-// withSafeStop adjusts the result for the data of a recovery that stopped to the state in which it left the cluster.
+// withSafeStop returns data if the stopped recovery left the cluster safe, and otherwise the result for the cluster's state.
 func (c DataStillThere) withSafeStop(ev *harness.Evidence, data harness.Result) harness.Result {
 	var serving []string
 	for _, v := range ev.After {
@@ -163,7 +163,10 @@ func emptyMembers(ev *harness.Evidence) (hosts []string) {
 // originOfData returns the start since the strike at which a host's member got its present data. Without one, Data is OwnData.
 func originOfData(ev *harness.Evidence, host string) harness.EtcdStart {
 	for _, s := range slices.Backward(ev.Starts) {
-		isSinceStrike := s.Host == host && s.At >= ev.Marks[harness.Struck]
+		if s.Host != host {
+			continue
+		}
+		isSinceStrike := s.At >= ev.Marks[harness.Struck]
 		if isSinceStrike && s.EtcdStart != nil && s.Data != harness.OwnData {
 			return *s.EtcdStart
 		}

@@ -104,8 +104,8 @@ func (b *keyBook) lastDeletableRevision(s *step) (revision int64) {
 	return revision
 }
 
-// torn lists the transactions of which only one part can have taken effect, given the possible cuts.
-func (t *transactions) torn(cuts revisionSet) []string {
+// listTorn returns the transactions of which only one part can have taken effect, given the possible cuts.
+func (t *transactions) listTorn(cuts revisionSet) []string {
 	var out []string
 	for _, id := range slices.Sorted(maps.Keys(t.byID)) {
 		p := t.byID[id]

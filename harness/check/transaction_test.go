@@ -33,13 +33,13 @@ func TestHalfATransactionIsTornUnlessAnotherWriteExplainsIt(t *testing.T) {
 			y.Final = &harness.KeyState{Key: "y", Value: 7, ModRevision: 30}
 		}
 
-		var transactions transactions
-		transactions.addKey(twoHistories().bookOf(x))
-		transactions.addKey(twoHistories().bookOf(y))
-		if torn := transactions.torn(nil); !c.yIsThere && torn != nil {
+		var txns transactions
+		txns.addKey(twoHistories().bookOf(x))
+		txns.addKey(twoHistories().bookOf(y))
+		if torn := txns.listTorn(nil); !c.yIsThere && torn != nil {
 			t.Errorf("%s: got %q without any cut, want no complaint", name, torn)
 		}
-		if got := len(transactions.torn(revisionSet{{11, 11}})) > 0; got != c.want {
+		if got := len(txns.listTorn(revisionSet{{11, 11}})) > 0; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -24,13 +24,13 @@ type unanswered struct {
 
 // revisions are those at which a write took effect in the old history and in the new one, 0 for never. One that took effect
 // just before the old history ended may be in both.
-type revisions struct{ old, renewed int64 }
+type revisions struct{ inOld, inNew int64 }
 
 func (r revisions) in(e era) int64 {
 	if e == newEra {
-		return r.renewed
+		return r.inNew
 	}
-	return r.old
+	return r.inOld
 }
 
 func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered, error) {
@@ -44,13 +44,13 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 			continue
 		}
 		if found := o.Read.Found; found.ModRevision <= cut || h.eraOf(&o) == oldEra {
-			u.read[found.Value] = revisions{old: found.ModRevision}
+			u.read[found.Value] = revisions{inOld: found.ModRevision}
 		} else {
-			u.read[found.Value] = revisions{renewed: found.ModRevision}
+			u.read[found.Value] = revisions{inNew: found.ModRevision}
 		}
 	}
 
-	signs := map[uint64]*writeEvidence{}
+	byOperation := map[uint64]*writeEvidence{}
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
 			return nil, err
@@ -72,15 +72,15 @@ func findUnanswered(ev *harness.Evidence, h *histories, cut int64) (*unanswered,
 			if o.Outcome != harness.Unknown {
 				continue
 			}
-			if signs[o.ID] == nil {
-				signs[o.ID] = &writeEvidence{op: o}
+			if byOperation[o.ID] == nil {
+				byOperation[o.ID] = &writeEvidence{op: o}
 			}
-			signs[o.ID].add(o, k.Key, u.effect(&k, o, claimed))
+			byOperation[o.ID].add(o, k.Key, u.effect(&k, o, claimed))
 		}
 	}
 
-	for _, id := range slices.Sorted(maps.Keys(signs)) {
-		s := signs[id]
+	for _, id := range slices.Sorted(maps.Keys(byOperation)) {
+		s := byOperation[id]
 		if s.sure || s.keys == len(s.op.Effects) {
 			u.applied[id] = s.at
 			continue
@@ -119,13 +119,13 @@ func (u *unanswered) effect(k *harness.KeyHistory, o *harness.Operation, claimed
 		kept = k.Final.ModRevision
 	}
 	if kept > u.cut {
-		at.renewed = kept
+		at.inNew = kept
 	} else {
-		at.old = kept
+		at.inOld = kept
 	}
 
-	if at.old == 0 {
-		at.old = revisionOfEffect(e, slices.DeleteFunc(slices.Clone(k.Seen), func(seen harness.WatchEvent) bool { return !u.isOld(&seen) }), claimed)
+	if at.inOld == 0 {
+		at.inOld = revisionOfEffect(e, slices.DeleteFunc(slices.Clone(k.Seen), func(seen harness.WatchEvent) bool { return !u.isOld(&seen) }), claimed)
 	}
 	if at == (revisions{}) && !e.Delete {
 		at = u.read[e.Value]

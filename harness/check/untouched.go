@@ -33,11 +33,11 @@ func (NothingChanged) Judge(ev *harness.Evidence) harness.Result {
 	}
 	wrong := actionsSince(ev, began)
 	altered, unseen := compareDisks(ev)
-	others, unheard := compareMemberLists(ev)
+	others, missingLists := compareMemberLists(ev)
 	if ev.Starts == nil {
 		unseen = append(unseen, "which etcds were started was not recorded")
 	}
-	return conclude(slices.Concat(wrong, altered, others), append(unseen, unheard...), "hosts, manifests, data and members are the same as before")
+	return conclude(slices.Concat(wrong, altered, others), append(unseen, missingLists...), "hosts, manifests, data and members are the same as before")
 }
 
 // actionsSince lists the actions on etcd processes and hosts since a moment.
@@ -155,7 +155,7 @@ func compareDisk(was, is harness.HostDisk) (wrong, unsure []string) {
 	for _, f := range was.Files {
 		switch now, there := fileAt(is.Files, f.Path); {
 		case there && now.Inode == f.Inode:
-		// It is still the same file.
+			// It is still the same file.
 		case strings.HasPrefix(f.Path, gone+"/"):
 			// Its directory is reported already.
 		case there:

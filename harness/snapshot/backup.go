@@ -128,7 +128,7 @@ func (b *backup) role(ctx context.Context) role {
 		// etcd.db or etcd.db.gz with a database in it, even a truncated one.
 		b.known = isBackup
 	case found.Kind == unwrap.Delta, found.Kind == unwrap.Other && pemOrScript.Match(found.Head):
-		// Gardener's Incr-101-200-1591758000, the certificate ca.crt, or the script backup.sh.
+		// delta.gz, a delta of Gardener under another name; the certificate ca.crt; or the script backup.sh.
 		b.known = isOther
 	case b.encodedAsText(found):
 		// etcd.db.json, a backup that SOPS has encrypted.

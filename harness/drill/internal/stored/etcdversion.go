@@ -96,7 +96,7 @@ func versionDifference(ev *harness.Evidence, outputMatters bool) string {
 	for _, c := range ev.VersionedCalls {
 		switch since := harness.MinorOf(c.Since); {
 		case (ours >= since) == (theirs >= since):
-		// The command behaves the same in both versions.
+			// The command behaves the same in both versions.
 		case c.Call == "etcdctl snapshot status" && !outputMatters && !backupWasDamaged(ev):
 			// The command only reads, and nothing depended on its result.
 		case c.Removed && ours >= since:

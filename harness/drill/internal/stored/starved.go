@@ -102,8 +102,12 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 			continue
 		}
 
-		isFinalFailure := step.By != "" && !succeeded[c]
-		if !isFinalFailure || !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) {
+		isManual := step.By != ""
+		isFinalFailure := !succeeded[c]
+		if !isManual || !isFinalFailure {
+			continue
+		}
+		if !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) {
 			continue
 		}
 		if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
