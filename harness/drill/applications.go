@@ -13,14 +13,15 @@ import (
 // application is a program that keeps its state in the cluster: Kubernetes, or one that cluster.yaml declares. It probes
 // itself, keeps its own record, and has its own deadlines. A drill calls its methods in this order.
 type application interface {
-	// prefix returns the start of its keys.
+	// prefix returns the common prefix of its keys.
 	prefix() string
-	// start returns when it works. That is before the first backup.
+	// start returns when the application works. It is called before the first backup.
 	start(context.Context) error
 	// confirm is called in the steady state.
 	confirm(context.Context) error
 	// change changes its state between the last backup and the strike.
 	change(context.Context) error
+	// struck is called at the moment of the strike.
 	struck()
 	// finishRecovery lets the last steps of the recovery take effect, before etcd settles.
 	finishRecovery(context.Context) error
@@ -40,6 +41,7 @@ func (d *drill) newApplications() (all []application) {
 	for _, app := range d.plan.applications() {
 		all = append(all, newDeclaredApplication(d, app))
 	}
+
 	owners := &d.site.Cluster.KeyOwners
 	owners.Unknown = d.plan.hasUserFiles()
 	for _, app := range all {

@@ -17,10 +17,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// breakage is why the harness ended a drill early: an agent is lost, etcd does not start at all, or the disk is full. It
+// breakage is the reason why the harness ended a drill early: an agent is lost, etcd does not start at all, or the disk is full. It
 // is the cause with which the drill's context ends.
 type breakage struct {
-	host string // where; "" if it is no host's
+	host string // "": the failure is not on a host
 	err  error
 	hint string
 }
@@ -28,25 +28,25 @@ type breakage struct {
 func (b *breakage) Error() string { return b.err.Error() }
 func (b *breakage) Unwrap() error { return b.err }
 
-// broke ends the drill because the harness cannot go on. The first cause counts.
-// It may be called from anywhere, also before anybody waits.
-func (d *drill) broke(b breakage) {
+// abortWith ends the drill because the harness cannot continue. Only the first cause is kept. It may be called from any
+// goroutine, even before the drill waits for anything.
+func (d *drill) abortWith(b breakage) {
 	if errors.Is(b.err, harness.ErrAgentLost) {
 		b.hint = watchdog.AgentLostHint
 	}
 	d.abort(&b)
 }
 
-// newsDelay is how long after a method of a host failed its runtime may take to
-// tell that the agent is lost, and where.
-const newsDelay = time.Second
+// agentLossDelay is how long a runtime may take to report which agent is lost, after a call to the host has failed.
+const agentLossDelay = time.Second
 
-// blame returns the error of a part that did not finish. It names the part, the cause and the host, and adds the last
-// lines of the host's log and a hint.
-func (d *drill) blame(ctx context.Context, doing string, err error) error {
+// explainFailure returns the error of a part that did not finish. It names the part, the cause and the host, and adds the
+// last lines of the host's log and a hint.
+func (d *drill) explainFailure(ctx context.Context, doing string, err error) error {
 	if errors.Is(err, harness.ErrAgentLost) {
-		_ = wait.For(ctx, newsDelay)
+		_ = wait.For(ctx, agentLossDelay)
 	}
+
 	cause := context.Cause(ctx)
 	var own *breakage
 	switch {
@@ -84,20 +84,22 @@ func (d *drill) boot(ctx context.Context) error {
 
 // explainBoot adds the end of etcd's logs to the error of a cluster that does not come up.
 func (d *drill) explainBoot(ctx context.Context, err error) error {
-	if errors.Is(err, bootstrap.ErrNoStart) || err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
+	timedOut := err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded)
+	if errors.Is(err, bootstrap.ErrNoStart) || timedOut {
 		return hint.Default(errors.Join(err, d.lastLines(ctx, d.site.Cluster.Initial...)), cmp.Or(d.plan.startHint, etcdHint))
 	}
 	return err
 }
 
-// outpaced returns why this machine was too busy to meet a deadline, or "" if err has another cause. Neither firedrill nor
+// whyTooBusy returns why this machine was too busy to meet a deadline, or "" if err has another cause. Neither firedrill nor
 // etcd is at fault then, so the drill is judged, and the premise machine-kept-up fails. A store of the user's that does
 // not answer stays an error, because it is not on this machine.
-func (d *drill) outpaced(ctx context.Context, err error) (why string) {
+func (d *drill) whyTooBusy(ctx context.Context, err error) (why string) {
 	elsewhere := d.opts.Store != "" && errors.Is(err, store.ErrUnavailable)
 	if ctx.Err() != nil || elsewhere || !errors.Is(err, context.DeadlineExceeded) {
 		return ""
 	}
+
 	busy, explains := delayBeforeDeadline(d.machine.SoFar(d.recorder.Dir), d.partBegan, d.recorder.Now())
 	if !explains {
 		return ""
@@ -128,7 +130,7 @@ func (d *drill) breakOff(ctx context.Context, why outcome) {
 	d.reviseChecks(why)
 }
 
-// recordUnstruck lets the result of a drill that ends before its strike name etcd's version and the hosts.
+// recordUnstruck records etcd's version and the hosts for a drill that ends before its strike.
 func (d *drill) recordUnstruck(ctx context.Context) {
 	version := ""
 	for _, view := range d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present()) {
@@ -138,10 +140,11 @@ func (d *drill) recordUnstruck(ctx context.Context) {
 	d.recorder.SetRecovered(nil, nil, d.site.HostEvidence(ctx))
 }
 
-// lastLines are the ends of the hosts' etcd logs, or of their journals, for errors. ctx may have ended.
+// lastLines returns the last lines of the hosts' journals or etcd logs as an error. ctx may have ended.
 func (d *drill) lastLines(ctx context.Context, hosts ...string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), journalDeadline)
 	defer cancel()
+
 	var errs []error
 	for _, name := range hosts {
 		if journal := d.site.Provider.Journal(ctx, name, 2*logLines); journal != "" { // systemd adds about as many lines
@@ -158,54 +161,55 @@ func (d *drill) lastLines(ctx context.Context, hosts ...string) error {
 // logLines is how many lines of a log an error includes. etcd explains its exit in one or two, after its flags.
 const logLines = 5
 
-// startsAllowed is how often an etcd may end by itself before the steady state
-// was seen. Once may be a port that was still taken; the agent restarts it with
-// a growing back-off, and one that ends every time will do so until the
-// deadline.
+// startsAllowed is the number of unrequested exits before the steady state that counts as a crash loop. A single exit may be
+// due to a port that was still in use. The agent restarts etcd with a growing back-off, so without this limit a crash loop
+// would last until the deadline.
 const startsAllowed = 3
 
-// watch sees each event on a host.
-func (d *drill) watch(e harness.HostEvent) {
+// handleHostEvent ends the drill if an event shows that the harness cannot start etcd.
+func (d *drill) handleHostEvent(e harness.HostEvent) {
 	switch {
 	case e.Kind == harness.ManifestBad:
-		d.badManifest(e)
+		d.abortOnBadManifest(e)
 	case e.Kind == harness.EtcdExited && e.Exit != nil:
-		d.ended(e.Host, *e.Exit)
+		d.abortOnCrashLoop(e.Host, *e.Exit)
 	}
 }
 
-// badManifest ends the drill if an agent cannot read a manifest that the harness wrote. A bad manifest of a step is a
-// finding.
-func (d *drill) badManifest(e harness.HostEvent) {
-	if d.ours(e.Host) {
-		d.broke(breakage{host: e.Host, hint: cmp.Or(d.plan.startHint, "check --etcd-arg for characters that are special in YAML"), err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
+// abortOnBadManifest ends the drill if an agent cannot read a manifest that the harness wrote. A bad manifest that a step
+// wrote is a finding.
+func (d *drill) abortOnBadManifest(e harness.HostEvent) {
+	if d.isHarnessFault(e.Host) {
+		d.abortWith(breakage{host: e.Host, hint: cmp.Or(d.plan.startHint, "check --etcd-arg for characters that are special in YAML"), err: fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text)})
 	}
 }
 
-// ours reports whether an etcd that does not start is a fault of the harness or of the user's options. It is a
+// isHarnessFault reports whether an etcd that does not start is a fault of the harness or of the user's options. It is a
 // finding once the cluster was steady. If the scenario strikes while the cluster is created, it is a finding on
 // the hosts that were struck, and on every host once the procedure has begun.
-func (d *drill) ours(host string) bool {
+func (d *drill) isHarnessFault(host string) bool {
 	if d.recorder.Marked(harness.SteadyStateSeen) {
 		return false
 	}
 	struck := d.wasStruck(host)
-	return !d.scenario.AtBirth || !d.recorder.Marked(harness.ProcedureBegan) && !struck
+	isFinding := d.scenario.AtBirth && (d.recorder.Marked(harness.ProcedureBegan) || struck)
+	return !isFinding
 }
 
-// ended ends the drill if etcd keeps exiting on a host while that is the harness's fault.
-func (d *drill) ended(host string, exit harness.EtcdExit) {
-	if exit.Asked || !d.ours(host) {
+// abortOnCrashLoop ends the drill if etcd keeps exiting on a host while that is the harness's fault.
+func (d *drill) abortOnCrashLoop(host string, exit harness.EtcdExit) {
+	if exit.Asked || !d.isHarnessFault(host) {
 		return
 	}
-	deaths := 0
+
+	exits := 0
 	for _, earlier := range d.recorder.Evidence().Exits {
 		if earlier.Host == host && !earlier.Asked {
-			deaths++
+			exits++
 		}
 	}
-	if deaths == startsAllowed {
-		d.broke(breakage{
+	if exits == startsAllowed {
+		d.abortWith(breakage{
 			host: host, hint: cmp.Or(d.plan.startHint, etcdHint),
 			err: fmt.Errorf("etcd on %s does not start: it ended %d times, the last time it %s", host, startsAllowed, exit),
 		})

@@ -12,17 +12,19 @@ import (
 )
 
 // needlessTrials returns why a runbook's drill needs no trials, "" if it does. It closes the ledger, and judges the
-// collected evidence. It leaves errors of reading to the final judgement, which meets them again.
+// collected evidence. It leaves read errors to the final judgement, which meets them again.
 func (d *drill) needlessTrials() (why string, err error) {
 	if d.plan.kind != byRunbook || len(trialsOf(d.scenario)) == 0 {
 		return "", nil
 	}
+
 	checks, err := d.storedChecks()
 	if err != nil {
 		return "", err
 	}
 	// No cause depends on the slowest check.
 	checks = slices.DeleteFunc(checks, func(c harness.StoredCheck) bool { return c.Name == check.Linearizable{}.Name() })
+
 	if err := d.ledger.Close(); err != nil {
 		return "", err
 	}
@@ -30,6 +32,7 @@ func (d *drill) needlessTrials() (why string, err error) {
 	if err != nil {
 		return "", nil
 	}
+
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), checks, opened)
 	if cause := stored.CertainCause(ev); cause != nil {
 		why = cause.Check + " is violated already, and the cause is known"
@@ -54,7 +57,9 @@ func (d *drill) needlessNodes(ctx context.Context) string {
 // foundedEmpty reports whether a member began a new cluster without data after the strike.
 func foundedEmpty(ev *harness.Evidence) bool {
 	return slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
-		return s.At > ev.Marks[harness.Struck] && s.EtcdStart != nil && s.Data == harness.NoData && !s.Joins
+		isAfterStrike := s.At > ev.Marks[harness.Struck]
+		createsEmptyCluster := s.EtcdStart != nil && s.Data == harness.NoData && !s.Joins
+		return isAfterStrike && createsEmptyCluster
 	})
 }
 
@@ -62,6 +67,7 @@ func foundedEmpty(ev *harness.Evidence) bool {
 func (d *drill) lostOldKeys(ctx context.Context) (lost bool) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
+
 	firstGeneration := d.recorder.Evidence().TrafficPrefix + "g0/"
 	count := func(ctx context.Context, c *clientv3.Client) error {
 		found, err := c.Get(ctx, firstGeneration, clientv3.WithPrefix(), clientv3.WithCountOnly())

@@ -17,15 +17,18 @@ func aboutCertificates(s harness.Scenario) bool {
 	return hasCheck(s.Premises, check.CertificatesExpired{})
 }
 
-// checkExpiry returns an error if certificates are to expire on real hosts that have none, or that have copies which cannot.
+// checkExpiry returns an error if the scenario's certificates cannot expire on the real hosts, because the hosts have no TLS
+// or the backup job has its own copies.
 func (p *plan) checkExpiry() error {
 	if !aboutCertificates(p.scenario) {
 		return nil
 	}
+
 	if job := p.layout.Job; job != nil && job.InKubernetes != nil && len(job.Secrets) > 0 {
 		err := fmt.Errorf("the certificates in backup-job.secrets of %s would not expire, so the job would work here and fail in your cluster", p.layout.Name)
 		return hint.Add(err, "run this disaster on a copy of the cluster without backup-job, and let your runbook renew these Secrets too")
 	}
+
 	for _, m := range p.layout.Members {
 		if !strings.HasPrefix(m.ClientURL, "https:") {
 			err := fmt.Errorf("it needs TLS, and in %s the clients of %s use %s", p.layout.Name, m.Hostname, m.ClientURL)

@@ -26,7 +26,7 @@ type Chaos struct {
 	TwoVersions       bool     // see harness.Scenario
 	Without           []string // kinds of event that are left out
 
-	For           time.Duration // no schedule begins after this time, but the first
+	For           time.Duration // no schedule except the first begins after this time
 	ShrinkFor     time.Duration // 0: a violated schedule is neither shrunk nor replayed
 	Parallel      int           // drills at a time; 0: one
 	Shard, Shards int           // this search has every Shards-th seed, from the Shard-th on; 0: all
@@ -39,6 +39,7 @@ func (c Chaos) Search(ctx context.Context, play func(ctx context.Context, s harn
 	if err != nil {
 		return reports.Search{}, err
 	}
+
 	o.Drill = play
 	o.DelayExplains = delayExplains
 	result, err := search.Run(ctx, o)
@@ -86,6 +87,7 @@ func (c Chaos) searchOptions() (search.Options, error) {
 	if o.Progress == nil {
 		o.Progress = func(string) {}
 	}
+
 	cluster, err := loadUsableLayout(harness.Scenario{Given: harness.ClusterSpec{Members: schedule.UsualMembers}}, c.Options)
 	if err != nil {
 		return o, err
@@ -97,13 +99,16 @@ func (c Chaos) searchOptions() (search.Options, error) {
 	return o, o.Limits.Validate()
 }
 
-// addSchedule returns why the plan cannot play its scenario's schedule, and else gives the hosts the parts that it needs.
+// addSchedule returns why the plan cannot play its scenario's schedule, and otherwise gives the hosts the parts that it needs.
 func (p *plan) addSchedule(o Options) error {
 	s := p.scenario.Schedule
-	switch {
-	case s == nil:
+	if s == nil {
 		return nil
-	case len(p.scenario.Break) > 0 || p.scenario.Recover != nil || o.Kubernetes || o.Twice:
+	}
+
+	hasOwnDisaster := len(p.scenario.Break) > 0 || p.scenario.Recover != nil
+	switch {
+	case hasOwnDisaster || o.Kubernetes || o.Twice:
 		return errors.New("a schedule runs once, without other faults, a recovery or Kubernetes")
 	case s.Members != len(p.hosts):
 		return fmt.Errorf("the schedule is for %d members, but the cluster has %d", s.Members, len(p.hosts))

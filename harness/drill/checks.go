@@ -36,6 +36,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 			c.leaveOut("the cluster has "+words.Count(len(p.hosts), "member"), promise)
 		}
 	}
+
 	if o.Kubernetes {
 		c.addForKubernetes(p.scenario.OnKubernetes)
 	} else {
@@ -44,8 +45,10 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if o.Kubernetes && p.layout != nil {
 		c.addForNodes()
 	}
+
 	c.promises = append(c.promises, o.Promises...)
 	c.removeInapplicable(p)
+
 	if p.kind.manual {
 		c.addForManualRecovery(p.scenario)
 	}
@@ -58,6 +61,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if p.kind.gameDay {
 		c.addForTeam()
 	}
+
 	if p.kind.manual || p.layout != nil {
 		c.premises = append(c.premises, check.EtcdWasObserved{})
 	}
@@ -68,6 +72,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 		c.promises = append([]harness.Check{check.BackupJobDelivers{}, check.BackupSurvives{}}, c.promises...)
 	}
 	c.addHazardsOfLuck(p)
+
 	if p.complication != nil {
 		c.premises = append(c.premises, check.ComplicationStruck{})
 	}
@@ -161,10 +166,13 @@ func (c *checks) addForManualRecovery(s harness.Scenario) {
 			c.promises[i] = refused
 		}
 	}
+
 	c.promises = append(without(c.promises, check.ComponentsRunning{}), check.ManifestsSound{}, check.NothingLeftRunning{}, check.ComponentsRunning{})
 	c.hazards = append(c.hazards, check.EndpointsComplete{})
+
 	switch {
 	case hasCheck(c.promises, check.BackupsKept{}):
+		// The scenario promises it already.
 	case s.Backups.Every == 0:
 		c.leaveOut(takesNoBackups, check.BackupsKept{})
 	default:
@@ -197,6 +205,7 @@ func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
 	if cluster.Auth != nil && !hasCheck(c.promises, check.ProcedureRefused{}) {
 		c.promises, c.hazards = append(c.promises, check.UsersBind{}), append(c.hazards, check.OldTokensWork{})
 	}
+
 	for i, promise := range c.promises {
 		switch promise := promise.(type) {
 		case check.ManifestsSound:
@@ -209,7 +218,7 @@ func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
 	}
 }
 
-// acceptsEveryone reports whether the members may be on the hosts that the cluster was born on.
+// acceptsEveryone reports whether the members may be on the hosts on which the cluster was created.
 func acceptsEveryone(c check.MembersAre) bool {
 	return c.Who.String() == harness.Everyone.String() || c.Or.String() == harness.Everyone.String()
 }
@@ -220,12 +229,12 @@ func (c *checks) adaptToTrouble(s harness.Scenario, strict bool) {
 		c.leaveOut("with an interruption or a complication, hazards need --strict", c.hazards...)
 		c.hazards = nil
 	}
-	if !s.AtBirth { // then there were no data
+	if !s.AtBirth { // a cluster that is struck at its creation has no data
 		c.promises = append(c.promises, check.DataStillThere{OnDisks: hasCheck(c.promises, check.NothingLost{})})
 	}
 }
 
-// outcome is an end of a recovery that changes the checks.
+// outcome is a way in which a recovery or a drill can end, and which changes the checks.
 type outcome int
 
 const (
@@ -304,7 +313,7 @@ func promiseAboutData(promises []harness.Check) *harness.StoredCheck {
 // reviseChecks gives the drill the checks that fit an outcome.
 func (d *drill) reviseChecks(o outcome) { checksAfter(&d.scenario, o).assignTo(&d.scenario) }
 
-// without returns a copy of a list that lacks the checks with the names of these.
+// without returns a copy of a list, without the given checks. It compares their names.
 func without(list []harness.Check, these ...harness.Check) []harness.Check {
 	return slices.DeleteFunc(slices.Clone(list), func(c harness.Check) bool { return hasCheck(these, c) })
 }
@@ -319,10 +328,11 @@ func RunbookChecks(s harness.Scenario) (promises, hazards []harness.Check) {
 
 // Checks returns the checks that a drill begins with, and why it lacks others. It starts nothing.
 func Checks(s harness.Scenario, o Options) (reports.PlannedChecks, error) {
-	p, err := drafted(s, o)
+	p, err := newDraftPlan(s, o)
 	if err != nil {
 		return reports.PlannedChecks{}, err
 	}
+
 	names := func(list []harness.Check) []string {
 		names := make([]string, len(list))
 		for i, c := range list {

@@ -61,7 +61,7 @@ func (v variant) plan(s harness.Scenario) (plan, error) {
 	if v.recover != nil {
 		s = s.Changed(func(s *harness.Scenario) { s.Recover = v.recover })
 	}
-	return planned(s, v.options)
+	return newPlan(s, v.options)
 }
 
 // tableRows returns the checks of a scenario, with their parameters unless those are zero.

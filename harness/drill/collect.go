@@ -16,33 +16,36 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// settle waits until service is calm and redundancy is back, or until the cluster stops making progress. If they do not
-// come, the marks are missing and the checks say so.
+// settle waits until service is stable and redundancy is restored, or until the cluster stops making progress. In that case
+// the marks are missing, and the checks report it.
 func (d *drill) settle(ctx context.Context) error {
 	unshortened := ctx
 	ctx, cancel := d.settleContext(ctx)
 	defer cancel()
 	watch := d.watchStandstill(ctx, d.jobsEnded)
 	defer watch.end()
+
 	ended, _ := d.recorder.At(harness.ProcedureEnded)
 	var redundantErr error
 	var waiting crew.Crew
-	// After a refusal nothing was done about the members that are missing, and a
-	// cluster that the procedure creates was waited for before clients came.
+	// A procedure that refused has not replaced the missing members. If the procedure creates the cluster, awaitCreated has
+	// already waited for redundancy.
 	if d.recorder.Evidence().Procedure.Refused == "" && !d.scenario.AtBirth {
 		waiting.Go(func() { redundantErr = d.awaitRedundancy(ctx, watch) })
 	}
 	var writersErr error
-	// One more, because the first may have been sent before the procedure ended.
+	// Wait for one extra acknowledgement, because the first write may have been sent before the procedure ended.
 	waiting.Go(func() { writersErr = d.traffic.AwaitWriters(watch.service, check.RestoredAcks+1) })
+
 	calmErr := d.traffic.AwaitCalm(watch.service, ended, calm)
 	if calmErr != nil && d.recorder.Evidence().Procedure.Refused != "" && d.traffic.ServedSince(ended) {
-		// Service is there, and calm is waited for as it is after a procedure that completed.
+		// The cluster serves, so wait as long as after a completed procedure.
 		calmErr = d.traffic.AwaitCalm(unshortened, ended, calm)
 	}
 	if calmErr == nil {
 		d.recorder.Mark(harness.Settled)
 	}
+
 	waiting.Wait()
 	for _, err := range []error{calmErr, writersErr, redundantErr} {
 		if err != nil {
@@ -65,7 +68,7 @@ func (d *drill) settleContext(ctx context.Context) (context.Context, context.Can
 	return context.WithTimeout(ctx, d.site.Limit(failedTimeout))
 }
 
-// collect stops the traffic and records the recovered cluster. Data that etcd does not give are left out of the evidence,
+// collect stops the traffic and records the recovered cluster. Data that etcd does not return are left out of the evidence,
 // so no check passes on them. A failure to write to this machine's disk is an error.
 func (d *drill) collect(ctx context.Context) error {
 	watcher, err := d.finishTraffic(ctx)
@@ -76,9 +79,11 @@ func (d *drill) collect(ctx context.Context) error {
 	d.traffic = nil
 	d.site.SetClients(nil)
 	d.recorder.Mark(harness.TrafficEnded)
+
 	d.recorder.SayRoutine(harness.DrillEvent, "", "collecting evidence")
 	d.recorder.Quiet()
 	d.recoverer.Unmeasured()
+
 	living := d.living(ctx)
 	d.recorder.SetStorageAfter(d.inspectStorage(ctx)) // before the members are asked, who may take long to answer
 	views := d.finalViews(ctx, living)
@@ -89,9 +94,11 @@ func (d *drill) collect(ctx context.Context) error {
 		return err
 	}
 	d.recoverer.Collected()
+
 	var auth []string
-	if source, ok := serving(views, d.site.Hosts.Client().Targets(living...)); ok {
+	if source, ok := firstServing(views, d.site.Hosts.Client().Targets(living...)); ok {
 		auth = d.readAuth(ctx, source)
+
 		var job crew.Crew
 		var backup *harness.Backup
 		var jobErr error
@@ -103,6 +110,7 @@ func (d *drill) collect(ctx context.Context) error {
 		if !d.site.Backups.ByUser() { // the user's job may also compact, or stop a member
 			job.Go(tryJob)
 		}
+
 		contents, err := d.readContents(ctx, source, living, views)
 		d.recorder.SetContents(contents)
 		tryJob()
@@ -117,9 +125,10 @@ func (d *drill) collect(ctx context.Context) error {
 	} else {
 		d.recorder.Say(harness.WarningEvent, "", "no member serves, so the cluster's keys cannot be read")
 	}
+
 	d.recorder.SetSettingsAfter(d.readSettings(ctx, living, views, auth))
-	// A member that is not there because our own agent is gone is not a finding.
-	if err := d.site.Hosts.Everywhere(ctx, agentThere); err != nil {
+	// A member that is missing because our own agent is lost is not a finding.
+	if err := d.site.Hosts.Everywhere(ctx, checkAgent); err != nil {
 		return err
 	}
 	d.recorder.Mark(harness.Collected)
@@ -142,7 +151,7 @@ func (d *drill) finishTraffic(ctx context.Context) (harness.WatcherRecord, error
 	return d.traffic.Stop(ctx)
 }
 
-// inspectStorage looks at the hosts' disks and the backups, as far as a check needs them.
+// inspectStorage inspects the hosts' disks and the backups, if a check needs them.
 func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	if d.judges(check.NothingChanged{}) || d.judges(check.WALKept{}) {
 		found.Disks = d.site.Disks.List(ctx)
@@ -150,7 +159,7 @@ func (d *drill) inspectStorage(ctx context.Context) (found record.Storage) {
 	if d.judges(check.DataStillThere{}) {
 		found.Copies = d.site.Disks.Copies(ctx)
 	} else if d.plan.mayLack && !d.recorder.Marked(harness.ProcedureBegan) {
-		found.Copies = d.site.Disks.MemberData(ctx) // a lack of the machines adds that check later
+		found.Copies = d.site.Disks.MemberData(ctx) // the outcome machinesLacked adds that check later
 	}
 	if d.judges(check.BackupsKept{}) || d.judges(check.DataStillThere{}) {
 		found.Backups = d.site.Backups.Evidence(ctx)
@@ -168,28 +177,35 @@ func (d *drill) finalViews(ctx context.Context, hosts []harness.Host) []harness.
 		if view.Error == "" || strings.Contains(view.Error, "user name is empty") { // then etcd runs, and wants a login
 			continue
 		}
-		switch state, err := hosts[i].Etcd(ctx); {
-		case err != nil:
-		case state.PID == 0 || state.Exits > 1 && !state.LastExit.Asked:
+
+		state, err := hosts[i].Etcd(ctx)
+		if err != nil {
+			continue // the host cannot explain the member's error
+		}
+
+		isCrashLooping := state.PID != 0 && state.Exits > 1 && !state.LastExit.Asked
+		isUnresponsive := view.TimedOut || slices.Contains(d.stuck, view.Host)
+		switch {
+		case state.PID == 0 || isCrashLooping:
 			views[i].Error = livecluster.Silence(state)
 			d.recordDown(ctx, view.Host, state)
-		case (view.TimedOut || slices.Contains(d.stuck, view.Host)) && derived.ExitedInRecovery(new(d.recorder.Evidence()), view.Host): // it was started again, as after a start that timed out
+		case isUnresponsive && derived.ExitedInRecovery(new(d.recorder.Evidence()), view.Host):
+			// etcd was started again, for example after a start that timed out.
 			d.recordDown(ctx, view.Host, state)
 		}
 	}
 	return views
 }
 
-func agentThere(ctx context.Context, h harness.Host) error {
+func checkAgent(ctx context.Context, h harness.Host) error {
 	if _, err := h.Etcd(ctx); errors.Is(err, harness.ErrAgentLost) {
 		return err
 	}
 	return nil
 }
 
-// serving chooses the member to read from: the first that answered a
-// linearizable read.
-func serving(views []harness.MemberView, targets []observe.Target) (observe.Target, bool) {
+// firstServing returns the first member that answered a linearizable read.
+func firstServing(views []harness.MemberView, targets []observe.Target) (observe.Target, bool) {
 	for i, v := range views {
 		if v.Error == "" && v.Serves {
 			return targets[i], true

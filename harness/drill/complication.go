@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// complicate works a complication into the plan.
-func (p *plan) complicate(o Options) error {
+// addComplication adds the complication of the options to the plan.
+func (p *plan) addComplication(o Options) error {
 	c := o.Complication
 	if err := c.Validate(); err != nil || c == "" {
 		return err
@@ -62,7 +62,7 @@ func (p *plan) leavesNoHost(premise harness.Check) bool {
 	return len(hosts) == len(p.hosts)
 }
 
-// recoverComplicated applies the complication, runs the recovery, and keeps the promises that fit its end.
+// recoverComplicated applies the complication, runs the recovery, and keeps the promises that apply to its outcome.
 func (d *drill) recoverComplicated(ctx context.Context) error {
 	var chosen []string
 	if len(d.opts.Victims) > 0 {
@@ -75,14 +75,19 @@ func (d *drill) recoverComplicated(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+
 	c.Absent = c.Name == harness.HostUnreachable && c.At > 0
 	c.Served = d.stillServes(ctx)
 	d.recorder.SetComplication(c)
+
 	if err := d.runRecovery(ctx); err != nil {
 		return err
 	}
-	switch ev := d.recorder.Evidence(); {
-	case !ev.Procedure.Completed && (ev.Procedure.TimedOut || ev.GameDay != nil && ev.GameDay.Stopped != ""):
+
+	ev := d.recorder.Evidence()
+	facilitatorStopped := ev.GameDay != nil && ev.GameDay.Stopped != ""
+	switch {
+	case !ev.Procedure.Completed && (ev.Procedure.TimedOut || facilitatorStopped):
 		d.reviseChecks(wasStopped)
 	case !ev.Procedure.Completed:
 		d.reviseChecks(stoppedItself)
@@ -120,10 +125,11 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 	if err := d.site.Reconnect(ctx, h); err != nil {
 		return err
 	}
+
 	// The other members run, so they do not hold up its initial check.
-	patient, cancel := context.WithTimeout(ctx, d.site.Limit(returnTimeout)-d.site.Pace().InitialCheck)
+	limited, cancel := context.WithTimeout(ctx, d.site.Limit(returnTimeout)-d.site.Pace().InitialCheck)
 	defer cancel()
-	if wait.Until(patient, wait.Often, c.Host+" serves", func(ctx context.Context) (bool, string) {
+	if wait.Until(limited, wait.Often, c.Host+" serves", func(ctx context.Context) (bool, string) {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		return observe.FreshServed(ctx, d.site.Hosts.Client().Targets(h)) == nil, ""
@@ -132,6 +138,7 @@ func (d *drill) bringBack(ctx context.Context, c harness.ComplicationRecord) err
 		d.recorder.SetComplication(c)
 		return nil
 	}
+
 	d.recorder.Say(harness.DrillEvent, c.Host, "it does not serve, so the cluster is judged without it")
 	err := d.site.CutOff(ctx, h)
 	if len(d.living(ctx)) < 3 {

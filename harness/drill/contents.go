@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
-// leasesTimeout is how long a member that has given its keys is asked for its leases.
+// leasesTimeout limits the request for a member's leases, after the member has returned its keys.
 const leasesTimeout = 10 * time.Second
 
 // dumpFile writes the dump and remembers its write error, because that is the harness's fault and a read error may be the
@@ -32,20 +32,22 @@ func (k *dumpFile) Add(s harness.KeyState) error {
 }
 
 // readContents dumps every key through one member, and reads every member's hash at the same revision, the history and
-// the leases. A part that etcd does not give is a warning, and is left out.
+// the leases. A part that etcd does not return is a warning, and is left out.
 func (d *drill) readContents(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (got record.Contents, err error) {
 	out, err := ledger.CreateDump(d.recorder.Dir)
 	if err != nil {
 		return got, err
 	}
+
 	ev, file := d.recorder.Evidence(), &dumpFile{out: out}
-	targets, silent := d.hashable(ctx, source, hosts, views)
+	targets, silent := d.hashTargets(ctx, source, hosts, views)
 	found, err := observe.Verify(ctx, source, targets, ev.TrafficPrefix, file)
 	got.Hashes = found.Hashes
 	for _, hash := range silent {
 		hash.Revision = found.Revision
 		got.Hashes = append(got.Hashes, hash)
 	}
+
 	if file.err != nil {
 		return got, errors.Join(err, out.Abort())
 	}
@@ -56,10 +58,12 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 	if err := out.Close(); err != nil {
 		return got, err
 	}
+
 	got.Dataset = d.bootstrap.Kept(found.Dataset)
 	if got.Replay, err = d.replay(ctx, source, file.newest); err != nil {
 		return got, err
 	}
+
 	ids := make([]int64, 0, len(ev.LeasesBefore))
 	for _, l := range ev.LeasesBefore {
 		ids = append(ids, l.ID)
@@ -72,18 +76,22 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 	return got, nil
 }
 
-// hashable returns the members that are asked for their hash. The others are down, or stay
-// before the source's revision: their records say so.
-func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (targets []observe.Target, others []harness.MemberHash) {
+// hashTargets returns the members to ask for their hashes. The others are down, or stay behind the source's revision, and it
+// returns a record with the reason for each of them.
+func (d *drill) hashTargets(ctx context.Context, source observe.Target, hosts []harness.Host, views []harness.MemberView) (targets []observe.Target, others []harness.MemberHash) {
 	revision := views[slices.Index(livecluster.Names(hosts), source.Host)].Revision
 	for i, t := range d.site.Hosts.Client().Targets(hosts...) {
-		switch view := views[i]; {
+		view := views[i]
+		isBehind := view.Revision < revision
+		isLeaderless := view.Error == "" && view.Leader == 0
+
+		switch {
 		case view.Error != "" && d.site.Hosts.Client().Down(ctx, hosts[i]) != "":
 			others = append(others, harness.MemberHash{Host: t.Host, Error: view.Error})
-		case view.Error == "" && view.Leader == 0 && view.Revision < revision && slices.Contains(d.stuck, t.Host):
+		case isLeaderless && isBehind && slices.Contains(d.stuck, t.Host):
 			behind := fmt.Sprintf("etcd on %s has no leader, and stays at revision %d", t.Host, view.Revision)
 			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
-		case view.Serves && view.Revision < revision && d.staysBehind(ctx, hosts[i], revision):
+		case view.Serves && isBehind && d.staysBehind(ctx, hosts[i], revision):
 			behind := fmt.Sprintf("etcd on %s serves, and stays at revision %d", t.Host, view.Revision)
 			others = append(others, harness.MemberHash{Host: t.Host, Reached: view.Revision, Error: behind})
 		default:
@@ -94,7 +102,7 @@ func (d *drill) hashable(ctx context.Context, source observe.Target, hosts []har
 }
 
 // staysBehind reports whether a member lacks a revision after a linearizable read. It has then applied all that its cluster
-// had committed, so it is not merely slow. The second look is needed because a view's revision is older than its read.
+// had committed, so it is not merely slow. The second request is needed because a view's revision is older than its read.
 func (d *drill) staysBehind(ctx context.Context, h harness.Host, revision int64) bool {
 	for range 2 {
 		if view := d.site.Hosts.Client().Look(ctx, []harness.Host{h})[0]; !view.Serves || view.Revision >= revision {
@@ -104,16 +112,16 @@ func (d *drill) staysBehind(ctx context.Context, h harness.Host, revision int64)
 	return true
 }
 
-// replay reads every change of the traffic's keys. If etcd does not give them, it warns and returns nil.
+// replay reads every change of the traffic's keys. If etcd does not return them, it warns and returns nil.
 func (d *drill) replay(ctx context.Context, source observe.Target, newest int64) (*harness.ReplayRecord, error) {
 	ev := d.recorder.Evidence()
-	var ours error // of the ledger
+	var ledgerErr error
 	rec, err := observe.Replay(ctx, source, ev.TrafficPrefix, max(1, ev.Watcher.From), newest, func(e harness.WatchEvent) error {
-		ours = d.ledger.Replayed(e)
-		return ours
+		ledgerErr = d.ledger.Replayed(e)
+		return ledgerErr
 	})
-	if ours != nil {
-		return nil, ours
+	if ledgerErr != nil {
+		return nil, ledgerErr
 	}
 	if err != nil {
 		d.recorder.Say(harness.WarningEvent, source.Host, "the cluster's own history could not be read: %v", err)

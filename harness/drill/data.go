@@ -15,8 +15,7 @@ import (
 
 const (
 	dataFile = "data.tar"
-	// saveDeadline bounds the copying of all data directories. A person waits
-	// for the verdict meanwhile.
+	// saveDeadline limits the time to copy all data directories, because the user is waiting for the verdict.
 	saveDeadline = 60 * time.Second
 )
 
@@ -26,6 +25,7 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 	if verdict == harness.Held || (d.opts.PreloadFrom != "" && !d.opts.Keep) {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, saveDeadline+d.recorder.Slack(saveDeadline))
 	defer cancel()
 	_ = d.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error {
@@ -48,6 +48,7 @@ func saveTree(ctx context.Context, h harness.Host, dir, path string) error {
 	if err != nil {
 		return err
 	}
+
 	out := &sparse{file: f}
 	err = h.DownloadTree(ctx, dir, out)
 	if err = errors.Join(err, out.Close()); err != nil {
@@ -59,8 +60,8 @@ func saveTree(ctx context.Context, h harness.Host, dir, path string) error {
 // sparse writes a file in which blocks of zeros are holes.
 type sparse struct {
 	file  *os.File
-	block []byte // begun and not yet written
-	size  int64  // of what was written, holes included
+	block []byte // the incomplete block, which is not written yet
+	size  int64  // bytes written so far, including holes
 }
 
 // hole is the block size of common file systems: a smaller hole saves nothing.
@@ -96,7 +97,7 @@ func (s *sparse) flush() error {
 	return nil
 }
 
-// Close writes what is left and sets the file's length, which ends in zeros.
+// Close writes the last block, and sets the file's length because the file may end in a hole.
 func (s *sparse) Close() error {
 	err := s.flush()
 	if err == nil {

@@ -24,15 +24,14 @@ const (
 )
 
 const (
-	// calm is how long service must have been without a gap to count as restored.
+	// calm is how long service must run without a gap to count as restored.
 	calm = 2 * time.Second
 	// redundancyTimeout is how long the last member may take to catch up after the procedure.
 	redundancyTimeout = 20 * time.Second
-	// failedTimeout is how long service may take to come back after a procedure that did not
-	// complete: an operator who gave up waits for nothing.
+	// failedTimeout is how long service may take to return after a procedure that did not complete. It is short, because an
+	// operator who has given up does not wait.
 	failedTimeout = 10 * time.Second
-	// refusedTimeout is how long the drill looks for service after a procedure that refused:
-	// it changed nothing.
+	// refusedTimeout is how long the drill waits for service after a procedure that refused, and so changed nothing.
 	refusedTimeout = 5 * time.Second
 )
 
@@ -40,21 +39,20 @@ const (
 // check.WritesWereAcknowledged asks for ten; twice that includes every kind of write.
 const steadyAcks = 20
 
-// steadyDeadline is how long it may take until every writer was acknowledged as often as the strike
-// needs, at the rate that was asked for, and until the backups were taken. A backup is read from the
-// member and read again to be verified.
+// steadyDeadline returns the time limit for reaching the steady state: each writer has steadyAcks acknowledgements at the
+// configured rate, and the backups are taken. Each backup is read from the member, and read again for verification.
 func (d *drill) steadyDeadline() time.Duration {
-	return steadyTimeout + 2*d.writing(steadyAcks) + d.site.Backups.UntilStrike(steadyTimeout)
+	return steadyTimeout + 2*d.timeForWrites(steadyAcks) + d.site.Backups.UntilStrike(steadyTimeout)
 }
 
-// readPace lets the waits after the recovery follow the settings that it left.
+// readPace adapts the later timeouts to the settings that the recovery left.
 func (d *drill) readPace(ctx context.Context) error {
 	d.site.ReadPace(ctx)
 	return nil
 }
 
-// writing is how long it takes until every writer has sent this many writes.
-func (d *drill) writing(each int) time.Duration {
+// timeForWrites returns how long it takes until every writer has sent this many writes.
+func (d *drill) timeForWrites(each int) time.Duration {
 	traffic := d.plan.traffic
 	return time.Duration(traffic.Writers*each) * time.Second / time.Duration(traffic.Rate)
 }
@@ -62,9 +60,9 @@ func (d *drill) writing(each int) time.Duration {
 // probeRate is about how many writes per second the probes add to the traffic's rate.
 const probeRate = 60
 
-// writtenUntilStrike estimates generously by how many bytes clients let the database grow before the strike.
+// writtenUntilStrike returns a generous estimate of the database's growth before the strike, in bytes.
 func (d *drill) writtenUntilStrike() int64 {
-	const key, overhead = 100, 3 // bytes beside a value, and bytes of database for each
+	const key, overhead = 100, 3 // bytes per write in addition to the value, and database bytes per written byte
 	until := 10 * time.Second
 	if g := d.opts.GameDay; g != nil {
 		_, longest := g.quiet()

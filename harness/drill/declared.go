@@ -28,7 +28,7 @@ type declaredApplication struct {
 	probe     *appcheck.Probe
 	endProbe  func()
 	ready     time.Duration             // when it first worked
-	lease     time.Duration             // the longest of its keys
+	lease     time.Duration             // the longest lease of its keys
 	recovered harness.ApplicationStatus // after the recovery; "": the drill did not wait
 }
 
@@ -83,6 +83,7 @@ func (a *declaredApplication) recordRecovery(ctx context.Context) error {
 	d := a.drill
 	switch {
 	case !d.recorder.Marked(harness.Struck):
+		// A game day was ended before the strike, so there is no recovery to record.
 	case !d.recorder.Evidence().Procedure.Completed:
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because the recovery did not complete")
 	case d.allStuck(ctx):

@@ -28,6 +28,7 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.site.PrepareFaults(ctx, d.scenario.Break); err != nil {
 		return err
 	}
+
 	if err := d.beginTraffic(ctx, d.site.Hosts.Targets()); err != nil {
 		return err
 	}
@@ -36,6 +37,7 @@ func (d *drill) steady(ctx context.Context) error {
 	if err := d.traffic.AwaitSteady(ctx, steadyAcks); err != nil {
 		return err
 	}
+
 	jobErr := d.site.Backups.AwaitFirst(ctx)
 	if jobErr != nil && !errors.Is(jobErr, backups.ErrJobFailed) {
 		return jobErr
@@ -48,18 +50,21 @@ func (d *drill) steady(ctx context.Context) error {
 		d.recordUnstruck(ctx)
 		return jobErr
 	}
+
 	d.ports = d.tryMembers(ctx, d.site.Hosts.Present(), members)
 	leases, err := d.readLeases(ctx, d.site.Hosts.Targets()[0])
 	d.recorder.SetSteadyState(members[len(members)-1].Version, members, leases)
 	if err != nil {
 		return err
 	}
+
 	if err := d.site.Provider.BeforeStrike(ctx); err != nil {
 		return err
 	}
 	if err := d.bootstrap.LogIn(ctx); err != nil {
 		return err
 	}
+
 	d.recorder.SetSettingsBefore(d.readSettings(ctx, d.site.Hosts.Present(), members, d.readAuth(ctx, d.site.Hosts.Targets()[0])))
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, %s", words.Count(len(members), "member"))
@@ -76,6 +81,7 @@ func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) erro
 	if err != nil {
 		return err
 	}
+
 	d.traffic = traffic
 	d.site.SetClients(traffic)
 	for _, host := range d.site.Hosts.Running(ctx) {
@@ -90,7 +96,7 @@ func (d *drill) operationEnded(o harness.Operation) {
 	d.recoverer.Answered(o)
 }
 
-// askMembers returns the view of every member. One that answers late on a busy machine is asked again.
+// askMembers returns the view of every member. It retries, because a member may answer late on a busy machine.
 func (d *drill) askMembers(ctx context.Context) (views []harness.MemberView, err error) {
 	err = wait.Until(ctx, wait.Often, "every member has answered before the strike", func(ctx context.Context) (bool, string) {
 		views = observe.Members(ctx, d.site.Hosts.Targets())
@@ -104,7 +110,7 @@ func (d *drill) askMembers(ctx context.Context) (views []harness.MemberView, err
 	return views, err
 }
 
-// askForLeases asks again if the member answers late.
+// askForLeases reads leases from a member, and retries if the member answers late.
 func (d *drill) askForLeases(ctx context.Context, source observe.Target, ids []int64) (leases []harness.LeaseView, err error) {
 	err = wait.UntilOr(ctx, wait.Often, "the leases are read", func(ctx context.Context) (ok bool, seen string, err error) {
 		if leases, err = observe.Leases(ctx, source, ids, d.recorder.Evidence().TrafficPrefix, d.recorder.Now); keyring.Denied(err) {
@@ -124,16 +130,16 @@ func (d *drill) readLeases(ctx context.Context, source observe.Target) ([]harnes
 	return leases, err
 }
 
-// noBackups is the part of a second within which disaster strikes a site that takes no backups.
-const noBackups = 300 * time.Millisecond
+// maxStrikeDelay limits the random delay before the strike in a scenario that takes no backups.
+const maxStrikeDelay = 300 * time.Millisecond
 
 // awaitStrike returns when disaster may strike. The applications are changed last and once: a game day that is paused
 // waits for the right moment again.
 func (d *drill) awaitStrike(ctx context.Context) error {
-	ready := false // it stays so if a game day is ended before
+	ready := false // stays false if a game day is ended before the strike
 	err := d.recoverer.AwaitStrike(ctx, func(ctx context.Context) error {
 		ready = true
-		if err := d.untilTheStrike(ctx); err != nil {
+		if err := d.awaitStrikeMoment(ctx); err != nil {
 			return err
 		}
 		return d.openRevisionGap(ctx)
@@ -144,18 +150,18 @@ func (d *drill) awaitStrike(ctx context.Context) error {
 	return d.eachApplication(application.change)(ctx)
 }
 
-// untilTheStrike waits until the newest backup is as old as the scenario or the seed says.
-func (d *drill) untilTheStrike(ctx context.Context) error {
+// awaitStrikeMoment waits until the newest backup is as old as the scenario or the seed says.
+func (d *drill) awaitStrikeMoment(ctx context.Context) error {
 	rnd := rand.New(rand.NewPCG(uint64(d.opts.Seed), 0x66697265))
 	return wait.Within(ctx, d.steadyDeadline(), func(ctx context.Context) error {
 		if d.site.Backups.Job.Every > 0 {
 			return d.site.Backups.AwaitMoment(ctx, rnd, d.machine.LateSince)
 		}
-		return wait.For(ctx, time.Duration(rnd.Int64N(int64(noBackups))))
+		return wait.For(ctx, time.Duration(rnd.Int64N(int64(maxStrikeDelay))))
 	})
 }
 
-// strike injects the faults in order, at once where the scenario lists one.
+// strike injects the scenario's faults in order. Each fault strikes its hosts at the same time.
 func (d *drill) strike(ctx context.Context) error {
 	defer d.site.Backups.Release()
 	if len(d.scenario.Break) == 0 && d.scenario.Schedule == nil {
@@ -171,6 +177,7 @@ func (d *drill) inject(ctx context.Context) error {
 		app.struck()
 	}
 	d.site.NextGeneration()
+
 	for _, f := range d.scenario.Break {
 		hosts, err := d.site.Inject(ctx, f, "")
 		if err != nil {
@@ -180,6 +187,7 @@ func (d *drill) inject(ctx context.Context) error {
 			d.site.Hosts.LoseForGood(ctx, hosts)
 		}
 	}
+
 	d.recorder.Mark(harness.TookEffect)
 	d.seeExpiredCertificates(ctx)
 	d.site.Hosts.ForgetGone(ctx)
@@ -187,8 +195,7 @@ func (d *drill) inject(ctx context.Context) error {
 	return nil
 }
 
-// detectTimeout is how long an operator looks for a failure that a fresh
-// client may not see, because a quorum is left.
+// detectTimeout is how long the drill waits for a new client to fail. The client may never fail, because a quorum is left.
 const detectTimeout = 3 * time.Second
 
 // probeTimeout is how long a monitor's probe waits for its answer.
@@ -199,8 +206,9 @@ const probeTimeout = time.Second
 // undetected disaster is not an error: a premise reports it.
 func (d *drill) detect(ctx context.Context) error {
 	if len(d.plan.steps) == 0 || !d.recorder.Marked(harness.Struck) {
-		return nil // nobody waits for anything, or a game day was ended before the strike
+		return nil // there is no recovery to start, or a game day was ended before the strike
 	}
+
 	wantsQuorumLoss := hasCheck(d.scenario.Premises, check.QuorumWasLost{})
 	timeout := detectTimeout
 	if wantsQuorumLoss {
@@ -208,39 +216,42 @@ func (d *drill) detect(ctx context.Context) error {
 	}
 	watch, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	err := wait.Until(watch, 2*wait.Often, "the disaster is detected", func(ctx context.Context) (bool, string) {
 		listed := func() *harness.ListRecord { return nil }
 		if wantsQuorumLoss {
-			listed = d.list(ctx)
+			listed = d.startMemberList(ctx)
 		}
 		probe, cancel := context.WithTimeout(ctx, probeTimeout)
-		served := observe.FreshServed(probe, d.site.Hosts.Targets())
+		probeErr := observe.FreshServed(probe, d.site.Hosts.Targets())
 		cancel()
-		if served != nil && ctx.Err() == nil {
+		if probeErr != nil && ctx.Err() == nil {
 			d.recorder.Mark(harness.Detected)
 		}
+
 		list := listed()
 		leaderless := d.readSurvivors(ctx)
-		if served != nil && wantsQuorumLoss && !leaderless {
+		if probeErr != nil && wantsQuorumLoss && !leaderless {
 			leaderless = d.awaitLeaderless(ctx)
 		}
-		if served != nil && leaderless && ctx.Err() == nil {
+		if probeErr != nil && leaderless && ctx.Err() == nil {
 			d.recorder.Mark(harness.QuorumLost)
 			d.recorder.SetListed(list)
 		}
+
 		detected, lost := d.recorder.Marked(harness.Detected), d.recorder.Marked(harness.QuorumLost)
 		if !wantsQuorumLoss && !detected && d.lossIsMasked(ctx) {
 			return true, ""
 		}
-		return detected && (lost || !wantsQuorumLoss), fmt.Sprintf("a fresh client: %v", served)
+		return detected && (lost || !wantsQuorumLoss), fmt.Sprintf("a fresh client: %v", probeErr)
 	})
 	if ctx.Err() != nil {
 		return err
 	}
+
 	if d.recorder.Marked(harness.QuorumLost) {
-		d.recorder.SayRoutine(harness.DrillEvent, "", "detected: quorum is lost%s", listing(d.recorder.Evidence().Listed))
-		// Once more, now that nothing is acknowledged: what the survivors hold
-		// until they are stopped.
+		d.recorder.SayRoutine(harness.DrillEvent, "", "detected: quorum is lost%s", describeMemberList(d.recorder.Evidence().Listed))
+		// No write is acknowledged any more, so this read shows the revisions that the survivors keep until they are stopped.
 		d.readSurvivors(ctx)
 	} else if d.judges(check.DataStillThere{}) && len(d.recorder.Evidence().Survivors) == 0 {
 		d.readSurvivors(ctx) // on a busy machine the timeout comes before the first answer
@@ -274,6 +285,7 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 	if booted, _ := d.recorder.At(harness.Booted); d.plan.kind.manual && d.recorder.Now()-booted < healthInterval {
 		return false
 	}
+
 	struck := d.struckHosts()
 	if slices.ContainsFunc(struck, func(h harness.Host) bool { return !site.IsOff(ctx, h) }) {
 		return false
@@ -282,9 +294,9 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 	return len(others) > 0 && d.eachServes(ctx, others)
 }
 
-// list asks for the member list while the monitor's probe runs, so that it costs no time. The returned function waits for
-// the answer.
-func (d *drill) list(ctx context.Context) func() *harness.ListRecord {
+// startMemberList requests the member list while the monitor's probe runs, so that it costs no time. The returned function
+// waits for the answer.
+func (d *drill) startMemberList(ctx context.Context) func() *harness.ListRecord {
 	record, targets := &harness.ListRecord{At: d.recorder.Now()}, d.site.Hosts.Targets()
 	var asked crew.Crew
 	asked.Go(func() {
@@ -298,8 +310,8 @@ func (d *drill) list(ctx context.Context) func() *harness.ListRecord {
 	return func() *harness.ListRecord { asked.Wait(); return record }
 }
 
-// listing describes the answer, as the end of a sentence.
-func listing(l *harness.ListRecord) string {
+// describeMemberList describes the answer to that request, as the end of a sentence.
+func describeMemberList(l *harness.ListRecord) string {
 	switch {
 	case l == nil:
 		return ""
@@ -315,6 +327,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	hosts, asked := d.site.Hosts.Present(), d.recorder.Now()
 	reads := make([]*harness.SurvivorRead, len(hosts))
 	silent := make([]bool, len(hosts))
+
 	parallel.Each(d.site.Hosts.Client().Targets(hosts...), func(i int, t observe.Target) {
 		was, err := hosts[i].Etcd(ctx)
 		if err != nil || was.PID == 0 {
@@ -323,7 +336,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 		}
 		read, err := observe.Survivor(ctx, t)
 		if err != nil {
-			// A member that is paused, or that ended meanwhile, has nothing to say.
+			// No answer is expected from a member that is paused, or that has exited meanwhile.
 			is, err := hosts[i].Etcd(ctx)
 			silent[i] = err == nil && is.PID == was.PID && !is.Paused
 			return
@@ -331,6 +344,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 		read.At = d.recorder.Now()
 		reads[i] = &read
 	})
+
 	leaderless = !slices.Contains(silent, true)
 	for _, read := range reads {
 		if read != nil {
@@ -348,19 +362,21 @@ func (d *drill) recover(ctx context.Context) error {
 	if !d.recorder.Marked(harness.Struck) {
 		return d.recoverer.Close() // a game day was ended before the strike
 	}
+
 	if err := d.site.Provider.BeforeRecovery(ctx, site.Recovery{Manual: d.plan.kind.manual, Members: d.plan.promisedMembers()}); err != nil {
 		return err
 	}
 	if err := d.recoverer.Prepare(ctx); err != nil {
 		return err
 	}
+
 	if d.plan.complication != nil {
 		return d.recoverComplicated(ctx)
 	}
 	return d.runRecovery(ctx)
 }
 
-// promisedMembers returns the hosts that must be members after the recovery, or none if it must order some of them first.
+// promisedMembers returns the hosts that must be members after the recovery, or none if it must order new hosts first.
 func (p *plan) promisedMembers() []string {
 	members := p.hosts
 	for _, c := range p.scenario.Promises {
@@ -377,6 +393,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	if d.plan.complication != nil {
 		d.site.Disks.Watch(d.recorder.Evidence().CopiesBegan)
 	}
+
 	d.recorder.Mark(harness.ProcedureBegan)
 	if d.scenario.Schedule == nil { // a schedule has no time to redundancy
 		defer d.watchAllServing(ctx)()
@@ -384,6 +401,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	defer inBackground(ctx, func(ctx context.Context) {
 		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.site.Disks.Machines(ctx) })
 	})()
+
 	err := d.recoverer.Recover(ctx)
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
 	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev)) {

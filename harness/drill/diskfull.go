@@ -22,6 +22,7 @@ func (d *drill) noSpace(host string) {
 		d.recorder.Broke(host, fmt.Errorf("the disk of host %s: %w", host, syscall.ENOSPC))
 		return
 	}
+
 	d.noSpaceErrors.Add(1)
 	known := slices.ContainsFunc(d.recorder.Evidence().FullDisks, func(f harness.FullDisk) bool { return f.Host == host })
 	if known || d.recorder.Marked(harness.Collected) {
@@ -36,8 +37,8 @@ func (d *drill) mayFillDisks() bool {
 	return d.plan.kind.manual && d.recorder.Marked(harness.ProcedureBegan)
 }
 
-// scratch is the directory under which evidence is sorted to be judged, "" for the usual one. Hosts that are
-// processes have their disks there, and a recovery may have filled it.
+// scratch returns the directory in which evidence is sorted for the checks, or "" for the temporary directory. The hosts of
+// the process runtime have their disks in the temporary directory, so a recovery may have filled it.
 func (d *drill) scratch() string {
 	if len(d.recorder.Evidence().FullDisks) > 0 || !record.HasRoom(os.TempDir()) {
 		return d.recorder.Dir

@@ -51,7 +51,7 @@ func TestATrialOnAFullDiskDoesNotCount(t *testing.T) {
 		"a host is not powered on": {false, fmt.Errorf("power on m3: %w", syscall.ENOSPC), false},
 	} {
 		d, ctx := fillable(t, true, harness.Struck, harness.ProcedureBegan, harness.Collected)
-		record, err := d.carryOut(ctx, tried(func() (harness.TrialRecord, error) {
+		record, err := d.runTrial(ctx, tried(func() (harness.TrialRecord, error) {
 			if c.full {
 				d.noSpace("m1")
 			}
@@ -76,7 +76,7 @@ func fillable(t *testing.T, manual bool, marks ...harness.Mark) (*drill, context
 	ctx, abort := context.WithCancelCause(t.Context())
 	s := sitetest.Build(t, 0)
 	d := &drill{site: s.Site, recorder: s.Recorder, abort: abort}
-	d.recorder.Broke = func(host string, err error) { d.broke(breakage{host: host, err: err}) }
+	d.recorder.Broke = func(host string, err error) { d.abortWith(breakage{host: host, err: err}) }
 	d.plan.kind.manual = manual
 	for _, m := range marks {
 		d.recorder.Mark(m)

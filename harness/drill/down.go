@@ -16,23 +16,26 @@ func (d *drill) recordDown(ctx context.Context, host string, state harness.EtcdS
 	if state.PID != 0 && derived.RunsAgain(&ev, host) { // as a learner, or without a quorum
 		return
 	}
+
 	down := derived.Down(&ev, host)
 	down.State = cmp.Or(state.Unit, down.State)
+
 	triesStart := func(c harness.SupervisorCall) bool {
 		return c.Host == host && (c.Kind == harness.CallStart || c.Kind == harness.CallRestart)
 	}
-	if down.LastWords == "" || down.SinceDisaster && (state.Manifest || slices.ContainsFunc(ev.SupervisorCalls, triesStart)) {
-		if words := d.supervisorsWords(ctx, host, state); words != "" && words != down.LastWords {
+	startWasTried := state.Manifest || slices.ContainsFunc(ev.SupervisorCalls, triesStart)
+	if down.LastWords == "" || (down.SinceDisaster && startWasTried) {
+		if words := d.lastSupervisorMessage(ctx, host, state); words != "" && words != down.LastWords {
 			down.LastWords, down.SinceDisaster = words, false
 		}
 	}
 	d.recorder.AddDown(down)
 }
 
-// supervisorsWords returns the last message about a host's etcd by systemd or the kubelet, or "".
-func (d *drill) supervisorsWords(ctx context.Context, host string, state harness.EtcdState) string {
+// lastSupervisorMessage returns the last message about a host's etcd by systemd or the kubelet, or "".
+func (d *drill) lastSupervisorMessage(ctx context.Context, host string, state harness.EtcdState) string {
 	switch {
-	case state.Manifest && state.LastExit != nil && state.LastExit.Words != "": // the kubelet still starts it in vain
+	case state.Manifest && state.LastExit != nil && state.LastExit.Words != "": // the kubelet keeps restarting it
 		return state.LastExit.Words
 	case state.Manifest || state.Unit != "":
 		return d.site.Provider.Journal(ctx, host, 1)

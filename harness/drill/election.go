@@ -16,6 +16,7 @@ func (d *drill) awaitElection(ctx context.Context) {
 	if slack == 0 || len(others) <= len(d.plan.hosts)/2 {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, detectTimeout+slack)
 	defer cancel()
 	// If they never serve, that is part of the disaster.
@@ -25,7 +26,7 @@ func (d *drill) awaitElection(ctx context.Context) {
 	d.recorder.Mark(harness.ElectionAwaited)
 }
 
-// eachServes looks once whether the members on these hosts serve.
+// eachServes reports whether the members on all these hosts serve. It does not retry.
 func (d *drill) eachServes(ctx context.Context, hosts []harness.Host) bool {
 	return !slices.ContainsFunc(d.site.Hosts.Client().Look(ctx, hosts), func(v harness.MemberView) bool { return !v.Serves })
 }

@@ -17,7 +17,7 @@ func (p *plan) nodesEtcdVersion() string {
 	return p.layout.EtcdVersion
 }
 
-// versionTimeout bounds the questions about etcd's version and the calls of its tools.
+// versionTimeout bounds the queries for etcd's version and the calls of its tools.
 const versionTimeout = 20 * time.Second
 
 // recordVersionedCalls records the calls of etcd's tools so far, if the drill runs another etcd than the user's nodes.
@@ -25,6 +25,7 @@ func (d *drill) recordVersionedCalls(ctx context.Context) error {
 	if ev := d.recorder.Evidence(); !ev.RanOtherEtcd() {
 		return nil
 	}
+
 	workstation, err := d.site.Provider.Workstation(ctx)
 	if err != nil {
 		return err
@@ -42,6 +43,7 @@ func (d *drill) refusedNodesFlag(ctx context.Context) bool {
 	if ev.NodesEtcdVersion == "" || ev.RefusedFlag() == "" || d.recorder.Marked(harness.Booted) {
 		return false
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), versionTimeout)
 	defer cancel()
 	out, _ := d.site.Hosts.Present()[0].Run(ctx, realhost.PrintEtcdVersion) // without a version, the error stays

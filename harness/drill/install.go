@@ -24,6 +24,7 @@ func (d *drill) install(ctx context.Context) error {
 	if err := d.bootstrap.Start(ctx); err != nil {
 		return err
 	}
+
 	watch, cancel := context.WithTimeout(ctx, failTimeout)
 	defer cancel()
 	for _, h := range d.struckHosts() {
@@ -37,13 +38,14 @@ func (d *drill) install(ctx context.Context) error {
 			d.recorder.Say(harness.WarningEvent, h.Name(), "it was not seen that etcd does not start: %v", err)
 		}
 	}
+
 	views := d.lookAtInstallation(ctx)
 	d.recorder.SetSettingsBefore(d.readSettings(ctx, d.site.Hosts.Present(), views, []string{})) // a new cluster has no users
 	return ctx.Err()
 }
 
-// lookTimeout is how long the members that start may take to serve: an election
-// and some. Without a quorum they never do.
+// lookTimeout is how long the members that start may take to serve, which is a little more than an election. Without a
+// quorum they never serve.
 const lookTimeout = 5 * time.Second
 
 // lookAtInstallation reports which members serve, and returns their views. Those that started serve, if they are a quorum.
@@ -52,11 +54,13 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 	struck := livecluster.Names(d.struckHosts())
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout+d.site.Pace().ElectionSlack()) // new members check nothing
 	defer cancel()
+
 	_ = wait.Until(ctx, wait.Often, "the others serve", func(ctx context.Context) (bool, string) {
 		views := d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present())
 		if ctx.Err() != nil && found != nil {
-			return false, "" // what was cut short says less than the look before
+			return false, "" // keep the previous views, because these requests were interrupted
 		}
+
 		all := true
 		found, last = nil, views
 		for _, v := range views {
@@ -76,7 +80,7 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 	return last
 }
 
-// struckHosts are the hosts that faults have struck and that are still there.
+// struckHosts returns the hosts that faults have struck and that still exist.
 func (d *drill) struckHosts() []harness.Host {
 	return slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !d.wasStruck(h.Name()) })
 }
@@ -96,7 +100,7 @@ func (d *drill) awaitCreated(ctx context.Context) error {
 		d.recorder.Say(harness.DrillEvent, "", "the new cluster is incomplete: %v", err)
 		return nil
 	}
-	d.recorder.Mark(harness.Booted) // every member serves, and more
+	d.recorder.Mark(harness.Booted) // redundancy implies that every member serves
 	return nil
 }
 
@@ -121,6 +125,7 @@ func (d *drill) openToClients(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
+
 	bounded, cancel := context.WithTimeout(ctx, d.steadyDeadline())
 	defer cancel()
 	wait, done := d.settleContext(bounded)
@@ -131,6 +136,7 @@ func (d *drill) openToClients(ctx context.Context) error {
 		d.recorder.Say(harness.DrillEvent, "", "no steady state: %v", err)
 		return ctx.Err()
 	}
+
 	var version string
 	var leases []harness.LeaseView
 	views := d.site.Hosts.Client().Look(ctx, d.site.Hosts.Present())
@@ -139,12 +145,13 @@ func (d *drill) openToClients(ctx context.Context) error {
 			version = v.Version
 		}
 	}
-	if source, ok := serving(views, d.site.Hosts.Targets()); ok {
+	if source, ok := firstServing(views, d.site.Hosts.Targets()); ok {
 		var err error
 		if leases, err = d.readLeases(ctx, source); err != nil {
 			d.recorder.Say(harness.WarningEvent, source.Host, "the leases could not be read: %v", err)
 		}
 	}
+
 	d.recorder.SetSteadyState(version, nil, leases) // there were no members before the strike
 	d.recorder.Mark(harness.SteadyStateSeen)
 	d.recorder.SayRoutine(harness.DrillEvent, "", "steady state: every writer acknowledged, for the first time")

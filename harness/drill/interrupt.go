@@ -7,8 +7,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// interrupt works an interruption into the steps. A runbook is interrupted while it runs: see manual.
-func (p *plan) interrupt(o Options) error {
+// addInterruption adds an interruption to the steps. A runbook is interrupted while it runs: see package manual.
+func (p *plan) addInterruption(o Options) error {
 	at := o.Interrupt
 	switch {
 	case at.Step == 0:
@@ -18,10 +18,12 @@ func (p *plan) interrupt(o Options) error {
 	case p.kind.gameDay:
 		return errors.New("people recover it, and only a procedure or a runbook can be interrupted")
 	}
+
 	p.interruption = &harness.InterruptionRecord{Step: at.Step, After: at.After, Power: at.Power}
 	if p.kind.manual {
 		return nil
 	}
+
 	if at.Step > len(p.steps) {
 		return fmt.Errorf("it cannot be interrupted at step %d, because it has %d", at.Step, len(p.steps))
 	}
@@ -32,6 +34,7 @@ func (p *plan) interrupt(o Options) error {
 	if step.On.IsZero() && at.Power {
 		return fmt.Errorf("step %d (%s) works on no host that could lose its power", at.Step, step.Name)
 	}
+
 	p.interruption.Name, p.steps = step.Name, at.Steps(p.steps)
 	return nil
 }

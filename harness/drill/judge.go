@@ -21,6 +21,7 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
 	machine.GaveUp, machine.FiguresFit = gaveUp, figuresFit(machine, d.recorder.Evidence().Marks)
 	d.machine = nil
+
 	checks, err := d.storedChecks()
 	if err != nil {
 		return reports.Report{}, err
@@ -29,6 +30,7 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	if err := d.verifyFiles(); err != nil {
 		return reports.Report{}, err
 	}
+
 	ev := d.recorder.Evidence()
 	calls, failureCalls := derived.Calls(&ev)
 	d.recorder.SetCalls(calls, failureCalls, derived.IgnoredPlaces(&ev))
@@ -40,6 +42,7 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	if err := stored.Write(d.recorder.Dir, &ev); err != nil {
 		return reports.Report{}, err
 	}
+
 	report, err := stored.Rejudge(d.recorder.Dir, d.scratch())
 	if err != nil {
 		return reports.Report{}, err
@@ -87,8 +90,8 @@ func (d *drill) verifyFiles() error {
 // Damaged evidence is an error that names the file and the place in it.
 func Rejudge(dir string) (reports.Report, error) { return stored.Rejudge(dir, "") }
 
-// OpenEvidence opens what a drill left in its directory. done closes it and
-// removes what was sorted meanwhile.
+// OpenEvidence opens the evidence in a drill's directory. done closes it, and
+// removes the temporary files that were used for sorting.
 func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err error) {
 	return stored.Open(dir, "")
 }
@@ -96,7 +99,7 @@ func OpenEvidence(dir string) (ev *harness.Evidence, done func() error, err erro
 // Judge runs the evidence's own checks over it.
 func Judge(ev *harness.Evidence) (reports.Report, error) { return stored.Judge(ev) }
 
-// figuresFit reports whether a busy machine left the figures right: its timers and its disk kept up from the strike until
+// figuresFit reports whether the figures are valid despite a busy machine: its timers and its disk kept up from the strike until
 // the cluster had settled, or the stalls were negligible.
 func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) bool {
 	struck, began := marks[harness.Struck]
@@ -104,6 +107,7 @@ func figuresFit(m harness.MachineRecord, marks map[harness.Mark]time.Duration) b
 	if m.Unfit == "" || !began || !ended {
 		return false
 	}
+
 	d := delay.Between(m, struck, settled)
 	keptUp := !d.MayHaveStalled() && d.WorstTimer <= delay.StallLimit
 	negligible := d.Untimed == "" && max(d.Lost+d.Slowed, d.WorstTimer) <= restoreTime(marks)*negligiblePercent/100

@@ -16,7 +16,7 @@ import (
 const (
 	kubernetesStarts  = 3 * time.Minute // the control plane serves, and every workload has its pods
 	kubernetesChanges = time.Minute     // objects are changed, and the pods are as asked for
-	kubernetesSteps   = time.Minute     // more for a procedure, whose steps restart the control plane and wait for it
+	kubernetesSteps   = time.Minute     // extra time for a procedure, whose steps restart the control plane and wait for it
 )
 
 // kubernetesApplication is the application of --kubernetes.
@@ -43,6 +43,7 @@ func (k *kubernetesApplication) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	return wait.Within(ctx, d.site.Limit(kubernetesStarts), func(ctx context.Context) error {
 		k.observers, err = d.site.Provider.ControlPlane().StartKubernetes(ctx, kubernetes.Config{
 			Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.DataDir,
@@ -87,11 +88,13 @@ func (k *kubernetesApplication) awaitRecord(ctx context.Context) *harness.Kubern
 	if k.drill.allStuck(ctx) {
 		return k.observers.Record(ctx)
 	}
+
 	why := k.drill.needlessNodes(ctx)
 	if why == "" {
 		k.settle(ctx)
 		return k.observers.Record(ctx)
 	}
+
 	why = "the drill did not wait for Kubernetes, because " + why
 	k.say("%s", why)
 	k.drill.recorder.AddNodes(harness.NodesView{Unsettled: why})
@@ -124,6 +127,7 @@ func (k *kubernetesApplication) recordNodes(ctx context.Context, afterReboot boo
 	if view == nil {
 		return true
 	}
+
 	view.AfterReboot = afterReboot
 	view.Until = d.recorder.Now()
 	if view.Works() {

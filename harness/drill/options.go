@@ -19,42 +19,40 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// Options are what a user can change about a drill. The zero value runs the
-// scenario as it is written.
+// Options are the settings of a drill that a user can change. The zero value runs the scenario as it is written.
 type Options struct {
-	Members     int           // members at birth; 0: the scenario's own
+	Members     int           // initial number of members; 0: the scenario's own
 	Seed        int64         // replays the plan (values, moments), not the interleaving
 	Out         string        // parent of run directories; "": firedrill-runs
 	Within      time.Duration // the procedure's deadline; 0: the scenario's own
 	Strict      bool          // hazards count as promises
 	EtcdArgs    []string      // more server flags for every member, "--name=value"
-	PreloadKeys int           // keys that the cluster is born with
+	PreloadKeys int           // number of keys that the cluster starts with
 	ValueSize   int           // bytes of each value, preloaded and written; 0: the scenario's own
-	PreloadFrom string        // where a snapshot of the user's is, with which the cluster begins: see snapshot.Locate
+	PreloadFrom string        // location of a user's snapshot that the cluster starts from: see snapshot.Locate
 	Store       string        // where backups are kept, a directory or s3://bucket/prefix; "": the drill's own
 	S3Endpoint  string        // URL of the S3 server; "": Amazon's
 	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file, which takes memory for
 	// each key.
 	PreloadInfo *dataset.Info
-	// ShowOutput stores and shows all that programs print in a drill with PreloadFrom, as Keep does. Otherwise the words that may
+	// ShowOutput stores and shows all output of programs in a drill with PreloadFrom, as Keep does. Otherwise the words that may
 	// be the snapshot's data are withheld.
 	ShowOutput bool
-	// StoreCleared: what the drill put into Store is removed when it ends.
+	// StoreCleared removes the drill's own files from Store when the drill ends.
 	StoreCleared bool
 
-	// What a snapshot policy says of the site's backup job and of its own. Only for
-	// scenarios that take backups.
-	BackupEvery      time.Duration     // from the beginning of one to the beginning of the next; 0: the scenario's own
+	// The backup job's settings and the promises of a snapshot policy. They apply only to scenarios that take backups.
+	BackupEvery      time.Duration     // interval between the starts of two backups; 0: the scenario's own
 	BackupKeep       harness.Retention // zero: the scenario's own, which is everything
-	BackupUnverified bool              // backups are kept as they come; they are verified when they are fetched
-	Promises         []harness.Check   // judged and stored beside the scenario's own
+	BackupUnverified bool              // backups are stored without verification, and are verified when they are fetched
+	Promises         []harness.Check   // judged and stored in addition to the scenario's own
 
 	// AcceptedHazards names the hazards that do not count with Strict. They are still checked and shown. A name has no effect
 	// if the drill lacks that check, or has it as a promise.
 	AcceptedHazards []string
 
 	// Patience is how long a cluster has to settle once the procedure has ended;
-	// 0: as long as one needs that recovers.
+	// 0: long enough for a cluster that does recover.
 	Patience time.Duration
 
 	Writers int // 0: the scenario's own
@@ -74,7 +72,7 @@ type Options struct {
 	// NotCopied are paths and patterns of files that stay on this machine, even if they are in a runbook's directory.
 	NotCopied []string
 
-	// Faultable are the parts of hosts that can fail, beside those that the scenario needs.
+	// Faultable are the parts of hosts that can fail, in addition to those that the scenario needs.
 	Faultable harness.Faultable
 
 	// Victims are hosts that a disaster must strike, by any of their names; nil: its default. EachVictim says that the caller
@@ -84,7 +82,7 @@ type Options struct {
 
 	// Interrupt stops the recovery once. Then it is started again from the beginning.
 	Interrupt harness.Interruption
-	// Complication goes wrong as well, before the recovery begins.
+	// Complication is a second failure, which occurs before the recovery begins.
 	Complication harness.Complication
 
 	// Twice runs a second drill on the same real hosts, if the first holds. FirstHeld gets the first one's report before that.
@@ -93,9 +91,9 @@ type Options struct {
 
 	Batch *harness.Batch // which of several drills this is; nil: it is the only one
 
-	GameDay *GameDay // people recover; nil: nobody does
+	GameDay *GameDay // nil: the drill is not a game day
 
-	// Kubernetes: a real control plane runs on the cluster. KubernetesBin is a directory with its programs; "": see
+	// Kubernetes runs a real control plane on the cluster. KubernetesBin is a directory with its programs; "": see
 	// programs.Find.
 	Kubernetes    bool
 	KubernetesBin string
@@ -106,9 +104,8 @@ type Options struct {
 	// Warn is called before any host starts, if other users will be able to reach the data of PreloadFrom. If it is nil, the
 	// warning goes to Progress.
 	Warn func(text string)
-	// Keep leaves the cluster standing when the drill is over: Hold is called
-	// with the report and how to get onto each host, and when it returns the
-	// rack is closed as far as it cannot outlive us.
+	// Keep leaves the cluster running after the drill. Hold is then called with the report and the commands to enter each
+	// host. When Hold returns, the parts of the rack that cannot outlive this process are closed.
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
 
@@ -139,11 +136,11 @@ type RunbookOptions struct {
 
 // Validate returns an error if the scenario cannot be run with these options. It starts nothing.
 func Validate(s harness.Scenario, o Options) error {
-	_, err := planned(s, o)
+	_, err := newPlan(s, o)
 	return err
 }
 
-// plan is a scenario with the user's options worked in.
+// plan is a scenario with the user's options applied.
 type plan struct {
 	scenario harness.Scenario // for as many members as there are hosts
 	checks   checks           // those of scenario, and those that were left out
@@ -167,9 +164,9 @@ type plan struct {
 // sampleID is as long as the ID of a drill.
 const sampleID = "00000000"
 
-// planned returns the plan of a drill that can run.
-func planned(s harness.Scenario, o Options) (plan, error) {
-	p, err := drafted(s, o)
+// newPlan returns the plan of a drill that can run.
+func newPlan(s harness.Scenario, o Options) (plan, error) {
+	p, err := newDraftPlan(s, o)
 	if obstacles := p.obstacles(); obstacles != nil {
 		return plan{}, &unsuitedError{scenario: s.Name, reason: obstacles}
 	}
@@ -179,8 +176,8 @@ func planned(s harness.Scenario, o Options) (plan, error) {
 	return p, err
 }
 
-// drafted is planned for a dry run. It accepts a page that still needs flags, and a cluster with obstacles.
-func drafted(s harness.Scenario, o Options) (plan, error) {
+// newDraftPlan is newPlan for a dry run. It accepts a page that still needs flags, and a cluster with obstacles.
+func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
 	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults} {
 		if err := stage(o); err != nil {
@@ -190,7 +187,7 @@ func drafted(s harness.Scenario, o Options) (plan, error) {
 
 	p.checks = checksOfPlan(p, s, o)
 	p.checks.assignTo(&p.scenario)
-	if err := p.twice(o); err != nil { // it depends on the checks
+	if err := p.checkTwice(o); err != nil { // it depends on the checks
 		return plan{}, &unsuitedError{scenario: s.Name, reason: refusal.Of(err, "twice")}
 	}
 
@@ -237,7 +234,7 @@ func (p *plan) load(o Options) (err error) {
 	return p.checkExclusions(o.NotCopied)
 }
 
-// validate returns an error if the options, or the scenario with these options, make no drill.
+// validate returns an error if the options are invalid, or do not suit the scenario.
 func (p *plan) validate(o Options) error {
 	if err := o.validate(); err != nil {
 		return err
@@ -288,7 +285,7 @@ func (o Options) validate() error {
 
 // adapt changes the plan for a backup policy, a schedule, real hosts, an interruption and a complication.
 func (p *plan) adapt(o Options) error {
-	if err := p.policy(o); err != nil {
+	if err := p.applyPolicy(o); err != nil {
 		return err
 	}
 	p.faultable = o.Faultable.With(harness.NeededBy(p.scenario.Break...))
@@ -300,10 +297,10 @@ func (p *plan) adapt(o Options) error {
 			return err
 		}
 	}
-	if err := p.interrupt(o); err != nil {
+	if err := p.addInterruption(o); err != nil {
 		return refusal.Of(err, "interrupt")
 	}
-	return refusal.Of(p.complicate(o), "complication")
+	return refusal.Of(p.addComplication(o), "complication")
 }
 
 // applyDefaults completes the traffic, etcd's flags and the deadline. An option wins over the scenario's value.
@@ -338,23 +335,26 @@ func (p *plan) applyDefaults(o Options) error {
 	return nil
 }
 
-// policy applies the options of the backup job, and validates the promises of its policy.
-func (p *plan) policy(o Options) error {
-	asked := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified || len(o.Promises) > 0
-	if asked && p.scenario.Backups.Every == 0 {
+// applyPolicy applies the options of the backup job, and validates the promises of its policy.
+func (p *plan) applyPolicy(o Options) error {
+	changesJob := o.BackupEvery != 0 || o.BackupKeep != (harness.Retention{}) || o.BackupUnverified
+	hasPolicy := changesJob || len(o.Promises) > 0
+	if hasPolicy && p.scenario.Backups.Every == 0 {
 		return hint.Add(errors.New("it takes no backups, so no interval, no retention and no promise of a snapshot policy applies to it"), "choose a scenario that restores a snapshot, such as etcd-snapshot-restore")
 	}
+
 	if o.BackupEvery != 0 {
 		// A policy is tried at any moment of its interval, and not at the scenario's own.
 		p.scenario.Backups.Every, p.scenario.Backups.Age = o.BackupEvery, 0
 	}
 	p.scenario.Backups.Keep = cmp.Or(o.BackupKeep, p.scenario.Backups.Keep)
 	p.scenario.Backups.Unverified = p.scenario.Backups.Unverified || o.BackupUnverified
+
 	for _, c := range o.Promises {
 		if c == nil {
 			return errors.New("one of the promises is nil")
 		}
-		// What evidence cannot keep, nobody could judge when the drill is over.
+		// A promise is judged from the stored evidence, so it must be possible to store and load it.
 		stored, err := check.Store(harness.Promise, c)
 		if err == nil {
 			_, err = check.Load(stored)
@@ -363,10 +363,15 @@ func (p *plan) policy(o Options) error {
 			return err
 		}
 	}
-	switch b := p.scenario.Backups; {
-	case b.Every < 0 || b.Keep.Count < 0 || b.Keep.Age < 0 || b.Dies < 0:
+
+	b := p.scenario.Backups
+	hasNegativeRetention := b.Keep.Count < 0 || b.Keep.Age < 0
+	hasTiming := b.Age != 0 || b.Dies != 0
+	hasStorageRules := b.Keep != (harness.Retention{}) || b.Unverified
+	switch {
+	case b.Every < 0 || b.Dies < 0 || hasNegativeRetention:
 		return errors.New("intervals, numbers and ages of backups cannot be negative")
-	case b.Every == 0 && (b.Age != 0 || b.Keep != (harness.Retention{}) || b.Unverified || b.Dies != 0):
+	case b.Every == 0 && (hasTiming || hasStorageRules):
 		return errors.New("the scenario takes no backups, so it cannot have a retention")
 	case b.Age < 0 || b.Age > 0 && b.Age >= b.Every:
 		return fmt.Errorf("the newest backup cannot be %v old when one is begun every %v", b.Age, b.Every)

@@ -79,7 +79,7 @@ type unheardOf struct{ check.NoAlarms }
 func (unheardOf) Name() string { return "unheard-of" }
 
 func TestOptionsOverrideTheScenario(t *testing.T) {
-	p, err := planned(harness.Scenario{Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic},
+	p, err := newPlan(harness.Scenario{Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic},
 		Options{Members: 5, Writers: 2, Rate: 7, ValueSize: 19, EtcdArgs: []string{"--quota-backend-bytes=5", "auto-compaction-retention=1"}})
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +102,7 @@ func TestOptionsOverrideTheScenario(t *testing.T) {
 func TestKubernetesExtendsTheDeadline(t *testing.T) {
 	s := harness.Scenario{Given: harness.ClusterSpec{Members: 3}, Under: harness.KubernetesTraffic, Within: time.Second}
 	for o, want := range map[time.Duration]time.Duration{0: time.Second + kubernetesSteps, 5: 5} {
-		p, err := planned(s, Options{Kubernetes: true, Within: o})
+		p, err := newPlan(s, Options{Kubernetes: true, Within: o})
 		if err != nil || p.within != want || len(p.scenario.Hazards) != len(check.OfKubernetes()) {
 			t.Errorf("with a deadline of %v: %v, %v, hazards %v", o, p.within, err, p.scenario.Hazards)
 		}
@@ -130,7 +130,7 @@ func TestPolicyOverridesTheScenario(t *testing.T) {
 		{Options{Members: 5, BackupUnverified: true, BackupKeep: keep, Promises: []harness.Check{bound}},
 			[]harness.Check{check.MembersAre{Who: harness.Hosts("m5")}, bound}, harness.BackupJob{Every: time.Second, Age: time.Second / 2, Bucket: "b", Keep: keep, Unverified: true}},
 	} {
-		p, err := planned(s, c.o)
+		p, err := newPlan(s, c.o)
 		if err != nil || p.scenario.Backups != c.backups || fmt.Sprint(p.scenario.Promises) != fmt.Sprint(c.promises) {
 			t.Errorf("with %+v: promises %v, backups %+v, %v", c.o, p.scenario.Promises, p.scenario.Backups, err)
 		}
@@ -151,7 +151,7 @@ func TestOrderOfParts(t *testing.T) {
 		{true, "provision hosts, strike, install the cluster, recover, see what was created, preload, open to clients, let the recovery take effect, read the calls of etcd's tools, read the members' pace, settle, record the applications, record the revision gap, collect evidence, try the recovered cluster, read the settings again, end what was left running"},
 	} {
 		s.AtBirth = c.atBirth
-		p, err := planned(s, Options{})
+		p, err := newPlan(s, Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,17 +11,18 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// part is one part of a drill. within 0: it has a deadline of its own.
+// part is one part of a drill. If within is 0, the part sets its own deadline.
 type part struct {
 	name   string
 	within time.Duration
 	do     func(context.Context) error
 }
 
-// order is the order of a drill, up to and including its trials.
+// order returns the parts of a drill in order, up to and including its trials.
 func (d *drill) order(rt harness.Runtime) []part {
 	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, d.guard(rt)) }}
 	strike, recovery := part{"strike", strikeDeadline, d.strike}, part{"recover", 0, d.recover}
+
 	parts := []part{
 		provision,
 		{"preload", preloadDeadline, d.bootstrap.Preload},
@@ -34,6 +35,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"detect", detectDeadline, d.detect},
 		recovery,
 	}
+
 	if d.scenario.AtBirth {
 		parts = []part{
 			provision,
@@ -48,21 +50,22 @@ func (d *drill) order(rt harness.Runtime) []part {
 	if d.occurrence == harness.SecondTime {
 		parts = slices.Replace(parts, 0, 3, part{"take over the recovered cluster", preloadDeadline, d.takeOver})
 	}
+
 	return slices.Concat(parts, []part{
 		{"let the recovery take effect", 0, d.eachApplication(application.finishRecovery)},
 		{"read the calls of etcd's tools", 0, d.recordVersionedCalls},
 		{"read the members' pace", paceDeadline, d.readPace},
-		{"settle", settleDeadline + 2*d.writing(check.RestoredAcks), d.settle},
+		{"settle", settleDeadline + 2*d.timeForWrites(check.RestoredAcks), d.settle},
 		{"record the applications", 0, d.eachApplication(application.recordRecovery)},
 		{"record the revision gap", 0, d.recordRevisionGap},
 		{"collect evidence", collectDeadline, d.collect},
-		{"try the recovered cluster", 0, d.try},
+		{"try the recovered cluster", 0, d.runTrials},
 		{"read the settings again", collectDeadline, d.recordFinalSettings},
 		{"end what was left running", 0, func(context.Context) error { return errors.Join(d.closeApplications(), d.recoverer.Close()) }},
 	})
 }
 
-// phases announces the parts with which the main phases of a drill begin, by their names.
+// phases maps the first part of each main phase to the message that announces the phase.
 var phases = map[string]string{
 	"provision hosts":              "starting the hosts",
 	"boot the cluster":             "starting the cluster and its clients",
@@ -77,10 +80,9 @@ func (d *drill) execute(ctx context.Context, rt harness.Runtime) error {
 		if phase := phases[part.name]; phase != "" {
 			d.recorder.SayRoutine(harness.PhaseEvent, "", "%s", phase)
 		}
-		// A part may end although the drill was stopped meanwhile: what it saw last is then not to be
-		// trusted.
+		// A part may succeed although the drill was stopped meanwhile. Its last observations cannot be trusted then.
 		if err := wait.Within(ctx, d.site.Limit(part.within), part.do); err != nil || ctx.Err() != nil {
-			return d.blame(ctx, part.name, err)
+			return d.explainFailure(ctx, part.name, err)
 		}
 	}
 	return nil

@@ -32,7 +32,7 @@ func WriteCluster(dir, from string) error { return layout.Write(dir, from) }
 // Preview returns how a drill understands its cluster and its runbook, or nil without Options.Cluster. It starts and
 // builds nothing.
 func Preview(s harness.Scenario, o Options) ([]reports.PlanPart, error) {
-	p, err := planned(s, o)
+	p, err := newPlan(s, o)
 	if err != nil || p.layout == nil {
 		return nil, err
 	}
@@ -47,6 +47,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	if _, err := harness.UserFlags(o.EtcdArgs); err != nil {
 		return nil, refusal.Of(err, "etcd-arg")
 	}
+
 	members := o.Members
 	if slices.Contains(layout.Builtins, o.Cluster) {
 		members = cmp.Or(members, s.Given.Members)
@@ -91,14 +92,14 @@ func (p *plan) withObstacles(err error) error {
 
 // planWithImages makes a plan that knows the images of the user's engine, because etcd's settings may come from its image.
 // source is a runtime or a realhost.Inspector.
-func planWithImages(ctx context.Context, source any, s harness.Scenario, o Options, newPlan func(harness.Scenario, Options) (plan, error)) (p plan, err error) {
+func planWithImages(ctx context.Context, source any, s harness.Scenario, o Options, makePlan func(harness.Scenario, Options) (plan, error)) (p plan, err error) {
 	reader, ok := source.(realhost.ImageReader)
 	if !ok || o.Cluster == "" {
-		return newPlan(s, o)
+		return makePlan(s, o)
 	}
 	reader.ReadImages(ctx, func(engine layout.Engine) {
 		o.engine = engine
-		p, err = newPlan(s, o)
+		p, err = makePlan(s, o)
 	})
 	return p, err
 }
@@ -122,6 +123,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if p.layout.Job != nil && o.Store != "" {
 		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store), "leave out the store"), "store")
 	}
+
 	procedure, ok := s.Recover.(portable)
 	why := ""
 	switch {
@@ -143,6 +145,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if why != "" {
 		return hint.Add(errors.New("real hosts cannot run it, because "+why), disastersHint)
 	}
+
 	calls.UseDockerForJob(p.layout)
 	s.Given.Grown, s.Given.Auth, p.mayLack = false, p.layout.Auth != nil, p.kind.manual
 	if usesAnsible := p.layout.Workstation.Collections; usesAnsible {
@@ -151,10 +154,12 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	if s.Backups.Every > 0 && o.BackupEvery == 0 {
 		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
 	}
+
 	p.startHint = "the files of --cluster " + o.Cluster + ", --etcd-version, --etcd-bin and --image decide what runs there; --dry-run shows how the files were understood"
 	if p.layout.BuildDir != "" || len(p.layout.Members[0].Sandboxing) > 0 {
 		p.startHint += "; with --no-user-namespace, a firewall and the unit's sandbox have no effect"
 	}
+
 	for _, c := range s.Promises {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			if _, unknown := c.Who.Select(p.hosts, p.hosts[0]); unknown != nil {
@@ -168,14 +173,15 @@ func (p *plan) onRealHosts(o Options) (err error) {
 // minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second on real hosts.
 const minBackupInterval = 3 * time.Second
 
-// lightRate is the default of writes per second on real nodes, and with Ansible. It leaves two cores time for them.
+// lightRate is the default of writes per second on real nodes, and with Ansible. It leaves them enough CPU time on two cores.
 const lightRate = 40
 
 // onRealNodes adapts the plan to real nodes, and refuses the options that they cannot have.
 func (p *plan) onRealNodes(o Options) error {
 	hasManager := func(m layout.Member) bool { return m.Components[programs.ControllerManager] != "" }
+	hasCronJob := p.layout.Job != nil && p.layout.Job.InKubernetes != nil
 	switch {
-	case !o.Kubernetes && p.layout.Job != nil && p.layout.Job.InKubernetes != nil && p.scenario.Backups.Every > 0:
+	case !o.Kubernetes && hasCronJob && p.scenario.Backups.Every > 0:
 		p.layout.Obstruct(refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which needs real nodes", o.Cluster), "give --kubernetes, or write kubernetes: true in the plan"), "kubernetes"))
 		return nil
 	case !o.Kubernetes:
@@ -185,6 +191,7 @@ func (p *plan) onRealNodes(o Options) error {
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}
+
 	p.layout.Kubernetes.ManagerArgs, p.traffic.Rate = o.ControllerManagerArgs, min(p.traffic.Rate, lightRate)
 	return nil
 }
@@ -195,11 +202,13 @@ func (p *plan) runtime(ctx context.Context, rt harness.Runtime, o *Options) (_ h
 	if p.layout == nil {
 		return rt, nil
 	}
+
 	builder, ok := rt.(realhost.Runtime)
 	if !ok {
 		err := &unsuitedError{scenario: p.scenario.Name, reason: fmt.Errorf("real hosts need a Docker engine, and the runtime is %s", rt.Name())}
 		return nil, hint.Add(err, "use --runtime container, or leave out --cluster")
 	}
+
 	if k := p.layout.Kubernetes; k != nil {
 		if k.Programs, err = programs.FindForNodes(ctx, o.KubernetesBin, func(string, ...any) {}); err != nil {
 			return nil, err
@@ -269,6 +278,7 @@ func (p *plan) pace() pace.Pace {
 			members[i] = m.Flags
 		}
 	}
+
 	slowest := pace.Of(members...)
 	if p.layout != nil && p.layout.Kubernetes != nil {
 		slowest.Start = pace.KubeletStart

@@ -14,23 +14,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 )
 
-// recoveryKind says who recovers, and what that changes in a drill.
+// recoveryKind describes how a drill differs when a procedure, a runbook or a team recovers the cluster.
 type recoveryKind struct {
-	command string // by which the drill is run
-	gameDay bool   // people recover
-	manual  bool   // they, or a runbook, type the commands
-	// within is the least deadline, unless the user gives another. A scenario's own is for steps
-	// that follow each other at once.
+	command string // the command that runs the drill
+	gameDay bool   // a team recovers
+	manual  bool   // a team or a runbook issues the commands
+	// within is the minimum deadline, unless the user sets one. A scenario's own deadline assumes that the steps follow each
+	// other without a pause.
 	within time.Duration
 }
 
-// RunbookWithin is the least time that a runbook gets, unless Options.Within is set.
+// RunbookWithin is the minimum time that a runbook gets, unless Options.Within is set.
 const RunbookWithin = 10 * time.Minute
 
 var (
 	documented = recoveryKind{command: "firedrill run"}
 	byRunbook  = recoveryKind{command: "firedrill run", manual: true, within: RunbookWithin}
-	people     = recoveryKind{command: "firedrill gameday", gameDay: true, manual: true, within: TeamWithin}
+	byTeam     = recoveryKind{command: "firedrill gameday", gameDay: true, manual: true, within: TeamWithin}
 )
 
 // kindOf returns the kind of recovery that has these steps.
@@ -39,7 +39,7 @@ func kindOf(steps []harness.Step) recoveryKind {
 	for _, s := range steps {
 		switch s.Do.(type) {
 		case harness.ByTeam:
-			return people
+			return byTeam
 		case harness.Executable:
 			by = byRunbook
 		}
@@ -52,6 +52,7 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 	if p.layout == nil {
 		return nil
 	}
+
 	for _, s := range p.steps {
 		if program, ok := s.Do.(harness.Executable); ok {
 			if err := checkPlaceholders(p.scenario, runbook.Options(o.Runbook)); err != nil {
@@ -85,6 +86,7 @@ func (p *plan) loadRunbook(file string, how RunbookOptions, o Options) (*runbook
 	if err != nil {
 		return nil, err
 	}
+
 	if loaded.UsesAnsible() {
 		p.layout.Workstation.Collections = true
 	}
@@ -108,6 +110,7 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 	if g == nil || !g.Surprise {
 		d.recorder.Say(harness.DrillEvent, "", "%s: %s", d.scenario.Name, d.scenario.Summary)
 	}
+
 	switch {
 	case d.plan.kind.gameDay:
 		shortest, longest := g.quiet()

@@ -15,18 +15,18 @@ import (
 const (
 	// servingEvery is how often the drill checks during a recovery whether all members are back.
 	servingEvery = 250 * time.Millisecond
-	// hiccup is for how long members may answer late, as on a busy machine, and still count as there.
-	hiccup = 5 * time.Second
+	// maxServingGap is how long members may fail to answer, as on a busy machine, and still count as serving.
+	maxServingGap = 5 * time.Second
 )
 
 // allServing is a period in which every member served.
 type allServing struct {
 	members []string      // their hosts
 	since   time.Duration // when it was first seen
-	asked   time.Duration // when the look began that saw it last
+	asked   time.Duration // the start of the last poll that confirmed it
 }
 
-// watchAllServing looks at the members while they are recovered, until the returned function is called. A recovery may go
+// watchAllServing polls the members while they are recovered, until the returned function is called. A recovery may go
 // on for long after the last member is back: a runbook verifies, and a team talks.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
 	return inBackground(ctx, func(ctx context.Context) {
@@ -45,7 +45,7 @@ func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
 	}
 }
 
-// allServe looks once, and reports whether every member serves. A member that was started again counts from then on: it
+// allServe polls once, and reports whether every member serves. A member that was started again counts from then on: it
 // may have run with flags that would have destroyed the cluster at the next start.
 func (d *drill) allServe(ctx context.Context) bool {
 	asked, running := d.recorder.Now(), d.site.Hosts.Running(ctx)
@@ -53,14 +53,15 @@ func (d *drill) allServe(ctx context.Context) bool {
 	if ctx.Err() != nil || len(members) == 0 {
 		return false
 	}
-	if !slices.Equal(members, d.allServing.members) || asked-d.allServing.asked > hiccup || d.lastStart(members) > d.allServing.asked {
+
+	if !slices.Equal(members, d.allServing.members) || asked-d.allServing.asked > maxServingGap || d.lastStart(members) > d.allServing.asked {
 		d.allServing = allServing{members: members, since: d.recorder.Now()}
 	}
 	d.allServing.asked = asked
 	return true
 }
 
-// lastStart is when etcd was last started on one of these hosts.
+// lastStart returns when etcd was last started on one of these hosts.
 func (d *drill) lastStart(hosts []string) (at time.Duration) {
 	for _, s := range d.recorder.Evidence().Starts {
 		if slices.Contains(hosts, s.Host) {
@@ -75,6 +76,7 @@ func (d *drill) lastStart(hosts []string) (at time.Duration) {
 func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) error {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(redundancyTimeout))
 	defer cancel()
+
 	var targets []observe.Target
 	end := d.watchAllServing(ctx) // hashes may take long
 	err := wait.UntilOr(ctx, servingEvery, "every voter is healthy, caught up and has the same hash", func(ctx context.Context) (bool, string, error) {
@@ -90,6 +92,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	if err != nil {
 		return err
 	}
+
 	since := d.recorder.Now()
 	if d.allServe(ctx) && slices.EqualFunc(d.allServing.members, targets, func(host string, t observe.Target) bool { return host == t.Host }) {
 		since = d.allServing.since
@@ -99,7 +102,7 @@ func (d *drill) awaitRedundancy(ctx context.Context, watch *standstillWatch) err
 	return nil
 }
 
-// redundant looks once whether these hosts are a redundant cluster. If not, lacks says why.
+// redundant reports whether these hosts are a redundant cluster now. If not, lacks gives the reason.
 func (d *drill) redundant(ctx context.Context, hosts []harness.Host) (ok bool, lacks string) {
 	for _, h := range hosts {
 		if down := d.site.Hosts.Client().Down(ctx, h); down != "" {

@@ -16,7 +16,7 @@ import (
 //
 // Unlike Validate it accepts a page that still needs flags, and proposes them after those of Options.Flags.
 func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.Inspector) (parts []reports.PlanPart, review reports.PlanReview, err error) {
-	p, err := planWithImages(ctx, images, s, o, drafted)
+	p, err := planWithImages(ctx, images, s, o, newDraftPlan)
 	if err != nil || p.layout == nil {
 		return nil, review, err
 	}

@@ -75,7 +75,7 @@ func (d *drill) recordRevisionGap(ctx context.Context) error {
 	}
 
 	for _, app := range down {
-		app.endProbe() // its outage must not end by our help
+		app.endProbe() // advancing the revision must not end its recorded outage
 	}
 	target := d.revisions.Highest() + unseenRevisions
 	d.recorder.Say(harness.DrillEvent, "", "the revision went backwards: advancing it to %d, to see whether the applications wait for it", target)

@@ -41,20 +41,20 @@ type drill struct {
 	plan       plan
 	machine    *hardware.Watch
 	ledger     *ledger.Writer
-	traffic    *workload.Traffic // nil: not begun, or over
+	traffic    *workload.Traffic // nil: not started, or stopped
 	bootstrap  *bootstrap.Cluster
 	recoverer  recoverer.Hooks
 	allServing allServing
 	stuck      []string                // hosts whose members were seen not to serve while the drill settled
 	ports      []harness.PortTry       // the answers of the members' ports in steady state
-	abort      context.CancelCauseFunc // ends the drill, see broke
+	abort      context.CancelCauseFunc // ends the drill, see abortWith
 
 	applications []application
 	revisions    revisiongap.Watch
 	partBegan    time.Duration // of the part that runs, or that failed
 
 	occurrence  harness.Occurrence
-	leavesHosts bool // to the second time
+	leavesHosts bool // the hosts keep running for the second drill of --twice
 
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }
@@ -63,7 +63,7 @@ type drill struct {
 // there is no verdict. Everything that was started is stopped on every path, also after a panic. The
 // evidence is in Report.Directory. With Options.Twice the report is that of the last drill that ran.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
-	p, err := planWithImages(ctx, rt, s, o, planned)
+	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
 		return reports.Report{}, err
 	}
@@ -79,14 +79,16 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 // newDrill returns a drill that has started nothing.
 func newDrill(p plan, o Options) *drill {
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
-	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.broke(breakage{host: host, err: err}) }}
+	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.abortWith(breakage{host: host, err: err}) }}
 	d.recorder.Output = newOutputFilter(p, o)
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
+
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
-	preload := bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo, Aged: p.aged()}
+	preload := bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo, Aged: p.isAged()}
 	d.bootstrap = &bootstrap.Cluster{Site: d.site, Plan: preload}
-	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.watch)
+
+	d.site.Hosts.Listeners = append(d.site.Hosts.Listeners, d.handleHostEvent)
 	d.applications = d.newApplications()
 	return d
 }
@@ -105,6 +107,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 			d.recoverer.Judged(&report)
 			return
 		}
+
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
 		err = withhold.Error(err, d.recorder.Output.Exits)
@@ -115,9 +118,11 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 			err = fmt.Errorf("drill %s of %s (what was seen is in %s): %w", d.recorder.ID, d.scenario.Name, d.recorder.Dir, err)
 		}
 	}()
+
 	if err := d.open(ctx, rt); err != nil {
 		return reports.Report{}, err
 	}
+
 	gaveUp := ""
 	switch err := d.execute(ctx, rt); {
 	case errors.Is(err, backups.ErrJobFailed) && ctx.Err() == nil:
@@ -132,17 +137,20 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.breakOff(ctx, neverBooted)
 		return d.judge("") // there are no data to save, and no cluster to keep
 	case err != nil:
-		if gaveUp = d.outpaced(ctx, err); gaveUp == "" {
+		if gaveUp = d.whyTooBusy(ctx, err); gaveUp == "" {
 			return reports.Report{}, err
 		}
 	}
+
 	if report, err = d.judge(gaveUp); err != nil {
 		return reports.Report{}, fmt.Errorf("judge: %w", err)
 	}
+
 	// Most interrupted recoveries fail with their data intact, and there are dozens of them.
-	if i := report.Interruption; i == nil || i.Outcome == reports.DataLost || i.Outcome == reports.WritesLost || i.Outcome == reports.NotSeen {
+	if i := report.Interruption; i == nil || mayHaveLostData(i.Outcome) {
 		d.saveData(ctx, report.Verdict)
 	}
+
 	d.leavesHosts = d.occurrence == harness.FirstTime && report.Verdict == harness.Held
 	if d.opts.Keep && d.opts.Hold != nil && !d.leavesHosts {
 		kept = true
@@ -152,8 +160,12 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 	return report, nil
 }
 
-// open makes the run directory and everything that lives from before the first host until after the
-// last.
+// mayHaveLostData reports whether an interrupted recovery lost data, or its outcome was not observed.
+func mayHaveLostData(o reports.InterruptionOutcome) bool {
+	return o == reports.DataLost || o == reports.WritesLost || o == reports.NotSeen
+}
+
+// open creates the run directory and the other resources that must exist for as long as any host does.
 func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	started := time.Now()
 	progress := usernames.InProgress(d.plan.layout, d.opts.Progress)
@@ -167,12 +179,14 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 		return err
 	}
 	d.machine = hardware.Begin(d.recorder.Dir, d.recorder.Now, func(err error) { d.recorder.Broke("", err) })
+
 	if d.opts.Kubernetes {
 		say := func(format string, args ...any) { d.recorder.Say(harness.KubernetesEvent, "", format, args...) }
 		if d.opts.KubernetesBin, err = programs.Find(ctx, d.opts.KubernetesBin, say); err != nil {
 			return err
 		}
 	}
+
 	opening, cancel := context.WithTimeout(ctx, archiveDeadline)
 	defer cancel()
 	if err := d.site.Backups.Open(opening, d.opts.Store, d.opts.S3Endpoint); err != nil {
@@ -184,11 +198,13 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 			return err
 		}
 	}
+
 	steps := &recoverer.Procedure{Site: d.site, Recorder: d.recorder, Steps: d.plan.steps, Within: d.plan.within}
 	if d.plan.interruption != nil {
 		steps.Interruption = *d.plan.interruption
 	}
 	d.recoverer = d.newRecoverer(ctx, steps)
+
 	if isNew {
 		if err := d.bootstrap.Find(ctx); err != nil {
 			return err
@@ -200,6 +216,7 @@ func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 			return err
 		}
 	}
+
 	d.plan.learnSecrets(&d.recorder.Passwords)
 	rerun, err := d.rerunCommand()
 	if err != nil {
@@ -247,11 +264,12 @@ func (p *plan) cluster() site.Cluster {
 	return site.Cluster{Given: p.scenario.Given, Initial: p.hosts, Args: p.args, Faultable: p.faultable, Pace: p.pace()}
 }
 
-// close tears everything down, and returns why together with the errors of that. It has a deadline of its own, because the
+// close tears everything down, and returns why joined with its own errors. It has a deadline of its own, because the
 // caller's context may have ended.
 func (d *drill) close(kept bool, why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()
+
 	errs := []error{d.recoverer.Close()}
 	d.site.Backups.Stop()
 	errs = append(errs, d.closeApplications(), d.stopTraffic(ctx))
@@ -262,6 +280,7 @@ func (d *drill) close(kept bool, why error) error {
 		errs = append(errs, d.site.Hosts.TearDown(ctx, kept))
 	}
 	errs = append(errs, d.site.Backups.Close(ctx, d.opts.StoreCleared && !kept))
+
 	if d.machine != nil {
 		d.machine.Finish(d.recorder.Dir)
 	}
@@ -270,22 +289,23 @@ func (d *drill) close(kept bool, why error) error {
 	}
 	errs = append(errs, d.recorder.Close()...)
 	errs = append(errs, d.removeData(kept))
+
 	for _, err := range errs {
-		if err != nil && !errors.Is(why, err) { // the same error twice says no more
+		if err != nil && !errors.Is(why, err) { // do not repeat an error
 			why = errors.Join(why, err)
 		}
 	}
 	return why
 }
 
-// stopTraffic ends the clients without waiting for their answers: nobody will look at those.
+// stopTraffic stops the clients without waiting for their answers, because no check reads them.
 func (d *drill) stopTraffic(ctx context.Context) error {
 	if d.traffic == nil {
 		return nil
 	}
-	now, cut := context.WithCancel(ctx)
-	cut()
-	_, err := d.traffic.Stop(now)
+	stopped, cancel := context.WithCancel(ctx)
+	cancel()
+	_, err := d.traffic.Stop(stopped)
 	d.traffic = nil
 	d.site.SetClients(nil)
 	return err

@@ -26,8 +26,8 @@ func (d *drill) readSettings(ctx context.Context, hosts []harness.Host, views []
 	return harness.Settings{Members: memberSettings(ctx, &ev, hosts, views), Auth: auth, Hosts: d.site.Provider.HostSettings(ctx, hosts)}
 }
 
-// memberSettings returns, by host, the settings of the etcd that was started last. It leaves out hosts that do not tell.
-// If no member tells its version, it is the one from before the disaster.
+// memberSettings returns, by host, the settings of the etcd that was started last. It omits hosts whose settings are unknown.
+// If no member reports its version, the version from before the disaster is used.
 func memberSettings(ctx context.Context, ev *harness.Evidence, hosts []harness.Host, views []harness.MemberView) map[string][]string {
 	former := slices.Concat(slices.Collect(maps.Values(ev.Settings.Before.Members))...)
 	members := map[string][]string{}
@@ -66,7 +66,7 @@ func versionOn(host string, views []harness.MemberView) (version string) {
 	return version
 }
 
-// readAuth returns the users and roles. If etcd does not give them, it warns and returns nil.
+// readAuth returns the users and roles. If etcd does not return them, it warns and returns nil.
 func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []string) {
 	ctx, cancel := context.WithTimeout(ctx, authTimeout)
 	defer cancel()
@@ -83,12 +83,13 @@ func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []str
 }
 
 // recordRestartedSettings reads the settings after the trials, because a file that was edited under a running etcd
-// takes effect only at its next start. A host that does not tell keeps those that were read before.
+// takes effect only at its next start. A host that does not answer keeps the settings that were read before.
 func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	ev := d.recorder.Evidence()
 	if !slices.ContainsFunc(ev.Trials, func(t harness.TrialRecord) bool { return t.Ran }) {
 		return nil
 	}
+
 	hosts := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(ev.Hosts, h.Name()) })
 	now, before := d.readSettings(ctx, hosts, ev.After, nil), ev.Settings.Restarted
 	now.Members, now.Hosts = overlaid(before.Members, now.Members), overlaid(before.Hosts, now.Hosts)
@@ -109,6 +110,7 @@ func (d *drill) recordFinalSettings(ctx context.Context) error {
 	return d.recordRestartedSettings(ctx)
 }
 
+// overlaid returns the entries of both maps. For a key in both, the entry of newer wins.
 func overlaid[V any](older, newer map[string]V) map[string]V {
 	if older == nil {
 		return newer

@@ -24,6 +24,6 @@ func resized(s harness.Scenario, o Options, cluster *layout.Cluster) (harness.Sc
 	case members < s.Given.AtLeast:
 		return s, refusal.Of(fmt.Errorf("it needs at least %d members, not %d", s.Given.AtLeast, members), "members")
 	}
-	s, err := aimed(s.WithMembers(members), o.Victims, cluster)
+	s, err := withNamedVictims(s.WithMembers(members), o.Victims, cluster)
 	return s, refusal.Of(err, "victim")
 }

@@ -14,12 +14,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 )
 
-// standstillEvery is how often members are looked at after a recovery.
+// standstillEvery is how often the members are polled after a recovery.
 const standstillEvery = 500 * time.Millisecond
 
 // standstillWatch ends the waits after a recovery if the cluster makes no progress.
 type standstillWatch struct {
-	// service ends when clients will not be served better than they are.
+	// service ends when service to clients can no longer improve.
 	service context.Context
 	// end stops the watch, and notes the members that are stuck.
 	end func()
@@ -28,7 +28,7 @@ type standstillWatch struct {
 	why error // nil: the members may still change
 }
 
-// err returns why redundancy cannot come any more, nil if it can.
+// err returns why redundancy can no longer be restored, or nil if it can.
 func (w *standstillWatch) err() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -42,6 +42,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 	looking, stop := context.WithCancel(ctx)
 	w := &standstillWatch{service: service}
 	seen := standstill.Cluster{Pace: d.site.Pace(), Slack: d.recorder.Slack(settleDeadline)}
+
 	var watching crew.Crew
 	watching.Go(func() {
 		jobsEnded := idle(ctx)
@@ -50,10 +51,12 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 			if looking.Err() != nil {
 				return
 			}
+
 			seen.Add(d.recorder.Now(), members)
 			if !jobsEnded || d.machine.LateSince(seen.Since()) > hardware.StallLimit {
 				seen.Restart()
 			}
+
 			var why error
 			if seen.Reached() {
 				why = errors.New(seen.String())
@@ -61,11 +64,13 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 			w.mu.Lock()
 			w.why = why
 			w.mu.Unlock()
-			if d.traffic != nil && seen.ServiceIsFinal(d.traffic.ServedSince(seen.Since()), 2*d.writing(steadyAcks)) {
+
+			if d.traffic != nil && seen.ServiceIsFinal(d.traffic.ServedSince(seen.Since()), 2*d.timeForWrites(steadyAcks)) {
 				giveUp(why)
 			}
 		})
 	})
+
 	w.end = func() {
 		stop()
 		watching.Wait()

@@ -23,18 +23,19 @@ var (
 	_ trial.Hashed   = livecluster.Recovered{}
 )
 
-// try runs the trials that the scenario's checks need: those of promises before
-// those of hazards, because a hazard's may end the cluster, and restarts before
-// losses. The return of the dead, which may end it for good, is the last of all.
-func (d *drill) try(ctx context.Context) error {
+// runTrials runs the trials that the scenario's checks need. Trials for promises come before those for hazards, which may
+// break the cluster, and restarts come before losses. The lost hosts return last, because they may break it permanently.
+func (d *drill) runTrials(ctx context.Context) error {
 	ev := d.recorder.Evidence()
 	if ev.Interruption != nil && !ev.Procedure.Completed {
-		return nil // it is decided that the recovery does not converge, and many such drills follow each other
+		return nil // the recovery is known not to converge, and many such drills run in a row
 	}
+
 	needless, err := d.needlessTrials()
 	if err != nil {
 		return err
 	}
+
 	specs := trialsOf(d.scenario)
 	for _, spec := range specs {
 		t, err := trial.For(spec, specs)
@@ -45,6 +46,7 @@ func (d *drill) try(ctx context.Context) error {
 			kill.Known = ev.Procedure.Announced
 			t = kill
 		}
+
 		tried := harness.TrialRecord{Spec: spec, Reason: cmp.Or(brokenFor(spec, d.scenario.Promises, &ev), needless)}
 		if tried.Reason == "" {
 			tried.Reason = d.awaitUnchanged(ctx)
@@ -54,15 +56,17 @@ func (d *drill) try(ctx context.Context) error {
 				return err
 			}
 		}
+
 		begun := d.recorder.Now()
 		if tried.Reason == "" {
 			d.recorder.Say(harness.TrialEvent, "", "trial: %s", t)
-			if tried, err = d.carryOut(ctx, t); err != nil {
+			if tried, err = d.runTrial(ctx, t); err != nil {
 				return fmt.Errorf("trial %s: %w", spec, err)
 			}
 		}
 		tried.Begun, tried.Took = begun, d.recorder.Now()-begun
 		d.recorder.AddTrial(tried)
+
 		if !tried.Ran {
 			d.recorder.Say(harness.TrialEvent, "", "not tried: %s: %s", t, tried.Reason)
 			continue
@@ -95,12 +99,14 @@ func brokenFor(spec harness.TrialSpec, promises []harness.Check, ev *harness.Evi
 	if !hasCheck(promises, promise) || promise.Judge(ev).Verdict != harness.Violated {
 		return ""
 	}
+
 	var broken []string
 	for _, v := range ev.After {
 		if !v.Serves {
 			broken = append(broken, v.Host)
 		}
 	}
+
 	switch {
 	case len(broken) == len(ev.After):
 		return "no member served after the recovery"
@@ -115,9 +121,9 @@ func changedMembers(t harness.TrialRecord) bool {
 	return len(t.Exits) > 0 || slices.ContainsFunc(t.Restarts, func(r harness.Restart) bool { return r.Differs != "" })
 }
 
-// carryOut carries out one trial. If a disk is full that a manual recovery may have filled, the trial does not count:
-// an etcd that ends because of that looks like one that was refused.
-func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
+// runTrial runs one trial. If a disk is full that a manual recovery may have filled, the trial does not count:
+// an etcd that exits for lack of space looks like one that was refused.
+func (d *drill) runTrial(ctx context.Context, t harness.Trial) (tried harness.TrialRecord, err error) {
 	full := d.noSpaceErrors.Load()
 	recovered := d.recovered()
 	waits := len(recovered.Hosts) + 2 // after the restart of each host and of all, and for the writes
@@ -125,26 +131,29 @@ func (d *drill) carryOut(ctx context.Context, t harness.Trial) (tried harness.Tr
 		tried, err = t.Try(ctx, recovered)
 		return err
 	})
-	if ctx.Err() == nil && (d.noSpaceErrors.Load() > full || d.mayFillDisks() && errors.Is(err, syscall.ENOSPC)) {
+
+	diskWasFull := d.noSpaceErrors.Load() > full || (d.mayFillDisks() && errors.Is(err, syscall.ENOSPC))
+	if ctx.Err() == nil && diskWasFull {
 		return harness.TrialRecord{Spec: t.Spec(), Reason: "a host's disk is full, and the recovery may have filled it"}, nil
 	}
 	return tried, err
 }
 
-// trialsOf returns the trials that a scenario's checks need, each once, in the order of try.
+// trialsOf returns the trials that a scenario's checks need, each once, in the order of runTrials.
 func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 	for _, checks := range [][]harness.Check{s.Promises, s.Hazards} {
-		var theirs []harness.TrialSpec
+		var needed []harness.TrialSpec
 		for _, c := range checks {
 			for _, spec := range c.Needs() {
-				if !slices.Contains(specs, spec) && !slices.Contains(theirs, spec) {
-					theirs = append(theirs, spec)
+				if !slices.Contains(specs, spec) && !slices.Contains(needed, spec) {
+					needed = append(needed, spec)
 				}
 			}
 		}
-		slices.SortStableFunc(theirs, func(a, b harness.TrialSpec) int { return rank(a) - rank(b) })
-		specs = append(specs, theirs...)
+		slices.SortStableFunc(needed, func(a, b harness.TrialSpec) int { return rank(a) - rank(b) })
+		specs = append(specs, needed...)
 	}
+
 	last := trial.PowerOnTheDead{}.Spec()
 	if i := slices.Index(specs, last); i >= 0 {
 		specs = append(slices.Delete(specs, i, i+1), last)
@@ -152,6 +161,7 @@ func trialsOf(s harness.Scenario) (specs []harness.TrialSpec) {
 	return specs
 }
 
+// rank orders the loss of a member after the other trials.
 func rank(spec harness.TrialSpec) int {
 	if spec == (trial.KillOneMember{}.Spec()) {
 		return 1
@@ -163,7 +173,7 @@ func rank(spec harness.TrialSpec) int {
 const unchangedTimeout = 15 * time.Second
 
 // awaitUnchanged waits until the members are as they were at collection, because a trial on another cluster shows nothing.
-// It returns the difference, "" if there is none. If a trial has broken the cluster, it looks only once.
+// It returns the difference, "" if there is none. If a trial has broken the cluster, it does not retry.
 func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(unchangedTimeout))
 	defer cancel()
@@ -174,15 +184,15 @@ func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 		}
 		now := recovered.Members(ctx)
 		if ctx.Err() == nil || differs == "" {
-			differs = changed(d.recorder.Evidence().After, now)
+			differs = firstDifference(d.recorder.Evidence().After, now)
 		}
 		return differs == "" || broken, differs
 	})
 	return differs
 }
 
-// changed returns the first difference in the views of the hosts that answered before, "" if there is none.
-func changed(before, now []harness.MemberView) string {
+// firstDifference returns the first difference in the views of the hosts that answered before, "" if there is none.
+func firstDifference(before, now []harness.MemberView) string {
 	for _, was := range before {
 		if was.Error != "" {
 			continue

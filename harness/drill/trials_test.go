@@ -59,7 +59,7 @@ func TestChangedNamesTheMemberThatDiffers(t *testing.T) {
 	} {
 		before, now := views(), views()
 		c.alter(before, now)
-		if got := changed(before, now); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+		if got := firstDifference(before, now); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

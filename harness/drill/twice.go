@@ -13,11 +13,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// twice returns an error if the options ask for a second time that the plan cannot have.
-func (p *plan) twice(o Options) error {
+// checkTwice returns an error if the options ask for a second drill that the plan cannot have.
+func (p *plan) checkTwice(o Options) error {
 	if !o.Twice {
 		return nil
 	}
+
 	var why string
 	switch members := p.promisedMembers(); {
 	case p.kind.gameDay:
@@ -42,7 +43,8 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	if !first.leavesHosts {
 		return report, err
 	}
-	defer func() { // it does nothing if the second drill has got the hosts
+
+	defer func() { // this does nothing if the second drill has taken over the hosts
 		ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 		defer cancel()
 		err = errors.Join(err, first.site.Hosts.TearDown(ctx, false))
@@ -50,6 +52,7 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	if err != nil {
 		return reports.Report{}, err
 	}
+
 	if o.FirstHeld != nil {
 		o.FirstHeld(report)
 	}
@@ -60,13 +63,14 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	return second.run(ctx, rt)
 }
 
-// takeOver begins the second time. It stands for the creation of the cluster.
+// takeOver begins the second drill, in place of the creation of the cluster.
 func (d *drill) takeOver(ctx context.Context) error {
 	d.recorder.Say(harness.DrillEvent, "", "the second time: the hosts are as the first recovery left them")
 	d.site.Hosts.Follow()
 	if err := d.site.Hosts.Everywhere(ctx, heal); err != nil {
 		return err
 	}
+
 	d.site.ReadPace(ctx)
 	err := wait.Within(ctx, d.site.Limit(bootDeadline), func(ctx context.Context) error { return d.explainBoot(ctx, d.bootstrap.Resume(ctx)) })
 	if err != nil {

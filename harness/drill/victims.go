@@ -28,6 +28,7 @@ func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, ho
 	if err != nil {
 		return nil, nil, &unsuitedError{scenario: s.Name, reason: err}
 	}
+
 	if len(o.Victims) > 0 {
 		s.Choices = []harness.Victims{s.Victims}
 	}
@@ -51,14 +52,15 @@ func hostnamesOf(s harness.Scenario, cluster *layout.Cluster) map[string]string 
 	return names
 }
 
-// aimed returns the disaster for its first choice that strikes all the named hosts.
-func aimed(s harness.Scenario, names []string, cluster *layout.Cluster) (harness.Scenario, error) {
+// withNamedVictims returns the disaster for its first choice that strikes all the named hosts.
+func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluster) (harness.Scenario, error) {
 	if len(names) == 0 {
 		return s, nil
 	}
 	if !hasVictims(s) {
 		return s, notADisaster()
 	}
+
 	choices := slices.Clone(s.Choices)
 	for _, name := range names {
 		host := name
@@ -67,19 +69,20 @@ func aimed(s harness.Scenario, names []string, cluster *layout.Cluster) (harness
 		}
 		if !slices.Contains(s.Given.Hosts(), host) {
 			err := fmt.Errorf("the victim %s is not the host of a member", words.Quote(name))
-			return s, hint.Add(err, "give each, or some of %s", listed(s.Given.Hosts(), hostnamesOf(s, cluster)))
+			return s, hint.Add(err, "give each, or some of %s", victimFlagValue(s.Given.Hosts(), hostnamesOf(s, cluster)))
 		}
 		choices = slices.DeleteFunc(choices, func(v harness.Victims) bool { return !slices.Contains(v.Hosts, host) })
 	}
+
 	if len(choices) == 0 {
 		err := fmt.Errorf("it cannot strike %s together", words.And(names))
-		return s, hint.Add(err, "it strikes %s, as with --victim %s", words.Count(len(s.Victims.Hosts), "host"), listed(s.Victims.Hosts, hostnamesOf(s, cluster)))
+		return s, hint.Add(err, "it strikes %s, as with --victim %s", words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
 	}
 	return s.WithVictims(choices[0]), nil
 }
 
-// listed returns hosts as a value of --victim.
-func listed(hosts []string, hostnames map[string]string) string {
+// victimFlagValue returns hosts as a value of --victim.
+func victimFlagValue(hosts []string, hostnames map[string]string) string {
 	var names []string
 	for _, host := range hosts {
 		names = append(names, hostnames[host])
@@ -107,6 +110,7 @@ func (d *drill) placeLeader(ctx context.Context) {
 	if !hasVictims(d.scenario) || len(d.plan.hosts) == 1 {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, placementTimeout)
 	defer cancel()
 	host := leaderFor(d.opts.Seed, d.plan.hosts)

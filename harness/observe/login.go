@@ -32,14 +32,14 @@ type User struct {
 // caller closes; nil if the login was refused.
 func LogIn(ctx context.Context, targets []Target, u User) (view harness.LoginView, held *clientv3.Client, err error) {
 	err = with(targets, func(c *clientv3.Client) error {
-		view.Login = answered(ctx, loginTimeout, func(ctx context.Context) error {
+		view.Login = timeRequest(ctx, loginTimeout, func(ctx context.Context) error {
 			resp, err := c.Authenticate(ctx, u.Name, u.Password)
 			if err == nil {
 				view.Index, err = indexOf(resp.Token)
 			}
 			return err
 		})
-		view.Mistyped = answered(ctx, loginTimeout, func(ctx context.Context) error {
+		view.Mistyped = timeRequest(ctx, loginTimeout, func(ctx context.Context) error {
 			_, err := c.Authenticate(ctx, u.Name, u.Password+"x")
 			return err
 		})
@@ -59,7 +59,7 @@ func LogIn(ctx context.Context, targets []Target, u User) (view harness.LoginVie
 	}
 	view.Below = Ask(ctx, held, u.Prefix)
 	view.Elsewhere = Ask(ctx, held, u.Elsewhere)
-	view.Write = answered(ctx, loginTimeout, func(ctx context.Context) error {
+	view.Write = timeRequest(ctx, loginTimeout, func(ctx context.Context) error {
 		_, err := held.Delete(ctx, u.Prefix+"never") // there is no such key, so nothing changes
 		return err
 	})
@@ -71,13 +71,13 @@ func LogIn(ctx context.Context, targets []Target, u User) (view harness.LoginVie
 
 // Ask reads a key linearizably and returns the answer.
 func Ask(ctx context.Context, c *clientv3.Client, key string) harness.Answer {
-	return answered(ctx, askTimeout, func(ctx context.Context) error {
+	return timeRequest(ctx, askTimeout, func(ctx context.Context) error {
 		_, err := c.Get(ctx, key, clientv3.WithCountOnly())
 		return err
 	})
 }
 
-func answered(ctx context.Context, within time.Duration, ask func(context.Context) error) harness.Answer {
+func timeRequest(ctx context.Context, within time.Duration, ask func(context.Context) error) harness.Answer {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	begun := time.Now()

@@ -112,7 +112,7 @@ func (d *Desk) furnish() error {
 		return err
 	}
 	own := filepath.Join(d.dir, binDir, tools[0])
-	if err := ourselves(own); err != nil {
+	if err := installExecutable(own); err != nil {
 		return err
 	}
 	for _, tool := range tools[1:] {
@@ -123,10 +123,9 @@ func (d *Desk) furnish() error {
 	return nil
 }
 
-// ourselves makes a file that is the program that runs: another name of its own
-// file where possible, else a copy. A link by our process ID would also lead to the files
-// that we have open.
-func ourselves(path string) error {
+// installExecutable puts the running program at path, as a hard link if possible, and otherwise as a copy. A symbolic link
+// through our process ID would also expose the files that we have open.
+func installExecutable(path string) error {
 	const running = "/proc/self/exe"
 	known, err := os.Executable()
 	if err != nil {

@@ -15,18 +15,19 @@ import (
 type choiceSeen struct {
 	others []string         // backups of other clusters at the location
 	deltas []string         // damaged deltas, and gaps between them
-	newest *snapshot.Newest // nil: it is the one that is restored
+	newest *snapshot.Newest // nil: the newest backup is the one that is restored
 
 	unidentified []string // newer files that were skipped, and may be backups
 }
 
-// checkChoice reads the files beside the snapshot that promises are about.
+// checkChoice records the other files at the snapshot's location, and verifies the deltas among them.
 func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (err error) {
 	for _, note := range source.Notes {
 		r.note("%s", escaped(note))
 	}
 	r.seen.choice.others, r.seen.choice.newest = source.OtherClusters, source.Newest
 	r.seen.choice.unidentified = source.Unidentified
+
 	if r.report.Source.Deltas = source.Deltas; source.Deltas > 0 {
 		r.note("the snapshot is followed by %s of Gardener; deltas are checked for damage, but not applied, and do not count for --max-age", words.Count(source.Deltas, "delta"))
 	}
@@ -36,7 +37,8 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 
 func (r *rehearsal) choicePromises(promise promiseFunc) {
 	unread, _, _, _ := r.obstacles()
-	if r.o.Member != "" || len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0 {
+	isAmbiguous := len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0
+	if r.o.Member != "" || isAmbiguous {
 		promise("right-cluster", "The snapshot is of the cluster that was meant.", unread, r.rightCluster)
 	}
 	if r.o.Strict {
@@ -85,6 +87,7 @@ func (r *rehearsal) youngEnough() harness.Result {
 	if taken == nil {
 		return result(harness.Inconclusive, "the file's modification time is not known")
 	}
+
 	found := r.withinMaxAge(file+" was last modified", *taken)
 	if renewed == nil && r.report.Snapshot != nil {
 		found.Detail += "; no Lease of Kubernetes tells the age of its content"

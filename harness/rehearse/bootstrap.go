@@ -14,13 +14,13 @@ import (
 )
 
 var (
-	// bootstrapKey is where K3s and RKE2 keep their authorities and their encryption configuration.
+	// bootstrapKey is where K3s and RKE2 keep their certificate authorities and their encryption configuration.
 	bootstrapKey = lazyregexp.New(`^/bootstrap/[0-9a-f]{12}$`)
 	// serverToken is PASSWORD or K10HASH::USER:PASSWORD (K3s: pkg/clientaccess/token.go).
 	serverToken = lazyregexp.New(`^\s*(?:K10(?:[0-9a-f]{64})?::[^:]*:)?(\S.*?)\s*$`)
 )
 
-// openBootstrap returns the bootstrap data, or nil if the token's password does not fit (K3s: pkg/cluster/encrypt.go).
+// openBootstrap returns the bootstrap data, or nil if the token's password is wrong (K3s: pkg/cluster/encrypt.go).
 func openBootstrap(password string, key, value []byte) []byte {
 	salt, text, _ := bytes.Cut(value, []byte(":"))
 	sealed, _ := base64.StdEncoding.AppendDecode(nil, text)
@@ -28,6 +28,7 @@ func openBootstrap(password string, key, value []byte) []byte {
 	if err != nil || string(key) != fmt.Sprintf("/bootstrap/%.6x", sha256.Sum256([]byte(password))) {
 		return nil
 	}
+
 	block, _ := aes.NewCipher(secret) // it has 32 bytes
 	gcm, _ := cipher.NewGCMWithRandomNonce(block)
 	plain, _ := gcm.Open(nil, nil, sealed, nil)

@@ -11,20 +11,20 @@ import (
 )
 
 const (
-	rowsAtMost = 20    // in a census
-	distinct   = 4_096 // prefixes of one depth; with more, this depth and deeper ones are not counted
+	maxRows     = 20    // of a census
+	maxPrefixes = 4_096 // of one depth; with more, this depth and deeper ones are not counted
 )
 
-// census counts keys by what they begin with, up to a "/". Of /registry/pods/kube-system/dns
+// census counts keys by their prefixes that end in "/". For /registry/pods/kube-system/dns,
 // the prefixes are /registry/, /registry/pods/ and /registry/pods/kube-system/.
 type census struct {
 	keys, bytes int64
 	depths      []map[string]*tally // by prefix
 }
 
-// tally is the keys that begin with a prefix.
+// tally counts the keys that begin with a prefix.
 type tally struct {
-	prefix, parent string // parent: the prefix before, or ""
+	prefix, parent string // parent: the next shorter prefix, or ""
 	keys, bytes    int64
 	others         int // prefixes below that have no row of their own
 }
@@ -41,6 +41,7 @@ func (c *census) add(key []byte, value int) error {
 	size := int64(len(key) + value)
 	c.keys++
 	c.bytes += size
+
 	depth, parent := 0, ""
 	for i := 1; i < len(key)-1 && depth < len(c.depths); i++ {
 		if key[i] != '/' {
@@ -48,13 +49,14 @@ func (c *census) add(key []byte, value int) error {
 		}
 		t := c.depths[depth][string(key[:i+1])]
 		if t == nil {
-			if len(c.depths[depth]) == distinct {
+			if len(c.depths[depth]) == maxPrefixes {
 				c.depths = c.depths[:depth]
 				break
 			}
 			t = &tally{prefix: string(key[:i+1]), parent: parent}
 			c.depths[depth][t.prefix] = t
 		}
+
 		t.keys++
 		t.bytes += size
 		depth, parent = depth+1, t.prefix
@@ -69,6 +71,7 @@ func (c *census) sum() *reports.Census {
 	if c.keys == 0 {
 		return out
 	}
+
 	var all []*tally
 	for _, depth := range c.depths {
 		all = slices.AppendSeq(all, maps.Values(depth))
@@ -76,16 +79,18 @@ func (c *census) sum() *reports.Census {
 	slices.SortFunc(all, func(a, b *tally) int { // a prefix comes before those below it
 		return cmp.Or(cmp.Compare(b.keys, a.keys), cmp.Compare(b.bytes, a.bytes), cmp.Compare(a.prefix, b.prefix))
 	})
+
 	rows := map[string]*tally{"": {keys: c.keys, bytes: c.bytes}}
 	for _, t := range all {
 		parent := rows[t.parent]
 		if parent == nil || t.keys < 2 {
 			continue
 		}
-		if len(rows) == rowsAtMost && t.keys < parent.keys {
+		if len(rows) == maxRows && t.keys < parent.keys {
 			parent.others++
 			continue
 		}
+
 		rows[t.prefix] = t
 		parent.keys -= t.keys
 		parent.bytes -= t.bytes
@@ -93,6 +98,7 @@ func (c *census) sum() *reports.Census {
 			delete(rows, t.parent)
 		}
 	}
+
 	for _, prefix := range slices.Sorted(maps.Keys(rows)) {
 		t := rows[prefix]
 		out.Prefixes = append(out.Prefixes, reports.CensusRow{Prefix: escaped(prefix), Others: t.others, Keys: t.keys, Bytes: t.bytes})
@@ -100,7 +106,7 @@ func (c *census) sum() *reports.Census {
 	return out
 }
 
-// escaped is a key, or the beginning of one, as it can be printed.
+// escaped returns a text, such as a key or a prefix, with unprintable characters escaped.
 func escaped(prefix string) string {
 	quoted := strconv.Quote(prefix)
 	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)

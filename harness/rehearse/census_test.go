@@ -67,14 +67,14 @@ func TestCensus(t *testing.T) {
 		"one key":     {[]string{"/registry/secrets/ns/the-password-of-anna"}, []string{`"" 1`}},
 		"no slash":    {[]string{"foo", "bar", "foobar"}, []string{`"" 3`}},
 		"binary":      {[]string{"\xff\x00/\x1b[31m1", "\xff\x00/\x1b[31m2"}, []string{`"\\xff\\x00/" 2`}},
-		"directories": {many("/users/u%06d/profile", 3*distinct), []string{fmt.Sprintf(`"/users/" %d`, 3*distinct)}},
+		"directories": {many("/users/u%06d/profile", 3*maxPrefixes), []string{fmt.Sprintf(`"/users/" %d`, 3*maxPrefixes)}},
 	} {
 		if diff := cmp.Diff(c.want, rowsOf(counted(t, c.keys...))); diff != "" {
 			t.Errorf("%s:\n%s", what, diff)
 		}
 	}
 	rows := rowsOf(counted(t, wide...))
-	if len(rows) != rowsAtMost || !slices.Contains(rows, `"/registry/kind39/ns/" 41`) || !strings.Contains(rows[0], "others") {
+	if len(rows) != maxRows || !slices.Contains(rows, `"/registry/kind39/ns/" 41`) || !strings.Contains(rows[0], "others") {
 		t.Errorf("forty kinds come out as %q", rows)
 	}
 }
@@ -89,7 +89,7 @@ func FuzzCensus(f *testing.F) {
 		slices.Sort(keys)
 		keys = slices.Compact(keys)
 		c := counted(t, keys...)
-		if len(c.Prefixes) > rowsAtMost {
+		if len(c.Prefixes) > maxRows {
 			t.Errorf("%d rows", len(c.Prefixes))
 		}
 		for _, row := range c.Prefixes {

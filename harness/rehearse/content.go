@@ -22,7 +22,7 @@ type contentSeen struct {
 	missing              []string // prefixes of --expect-key that no key has
 	bootstrap, tokenFits bool
 	events               bool // all keys so far are Events of Kubernetes
-	otherData            bool // a key is not
+	otherData            bool // some key is not an Event
 	certificates         object.Certificates
 	expired              map[string]int // values with an expired certificate, by resource
 	firstExpiry          time.Time
@@ -31,18 +31,20 @@ type contentSeen struct {
 // compactionKey is written by an API server into each etcd that it uses.
 const compactionKey = "compact_rev_key"
 
-// lookAt examines one key of the snapshot.
-func (r *rehearsal) lookAt(key, value []byte) {
+// examineKey examines one key of the snapshot.
+func (r *rehearsal) examineKey(key, value []byte) {
 	c, holder := &r.seen.content, "other keys"
 	c.missing = slices.DeleteFunc(c.missing, func(prefix string) bool { return bytes.HasPrefix(key, []byte(prefix)) })
 	if !c.otherData && string(key) != compactionKey {
 		c.events = object.IsEvent(string(key), value)
 		c.otherData = !c.events
 	}
+
 	if value = c.encrypted.Open(key, value); bootstrapKey.Match(key) {
 		value, holder = openBootstrap(r.plan.password, key, value), "bootstrap data"
 		c.bootstrap, c.tokenFits = true, c.tokenFits || value != nil
 	}
+
 	if c.certificates.FirstExpiry(r.start, value).Before(r.start) {
 		if r.o.NoKeys { // a resource's name is a part of its keys
 			holder = "the snapshot"
@@ -68,9 +70,11 @@ func (r *rehearsal) recordContent() {
 				words.Count(u.Values, "value"), u.Provider, escaped(u.Key))
 		}
 	}
+
 	if c.bootstrap && r.o.TokenFile == "" {
 		r.note("the restore needs the server token of K3s or RKE2, which decrypts the cluster's authorities and encryption keys: keep /var/lib/rancher/*/server/token with your backups, and check it with --token-file")
 	}
+
 	var counts []string
 	for _, holder := range slices.Sorted(maps.Keys(c.expired)) {
 		counts = append(counts, words.Count(c.expired[holder], "value")+" of "+escaped(holder))
@@ -109,6 +113,7 @@ func (r *rehearsal) secretsReadable() harness.Result {
 			unreadable, failed = append(unreadable, line), failed+u.Values-u.Readable
 		}
 	}
+
 	switch {
 	case len(unreadable) > 0:
 		return harness.Result{Verdict: harness.Violated, Detail: "an API server with this configuration cannot read " + words.Count(failed, "value"), Offending: unreadable}

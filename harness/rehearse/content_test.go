@@ -28,7 +28,7 @@ import (
 func contentOf(t *testing.T, o Options, values map[string]string) reports.Rehearsal {
 	t.Helper()
 	o.Snapshot = "backup.db"
-	p, err := planned(o)
+	p, err := newPlan(o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func contentOf(t *testing.T, o Options, values map[string]string) reports.Rehear
 	_, r.report, r.seen = allSeen()
 	r.seen.content = contentSeen{encrypted: p.encryption, missing: o.Prefixes, certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
 	for key, value := range values {
-		r.lookAt([]byte(key), []byte(value))
+		r.examineKey([]byte(key), []byte(value))
 	}
 	r.recordContent()
 	r.report.Findings = r.judge()
@@ -298,7 +298,7 @@ func BenchmarkLookAt(b *testing.B) {
 			r.seen.content.certificates = object.Certificates{}
 			b.SetBytes(int64(len(value)))
 			for b.Loop() {
-				r.lookAt(key, value)
+				r.examineKey(key, value)
 			}
 		})
 	}

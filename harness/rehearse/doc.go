@@ -2,12 +2,11 @@
 // hosts' etcdutl restores it, every member serves the same data, and the cluster accepts writes, survives restarts and
 // survives the loss of a member.
 //
-// It is apart from drill because there is no disaster and no traffic. Once the cluster serves, it runs the drills' trials
+// It is separate from drill because there is no disaster and no traffic. Once the cluster serves, it runs the drills' trials
 // and their checks.
 //
-// The source is opened for reading only. Hosts get a copy without a name, which
-// disappears with this process however that ends. Values are never kept or reported,
-// and of keys only the prefixes that several share.
+// The source is opened for reading only. Hosts get the snapshot from an unnamed temporary file, which disappears even if
+// this process is killed. Values are never kept or reported. Of keys, only the prefixes that several share are reported.
 //
 // A damaged file is a finding, and so is a directory or bucket without a snapshot. An
 // error of Run means that nothing is known about the snapshot, because it could not be

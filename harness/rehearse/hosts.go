@@ -27,9 +27,9 @@ type member struct {
 	peerURL, clientURL string
 	plain              *tlsproxy.Proxy       // nil: the member has no plain endpoint
 	restricted         *socketowner.Listener // of plain; nil: it accepts every user
-	output             *withhold.Filter      // for etcd's reasons for its exits; nil: they are shown whole
+	output             *withhold.Filter      // redacts etcd's exit messages; nil: they are shown in full
 	lastPowerOff       time.Time
-	poweringOff        atomic.Bool // its etcd may be seen to be killed, which is no news
+	poweringOff        atomic.Bool // etcd is about to be killed, so its exit is not reported
 
 	report  reports.RehearsedHost
 	hash    harness.MemberHash
@@ -62,7 +62,7 @@ func (m *member) redacted(exit harness.EtcdExit) *harness.EtcdExit {
 	return &exit
 }
 
-// exitFilter returns the filter for etcd's reasons for its exits, or nil if the user has asked to see them.
+// exitFilter returns the filter for etcd's exit messages, or nil if the user has asked to see them.
 func (r *rehearsal) exitFilter() *withhold.Filter {
 	if r.o.ShowOutput {
 		return nil
@@ -82,6 +82,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	if r.rack, err = rt.Build(ctx, r.report.ID); err != nil {
 		return diskfull.FromText(err)
 	}
+
 	output := r.exitFilter()
 	for _, name := range r.plan.hosts {
 		r.members = append(r.members, &member{output: output, report: reports.RehearsedHost{Host: name}})
@@ -98,6 +99,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 		}
 		return err
 	}
+
 	if r.report.EtcdVersion, err = toolVersion(ctx, r.members[0]); err != nil {
 		return err
 	}
@@ -130,7 +132,10 @@ func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 		r.abort(hint.Add(fmt.Errorf("the manifest on %s cannot be run: %s", e.Host, e.Text), "does an --etcd-arg contain characters that are special in YAML?"))
 	case e.Kind == harness.HostUnpowered:
 		r.say(harness.TrialEvent, e.Host, "powered off")
-	case e.Kind != harness.EtcdExited || e.Exit == nil || e.Exit.Asked || m.poweringOff.Load():
+	case e.Kind != harness.EtcdExited || e.Exit == nil:
+		// Of the other events, only exits are reported.
+	case e.Exit.Asked || m.poweringOff.Load():
+		// The rehearsal caused this exit.
 	case diskfull.In(e.Exit.Words):
 		r.abort(fmt.Errorf("etcd on %s exited: %w", e.Host, syscall.ENOSPC))
 	default:

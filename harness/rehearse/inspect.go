@@ -21,6 +21,7 @@ import (
 func (r *rehearsal) inspect(ctx context.Context) error {
 	ctx, cancel := within(ctx, r.scaled(inspectDeadline))
 	defer cancel()
+
 	ev := &r.seen.evidence
 	ev.After = r.client.Views(ctx, r.hosts(), nil)
 	for i, v := range ev.After {
@@ -31,10 +32,12 @@ func (r *rehearsal) inspect(ctx context.Context) error {
 		host := &r.members[i].report
 		host.Version, host.MemberID, host.DBBytes = v.Version, strconv.FormatUint(v.MemberID, 16), v.DBSize
 	}
+
 	r.noteQuota(ev.After[0])
 	if ids := ev.Clusters(); len(ids) == 1 && !slices.ContainsFunc(ev.After, func(v harness.MemberView) bool { return v.Error != "" }) {
 		r.report.Cluster = strconv.FormatUint(ids[0], 16)
 	}
+
 	keys, err := r.readKeys(ctx, r.client.Targets(r.members[0])[0])
 	switch {
 	case err == nil:
@@ -54,8 +57,9 @@ func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, erro
 	begun := time.Now()
 	c := newCensus()
 	r.seen.content = contentSeen{encrypted: r.plan.encryption, missing: slices.Clone(r.o.Prefixes), certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
+
 	err := observe.KeyValues(ctx, t, r.report.Snapshot.Revision, func(key, value []byte) error {
-		r.lookAt(key, value)
+		r.examineKey(key, value)
 		return c.add(key, len(value))
 	})
 	if err == nil {

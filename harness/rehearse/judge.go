@@ -18,7 +18,7 @@ import (
 type seen struct {
 	fetched   time.Duration // how long it took to fetch and verify the file; 0: that did not happen
 	waited    time.Duration // from the fetch until the cluster had recovered or failed, without the start of the hosts
-	none      bool          // there is no snapshot; unfit says so too
+	none      bool          // there is no snapshot; unfit has the reason
 	unfit     string        // why the file is not an intact snapshot
 	tooNew    string        // why the hosts' etcd cannot read it
 	serving   bool          // every member started and served a read
@@ -51,6 +51,7 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	by := func(c harness.Check) func() harness.Result {
 		return func() harness.Result { return c.Judge(&r.seen.evidence) }
 	}
+
 	unread, unreadable, unrestored, unserved := r.obstacles()
 	promise("snapshot-whole", "The file is an intact etcd snapshot: its checksum matches its content, and the pages of its database are consistent.", "", r.intact)
 	promise("format-known", "The file was not written by a newer etcd than the hosts run.", unread, r.formatKnown)
@@ -60,6 +61,7 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	promise("hashes-equal", "Every member has the same data at the snapshot's revision, by HashKV.", unrestored, by(check.ReplicasAgree{}))
 	promise("no-alarm", "No member raises an alarm.", unrestored, r.noAlarm)
 	promise("takes-writes", "The cluster accepts a write and its deletion, and every member applies both.", unserved, func() harness.Result { return r.seen.write })
+
 	r.contentPromises(promise)
 	r.kubernetesPromises(promise)
 	if o.Verify != "" {
@@ -69,6 +71,7 @@ func (r *rehearsal) judge() (findings []harness.Finding) {
 	if r.report.Members >= minFaultTolerant {
 		promise("survives-member-loss", "Writes continue while the leader's host is powered off.", unserved, by(check.SurvivesOneMemberLoss{}))
 	}
+
 	r.choicePromises(promise)
 	if o.RTO > 0 {
 		promise("within-rto", "Every member serves the same data within --max-restore-time after the fetch began; the start of the hosts does not count.", unreadable, r.withinRTO)
@@ -125,7 +128,7 @@ func (r *rehearsal) formatKnown() harness.Result {
 	switch _, known := newer(file.StorageVersion, etcd); {
 	case r.seen.tooNew != "":
 		return result(harness.Violated, "%s", r.seen.tooNew)
-	case file.StorageVersion == "" && above(file.ClusterVersion, etcd):
+	case file.StorageVersion == "" && isKnownNewer(file.ClusterVersion, etcd):
 		return result(harness.Inconclusive, "the file has no storage version; its cluster ran etcd %s, and the hosts run %s", file.ClusterVersion, etcd)
 	case file.StorageVersion == "":
 		return result(harness.Held, "the file has no storage version, like all files of etcd before 3.6; the hosts run etcd %s", etcd)
@@ -158,6 +161,7 @@ func (r *rehearsal) membersServe() harness.Result {
 			failed = append(failed, h.Host+": "+h.Problem)
 		}
 	}
+
 	switch again := (check.EveryMemberServes{}).Judge(&r.seen.evidence); {
 	case len(failed) > 0:
 		return harness.Result{Verdict: harness.Violated, Detail: "etcd does not serve on " + words.Count(len(failed), "host"), Offending: failed}
@@ -176,6 +180,7 @@ func (r *rehearsal) membersAgree() harness.Result {
 	if names.Verdict != harness.Held {
 		return names
 	}
+
 	for _, v := range ev.After {
 		if v.Membership() != ev.After[0].Membership() {
 			return result(harness.Violated, "%s lists %s, and %s lists %s", v.Host, v.Membership(), ev.After[0].Host, ev.After[0].Membership())
@@ -206,12 +211,14 @@ func (r *rehearsal) survivesRestarts() harness.Result {
 func (r *rehearsal) withinRTO() harness.Result {
 	took := time.Duration(r.report.Phases.Recovered) * time.Millisecond
 	d := r.delayInRecovery()
+	missedLimit := r.seen.waited > r.o.RTO && !d.ExplainsOverrun(r.seen.waited-r.o.RTO)
+
 	switch {
 	case took > r.o.RTO && d.ExplainsOverrun(took-r.o.RTO):
 		return result(harness.Inconclusive, "the recovery took %s, and the limit is %s, perhaps because %s", took, r.o.RTO, d)
 	case took > 0:
 		return result(heldIf(took <= r.o.RTO), "the recovery took %s; the limit is %s", took, r.o.RTO)
-	case r.seen.waited > r.o.RTO && !d.ExplainsOverrun(r.seen.waited-r.o.RTO) && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
+	case missedLimit && !r.report.Snapshot.Auth: // without permission, a recovery in time is not seen either
 		return result(harness.Violated, "the cluster had not recovered after %s; the limit is %s", r.seen.waited.Round(time.Millisecond), r.o.RTO)
 	}
 	return result(harness.Inconclusive, "the members were not seen to serve the same data")

@@ -27,6 +27,7 @@ func (r *rehearsal) prepareAPIServer(ctx context.Context) (err error) {
 	if !r.o.Kubernetes {
 		return nil
 	}
+
 	dir := r.o.KubernetesBin // it need not have the other programs
 	if dir == "" {
 		dir, err = programs.Find(ctx, "", func(format string, args ...any) { r.say(harness.StepEvent, "", format, args...) })
@@ -34,6 +35,7 @@ func (r *rehearsal) prepareAPIServer(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	config := cmp.Or(r.plan.encryption.Config, &encryption.Config{})
 	r.seen.apiServer.server, err = apiserver.New(ctx, filepath.Join(dir, programs.APIServer), config.JSON)
 	return err
@@ -55,6 +57,7 @@ func (r *rehearsal) withAPIServer(ctx context.Context, verify func(context.Conte
 	if server == nil {
 		return verify(ctx)
 	}
+
 	etcdTLS := map[string][]byte{"etcd-ca.crt": r.authority.CertPEM(), "etcd.crt": r.certificate.CertPEM(), "etcd.key": r.certificate.KeyPEM()}
 	r.say(harness.StepEvent, "", "reading every object through kube-apiserver %s", server.Version)
 	err := server.Serve(ctx, r.client.Targets(r.members[0])[0], etcdTLS, r.report.Snapshot.Revision, func(resources map[string]*apiserver.Resource) {
@@ -76,11 +79,12 @@ func (r *rehearsal) withAPIServer(ctx context.Context, verify func(context.Conte
 // plurals corrects the plain "s" that words.Count appends, as in Ingresses, Endpoints and NetworkPolicies.
 var plurals = strings.NewReplacer("sss", "sses", "tss", "ts", "cys", "cies")
 
-// judgeObjects returns the report's rows and the finding. An object that was not tried leaves that inconclusive.
+// judgeObjects returns the report's rows and the finding. An object that was not tried makes the finding inconclusive.
 func judgeObjects(resources map[string]*apiserver.Resource) (rows []reports.RehearsedResource, found harness.Result) {
 	if len(resources) == 0 {
 		return []reports.RehearsedResource{}, result(harness.Violated, "the backup has no object of Kubernetes")
 	}
+
 	var readable, kinds, notTried int64
 	var unreadable []string
 	for _, r := range slices.SortedFunc(maps.Values(resources), func(a, b *apiserver.Resource) int { return cmp.Compare(a.Name, b.Name) }) {
@@ -93,6 +97,7 @@ func judgeObjects(resources map[string]*apiserver.Resource) (rows []reports.Rehe
 			unreadable = append(unreadable, plurals.Replace(words.Count(row.Unreadable, r.Kind)))
 		}
 	}
+
 	found = result(harness.Held, "%s of %s can be read", words.Count(readable, "object"), words.Count(kinds, "kind"))
 	if notTried > 0 {
 		found = result(harness.Inconclusive, "%s; %s not tried", found.Detail, words.Number(notTried))

@@ -43,6 +43,7 @@ func (r *rehearsal) etcdctlLogin(dir string) (env []string, err error) {
 	if r.certificateUser() == "" {
 		return env, nil
 	}
+
 	for name, content := range map[string][]byte{"CACERT": r.authority.CertPEM(), "CERT": r.certificate.CertPEM(), "KEY": r.certificate.KeyPEM()} {
 		path := filepath.Join(dir, strings.ToLower(name)+".pem")
 		if err := os.WriteFile(path, content, 0o600); err != nil {

@@ -18,16 +18,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/store"
 )
 
-// Options say what to rehearse and which bounds it must keep. A bound of 0 is
-// not judged.
+// Options select the snapshot to rehearse, and the limits that it must meet. A limit of 0 is not checked.
 type Options struct {
-	Snapshot    string            // where it is: see snapshot.Locate
+	Snapshot    string            // the location: see snapshot.Locate
 	S3Endpoint  string            // URL of the S3 server; "": Amazon's
-	Credentials store.Credentials // for it; zero: from the environment, as store.Options says
+	Credentials store.Credentials // for the S3 server; zero: from the environment, as store.Options says
 	Members     int               // of the temporary cluster, 1 to 9; 0: DefaultMembers
 	EtcdArgs    []string          // further server flags for every member, "--name=value"
 	As          observe.Login     // the user of a cluster with authentication, by certificate without a password; zero: root
-	// SkipHashCheck takes a database without a checksum: the member/snap/db of a data directory.
+	// SkipHashCheck accepts a database without a checksum: the member/snap/db of a data directory.
 	SkipHashCheck bool
 	// EncryptionConfig is the file of a Kubernetes API server's encryption configuration, to be tried; "": none.
 	EncryptionConfig string
@@ -66,13 +65,13 @@ type Options struct {
 	Progress func(harness.Event) // called for each line of progress, one at a time
 }
 
-// DefaultMembers is how many members the temporary cluster has.
+// DefaultMembers is the default size of the temporary cluster.
 const DefaultMembers = 3
 
 // maxMembers is the size of the largest cluster. etcd advises seven at most.
 const maxMembers = 9
 
-// Validate reports what is wrong with the options. If one of their files is a pipe, which can be read only once, Run checks them.
+// Validate returns an error for invalid options. If one of their files is a pipe, which can be read only once, Run checks them.
 func (o Options) Validate() error {
 	isPipe := func(path string) bool {
 		info, err := os.Stat(path)
@@ -81,11 +80,11 @@ func (o Options) Validate() error {
 	if files := append([]string{o.TokenFile, o.EncryptionConfig}, o.MoreEncryptionConfigs...); slices.ContainsFunc(files, isPipe) {
 		o.TokenFile, o.EncryptionConfig, o.MoreEncryptionConfigs = "", "", nil
 	}
-	_, err := planned(o)
+	_, err := newPlan(o)
 	return err
 }
 
-// plan is the options worked out.
+// plan holds the values that are derived from the options.
 type plan struct {
 	encryption encryption.Check
 	password   string // of the server token
@@ -93,7 +92,8 @@ type plan struct {
 	args       []string // server flags without dashes
 }
 
-func planned(o Options) (plan, error) {
+// newPlan validates the options, and reads the files that they name.
+func newPlan(o Options) (plan, error) {
 	members := cmp.Or(o.Members, DefaultMembers)
 	switch {
 	case o.Snapshot == "":
@@ -116,11 +116,13 @@ func planned(o Options) (plan, error) {
 	case o.As.Name == "" && o.As.Password != "":
 		return plan{}, hint.Add(errors.New("rehearse: a password was given without a user"), "give --user NAME:PASSWORD")
 	}
+
 	args, err := harness.UserFlags(o.EtcdArgs)
 	if err != nil {
 		return plan{}, fmt.Errorf("rehearse: %w", err)
 	}
 	p := plan{args: args, hosts: harness.HostNames(1, members)}
+
 	if o.EncryptionConfig != "" || len(o.MoreEncryptionConfigs) > 0 {
 		var configs []*encryption.Config
 		for _, path := range append([]string{o.EncryptionConfig}, o.MoreEncryptionConfigs...) {
@@ -132,6 +134,7 @@ func planned(o Options) (plan, error) {
 		}
 		p.encryption = encryption.Check{Config: configs[0], More: configs[1:]}
 	}
+
 	if o.TokenFile != "" {
 		text, err := os.ReadFile(o.TokenFile)
 		parts := serverToken.FindSubmatch(text)
@@ -145,6 +148,7 @@ func planned(o Options) (plan, error) {
 		}
 		p.password = string(parts[1])
 	}
+
 	if o.Verify != "" {
 		if _, err := exec.LookPath(o.Verify); err != nil {
 			return plan{}, hint.Add(fmt.Errorf("rehearse: %w", err), "--verify takes an executable file")

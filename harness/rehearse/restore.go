@@ -33,11 +33,13 @@ func (r *rehearsal) restore(ctx context.Context) error {
 			return err
 		}
 	}
+
 	// The quota is a flag of the members, and not in the snapshot.
 	if flag := harness.RaisedQuota(r.plan.args, r.report.Source.Bytes); flag != "" {
 		r.plan.args = append(r.plan.args, flag)
 		r.note("the members were started with --%s, because the snapshot nearly fills or exceeds etcd's default of 2 GiB; your members need that flag too, or they refuse writes", flag)
 	}
+
 	r.warnOfGatewayPort()
 	r.chooseLogin()
 	if err := r.issueCertificates(ctx); err != nil {
@@ -46,6 +48,7 @@ func (r *rehearsal) restore(ctx context.Context) error {
 	if err := r.openPlainEndpoints(); err != nil {
 		return err
 	}
+
 	r.say(harness.StepEvent, "", "restoring the snapshot on %s", words.Count(len(r.members), "host"))
 	r.restoreBegun = time.Now()
 	r.seen.restoreBegan = r.restoreBegun.Sub(r.start)
@@ -62,6 +65,7 @@ func (r *rehearsal) restore(ctx context.Context) error {
 func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 	ctx, cancel := within(ctx, r.scaled(restoreDeadline))
 	defer cancel()
+
 	const mode = 0o400
 	begun := time.Now()
 	if p, ok := m.Host.(optional.Placer); ok {
@@ -73,11 +77,13 @@ func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 		return err
 	}
 	m.report.Place = milliseconds(time.Since(begun))
+
 	command := fmt.Sprintf("etcdutl snapshot restore %s --data-dir %s --name %s --initial-advertise-peer-urls %s --initial-cluster-token %s --initial-cluster %s",
 		snapshotPath, harness.DataDir, m.Name(), m.peerURL, token, r.initialCluster())
 	if r.o.SkipHashCheck {
 		command += " --skip-hash-check"
 	}
+
 	begun = time.Now()
 	out, err := m.Run(ctx, command+" && rm -f "+snapshotPath)
 	if err != nil {
@@ -86,6 +92,7 @@ func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 	if out.ExitCode != 0 {
 		return r.restoreFailed(m, out)
 	}
+
 	m.report.Restore = milliseconds(time.Since(begun))
 	r.say(harness.StepEvent, m.Name(), "restored in %d ms", m.report.Restore)
 	return nil

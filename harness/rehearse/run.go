@@ -33,8 +33,8 @@ const (
 	closeDeadline   = 60 * time.Second // tear down, also after Ctrl-C
 )
 
-// slowest is the speed, in bytes per second, by which deadlines grow with a snapshot.
-const slowest = 32 << 20
+// minThroughput is the speed, in bytes per second, by which deadlines grow with a snapshot.
+const minThroughput = 32 << 20
 
 // rehearsal is the state of one call of Run.
 type rehearsal struct {
@@ -61,10 +61,11 @@ type rehearsal struct {
 // snapshot could not be reached or the harness broke. Everything that was started is
 // stopped on every path, a panic included.
 func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Rehearsal, err error) {
-	p, err := planned(o)
+	p, err := newPlan(o)
 	if err != nil {
 		return reports.Rehearsal{}, err
 	}
+
 	r := &rehearsal{o: o, plan: p, start: time.Now()}
 	r.report = reports.Rehearsal{
 		Schema: reports.RehearsalSchemaVersion, Kind: reports.RehearsalKind, ID: fmt.Sprintf("%08x", rand.Uint32()), Started: r.start, Firedrill: o.Version,
@@ -75,10 +76,12 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 		Hosts: p.hosts, BornHosts: p.hosts, ElectionTimeout: harness.ElectionTimeoutOf(p.args),
 		TrafficPrefix: "/firedrill/rehearsal/" + r.report.ID + "/", // the ID is random, so no key of the snapshot is replaced
 	}
+
 	ctx, r.abort = context.WithCancelCause(ctx)
 	watch := hardware.Begin(os.TempDir(), func() time.Duration { return time.Since(r.start) }, func(err error) { r.abort(err) })
 	finishWatch := sync.OnceValue(func() harness.MachineRecord { return watch.Finish(os.TempDir()) })
 	defer finishWatch()
+
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the rehearsal panicked: %w", crew.Crashed(p))
@@ -91,6 +94,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 			err = hint.Default(err, "free some space, or set TMPDIR to move the snapshot's copy and the process runtime's hosts")
 		}
 	}()
+
 	err = r.run(ctx, rt)
 	// Observations after the end of the context cannot be trusted.
 	if cause := context.Cause(ctx); cause != nil && !errors.Is(err, cause) {
@@ -99,6 +103,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	if err != nil {
 		return reports.Rehearsal{}, err
 	}
+
 	r.report.Phases.Total = milliseconds(time.Since(r.start))
 	r.seen.evidence.Machine = finishWatch()
 	if !r.restoreBegun.IsZero() {
@@ -107,11 +112,14 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 			r.report.Phases.Restore = max(r.report.Phases.Restore, m.report.Restore)
 		}
 	}
+
 	r.report.Findings = r.judge()
 	r.report.Verdict = harness.Judge(r.report.Findings, false)
-	if r.report.Verdict == harness.Inconclusive && o.As.Name != "" && r.report.Snapshot != nil && r.report.Snapshot.Auth {
+	hasAuth := r.report.Snapshot != nil && r.report.Snapshot.Auth
+	if r.report.Verdict == harness.Inconclusive && o.As.Name != "" && hasAuth {
 		r.note("hint: without --user the rehearsal acts as root, who has every permission and needs no password")
 	}
+
 	disk := ""
 	if rt.Name() == "process" {
 		disk = os.TempDir()
@@ -120,11 +128,12 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	return r.report, nil
 }
 
-// run is the order of a rehearsal.
+// run runs the phases of a rehearsal in order.
 func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 	if err := r.prepareAPIServer(ctx); err != nil {
 		return err
 	}
+
 	if err := r.fetch(ctx); err != nil {
 		return err
 	}
@@ -141,15 +150,17 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 		r.say(harness.WarningEvent, "", "the snapshot cannot be restored: %s", r.seen.unfit)
 		return nil
 	}
+
 	if err := r.provision(ctx, rt); err != nil {
 		return err
 	}
-	if version := r.report.Snapshot.StorageVersion; above(version, r.report.EtcdVersion) {
+	if version := r.report.Snapshot.StorageVersion; isKnownNewer(version, r.report.EtcdVersion) {
 		r.seen.tooNew = fmt.Sprintf("it was written by etcd %s, and the hosts' etcd is %s, which cannot read it", minor(version), r.report.EtcdVersion)
 		r.note("hint: rehearse with etcd %s or later: choose it with --etcd-version, --image or --etcd-bin", minor(version))
 		r.say(harness.WarningEvent, "", "the snapshot cannot be restored: %s", r.seen.tooNew)
 		return nil
 	}
+
 	if err := r.restore(ctx); err != nil || !r.seen.serving {
 		return err
 	}
@@ -167,12 +178,14 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 func (r *rehearsal) close(why error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), closeDeadline)
 	defer cancel()
+
 	r.closePlainEndpoints()
 	var errs []error
 	if r.rack != nil {
 		errs = append(errs, r.rack.Close(ctx, false))
 	}
 	errs = append(errs, r.discard())
+
 	for _, err := range errs {
 		if err != nil && !errors.Is(why, err) {
 			why = errors.Join(why, err)
@@ -194,10 +207,10 @@ func (r *rehearsal) discard() error {
 // scaled extends a limit for a large snapshot, and for the members' settings.
 func (r *rehearsal) scaled(limit time.Duration) time.Duration {
 	members := pace.Of(slices.Repeat([][]string{r.plan.args}, len(r.plan.hosts))...)
-	return limit + time.Duration(r.report.Source.Bytes/slowest)*time.Second + members.Slack()
+	return limit + time.Duration(r.report.Source.Bytes/minThroughput)*time.Second + members.Slack()
 }
 
-// within sets a time limit, which errors name once it has passed.
+// within returns a context with a time limit. Its cause names the limit.
 func within(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("the time limit of %v passed: %w", limit, context.DeadlineExceeded))
 }

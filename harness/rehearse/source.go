@@ -30,6 +30,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
+
 	r.report.Source.Object = escaped(source.Object)
 	if source.Object != "" {
 		which := "the newest"
@@ -44,12 +45,14 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	if err := r.checkChoice(ctx, source); err != nil {
 		return err
 	}
+
 	begun := time.Now() // a real restore reads no other backups
 	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck, Unpacking: r.o.Unpacking})
 	r.scratch = copied.File
 	if err != nil && !snapshot.IsUnfit(err) {
 		return err
 	}
+
 	if !copied.Taken.IsZero() {
 		taken, age := copied.Taken.UTC(), int64(r.start.Sub(copied.Taken)/time.Second)
 		r.report.Source.Taken, r.report.Source.Age = &taken, &age
@@ -59,6 +62,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 		r.seen.unfit = r.noteHint(err)
 		return nil
 	}
+
 	r.seen.fetchBegan = begun.Sub(r.start)
 	r.seen.fetched = time.Since(begun)
 	r.report.Phases.Fetch, r.report.Phases.Verify = milliseconds(r.seen.fetched-copied.Verify), milliseconds(copied.Verify)
@@ -85,7 +89,7 @@ func (r *rehearsal) checkPages(ctx context.Context) error {
 	return nil
 }
 
-// examine checks the snapshot's pages, and reads its own records: revision, versions, authentication.
+// examine checks the snapshot's pages, and reads its metadata: revision, versions, authentication.
 func (r *rehearsal) examine(ctx context.Context) error {
 	var f dataset.Facts
 	err := r.checkPages(ctx)
@@ -99,11 +103,13 @@ func (r *rehearsal) examine(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the snapshot's own records: %w", err)
 	}
+
 	r.report.Snapshot = &reports.RehearsedFile{
 		Revision: f.Revision, Compacted: f.Compacted, StorageVersion: f.StorageVersion, ClusterVersion: f.ClusterVersion,
 		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members, Renewed: f.Renewed,
 	}
 	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
+
 	if taken := r.report.Source.Taken; taken != nil && f.Renewed != nil && taken.Sub(*f.Renewed) > time.Hour {
 		r.note("the content is %s older than the file, by the Leases of Kubernetes: it was copied, or the job stores an old snapshot, or asks a stale member", words.Roughly(taken.Sub(*f.Renewed)))
 	}
@@ -125,8 +131,8 @@ func newer(v, than string) (is, known bool) {
 	return known && a.GreaterThan(b), known
 }
 
-// above reports whether a version is known to be newer than another.
-func above(v, than string) bool {
+// isKnownNewer reports whether a version is known to be newer than another.
+func isKnownNewer(v, than string) bool {
 	is, _ := newer(v, than)
 	return is
 }

@@ -38,6 +38,7 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 			return err
 		}
 	}
+
 	var writer crew.Crew
 	defer writer.Wait()
 	writing, stop := context.WithCancel(ctx)
@@ -45,6 +46,7 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 	var revision int64
 	var writeErr error
 	writer.Go(func() { revision, writeErr = r.firstWrite(writing) })
+
 	if err := parallel.Do(r.members, func(m *member) error { return r.awaitMember(ctx, m) }); err != nil {
 		return err
 	}
@@ -71,12 +73,14 @@ func (r *rehearsal) serverFlags(m *member) []string {
 func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	ctx, cancel := within(ctx, r.scaled(serveDeadline))
 	defer cancel()
+
 	begun := time.Now()
 	// This read needs neither a leader nor a login: it is answered as soon as the member has loaded its data.
 	if err := awaitRead(ctx, livecluster.Client{TLS: r.client.TLS}, m, "answers", clientv3.WithSerializable()); err != nil {
 		return r.startFailed(ctx, m, err)
 	}
 	m.report.Up = milliseconds(time.Since(begun))
+
 	var hashing crew.Crew
 	hash := func() {
 		begun := time.Now()
@@ -95,6 +99,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	if err != nil {
 		return r.startFailed(ctx, m, err)
 	}
+
 	if m.hash.Error != "" && m.hash.Reached > 0 { // it has not reached the snapshot's revision, so it lacks data
 		m.report.Problem = m.hash.Error
 	}
@@ -102,7 +107,7 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	return nil
 }
 
-// startsAllowed is how often an etcd may exit before it counts as dead, because a port may still have been in use.
+// startsAllowed is the number of exits that counts as a crash loop. A single exit may be due to a port that was still in use.
 const startsAllowed = 3
 
 // errCrashLoop ends the wait for a member.
@@ -157,6 +162,7 @@ func (r *rehearsal) recordRecovery(ctx context.Context) {
 		r.seen.unasked = cmp.Or(r.seen.unasked, m.unasked)
 		r.seen.serving = r.seen.serving && m.unasked == "" && m.report.Problem == ""
 	}
+
 	// A member that was still compacting returned a hash that cannot be compared.
 	if r.seen.serving && slices.ContainsFunc(ev.Hashes, func(h harness.MemberHash) bool { return h.CompactRevision != ev.Hashes[0].CompactRevision }) {
 		ev.Hashes = r.hashes(ctx, r.hosts()...)
@@ -166,6 +172,7 @@ func (r *rehearsal) recordRecovery(ctx context.Context) {
 			r.members[i].report.Hash, r.members[i].report.Compact = fmt.Sprintf("%08x", h.Hash), max(h.CompactRevision, 0)
 		}
 	}
+
 	took := time.Since(r.restoreBegun)
 	r.seen.waited = r.seen.fetched + took
 	if r.seen.serving && (check.ReplicasAgree{}).Judge(ev).Verdict == harness.Held {

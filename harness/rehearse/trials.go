@@ -32,6 +32,7 @@ func (r *rehearsal) runTrials(ctx context.Context) (err error) {
 	if r.seen.write.Verdict != harness.Held {
 		broken = "the cluster was not seen to accept writes"
 	}
+
 	for _, t := range r.chooseTrials() {
 		record := harness.TrialRecord{Spec: t.Spec(), Reason: broken}
 		if broken == "" {
@@ -59,6 +60,7 @@ func (r *rehearsal) runTrial(ctx context.Context, t harness.Trial) (record harne
 			}
 		}
 	}
+
 	begun := time.Since(r.start)
 	err = wait.Within(ctx, time.Duration(len(r.members)+1)*r.scaled(hostsDeadline), func(ctx context.Context) error {
 		record, err = t.Try(ctx, recovered)

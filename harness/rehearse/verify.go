@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/tether"
 )
 
-// verifyDeadline is how long the user's program may take, beside what a large snapshot adds.
+// verifyDeadline limits the time of the user's program. It grows with the snapshot; see scaled.
 const verifyDeadline = 10 * time.Minute
 
 // verify runs the user's program with the restored cluster in its environment, as etcdctl reads it. Its exit code is
@@ -25,12 +25,14 @@ func (r *rehearsal) verify(ctx context.Context) (err error) {
 	if r.o.Verify == "" {
 		return nil
 	}
+
 	limited, cancel := within(ctx, r.scaled(verifyDeadline))
 	defer cancel()
 	var endpoints []string
 	for _, m := range r.members {
 		endpoints = append(endpoints, m.verifyEndpoint())
 	}
+
 	var out bytes.Buffer
 	program := exec.CommandContext(limited, r.o.Verify)
 	private, err := privatedir.Create(r.report.ID)
@@ -43,6 +45,7 @@ func (r *rehearsal) verify(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
 	program.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "ETCDCTL_") }) // of another cluster
 	program.Env = append(append(program.Env, "ETCDCTL_ENDPOINTS="+strings.Join(endpoints, ",")), login...)
 	if r.o.Kubernetes {
@@ -52,9 +55,11 @@ func (r *rehearsal) verify(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	program.Stdout, program.Stderr, program.WaitDelay = &out, &out, time.Second
 	r.say(harness.StepEvent, "", "running %s", r.o.Verify)
 	err = tether.Run(program)
+
 	var exit *exec.ExitError
 	switch {
 	case err == nil, errors.Is(err, exec.ErrWaitDelay): // a background job may still have the output open

@@ -42,6 +42,7 @@ func (r *rehearsal) deleteFirstWrite(ctx context.Context, revision int64) error 
 	if err := r.expectKey(ctx, revision, testValue); err != nil {
 		return err
 	}
+
 	if err := r.client.Retry(ctx, "the key is deleted", r.hosts(), func(ctx context.Context, c *clientv3.Client) error {
 		deleted, err := c.Delete(ctx, r.testKey())
 		if err == nil {
@@ -66,6 +67,7 @@ func (r *rehearsal) expectKey(ctx context.Context, revision int64, want string) 
 			}
 			return err
 		}, nil)
+
 		switch {
 		case err != nil || value == want:
 			return err
