@@ -39,7 +39,7 @@ func TestAnUnreadableBackupIsNoFinding(t *testing.T) {
 			s.Backups.Every = 200 * time.Millisecond
 			report, err := r.run(t.Context(), t, s, drill.Options{})
 			if err == nil {
-				t.Fatalf("%s: %+v", report.Verdict, report.Findings)
+				t.Fatalf("got %s: %+v, want an error", report.Verdict, report.Findings)
 			}
 			says(t, err.Error(), "recover: step 4 (fetch): fetch a backup: verify backup "+filepath.Base(newest)+": ")
 			if name == "removed" && !errors.Is(err, fs.ErrNotExist) {
@@ -72,7 +72,7 @@ func TestNewestBackupHasTheScenariosAgeAtTheStrike(t *testing.T) {
 				}
 			}
 			if is := struck - newest; newest == 0 || is < age {
-				t.Errorf("at the strike the newest of %d backups was %v old", len(ev.Backups), is)
+				t.Errorf("at the strike the newest of %d backups was %v old, want at least %v", len(ev.Backups), is, age)
 			}
 			if err := done(); err != nil {
 				t.Error(err)

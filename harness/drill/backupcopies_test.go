@@ -49,7 +49,7 @@ func TestDamageToABackupsCopyCountsAsDamageToTheBackup(t *testing.T) {
 			}
 			f := findingOf(t, report, check.BackupsKept{}.Name())
 			if f.Verdict != c.want || f.Kind != harness.Promise || !strings.Contains(f.Detail, c.detail) || report.Verdict != c.want {
-				t.Errorf("%s: %+v", report.Verdict, f)
+				t.Errorf("got %s: %+v, want a promise that is %s with %q", report.Verdict, f, c.want, c.detail)
 			}
 			transcript := read(t, r.latest(t), "transcript.txt")
 			says(t, transcript, "restore.sh: "+c.said)
@@ -71,12 +71,12 @@ func TestWallShowsTheCurrentStateOfBackups(t *testing.T) {
 		listed := m.does(ctx, bastion.Backups)
 		says(t, listed, "backup-001.db")
 		if strings.Contains(listed, "CHANGED") || strings.Contains(listed, "cannot") {
-			t.Errorf("before the strike it lists\n%s", listed)
+			t.Errorf("got this list before the strike, want only intact backups:\n%s", listed)
 		}
 		m.awaitAlarm(ctx)
 		first := func(b gameday.Backup) bool { return b.Name == "backup-001.db" && b.Changed == "" && !b.Unseen }
 		if w := m.Wall(); len(w.Backups) < 3 || !first(w.Backups[len(w.Backups)-1]) {
-			t.Errorf("before anybody touched them the wall shows %+v", w.Backups)
+			t.Errorf("got the backups %+v on the wall, want at least 3, ending with the first backup", w.Backups)
 		}
 		at := knows(t, m.does(ctx, bastion.Env))["FIREDRILL_BACKUPS"]
 		was := m.Wall().Backups
@@ -89,7 +89,7 @@ func TestWallShowsTheCurrentStateOfBackups(t *testing.T) {
 		listed = m.does(ctx, bastion.Backups)
 		says(t, listed, was[1].Name, "CHANGED since it was kept: it has 10 bytes")
 		if strings.Contains(listed, was[0].Name) || strings.Count(listed, "\n") != len(was) {
-			t.Errorf("it lists\n%s", listed)
+			t.Errorf("got the list\n%s\nwant %d lines without %s", listed, len(was), was[0].Name)
 		}
 		m.does(ctx, bastion.CallOff, "enough was seen")
 	})

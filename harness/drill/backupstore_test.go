@@ -78,11 +78,11 @@ func TestStoreOutageDuringRecoveryIsAnError(t *testing.T) {
 			s.Backups.Every = 200 * time.Millisecond
 			_, err := r.run(t.Context(), t, s, o)
 			if !errors.Is(err, store.ErrUnavailable) {
-				t.Fatalf("%v", err)
+				t.Fatalf("got %v, want ErrUnavailable", err)
 			}
 			says(t, err.Error(), "step 4 (fetch): fetch a backup: ", "s3://backups/here")
 			if transcript := read(t, r.latest(t), "transcript.txt"); strings.Contains(transcript, "touched") {
-				t.Error(transcript)
+				t.Errorf("got this transcript, want no step after the failed fetch:\n%s", transcript)
 			}
 		})
 	}
@@ -110,11 +110,11 @@ func TestRestoreFromThirdPartyS3Server(t *testing.T) {
 	report := r.held(t, rkeLike(rkeRestored()...), drill.Options{Store: "s3://backups/here", S3Endpoint: g.Endpoint})
 	secretless(t, report.Directory, report, nil, g.AccessKey, g.SecretKey)
 	if report.Keeping != harness.KeptInS3 {
-		t.Errorf("backups were kept in %q, as the report has it", report.Keeping)
+		t.Errorf("got backups kept in %q, want S3", report.Keeping)
 	}
 	for _, name := range []string{"backup-001.db", "pki.bundle.tar.gz"} {
 		if found, err := filepath.Glob(filepath.Join(g.Dir, "backups", "here", store.DrillPrefix+report.Drill, name)); err != nil || len(found) != 1 {
-			t.Errorf("of %s there are %v, %v", name, found, err)
+			t.Errorf("%s: got %v, %v, want one file", name, found, err)
 		}
 	}
 }
@@ -129,7 +129,7 @@ func TestUnreachableStoreIsRefusedBeforeHostsStart(t *testing.T) {
 	begun := false
 	o.Progress = func(e harness.Event) { begun = begun || e.Kind == harness.HostLine }
 	if _, err := r.run(t.Context(), t, s, o); !errors.Is(err, store.ErrUnavailable) || begun {
-		t.Errorf("begun %v, %v", begun, err)
+		t.Errorf("got begun %v, %v, want ErrUnavailable before the drill begins", begun, err)
 	}
 }
 
@@ -215,7 +215,7 @@ func TestInvalidBundleIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			if report.Verdict != harness.Violated {
-				t.Errorf("%s: %+v", report.Verdict, report.Findings)
+				t.Errorf("got %s: %+v, want the verdict violated", report.Verdict, report.Findings)
 			}
 			says(t, read(t, report.Directory, "transcript.txt"), "the bundle's /ssl/ca.pem")
 		})

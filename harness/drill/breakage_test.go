@@ -33,7 +33,7 @@ func TestEtcdThatNeverStartsIsAnError(t *testing.T) {
 				t.Fatal("no error")
 			}
 			if took := time.Since(begun); took > 20*time.Second {
-				t.Errorf("it took %v", took)
+				t.Errorf("it took %v, want at most 20s", took)
 			}
 			says(t, err.Error(), "boot the cluster: ", "m1", word, "\nhint: ", r.latest(t)+")")
 			says(t, read(t, r.latest(t), "timeline.jsonl"), "1 host up")
@@ -61,7 +61,7 @@ func TestKilledAgentIsAnError(t *testing.T) {
 				}
 			}})
 			if !errors.Is(err, harness.ErrAgentLost) {
-				t.Fatalf("%v", err)
+				t.Fatalf("got %v, want ErrAgentLost", err)
 			}
 			says(t, err.Error(), c.phase+": ", "m1", "the last lines of etcd's log on m1:\n", "\nhint: ")
 		})
@@ -97,10 +97,10 @@ func TestCancelledDrillLeavesOnlyItsDirectory(t *testing.T) {
 				}
 			}})
 			if !errors.Is(err, errEnough) {
-				t.Fatalf("%v", err)
+				t.Fatalf("got %v, want %v", err, errEnough)
 			}
 			if took := time.Since(told); took > 10*time.Second {
-				t.Errorf("it took %v to end", took)
+				t.Errorf("it took %v to end, want at most 10s", took)
 			}
 			says(t, err.Error(), "): "+c.phase+": ", errEnough.Error())
 			dir := r.latest(t)
@@ -239,6 +239,6 @@ func TestFullEvidenceDiskIsAnError(t *testing.T) {
 	}
 	says(t, err.Error(), "no space left on device", "\nhint: free some space")
 	if time.Since(begun) > 20*time.Second {
-		t.Errorf("after %v: %v", time.Since(begun), err)
+		t.Errorf("the drill ended after %v with %v, want at most 20s", time.Since(begun), err)
 	}
 }

@@ -26,12 +26,12 @@ func TestAProcedureRestartsTheComponents(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(ev.Caches) != 2 {
-		t.Fatalf("%+v", ev.Caches)
+		t.Fatalf("got %+v, want 2 caches", ev.Caches)
 	}
 	step := ev.Steps[len(ev.Steps)-1]
 	for _, c := range ev.Caches {
 		if len(c.Lists) != 2 || c.Lists[1].Reason != harness.CacheRestarted || c.Lists[1].At < step.At || c.Lists[1].At > step.At+step.Took {
-			t.Errorf("%+v, restarted by %+v", c, step)
+			t.Errorf("got %+v, restarted by %+v, want a second list during that step", c, step)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func TestStoppedComponentsListAgainOrViolate(t *testing.T) {
 	s.Promises = []harness.Check{check.CachesFresh{}, check.ComponentsRunning{}}
 	report, err := r.run(t.Context(), t, s, drill.Options{})
 	if err != nil || report.Verdict != harness.Violated {
-		t.Fatalf("%s, %v", report.Verdict, err)
+		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
 	last := report.Findings[len(report.Findings)-2:]
 	says(t, last[0].Detail, "client 2 holds all", "it listed again (restarted) at")

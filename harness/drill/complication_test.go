@@ -34,6 +34,6 @@ func TestTeamMeetsAnUnreachableHost(t *testing.T) {
 		m.does(ctx, bastion.Leave)
 	})
 	if c := p.report.Complication; c.Outcome != reports.ComplicationStopped || c.Host != "m3" {
-		t.Errorf("%+v: %+v", c, p.report.Findings)
+		t.Errorf("got %+v: %+v, want a recovery that stopped at the complication on m3", c, p.report.Findings)
 	}
 }

@@ -42,7 +42,7 @@ func TestSparseFileKeepsItsContent(t *testing.T) {
 		}
 		got, err := os.ReadFile(path)
 		if err != nil || !bytes.Equal(got, want) {
-			t.Errorf("in chunks of %d: %d bytes of %d, %v", chunk, len(got), len(want), err)
+			t.Errorf("in chunks of %d: got %d bytes, want the %d that were written (error: %v)", chunk, len(got), len(want), err)
 		}
 	}
 }
@@ -65,7 +65,7 @@ func TestSteadyDeadline(t *testing.T) {
 		recorder.SetPreloaded(c.born)
 		d := &drill{plan: plan{traffic: c.traffic}, recorder: recorder, site: site.New(recorder, site.Cluster{}, harness.BackupJob{Every: c.every}, plain.New)}
 		if got := d.steadyDeadline(); got < c.least {
-			t.Errorf("%+v with backups every %v: %v", c.traffic, c.every, got)
+			t.Errorf("%+v with backups every %v: got %v, want at least %v", c.traffic, c.every, got, c.least)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func TestDiskFullDuringManualRecoveryIsAFinding(t *testing.T) {
 				d.noSpace(host)
 			}
 			if ended := ctx.Err() != nil; ended != c.ends || len(d.recorder.Evidence().FullDisks) != c.kept {
-				t.Errorf("it ended: %v, %v; %+v", ended, context.Cause(ctx), d.recorder.Evidence().FullDisks)
+				t.Errorf("got ended=%v (%v) and the full disks %+v, want ended=%v and %d disks", ended, context.Cause(ctx), d.recorder.Evidence().FullDisks, c.ends, c.kept)
 			}
 		})
 	}
@@ -58,7 +58,7 @@ func TestATrialOnAFullDiskDoesNotCount(t *testing.T) {
 			return harness.TrialRecord{Ran: true}, c.err
 		}))
 		if err != nil || record.Ran != c.ran || !c.ran && !strings.Contains(record.Reason, "disk is full") {
-			t.Errorf("%s: %+v, %v", name, record, err)
+			t.Errorf("%s: got %+v, %v, want Ran=%v, and a full disk as the reason if it did not run", name, record, err, c.ran)
 		}
 	}
 }

@@ -65,7 +65,7 @@ func TestFailedStepIsRecordedAndDataAreSaved(t *testing.T) {
 	s.Promises = []harness.Check{check.ProcedureCompleted{}}
 	report, err := r.run(t.Context(), t, s, drill.Options{})
 	if err != nil || report.Verdict != harness.Violated {
-		t.Fatalf("%s, %v: %+v", report.Verdict, err, report.Findings)
+		t.Fatalf("got %s, %v: %+v, want the verdict violated", report.Verdict, err, report.Findings)
 	}
 	ev := r.evidence(t)
 	says(t, ev.Procedure.Failed, "step 3 (give up) on m1 exited with status 3", "going down", "and why")
@@ -84,13 +84,13 @@ func TestStepOnAHostThatIsOffIsAFinding(t *testing.T) {
 	s.Promises = []harness.Check{check.ProcedureCompleted{}}
 	report, err := r.run(t.Context(), t, s, drill.Options{Patience: time.Second})
 	if err != nil || report.Verdict != harness.Violated {
-		t.Fatalf("%s, %v", report.Verdict, err)
+		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
 	says(t, report.Findings[1].Detail, harness.ErrHostOff.Error())
 	says(t, read(t, r.latest(t), "transcript.txt"), "$ mv /root/etcd.yaml", "not run to its end: ", harness.ErrHostOff.Error())
 	says(t, read(t, r.latest(t), "timeline.jsonl"), "its data directory could not be saved: ")
 	if found, _ := filepath.Glob(filepath.Join(r.latest(t), "hosts", "*", "data.tar*")); len(found) > 0 {
-		t.Errorf("%v", found)
+		t.Errorf("got %v, want no saved data", found)
 	}
 }
 
@@ -148,7 +148,7 @@ func TestTheRunDirectoryIsPrivate(t *testing.T) {
 		switch mode := info.Mode(); {
 		case mode&fs.ModeSymlink != 0:
 		case e.IsDir() && mode.Perm() != 0o700, !e.IsDir() && mode.Perm() != 0o600:
-			t.Errorf("%s has mode %v", path, mode)
+			t.Errorf("%s has mode %v, want 0700 for a directory and 0600 for a file", path, mode)
 		}
 		if strings.HasSuffix(path, ".part") || strings.Contains(path, "born.db") || strings.HasSuffix(path, "data.tar") {
 			t.Errorf("%s is left", path)

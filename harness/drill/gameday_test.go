@@ -55,7 +55,7 @@ func (m mate) call(ctx context.Context, verb string, args ...string) (out string
 func (m mate) does(ctx context.Context, verb string, args ...string) string {
 	out, code, err := m.call(ctx, verb, args...)
 	if code != 0 || err != nil {
-		m.t.Errorf("%s: %s %q ended with %d, %v", m.name, verb, args, code, err)
+		m.t.Errorf("%s: %s %q ended with %d, %v, want success", m.name, verb, args, code, err)
 	}
 	return out
 }
@@ -165,7 +165,7 @@ func playsFrom(t *testing.T, s harness.Scenario, o drill.Options, before, team f
 		t.Fatal("the evidence has no game day")
 	}
 	if w := p.exercise.Wall(); w.Phase != gameday.Over || w.Verdict != p.report.Verdict.String() || paper == "" || w.Report != paper || w.Serving != nil {
-		t.Errorf("in the end the wall shows %+v", w)
+		t.Errorf("in the end the wall shows %+v, want a finished game day with its verdict and report", w)
 	}
 	return p
 }
@@ -180,7 +180,7 @@ func TestTeamRecovers(t *testing.T) {
 		kit, left = m.joins(ctx)
 		environment(t, kit)
 		if _, _, err := m.call(ctx, bastion.Join, m.name); err == nil || !strings.Contains(err.Error(), "already") {
-			t.Errorf("somebody else comes by the same name: %v", err)
+			t.Errorf("joining under a name that is taken: got %v, want a refusal", err)
 		}
 		m.does(ctx, bastion.List)
 		m.await(ctx, "the cluster serves", func(w gameday.Wall) bool {
@@ -196,7 +196,7 @@ func TestTeamRecovers(t *testing.T) {
 		m.await(ctx, "the team talked for two seconds", func(w gameday.Wall) bool { return w.Now > back+2*time.Second })
 		traffic := m.Wall().Traffic
 		if last := traffic[len(traffic)-1]; last.Acked+last.Failed == 0 && len(traffic) < 3 {
-			t.Errorf("%+v", traffic)
+			t.Errorf("got %+v, want some traffic on the wall", traffic)
 		}
 		m.does(ctx, bastion.Done)
 		if err := <-left; err != nil {
@@ -204,24 +204,24 @@ func TestTeamRecovers(t *testing.T) {
 		}
 	})
 	if p.report.Verdict != harness.Held {
-		t.Errorf("%s: %+v", p.report.Verdict, p.report.Findings)
+		t.Errorf("got %s: %+v, want the verdict held", p.report.Verdict, p.report.Findings)
 	}
 	g := p.evidence.GameDay
 	struck, _ := p.evidence.At(harness.Struck)
 	if g.Noticed.By != "ann" || g.Noticed.At < struck || g.Decided.By != "ann" || g.Decided.At < g.Noticed.At || g.Ended.By != "ann" || g.Ended.At < g.Decided.At || g.Alarm < struck {
-		t.Errorf("struck at %v: %+v", struck, g)
+		t.Errorf("struck at %v: got %+v, want the alarm and ann's notice after the strike, then her decision, then her end", struck, g)
 	}
 	if redundant, ok := p.evidence.At(harness.Redundant); !ok || redundant < g.Decided.At || redundant > g.Ended.At-time.Second {
-		t.Errorf("redundant at %v, %v, and done at %v", redundant, ok, g.Ended.At)
+		t.Errorf("redundant at %v, %v, and done at %v, want redundancy after the decision and at least 1s before the end", redundant, ok, g.Ended.At)
 	}
 	if len(g.Shells) != 1 || g.Shells[0].Name != "ann" || len(g.WrongMoves) != 0 || len(g.Pauses) != 0 || g.Stopped != "" {
-		t.Errorf("%+v", g)
+		t.Errorf("got %+v, want only ann's shell, and no wrong move, pause or stop", g)
 	}
 	if fmt.Sprint(p.evidence.Procedure.Announced) != "[m1]" {
-		t.Errorf("clients were pointed at %v", p.evidence.Procedure.Announced)
+		t.Errorf("clients were pointed at %v, want [m1]", p.evidence.Procedure.Announced)
 	}
 	if before := p.evidence.Steps[0]; before.By != "ann" || before.At > struck {
-		t.Errorf("what was typed before the strike is not first: %+v", before)
+		t.Errorf("got the first step %+v, want ann's command from before the strike", before)
 	}
 }
 
@@ -242,7 +242,7 @@ func environment(t *testing.T, line string) {
 	t.Helper()
 	var kit operator.Kit
 	if err := json.Unmarshal([]byte(line), &kit); err != nil || !strings.HasSuffix(line, "}\n") {
-		t.Errorf("%v in %q", err, line)
+		t.Errorf("got %v in %q, want one line of JSON", err, line)
 		return
 	}
 	says(t, strings.Join(kit.Environment([]string{"HOME=/home/ann", "FIREDRILL_BY=another", "PATH=/opt"}), "\n"),
@@ -257,7 +257,7 @@ func TestWipingTheLastCopyIsAWrongMove(t *testing.T) {
 		m.awaitAlarm(ctx)
 		m.does(ctx, bastion.Exec, "m1", "sh", "-c", "d=/var/lib/etcd; mv $d /root/before")
 		if moves := m.Stage().WrongMoves; len(moves) != 0 {
-			t.Errorf("what was put aside is taken for lost: %+v", moves)
+			t.Errorf("got %+v, want no wrong move for data that were moved aside", moves)
 		}
 		m.does(ctx, bastion.Exec, "m1", "sh", "-c", "cd /root; rm -rf bef*")
 		m.does(ctx, bastion.Exec, "m1", "mv", "/root/etcd.yaml", harness.ManifestPath)
@@ -265,14 +265,14 @@ func TestWipingTheLastCopyIsAWrongMove(t *testing.T) {
 		m.does(ctx, bastion.Done)
 	})
 	if p.report.Verdict != harness.Violated {
-		t.Errorf("%s: %+v", p.report.Verdict, p.report.Findings)
+		t.Errorf("got %s: %+v, want the verdict violated", p.report.Verdict, p.report.Findings)
 	}
 	if f := findingOf(t, p.report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	moves := p.evidence.GameDay.WrongMoves
 	if len(moves) != 1 || moves[0].Host != "m1" || moves[0].By != "ann" || !strings.Contains(moves[0].Text, "there is no backup") {
-		t.Fatalf("%+v", moves)
+		t.Fatalf("got %+v, want one wrong move by ann on m1, without a backup", moves)
 	}
 	var step harness.StepRecord
 	for _, s := range p.evidence.Steps {
@@ -281,11 +281,11 @@ func TestWipingTheLastCopyIsAWrongMove(t *testing.T) {
 		}
 	}
 	if !strings.Contains(step.Command, "rm -rf") {
-		t.Errorf("it is put down to %+v", step)
+		t.Errorf("the wrong move is attributed to %+v, want the rm -rf", step)
 	}
 	stage := p.exercise.Stage()
 	if len(stage.WrongMoves) != 1 || len(stage.Struck) != 1 || len(stage.Steps) != 3 || stage.Steps[2].Running || stage.Scenario != "stopped-by-hand" {
-		t.Errorf("%+v", stage)
+		t.Errorf("got %+v, want stopped-by-hand with 1 wrong move, 1 strike and 3 finished steps", stage)
 	}
 }
 
@@ -300,7 +300,7 @@ func TestStoppedGameDayIsJudgedAsIncomplete(t *testing.T) {
 			t.Error(err)
 		}
 		if _, _, err := m.call(ctx, bastion.List); err == nil || !strings.Contains(err.Error(), "paused by the facilitator") {
-			t.Errorf("a call in a pause: %v", err)
+			t.Errorf("a call in a pause: got %v, want a refusal that names the pause", err)
 		}
 		if err := m.Resume(); err != nil {
 			t.Error(err)
@@ -309,11 +309,11 @@ func TestStoppedGameDayIsJudgedAsIncomplete(t *testing.T) {
 	})
 	f := findingOf(t, p.report, "procedure-completed")
 	if p.report.Verdict != harness.Violated || f.Verdict != harness.Violated {
-		t.Errorf("%s: %+v", p.report.Verdict, f)
+		t.Errorf("got %s: %+v, want the verdict violated", p.report.Verdict, f)
 	}
 	says(t, f.Detail, "the team recovers", "ann stopped it: the room is needed")
 	if g := p.evidence.GameDay; g.Stopped != "the room is needed" || len(g.Pauses) != 1 || g.Pauses[0].To <= g.Pauses[0].From || len(g.Hints) != 1 {
-		t.Errorf("%+v", g)
+		t.Errorf("got %+v, want the reason for the stop, one pause and one hint", g)
 	}
 }
 
@@ -343,24 +343,24 @@ func TestLeavingTheClusterCountsAsARefusal(t *testing.T) {
 			s.Name, s.Given.Members, s.Break, s.Promises = "left", 3, []harness.Fault{c.breaks}, c.promises
 			p := playsFrom(t, s, drill.Options{}, func(_ context.Context, m mate) {
 				if w := m.Wall(); len(w.Recovered) != 0 {
-					t.Errorf("before the alarm the wall tells what counts as recovered: %q", w.Recovered)
+					t.Errorf("got the goals %q before the alarm, want none", w.Recovered)
 				}
 			}, func(ctx context.Context, m mate) {
 				m.awaitStrike(ctx, "etcd on m3 does not answer", func(w gameday.Wall) bool { return len(w.Hosts) == 3 && !w.Hosts[2].EtcdAnswers })
 				m.does(ctx, bastion.Notice)
 				if w := m.Wall(); w.Phase != gameday.Alarm || len(w.Recovered) < 2 {
-					t.Errorf("from the alarm on it tells %q", w.Recovered)
+					t.Errorf("got the goals %q, want at least 2 in the alarm phase", w.Recovered)
 				}
 				m.does(ctx, bastion.List)
 				m.does(ctx, bastion.Leave)
 			})
 			f := findingOf(t, p.report, c.check)
 			if p.report.Verdict != c.verdict || f.Verdict != c.verdict {
-				t.Errorf("%s: %+v", p.report.Verdict, p.report.Findings)
+				t.Errorf("got %s: %+v, want the verdict %s", p.report.Verdict, p.report.Findings, c.verdict)
 			}
 			says(t, f.Detail, c.says)
 			if g := p.report.GameDay; !g.Left || g.Stopped != "" || g.Ended.By != "ann" {
-				t.Errorf("%+v", g)
+				t.Errorf("got %+v, want a game day that ann ended by leaving", g)
 			}
 		})
 	}
@@ -431,7 +431,7 @@ func TestLostHostCannotBePoweredOn(t *testing.T) {
 						t.Error(err)
 					}
 					if !returns && (err == nil || !strings.Contains(err.Error(), "m3 is lost for good in this drill: ") || !strings.Contains(err.Error(), "\nhint: ")) {
-						t.Errorf("%s: %v", verb, err)
+						t.Errorf("%s: got %v, want an error that m3 is lost for good, with a hint", verb, err)
 					}
 				}
 				// What one has switched off oneself is not lost.
@@ -451,7 +451,7 @@ func TestSurpriseIsNotNamedInTheRunDirectory(t *testing.T) {
 	r := newRig(t)
 	quiet.Open = func(_ context.Context, e gameday.Exercise, _ string) error {
 		if text := read(t, r.latest(t), "timeline.jsonl"); text == "" || strings.Contains(text, s.Name) || strings.Contains(text, s.Summary) {
-			t.Errorf("it tells:\n%s", text)
+			t.Errorf("got this timeline, want one that does not name the scenario:\n%s", text)
 		}
 		return e.Stop("enough")
 	}
@@ -459,7 +459,7 @@ func TestSurpriseIsNotNamedInTheRunDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := read(t, r.latest(t), "timeline.jsonl"); !strings.Contains(text, s.Name+": "+s.Summary) {
-		t.Errorf("in the end it does not tell:\n%s", text)
+		t.Errorf("got this final timeline, want one that names the scenario:\n%s", text)
 	}
 }
 
@@ -480,11 +480,11 @@ func TestTeamsDeadlineEndsItsCommands(t *testing.T) {
 	})
 	f := findingOf(t, p.report, "procedure-completed")
 	if f.Verdict != harness.Violated {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict violated", f)
 	}
 	says(t, f.Detail, "the time limit of 4s", "by ann: firedrill host exec m1 -- sleep 600")
 	if g := p.evidence.GameDay; g.Ended.By != "" || g.Stopped != "" {
-		t.Errorf("%+v", g)
+		t.Errorf("got %+v, want a game day that nobody ended or stopped", g)
 	}
 }
 
@@ -499,7 +499,7 @@ func TestGameDayStoppedBeforeTheStrikeIsInconclusive(t *testing.T) {
 		}
 	})
 	if _, struck := p.evidence.At(harness.Struck); struck || len(p.evidence.Faults) != 0 || p.report.Verdict != harness.Inconclusive {
-		t.Errorf("%s: %+v", p.report.Verdict, p.report.Findings)
+		t.Errorf("got %s: %+v, want an inconclusive drill without a strike", p.report.Verdict, p.report.Findings)
 	}
 }
 
@@ -518,7 +518,7 @@ func TestFacilitatorsFaultsAreRecordedAndNoWrongMove(t *testing.T) {
 		m.does(ctx, bastion.Exec, "m3", "touch", "/root/seen") // which waits for the recovery to begin
 		for _, c := range []gameday.Order{{Kind: "kill-etcd", Host: "m3"}, {Kind: "burn", Host: "m1"}, {Kind: "kill-etcd", Host: "m9"}} {
 			if err := order(c.Kind, c.Host); !errors.Is(err, gameday.ErrRefused) {
-				t.Errorf("%+v: %v", c, err)
+				t.Errorf("%+v: got %v, want ErrRefused", c, err)
 			}
 		}
 		if err := order("power-off", "m2"); err != nil {
@@ -532,13 +532,13 @@ func TestFacilitatorsFaultsAreRecordedAndNoWrongMove(t *testing.T) {
 		m.does(ctx, bastion.Done)
 	})
 	if p.report.Verdict != harness.Held {
-		t.Errorf("%s: %+v", p.report.Verdict, p.report.Findings)
+		t.Errorf("got %s: %+v, want the verdict held", p.report.Verdict, p.report.Findings)
 	}
 	if f := p.evidence.Faults; len(f) != 2 || f[0].By != "" || f[1].By != "the facilitator" || fmt.Sprint(f[1].Hosts) != "[m2]" {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the scenario's fault, then the facilitator's on m2", f)
 	}
 	if w := p.evidence.GameDay.WrongMoves; len(w) != 0 {
-		t.Errorf("%+v", w)
+		t.Errorf("got %+v, want no wrong move", w)
 	}
 }
 
@@ -558,18 +558,18 @@ func TestFacilitatorsWipeBeginsANewHistory(t *testing.T) {
 	})
 	replaced, ok := p.evidence.At(harness.HistoryReplaced)
 	if len(p.evidence.Faults) != 2 || !ok || replaced < p.evidence.Faults[1].At {
-		t.Errorf("another history begins at %v (%v): %+v", replaced, ok, p.evidence.Faults)
+		t.Errorf("another history begins at %v (%v): %+v, want it to begin after the second of 2 faults", replaced, ok, p.evidence.Faults)
 	}
 	if f := findingOf(t, p.report, "nothing-lost"); f.Verdict != harness.Violated {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict violated", f)
 	}
 	for _, check := range []string{"procedure-completed", "service-restored", "members-are"} {
 		if f := findingOf(t, p.report, check); f.Verdict != harness.Held {
-			t.Errorf("%+v", f)
+			t.Errorf("got %+v, want the verdict held", f)
 		}
 	}
 	if moves := p.evidence.GameDay.WrongMoves; len(moves) != 0 {
-		t.Errorf("%+v", moves)
+		t.Errorf("got %+v, want no wrong move", moves)
 	}
 }
 
@@ -603,13 +603,13 @@ func TestHarnessFailureEndsTheGameDay(t *testing.T) {
 				t.Error("it was judged")
 			}
 			if err := <-heard; err != nil {
-				t.Errorf("whoever takes part is told %v", err)
+				t.Errorf("the player got %v, want no error", err)
 			}
 			if w := exercise.Wall(); w.Phase != gameday.Over || w.Verdict != "" {
-				t.Errorf("%+v", w)
+				t.Errorf("got %+v, want a finished game day without a verdict", w)
 			}
 			if err := exercise.Done("ann"); !errors.Is(err, gameday.ErrRefused) {
-				t.Errorf("done afterwards: %v", err)
+				t.Errorf("done afterwards: got %v, want ErrRefused", err)
 			}
 		})
 	}
@@ -633,7 +633,7 @@ func TestInvalidGameDaysAreRefused(t *testing.T) {
 		"negative":      {stoppedByHand(), &drill.GameDay{Open: open, QuietLeast: -time.Minute, QuietMost: time.Second}, "between -1m0s"},
 	} {
 		if err := drill.Validate(c.scenario, drill.Options{GameDay: c.game}); !errors.Is(err, drill.ErrUnsuited) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got %v, want ErrUnsuited with %q", name, err, c.says)
 		}
 	}
 	if err := drill.Validate(stoppedByHand(), drill.Options{GameDay: &drill.GameDay{Open: open}}); err != nil {

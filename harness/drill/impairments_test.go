@@ -45,6 +45,6 @@ func TestFacilitatorImpairsAHost(t *testing.T) {
 	})
 	broken := slices.DeleteFunc(p.report.Findings, func(f harness.Finding) bool { return f.Kind != harness.Promise || f.Verdict != harness.Violated })
 	if len(broken) != 1 || broken[0].Check != "faults-healed" || len(p.evidence.Faults) != 4 || len(p.evidence.FullDisks) != 0 {
-		t.Errorf("broken: %+v\nfaults: %+v\nfull disks: %+v", broken, p.evidence.Faults, p.evidence.FullDisks)
+		t.Errorf("got the broken checks %+v\nfaults: %+v\nfull disks: %+v\nwant only faults-healed, 4 faults and no full disk", broken, p.evidence.Faults, p.evidence.FullDisks)
 	}
 }

@@ -43,20 +43,20 @@ func TestStrikeDuringBootstrapPrecedesTraffic(t *testing.T) {
 		harness.Booted, harness.TrafficBegan, harness.SteadyStateSeen, harness.Settled, harness.TrafficEnded, harness.Collected,
 	} {
 		if at, seen := ev.At(m); !seen || last != "" && at < ev.Marks[last] {
-			t.Errorf("%s at %v (seen: %v), and %s at %v", m, at, seen, last, ev.Marks[last])
+			t.Errorf("got %s at %v (seen: %v), and %s at %v, want the former to follow the latter", m, at, seen, last, ev.Marks[last])
 		}
 		last = m
 	}
 	for _, m := range []harness.Mark{harness.Detected, harness.QuorumLost, harness.HistoryReplaced, harness.Fetched, harness.Restored} {
 		if at, seen := ev.At(m); seen {
-			t.Errorf("%s at %v", m, at)
+			t.Errorf("got %s at %v, want no such mark", m, at)
 		}
 	}
 	if len(ev.Before) > 0 || len(ev.Survivors) > 0 || ev.EtcdVersion == "" || len(ev.LeasesBefore) != 2 {
-		t.Errorf("before the strike there was %+v, etcd %q, leases %+v", ev.Before, ev.EtcdVersion, ev.LeasesBefore)
+		t.Errorf("before the strike there was %+v, etcd %q, leases %+v, want no member or survivor, a version and 2 leases", ev.Before, ev.EtcdVersion, ev.LeasesBefore)
 	}
 	if ev.DatasetBefore == nil || ev.DatasetBefore.Keys != 250 || *ev.DatasetBefore != *ev.DatasetAfter {
-		t.Errorf("preloaded %+v, found %+v", ev.DatasetBefore, ev.DatasetAfter)
+		t.Errorf("preloaded %+v, found %+v, want the same 250 keys", ev.DatasetBefore, ev.DatasetAfter)
 	}
 	book, err := ledger.Open(r.latest(t), t.TempDir())
 	if err != nil {
@@ -65,14 +65,14 @@ func TestStrikeDuringBootstrapPrecedesTraffic(t *testing.T) {
 	defer book.Close()
 	for o, err := range book.Operations() {
 		if err != nil || o.Call < ev.Marks[harness.ProcedureEnded] {
-			t.Fatalf("%s: %v", o, err)
+			t.Fatalf("got %s: %v, want only operations after the procedure", o, err)
 		}
 	}
 	if report.OutageUnmeasured == "" || report.Phases.Outage != 0 || len(report.Gaps) > 0 || report.Phases.Detection != 0 || report.Phases.Redundancy == 0 {
-		t.Errorf("%+v, %v, %q", report.Phases, report.Gaps, report.OutageUnmeasured)
+		t.Errorf("got %+v, %v, %q, want a time to redundancy, and no outage, gap or detection", report.Phases, report.Gaps, report.OutageUnmeasured)
 	}
 	if report.Loss == nil || report.Loss.LostWrites != 0 || report.Loss.AckedWrites == 0 {
-		t.Errorf("lost: %+v", report.Loss)
+		t.Errorf("got the loss %+v, want acknowledged writes and none lost", report.Loss)
 	}
 }
 
@@ -82,16 +82,16 @@ func TestClientsStartAfterAFailedBootstrap(t *testing.T) {
 	r := newRig(t)
 	report, err := r.run(t.Context(), t, unborn(onEveryone("give up", "exit 1")), drill.Options{PreloadKeys: 10, Patience: time.Second})
 	if err != nil || report.Verdict != harness.Violated {
-		t.Fatalf("%s, %v", report.Verdict, err)
+		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
 	ev := r.evidence(t)
 	for _, m := range []harness.Mark{harness.Booted, harness.Redundant, harness.SteadyStateSeen, harness.Settled} {
 		if at, seen := ev.At(m); seen {
-			t.Errorf("%s at %v", m, at)
+			t.Errorf("got %s at %v, want no such mark", m, at)
 		}
 	}
 	if _, ran := ev.At(harness.TrafficBegan); !ran || ev.DatasetBefore != nil {
-		t.Errorf("traffic ran: %v, preloaded %+v", ran, ev.DatasetBefore)
+		t.Errorf("traffic ran: %v, preloaded %+v, want traffic and no dataset", ran, ev.DatasetBefore)
 	}
 	says(t, read(t, r.latest(t), "timeline.jsonl"), "m1 does not answer", "the new cluster is incomplete", "nothing is preloaded", "no steady state")
 }
@@ -104,7 +104,7 @@ func TestHarmlessFaultDuringBootstrapIsInconclusive(t *testing.T) {
 	s.Break = []harness.Fault{blow(func(context.Context, harness.Strike) error { return nil })}
 	report, err := r.run(t.Context(), t, s, drill.Options{Patience: time.Second})
 	if err != nil || report.Verdict != harness.Inconclusive {
-		t.Fatalf("%s, %v", report.Verdict, err)
+		t.Fatalf("got %s, %v, want the verdict inconclusive", report.Verdict, err)
 	}
 	says(t, read(t, r.latest(t), "timeline.jsonl"), "it was not seen that etcd does not start", "m1 serves")
 }

@@ -31,7 +31,7 @@ func TestInterruptedProcedure(t *testing.T) {
 	}
 	i := report.Interruption
 	if i == nil || i.Outcome != reports.DataStillThere || i.Name != "work" || i.At == 0 || report.Verdict != harness.Violated {
-		t.Errorf("%s: %+v", report.Verdict, i)
+		t.Errorf("got %s: %+v, want a violated drill that was interrupted at the step work, with its data intact", report.Verdict, i)
 	}
 	says(t, i.Detail, "in the second run step 1 (make a directory) on m1 exited with status 1")
 	if power := r.evidence(t).Power; len(power) < 2 || power[len(power)-2].On || !power[len(power)-1].On {
@@ -48,7 +48,7 @@ func TestInterruptedAfterAPowerFailure(t *testing.T) {
 	s.Recover = stepList{{Name: "power on", On: harness.Everyone, Do: harness.PowerOn{}}}
 	report, err := newRig(t).run(t.Context(), t, s, drill.Options{Interrupt: harness.Interruption{Step: 1}})
 	if err != nil || report.Interruption.Outcome != reports.Converges {
-		t.Errorf("%+v, %v", report.Interruption, err)
+		t.Errorf("got %+v, %v, want a recovery that converges", report.Interruption, err)
 	}
 }
 
@@ -59,7 +59,7 @@ func TestInterruptedRecoveryWithoutAnAnswerIsJudgedByTheDisk(t *testing.T) {
 	s.Recover = stepList{{Name: "make a directory", On: harness.Everyone, Do: harness.Script("mkdir /root/begun")}}
 	report, err := newRig(t).run(t.Context(), t, s, drill.Options{Interrupt: harness.Interruption{Step: 1}})
 	if err != nil || report.Interruption.Outcome != reports.DataStillThere {
-		t.Errorf("%+v, %v", report.Interruption, err)
+		t.Errorf("got %+v, %v, want the data to be still there", report.Interruption, err)
 	}
 }
 
@@ -80,7 +80,7 @@ firedrill host exec m1 -- mkdir /root/second
 		t.Fatal(err)
 	}
 	if i := report.Interruption; i == nil || i.Outcome != reports.Converges || i.Name != "mkdir -p /root/first" {
-		t.Errorf("%s: %+v", report.Verdict, i)
+		t.Errorf("got %s: %+v, want convergence after an interruption at the first mkdir", report.Verdict, i)
 	}
 	var typed []string
 	for _, s := range report.Steps {
@@ -90,7 +90,7 @@ firedrill host exec m1 -- mkdir /root/second
 	}
 	once := []string{"ls /", "mkdir -p /root/first", "mkdir -p /root/first", "ls /root"}
 	if diff := cmp.Diff(append(append([]string{}, once...), append(once, "mkdir /root/second")...), typed); diff != "" {
-		t.Error(diff)
+		t.Errorf("commands (-want +got):\n%s", diff)
 	}
 }
 
@@ -111,7 +111,7 @@ func TestImpossibleInterruptionsAreRefused(t *testing.T) {
 		}
 		err := drill.Validate(s, drill.Options{Interrupt: c.at})
 		if !errors.Is(err, drill.ErrUnsuited) {
-			t.Errorf("%s: %v", c.at, err)
+			t.Errorf("%s: got %v, want ErrUnsuited", c.at, err)
 			continue
 		}
 		says(t, err.Error(), c.says)

@@ -71,7 +71,7 @@ func report(b *testing.B, path string, took time.Duration) {
 	}
 	for _, f := range m.Findings {
 		if f.Verdict != harness.Held {
-			b.Errorf("%s: %s: %s", f.Check, f.Verdict, f.Detail)
+			b.Errorf("%s: got %s: %s, want held", f.Check, f.Verdict, f.Detail)
 		}
 	}
 	if len(m.Findings) != len(scanning()) {

@@ -44,7 +44,7 @@ ask status m2
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	transcript := read(t, r.latest(t), "transcript.txt")
 	for _, verb := range []string{"exec", "start", "stop", "logs", "get", "put"} {
@@ -58,7 +58,7 @@ ask status m2
 		harness.ErrHostOff.Error(), "there is no host m9")
 	for _, step := range r.evidence(t).Steps {
 		if step.Host == "m3" && (!strings.Contains(step.Error, harness.ErrHostGone.Error()) || step.Took > 5*time.Second) {
-			t.Errorf("%s: %q after %v", step.Command, step.Error, step.Took)
+			t.Errorf("%s: got %q after %v, want ErrHostGone within 5s", step.Command, step.Error, step.Took)
 		}
 	}
 }

@@ -61,7 +61,7 @@ func TestStallsOutsideTheOutageLeaveFiguresFit(t *testing.T) {
 			c.alter(ev)
 		}
 		if got := figuresFit(ev.Machine, ev.Marks); got != c.fit {
-			t.Errorf("it stalled %s: figures are fit: %v", name, got)
+			t.Errorf("it stalled %s: got figuresFit=%v, want %v", name, got, c.fit)
 		}
 	}
 }

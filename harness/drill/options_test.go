@@ -68,7 +68,7 @@ func TestPlannedRefusesBeforeAnythingStarts(t *testing.T) {
 	} {
 		err := Validate(c.s, c.o)
 		if !errors.Is(err, ErrUnsuited) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s with %+v: %v; it should say %q", c.s.Name, c.o, err, c.says)
+			t.Errorf("%s with %+v: got %v, want ErrUnsuited with %q", c.s.Name, c.o, err, c.says)
 		}
 	}
 }
@@ -85,16 +85,16 @@ func TestOptionsOverrideTheScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(p.scenario.Promises) != 0 || p.scenario.Backups != (harness.BackupJob{}) {
-		t.Errorf("promises are %v, backups %+v", p.scenario.Promises, p.scenario.Backups)
+		t.Errorf("promises are %v, backups %+v, want neither", p.scenario.Promises, p.scenario.Backups)
 	}
 	if len(p.hosts) != 5 || p.hosts[4] != "m5" {
-		t.Errorf("hosts are %v", p.hosts)
+		t.Errorf("hosts are %v, want m1 to m5", p.hosts)
 	}
 	if p.traffic.Writers != 2 || p.traffic.Rate != 7 || p.traffic.ValueSize != 19 || p.traffic.Leases != harness.KubernetesTraffic.Leases {
-		t.Errorf("traffic is %+v", p.traffic)
+		t.Errorf("traffic is %+v, want 2 writers, rate 7, values of 19 bytes and the scenario's leases", p.traffic)
 	}
 	if strings.Join(p.args, " ") != "quota-backend-bytes=5 auto-compaction-retention=1" {
-		t.Errorf("etcd's flags are %v", p.args)
+		t.Errorf("etcd's flags are %v, want the two given flags without dashes", p.args)
 	}
 }
 
@@ -104,7 +104,7 @@ func TestKubernetesExtendsTheDeadline(t *testing.T) {
 	for o, want := range map[time.Duration]time.Duration{0: time.Second + kubernetesSteps, 5: 5} {
 		p, err := newPlan(s, Options{Kubernetes: true, Within: o})
 		if err != nil || p.within != want || len(p.scenario.Hazards) != len(check.OfKubernetes()) {
-			t.Errorf("with a deadline of %v: %v, %v, hazards %v", o, p.within, err, p.scenario.Hazards)
+			t.Errorf("with a deadline of %v: got %v, %v, hazards %v, want %v and the hazards of Kubernetes", o, p.within, err, p.scenario.Hazards, want)
 		}
 	}
 }
@@ -132,11 +132,11 @@ func TestPolicyOverridesTheScenario(t *testing.T) {
 	} {
 		p, err := newPlan(s, c.o)
 		if err != nil || p.scenario.Backups != c.backups || fmt.Sprint(p.scenario.Promises) != fmt.Sprint(c.promises) {
-			t.Errorf("with %+v: promises %v, backups %+v, %v", c.o, p.scenario.Promises, p.scenario.Backups, err)
+			t.Errorf("with %+v: got promises %v, backups %+v, %v, want %v and %+v", c.o, p.scenario.Promises, p.scenario.Backups, err, c.promises, c.backups)
 		}
 	}
 	if len(s.Promises) != 1 {
-		t.Errorf("the scenario's own promises are %v now", s.Promises)
+		t.Errorf("the scenario's own promises are %v now, want them unchanged", s.Promises)
 	}
 }
 

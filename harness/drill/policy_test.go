@@ -69,7 +69,7 @@ func TestPolicyFiguresAreMeasured(t *testing.T) {
 		if f.Verdict == harness.Inconclusive && strings.Contains(f.Detail, "longer than the interval") {
 			overran = true
 		} else if f.Verdict != harness.Held && f.Kind != harness.Hazard {
-			t.Fatalf("%s: %+v", report.Verdict, report.Findings)
+			t.Fatalf("got %s: %+v, want every premise and promise to hold", report.Verdict, report.Findings)
 		}
 	}
 	kept := 0
@@ -78,33 +78,33 @@ func TestPolicyFiguresAreMeasured(t *testing.T) {
 			continue
 		}
 		if parts := b.Snapshot + b.Verify + b.Upload; b.Snapshot == 0 || b.Status == 0 || b.Verify == 0 || b.Upload == 0 || parts < b.Took || parts > b.Took+3 || b.Bytes == 0 || b.Revision == 0 {
-			t.Errorf("%+v is made of %d ms", b, parts)
+			t.Errorf("got %+v with phases of %d ms in total, want every figure set and the phases to add up", b, parts)
 		}
 		if b.Kept {
 			kept++
 		}
 	}
 	if kept < 2 {
-		t.Errorf("%d were kept: %+v", kept, report.Backups)
+		t.Errorf("%d were kept: %+v, want at least 2", kept, report.Backups)
 	}
 	if f := report.Fetches; len(f) != 1 || f[0].Host != "m1" || f[0].Fetch == 0 || f[0].Verify == 0 || f[0].Bytes == 0 || f[0].At < report.Moments["procedure-began"] {
-		t.Errorf("fetched %+v", f)
+		t.Errorf("fetched %+v, want one measured fetch to m1 during the procedure", f)
 	}
 	if p := report.Phases; p.FirstAck == 0 || p.Recovered <= p.FirstAck || p.Recovered < report.Gaps[0].To-report.Moments["struck"]-30 {
-		t.Errorf("phases are %+v, gaps %+v", p, report.Gaps)
+		t.Errorf("phases are %+v, gaps %+v, want the recovery to end after the first acknowledgement and the gap", p, report.Gaps)
 	}
 	if l := report.Loss; l == nil || l.Bound <= every.Milliseconds() || l.LostSpan > l.Bound && !overran {
-		t.Errorf("lost %+v", l)
+		t.Errorf("lost %+v, want a loss within a bound that exceeds the interval", l)
 	}
 	var phases []string
 	for _, s := range report.Steps {
 		phases = append(phases, s.Phase)
 	}
 	if got := strings.Join(phases, ","); got != ",fetch,,,," {
-		t.Errorf("the steps complete %q", got)
+		t.Errorf("the steps complete %q, want only the second of six to complete the phase fetch", got)
 	}
 	if s := report.Strikes; len(s) != 1 || s[0].Took == 0 || !slices.Equal(s[0].Hosts, []string{"m1"}) || s[0].At < report.Moments["struck"] {
-		t.Errorf("struck %+v", s)
+		t.Errorf("struck %+v, want one measured strike on m1", s)
 	}
 	tracks(t, report)
 	again, err := drill.Rejudge(report.Directory)
@@ -112,13 +112,13 @@ func TestPolicyFiguresAreMeasured(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(report, again); diff != "" {
-		t.Errorf("judged again: %s", diff)
+		t.Errorf("judged again (-want +got):\n%s", diff)
 	}
 	ev := evidence(t, report)
 	older(ev)
 	is, err := drill.Judge(ev)
 	if err != nil || is.Verdict != report.Verdict || is.Tracks != nil || is.Fetches != nil || len(is.Backups) != len(report.Backups) || is.Backups[0].Snapshot != 0 {
-		t.Errorf("of older evidence: %s, %v, %+v", is.Verdict, err, is)
+		t.Errorf("of older evidence: got %s, %v, %+v, want the same verdict and backups, without the newer figures", is.Verdict, err, is)
 	}
 }
 
@@ -126,14 +126,14 @@ func TestPolicyFiguresAreMeasured(t *testing.T) {
 func tracks(t *testing.T, report reports.Report) {
 	t.Helper()
 	if len(report.Tracks) != 1 {
-		t.Fatalf("tracks are %+v", report.Tracks)
+		t.Fatalf("tracks are %+v, want one", report.Tracks)
 	}
 	m1 := report.Tracks[0]
 	if len(m1.Power) != 2 || len(m1.Etcd) < 2 || m1.Power[0].To == nil || m1.Power[1].To != nil || m1.Etcd[len(m1.Etcd)-1].To != nil {
-		t.Fatalf("%+v", m1)
+		t.Fatalf("got %+v, want 2 spans of power and at least 2 of etcd, with the last ones open", m1)
 	}
 	if gone := *m1.Power[0].To; gone < report.Moments["struck"] || m1.Power[1].From < report.Moments["procedure-began"] || m1.Etcd[1].From < m1.Power[1].From {
-		t.Errorf("%+v, and the moments are %v", m1, report.Moments)
+		t.Errorf("got %+v, and the moments are %v, want a power loss after the strike, and a restart after the procedure began", m1, report.Moments)
 	}
 }
 
@@ -179,10 +179,10 @@ func TestOldBackupsAreRemoved(t *testing.T) {
 		}
 	}
 	if len(there) != 1 || len(gone) < 2 || slices.Max(gone) > there[0] || report.Fetches[0].Backup != there[0] {
-		t.Errorf("%q are there, %q are removed, fetched %+v", there, gone, report.Fetches)
+		t.Errorf("%q are there, %q are removed, fetched %+v, want only the newest of at least 3 to be kept and fetched", there, gone, report.Fetches)
 	}
 	if found, err := filepath.Glob(filepath.Join(at, "*", "*.db")); err != nil || len(found) != 1 || read(t, theirs) != "theirs" {
-		t.Errorf("%v, %v", found, err)
+		t.Errorf("got %v, %v, want one backup, and the user's file unchanged", found, err)
 	}
 }
 
@@ -219,12 +219,12 @@ func TestADrillClearsTheStore(t *testing.T) {
 			}
 			report, err := r.run(t.Context(), t, s, o)
 			if (err != nil) != c.breaks || err == nil && report.Verdict != harness.Held {
-				t.Fatalf("%v, %+v", err, report.Findings)
+				t.Fatalf("got %v, %+v, want an error (%v), or else the verdict held", err, report.Findings, c.breaks)
 			}
 			left, err := at.List(t.Context())
 			ours := slices.DeleteFunc(left, func(o store.Object) bool { return o.Name == "daily/theirs.db" })
 			if err != nil || len(ours) == len(left) || c.keeps != (len(ours) >= 3) || !c.keeps && len(ours) > 0 {
-				t.Errorf("left in the store: %+v, %v", left, err)
+				t.Errorf("left in the store: %+v, %v, want the user's files, and ours only if they are kept (%v)", left, err, c.keeps)
 			}
 		})
 	}
@@ -247,20 +247,20 @@ func TestADamagedBackupIsKeptUnverified(t *testing.T) {
 	report := r.held(t, s, drill.Options{BackupUnverified: true})
 	for _, b := range report.Backups {
 		if b.Verify != 0 || (b.Name == newest) != strings.HasPrefix(b.Problem, "passed over") {
-			t.Errorf("%+v, and %s was spoilt", b, newest)
+			t.Errorf("got %+v, want no verification, and only the damaged %s passed over", b, newest)
 		}
 	}
 	if f := report.Fetches; len(f) != 1 || f[0].Backup >= newest {
-		t.Errorf("fetched %+v, and %s was spoilt", f, newest)
+		t.Errorf("fetched %+v, want one backup that is older than the damaged %s", f, newest)
 	}
 	says(t, findingOf(t, report, "cut-at-snapshot").Detail, newest+" was passed over")
 	ev := evidence(t, report)
 	if why, looked := ev.PassedOver(newest); !looked || !strings.Contains(why, "checksum") {
-		t.Errorf("looked %v: %s", looked, why)
+		t.Errorf("got checked=%v and the reason %q, want a wrong checksum", looked, why)
 	}
 	for _, b := range ev.Backups {
 		if b.Verified || b.Kept() != b.Unverified {
-			t.Errorf("%+v", b)
+			t.Errorf("got %+v, want a backup that is unverified if it is kept", b)
 		}
 	}
 }
@@ -279,12 +279,12 @@ func TestDeadBackupJobViolatesThePolicy(t *testing.T) {
 	}
 	bound := findingOf(t, report, "loss-within-policy")
 	if report.Verdict != harness.Violated || bound.Verdict != harness.Violated || len(bound.Offending) == 0 {
-		t.Errorf("%s: %+v", report.Verdict, report.Findings)
+		t.Errorf("got %s: %+v, want a violated bound with offending entries", report.Verdict, report.Findings)
 	}
 	if f := findingOf(t, report, "cut-at-snapshot"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	if len(report.Backups) != 2 || report.Loss.LostSpan <= report.Loss.Bound || report.Moments["struck"]-report.Backups[1].At < (harness.DeadFor*every).Milliseconds() {
-		t.Errorf("backups %+v, lost %+v, struck at %d ms", report.Backups, report.Loss, report.Moments["struck"])
+		t.Errorf("got backups %+v, lost %+v, struck at %d ms, want 2 backups, a strike long after them, and a loss beyond the bound", report.Backups, report.Loss, report.Moments["struck"])
 	}
 }

@@ -40,14 +40,14 @@ func TestPreloadedKeys(t *testing.T) {
 			r := newRig(t)
 			report := r.held(t, crash(), drill.Options{PreloadKeys: n, ValueSize: 11})
 			if want := (reports.Traffic{Writers: 2, Rate: 200, ValueSize: 11}); report.Traffic == nil || *report.Traffic != want || report.Keeping != harness.KeptInOwn {
-				t.Errorf("the report tells of %+v, and of backups in %q", report.Traffic, report.Keeping)
+				t.Errorf("got the traffic %+v and backups in %q, want %+v and the drill's own store", report.Traffic, report.Keeping, want)
 			}
 			ev := r.evidence(t)
 			switch {
 			case n == 0 && ev.DatasetBefore != nil:
-				t.Errorf("born with nothing, and the evidence says %+v", ev.DatasetBefore)
+				t.Errorf("got the dataset %+v, want none", ev.DatasetBefore)
 			case n > 0 && (ev.DatasetBefore == nil || ev.DatasetBefore.Keys != int64(n) || *ev.DatasetBefore != *ev.DatasetAfter):
-				t.Errorf("born with %d keys: before %+v, after %+v", n, ev.DatasetBefore, ev.DatasetAfter)
+				t.Errorf("want the same %d keys, got %+v before and %+v after", n, ev.DatasetBefore, ev.DatasetAfter)
 			}
 		})
 	}
@@ -132,7 +132,7 @@ func TestAUsersSnapshotIsNotKept(t *testing.T) {
 			}
 			report, err := r.run(t.Context(), t, s, drill.Options{PreloadFrom: packed, Progress: search})
 			if err != nil || report.Verdict.String() != name {
-				t.Fatalf("%s, %v", report.Verdict, err)
+				t.Fatalf("got %s, %v, want the verdict %s", report.Verdict, err, name)
 			}
 			if len(private) == 0 {
 				t.Error("the private directory never had the user's keys, want the backups there")
@@ -142,7 +142,7 @@ func TestAUsersSnapshotIsNotKept(t *testing.T) {
 			}
 			ev := r.evidence(t)
 			if ev.DatasetBefore == nil || *ev.DatasetBefore != info.Dataset || *ev.DatasetAfter != info.Dataset || len(ev.Backups) == 0 {
-				t.Errorf("the evidence says %+v before and %+v after, of %+v, with %d backups", ev.DatasetBefore, ev.DatasetAfter, info.Dataset, len(ev.Backups))
+				t.Errorf("got %+v before and %+v after, want %+v; got %d backups, want some", ev.DatasetBefore, ev.DatasetAfter, info.Dataset, len(ev.Backups))
 			}
 			if files := holds(t, r.out, "/secrets/"); len(files) > 0 {
 				t.Errorf("the user's keys are kept in %v", files)
@@ -182,15 +182,15 @@ func TestKeepLeavesHostsRunningUntilHoldReturns(t *testing.T) {
 		Hold: func(_ context.Context, report reports.Report, enter []string) {
 			holding = len(r.processes(t))
 			if report.Verdict != harness.Violated || len(enter) != 1 || !strings.Contains(enter[0], r.base) {
-				t.Errorf("%s, %v", report.Verdict, enter)
+				t.Errorf("got %s, %v, want a violated drill and a command to enter its host", report.Verdict, enter)
 			}
 		},
 	})
 	if err != nil || report.Verdict != harness.Violated {
-		t.Fatalf("%s, %v", report.Verdict, err)
+		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
 	if holding < 2 { // the agent and etcd
-		t.Errorf("%d processes ran on the host that was kept", holding)
+		t.Errorf("%d processes ran on the host that was kept, want at least 2", holding)
 	}
 	if left := r.processes(t); len(left) > 0 {
 		t.Errorf("they outlived the drill: %v", left)

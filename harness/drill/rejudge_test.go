@@ -34,11 +34,11 @@ func TestRejudge(t *testing.T) {
 		t.Fatal(err)
 	}
 	if first.Rerun != "firedrill run in-no-catalogue --seed 7" {
-		t.Errorf("the command that runs it again is %q", first.Rerun)
+		t.Errorf("the command that runs it again is %q, want the scenario's name and --seed 7", first.Rerun)
 	}
 	first.Rerun, again.Rerun, first.Directory, again.Directory = "", "", "", ""
 	if diff := cmp.Diff(first, again); diff != "" {
-		t.Errorf("judged again: %s", diff)
+		t.Errorf("judged again (-want +got):\n%s", diff)
 	}
 	inText := regexp.MustCompile(`/(evidence\.json|evidence\.crc32c):\d+: the evidence is damaged`)
 	inBinary := regexp.MustCompile(`/(ledger|final)\.bin, block \d+ at byte \d+, after record \d+: the file is damaged`)
@@ -52,7 +52,7 @@ func TestRejudge(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := drill.Rejudge(dir); err == nil || !bytes.Contains([]byte(err.Error()), []byte(path)) {
-			t.Errorf("%s is missing: %v", file, err)
+			t.Errorf("%s is missing: got %v, want an error that names the file", file, err)
 		}
 		damaged := func(what string, content []byte) {
 			if err := os.WriteFile(path, content, 0o600); err != nil {
@@ -60,7 +60,7 @@ func TestRejudge(t *testing.T) {
 			}
 			report, err := drill.Rejudge(dir)
 			if err == nil || !place.MatchString(err.Error()) || report.Schema != 0 {
-				t.Errorf("%s %s: %v, verdict %s", file, what, err, report.Verdict)
+				t.Errorf("%s %s: got %v, verdict %s, want an error that names the place, and no report", file, what, err, report.Verdict)
 			}
 		}
 		damaged("is empty", nil)
@@ -77,7 +77,7 @@ func TestRejudge(t *testing.T) {
 		}
 	}
 	if again, err := drill.Rejudge(dir); err != nil || again.Verdict != harness.Held {
-		t.Errorf("mended: %s, %v", again.Verdict, err)
+		t.Errorf("after the repair: got %s, %v, want the verdict held", again.Verdict, err)
 	}
 	if scratch, _ := filepath.Glob(filepath.Join(os.TempDir(), "firedrill-judge-*")); len(scratch) > 0 {
 		t.Errorf("left behind: %v", scratch)

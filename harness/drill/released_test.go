@@ -45,7 +45,7 @@ func TestReleasedEvidence(t *testing.T) {
 				t.Fatal(err)
 			}
 			if now.Verdict != then.Verdict {
-				t.Errorf("%s, and it was %s", now.Verdict, then.Verdict)
+				t.Errorf("got the verdict %s, want the stored %s", now.Verdict, then.Verdict)
 			}
 			if diff := cmp.Diff(verdicts(then), verdicts(now)); diff != "" {
 				t.Errorf("findings (- then, + now): %s", diff)

@@ -213,7 +213,7 @@ func (r rig) held(t *testing.T, s harness.Scenario, o drill.Options) reports.Rep
 		t.Fatal(err)
 	}
 	if report.Verdict != harness.Held {
-		t.Fatalf("%s: %+v", report.Verdict, report.Findings)
+		t.Fatalf("got %s: %+v, want the verdict held", report.Verdict, report.Findings)
 	}
 	return report
 }
@@ -242,7 +242,7 @@ func says(t *testing.T, text string, want ...string) {
 	t.Helper()
 	for _, w := range want {
 		if !strings.Contains(text, w) {
-			t.Errorf("it does not say %q:\n%s", w, text)
+			t.Errorf("want %q, got:\n%s", w, text)
 		}
 	}
 }

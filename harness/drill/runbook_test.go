@@ -70,7 +70,7 @@ setsid sleep 600 &
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	text := strings.Join(told, "\n")
 	says(t, text, "FIREDRILL_HOSTS=m1", "FIREDRILL_HOSTS_UP=m1", "FIREDRILL_HOSTS_LOST=\n", "FIREDRILL_CLUSTER_TOKEN=", "FIREDRILL_PEER_URL_m1=http://127.", "FIREDRILL_CLIENT_URL_m1=http://127.",
@@ -81,7 +81,7 @@ setsid sleep 600 &
 	transcript := read(t, r.latest(t), "transcript.txt")
 	says(t, transcript, "restore.sh: etcdctl works", "restore.sh: to stderr", "step 1 on the operator's machine: run restore.sh")
 	if strings.Count(transcript, "etcdctl works") != 1 {
-		t.Errorf("it is told twice:\n%s", transcript)
+		t.Errorf("got this transcript, want the runbook's line exactly once:\n%s", transcript)
 	}
 }
 
@@ -106,7 +106,7 @@ wait $!
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	var typed []string
 	for _, s := range r.evidence(t).Steps {
@@ -115,7 +115,7 @@ wait $!
 		}
 		typed = append(typed, fmt.Sprintf("%d: %s", s.Output.ExitCode, s.Command))
 		if s.Host != "" || s.Took <= 0 || s.Error != "" || s.Output.Stdout != "" {
-			t.Errorf("%+v", s)
+			t.Errorf("got %+v, want a timed step without host, error or output", s)
 		}
 	}
 	want := []string{
@@ -124,7 +124,7 @@ wait $!
 		"0: etcdctl get --print-value-only unseen", "0: etcdctl version",
 	}
 	if diff := cmp.Diff(want, typed); diff != "" {
-		t.Errorf("typed: %s", diff)
+		t.Errorf("commands (-want +got):\n%s", diff)
 	}
 	transcript := read(t, r.latest(t), "transcript.txt")
 	says(t, transcript, "on the operator's machine, by restore.sh: etcdctl get --print-value-only written\n", "  $ etcdutl snapshot status nowhere.db\n    Error: stat nowhere.db: no such file or directory\n  exit status 1,", "restore.sh: it ended with 1", "restore.sh: here")
@@ -154,7 +154,7 @@ echo 'etcdctl --user root:pw-3 version' | firedrill host exec m1 -- sh -s
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	transcript := read(t, r.latest(t), "transcript.txt")
 	if strings.Contains(transcript, "sesame") || strings.Contains(transcript, "pw-") {
@@ -164,7 +164,7 @@ echo 'etcdctl --user root:pw-3 version' | firedrill host exec m1 -- sh -s
 		"  $ firedrill host exec m1 -- sh -s\n  < touch /root/by-script\n  exit status 0",
 		"xxx\n  < (13616 bytes of input not kept)\n    ", "cat >/root/zeroes'\n  < (300 bytes of input not kept)\n", "  $ firedrill host exec m1 -- ls /root/by-script\n    /root/by-script")
 	if step := r.evidence(t).Steps[0]; step.Input != "touch /root/by-script\n" || step.InputDropped != 0 {
-		t.Errorf("%s: %.100q", step.Command, step.Input)
+		t.Errorf("%s: got %.100q, want the whole script as input", step.Command, step.Input)
 	}
 }
 
@@ -218,13 +218,13 @@ func TestRunbooksOutputIsBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	if lines < 1000 || lines > 2001 {
-		t.Errorf("%d lines were told", lines)
+		t.Errorf("got %d lines, want 1000 to 2001", lines)
 	}
 	if info, err := os.Stat(filepath.Join(r.latest(t), "evidence.json")); err != nil || info.Size() > 8<<20 {
-		t.Errorf("%v: %v bytes of evidence", err, info.Size())
+		t.Errorf("got %v: %v bytes of evidence, want at most 8 MiB", err, info.Size())
 	}
 }
 
@@ -258,14 +258,14 @@ echo "the order ended with $?"
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "service-restored"); f.Verdict != harness.Violated || report.Verdict != harness.Violated {
-		t.Errorf("%s: %+v", report.Verdict, report.Findings)
+		t.Errorf("got %s: %+v, want the verdict violated", report.Verdict, report.Findings)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	says(t, strings.Join(report.Unfit, "\n"), "the disk of m1 was full: ", "no space left on device")
 	if disks := r.evidence(t).FullDisks; len(disks) != 1 || disks[0].Host != "m1" || disks[0].At == 0 {
-		t.Errorf("%+v", disks)
+		t.Errorf("got %+v, want one full disk on m1, with its time", disks)
 	}
 	says(t, read(t, r.latest(t), "timeline.jsonl"), "the disk is full: etcd found no space left on device")
 	says(t, read(t, r.latest(t), "transcript.txt"), "no space left on device", "restore.sh: the filling ended with ", "restore.sh: the order ended with ")
@@ -305,10 +305,10 @@ test -d "${TMPDIR:-/tmp}" && : >"$FIREDRILL_BASTION.made" && rm "$FIREDRILL_BAST
 		t.Fatal(err)
 	}
 	if f := findingOf(t, report, "procedure-completed"); f.Verdict != harness.Held {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want the verdict held", f)
 	}
 	if transcript := read(t, r.latest(t), "transcript.txt"); strings.Count(transcript, "it sees: []") != 3 {
-		t.Error(transcript)
+		t.Errorf("got this transcript, want 3 empty listings:\n%s", transcript)
 	}
 	if mounts := read(t, "/proc/self/mountinfo"); strings.Contains(mounts, r.out) {
 		t.Errorf("a mount is left:\n%s", mounts)
@@ -329,7 +329,7 @@ func TestAlteredEvidenceGetsNoVerdict(t *testing.T) {
 			r := newRig(t)
 			report, err := r.run(t.Context(), t, byHand(t, fmt.Sprintf("set -eu\ntest $PPID != 1 || umount -l /proc # under its own is ours\nset -- %q\n%s\n", fmt.Sprintf("/proc/%d/root%s", os.Getpid(), filepath.Join(r.out, "latest", c.file)), c.do)), drill.Options{})
 			if err == nil {
-				t.Fatalf("it ended %s: %+v", report.Verdict, report.Findings)
+				t.Fatalf("it ended %s: %+v, want an error", report.Verdict, report.Findings)
 			}
 			if says(t, err.Error(), c.file); !errors.Is(err, files.ErrAltered) {
 				t.Error(err)

@@ -55,7 +55,7 @@ func holders(t *testing.T, dir string, report reports.Report, secrets ...string)
 		return nil
 	})
 	if err != nil || files < 8 {
-		t.Errorf("%d files were looked through, %v", files, err)
+		t.Errorf("searched %d files (error: %v), want at least 8", files, err)
 	}
 	outcomes := []render.Outcome{{Report: report}}
 	var html, junit bytes.Buffer
@@ -70,7 +70,7 @@ func holders(t *testing.T, dir string, report reports.Report, secrets ...string)
 		"Markdown": render.Markdown(outcomes), "the summary": render.Style{}.Summary(report),
 	} {
 		if len(text) < 200 {
-			t.Errorf("%s is %q", what, text)
+			t.Errorf("%s is %q, want at least 200 bytes", what, text)
 		}
 		look(what, text)
 	}
@@ -111,7 +111,7 @@ func secretless(t *testing.T, dir string, report reports.Report, told []string, 
 	for _, line := range told {
 		for _, secret := range secrets {
 			if strings.Contains(line, secret) {
-				t.Errorf("whoever watched was told %q", line)
+				t.Errorf("got the progress line %q, want no secret", line)
 			}
 		}
 	}
@@ -143,7 +143,7 @@ func TestSecretScanFindsAPlantedSecret(t *testing.T) {
 				t.Fatal(err)
 			}
 			if found := holders(t, dir, report, secret); !slices.Contains(found, name) {
-				t.Errorf("it is found in %q", found)
+				t.Errorf("it is found in %q, want %s among them", found, name)
 			}
 		})
 	}
@@ -198,11 +198,11 @@ func TestOwnS3CredentialsAreRedacted(t *testing.T) {
 				t.Fatal(err)
 			}
 			if want := []harness.Verdict{harness.Held, harness.Violated}[ends]; report.Verdict != want {
-				t.Errorf("%s: %+v", report.Verdict, report.Findings)
+				t.Errorf("got %s: %+v, want the verdict %s", report.Verdict, report.Findings, want)
 			}
 			secrets := noted()
 			if len(secrets) != 2 {
-				t.Fatalf("it had %d secrets", len(secrets))
+				t.Fatalf("it had %d secrets, want 2", len(secrets))
 			}
 			secretless(t, report.Directory, report, told, secrets...)
 			says(t, read(t, report.Directory, "transcript.txt"), "AWS_SECRET_ACCESS_KEY=***", "in two: (S3 credentials)", "at its end: (S3 credentials)", "AWS_REGION=us-east-1")
@@ -231,7 +231,7 @@ func TestEnvironmentCredentialsAreRedacted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := noted(); !slices.Equal(got, secrets) {
-		t.Fatalf("it had %q", got)
+		t.Fatalf("it had %q, want %q", got, secrets)
 	}
 	// A token of which a part is left is none that is left out.
 	secretless(t, report.Directory, report, told, append(secrets, secrets[2][:60], secrets[2][len(secrets[2])-60:])...)
@@ -252,7 +252,7 @@ func TestCredentialsAreRedactedOnAGameDay(t *testing.T) {
 		// Where a call is told on a line it is cut short.
 		m.does(ctx, bastion.Exec, "m1", "sh", "-c", strings.Repeat(":;", 35)+"echo "+secret+" >&2")
 		if out, _, err := m.call(ctx, bastion.Exec, "m1", "cat", "/"+secret); err != nil || !strings.Contains(out, secret) {
-			t.Errorf("whoever types sees %q, %v", out, err)
+			t.Errorf("the player got %q, %v, want unmasked output", out, err)
 		}
 		m.does(ctx, bastion.Exec, "m1", "mv", "/root/etcd.yaml", harness.ManifestPath)
 		m.await(ctx, "etcd serves", serves)

@@ -19,7 +19,7 @@ func knows(t *testing.T, line string) map[string]string {
 	t.Helper()
 	var kit operator.Kit
 	if err := json.Unmarshal([]byte(line), &kit); err != nil {
-		t.Errorf("%v in %q", err, line)
+		t.Errorf("got %v in %q, want JSON", err, line)
 	}
 	return kit.Set
 }
@@ -53,7 +53,7 @@ func TestOpenShellLearnsOfLostAndNewHosts(t *testing.T) {
 			"FIREDRILL_BY": "ann", "FIREDRILL_BASTION": m.socket, "ETCDCTL_ENDPOINTS": then["ETCDCTL_ENDPOINTS"],
 		})
 		if !strings.HasPrefix(now["FIREDRILL_PEER_URL_m4"], "http://127.") || strings.Count(now["ETCDCTL_ENDPOINTS"], "http://127.") != 3 {
-			t.Errorf("%v", now)
+			t.Errorf("got %v, want a peer URL for m4 and 3 endpoints", now)
 		}
 		m.does(ctx, bastion.New, "m3", "m4")
 		is("ordered", knows(t, m.does(ctx, bastion.Env)), map[string]string{
@@ -66,7 +66,7 @@ func TestOpenShellLearnsOfLostAndNewHosts(t *testing.T) {
 	})
 	for _, step := range p.evidence.Steps {
 		if step.Command == "firedrill env" && step.Output.Stdout != "" {
-			t.Errorf("what is in the environment is written down: %+v", step)
+			t.Errorf("got %+v, want the environment not to be recorded", step)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func TestBrokenClusterIsJudgedAtAStandstill(t *testing.T) {
 				t.Skip("a busy machine is waited for until the deadline")
 			}
 			if report.Verdict != harness.Violated {
-				t.Errorf("%s: %+v", report.Verdict, report.Findings)
+				t.Errorf("got %s: %+v, want the verdict violated", report.Verdict, report.Findings)
 			}
 			says(t, timeline, append(c.says, early)...)
 			for _, f := range report.Findings {

@@ -18,7 +18,7 @@ func TestPromisesAreTriedFirst(t *testing.T) {
 	})
 	want := []harness.TrialSpec{{Name: "restart-member", Host: "m2"}, {Name: "kill-one-member"}, {Name: "restart-member", Host: "m1"}}
 	if !slices.Equal(specs, want) {
-		t.Errorf("%v, not %v", specs, want)
+		t.Errorf("got the trials %v, want %v", specs, want)
 	}
 }
 
@@ -30,7 +30,7 @@ func TestTheDeadReturnLast(t *testing.T) {
 	})
 	want := []harness.TrialSpec{{Name: "kill-one-member"}, {Name: "restart-member", Host: "m1"}, {Name: "power-on-the-dead"}}
 	if !slices.Equal(specs, want) {
-		t.Errorf("%v, not %v", specs, want)
+		t.Errorf("got the trials %v, want %v", specs, want)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestChangedNamesTheMemberThatDiffers(t *testing.T) {
 		before, now := views(), views()
 		c.alter(before, now)
 		if got := firstDifference(before, now); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
-			t.Errorf("%s: %q", name, got)
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
 }

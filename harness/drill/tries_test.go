@@ -79,14 +79,14 @@ func TestEveryKindOfPortIsTried(t *testing.T) {
 			var served []string
 			for _, p := range slices.Concat(ev.PortsBefore, ev.PortsAfter) {
 				if p.Error != "" {
-					t.Errorf("%s: %s", p.URL, p.Error)
+					t.Errorf("%s: got %s, want no error", p.URL, p.Error)
 				}
 				if p.Served {
 					served = append(served, p.URL[strings.LastIndex(p.URL, ":")+1:])
 				}
 			}
 			if diff := cmp.Diff(c.served, served); diff != "" || len(ev.PortsBefore) != 2 || len(ev.PortsAfter) != 5 {
-				t.Errorf("before %+v, after %+v: %s", ev.PortsBefore, ev.PortsAfter, diff)
+				t.Errorf("got the ports %+v before and %+v after, want 2 and 5; served (-want +got):\n%s", ev.PortsBefore, ev.PortsAfter, diff)
 			}
 			says(t, resultOf(t, report, check.BackupJobWorks{}), "held: the drill's own job took a backup")
 			if slices.ContainsFunc(ev.Backups, func(b harness.Backup) bool { return b.Begun >= ev.Marks[harness.ProcedureBegan] }) {
@@ -151,7 +151,7 @@ func TestAScriptThatCannotBeFollowedIsInconclusive(t *testing.T) {
 	s.Recover = recovery.Runbook{Path: path}
 	report, err := newRig(t).run(t.Context(), t, s, drill.Options{Patience: time.Second})
 	if err != nil || report.Verdict != harness.Inconclusive {
-		t.Fatal(report.Verdict, err)
+		t.Fatalf("got %s, %v, want the verdict inconclusive", report.Verdict, err)
 	}
 	says(t, resultOf(t, report, check.EtcdWasObserved{}), "cannot follow the script of etcd: it runs .")
 	says(t, resultOf(t, report, check.ComponentsRunning{}), "held")

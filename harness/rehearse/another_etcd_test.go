@@ -30,7 +30,7 @@ func etcd35(t *testing.T) string {
 		build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../fixtures/etcd35", "-trimpath", "-o", filepath.Join(dir, name), "go.etcd.io/etcd/"+module+"/v3")
 		build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off")
 		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
+			t.Fatalf("build etcd: %v\n%s", err, out)
 		}
 	}
 	return dir
@@ -63,7 +63,7 @@ func takenBy(t *testing.T, bin string, keys int) string {
 	path := filepath.Join(t.TempDir(), "taken.db")
 	save := exec.CommandContext(ctx, filepath.Join(bin, "etcdctl"), "--endpoints="+m.Endpoint, "snapshot", "save", path)
 	if out, err := save.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("save a snapshot: %v\n%s", err, out)
 	}
 	return path
 }
@@ -88,10 +88,10 @@ func TestWithAnotherEtcdThanOurs(t *testing.T) {
 			r := rehearsed(t, c.on, Options{Snapshot: path, MinKeys: keys, RTO: time.Hour})
 			expect(t, r, held, map[string]harness.Verdict{"format-known": held, "hashes-equal": held, "enough-keys": held, "survives-member-loss": held, "within-rto": held})
 			if !strings.HasPrefix(r.EtcdVersion, c.version) || !strings.HasPrefix(r.Hosts[0].Version, c.version) || r.Snapshot.ClusterVersion != "3.5.0" {
-				t.Errorf("etcd %s, hosts %+v, snapshot %+v", r.EtcdVersion, r.Hosts, r.Snapshot)
+				t.Errorf("got etcd %s, hosts %+v, snapshot %+v, want etcd %s and a snapshot of 3.5.0", r.EtcdVersion, r.Hosts, r.Snapshot, c.version)
 			}
 			if r.Census == nil || len(r.Census.Prefixes) != 1 || r.Census.Prefixes[0].Prefix != "/registry/pods/" || r.Census.Keys != keys {
-				t.Errorf("%+v", r.Census)
+				t.Errorf("got %+v, want all keys below /registry/pods/", r.Census)
 			}
 		})
 	}
@@ -105,6 +105,6 @@ func TestWithAnotherEtcdThanOurs(t *testing.T) {
 	r := rehearsed(t, theirs, Options{Snapshot: newer})
 	expect(t, r, violated, map[string]harness.Verdict{"snapshot-whole": held, "format-known": violated, "restored-everywhere": inconclusive})
 	if f := verdicts(r)["format-known"]; !strings.Contains(f.Detail, "written by etcd 3.6") || !strings.Contains(f.Detail, "3.5.") || !strings.Contains(strings.Join(r.Notes, "\n"), "--etcd-bin") {
-		t.Errorf("%q, %q", f.Detail, r.Notes)
+		t.Errorf("got %q, %q, want both versions and a hint with --etcd-bin", f.Detail, r.Notes)
 	}
 }

@@ -71,7 +71,7 @@ func BenchmarkUnpack8GiB(b *testing.B) {
 		}
 		c, err := source.Fetch(b.Context(), snapshot.Options{})
 		if err = errors.Join(err, c.File.Close(), source.Close()); err != nil || c.Bytes < need {
-			b.Fatalf("%d bytes, %v", c.Bytes, err)
+			b.Fatalf("got %d bytes, %v, want at least %d bytes", c.Bytes, err, need)
 		}
 		b.SetBytes(c.Bytes)
 	}
@@ -126,7 +126,7 @@ func tarGz(b *testing.B, path string) string {
 	b.Helper()
 	packed := filepath.Join(b.TempDir(), "backup.tar.gz")
 	if out, err := exec.CommandContext(b.Context(), "tar", "czf", packed, "-C", filepath.Dir(path), filepath.Base(path)).CombinedOutput(); err != nil {
-		b.Fatalf("%v\n%s", err, out)
+		b.Fatalf("pack the snapshot: %v\n%s", err, out)
 	}
 	return packed
 }
@@ -159,7 +159,7 @@ func compare(b *testing.B, path string) {
 			var told progress
 			r, err := Run(b.Context(), rt, Options{Snapshot: path, Version: "bench", Progress: told.take})
 			if err != nil || r.Verdict != harness.Held {
-				b.Fatalf("%v, %+v", err, r.Findings)
+				b.Fatalf("got %v, %+v, want the verdict held", err, r.Findings)
 			}
 			b.Logf("rehearsed: %+v", r.Phases)
 			for _, h := range r.Hosts {
@@ -197,7 +197,7 @@ func plainly(b *testing.B, path string) time.Duration {
 	begun := time.Now()
 	if strings.HasSuffix(path, ".tar.gz") {
 		if out, err := exec.CommandContext(ctx, "tar", "xzf", path, "-C", dir).CombinedOutput(); err != nil {
-			b.Fatalf("%v\n%s", err, out)
+			b.Fatalf("unpack the snapshot: %v\n%s", err, out)
 		}
 		path = filepath.Join(dir, "backup.db")
 	}

@@ -27,7 +27,7 @@ func counted(t *testing.T, keys ...string) *reports.Census {
 		n, size = n+row.Keys, size+row.Bytes
 	}
 	if n != out.Keys || n != int64(len(keys)) || size != out.Bytes {
-		t.Errorf("the rows have %d keys of %d bytes, all are %d of %d, there were %d", n, size, out.Keys, out.Bytes, len(keys))
+		t.Errorf("the rows add up to %d keys and %d bytes, want the totals %d and %d, for %d given keys", n, size, out.Keys, out.Bytes, len(keys))
 	}
 	return out
 }
@@ -70,12 +70,12 @@ func TestCensus(t *testing.T) {
 		"directories": {many("/users/u%06d/profile", 3*maxPrefixes), []string{fmt.Sprintf(`"/users/" %d`, 3*maxPrefixes)}},
 	} {
 		if diff := cmp.Diff(c.want, rowsOf(counted(t, c.keys...))); diff != "" {
-			t.Errorf("%s:\n%s", what, diff)
+			t.Errorf("%s (-want +got):\n%s", what, diff)
 		}
 	}
 	rows := rowsOf(counted(t, wide...))
 	if len(rows) != maxRows || !slices.Contains(rows, `"/registry/kind39/ns/" 41`) || !strings.Contains(rows[0], "others") {
-		t.Errorf("forty kinds come out as %q", rows)
+		t.Errorf("forty kinds come out as %q, want %d rows, including the largest kind and the others", rows, maxRows)
 	}
 }
 
@@ -90,7 +90,7 @@ func FuzzCensus(f *testing.F) {
 		keys = slices.Compact(keys)
 		c := counted(t, keys...)
 		if len(c.Prefixes) > maxRows {
-			t.Errorf("%d rows", len(c.Prefixes))
+			t.Errorf("got %d rows, want at most %d", len(c.Prefixes), maxRows)
 		}
 		for _, row := range c.Prefixes {
 			under := 0
@@ -100,7 +100,7 @@ func FuzzCensus(f *testing.F) {
 				}
 			}
 			if row.Prefix != "" && under < 2 {
-				t.Errorf("%q is what one key alone begins with", row.Prefix)
+				t.Errorf("got the prefix %q, want only prefixes that several keys share", row.Prefix)
 			}
 		}
 	})

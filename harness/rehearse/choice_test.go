@@ -343,7 +343,7 @@ func TestUnreadableFilesAreNotPassedOver(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := chosen(t, Options{Snapshot: dir}); errors.Is(err, fs.ErrPermission) != ends || !ends && err != nil {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got %v, want a permission error (%v), or else none", name, err, ends)
 		}
 		if err := os.Chmod(path, 0o700); err != nil {
 			t.Fatal(err)
@@ -373,7 +373,7 @@ func TestAStrictRehearsalDoesNotHoldAfterSkippingAnUnidentifiedFile(t *testing.T
 			o.Snapshot = dir
 			r, err := chosen(t, o)
 			if err != nil {
-				t.Fatalf("%s: %v", name, err)
+				t.Fatalf("%s: got %v, want no error", name, err)
 			}
 
 			f, judged := verdicts(r.report)["newer-files-identified"]
@@ -412,7 +412,7 @@ func TestAStrictRehearsalCountsTheFilesThatItDropped(t *testing.T) {
 		dir := folderOf(t, append(c.others, stored{"a/etcd-1.db", time.Hour, own}))
 		r, err := chosen(t, Options{Snapshot: dir, Strict: true, Member: c.member})
 		if err != nil {
-			t.Fatalf("%s: %v", name, err)
+			t.Fatalf("%s: got %v, want no error", name, err)
 		}
 		if f := verdicts(r.report)["newer-files-identified"]; f.Verdict != c.want {
 			t.Errorf("%s: got %s, want %s: %s", name, f.Verdict, c.want, f.Detail)

@@ -166,7 +166,7 @@ func TestBadInputForTheContentIsRefusedBeforeTheFetch(t *testing.T) {
 	} {
 		o.Snapshot = "backup.db"
 		if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "\nhint: ") || strings.Contains(err.Error(), "hunter2") {
-			t.Errorf("%s: %v", name, err)
+			t.Errorf("%s: got %v, want an error with a hint and without the secret", name, err)
 		}
 	}
 	if err := (Options{Snapshot: "rclone::webdav,url='https://nas':etcd"}).Validate(); err != nil {
@@ -234,7 +234,7 @@ func TestExpiredCertificatesAreNoted(t *testing.T) {
 	expectNote(t, r, "2 values of configmaps, 1 value of customresourcedefinitions.apiextensions.k8s.io, 1 value of issuers.example.com, "+
 		"1 value of other keys and 1 value of secrets, the earliest on 2019-03-04")
 	if verdict := harness.Judge(r.Findings, false); verdict != held {
-		t.Errorf("the verdict is %s", verdict)
+		t.Errorf("the verdict is %s, want held", verdict)
 	}
 }
 

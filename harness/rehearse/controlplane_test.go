@@ -131,7 +131,7 @@ func (p *controlPlane) backup(login ...string) string {
 		p.t.Fatal(err)
 	}
 	if out, err := save.CombinedOutput(); err != nil {
-		p.t.Fatalf("%v\n%s", err, out)
+		p.t.Fatalf("save a snapshot: %v\n%s", err, out)
 	}
 	return path
 }

@@ -55,7 +55,7 @@ func TestJudge(t *testing.T) {
 	o, r, s := allSeen()
 	for _, f := range judge(o, r, s) {
 		if f.Verdict != held || f.Claim == "" || f.Detail == "" || f.Kind != harness.Promise {
-			t.Errorf("all was seen: %+v", f)
+			t.Errorf("got %+v, want a held promise with a claim and a detail", f)
 		}
 	}
 	few := int64(99)
@@ -243,7 +243,7 @@ func TestNewer(t *testing.T) {
 		{"", "3.7.3", false, false}, {"3.8", "", false, false}, {"nonsense", "3.7.3", false, false},
 	} {
 		if got, known := newer(c.version, c.than); got != c.want || known != c.known {
-			t.Errorf("%q is newer than %q: %v, known: %v", c.version, c.than, got, known)
+			t.Errorf("%q is newer than %q: got %v, known: %v, want %v and %v", c.version, c.than, got, known, c.want, c.known)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func forbidConnections(t *testing.T, network, address string) {
 	t.Cleanup(func() {
 		l.Close()
 		if accepting.Wait(); connections.Load() > 0 {
-			t.Errorf("%s got %d connections", address, connections.Load())
+			t.Errorf("%s got %d connections, want none", address, connections.Load())
 		}
 	})
 }
@@ -116,7 +116,7 @@ func TestRehearsalAsksKubernetesForEveryObject(t *testing.T) {
 		r := rehearsed(t, onProcess(t), Options{Snapshot: p.backup(), Members: 1, Kubernetes: true, EncryptionConfig: right, Verify: verify})
 		expect(t, r, held, map[string]harness.Verdict{"objects-readable": held, "verified-by-program": held})
 		if detail := verdicts(r)["objects-readable"].Detail; !strings.HasPrefix(detail, fmt.Sprint(objects, " objects of ")) {
-			t.Errorf("of %d objects: %s", objects, detail)
+			t.Errorf("want %d readable objects, got %q", objects, detail)
 		}
 	})
 
@@ -152,7 +152,7 @@ func TestRehearsalAsksKubernetesForEveryObject(t *testing.T) {
 		})
 		expect(t, r, violated, map[string]harness.Verdict{"objects-readable": violated, "verified-by-program": violated, "restart-keeps-members": held})
 		if detail := verdicts(r)["objects-readable"].Detail; !strings.HasSuffix(detail, "; 1 ConfigMap, 3 Secrets cannot") {
-			t.Fatal(detail)
+			t.Fatalf("got %q, want 1 unreadable ConfigMap and 3 unreadable Secrets", detail)
 		}
 		var got []string
 		for _, row := range r.Kubernetes.Resources {
@@ -160,7 +160,7 @@ func TestRehearsalAsksKubernetesForEveryObject(t *testing.T) {
 				got = append(got, fmt.Sprintf("%s %d %d", row.Resource, row.Unreadable, row.NotTried))
 			}
 			if row.Resource == "configmaps" && row.Readable != configMaps.Count-1 {
-				t.Errorf("of %d: %+v", configMaps.Count, row)
+				t.Errorf("of %d: got %+v, want all but one to be readable", configMaps.Count, row)
 			}
 		}
 		want := []string{"configmaps 1 0", "flowschemas.flowcontrol.apiserver.k8s.io 0 1", "other prefixes 0 1", "podsecuritypolicy 0 1", "secrets 3 1", "widgets.example.com 0 1"}

@@ -71,7 +71,7 @@ func nothingIn(t testing.TB, dir string) {
 	}
 	for _, link := range roots {
 		if root, err := os.Readlink(link); err == nil && strings.HasPrefix(root, dir) {
-			t.Errorf("%s is %s", link, root)
+			t.Errorf("%s is %s, want no process left in the test's directory", link, root)
 		}
 	}
 }
@@ -118,7 +118,7 @@ func rehearsed(t *testing.T, rt harness.Runtime, o Options) reports.Rehearsal {
 	o.Version, o.Progress = "test", told.take
 	report, err := Run(t.Context(), rt, o)
 	if err != nil {
-		t.Fatalf("%v\n%s", err, strings.Join(told.lines, "\n"))
+		t.Fatalf("the rehearsal failed: %v\n%s", err, strings.Join(told.lines, "\n"))
 	}
 	if t.Failed() || testing.Verbose() {
 		t.Logf("%s", strings.Join(told.lines, "\n"))

@@ -65,7 +65,7 @@ func TestFullDiskIsNotBlamedOnTheSnapshot(t *testing.T) {
 	defer abort(nil)
 	(&rehearsal{abort: abort}).hostEvent(&member{}, harness.HostEvent{Kind: harness.EtcdExited, Exit: &harness.EtcdExit{Words: "failed to save: " + syscall.ENOSPC.Error()}})
 	if err := context.Cause(ctx); !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("the rehearsal ended with %v", err)
+		t.Errorf("the rehearsal ended with %v, want ENOSPC", err)
 	}
 }
 
@@ -83,10 +83,10 @@ func TestOutputOfEtcdutlIsNeverShown(t *testing.T) {
 			err := r.restoreFailed(m, harness.Output{ExitCode: status, Stderr: said, Stdout: said})
 			all := fmt.Sprint(err, m.report.Problem, r.report, r.seen, told.lines)
 			if strings.Contains(all, secret) {
-				t.Errorf("status %d: %s", status, all)
+				t.Errorf("status %d: got %s, want no secret", status, all)
 			}
 			if (err == nil) == (m.report.Problem == "") {
-				t.Errorf("status %d: it is either the host's fault or the backup's: %v, %q", status, err, m.report.Problem)
+				t.Errorf("status %d: got the error %v and the problem %q, want exactly one of them", status, err, m.report.Problem)
 			}
 		}
 	}

@@ -37,26 +37,26 @@ func TestGoodBackupHolds(t *testing.T) {
 				"young-enough": held, "within-rto": held, "enough-keys": held, "revision-reached": held,
 			})
 			if r.Keys == nil || *r.Keys != 1000 || r.Snapshot.Revision != 1001 || r.Members != 3 || len(r.Hosts) != 3 || r.EtcdVersion == "" || r.Cluster == "" {
-				t.Errorf("%+v", r)
+				t.Errorf("got %+v, want 1000 keys, revision 1001, 3 members, a version and a cluster ID", r)
 			}
 			p := r.Phases
 			if p.Fetch == 0 || p.Pages == 0 || p.Hosts == 0 || p.Restore == 0 || p.FirstAck == 0 || p.Serving == 0 || p.Recovered < p.Serving || p.Census == 0 || p.MemberLoss == 0 || p.Total < p.Recovered {
-				t.Errorf("phases: %+v", p)
+				t.Errorf("phases: got %+v, want all of them measured and in order", p)
 			}
 			for _, h := range r.Hosts {
 				if h.Restore == 0 || h.Up == 0 || h.HashKV == 0 || h.Hash == "" || h.MemberID == "" || h.Version == "" || h.DBBytes == 0 || h.Problem != "" {
-					t.Errorf("%+v", h)
+					t.Errorf("got %+v, want every figure of the host, and no problem", h)
 				}
 			}
 			if c := r.Census; c == nil || c.Keys != 1000 || len(c.Prefixes) != 1 || c.Prefixes[0].Prefix != "/registry/preload/" {
-				t.Errorf("census: %+v", c)
+				t.Errorf("census: got %+v, want 1000 keys below /registry/preload/", c)
 			}
 			content, err := os.ReadFile(path)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if sum := sha256.Sum256(content); r.Source.SHA256 != hex.EncodeToString(sum[:]) || r.Source.Bytes != int64(len(content)) {
-				t.Errorf("source: %+v", r.Source)
+				t.Errorf("source: got %+v, want the file's checksum and size", r.Source)
 			}
 			tellsNoKey(t, r)
 		})
@@ -82,10 +82,10 @@ func TestSmallClustersRestartAndLoseNoMember(t *testing.T) {
 		r := rehearsed(t, onProcess(t), Options{Snapshot: aFile(t, 10), Members: members, NoKeys: true, MinKeys: 10})
 		expect(t, r, held, map[string]harness.Verdict{"takes-writes": held, "restart-keeps-members": held, "hashes-equal": held, "enough-keys": held})
 		if _, promised := verdicts(r)["survives-member-loss"]; promised || !strings.Contains(strings.Join(r.Notes, "\n"), "cannot lose a member") {
-			t.Errorf("%q", r.Notes)
+			t.Errorf("got %q, want a note in place of the promise survives-member-loss", r.Notes)
 		}
 		if r.Census != nil || r.Keys == nil || *r.Keys != 10 {
-			t.Errorf("with NoKeys: census %+v, keys %v", r.Census, r.Keys)
+			t.Errorf("with NoKeys: got census %+v, keys %v, want no census and 10 keys", r.Census, r.Keys)
 		}
 	}
 }
@@ -103,7 +103,7 @@ func TestExceededBoundsAreViolations(t *testing.T) {
 		"snapshot-whole": held, "members-serve": held, "members-agree": held, "hashes-equal": held, "takes-writes": held, "restart-keeps-members": held,
 	})
 	if age := r.Source.Age; age == nil || *age < 48*3600 || *age > 49*3600 {
-		t.Errorf("the age is %v s", age)
+		t.Errorf("the age is %v s, want 48 to 49 hours", age)
 	}
 }
 
@@ -147,7 +147,7 @@ func TestTheSourceIsNotTouched(t *testing.T) {
 		t.Errorf("the source was changed: %v", err)
 	}
 	if after.Mode() != before.Mode() || !after.ModTime().Equal(before.ModTime()) || !os.SameFile(before, after) {
-		t.Errorf("%v %v became %v %v", before.Mode(), before.ModTime(), after.Mode(), after.ModTime())
+		t.Errorf("%v %v became %v %v, want the same file, unchanged", before.Mode(), before.ModTime(), after.Mode(), after.ModTime())
 	}
 	// The watch sees what it is there to see.
 	if f, err := os.OpenFile(path, os.O_WRONLY, 0); err != nil || f.Close() != nil {

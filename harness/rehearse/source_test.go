@@ -78,7 +78,7 @@ func TestObjects(t *testing.T) {
 	r := rehearsed(t, rt, o)
 	expect(t, r, held, nil)
 	if r.Source.Object != "nightly/new.db" || r.Source.Location != "s3://backups/etcd" || r.Source.Age == nil {
-		t.Errorf("%+v", r.Source)
+		t.Errorf("got %+v, want nightly/new.db in s3://backups/etcd, with its age", r.Source)
 	}
 	for location, want := range map[string]string{
 		"s3://backups/etcd/nightly/new.db": "", "s3://backups/etcd/old.db": "",
@@ -89,7 +89,7 @@ func TestObjects(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := s.Close(); s.Object != want || err != nil {
-			t.Errorf("%s is %q, %v", location, s.Object, err)
+			t.Errorf("%s is %q, %v, want %q", location, s.Object, err, want)
 		}
 	}
 }
@@ -120,7 +120,7 @@ func TestAStoreThatCannotBeReached(t *testing.T) {
 		server.Inject(c.on, 0, c.fault)
 		_, err := Run(t.Context(), rt, o)
 		if !errors.Is(err, store.ErrUnavailable) || !strings.Contains(err.Error(), "\nhint: ") {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: got %v, want ErrUnavailable with a hint", what, err)
 		}
 		if server.Mend() == 0 {
 			t.Errorf("%s: no request was struck", what)
@@ -129,12 +129,12 @@ func TestAStoreThatCannotBeReached(t *testing.T) {
 	gone := o
 	gone.S3Endpoint = "http://127.0.0.1:1"
 	if _, err := Run(t.Context(), rt, gone); !errors.Is(err, store.ErrUnavailable) {
-		t.Errorf("nobody listens: %v", err)
+		t.Errorf("nobody listens: got %v, want ErrUnavailable", err)
 	}
 	gone = o
 	gone.Snapshot = "s3://no-such-bucket/etcd"
 	if _, err := Run(t.Context(), rt, gone); !errors.Is(err, store.ErrNotFound) {
-		t.Errorf("no bucket: %v", err)
+		t.Errorf("no bucket: got %v, want ErrNotFound", err)
 	}
 }
 
@@ -168,10 +168,10 @@ func TestThereIsNoBackup(t *testing.T) {
 			t.Errorf("%s: %q, want %q", location, f.Detail, want)
 		}
 		if f := verdicts(r)["takes-writes"]; f.Detail != "not tried: there is no snapshot" {
-			t.Errorf("%s: %q", location, f.Detail)
+			t.Errorf("%s: got %q, want it not tried because there is no snapshot", location, f.Detail)
 		}
 		if len(r.Notes) == 0 || !strings.HasPrefix(r.Notes[0], "hint: see whether the backup job runs") || len(r.Hosts) > 0 {
-			t.Errorf("%s: %q, %+v", location, r.Notes, r.Hosts)
+			t.Errorf("%s: got %q, %+v, want a hint about the backup job, and no hosts", location, r.Notes, r.Hosts)
 		}
 	}
 }
@@ -196,7 +196,7 @@ func TestInvalidOptionsAreRefused(t *testing.T) {
 		"a password for nobody": {Snapshot: "x", As: observe.Login{Password: "hunter2"}},
 	} {
 		if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "\nhint: ") || strings.Contains(err.Error(), "hunter2") {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: got %v, want an error with a hint and without the secret", what, err)
 		}
 	}
 }
@@ -220,7 +220,7 @@ func TestAnInterruptedRehearsal(t *testing.T) {
 				t.Fatalf("got no event with %q, want one; the rehearsal returned %v", at, err)
 			}
 			if !errors.Is(err, why) && !errors.Is(err, context.Canceled) {
-				t.Errorf("%v", err)
+				t.Errorf("got %v, want the cancellation or its cause", err)
 			}
 		})
 	}

@@ -52,7 +52,7 @@ func taken(t *testing.T, do func(ctx context.Context, c *clientv3.Client) error,
 		t.Fatal(err)
 	}
 	if out, err := save.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("save a snapshot: %v\n%s", err, out)
 	}
 	return path
 }
@@ -83,7 +83,7 @@ func TestASnapshotWithAuthentication(t *testing.T) {
 		r := rehearsed(t, rt, Options{Snapshot: path, Members: members, MinKeys: 1, As: as, Verify: program})
 		expect(t, r, held, map[string]harness.Verdict{"verified-by-program": held, "restart-keeps-members": held})
 		if told := strings.Contains(strings.Join(r.Notes, "\n"), "acts as its user root by a client certificate"); !r.Snapshot.Auth || told != (as.Password == "") {
-			t.Errorf("%+v, %q", r.Snapshot, r.Notes)
+			t.Errorf("got %+v, %q, want authentication, and a note about the certificate unless a password is given", r.Snapshot, r.Notes)
 		}
 	}
 	for _, as := range []observe.Login{{Name: "root", Password: "wrong"}, {Name: "app", Password: "app-secret"}, {Name: "app"}} {
@@ -118,7 +118,7 @@ func TestASnapshotWithAnAlarm(t *testing.T) {
 	r := rehearsed(t, onProcess(t), Options{Snapshot: path})
 	expect(t, r, violated, map[string]harness.Verdict{"no-alarm": violated, "takes-writes": violated, "restart-keeps-members": inconclusive, "survives-member-loss": inconclusive, "hashes-equal": held, "members-agree": held})
 	if !slices.Equal(r.Snapshot.Alarms, []string{"NOSPACE"}) {
-		t.Errorf("%q", r.Snapshot.Alarms)
+		t.Errorf("got %q, want the alarm NOSPACE", r.Snapshot.Alarms)
 	}
 }
 
@@ -156,10 +156,10 @@ func TestSnapshotWithLeasesAndCompactionHolds(t *testing.T) {
 	r := rehearsed(t, onProcess(t), Options{Snapshot: path, Members: 1, MinKeys: 10, Revision: last})
 	expect(t, r, held, nil)
 	if r.Snapshot.Revision != last || r.Snapshot.Compacted != last || r.Snapshot.Leases != 1 || *r.Keys != 10 || !slices.Equal(r.Snapshot.TakenOf, []string{"m1"}) {
-		t.Errorf("%+v, %d keys", r.Snapshot, *r.Keys)
+		t.Errorf("got %+v, %d keys, want a snapshot of m1 that is compacted at its revision %d, with 1 lease and 10 keys", r.Snapshot, *r.Keys, last)
 	}
 	if rows := rowsOf(r.Census); !slices.Equal(rows, []string{`"" 1`, `"/app/" 9`}) {
-		t.Errorf("%q", rows)
+		t.Errorf("got %q, want 9 keys below /app/ and 1 other", rows)
 	}
 }
 
@@ -167,7 +167,7 @@ func TestSnapshotWithLeasesAndCompactionHolds(t *testing.T) {
 func TestUnknownEtcdFlagIsAnError(t *testing.T) {
 	_, err := Run(t.Context(), onProcess(t), Options{Snapshot: aFile(t, 10), Members: 1, EtcdArgs: []string{"--no-such-flag=1"}})
 	if err == nil || !strings.Contains(err.Error(), "does not start") || !strings.Contains(err.Error(), "\nhint: ") {
-		t.Errorf("%v", err)
+		t.Errorf("got %v, want an error that etcd does not start, with a hint", err)
 	}
 	r := rehearsed(t, onProcess(t), Options{Snapshot: aFile(t, 10), Members: 1, EtcdArgs: []string{"--snapshot-count=5000"}})
 	expect(t, r, held, nil)

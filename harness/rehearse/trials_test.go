@@ -50,7 +50,7 @@ func TestMemberThatDoesNotRestartIsAViolation(t *testing.T) {
 		expect(t, r, violated, map[string]harness.Verdict{"restart-keeps-members": violated, "members-serve": held, "takes-writes": held, "within-rto": held})
 		expect(t, r, violated, also)
 		if !strings.Contains(f.Detail, "etcd on m1 exited") {
-			t.Errorf("%d members: %s", members, f.Detail)
+			t.Errorf("%d members: got %s, want an exit of etcd on m1", members, f.Detail)
 		}
 	}
 }
@@ -69,6 +69,6 @@ func checkRestarts(t *testing.T, events []harness.Event, recovered time.Duration
 		}
 	}
 	if off != 3+3+1 {
-		t.Errorf("hosts were powered off %d times", off)
+		t.Errorf("hosts were powered off %d times, want 7", off)
 	}
 }

@@ -60,7 +60,7 @@ func TestDamagedFilesAreViolations(t *testing.T) {
 				t.Errorf("no hint: %q", r.Notes)
 			}
 			if len(r.Hosts) != 0 || r.Phases.Recovered != 0 {
-				t.Errorf("%+v, %+v", r.Hosts, r.Phases)
+				t.Errorf("got %+v, %+v, want no hosts and no recovery time", r.Hosts, r.Phases)
 			}
 		})
 	}
@@ -110,7 +110,7 @@ func TestAFileOfALaterEtcd(t *testing.T) {
 		"snapshot-whole": held, "format-known": violated, "restored-everywhere": inconclusive, "takes-writes": inconclusive, "revision-reached": held,
 	})
 	if f := verdicts(r)["format-known"]; !strings.Contains(f.Detail, "3.99") || !strings.Contains(strings.Join(r.Notes, "\n"), "--image") {
-		t.Errorf("%q, %q", f.Detail, r.Notes)
+		t.Errorf("got %q, %q, want the version 3.99 and a hint with --image", f.Detail, r.Notes)
 	}
 }
 
@@ -123,7 +123,7 @@ func TestAFileThatNoEtcdStartsFrom(t *testing.T) {
 	r := rehearsed(t, onProcess(t), Options{Snapshot: written(t, content)})
 	expect(t, r, violated, map[string]harness.Verdict{"snapshot-whole": held, "restored-everywhere": held, "members-serve": violated, "takes-writes": inconclusive, "hashes-equal": inconclusive})
 	if f := verdicts(r)["members-serve"]; !strings.Contains(strings.Join(f.Offending, "\n"), "does not start") || !strings.Contains(strings.Join(f.Offending, "\n"), "failed to unmarshal") {
-		t.Errorf("%+v", f)
+		t.Errorf("got %+v, want a failed start with etcd's own reason", f)
 	}
 }
 
@@ -140,7 +140,7 @@ func TestAnEmptyStore(t *testing.T) {
 	r := rehearsed(t, onProcess(t), Options{Snapshot: path, Members: 1, MinKeys: 1})
 	expect(t, r, violated, map[string]harness.Verdict{"enough-keys": violated, "hashes-equal": held, "takes-writes": held})
 	if r.Keys == nil || *r.Keys != 0 || len(r.Census.Prefixes) != 0 {
-		t.Errorf("%v, %+v", r.Keys, r.Census)
+		t.Errorf("got %v, %+v, want no keys and no prefixes", r.Keys, r.Census)
 	}
 }
 
@@ -175,10 +175,10 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 		r := rehearsed(t, rt, Options{Snapshot: path, Members: 1, EncryptionConfig: filepath.Join(dir, "config.yaml"), Verify: program})
 		expect(t, r, want, map[string]harness.Verdict{"secrets-readable": want, "verified-by-program": want})
 		if len(r.Encryption) != 1 || r.Encryption[0].Values != 1 || r.Encryption[0].Key != key {
-			t.Errorf("%+v", r.Encryption)
+			t.Errorf("got %+v, want one value with the key %q", r.Encryption, key)
 		}
 		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; its last line: no pods in [withheld-") {
-			t.Errorf("%+v", verdicts(r)["verified-by-program"])
+			t.Errorf("got %+v, want exit status 3 and a redacted last line", verdicts(r)["verified-by-program"])
 		}
 		if at, err := os.ReadFile(filepath.Join(dir, "endpoints")); err != nil || !strings.HasPrefix(string(at), "127.0.0.1:") {
 			t.Errorf("got the endpoints %q (error: %v), want a loopback port", at, err)

@@ -50,20 +50,20 @@ func TestMissingWriteAndSurvivingKeyAreFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := r.expectKey(ctx, deleted.Header.Revision, testValue); err == nil || !strings.Contains(err.Error(), "missing on m1") {
-		t.Errorf("a write that is gone: %v", err)
+		t.Errorf("a write that is gone: got %v, want an error that it is missing on m1", err)
 	}
 	if err := r.expectKey(ctx, put, ""); err == nil || !strings.Contains(err.Error(), "still there on m1") {
-		t.Errorf("before it was deleted: %v", err)
+		t.Errorf("before it was deleted: got %v, want an error that it is still there on m1", err)
 	}
 	if err := r.expectKey(ctx, deleted.Header.Revision, ""); err != nil {
-		t.Errorf("once it was deleted: %v", err)
+		t.Errorf("once it was deleted: got %v, want no error", err)
 	}
 	// An earlier attempt that is applied late changes nothing.
 	if _, err := c.Put(ctx, r.testKey(), testValue); err != nil {
 		t.Fatal(err)
 	}
 	if err := r.expectKey(ctx, deleted.Header.Revision, ""); err != nil {
-		t.Errorf("once it was put again: %v", err)
+		t.Errorf("once it was put again: got %v, want no error", err)
 	}
 	soon, end := context.WithTimeout(ctx, time.Second)
 	defer end()
