@@ -19,7 +19,8 @@ type OpenShiftManualRestore struct{}
 func (OpenShiftManualRestore) Steps(hosts []string) ([]harness.Step, error) {
 	stopping, starting := OpenShiftManual("step 3"), OpenShiftManual("step 11")
 	restore := EtcdSnapshotRestore{NoBump: true}.restore(hosts)
-	restore[0].From, restore[1].From = OpenShiftManual("steps 5 to 8"), OpenShiftManual("step 9")
+	restore[0].From = OpenShiftManual("steps 5 to 8")
+	restore[1].From = OpenShiftManual("step 9")
 	var stopInTurn []harness.Step
 	for _, h := range hosts {
 		stopInTurn = append(stopInTurn, stop(harness.Hosts(h), h, stopping)...)

@@ -352,7 +352,8 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 		r.Listed = &Listed{At: l.At.Milliseconds(), Took: wholeMS(l.Took), Answered: l.Error == ""}
 	}
 	r.time(t)
-	r.Interruption, r.Complication = interruptionOf(ev, r), complicationOf(ev, r)
+	r.Interruption = interruptionOf(ev, r)
+	r.Complication = complicationOf(ev, r)
 	r.GameDay, r.Kubernetes = gameDayOf(ev, t), kubernetesOf(ev)
 	if r.GameDay != nil {
 		r.GameDay.AvoidableLoss = avoidableLoss(ev, findings, loss)

@@ -41,7 +41,8 @@ func etcdSnapshotRestore() harness.Scenario {
 // clients that watch or cache keys are not told: hazards here.
 func etcdSnapshotRestoreNoBump() harness.Scenario {
 	s := etcdSnapshotRestore()
-	s.Name, s.VariantOf = "etcd-snapshot-restore-no-bump", s.Name
+	s.VariantOf = s.Name
+	s.Name = "etcd-snapshot-restore-no-bump"
 	s.Summary = "as etcd-snapshot-restore, without --bump-revision and --mark-compacted"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", NoBump: true}
 	s.Sized = smaller("as etcd-snapshot-restore-no-bump, with its only host lost", recovery.EtcdSnapshotRestore{NoBump: true})
@@ -55,7 +56,8 @@ func etcdSnapshotRestoreNoBump() harness.Scenario {
 // stopped first, and started when the API server has answered for a few seconds.
 func etcdSnapshotRestoreControllersStopped() harness.Scenario {
 	s := etcdSnapshotRestore()
-	s.Name, s.VariantOf = "etcd-snapshot-restore-controllers-stopped", s.Name
+	s.VariantOf = s.Name
+	s.Name = "etcd-snapshot-restore-controllers-stopped"
 	s.Summary = "as etcd-snapshot-restore, improved: Kubernetes' controllers are stopped until the restored cluster serves"
 	s.Labels = append(s.Labels, "kubernetes")
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", StopControllers: true}
@@ -68,7 +70,9 @@ func etcdSnapshotRestoreControllersStopped() harness.Scenario {
 // etcdSnapshotRestoreAPIServersStopped: as etcd-snapshot-restore, in the order of Kubernetes' documentation.
 func etcdSnapshotRestoreAPIServersStopped() harness.Scenario {
 	s := etcdSnapshotRestore()
-	s.Name, s.VariantOf, s.Labels = "etcd-snapshot-restore-api-servers-stopped", s.Name, append(s.Labels, "kubernetes")
+	s.VariantOf = s.Name
+	s.Name = "etcd-snapshot-restore-api-servers-stopped"
+	s.Labels = append(s.Labels, "kubernetes")
 	s.Summary = "as etcd-snapshot-restore, in Kubernetes' order: stop the API servers, restore, start them, restart the controllers"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", StopAPIServers: true}
 	s.Sized = smaller("as etcd-snapshot-restore-api-servers-stopped, with its only host lost", recovery.EtcdSnapshotRestore{StopAPIServers: true})
@@ -86,7 +90,8 @@ func etcdSnapshotRestoreAPIServersStopped() harness.Scenario {
 // certificate of the user root for etcdctl) is done as RKE does it.
 func etcdSnapshotRestoreAuth() harness.Scenario {
 	s := etcdSnapshotRestore()
-	s.Name, s.VariantOf = "etcd-snapshot-restore-auth", s.Name
+	s.VariantOf = s.Name
+	s.Name = "etcd-snapshot-restore-auth"
 	s.Summary = "as etcd-snapshot-restore, with authentication: checks users, roles and old tokens"
 	s.Labels = append(s.Labels, "auth")
 	s.Given.TLS, s.Given.Auth = etcdTLS, true

@@ -45,7 +45,8 @@ func kubeadmForceNewCluster() harness.Scenario {
 // was looked at.
 func kubeadmForceNewClusterVerbatim() harness.Scenario {
 	s := kubeadmForceNewCluster()
-	s.Name, s.VariantOf = "kubeadm-force-new-cluster-verbatim", s.Name
+	s.VariantOf = s.Name
+	s.Name = "kubeadm-force-new-cluster-verbatim"
 	s.Summary = "as kubeadm-force-new-cluster, exactly as documented: the flag is left behind"
 	s.Recover = recovery.KubeadmForceNewCluster{Survivor: "m1", Verbatim: true}
 	s.Promises = without(s.Promises, check.RestartKeepsMembers{})
@@ -57,7 +58,8 @@ func kubeadmForceNewClusterVerbatim() harness.Scenario {
 // a voter stops the cluster of one until m2 has come, adding a learner does not.
 func kubeadmForceNewClusterLearner() harness.Scenario {
 	s := kubeadmForceNewCluster()
-	s.Name, s.VariantOf = "kubeadm-force-new-cluster-learner", s.Name
+	s.VariantOf = s.Name
+	s.Name = "kubeadm-force-new-cluster-learner"
 	s.Summary = "as kubeadm-force-new-cluster, improved: the others come back as learners and are promoted"
 	s.Recover = recovery.KubeadmForceNewCluster{Survivor: "m1", Learners: true}
 	return s
@@ -72,7 +74,8 @@ func kubeadmForceNewClusterLearner() harness.Scenario {
 // them: the loss is shown, and what m1 holds must be there.
 func kubeadmStaleSurvivor() harness.Scenario {
 	s := kubeadmForceNewCluster()
-	s.Name, s.VariantOf = "kubeadm-stale-survivor", s.Name
+	s.VariantOf = s.Name
+	s.Name = "kubeadm-stale-survivor"
 	s.Summary = "as kubeadm-force-new-cluster, but the survivor had hung and is behind: acknowledged writes are lost"
 	s.Break = []harness.Fault{fault.LeaveBehind{Host: "m1", Revisions: 50, Then: fault.RuinData{Who: harness.AllBut("m1")}}}
 	s.Premises = append(s.Premises, check.SurvivorWasBehind{Host: "m1"})

@@ -206,7 +206,8 @@ func (a *app) holdGameDay(c *cobra.Command, o *gameDayOptions, args []string) er
 	if err != nil {
 		return err
 	}
-	team.Options.KubernetesBin, documented.Options.KubernetesBin = o.drill.KubernetesBin, o.drill.KubernetesBin
+	team.Options.KubernetesBin = o.drill.KubernetesBin
+	documented.Options.KubernetesBin = o.drill.KubernetesBin
 	if err := gameday.CanListen(ctx, o.listen); err != nil {
 		return fmt.Errorf("--listen %s: %w", o.listen, err)
 	}

@@ -98,7 +98,8 @@ func podFlags(o *pods.Options) *pflag.FlagSet {
 	f.StringVar(&o.StorageSize, "storage-size", pods.DefaultStorageSize, "`size` of each pod's volume")
 	f.StringToStringVar(&o.Requests, "requests", nil, "`resources` that each pod requests, such as cpu=1,memory=2Gi")
 	f.StringToStringVar(&o.NodeSelector, "node-selector", nil, "run the pods on nodes with these `labels`, such as disk=ssd")
-	f.Lookup("requests").DefValue, f.Lookup("node-selector").DefValue = pods.DefaultRequests, ""
+	f.Lookup("requests").DefValue = pods.DefaultRequests
+	f.Lookup("node-selector").DefValue = ""
 	return f
 }
 

@@ -203,7 +203,9 @@ func Main(args []string) (status int, ran bool) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	var err error
-	switch mode, rest := args[2], args[3:]; {
+	mode := args[2]
+	rest := args[3:]
+	switch {
 	case mode == "stdio" && len(rest) == 1:
 		err = RunOnStdio(ctx, ServeOptions{Host: rest[0]})
 	case mode == "socket" && len(rest) == 2:

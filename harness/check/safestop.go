@@ -143,7 +143,9 @@ func (c DataStillThere) judgeNewHistory(ev *harness.Evidence, serving []string, 
 
 // emptyMembers returns the hosts that serve in a cluster that was founded without data after the strike.
 func emptyMembers(ev *harness.Evidence) (hosts []string) {
-	founded, hasData := map[uint64]bool{}, map[uint64]bool{} // by cluster ID
+	// The keys of both maps are cluster IDs.
+	founded := map[uint64]bool{}
+	hasData := map[uint64]bool{}
 	for _, v := range ev.After {
 		if origin := originOfData(ev, v.Host); origin.Data != harness.NoData {
 			hasData[v.ClusterID] = true

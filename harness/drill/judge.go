@@ -19,7 +19,8 @@ import (
 // early, "" if it did not.
 func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	machine := d.machine.Finish(d.recorder.Dir)
-	machine.GaveUp, machine.FiguresFit = gaveUp, figuresFit(machine, d.recorder.Evidence().Marks)
+	machine.FiguresFit = figuresFit(machine, d.recorder.Evidence().Marks)
+	machine.GaveUp = gaveUp
 	d.machine = nil
 
 	checks, err := d.storedChecks()

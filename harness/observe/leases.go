@@ -32,7 +32,8 @@ func Leases(ctx context.Context, t Target, ids []int64, prefix string, now func(
 				return fmt.Errorf("ask etcd on %s for lease %x: %w", t.Host, id, err)
 			}
 			view.Found = append([]string{}, found[id]...)
-			view.Asked, view.At = asked, now()
+			view.Asked = asked
+			view.At = now()
 			views = append(views, view)
 		}
 		return nil

@@ -36,7 +36,9 @@ func Main(args []string) (ran bool) {
 		return false
 	}
 	var err error
-	switch command, rest := args[2], args[3:]; {
+	command := args[2]
+	rest := args[3:]
+	switch {
 	case command == "guard" && len(rest) == 0:
 		listen(os.Stdin, maxSilence)
 	case command == "hold" && len(rest) == 0:

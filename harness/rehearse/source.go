@@ -23,7 +23,8 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	r.say(harness.StepEvent, "", "fetching %s", snapshot.Redacted(r.o.Snapshot))
 	source, err := snapshot.Locate(ctx, r.o.Snapshot, r.o.Query())
 	if snapshot.IsNone(err) {
-		r.seen.none, r.seen.unfit = true, r.noteHint(err)
+		r.seen.none = true
+		r.seen.unfit = r.noteHint(err)
 		return nil
 	}
 	if err != nil {

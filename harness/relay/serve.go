@@ -57,7 +57,8 @@ type ending struct {
 // conn, which is of no use afterwards.
 func Serve(ctx context.Context, conn Conn, run func(context.Context, harness.Streams) (code int, err error)) error {
 	ctx, cancel := context.WithCancelCause(ctx)
-	caller, arrived := newPeer(conn), make(chan frame, window+1) // one more for the end of the input
+	caller := newPeer(conn)
+	arrived := make(chan frame, window+1) // one more for the end of the input
 	hurry := func() { _ = conn.SetWriteDeadline(time.Now().Add(HangUpLimit)) }
 	forget := context.AfterFunc(ctx, hurry)
 	reading := make(chan struct{})

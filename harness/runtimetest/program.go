@@ -31,7 +31,10 @@ func programmed(self, verb, argument string) error {
 	switch verb {
 	case "parent":
 		child := exec.Command(self, "listen", argument)
-		child.Stdin, child.Stdout, child.Stderr = os.Stdin, os.Stdout, os.Stderr // a host needs no /dev/null
+		// With all three streams set, a host needs no /dev/null.
+		child.Stdin = os.Stdin
+		child.Stdout = os.Stdout
+		child.Stderr = os.Stderr
 		return child.Run()
 	case "listen":
 		l, err := net.Listen("tcp", argument)

@@ -46,7 +46,9 @@ func (b *backup) parseName() {
 		b.dated, _ = time.Parse("20060102150405", (strings.Join(found[1:], "") + "000000")[:14])
 	}
 	if found := gardener.FindStringSubmatch(b.name); found != nil {
-		b.delta, b.first, b.last = found[1] == "Incr", number(found[2]), number(found[3])
+		b.delta = found[1] == "Incr"
+		b.first = number(found[2])
+		b.last = number(found[3])
 	}
 }
 

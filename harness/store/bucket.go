@@ -81,7 +81,8 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	if o.Credentials == (Credentials{}) {
 		p = readProfile()
 	}
-	server, outsideProfile := cmp.Or(o.Endpoint, p.server("s3")), cmp.Or(o.Endpoint, profile{}.server("s3")) != ""
+	server := cmp.Or(o.Endpoint, p.server("s3"))
+	outsideProfile := cmp.Or(o.Endpoint, profile{}.server("s3")) != ""
 	if p.invalid != nil && !outsideProfile { // the profile may name a server, and then no request may go to Amazon
 		return p.invalid
 	}

@@ -90,7 +90,8 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 		k.Provider, err = k.ofProfile(p, s3, nil)
 	}
 	if err != nil && p.get("aws_access_key_id") != "" {
-		k.Provider, err = p.ownKeys(), nil // a login tool has assumed the role, and stored its keys
+		k.Provider = p.ownKeys() // a login tool has assumed the role, and stored its keys
+		err = nil
 	}
 	return err
 }

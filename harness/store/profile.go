@@ -32,7 +32,8 @@ func readProfile() profile {
 		}
 		return file
 	}
-	p.config, p.credentials = read("AWS_CONFIG_FILE", "~/.aws/config"), read("AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials")
+	p.config = read("AWS_CONFIG_FILE", "~/.aws/config")
+	p.credentials = read("AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials")
 	if services := p.get("services"); services != "" && p.config["services "+services] == nil {
 		p.invalid = hint.Add(fmt.Errorf("the profile %q names a section that is missing", p.name), "add [services %s] to the AWS config file", services)
 	}

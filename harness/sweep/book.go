@@ -75,7 +75,8 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 	}
 	defer func() {
 		if err != nil {
-			b, err = nil, fmt.Errorf("resume the sweep in %s: %w", dir, errors.Join(err, b.Close()))
+			err = fmt.Errorf("resume the sweep in %s: %w", dir, errors.Join(err, b.Close()))
+			b = nil
 		}
 	}()
 	if b.head, err = readResult(dir); err != nil {

@@ -87,7 +87,10 @@ func (c *cache) from(ctx context.Context, client *clientv3.Client) (revision int
 	at := c.t.cfg.Clock()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.held, c.last, c.heard, c.met = held, revision, held.last(), asked
+	c.held = held
+	c.last = revision
+	c.heard = held.last()
+	c.met = asked
 	c.rec.Lists = append(c.rec.Lists, harness.CacheList{At: at, Revision: revision, Keys: len(held), Reason: why})
 	c.right(at)
 	return revision + 1, c.met == c.asked

@@ -80,7 +80,8 @@ func summarise(p Point, runs []Run) Summary {
 		if run.Recovered > 0 {
 			recovered = append(recovered, run.Recovered)
 		} else {
-			s.Unrecovered, s.UnrecoveredMS = s.Unrecovered+1, max(s.UnrecoveredMS, run.Unrecovered)
+			s.Unrecovered++
+			s.UnrecoveredMS = max(s.UnrecoveredMS, run.Unrecovered)
 		}
 		if run.Loss != nil {
 			lost, writes, bound = append(lost, run.Loss.LostMS), append(writes, run.Loss.LostWrites), append(bound, run.Loss.BoundMS)

@@ -139,7 +139,10 @@ type look struct {
 func (t *Trend) rows() (looks []look) {
 	for i := range t.Rows {
 		if r := &t.Rows[i]; r.Change != NotInBoth && r.least < statistics.Alpha {
-			looks = append(looks, look{p: r.P, worse: r.Ratio > 1, take: func(adjusted float64, of int) { r.Adjusted, r.Change = adjusted, r.says(adjusted, of) }})
+			looks = append(looks, look{p: r.P, worse: r.Ratio > 1, take: func(adjusted float64, of int) {
+				r.Adjusted = adjusted
+				r.Change = r.says(adjusted, of)
+			}})
 		}
 	}
 	return looks
@@ -149,7 +152,10 @@ func (t *Trend) rows() (looks []look) {
 func (t *Trend) recoveries() (looks []look) {
 	for i := range t.Recoveries {
 		if r := &t.Recoveries[i]; r.Change != NotInBoth && r.least < statistics.Alpha {
-			looks = append(looks, look{p: r.P, worse: r.more() > 0, take: func(adjusted float64, _ int) { r.Adjusted, r.Change = adjusted, r.says(adjusted) }})
+			looks = append(looks, look{p: r.P, worse: r.more() > 0, take: func(adjusted float64, _ int) {
+				r.Adjusted = adjusted
+				r.Change = r.says(adjusted)
+			}})
 		}
 	}
 	return looks

@@ -106,7 +106,9 @@ func (n *node) chooseFiles() {
 
 // whyLeftOut returns why the host does not get a file, or "" if it does.
 func (n *node) whyLeftOut(f File) string {
-	switch isUnit, isProgram := nodeUnit.MatchString(f.Path), nodeProgram.MatchString(f.Path); {
+	isUnit := nodeUnit.MatchString(f.Path)
+	isProgram := nodeProgram.MatchString(f.Path)
+	switch {
 	case hostsOwn.MatchString(f.Path):
 		return "the drill's hosts have their own"
 	case n.cluster.Kubernetes != nil && (isUnit || ofRealNode.MatchString(f.Path) || f.isPlaceholder()):

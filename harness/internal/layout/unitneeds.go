@@ -108,7 +108,8 @@ func (n *node) notePrefixes() {
 	for _, prefix := range n.prefixes {
 		var why string
 		wrapper, _ := shellscan.Unwrap(prefix)
-		switch program, class := wrapper.Name, wrapper.Value("-c", "--class"); {
+		class := wrapper.Value("-c", "--class")
+		switch program := wrapper.Name; {
 		case program == "chrt", program == "ionice" && (class == "1" || class == "realtime"):
 			why = "a drill's hosts cannot give real-time priority"
 		case program == "taskset":

@@ -20,7 +20,9 @@ func (m *Masker) Code(command, earlier string) string {
 			continue
 		}
 		if inside := substitution.FindStringSubmatchIndex(value); inside != nil {
-			s.start, s.end = s.start+inside[2], s.start+inside[3]
+			offset := s.start
+			s.start = offset + inside[2]
+			s.end = offset + inside[3]
 		}
 		spans = append(spans, s)
 	}

@@ -44,7 +44,8 @@ func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 		if err != nil {
 			return fmt.Errorf("%s:%d: %w", r.Name, step.Line, err)
 		}
-		p.Hosts, r.Hosts = append(p.Hosts, hosts), append(r.Hosts, hosts...)
+		p.Hosts = append(p.Hosts, hosts)
+		r.Hosts = append(r.Hosts, hosts...)
 	}
 	return nil
 }

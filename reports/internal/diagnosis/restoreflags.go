@@ -32,10 +32,12 @@ func restoredApart(d *drill) *mistake {
 	}
 	first, second := d.restoreFor(restored[0]), d.restoreFor(*other)
 	difference := "--initial-cluster-token or --initial-cluster"
+	firstToken := first.flag("--initial-cluster-token")
+	secondToken := second.flag("--initial-cluster-token")
 	if members := first.flag("--initial-cluster"); members != second.flag("--initial-cluster") {
 		difference = "--initial-cluster"
-	} else if a, b := first.flag("--initial-cluster-token"), second.flag("--initial-cluster-token"); a != b {
-		difference = fmt.Sprintf("--initial-cluster-token (%q and %q)", a, b)
+	} else if firstToken != secondToken {
+		difference = fmt.Sprintf("--initial-cluster-token (%q and %q)", firstToken, secondToken)
 	} else if members != "" && !strings.ContainsAny(members, "${") {
 		difference = "--initial-cluster-token"
 	}

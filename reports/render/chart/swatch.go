@@ -32,7 +32,9 @@ func Swatch(form Form, p Paint) string {
 	case AsMark:
 		x, y := 11, 7
 		if p == Strike {
-			x, y = 6, 2 // a flag flies from its pole
+			// A flag flies from its pole.
+			x = 6
+			y = 2
 		}
 		inner = fmt.Sprintf(`<path class="%s" transform="translate(%d %d)" d="%s"/>`, class, x, y, p.shape())
 	case AsFit:

@@ -129,8 +129,11 @@ func interruptions(r reports.Report) (all []harness.Interruption) {
 				continue
 			}
 			number = s.Change
-		} else if number = s.Number; number == last.Number {
-			continue // on another host
+		} else {
+			number = s.Number
+			if number == last.Number {
+				continue // on another host
+			}
 		}
 		last = s
 		long := took(r.Steps, s)

@@ -105,7 +105,8 @@ func exists(path string) bool {
 }
 
 func readFile(stdin io.Reader, path string) ([]byte, error) {
-	switch dir, name := filepath.Dir(path), filepath.Base(path); {
+	dir := filepath.Dir(path)
+	switch name := filepath.Base(path); {
 	case path == "-":
 		return io.ReadAll(stdin)
 	case name == Timeline:

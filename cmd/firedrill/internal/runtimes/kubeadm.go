@@ -18,7 +18,9 @@ var minorOfKubernetes = lazyregexp.New(`^v?1\.(\d+)\.`)
 //
 // From 1.38 on the kubelet needs the call RuntimeConfig, which came with containerd 2 (KEP-4033). Debian 12 has containerd 1.6.
 func (o Options) FitsKubeadm(version string) error {
-	switch kubeadm, etcd := numberIn(minorOfKubernetes, version), o.etcdMinor(); {
+	kubeadm := numberIn(minorOfKubernetes, version)
+	etcd := o.etcdMinor()
+	switch {
 	case kubeadm == 0:
 	case kubeadm < 31:
 		return hint.Add(fmt.Errorf("real nodes need Kubernetes 1.31 or later, got %s", version), "give a later version, or leave out --kubernetes")

@@ -39,7 +39,8 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 		return errors.Join(systemd.Stop(ctx, unit.Name), systemd.Start(ctx, unit.Name))
 	}
 	start := exec.CommandContext(ctx, "/bin/bash", "-c", cmp.Or(w.declared.PartialStart, w.declared.Start))
-	start.Dir, start.Env = "/", append(start.Environ(), "HOME=/root")
+	start.Env = append(start.Environ(), "HOME=/root")
+	start.Dir = "/"
 	if out, err := start.CombinedOutput(); err != nil {
 		return startError(w.declared, err, string(out))
 	}

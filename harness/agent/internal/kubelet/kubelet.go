@@ -202,7 +202,8 @@ func (k *Kubelet) boot() {
 	k.readManifests(true)
 	k.booting = false
 	if k.config.Node != nil && k.config.Node.Hold {
-		k.node.held, k.node.heldAt = k.wanted != nil, k.manifestStamp()
+		k.node.held = k.wanted != nil
+		k.node.heldAt = k.manifestStamp()
 	}
 	k.watchNode()
 }

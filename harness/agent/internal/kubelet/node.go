@@ -109,7 +109,8 @@ func (k *Kubelet) manifestStamp() stamp {
 func (k *Kubelet) StopEtcd(ctx context.Context) error {
 	k.sync(ctx, false)
 	err := k.call(ctx, func() error {
-		k.node.held, k.node.heldAt = k.wanted != nil, k.manifestStamp()
+		k.node.held = k.wanted != nil
+		k.node.heldAt = k.manifestStamp()
 		k.publish(nil)
 		k.stop(k.config.Grace)
 		k.reconcile()

@@ -69,7 +69,8 @@ func (k *Kubelet) sandboxOf(p staticpod.Pod) *Sandbox {
 	}
 	node, _ := os.Hostname() // it fails only without /proc and uname
 	s := &Sandbox{Instance: *newInstance(p.Name + "-" + strings.ToLower(node)), Pod: p}
-	s.Attempt, k.sandboxes = attempt, append(k.sandboxes, s)
+	s.Attempt = attempt
+	k.sandboxes = append(k.sandboxes, s)
 	return s
 }
 

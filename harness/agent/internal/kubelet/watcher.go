@@ -219,7 +219,8 @@ func (w *Watcher) Settle(context.Context) {
 func (w *Watcher) StartEtcd(context.Context) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.hold, w.asked = nil, w.asked || w.hold != nil
+	w.asked = w.asked || w.hold != nil
+	w.hold = nil
 	if w.look(); w.declared.pod == nil {
 		return fmt.Errorf("%s has no valid manifest of etcd %q", w.config.ManifestDir, w.declared.errors)
 	}

@@ -25,7 +25,8 @@ func (b *bundle) awaitJobStart() error {
 		_ = os.WriteFile(path.Join(dir, realhost.JobWaitsFile), nil, 0o600) // the run may be over
 		return wait.Until(context.Background(), wait.Often, "the drill starts the job", func(context.Context) (bool, string) {
 			if _, err := os.Stat(dir); err != nil {
-				b.Process.Args, b.Process.Env = []string{realhost.EtcdDir + "/etcdctl", "version"}, nil // every container has this program
+				b.Process.Args = []string{realhost.EtcdDir + "/etcdctl", "version"} // every container has this program
+				b.Process.Env = nil
 				return true, ""
 			}
 			_, err := os.Stat(path.Join(dir, realhost.JobStartFile))

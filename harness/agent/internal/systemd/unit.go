@@ -62,7 +62,8 @@ func (u unit) exit() harness.EtcdExit {
 // problem says why the unit would not start after a reboot as it does now, "" if it would.
 func (u unit) problem() (harness.ProblemKind, string) {
 	wanted := u["WantedBy"]+u["RequiredBy"] != ""
-	switch name, state := "the unit "+u["Id"], u["UnitFileState"]; {
+	name := "the unit " + u["Id"]
+	switch state := u["UnitFileState"]; {
 	case u["LoadState"] == "masked", strings.HasPrefix(state, "masked"):
 		return harness.ProblemNotEnabled, name + " is masked, so etcd does not start at the next boot"
 	case u["LoadState"] != "loaded":

@@ -91,7 +91,8 @@ func (s *streams) wait() (r realstep.Result) {
 	if r.InputDropped > 0 { // only its beginning is recorded
 		r.Input, r.InputDropped = r.Input[:maxStream], r.InputDropped+maxStream
 	}
-	r.Stdout, r.Stderr = r.Text(s.out), r.Text(s.errOut)
+	r.Stdout = r.Text(s.out)
+	r.Stderr = r.Text(s.errOut)
 	return r
 }
 

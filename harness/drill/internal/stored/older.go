@@ -37,7 +37,8 @@ var olderOutcomes = map[string]harness.StepOutcome{
 }
 
 func upgradeStep(s *harness.StepRecord) {
-	s.Kind, s.Outcome = olderKind(*s), derived.Outcome(*s)
+	s.Kind = olderKind(*s)
+	s.Outcome = derived.Outcome(*s)
 	first, rest, _ := strings.Cut(s.Output.Stdout, "\n")
 	if outcome := olderOutcomes[first]; outcome != "" && s.Kind == harness.StepTask {
 		s.Outcome, s.Output.Stdout = outcome, strings.TrimSuffix(rest, "non-zero return code\n")

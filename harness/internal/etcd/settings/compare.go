@@ -99,7 +99,9 @@ func namesOf(sets ...set) (names []string) {
 // harm says why the change of a setting makes the cluster less safe; "": it does not.
 func harm(name string, before, after set) string {
 	c, _ := classOf(name)
-	switch was, is := before.value(name), after.value(name); {
+	was := before.value(name)
+	is := after.value(name)
+	switch {
 	case same(was, is):
 	case after[name].value == "" && !c.optional:
 		return "it was dropped"

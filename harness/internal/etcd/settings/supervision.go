@@ -88,7 +88,9 @@ const maxRestartPause = time.Minute
 func supervisionHarm(name string, before, after set) string {
 	of, key, _ := strings.Cut(name, ":")
 	program := cmp.Or(daemons[of], "etcd")
-	switch was, is := before.value(name), after.value(name); {
+	was := before.value(name)
+	is := after.value(name)
+	switch {
 	case of == "container":
 		return containerHarm(name, before, after)
 	case (key == "Restart" || key == "restartPolicy") && crashesCovered[is] < crashesCovered[was]:

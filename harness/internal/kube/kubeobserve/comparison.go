@@ -65,7 +65,8 @@ func (c *comparison) once(ctx context.Context) {
 	for i, one := range c.of {
 		r := &one.rec
 		if held[i] == nil {
-			*r, c.moved = harness.InformerRecord{}, at // what it held before says nothing about the next
+			*r = harness.InformerRecord{} // its earlier content says nothing about the next
+			c.moved = at
 			continue
 		}
 		differing := differ(held[i], before, after)

@@ -160,7 +160,10 @@ func (o *Observers) Change(ctx context.Context) error {
 }
 
 // Struck notes that the disaster begins now.
-func (o *Observers) Struck() { o.struck, o.ready = o.config.Now(), o.kubelets.struck() }
+func (o *Observers) Struck() {
+	o.struck = o.config.Now()
+	o.ready = o.kubelets.struck()
+}
 
 const (
 	// quiet is for how long controllers must have acted, and nothing may have changed, before the control plane counts

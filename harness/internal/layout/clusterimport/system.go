@@ -73,7 +73,8 @@ func (n *node) findTools() {
 		return // no tool would be seen
 	}
 	dirs := slices.Concat(usualToolDirs, strings.Split(n.system.Path+":"+n.system.SudoPath, ":"), []string{path.Dir(n.member.Program)})
-	tools, seen := []string{}, map[string]bool{"/bin": true, "/sbin": true} // a drill's hosts have these in /usr
+	tools := []string{}
+	seen := map[string]bool{"/bin": true, "/sbin": true} // a drill's hosts have these in /usr
 	for len(dirs) > 0 {
 		for _, dir := range dirs {
 			if dir = path.Clean(dir); !seen[dir] && isPath(dir) {

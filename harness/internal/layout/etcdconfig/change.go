@@ -33,7 +33,8 @@ func (c *Config) Change(copyAt string, changes ...string) (args, env []string, f
 			old, _ := keys[at[0]].(map[string]any)
 			section := map[string]any{}
 			maps.Copy(section, old)
-			section[at[1]], keys[at[0]] = value, section
+			section[at[1]] = value
+			keys[at[0]] = section
 		} else {
 			delete(keys, c.given[name].Word)
 			keys[name] = value

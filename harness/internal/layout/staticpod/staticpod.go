@@ -231,7 +231,8 @@ func (p Pod) OnHost(inside string) (onHost string, by *Mount) {
 	best := Mount{Inside: "", OnHost: ContainerRoot}
 	for _, m := range p.Mounts {
 		if (inside == m.Inside || strings.HasPrefix(inside, strings.TrimSuffix(m.Inside, "/")+"/")) && len(m.Inside) > len(best.Inside) {
-			best, by = m, &m
+			best = m
+			by = &m
 		}
 	}
 	return path.Join(best.OnHost, strings.TrimPrefix(inside, best.Inside)), by

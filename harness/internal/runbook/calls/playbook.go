@@ -112,7 +112,9 @@ func (p *playbook) role(s scope, entry *yaml.Node) {
 		return []string{name + ".yml", name + ".yaml", name}
 	}
 	p.variables.define(field(entry, "vars"))
-	defaults, vars := s.base+"/defaults/main", s.base+"/vars/main" // files or directories
+	// Each of these is a file or a directory.
+	defaults := s.base + "/defaults/main"
+	vars := s.base + "/vars/main"
 	for _, f := range p.reader.start.Files.Files {
 		if strings.HasPrefix(f.Name, defaults) || strings.HasPrefix(f.Name, vars) {
 			p.variablesIn(f.Name)

@@ -206,7 +206,8 @@ func (r *reader) Runs(argv []string) (follow bool) {
 	}
 	spans := append(r.shell.Spans(), r.task...)
 	r.add(argv, spans...)
-	switch call, args := shellscan.Lookup(argv), argv[1:]; {
+	args := argv[1:]
+	switch call := shellscan.Lookup(argv); {
 	case call.Program == "ssh":
 		r.ssh(argv)
 		return false

@@ -58,7 +58,8 @@ func (p *Page) commandsOf(b block) []line {
 			if isFirst {
 				p.omit(l.number, "skipped by a mark", l.text)
 			}
-			l.text, l.mark.root = "\n", l.mark.root || becomesRoot(l.text)
+			l.mark.root = l.mark.root || becomesRoot(l.text)
+			l.text = "\n"
 		case l.mark.run != "" && isFirst:
 			p.omit(l.number, "replaced by the command of its mark", l.text)
 			l.text = l.mark.run + "\n"

@@ -32,7 +32,10 @@ func parseMark(comment string) (m mark, ok bool) {
 	for rest = strings.TrimSpace(rest); ok && rest != ""; {
 		word := markWord.FindStringSubmatch(rest)
 		rest = rest[len(word[0]):]
-		switch on, first, last, run := word[1], word[2], word[3], word[4]; {
+		on := word[1]
+		first, last := word[2], word[3]
+		run := word[4]
+		switch {
 		case on != "":
 			ok, m.on = m.on == "", on
 		case first != "":

@@ -22,7 +22,8 @@ func WithPlace(c operation.Call, place string) operation.Call {
 func CutPlace(c operation.Call) (_ operation.Call, place string) {
 	last := len(c.Args) - 1
 	if c.Verb == "tool" && last > 0 && strings.HasPrefix(c.Args[last], placeMark) {
-		c.Args, place = c.Args[:last], strings.TrimPrefix(c.Args[last], placeMark)
+		place = strings.TrimPrefix(c.Args[last], placeMark)
+		c.Args = c.Args[:last]
 	}
 	return c, place
 }

@@ -95,7 +95,8 @@ type Result struct {
 func (r *Result) Text(printed interface{ Kept() ([]byte, int64) }) string {
 	text, dropped := printed.Kept()
 	if bytes.IndexByte(text, 0) >= 0 {
-		text, dropped = nil, dropped+int64(len(text))
+		dropped += int64(len(text))
+		text = nil
 	}
 	r.Dropped += dropped
 	return string(text)

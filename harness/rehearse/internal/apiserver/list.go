@@ -29,7 +29,8 @@ func (c *client) read(ctx context.Context, r *Resource, revision int64) error {
 					r.Outcomes[Readable]++
 				}
 			}
-			query, more = "continue="+url.QueryEscape(next), next != "" // the token has the revision, and outlasts a restart
+			query = "continue=" + url.QueryEscape(next) // the token has the revision, and outlasts a restart
+			more = next != ""
 		}
 	}
 	for object := range r.pending {

@@ -167,7 +167,8 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 		return l.failed(fmt.Errorf("run --decrypt-command: %w", err))
 	}
 	wait := sync.OnceValue(func() error {
-		_, _ = cmd.Wait(), cmd.Cancel() // ProcessState and the outer layer keep the errors; Cancel ends its children
+		_ = cmd.Wait()   // ProcessState and the outer layer keep the errors
+		_ = cmd.Cancel() // ends the program's children
 		if cmd.ProcessState.Success() {
 			return cmp.Or(l.outer.err, io.EOF)
 		}

@@ -57,7 +57,8 @@ func Drills(drills []Outcome, out Output) Result {
 		drill := Drill(drills[i], drillID(i), out)
 		drill.Title = titles[i]
 		if drill.Verdict == harness.Held.String() {
-			drill.Folded, drill.But = true, Reservations(drill, drills[i].Report)
+			drill.But = Reservations(drill, drills[i].Report)
+			drill.Folded = true
 			reservations[i] = drill.But
 		}
 		each.Results = append(each.Results, drill)

@@ -230,7 +230,8 @@ func (c course) wrongMoves(out Output) Section {
 		return Section{Title: s.Title, Appendix: s.Appendix, Note: noWrongMove}
 	}
 	if out <= Text && len(moves) > maxWrongMoves {
-		moves, s.Note = moves[:maxWrongMoves], fmt.Sprintf("and %d more", len(moves)-maxWrongMoves)
+		s.Note = fmt.Sprintf("and %d more", len(moves)-maxWrongMoves)
+		moves = moves[:maxWrongMoves]
 	}
 	for _, w := range moves {
 		s.Findings = append(s.Findings, Finding{

@@ -144,7 +144,8 @@ func (c course) kubernetes() chart.Lane {
 	for _, g := range c.Kubernetes.APIGaps {
 		bar := chart.Bar{From: g.From, To: c.end, Paint: chart.Gap, Title: "no write through kube-apiserver succeeds from " + c.clock(g.From) + " on"}
 		if g.To != nil {
-			bar.To, bar.Title = *g.To, fmt.Sprintf("no write through kube-apiserver succeeds for %s from %s", human(*g.To-g.From), c.clock(g.From))
+			bar.To = *g.To
+			bar.Title = fmt.Sprintf("no write through kube-apiserver succeeds for %s from %s", human(*g.To-g.From), c.clock(g.From))
 		}
 		lane.Bars = append(lane.Bars, bar)
 	}

@@ -63,7 +63,8 @@ func (o Observation) Shortened(room Room) Observation {
 func clipToDifference(line string, others []string, limit int) string {
 	letters, differs := []rune(line), 0
 	for _, other := range others {
-		same, theirs := 1, []rune(other) // after the mark
+		same := 1 // after the mark
+		theirs := []rune(other)
 		for same < min(len(letters), len(theirs)) && letters[same] == theirs[same] {
 			same++
 		}

@@ -80,7 +80,8 @@ func (c course) host(t reports.Track) chart.Lane {
 			bar := chart.Bar{From: s.From, To: c.end, Paint: paint}
 			until := "on"
 			if s.To != nil {
-				bar.To, until = *s.To, "to "+c.clock(*s.To)
+				bar.To = *s.To
+				until = "to " + c.clock(*s.To)
 			}
 			bar.Title = fmt.Sprintf("%s: %s from %s %s", t.Host, what, c.clock(s.From), until)
 			lane.Bars = append(lane.Bars, bar)

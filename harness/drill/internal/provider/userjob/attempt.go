@@ -182,7 +182,9 @@ func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
 		if r.code != 0 && slices.ContainsFunc(j.last.results, func(was result) bool { return was.host == r.host && was.code == 0 }) {
 			return &harness.JobFailure{Host: r.host, ExitCode: r.code, Problem: fmt.Sprint("exited with status ", r.code)}
 		}
-		if was, are := j.last.holders(), a.holders(); len(are) < len(was) && slices.Contains(was, r.host) && !slices.Contains(are, r.host) {
+		was := j.last.holders()
+		are := a.holders()
+		if len(are) < len(was) && slices.Contains(was, r.host) && !slices.Contains(are, r.host) {
 			return &harness.JobFailure{Host: r.host, ExitCode: r.code, Problem: "left no new, usable backup on this host"}
 		}
 	}

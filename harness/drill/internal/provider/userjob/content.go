@@ -37,7 +37,8 @@ func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*conte
 }
 
 func discard(f *os.File) {
-	_, _ = f.Close(), os.Remove(f.Name()) // the store's Close removes the whole directory
+	_ = f.Close()
+	_ = os.Remove(f.Name()) // the store's Close removes the whole directory
 }
 
 // examine describes a file that was just written. A copy of a member's database counts, because etcdutl restores it with

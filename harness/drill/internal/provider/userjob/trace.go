@@ -39,7 +39,8 @@ func parseTrace(logged string, scripts []layout.File) (lines []tracedLine) {
 		at := slices.IndexFunc(scripts, func(f layout.File) bool { return path.Base(f.Path) == path.Base(fields[1]) })
 		if at >= 0 {
 			number, _ := strconv.Atoi(fields[2])
-			next.script, next.number = scripts[at], number-1 // without the inserted line
+			next.script = scripts[at]
+			next.number = number - 1 // without the inserted line
 		}
 		n := len(lines) - 1
 		switch inLibrary := at < 0 && fields[1] != ""; {

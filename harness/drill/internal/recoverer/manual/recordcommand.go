@@ -85,7 +85,9 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	} else {
 		code, err = a.handle(ctx, c, tapped(c, s, fed, outKept, errKept))
 	}
-	_, _ = outKept.Close(), errKept.Close() // a Clip takes everything
+	// A Clip accepts every write, so these calls cannot fail.
+	_ = outKept.Close()
+	_ = errKept.Close()
 	step.Took = a.recorder.Now() - step.At
 	skipped := harness.StepOutcome(result.Outcome) == harness.StepSkipped
 	recordEffects(!skipped)

@@ -231,7 +231,8 @@ func (e *state) timeIsUp() { e.finish(fmt.Sprintf("the time of %v is over", e.wi
 
 // finishLocked ends it; e.mu is held.
 func (e *state) finishLocked(why string) {
-	e.ended, e.endedAt = why, e.clock()
+	e.endedAt = e.clock()
+	e.ended = why
 	close(e.over)
 	e.change()
 }

@@ -54,7 +54,8 @@ func (g *GameDay) round(ctx context.Context) {
 		is := gameday.Inside{Host: gameday.Host{Name: name, Hostname: g.hostname(name), Members: []string{}, Asked: asked}, Power: string(bastion.Gone), Alarms: []string{}}
 		if h := g.site.Hosts.Named(name); h != nil {
 			told := g.recovery.Look(ctx, h)
-			is.Power, is.Answers = string(told.Power), told.Power == bastion.PowerOn
+			is.Power = string(told.Power)
+			is.Answers = told.Power == bastion.PowerOn
 			switch {
 			case told.Etcd == nil:
 			case told.Etcd.PID == 0 || told.Etcd.Paused:

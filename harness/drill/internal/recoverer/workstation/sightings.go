@@ -35,7 +35,9 @@ func (ss *sightings) add(s harness.Sighting) {
 		}
 		ofKind++
 		if old.Missing.Name == s.Missing.Name && old.Missing.Host == s.Missing.Host && old.Missing.Place == s.Missing.Place && old.Program == s.Program && old.Args == s.Args && old.Probe == s.Probe && old.Printed == s.Printed {
-			ss.list[i].Times, ss.list[i].Last, ss.list[i].Missing.Step = old.Times+1, ss.now(), s.Missing.Step
+			ss.list[i].Last = ss.now()
+			ss.list[i].Times++
+			ss.list[i].Missing.Step = s.Missing.Step
 			return
 		}
 	}
@@ -157,7 +159,9 @@ func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []ha
 		if l, ok := known.Confirm(s); ok && (l.Kind != harness.LacksProgram || !r.hasProgram(ctx, l.Host, l.Name)) {
 			s.Confirmed = &l
 		} else {
-			s.Args, s.Source = "", "" // no rule reads them
+			// No rule reads these fields.
+			s.Args = ""
+			s.Source = ""
 		}
 		all = append(all, s)
 	}

@@ -193,7 +193,9 @@ func (t *trace) event(fields []string) {
 // blame keeps the command that a failure names: the last one, except for commands in a trap or in another's arguments. Only
 // sh reports that a trap begins.
 func (t *trace) blame(e event, afterFailure, inHandler bool) {
-	switch inner, n := e.level > t.last.level, len(t.recent); {
+	inner := e.level > t.last.level
+	n := len(t.recent)
+	switch {
 	case afterFailure && inHandler || t.exiting:
 		t.exiting = true
 	case inner && (t.inTrap || t.last.hasArgument(e)):
