@@ -29,7 +29,9 @@ const (
 func (d *drill) needsRevisionGap() bool {
 	mayRestore := d.plan.kind.manual && d.site.Backups.Job.Every > 0
 	hasRoom := d.scenario.Given.Room == 0
-	return mayRestore && hasRoom && len(d.applications) > 0 && !d.judges(check.LossWithinPolicy{})
+	hasApplications := len(d.applications) > 0
+	isSweep := d.judges(check.LossWithinPolicy{})
+	return mayRestore && hasRoom && hasApplications && !isSweep
 }
 
 // openRevisionGap advances the revision between the last backup and the strike: see package revisiongap.

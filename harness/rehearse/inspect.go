@@ -80,7 +80,12 @@ func (r *rehearsal) noteQuota(v harness.MemberView) {
 		_, _ = fmt.Sscanf(strings.TrimLeft(arg, "-"), "quota-backend-bytes=%v", &quota) // other flags do not match
 	}
 	quota = cmp.Or(quota, harness.QuotaDefault)
-	if v.DBInUse > 0 && quota > 0 && (v.DBSize >= quota/10*9 || slices.Contains(r.report.Snapshot.Alarms, "NOSPACE")) {
+	if v.DBInUse <= 0 || quota <= 0 {
+		return
+	}
+
+	isNearlyFull := v.DBSize >= quota/10*9
+	if isNearlyFull || slices.Contains(r.report.Snapshot.Alarms, "NOSPACE") {
 		r.note("the database is near its quota or has reached it (%s, unless your members set another): it has %s, of which %s are free pages; defragment, and if that is not enough, compact, delete keys or raise the quota",
 			words.Bytes(quota), words.Bytes(v.DBSize), words.Bytes(v.DBSize-v.DBInUse))
 	}
