@@ -100,7 +100,7 @@ type Loss struct {
 	LostSpan    time.Duration // from the first lost acknowledgement to the last
 	BackTo      time.Duration // how long before the first fault the oldest of them was acknowledged; 0: after it
 	Cut         int64         // the revision up to which everything is there; 0 where history was never replaced
-	Bound       time.Duration // the longest LostSpan that a snapshot policy explains; 0: it was not judged by any
+	Bound       time.Duration // the longest LostSpan expected under a snapshot policy; 0: it was not judged by any
 }
 
 // StoredCheck is a check with its parameters, as evidence keeps it.

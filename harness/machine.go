@@ -13,8 +13,8 @@ type MachineRecord struct {
 	Unfit      string        `json:"unfit,omitempty"` // it was too busy at some time; a verdict depends on when
 	// GaveUp says why the drill was given up, if this machine was too busy for it.
 	GaveUp string `json:"gave_up,omitempty"`
-	// FiguresFit: the machine was too busy, but not between the strike and the settling, so the figures are fit for
-	// use.
+	// FiguresFit is true if the figures are reliable although the machine was too busy, because its stalls were outside the
+	// measured time or negligible.
 	FiguresFit bool `json:"figures_fit,omitempty"`
 	// BusyPeriods are the periods in which the machine was too busy. Absent in evidence of older versions.
 	BusyPeriods []BusyPeriod `json:"busy_periods,omitempty"`

@@ -19,7 +19,8 @@ func (s Scope) expectsVariable(name string) bool {
 		}
 		for _, arg := range c.Args {
 			own, value, assigns := strings.Cut(arg, "=")
-			if assigns && (own == name && !reads(value, name) || misspells(name, []string{own})) {
+			setsItself := own == name && !reads(value, name)
+			if assigns && (setsItself || misspells(name, []string{own})) {
 				return false
 			}
 		}
