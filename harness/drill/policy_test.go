@@ -219,12 +219,12 @@ func TestADrillClearsTheStore(t *testing.T) {
 			}
 			report, err := r.run(t.Context(), t, s, o)
 			if (err != nil) != c.breaks || err == nil && report.Verdict != harness.Held {
-				t.Fatalf("got %v, %+v, want an error (%v), or else the verdict held", err, report.Findings, c.breaks)
+				t.Fatalf("got %v, %+v, want error=%v, and held without an error", err, report.Findings, c.breaks)
 			}
 			left, err := at.List(t.Context())
 			ours := slices.DeleteFunc(left, func(o store.Object) bool { return o.Name == "daily/theirs.db" })
 			if err != nil || len(ours) == len(left) || c.keeps != (len(ours) >= 3) || !c.keeps && len(ours) > 0 {
-				t.Errorf("left in the store: %+v, %v, want the user's files, and ours only if they are kept (%v)", left, err, c.keeps)
+				t.Errorf("left in the store: %+v, %v, want the user's files, and ours kept=%v", left, err, c.keeps)
 			}
 		})
 	}

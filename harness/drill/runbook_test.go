@@ -223,8 +223,12 @@ func TestRunbooksOutputIsBounded(t *testing.T) {
 	if lines < 1000 || lines > 2001 {
 		t.Errorf("got %d lines, want 1000 to 2001", lines)
 	}
-	if info, err := os.Stat(filepath.Join(r.latest(t), "evidence.json")); err != nil || info.Size() > 8<<20 {
-		t.Errorf("got %v: %v bytes of evidence, want at most 8 MiB", err, info.Size())
+	info, err := os.Stat(filepath.Join(r.latest(t), "evidence.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if info.Size() > 8<<20 {
+		t.Errorf("got %d bytes of evidence, want at most 8 MiB", info.Size())
 	}
 }
 

@@ -343,7 +343,7 @@ func TestUnreadableFilesAreNotPassedOver(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := chosen(t, Options{Snapshot: dir}); errors.Is(err, fs.ErrPermission) != ends || !ends && err != nil {
-			t.Errorf("%s: got %v, want a permission error (%v), or else none", name, err, ends)
+			t.Errorf("%s: got %v, want permission error=%v", name, err, ends)
 		}
 		if err := os.Chmod(path, 0o700); err != nil {
 			t.Fatal(err)

@@ -93,7 +93,8 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	if b.transport, err = minio.DefaultTransport(true); err != nil { // STS may need TLS where S3 does not
 		return err
 	}
-	if path, tls := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")), b.transport.TLSClientConfig; path != "" {
+	if path := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")); path != "" {
+		tls := b.transport.TLSClientConfig
 		system, _ := x509.SystemCertPool() // they stay trusted, because the bundle may be meant for another server
 		tls.RootCAs = cmp.Or(tls.RootCAs, system, x509.NewCertPool())
 		if bundle, err := os.ReadFile(path); !tls.RootCAs.AppendCertsFromPEM(bundle) && secure {

@@ -39,7 +39,7 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 		return errors.Join(systemd.Stop(ctx, unit.Name), systemd.Start(ctx, unit.Name))
 	}
 	start := exec.CommandContext(ctx, "/bin/bash", "-c", cmp.Or(w.declared.PartialStart, w.declared.Start))
-	start.Env = append(start.Environ(), "HOME=/root")
+	start.Env = append(start.Environ(), "HOME=/root") // before Dir is set, because Environ would then add PWD
 	start.Dir = "/"
 	if out, err := start.CombinedOutput(); err != nil {
 		return startError(w.declared, err, string(out))
