@@ -41,7 +41,7 @@ type Backup struct {
 // SameRun reports whether one run of the job took both backups. A job that runs on several hosts takes several at once, and
 // each of them counts as the newest.
 func (b Backup) SameRun(other Backup) bool {
-	return b.Name == other.Name || b.Run != 0 && b.Run == other.Run
+	return b.Name == other.Name || (b.Run != 0 && b.Run == other.Run)
 }
 
 // Busy is how long the job was busy with the backup, so that it could not begin another.

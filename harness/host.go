@@ -211,7 +211,7 @@ const (
 // BeginsAnew reports whether this start begins a new history: from a restored snapshot, by force, or on an empty disk
 // without joining a cluster.
 func (s EtcdStart) BeginsAnew() bool {
-	return s.Data == OtherData || s.Data == NoData && !s.Joins || s.Forced && s.Data != NoData
+	return s.Data == OtherData || (s.Data == NoData && !s.Joins) || (s.Forced && s.Data != NoData)
 }
 
 // HostEvent is something that happened on a host: etcd started, etcd exited, power.

@@ -77,7 +77,7 @@ func (s Step) Refuses(exit int) bool {
 	case Executable, ByTeam:
 		own = true
 	}
-	return exit != 0 && s.Precondition || own && exit == DoesNotApply
+	return (exit != 0 && s.Precondition) || (own && exit == DoesNotApply)
 }
 
 // Action is the work of a step on one host, or at the operator's desk.

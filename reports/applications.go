@@ -74,7 +74,7 @@ func (a Application) Time(status harness.ApplicationStatus, from, to int64) (ms 
 func spansOfStates(states []harness.ApplicationState, end time.Duration) (spans []ApplicationSpan) {
 	for _, state := range states {
 		last := len(spans) - 1
-		if state.At > end || last >= 0 && spans[last].Status == state.Status {
+		if state.At > end || (last >= 0 && spans[last].Status == state.Status) {
 			continue
 		}
 		if last >= 0 {

@@ -44,7 +44,7 @@ func causesOf(ev *harness.Evidence) causes {
 	// A user's own runbook is one step from its first call to its last. Its calls say more.
 	typed := slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.By != "" })
 	for _, s := range ev.Steps {
-		if typed && s.By == "" || s.Looks && ev.Cluster != "" { // an open ssh session would explain every gap
+		if (typed && s.By == "") || (s.Looks && ev.Cluster != "") { // an open ssh session would explain every gap
 			continue
 		}
 		a := act{name: s.Name, from: s.At, to: s.At + s.Took}

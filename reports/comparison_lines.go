@@ -164,6 +164,6 @@ func (c compared) commands() Value {
 		return Value{Absent: "nobody did anything"}
 	}
 	struck := c.Moments[string(harness.Struck)]
-	n := lists.Count(c.Steps, func(s Step) bool { return c.GameDay == nil || s.By != "" && s.At >= struck })
+	n := lists.Count(c.Steps, func(s Step) bool { return c.GameDay == nil || (s.By != "" && s.At >= struck) })
 	return Value{Is: new(int64(n))}
 }

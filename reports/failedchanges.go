@@ -52,7 +52,7 @@ func firstFailedChange(ev *harness.Evidence, stop *Stop) *FailedChange {
 	failures := failuresOf(ev)
 	if stop != nil {
 		failures = slices.DeleteFunc(failures, func(f failure) bool {
-			return stop.Step > 0 && f.Step >= stop.Step || stop.Step == 0 && f.Step == 0 && f.Place == stop.Place
+			return (stop.Step > 0 && f.Step >= stop.Step) || (stop.Step == 0 && f.Step == 0 && f.Place == stop.Place)
 		})
 	}
 	if len(failures) == 0 {
@@ -151,7 +151,7 @@ func wasOff(ev *harness.Evidence, host string, at time.Duration) bool {
 		return false
 	}
 	last, gone := earlier[len(earlier)-1], ev.Gone[host]
-	return !last.On || last.At < gone && gone <= at
+	return !last.On || (last.At < gone && gone <= at)
 }
 
 // jobFailureOf returns the line of the user's backup job that failed, or nil.
@@ -160,7 +160,7 @@ func jobFailureOf(job *harness.BackupJobRecord) *FailedChange {
 		return nil
 	}
 	f := cmp.Or(job.Failure, job.FailureAfter)
-	if f == nil || f.File == "" || f.ExitCode == 0 && f.Output == "" {
+	if f == nil || f.File == "" || (f.ExitCode == 0 && f.Output == "") {
 		return nil
 	}
 	return &FailedChange{

@@ -66,7 +66,7 @@ type ComponentEvent struct {
 
 // PodsSeen reports whether it is known if Kubernetes disturbed pods: there were healthy ones, and the controllers acted.
 func (k *Kubernetes) PodsSeen() bool {
-	return k.Incomplete == "" && (len(k.DisturbedPods) > 0 || k.ReadyPods > 0 && k.ControllersBack > 0)
+	return k.Incomplete == "" && (len(k.DisturbedPods) > 0 || (k.ReadyPods > 0 && k.ControllersBack > 0))
 }
 
 // InformersEqual returns how long after etcd was back every informer held what etcd holds. If one did not, or was not

@@ -205,7 +205,7 @@ func DecodeRehearsal(from io.Reader) (Rehearsal, error) {
 	if r.Schema != RehearsalSchemaVersion {
 		return Rehearsal{}, fmt.Errorf("read the report of a rehearsal: its schema is %d, this firedrill reads %d", r.Schema, RehearsalSchemaVersion)
 	}
-	if r.ID == "" || r.Kind != RehearsalKind && r.Kind != "" {
+	if r.ID == "" || (r.Kind != RehearsalKind && r.Kind != "") {
 		return Rehearsal{}, errors.New("read the report of a rehearsal: it is another document")
 	}
 	return r, nil

@@ -142,7 +142,7 @@ func (f *planFlag) writeTo(p *policy.Plan) error {
 
 // Set checks and keeps a value.
 func (f *planFlag) Set(value string) error {
-	if value == "" && !f.repeated || config.IsEmpty(value) && !config.HarmlessIfEmpty(f.flag) {
+	if (value == "" && !f.repeated) || (config.IsEmpty(value) && !config.HarmlessIfEmpty(f.flag)) {
 		return errors.New("the value is empty")
 	}
 	if f.repeated {

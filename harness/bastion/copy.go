@@ -238,7 +238,7 @@ func (c Copy) backupToHost(ctx context.Context, from, to operand) (int, error) {
 	}
 	_ = fetched.CloseWithError(errEnoughTaken)
 	fetching.Wait()
-	if err != nil && !errors.Is(err, errEnoughTaken) || err == nil && code != 0 {
+	if (err != nil && !errors.Is(err, errEnoughTaken)) || (err == nil && code != 0) {
 		return code, err
 	}
 	return putCode, putErr

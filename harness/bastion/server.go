@@ -153,7 +153,7 @@ func (s *Server) answer(conn net.Conn, e Estate) {
 	buffered := bufio.NewReaderSize(conn, operation.MostLine)
 	var call Call
 	call, err := operation.ReadCall(buffered)
-	if !forget() || err != nil && !errors.Is(err, operation.ErrNoCall) {
+	if !forget() || (err != nil && !errors.Is(err, operation.ErrNoCall)) {
 		return // closed, or the caller is gone
 	}
 	if call.Verb == realstep.Verb && call.Check() == nil {

@@ -44,7 +44,7 @@ func Main(args []string) (ran bool) {
 	}
 	socket := os.Getenv(SocketVariable)
 	if len(args) == 0 || socket == "" || !slices.Contains(Tools, filepath.Base(args[0])) || filepath.Dir(args[0]) == told ||
-		len(args) > 1 && strings.HasPrefix(args[1], "__complete") { // a shell completes a word
+		(len(args) > 1 && strings.HasPrefix(args[1], "__complete")) { // a shell completes a word
 		return false
 	}
 	self, err := os.Executable()

@@ -196,7 +196,7 @@ func (s *staleness) judgeEvent(k *harness.KeyHistory, e *harness.WatchEvent, o *
 	case o == nil:
 		s.phantom++
 		s.addProblem("at revision %d the watcher saw %s of %s, which no client caused", e.Revision, what, k.Key)
-	case o.Outcome == harness.Rejected || o.Outcome == harness.Acked && !o.Effective:
+	case o.Outcome == harness.Rejected || (o.Outcome == harness.Acked && !o.Effective):
 		s.phantom++
 		s.addProblem("at revision %d the watcher saw a write that was refused or had no effect: %s", e.Revision, o)
 	case o.Outcome == harness.Acked && o.Revision != e.Revision && !s.h.spansReplacement(o):

@@ -136,7 +136,7 @@ func (e endpoint) isRemote() bool {
 		return false
 	}
 	name := where.Hostname()
-	return where.Scheme == "ssh" || name != "localhost" && !net.ParseIP(name).IsLoopback()
+	return where.Scheme == "ssh" || (name != "localhost" && !net.ParseIP(name).IsLoopback())
 }
 
 // validate refuses an engine on another machine, because a forgotten setting may name a server that must not get our containers.

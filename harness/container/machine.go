@@ -201,7 +201,7 @@ func (m *machine) lacksAgent(ctx context.Context) bool {
 		return true
 	}
 	// An engine does not say of every odd path that there is nothing.
-	return err != nil && ctx.Err() == nil || err == nil && (!theirs.Stat.Mode.IsRegular() || theirs.Stat.Size != ours.Size())
+	return (err != nil && ctx.Err() == nil) || (err == nil && (!theirs.Stat.Mode.IsRegular() || theirs.Stat.Size != ours.Size()))
 }
 
 // PowerOff kills all that runs on the host at once and returns when it is gone.

@@ -116,7 +116,7 @@ func (e *engine) remains(ctx context.Context) (map[claim]*remains, error) {
 	}
 	for _, v := range volumes.Items {
 		// A host's disk has no name but the engine's, and no labels but those we gave it.
-		if isOurs(v.Name, v.Labels) || v.Labels[drillLabel] != "" && unnamed.MatchString(v.Name) {
+		if isOurs(v.Name, v.Labels) || (v.Labels[drillLabel] != "" && unnamed.MatchString(v.Name)) {
 			r := of(v.Labels)
 			r.volumes = append(r.volumes, v.Name)
 		}

@@ -373,7 +373,7 @@ func (p *plan) applyPolicy(o Options) error {
 		return errors.New("intervals, numbers and ages of backups cannot be negative")
 	case b.Every == 0 && (hasTiming || hasStorageRules):
 		return errors.New("the scenario takes no backups, so it cannot have a retention")
-	case b.Age < 0 || b.Age > 0 && b.Age >= b.Every:
+	case b.Age < 0 || (b.Age > 0 && b.Age >= b.Every):
 		return fmt.Errorf("the newest backup cannot be %v old when one is begun every %v", b.Age, b.Every)
 	case b.Age > 0 && b.Dies > 0:
 		return errors.New("the age of the newest backup cannot be set if the backup job dies")

@@ -119,7 +119,7 @@ func End(ctx context.Context, rule Rule) (ended int, err error) {
 	var before map[int]bool
 	for {
 		now, err := look(rule)
-		if err != nil || len(now.found) == 0 && !now.missed(before) {
+		if err != nil || (len(now.found) == 0 && !now.missed(before)) {
 			return ended, errors.Join(err, spared(now.others))
 		}
 		if len(now.found) == 0 && ctx.Err() != nil {

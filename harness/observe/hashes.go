@@ -95,7 +95,7 @@ func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision i
 		says, err := c.Status(asked, t.Endpoint)
 		cancel()
 		switch {
-		case err != nil && (last || !timedOut(err) || !answered && refuses(ctx, t)):
+		case err != nil && (last || !timedOut(err) || (!answered && refuses(ctx, t))):
 			return 0, fmt.Errorf("ask etcd on %s how far it is: %w", t.Host, err)
 		case err != nil:
 			// It is slow, or listens and is still starting: it is asked again.

@@ -133,7 +133,7 @@ func (k Kit) Environment(own []string) []string {
 	for _, entry := range own {
 		name, value, ok := strings.Cut(entry, "=")
 		switch {
-		case !ok || foreign(name) || s3 && strings.HasPrefix(name, "AWS_"):
+		case !ok || foreign(name) || (s3 && strings.HasPrefix(name, "AWS_")):
 		case name == "PATH":
 			path = cmp.Or(value, path)
 		default:

@@ -191,7 +191,7 @@ func (b *backup) encodedAsText(found unwrap.Identity) bool {
 		return false
 	}
 	if unwrap.NamedForSnapshot(b.name) {
-		return found.Opaque > 0 || b.isInaccessible() && b.bytes >= minDatabase
+		return found.Opaque > 0 || (b.isInaccessible() && b.bytes >= minDatabase)
 	}
 	return found.Opaque >= minDatabase
 }

@@ -96,7 +96,7 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 // etcd derives from the peer URLs. A backup without members may be of any cluster.
 func sameCluster(a, b *backup) bool {
 	unknown := len(a.facts.Members) == 0 || len(b.facts.Members) == 0
-	return unknown || overlap(a.facts.MemberIDs, b.facts.MemberIDs) && overlap(a.facts.Members, b.facts.Members)
+	return unknown || (overlap(a.facts.MemberIDs, b.facts.MemberIDs) && overlap(a.facts.Members, b.facts.Members))
 }
 
 // sameLineage reports whether one cluster may have become the other: by a restore, which changes the IDs of its members,

@@ -108,7 +108,7 @@ func fileBelow(ctx context.Context, dir, prefix string, q Query) (*Source, error
 		}
 
 		info, err := os.Stat(path) // follows a symbolic link
-		if errors.Is(err, fs.ErrNotExist) || err == nil && !info.Mode().IsRegular() {
+		if errors.Is(err, fs.ErrNotExist) || (err == nil && !info.Mode().IsRegular()) {
 			return nil // it was just removed, or is not a regular file
 		}
 		if err != nil {

@@ -74,5 +74,5 @@ func (b *backup) namedAsBackup(large bool) bool {
 	if ending == "" && (wrappings.MatchString(name) || stamps.MatchString(name)) {
 		return true
 	}
-	return backupEnding.MatchString(ending) || large && backupEnding.MatchString(name)
+	return backupEnding.MatchString(ending) || (large && backupEnding.MatchString(name))
 }

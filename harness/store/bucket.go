@@ -48,7 +48,7 @@ const (
 func openBucket(ctx context.Context, where string, o Options) (Store, error) {
 	name, prefix, _ := strings.Cut(where, "/")
 	prefix = strings.Trim(prefix, "/")
-	if name == "" || strings.ContainsAny(where, "@?#") || strings.Contains(name, ":") || prefix != "" && checkName(prefix) != nil {
+	if name == "" || strings.ContainsAny(where, "@?#") || strings.Contains(name, ":") || (prefix != "" && checkName(prefix) != nil) {
 		return nil, errNoLocation
 	}
 	b := &bucket{name: name, onePut: onePut, part: partSize}
@@ -131,7 +131,7 @@ func endpoint(given string) (host string, secure bool, err error) {
 		given = "https://" + given
 	}
 	u, err := url.Parse(given)
-	if err != nil || u.Host == "" || u.User != nil || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Host == "" || u.User != nil || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return "", false, hint.Add(errors.New("the S3 endpoint is not a URL of a host alone"), "give http://HOST:PORT or https://HOST:PORT, without credentials or path")
 	}
 	return u.Host, u.Scheme == "https", nil
@@ -180,7 +180,7 @@ func (b *bucket) get(ctx context.Context, a attempt, key string, take bool, w io
 	}
 	sum := sha256.New()
 	n, err := pump(ctx, io.MultiWriter(w, sum), body)
-	if from := (readError{}); errors.As(err, &from) || ctx.Err() != nil && err != nil {
+	if from := (readError{}); errors.As(err, &from) || (ctx.Err() != nil && err != nil) {
 		return Object{}, b.failed(ctx, a, fmt.Errorf("the connection ended after %d of %d bytes: %w", n, info.Size, err))
 	}
 	if err != nil {

@@ -121,7 +121,7 @@ func (k *known) read(ctx context.Context, client *http.Client, p profile) error 
 
 // ofProfile returns a profile's credentials, as in AWS's "Assume role credential provider". chain lists the profiles that need them.
 func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.Provider, err error) {
-	if p.get("role_arn") == "" || len(chain) > 0 && p.get("aws_access_key_id") != "" {
+	if p.get("role_arn") == "" || (len(chain) > 0 && p.get("aws_access_key_id") != "") {
 		return p.ownKeys(), nil
 	}
 	chain = append(chain, p)

@@ -44,7 +44,7 @@ type credentialProcess struct {
 
 // IsExpired is true a minute early, so that a request still arrives in time.
 func (p *credentialProcess) IsExpired() bool {
-	return p.value.AccessKeyID == "" || !p.value.Expiration.IsZero() && time.Until(p.value.Expiration) < time.Minute
+	return p.value.AccessKeyID == "" || (!p.value.Expiration.IsZero() && time.Until(p.value.Expiration) < time.Minute)
 }
 
 func (p *credentialProcess) Retrieve() (credentials.Value, error) {

@@ -123,7 +123,7 @@ func (w *watch) until(ctx context.Context, r harness.Recovered) {
 	for {
 		living := r.Look(ctx, w.living)
 		w.back.Watched = time.Since(begun)
-		if w.captured(living) || !apart.IsZero() && time.Since(apart) > apartTimeout || apart.IsZero() && w.refused(ctx) {
+		if w.captured(living) || (!apart.IsZero() && time.Since(apart) > apartTimeout) || (apart.IsZero() && w.refused(ctx)) {
 			return
 		}
 		select {

@@ -157,7 +157,7 @@ func awaitReturn(ctx context.Context, r harness.Recovered, all []harness.Host, b
 				continue
 			}
 			crashed = fmt.Sprintf("etcd on %s %s", all[i].Name(), state.LastExit)
-			if times >= startsAllowed || state.LastExit.Code == 0 && !state.LastExit.Asked {
+			if times >= startsAllowed || (state.LastExit.Code == 0 && !state.LastExit.Asked) {
 				return true, "", nil
 			}
 		}

@@ -26,7 +26,7 @@ func ErrorIn(printed string) string {
 	lines = lines[max(0, len(lines)-maxSearchLines):]
 	at := len(lines) - 1
 	for i, line := range lines {
-		if isError(line) || i == len(lines)-2 && at > i && strings.HasSuffix(line, ":") {
+		if isError(line) || (i == len(lines)-2 && at > i && strings.HasSuffix(line, ":")) {
 			at = i
 		}
 	}

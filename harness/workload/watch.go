@@ -79,7 +79,7 @@ func (w *watch) attempt(ctx context.Context) (over bool) {
 		// Until etcd has answered, gRPC may wait for another member to send the stream to, and Send would wait with it.
 		w.present(end, progress)
 		switch {
-		case resp.CompactRevision != 0 || !resp.Canceled && !resp.Created:
+		case resp.CompactRevision != 0 || (!resp.Canceled && !resp.Created):
 			if left, over := w.of.take(resp, from); left {
 				return over
 			}

@@ -61,7 +61,7 @@ var manifested = lazyregexp.New(`(?s)^cat > (\S+) <<'EOF'\n(.*)EOF(\nmv (\S+) (\
 // manifest, whose other flags only firedrill knows; the command itself where it is
 // one; else a shell.
 func (o *writer) script(text, at string) []string {
-	if m := manifested.FindStringSubmatch(text); m != nil && (m[3] == "" || m[4] == m[1] && m[5] == harness.ManifestPath) {
+	if m := manifested.FindStringSubmatch(text); m != nil && (m[3] == "" || (m[4] == m[1] && m[5] == harness.ManifestPath)) {
 		command := []string{"firedrill", "host", "start", at}
 		if m[3] == "" {
 			o.needs["change_manifest"] = true

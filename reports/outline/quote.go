@@ -98,7 +98,7 @@ func double(text string) string {
 // continuesName reports whether a shell would read the next letter as part of a variable's name.
 func continuesName(text string) bool {
 	c := text[0]
-	return c == '_' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 }
 
 // width is how many columns comments and commands have, where they can be broken.

@@ -98,7 +98,7 @@ func readValue(wrong *Problems, key string, n *yaml.Node, into reflect.Value) {
 			readValue(wrong, key, item, values.Index(i))
 		}
 		into.Set(values)
-	case kind == reflect.Slice && (n.Kind != yaml.ScalarNode || n.Style == 0 && strings.Contains(n.Value, ",")):
+	case kind == reflect.Slice && (n.Kind != yaml.ScalarNode || (n.Style == 0 && strings.Contains(n.Value, ","))):
 		wrong.at(n.Line, key, "a list is wanted, written [%s]", n.Value)
 	case kind == reflect.Slice:
 		readValue(wrong, key, &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}}, into)

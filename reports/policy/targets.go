@@ -101,7 +101,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 			continue // it was not watched for so long
 		}
 		took := max(run.Recovered, run.Unrecovered)
-		if took > v.Worst || took == v.Worst && run.Recovered == 0 {
+		if took > v.Worst || (took == v.Worst && run.Recovered == 0) {
 			v.Worst, v.AtLeast = took, run.Recovered == 0
 		}
 		switch {

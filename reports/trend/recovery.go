@@ -100,7 +100,7 @@ func (t *Trend) shadow() {
 func sweptUnrecovered(run policy.Run) bool {
 	_, acked := run.Phases[policy.Ack]
 	_, ended := run.Phases[policy.Outage]
-	return run.Verdict == harness.Violated && (run.Unrecovered > 0 || !ended || !acked && run.Recovered == 0)
+	return run.Verdict == harness.Violated && (run.Unrecovered > 0 || !ended || (!acked && run.Recovered == 0))
 }
 
 // drillUnrecovered reports the same of any drill. If a procedure refused as it should,

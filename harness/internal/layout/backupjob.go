@@ -102,7 +102,7 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 		switch {
 		case named && !has:
 			return fmt.Errorf("%s: %s is not among the files of %s", place, job.Name(), n.Hostname)
-		case !named && (len(job.Hosts) > 0 || !has || !isMember && strings.HasPrefix(f.From, shared+"/")):
+		case !named && (len(job.Hosts) > 0 || !has || (!isMember && strings.HasPrefix(f.From, shared+"/"))):
 			continue
 		}
 		onHost, err := n.readJob(job, f, place)
@@ -157,7 +157,7 @@ var namesFiles = lazyregexp.New(`[*?]|\.(db|gz|tgz|zip|xz|zst|tar|snap)$`)
 
 // isLocation reports whether a text names a directory or a prefix in a bucket.
 func isLocation(text string) bool {
-	return (path.IsAbs(text) && path.Clean(text) != "/" || inBucket.MatchString(text)) && !namesFiles.MatchString(text)
+	return ((path.IsAbs(text) && path.Clean(text) != "/") || inBucket.MatchString(text)) && !namesFiles.MatchString(text)
 }
 
 // fileOf returns the node's file of a job.

@@ -69,7 +69,7 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 	}
 	err = fs.WalkDir(templates, "builtin", func(at string, entry fs.DirEntry, err error) error {
 		from := strings.TrimPrefix(strings.TrimPrefix(at, "builtin/"), name+"/")
-		if err != nil || entry.IsDir() || from != settingsFile && !strings.HasPrefix(at, "builtin/"+name+"/") {
+		if err != nil || entry.IsDir() || (from != settingsFile && !strings.HasPrefix(at, "builtin/"+name+"/")) {
 			return err
 		}
 		t, err := template.ParseFS(templates, at)
@@ -91,7 +91,7 @@ func Write(dir, from string) error {
 	}
 	if entries, err := os.ReadDir(dir); len(entries) > 0 {
 		return hint.Add(fmt.Errorf("%s is not empty", dir), "name a new directory")
-	} else if dir == "" || err != nil && !errors.Is(err, fs.ErrNotExist) {
+	} else if dir == "" || (err != nil && !errors.Is(err, fs.ErrNotExist)) {
 		return fmt.Errorf("write the cluster to %q: %w", dir, err)
 	}
 	files, err := Variant{}.builtin(from, 3, nil)

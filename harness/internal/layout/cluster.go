@@ -64,7 +64,7 @@ func (c *Cluster) HostNamed(names ...string) string {
 			}
 		}
 		for _, m := range c.Hosts() {
-			if name == m.Host || name == m.Name && name != "" {
+			if name == m.Host || (name == m.Name && name != "") {
 				return m.Host
 			}
 		}

@@ -85,7 +85,7 @@ var errNoMinute = errors.New("no minute matches it")
 // readManifests returns the objects of a file, or of a directory as `kubectl apply --filename` reads it.
 func (c *Cluster) readManifests(name string, files []File, place string) (objects []jobmanifest.Object, err error) {
 	isMeant := func(file string) bool {
-		return file == name || path.Dir(file) == name && slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(file))
+		return file == name || (path.Dir(file) == name && slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(file)))
 	}
 	for _, f := range files {
 		if !isMeant(f.From) {
@@ -159,7 +159,7 @@ func (j *BackupJob) IsOnVolume(name string) bool {
 func (j *BackupJob) checkReferences(m jobmanifest.Manifests) error {
 	var errs []error
 	for _, r := range m.References() {
-		if _, ok := m.Find(r.Kind, r.Name.Text()); ok || r.Kind == jobmanifest.Secret && j.Secrets[r.Name.Text()] != nil {
+		if _, ok := m.Find(r.Kind, r.Name.Text()); ok || (r.Kind == jobmanifest.Secret && j.Secrets[r.Name.Text()] != nil) {
 			continue
 		}
 		remedy := "add its manifest to backup-job.cronjob"
@@ -193,7 +193,7 @@ func (j *BackupJob) checkVolumes(m jobmanifest.Manifests, place string) error {
 		name := v.At("name").Text()
 		_, hasClaim := m.Find(jobmanifest.Claim, v.At("persistentVolumeClaim", "claimName").Text())
 		isRemote := slices.ContainsFunc(v.Keys(), func(key string) bool { return !slices.Contains(keysOfLocalVolumes, key) })
-		if !isRemote || j.Volumes[name] != "" || hasClaim && hasLocalVolume {
+		if !isRemote || j.Volumes[name] != "" || (hasClaim && hasLocalVolume) {
 			continue
 		}
 		errs = append(errs, hint.Add(fmt.Errorf("%s: the drill lacks the storage of the volume %q", v.Place(), words.Clip(name, maxQuoted)),

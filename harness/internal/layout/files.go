@@ -135,5 +135,5 @@ func (n *node) whyLeftOut(f File) string {
 // etcd's configuration file and the member's name there.
 func (n *node) isData(f File) bool {
 	in := func(dir string) bool { return strings.HasPrefix(f.Path, dir+"/") }
-	return in(n.DataDir+"/member") || in(n.onHost(n.config.WALDir())) || in(n.DataDir) && f.isBinary()
+	return in(n.DataDir+"/member") || in(n.onHost(n.config.WALDir())) || (in(n.DataDir) && f.isBinary())
 }

@@ -58,7 +58,7 @@ func EtcdVersionOf(image string) string {
 
 // GetsOurEtcd reports whether a CronJob's image is made of the drill's etcd: a member runs it, or it is etcd's own and missing.
 func (c *Cluster) GetsOurEtcd(image string, isMissing bool) bool {
-	return isMissing && isEtcdImage(image) || slices.ContainsFunc(c.Members, func(m Member) bool { return m.Image == image })
+	return (isMissing && isEtcdImage(image)) || slices.ContainsFunc(c.Members, func(m Member) bool { return m.Image == image })
 }
 
 // Builds reports whether a drill builds an image, for the key images or for a Compose project.

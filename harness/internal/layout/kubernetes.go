@@ -65,7 +65,7 @@ func (c podContainer) flag(name string) (value string) {
 // isAlwaysPulled follows "Default image pull policy" in kubernetes.io/docs/concepts/containers/images.
 func (c podContainer) isAlwaysPulled() bool {
 	isLatest := strings.HasSuffix(c.Image, ":latest") || !strings.ContainsAny(path.Base(c.Image), ":@")
-	return c.ImagePullPolicy == "Always" || c.ImagePullPolicy == "" && isLatest
+	return c.ImagePullPolicy == "Always" || (c.ImagePullPolicy == "" && isLatest)
 }
 
 const withoutKubernetes = "leave out --kubernetes, or use --cluster kubeadm or the files of nodes that kubeadm has set up"

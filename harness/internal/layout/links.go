@@ -86,7 +86,7 @@ func isNeedlessLink(name, target string) bool {
 		return true
 	case inUnitDir.MatchString(name):
 		isAlias := path.Base(target) != path.Base(name)
-		return target == os.DevNull || isAlias && path.IsAbs(target) && inUnitDir.MatchString(target)
+		return target == os.DevNull || (isAlias && path.IsAbs(target) && inUnitDir.MatchString(target))
 	}
 	return path.IsAbs(target) && etcdTool.MatchString(name) && strings.HasSuffix(path.Dir(name), "bin")
 }

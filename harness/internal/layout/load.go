@@ -39,7 +39,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		c, err = c.read(files)
 		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these change the built-in files
 	}
-	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir() {
+	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
 			"name %s, or a directory with the files of your nodes; `firedrill cluster import HOST…` or `firedrill cluster new DIR` writes one", strings.Join(Builtins, " or "))
 	}

@@ -107,7 +107,7 @@ func (n *node) readURLs(setting string) (string, error) {
 		if err == nil && strings.HasPrefix(u.Scheme, "unix") && strings.HasPrefix(setting, "listen-") {
 			continue
 		}
-		if err != nil || u.Port() == "" || u.Scheme != "http" && u.Scheme != "https" {
+		if err != nil || u.Port() == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return "", n.errorf(setting, "%s has %q, but a URL needs http or https, and a port", setting, text)
 		}
 		if u.Port() == strconv.Itoa(int(n.cluster.SSHPort)) {

@@ -86,7 +86,7 @@ func (n *node) isPeerOf(member *node) bool {
 	return slices.ContainsFunc(member.config.List("initial-cluster"), func(entry string) bool {
 		name, peer, _ := strings.Cut(entry, "=")
 		u, err := url.Parse(peer)
-		return n.isNamed(name) || err == nil && (n.isNamed(u.Hostname()) || u.Hostname() == n.Address.String())
+		return n.isNamed(name) || (err == nil && (n.isNamed(u.Hostname()) || u.Hostname() == n.Address.String()))
 	})
 }
 

@@ -65,7 +65,7 @@ func (n *node) isDaemon(unit string) bool {
 	if program, _ := n.file(s.program()); program.isScript() || debianProgram.MatchString(merged(s.program())) {
 		return restart == "always" && !hasTimer && !n.runsEtcd(unit) // it would really run, and may be a job that is retried
 	}
-	return (restart != "" && restart != "no" || kind == "notify" || kind == "forking") && !hasTimer && !n.runsEtcd(unit)
+	return ((restart != "" && restart != "no") || kind == "notify" || kind == "forking") && !hasTimer && !n.runsEtcd(unit)
 }
 
 func (n *node) runsEtcd(unit string) bool { return n.scratch().readUnit(unit) == nil }

@@ -76,7 +76,7 @@ func (s unitSource) read(n *node) error { return n.readUnit(s.name) }
 
 func (s unitSource) isAbsent(n *node) bool {
 	_, err := n.scratch().readService(s.name)
-	return err != nil || s.guessed && !n.runsEtcd(s.name)
+	return err != nil || (s.guessed && !n.runsEtcd(s.name))
 }
 
 type manifestSource string

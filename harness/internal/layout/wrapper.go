@@ -48,7 +48,7 @@ func (h scriptHost) Stat(name string) (fs.FileInfo, error) {
 		if info, err := os.Stat(path.Join(h.node.root, name)); err == nil {
 			return info, nil
 		}
-	case ok || strings.HasSuffix(path.Dir(name), "bin") && etcdstart.IsEtcd(name):
+	case ok || (strings.HasSuffix(path.Dir(name), "bin") && etcdstart.IsEtcd(name)):
 		return (&tar.Header{Size: int64(len(f.Content))}).FileInfo(), nil
 	case path.Dir(name) == "/var/lib", h.node.hasFilesIn(name):
 		return (&tar.Header{Typeflag: tar.TypeDir}).FileInfo(), nil

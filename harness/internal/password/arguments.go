@@ -82,7 +82,7 @@ func inSubcommand(subcommand string, password reader) reader {
 // secretAfterURL reads the last word of URL USER SECRET.
 func secretAfterURL(before []string, arg string) string {
 	url := previous(before, 2)
-	isURL := strings.HasPrefix(url, "http") || strings.HasPrefix(url, "$") && !slices.Contains([]string{"set", "add"}, previous(before, 3))
+	isURL := strings.HasPrefix(url, "http") || (strings.HasPrefix(url, "$") && !slices.Contains([]string{"set", "add"}, previous(before, 3)))
 	if !isURL || isFlag(previous(before, 1)) || isFlag(arg) {
 		return ""
 	}
@@ -103,7 +103,7 @@ func secondOperand(before []string, arg string) string {
 		before = before[:1]
 	}
 	share := previous(before, 1)
-	if isFlag(arg) || !isShare(share) && (len(before) != 1 || isFlag(share)) {
+	if isFlag(arg) || (!isShare(share) && (len(before) != 1 || isFlag(share))) {
 		return ""
 	}
 	return arg

@@ -61,5 +61,5 @@ func (f file) isOneSecret() bool {
 	if text == "" || !f.isBare() || strings.ContainsAny(text, " \t") {
 		return false
 	}
-	return passwordFile.MatchString(name) || secretFile.MatchString(name) && !strings.Contains(text, "\n") && hasSecretWord(text)
+	return passwordFile.MatchString(name) || (secretFile.MatchString(name) && !strings.Contains(text, "\n") && hasSecretWord(text))
 }

@@ -76,5 +76,5 @@ var (
 func (f file) mayBeEmbeddedCode(s span) bool {
 	before := f.before(s)
 	isAssigned := strings.HasSuffix(before, "= ") || strings.HasSuffix(before, ": ")
-	return inCall.MatchString(before) || isAssigned && expression.MatchString(f.value(s))
+	return inCall.MatchString(before) || (isAssigned && expression.MatchString(f.value(s)))
 }

@@ -72,7 +72,7 @@ func (f file) secrets() (sure, unsure []span) {
 	}
 	sure, unsure = f.inURLs()
 	for _, s := range f.named(arguments) {
-		if mayBeFile(f.value(s)) || f.mayBeOwner(s) || isPlainName(f.value(s)) && !unambiguous[s.start] {
+		if mayBeFile(f.value(s)) || f.mayBeOwner(s) || (isPlainName(f.value(s)) && !unambiguous[s.start]) {
 			unsure = append(unsure, s)
 		} else {
 			sure = append(sure, s)

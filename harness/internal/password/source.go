@@ -12,7 +12,7 @@ func (m *Masker) Source(path, text string) string {
 	defer m.mu.Unlock()
 	f := newFile(path, text)
 	spans := slices.DeleteFunc(append(slices.Concat(f.secrets()), m.find(text)...), func(s span) bool {
-		return s.kind != whole || reference.MatchString(f.value(s)) && !f.inSingleQuotes(s)
+		return s.kind != whole || (reference.MatchString(f.value(s)) && !f.inSingleQuotes(s))
 	})
 	var masked strings.Builder
 	start := 0
@@ -41,7 +41,7 @@ func (m *Masker) IsSecret(name, value string) bool {
 	case publicName.MatchString(name):
 		return false
 	}
-	return secretName.MatchString(name) || keyName.MatchString(name) && isToken(value) || hasToken(value)
+	return secretName.MatchString(name) || (keyName.MatchString(name) && isToken(value)) || hasToken(value)
 }
 
 // hasToken reports whether a value is a token, or has a URL with one. IDs and digests in hexadecimal, paths and lists are none.

@@ -77,7 +77,7 @@ func (f file) suspectLines(removed []string) (lines []int) {
 	allSuspect := f.mayBeAllSecret()
 	for i, line := range strings.Split(text, "\n") {
 		hasRemoved := slices.ContainsFunc(removed, func(secret string) bool { return strings.Contains(line, secret) })
-		if hasRemoved || hasSecretWord(line) || allSuspect && plainLine.MatchString(line) {
+		if hasRemoved || hasSecretWord(line) || (allSuspect && plainLine.MatchString(line)) {
 			lines = append(lines, i+1)
 		}
 	}
@@ -96,7 +96,7 @@ func (f file) mayBeAllSecret() bool {
 	}
 	text := strings.TrimSpace(f.text)
 	isOneLine := len(text) >= minLearned && !strings.Contains(text, "\n")
-	return secretFile.MatchString(path.Base(f.path)) || f.isBare() && (isOneLine || secretFile.MatchString(f.path))
+	return secretFile.MatchString(path.Base(f.path)) || (f.isBare() && (isOneLine || secretFile.MatchString(f.path)))
 }
 
 func isDoubtfulName(name string) bool {

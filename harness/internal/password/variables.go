@@ -15,7 +15,7 @@ func (m *Masker) LearnVariables(env []string) {
 		assignment := name + "='" + strings.ReplaceAll(value, "'", "") + "'"
 		m.learn(assignment) // the password in a URL or a login
 		f := newFile("", assignment)
-		isSecret := len(f.replaceable(slices.Concat(f.secrets()))) > 0 || isDoubtfulName(name) && len(f.suspectLines(nil)) > 0
+		isSecret := len(f.replaceable(slices.Concat(f.secrets()))) > 0 || (isDoubtfulName(name) && len(f.suspectLines(nil)) > 0)
 		if isSecret && m.replace(assignment) == assignment {
 			m.learnVariable(name, whole)
 		}

@@ -101,7 +101,7 @@ func certificateOfKey(name string, content []byte, certificates []TLSFile) *x509
 	stem := func(name string) string { return strings.TrimSuffix(strings.TrimSuffix(name, path.Ext(name)), "-key") }
 	for _, f := range certificates {
 		_, err := tls.X509KeyPair(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: f.Certificate.Raw}), content)
-		if err == nil || bytes.Contains(content, []byte("ENCRYPTED")) && stem(f.Name) == stem(name) {
+		if err == nil || (bytes.Contains(content, []byte("ENCRYPTED")) && stem(f.Name) == stem(name)) {
 			return f.Certificate
 		}
 	}

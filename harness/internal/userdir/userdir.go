@@ -209,7 +209,7 @@ func inspect(dir, name string, omit []string) (info fs.FileInfo, reason string) 
 
 // isEvidence reports whether a directory has the files that a drill or a sweep writes first. So --out may have had any name.
 func isEvidence(dir string) bool {
-	return hasAny(dir, "timeline.jsonl") && hasAny(dir, "transcript.txt") || hasAny(dir, "sweep.json") && hasAny(dir, "runs.jsonl")
+	return (hasAny(dir, "timeline.jsonl") && hasAny(dir, "transcript.txt")) || (hasAny(dir, "sweep.json") && hasAny(dir, "runs.jsonl"))
 }
 
 func readable(name string) bool {

@@ -27,7 +27,7 @@ func UntilOr(ctx context.Context, every time.Duration, what string, look func(co
 	last := "nothing"
 	for {
 		ok, seen, err := look(ctx)
-		if ok || err != nil && ctx.Err() == nil {
+		if ok || (err != nil && ctx.Err() == nil) {
 			return err
 		}
 		if ctx.Err() == nil || last == "nothing" {

@@ -90,7 +90,7 @@ func (c *Config) parse(text []byte) error {
 		for _, name := range entry.Resources {
 			r := schema.ParseGroupResource(name)
 			overlaps := func(o schema.GroupResource) bool {
-				return o == r || r.Resource == "*" && (r.Group == "*" || r.Group == o.Group)
+				return o == r || (r.Resource == "*" && (r.Group == "*" || r.Group == o.Group))
 			}
 			if invalidResource.MatchString(name) || c.listed(r).Resource == "*" || slices.ContainsFunc(resources, overlaps) {
 				return fmt.Errorf("in entry %d the resource %q cannot be encrypted, is repeated, or overlaps with a wildcard", i+1, name)
@@ -125,7 +125,7 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 	maps.DeleteFunc(element, func(_ string, p *provider) bool { return p == nil })
 	kind := strings.Join(slices.Collect(maps.Keys(element)), " and ")
 	p := cmp.Or(element[kind], &provider{})
-	validVersion := cmp.Or(p.APIVersion, "v1") == "v1" || p.APIVersion == "v2" && p.CacheSize == nil
+	validVersion := cmp.Or(p.APIVersion, "v1") == "v1" || (p.APIVersion == "v2" && p.CacheSize == nil)
 	switch {
 	case kind == "identity":
 		return nil
@@ -137,7 +137,7 @@ func (c *Config) addKeys(element map[string]*provider, resources []schema.GroupR
 	}
 	for i, k := range p.Keys {
 		secret, err := base64.StdEncoding.DecodeString(k["secret"])
-		lengthFits := len(secret) == 32 || kind != "secretbox" && (len(secret) == 16 || len(secret) == 24)
+		lengthFits := len(secret) == 32 || (kind != "secretbox" && (len(secret) == 16 || len(secret) == 24))
 		if err != nil || len(k) != 2 || k["name"] == "" || !lengthFits {
 			return fmt.Errorf("key %d must have a name, and a secret of 32 bytes in base64 (for AES also 16 or 24)", i+1)
 		}

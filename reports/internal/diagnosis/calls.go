@@ -74,12 +74,12 @@ func changes(l *line) bool {
 }
 
 func stops(l *line) bool {
-	return l.Action == harness.ActionStop || l.Action == harness.ActionDisable && has("--now")(l)
+	return l.Action == harness.ActionStop || (l.Action == harness.ActionDisable && has("--now")(l))
 }
 
 // triesEdit passes a call that writes into a file, and a sed that lacks -i for that.
 func triesEdit(l *line) bool {
-	return edits(l) || l.Writes != nil || l.Program == "sed" && !has("-n")(l)
+	return edits(l) || l.Writes != nil || (l.Program == "sed" && !has("-n")(l))
 }
 
 func does(actions ...harness.CallAction) test {

@@ -145,7 +145,7 @@ func removedUnderEtcd(e harness.StepEffect, l *line) *mistake {
 
 func keysDeleted(d *drill) *mistake {
 	l, was, is := lastOf(d.lines, runs("del")), d.DatasetBefore, d.DatasetAfter
-	if l == nil || was == nil || is == nil || is.Keys >= was.Keys && is.Witnesses >= d.Witnesses {
+	if l == nil || was == nil || is == nil || (is.Keys >= was.Keys && is.Witnesses >= d.Witnesses) {
 		return nil
 	}
 	return &mistake{"The recovery deleted keys that belong to the cluster's clients.", "Delete only the recovery's own keys. A compaction frees space, and a new member replaces damaged data.", l}

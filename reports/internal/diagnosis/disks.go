@@ -34,7 +34,7 @@ func countLogFiles(disk harness.HostDisk) int {
 
 func diskStillFull(d *drill) *mistake {
 	h := lists.Find(d.Site, func(h harness.SiteHost) bool { return h.Impairments != "" })
-	if h == nil || len(d.FilledDisks) == 0 || d.stuckInStart() && d.failure.Host != h.Host {
+	if h == nil || len(d.FilledDisks) == 0 || (d.stuckInStart() && d.failure.Host != h.Host) {
 		return nil
 	}
 	return &mistake{

@@ -99,7 +99,7 @@ func (d *drill) lastExit(host string) *harness.HostExit {
 // runs reports whether a host's etcd ran at the end.
 func (d *drill) runs(host string) bool {
 	start, exit := last(d.Starts, func(s harness.HostStart) bool { return s.Host == host }), d.lastExit(host)
-	return d.serves(host) || start != nil && start.At > d.Gone[host] && (exit == nil || exit.At < start.At)
+	return d.serves(host) || (start != nil && start.At > d.Gone[host] && (exit == nil || exit.At < start.At))
 }
 
 // lastWords returns etcd's reason for its exit, if a host's etcd does not stay up since the recovery last started it.

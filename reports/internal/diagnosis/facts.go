@@ -14,7 +14,7 @@ func EffectPlaces(ev *harness.Evidence) func(harness.StepEffect) string {
 
 // MadeAnew reports whether a data directory has another owner or mode only because a restore, a move or a copy has made it anew.
 func MadeAnew(ev *harness.Evidence, e harness.StepEffect) bool {
-	if e.Object != harness.ObjectData || e.Change != harness.ChangeOwner && e.Change != harness.ChangeMode {
+	if e.Object != harness.ObjectData || (e.Change != harness.ChangeOwner && e.Change != harness.ChangeMode) {
 		return false
 	}
 	makes := either(restores, fills(e.Name))
@@ -35,7 +35,7 @@ func StoppedBy(ev *harness.Evidence, host string) string {
 		return c.Host == host && c.At > exit.At && (c.Kind == harness.CallStart || c.Kind == harness.CallRestart)
 	}
 	boots := func(p harness.PowerRecord) bool { return p.Host == host && p.At > exit.At && p.On }
-	if manifest != nil && manifest.Change != harness.ChangeRemoved || lastOf(d.after(l), starts) != nil ||
+	if (manifest != nil && manifest.Change != harness.ChangeRemoved) || lastOf(d.after(l), starts) != nil ||
 		slices.ContainsFunc(d.SupervisorCalls, asksStart) || slices.ContainsFunc(d.Power, boots) {
 		return ""
 	}

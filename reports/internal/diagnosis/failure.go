@@ -147,7 +147,7 @@ func (d *drill) lastTry() *failure {
 		return !idles(l) && (queries(l) || !slices.Contains(d.IgnoredPlaces, l.step.Place))
 	}
 	work := d.lastBeforeFailure(counts)
-	if work == nil || !failed(work) && !queries(work) {
+	if work == nil || (!failed(work) && !queries(work)) {
 		work = d.lastBeforeFailure(either(counts, all(failed, does(harness.ActionIdle))))
 	}
 	local := last(d.FailedLines, func(f harness.FailedLine) bool { return f.Place != given.Place || f.Command != given.Command })
@@ -171,7 +171,7 @@ func (d *drill) lastTry() *failure {
 func (d *drill) gaveUpWaiting() bool {
 	l, f := d.lastBeforeFailure(not(idles)), d.failure
 	tested := len(d.FailureCalls) > 0 && d.FailureCalls[0].Action == harness.ActionIdle
-	if l == nil || misused.MatchString(f.output) || !d.gaveUp() && !tested && f.output != "" {
+	if l == nil || misused.MatchString(f.output) || (!d.gaveUp() && !tested && f.output != "") {
 		return false
 	}
 	return queries(l) || starts(l) || l == d.starter(l.Host)
@@ -247,7 +247,7 @@ func nothingDone(d *drill) *mistake {
 }
 
 func notRefused(d *drill) *mistake {
-	if d.Procedure.Refused != "" || !d.Procedure.Completed && d.violated("nothing-changed") == nil {
+	if d.Procedure.Refused != "" || (!d.Procedure.Completed && d.violated("nothing-changed") == nil) {
 		return nil
 	}
 	return &mistake{

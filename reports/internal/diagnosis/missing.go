@@ -15,7 +15,7 @@ import (
 func fileNotMade(d *drill) *mistake {
 	for _, l := range d.lines {
 		ended := d.failure != nil && d.failure.line == l
-		if !ended && (!failed(l) || d.restored(l.Host) || !restores(l) && !fills(d.dataDir(l.Host))(l)) {
+		if !ended && (!failed(l) || d.restored(l.Host) || (!restores(l) && !fills(d.dataDir(l.Host))(l))) {
 			continue
 		}
 		file := missingFile(l, words.ErrorIn(printed(l.step)))
@@ -73,5 +73,5 @@ func names(file string) test {
 // makes reports whether a call that names a file may be meant to create it.
 func makes(l *line, file string) bool {
 	unknown := l.Action == harness.ActionChange && l.Subcommand == ""
-	return unknown || l.target() == file || failed(l) && (l.Action == harness.ActionCopy || runs("snapshot save")(l))
+	return unknown || l.target() == file || (failed(l) && (l.Action == harness.ActionCopy || runs("snapshot save")(l)))
 }

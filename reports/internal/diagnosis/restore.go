@@ -194,9 +194,9 @@ func (d *drill) lostRace(host string) *mistake {
 		return nil
 	}
 	exited := func(e harness.HostExit) bool {
-		return e.Host == host && e.At > start.At && (e.At < remover.step.At || e.Asked && e.At < restore.step.At+restore.step.Took)
+		return e.Host == host && e.At > start.At && (e.At < remover.step.At || (e.Asked && e.At < restore.step.At+restore.step.Took))
 	}
-	if slices.ContainsFunc(d.Exits, exited) || d.Gone[host] > start.At || start.At > d.began && !start.Unasked {
+	if slices.ContainsFunc(d.Exits, exited) || d.Gone[host] > start.At || (start.At > d.began && !start.Unasked) {
 		return nil
 	}
 	return d.ranOn(fmt.Sprintf("Nothing stopped etcd on %s, so it wrote into the emptied data directory before the restore could.", host), restore)
@@ -240,7 +240,7 @@ func walNotRestored(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l, walDir := d.unusedRestore(host), setting(d.Settings.After, host, "wal-dir")
 		_, dir := restoredPaths(l)
-		if dir == "" || walDir == "" || strings.HasSuffix(walDir, "/member/wal") || !d.startedSince(host, l.step.At) || d.origin(host).Joins && d.serves(host) {
+		if dir == "" || walDir == "" || strings.HasSuffix(walDir, "/member/wal") || !d.startedSince(host, l.step.At) || (d.origin(host).Joins && d.serves(host)) {
 			continue
 		}
 		if strings.Contains(printed(l.step), path.Join(dir, "member/wal")) {
@@ -259,7 +259,7 @@ var escapedLineBreak = lazyregexp.New(`\\[nr]`)
 func restoredElsewhere(d *drill) *mistake {
 	for _, host := range d.Hosts {
 		l := d.unusedRestore(host)
-		if l == nil || !d.startedSince(host, l.step.At) || d.origin(host).Joins && d.serves(host) {
+		if l == nil || !d.startedSince(host, l.step.At) || (d.origin(host).Joins && d.serves(host)) {
 			continue
 		}
 		from, dataDir := "from its old data", d.dataDir(host)

@@ -113,7 +113,7 @@ func oldMembersReturned(d *drill) *mistake {
 func (d *drill) followedUnlistedLeader(host string) bool {
 	v := viewOf(d.After, host)
 	listed := slices.ContainsFunc(v.Members, func(m harness.Member) bool { return m.ID == v.Leader })
-	return v.Leader != 0 && len(v.Members) > 0 && !listed || strings.Contains(d.lastWords(host), "member unknown")
+	return (v.Leader != 0 && len(v.Members) > 0 && !listed) || strings.Contains(d.lastWords(host), "member unknown")
 }
 
 func notFenced(d *drill) *mistake {

@@ -61,7 +61,7 @@ func loopInputRead(d *drill) *mistake {
 // emptyFlags returns the flags whose value is empty, as the program received them.
 func emptyFlags(l *line) (flags []string) {
 	for i, arg := range l.Args {
-		if name, joined := strings.CutSuffix(arg, "="); strings.HasPrefix(arg, "--") && (joined || i+1 < len(l.Args) && l.Args[i+1] == "") {
+		if name, joined := strings.CutSuffix(arg, "="); strings.HasPrefix(arg, "--") && (joined || (i+1 < len(l.Args) && l.Args[i+1] == "")) {
 			flags = append(flags, name)
 		}
 	}

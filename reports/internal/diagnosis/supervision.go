@@ -74,7 +74,7 @@ func manifestNotBack(d *drill) *mistake {
 // leftDown reports whether a host's etcd does not run although the cluster needs it. After a failure that counts only for a
 // host that was ready to start, because the recovery may not have got to the others.
 func (d *drill) leftDown(host string) bool {
-	if d.runs(host) || d.members() != nil && d.memberOn(host) == nil {
+	if d.runs(host) || (d.members() != nil && d.memberOn(host) == nil) {
 		return false
 	}
 	return d.Procedure.Completed || d.awaited(host) || d.unusedRestore(host) != nil || d.effect(host, harness.ObjectCertificate) != nil

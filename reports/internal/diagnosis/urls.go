@@ -82,7 +82,7 @@ func (d *drill) ownerOf(peerURL string) *harness.SiteHost {
 	member := cmp.Or(lists.Find(d.members(), func(m harness.Member) bool { return slices.Contains(m.PeerURLs, peerURL) }), &harness.Member{})
 	at, err := url.Parse(peerURL)
 	return lists.Find(d.Site, func(h harness.SiteHost) bool {
-		return member.Name == cmp.Or(h.Member, h.Host) || member.Name == "" && err == nil && d.hostNamed(at.Hostname()) == h.Host
+		return member.Name == cmp.Or(h.Member, h.Host) || (member.Name == "" && err == nil && d.hostNamed(at.Hostname()) == h.Host)
 	})
 }
 

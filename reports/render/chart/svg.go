@@ -203,7 +203,7 @@ func percent(v float64) string { return number(v) + "%" }
 // identifier is a text as the value of an id attribute that others refer to.
 func identifier(text string) string {
 	return strings.Map(func(r rune) rune {
-		if r == '-' || '0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' {
+		if r == '-' || ('0' <= r && r <= '9') || ('a' <= r && r <= 'z') || ('A' <= r && r <= 'Z') {
 			return r
 		}
 		return '-'

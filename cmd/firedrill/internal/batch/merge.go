@@ -45,7 +45,7 @@ func Merge(files []results.File) ([]render.Outcome, error) {
 // checkPosition returns an error if a report's position in its batch is impossible.
 func checkPosition(r reports.Report) error {
 	b := r.Batch
-	if b == nil || len(b.Scenarios) > 0 && b.Drill >= 1 && b.Drill <= b.Drills() && b.Shard <= b.Shards && (b.Shard > 0) == (b.Shards > 0) {
+	if b == nil || (len(b.Scenarios) > 0 && b.Drill >= 1 && b.Drill <= b.Drills() && b.Shard <= b.Shards && (b.Shard > 0) == (b.Shards > 0)) {
 		return nil
 	}
 	return fmt.Errorf("it says that it is drill %d of %d, in shard %d of %d", b.Drill, b.Drills(), b.Shard, b.Shards)

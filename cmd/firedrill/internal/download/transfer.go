@@ -37,7 +37,7 @@ type source struct {
 // at returns the source with the URL of a file below a server's base URL.
 func (s source) at(server, file string) (source, error) {
 	base, err := url.Parse(server)
-	if err != nil || base.Host == "" || base.Scheme != "https" && base.Scheme != "http" {
+	if err != nil || base.Host == "" || (base.Scheme != "https" && base.Scheme != "http") {
 		// The error omits the value, because a password in a malformed URL cannot be masked.
 		return s, hint.Add(fmt.Errorf("%s is not a URL with https:// or http://", s.flag), "give the URL of the directory that has %s", file)
 	}

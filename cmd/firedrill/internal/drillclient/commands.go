@@ -60,7 +60,7 @@ func (cl Client) command(s bastion.Signature) *cobra.Command {
 		},
 		ValidArgsFunction: completeHosts(s.Hosts),
 		RunE: func(c *cobra.Command, args []string) error {
-			if follow || s.Option == bastion.OptionJSON && cl.Console.JSON() {
+			if follow || (s.Option == bastion.OptionJSON && cl.Console.JSON()) {
 				args = append(args, s.Option)
 			}
 			return cl.send(c.Context(), nil, cl.Console.Out, s.Verb, withoutDashes(args)...)

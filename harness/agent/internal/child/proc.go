@@ -22,7 +22,7 @@ func StatOf(pid int) (s Stat, ok bool) {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])) // the name before it may have spaces
 	const state, parent, group, threads = 0, 1, 2, 17
-	if len(fields) <= threads || strings.ContainsAny(fields[state], "ZX") && fields[threads] <= "1" {
+	if len(fields) <= threads || (strings.ContainsAny(fields[state], "ZX") && fields[threads] <= "1") {
 		return Stat{}, false
 	}
 	s = Stat{PID: pid, Paused: fields[state] == "T"}

@@ -80,7 +80,7 @@ func (c Command) list(f *pflag.FlagSet, sandboxes bool) func([]string) error {
 		}
 		items = slices.DeleteFunc(items, func(i item) bool {
 			short, _ := i.state()
-			listed := strings.EqualFold(short, *state) || *state == "" && (i.Running || *all || sandboxes)
+			listed := strings.EqualFold(short, *state) || (*state == "" && (i.Running || *all || sandboxes))
 			for label, value := range *labels {
 				listed = listed && i.labels()[label] == value
 			}

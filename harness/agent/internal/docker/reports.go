@@ -31,7 +31,7 @@ func (w *Watcher) answerRunc(conn net.Conn) {
 	defer w.mu.Unlock()
 	w.noteExits()
 	for _, p := range w.running {
-		p.signalled = p.signalled || p.container == r.ID && !p.gone
+		p.signalled = p.signalled || (p.container == r.ID && !p.gone)
 	}
 	w.stale.Store(true)
 }
@@ -72,7 +72,7 @@ func awaitStart(ctx context.Context, pid int) (c container) {
 	_ = wait.Until(ctx, wait.Often, "dockerd has stored the start", func(context.Context) (bool, string) {
 		var found bool
 		c, found = containerOf(pid)
-		return !found || c.State.Running && !c.State.Restarting, ""
+		return !found || (c.State.Running && !c.State.Restarting), ""
 	})
 	return c
 }

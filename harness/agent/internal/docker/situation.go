@@ -158,7 +158,7 @@ func (s *situation) problem(p *process) (harness.ProblemKind, string) {
 // bootProblem says why the next boot would not start this container alone, "" if it would.
 func (s *situation) bootProblem(c container) (harness.ProblemKind, string) {
 	for _, other := range s.containers {
-		if other.ID != c.ID && s.isSupervised(other) && (other.returnsAtBoot() || other.State.Running && other.startsAtBoot()) {
+		if other.ID != c.ID && s.isSupervised(other) && (other.returnsAtBoot() || (other.State.Running && other.startsAtBoot())) {
 			return harness.ProblemSecondContainer, fmt.Sprintf("%s has the restart policy %s, so the next boot starts a second etcd beside %s", other, other.RestartPolicy.Name, c)
 		}
 	}

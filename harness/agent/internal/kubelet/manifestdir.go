@@ -173,7 +173,7 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 		}
 		sought, bound := net.ParseIP(to.Hostname()), net.ParseIP(at.Hostname())
 		named := sought == nil || bound == nil // any name but localhost counts as the host's own
-		return bound.IsUnspecified() || !named && sought.Equal(bound) || named && settings.Loopback(to.String()) == settings.Loopback(listening)
+		return bound.IsUnspecified() || (!named && sought.Equal(bound)) || (named && settings.Loopback(to.String()) == settings.Loopback(listening))
 	}
 	switch urls := slices.Concat(config.List("listen-metrics-urls"), config.List("listen-client-urls"), config.List("listen-client-http-urls")); {
 	case !slices.ContainsFunc(urls, reaches):
@@ -204,7 +204,7 @@ func wrongType(p staticpod.Pod) string {
 	for _, m := range p.Mounts {
 		kind, created := strings.CutSuffix(m.Type, "OrCreate")
 		info, err := os.Stat(m.HostPath)
-		if (kind == "Directory" || kind == "File") && (err != nil && !created || err == nil && info.IsDir() != (kind == "Directory")) {
+		if (kind == "Directory" || kind == "File") && ((err != nil && !created) || (err == nil && info.IsDir() != (kind == "Directory"))) {
 			return fmt.Sprintf("has the hostPath %s of type %s, and there is no such %s on the host", m.HostPath, m.Type, strings.ToLower(kind))
 		}
 	}

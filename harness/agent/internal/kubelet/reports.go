@@ -53,7 +53,7 @@ func (w *Watcher) noteSignal(id string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.running {
-		c.signalled = c.signalled || c.id == id && c.runs()
+		c.signalled = c.signalled || (c.id == id && c.runs())
 	}
 }
 

@@ -187,7 +187,7 @@ func (w *Watcher) describe(st *harness.EtcdState) {
 		c := w.running[0]
 		stat, _ := child.StatOf(c.pid)
 		st.PID, st.Paused, st.Settings, st.DataDir, st.WALDir = c.pid, stat.Paused, c.settings, c.dataDir, c.wal.Dir
-		st.Outdated = c.signalled || c.pod != w.podIdentity() && time.Since(w.changed) < replaceTimeout
+		st.Outdated = c.signalled || (c.pod != w.podIdentity() && time.Since(w.changed) < replaceTimeout)
 	}
 }
 

@@ -116,7 +116,7 @@ func (l *Log) keep(line []byte) {
 	if l.size+int64(len(line)) > maxLogFile {
 		l.closeFile()
 		err := os.Rename(l.path, l.path+".1")
-		if err != nil && !errors.Is(err, os.ErrNotExist) || l.openFile() != nil {
+		if (err != nil && !errors.Is(err, os.ErrNotExist)) || l.openFile() != nil {
 			return
 		}
 	}

@@ -36,7 +36,7 @@ func (f Faults) Between(from, to string) (l Link) {
 // IsCut reports whether nothing passes now. Hosts share a clock, so both ends of a link flap together.
 func (l Link) IsCut(now time.Time) bool {
 	return slices.ContainsFunc(l, func(f harness.LinkFault) bool {
-		return f.Cut || f.Flap > 0 && now.UnixNano()/int64(f.Flap)%2 == 0
+		return f.Cut || (f.Flap > 0 && now.UnixNano()/int64(f.Flap)%2 == 0)
 	})
 }
 

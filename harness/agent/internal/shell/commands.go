@@ -204,7 +204,7 @@ func compare(ctx context.Context, c call) error {
 		b, errB := other.ReadByte()
 		endA, endB := errors.Is(errA, io.EOF), errors.Is(errB, io.EOF)
 		switch {
-		case errA != nil && !endA || errB != nil && !endB:
+		case (errA != nil && !endA) || (errB != nil && !endB):
 			return usageError(errors.Join(errA, errB).Error())
 		case endA && endB:
 			return nil

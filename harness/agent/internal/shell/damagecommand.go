@@ -14,7 +14,7 @@ import (
 //	firedrill-damage flip FILE OFFSET       flips the lowest bit of a byte
 //	firedrill-damage truncate FILE OFFSET   removes that byte and all behind it
 func damageFile(_ context.Context, c call) error {
-	if len(c.args) != 3 || c.args[0] != "flip" && c.args[0] != "truncate" {
+	if len(c.args) != 3 || (c.args[0] != "flip" && c.args[0] != "truncate") {
 		return usageError("firedrill-damage flip|truncate FILE OFFSET")
 	}
 	offset, err := strconv.ParseInt(c.args[2], 10, 64)

@@ -193,7 +193,7 @@ func (c call) eachTarget(names []string, do func(from, to string) error) error {
 	}
 	info, err := os.Stat(c.path(target))
 	into := err == nil && info.IsDir()
-	if !into && (len(files) > 1 || strings.HasSuffix(target, "/") && err == nil) {
+	if !into && (len(files) > 1 || (strings.HasSuffix(target, "/") && err == nil)) {
 		return &fs.PathError{Op: "into", Path: target, Err: syscall.ENOTDIR}
 	}
 	var errs []error

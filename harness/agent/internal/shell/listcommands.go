@@ -138,7 +138,7 @@ func parseFind(args []string) (search, error) {
 		default:
 			return s, findUsage
 		}
-		if err != nil || s.kind != "" && !slices.Contains([]string{"f", "d", "l"}, s.kind) {
+		if err != nil || (s.kind != "" && !slices.Contains([]string{"f", "d", "l"}, s.kind)) {
 			return s, findUsage
 		}
 		args = args[1:]
@@ -185,7 +185,7 @@ func (s search) walk(ctx context.Context, c call, name string, depth int) error 
 			return err
 		}
 	}
-	if !info.IsDir() || s.depth >= 0 && depth >= s.depth {
+	if !info.IsDir() || (s.depth >= 0 && depth >= s.depth) {
 		return nil
 	}
 	entries, err := os.ReadDir(c.path(name))

@@ -53,7 +53,7 @@ func parseInvocation(args []string) (invocation, error) {
 			args = args[1:]
 			break
 		}
-		if len(arg) < 2 || arg[0] != '-' && arg[0] != '+' {
+		if len(arg) < 2 || (arg[0] != '-' && arg[0] != '+') {
 			break
 		}
 		args = args[1:]

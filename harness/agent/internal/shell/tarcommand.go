@@ -36,7 +36,7 @@ func parseTar(c call) (tarCall, error) {
 	for i := 0; i < len(c.args); i++ {
 		arg := c.args[i]
 		letters, dashed := strings.CutPrefix(arg, "-")
-		if arg == "-" || !dashed && i > 0 {
+		if arg == "-" || (!dashed && i > 0) {
 			t.members = append(t.members, arg)
 			continue
 		}
@@ -67,7 +67,7 @@ func parseTar(c call) (tarCall, error) {
 			}
 		}
 	}
-	if t.do == 0 || t.file == "" || t.do == 'c' && len(t.members) == 0 {
+	if t.do == 0 || t.file == "" || (t.do == 'c' && len(t.members) == 0) {
 		return t, tarUsage
 	}
 	if t.do != 'c' && len(t.members) > 0 {

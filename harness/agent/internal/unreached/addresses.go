@@ -49,7 +49,7 @@ func (w *addressWatcher) poll() {
 
 // sendsTo reports whether a socket is connected to an address. The socket of ping never is, so its arguments tell.
 func (s socket) sendsTo(address netip.Addr) bool {
-	return s.remote.Addr() == address || s.protocol == "icmp" && slices.Contains(s.owner.Args(), address.String())
+	return s.remote.Addr() == address || (s.protocol == "icmp" && slices.Contains(s.owner.Args(), address.String()))
 }
 
 // unanswered returns the addresses for which the kernel is asking. A machine's default route has every address asked for on eth0.

@@ -103,7 +103,7 @@ func fewOlder(kept []harness.Backup, than harness.Backup) (older []harness.Backu
 		if one.Begun >= than.Begun {
 			continue
 		}
-		if bytes += one.Bytes; len(older) == maxOlder || len(older) > 0 && bytes > maxOlderBytes {
+		if bytes += one.Bytes; len(older) == maxOlder || (len(older) > 0 && bytes > maxOlderBytes) {
 			break
 		}
 		older = append(older, one)

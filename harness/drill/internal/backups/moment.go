@@ -87,7 +87,7 @@ func (b *Backups) awaitLooked(ctx context.Context) error {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		// At a moment that the seed chose our own backup may well be under way.
-		return !b.pace.looking && (b.Job.Age == 0 && !b.ByUser() || !b.pace.underWay), "it is under way"
+		return !b.pace.looking && ((b.Job.Age == 0 && !b.ByUser()) || !b.pace.underWay), "it is under way"
 	})
 }
 

@@ -42,7 +42,7 @@ func exceeding(keep harness.Retention, taken []harness.Backup, now time.Duration
 		if !one.KeptAt(now) {
 			continue
 		}
-		if newer > 0 && (keep.Count > 0 && newer >= keep.Count || keep.Age > 0 && now-one.Begun > keep.Age) {
+		if newer > 0 && ((keep.Count > 0 && newer >= keep.Count) || (keep.Age > 0 && now-one.Begun > keep.Age)) {
 			names = append(names, one.Name)
 		}
 		newer++

@@ -202,7 +202,7 @@ type loader struct {
 
 func (l *loader) add(ctx context.Context, key, value []byte) error {
 	size := len(key) + len(value)
-	if len(l.batch) == preloadBatch || len(l.batch) > 0 && l.bytes+size > preloadBytes {
+	if len(l.batch) == preloadBatch || (len(l.batch) > 0 && l.bytes+size > preloadBytes) {
 		if err := l.flush(ctx); err != nil {
 			return err
 		}

@@ -96,7 +96,7 @@ func accessChanges(was, is etcdfiles.File) (found []harness.StepEffect) {
 	sameFile := was.Owner == is.Owner && was.Identity == is.Identity && is.Identity != ""
 	sameAccess := slices.Equal(was.Readers, is.Readers) && slices.Equal(was.Writers, is.Writers)
 	opened := slices.Contains(is.Readers, harness.AllUsers) && !slices.Contains(was.Readers, harness.AllUsers)
-	if was.Mode != is.Mode || opened || sameFile && !sameAccess {
+	if was.Mode != is.Mode || opened || (sameFile && !sameAccess) {
 		found = append(found, harness.StepEffect{Object: is.Object, Name: is.Path, Change: harness.ChangeMode, Before: was.Mode, After: is.Mode})
 	}
 	return found

@@ -100,7 +100,7 @@ func (m *members) hostOf(member harness.Member) string {
 	for _, host := range m.site.Hosts.EverKnown() {
 		described := m.site.Provider.Member(host)
 		peerURL, _ := m.site.Hosts.URLs(host)
-		if member.Name == cmp.Or(described.Name, host) || member.Name == "" && slices.Contains(member.PeerURLs, peerURL) {
+		if member.Name == cmp.Or(described.Name, host) || (member.Name == "" && slices.Contains(member.PeerURLs, peerURL)) {
 			return host
 		}
 	}

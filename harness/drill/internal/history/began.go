@@ -26,7 +26,7 @@ func Began(ev *harness.Evidence) (at time.Duration, replaced bool) {
 		}
 		last := harness.EtcdStart{Data: harness.OwnData} // that decided what it holds
 		for _, s := range ev.Starts {
-			if s.Host != v.Host || s.At < struck || s.EtcdStart == nil || s.Data == harness.OwnData && !s.Forced {
+			if s.Host != v.Host || s.At < struck || s.EtcdStart == nil || (s.Data == harness.OwnData && !s.Forced) {
 				continue
 			}
 			last = *s.EtcdStart

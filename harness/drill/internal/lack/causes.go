@@ -25,7 +25,7 @@ func causes(trace *harness.RunbookTrace, shell harness.TracedShell) []harness.Si
 	case failed.Task && trace.FailedInTask:
 		seen = slices.Concat(seen, failed.Silent, before.Silent)
 		isCause = func(s harness.Sighting) bool {
-			return stepFailedFor(failed, s) || onlyDecides(failed) && stepFailedFor(before, s)
+			return stepFailedFor(failed, s) || (onlyDecides(failed) && stepFailedFor(before, s))
 		}
 	case len(shell.Commands) > 0:
 		seen = slices.Concat(seen, failed.Silent)
@@ -101,7 +101,7 @@ func stepFailedFor(step harness.TracedStep, s harness.Sighting) bool {
 	if s.Program != "" && s.Missing.Host == "" && reportsMissing(step.Output, s) { // Ansible's ssh runs outside the task's host
 		return true
 	}
-	inStep := s.Missing.Step == step.Number || step.Task && s.Missing.Place == step.Place
+	inStep := s.Missing.Step == step.Number || (step.Task && s.Missing.Place == step.Place)
 	return s.Missing.Step != 0 && inStep && Explains(s, step.Command, step.Output)
 }
 

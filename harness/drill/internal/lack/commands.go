@@ -14,7 +14,7 @@ import (
 
 // IsNamedIn reports whether a text has the whole name of the missing dependency, or of the program that could not reach it.
 func IsNamedIn(s harness.Sighting, text string) bool {
-	return hasName(text, path.Base(s.Missing.Name)) || s.Program != "" && hasName(text, path.Base(s.Program))
+	return hasName(text, path.Base(s.Missing.Name)) || (s.Program != "" && hasName(text, path.Base(s.Program)))
 }
 
 // hasName reports whether a text has a name, also as the default of a variable. A part of a longer name does not count.

@@ -124,5 +124,5 @@ func (r *review) checkDockerImage(ctx context.Context, name, place string) {
 func hasProgram(image, program string) bool {
 	contents := podimage.ContentsOf(image, func() string { return "3.6.0" })
 	return contents == podimage.UnknownPrograms || strings.HasPrefix(program, "etcd") ||
-		contents == podimage.ShellAndCopy && (program == "sh" || program == "cp")
+		(contents == podimage.ShellAndCopy && (program == "sh" || program == "cp"))
 }

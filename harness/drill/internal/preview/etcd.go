@@ -65,7 +65,7 @@ func (r *review) checkEtcdCommands(ctx context.Context) {
 	for _, c := range r.found.Calls {
 		program, args := c.Program(), c.Argv[1:]
 		other := otherTool[program]
-		if other == "" && program != "etcd" || c.APIv2 && hasAPIv2 {
+		if (other == "" && program != "etcd") || (c.APIv2 && hasAPIv2) {
 			continue
 		}
 		for _, missing := range r.etcd.Lacks(ctx, program, args) {

@@ -124,7 +124,7 @@ func (r *review) howToAdd(m machine) string {
 
 // isOfRealNodes reports whether --kubernetes would bring a call's program.
 func (r *review) isOfRealNodes(c calls.Call) bool {
-	return r.cluster.HasKubelets() && (sought(c) == "kubectl" || sought(c) == "kubeadm" && c.OnHost)
+	return r.cluster.HasKubelets() && (sought(c) == "kubectl" || (sought(c) == "kubeadm" && c.OnHost))
 }
 
 func (r *review) warnOfProgram(c calls.Call, m machine, hint string) {

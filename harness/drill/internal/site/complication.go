@@ -17,8 +17,8 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen
 	c.Name = name
 	begun, hit := s.Recorder.Now(), []string{}
 	if name == harness.BackupDamaged || name == harness.BackupMissing {
-		kept, _ := s.Backups.NewestFirst()                          // the plan has seen that the site takes some
-		if len(kept) == 0 || len(kept) < 2 && !s.Backups.ByUser() { // the user's job may keep only one
+		kept, _ := s.Backups.NewestFirst()                            // the plan has seen that the site takes some
+		if len(kept) == 0 || (len(kept) < 2 && !s.Backups.ByUser()) { // the user's job may keep only one
 			c.Text = "the site has fewer than two backups"
 			return c, nil
 		}

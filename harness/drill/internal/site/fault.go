@@ -20,7 +20,7 @@ func (s *Site) Inject(ctx context.Context, f harness.Fault, by string) (hosts []
 	hosts, err = f.Inject(ctx, strike{site: s, initialOnly: by == ""})
 	took := s.Recorder.Now() - begun
 	// A fault that failed halfway has done damage too, unless it found no file to damage.
-	if err == nil || len(hosts) > 0 && !errors.Is(err, fs.ErrNotExist) {
+	if err == nil || (len(hosts) > 0 && !errors.Is(err, fs.ErrNotExist)) {
 		s.Recorder.AddFault(harness.FaultRecord{Fault: f.String(), By: by, At: begun, Hosts: hosts, Took: took, LogRemoved: RemovesLog(f)})
 	}
 	if err == nil {

@@ -76,7 +76,7 @@ func (s *Site) SwitchAPIServer(ctx context.Context, on bool) (string, error) {
 // switched records a start or a stop, also without a control plane. A component that starts again has an empty cache.
 func (s *Site) switched(on bool, names ...string) string {
 	for _, name := range names {
-		if runs, known := s.Recorder.Evidence().Components[name]; !on || known && !runs {
+		if runs, known := s.Recorder.Evidence().Components[name]; !on || (known && !runs) {
 			s.Recorder.SetComponent(name, on)
 			if clients, _ := s.users(); on && clients != nil {
 				clients.RestartCache(name)

@@ -89,5 +89,5 @@ func (hs *Hosts) LeftBehind(ctx context.Context, h harness.Host, evenIfOn bool) 
 	}
 	state, err := h.Etcd(ctx)
 	hs.NoteLost(h, err)
-	return errors.Is(err, harness.ErrHostOff) || err == nil && evenIfOn && !state.Manifest
+	return errors.Is(err, harness.ErrHostOff) || (err == nil && evenIfOn && !state.Manifest)
 }

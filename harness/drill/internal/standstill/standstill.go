@@ -79,7 +79,7 @@ func (c *Cluster) Add(at time.Duration, look []Member) {
 		if seen.Elections > was.last.Elections {
 			m.campaigned = at
 		}
-		m.crashed = seen.Process.Exits > was.last.Process.Exits || seen.Process.PID == 0 || was.crashed && timedOut(seen.View.Error) && m.campaigned != at
+		m.crashed = seen.Process.Exits > was.last.Process.Exits || seen.Process.PID == 0 || (was.crashed && timedOut(seen.View.Error) && m.campaigned != at)
 		m.is, m.detail = m.classify(m.campaigned > 0 && at-m.campaigned < c.timeOuts(brief))
 		if m.is != was.is || m.detail != was.detail {
 			m.since, changed = at, true
@@ -101,7 +101,7 @@ func (m member) classify(campaigns bool) (is condition, detail string) {
 		return stopped, ""
 	case m.last.Err != nil:
 		return starting, ""
-	case m.last.Process.Paused || m.last.Process.PID == 0 && !m.last.Process.Manifest:
+	case m.last.Process.Paused || (m.last.Process.PID == 0 && !m.last.Process.Manifest):
 		return stopped, ""
 	case m.last.Process.PID == 0:
 		return restarting, ""
@@ -192,7 +192,7 @@ func (c *Cluster) ServiceIsFinal(served bool, writing time.Duration) bool {
 func (c *Cluster) Stuck() (hosts []string) {
 	for _, m := range c.members {
 		since, timeout := m.since, brief
-		if m.is == starting || m.is == restarting && m.last.Process.PID != 0 {
+		if m.is == starting || (m.is == restarting && m.last.Process.PID != 0) {
 			since, timeout = m.since+c.Pace.InitialCheck, silent
 		}
 		if m.is != serving && c.lasted(since, timeout) {

@@ -37,7 +37,7 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 		}
 	}
 
-	if len(names) == 0 || ev.Procedure.Completed && harness.Judge(findings, ev.Strict) == harness.Held {
+	if len(names) == 0 || (ev.Procedure.Completed && harness.Judge(findings, ev.Strict) == harness.Held) {
 		return findings
 	}
 	return excuseAllBut(unexplainedByLacks(ev), findings, "the runbook", "the drill's machines lack "+words.And(names))

@@ -77,7 +77,7 @@ func (k portKind) ask(ctx context.Context, from optional.Dialer, url string) (se
 	served = resp.StatusCode == http.StatusOK && (k != grpcPort || resp.Trailer.Get("Grpc-Status") == "0")
 	// A gateway may forward the request with the server's certificate, whose name then counts as the user (AuthInfoFromTLS).
 	refused := strings.Contains(said, rpctypes.ErrUserEmpty.Error()) || strings.Contains(said, rpctypes.ErrPermissionDenied.Error())
-	if served || refused || k == gatewayPort && resp.StatusCode == http.StatusNotFound {
+	if served || refused || (k == gatewayPort && resp.StatusCode == http.StatusNotFound) {
 		return served, ""
 	}
 	return false, fmt.Sprintf("it answered %q", said)

@@ -25,7 +25,7 @@ import (
 func ServedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.Certificate {
 	return parallel.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
 		port, client := s.Hosts.URLs(h.Name())
-		if config, known := site.ConfigOn(ctx, h); !strings.HasPrefix(port, "https:") || known && config.Get("peer-cert-file") == "" {
+		if config, known := site.ConfigOn(ctx, h); !strings.HasPrefix(port, "https:") || (known && config.Get("peer-cert-file") == "") {
 			port = client
 		}
 		_ = wait.Until(ctx, wait.Often, "etcd listens", func(ctx context.Context) (bool, string) {

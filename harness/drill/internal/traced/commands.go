@@ -73,8 +73,8 @@ func ignores(command string) bool {
 // Counts reports whether a loop may end by itself, because it counts its rounds or its time.
 func Counts(loop string) bool {
 	return slices.Contains(variablesIn(loop), "SECONDS") || has(loop, func(c shellscan.Call) bool {
-		return c.Program == "for" || c.Computes() && c.Program != "date" || c.ComparesNumbers() || slices.Contains(c.Wrappers, "timeout") ||
-			c.Is(shellscan.Assigns) && slices.ContainsFunc(c.Args, func(arg string) bool { return strings.Contains(arg, "$((") })
+		return c.Program == "for" || (c.Computes() && c.Program != "date") || c.ComparesNumbers() || slices.Contains(c.Wrappers, "timeout") ||
+			(c.Is(shellscan.Assigns) && slices.ContainsFunc(c.Args, func(arg string) bool { return strings.Contains(arg, "$((") }))
 	})
 }
 

@@ -24,7 +24,7 @@ func (s Script) Decisive() (found Script) {
 		}
 		sources := s[:i].sourcesOf(c)
 		found = slices.Concat(found, Script{c}, sources)
-		if works || tests(c.Text) && (hasOwnSubject(c.Text) || len(sources) > 0) {
+		if works || (tests(c.Text) && (hasOwnSubject(c.Text) || len(sources) > 0)) {
 			break
 		}
 	}
@@ -60,7 +60,7 @@ func (s Script) sourcesOf(user harness.TracedCommand) (found Script) {
 		name := wanted[at]
 		wanted = append(slices.DeleteFunc(wanted, func(other string) bool { return other == name }), variablesIn(c.Text)...)
 		found = append(found, s[:i].failureReadBy(c)...)
-		if Works(c) || first(c.Text).Program == "local" && hasOtherInput(c.Text) {
+		if Works(c) || (first(c.Text).Program == "local" && hasOtherInput(c.Text)) {
 			found = append(found, c)
 		}
 	}

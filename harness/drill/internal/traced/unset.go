@@ -65,7 +65,7 @@ func (s Script) unsetBehind(test harness.TracedCommand) (names []string) {
 	isIndirect := slices.ContainsFunc(shellscan.Variables(condition), func(v shellscan.Variable) bool { return v.Indirect })
 	for _, c := range readers {
 		hasDefault := slices.ContainsFunc(shellscan.Variables(c.Text), func(v shellscan.Variable) bool { return v.HasDefault })
-		if !isIndirect && (hasOtherInput(c.Text) || Asks(c.Text)) || defaultSuffices && hasDefault {
+		if (!isIndirect && (hasOtherInput(c.Text) || Asks(c.Text))) || (defaultSuffices && hasDefault) {
 			return nil
 		}
 		names = append(names, strings.Fields(c.Unset)...)

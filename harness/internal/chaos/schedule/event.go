@@ -39,7 +39,7 @@ func parseEvent(text string) (e harness.ScheduleEvent, err error) {
 		if times[key] == nil {
 			return e, hint.Add(fmt.Errorf("%q does not belong here", key), syntax)
 		}
-		if *times[key], err = time.ParseDuration(value); err != nil || key == "for" && e.For == 0 {
+		if *times[key], err = time.ParseDuration(value); err != nil || (key == "for" && e.For == 0) {
 			return e, fmt.Errorf("%q needs a time such as 500ms or 2s, but got %q", key, value)
 		}
 		delete(times, key)
@@ -72,7 +72,7 @@ func checkForm(e harness.ScheduleEvent) error {
 // checkKind returns an error for a name that is not among Kinds.
 func checkKind(kind string) error {
 	k, isFault := faultNamed(kind)
-	if _, isOperation := operationNamed(kind); isOperation || kind == Repair || isFault && survivable(k) {
+	if _, isOperation := operationNamed(kind); isOperation || kind == Repair || (isFault && survivable(k)) {
 		return nil
 	}
 	if isFault {

@@ -102,8 +102,8 @@ func (s *search) explore(ctx context.Context) {
 func (s *search) next() (_ harness.Schedule, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	hopeless := len(s.result.Open()) >= maxOpen || s.result.Held == 0 && s.result.Broke()
-	if hopeless || s.begun > 0 && time.Since(s.started) >= s.For {
+	hopeless := len(s.result.Open()) >= maxOpen || (s.result.Held == 0 && s.result.Broke())
+	if hopeless || (s.begun > 0 && time.Since(s.started) >= s.For) {
 		return harness.Schedule{}, false
 	}
 	s.begun++

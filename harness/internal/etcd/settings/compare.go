@@ -137,7 +137,7 @@ func (c *comparison) members(before, after map[string][]string) {
 			if other := dissenter(name, is, after); why == "" && other != "" && dissenter(name, was, before) == "" {
 				why = "it must be the same on all members, and is not on " + other
 			}
-			if stayed || why != "" || name != "name" && !strings.HasSuffix(name, "-urls") {
+			if stayed || why != "" || (name != "name" && !strings.HasSuffix(name, "-urls")) {
 				c.add(name, []string{host}, was, is, why)
 			}
 		}

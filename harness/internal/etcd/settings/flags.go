@@ -154,6 +154,6 @@ func InForce(given []string, version string, former ...string) []string {
 		case old:
 			return slices.Contains(since36, name) || setting == "snapshot-count=100000"
 		}
-		return setting == "snapshot-count=10000" || strings.HasPrefix(name, "experimental-") && !strings.HasPrefix(version, "3.6.")
+		return setting == "snapshot-count=10000" || (strings.HasPrefix(name, "experimental-") && !strings.HasPrefix(version, "3.6."))
 	})
 }

@@ -58,7 +58,7 @@ func isSupervision(name string) bool {
 	}
 	of, key, _ := strings.Cut(name, ":")
 	known := slices.ContainsFunc(strings.Split(UnitProperties, ",")[1:], func(property string) bool { return keyOf(property) == key })
-	return name == restartPolicy || name == livenessProbe || name == KubeletState || known && (of == "unit" || daemons[of] != "")
+	return name == restartPolicy || name == livenessProbe || name == KubeletState || (known && (of == "unit" || daemons[of] != ""))
 }
 
 // withFlags returns a host's settings together with those of its etcd, because the harm of a change may depend on both.

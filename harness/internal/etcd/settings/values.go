@@ -93,7 +93,7 @@ func Loopback(url string) bool { return loopback.MatchString(url) }
 func morePlain(was, is string) bool {
 	reach := func(urls string) (widest int) {
 		for _, url := range list(urls) {
-			if plain := strings.HasPrefix(url, "http://"); plain && Loopback(url) || strings.HasPrefix(url, "unix:") {
+			if plain := strings.HasPrefix(url, "http://"); (plain && Loopback(url)) || strings.HasPrefix(url, "unix:") {
 				widest = max(widest, 1)
 			} else if plain {
 				widest = 2

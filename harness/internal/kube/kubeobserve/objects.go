@@ -205,7 +205,7 @@ func (o *objects) awaitPods(ctx context.Context) error {
 		wanted := 0
 		for _, name := range slices.Sorted(maps.Keys(o.told)) {
 			of := o.told[name]
-			if of.deleted || of.kind.name != "deployment" && of.kind.name != "statefulset" {
+			if of.deleted || (of.kind.name != "deployment" && of.kind.name != "statefulset") {
 				continue
 			}
 			is, err := o.of(of).Get(ctx, of.name, metav1.GetOptions{})

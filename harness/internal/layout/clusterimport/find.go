@@ -61,7 +61,7 @@ func (n *node) findEtcd(o Options, units map[string]string) supervised {
 }
 
 func (n *node) ifPresent(s supervised) supervised {
-	if s.unit != "" && n.properties(s.unit)["LoadState"] == "loaded" || s.manifest != "" && n.stat(s.manifest).isRegular() {
+	if (s.unit != "" && n.properties(s.unit)["LoadState"] == "loaded") || (s.manifest != "" && n.stat(s.manifest).isRegular()) {
 		return s
 	}
 	return supervised{}

@@ -57,7 +57,7 @@ func (o Options) checked() (Options, error) {
 		return o, fmt.Errorf("--backup-path %q is not the absolute path of a file", o.Backup)
 	}
 	for _, name := range o.Add {
-		if _, err := path.Match(name, ""); err != nil || !isPath(name) && !unitName.MatchString(name) {
+		if _, err := path.Match(name, ""); err != nil || (!isPath(name) && !unitName.MatchString(name)) {
 			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name), "write it like /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
 		}
 	}

@@ -201,7 +201,7 @@ func (s *shell) ask(c command, values ...string) string {
 // need runs a command that must work, unless its file does not exist or grep counts nothing.
 func (s *shell) need(c command, values ...string) answer {
 	a, line := s.try(c, values...)
-	if a.ok() || absent.MatchString(a.complaint) || a.status == "1" && a.text() == "0" {
+	if a.ok() || absent.MatchString(a.complaint) || (a.status == "1" && a.text() == "0") {
 		return a
 	}
 	err := fmt.Errorf("`%s` failed with exit status %s: %s", line, a.status, words.LastLine(a.complaint))

@@ -134,7 +134,7 @@ func (f field) value(text string) (int, error) {
 
 func (s Schedule) runsOn(day time.Time) bool {
 	byDate, byWeekday := s.days.has(day.Day()), s.weekdays.has(int(day.Weekday()))
-	return s.months.has(int(day.Month())) && (byDate && byWeekday || s.eitherDay && (byDate || byWeekday))
+	return s.months.has(int(day.Month())) && ((byDate && byWeekday) || (s.eitherDay && (byDate || byWeekday)))
 }
 
 // firstMinute returns the minute of the day at which the schedule first runs.

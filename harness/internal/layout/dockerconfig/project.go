@@ -123,7 +123,7 @@ func (p *project) readDocuments(files []string) error {
 // projectName returns a name in lower case, without the characters that Compose drops.
 func projectName(name string) string {
 	return strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '-' || r == '_' {
+		if (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9') || r == '-' || r == '_' {
 			return r
 		}
 		return -1

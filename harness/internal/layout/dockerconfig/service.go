@@ -263,7 +263,7 @@ func splitCommand(text string) ([]string, error) {
 	text += " "
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
-		case c == '\\' && (quote == 0 || quote == '"' && strings.IndexByte(`"\`, text[i+1]) >= 0):
+		case c == '\\' && (quote == 0 || (quote == '"' && strings.IndexByte(`"\`, text[i+1]) >= 0)):
 			i++
 			word = append(word, text[i])
 		case quote == 0 && strings.IndexByte(" \t\r\n", c) >= 0:

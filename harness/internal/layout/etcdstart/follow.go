@@ -64,7 +64,7 @@ func Likely(args []string) bool {
 		return false
 	}
 	p, _ := withoutPrefixes(etcdconfig.Process{Args: args})
-	return IsEtcd(p.Args[0]) || shellscan.IsShell(p.Args[0]) && etcdInScript.MatchString(strings.Join(p.Args, " "))
+	return IsEtcd(p.Args[0]) || (shellscan.IsShell(p.Args[0]) && etcdInScript.MatchString(strings.Join(p.Args, " ")))
 }
 
 // maxScripts ends a script that runs itself again and again.

@@ -78,7 +78,7 @@ func (m Manifests) References() (all []Reference) {
 		}
 	}
 	return slices.DeleteFunc(all, func(r Reference) bool { // each namespace has these
-		return r.Kind == ServiceAccount && r.Name.Text() == "default" || r.Name.Text() == "kube-root-ca.crt"
+		return (r.Kind == ServiceAccount && r.Name.Text() == "default") || r.Name.Text() == "kube-root-ca.crt"
 	})
 }
 

@@ -106,7 +106,7 @@ func (i *ignored) addEtcdContainer(c fields) {
 // addFields adds each field that is set, and that is not among the known ones.
 func (i *ignored) addFields(prefix string, object fields, known []string) {
 	for _, name := range slices.Sorted(maps.Keys(object)) {
-		if inner, isObject := object[name].(fields); slices.Contains(known, name) || object[name] == nil || isObject && len(inner) == 0 {
+		if inner, isObject := object[name].(fields); slices.Contains(known, name) || object[name] == nil || (isObject && len(inner) == 0) {
 			continue
 		}
 		part := harness.ManifestPart{Content: digest(object[name])}

@@ -79,7 +79,7 @@ func (r *reader) imageOf(call shellscan.EngineCall) string {
 		return name
 	}
 	for _, m := range r.cluster.Members {
-		if c := m.Container; c != nil && (c.Name == name || call.Compose && c.Compose != nil && c.Compose.Service == name) {
+		if c := m.Container; c != nil && (c.Name == name || (call.Compose && c.Compose != nil && c.Compose.Service == name)) {
 			return m.Image
 		}
 	}

@@ -152,7 +152,7 @@ func (r *reader) find(at string) (name string, content []byte) {
 	name, inCopy := strings.CutPrefix(at, r.start.Dir+"/")
 	installed := !inCopy && r.found.Installs[path.Base(at)] != nil
 	for _, f := range r.start.Files.Files {
-		if f.Size > maxScriptBytes || f.Name != name && (!installed || path.Base(f.Name) != path.Base(at)) {
+		if f.Size > maxScriptBytes || (f.Name != name && (!installed || path.Base(f.Name) != path.Base(at))) {
 			continue
 		}
 		if content, err := r.start.Files.Read(f.Name); err == nil {

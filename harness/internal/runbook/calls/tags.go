@@ -13,7 +13,7 @@ type tags []string
 // skippedTags returns the tags of --skip-tags among the arguments of ansible-playbook.
 func skippedTags(args []string) (skipped tags) {
 	for i, arg := range args {
-		if list, ok := strings.CutPrefix(arg, "--skip-tags="); ok || i > 0 && args[i-1] == "--skip-tags" {
+		if list, ok := strings.CutPrefix(arg, "--skip-tags="); ok || (i > 0 && args[i-1] == "--skip-tags") {
 			skipped = append(skipped, splitTags(list)...)
 		}
 	}

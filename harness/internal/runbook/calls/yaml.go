@@ -64,7 +64,7 @@ type variables map[string]string
 
 func (v variables) define(mapping *yaml.Node) {
 	for name, node := range fields(mapping) {
-		if old, defined := v[name]; defined && old != node.Value || node.Value == "" || node.Tag == "!vault" {
+		if old, defined := v[name]; (defined && old != node.Value) || node.Value == "" || node.Tag == "!vault" {
 			v[name] = shellscan.Unknown
 		} else {
 			v[name] = node.Value

@@ -92,7 +92,7 @@ func (e entry) setsErrexit() (on, ok bool) {
 	}
 	args := e.calls[0].Args
 	for i, arg := range args {
-		if len(arg) > 1 && (arg[0] == '-' || arg[0] == '+') && (strings.Contains(arg, "e") || i+1 < len(args) && args[i+1] == "errexit") {
+		if len(arg) > 1 && (arg[0] == '-' || arg[0] == '+') && (strings.Contains(arg, "e") || (i+1 < len(args) && args[i+1] == "errexit")) {
 			return arg[0] == '-', true
 		}
 	}

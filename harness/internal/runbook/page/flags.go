@@ -137,7 +137,9 @@ func (p *Page) nextProposals(taken []Flag) (next []Proposal) {
 
 // isAmong reports whether one of the flags is the same, or sets the same key.
 func isAmong(f Flag, flags []Flag) bool {
-	return slices.ContainsFunc(flags, func(other Flag) bool { return other == f || f.Key != "" && other.Name == f.Name && other.Key == f.Key })
+	return slices.ContainsFunc(flags, func(other Flag) bool {
+		return other == f || (f.Key != "" && other.Name == f.Name && other.Key == f.Key)
+	})
 }
 
 // flagsError is a refusal that the proposed flags mend.

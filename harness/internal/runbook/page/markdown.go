@@ -48,7 +48,7 @@ func (b block) isConsole() bool {
 
 // isShell reports whether a block has commands. A block without a language has them if it has a mark.
 func (b block) isShell() bool {
-	return b.isConsole() || slices.Contains([]string{"bash", "sh", "shell", "shell-script", "shellscript"}, b.language) || b.language == "" && b.marks.line() != 0
+	return b.isConsole() || slices.Contains([]string{"bash", "sh", "shell", "shell-script", "shellscript"}, b.language) || (b.language == "" && b.marks.line() != 0)
 }
 
 type heading struct {
@@ -160,7 +160,7 @@ func (r *reader) leadIn(node ast.Node) (texts []Excerpt) {
 		}
 		if h, ok := node.(*ast.Heading); ok && (level == 0 || h.Level < level) {
 			level = h.Level
-		} else if level != 0 || node.Kind() != ast.KindParagraph && node.Kind() != ast.KindTextBlock {
+		} else if level != 0 || (node.Kind() != ast.KindParagraph && node.Kind() != ast.KindTextBlock) {
 			continue
 		}
 		line, content := r.text(node.Lines())

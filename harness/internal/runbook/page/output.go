@@ -22,7 +22,7 @@ var (
 func beginsWithCommand(text string) bool {
 	for line := range strings.Lines(text) {
 		if isCommand(line) {
-			return userPrompt.MatchString(line) || commandStart.MatchString(line) && !knownOutput.MatchString(line)
+			return userPrompt.MatchString(line) || (commandStart.MatchString(line) && !knownOutput.MatchString(line))
 		}
 	}
 	return false
@@ -37,7 +37,7 @@ func cutOutput(b block) (lines []line, first Excerpt) {
 		l := line{number: b.line + len(lines), text: filled[len(lines)]}
 		if l.isCommand() {
 			goesOn := inOutput && furtherOutput.MatchString(text) && !isKnownCommand(text)
-			inOutput = goesOn || knownOutput.MatchString(text) && !continues(commands.String())
+			inOutput = goesOn || (knownOutput.MatchString(text) && !continues(commands.String()))
 		} else if strings.TrimSpace(text) != "" {
 			inOutput = false // a comment introduces commands
 		}

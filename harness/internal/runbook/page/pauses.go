@@ -82,7 +82,7 @@ func (r *pauseReader) read(b block, lines []line) {
 }
 
 func waits(c shellscan.Call) bool {
-	return c.Is(shellscan.Sleeps) || c.Polls || c.Program == "wait" || c.Subcommand == "wait" || c.Subcommand == "rollout" && slices.Contains(c.Args, "status")
+	return c.Is(shellscan.Sleeps) || c.Polls || c.Program == "wait" || c.Subcommand == "wait" || (c.Subcommand == "rollout" && slices.Contains(c.Args, "status"))
 }
 
 func (r *pauseReader) note(text Excerpt) {

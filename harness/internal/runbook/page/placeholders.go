@@ -151,7 +151,7 @@ func (v *values) asWritten(word string) string {
 // redirections, as in <<EOF>file, or as the name of a group in a regular expression.
 func needsValue(line string, at int) bool {
 	before := line[:at]
-	redirects := strings.HasSuffix(before, "<") || strings.HasSuffix(before, " ") && redirections.MatchString(line[at:])
+	redirects := strings.HasSuffix(before, "<") || (strings.HasSuffix(before, " ") && redirections.MatchString(line[at:]))
 	return !commented.MatchString(before) && !redirects && !strings.HasSuffix(before, "(?") && !strings.HasSuffix(before, "(?P")
 }
 

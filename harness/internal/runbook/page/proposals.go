@@ -75,7 +75,7 @@ func (p *Page) proposePrompt(number int, text string) {
 	}
 	isFlagOrPath := func(arg string) bool { return strings.HasPrefix(arg, "-") || strings.Contains(arg, "/") }
 	c := callsIn(comment)[0]
-	isNoSentence := c.Subcommand != "" && c.Action != shellscan.Other || c.Is(shellscan.Moves, shellscan.Removes, shellscan.ChangesOwner)
+	isNoSentence := (c.Subcommand != "" && c.Action != shellscan.Other) || c.Is(shellscan.Moves, shellscan.Removes, shellscan.ChangesOwner)
 	if isNoSentence || slices.ContainsFunc(c.Args[:2], isFlagOrPath) {
 		p.propose(number, "comments do not run:", text, `if "# " is a prompt, put <!-- firedrill: prompt=# --> before the block`)
 	}

@@ -35,7 +35,7 @@ func applyRules(steps []Step) {
 	}
 	for i, step := range steps {
 		for n, part := range step.Parts {
-			guards := slices.ContainsFunc(step.Parts[n+1:], isChange) || afterChange && i < lastChanging
+			guards := slices.ContainsFunc(step.Parts[n+1:], isChange) || (afterChange && i < lastChanging)
 			step.Parts[n].Rule = cmp.Or(part.Rule, ruleOf(part.purpose, afterChange, guards))
 			afterChange = afterChange || isChange(part)
 		}
@@ -65,7 +65,7 @@ func (s Step) endsWithTest() bool {
 		if part.purpose == shellscan.Change {
 			break
 		}
-		if isTest := part.purpose == shellscan.HealthTest || part.purpose == shellscan.Guard; part.Rule == MustPass || isTest && part.Rule == "" {
+		if isTest := part.purpose == shellscan.HealthTest || part.purpose == shellscan.Guard; part.Rule == MustPass || (isTest && part.Rule == "") {
 			return true
 		}
 	}

@@ -123,7 +123,7 @@ func (t *typist) shellOf(l line) (at int, shell Shell) {
 	place := t.placeOf(l)
 	at, shell = -1, Shell{On: cmp.Or(place, t.options.On, Workstation)}
 	for i, s := range t.open {
-		follows := s.from == l.mark.on && (place == "" || l.mark.on != "" && s.block == t.block)
+		follows := s.from == l.mark.on && (place == "" || (l.mark.on != "" && s.block == t.block))
 		if follows || t.options.isSame(s.shell.On, shell.On) {
 			at, shell = i, s.shell
 		}

@@ -88,7 +88,7 @@ func (s *scanner) judge(argv []string) {
 		s.report(name, "is given a kubeconfig that is not the drill's")
 	}
 	s.changes(name, shellscan.Lookup(append([]string{name}, args...)).Written()...)
-	if name == "rm" || (name == "chown" || name == "chmod") && shellscan.HasShort(args, 'R') {
+	if name == "rm" || ((name == "chown" || name == "chmod") && shellscan.HasShort(args, 'R')) {
 		for _, path := range words {
 			s.changesBelow(name, path)
 		}

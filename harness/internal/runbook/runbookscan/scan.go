@@ -59,7 +59,7 @@ func File(path string, environment []string) Result {
 	// command may lead there.
 	calls, computed := s.found.CallsFiredrill, s.shell.Computed()
 	s.shell.Uncalled()
-	s.found.CallsFiredrill = calls || computed && s.found.CallsFiredrill
+	s.found.CallsFiredrill = calls || (computed && s.found.CallsFiredrill)
 	if s.shell.Exhausted() {
 		s.found.Unchecked = "it has too many commands to follow"
 	}
@@ -116,7 +116,7 @@ func (s *scanner) Runs(argv []string) (follow bool) {
 
 // isFiredrill also knows the program by its arguments, if its name is computed or is that of a release's file.
 func isFiredrill(name string, args []string) bool {
-	return name == "firedrill" || (name == shellscan.Unknown || strings.HasPrefix(name, "firedrill-")) && len(args) > 1 && args[0] == "host"
+	return name == "firedrill" || ((name == shellscan.Unknown || strings.HasPrefix(name, "firedrill-")) && len(args) > 1 && args[0] == "host")
 }
 
 // Writes judges a file that the shell itself changes.

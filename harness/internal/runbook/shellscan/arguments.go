@@ -28,7 +28,7 @@ func Values(args []string, flags ...string) (all []string) {
 			}
 			if value, ok := strings.CutPrefix(arg, joined); ok && value != "" {
 				all = append(all, value)
-			} else if i+1 < len(args) && (arg == flag || isShort(flag) && isShort(arg) && strings.HasSuffix(arg, flag[1:])) {
+			} else if i+1 < len(args) && (arg == flag || (isShort(flag) && isShort(arg) && strings.HasSuffix(arg, flag[1:]))) {
 				all = append(all, args[i+1])
 			}
 		}

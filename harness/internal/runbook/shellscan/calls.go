@@ -109,7 +109,7 @@ func (r *reader) statement(s source, stmt *syntax.Stmt, in scope) {
 // shell opens the file: in `ssh m1 cat a >b`, b is not on m1.
 func (r *reader) redirect(s source, n *syntax.Redirect, in scope) scope {
 	r.substitutions(s, n, in)
-	in.Silenced = in.Silenced || n.N != nil && n.N.Value == "2" || n.Op == syntax.RdrAll || n.Op == syntax.AppAll
+	in.Silenced = in.Silenced || (n.N != nil && n.N.Value == "2") || n.Op == syntax.RdrAll || n.Op == syntax.AppAll
 	in.login.indirect = true
 	switch target := s.word(n.Word); n.Op {
 	case syntax.Hdoc, syntax.DashHdoc, syntax.WordHdoc:
@@ -215,7 +215,7 @@ func (r *reader) compound(s source, cmd syntax.Command, in scope) {
 func (r *reader) loop(s source, body []*syntax.Stmt, in scope) {
 	from := len(r.calls)
 	r.list(s, body, in)
-	leaves := func(c Call) bool { return c.Program == "break" || c.Is(Exits) && cmp.Or(Last(c.Args), "0") == "0" }
+	leaves := func(c Call) bool { return c.Program == "break" || (c.Is(Exits) && cmp.Or(Last(c.Args), "0") == "0") }
 	if calls := r.calls[from:]; slices.ContainsFunc(calls, leaves) {
 		for i := range calls {
 			calls[i].Polls = true
@@ -310,7 +310,7 @@ func (r *reader) command(cmd simple, in scope) {
 		inner.input = nil
 		r.script(*in.input, inner)
 	}
-	isEmptyScript := (w.scriptAt > 0 || w.ReadsInput && in.input != nil) && !in.unparsed // and not one that was cut off
+	isEmptyScript := (w.scriptAt > 0 || (w.ReadsInput && in.input != nil)) && !in.unparsed // and not one that was cut off
 	if len(r.calls) == before && !isEmptyScript {
 		inner.Wrappers = in.Wrappers
 		r.program(cmd, w.ReadsInput, inner)

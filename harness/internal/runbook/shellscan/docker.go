@@ -60,7 +60,7 @@ func ReadEngineCall(argv []string) (c EngineCall, ok bool) {
 }
 
 func (c EngineCall) takesCommand() bool {
-	return c.Verb == "run" || c.Verb == "exec" || c.Verb == "create" && !c.Compose
+	return c.Verb == "run" || c.Verb == "exec" || (c.Verb == "create" && !c.Compose)
 }
 
 // isComputed reports whether a word begins with an expansion.
@@ -71,7 +71,7 @@ func (c EngineCall) Detached() bool { return c.Options.Has("-d", "--detach", "--
 
 // wrapping returns the command that exec or run waits for. ok is false for other calls, and if the image chooses the program.
 func (c EngineCall) wrapping(argv []string) (_ Wrapping, ok bool) {
-	if len(c.Operands) == 0 || c.Verb != "exec" && (c.Verb != "run" || c.Detached()) {
+	if len(c.Operands) == 0 || (c.Verb != "exec" && (c.Verb != "run" || c.Detached())) {
 		return Wrapping{}, false
 	}
 	command := c.Operands[1:]

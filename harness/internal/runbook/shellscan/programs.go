@@ -326,7 +326,7 @@ func (p program) action(subcommand string, args []string) (_ Action, known bool)
 
 func (r row) has(subcommand string) bool {
 	for listed := range strings.SplitSeq(r.subcommands, ",") {
-		if listed == "" || listed == "-" && subcommand == "" || strings.HasPrefix(subcommand+" ", listed+" ") {
+		if listed == "" || (listed == "-" && subcommand == "") || strings.HasPrefix(subcommand+" ", listed+" ") {
 			return true
 		}
 	}
@@ -337,7 +337,7 @@ func (r row) has(subcommand string) bool {
 func hasFlag(flags string) func([]string) bool {
 	return func(args []string) bool {
 		return slices.ContainsFunc(strings.Fields(flags), func(flag string) bool {
-			return isShort(flag) && HasShort(args, rune(flag[1])) || slices.Contains(args, flag)
+			return (isShort(flag) && HasShort(args, rune(flag[1]))) || slices.Contains(args, flag)
 		})
 	}
 }
@@ -366,8 +366,8 @@ func isSettings(args []string) bool {
 
 // setsValue reports whether date or hostname sets its value.
 func setsValue(args []string) bool {
-	return Values(args, "--set") != nil || len(args) > 1 && slices.Contains(args, "-s") ||
-		len(args) > 0 && !strings.HasPrefix(args[0], "+") && !strings.HasPrefix(args[0], "-")
+	return Values(args, "--set") != nil || (len(args) > 1 && slices.Contains(args, "-s")) ||
+		(len(args) > 0 && !strings.HasPrefix(args[0], "+") && !strings.HasPrefix(args[0], "-"))
 }
 
 // isShow reports whether ip only shows its object.

@@ -38,8 +38,8 @@ func OnlyWatches(calls []Call) bool {
 	}
 	pipeline := slices.DeleteFunc(slices.Clone(calls), func(c Call) bool { return c.Substituted })
 	for i, c := range pipeline {
-		endsPipe := slices.Contains([]string{"head", "sed", "awk"}, c.Program) || c.Program == "grep" && HasShort(c.Args, 'm')
-		if c.Background || endsPipe || slices.Contains(c.Wrappers, "timeout") || c.Output != Piped && i+1 < len(pipeline) {
+		endsPipe := slices.Contains([]string{"head", "sed", "awk"}, c.Program) || (c.Program == "grep" && HasShort(c.Args, 'm'))
+		if c.Background || endsPipe || slices.Contains(c.Wrappers, "timeout") || (c.Output != Piped && i+1 < len(pipeline)) {
 			return false
 		}
 	}

@@ -117,7 +117,7 @@ func (s *Shell) prints(name string, args []string) (output string, ok bool) {
 			return target, true // the runbook is a link, and its library lies beside the target
 		}
 		return s.Absolute(operand), true
-	case name == "which" || name == "type" || name == "command" && len(args) > 0 && strings.EqualFold(args[0], "-v"):
+	case name == "which" || name == "type" || (name == "command" && len(args) > 0 && strings.EqualFold(args[0], "-v")):
 		return operand, true
 	}
 	return "", false

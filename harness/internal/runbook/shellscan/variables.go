@@ -85,7 +85,7 @@ func (c *choice) value(name string) []string {
 	values := c.shell.variables.of(name)
 	c.more = c.more || c.n < len(values)-1
 	value := values[min(c.n, len(values)-1)]
-	c.blank = c.blank || len(values) > 1 && strings.Join(value, "") == ""
+	c.blank = c.blank || (len(values) > 1 && strings.Join(value, "") == "")
 	if value != nil {
 		return value
 	}
@@ -205,7 +205,7 @@ func (s *Shell) assign(a *syntax.Assign) {
 			}
 		}
 		switch {
-		case a.Index != nil || a.Append && a.Array != nil:
+		case a.Index != nil || (a.Append && a.Array != nil):
 			value = slices.Concat(c.value(a.Name.Value), value)
 		case a.Append:
 			value[0] = known(strings.Join(c.value(a.Name.Value), " ")+value[0], nil)

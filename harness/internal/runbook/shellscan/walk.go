@@ -189,7 +189,7 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 	}
 	outer := s.doubtful
 	for i, argv := range commands {
-		s.doubtful, s.inWrapper = outer || blank[i] && slices.Contains(blank, false), false
+		s.doubtful, s.inWrapper = outer || (blank[i] && slices.Contains(blank, false)), false
 		switch {
 		case len(argv) == 0:
 		case i == 0:

@@ -187,7 +187,7 @@ func (w *Wrapping) readCommand(row wrapper, rest []string) {
 	case row.kind == shell:
 		w.ReadsInput, w.Params = true, rest
 	case len(rest) == 0:
-		w.ReadsInput = row.kind == suLike || row.kind == sudoLike && w.Has("-i", "-s", "--login", "--shell") || w.Host != "" && !w.Has("-f", "-n")
+		w.ReadsInput = row.kind == suLike || (row.kind == sudoLike && w.Has("-i", "-s", "--login", "--shell")) || (w.Host != "" && !w.Has("-f", "-n"))
 	case row.kind == joiner, w.Name == "ssh":
 		w.Script, w.scriptAt = strings.Join(rest, " "), len(w.Own)
 	default:

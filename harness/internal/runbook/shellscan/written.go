@@ -48,7 +48,7 @@ func (c Call) Written() []string {
 
 // extracts reports whether tar unpacks. Its first argument needs no dash.
 func extracts(args []string) bool {
-	return hasFlag("-x --extract")(args) || len(args) > 0 && strings.Contains(args[0], "x") && args[0][0] != '-'
+	return hasFlag("-x --extract")(args) || (len(args) > 0 && strings.Contains(args[0], "x") && args[0][0] != '-')
 }
 
 // copied returns the destination of a copy, and the names that the sources get if it is a directory.

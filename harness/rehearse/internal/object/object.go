@@ -39,7 +39,7 @@ func Resource(key string, value []byte) (schema.GroupResource, bool) {
 	}
 	// The API server never encrypts its own records (Kubernetes: pkg/controlplane/instance.go, pkg/registry/core/rest).
 	folder := path.Base(path.Dir(key))
-	own := kind.Kind == "RangeAllocation" || kind.Kind == "Endpoints" && (folder == "masterleases" || folder == "peerserverleases")
+	own := kind.Kind == "RangeAllocation" || (kind.Kind == "Endpoints" && (folder == "masterleases" || folder == "peerserverleases"))
 	plural, _ := meta.UnsafeGuessKindToResource(kind) // right for every built-in kind
 	return plural.GroupResource(), kind.Kind != "" && kind.Version != "" && !own
 }

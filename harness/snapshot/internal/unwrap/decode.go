@@ -40,7 +40,7 @@ func (l *layer) wrapping(head []byte) string {
 	if l.entry == "" && (asText || format == "encrypted" || format == "age") {
 		l.opaque = max(l.opaque, len(head))
 	}
-	locked := format == "encrypted" || format == "age" && l.keys == nil || format == "plain" && asText
+	locked := format == "encrypted" || (format == "age" && l.keys == nil) || (format == "plain" && asText)
 	commandUnused := l.DecryptCommand != "" && !slices.Contains(l.names, "command")
 	mayBeBackup := l.entry == "" || asText || namedAsBackup.MatchString(l.entry)
 	switch {

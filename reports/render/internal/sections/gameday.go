@@ -75,7 +75,7 @@ func crewOf(r reports.Report) []person {
 func wentWrong(s reports.Step) bool {
 	unfinished := s.ExitUnknown || strings.HasPrefix(s.Error, "its exit code is unknown") // older reports have only the text
 	unfinishedLook := s.Looks && unfinished
-	return s.ExitCode != 0 || s.Error != "" && !unfinishedLook
+	return s.ExitCode != 0 || (s.Error != "" && !unfinishedLook)
 }
 
 // commandOf is a step as it was typed.

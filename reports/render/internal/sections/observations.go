@@ -73,8 +73,8 @@ func observe(result *Result, r reports.Report) {
 
 // repeatsFacts reports whether a finding only says where the recovery stopped, or why a program is down.
 func repeatsFacts(f harness.Finding, r reports.Report) bool {
-	return r.StoppedAt != nil && f.Check == "procedure-completed" ||
-		r.Facts != nil && slices.ContainsFunc(r.Facts.Down, func(d reports.Down) bool { return quotes(words.FirstLine(f.Detail), d.LastWords) })
+	return (r.StoppedAt != nil && f.Check == "procedure-completed") ||
+		(r.Facts != nil && slices.ContainsFunc(r.Facts.Down, func(d reports.Down) bool { return quotes(words.FirstLine(f.Detail), d.LastWords) }))
 }
 
 // header is a result's header while it gets its facts.
@@ -85,7 +85,7 @@ type header struct {
 
 // unsaid returns a message on one line, or "" if the header has quoted it already.
 func (h header) unsaid(message string) string {
-	if quotes(h.Sentence, message) || h.Cause != nil && quotes(h.Cause.Line.Result, message) ||
+	if quotes(h.Sentence, message) || (h.Cause != nil && quotes(h.Cause.Line.Result, message)) ||
 		slices.ContainsFunc(h.Observations, func(o Observation) bool { return quotes(o.Result, message) }) {
 		return ""
 	}
@@ -111,7 +111,7 @@ func (h header) resultOf(ending, output string) string {
 // addCommand adds a command that failed. If it is the cause's, on the same host, it completes the cause's line instead.
 func (h header) addCommand(name, place string, step int, host, command, result string) {
 	o := Observation{Name: name, Subject: where(place, step, host), Quote: words.FirstLine(command), Result: result}
-	if c := h.cause; c != nil && h.Cause.Line.Result == "" && (isAt(place, c.Place) || place == "" && step > 0 && step == c.Step) {
+	if c := h.cause; c != nil && h.Cause.Line.Result == "" && (isAt(place, c.Place) || (place == "" && step > 0 && step == c.Step)) {
 		if host == "" || c.Host == "" || host == c.Host {
 			line := &h.Cause.Line
 			line.Subject, line.Quote, line.Result = where(c.Place, c.Step, cmp.Or(host, c.Host)), cmp.Or(o.Quote, line.Quote), result
@@ -239,7 +239,7 @@ const maxNewLines = 8
 
 // diffOf returns the lines that a file lost and gained, unless it was removed, or is new and long.
 func diffOf(e reports.Effect) []string {
-	if e.Change == harness.ChangeRemoved || e.Change == harness.ChangeCreated && len(e.Removed) == 0 && len(e.Added) > maxNewLines {
+	if e.Change == harness.ChangeRemoved || (e.Change == harness.ChangeCreated && len(e.Removed) == 0 && len(e.Added) > maxNewLines) {
 		return nil
 	}
 	marked := func(mark string, lines []string) []string {

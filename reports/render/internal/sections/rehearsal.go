@@ -72,7 +72,7 @@ func snapshotName(r reports.Rehearsal) string {
 		return where
 	}
 	folder := where[:strings.LastIndexAny(where, "/:")+1] // the root of a remote of rclone ends in a colon
-	if prefix, isPattern := strings.CutSuffix(where[len(folder):], "*"); isPattern && strings.HasPrefix(r.Source.Object, prefix) || strings.HasSuffix(where, ":") {
+	if prefix, isPattern := strings.CutSuffix(where[len(folder):], "*"); (isPattern && strings.HasPrefix(r.Source.Object, prefix)) || strings.HasSuffix(where, ":") {
 		return folder + r.Source.Object
 	}
 	return strings.TrimRight(where, "/") + "/" + r.Source.Object

@@ -36,7 +36,7 @@ func sourcesOf(r reports.Report) (s Section) {
 		if source.Cut {
 			file.Note = "The file has more lines."
 		}
-		if marked := slices.ContainsFunc(file.Source, func(l SourceLine) bool { return l.Mark != "" }); r.Verdict == harness.Held || i > 0 && !marked {
+		if marked := slices.ContainsFunc(file.Source, func(l SourceLine) bool { return l.Mark != "" }); r.Verdict == harness.Held || (i > 0 && !marked) {
 			file.Class = "folded"
 		}
 		s.Title, s.Sections = "The runbook", append(s.Sections, file)

@@ -12,7 +12,7 @@ import (
 // mayHaveContainer reports whether the user's nodes may have a container that neither the files nor the runbook create.
 func (s Scope) mayHaveContainer(name string) bool {
 	if name == lack.UnlistedContainer || slices.Contains(etcdWords, name) || shellscan.IsShell(name) { // `docker ps` has found none
-		return s.Cluster.HasKubelets() || name == lack.UnlistedContainer && slices.ContainsFunc(s.Calls, s.listsOthers)
+		return s.Cluster.HasKubelets() || (name == lack.UnlistedContainer && slices.ContainsFunc(s.Calls, s.listsOthers))
 	}
 	var own []string
 	for _, m := range s.Cluster.Members {

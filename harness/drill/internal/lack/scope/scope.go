@@ -124,7 +124,7 @@ func (s Scope) program(l harness.Lack) (_ harness.Lack, ok bool) {
 // installing systemd would not help.
 func (s Scope) forgetsSSH(seen harness.Sighting) bool {
 	program := path.Base(seen.Missing.Name)
-	if seen.Missing.Host != "" || program != "systemctl" && program != "journalctl" {
+	if seen.Missing.Host != "" || (program != "systemctl" && program != "journalctl") {
 		return false
 	}
 	if !slices.ContainsFunc(s.Calls, func(c shellscan.Call) bool { return c.Host != "" }) {
@@ -138,7 +138,7 @@ func (s Scope) forgetsSSH(seen harness.Sighting) bool {
 	}
 	return slices.ContainsFunc(args, func(arg string) bool {
 		unit := strings.TrimSuffix(arg, ".service")
-		return unit == "kubelet" || unit != "" && s.isOwnUnit(unit)
+		return unit == "kubelet" || (unit != "" && s.isOwnUnit(unit))
 	})
 }
 

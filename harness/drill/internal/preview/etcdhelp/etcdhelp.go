@@ -109,7 +109,7 @@ func (p *Programs) resolve(ctx context.Context, program string, args []string) (
 		case i > 0 && mayTakeValue(args[i-1]):
 		case at >= 0:
 			command = append(command, names[at])
-		case !slices.ContainsFunc(args[:i], isComputed) || len(command) > 1 && !isComputed(args[i-1]):
+		case !slices.ContainsFunc(args[:i], isComputed) || (len(command) > 1 && !isComputed(args[i-1])):
 			return command, arg
 		}
 	}

@@ -104,7 +104,7 @@ func (r *Runner) claimOf(name string) string {
 
 // replaces reports whether ownObjects has an object in the place of this one.
 func (r *Runner) replaces(o jobmanifest.Object) bool {
-	return o.Kind == jobmanifest.Secret && r.cluster.Job.Secrets[o.Name] != nil || o.Kind == jobmanifest.Claim && r.claims()[o.Name] != ""
+	return (o.Kind == jobmanifest.Secret && r.cluster.Job.Secrets[o.Name] != nil) || (o.Kind == jobmanifest.Claim && r.claims()[o.Name] != "")
 }
 
 // noteAssumptions names the favours that the Pod gets from the drill.

@@ -82,13 +82,13 @@ func (p *Provider) recordServices(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	isMember := m.Name != ""
 	var units []string
-	if p.hasKubeletStandIn(m.Host) || !isMember && m.HasKubelet() { // manifests-sound judges the kubelet of etcd's Pod
+	if p.hasKubeletStandIn(m.Host) || (!isMember && m.HasKubelet()) { // manifests-sound judges the kubelet of etcd's Pod
 		units = append(units, layout.KubeletUnit)
 	}
 	for _, s := range m.Services {
 		units = append(units, s.Unit)
 	}
-	if len(units) == 0 || isMember && site.IsOff(ctx, h) {
+	if len(units) == 0 || (isMember && site.IsOff(ctx, h)) {
 		return nil
 	}
 	for _, unit := range units {

@@ -65,7 +65,7 @@ func (o *onHosts) start(ctx context.Context, h jobHost, c conditions) result {
 	if r.unscheduled == "" {
 		r.line = jobLine{h.job.Command, h.job.Place}
 	}
-	if limited.Err() != nil && ctx.Err() == nil || errors.Is(r.err, harness.ErrHostOff) || errors.Is(r.err, harness.ErrHostGone) {
+	if (limited.Err() != nil && ctx.Err() == nil) || errors.Is(r.err, harness.ErrHostOff) || errors.Is(r.err, harness.ErrHostGone) {
 		r.timedOut, r.err = true, nil
 	}
 	return r

@@ -130,7 +130,7 @@ func (j *Job) resumeEtcd(ctx context.Context, members []harness.Host) {
 // withRunningEtcd returns the hosts whose etcd is not known to be paused or down.
 func withRunningEtcd(ctx context.Context, members []harness.Host) (names []string) {
 	for _, h := range members {
-		if state, err := h.Etcd(ctx); err != nil || state.PID != 0 && !state.Paused {
+		if state, err := h.Etcd(ctx); err != nil || (state.PID != 0 && !state.Paused) {
 			names = append(names, h.Name())
 		}
 	}

@@ -46,7 +46,7 @@ func parseTrace(logged string, scripts []layout.File) (lines []tracedLine) {
 		switch inLibrary := at < 0 && fields[1] != ""; {
 		case n < 0:
 			lines = append(lines, next)
-		case inLibrary || lines[n].script.Path == next.script.Path && lines[n].number == next.number:
+		case inLibrary || (lines[n].script.Path == next.script.Path && lines[n].number == next.number):
 			lines[n].printed += printed
 		default:
 			lines[n].statuses = strings.Fields(fields[0])

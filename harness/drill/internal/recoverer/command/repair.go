@@ -22,6 +22,6 @@ func NamesRepair(host, line string) bool {
 	return slices.ContainsFunc(shellscan.Calls(line), func(c shellscan.Call) bool {
 		repairsCluster := c.Is(shellscan.AddsMember, shellscan.ChangesMember, shellscan.RemovesMember, shellscan.PutsKeys, shellscan.DeletesKeys, shellscan.Maintains)
 		repairsHost := c.Is(shellscan.Removes, shellscan.Moves, shellscan.Starts, shellscan.Restarts, shellscan.Stops, shellscan.Kills, shellscan.Reboots, shellscan.ChangesFirewall)
-		return repairsCluster || host != "" && repairsHost
+		return repairsCluster || (host != "" && repairsHost)
 	})
 }

@@ -121,7 +121,7 @@ func (m *Detector) leaves(h harness.Host, c bastion.Call, printed int64) bool {
 // where it runs: at the desk or on a host.
 func (m *Detector) savedBy(c bastion.Call, step harness.StepRecord) {
 	text := strings.Join(c.Args, " ")
-	if c.Verb != bastion.Tool && c.Verb != bastion.Exec || step.Error != "" || step.Output.ExitCode != 0 {
+	if (c.Verb != bastion.Tool && c.Verb != bastion.Exec) || step.Error != "" || step.Output.ExitCode != 0 {
 		return
 	}
 	if !slices.ContainsFunc(command.Calls(c), func(call shellscan.Call) bool { return call.Is(shellscan.SavesSnapshot) }) {
@@ -131,7 +131,7 @@ func (m *Detector) savedBy(c bastion.Call, step harness.StepRecord) {
 	defer m.mu.Unlock()
 	host := command.Host(c)
 	for name, is := range m.copies {
-		is.taken = is.taken || host == "" || name != host && m.isNamed(name, text)
+		is.taken = is.taken || host == "" || (name != host && m.isNamed(name, text))
 	}
 }
 
@@ -140,5 +140,5 @@ func (m *Detector) isNamed(host, text string) bool {
 	_, url := m.site.Hosts.URLs(host)
 	_, inside, _ := strings.Cut(url, "://")
 	outside := m.site.Hosts.Reached(host)
-	return inside != "" && strings.Contains(text, inside) || outside != "" && strings.Contains(text, outside)
+	return (inside != "" && strings.Contains(text, inside)) || (outside != "" && strings.Contains(text, outside))
 }

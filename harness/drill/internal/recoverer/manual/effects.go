@@ -11,7 +11,7 @@ import (
 // trackEffects is called before a step runs. end records its effects, if it ran.
 func (r *Recovery) trackEffects(ctx context.Context, step harness.StepRecord, kind realstep.Kind) (end func(ran bool)) {
 	isTask := step.Kind == harness.StepTask
-	if step.Kind == harness.StepBlock || isTask && step.Looks { // the commands of a block are steps of their own
+	if step.Kind == harness.StepBlock || (isTask && step.Looks) { // the commands of a block are steps of their own
 		return func(bool) {}
 	}
 	return r.effects.Begin(ctx, effects.Step{Record: step, AnyHost: isTask, Background: kind == realstep.SSH})

@@ -74,5 +74,5 @@ func (r *Recovery) stillRuns(ctx context.Context, l harness.LeftRunning) bool {
 		return false
 	}
 	state, err := h.Etcd(ctx)
-	return err == nil && state.LeftRunning != "" || ctx.Err() != nil
+	return (err == nil && state.LeftRunning != "") || ctx.Err() != nil
 }

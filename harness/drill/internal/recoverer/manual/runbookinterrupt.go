@@ -79,7 +79,7 @@ func (i *interruption) begins(ctx context.Context, c bastion.Call, change int) (
 	}
 	step, isStep := realstep.Of(c)
 	i.mu.Lock()
-	if change > i.at.Step || i.over && step.Key == "" {
+	if change > i.at.Step || (i.over && step.Key == "") {
 		i.over = true
 		i.mu.Unlock()
 		if step.Kind == realstep.Line {
@@ -126,7 +126,7 @@ func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Out
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	stopped := i.over && errors.Is(err, context.Canceled)
-	if ctx.Err() != nil || !stopped && (err != nil || out.ExitCode != 0) || i.number < i.at.Step {
+	if ctx.Err() != nil || (!stopped && (err != nil || out.ExitCode != 0)) || i.number < i.at.Step {
 		return out, false, err
 	}
 	if r.end != nil { // it had ended, and left something running

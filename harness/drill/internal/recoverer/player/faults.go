@@ -16,7 +16,7 @@ import (
 // strike injects the fault of an event. Unless the fault lasts, it also repairs it.
 func (p *player) strike(ctx context.Context, e harness.ScheduleEvent, k faultkind.Kind) error {
 	missed := p.onHost(ctx, func(ctx context.Context) error { return p.inject(ctx, k) })
-	if schedule.Lasts(e, k) || missed != nil && !errors.As(missed, new(missedError)) {
+	if schedule.Lasts(e, k) || (missed != nil && !errors.As(missed, new(missedError))) {
 		return missed
 	}
 	if err := wait.For(ctx, e.For); err != nil {

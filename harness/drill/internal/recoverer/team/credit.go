@@ -97,7 +97,7 @@ func seenChanges(ev *harness.Evidence, steps []harness.StepRecord) (seen []seenC
 // is still open.
 func authorOf(e harness.StepEffect, s harness.StepRecord, steps []harness.StepRecord) harness.StepRecord {
 	for _, other := range append([]harness.StepRecord{s}, steps...) {
-		runs := other.Number == s.Number || other.At <= e.At && e.At <= other.At+other.Took
+		runs := other.Number == s.Number || (other.At <= e.At && e.At <= other.At+other.Took)
 		if runs && other.Host == e.Host && e.Name != "" && strings.Contains(other.Command, e.Name) {
 			return other
 		}

@@ -38,7 +38,7 @@ func TLSStandIns(rb *runbook.Runbook, c *layout.Cluster) (names []string) {
 // of no use without its key, and stays. So do those of Kubernetes, because etcd's authority cannot stand for theirs.
 func (files tlsFiles) replaced() tlsFiles {
 	return slices.DeleteFunc(slices.Clone(files), func(f userdir.TLSFile) bool {
-		return !files.hasKeyOf(f.Certificate) && !f.Certificate.IsCA || slices.Contains(kubeadmAuthorities, f.Certificate.Issuer.CommonName)
+		return (!files.hasKeyOf(f.Certificate) && !f.Certificate.IsCA) || slices.Contains(kubeadmAuthorities, f.Certificate.Issuer.CommonName)
 	})
 }
 
@@ -108,7 +108,7 @@ func issueLike(cert *x509.Certificate, authority *pki.Authority, hosts [][]strin
 	hasNames := len(names) > 0
 	own := slices.DeleteFunc(slices.Clone(hosts), func(host []string) bool {
 		return !slices.ContainsFunc(host, func(name string) bool {
-			return cert.VerifyHostname(name) == nil || !hasNames && name == cert.Subject.CommonName
+			return cert.VerifyHostname(name) == nil || (!hasNames && name == cert.Subject.CommonName)
 		})
 	})
 	if !hasNames {

@@ -103,7 +103,7 @@ func (e *environment) Get(name string) expand.Variable {
 		}
 	}
 	always := name == "IFS" || name == "PWD" // package expand asks for these in every word
-	e.missed = e.missed || !ok && !always || slices.Contains(e.assigned, name)
+	e.missed = e.missed || (!ok && !always) || slices.Contains(e.assigned, name)
 	return v
 }
 

@@ -50,7 +50,7 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	if isStep && step.Kind != realstep.Line { // the trace has read the output of a line, and of a tool
 		r.sightings.read(record.Output.Stdout+"\n"+record.Output.Stderr, this.sighting())
 	}
-	r.changed = r.changed || this.isTask() && record.Outcome == harness.StepSucceeded
+	r.changed = r.changed || (this.isTask() && record.Outcome == harness.StepSucceeded)
 	switch {
 	case record.Kind == harness.StepBlock, record.Outcome == harness.StepIgnored:
 	case record.Output.ExitCode != 0:
@@ -200,7 +200,7 @@ func (r *runner) lastWords(ctx context.Context, m layout.Member, failedHere bool
 		return ""
 	}
 	state, err := h.Etcd(ctx)
-	if crashed := state.PID == 0 && state.LastExit != nil && !state.LastExit.Asked; err != nil || !failedHere && !crashed {
+	if crashed := state.PID == 0 && state.LastExit != nil && !state.LastExit.Asked; err != nil || (!failedHere && !crashed) {
 		return ""
 	}
 	text := fmt.Sprintf("\netcd on %s: %s", m.Host, state)

@@ -180,7 +180,7 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 func (p *pageRun) timeoutOf(rule page.Rule) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if rule == page.MayFail || rule == page.Repeated && p.gaveUp {
+	if rule == page.MayFail || (rule == page.Repeated && p.gaveUp) {
 		return 0
 	}
 	return page.RepeatTimeout

@@ -72,7 +72,7 @@ func (p *profile) times() (times []harness.LineTime) {
 // passesArguments reports whether a command has all arguments of its function, or ends with one of them.
 func passesArguments(text string) bool {
 	return slices.ContainsFunc(shellscan.Variables(text), func(v shellscan.Variable) bool {
-		return v.Name == "@" || v.Name == "*" || strings.Trim(v.Name, "0123456789") == "" && strings.HasSuffix(text, `"$`+v.Name+`"`)
+		return v.Name == "@" || v.Name == "*" || (strings.Trim(v.Name, "0123456789") == "" && strings.HasSuffix(text, `"$`+v.Name+`"`))
 	})
 }
 

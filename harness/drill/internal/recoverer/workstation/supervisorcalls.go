@@ -34,7 +34,7 @@ func kindOfCall(program string, args []string, m layout.Member) harness.Supervis
 	case isDocker:
 		namesEtcd = namesContainer(engine, m.Container)
 	case program == "systemctl":
-		namesEtcd = namesUnit(call, m.Unit) || m.Container != nil && namesUnit(call, layout.DockerUnit)
+		namesEtcd = namesUnit(call, m.Unit) || (m.Container != nil && namesUnit(call, layout.DockerUnit))
 	default:
 		return harness.CallStop
 	}
@@ -74,7 +74,7 @@ func namesContainer(call shellscan.EngineCall, c *layout.Container) bool {
 		name = c.Compose.Service
 	}
 	return name == "" || len(call.Operands) == 0 || slices.ContainsFunc(call.Operands, func(operand string) bool {
-		return operand == name || len(operand) >= shortID && strings.Trim(operand, "0123456789abcdef") == ""
+		return operand == name || (len(operand) >= shortID && strings.Trim(operand, "0123456789abcdef") == "")
 	})
 }
 

@@ -177,7 +177,7 @@ func (t *trace) event(fields []string) {
 		t.timeLine(t.last)
 		t.idle <- status
 	case "again":
-		t.inTrap = t.inTrap || status != 0 && !t.last.function
+		t.inTrap = t.inTrap || (status != 0 && !t.last.function)
 	case "command":
 		background := strings.Contains(flags, "b")
 		if !background {
@@ -196,7 +196,7 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 	inner := e.level > t.last.level
 	n := len(t.recent)
 	switch {
-	case afterFailure && inHandler || t.exiting:
+	case (afterFailure && inHandler) || t.exiting:
 		t.exiting = true
 	case inner && (t.inTrap || t.last.hasArgument(e)):
 	case e.piped && n > 0:
@@ -216,7 +216,7 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 // hasArgument reports whether a command in a subshell computes an argument of e. The commands of a function do not if e calls
 // it or only assigns its output, because e then fails by them.
 func (e event) hasArgument(inner event) bool {
-	return inner.place == e.place || !e.function && traced.IsWithin(placeOf(inner.place), placeOf(e.place)) && shellscan.Runs(e.text) && hasSubstitution(e.text)
+	return inner.place == e.place || (!e.function && traced.IsWithin(placeOf(inner.place), placeOf(e.place)) && shellscan.Runs(e.text) && hasSubstitution(e.text))
 }
 
 func hasSubstitution(text string) bool {

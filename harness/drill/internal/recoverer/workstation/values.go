@@ -55,7 +55,7 @@ func (s *secrets) hides(name string, v expand.Variable) (hidden bool) {
 		switch {
 		case value == "":
 		case slices.ContainsFunc(s.seen, func(secret string) bool {
-			return value == secret || len(secret) >= minSecret && strings.Contains(value, secret)
+			return value == secret || (len(secret) >= minSecret && strings.Contains(value, secret))
 		}):
 			hidden = true
 		case s.passwords.IsSecret(name, value):

@@ -47,7 +47,7 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	script := s.trace.recent.script()
 	for _, one := range seen {
 		stillMissed := one.Times > 1 && now-one.Last < 2*time.Second+2*(one.Last-one.Missing.At)/time.Duration(one.Times-1)
-		if overdue && (!stillMissed || one.Times < minRounds) || s.host != "" && one.Missing.Host != s.host && one.Line == "" {
+		if (overdue && (!stillMissed || one.Times < minRounds)) || (s.host != "" && one.Missing.Host != s.host && one.Line == "") {
 			continue
 		}
 		timeout, waits := waitsFor(script, one, r.runbook.LineAt(one.Line))
@@ -60,7 +60,7 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 	}
 	for _, step := range steps { // sh reports nothing, and a task's output comes only at its end
 		text, age := step.step.Command, now-step.record.At
-		if step.step.Kind == realstep.Block || s.host != "" && s.host != step.record.Host || age < loopTimeout {
+		if step.step.Kind == realstep.Block || (s.host != "" && s.host != step.record.Host) || age < loopTimeout {
 			continue
 		}
 		if program := awaitedProgram(text); program != "" && age >= timeoutOf(text) {
@@ -107,7 +107,7 @@ func timeoutOf(loop string) time.Duration {
 // isCondition reports whether a missing thing is in the condition of a loop in a text. A loop of Python is not parsed.
 func isCondition(s harness.Sighting, text string) bool {
 	return slices.ContainsFunc(shellscan.Calls(text), func(c shellscan.Call) bool {
-		return (c.Awaited || c.Unparsed && c.Program == "while") && lack.IsNamedIn(s, c.Text)
+		return (c.Awaited || (c.Unparsed && c.Program == "while")) && lack.IsNamedIn(s, c.Text)
 	})
 }
 
