@@ -100,7 +100,8 @@ func lastChangesOn(effects []harness.StepEffect, host string) []harness.StepEffe
 			away := slices.IndexFunc(files, func(f harness.StepEffect) bool { return f.Name == e.Name && f.Change == harness.ChangeRemoved })
 			if away >= 0 && e.Change == harness.ChangeCreated && e.Object == harness.ObjectConfiguration {
 				files = slices.Delete(files, away, away+1)
-				if e.Change = harness.ChangeModified; len(e.Added)+len(e.Removed) == 0 {
+				e.Change = harness.ChangeModified
+				if len(e.Added)+len(e.Removed) == 0 {
 					continue
 				}
 			}

@@ -113,7 +113,8 @@ func Count(drills []Report) Tally {
 	}
 	t.Outage, t.Gaps, t.Redundancy = median(outages), median(gaps), median(redundancies)
 	t.Kubernetes = kubernetes.tally()
-	if t.Loss.Of = len(losses); t.Loss.Of > 0 {
+	t.Loss.Of = len(losses)
+	if t.Loss.Of > 0 {
 		slices.SortFunc(losses, func(a, b Loss) int {
 			return cmp.Or(cmp.Compare(a.LostWrites, b.LostWrites), cmp.Compare(a.LostSpan, b.LostSpan), cmp.Compare(a.AckedWrites, b.AckedWrites))
 		})

@@ -28,7 +28,8 @@ func etcdNewAddresses() harness.Scenario {
 		Recover: recovery.NewAddresses{},
 		Sized: func(s *harness.Scenario, members int) {
 			s.Promises = append(nothingLost(), check.OldAddressesUnused{}, check.CertificatesValid{})
-			if expendable(s, members); members == 1 {
+			expendable(s, members)
+			if members == 1 {
 				s.Promises = alone(s.Promises)
 			}
 		},

@@ -15,7 +15,8 @@ func certificatesExpired() harness.Scenario {
 	s := disaster("certificates-expired", []string{"certificates"}, func(s *harness.Scenario, members int) {
 		strikeAll(s)
 		s.Promises = append(nothingLost(), check.CertificatesValid{})
-		if expendable(s, members); members == 1 {
+		expendable(s, members)
+		if members == 1 {
 			s.Promises = alone(s.Promises)
 		}
 	})

@@ -22,7 +22,8 @@ func Chaos(schedule harness.Schedule) harness.Scenario {
 		Premises: []harness.Check{check.WritesWereAcknowledged{}},
 		Promises: without(append(first, without(nothingLost(), first...)...), check.ProcedureCompleted{}),
 	}
-	if expendable(&s, schedule.Members); schedule.Members == 1 {
+	expendable(&s, schedule.Members)
+	if schedule.Members == 1 {
 		s.Promises = alone(s.Promises)
 	}
 	return s

@@ -36,7 +36,8 @@ func sound(s *harness.Scenario, data harness.Check, lost ...string) {
 		members.Or = harness.Hosts(hosts...)
 	}
 	s.Promises = without(recovered(members, false, data), check.ClusterID{})
-	if expendable(s, count); count == 1 {
+	expendable(s, count)
+	if count == 1 {
 		s.Promises = alone(s.Promises)
 	}
 }

@@ -37,7 +37,8 @@ func openShiftDiskFull() harness.Scenario {
 		Recover:  recovery.DeleteOldLogs{},
 		Promises: append(nothingLost(), check.WALKept{}, check.FaultsHealed{}),
 		Sized: func(s *harness.Scenario, members int) {
-			if expendable(s, members); members == 1 {
+			expendable(s, members)
+			if members == 1 {
 				s.Promises = alone(s.Promises)
 			}
 		},

@@ -11,7 +11,8 @@ import (
 // Restores reports whether a scenario recovers by restoring a backup of the site's job, so that a snapshot policy can
 // be tested with it. A procedure that must refuse restores nothing.
 func Restores(s harness.Scenario) bool {
-	if s = ByBackup(s); s.Backups.Every == 0 || s.Recover == nil || promises(s, check.ProcedureRefused{}) {
+	s = ByBackup(s)
+	if s.Backups.Every == 0 || s.Recover == nil || promises(s, check.ProcedureRefused{}) {
 		return false
 	}
 	steps, err := s.Recover.Steps(s.Given.Hosts())

@@ -146,7 +146,8 @@ func flagGroups(c *cobra.Command) (groups []*pflag.FlagSet) {
 			group.SortFlags = false
 			groups = append(groups, group)
 		}
-		if n++; f.Name != "help" {
+		n++
+		if f.Name != "help" {
 			groups[len(groups)-1].AddFlag(f)
 		}
 	})

@@ -80,7 +80,8 @@ func (a *app) policyCommand() *cobra.Command {
 		Args: usage.Args(0, 1, "takes one argument at most"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				if o.plan.file = args[0]; o.plan.file == "" {
+				o.plan.file = args[0]
+				if o.plan.file == "" {
 					return config.EmptyError("the name of the policy file")
 				}
 			}

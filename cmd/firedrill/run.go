@@ -253,7 +253,8 @@ func (a *app) choose(ctx context.Context, o *runOptions, names []string) ([]harn
 		return a.allNamed(names)
 	}
 	chosen, err := labelled(a.scenarios(), o.label)
-	if chosen = a.ableToRun(ctx, chosen, o); err == nil && len(chosen) == 0 {
+	chosen = a.ableToRun(ctx, chosen, o)
+	if err == nil && len(chosen) == 0 {
 		err = hint.Add(errors.New("none of these scenarios can run here"), "name one of them to see what it needs")
 	}
 	return chosen, err

@@ -186,7 +186,8 @@ func (w *wholeFrames) Write(p []byte) (int, error) {
 		w.inBody = false
 	case len(p) == headerSize && p[1] == typeData:
 		size := binary.BigEndian.Uint32(p[8:])
-		if w.inBody = size > 0; w.inBody && size <= small {
+		w.inBody = size > 0
+		if w.inBody && size <= small {
 			w.frame = append(slices.Grow(w.frame, headerSize+small), p...)
 			return len(p), nil
 		}

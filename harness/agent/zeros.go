@@ -38,7 +38,8 @@ func (e *zeroElider) Close() error { return e.run(nil) }
 
 func (e *zeroElider) run(data []byte) error {
 	err := binary.Write(e.to, binary.BigEndian, [2]uint32{e.zeros, uint32(len(data))})
-	if e.zeros = 0; err == nil {
+	e.zeros = 0
+	if err == nil {
 		_, err = e.to.Write(data)
 	}
 	return err

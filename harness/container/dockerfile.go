@@ -168,7 +168,8 @@ var (
 func (l *buildLog) Write(p []byte) (int, error) {
 	const kept, pause = 8, 5 * time.Second
 	for line := range strings.Lines(unprintable.ReplaceAllString(string(p), " ")) {
-		if line = words.Clip(l.mask(strings.TrimSpace(line)), 200); builderTalk.MatchString(line) {
+		line = words.Clip(l.mask(strings.TrimSpace(line)), 200)
+		if builderTalk.MatchString(line) {
 			continue
 		}
 		l.last = append(l.last[max(0, len(l.last)-kept+1):], "\n  "+line)

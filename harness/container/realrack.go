@@ -110,7 +110,8 @@ func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, 
 	hasIPv6 := slices.ContainsFunc(k.machines, func(m layout.Member) bool { return m.IPv6 != nil })
 	for i := range k.machines {
 		m := &k.machines[i]
-		if m.Address = cmp.Or(m.Address, k.endpoint(i)); hasIPv6 && m.IPv6 == nil {
+		m.Address = cmp.Or(m.Address, k.endpoint(i))
+		if hasIPv6 && m.IPv6 == nil {
 			m.IPv6 = []netip.Addr{ownIPv6(i)}
 		}
 	}

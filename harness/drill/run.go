@@ -137,7 +137,8 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.breakOff(ctx, neverBooted)
 		return d.judge("") // there are no data to save, and no cluster to keep
 	case err != nil:
-		if gaveUp = d.whyTooBusy(ctx, err); gaveUp == "" {
+		gaveUp = d.whyTooBusy(ctx, err)
+		if gaveUp == "" {
 			return reports.Report{}, err
 		}
 	}

@@ -44,7 +44,8 @@ func (f Partition) Inject(ctx context.Context, s harness.Strike) ([]string, erro
 	}
 	var names []string // selected once, because the leader may change
 	for _, h := range hosts {
-		if names = append(names, h.Name()); !f.Apart {
+		names = append(names, h.Name())
+		if !f.Apart {
 			link.Except = append(link.Except, h.PeerAddress())
 		}
 	}

@@ -49,12 +49,14 @@ func (s *Server) stream(look func() any) http.HandlerFunc {
 			select {
 			case <-changed:
 				before := changed
-				if changed = s.exercise.Changed(); changed == before {
+				changed = s.exercise.Changed()
+				if changed == before {
 					changed = nil // it stays closed: the game day is over
 				}
 				ok, silence = send(s.event(look())), 0
 			default:
-				if silence += changeEvery; silence >= beatEvery {
+				silence += changeEvery
+				if silence >= beatEvery {
 					ok, silence = send(sign), 0
 				}
 			}

@@ -52,7 +52,8 @@ func (w *Watch) MeasureHosts(ctx context.Context, present func() []harness.Host)
 			from = w.now()
 		}
 		hosts := present()
-		if starved = len(hosts) > 0 && w.measureHost(ctx, hosts[turn%len(hosts)], from); !starved {
+		starved = len(hosts) > 0 && w.measureHost(ctx, hosts[turn%len(hosts)], from)
+		if !starved {
 			turn++
 		}
 	}

@@ -60,7 +60,8 @@ func (c *component) start() {
 func (c *component) end(by syscall.Signal) (wanted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if wanted = c.stop != nil; wanted {
+	wanted = c.stop != nil
+	if wanted {
 		c.by.Store(int32(by))
 		c.stop()
 		<-c.over

@@ -110,7 +110,8 @@ func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.Membe
 	slices.SortFunc(view.Members, func(a, b harness.Member) int { return cmp.Compare(a.ID, b.ID) })
 	asked, cancel = context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	if served = linearizable(asked, c); served != nil {
+	served = linearizable(asked, c)
+	if served != nil {
 		view.ServeError = served.Error()
 	}
 	view.Serves = served == nil

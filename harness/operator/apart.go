@@ -52,7 +52,8 @@ func tryHiding(ctx context.Context, dir string, apart bool) error {
 // it has sent its report or was killed. That can happen because the first process of a PID namespace ends only after all
 // others, and one of them may be stuck in the kernel.
 func (w *watched) collect() (waited, stuck error) {
-	if stuck = w.gone(); stuck == nil {
+	stuck = w.gone()
+	if stuck == nil {
 		return w.guard.Wait(), nil
 	}
 	go func() { _ = w.guard.Wait() }() // it is reaped whenever the kernel is done with it

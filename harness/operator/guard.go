@@ -266,7 +266,8 @@ func (g *guard) await() (told bool) {
 		case <-g.children:
 		case <-ended:
 			ended = nil
-			if g.reap(); g.program == 0 {
+			g.reap()
+			if g.program == 0 {
 				return false
 			}
 			told, over = true, time.After(grace)
@@ -286,7 +287,8 @@ const lingerGrace = 100 * time.Millisecond
 // linger lets background jobs run until they exit or the lifeline closes, and returns the jobs that ran until then.
 func (g *guard) linger(m mark) (still []string) {
 	for soon := time.After(lingerGrace); soon != nil; {
-		if g.reap(); g.alone {
+		g.reap()
+		if g.alone {
 			return nil
 		}
 		select {
@@ -302,7 +304,8 @@ func (g *guard) linger(m mark) (still []string) {
 	for {
 		select {
 		case <-g.children:
-			if g.reap(); g.alone {
+			g.reap()
+			if g.alone {
 				return nil
 			}
 		case <-g.ended:
@@ -319,14 +322,16 @@ func (g *guard) end() error {
 	// moment. That no child is left is known when the kernel says so.
 	const again = 5 * time.Millisecond
 	for {
-		if g.reap(); g.alone {
+		g.reap()
+		if g.alone {
 			return nil
 		}
 		if _, err := eviction.End(ctx, childOf(os.Getpid())); err != nil {
 			g.reap()
 			return err
 		}
-		if g.reap(); g.alone {
+		g.reap()
+		if g.alone {
 			return nil
 		}
 		select {

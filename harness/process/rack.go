@@ -116,7 +116,8 @@ func (k *rack) findAddress(int) (string, error) {
 	for k.taken < maxHosts {
 		k.taken++
 		candidate := k.block.address(k.taken)
-		if last = k.block.vacant(candidate); last == nil {
+		last = k.block.vacant(candidate)
+		if last == nil {
 			return candidate, nil
 		}
 	}

@@ -28,7 +28,8 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 	r.seen.choice.others, r.seen.choice.newest = source.OtherClusters, source.Newest
 	r.seen.choice.unidentified = source.Unidentified
 
-	if r.report.Source.Deltas = source.Deltas; source.Deltas > 0 {
+	r.report.Source.Deltas = source.Deltas
+	if source.Deltas > 0 {
 		r.note("the snapshot is followed by %s of Gardener; deltas are checked for damage, but not applied, and do not count for --max-age", words.Count(source.Deltas, "delta"))
 	}
 	r.seen.choice.deltas, err = source.VerifyDeltas(ctx)

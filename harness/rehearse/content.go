@@ -40,7 +40,8 @@ func (r *rehearsal) examineKey(key, value []byte) {
 		c.otherData = !c.events
 	}
 
-	if value = c.encrypted.Open(key, value); bootstrapKey.Match(key) {
+	value = c.encrypted.Open(key, value)
+	if bootstrapKey.Match(key) {
 		value, holder = openBootstrap(r.plan.password, key, value), "bootstrap data"
 		c.bootstrap, c.tokenFits = true, c.tokenFits || value != nil
 	}

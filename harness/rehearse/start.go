@@ -50,10 +50,12 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 	if err := parallel.Do(r.members, func(m *member) error { return r.awaitMember(ctx, m) }); err != nil {
 		return err
 	}
-	if r.recordRecovery(ctx); !r.seen.serving {
+	r.recordRecovery(ctx)
+	if !r.seen.serving {
 		return nil
 	}
-	if writer.Wait(); writeErr == nil {
+	writer.Wait()
+	if writeErr == nil {
 		writeErr = r.deleteFirstWrite(ctx, revision)
 	}
 	r.seen.write = writeResult(writeErr)
@@ -84,7 +86,8 @@ func (r *rehearsal) awaitMember(ctx context.Context, m *member) error {
 	var hashing crew.Crew
 	hash := func() {
 		begun := time.Now()
-		if m.hash = r.hashes(ctx, m)[0]; m.hash.Error == "" {
+		m.hash = r.hashes(ctx, m)[0]
+		if m.hash.Error == "" {
 			m.report.HashKV = milliseconds(time.Since(begun))
 		}
 	}

@@ -131,7 +131,8 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), chain[0].get("region"), "us-east-1")
 	r := &role{known: k, source: k.Provider}
 	r.Options = credentials.STSAssumeRoleOptions{RoleARN: p.get("role_arn"), RoleSessionName: cmp.Or(p.get("role_session_name"), "firedrill"), ExternalID: p.get("external_id"), Location: region}
-	if r.STSEndpoint = cmp.Or(sts, "https://sts."+region+".amazonaws.com"); sts == "" && strings.HasPrefix(region, "cn-") {
+	r.STSEndpoint = cmp.Or(sts, "https://sts."+region+".amazonaws.com")
+	if sts == "" && strings.HasPrefix(region, "cn-") {
 		r.STSEndpoint += ".cn"
 	}
 	switch token := p.get("web_identity_token_file"); {

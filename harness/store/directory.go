@@ -209,7 +209,8 @@ func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err
 		return Object{}, false, notThere(a.failed(err), gone)
 	}
 	text, err := d.root.ReadFile(name + sumSuffix)
-	if hasSumFile = err == nil; errors.Is(err, fs.ErrNotExist) {
+	hasSumFile = err == nil
+	if errors.Is(err, fs.ErrNotExist) {
 		_, err = d.stat(name) // it may just have been removed, because an object goes before its checksum
 	}
 	if err != nil {

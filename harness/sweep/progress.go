@@ -55,7 +55,8 @@ func known(r policy.Result) string {
 	counted, never, exceeded, other := 0, 0, 0, 0
 	for _, run := range r.Runs {
 		if run.Loss != nil {
-			if lost = max(lost, run.Loss.LostMS); run.Loss.Exceeded() {
+			lost = max(lost, run.Loss.LostMS)
+			if run.Loss.Exceeded() {
 				exceeded++
 			}
 		}

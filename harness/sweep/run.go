@@ -59,7 +59,8 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 			}
 		}
 		say("  " + outcome(r))
-		if broken++; r.Broke == "" {
+		broken++
+		if r.Broke == "" {
 			broken = 0
 			say("  so far: " + known(b.Result()))
 		}

@@ -16,7 +16,8 @@ const (
 func ErrorIn(printed string) string {
 	var lines []string
 	for line := range strings.Lines(printed) {
-		if line = strings.TrimSpace(line); line != "" {
+		line = strings.TrimSpace(line)
+		if line != "" {
 			lines = append(lines, line)
 		}
 	}

@@ -60,7 +60,8 @@ func (l *link) awaitReached(ctx context.Context, reached chan<- struct{}) {
 	defer end()
 	connection := l.client.ActiveConnection()
 	for state := connection.GetState(); connection.WaitForStateChange(ctx, state); {
-		if state = connection.GetState(); state == connectivity.Ready {
+		state = connection.GetState()
+		if state == connectivity.Ready {
 			select {
 			case reached <- struct{}{}:
 			default:

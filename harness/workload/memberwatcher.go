@@ -122,7 +122,8 @@ func (w *memberWatcher) attempt(ctx context.Context, c *clientv3.Client) {
 		if err != nil {
 			return
 		}
-		if w.take(resp); resp.Canceled {
+		w.take(resp)
+		if resp.Canceled {
 			return
 		}
 	}

@@ -26,7 +26,8 @@ func (e *expansion) of(n *yaml.Node) (_ *yaml.Node, err error) {
 		}
 		n = n.Alias
 	}
-	if e.values++; e.values > maxValues {
+	e.values++
+	if e.values > maxValues {
 		return nil, fmt.Errorf("it has more than %s, with those of its aliases", words.Count(maxValues, "value"))
 	}
 	if n.Kind == yaml.ScalarNode {

@@ -185,7 +185,8 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	if r.Loss != nil {
 		run.Loss = &Loss{AckedWrites: r.Loss.AckedWrites, LostWrites: r.Loss.LostWrites, LostMS: r.Loss.LostSpan}
 		run.Loss.AgeMS = newestAge(r)
-		if run.Loss.BoundMS = r.Loss.Bound; run.Loss.BoundMS == 0 { // no check judged it
+		run.Loss.BoundMS = r.Loss.Bound
+		if run.Loss.BoundMS == 0 { // no check judged it
 			run.Loss.BoundMS = p.Sweep.Scaled(p.Policy.Interval).Milliseconds() + slowest(r.Backups)
 		}
 		if f := lists.Find(r.Findings, func(f harness.Finding) bool { return f.Check == bounding }); f != nil {

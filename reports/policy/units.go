@@ -70,7 +70,8 @@ func (d *Duration) UnmarshalText(text []byte) error {
 			return notADuration(text)
 		}
 		whole = time.Duration(n * float64(24*time.Hour))
-		if rest = after; rest == "" {
+		rest = after
+		if rest == "" {
 			rest = "0s"
 		}
 	}

@@ -190,7 +190,8 @@ func (m markdownWriter) finding(f sections.Finding) string {
 func (m markdownWriter) list(items []string) string {
 	size := 0
 	for i, item := range items {
-		if size += len(item); m.limit > 0 && size > m.room {
+		size += len(item)
+		if m.limit > 0 && size > m.room {
 			return strings.Join(items[:i], "") + "\n" + words.Count(len(items)-i, "row") + " more had no room here; the report has them all.\n"
 		}
 	}

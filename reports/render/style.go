@@ -82,7 +82,8 @@ func visible(text string) int { return displaywidth.Options{ControlSequences: tr
 func (s Style) hang(label string, indent int, text string) string {
 	var b strings.Builder
 	if s.Width > 0 && s.Width-indent < min(narrowest, visible(text)) {
-		if label = strings.TrimRight(label, " "); label != "" {
+		label = strings.TrimRight(label, " ")
+		if label != "" {
 			b.WriteString(label + "\n")
 		}
 		label, indent = "", 6

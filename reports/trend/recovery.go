@@ -40,7 +40,8 @@ func recoveryOf(sources []Source, subject Subject) (r Recovery, seen bool) {
 		return r, seen
 	}
 	var p float64
-	if p, r.least = statistics.CompareShares(first, last); r.least < statistics.Alpha {
+	p, r.least = statistics.CompareShares(first, last)
+	if r.least < statistics.Alpha {
 		r.P = p
 	}
 	r.Change = r.says(1)

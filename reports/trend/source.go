@@ -89,7 +89,8 @@ func (s *Source) rehearsal(r reports.Rehearsal) {
 }
 
 func (s *Source) add(of Subject, run policy.Run, unrecovered bool) {
-	if s.Runs++; s.Started.IsZero() || run.Started.Before(s.Started) {
+	s.Runs++
+	if s.Started.IsZero() || run.Started.Before(s.Started) {
 		s.Started = run.Started
 	}
 	if s.figures[of] == nil {

@@ -184,7 +184,8 @@ func adjust(looks []look) {
 	for _, worse := range []bool{true, false} {
 		p := make([]float64, len(looks))
 		for i, l := range looks {
-			if p[i] = 1; l.worse == worse {
+			p[i] = 1
+			if l.worse == worse {
 				p[i] = l.p
 			}
 		}

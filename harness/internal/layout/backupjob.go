@@ -237,7 +237,8 @@ func (n *node) readCron(job *BackupJob, f File) (*HostJob, error) {
 			neverStarted = append(neverStarted, fmt.Sprintf("%s: cron never starts this command, because no minute matches %q", c.place(f, e.Line), e.Schedule.Text))
 		}
 	}
-	if entries = crontab.Repeating(entries); len(entries) == 0 {
+	entries = crontab.Repeating(entries)
+	if len(entries) == 0 {
 		return nil, hint.Add(errors.New(neverStarted[0]), "name a date that exists, and write each range upwards, such as 22-23,0-2 for hours or 1-7 for weekdays")
 	}
 	c.Notes = append(c.Notes, neverStarted...)

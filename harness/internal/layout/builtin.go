@@ -62,7 +62,8 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 		if strings.ContainsAny(flag, " \t\n\"'\\#") {
 			flag = strconv.Quote(flag) // for systemd and YAML alike
 		}
-		if flag = strings.ReplaceAll(flag, "$", "$$"); name == "systemd" {
+		flag = strings.ReplaceAll(flag, "$", "$$")
+		if name == "systemd" {
 			flag = strings.ReplaceAll(flag, "%", "%%")
 		}
 		data.Flags = append(data.Flags, flag)
@@ -86,7 +87,8 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 
 // Write writes the files of a built-in cluster to a new or empty directory. The default is systemd.
 func Write(dir, from string) error {
-	if from = cmp.Or(from, Builtins[0]); !slices.Contains(Builtins, from) {
+	from = cmp.Or(from, Builtins[0])
+	if !slices.Contains(Builtins, from) {
 		return hint.Add(fmt.Errorf("no built-in cluster has the name %q", from), "name %s", strings.Join(Builtins, " or "))
 	}
 	if entries, err := os.ReadDir(dir); len(entries) > 0 {

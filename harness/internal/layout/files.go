@@ -65,7 +65,8 @@ func (n *node) glob(pattern string) (files []File) {
 		n.fetch(pattern)
 	}
 	names := slices.Sorted(maps.Keys(n.files))
-	if pattern = merged(pattern); n.root != "" {
+	pattern = merged(pattern)
+	if n.root != "" {
 		names, _ = fs.Glob(os.DirFS(n.root), strings.TrimPrefix(pattern, "/")) // a bad pattern matches nothing
 	}
 	for _, name := range names {

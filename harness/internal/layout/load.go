@@ -85,7 +85,8 @@ func (c *Cluster) list() (files []File, err error) {
 		if f.Mode&0o111 != 0 || file.isScript() {
 			file.Mode = 0o755
 		}
-		if files = append(files, file); f.Name == "Dockerfile" {
+		files = append(files, file)
+		if f.Name == "Dockerfile" {
 			c.BuildDir = dir.Dir
 		}
 	}
@@ -100,7 +101,8 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	if err != nil {
 		return nil, hint.Default(err, "`firedrill cluster new DIR` writes a "+settingsFile+" with examples")
 	}
-	if c.LinkWarning = c.describeLinks(files, given); c.LinkWarning != "" {
+	c.LinkWarning = c.describeLinks(files, given)
+	if c.LinkWarning != "" {
 		c.Notes = append(c.Notes, c.LinkWarning)
 		defer func() {
 			if err != nil { // the link may be the reason
@@ -133,7 +135,8 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 
 	obstacles.Add(err, arrange(nodes, others))
 	for _, n := range nodes {
-		if c.Supervisor = nodes[0].Supervisor(); n.Supervisor() != c.Supervisor {
+		c.Supervisor = nodes[0].Supervisor()
+		if n.Supervisor() != c.Supervisor {
 			return nil, obstacles.endWith(n.errorf("", "%s runs etcd on %s, but %s does on %s", n.Supervisor(), n.Hostname, c.Supervisor, nodes[0].Hostname))
 		}
 		n.chooseFiles()

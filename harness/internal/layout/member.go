@@ -123,7 +123,8 @@ func (n *node) readURLs(setting string) (string, error) {
 				n.Aliases = append(n.Aliases, host)
 			}
 		case ip.Is6() && ip.IsGlobalUnicast() && setting != "initial-advertise-peer-urls":
-			if ipv6 = host; !slices.Contains(n.IPv6, ip) {
+			ipv6 = host
+			if !slices.Contains(n.IPv6, ip) {
 				n.IPv6 = append(n.IPv6, ip)
 			}
 			continue

@@ -94,7 +94,8 @@ func (n *node) isPeerOf(member *node) bool {
 func nameOthers(others []*node) {
 	taken := map[string]bool{workstationDir: true}
 	for i, n := range others {
-		if n.Host, _, _ = strings.Cut(strings.ToLower(n.Hostname), "."); !harness.ValidHostName(n.Host) || taken[n.Host] {
+		n.Host, _, _ = strings.Cut(strings.ToLower(n.Hostname), ".")
+		if !harness.ValidHostName(n.Host) || taken[n.Host] {
 			n.Host = fmt.Sprint("other-", i+1)
 		}
 		taken[n.Host] = true
@@ -107,7 +108,8 @@ func (c *Cluster) addOther(n *node, given settings) {
 	maps.DeleteFunc(n.files, func(name string, f File) bool {
 		return slices.Contains(first.Sources, f.From) && (name == first.Manifest || strings.Contains(name, "/systemd/system/"))
 	})
-	if n.Manifest = first.Manifest; n.Manifest == "" && len(n.glob(path.Dir(harness.ManifestPath)+"/*")) > 0 {
+	n.Manifest = first.Manifest
+	if n.Manifest == "" && len(n.glob(path.Dir(harness.ManifestPath)+"/*")) > 0 {
 		n.Manifest = harness.ManifestPath
 	}
 	n.Clients = slices.Clone(first.Clients)
@@ -115,7 +117,8 @@ func (c *Cluster) addOther(n *node, given settings) {
 	n.readOtherContainers(given)
 	n.chooseFiles()
 	n.chooseServices(given)
-	if c.Others = append(c.Others, n.Member); c.Kubernetes != nil {
+	c.Others = append(c.Others, n.Member)
+	if c.Kubernetes != nil {
 		c.Notes = append(c.Notes, n.Hostname+" does not join Kubernetes, and its kubelet is an imitation")
 	}
 }

@@ -25,7 +25,8 @@ func NewSurvey(hostname string, aliases []string, fetch func(pattern string) []F
 
 // Add collects the files that match a path or a pattern.
 func (s *Survey) Add(pattern string) {
-	if pattern = merged(pattern); s.asked[pattern] || !path.IsAbs(pattern) || ofEngine.MatchString(pattern) || strings.Contains(pattern, unknownOutput) {
+	pattern = merged(pattern)
+	if s.asked[pattern] || !path.IsAbs(pattern) || ofEngine.MatchString(pattern) || strings.Contains(pattern, unknownOutput) {
 		return
 	}
 	s.asked[pattern] = true
@@ -34,7 +35,8 @@ func (s *Survey) Add(pattern string) {
 		found = s.fetch(split)
 	}
 	for _, f := range found {
-		if f.Path = merged(f.Path); !f.isShim() {
+		f.Path = merged(f.Path)
+		if !f.isShim() {
 			f.From = s.hostname + f.Path
 			s.files[f.Path] = f
 		}

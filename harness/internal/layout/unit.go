@@ -71,7 +71,8 @@ func (n *node) readService(unit string) (service, error) {
 			return nil, err
 		}
 		for _, a := range n.cluster.assignments(f) {
-			if s[a.key] = append(s[a.key], a); a.value == "" {
+			s[a.key] = append(s[a.key], a)
+			if a.value == "" {
 				delete(s, a.key) // an empty value resets a list
 			}
 		}
@@ -133,7 +134,8 @@ func (n *node) readStart(env map[string]string) error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", n.start, err)
 	}
-	if n.Program = n.process.Args[0]; !path.IsAbs(n.Program) {
+	n.Program = n.process.Args[0]
+	if !path.IsAbs(n.Program) {
 		n.Program = "/usr/local/bin/" + path.Base(n.Program)
 	}
 	return nil

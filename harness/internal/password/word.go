@@ -73,7 +73,8 @@ func wordLength(line, open string) (n int) {
 		switch {
 		case open != "" && strings.HasPrefix(rest, open):
 			n += len(open)
-			if open = ""; n == len(line) || strings.Contains(quotedEnds, line[n:n+1]) {
+			open = ""
+			if n == len(line) || strings.Contains(quotedEnds, line[n:n+1]) {
 				return n
 			}
 		case open == `"` && rest[0] == '\\', open == "" && run == `\`:
@@ -86,7 +87,8 @@ func wordLength(line, open string) (n int) {
 			if ends && (n > 0 || run == `""` || run == `''`) {
 				return n
 			}
-			if n += len(run); !strings.HasSuffix(run, `\`) {
+			n += len(run)
+			if !strings.HasSuffix(run, `\`) {
 				open = closing(run)
 			}
 		case strings.Contains(wordEnds, rest[:1]):

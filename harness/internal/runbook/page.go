@@ -36,7 +36,8 @@ func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 	if p.Parsed, err = page.Parse(r.Name, []byte(r.Source), o); err != nil {
 		return err
 	}
-	if r.Refusal = p.Parsed.Refusal; r.Refusal != nil {
+	r.Refusal = p.Parsed.Refusal
+	if r.Refusal != nil {
 		return nil
 	}
 	for _, step := range p.Parsed.Steps {

@@ -14,7 +14,8 @@ var projectFiles = []string{"roles", "group_vars", "inventory", "inventories", "
 func ProjectRoot(dir string) string {
 	var candidates []string
 	for at := dir; !tooWide(at); at = filepath.Dir(at) {
-		if candidates = append(candidates, at); hasAny(at, ".git") {
+		candidates = append(candidates, at)
+		if hasAny(at, ".git") {
 			break
 		}
 	}

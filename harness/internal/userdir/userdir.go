@@ -138,7 +138,8 @@ func list(dir, start string, omit []string, links bool) (Copy, error) {
 		case c.Bytes > MaxBytes || len(c.Files)+len(c.Omitted) > MaxFiles:
 			return fs.SkipAll
 		case reason != "":
-			if c.Omitted = append(c.Omitted, Omitted{name, reason}); entry.IsDir() {
+			c.Omitted = append(c.Omitted, Omitted{name, reason})
+			if entry.IsDir() {
 				return fs.SkipDir
 			}
 		case linked && !links:

@@ -84,7 +84,8 @@ func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string)
 		if config == nil || !config.servers[by.server] {
 			continue
 		}
-		if plain, problem = config.read(by, key, value); problem != "" && problem != ByKMS && len(c.More) > 0 {
+		plain, problem = config.read(by, key, value)
+		if problem != "" && problem != ByKMS && len(c.More) > 0 {
 			return nil, "with " + config.path + ", " + problem
 		}
 	}
@@ -114,7 +115,8 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 		if !fits {
 			continue
 		}
-		if by.key = k.name; k.provider == "kms" {
+		by.key = k.name
+		if k.provider == "kms" {
 			return nil, ByKMS
 		}
 		plain, problem = ciphers[k.provider](k.secret, data, at), cmp.Or(problem, "this key does not decrypt them")

@@ -33,7 +33,8 @@ func componentStopped(d *drill) *mistake {
 	}
 	host := d.ComponentHosts[stopped[0]]
 	unit := strings.TrimSuffix(stopped[0], " on "+host)
-	if m.line = firstOf(d.on(host), all(stops, mentions(unit))); m.line != nil {
+	m.line = firstOf(d.on(host), all(stops, mentions(unit)))
+	if m.line != nil {
 		return d.unlessTried(m, lastOf(d.after(m.line), all(starts, mentions(unit))))
 	}
 	if e := d.parkedManifest(host); e != nil {

@@ -105,10 +105,12 @@ func (d *drill) inHelper(l *line, frame, callers string) bool {
 func (d *drill) source(frame string) (text string) {
 	name, number := splitFrame(frame)
 	for one := range strings.Lines(d.sourceFile(name)) {
-		if number--; number > 0 {
+		number--
+		if number > 0 {
 			continue
 		}
-		if text += one; !strings.HasSuffix(one, "\\\n") {
+		text += one
+		if !strings.HasSuffix(one, "\\\n") {
 			break
 		}
 	}

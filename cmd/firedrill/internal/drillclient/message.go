@@ -111,7 +111,8 @@ func userName() string { return cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME")) 
 
 // runningGameDay returns the socket of the running game day.
 func runningGameDay(socket string) (string, error) {
-	if socket = cmp.Or(socket, os.Getenv(bastion.SocketVariable)); socket != "" {
+	socket = cmp.Or(socket, os.Getenv(bastion.SocketVariable))
+	if socket != "" {
 		return socket, nil
 	}
 	desks, err := operator.Living("")

@@ -22,7 +22,8 @@ func Drills(files []File, accept func(reports.Report) error) (drills []reports.R
 		before := len(drills)
 		var refused error
 		err := reports.DecodeAll(bytes.NewReader(f.Text), func(line int, r reports.Report) error {
-			if refused = accept(r); refused == nil && r.Drill != "" && positions[r.Drill] != "" {
+			refused = accept(r)
+			if refused == nil && r.Drill != "" && positions[r.Drill] != "" {
 				refused = hint.Add(fmt.Errorf("drill %s was read before, %s", r.Drill, positions[r.Drill]), "give each report once")
 			}
 			positions[r.Drill] = fmt.Sprintf("on line %d of %s", line, f.Name)

@@ -43,7 +43,8 @@ func (d *hostDisk) mount() (isNew bool, err error) {
 		return false, nil
 	}
 	_, err = os.Stat(layerDir)
-	if isNew = errors.Is(err, fs.ErrNotExist); isNew {
+	isNew = errors.Is(err, fs.ErrNotExist)
+	if isNew {
 		err = createDisk()
 	}
 	if err != nil {

@@ -183,7 +183,8 @@ func (c container) onHost(dir, inside string) string {
 	if onHost, mount := c.pod.OnHost(inside); mount != nil {
 		return onHost
 	}
-	if inside = path.Clean(inside); strings.HasPrefix(inside, "/dev/") {
+	inside = path.Clean(inside)
+	if strings.HasPrefix(inside, "/dev/") {
 		return inside
 	}
 	return path.Join(c.root, inside)

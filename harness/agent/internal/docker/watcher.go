@@ -114,7 +114,8 @@ func (w *Watcher) look(ctx context.Context) error {
 	}
 	w.dockerd, w.unit = dockerd, unit
 	w.containers = readContainers()
-	if w.files = w.readFiles(); w.files.err == nil {
+	w.files = w.readFiles()
+	if w.files.err == nil {
 		w.understood = w.looked
 	}
 	if !w.isMeantToRun() {
@@ -168,7 +169,8 @@ func (w *Watcher) publish() {
 }
 
 func (w *Watcher) recordExit(p *process, exit harness.EtcdExit) {
-	if exit.Asked = p.signalled; exit.Asked || exit.Signal != "" {
+	exit.Asked = p.signalled
+	if exit.Asked || exit.Signal != "" {
 		exit.Words = ""
 	}
 	w.running = slices.DeleteFunc(w.running, func(other *process) bool { return other == p })

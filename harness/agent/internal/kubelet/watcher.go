@@ -123,7 +123,8 @@ func (w *Watcher) readManifests() {
 	}
 	w.read = stampsOf(w.config.ManifestDir)
 	was := w.podIdentity()
-	if w.declared = declaredBy(manifestFiles(w.config.ManifestDir)); w.podIdentity() != was {
+	w.declared = declaredBy(manifestFiles(w.config.ManifestDir))
+	if w.podIdentity() != was {
 		w.changed, w.asked = time.Now(), true
 	}
 	if pod := w.declared.pod; pod != nil {
@@ -140,7 +141,8 @@ func (w *Watcher) checkImage(name string) {
 		return
 	}
 	said, _ := exec.Command(crictl, "inspecti", "--quiet", "--", name).CombinedOutput() // it also fails while containerd is stopped
-	if w.images[name] = !bytes.Contains(said, []byte("no such image")); !w.images[name] {
+	w.images[name] = !bytes.Contains(said, []byte("no such image"))
+	if !w.images[name] {
 		w.History.Record(nil, &harness.HostEvent{Kind: harness.EtcdUnobserved, Text: "a drill has no registry, and the node lacks the image " + name})
 	}
 }
@@ -160,7 +162,8 @@ func (w *Watcher) beginHold() {
 func (w *Watcher) isReleased() bool {
 	for name, now := range w.invocations {
 		first := cmp.Or(w.hold.invocations[name], now)
-		if w.hold.invocations[name] = first; now != "" && now != first {
+		w.hold.invocations[name] = first
+		if now != "" && now != first {
 			return true
 		}
 	}
@@ -221,7 +224,8 @@ func (w *Watcher) StartEtcd(context.Context) error {
 	defer w.mu.Unlock()
 	w.asked = w.asked || w.hold != nil
 	w.hold = nil
-	if w.look(); w.declared.pod == nil {
+	w.look()
+	if w.declared.pod == nil {
 		return fmt.Errorf("%s has no valid manifest of etcd %q", w.config.ManifestDir, w.declared.errors)
 	}
 	return nil

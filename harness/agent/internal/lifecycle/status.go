@@ -51,7 +51,8 @@ func (h *History) Update(change func(*harness.EtcdState), event *harness.HostEve
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	before := h.state
-	if change(&h.state); h.state != before || event != nil {
+	change(&h.state)
+	if h.state != before || event != nil {
 		h.add(event)
 	}
 }

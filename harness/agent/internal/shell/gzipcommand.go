@@ -61,7 +61,8 @@ func zipFile(ctx context.Context, c call, name string, set map[rune]bool) (err e
 	target := name + ".gz"
 	if set['d'] {
 		var ok bool
-		if target, ok = strings.CutSuffix(name, ".gz"); !ok {
+		target, ok = strings.CutSuffix(name, ".gz")
+		if !ok {
 			return fmt.Errorf("%s does not end in .gz", name)
 		}
 	}

@@ -110,7 +110,8 @@ func parseFind(args []string) (search, error) {
 	}
 	for len(args) > 0 {
 		test := args[0]
-		if args = args[1:]; test == "-print" {
+		args = args[1:]
+		if test == "-print" {
 			continue
 		}
 		if len(args) == 0 {

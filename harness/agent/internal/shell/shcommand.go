@@ -82,7 +82,8 @@ func parseInvocation(args []string) (invocation, error) {
 		return inv, usageError("-c takes a script")
 	case text:
 		inv.text = &args[0]
-		if args = args[1:]; len(args) > 0 {
+		args = args[1:]
+		if len(args) > 0 {
 			inv.name, args = args[0], args[1:]
 		}
 	case len(args) > 0 && !input:

@@ -26,7 +26,8 @@ func FindUnobserved(ctx context.Context, history *lifecycle.History, known func(
 				delete(sightings, p.PID)
 				continue
 			}
-			if sightings[p.PID]++; sightings[p.PID] == 2 {
+			sightings[p.PID]++
+			if sightings[p.PID] == 2 {
 				text := fmt.Sprintf("%s (pid %d) runs, and firedrill did not see it start", args[0], p.PID)
 				history.Record(nil, &harness.HostEvent{Kind: harness.EtcdUnobserved, Text: text})
 			}

@@ -117,7 +117,8 @@ func (p *Probe) note(r result) {
 		p.say("%s", strings.TrimSuffix(p.app.Name+" "+verbs[is.Status]+": "+is.Text, ": "))
 	case is.Status == harness.ApplicationUp && is.Text != was.Text:
 		p.recorder.AddApplicationState(p.app.Name, is)
-		if p.changes++; p.changes <= maxShownChanges {
+		p.changes++
+		if p.changes <= maxShownChanges {
 			p.say("the check of %s prints %q instead of %q", p.app.Name, is.Text, was.Text)
 		}
 	}

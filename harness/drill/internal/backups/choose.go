@@ -89,7 +89,8 @@ func (b *Backups) BringRecent(ctx context.Context, bring func(one harness.Backup
 		if err == nil {
 			err = bring(one, file, false)
 		}
-		if done(); err != nil && !errors.Is(err, ErrUnfit) {
+		done()
+		if err != nil && !errors.Is(err, ErrUnfit) {
 			return "", err
 		}
 	}
@@ -103,7 +104,8 @@ func fewOlder(kept []harness.Backup, than harness.Backup) (older []harness.Backu
 		if one.Begun >= than.Begun {
 			continue
 		}
-		if bytes += one.Bytes; len(older) == maxOlder || (len(older) > 0 && bytes > maxOlderBytes) {
+		bytes += one.Bytes
+		if len(older) == maxOlder || (len(older) > 0 && bytes > maxOlderBytes) {
 			break
 		}
 		older = append(older, one)
@@ -129,13 +131,15 @@ func (b *Backups) File(ctx context.Context, one harness.Backup, record *harness.
 	} else {
 		begun := time.Now()
 		path, done, err = b.Store.fetch(ctx, one.Name, one.SHA256, record.Host)
-		if record.Read = time.Since(begun); err != nil {
+		record.Read = time.Since(begun)
+		if err != nil {
 			return "", func() {}, err
 		}
 	}
 	begun := time.Now()
 	record.Bytes, err = dataset.Verify(ctx, path)
-	if record.Verify = time.Since(begun); err != nil {
+	record.Verify = time.Since(begun)
+	if err != nil {
 		done()
 		if errors.Is(err, dataset.ErrDamaged) {
 			err = fmt.Errorf("%w: %w", ErrUnfit, err)

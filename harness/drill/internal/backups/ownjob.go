@@ -60,7 +60,8 @@ const backupScript = `rm -f ` + onHost + ` && {{etcdctl name}} --command-timeout
 func (b *Backups) Try(ctx context.Context, hosts []harness.Host) (*harness.Backup, error) {
 	one, err := b.take(ctx, harness.Backup{Begun: b.recorder.Now()}, hosts, func(ctx context.Context, h harness.Host, one *harness.Backup) (err error) {
 		one.Bytes, err = dataset.VerifyStream(func(w io.Writer) error { return h.Download(ctx, onHost, w) })
-		if one.Verified, one.Problem = err == nil, ""; errors.Is(err, dataset.ErrDamaged) {
+		one.Verified, one.Problem = err == nil, ""
+		if errors.Is(err, dataset.ErrDamaged) {
 			one.Problem, err = "the snapshot does not verify: "+err.Error(), nil
 		}
 		return err

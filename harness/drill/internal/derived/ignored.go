@@ -59,7 +59,8 @@ func commandAt(sources []harness.RunbookSource, frame string) string {
 		command := ""
 		for line := range strings.Lines(source.Text) {
 			command += line
-			if number--; strings.HasSuffix(line, "\\\n") {
+			number--
+			if strings.HasSuffix(line, "\\\n") {
 				continue
 			}
 			if number <= 0 {

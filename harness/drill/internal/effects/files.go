@@ -108,7 +108,8 @@ var podVariable = lazyregexp.New(`- name: *["']?(\w+)["']?\s+value: *`)
 // linesOf returns the trimmed lines of a file, without comments and passwords.
 func linesOf(text string) (lines []string) {
 	for line := range strings.Lines(password.Mask(podVariable.ReplaceAllString(text, "$1="))) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && line[0] != ';' {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' && line[0] != ';' {
 			lines = append(lines, line)
 		}
 	}

@@ -20,7 +20,8 @@ import (
 
 // summarize adds a fact to the summary, unless it has no value.
 func (r *review) summarize(name string, values ...string) {
-	if values = slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" }); len(values) > 0 {
+	values = slices.DeleteFunc(slices.Clone(values), func(value string) bool { return value == "" })
+	if len(values) > 0 {
 		r.result.Summary = append(r.result.Summary, reports.PlanFact{Name: name, Values: values})
 	}
 }

@@ -95,7 +95,8 @@ func endFirst(printed string) string {
 // linesOf returns the lines that are not empty.
 func linesOf(printed string) (lines []string) {
 	for line := range strings.Lines(printed) {
-		if line = strings.TrimSpace(line); line != "" {
+		line = strings.TrimSpace(line)
+		if line != "" {
 			lines = append(lines, line)
 		}
 	}

@@ -138,7 +138,8 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 		parallel.Each(hosts, run)
 	} else {
 		for i, h := range hosts {
-			if run(i, h); errs[i] != nil || ended[i] != (outcome{}) {
+			run(i, h)
+			if errs[i] != nil || ended[i] != (outcome{}) {
 				break
 			}
 		}

@@ -14,7 +14,8 @@ import (
 // exit status 0, the last message must name the variable too, because such a test may only choose how to report.
 func (s Script) EndedByUnset(failed bool) (names []string, place string) {
 	last, message := s.Culprit(false)
-	if names = strings.Fields(last.Unset); failed && !tests(last.Text) && !Exits(last.Text) {
+	names = strings.Fields(last.Unset)
+	if failed && !tests(last.Text) && !Exits(last.Text) {
 		return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(message, ": "+name+": ") }), last.Place
 	}
 	before := s.withoutMessages()

@@ -26,7 +26,8 @@ func parseEvent(text string) (e harness.ScheduleEvent, err error) {
 		}
 		return word
 	}
-	if e.Kind = next(); e.Kind == "meanwhile" {
+	e.Kind = next()
+	if e.Kind == "meanwhile" {
 		e.Meanwhile = true
 		e.Kind = next()
 	}

@@ -106,7 +106,8 @@ func (g *generator) drawEvent() harness.ScheduleEvent {
 func (g *generator) aim(kind string, lasts bool) harness.ScheduleEvent {
 	e := harness.ScheduleEvent{Kind: kind}
 	if takesHost(kind) {
-		if e.Host = g.model.previous.Host; e.Host == "" || !g.chance(sameHost) {
+		e.Host = g.model.previous.Host
+		if e.Host == "" || !g.chance(sameHost) {
 			e.Host = pick(g.rnd, g.model.hosts)
 		}
 	}

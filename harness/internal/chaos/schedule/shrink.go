@@ -68,7 +68,8 @@ func (s *Shrinker) Next() (c Candidate, ok bool) {
 // Reproduced records that a candidate has shown the violation, and reports whether it is the best now.
 func (s *Shrinker) Reproduced(c Candidate) (isBest bool) {
 	s.misses = slices.DeleteFunc(s.misses, c.lacks.has) // these were bad luck
-	if isBest = compareSizes(c, s.best) < 0; isBest {
+	isBest = compareSizes(c, s.best) < 0
+	if isBest {
 		s.best = c
 	}
 	return isBest

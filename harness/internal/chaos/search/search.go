@@ -172,7 +172,8 @@ func (s *search) addUnjudged(a attempt, settled bool) {
 func (s *search) addHeld(a attempt) {
 	s.mu.Lock()
 	listed := len(s.result.Crashes)
-	if s.result.Add(a.tally()); len(s.result.Crashes) == listed {
+	s.result.Add(a.tally())
+	if len(s.result.Crashes) == listed {
 		s.evidence.discard(a.dir)
 	}
 	held := s.result.Held
@@ -185,7 +186,8 @@ func (s *search) addHeld(a attempt) {
 func (s *search) setFound(a attempt) (first bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if first = s.found == nil; first {
+	first = s.found == nil
+	if first {
 		s.found = &a
 		s.result.Add(reports.Search{EtcdVersion: a.report.EtcdVersion, VersionMismatch: a.report.VersionMismatch})
 	}

@@ -76,7 +76,8 @@ func (c Client) view(ctx context.Context, h harness.Host, ask func(context.Conte
 		select {
 		case <-asking.Done():
 		case <-tick.C:
-			if down = c.Down(ctx, h); down != "" {
+			down = c.Down(ctx, h)
+			if down != "" {
 				cancel()
 			}
 		}

@@ -110,7 +110,8 @@ func classOf(name string) (c class, known bool) {
 	case strings.HasPrefix(name, "role:"): // a new role does no harm until a user has it
 		return class{weaker: func(was, _ string) bool { return was != "" }, harm: "its users have other rights"}, true
 	}
-	if c, known = classes[name]; !known {
+	c, known = classes[name]
+	if !known {
 		c = free
 	}
 	return c, known

@@ -26,7 +26,8 @@ func (o *Observers) FollowLeader() {
 			if leader == "" || slices.Contains(leaders, leader) { // a restore brings back the lease of an earlier one
 				return
 			}
-			if leaders = append(leaders, leader); len(leaders) > 1 {
+			leaders = append(leaders, leader)
+			if len(leaders) > 1 {
 				node, _, _ := strings.Cut(leader, "_")
 				o.config.Say("%s on %s is the new leader", programs.ControllerManager, node)
 				o.ControllersRun(true)

@@ -217,7 +217,8 @@ func (o *Observers) Record(ctx context.Context) *harness.KubernetesRecord {
 		Version: o.config.Version, Gaps: gaps, ControllersBack: o.controllersBack, ReadyPods: len(o.ready),
 		Changed: len(o.objects.told), Wrong: []harness.WrongObject{}, LeaderElection: o.election,
 	}
-	if r.Informers, r.EtcdBack = o.comparison.records(); r.EtcdBack < o.struck {
+	r.Informers, r.EtcdBack = o.comparison.records()
+	if r.EtcdBack < o.struck {
 		r.EtcdBack = 0 // a read had failed before
 	}
 	var auditErr error

@@ -81,7 +81,8 @@ func (n *node) composeCommand(c container) string {
 			if !path.IsAbs(file) {
 				file = path.Join(dir, file)
 			}
-			if n.survey.Add(file); !n.survey.Has(file) {
+			n.survey.Add(file)
+			if !n.survey.Has(file) {
 				n.note("Compose has created %s from %s, which was not copied", c.name, words.Quote(file))
 				return ""
 			}

@@ -62,7 +62,8 @@ func (n *node) fetch(pattern string) (files []layout.File) {
 	for _, name := range n.expand(pattern) {
 		if _, known := n.files[name]; !known {
 			f, why := n.read(name)
-			if n.files[name] = f; why != "" {
+			n.files[name] = f
+			if why != "" {
 				n.note("%s stays on the node, because %s", words.Quote(name), why)
 			}
 		}

@@ -57,7 +57,8 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 	n.identify(host)
 	n.survey = layout.NewSurvey(n.hostname, n.aliases, n.fetch)
 	units := n.units()
-	if n.etcd = n.findEtcd(o, units); n.hasEtcd() {
+	n.etcd = n.findEtcd(o, units)
+	if n.hasEtcd() {
 		n.readEtcd(units)
 	}
 	n.refusal = refusePlatform(units)

@@ -61,7 +61,8 @@ func (o Options) checked() (Options, error) {
 			return o, hint.Add(fmt.Errorf("--add %q is neither the absolute path of a file nor a unit", name), "write it like /opt/etcd/restore, '/opt/etcd/*' or haproxy.service")
 		}
 	}
-	if o.Dir = filepath.Clean(o.Dir); filepath.IsLocal(o.Dir) && o.Dir != "." {
+	o.Dir = filepath.Clean(o.Dir)
+	if filepath.IsLocal(o.Dir) && o.Dir != "." {
 		o.Dir = "./" + o.Dir // it may be called systemd
 	}
 	return o, checkUnused(o.Dir)

@@ -43,7 +43,8 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 		Version: common(members, "the version of etcd", func(n *node) string { return n.version }),
 		Backup:  backup, Unit: etcd.unit, Manifest: etcd.manifest, Clients: clients(members), Hosts: map[string]host{},
 	}
-	if s.Auth = common(members, "the authentication", func(n *node) string { return n.auth }); s.Auth != "" {
+	s.Auth = common(members, "the authentication", func(n *node) string { return n.auth })
+	if s.Auth != "" {
 		s.Passwords = passwords(nodes)
 	}
 	s.System = commonSystem(nodes)
@@ -61,7 +62,8 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 func common[T comparable](nodes []*node, noun string, of func(*node) T) (first T) {
 	var unknown T
 	for _, n := range nodes {
-		if first = cmp.Or(first, of(n)); of(n) != first && of(n) != unknown {
+		first = cmp.Or(first, of(n))
+		if of(n) != first && of(n) != unknown {
 			n.note("%s is %v here, but %s has %v for all nodes", noun, of(n), settingsFile, first)
 		}
 	}

@@ -156,7 +156,8 @@ func (s *shell) fail(err error) {
 }
 
 func (s *shell) send(line string) answer {
-	if s.count++; s.count > maxCommands {
+	s.count++
+	if s.count > maxCommands {
 		s.fail(fmt.Errorf("its files lead to more than %s, such as `%s`", words.Count(maxCommands, "command"), line))
 	}
 	if s.err != nil {

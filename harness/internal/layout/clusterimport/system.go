@@ -25,7 +25,8 @@ func (n *node) readSystem() {
 	s := &n.system
 	s.Users = slices.DeleteFunc(strings.Fields(n.shell.ask(listUsers)), func(name string) bool { return !layout.IsUserName(name) })
 	s.Path = searchPath(n.shell.ask(showPath))
-	if s.SudoPath = searchPath(n.shell.ask(showSudoPath)); s.SudoPath == "" {
+	s.SudoPath = searchPath(n.shell.ask(showSudoPath))
+	if s.SudoPath == "" {
 		n.note("the PATH of sudo was not seen; write it as sudo-path below system in %s", settingsFile)
 	}
 	n.findCron()
@@ -53,7 +54,8 @@ func (n *node) findCron() {
 	if len(argv) < 2 {
 		return
 	}
-	if n.system.Cron = kinds[path.Base(argv[1])]; !slices.Contains(argv, "-P") {
+	n.system.Cron = kinds[path.Base(argv[1])]
+	if !slices.Contains(argv, "-P") {
 		return
 	}
 	for variable := range strings.FieldsSeq(n.shell.ask(showServicePath)) {
@@ -77,7 +79,8 @@ func (n *node) findTools() {
 	seen := map[string]bool{"/bin": true, "/sbin": true} // a drill's hosts have these in /usr
 	for len(dirs) > 0 {
 		for _, dir := range dirs {
-			if dir = path.Clean(dir); !seen[dir] && isPath(dir) {
+			dir = path.Clean(dir)
+			if !seen[dir] && isPath(dir) {
 				seen[dir] = true
 				tools = append(tools, n.toolsIn(dir)...)
 			}
@@ -92,7 +95,8 @@ func (n *node) findTools() {
 // toolsIn returns etcd's programs in a directory, without the scripts that it copies.
 func (n *node) toolsIn(dir string) (tools []string) {
 	for name := range strings.SplitSeq(n.shell.ask(listDir, dir), "\n") {
-		if name = path.Join(dir, name); name == dir || !layout.IsToolPath(name) || !n.stat(name).isRegular() {
+		name = path.Join(dir, name)
+		if name == dir || !layout.IsToolPath(name) || !n.stat(name).isRegular() {
 			continue
 		}
 		if path.Base(name) != "etcd" {

@@ -47,7 +47,8 @@ func (by Caller) run(call shellscan.EngineCall) (Container, error) {
 			return c, err
 		}
 		for line := range strings.SplitSeq(text, "\n") { // unlike Compose, Docker keeps quotes
-			if line = strings.TrimLeft(line, " \t"); line != "" && line[0] != '#' {
+			line = strings.TrimLeft(line, " \t")
+			if line != "" && line[0] != '#' {
 				c.set(line, by.Env)
 			}
 		}

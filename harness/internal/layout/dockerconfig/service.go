@@ -71,7 +71,8 @@ func (d document) errorAt(n *yaml.Node, err error) error {
 }
 
 func (s *service) extend(d document, base *yaml.Node) (err error) {
-	if s.extended++; s.extended > maxExtends {
+	s.extended++
+	if s.extended > maxExtends {
 		return errors.New("the services extend each other")
 	}
 	if file := child(base, "file").Value; file != "" {

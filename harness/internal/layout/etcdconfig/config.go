@@ -142,7 +142,8 @@ func (c *Config) readFlags() error {
 		if before := c.given[name].Value; name == "feature-gates" && before != "" {
 			value = before + "," + value // etcd merges them (pkg/featuregate)
 		}
-		if c.given[name] = (Setting{Value: value, Source: Flag, Word: word, arg: i}); name == "h" || name == "help" {
+		c.given[name] = (Setting{Value: value, Source: Flag, Word: word, arg: i})
+		if name == "h" || name == "help" {
 			return ErrNoServer
 		}
 	}
@@ -191,7 +192,8 @@ func (c *Config) Bool(name string) bool {
 // List returns the values of a setting that has a list, such as the URLs.
 func (c *Config) List(name string) (values []string) {
 	for value := range strings.SplitSeq(c.Get(name), ",") {
-		if value = strings.TrimSpace(value); value != "" {
+		value = strings.TrimSpace(value)
+		if value != "" {
 			values = append(values, value)
 		}
 	}

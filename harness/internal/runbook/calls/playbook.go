@@ -58,7 +58,8 @@ func OfPlaybook(start Start, c *layout.Cluster) Found {
 // load returns the content of the first of these files that exists, and its scope. It returns each file only once.
 func (p *playbook) load(s scope, names ...string) (*yaml.Node, scope) {
 	for _, name := range names {
-		if s.file, s.dir = p.reader.open(name), path.Dir(name); s.file == nil {
+		s.file, s.dir = p.reader.open(name), path.Dir(name)
+		if s.file == nil {
 			continue
 		}
 		var document yaml.Node
@@ -104,7 +105,8 @@ func isLocal(host string) bool { return host == "localhost" || host == "127.0.0.
 
 // role follows an entry of roles or dependencies, or the arguments of include_role.
 func (p *playbook) role(s scope, entry *yaml.Node) {
-	if s.base = p.roleDir(cmp.Or(argument(entry, "role"), argument(entry, "name"), entry.Value)); s.base == "" {
+	s.base = p.roleDir(cmp.Or(argument(entry, "role"), argument(entry, "name"), entry.Value))
+	if s.base == "" {
 		return
 	}
 	names := func(dir, name string) []string {

@@ -86,7 +86,8 @@ func (n needs) membersFor(hosts []Excerpt) map[string]string {
 	paired := map[string]string{}
 	pair := func(all []string, of func(Member) string) {
 		slices.SortFunc(all, func(a, b string) int { return cmp.Or(len(a)-len(b), strings.Compare(a, b)) }) // node9 before node10
-		if all = slices.Compact(all); len(all) == len(n.options.Members) {
+		all = slices.Compact(all)
+		if len(all) == len(n.options.Members) {
 			for i, m := range n.options.Members {
 				paired[all[i]] = of(m)
 			}

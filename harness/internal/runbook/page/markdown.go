@@ -155,7 +155,8 @@ const maxLeadIn = 60
 func (r *reader) leadIn(node ast.Node) (texts []Excerpt) {
 	level := 0 // of the last heading among them
 	for range maxLeadIn {
-		if node = cmp.Or(node.PreviousSibling(), node.Parent()); node == nil {
+		node = cmp.Or(node.PreviousSibling(), node.Parent())
+		if node == nil {
 			break
 		}
 		if h, ok := node.(*ast.Heading); ok && (level == 0 || h.Level < level) {
@@ -245,7 +246,8 @@ func (r *reader) mark(line int, comment string) error {
 	}
 	command := m.run
 	m.run = ""
-	if r.next.whole = r.next.whole.with(m); command == "" {
+	r.next.whole = r.next.whole.with(m)
+	if command == "" {
 		return nil
 	}
 	line += strings.Count(comment[:strings.LastIndex(comment, command)], "\n")

@@ -62,7 +62,8 @@ func cutPrompts(b block) (lines []line, output Excerpt) {
 		case output.Line == 0 && strings.TrimSpace(text) != "":
 			output = Excerpt{Line: l.number, Text: text, Reason: "lines without a prompt are output"}
 		}
-		if command += l.text; !continues(command) {
+		command += l.text
+		if !continues(command) {
 			command = ""
 		}
 		lines = append(lines, l)

@@ -146,7 +146,8 @@ func (o Options) isSame(a, b string) bool {
 const maxEntries = 2000
 
 func (t *typist) partOf(e entry, shell Shell) (part Part, err error) {
-	if t.entries++; t.entries > maxEntries {
+	t.entries++
+	if t.entries > maxEntries {
 		return part, hint.Add(fmt.Errorf("the page has more than %d commands", maxEntries), "choose a part by --section")
 	}
 	if inner := e.innerMark(); inner != 0 {

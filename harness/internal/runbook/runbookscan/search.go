@@ -32,7 +32,8 @@ func (s *scanner) search(file *shellscan.Script) {
 	text := docstring.ReplaceAllStringFunc(file.Text, func(doc string) string { return strings.Repeat("\n", strings.Count(doc, "\n")) })
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		if lines[i] = comment.ReplaceAllString(line, ""); message.MatchString(lines[i]) {
+		lines[i] = comment.ReplaceAllString(line, "")
+		if message.MatchString(lines[i]) {
 			lines[i] = ""
 		}
 	}

@@ -63,7 +63,8 @@ func (r *reader) giveUp(line int, in scope) {
 }
 
 func (r *reader) script(s source, in scope) {
-	if r.budget -= len(s.text); r.budget < 0 {
+	r.budget -= len(s.text)
+	if r.budget < 0 {
 		r.giveUp(s.line, in)
 	} else if file, err := Parse("", s.text); err != nil {
 		r.fragment(s, err, in)
@@ -286,7 +287,8 @@ func (r *reader) command(cmd simple, in scope) {
 		return
 	}
 	line := cmd.lines[0]
-	if in.depth++; in.depth > maxDepth {
+	in.depth++
+	if in.depth > maxDepth {
 		r.giveUp(line, in)
 		return
 	}

@@ -165,7 +165,8 @@ func (s *Shell) wrapped(w Wrapping) {
 // readInput reads the current input as commands.
 func (s *Shell) readInput() {
 	in := s.input
-	if s.input = (input{text: Unknown}); in.file == "" {
+	s.input = (input{text: Unknown})
+	if in.file == "" {
 		s.inline(in.text)
 	} else if file := s.open(in.file); file != nil {
 		s.Source(file)

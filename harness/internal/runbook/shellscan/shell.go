@@ -88,7 +88,8 @@ func (s *Shell) Start(file *Script, args ...string) {
 // has the commands. Functions stay, because scripts send them along by `declare -f`.
 func (s *Shell) Remote(command string) {
 	s.subshell(func() {
-		if s.variables = (variables{}); command == "" {
+		s.variables = (variables{})
+		if command == "" {
 			s.readInput()
 		} else {
 			s.inline(command)
@@ -194,7 +195,8 @@ func (s *Shell) Place(program string) (file *Script, line int) {
 // Line returns a line by its number, which counts from 1.
 func (f *Script) Line(number int) string {
 	for line := range strings.SplitSeq(f.Text, "\n") {
-		if number--; number == 0 {
+		number--
+		if number == 0 {
 			return line
 		}
 	}

@@ -152,7 +152,8 @@ func (c *choice) fields(words ...*syntax.Word) []string {
 		limit := len(all) + maxFields
 		done := survives(func() {
 			for field, err := range expand.FieldsSeq(c.config(), word) {
-				if all = append(all, known(field, err)); err != nil || len(all) == limit {
+				all = append(all, known(field, err))
+				if err != nil || len(all) == limit {
 					break
 				}
 			}

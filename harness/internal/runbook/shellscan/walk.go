@@ -78,7 +78,8 @@ func (s *Shell) at(node syntax.Node) (leave func()) {
 }
 
 func (s *Shell) statement(n *syntax.Stmt) {
-	if s.statements++; s.Exhausted() {
+	s.statements++
+	if s.Exhausted() {
 		return
 	}
 	if n.Background {
@@ -175,7 +176,8 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 	var commands [][]string
 	var blank []bool // for each command
 	s.choices(func(c *choice) {
-		if commands = with(commands, c.fields(n.Args...)); len(blank) < len(commands) {
+		commands = with(commands, c.fields(n.Args...))
+		if len(blank) < len(commands) {
 			blank = append(blank, c.blank)
 		}
 	})

@@ -76,7 +76,8 @@ func (c Certificates) FirstExpiry(first time.Time, value []byte) time.Time {
 		certificate := c[string(text)]
 		if certificate == nil {
 			der, _ := base64.StdEncoding.AppendDecode(nil, bytes.ReplaceAll(bytes.ReplaceAll(text, []byte(`\n`), nil), []byte(" "), nil))
-			if certificate, _ = x509.ParseCertificate(der); certificate != nil && len(c) < 1024 {
+			certificate, _ = x509.ParseCertificate(der)
+			if certificate != nil && len(c) < 1024 {
 				c[string(text)] = certificate
 			}
 		}

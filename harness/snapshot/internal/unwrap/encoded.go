@@ -44,7 +44,8 @@ func encoded(head []byte) bool {
 	}
 	var lines [][]byte // that follow each other, and have one width
 	for _, line := range append(bytes.Split(head, []byte("\n")), nil) {
-		if line = bytes.TrimSpace(line); len(lines) > 0 && len(line) != len(lines[0]) {
+		line = bytes.TrimSpace(line)
+		if len(lines) > 0 && len(line) != len(lines[0]) {
 			if isBlock(bytes.Join(lines, nil)) && !records(lines) {
 				return true
 			}

@@ -75,7 +75,8 @@ func (p *Programs) Lacks(ctx context.Context, program string, args []string) (mi
 		return command
 	case program != "etcd":
 		var unknown string
-		if command, unknown = p.resolve(ctx, program, args); unknown != "" {
+		command, unknown = p.resolve(ctx, program, args)
+		if unknown != "" {
 			return []string{strings.Join(append(command, unknown), " ")}
 		}
 		if len(p.subcommands(ctx, command)) > 0 && len(args) > 1 {

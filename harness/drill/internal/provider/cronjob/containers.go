@@ -61,7 +61,8 @@ func (run *Run) Start(ctx context.Context) (pods []Pod, err error) {
 		if len(running) > 0 || len(run.exits) > exited {
 			active = time.Now()
 		}
-		if pods = run.podsOf(slices.AppendSeq(running, maps.Values(run.exits))); run.hasEnded(pods) {
+		pods = run.podsOf(slices.AppendSeq(running, maps.Values(run.exits)))
+		if run.hasEnded(pods) {
 			return true, "", nil
 		}
 		return false, "it runs", run.whyIdle(ctx, active)
@@ -121,7 +122,8 @@ func (c *Container) readExit(ctx context.Context, h harness.Host, id string) err
 	status := inspected.Status
 	c.ExitCode = status.ExitCode
 	c.exitSeen = time.Now()
-	if c.NotStarted = status.Reason == "StartError"; c.NotStarted {
+	c.NotStarted = status.Reason == "StartError"
+	if c.NotStarted {
 		_, reason, _ := strings.Cut(status.Message, "unable to start container process: ")
 		c.Output = strings.TrimSuffix(cmp.Or(reason, status.Message), ": unknown") + "\n"
 		return nil

@@ -45,7 +45,8 @@ func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.
 		return nil
 	}
 	s := &harness.HostSettings{Supervision: settings.OfUnit(supervision.Role()+":", strings.Split(strings.TrimSpace(out.Stdout), "\n"))}
-	if s.Firewall, ok = p.firewallOf(ctx, h); !ok {
+	s.Firewall, ok = p.firewallOf(ctx, h)
+	if !ok {
 		return nil
 	}
 	ofContainer, err := p.containerSettings(ctx, h)

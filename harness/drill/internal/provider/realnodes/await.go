@@ -108,7 +108,8 @@ func (w *watch) look(ctx context.Context) harness.NodesView {
 			view.Nodes[i].APIServer = textOf(n.api.SharesKeysWith(ctx, api))
 		}
 	}
-	if view.Deployment = textOf(api.Schedules(ctx, deployment)); view.Works() {
+	view.Deployment = textOf(api.Schedules(ctx, deployment))
+	if view.Works() {
 		_ = api.Undeploy(ctx, deployment) // it has done its work
 	}
 	return view

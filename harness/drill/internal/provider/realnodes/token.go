@@ -49,7 +49,8 @@ func (p *Provider) tokenFor(ctx context.Context, h harness.Host, token *kubeobse
 // tryToken completes the view of a node whose API server works.
 func (n *node) tryToken(ctx context.Context, token *kubeobserve.Token, view *harness.NodeView) {
 	err := n.api.Accepts(ctx, token)
-	if view.RefusesToken = errors.Is(err, kubeobserve.ErrTokenRefused); !view.RefusesToken {
+	view.RefusesToken = errors.Is(err, kubeobserve.ErrTokenRefused)
+	if !view.RefusesToken {
 		view.APIServer = textOf(err)
 	}
 }

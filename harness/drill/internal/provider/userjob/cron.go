@@ -86,7 +86,8 @@ func (h jobHost) scheduled(ctx context.Context, job *layout.BackupJob) (_ []cron
 	entries = slices.DeleteFunc(entries, func(e crontab.Entry) bool {
 		return job.Lines != nil && !slices.ContainsFunc(h.job.Entries, func(was crontab.Entry) bool { return was.Line == e.Line || was.Command == e.Command })
 	})
-	if entries = crontab.Repeating(entries); len(entries) == 0 {
+	entries = crontab.Repeating(entries)
+	if len(entries) == 0 {
 		return nil, job.Cron + " no longer has its command", nil
 	}
 	return entries, "", nil

@@ -32,7 +32,8 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 		return err
 	}
 	f.Output = cmp.Or(f.Output, strings.Join(lastLines, "; "))
-	if f.Doubt = r.doubt; r.notStarted || r.doubt != "" {
+	f.Doubt = r.doubt
+	if r.notStarted || r.doubt != "" {
 		return nil
 	}
 	struck := j.site.Recorder.Marked(harness.Struck) // otherwise the drill ends after this run

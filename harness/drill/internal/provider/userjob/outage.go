@@ -69,7 +69,8 @@ func (j *Job) judgeIncomplete(host string, seen outage) *harness.JobFailure {
 func (j *Job) runInOutage(ctx context.Context, limit time.Duration, start func() []result) (seen outage, err error) {
 	members := j.site.Hosts.PoweredOn(ctx)
 	j.signalEtcd(ctx, members, syscall.SIGSTOP)
-	if seen.notPaused = withRunningEtcd(ctx, members); len(seen.notPaused) > 0 {
+	seen.notPaused = withRunningEtcd(ctx, members)
+	if len(seen.notPaused) > 0 {
 		j.resumeEtcd(ctx, members)
 		return seen, ctx.Err()
 	}

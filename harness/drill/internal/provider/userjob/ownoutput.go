@@ -36,7 +36,8 @@ for log; do find "$log"* -maxdepth 0 -type f -newermt "@$since" \( -name '*.log'
 	}
 
 	for line := range strings.Lines(output) {
-		if line = lastLine(line); line != "" {
+		line = lastLine(line)
+		if line != "" {
 			lines = append(lines, line)
 		}
 	}

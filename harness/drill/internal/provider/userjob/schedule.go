@@ -167,7 +167,8 @@ func timerInterval(ctx context.Context, t layout.Timer, analyze analyzer) (inter
 	for _, span := range slices.Concat(t.AfterStart, t.AfterEnd) {
 		intervals = append(intervals, spanIn(ask("timespan", "--", span)))
 	}
-	if intervals = slices.DeleteFunc(intervals, func(d time.Duration) bool { return d == 0 }); len(intervals) > 0 {
+	intervals = slices.DeleteFunc(intervals, func(d time.Duration) bool { return d == 0 })
+	if len(intervals) > 0 {
 		interval = slices.Min(intervals)
 	}
 	if interval > 0 && t.RandomDelay != "" {

@@ -66,7 +66,8 @@ func (m *Detector) suspects(host string, step harness.StepRecord) (by string, du
 	defer m.told.Unlock()
 	names := []string{}
 	for _, d := range m.underWay[host] {
-		if during = append(during, d.step); !slices.Contains(names, d.by) {
+		during = append(during, d.step)
+		if !slices.Contains(names, d.by) {
 			names = append(names, d.by)
 		}
 	}

@@ -96,7 +96,8 @@ func (i *interruption) begins(ctx context.Context, c bastion.Call, change int) (
 	}
 	defer i.mu.Unlock()
 	repeated := change == i.number && step.Key == ""
-	if i.number = max(i.number, change); change < i.at.Step || repeated {
+	i.number = max(i.number, change)
+	if change < i.at.Step || repeated {
 		return ended, nil
 	}
 	i.name, i.hosts = command.Summary(c), append(i.hosts, command.Host(c))

@@ -73,7 +73,8 @@ func (s *lineStream) Write(p []byte) (int, error) {
 		room := max(0, min(maxHeld-len(s.part), len(line)))
 		s.part = append(s.part, line[:room]...)
 		s.cut = s.cut || room < len(line)
-		if p = rest; ended {
+		p = rest
+		if ended {
 			s.tell()
 		}
 	}

@@ -61,7 +61,8 @@ func (p *player) maintain(ctx context.Context, e harness.ScheduleEvent, underWay
 		if err != nil {
 			return err
 		}
-		if underWay(); e.Kind == schedule.Defragment {
+		underWay()
+		if e.Kind == schedule.Defragment {
 			_, err = member.Defragment(ctx, &etcdserverpb.DefragmentRequest{})
 			return err
 		}

@@ -28,7 +28,8 @@ func repeatable(parts []syntax.WordPart) (word string, ok bool) {
 			text = `"` + text + `"`
 		case *syntax.ParamExp:
 			name := strings.Trim(text, "${}")
-			if ok = p.Param != nil && name == p.Param.Value && !strings.ContainsFunc(name, isSpecial); ok && name != "@" {
+			ok = p.Param != nil && name == p.Param.Value && !strings.ContainsFunc(name, isSpecial)
+			if ok && name != "@" {
 				text = "${" + name + "-}"
 			}
 		default:

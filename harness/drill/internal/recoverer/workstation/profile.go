@@ -39,13 +39,15 @@ func (p *profile) enter(place, command string) (leave func()) {
 		l = &timedLine{time: harness.LineTime{Place: place, Command: command}}
 		p.byLine[place], p.lines = l, append(p.lines, l)
 	}
-	if l.running++; l.running == 1 {
+	l.running++
+	if l.running == 1 {
 		l.since = p.now()
 	}
 	return func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if l.running--; l.running == 0 {
+		l.running--
+		if l.running == 0 {
 			l.time.Took += p.now() - l.since
 		}
 	}
