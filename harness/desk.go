@@ -87,7 +87,8 @@ func (d *Desk) etcdctl(hosts ...string) (string, error) {
 	if d.TLS != (TLSFiles{}) {
 		cert, key := d.TLS.Cert, d.TLS.Key
 		if d.TLS.ClientCert != "" {
-			cert, key = d.TLS.ClientCert, d.TLS.ClientKey
+			cert = d.TLS.ClientCert
+			key = d.TLS.ClientKey
 		}
 		text += " --cacert=" + d.TLS.CA + " --cert=" + cert + " --key=" + key
 	}

@@ -21,7 +21,8 @@ func MinorOf(etcdVersion string) (minor int) {
 
 // RanOtherEtcd reports whether the drill is known to have run another minor version of etcd than the user's nodes.
 func (e *Evidence) RanOtherEtcd() bool {
-	ours, theirs := MinorOf(e.EtcdVersion), MinorOf(e.NodesEtcdVersion)
+	ours := MinorOf(e.EtcdVersion)
+	theirs := MinorOf(e.NodesEtcdVersion)
 	return ours != 0 && theirs != 0 && ours != theirs
 }
 

@@ -23,7 +23,8 @@ func ParseInterruption(text string) (i Interruption, err error) {
 		return i, fmt.Errorf("%q does not begin with the number of a step", text)
 	}
 	if more == "power" || strings.HasSuffix(more, ":power") {
-		i.Power, more = true, strings.TrimSuffix(strings.TrimSuffix(more, "power"), ":")
+		i.Power = true
+		more = strings.TrimSuffix(strings.TrimSuffix(more, "power"), ":")
 	}
 	if more != "" {
 		if i.After, err = time.ParseDuration(more); err != nil || i.After <= 0 {
@@ -53,7 +54,8 @@ const repeatedSuffix = ", again"
 // Steps returns the steps that run if a procedure of these steps is interrupted: its steps up to the interruption, the
 // interruption, and all steps again.
 func (i Interruption) Steps(steps []Step) []Step {
-	before, again := slices.Clone(steps[:i.Step]), slices.Clone(steps)
+	before := slices.Clone(steps[:i.Step])
+	again := slices.Clone(steps)
 	last := &before[i.Step-1]
 	last.Cut = i.After
 	stop := Step{Name: "interrupt the procedure", Do: Interrupted{}}

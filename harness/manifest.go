@@ -54,7 +54,9 @@ type volume struct{ name, path string }
 
 // volumesOf returns the host directories that an etcd with these flags needs.
 func volumesOf(flags []string) []volume {
-	data, wal, certs := DataDir, "", []string(nil)
+	data := DataDir
+	wal := ""
+	var certs []string
 	for _, f := range flags {
 		name, value, _ := strings.Cut(f, "=")
 		switch {

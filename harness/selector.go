@@ -126,7 +126,8 @@ func ParseSelector(text string) (Selector, error) {
 	}
 	names, kind := text, "hosts"
 	if arg, ok := inner("all-but"); ok {
-		names, kind = arg, "all-but"
+		names = arg
+		kind = "all-but"
 	}
 	list := strings.Split(names, ",")
 	for _, name := range list {

@@ -64,7 +64,9 @@ if test "${revision%%,*}" -gt {{known "newest revision"}}; then echo "this host 
 
 // force makes the newest member the only one, at its new address.
 func (p NewAddresses) force() []harness.Step {
-	host, on, update := p.Newest, harness.Hosts(p.Newest), reconfiguration("update advertise peer URLs")
+	host := p.Newest
+	on := harness.Hosts(p.Newest)
+	update := reconfiguration("update advertise peer URLs")
 	flags := append(slices.Clone(newURLs), "initial-cluster="+onlyMember)
 	return slices.Concat([]harness.Step{
 		{Name: "force a new cluster on " + host, From: MajorityFailure, On: on, Replaces: true,

@@ -17,7 +17,8 @@ type KubeadmRenew struct{}
 // Steps renew everywhere before they restart anything, because a member cannot reach peers whose certificates have expired.
 func (KubeadmRenew) Steps(hosts []string) ([]harness.Step, error) {
 	const bundle = "/root/pki.bundle.tar.gz"
-	renewal, all := KubeadmCertificates("manual certificate renewal"), harness.Everyone
+	renewal := KubeadmCertificates("manual certificate renewal")
+	all := harness.Everyone
 	return slices.Concat([]harness.Step{
 		{Name: "check the expiration", From: KubeadmCertificates("check certificate expiration"), On: harness.Hosts(hosts[0]),
 			Do:  harness.Script("etcdctl --endpoints={{peer name}} --cacert=/etc/kubernetes/pki/etcd/ca.crt --command-timeout=1s endpoint status || true"),

@@ -18,7 +18,8 @@ func (p ReplaceCorrupt) Steps(hosts []string) ([]harness.Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	on, detection := harness.Hosts(others[0]), harness.Source{Document: CorruptMember.Document, Section: "latest revision hash check"}
+	on := harness.Hosts(others[0])
+	detection := harness.Source{Document: CorruptMember.Document, Section: "latest revision hash check"}
 	// The read waits until the member has applied the revision.
 	compare := `digest() { "$@" get quorum >&2 && line=$("$@" --command-timeout=60s endpoint hashkv --rev={{known "revision"}}) && echo "$line" >&2 && set -- $line && echo "${2%,}"; }
 good=$(digest {{etcdctl name}}) && suspect=$(digest {{etcdctl "` + p.Host + `"}}) || exit 1`
@@ -36,7 +37,9 @@ good=$(digest {{etcdctl name}}) && suspect=$(digest {{etcdctl "` + p.Host + `"}}
 
 // replaceInPlace gives a host a new member with an empty data directory, while the others serve.
 func replaceInPlace(host string, others, hosts []string) []harness.Step {
-	on, through, id := harness.Hosts(host), harness.Hosts(others[0]), "ID of the old "+host
+	on := harness.Hosts(host)
+	through := harness.Hosts(others[0])
+	id := "ID of the old " + host
 	return slices.Concat(stop(on, host, CorruptMember), []harness.Step{
 		{Name: "move the data of " + host + " aside", From: CorruptMember, On: on, Do: moveDataAside},
 		findMember(host, id, through, CorruptMember),

@@ -73,7 +73,8 @@ func (p DcosScaleUp) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) != 1 || p.To < 2 {
 		return nil, fmt.Errorf("the document is about going from one member to several, not from %d to %d", len(hosts), p.To)
 	}
-	first, from := hosts[0], DcosScenario("Scenario 2, perform a backup of the existing installation")
+	first := hosts[0]
+	from := DcosScenario("Scenario 2, perform a backup of the existing installation")
 	on := harness.Hosts(first)
 	fetch := harness.Step{Name: "fetch the backup", From: from, On: on, Do: harness.FetchBackup{To: snapshotPath}, Completes: harness.Fetch,
 		Why: "stands in for Ark, which reads backups for the package's restore command; done before anything is wiped, in case no backup is intact"}

@@ -27,7 +27,8 @@ func (p DcosReinstall) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 {
 		return nil, fmt.Errorf("the document is about a package that installs several etcd members, not %d", len(hosts))
 	}
-	from, first := DcosScenario("Scenario 1"), harness.Hosts(hosts[0])
+	from := DcosScenario("Scenario 1")
+	first := harness.Hosts(hosts[0])
 	steps := clearAway(harness.Everyone, from, uninstalling)
 	steps = append(steps,
 		harness.Step{Name: "repair the disk of " + p.Failed, On: harness.Hosts(p.Failed), Do: repairDisk,

@@ -146,9 +146,11 @@ case "$status" in *'"hash":{{known "snapshot's hash"}},'*) ;; *) echo "this is a
 
 func (p EtcdSnapshotRestore) restore(hosts []string) []harness.Step {
 	initial := clusterOf(hosts)
-	section, bump := "restoring a cluster; restoring with revision bump", []string{"\\\n  --bump-revision 1000000000 --mark-compacted"}
+	section := "restoring a cluster; restoring with revision bump"
+	bump := []string{"\\\n  --bump-revision 1000000000 --mark-compacted"}
 	if p.NoBump {
-		section, bump = "restoring a cluster", nil
+		section = "restoring a cluster"
+		bump = nil
 	}
 	return []harness.Step{
 		{Name: "restore the snapshot on every host", From: etcdGuide(section),

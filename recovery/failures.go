@@ -22,14 +22,16 @@ func (p ClearPartition) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 {
 		return nil, fmt.Errorf("a partition into a majority and a minority needs at least 3 members, not %d", len(hosts))
 	}
-	from, cut := FailureModes("majority failure"), harness.Everyone
+	from := FailureModes("majority failure")
+	cut := harness.Everyone
 	var steps []harness.Step
 	if len(p.Minority) > 0 {
 		others, err := majorityWithout(hosts, p.Minority...)
 		if err != nil {
 			return nil, err
 		}
-		from, cut = FailureModes("network partition"), harness.Hosts(p.Minority...)
+		from = FailureModes("network partition")
+		cut = harness.Hosts(p.Minority...)
 		steps = append(steps, majorityServes(others, from))
 	}
 	return append(steps,

@@ -21,7 +21,8 @@ type join struct {
 func (j join) steps() []harness.Step {
 	on := harness.Hosts(j.through)
 	tool := `{{etcdctl "` + j.through + `"}} `
-	id, learner := "ID of "+j.host, ""
+	id := "ID of " + j.host
+	learner := ""
 	if j.learner {
 		learner = " --learner"
 	}

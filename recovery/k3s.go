@@ -23,7 +23,8 @@ func (K3sClusterReset) Steps(hosts []string) ([]harness.Step, error) {
 		return nil, fmt.Errorf("the steps for multiple servers need at least 3, not %d", len(hosts))
 	}
 	const snapshot, inK3s = "/root/snapshot.db", "the control plane is part of the k3s process, and ends and starts with it"
-	first, reset := hosts[0], K3sRestore("step 2")
+	first := hosts[0]
+	reset := K3sRestore("step 2")
 	on := harness.Hosts(first)
 	// On the process runtime all hosts share 127.0.0.1 with the user's machine, so port 23790 stands in for it.
 	const private = "{{client name}}0"

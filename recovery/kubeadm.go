@@ -95,10 +95,13 @@ case "$list" in *"
 }
 
 func (p KubeadmForceNewCluster) addBack(h string, joined []string) []harness.Step {
-	on, survivor := harness.Hosts(h), harness.Hosts(p.Survivor)
-	add, start := kubeadm("step 6.2"), func(substep string) harness.Source { return kubeadm("step 7." + substep) }
+	on := harness.Hosts(h)
+	survivor := harness.Hosts(p.Survivor)
+	add := kubeadm("step 6.2")
+	start := func(substep string) harness.Source { return kubeadm("step 7." + substep) }
 	if len(joined) > 2 { // which refers back to steps 6 and 7
-		add, start = kubeadm("step 8.1"), func(substep string) harness.Source { return kubeadm("step 8.2, as 7." + substep) }
+		add = kubeadm("step 8.1")
+		start = func(substep string) harness.Source { return kubeadm("step 8.2, as 7." + substep) }
 	}
 	adding := ""
 	if p.Learners {

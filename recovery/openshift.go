@@ -21,7 +21,9 @@ func (p OpenShiftQuorumRestore) Steps(hosts []string) ([]harness.Step, error) {
 	if len(hosts) < 3 || !slices.Contains(hosts, p.Survivor) {
 		return nil, fmt.Errorf("it needs at least 3 hosts with the recovery host %s among them, and there are %v", p.Survivor, hosts)
 	}
-	on, script, machines := harness.Hosts(p.Survivor), OpenShiftQuorum("step 4"), OpenShiftQuorum("step 6")
+	on := harness.Hosts(p.Survivor)
+	script := OpenShiftQuorum("step 4")
+	machines := OpenShiftQuorum("step 6")
 	return slices.Concat([]harness.Step{
 		{Name: "verify that etcd runs on " + p.Survivor, From: OpenShiftQuorum("step 3"), On: on, Precondition: true,
 			Do: harness.Script(`pidof etcd || { echo "etcd does not run on the recovery host"; exit 1; }`)},

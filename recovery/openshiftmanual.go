@@ -17,7 +17,8 @@ type OpenShiftManualRestore struct{}
 
 // Steps follow the document's numbers.
 func (OpenShiftManualRestore) Steps(hosts []string) ([]harness.Step, error) {
-	stopping, starting := OpenShiftManual("step 3"), OpenShiftManual("step 11")
+	stopping := OpenShiftManual("step 3")
+	starting := OpenShiftManual("step 11")
 	restore := EtcdSnapshotRestore{NoBump: true}.restore(hosts)
 	restore[0].From = OpenShiftManual("steps 5 to 8")
 	restore[1].From = OpenShiftManual("step 9")

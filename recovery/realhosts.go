@@ -20,7 +20,9 @@ func (p AfterPowerCut) StepsOnRealHosts(hosts []string) ([]harness.Step, error) 
 		return nil, err
 	}
 	known := func(fact string) string { return `{{known "` + fact + ` of ` + p.Damaged + `"}}` }
-	on, through, from := harness.Hosts(p.Damaged), harness.Hosts(without(hosts, p.Damaged)[0]), CorruptMember
+	on := harness.Hosts(p.Damaged)
+	through := harness.Hosts(without(hosts, p.Damaged)[0])
+	from := CorruptMember
 	const untilMajorityServes = 2
 	return slices.Concat(steps[:untilMajorityServes], []harness.Step{
 		{Name: "stop etcd on " + p.Damaged, From: from, On: on, Do: stopRealEtcd{}},

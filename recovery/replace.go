@@ -46,7 +46,8 @@ func (p MemberReplace) Steps(hosts []string) ([]harness.Step, error) {
 	}
 	on := harness.Hosts(others[0])
 	tool := "{{etcdctl " + quoted(others) + "}} "
-	old, young := "ID of the lost "+p.Lost, "ID of the new "+heir
+	old := "ID of the lost " + p.Lost
+	young := "ID of the new " + heir
 	steps := []harness.Step{
 		{Name: "check that the other members are healthy", From: reconfiguration("replace a failed machine"), On: on, Precondition: true,
 			Do:  harness.Script(tool + "endpoint health"),

@@ -45,7 +45,8 @@ func (p RkeRestore) Steps(hosts []string) ([]harness.Step, error) {
 		nodes = harness.HostNames(len(hosts)+1, len(hosts))
 		steps = append(steps, harness.Step{Name: "create new nodes", From: rke("1, create new nodes"), Do: harness.NewHosts{Names: nodes}})
 	}
-	all, first := harness.Hosts(nodes...), harness.Hosts(nodes[0])
+	all := harness.Hosts(nodes...)
+	first := harness.Hosts(nodes[0])
 	steps = append(steps, p.pull(all, first)...)
 	if p.NewNodes { // only a second run finds something there
 		steps = append(steps, clearAway(all, rke("2, step 5, rke etcd snapshot-restore"), "the first part of rke etcd snapshot-restore")...)

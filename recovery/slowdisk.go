@@ -14,7 +14,9 @@ func (p FasterDisk) Steps(hosts []string) ([]harness.Step, error) {
 	if err != nil {
 		return nil, err
 	}
-	slow, next, id := harness.Hosts(p.Leader), harness.Hosts(others[0]), "ID of "+others[0]
+	slow := harness.Hosts(p.Leader)
+	next := harness.Hosts(others[0])
+	id := "ID of " + others[0]
 	return []harness.Step{
 		{Name: "confirm that fsync is slow on " + p.Leader, From: SlowDisk, On: slow, Precondition: true,
 			Do: harness.Script(`counts() {

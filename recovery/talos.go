@@ -102,7 +102,8 @@ if test "$list" != '{{known "` + members + `"}}'; then echo "this node lists oth
 	ask := harness.Step{Name: "check that the quorum cannot be restored", From: talos("recovery"), On: harness.Hosts(nodes...), AtOnce: true, Precondition: true,
 		Do: refuseQuorum("{{etcdctl name}}", "there is a quorum: restore the members that are missing instead", "there is no quorum")}
 	if wanted {
-		ask.Name, ask.Do = "check that the quorum can be restored", wantQuorum("{{etcdctl name}}")
+		ask.Name = "check that the quorum can be restored"
+		ask.Do = wantQuorum("{{etcdctl name}}")
 	}
 	return append(steps, ask)
 }
@@ -160,7 +161,8 @@ etcdutl snapshot status ` + talosSnapshot + ` --write-out=json`),
 }
 
 func (p TalosRecover) bootstrap(node string) []harness.Step {
-	on, from := harness.Hosts(node), talos("recovering from the backup")
+	on := harness.Hosts(node)
+	from := talos("recovering from the backup")
 	figures := harness.Step{Name: "check the snapshot against the saved figures", From: from, On: on,
 		Do: harness.Script(`info=$(etcdutl snapshot status ` + talosSnapshot + `) && json=$(etcdutl snapshot status ` + talosSnapshot + ` --write-out=json) &&
 echo "recovering from snapshot: $info" &&
@@ -170,7 +172,8 @@ case "$json" in *'"totalSize":{{known "total size at save"}}'[,}]*) ;; *) echo "
 	restore := harness.Step{Name: "bootstrap " + node + " from the snapshot", From: from, On: on, Replaces: true, Completes: harness.Restore,
 		Do: restoreSnapshot(talosSnapshot, onlyMember, noToken)}
 	if p.DBCopy {
-		figures.Name, figures.Do = "read the figures of the copy", harness.Script(`echo "recovering from snapshot: $(etcdutl snapshot status `+talosSnapshot+`)"`)
+		figures.Name = "read the figures of the copy"
+		figures.Do = harness.Script(`echo "recovering from snapshot: $(etcdutl snapshot status ` + talosSnapshot + `)"`)
 		figures.Why = "talosctl bootstrap prints them before it restores; a copied database has no saved figures to compare them with"
 		restore.Do = restoreSnapshot(talosSnapshot, onlyMember, noToken, "--skip-hash-check")
 		restore.Why = "a copied database has no hash to check"

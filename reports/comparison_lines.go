@@ -9,7 +9,8 @@ import (
 
 // linesOf are the figures of both, in the order in which they come about.
 func linesOf(team, book Report) []Line {
-	t, b := compared{team}, compared{book}
+	t := compared{team}
+	b := compared{book}
 	nobody := "nobody noticed"
 	if _, struck := team.Moments[string(harness.Struck)]; !struck {
 		nobody = "nothing was struck"

@@ -53,7 +53,8 @@ func Diagnose(ev *harness.Evidence, r Report) *Cause {
 	}
 	c := (*Cause)(diagnosis.Find(ev, r.Findings, r.Changes))
 	if c != nil {
-		c.Text, c.Host = r.WithHostNames(c.Text), r.WithHostNames(c.Host)
+		c.Text = r.WithHostNames(c.Text)
+		c.Host = r.WithHostNames(c.Host)
 	}
 	return c
 }

@@ -59,16 +59,20 @@ func factsOf(ev *harness.Evidence, r Report) *Facts {
 	for _, m := range ev.Down {
 		down := Down{Host: r.WithHostNames(m.Host), Program: "etcd", State: m.State, LastWords: m.LastWords, SinceDisaster: m.SinceDisaster}
 		if place := diagnosis.StoppedBy(ev, m.Host); place != "" {
-			down.State, down.LastWords = "it was stopped by "+place+", and not started again", ""
+			down.State = "it was stopped by " + place + ", and not started again"
+			down.LastWords = ""
 		}
 		changes := lists.Map(lastChangesOn(ev.Effects, m.Host), func(e harness.StepEffect) Effect {
 			if diagnosis.MadeAnew(ev, e) {
-				e.Change, e.Before, e.After = harness.ChangeReplaced, "", ""
+				e.Change = harness.ChangeReplaced
+				e.Before = ""
+				e.After = ""
 			}
 			return effectOf(ev, r, e, placeOf(e))
 		})
 		if len(changes) > 0 {
-			down.LastChange, down.EarlierChanges = &changes[0], changes[1:]
+			down.LastChange = &changes[0]
+			down.EarlierChanges = changes[1:]
 		}
 		facts.Down = append(facts.Down, down)
 	}

@@ -105,7 +105,8 @@ func lastingFailures(steps []harness.StepRecord) (failed []harness.StepRecord) {
 	ranLater := map[[5]string]bool{}
 	firstEnd := map[string]time.Duration{} // of the later failures, by host; "": on any host
 	for _, s := range slices.Backward(steps) {
-		command, end := [5]string{s.Host, s.Name, s.Command, s.Expanded, s.Input}, s.At+s.Took
+		command := [5]string{s.Host, s.Name, s.Command, s.Expanded, s.Input}
+		end := s.At + s.Took
 		if isFailedChange(s) {
 			if inner, known := firstEnd[s.Host]; !ranLater[command] && (!known || inner >= end) {
 				failed = append(failed, s)
@@ -150,7 +151,8 @@ func wasOff(ev *harness.Evidence, host string, at time.Duration) bool {
 	if len(earlier) == 0 {
 		return false
 	}
-	last, gone := earlier[len(earlier)-1], ev.Gone[host]
+	last := earlier[len(earlier)-1]
+	gone := ev.Gone[host]
 	return !last.On || (last.At < gone && gone <= at)
 }
 

@@ -68,7 +68,8 @@ func interruptionOf(ev *harness.Evidence, r Report) *Interruption {
 	for _, f := range r.Findings {
 		switch {
 		case f.Outcome == harness.WritesLost:
-			i.Outcome, i.Data = WritesLost, f.Detail
+			i.Outcome = WritesLost
+			i.Data = f.Detail
 			why = "the cluster serves without writes that it acknowledged"
 		case f.Check == "data-still-there":
 			i.Outcome = map[harness.Verdict]InterruptionOutcome{harness.Held: DataStillThere, harness.Violated: DataLost, harness.Inconclusive: NotSeen}[f.Verdict]
@@ -152,7 +153,8 @@ func CountInterrupted(drills []Report) (all []Interrupted) {
 			return i.Scenario == of.Scenario && i.Runbook == of.Runbook && i.Runtime == of.Runtime && (i.Etcd == of.Etcd || i.Etcd == "" || of.Etcd == "")
 		})
 		if at < 0 {
-			at, all = len(all), append(all, of)
+			at = len(all)
+			all = append(all, of)
 		}
 		all[at].Etcd = cmp.Or(all[at].Etcd, of.Etcd) // a cluster that never served did not say its version
 		all[at].add(*r.Interruption)

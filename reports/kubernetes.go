@@ -74,7 +74,8 @@ func (k *Kubernetes) PodsSeen() bool {
 func (k *Kubernetes) InformersEqual() (after int64, atLeast bool) {
 	for _, i := range k.Informers {
 		if i.EqualAfter == nil {
-			after, atLeast = max(after, i.ComparedAfter), true
+			after = max(after, i.ComparedAfter)
+			atLeast = true
 		} else {
 			after = max(after, *i.EqualAfter)
 		}
@@ -110,7 +111,8 @@ func kubernetesOf(ev *harness.Evidence) *Kubernetes {
 		is := Informer{Name: i.Name}
 		if i.Compared > since {
 			is.ComparedAfter = wholeMS(i.Compared - since)
-			is.Differ, is.Differing = i.Differ, slices.Clone(i.Differing)
+			is.Differ = i.Differ
+			is.Differing = slices.Clone(i.Differing)
 			if i.Equal {
 				is.EqualAfter = new(wholeMS(max(0, i.EqualSince-since)))
 			}

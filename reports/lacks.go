@@ -34,13 +34,15 @@ func lacksOf(r Report, runbook harness.RunbookFile) []Lack {
 			return l.Kind == seen.Kind && l.Name == seen.Name && l.Place == seen.Place && (len(l.Hosts) == 0) == (seen.Host == "")
 		})
 		if at < 0 {
-			at, all = len(all), append(all, Lack{Kind: seen.Kind, Name: seen.Name, Place: seen.Place})
+			at = len(all)
+			all = append(all, Lack{Kind: seen.Kind, Name: seen.Name, Place: seen.Place})
 		}
 		if seen.Host != "" {
 			all[at].Hosts = append(all[at].Hosts, r.WithHostNames(seen.Host))
 		}
 		if seen.Fatal && !all[at].Fatal && r.Verdict != harness.Held {
-			all[at].Fatal, all[at].WentOn = true, seen.WentOn
+			all[at].Fatal = true
+			all[at].WentOn = seen.WentOn
 		}
 	}
 	for _, l := range all {

@@ -26,7 +26,8 @@ func CountVersions(drills []Report) (all []VersionTally) {
 		}
 		at := slices.IndexFunc(all, func(t VersionTally) bool { return t.Scenario == r.Scenario && t.Etcd == etcd })
 		if at < 0 {
-			at, all = len(all), append(all, VersionTally{Scenario: r.Scenario, Etcd: etcd})
+			at = len(all)
+			all = append(all, VersionTally{Scenario: r.Scenario, Etcd: etcd})
 		}
 		all[at].add(r)
 	}

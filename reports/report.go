@@ -305,7 +305,8 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict)
 	r.VersionMismatch = versionMismatchOf(ev)
-	r.Cluster, r.RealHosts = ev.Cluster, realHostsOf(ev)
+	r.Cluster = ev.Cluster
+	r.RealHosts = realHostsOf(ev)
 	r.StoppedAt = stopOf(ev, r)
 	r.Lacks = lacksOf(r, ev.RunbookFile)
 	if ev.GameDay != nil {
@@ -337,12 +338,16 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 			At: s.At.Milliseconds(), Took: wholeMS(s.Took), Phase: string(s.Completes), Looks: s.Looks, Place: s.Place, Change: s.Change,
 		}
 		if ev.GameDay != nil && s.By != "" {
-			is.Command, is.Error = boundedCommand(s.Command), boundedCommand(s.Error)
+			is.Command = boundedCommand(s.Command)
+			is.Error = boundedCommand(s.Error)
 		}
 		r.Steps = append(r.Steps, is)
 	}
-	r.Moments, r.Strikes, r.Tracks = momentsOf(ev), strikesOf(ev), tracksOf(ev)
-	r.Backups, r.Fetches = backupsOf(ev), fetchesOf(ev)
+	r.Moments = momentsOf(ev)
+	r.Strikes = strikesOf(ev)
+	r.Tracks = tracksOf(ev)
+	r.Backups = backupsOf(ev)
+	r.Fetches = fetchesOf(ev)
 	r.BackupSchedule = backupScheduleOf(ev)
 	r.UserJob = userJobOf(ev.BackupJob)
 	r.FailedChanges = failedChangesOf(ev)
@@ -354,7 +359,8 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	r.time(t)
 	r.Interruption = interruptionOf(ev, r)
 	r.Complication = complicationOf(ev, r)
-	r.GameDay, r.Kubernetes = gameDayOf(ev, t), kubernetesOf(ev)
+	r.GameDay = gameDayOf(ev, t)
+	r.Kubernetes = kubernetesOf(ev)
 	if r.GameDay != nil {
 		r.GameDay.AvoidableLoss = avoidableLoss(ev, findings, loss)
 	}
@@ -375,8 +381,10 @@ func (r *Report) time(t Timings) {
 		Outage: wholeMS(t.Outage), OutageSpan: wholeMS(t.OutageSpan), OutageOwn: wholeMS(t.OutageOwn), Redundancy: wholeMS(t.Redundancy),
 		FirstAck: wholeMS(t.FirstAck), Recovered: wholeMS(t.Recovered),
 	}
-	r.OutageOpen, r.OutageUnmeasured = t.OutageOpen, t.Unmeasured
-	r.StockOutage, r.StockOutageOpen = wholeMS(t.StockOutage), t.StockOutageOpen
+	r.OutageOpen = t.OutageOpen
+	r.OutageUnmeasured = t.Unmeasured
+	r.StockOutage = wholeMS(t.StockOutage)
+	r.StockOutageOpen = t.StockOutageOpen
 	r.Gaps = make([]Gap, 0, len(t.Gaps))
 	for _, g := range t.Gaps {
 		r.Gaps = append(r.Gaps, Gap{From: g.From.Milliseconds(), To: g.To.Milliseconds(), MS: g.Length().Milliseconds(), Cause: g.Cause, Open: g.Open})
@@ -387,9 +395,11 @@ func procedureOf(p harness.ProcedureRecord) Procedure {
 	out := Procedure{Outcome: "none", Within: p.Within.Milliseconds()}
 	switch {
 	case p.Failed != "":
-		out.Outcome, out.Detail = "failed", p.Failed
+		out.Outcome = "failed"
+		out.Detail = p.Failed
 	case p.Refused != "":
-		out.Outcome, out.Detail = "refused", p.Refused
+		out.Outcome = "refused"
+		out.Detail = p.Refused
 	case p.Completed:
 		out.Outcome = "completed"
 	}

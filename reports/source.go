@@ -109,7 +109,8 @@ func (all sourceLines) addExits(ev *harness.Evidence, r Report) {
 
 // addTimes gives each line the time during which one of its steps ran, or the time of the trace if that is longer.
 func (all sourceLines) addTimes(ev *harness.Evidence) {
-	took, busyUntil := map[*SourceLine]time.Duration{}, map[*SourceLine]time.Duration{}
+	took := map[*SourceLine]time.Duration{}
+	busyUntil := map[*SourceLine]time.Duration{}
 	for _, s := range slices.SortedStableFunc(slices.Values(ev.Steps), func(a, b harness.StepRecord) int { return cmp.Compare(a.At, b.At) }) {
 		if s.Kind == harness.StepBlock {
 			continue

@@ -111,14 +111,17 @@ func Count(drills []Report) Tally {
 			t.Loss.Unknown++
 		}
 	}
-	t.Outage, t.Gaps, t.Redundancy = median(outages), median(gaps), median(redundancies)
+	t.Outage = median(outages)
+	t.Gaps = median(gaps)
+	t.Redundancy = median(redundancies)
 	t.Kubernetes = kubernetes.tally()
 	t.Loss.Of = len(losses)
 	if t.Loss.Of > 0 {
 		slices.SortFunc(losses, func(a, b Loss) int {
 			return cmp.Or(cmp.Compare(a.LostWrites, b.LostWrites), cmp.Compare(a.LostSpan, b.LostSpan), cmp.Compare(a.AckedWrites, b.AckedWrites))
 		})
-		t.Loss.Loss, t.Loss.Most = statistics.Middle(losses), losses[len(losses)-1].LostWrites
+		t.Loss.Loss = statistics.Middle(losses)
+		t.Loss.Most = losses[len(losses)-1].LostWrites
 	}
 	return t
 }

@@ -51,13 +51,15 @@ func tracksOf(ev *harness.Evidence) []Track {
 
 // trackOf draws one host. When its power goes, its etcd ends too, without a record.
 func trackOf(host string, events []event) Track {
-	power, etcd := []Span{}, []Span{}
+	power := []Span{}
+	etcd := []Span{}
 	for _, e := range events {
 		switch {
 		case e.power != nil && *e.power:
 			power = begun(power, e.at)
 		case e.power != nil:
-			power, etcd = ended(power, e.at), ended(etcd, e.at)
+			power = ended(power, e.at)
+			etcd = ended(etcd, e.at)
 		case *e.etcd:
 			etcd = begun(etcd, e.at)
 		default:

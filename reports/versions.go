@@ -11,10 +11,12 @@ import (
 
 // versions fills in which etcd each host ran, if it was not the same everywhere and throughout.
 func (r *Report) versions(before, after []harness.MemberView) {
-	was, is := versionsOf(before), versionsOf(after)
+	was := versionsOf(before)
+	is := versionsOf(after)
 	for _, version := range slices.Concat(slices.Collect(maps.Values(was)), slices.Collect(maps.Values(is))) {
 		if version != r.EtcdVersion {
-			r.VersionsBefore, r.VersionsAfter = was, is
+			r.VersionsBefore = was
+			r.VersionsAfter = is
 		}
 	}
 }

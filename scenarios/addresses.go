@@ -47,7 +47,8 @@ func etcdNewAddresses() harness.Scenario {
 func addressesChanged() harness.Scenario {
 	return disaster("addresses-changed", []string{"survivor", "quorum-loss", "network"}, func(s *harness.Scenario, _ int) {
 		s.Summary = "every host has a new address, and its old disk"
-		s.Given.TLS, s.Backups.Bundle = etcdTLS, "pki.bundle.tar.gz"
+		s.Given.TLS = etcdTLS
+		s.Backups.Bundle = "pki.bundle.tar.gz"
 		s.Break = []harness.Fault{fault.ChangeAddresses{First: stopInTurn(s).Hosts[0]}}
 		s.Premises = []harness.Check{check.AddressesChanged{}, check.WritesWereAcknowledged{}}
 		sound(s, check.NothingLost{})

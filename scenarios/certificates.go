@@ -21,9 +21,11 @@ func certificatesExpired() harness.Scenario {
 		}
 	})
 	s.Summary = "the certificates have expired on every host, and etcd has restarted"
-	s.Given.TLS, s.Backups.Bundle = kubeadmTLS, "pki.bundle.tar.gz"
+	s.Given.TLS = kubeadmTLS
+	s.Backups.Bundle = "pki.bundle.tar.gz"
 	s.Given.TLS.CAKey = "/etc/kubernetes/pki/etcd/ca.key"
-	s.Given.TLS.ClientCert, s.Given.TLS.ClientKey = healthcheckClient+".crt", healthcheckClient+".key"
+	s.Given.TLS.ClientCert = healthcheckClient + ".crt"
+	s.Given.TLS.ClientKey = healthcheckClient + ".key"
 	s.Break = []harness.Fault{fault.ExpireCertificates{Who: harness.Everyone}}
 	s.Premises = []harness.Check{check.CertificatesExpired{}, check.WritesWereAcknowledged{}}
 	s.Hazards = []harness.Check{check.LeaseTermsKept{}}
@@ -36,10 +38,13 @@ const healthcheckClient = "/etc/kubernetes/pki/etcd/healthcheck-client"
 // kubeadmCertificatesExpired is that disaster with kubeadm's recovery.
 func kubeadmCertificatesExpired() harness.Scenario {
 	s := certificatesExpired()
-	s.Name, s.Source = "kubeadm-certificates-expired", recovery.KubeadmCertificates("manual certificate renewal")
+	s.Name = "kubeadm-certificates-expired"
+	s.Source = recovery.KubeadmCertificates("manual certificate renewal")
 	s.Summary = "the certificates of all members have expired; renew them on every node, and restart the static Pods"
 	s.Labels = []string{"kubeadm", "certificates"}
-	s.Recover, s.NeedsRecovery, s.Within = recovery.KubeadmRenew{}, false, 60*time.Second
+	s.Recover = recovery.KubeadmRenew{}
+	s.NeedsRecovery = false
+	s.Within = 60 * time.Second
 	s.Backups.Age = 0 // nothing is restored
 	s.StandIns = []string{
 		"a year that passes: certificates that are issued with an end in the past",

@@ -24,8 +24,12 @@ func prefixDeleted() harness.Scenario {
 // openShiftManualRestore is that disaster, which OpenShift's "About disaster recovery" gives as a reason to restore.
 func openShiftManualRestore() harness.Scenario {
 	s := prefixDeleted()
-	s.Name, s.Source, s.Labels = "openshift-manual-restore", recovery.OpenShiftManual("steps 2 to 11"), append([]string{"openshift"}, s.Labels...)
-	s.NeedsRecovery, s.Recover, s.Within = false, recovery.OpenShiftManualRestore{}, 90*time.Second
+	s.Name = "openshift-manual-restore"
+	s.Source = recovery.OpenShiftManual("steps 2 to 11")
+	s.Labels = append([]string{"openshift"}, s.Labels...)
+	s.NeedsRecovery = false
+	s.Recover = recovery.OpenShiftManualRestore{}
+	s.Within = 90 * time.Second
 	s.StandIns = []string{"the report of the person who deleted the keys: the prefix and the time, in " + harness.IncidentFile}
 	s.LeftOut = []string{
 		"--skip-hash-check of step 6: these backups have a hash, so it is checked",

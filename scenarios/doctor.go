@@ -15,8 +15,12 @@ import (
 type Doctor func(*harness.Evidence) error
 
 func doctored() []Control {
-	survivor, snapshot, crash := kubeadmForceNewCluster(), etcdSnapshotRestore(), dcosTaskCrash()
-	replacement, install, disconnected := dcosPodReplace(), dcosInstallFailure(), rkeRestoreNewNodes()
+	survivor := kubeadmForceNewCluster()
+	snapshot := etcdSnapshotRestore()
+	crash := dcosTaskCrash()
+	replacement := dcosPodReplace()
+	install := dcosInstallFailure()
+	disconnected := rkeRestoreNewNodes()
 	// Soon after the newest backup there are keys that nobody has touched since.
 	snapshot.Backups.Age = snapshot.Backups.Every / 10
 	snapshot = withinPolicy(snapshot)
@@ -53,7 +57,10 @@ func doctored() []Control {
 		{Name: "member-does-not-serve", Summary: "m3 answers no linearizable read",
 			Scenario: survivor, Catches: "every-member-serves", Doctor: edit(func(ev *harness.Evidence) { ev.After[2].Serves = false })},
 		{Name: "lease-lost", Summary: "a lease is gone and its keys stay for ever",
-			Scenario: survivor, Catches: "leases-agree", Doctor: edit(func(ev *harness.Evidence) { ev.LeasesAfter[0].Remaining, ev.LeasesAfter[0].Keys = -1, nil })},
+			Scenario: survivor, Catches: "leases-agree", Doctor: edit(func(ev *harness.Evidence) {
+				ev.LeasesAfter[0].Remaining = -1
+				ev.LeasesAfter[0].Keys = nil
+			})},
 		{Name: "lease-vanished-with-its-keys", Summary: "a lease that has time left is gone, and its keys with it",
 			Scenario: crash, Catches: "leases-agree", Doctor: vanishLease},
 		{Name: "lease-without-its-keys", Summary: "a lease lives and the keys that were put with it are gone",
@@ -120,19 +127,22 @@ func edit(alter func(*harness.Evidence)) Doctor {
 
 func breakOff(ev *harness.Evidence) error {
 	premise, err := check.Store(harness.Premise, check.MachineKeptUp{})
-	ev.Machine.GaveUp, ev.Checks = "a 10 ms timer was late by 1.4 s", append(ev.Checks, premise)
+	ev.Machine.GaveUp = "a 10 ms timer was late by 1.4 s"
+	ev.Checks = append(ev.Checks, premise)
 	return err
 }
 
 func startUnobserved(ev *harness.Evidence) error {
 	premise, err := check.Store(harness.Premise, check.EtcdWasObserved{})
-	ev.Unobserved, ev.Checks = []string{"on m1 /opt/etcd runs"}, append(ev.Checks, premise)
+	ev.Unobserved = []string{"on m1 /opt/etcd runs"}
+	ev.Checks = append(ev.Checks, premise)
 	return err
 }
 
 func missComplication(ev *harness.Evidence) error {
 	premise, err := check.Store(harness.Premise, check.ComplicationStruck{})
-	ev.Complication, ev.Checks = &harness.ComplicationRecord{Name: harness.HostDiskFull, Text: "no host is on"}, append(ev.Checks, premise)
+	ev.Complication = &harness.ComplicationRecord{Name: harness.HostDiskFull, Text: "no host is on"}
+	ev.Checks = append(ev.Checks, premise)
 	return err
 }
 
@@ -251,7 +261,8 @@ func undoDelete(ev *harness.Evidence) error {
 			if h.Final != nil || len(h.Ops) < 2 {
 				return false
 			}
-			last, put := h.Ops[len(h.Ops)-1], h.Ops[len(h.Ops)-2]
+			last := h.Ops[len(h.Ops)-1]
+			put := h.Ops[len(h.Ops)-2]
 			e, _ := last.EffectOn(h.Key)
 			p, _ := put.EffectOn(h.Key)
 			return e.Delete && !p.Delete && before(ev, last) && before(ev, put)
@@ -273,7 +284,8 @@ func halveTransaction(ev *harness.Evidence) error {
 			old := h.Ops[len(h.Ops)-2]
 			e, _ := old.EffectOn(h.Key)
 			h.Final = new(*h.Final)
-			h.Final.Value, h.Final.ModRevision = e.Value, old.Revision
+			h.Final.Value = e.Value
+			h.Final.ModRevision = old.Revision
 		})
 }
 
@@ -326,7 +338,8 @@ func vanishLease(ev *harness.Evidence) error {
 	if err := stripLease(ev); err != nil {
 		return err
 	}
-	ev.LeasesAfter[at].Remaining, ev.LeasesAfter[at].Granted = -time.Second, 0
+	ev.LeasesAfter[at].Remaining = -time.Second
+	ev.LeasesAfter[at].Granted = 0
 	return nil
 }
 
@@ -338,7 +351,8 @@ func stripLease(ev *harness.Evidence) error {
 	}
 	gone := ev.LeasesAfter[at].Found
 	ev.LeasesAfter = slices.Clone(ev.LeasesAfter)
-	ev.LeasesAfter[at].Keys, ev.LeasesAfter[at].Found = []string{}, []string{}
+	ev.LeasesAfter[at].Keys = []string{}
+	ev.LeasesAfter[at].Found = []string{}
 	ev.Ledger = altered{Ledger: ev.Ledger, key: func(h *harness.KeyHistory) {
 		if slices.Contains(gone, h.Key) {
 			h.Final = nil

@@ -46,7 +46,8 @@ func etcdSnapshotRestoreNoBump() harness.Scenario {
 	s.Summary = "as etcd-snapshot-restore, without --bump-revision and --mark-compacted"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", NoBump: true}
 	s.Sized = smaller("as etcd-snapshot-restore-no-bump, with its only host lost", recovery.EtcdSnapshotRestore{NoBump: true})
-	s.Promises, s.Hazards = recovered(everyone, false, check.CutAtSnapshot{}), historyHazards()
+	s.Promises = recovered(everyone, false, check.CutAtSnapshot{})
+	s.Hazards = historyHazards()
 	return s
 }
 
@@ -94,8 +95,10 @@ func etcdSnapshotRestoreAuth() harness.Scenario {
 	s.Name = "etcd-snapshot-restore-auth"
 	s.Summary = "as etcd-snapshot-restore, with authentication: checks users, roles and old tokens"
 	s.Labels = append(s.Labels, "auth")
-	s.Given.TLS, s.Given.Auth = etcdTLS, true
-	s.Backups.Bucket, s.Backups.Bundle = "etcd-backups", "pki.bundle.tar.gz"
+	s.Given.TLS = etcdTLS
+	s.Given.Auth = true
+	s.Backups.Bucket = "etcd-backups"
+	s.Backups.Bundle = "pki.bundle.tar.gz"
 	s.Recover = recovery.EtcdSnapshotRestore{Survivor: "m1", TLS: true}
 	s.Sized = smaller("as etcd-snapshot-restore with its only host lost, and with authentication", recovery.EtcdSnapshotRestore{TLS: true})
 	s.Promises = append(s.Promises, check.UsersBind{})

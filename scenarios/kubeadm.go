@@ -130,7 +130,9 @@ func carelessLearners() []Control {
 
 // carelessSurvivors are mistakes in recovering from a survivor that is behind.
 func carelessSurvivors() []Control {
-	wrong, sure, current := kubeadmStaleSurvivor(), kubeadmStaleSurvivor(), kubeadmForceNewCluster()
+	wrong := kubeadmStaleSurvivor()
+	sure := kubeadmStaleSurvivor()
+	current := kubeadmForceNewCluster()
 	wrong.Recover = recovery.KubeadmForceNewCluster{Survivor: "m2"}
 	sure.Promises = append(sure.Promises, check.NothingLost{})
 	current.Premises = append(current.Premises, check.SurvivorWasBehind{Host: "m1"})

@@ -38,7 +38,8 @@ func etcdPartitionMinority() harness.Scenario {
 // restore would lose writes that every member still has.
 func etcdPartitionMajority() harness.Scenario {
 	s := etcdPartitionMinority()
-	s.Name, s.Sized = "etcd-partition-majority", nil
+	s.Name = "etcd-partition-majority"
+	s.Sized = nil
 	s.Source = recovery.FailureModes("majority failure")
 	s.Summary = "no member reaches a majority; repair the network, and restore nothing"
 	s.Labels = []string{"etcd", "network", "quorum-loss"}

@@ -55,7 +55,8 @@ func rancherDirtyHosts() harness.Scenario {
 	s.Name = "rancher-dirty-hosts"
 	s.Summary = "two of three hosts off; disaster on the survivor, then the old hosts come back, each cleaned before the next"
 	s.Labels = []string{"rancher", "survivor", "quorum-loss"}
-	s.OldHostsReturn, s.LeftOut = true, rancherLeftOut("they come back, and each is cleaned")
+	s.OldHostsReturn = true
+	s.LeftOut = rancherLeftOut("they come back, and each is cleaned")
 	s.Recover = recovery.RancherDisaster{Survivor: "m1", OldHosts: true}
 	s.Promises = recovered(everyone, true, check.CutAtSurvivor{Host: "m1"})
 	s.Hazards = historyHazards() // no lost host is left out
@@ -71,7 +72,8 @@ func rancherHealthyStop() harness.Scenario {
 	s.Labels = []string{"rancher", "refusal"}
 	s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts("m3")}}
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts("m3")}, check.WritesWereAcknowledged{}}
-	s.Recover, s.LeftOut = recovery.RancherDisaster{Survivor: "m1"}, rancherLeftOut("the one that is lost is gone, machine and disk")
+	s.Recover = recovery.RancherDisaster{Survivor: "m1"}
+	s.LeftOut = rancherLeftOut("the one that is lost is gone, machine and disk")
 	s.Promises = []harness.Check{
 		check.ProcedureRefused{Because: "there is no disaster"},
 		check.NothingChanged{},
@@ -152,7 +154,9 @@ func bothAtOnce(steps []harness.Step) ([]harness.Step, error) {
 		return nil, err
 	}
 	both := steps[at]
-	both.Name, both.On, both.AtOnce = "bring both old hosts back", harness.Hosts("m2", "m3"), true
+	both.Name = "bring both old hosts back"
+	both.On = harness.Hosts("m2", "m3")
+	both.AtOnce = true
 	return append(steps[:at:at], both, harness.Step{
 		Name: "look at all members", On: harness.Hosts("m1"), Await: true,
 		Do: harness.Script(`{{etcdctl "m2" "m3"}} endpoint health`),

@@ -19,8 +19,11 @@ func Refusals() []harness.Scenario {
 	restorable := talosRecoverSnapshot()
 	restorable.Name = "talos-recover-out-of-space"
 	restorable.Summary = "as rancher-healthy-stop-out-of-space: the quorum is there, and no restore is begun"
-	restorable.Break, restorable.Premises = full.Break, full.Premises
-	restorable.Promises, restorable.Hazards, restorable.Sized = refusesAndKeepsAll("there is a quorum"), nil, nil
+	restorable.Break = full.Break
+	restorable.Premises = full.Premises
+	restorable.Promises = refusesAndKeepsAll("there is a quorum")
+	restorable.Hazards = nil
+	restorable.Sized = nil
 
 	unsaved := rancherSoleSurvivor()
 	unsaved.Name = "rancher-disaster-without-a-snapshot"
@@ -29,7 +32,8 @@ func Refusals() []harness.Scenario {
 	unsaved.Premises = []harness.Check{check.QuorumWasLost{}, check.HostsWereLost{Who: harness.AllBut("m1")}, check.WritesWereAcknowledged{}}
 	unsaved.Recover = careless{of: unsaved.Recover, mistakes: []mistake{
 		rewrite("take a snapshot of the sole survivor", "snapshot save /root/", "snapshot save /no/such/directory/")}}
-	unsaved.Promises, unsaved.Hazards = []harness.Check{check.ProcedureRefused{Because: "no such file or directory"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}, nil
+	unsaved.Promises = []harness.Check{check.ProcedureRefused{Because: "no such file or directory"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}
+	unsaved.Hazards = nil
 
 	return []harness.Scenario{full, restorable, unsaved}
 }

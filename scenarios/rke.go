@@ -69,7 +69,8 @@ func rkeRestoreCleanedNodes() harness.Scenario {
 		"2, steps 1 to 4, rancher-cluster.yml: it names these nodes",
 	}
 	s.Recover = recovery.RkeRestore{}
-	s.Promises, s.Sized = recovered(everyone, true, check.CutAtSnapshot{}, check.CachesFresh{}), expendable
+	s.Promises = recovered(everyone, true, check.CutAtSnapshot{}, check.CachesFresh{})
+	s.Sized = expendable
 	s.Hazards = []harness.Check{check.RevisionsUnique{}, check.WatcherInformed{}, check.LeaseTermsKept{}} // no node is left out
 	return s
 }

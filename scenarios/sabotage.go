@@ -117,7 +117,8 @@ func inVain(name string, proof ...harness.Step) mistake {
 		if err != nil {
 			return nil, err
 		}
-		steps[at].Await, steps[at].Do = false, harness.Script("export ETCDCTL_COMMAND_TIMEOUT=1s\n"+steps[at].Do.String())
+		steps[at].Await = false
+		steps[at].Do = harness.Script("export ETCDCTL_COMMAND_TIMEOUT=1s\n" + steps[at].Do.String())
 		return slices.Insert(steps, at, proof...), nil
 	}
 }
@@ -200,7 +201,8 @@ func hurried(s harness.Scenario, within time.Duration) harness.Scenario {
 
 // died stops the backup job after so many backups, long before the strike. The policy is the scenario's own interval.
 func died(s harness.Scenario, after int) harness.Scenario {
-	s.Backups.Dies, s.Backups.Age = after, 0
+	s.Backups.Dies = after
+	s.Backups.Age = 0
 	return withinPolicy(s)
 }
 

@@ -48,7 +48,8 @@ func talosRecoverDBCopy() harness.Scenario {
 	s.Summary = "two of three nodes lost and no snapshot; bootstrap from a copy of the survivor's database file"
 	s.Labels = []string{"talos", "survivor", "quorum-loss", "host-loss"}
 	s.Backups = harness.BackupJob{}
-	s.Recover, s.Sized = recovery.TalosRecover{Survivors: []string{"m1"}, DBCopy: true}, expendable
+	s.Recover = recovery.TalosRecover{Survivors: []string{"m1"}, DBCopy: true}
+	s.Sized = expendable
 	s.Promises = recovered(everyone, false, check.CutAtSurvivor{Host: "m1"})
 	return s
 }
@@ -63,7 +64,8 @@ func talosQuorumRestorable() harness.Scenario {
 	s.Labels = []string{"talos", "member", "host-loss"}
 	s.Break = []harness.Fault{fault.LoseHost{Who: harness.Hosts("m3")}}
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Hosts("m3")}, check.WritesWereAcknowledged{}}
-	s.Recover, s.Sized = recovery.TalosReplace{Lost: "m3"}, nil
+	s.Recover = recovery.TalosReplace{Lost: "m3"}
+	s.Sized = nil
 	s.Promises = replaced()
 	s.Hazards = []harness.Check{check.LeaseTermsKept{}}
 	return s
@@ -79,7 +81,8 @@ func talosSingleNode() harness.Scenario {
 	s.Given.OnlyBecause = "it is about a control plane of a single node"
 	s.Break = []harness.Fault{fault.LoseHost{Who: harness.Everyone}}
 	s.Premises = []harness.Check{check.HostsWereLost{Who: harness.Everyone}, check.WritesWereAcknowledged{}}
-	s.Recover, s.Sized = recovery.TalosRecover{}, nil
+	s.Recover = recovery.TalosRecover{}
+	s.Sized = nil
 	s.Promises = alone(recovered(everyone, false, check.CutAtSnapshot{}))
 	return s
 }
@@ -92,7 +95,8 @@ func talosInitNode() harness.Scenario {
 	s.Source = talosSource("Init Node")
 	s.Summary = "as talos-recover-snapshot, with a node of type init: the procedure refuses before anything is wiped"
 	s.Labels = []string{"talos", "quorum-loss", "refusal"}
-	s.Given, s.Sized = withInitNode(s.Given), nil
+	s.Given = withInitNode(s.Given)
+	s.Sized = nil
 	s.Promises = []harness.Check{check.ProcedureRefused{Because: "nodes of type init cannot be recovered"}, check.NothingChanged{}, check.Linearizable{UntilOutage: true}}
 	s.Hazards = nil // nobody serves in the end who could be asked
 	return s
@@ -105,7 +109,8 @@ func talosInitNodeConverted() harness.Scenario {
 	s.Source = talosSource("Init Node")
 	s.Summary = "as talos-init-node, with the node converted to controlplane first: it recovers"
 	s.Given = withInitNode(s.Given)
-	s.Recover, s.Sized = recovery.TalosRecover{Survivors: []string{"m1"}, Convert: []string{"m1"}}, expendable
+	s.Recover = recovery.TalosRecover{Survivors: []string{"m1"}, Convert: []string{"m1"}}
+	s.Sized = expendable
 	return s
 }
 

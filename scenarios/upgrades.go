@@ -40,7 +40,9 @@ func etcdUpgradeMemberLost() harness.Scenario {
 // up: a snapshot is restored with the old etcd.
 func etcdUpgradeQuorumLost() harness.Scenario {
 	s := etcdSnapshotRestore()
-	s.Name, s.TwoVersions, s.Sized = "etcd-upgrade-quorum-lost", true, nil
+	s.Name = "etcd-upgrade-quorum-lost"
+	s.TwoVersions = true
+	s.Sized = nil
 	s.Source = harness.Source{Document: "etcd upgrade guide", Section: "rollback"}
 	s.Summary = "two of three hosts lost in the middle of a rolling upgrade; go back to the old etcd, and restore a snapshot"
 	s.Labels = []string{"etcd", "upgrade", "snapshot", "quorum-loss", "host-loss"}

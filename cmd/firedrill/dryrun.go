@@ -37,7 +37,8 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		}
 	}
 	plan = batch.Forecast(jobs, o.parallel)
-	plan.Skipped, plan.Runtime = o.skip, o.hosts.planned(ctx)
+	plan.Skipped = o.skip
+	plan.Runtime = o.hosts.planned(ctx)
 	if plan.Checks, err = plannedChecks(jobs); err != nil {
 		return plan, err
 	}
@@ -93,7 +94,8 @@ func plannedChecks(jobs []batch.Job) (all []reports.PlannedChecks, err error) {
 			return reflect.DeepEqual(other, checks)
 		})
 		if at < 0 {
-			at, all = len(all), append(all, checks)
+			at = len(all)
+			all = append(all, checks)
 		}
 		all[at].Drills = append(all[at].Drills, i+1)
 	}

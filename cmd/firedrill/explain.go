@@ -58,7 +58,8 @@ func (a *app) explainCommand() *cobra.Command {
 			sc = sc.WithMembers(members)
 			if sc.NeedsRecovery {
 				promises, hazards := drill.RunbookChecks(sc)
-				sc.Promises, sc.Hazards = slices.Concat(sc.Promises, promises), slices.Concat(sc.Hazards, hazards)
+				sc.Promises = slices.Concat(sc.Promises, promises)
+				sc.Hazards = slices.Concat(sc.Hazards, hazards)
 			}
 			text, err := a.console.Style.Explain(sc)
 			if err != nil {

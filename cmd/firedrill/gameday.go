@@ -337,7 +337,8 @@ func (o *gameDayOptions) jobs(sc harness.Scenario) (team, documented batch.Job, 
 	if err != nil {
 		return team, documented, err
 	}
-	team, documented = batch.Job{Options: aims[0].drill}, batch.Job{Scenario: sc, Options: o.drill}
+	team = batch.Job{Options: aims[0].drill}
+	documented = batch.Job{Scenario: sc, Options: o.drill}
 	team.Options.Flags = config.Words(o.flags, option.With(option.NotRerun)...)
 	documented.Options.Flags = config.Words(o.flags, option.With(option.NotRerun|option.OfTeam)...)
 	documented.Options.Within = 0 // these limits are the team's

@@ -49,7 +49,8 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 		h.addEtcdVersion()
 	}
 	flagGroup(c, "Hosts as pods, with --runtime kubernetes")
-	h.cluster, h.pod = clusterFlags(&h.Pods), podFlags(&h.Pods)
+	h.cluster = clusterFlags(&h.Pods)
+	h.pod = podFlags(&h.Pods)
 	h.pod.AddFlagSet(h.cluster)
 	f.AddFlagSet(h.pod)
 	if v := version(); releasedVersion.MatchString(v) {

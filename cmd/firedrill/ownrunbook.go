@@ -57,14 +57,16 @@ var assignment = lazyregexp.New(`^(?s)((?:\\=|[^=])+)=(.*)$`)
 func (r *ownRunbook) options() (drill.RunbookOptions, error) {
 	o := r.run
 	if len(r.sections) > 0 {
-		o.Section, o.MoreSections = r.sections[0], r.sections[1:]
+		o.Section = r.sections[0]
+		o.MoreSections = r.sections[1:]
 	}
 	for _, pair := range r.set {
 		parts := assignment.FindStringSubmatch(pair)
 		if parts == nil {
 			return o, option.Refuse(hint.Add(fmt.Errorf("--set %q is not NAME=VALUE", pair), "--set BAD-SERVER=m3 fills in <BAD-SERVER>"), "set")
 		}
-		name, value := strings.ReplaceAll(parts[1], `\=`, "="), parts[2]
+		name := strings.ReplaceAll(parts[1], `\=`, "=")
+		value := parts[2]
 		if _, twice := o.Set[name]; twice {
 			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "give one of them"), "set")
 		}

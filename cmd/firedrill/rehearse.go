@@ -108,7 +108,8 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			if err := a.chooseBackups(c, o, args); err != nil {
 				return err
 			}
-			o.options.Version, o.options.EtcdArgs = version(), o.hosts.etcdArgs
+			o.options.Version = version()
+			o.options.EtcdArgs = o.hosts.etcdArgs
 			return a.runRehearsal(c.Context(), o)
 		},
 	}
@@ -201,7 +202,8 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 		return err
 	}
 	if len(o.encryption) > 0 {
-		o.options.EncryptionConfig, o.options.MoreEncryptionConfigs = o.encryption[0], o.encryption[1:]
+		o.options.EncryptionConfig = o.encryption[0]
+		o.options.MoreEncryptionConfigs = o.encryption[1:]
 	}
 	if err := errors.Join(o.options.Validate(), o.hosts.validate()); err != nil {
 		return err

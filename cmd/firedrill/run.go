@@ -183,14 +183,17 @@ func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error
 	}
 	runner.Parallel = o.parallel
 	runner.MoreFollow = o.interrupt == everyStep || o.complication == everyComplication
-	outcomes, planned := runner.Run(ctx, jobs...), batch.Count(jobs)
+	outcomes := runner.Run(ctx, jobs...)
+	planned := batch.Count(jobs)
 	if o.interrupt == everyStep && ctx.Err() == nil {
 		more, n := runner.InterruptEach(ctx, jobs, outcomes, a.validate)
-		outcomes, planned = append(outcomes, more...), planned+n
+		outcomes = append(outcomes, more...)
+		planned += n
 	}
 	if o.complication == everyComplication && ctx.Err() == nil {
 		more, n := runner.ComplicateEach(ctx, jobs, outcomes, a.possible(ctx, o))
-		outcomes, planned = append(outcomes, more...), planned+n
+		outcomes = append(outcomes, more...)
+		planned += n
 	}
 	if len(outcomes) > 1 && !a.console.JSON() {
 		a.console.Print("\n" + a.console.Style.Table(outcomes))

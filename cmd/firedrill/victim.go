@@ -51,7 +51,8 @@ type aim struct {
 
 // aims returns one aim for each choice of victims that --victim asks for. Without that flag it returns the flags as they are.
 func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
-	names, options := o.victimNames(), o.drill
+	names := o.victimNames()
+	options := o.drill
 	switch {
 	case o.victims == nil:
 		return []aim{{drill: o.drill, runbook: o.runbook}}, nil

@@ -88,7 +88,8 @@ type supervisor interface {
 func New(opt ServeOptions) *Agent {
 	a := newAgent(opt)
 	k := kubelet.New(a.kubeletConfig())
-	a.supervisor, a.history = k, k.History
+	a.supervisor = k
+	a.history = k.History
 	return a
 }
 

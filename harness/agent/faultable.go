@@ -235,7 +235,8 @@ func (f *faultable) forwardURLs(urls []string, ports *[]io.Closer) string {
 		number, _ := strconv.Atoi(u.Port())
 		inner := net.JoinHostPort(u.Hostname(), strconv.Itoa(number+innerPorts))
 		if port, err := f.relay.Forward(u.Host, inner); err == nil {
-			urls[i], *ports = u.Scheme+"://"+inner, append(*ports, port)
+			urls[i] = u.Scheme + "://" + inner
+			*ports = append(*ports, port)
 		}
 	}
 	return strings.Join(urls, ",")

@@ -123,7 +123,12 @@ func (h *Host) powerOn(ctx context.Context) error {
 		return h.wrap("reach the agent", diskfull.FromText(errors.Join(err, h.power.PowerOff(off))))
 	}
 	lost := make(chan struct{})
-	h.set(func() { h.link, h.down, h.latest, h.lost = l, nil, lifecycle.Status{}, lost })
+	h.set(func() {
+		h.link = l
+		h.down = nil
+		h.latest = lifecycle.Status{}
+		h.lost = lost
+	})
 	h.tell(harness.HostEvent{Kind: harness.HostPowered})
 	// They fail only with the session, of which guard tells.
 	_ = l.follow(ctx, verbWatch, func(r io.Reader) { h.surely(func() { h.readStatus(l, r) }) })
@@ -154,7 +159,8 @@ func (h *Host) guard(l *link) {
 	h.set(func() {
 		if h.link == l {
 			unwanted = true
-			h.link, h.down = nil, harness.ErrAgentLost
+			h.link = nil
+			h.down = harness.ErrAgentLost
 			if h.crash != nil {
 				h.down = fmt.Errorf("%w: %w", harness.ErrAgentLost, h.crash)
 			}
@@ -266,7 +272,9 @@ func (h *Host) Close() error {
 // detach takes the link away from the host, whose methods then fail with down. A destroyed host stays destroyed.
 func (h *Host) detach(down error) (l *link, lost <-chan struct{}) {
 	h.set(func() {
-		l, lost, h.link = h.link, h.lost, nil
+		l = h.link
+		lost = h.lost
+		h.link = nil
 		if !errors.Is(h.down, harness.ErrHostGone) {
 			h.down = down
 		}

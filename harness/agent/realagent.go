@@ -46,14 +46,17 @@ func runReal(of realhost.Boot) error {
 		return err
 	}
 	a := newAgent(ServeOptions{Host: of.Name})
-	a.exec, a.shell.ToolDir, a.faultable.mount = shell.ExecProgram, realhost.EtcdDir, inheritedDisk
+	a.exec = shell.ExecProgram
+	a.shell.ToolDir = realhost.EtcdDir
+	a.faultable.mount = inheritedDisk
 	a.faultable.dir = of.Disk
 	if of.UserNamespace {
 		clients, err := realboot.ConnectClients(of)
 		if err != nil {
 			return fmt.Errorf("connect the clients: %w", err)
 		}
-		a.dial, a.faultable.newShapers = clients.Dial, clients.NewShapers
+		a.dial = clients.Dial
+		a.faultable.newShapers = clients.NewShapers
 		if err := realboot.KeepRoute(); err != nil {
 			return fmt.Errorf("watch eth0: %w", err)
 		}

@@ -171,7 +171,10 @@ func (h *Host) AwaitEtcd(ctx context.Context, what string, cond func(harness.Etc
 	}
 	for {
 		h.mu.Lock()
-		state, up, why, changed := h.latest.State, h.link != nil, h.down, h.changed
+		state := h.latest.State
+		up := h.link != nil
+		why := h.down
+		changed := h.changed
 		h.mu.Unlock()
 		if !up {
 			return state, h.wrap(doing, why)

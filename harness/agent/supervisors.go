@@ -27,19 +27,22 @@ func (a *Agent) superviseReal(of realhost.Boot) error {
 	case layout.Docker:
 		return a.watchContainers(of)
 	}
-	a.supervisor, a.history = noEtcd{}, lifecycle.NewHistory()
+	a.supervisor = noEtcd{}
+	a.history = lifecycle.NewHistory()
 	return balanceAPIServers(a.power, of.Nodes)
 }
 
 // setSupervisor also begins the search for etcds that the supervisor does not know.
 func (a *Agent) setSupervisor(s supervisor, history *lifecycle.History, knows func(pid int) bool) {
-	a.supervisor, a.history = s, history
+	a.supervisor = s
+	a.history = history
 	go systemd.FindUnobserved(a.power, history, knows)
 }
 
 func (a *Agent) watchUnit(of realhost.Boot) error {
 	if of.Unit == "" { // the host has no etcd
-		a.supervisor, a.history = noEtcd{}, lifecycle.NewHistory()
+		a.supervisor = noEtcd{}
+		a.history = lifecycle.NewHistory()
 		return nil
 	}
 	shims, err := listenForAll(shim.Socket)

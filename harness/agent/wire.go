@@ -180,7 +180,8 @@ func (w *wholeFrames) Write(p []byte) (int, error) {
 	switch {
 	case len(w.frame) > 0:
 		_, err := w.ReadWriteCloser.Write(append(w.frame, p...))
-		w.frame, w.inBody = w.frame[:0], false
+		w.frame = w.frame[:0]
+		w.inBody = false
 		return len(p), err
 	case w.inBody:
 		w.inBody = false

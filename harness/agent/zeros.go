@@ -55,7 +55,8 @@ func restoreZeros(w io.Writer, runs io.Reader) error {
 		} else if err != nil {
 			return err
 		}
-		zeros, others := int(counts[0]), int(counts[1])
+		zeros := int(counts[0])
+		others := int(counts[1])
 		if others > len(buffer) {
 			return errors.New("a run of the tree is too long")
 		}

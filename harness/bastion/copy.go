@@ -231,7 +231,8 @@ func (c Copy) backupToHost(ctx context.Context, from, to operand) (int, error) {
 		_ = out.CloseWithError(end) // nil: at its end
 	})
 	arrived := bufio.NewReaderSize(fetched, 64<<10)
-	putCode, putErr := 0, error(nil)
+	putCode := 0
+	var putErr error
 	if _, empty := arrived.Peek(1); empty == nil || errors.Is(empty, io.EOF) {
 		// Put prints nothing, so that only one call writes to c.Streams.Err.
 		putCode, putErr = Do(ctx, c.Socket, c.call(Put, to.host, to.path, FormatMode(streamMode)), harness.Streams{In: arrived})

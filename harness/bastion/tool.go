@@ -66,7 +66,8 @@ type tool struct {
 
 func (t tool) run() (code int, ran bool) {
 	ending, tell := io.Pipe()
-	begins, over := make(chan struct{}), make(chan struct{})
+	begins := make(chan struct{})
+	over := make(chan struct{})
 	var ended error // of the call, once over is closed
 	go func() {
 		defer close(over)

@@ -108,7 +108,8 @@ func (BackupSurvives) Judge(ev *harness.Evidence) harness.Result {
 		}
 	}
 
-	all, hosts := len(ev.BackupJob.Files), words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
+	all := len(ev.BackupJob.Files)
+	hosts := words.And(slices.Compact(slices.Sorted(slices.Values(lostOn))))
 	switch len(lostOn) {
 	case 0:
 		return held("it left %s, and took none", words.Count(all, "file"))

@@ -205,7 +205,8 @@ func describeSplitBrain(back harness.Return) (wrong []string) {
 	as := ""
 	for _, d := range back.Dead {
 		if d.Served {
-			served, as = append(served, d.Host), d.View.Membership()
+			served = append(served, d.Host)
+			as = d.View.Membership()
 		}
 	}
 	if len(served) > 0 {

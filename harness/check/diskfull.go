@@ -82,7 +82,8 @@ func wasRemoved(ev *harness.Evidence, id uint64) bool {
 
 // walLoss describes the loss in a host's log, or returns "".
 func walLoss(ev *harness.Evidence, was, is harness.HostDisk) string {
-	before, after := segments(was), segments(is)
+	before := segments(was)
+	after := segments(is)
 	if len(after) > 0 && after[0] <= before[0] && is.LogHead != was.LogHead { // the log was replaced
 		if is.LogRestored {
 			return ""

@@ -97,7 +97,8 @@ func replaceCheck(checks []harness.Check, with harness.Check, names ...string) [
 		case !slices.Contains(names, c.Name()):
 			out = append(out, c)
 		case !placed:
-			out, placed = append(out, with), true
+			out = append(out, with)
+			placed = true
 		}
 	}
 	if !placed {

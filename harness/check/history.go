@@ -127,7 +127,8 @@ func (h *histories) count(o *harness.Operation, e era) {
 // assuming returns a copy in which all undecided operations belong to the history e.
 func (h *histories) assuming(e era) *histories {
 	assumed := *h
-	assumed.undecided, assumed.spanning = nil, maps.Clone(h.spanning)
+	assumed.undecided = nil
+	assumed.spanning = maps.Clone(h.spanning)
 	for i := range h.undecided {
 		assumed.spanning[h.undecided[i].ID] = e
 		assumed.count(&h.undecided[i], e)

@@ -152,7 +152,8 @@ func (b *keyBook) cutsWhereAbsent() revisionSet { return b.cutsWhereAbsentWithou
 // cutsWhereAbsentWithout is like cutsWhereAbsent, but assumes that one unanswered write had no effect.
 func (b *keyBook) cutsWhereAbsentWithout(without *step) revisionSet {
 	var out revisionSet
-	exists, from := false, int64(0)
+	exists := false
+	from := int64(0)
 	for _, a := range append(slices.Clone(b.ackedOld), nil) {
 		to := int64(math.MaxInt64)
 		if a != nil {
@@ -167,7 +168,8 @@ func (b *keyBook) cutsWhereAbsentWithout(without *step) revisionSet {
 			out = out.add(max(from+1, deleted), to)
 		}
 		if a != nil {
-			exists, from = !a.effect.Delete, a.Revision
+			exists = !a.effect.Delete
+			from = a.Revision
 		}
 	}
 

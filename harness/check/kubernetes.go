@@ -47,7 +47,8 @@ func (PodsUndisturbed) Judge(ev *harness.Evidence) harness.Result {
 	case missing != "":
 		return notSeen("%s", missing)
 	case len(k.Disturbed) > 0:
-		pods, wrong := map[string][]string{}, []string{}
+		pods := map[string][]string{}
+		wrong := []string{}
 		var controllers []string
 		for _, d := range k.Disturbed {
 			if pods[d.By] == nil {
@@ -95,7 +96,8 @@ func (InformersCurrent) Judge(ev *harness.Evidence) harness.Result {
 	struck, _ := ev.At(harness.Struck)
 	since, moment := k.EtcdBack, "etcd was back"
 	if since == 0 {
-		since, moment = struck, "the strike"
+		since = struck
+		moment = "the strike"
 	}
 
 	var stale, wrong, unseen, current []string
@@ -143,7 +145,8 @@ func (ObjectsKept) Judge(ev *harness.Evidence) harness.Result {
 	case missing != "":
 		return notSeen("%s", missing)
 	case len(k.Wrong) > 0:
-		kinds, wrong := map[harness.ObjectWrong]int{}, []string{}
+		kinds := map[harness.ObjectWrong]int{}
+		wrong := []string{}
 		for _, w := range k.Wrong {
 			kinds[w.Wrong]++
 			wrong = append(wrong, w.Object+": "+w.Wrong.Words())

@@ -98,7 +98,8 @@ func leaseOf(views []harness.LeaseView, id int64) (l harness.LeaseView, ok bool)
 
 // leaseMismatch describes how a lease contradicts the keys that were found, or returns "".
 func leaseMismatch(l harness.LeaseView) string {
-	keys, found := slices.Sorted(slices.Values(l.Keys)), slices.Sorted(slices.Values(l.Found))
+	keys := slices.Sorted(slices.Values(l.Keys))
+	found := slices.Sorted(slices.Values(l.Found))
 	switch {
 	case l.Remaining < 0 && l.Granted > 0 && slices.Equal(keys, found):
 		return "" // the lease has expired, and is about to be revoked with its keys

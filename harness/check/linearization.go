@@ -77,7 +77,8 @@ func (l *linearization) judge() (err error) {
 		if l.kept != nil {
 			l.values = l.kept
 		}
-		l.revision, l.sent = min(l.revision, cut), 0
+		l.revision = min(l.revision, cut)
+		l.sent = 0
 		before := l.operations
 		if err := l.judgeHistory(newEra); err != nil || l.failedPart != nil {
 			return err
@@ -102,7 +103,8 @@ func (l *linearization) judgeUntilOutage() error {
 		}
 	}
 
-	l.unanswered, l.values = &unanswered{ev: l.ev, h: l.h}, values{}
+	l.unanswered = &unanswered{ev: l.ev, h: l.h}
+	l.values = values{}
 	for o, err := range l.ev.Ledger.Operations() {
 		if err != nil {
 			return fmt.Errorf("the ledger cannot be read: %w", err)
@@ -151,7 +153,9 @@ func keptUpTo(ev *harness.Evidence, c *cut) (revision int64, err error) {
 
 // judgeHistory judges one history. The ledger has its operations nearly in order of revision.
 func (l *linearization) judgeHistory(e era) error {
-	l.begun, l.covered, l.gaps = false, l.unanswered.covered(e), nil
+	l.begun = false
+	l.covered = l.unanswered.covered(e)
+	l.gaps = nil
 	greatest := int64(0)
 	maxLag := int64(0) // the most revisions by which an operation is out of order in the ledger
 	for t, err := range l.opsOf(e) {
@@ -289,7 +293,8 @@ func (l *linearization) linearize(p *part) error {
 	if err != nil || ordered {
 		return err
 	}
-	l.failedPart, l.misfit = p, p.misfit()
+	l.failedPart = p
+	l.misfit = p.misfit()
 	if l.hidden {
 		for _, e := range l.misfit.Effects {
 			l.suspects = append(l.suspects, l.unseen[e.Key]...)
@@ -346,15 +351,21 @@ func (l *linearization) opsOf(e era) iter.Seq2[modelOp, error] {
 			case l.untilOutage && o.Revision > l.cut:
 				continue
 			case o.Outcome == harness.Unknown && at > 0:
-				t.revision, t.changes, t.answeredAt = at, true, math.MaxInt64
+				t.revision = at
+				t.changes = true
+				t.answeredAt = math.MaxInt64
 			case o.Outcome != harness.Acked || l.h.eraOf(&o) != e || fromOtherCluster:
 				continue
 			case isSerializableRead && e == newEra && o.Revision <= l.cut:
 				continue // a new member that has not caught up answers from the old history
 			case o.Read != nil:
-				t.Effects, t.read, t.found = []harness.Effect{{Key: o.Read.Key}}, true, o.Read.Found
+				t.Effects = []harness.Effect{{Key: o.Read.Key}}
+				t.read = true
+				t.found = o.Read.Found
 				if isSerializableRead { // it may return the state of any time
-					t.Call, t.Sent, t.answeredAt = 0, 0, math.MaxInt64
+					t.Call = 0
+					t.Sent = 0
+					t.answeredAt = math.MaxInt64
 				}
 			case !o.Effective && slices.ContainsFunc(o.Effects, mayDoNothing):
 				continue

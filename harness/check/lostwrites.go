@@ -223,7 +223,8 @@ func (CutAtSurvivor) Name() string { return "cut-at-survivor" }
 func survivorRevision(ev *harness.Evidence, host string) (revision int64, at time.Duration) {
 	for _, r := range ev.Survivors {
 		if r.Host == host && !r.HasLeader && r.Revision > revision {
-			revision, at = r.Revision, r.At
+			revision = r.Revision
+			at = r.At
 		}
 	}
 	return revision, at
@@ -290,7 +291,8 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 			passed += "; " + b.Name + " was passed over"
 			continue
 		}
-		newest, passed = &ev.Backups[i], ""
+		newest = &ev.Backups[i]
+		passed = ""
 	}
 
 	if newest == nil {

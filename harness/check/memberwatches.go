@@ -44,7 +44,9 @@ func (WatchersAgree) Judge(ev *harness.Evidence) harness.Result {
 		return conclude(wrong, []string{fmt.Sprintf("the recovered data cannot be read: %v", err)}, "")
 	}
 
-	compared, total, since := map[string]int64{}, int64(0), ""
+	compared := map[string]int64{}
+	total := int64(0)
+	since := ""
 	for i, w := range watches {
 		for j, sent := range w.Spans {
 			if sent.From < ev.Replay.From {

@@ -151,7 +151,8 @@ func readsInTurn(m porcupine.Model) porcupine.Model {
 	return porcupine.Model{
 		Init: func() any { return turn{of: m.Init()} },
 		Step: func(state, request, answer any) (bool, any) {
-			s, r := state.(turn), request.(turn)
+			s := state.(turn)
+			r := request.(turn)
 			if s.reads < r.reads {
 				return false, state
 			}
@@ -171,9 +172,11 @@ func readsInTurn(m porcupine.Model) porcupine.Model {
 // can be moved after the call of that one. Porcupine tries operations in the order of their calls, so its first attempt is
 // then the right one, however many operations were concurrent.
 func (p *part) history() []porcupine.Operation {
-	begin, end := time.Duration(math.MaxInt64), time.Duration(0)
+	begin := time.Duration(math.MaxInt64)
+	end := time.Duration(0)
 	for _, t := range p.ops {
-		begin, end = min(begin, t.SentAt(), t.answeredAt), max(end, t.Return, t.SentAt())
+		begin = min(begin, t.SentAt(), t.answeredAt)
+		end = max(end, t.Return, t.SentAt())
 	}
 	// The low bits order the operations that have the same nanosecond.
 	moment := func(at time.Duration, place int) int64 { return int64(min(at, end+1)-begin)<<orderBits + int64(place) }
@@ -222,7 +225,8 @@ func modelWrite(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 		if e.Guarded {
 			txn.Conditions = append(txn.Conditions, model.EtcdCondition{Key: e.Key, ExpectedRevision: e.Guard})
 		}
-		o, result := model.EtcdOperation{Type: model.PutOperation, Put: model.PutOptions{Key: e.Key, Value: valueOf(e.Value)}}, model.EtcdOperationResult{}
+		o := model.EtcdOperation{Type: model.PutOperation, Put: model.PutOptions{Key: e.Key, Value: valueOf(e.Value)}}
+		result := model.EtcdOperationResult{}
 		if e.Delete {
 			o = model.EtcdOperation{Type: model.DeleteOperation, Delete: model.DeleteOptions{Key: e.Key}}
 			result.Deleted = 1
@@ -247,7 +251,8 @@ func modelRead(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdRes
 	answer := &model.RangeResponse{KVs: []model.KeyValue{}}
 	if t.found != nil {
 		found := model.ValueRevision{Value: valueOf(t.found.Value), ModRevision: t.found.ModRevision, Version: version}
-		answer.KVs, answer.Count = append(answer.KVs, model.KeyValue{Key: key, ValueRevision: found}), 1
+		answer.KVs = append(answer.KVs, model.KeyValue{Key: key, ValueRevision: found})
+		answer.Count = 1
 	}
 	return model.EtcdRequest{Type: model.Range, Range: &model.RangeRequest{RangeOptions: model.RangeOptions{Start: key}}},
 		model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Range: answer, Revision: t.revision}}

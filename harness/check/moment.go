@@ -70,7 +70,8 @@ func (h *histories) assignByRevision(ev *harness.Evidence, unclear []harness.Ope
 		return nil
 	}
 
-	notOld, notNew := make([]bool, len(unclear)), make([]bool, len(unclear))
+	notOld := make([]bool, len(unclear))
+	notNew := make([]bool, len(unclear))
 	for a, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return err
@@ -112,7 +113,8 @@ func (h *histories) assignByRevision(ev *harness.Evidence, unclear []harness.Ope
 // quorum, or every etcd that ran had reported that it knows no leader, and no operation of the old history was
 // acknowledged since.
 func (h *histories) sentAfterOldHistory(ev *harness.Evidence, o *harness.Operation) bool {
-	gone, sent := 0, o.SentAt()
+	gone := 0
+	sent := o.SentAt()
 	for _, host := range ev.BornHosts {
 		if at, ok := ev.Gone[host]; ok && at <= sent {
 			gone++

@@ -83,7 +83,8 @@ func jobAt(ev *harness.Evidence, struck time.Duration) jobState {
 		if b.Begun+b.Took > struck {
 			underWay = struck - b.Begun
 		} else if b.Kept() {
-			j.longest, j.busiest = max(j.longest, b.Took), max(j.busiest, b.Busy())
+			j.longest = max(j.longest, b.Took)
+			j.busiest = max(j.busiest, b.Busy())
 		}
 		if why, _ := ev.PassedOver(b.Name); b.KeptAt(struck) && why == "" {
 			j.newest = &ev.Backups[i]

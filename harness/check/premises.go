@@ -100,7 +100,9 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("no fault was injected")
 	}
 
-	writers, probes, total := map[string]int{}, 0, 0
+	writers := map[string]int{}
+	probes := 0
+	total := 0
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
@@ -133,7 +135,8 @@ func (WritesWereAcknowledged) Judge(ev *harness.Evidence) harness.Result {
 func slowestClient(clients map[string]int) (name string, n int) {
 	for i, client := range slices.Sorted(maps.Keys(clients)) {
 		if i == 0 || clients[client] < n {
-			name, n = client, clients[client]
+			name = client
+			n = clients[client]
 		}
 	}
 	return name, n

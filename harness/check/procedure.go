@@ -121,7 +121,8 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 	}
 
 	clusters := ev.Clusters()
-	writers, sent := map[string]int{}, map[string]int{}
+	writers := map[string]int{}
+	sent := map[string]int{}
 	for o, err := range ev.Ledger.Operations() {
 		if err != nil {
 			return notSeen("the ledger cannot be read: %v", err)
@@ -130,7 +131,8 @@ func (ServiceRestored) Judge(ev *harness.Evidence) harness.Result {
 			continue
 		}
 		if _, known := writers[o.Client]; !known {
-			writers[o.Client], sent[o.Client] = 0, 0
+			writers[o.Client] = 0
+			sent[o.Client] = 0
 		}
 		if o.Call < ended {
 			continue

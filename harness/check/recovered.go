@@ -11,13 +11,17 @@ import (
 // ID may change, and the permitted loss. It reveals neither the fault nor the remedy. So the last sentence, that a team
 // may leave the cluster alone, is always there. born are the hosts that the cluster was created on.
 func Recovered(promises []harness.Check, born []string) []string {
-	members, replaced, id, loss := "", "", "The cluster ID may change.", ""
+	members := ""
+	replaced := ""
+	id := "The cluster ID may change."
+	loss := ""
 	var works, more []string
 	for _, p := range promises {
 		switch c := p.(type) {
 		case NothingChanged:
 			members = words.And(born) + " are the members, each with the ID that it had."
-			id, loss = "The cluster ID is the same as before.", "No acknowledged write is lost."
+			id = "The cluster ID is the same as before."
+			loss = "No acknowledged write is lost."
 		case MembersAre:
 			members = soleMembers(c.Who, born)
 		case MemberReplaced:

@@ -78,7 +78,8 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the cluster's final data were not read")
 	}
 
-	before, after := harness.Dataset{}, *ev.DatasetAfter
+	before := harness.Dataset{}
+	after := *ev.DatasetAfter
 	if ev.DatasetBefore != nil {
 		before = *ev.DatasetBefore
 	}
@@ -87,7 +88,8 @@ func (DatasetIntact) Judge(ev *harness.Evidence) harness.Result {
 		newest = fmt.Sprintf("; the one that was changed last is %q, and no client of the drill wrote it", after.Newest)
 	}
 
-	gone, writesKept := after.Witnesses < ev.Witnesses, harness.Result{}
+	gone := after.Witnesses < ev.Witnesses
+	writesKept := harness.Result{}
 	if gone { // a restore may lose the damaged key together with other writes
 		writesKept = NothingLost{}.Judge(ev)
 	}

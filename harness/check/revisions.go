@@ -116,7 +116,8 @@ func (b *bitmap) set(n int64) bool {
 		page = new([1 << 12]uint64)
 		b.pages[n>>18] = page
 	}
-	word, bit := &page[n>>6&(1<<12-1)], uint64(1)<<(n&63)
+	word := &page[n>>6&(1<<12-1)]
+	bit := uint64(1) << (n & 63)
 	fresh := *word&bit == 0
 	*word |= bit
 	return fresh

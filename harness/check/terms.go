@@ -44,7 +44,8 @@ func (LeaseTermsKept) Judge(ev *harness.Evidence) harness.Result {
 	maxRemaining := before.Remaining + ttlResolution - passed
 	// The minimum remaining TTL if the strike had reset it.
 	minIfReset := before.Granted - (after.At - struck) - ttlResolution
-	was, is := before.Remaining.Seconds(), after.Remaining.Seconds()
+	was := before.Remaining.Seconds()
+	is := after.Remaining.Seconds()
 	switch {
 	case after.Remaining >= maxRemaining:
 		return violated(nil, "lease %x had %.0f s left before the strike, %.1f s ago, and has %.0f s now: its TTL was reset", before.ID, was, passed.Seconds(), is)

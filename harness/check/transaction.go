@@ -121,11 +121,13 @@ func (t *transactions) listTorn(cuts revisionSet) []string {
 
 // describeTorn describes which part is present and which is missing. It returns "" if no part is missing.
 func (p *transactionParts) describeTorn(cuts revisionSet) string {
-	from, text := p.applied, fmt.Sprintf("a part is there at revision %d", p.applied)
+	from := p.applied
+	text := fmt.Sprintf("a part is there at revision %d", p.applied)
 	erased := p.applied // a later delete of another part must have found that key at this revision or later
 	for _, g := range p.deleted {
 		if from == 0 && len(cuts) > 0 && len(cuts.intersect(g.without)) == 0 {
-			from, text = p.from, fmt.Sprintf("nothing else can have deleted %s", g.key)
+			from = p.from
+			text = fmt.Sprintf("nothing else can have deleted %s", g.key)
 			erased = 1 // the transaction's revision is not known
 		}
 	}

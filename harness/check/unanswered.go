@@ -106,7 +106,8 @@ func (s *writeEvidence) add(o *harness.Operation, key string, at revisions) {
 	}
 	s.keys++
 	if e, _ := o.EffectOn(key); !e.Delete || !s.sure {
-		s.at, s.sure = at, !e.Delete
+		s.at = at
+		s.sure = !e.Delete
 	}
 }
 
@@ -156,7 +157,8 @@ func (u *unanswered) isOld(e *harness.WatchEvent) bool {
 
 // covered returns the revisions of one history at which a watcher of the traffic's keys would have received a write.
 func (u *unanswered) covered(e era) revisionSet {
-	replayed, watched := interval{1, 0}, interval{1, 0}
+	replayed := interval{1, 0}
+	watched := interval{1, 0}
 	if r := u.ev.Replay; r != nil {
 		replayed = interval{r.From, r.To}
 	}

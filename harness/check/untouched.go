@@ -116,7 +116,8 @@ func compareDisks(ev *harness.Evidence) (wrong, missing []string) {
 			wrong = append(wrong, fmt.Sprintf("%s is %s, and was not when the procedure began", host, onOff(!is.Off)))
 		case !is.Off:
 			altered, unsure := compareDisk(was, is)
-			wrong, missing = append(wrong, altered...), append(missing, unsure...)
+			wrong = append(wrong, altered...)
+			missing = append(missing, unsure...)
 		}
 	}
 

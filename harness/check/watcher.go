@@ -61,7 +61,9 @@ func (WatcherInformed) Judge(ev *harness.Evidence) harness.Result {
 		if len(c.revisions) == 0 || len(c.wrong) > 0 {
 			return notSeen("there is no consistent cut, so a watcher's expected events are not known")
 		}
-		s.since, s.kept, s.gone = h.replacedAt, c.revisions[0].from, c.revisions[len(c.revisions)-1].to
+		s.since = h.replacedAt
+		s.kept = c.revisions[0].from
+		s.gone = c.revisions[len(c.revisions)-1].to
 	}
 	for k, err := range ev.Ledger.Keys() {
 		if err != nil {
@@ -162,10 +164,12 @@ func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 	lost, due := true, false
 	switch s.h.eraOf(o) {
 	case oldEra:
-		lost, due = o.Revision > s.gone, o.Revision >= s.from && o.Revision <= s.kept
+		lost = o.Revision > s.gone
+		due = o.Revision >= s.from && o.Revision <= s.kept
 	case newEra:
 		// Every change of the new history is due, even one below the revision that the watcher waits for.
-		lost, due = false, true
+		lost = false
+		due = true
 	}
 
 	switch {

@@ -36,7 +36,8 @@ func New(endpoints []string, tls *tls.Config) (*clientv3.Client, error) {
 
 func quick(endpoints []string, tls *tls.Config) clientv3.Config {
 	config := stock(endpoints, tls)
-	config.DialKeepAliveTime, config.DialKeepAliveTimeout = keepAlive, time.Second
+	config.DialKeepAliveTime = keepAlive
+	config.DialKeepAliveTimeout = time.Second
 	config.DialOptions = append(config.DialOptions, grpc.WithConnectParams(grpc.ConnectParams{
 		Backoff:           backoff.Config{BaseDelay: maxBackOff / 2, Multiplier: 1.5, Jitter: 0.2, MaxDelay: maxBackOff},
 		MinConnectTimeout: dialTimeout,
@@ -54,7 +55,9 @@ func NewStock(endpoints []string, tls *tls.Config) (*clientv3.Client, error) {
 // refuses its token. The first login may take as long as within.
 func NewUser(endpoints []string, tls *tls.Config, user, password string, within time.Duration) (*clientv3.Client, error) {
 	config := quick(endpoints, tls)
-	config.Username, config.Password, config.DialTimeout = user, password, within
+	config.Username = user
+	config.Password = password
+	config.DialTimeout = within
 	return open(config)
 }
 

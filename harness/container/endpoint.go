@@ -65,11 +65,13 @@ func chosenEndpoint() (endpoint, error) {
 	if host := os.Getenv(client.EnvOverrideHost); host != "" {
 		return endpoint{host: host, choice: client.EnvOverrideHost}, nil
 	}
-	name, choice := os.Getenv(contextVariable), contextVariable
+	name := os.Getenv(contextVariable)
+	choice := contextVariable
 	if name == "" {
 		// The docker command too goes on without a configuration that it cannot read.
 		config, _ := dockercfg.LoadDefaultConfig()
-		name, choice = config.CurrentContext, "docker context use"
+		name = config.CurrentContext
+		choice = "docker context use"
 	}
 	if name == "" || name == defaultContext {
 		return endpoint{}, nil
@@ -94,7 +96,8 @@ func readContext(name string) (endpoint, error) {
 		return endpoint{}, err
 	}
 	sum := sha256.Sum256([]byte(name))
-	contexts, id := filepath.Join(filepath.Dir(config), "contexts"), hex.EncodeToString(sum[:])
+	contexts := filepath.Join(filepath.Dir(config), "contexts")
+	id := hex.EncodeToString(sum[:])
 	path := filepath.Join(contexts, "meta", id, "meta.json")
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

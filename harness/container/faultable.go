@@ -43,7 +43,8 @@ func faultableEnv(parts harness.Faultable) []string {
 // equip adds the privileges that faultable parts need. Only a disk needs any: those to mount it.
 func equip(h *container.HostConfig, parts harness.Faultable) {
 	if parts.Disk {
-		h.CapAdd, h.SecurityOpt = []string{"SYS_ADMIN"}, []string{"apparmor=unconfined"}
+		h.CapAdd = []string{"SYS_ADMIN"}
+		h.SecurityOpt = []string{"apparmor=unconfined"}
 		h.Devices = []container.DeviceMapping{{PathOnHost: disk.Device, PathInContainer: disk.Device, CgroupPermissions: "rw"}}
 	}
 }

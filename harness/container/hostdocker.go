@@ -127,7 +127,8 @@ func loadImages(ctx context.Context, h harness.Host, archive io.Reader) error {
 
 // volumeScript creates etcd's volumes with the labels of Compose, its external networks, and its data directory.
 func volumeScript(m layout.Member) string {
-	c, lines := m.Container, []string{"set -e"}
+	c := m.Container
+	lines := []string{"set -e"}
 	for _, volume := range c.Volumes {
 		create := "docker volume create "
 		if c.Compose != nil {

@@ -79,7 +79,8 @@ func shortHash(of []byte) string {
 func writeLayer(w io.Writer, program string) error {
 	out := tar.NewWriter(w)
 	for _, dir := range ourDirs {
-		dir.Typeflag, dir.ModTime = tar.TypeDir, time.Unix(0, 0)
+		dir.Typeflag = tar.TypeDir
+		dir.ModTime = time.Unix(0, 0)
 		if err := out.WriteHeader(&dir); err != nil {
 			return err
 		}
@@ -111,7 +112,8 @@ func copyInto(out *tar.Writer, header tar.Header, source string) error {
 	if err != nil {
 		return err
 	}
-	header.Typeflag, header.Size = tar.TypeReg, info.Size()
+	header.Typeflag = tar.TypeReg
+	header.Size = info.Size()
 	if err := out.WriteHeader(&header); err != nil {
 		return err
 	}
@@ -123,7 +125,8 @@ func copyInto(out *tar.Writer, header tar.Header, source string) error {
 func agentFiles(w io.Writer) error {
 	out := tar.NewWriter(w)
 	dir := ourDirs[0]
-	dir.Typeflag, dir.ModTime = tar.TypeDir, time.Unix(0, 0)
+	dir.Typeflag = tar.TypeDir
+	dir.ModTime = time.Unix(0, 0)
 	if err := out.WriteHeader(&dir); err != nil {
 		return err
 	}

@@ -65,7 +65,8 @@ func (r *Runtime) present(ctx context.Context, ref string) (image client.ImageIn
 func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) realhost.Image {
 	build, buildDir := r.buildHost, of.BuildDir
 	if role == "workstation" {
-		build, buildDir = r.buildWorkstation, of.Workstation.BuildDir
+		build = r.buildWorkstation
+		buildDir = of.Workstation.BuildDir
 	}
 	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test reads both
 	_, names, _ := strings.Cut(string(list), "\n\n")
@@ -86,7 +87,8 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	}
 	tag, err := build(ctx, base.ID, of)
 	if err == nil {
-		image.Built, image.Unseen = true, ""
+		image.Built = true
+		image.Unseen = ""
 	} else {
 		tag = base.ID
 	}

@@ -78,8 +78,11 @@ func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 	}
 	return request{attach: []string{agentPath, "agent", "attach", socketPath}, agentOnDisk: true, ContainerRequest: testcontainers.ContainerRequest{
 		Image: k.runtime.image, Entrypoint: []string{agentPath, "agent", "socket", socketPath, spec.Name},
-		ExposedPorts:   []string{etcdPort.String()},
-		ConfigModifier: func(c *container.Config) { c.Hostname, c.Env = spec.Name, faultableEnv(spec.Faultable) },
+		ExposedPorts: []string{etcdPort.String()},
+		ConfigModifier: func(c *container.Config) {
+			c.Hostname = spec.Name
+			c.Env = faultableEnv(spec.Faultable)
+		},
 		HostConfigModifier: func(h *container.HostConfig) {
 			h.Init = new(true) // orphans of scripts stay zombies otherwise
 			h.PortBindings = network.PortMap{etcdPort: {published}}
@@ -90,10 +93,13 @@ func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 
 // create makes a host's container, at an address of the engine's network, and does not start it.
 func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind request) (*machine, error) {
-	name, r := k.containerName(host), kind.ContainerRequest
-	r.Name, r.Labels = name, k.labels()
+	name := k.containerName(host)
+	r := kind.ContainerRequest
+	r.Name = name
+	r.Labels = k.labels()
 	r.ConfigModifier = func(c *container.Config) {
-		c.User, c.WorkingDir = "0:0", "/"
+		c.User = "0:0"
+		c.WorkingDir = "/"
 		// An image's own check would run in our hosts, at times of its choosing.
 		c.Healthcheck = &container.HealthConfig{Test: []string{"NONE"}}
 		kind.ConfigModifier(c)

@@ -27,7 +27,8 @@ func (k *rack) Move(ctx context.Context, host string) error {
 		if at.address, err = k.nextAddress(taken); err != nil {
 			return at, err
 		}
-		api, name := k.runtime.engine.api, k.containerName(host)
+		api := k.runtime.engine.api
+		name := k.containerName(host)
 		if _, err := api.NetworkDisconnect(ctx, k.network, client.NetworkDisconnectOptions{Container: name}); err != nil {
 			return at, fmt.Errorf("take the container %s off its network: %w", name, err)
 		}

@@ -70,10 +70,12 @@ func (l kubernetesLayer) write(w io.Writer, dir string) error {
 		}
 		header := tar.Header{Name: at[1:], Mode: 0o755, ModTime: time.Unix(0, 0)}
 		if first, ok := written[source]; ok {
-			header.Typeflag, header.Linkname = tar.TypeLink, first
+			header.Typeflag = tar.TypeLink
+			header.Linkname = first
 			err = out.WriteHeader(&header)
 		} else {
-			written[source], err = header.Name, copyInto(out, header, source)
+			written[source] = header.Name
+			err = copyInto(out, header, source)
 		}
 		if err != nil {
 			return err

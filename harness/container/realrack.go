@@ -88,7 +88,8 @@ func (r realRuntime) buildRack(ctx context.Context, drill string) (_ *realRack, 
 	k := &realRack{cluster: r.cluster, images: r.images}
 	workstation := layout.Member{Host: realhost.Workstation, Hostname: realhost.Workstation, Files: r.cluster.Workstation.Files}
 	if r.cluster.Kubernetes != nil {
-		workstation.Aliases, k.nodes = []string{realhost.ControlPlaneEndpoint}, harness.HostNames(1, len(r.cluster.Members))
+		workstation.Aliases = []string{realhost.ControlPlaneEndpoint}
+		k.nodes = harness.HostNames(1, len(r.cluster.Members))
 	}
 	if r.cluster.S3 != nil {
 		workstation.Aliases = append(workstation.Aliases, r.cluster.S3.Names()...)
@@ -173,7 +174,8 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 		if err != nil {
 			return nil, err
 		}
-		power.settings, power.setup = r.settings, r.setup
+		power.settings = r.settings
+		power.setup = r.setup
 		if power.machine, err = k.containerFor(ctx, i, r); err != nil {
 			return nil, err
 		}
@@ -193,15 +195,21 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 // request describes the container of machine i. Its entrypoint is in harness/agent/internal/boot.
 func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	machines := k.current()
-	m, image, runBy := machines[i], k.images.host, machines[i].Supervisor()
+	m := machines[i]
+	image := k.images.host
+	runBy := machines[i].Supervisor()
 	if m.Host == realhost.Workstation {
-		image, runBy = k.images.workstation, ""
+		image = k.images.workstation
+		runBy = ""
 	}
 	b := realhost.Boot{
 		Name: m.Host, Address: m.Address, Endpoint: k.endpoint(i),
 		Supervisor: runBy, Unit: m.Unit, Manifest: m.Manifest, Program: m.Program, Container: m.Container,
 	}
-	b.UserNamespace, b.Clients, b.IPv6, b.SSHPort = k.hasUserNamespace(i), nth(clientAddresses, 1+i), m.IPv6, k.cluster.SSHPort
+	b.UserNamespace = k.hasUserNamespace(i)
+	b.Clients = nth(clientAddresses, 1+i)
+	b.IPv6 = m.IPv6
+	b.SSHPort = k.cluster.SSHPort
 	if m.Host == realhost.Workstation || slices.Contains(k.nodes, m.Host) {
 		b.Nodes = k.nodes
 	}
@@ -232,7 +240,9 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},
 		Files: []testcontainers.ContainerFile{{Reader: bytes.NewReader(setup), ContainerFilePath: realhost.SetupPath, FileMode: 0o600}},
 		ConfigModifier: func(c *container.Config) {
-			c.Hostname, c.Env, c.StopSignal = m.Hostname, env, "SIGKILL"
+			c.Hostname = m.Hostname
+			c.Env = env
+			c.StopSignal = "SIGKILL"
 		},
 		HostConfigModifier: func(h *container.HostConfig) {
 			equip(h, spec.Faultable)

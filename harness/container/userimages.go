@@ -108,7 +108,8 @@ func (s savedImage) Close() error {
 // renameImage copies an archive of `docker save`, and gives its image a name. It leaves out the other indexes, because
 // containerd prefers them to manifest.json (ImportIndex in images/archive/importer.go).
 func renameImage(w io.Writer, archive io.Reader, name string) error {
-	in, out := tar.NewReader(archive), tar.NewWriter(w)
+	in := tar.NewReader(archive)
+	out := tar.NewWriter(w)
 	for {
 		header, err := in.Next()
 		if errors.Is(err, io.EOF) {

@@ -27,8 +27,11 @@ var shiftScript string
 // allowBoot gives a container the rights that package boot needs. See https://systemd.io/CONTAINER_INTERFACE. Docker's
 // policies for AppArmor and SELinux deny all mounts.
 func allowBoot(h *container.HostConfig) {
-	h.CapAdd, h.CapDrop, h.SecurityOpt = []string{"SYS_ADMIN", "NET_ADMIN"}, []string{"NET_RAW"}, []string{"apparmor=unconfined", "label=disable"}
-	h.Init, h.CgroupnsMode = new(false), container.CgroupnsModePrivate
+	h.CapAdd = []string{"SYS_ADMIN", "NET_ADMIN"}
+	h.CapDrop = []string{"NET_RAW"}
+	h.SecurityOpt = []string{"apparmor=unconfined", "label=disable"}
+	h.Init = new(false)
+	h.CgroupnsMode = container.CgroupnsModePrivate
 	h.Tmpfs = map[string]string{"/run": "exec,mode=755", "/run/lock": "mode=1777"}
 }
 

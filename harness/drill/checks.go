@@ -25,7 +25,9 @@ func checksOf(s *harness.Scenario) checks {
 
 // assignTo replaces a scenario's checks. It writes no other field, because a running drill reads those in other goroutines.
 func (c checks) assignTo(s *harness.Scenario) {
-	s.Premises, s.Promises, s.Hazards = c.premises, c.promises, c.hazards
+	s.Premises = c.premises
+	s.Promises = c.promises
+	s.Hazards = c.hazards
 }
 
 // checksOfPlan returns the checks of a plan. written is its scenario before the number of members was changed.
@@ -99,14 +101,16 @@ func (c *checks) addForKubernetes(promised []harness.Check) {
 func (c *checks) addForNodes() {
 	c.promises = append(c.promises, check.OfNodes()...)
 	if kept := (check.ObjectsKept{}); hasCheck(c.promises, check.NothingLost{}) && hasCheck(c.hazards, kept) {
-		c.promises, c.hazards = append(c.promises, kept), without(c.hazards, kept)
+		c.promises = append(c.promises, kept)
+		c.hazards = without(c.hazards, kept)
 	}
 }
 
 // addForApplications adds the checks of the applications that cluster.yaml declares.
 func (c *checks) addForApplications(s harness.Scenario) {
 	c.premises = append(c.premises, check.ApplicationsWorked{})
-	work, survive := check.ApplicationsWork{}, check.ApplicationsSurviveReboot{}
+	work := check.ApplicationsWork{}
+	survive := check.ApplicationsSurviveReboot{}
 	switch {
 	case hasCheck(c.promises, check.ProcedureRefused{}):
 		c.leaveOut("the recovery must refuse", work, survive)
@@ -203,7 +207,8 @@ func (c *checks) addForTeam() {
 // adaptToRealHosts sets the parameters that differ on real hosts, and adds the checks of their authentication.
 func (c *checks) adaptToRealHosts(cluster *layout.Cluster) {
 	if cluster.Auth != nil && !hasCheck(c.promises, check.ProcedureRefused{}) {
-		c.promises, c.hazards = append(c.promises, check.UsersBind{}), append(c.hazards, check.OldTokensWork{})
+		c.promises = append(c.promises, check.UsersBind{})
+		c.hazards = append(c.hazards, check.OldTokensWork{})
 	}
 
 	for i, promise := range c.promises {

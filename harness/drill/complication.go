@@ -20,13 +20,15 @@ func (p *plan) addComplication(o Options) error {
 	if why := p.cannotHave(c); why != "" {
 		return &complicationError{name: c, reason: why}
 	}
-	p.complication, p.faultable = &harness.ComplicationRecord{Name: c}, p.faultable.With(c.Needs())
+	p.complication = &harness.ComplicationRecord{Name: c}
+	p.faultable = p.faultable.With(c.Needs())
 	return nil
 }
 
 // cannotHave returns why the scenario cannot have a complication, "" if it can.
 func (p *plan) cannotHave(c harness.Complication) string {
-	s, ofBackup := p.scenario, c == harness.BackupDamaged || c == harness.BackupMissing
+	s := p.scenario
+	ofBackup := c == harness.BackupDamaged || c == harness.BackupMissing
 	switch {
 	case len(p.steps) == 0:
 		return "the cluster recovers by itself"

@@ -39,7 +39,8 @@ func (d *drill) readContents(ctx context.Context, source observe.Target, hosts [
 		return got, err
 	}
 
-	ev, file := d.recorder.Evidence(), &dumpFile{out: out}
+	ev := d.recorder.Evidence()
+	file := &dumpFile{out: out}
 	targets, silent := d.hashTargets(ctx, source, hosts, views)
 	found, err := observe.Verify(ctx, source, targets, ev.TrafficPrefix, file)
 	got.Hashes = found.Hashes

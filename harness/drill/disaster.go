@@ -239,7 +239,8 @@ func (d *drill) detect(ctx context.Context) error {
 			d.recorder.SetListed(list)
 		}
 
-		detected, lost := d.recorder.Marked(harness.Detected), d.recorder.Marked(harness.QuorumLost)
+		detected := d.recorder.Marked(harness.Detected)
+		lost := d.recorder.Marked(harness.QuorumLost)
 		if !wantsQuorumLoss && !detected && d.lossIsMasked(ctx) {
 			return true, ""
 		}
@@ -297,7 +298,8 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 // startMemberList requests the member list while the monitor's probe runs, so that it costs no time. The returned function
 // waits for the answer.
 func (d *drill) startMemberList(ctx context.Context) func() *harness.ListRecord {
-	record, targets := &harness.ListRecord{At: d.recorder.Now()}, d.site.Hosts.Targets()
+	record := &harness.ListRecord{At: d.recorder.Now()}
+	targets := d.site.Hosts.Targets()
 	var asked crew.Crew
 	asked.Go(func() {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
@@ -324,7 +326,8 @@ func describeMemberList(l *harness.ListRecord) string {
 // readSurvivors reads every host whose etcd runs. It reports whether every one of them answered that it has no
 // leader.
 func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
-	hosts, asked := d.site.Hosts.Present(), d.recorder.Now()
+	hosts := d.site.Hosts.Present()
+	asked := d.recorder.Now()
 	reads := make([]*harness.SurvivorRead, len(hosts))
 	silent := make([]bool, len(hosts))
 

@@ -26,7 +26,8 @@ func (d *drill) recordDown(ctx context.Context, host string, state harness.EtcdS
 	startWasTried := state.Manifest || slices.ContainsFunc(ev.SupervisorCalls, triesStart)
 	if down.LastWords == "" || (down.SinceDisaster && startWasTried) {
 		if words := d.lastSupervisorMessage(ctx, host, state); words != "" && words != down.LastWords {
-			down.LastWords, down.SinceDisaster = words, false
+			down.LastWords = words
+			down.SinceDisaster = false
 		}
 	}
 	d.recorder.AddDown(down)

@@ -62,7 +62,8 @@ func (d *drill) lookAtInstallation(ctx context.Context) (last []harness.MemberVi
 		}
 
 		all := true
-		found, last = nil, views
+		found = nil
+		last = views
 		for _, v := range views {
 			how := " serves"
 			switch {

@@ -35,6 +35,7 @@ func (p *plan) addInterruption(o Options) error {
 		return fmt.Errorf("step %d (%s) works on no host that could lose its power", at.Step, step.Name)
 	}
 
-	p.interruption.Name, p.steps = step.Name, at.Steps(p.steps)
+	p.interruption.Name = step.Name
+	p.steps = at.Steps(p.steps)
 	return nil
 }

@@ -345,7 +345,8 @@ func (p *plan) applyPolicy(o Options) error {
 
 	if o.BackupEvery != 0 {
 		// A policy is tried at any moment of its interval, and not at the scenario's own.
-		p.scenario.Backups.Every, p.scenario.Backups.Age = o.BackupEvery, 0
+		p.scenario.Backups.Every = o.BackupEvery
+		p.scenario.Backups.Age = 0
 	}
 	p.scenario.Backups.Keep = cmp.Or(o.BackupKeep, p.scenario.Backups.Keep)
 	p.scenario.Backups.Unverified = p.scenario.Backups.Unverified || o.BackupUnverified

@@ -21,7 +21,8 @@ type part struct {
 // order returns the parts of a drill in order, up to and including its trials.
 func (d *drill) order(rt harness.Runtime) []part {
 	provision := part{"provision hosts", hostsDeadline, func(ctx context.Context) error { return d.site.Hosts.Build(ctx, d.guard(rt)) }}
-	strike, recovery := part{"strike", strikeDeadline, d.strike}, part{"recover", 0, d.recover}
+	strike := part{"strike", strikeDeadline, d.strike}
+	recovery := part{"recover", 0, d.recover}
 
 	parts := []part{
 		provision,

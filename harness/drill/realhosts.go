@@ -147,7 +147,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	}
 
 	calls.UseDockerForJob(p.layout)
-	s.Given.Grown, s.Given.Auth, p.mayLack = false, p.layout.Auth != nil, p.kind.manual
+	s.Given.Grown = false
+	s.Given.Auth = p.layout.Auth != nil
+	p.mayLack = p.kind.manual
 	if usesAnsible := p.layout.Workstation.Collections; usesAnsible {
 		p.traffic.Rate = min(p.traffic.Rate, lightRate)
 	}
@@ -192,7 +194,8 @@ func (p *plan) onRealNodes(o Options) error {
 		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}
 
-	p.layout.Kubernetes.ManagerArgs, p.traffic.Rate = o.ControllerManagerArgs, min(p.traffic.Rate, lightRate)
+	p.layout.Kubernetes.ManagerArgs = o.ControllerManagerArgs
+	p.traffic.Rate = min(p.traffic.Rate, lightRate)
 	return nil
 }
 

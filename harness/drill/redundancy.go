@@ -48,7 +48,8 @@ func inBackground(ctx context.Context, do func(context.Context)) (end func()) {
 // allServe polls once, and reports whether every member serves. A member that was started again counts from then on: it
 // may have run with flags that would have destroyed the cluster at the next start.
 func (d *drill) allServe(ctx context.Context) bool {
-	asked, running := d.recorder.Now(), d.site.Hosts.Running(ctx)
+	asked := d.recorder.Now()
+	running := d.site.Hosts.Running(ctx)
 	members := observe.Whole(ctx, slices.DeleteFunc(d.site.Hosts.Targets(), func(t observe.Target) bool { return !slices.Contains(running, t.Host) }))
 	if ctx.Err() != nil || len(members) == 0 {
 		return false

@@ -91,8 +91,10 @@ func (d *drill) recordRestartedSettings(ctx context.Context) error {
 	}
 
 	hosts := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return !slices.Contains(ev.Hosts, h.Name()) })
-	now, before := d.readSettings(ctx, hosts, ev.After, nil), ev.Settings.Restarted
-	now.Members, now.Hosts = overlaid(before.Members, now.Members), overlaid(before.Hosts, now.Hosts)
+	now := d.readSettings(ctx, hosts, ev.After, nil)
+	before := ev.Settings.Restarted
+	now.Members = overlaid(before.Members, now.Members)
+	now.Hosts = overlaid(before.Hosts, now.Hosts)
 	d.recorder.SetSettingsRestarted(now)
 	return nil
 }

@@ -64,7 +64,8 @@ func (d *drill) runTrials(ctx context.Context) error {
 				return fmt.Errorf("trial %s: %w", spec, err)
 			}
 		}
-		tried.Begun, tried.Took = begun, d.recorder.Now()-begun
+		tried.Begun = begun
+		tried.Took = d.recorder.Now() - begun
 		d.recorder.AddTrial(tried)
 
 		if !tried.Ran {
@@ -178,7 +179,8 @@ func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(unchangedTimeout))
 	defer cancel()
 	_ = wait.Until(ctx, wait.Often, "the cluster is what it was", func(ctx context.Context) (bool, string) {
-		recovered, broken := d.recovered(), slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)
+		recovered := d.recovered()
+		broken := slices.ContainsFunc(d.recorder.Evidence().Trials, changedMembers)
 		if broken {
 			recovered.Stuck = d.recorder.Evidence().Hosts
 		}

@@ -103,7 +103,8 @@ func offsetsOf(value []byte, r *bufio.Reader) (offsets []int64) {
 		}
 		step := len(window) - len(value) + 1
 		if i := bytes.Index(window, value); i >= 0 {
-			offsets, step = append(offsets, at+int64(i)), i+1
+			offsets = append(offsets, at+int64(i))
+			step = i + 1
 		}
 		_, _ = r.Discard(step) // it is buffered
 		at += int64(step)

@@ -58,10 +58,12 @@ func writeLogs(dir string, bytes int64) string {
 	if bytes <= 0 {
 		return ""
 	}
-	script, now := "set -e\nmkdir -p "+words.Quote(dir)+"\n", time.Now().UTC()
+	script := "set -e\nmkdir -p " + words.Quote(dir) + "\n"
+	now := time.Now().UTC()
 	rotated := max(0, bytes-currentLog) / rotatedLogs / mebibyte * mebibyte
 	for week := rotatedLogs; week >= 0; week-- {
-		size, written := rotated, now.AddDate(0, 0, -7*week)
+		size := rotated
+		written := now.AddDate(0, 0, -7*week)
 		if week == 0 {
 			size = bytes - rotatedLogs*rotated
 		}

@@ -89,7 +89,8 @@ func damageOffsets(r *bufio.Reader) (offsets []int64) {
 		if _, err := r.Discard(int(padded)); err != nil {
 			return offsets
 		}
-		first, last := at+8, at+8+size-1
+		first := at + 8
+		last := at + 8 + size - 1
 		if first/sectorSize == last/sectorSize {
 			offsets = append(offsets, last)
 		}

@@ -52,7 +52,8 @@ type hostNames struct {
 func namesOf(given string, bound net.Addr) hostNames {
 	n := hostNames{given: given, shown: given}
 	if at, ok := bound.(*net.TCPAddr); ok {
-		n.port, n.loopback = fmt.Sprint(at.Port), at.IP.IsLoopback()
+		n.port = fmt.Sprint(at.Port)
+		n.loopback = at.IP.IsLoopback()
 		if at.IP.IsUnspecified() {
 			n.shown = outwards()
 		}

@@ -26,7 +26,8 @@ func applicationsTable(all []Application) table {
 	t := table{Heads: []string{"Application", "State", "Outage", "Check", "Printed before"}, None: "none"}
 	for _, app := range all {
 		state := applicationCells[app.Status]
-		state.Count, state.At = countFor, app.Since
+		state.Count = countFor
+		state.At = app.Since
 		t.Rows = append(t.Rows, row{Cells: []cell{{Text: app.Name}, state, {Text: digits(app.Outage)}, orAbsent(app.Text), orAbsent(app.Former)}})
 	}
 	return t

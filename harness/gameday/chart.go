@@ -106,7 +106,8 @@ func (v *view) latency(d drawing, span string) {
 		}
 		return chartHeight
 	})
-	none, slowest := 0, time.Duration(0)
+	none := 0
+	slowest := time.Duration(0)
 	for _, s := range d.seconds {
 		slowest = max(slowest, s.P99)
 		if s.P99 <= 0 {
@@ -114,9 +115,11 @@ func (v *view) latency(d drawing, span string) {
 		}
 	}
 	last := d.seconds[len(d.seconds)-1]
-	v.Texts["latency"], v.Texts["median"] = cell{Text: short(last.P99)}, cell{Text: "median " + short(last.P50), Tone: "muted"}
+	v.Texts["latency"] = cell{Text: short(last.P99)}
+	v.Texts["median"] = cell{Text: "median " + short(last.P50), Tone: "muted"}
 	if last.P99 <= 0 {
-		v.Texts["latency"], v.Texts["median"] = cell{Text: "none", Tone: "violated"}, cell{Text: "no write is acknowledged", Tone: "muted"}
+		v.Texts["latency"] = cell{Text: "none", Tone: "violated"}
+		v.Texts["median"] = cell{Text: "no write is acknowledged", Tone: "muted"}
 	}
 	said := fmt.Sprintf("99 %% of writes took at most %s in %s", short(slowest), span)
 	switch {
@@ -132,7 +135,9 @@ func (v *view) latency(d drawing, span string) {
 func (v *view) rates(d drawing, span string) {
 	var acked, failed, most int64
 	for _, s := range d.seconds {
-		acked, failed, most = acked+s.Acked, failed+s.Failed, max(most, s.Acked)
+		acked += s.Acked
+		failed += s.Failed
+		most = max(most, s.Acked)
 	}
 	top := roundUp(most)
 	v.Paths["failed"] = d.area(func(s Second) float64 {
@@ -147,7 +152,8 @@ func (v *view) rates(d drawing, span string) {
 	var lately Second
 	last := d.seconds[max(0, len(d.seconds)-recently):]
 	for _, s := range last {
-		lately.Acked, lately.Failed = lately.Acked+s.Acked, lately.Failed+s.Failed
+		lately.Acked += s.Acked
+		lately.Failed += s.Failed
 	}
 	if sum := lately.Acked + lately.Failed; sum > 0 {
 		v.Texts["errors"] = cell{Text: percent(lately.Failed, sum), Tone: badIf(lately.Failed > 0)}

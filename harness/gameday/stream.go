@@ -53,11 +53,13 @@ func (s *Server) stream(look func() any) http.HandlerFunc {
 				if changed == before {
 					changed = nil // it stays closed: the game day is over
 				}
-				ok, silence = send(s.event(look())), 0
+				ok = send(s.event(look()))
+				silence = 0
 			default:
 				silence += changeEvery
 				if silence >= beatEvery {
-					ok, silence = send(sign), 0
+					ok = send(sign)
+					silence = 0
 				}
 			}
 		}

@@ -28,7 +28,8 @@ func viewOfStage(s Stage) view {
 	struck := len(s.Struck) > 0
 	going := slices.Contains(v.Flags, "going")
 	v.Flags = append(v.Flags, flagsOf(map[string]bool{"struck": struck, "unstruck": !struck, "erred": len(s.WrongMoves) > 0, "mistaken": len(s.FalseAlarms) > 0, "truncated": len(s.Steps) > maxSteps})...)
-	v.Texts["scenario"], v.Texts["summary"] = cell{Text: s.Scenario}, cell{Text: s.Summary}
+	v.Texts["scenario"] = cell{Text: s.Scenario}
+	v.Texts["summary"] = cell{Text: s.Summary}
 	v.Texts["seed"] = cell{Text: fmt.Sprint(s.Seed)}
 	switch {
 	case struck:
@@ -53,14 +54,16 @@ func viewOfStage(s Stage) view {
 	}
 	v.Tables["wrong"] = movesTable(s, s.WrongMoves, "violated")
 	v.Tables["given"] = movesTable(s, s.GivenUp, "")
-	kinds, hosts := table{None: "nothing"}, table{None: "no host"}
+	kinds := table{None: "nothing"}
+	hosts := table{None: "no host"}
 	for _, k := range s.Faults {
 		kinds.Rows = append(kinds.Rows, row{Cells: []cell{{Text: k.Text}, {Text: k.Name}}})
 	}
 	for _, h := range s.Hosts {
 		hosts.Rows = append(hosts.Rows, row{Cells: []cell{nameOf(h.Host), {Text: h.Name}}})
 	}
-	v.Tables["kinds"], v.Tables["targets"] = kinds, hosts
+	v.Tables["kinds"] = kinds
+	v.Tables["targets"] = hosts
 	return v
 }
 

@@ -77,7 +77,8 @@ func (v *view) state(w Wall) {
 	if w.Verdict == "held" || w.Verdict == "violated" {
 		outcome.Tone = w.Verdict
 	}
-	v.Texts["verdict"], v.Texts["report"] = outcome, cell{Text: w.Report}
+	v.Texts["verdict"] = outcome
+	v.Texts["report"] = cell{Text: w.Report}
 	v.Texts["meaning"] = cell{Text: verdictMeanings[w.Verdict]}
 	v.Texts["other-etcd"] = cell{Text: words.Capital(w.OtherEtcd)}
 
@@ -102,7 +103,8 @@ func (v *view) state(w Wall) {
 func (v *view) clocks(w Wall) {
 	runs := w.Phase == Alarm && !w.Paused
 	spent := w.Within - w.Left
-	clock, left := cell{Text: digits(spent)}, cell{Text: digits(w.Left)}
+	clock := cell{Text: digits(spent)}
+	left := cell{Text: digits(w.Left)}
 	if runs {
 		clock = cell{Count: countClock, At: w.Now - spent}
 		left = cell{Count: countLeft, At: w.Now + w.Left}
@@ -110,7 +112,8 @@ func (v *view) clocks(w Wall) {
 	label := "since the strike"
 	switch {
 	case w.Phase == Waiting:
-		clock, label = cell{Text: "–:––", Tone: "muted"}, "no alarm so far"
+		clock = cell{Text: "–:––", Tone: "muted"}
+		label = "no alarm so far"
 	case w.Phase != Alarm && w.Alarm == 0:
 		clock = cell{Text: "–:––", Tone: "muted"}
 		label = "there was no alarm"
@@ -122,7 +125,10 @@ func (v *view) clocks(w Wall) {
 	if w.Phase == Alarm && w.Left < w.Within/10 {
 		left.Tone = "violated"
 	}
-	v.Texts["clock"], v.Texts["clock-label"], v.Texts["left"], v.Texts["within"] = clock, cell{Text: label}, left, cell{Text: digits(w.Within)}
+	v.Texts["clock"] = clock
+	v.Texts["clock-label"] = cell{Text: label}
+	v.Texts["left"] = left
+	v.Texts["within"] = cell{Text: digits(w.Within)}
 	v.Meter = meter{Whole: w.Within, Runs: runs}
 	if w.Phase != Waiting {
 		v.Meter.Spent = spent
@@ -172,9 +178,14 @@ func whether(answers bool) cell {
 
 // toldBy returns what a host's etcd reports, and when it was asked.
 func toldBy(h Host) (leader, members, revision, seen cell) {
-	leader, members, revision, seen = absent, absent, absent, absent
+	leader = absent
+	members = absent
+	revision = absent
+	seen = absent
 	if h.EtcdAnswers {
-		leader, members, revision = cell{Text: h.Leader}, cell{Text: list(h.Members, "none")}, cell{Text: fmt.Sprint(h.Revision)}
+		leader = cell{Text: h.Leader}
+		members = cell{Text: list(h.Members, "none")}
+		revision = cell{Text: fmt.Sprint(h.Revision)}
 		if h.Leader == "" {
 			leader = cell{Text: "none", Tone: "violated"}
 		}

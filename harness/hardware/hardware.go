@@ -76,7 +76,8 @@ func fileSystem(mountinfo, path string) string {
 			}
 			point := fields[4]
 			if above := point == "/" || path == point || strings.HasPrefix(path, point+"/"); above && len(point) >= len(at) {
-				found, at = fields[i+1], point
+				found = fields[i+1]
+				at = point
 			}
 			break
 		}

@@ -63,7 +63,9 @@ func (w *Watch) MeasureHosts(ctx context.Context, present func() []harness.Host)
 // answer may come only after the command has failed.
 func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Duration) (starved bool) {
 	record := func(p harness.BusyPeriod) {
-		p.From, p.To, p.Host = from, w.now(), host.Name()
+		p.From = from
+		p.To = w.now()
+		p.Host = host.Name()
 		from = p.To
 		starved = true
 		w.mu.Lock()

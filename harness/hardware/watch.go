@@ -91,7 +91,8 @@ func (w *Watch) sample() {
 		if n, err := strconv.Atoi(running); err == nil {
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			w.queued, w.samples = w.queued+max(0, n-1), w.samples+1
+			w.queued += max(0, n-1)
+			w.samples++
 		}
 	}
 }

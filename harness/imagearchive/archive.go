@@ -50,7 +50,8 @@ func Write(w io.Writer, images ...Image) error {
 	out := tar.NewWriter(w)
 	var entries []map[string]any
 	for n, image := range images {
-		configName, layerName := fmt.Sprint(n, ".json"), fmt.Sprint(n, ".tar")
+		configName := fmt.Sprint(n, ".json")
+		layerName := fmt.Sprint(n, ".tar")
 		if err := addFile(out, configName, image.Config); err != nil {
 			return err
 		}

@@ -46,7 +46,8 @@ func (c *component) start() {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	c.stop, c.over = cancel, make(chan struct{})
+	c.stop = cancel
+	c.over = make(chan struct{})
 	over := c.over
 	go func() {
 		defer close(over)
@@ -93,7 +94,9 @@ func (c *component) run(ctx context.Context, asked bool) error {
 	}
 	defer log.Close()
 	cmd := exec.CommandContext(ctx, filepath.Join(c.dir, c.name), c.args()...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = c.logs, log, log
+	cmd.Dir = c.logs
+	cmd.Stdout = log
+	cmd.Stderr = log
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.Signal(c.by.Load())) }
 	cmd.WaitDelay = grace
 	cmd.SysProcAttr = apart()

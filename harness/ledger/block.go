@@ -136,7 +136,8 @@ func (r *blockReader) next() ([]byte, error) {
 	if _, err := io.ReadFull(r.in, head[:]); err != nil {
 		return nil, r.damage("it ends without a seal: it was cut off")
 	}
-	length, sum := binary.LittleEndian.Uint32(head[:]), binary.LittleEndian.Uint32(head[4:])
+	length := binary.LittleEndian.Uint32(head[:])
+	sum := binary.LittleEndian.Uint32(head[4:])
 	sealed := length == sealLength
 	if sealed {
 		length = 8

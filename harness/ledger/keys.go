@@ -116,7 +116,8 @@ func history(sorted *run, d *decoder, limit string, yield func(harness.KeyHistor
 // gather adds all entries of the history's key.
 func gather(sorted *run, d *decoder, h *harness.KeyHistory) error {
 	for sorted.head.body != nil && string(sorted.head.key) == h.Key {
-		d.b, d.err = sorted.head.body, nil
+		d.b = sorted.head.body
+		d.err = nil
 		rec := d.record(ledgerKind)
 		if d.err != nil {
 			return fmt.Errorf("read the sorted ledger back: %w", d.err)

@@ -140,7 +140,10 @@ type decoder struct {
 	err   error
 }
 
-func (d *decoder) fail() { d.b, d.err = nil, errRecord }
+func (d *decoder) fail() {
+	d.b = nil
+	d.err = errRecord
+}
 
 func (d *decoder) uvarint() uint64 { return number(d, binary.Uvarint) }
 func (d *decoder) varint() int64   { return number(d, binary.Varint) }
@@ -212,8 +215,10 @@ func (d *decoder) name() string {
 }
 
 func (d *decoder) operation() (o harness.Operation) {
-	flags, kind := d.byte(), d.byte()
-	o.Outcome, o.Kind = harness.Outcome(flags&^operationFlags), harness.OpKind(kind)
+	flags := d.byte()
+	kind := d.byte()
+	o.Outcome = harness.Outcome(flags &^ operationFlags)
+	o.Kind = harness.OpKind(kind)
 	o.Effective = flags&operationIsEffective != 0
 	if o.Outcome > harness.Rejected || o.Kind > harness.ReadOp {
 		d.fail()
@@ -228,7 +233,9 @@ func (d *decoder) operation() (o harness.Operation) {
 	o.Error = d.name()
 	o.Epoch = int(d.varint())
 	o.Revision = d.varint()
-	o.ClusterID, o.MemberID, o.Term = d.fixed(), d.fixed(), d.uvarint()
+	o.ClusterID = d.fixed()
+	o.MemberID = d.fixed()
+	o.Term = d.uvarint()
 	n := d.uvarint()
 	if n > maxEffects {
 		d.fail()

@@ -83,7 +83,8 @@ func (s *sorter) spill() (err error) {
 			break
 		}
 	}
-	s.arena, s.held = s.arena[:0], s.held[:0]
+	s.arena = s.arena[:0]
+	s.held = s.held[:0]
 	if err = errors.Join(err, out.Flush(), f.Close()); err != nil {
 		return fmt.Errorf("sort the ledger: %w", err)
 	}
@@ -95,7 +96,8 @@ func (s *sorter) merge() (path string, err error) {
 	if err := s.spill(); err != nil {
 		return "", err
 	}
-	s.arena, s.held = nil, nil
+	s.arena = nil
+	s.held = nil
 	var heads runs
 	defer func() {
 		for _, r := range heads {

@@ -44,7 +44,8 @@ func (d *Digest) Add(key, value []byte, modRevision int64) error {
 	d.keys++
 	d.bytes += int64(len(key) + len(value))
 	if modRevision > d.newestAt {
-		d.newest, d.newestAt = append(d.newest[:0], key...), modRevision
+		d.newest = append(d.newest[:0], key...)
+		d.newestAt = modRevision
 	}
 	return nil
 }

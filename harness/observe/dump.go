@@ -92,9 +92,13 @@ func present(ctx context.Context, c *clientv3.Client, t Target) (int64, error) {
 }
 
 func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, prefix string, into Sink) (harness.Dataset, error) {
-	digest, witnesses, damaged := NewDigest(), 0, ""
-	app, appKeys := harness.AppState{}, harness.AppKeys()
-	under, owners := []byte(prefix), ownersOf(t)
+	digest := NewDigest()
+	witnesses := 0
+	damaged := ""
+	app := harness.AppState{}
+	appKeys := harness.AppKeys()
+	under := []byte(prefix)
+	owners := ownersOf(t)
 	var foreign harness.ForeignKeys
 	take := func(kvs []*mvccpb.KeyValue) error {
 		for _, kv := range kvs {
@@ -113,7 +117,8 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 				if value, known := appKeys[string(kv.Key)]; known && value == string(kv.Value) && kv.Lease == 0 {
 					app.Intact++
 				} else {
-					app.Wrong, app.WrongLease = string(kv.Key), kv.Lease != 0
+					app.Wrong = string(kv.Key)
+					app.WrongLease = kv.Lease != 0
 					if known { // any other key may hold a secret
 						app.WrongValue = words.Clip(string(kv.Value), maxWrongValue)
 					}
@@ -133,7 +138,9 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, pre
 		return harness.Dataset{}, err
 	}
 	data := digest.Sum()
-	data.Witnesses, data.Damaged, data.App = witnesses, damaged, app
+	data.Witnesses = witnesses
+	data.Damaged = damaged
+	data.App = app
 	if foreign.Keys > 0 {
 		data.Foreign = &foreign
 	}
@@ -168,7 +175,8 @@ func stream(ctx context.Context, c *clientv3.Client, revision int64, take func([
 		for range chunks {
 		}
 	}()
-	taken, promised := int64(0), int64(-1)
+	taken := int64(0)
+	promised := int64(-1)
 	for chunk := range chunks {
 		if err := chunk.Err(); err != nil {
 			if status.Code(err) == codes.Unimplemented {

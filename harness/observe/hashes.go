@@ -70,7 +70,8 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 			if err != nil {
 				return fmt.Errorf("ask etcd on %s for its hash at revision %d: %w", t.Host, revision, err)
 			}
-			hash.Hash, hash.CompactRevision = resp.Hash, resp.CompactRevision
+			hash.Hash = resp.Hash
+			hash.CompactRevision = resp.CompactRevision
 			// Answered since 3.6: the revision that was really hashed.
 			if resp.HashRevision != 0 && resp.HashRevision != revision {
 				return fmt.Errorf("etcd on %s hashed revision %d instead of %d", t.Host, resp.HashRevision, revision)
@@ -88,7 +89,8 @@ func hashesNow(ctx context.Context, targets []Target, revision int64, abreast in
 // is its revision. Otherwise behind is 0, because the member may only have been slow.
 func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision int64, lateTimeout time.Duration) (behind int64, err error) {
 	deadline := time.Now().Add(lateTimeout)
-	reached, answered := int64(0), false
+	reached := int64(0)
+	answered := false
 	for {
 		last := !time.Now().Before(deadline)
 		asked, cancel := context.WithTimeout(ctx, askTimeout)
@@ -102,7 +104,8 @@ func awaitRevision(ctx context.Context, c *clientv3.Client, t Target, revision i
 		case says.Header.Revision >= revision:
 			return 0, nil
 		default:
-			reached, answered = says.Header.Revision, true
+			reached = says.Header.Revision
+			answered = true
 		}
 		if last {
 			return reached, fmt.Errorf("wait until etcd on %s has applied revision %d: not within %s; last seen: %d", t.Host, revision, lateTimeout, reached)

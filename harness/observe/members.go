@@ -98,10 +98,15 @@ func look(ctx context.Context, c *clientv3.Client, t Target, view *harness.Membe
 	if err != nil {
 		return nil, fmt.Errorf("ask etcd on %s for its member list: %w", t.Host, err)
 	}
-	view.ClusterID, view.MemberID = says.Header.ClusterId, says.Header.MemberId
-	view.Leader, view.Term = says.Leader, says.RaftTerm
-	view.Revision, view.Version = says.Header.Revision, says.Version
-	view.DBSize, view.DBInUse, view.Quota = says.DbSize, says.DbSizeInUse, says.DbSizeQuota
+	view.ClusterID = says.Header.ClusterId
+	view.MemberID = says.Header.MemberId
+	view.Leader = says.Leader
+	view.Term = says.RaftTerm
+	view.Revision = says.Header.Revision
+	view.Version = says.Version
+	view.DBSize = says.DbSize
+	view.DBInUse = says.DbSizeInUse
+	view.Quota = says.DbSizeQuota
 	view.Alarms = alarms(says.Errors)
 	view.Members = make([]harness.Member, 0, len(list.Members))
 	for _, m := range list.Members {

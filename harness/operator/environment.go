@@ -104,11 +104,16 @@ func (d *Desk) Kit(f Facts) Kit {
 	}
 	if d.certs.Load() {
 		pki := filepath.Join(d.dir, pkiDir)
-		set["ETCDCTL_CACERT"], set["ETCDCTL_CERT"], set["ETCDCTL_KEY"] = filepath.Join(pki, caFile), filepath.Join(pki, certFile), filepath.Join(pki, keyFile)
+		set["ETCDCTL_CACERT"] = filepath.Join(pki, caFile)
+		set["ETCDCTL_CERT"] = filepath.Join(pki, certFile)
+		set["ETCDCTL_KEY"] = filepath.Join(pki, keyFile)
 	}
 	if s := f.S3; s != nil {
-		set[s3Variable], set["AWS_ACCESS_KEY_ID"], set["AWS_SECRET_ACCESS_KEY"] = s.Endpoint, s.AccessKey, s.SecretKey
-		set["AWS_REGION"], set["AWS_DEFAULT_REGION"] = s.Region, s.Region
+		set[s3Variable] = s.Endpoint
+		set["AWS_ACCESS_KEY_ID"] = s.AccessKey
+		set["AWS_SECRET_ACCESS_KEY"] = s.SecretKey
+		set["AWS_REGION"] = s.Region
+		set["AWS_DEFAULT_REGION"] = s.Region
 	}
 	return Kit{Bin: filepath.Join(d.dir, binDir), Set: set}
 }

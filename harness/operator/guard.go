@@ -270,7 +270,8 @@ func (g *guard) await() (told bool) {
 			if g.program == 0 {
 				return false
 			}
-			told, over = true, time.After(grace)
+			told = true
+			over = time.After(grace)
 			// The group's number is not another's before its leader is reaped.
 			_ = unix.Kill(-g.program, unix.SIGTERM)
 			_ = unix.Kill(-g.program, unix.SIGCONT) // one that is stopped hears nothing
@@ -368,7 +369,8 @@ func (g *guard) reap() {
 		case pid == 0:
 			return
 		case pid == g.program:
-			g.program, g.status = 0, status
+			g.program = 0
+			g.status = status
 		}
 	}
 }

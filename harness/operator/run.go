@@ -129,7 +129,9 @@ func (w *watched) start(p Program, dir, mode string) (err error) {
 	if err != nil {
 		return errors.Join(err, theirEnd.Close(), lifeline.Close())
 	}
-	w.lifeline, w.report, w.reports = lifeline, report, json.NewDecoder(io.LimitReader(report, maxReported))
+	w.lifeline = lifeline
+	w.report = report
+	w.reports = json.NewDecoder(io.LimitReader(report, maxReported))
 	w.guard = &exec.Cmd{
 		// This works even if our binary's path now leads to another file.
 		Path: "/proc/self/exe",

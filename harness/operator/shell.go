@@ -35,7 +35,8 @@ func (s Shell) Run(ctx context.Context) (code int, err error) {
 	}
 	attr := &syscall.SysProcAttr{Setpgid: true}
 	if has != nil {
-		attr.Foreground, attr.Ctty = true, has.fd
+		attr.Foreground = true
+		attr.Ctty = has.fd
 	}
 	process, err := os.StartProcess(s.Path, append([]string{s.Path}, s.Args...), &os.ProcAttr{Env: s.Env, Files: []*os.File{s.In, s.Out, s.Err}, Sys: attr})
 	if err != nil {
@@ -127,7 +128,8 @@ func (r *running) wait() {
 		if err == nil {
 			_, err = syscall.Wait4(r.pid, &r.status, syscall.WUNTRACED|syscall.WNOHANG, nil)
 		}
-		r.gone, r.err = err != nil || r.status.Exited() || r.status.Signaled(), err
+		r.gone = err != nil || r.status.Exited() || r.status.Signaled()
+		r.err = err
 		gone := r.gone
 		r.mu.Unlock()
 		if gone {

@@ -63,7 +63,8 @@ func (s *silences) inOrder(at time.Duration) {
 	// The first acknowledgement may precede the start of watching: the gap
 	// that the strike makes begins at the last acknowledgement before it.
 	if !s.begun || at > s.last {
-		s.last, s.begun = at, true
+		s.last = at
+		s.begun = true
 	}
 }
 

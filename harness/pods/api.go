@@ -42,7 +42,8 @@ func newAPI(config rest.Config) (*api, error) {
 		return nil, err
 	}
 	group := func(path string, version schema.GroupVersion) (rest.Interface, error) {
-		config.APIPath, config.GroupVersion = path, &version
+		config.APIPath = path
+		config.GroupVersion = &version
 		return rest.RESTClientForConfigAndClient(&config, connections)
 	}
 	a := &api{parameters: runtime.NewParameterCodec(scheme)}

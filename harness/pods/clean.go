@@ -49,7 +49,8 @@ func (c *cluster) remove(ctx context.Context, drill string) error {
 	defer cancel()
 	// In the foreground: an object goes after all that it owns, a pod after its claim.
 	deletion := metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationForeground)}
-	jobs, pods := c.jobs(), c.pods()
+	jobs := c.jobs()
+	pods := c.pods()
 	if err := jobs.delete(ctx, ourName(drill), deletion); err != nil && !apierrors.IsNotFound(err) {
 		return c.explain(err)
 	}

@@ -61,7 +61,8 @@ func (f *forward) carry(conn net.Conn) {
 
 func (f *forward) close() {
 	f.closed.Store(true)
-	_, _ = f.listener.Close(), f.mux.Close()
+	_ = f.listener.Close()
+	_ = f.mux.Close()
 	f.work.Wait()
 }
 
@@ -71,7 +72,8 @@ func join(a, b io.ReadWriteCloser) {
 	for _, way := range [][2]io.ReadWriteCloser{{a, b}, {b, a}} {
 		both.Go(func() {
 			_, _ = io.Copy(way[0], way[1])
-			_, _ = a.Close(), b.Close()
+			_ = a.Close()
+			_ = b.Close()
 		})
 	}
 	both.Wait()

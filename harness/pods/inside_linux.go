@@ -96,7 +96,9 @@ func powerOn(host string) error {
 	// It outlives this command, as a host outlives a login.
 	inmate := exec.Command(own)
 	inmate.Args = []string{"firedrill", "agent", "socket", socketPath, host}
-	inmate.Dir, inmate.Stdout, inmate.Stderr = "/", log, log
+	inmate.Dir = "/"
+	inmate.Stdout = log
+	inmate.Stderr = log
 	inmate.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := inmate.Start(); err != nil {
 		return err

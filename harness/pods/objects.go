@@ -34,7 +34,8 @@ func ourName(drill string) string { return "firedrill-" + drill }
 func (s shape) job(drill string) *batchv1.Job {
 	labels := map[string]string{drillLabel: drill}
 	spec := s.pod(drillContainer, "guard")
-	spec.Containers[0].Stdin, spec.Containers[0].StdinOnce = true, true
+	spec.Containers[0].Stdin = true
+	spec.Containers[0].StdinOnce = true
 	// Without requests a quota would refuse it, and a node without memory would evict it first, and the drill with it.
 	spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
 	return &batchv1.Job{
@@ -51,7 +52,8 @@ func (s shape) job(drill string) *batchv1.Job {
 func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 	labels := map[string]string{drillLabel: drill, hostLabel: host}
 	spec := s.pod(hostContainer, "hold")
-	spec.Hostname, spec.NodeSelector = host, s.NodeSelector
+	spec.Hostname = host
+	spec.NodeSelector = s.NodeSelector
 	spec.Containers[0].Resources.Requests = s.requests
 	spec.Containers[0].VolumeMounts = []corev1.VolumeMount{{Name: "disk", MountPath: diskPath}}
 	claim := corev1.PersistentVolumeClaimSpec{

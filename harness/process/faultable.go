@@ -44,7 +44,8 @@ func (m *machine) equip(attr *os.ProcAttr) error {
 		return err
 	}
 	go m.tellSenders(os.NewFile(uintptr(ends[0]), "senders"))
-	attr.Env, attr.Files = append(attr.Env, agent.FaultableChroot), append(attr.Files, os.NewFile(uintptr(ends[1]), "senders"))
+	attr.Env = append(attr.Env, agent.FaultableChroot)
+	attr.Files = append(attr.Files, os.NewFile(uintptr(ends[1]), "senders"))
 	if !m.parts.Disk {
 		return nil
 	}

@@ -130,7 +130,8 @@ func (k *rack) HowToEnter(host string) string {
 	if !ok {
 		return "there is no host " + host
 	}
-	root, enter := k.root(host), "sudo chroot"
+	root := k.root(host)
+	enter := "sudo chroot"
 	if k.fence.user {
 		enter = "unshare --map-root-user chroot"
 	}

@@ -25,7 +25,8 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 	for _, note := range source.Notes {
 		r.note("%s", escaped(note))
 	}
-	r.seen.choice.others, r.seen.choice.newest = source.OtherClusters, source.Newest
+	r.seen.choice.others = source.OtherClusters
+	r.seen.choice.newest = source.Newest
 	r.seen.choice.unidentified = source.Unidentified
 
 	r.report.Source.Deltas = source.Deltas
@@ -71,7 +72,8 @@ func (r *rehearsal) newerFilesIdentified() harness.Result {
 }
 
 func (r *rehearsal) deltasWhole() harness.Result {
-	problems, deltas := r.seen.choice.deltas, words.Count(r.report.Source.Deltas, "delta")
+	problems := r.seen.choice.deltas
+	deltas := words.Count(r.report.Source.Deltas, "delta")
 	if len(problems) > 0 {
 		return result(harness.Violated, "a restore cannot apply the %s: %s", deltas, escaped(snapshot.Names(problems)))
 	}
@@ -79,9 +81,13 @@ func (r *rehearsal) deltasWhole() harness.Result {
 }
 
 func (r *rehearsal) youngEnough() harness.Result {
-	file, taken, renewed := "the file", r.report.Source.Taken, (*time.Time)(nil)
+	file := "the file"
+	taken := r.report.Source.Taken
+	var renewed *time.Time
 	if newest := r.seen.choice.newest; newest != nil {
-		file, taken, renewed = "the newest backup", newest.Taken, newest.Renewed
+		file = "the newest backup"
+		taken = newest.Taken
+		renewed = newest.Renewed
 	} else if r.report.Snapshot != nil {
 		renewed = r.report.Snapshot.Renewed
 	}
@@ -100,7 +106,8 @@ func (r *rehearsal) youngEnough() harness.Result {
 }
 
 func (r *rehearsal) withinMaxAge(event string, at time.Time) harness.Result {
-	age, stamp := r.report.Started.Sub(at), at.UTC().Format(time.RFC3339)
+	age := r.report.Started.Sub(at)
+	stamp := at.UTC().Format(time.RFC3339)
 	if age < -dataset.ClockSkew {
 		return result(harness.Inconclusive, "%s at %s, which is in the future: the clocks differ", event, stamp)
 	}

@@ -59,7 +59,8 @@ func (c *census) add(key []byte, value int) error {
 
 		t.keys++
 		t.bytes += size
-		depth, parent = depth+1, t.prefix
+		depth++
+		parent = t.prefix
 	}
 	return nil
 }

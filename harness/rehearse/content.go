@@ -42,8 +42,10 @@ func (r *rehearsal) examineKey(key, value []byte) {
 
 	value = c.encrypted.Open(key, value)
 	if bootstrapKey.Match(key) {
-		value, holder = openBootstrap(r.plan.password, key, value), "bootstrap data"
-		c.bootstrap, c.tokenFits = true, c.tokenFits || value != nil
+		value = openBootstrap(r.plan.password, key, value)
+		holder = "bootstrap data"
+		c.bootstrap = true
+		c.tokenFits = c.tokenFits || value != nil
 	}
 
 	if c.certificates.FirstExpiry(r.start, value).Before(r.start) {
@@ -111,7 +113,8 @@ func (r *rehearsal) secretsReadable() harness.Result {
 		case u.Problem == encryption.ByKMS || u.Problem == encryption.ByOtherServer:
 			untried = append(untried, line)
 		case u.Readable < u.Values:
-			unreadable, failed = append(unreadable, line), failed+u.Values-u.Readable
+			unreadable = append(unreadable, line)
+			failed = failed + u.Values - u.Readable
 		}
 	}
 

@@ -30,7 +30,9 @@ func (r *rehearsal) inspect(ctx context.Context) error {
 			continue
 		}
 		host := &r.members[i].report
-		host.Version, host.MemberID, host.DBBytes = v.Version, strconv.FormatUint(v.MemberID, 16), v.DBSize
+		host.Version = v.Version
+		host.MemberID = strconv.FormatUint(v.MemberID, 16)
+		host.DBBytes = v.DBSize
 	}
 
 	r.noteQuota(ev.After[0])

@@ -78,7 +78,9 @@ func (o Options) Validate() error {
 		return err == nil && !info.Mode().IsRegular() && !info.IsDir()
 	}
 	if files := append([]string{o.TokenFile, o.EncryptionConfig}, o.MoreEncryptionConfigs...); slices.ContainsFunc(files, isPipe) {
-		o.TokenFile, o.EncryptionConfig, o.MoreEncryptionConfigs = "", "", nil
+		o.TokenFile = ""
+		o.EncryptionConfig = ""
+		o.MoreEncryptionConfigs = nil
 	}
 	_, err := newPlan(o)
 	return err

@@ -124,7 +124,8 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	if rt.Name() == "process" {
 		disk = os.TempDir()
 	}
-	r.report.Machine, r.report.PeakMemory = hardware.This(disk), hardware.PeakMemory()
+	r.report.Machine = hardware.This(disk)
+	r.report.PeakMemory = hardware.PeakMemory()
 	return r.report, nil
 }
 

@@ -55,10 +55,14 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	}
 
 	if !copied.Taken.IsZero() {
-		taken, age := copied.Taken.UTC(), int64(r.start.Sub(copied.Taken)/time.Second)
-		r.report.Source.Taken, r.report.Source.Age = &taken, &age
+		taken := copied.Taken.UTC()
+		age := int64(r.start.Sub(copied.Taken) / time.Second)
+		r.report.Source.Taken = &taken
+		r.report.Source.Age = &age
 	}
-	r.report.Source.Bytes, r.report.Source.SHA256, r.report.Source.Packed = copied.Bytes, copied.SHA256, copied.Packed
+	r.report.Source.Bytes = copied.Bytes
+	r.report.Source.SHA256 = copied.SHA256
+	r.report.Source.Packed = copied.Packed
 	if err != nil {
 		r.seen.unfit = r.noteHint(err)
 		return nil
@@ -66,7 +70,8 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 
 	r.seen.fetchBegan = begun.Sub(r.start)
 	r.seen.fetched = time.Since(begun)
-	r.report.Phases.Fetch, r.report.Phases.Verify = milliseconds(r.seen.fetched-copied.Verify), milliseconds(copied.Verify)
+	r.report.Phases.Fetch = milliseconds(r.seen.fetched - copied.Verify)
+	r.report.Phases.Verify = milliseconds(copied.Verify)
 	r.say(harness.StepEvent, "", "fetched and verified %s", words.Bytes(copied.Bytes))
 	return nil
 }

@@ -172,14 +172,16 @@ func (r *rehearsal) recordRecovery(ctx context.Context) {
 	}
 	for i, h := range ev.Hashes {
 		if h.Host != "" && h.Error == "" {
-			r.members[i].report.Hash, r.members[i].report.Compact = fmt.Sprintf("%08x", h.Hash), max(h.CompactRevision, 0)
+			r.members[i].report.Hash = fmt.Sprintf("%08x", h.Hash)
+			r.members[i].report.Compact = max(h.CompactRevision, 0)
 		}
 	}
 
 	took := time.Since(r.restoreBegun)
 	r.seen.waited = r.seen.fetched + took
 	if r.seen.serving && (check.ReplicasAgree{}).Judge(ev).Verdict == harness.Held {
-		r.report.Phases.Serving, r.report.Phases.Recovered = milliseconds(took), milliseconds(r.seen.waited)
+		r.report.Phases.Serving = milliseconds(took)
+		r.report.Phases.Recovered = milliseconds(r.seen.waited)
 		r.say(harness.ServiceEvent, "", "every member serves the same data after %s", words.Seconds(took))
 	}
 }

@@ -66,6 +66,7 @@ func (r *rehearsal) runTrial(ctx context.Context, t harness.Trial) (record harne
 		record, err = t.Try(ctx, recovered)
 		return err
 	})
-	record.Begun, record.Took = begun, time.Since(r.start)-begun
+	record.Begun = begun
+	record.Took = time.Since(r.start) - begun
 	return record, err
 }

@@ -56,7 +56,9 @@ func (r *rehearsal) verify(ctx context.Context) (err error) {
 		}
 	}
 
-	program.Stdout, program.Stderr, program.WaitDelay = &out, &out, time.Second
+	program.Stdout = &out
+	program.Stderr = &out
+	program.WaitDelay = time.Second
 	r.say(harness.StepEvent, "", "running %s", r.o.Verify)
 	err = tether.Run(program)
 

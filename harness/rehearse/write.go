@@ -26,7 +26,8 @@ func (r *rehearsal) firstWrite(ctx context.Context) (revision int64, err error) 
 		put, err := c.Put(ctx, r.testKey(), testValue)
 		if err == nil {
 			took := time.Since(r.restoreBegun)
-			revision, r.report.Phases.FirstAck = put.Header.Revision, milliseconds(took)
+			revision = put.Header.Revision
+			r.report.Phases.FirstAck = milliseconds(took)
 			r.say(harness.ServiceEvent, "", "the first write was acknowledged after %s", words.Seconds(took))
 		}
 		return err

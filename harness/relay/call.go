@@ -35,7 +35,8 @@ func (e *RemoteError) Error() string { return e.Text }
 func Call(ctx context.Context, conn Conn, s harness.Streams) (int, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	server, arrived := newPeer(conn), make(chan frame, window)
+	server := newPeer(conn)
+	arrived := make(chan frame, window)
 	var end ending
 	var cut error // why the end did not come
 	var own sync.WaitGroup
@@ -131,9 +132,11 @@ func sendInput(ctx context.Context, fail context.CancelCauseFunc, server *peer, 
 	}
 	buf := make([]byte, maxPayload)
 	for {
-		n, err := 0, error(nil)
+		n := 0
+		var err error
 		if crash := crew.Caught(func() { n, err = in.Read(buf) }); crash != nil {
-			n, err = 0, crash
+			n = 0
+			err = crash
 		}
 		if _, refused := server.send(ctx, kindInput, buf[:n]); refused != nil {
 			return // the command has ended, or the connection has

@@ -115,7 +115,8 @@ func readCaller(caller *peer, input chan<- frame) error {
 func endingOf(code int, err error) []byte {
 	end := ending{Code: code}
 	if err != nil {
-		end.Failed, end.Error = true, err.Error()
+		end.Failed = true
+		end.Error = err.Error()
 	}
 	if len(end.Error) > maxText {
 		end.Error = end.Error[:maxText] + "…"

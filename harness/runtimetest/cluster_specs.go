@@ -31,7 +31,8 @@ func (b *bench) threeMembers(ctx SpecContext) {
 
 // provisionAll provisions hosts at once, as a drill does.
 func provisionAll(ctx SpecContext, rack harness.Rack, names ...string) []harness.Host {
-	hosts, errs := make([]harness.Host, len(names)), make(chan error, len(names))
+	hosts := make([]harness.Host, len(names))
+	errs := make(chan error, len(names))
 	for i, name := range names {
 		go func() {
 			var err error
@@ -48,7 +49,8 @@ func provisionAll(ctx SpecContext, rack harness.Rack, names ...string) []harness
 // twoClusters gives both the same host names, ports, paths and token.
 func (b *bench) twoClusters(ctx SpecContext) {
 	other := b.build(ctx, newDrill())
-	here, there := b.host(ctx, "m1"), provision(ctx, other, harness.HostSpec{Name: "m1"})
+	here := b.host(ctx, "m1")
+	there := provision(ctx, other, harness.HostSpec{Name: "m1"})
 	Expect(here.ClientAddress()).NotTo(Equal(there.ClientAddress()))
 	boot(ctx, here)
 	boot(ctx, there)
@@ -70,7 +72,8 @@ func (b *bench) closed(ctx SpecContext) {
 	rack := b.build(ctx, drill)
 	heard := &recorder{}
 	on := provision(ctx, rack, harness.HostSpec{Name: "on", Event: heard.note})
-	off, gone := provision(ctx, rack, harness.HostSpec{Name: "off"}), provision(ctx, rack, harness.HostSpec{Name: "gone"})
+	off := provision(ctx, rack, harness.HostSpec{Name: "off"})
+	gone := provision(ctx, rack, harness.HostSpec{Name: "gone"})
 	boot(ctx, on)
 	Expect(off.PowerOff(ctx)).To(Succeed())
 	Expect(gone.Destroy(ctx)).To(Succeed())

@@ -140,7 +140,8 @@ func (b *bench) damagedLog(ctx SpecContext) {
 
 func (b *bench) flippedSnapshot(ctx SpecContext) {
 	hosts := b.faultable(ctx, harness.Faultable{}, 1)
-	m1, flip := hosts[0], fault.FlipBitInSnapshot{Who: harness.Everyone}
+	m1 := hosts[0]
+	flip := fault.FlipBitInSnapshot{Who: harness.Everyone}
 	const snapshots = harness.DataDir + "/member/snap/*.snap"
 	_, err := flip.Inject(ctx, hosts)
 	Expect(err).To(MatchError(fs.ErrNotExist))

@@ -23,7 +23,8 @@ func (b *bench) etcdSpecs() {
 }
 
 func (b *bench) boots(ctx SpecContext) {
-	heard, log := &recorder{}, gbytes.NewBuffer()
+	heard := &recorder{}
+	log := gbytes.NewBuffer()
 	host := provision(ctx, b.rack, harness.HostSpec{Name: "m1", Event: heard.note, Log: log})
 	state, err := host.Etcd(ctx)
 	Expect(err).NotTo(HaveOccurred())

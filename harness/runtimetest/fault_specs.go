@@ -41,7 +41,8 @@ func (b *bench) faultSpecs() {
 }
 
 func (b *bench) refusedFaults(ctx SpecContext) {
-	hosts, who := b.faultable(ctx, harness.Faultable{}, 1), harness.Everyone
+	hosts := b.faultable(ctx, harness.Faultable{}, 1)
+	who := harness.Everyone
 	for _, f := range []harness.Fault{fault.Partition{Who: who}, fault.FailDisk{Who: who}, fault.CutPower{Who: who}} {
 		_, err := f.Inject(ctx, hosts)
 		Expect(err).To(MatchError(ContainSubstring("not built for this fault")), f.String())

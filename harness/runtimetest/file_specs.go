@@ -81,7 +81,8 @@ func (b *bench) trees(ctx SpecContext) {
 // writeTree writes a tree and returns the sum of each file by its name.
 func writeTree(w io.Writer) (map[string]string, error) {
 	random := rand.NewChaCha8([32]byte{1})
-	out, sums := tar.NewWriter(w), map[string]string{}
+	out := tar.NewWriter(w)
+	sums := map[string]string{}
 	file := func(name string, size int64) error {
 		if err := out.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: name, Mode: 0o640, Size: size}); err != nil {
 			return err
@@ -106,7 +107,8 @@ func writeTree(w io.Writer) (map[string]string, error) {
 }
 
 func readTree(r io.Reader) (map[string]string, error) {
-	in, sums := tar.NewReader(r), map[string]string{}
+	in := tar.NewReader(r)
+	sums := map[string]string{}
 	for {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) {

@@ -35,7 +35,9 @@ func expectCut(ctx context.Context, from, to harness.Host) {
 
 func (b *bench) partitions(ctx SpecContext) {
 	hosts := b.networked(ctx)
-	m1, m2, m3 := hosts[0], hosts[1], hosts[2]
+	m1 := hosts[0]
+	m2 := hosts[1]
+	m3 := hosts[2]
 	for _, side := range []harness.Selector{harness.Hosts("m3"), harness.Hosts("m1", "m2")} {
 		hosts.inject(ctx, fault.Partition{Who: side})
 		expectCut(ctx, m1, m3)
@@ -94,7 +96,8 @@ func (b *bench) poorLinks(ctx SpecContext) {
 	hosts := b.faultable(ctx, harness.Faultable{Network: true}, 2)
 	boot(ctx, hosts[1])
 	const slow = 400 * time.Millisecond
-	who, roundTrip := harness.Hosts("m1"), func() time.Duration { return timed(ctx, hosts[0], ping(hosts[1])) }
+	who := harness.Hosts("m1")
+	roundTrip := func() time.Duration { return timed(ctx, hosts[0], ping(hosts[1])) }
 	healed := func() {
 		hosts.heal(ctx)
 		Eventually(ctx, roundTrip).MustPassRepeatedly(10).Should(BeNumerically("<", slow))

@@ -24,7 +24,8 @@ func (b *bench) powerSpecs() {
 func (b *bench) offAndOn(ctx SpecContext) {
 	heard := &recorder{}
 	host := provision(ctx, b.rack, harness.HostSpec{Name: "m1", Event: heard.note})
-	peer, client := host.PeerAddress(), host.ClientAddress()
+	peer := host.PeerAddress()
+	client := host.ClientAddress()
 	boot(ctx, host)
 	Expect(put(ctx, host, "kept", "through the outage")).To(Succeed())
 	Expect(host.Upload(ctx, "/root/kept", 0o600, strings.NewReader("on disk"))).To(Succeed())
@@ -72,7 +73,8 @@ func (b *bench) destroyed(ctx SpecContext) {
 }
 
 func (b *bench) reprovisioned(ctx SpecContext) {
-	old, neighbour := b.host(ctx, "m1"), b.host(ctx, "m2")
+	old := b.host(ctx, "m1")
+	neighbour := b.host(ctx, "m2")
 	boot(ctx, old)
 	Expect(put(ctx, old, "gone", "with its disk")).To(Succeed())
 	Expect(old.Upload(ctx, "/root/gone", 0o600, strings.NewReader("gone"))).To(Succeed())

@@ -160,7 +160,8 @@ func (b *bench) megabytes(ctx SpecContext) {
 func (b *bench) unwanted(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	boot(ctx, host)
-	program, address := uploadProgram(ctx, host), host.PeerAddress()+":12379"
+	program := uploadProgram(ctx, host)
+	address := host.PeerAddress() + ":12379"
 	answers := func() (bool, error) {
 		code, err := host.Exec(ctx, []string{program, "dial", address}, harness.Streams{})
 		return code == 0, err

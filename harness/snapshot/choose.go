@@ -55,7 +55,8 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 
 	c.skipRunningUploads(ctx)
 	if q.Member != "" {
-		c.files, place = c.ofMember(ctx, q.Member), place+" has the member "+q.Member
+		c.files = c.ofMember(ctx, q.Member)
+		place = place + " has the member " + q.Member
 	}
 	last, passedOver := firstBackup(ctx, c.files)
 	if last == nil {
@@ -86,7 +87,11 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if err != nil {
 		return nil, err
 	}
-	s.Object, s.Among, s.PassedOver, s.OtherClusters, s.Notes = taken.name, len(all), passedOver, others, c.notes
+	s.Object = taken.name
+	s.Among = len(all)
+	s.PassedOver = passedOver
+	s.OtherClusters = others
+	s.Notes = c.notes
 	s.Unidentified = c.unidentifiedAfter(ctx, newest, slices.Concat(files, parts))
 	if taken == newest {
 		s.deltas = deltasAfter(newest, deltas)

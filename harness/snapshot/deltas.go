@@ -29,7 +29,8 @@ func deltasAfter(full *backup, deltas []*backup) (following []*backup) {
 		if revision > 0 && b.first > revision+1 {
 			b.problem = dataset.Damage(fmt.Sprintf("the revisions %d to %d before it are missing", revision+1, b.first-1))
 		}
-		following, revision = append(following, b), max(revision, b.last)
+		following = append(following, b)
+		revision = max(revision, b.last)
 	}
 	return following
 }

@@ -84,7 +84,8 @@ func (s *Source) Fetch(ctx context.Context, o Options) (Copy, error) {
 
 	c.Taken = cmp.Or(taken, c.Taken)
 	if err == nil {
-		c.File, c.Verify = file, time.Since(arrived)
+		c.File = file
+		c.Verify = time.Since(arrived)
 		return c, nil
 	}
 	if IsUnfit(err) && s.complete != nil {
@@ -136,14 +137,16 @@ type intake struct {
 // receive unpacks and verifies a file, and describes it in c.
 func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) error {
 	head, _ := from.Peek(from.Size()) // a pipe returns its error again
-	plain, sum := dataset.Sniff(head, -1) == nil, sha256.New()
+	plain := dataset.Sniff(head, -1) == nil
+	sum := sha256.New()
 	source := io.TeeReader(from, sum)
 	if plain { // write hashes the same bytes, so they need not be hashed here
 		source = from
 	}
 
 	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.write)
-	c.Packed, c.Bytes = strings.Join(id.Layers, ", "), cmp.Or(in.size, c.Bytes)
+	c.Packed = strings.Join(id.Layers, ", ")
+	c.Bytes = cmp.Or(in.size, c.Bytes)
 	err := id.Problem
 	if err == nil {
 		err = in.verify()
@@ -165,7 +168,9 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 
 // write replaces the content of the copy with r. One MiB is hashed and written while the next is unpacked.
 func (in *intake) write(r io.Reader, head []byte) error {
-	in.head, in.size, in.sum = head, 0, dataset.NewChecksum()
+	in.head = head
+	in.size = 0
+	in.sum = dataset.NewChecksum()
 	_, err := in.file.Seek(0, io.SeekStart)
 	err = errors.Join(err, in.file.Truncate(0), HasRoom(in.file, dataset.DatabaseBytes(head)))
 

@@ -70,7 +70,8 @@ func (b *backup) namedAsDatabase() bool {
 // namedAsBackup reports whether a file has the ending of a backup, or only a date or the ending of a wrapping. A small
 // file with a further ending, such as etcd.db.uploaded, is a marker.
 func (b *backup) namedAsBackup(large bool) bool {
-	name, ending := path.Base(b.name), path.Ext(b.series)
+	name := path.Base(b.name)
+	ending := path.Ext(b.series)
 	if ending == "" && (wrappings.MatchString(name) || stamps.MatchString(name)) {
 		return true
 	}

@@ -51,10 +51,13 @@ func locateRemote(ctx context.Context, location string, q Query) (*Source, error
 		return nil, hint.Add(errors.New("find the snapshot: the location is not rclone:REMOTE:PATH"), "in a connection string, put quotes around values that have a colon or a comma")
 	}
 
-	r, folder, prefix := remote{part[1], part[2]}, part[3], ""
+	r := remote{part[1], part[2]}
+	folder := part[3]
+	prefix := ""
 	if pattern, is := strings.CutSuffix(folder, "*"); is {
 		at := strings.LastIndex(pattern, "/") + 1
-		folder, prefix = pattern[:at], pattern[at:]
+		folder = pattern[:at]
+		prefix = pattern[at:]
 	} else if folder != "" && !strings.HasSuffix(folder, "/") {
 		var f remoteFile
 		var stat bytes.Buffer

@@ -29,8 +29,10 @@ func parseAWSFile(text string) (awsFile, error) {
 	var name string // of the last setting in the section
 	var nameIndent int
 	for i, raw := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
-		line, indent := strings.TrimSpace(raw), strings.IndexFunc(raw, func(r rune) bool { return !unicode.IsSpace(r) })
-		header, setting := sectionLine.FindStringSubmatch(line), settingLine.FindStringSubmatch(line)
+		line := strings.TrimSpace(raw)
+		indent := strings.IndexFunc(raw, func(r rune) bool { return !unicode.IsSpace(r) })
+		header := sectionLine.FindStringSubmatch(line)
+		setting := settingLine.FindStringSubmatch(line)
 		continues := name != "" && indent > nameIndent
 		switch {
 		case line == "" || line[0] == '#' || line[0] == ';':
@@ -39,9 +41,11 @@ func parseAWSFile(text string) (awsFile, error) {
 		case continues && setting != nil:
 			section[name+"."+setting[1]] = lineComment.ReplaceAllString(setting[2], "")
 		case header != nil:
-			section, name = file.section(header[1]), ""
+			section = file.section(header[1])
+			name = ""
 		case setting != nil && section != nil:
-			name, nameIndent = strings.ToLower(setting[1]), indent
+			name = strings.ToLower(setting[1])
+			nameIndent = indent
 			section[name] = valueOf(name, setting[2])
 		default:
 			return nil, fmt.Errorf("line %d is neither a section nor a setting in one", i+1)
@@ -82,19 +86,23 @@ func splitWords(text string) (words []string, ok bool) {
 	for _, r := range text {
 		switch {
 		case escaped && quote == '"' && r != '"' && r != '\\':
-			word, escaped = append(word, '\\', r), false
+			word = append(word, '\\', r)
+			escaped = false
 		case escaped:
-			word, escaped = append(word, r), false
+			word = append(word, r)
+			escaped = false
 		case r == '\\' && quote != '\'':
 			escaped = true
 		case quote != 0 && r == quote:
 			quote = 0
 		case quote == 0 && (r == '"' || r == '\''):
-			word, quote = append([]rune{}, word...), r
+			word = append([]rune{}, word...)
+			quote = r
 		case quote != 0 || !unicode.IsSpace(r):
 			word = append(word, r)
 		case word != nil:
-			words, word = append(words, string(word)), nil
+			words = append(words, string(word))
+			word = nil
 		}
 	}
 	if word != nil {

@@ -168,7 +168,8 @@ func (b *bucket) get(ctx context.Context, a attempt, key string, take bool, w io
 		return Object{}, b.failed(ctx, a, err)
 	}
 	defer body.Close()
-	recorded, bytes := info.UserMetadata[metaSum], int64(-1)
+	recorded := info.UserMetadata[metaSum]
+	bytes := int64(-1)
 	switch {
 	case recorded == "" && !take:
 		return Object{}, a.unchecked()

@@ -76,7 +76,8 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	case given != Credentials{}:
 		return errors.New("the credentials lack one of their two parts")
 	case id != "" && secret != "":
-		k.Provider, source = &credentials.EnvAWS{}, "Environment"
+		k.Provider = &credentials.EnvAWS{}
+		source = "Environment"
 	case id != "":
 		return hint.Add(errors.New("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"), hintCredentials)
 	case secret != "":
@@ -84,7 +85,8 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	case os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "":
 		k.Provider = &credentials.IAM{Endpoint: p.server("sts")}
 	case task != "" && !profileHasSource:
-		k.Provider, source = &credentials.IAM{}, "EcsContainer"
+		k.Provider = &credentials.IAM{}
+		source = "EcsContainer"
 	}
 	if isRoleSource := source != "" && p.get("credential_source") == source && p.get("role_arn") != ""; k.Provider == nil || isRoleSource {
 		k.Provider, err = k.ofProfile(p, s3, nil)
@@ -126,7 +128,8 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 	}
 	chain = append(chain, p)
 	amazon := lazyregexp.New(`^$|\.amazonaws\.com(\.cn)?(:443)?/?$`)
-	source, sts := p.other(p.get("source_profile")), chain[0].server("sts")
+	source := p.other(p.get("source_profile"))
+	sts := chain[0].server("sts")
 	keyIsAmazons := amazon.MatchString(s3) && amazon.MatchString(source.server("s3"))
 	region := cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), chain[0].get("region"), "us-east-1")
 	r := &role{known: k, source: k.Provider}
@@ -142,7 +145,9 @@ func (k *known) ofProfile(p profile, s3 string, chain []profile) (_ credentials.
 		return nil, hint.Add(fmt.Errorf("the profile %q needs mfa_serial or Ec2InstanceMetadata, which are not supported", p.name), "set the variables that `aws configure export-credentials --format env` prints")
 	case token != "":
 		web := &credentials.IAM{Endpoint: r.STSEndpoint}
-		web.EKSIdentity.TokenFile, web.EKSIdentity.RoleARN, web.EKSIdentity.RoleSessionName = token, r.Options.RoleARN, r.Options.RoleSessionName
+		web.EKSIdentity.TokenFile = token
+		web.EKSIdentity.RoleARN = r.Options.RoleARN
+		web.EKSIdentity.RoleSessionName = r.Options.RoleSessionName
 		return web, nil
 	case source.name != "" && len(chain) < 10:
 		r.source, err = k.ofProfile(source, s3, chain)
@@ -164,7 +169,9 @@ func (r *role) RetrieveWithCredContext(c *credentials.CredContext) (credentials.
 	if err != nil || source.AccessKeyID == "" {
 		return credentials.Value{}, err
 	}
-	r.Options.AccessKey, r.Options.SecretKey, r.Options.SessionToken = source.AccessKeyID, source.SecretAccessKey, source.SessionToken
+	r.Options.AccessKey = source.AccessKeyID
+	r.Options.SecretKey = source.SecretAccessKey
+	r.Options.SessionToken = source.SessionToken
 	return r.STSAssumeRole.RetrieveWithCredContext(c)
 }
 

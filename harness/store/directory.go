@@ -180,7 +180,8 @@ func (d *directory) Get(ctx context.Context, name string, w io.Writer) (Object, 
 		return Object{}, notThere(a.failed(err), gone)
 	}
 	defer f.Close()
-	recorded, sum := o.SHA256, sha256.New()
+	recorded := o.SHA256
+	sum := sha256.New()
 	if o.Bytes, err = pump(ctx, io.MultiWriter(w, sum), f); err != nil {
 		return Object{}, a.failed(err)
 	}
@@ -217,7 +218,8 @@ func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err
 		return Object{}, false, notThere(a.failed(err), gone)
 	}
 	if sum, _, _ := strings.Cut(string(text), " "); isSum(sum) {
-		o.SHA256, o.Checked = sum, true
+		o.SHA256 = sum
+		o.Checked = true
 	}
 	return o, hasSumFile, nil
 }

@@ -33,12 +33,15 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	if done := (*failure)(nil); errors.As(err, &done) {
 		return err
 	}
-	text, advice, kinds := err.Error(), "", []error(nil)
+	text := err.Error()
+	advice := ""
+	var kinds []error
 	var told minio.ErrorResponse
 	var address *url.Error
 	switch end := ctx.Err(); {
 	case errors.Is(end, context.DeadlineExceeded):
-		kinds, advice = []error{ErrUnavailable, end}, "the server did not answer in time: check that it is reachable and not overloaded"
+		kinds = []error{ErrUnavailable, end}
+		advice = "the server did not answer in time: check that it is reachable and not overloaded"
 	case end != nil:
 		kinds = []error{end}
 	case errors.As(err, &told):
@@ -51,7 +54,8 @@ func (b *bucket) failed(ctx context.Context, a attempt, err error) error {
 	case errors.As(err, new(tls.RecordHeaderError)), errors.As(err, &address) && address.Err.Error() == "http: server gave HTTP response to HTTPS client":
 		advice = "the server does not speak TLS: give the S3 endpoint as http://HOST:PORT"
 	case errors.As(err, new(net.Error)), address != nil, errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
-		kinds, advice = []error{ErrUnavailable}, "check that the server runs and is reachable, then try again"
+		kinds = []error{ErrUnavailable}
+		advice = "check that the server runs and is reachable, then try again"
 	}
 	for _, kind := range kinds {
 		text += " (" + kind.Error() + ")"

@@ -57,6 +57,7 @@ func (p profile) server(service string) string {
 	if strings.EqualFold(cmp.Or(os.Getenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), p.get("ignore_configured_endpoint_urls")), "true") {
 		return ""
 	}
-	nested, services := service+".endpoint_url", p.other("services "+p.get("services"))
+	nested := service + ".endpoint_url"
+	services := p.other("services " + p.get("services"))
 	return cmp.Or(os.Getenv("AWS_ENDPOINT_URL_"+strings.ToUpper(service)), os.Getenv("AWS_ENDPOINT_URL"), services.get(nested), p.get(nested), p.get("endpoint_url"))
 }

@@ -106,7 +106,8 @@ func (r *redacting) pass(text []byte, last bool) error {
 		}
 		found := r.any.FindIndex(text)
 		if len(r.secrets.parts) == 0 || found == nil || found[0] >= end { // a longer one may begin at end
-			out, r.held = append(out, text[:end]...), text[end:]
+			out = append(out, text[:end]...)
+			r.held = text[end:]
 			break
 		}
 		out = append(append(out, text[:found[0]]...), redacted...)

@@ -36,7 +36,8 @@ func mean(runs []policy.Run, these func(policy.Run) bool) (took time.Duration, o
 	var sum, n int64
 	for _, r := range runs {
 		if r.Broke == "" && these(r) {
-			sum, n = sum+r.Took, n+1
+			sum += r.Took
+			n++
 		}
 	}
 	return time.Duration(sum/max(n, 1)) * time.Millisecond, n > 0

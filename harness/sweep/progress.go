@@ -52,7 +52,10 @@ func verdict(v harness.Verdict) string {
 // known summarizes the finished runs in one line.
 func known(r policy.Result) string {
 	var recovered, lost int64
-	counted, never, exceeded, other := 0, 0, 0, 0
+	counted := 0
+	never := 0
+	exceeded := 0
+	other := 0
 	for _, run := range r.Runs {
 		if run.Loss != nil {
 			lost = max(lost, run.Loss.LostMS)

@@ -55,7 +55,8 @@ func (t PowerOnTheDead) Try(ctx context.Context, r harness.Recovered) (harness.T
 	if err := powerOn(ctx, dead); err != nil {
 		return record, err
 	}
-	record.Struck, record.Return = namesBut(dead), back
+	record.Struck = namesBut(dead)
+	record.Return = back
 	w := watch{living: living, dead: dead, back: back, record: &record, served: map[string]bool{}}
 	w.until(ctx, r)
 	after, err := states(ctx, living)

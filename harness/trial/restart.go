@@ -50,7 +50,8 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 		return record, nil
 	}
 	before := r.Members(ctx)
-	revision, leader := int64(0), ""
+	revision := int64(0)
+	leader := ""
 	for _, v := range before {
 		revision = max(revision, v.Revision)
 		if v.Leader != 0 && v.Leader == v.MemberID {
@@ -89,7 +90,8 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 		}
 		record.Restarts = append(record.Restarts, harness.Restart{Hosts: namesBut(hosts), Took: time.Since(begun), Differs: differs})
 		if differs != "" {
-			record.Told, record.Ran = r.Look(ctx, all), true
+			record.Told = r.Look(ctx, all)
+			record.Ran = true
 			return record, ctx.Err()
 		}
 	}

@@ -229,7 +229,8 @@ func writeThrough(ctx context.Context, r harness.Recovered, record *harness.Tria
 	defer cancel()
 	below := record.Spec.String()
 	acked, err := r.Write(write, below, writes, hosts)
-	record.Sent, record.Acked = writes, acked
+	record.Sent = writes
+	record.Acked = acked
 	if err == nil {
 		record.Found, err = r.Read(write, below, hosts)
 		record.Read = err == nil

@@ -74,7 +74,10 @@ func (c *cache) watches() bool {
 // from returns the revision after the last one that it saw. If a list is due, it lists first.
 func (c *cache) from(ctx context.Context, client *clientv3.Client) (revision int64, ok bool) {
 	c.mu.Lock()
-	due, asked, why, last := c.met < c.asked, c.asked, c.why, c.last
+	due := c.met < c.asked
+	asked := c.asked
+	why := c.why
+	last := c.last
 	c.complete = 0
 	c.mu.Unlock()
 	if !due {
@@ -101,7 +104,9 @@ func (c *cache) from(ctx context.Context, client *clientv3.Client) (revision int
 func (c *cache) opened(ctx context.Context, client *clientv3.Client, from int64) (stay bool) {
 	at := c.t.cfg.Clock()
 	c.mu.Lock()
-	due, held, last := c.met < c.asked, c.held, c.last
+	due := c.met < c.asked
+	held := c.held
+	last := c.last
 	known := c.stale || c.rec.Compared != nil // then nobody asks any more
 	c.mu.Unlock()
 	if due {
@@ -123,7 +128,8 @@ func (c *cache) opened(ctx context.Context, client *clientv3.Client, from int64)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if other {
-		c.stale, c.heard = true, 0
+		c.stale = true
+		c.heard = 0
 		c.rec.Stale = append(c.rec.Stale, harness.CacheSpan{Since: at})
 	}
 	c.complete = from - 1
@@ -147,7 +153,8 @@ func (c *cache) take(resp *pb.WatchResponse, _ int64) (left, over bool) {
 		} else {
 			c.held[string(ev.Kv.Key)] = version{ev.Kv.ModRevision, ledger.Hash(ev.Kv.Value)}
 		}
-		c.last, c.heard = max(c.last, ev.Kv.ModRevision), max(c.heard, ev.Kv.ModRevision)
+		c.last = max(c.last, ev.Kv.ModRevision)
+		c.heard = max(c.heard, ev.Kv.ModRevision)
 		c.complete = max(c.complete, ev.Kv.ModRevision)
 	}
 	return false, false
@@ -220,7 +227,8 @@ func (c *cache) record() harness.CacheRecord {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	rec := c.rec
-	rec.Name, rec.Last = c.name, c.last
+	rec.Name = c.name
+	rec.Last = c.last
 	rec.Lists = append([]harness.CacheList{}, rec.Lists...)
 	rec.Stale = append([]harness.CacheSpan{}, rec.Stale...)
 	return rec

@@ -97,7 +97,8 @@ func (c *cache) settled(there versions, revision int64) bool {
 		return false
 	}
 	found := difference(c.held, there)
-	found.At, found.Revision = at, revision
+	found.At = at
+	found.Revision = revision
 	c.rec.Compared = &found
 	c.right(at)
 	return true

@@ -51,7 +51,9 @@ func newLeases(t *Traffic) (leases []*lease) {
 	}
 	if n := len(leases); n > 0 {
 		idle := newLease(t, n)
-		idle.idle, idle.ttl, idle.keys = true, idleTTL, 1
+		idle.idle = true
+		idle.ttl = idleTTL
+		idle.keys = 1
 		leases = append(leases, idle)
 	}
 	return leases

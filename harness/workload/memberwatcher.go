@@ -171,7 +171,9 @@ func (w *memberWatcher) take(resp *pb.WatchResponse) {
 		}
 		span := &w.rec.Spans[len(w.rec.Spans)-1]
 		span.Add(change)
-		span.To, least, w.next = change.Revision, change.Revision, change.Revision+1
+		span.To = change.Revision
+		least = change.Revision
+		w.next = change.Revision + 1
 	}
 }
 
@@ -181,7 +183,8 @@ func joinOlder(spans []harness.WatchSpan) []harness.WatchSpan {
 	if at < 1 {
 		return spans
 	}
-	a, b := spans[at-1], spans[at]
+	a := spans[at-1]
+	b := spans[at]
 	if a.To+1 != b.From || a.To/longSpan != b.To/longSpan {
 		return spans
 	}

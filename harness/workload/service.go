@@ -35,7 +35,8 @@ func (s *service) acked(at time.Duration) {
 		s.calm = at
 	}
 	if !s.seen {
-		s.seen, s.calm = true, at
+		s.seen = true
+		s.calm = at
 	}
 	s.last = at
 	if !s.serving {

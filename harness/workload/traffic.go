@@ -234,12 +234,17 @@ type answer struct {
 
 // record completes an operation by its answer and writes it to the ledger.
 func (t *Traffic) record(c call, op harness.Operation, a answer) harness.Operation {
-	op.Call, op.Return, op.Epoch = c.at, t.cfg.Clock(), c.link.epoch
+	op.Call = c.at
+	op.Return = t.cfg.Clock()
+	op.Epoch = c.link.epoch
 	op.Outcome = outcome(a.err)
 	if op.Outcome == harness.Acked {
-		op.Sent, op.Effective = time.Duration(c.sent.Load()), a.effective
-		op.Revision, op.ClusterID = a.header.Revision, a.header.ClusterId
-		op.MemberID, op.Term = a.header.MemberId, a.header.RaftTerm
+		op.Sent = time.Duration(c.sent.Load())
+		op.Effective = a.effective
+		op.Revision = a.header.Revision
+		op.ClusterID = a.header.ClusterId
+		op.MemberID = a.header.MemberId
+		op.Term = a.header.RaftTerm
 		t.advance(c.gen, op)
 		t.recent.add(op)
 	} else {

@@ -100,7 +100,8 @@ func (w *watch) request(from int64) *pb.WatchRequest {
 func (w *watch) present(reopen context.CancelFunc, progress func() error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.reopen, w.progress = reopen, progress
+	w.reopen = reopen
+	w.progress = progress
 }
 
 // connected reports whether there is a stream that is not known to be broken.
@@ -134,7 +135,8 @@ const inquire = 100 * time.Millisecond
 // pursue waits until enough was seen. It requests progress, and connects again at intervals in case a member hangs. It
 // returns false if ctx ended first.
 func (w *watch) pursue(ctx context.Context, every time.Duration, enough func() bool) bool {
-	asked, again := time.NewTicker(inquire), time.NewTicker(every)
+	asked := time.NewTicker(inquire)
+	again := time.NewTicker(every)
 	defer asked.Stop()
 	defer again.Stop()
 	for !enough() {

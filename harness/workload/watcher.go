@@ -56,7 +56,8 @@ func (w *watcher) opened(_ context.Context, _ *clientv3.Client, from int64) (sta
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.rec.Opened {
-		w.rec.Opened, w.rec.From = true, from
+		w.rec.Opened = true
+		w.rec.From = from
 	}
 	return true
 }

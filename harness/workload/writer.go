@@ -72,7 +72,8 @@ func (w *writer) step() {
 	cancel()
 	a := answer{err: err}
 	if err == nil {
-		a.header, a.effective = resp.Header, resp.Succeeded
+		a.header = resp.Header
+		a.effective = resp.Succeeded
 	}
 	op = w.t.record(c, op, a)
 	switch {

@@ -106,7 +106,8 @@ const width = 100
 
 // line is a command in its frame, broken before options where it is too long.
 func line(before string, words []string, after string) string {
-	out, column := before, utf8.RuneCountInString(before)
+	out := before
+	column := utf8.RuneCountInString(before)
 	for i := 0; i < len(words); {
 		n := i + 1
 		for n < len(words) && (words[n] == "--" || !strings.HasPrefix(words[n], "-")) {
@@ -123,7 +124,8 @@ func line(before string, words []string, after string) string {
 			out += " "
 			column += 1 + long
 		}
-		out, i = out+group, n
+		out += group
+		i = n
 	}
 	return out + after + "\n"
 }
@@ -161,7 +163,8 @@ func comment(text string) string {
 	out, column := "#", 1
 	for _, w := range strings.Fields(text) {
 		if long := utf8.RuneCountInString(w); column+1+long > width && column > 1 {
-			out, column = out+"\n"+margin, len(margin)+1+long
+			out = out + "\n" + margin
+			column = len(margin) + 1 + long
 		} else {
 			column += 1 + long
 		}

@@ -22,7 +22,8 @@ func (r Result) alternatives() []Alternative {
 		switch {
 		case run.Size != largest:
 		case run.measured():
-			bytes, backup = max(bytes, run.DatabaseBytes), max(backup, run.LongestBackup())
+			bytes = max(bytes, run.DatabaseBytes)
+			backup = max(backup, run.LongestBackup())
 		case run.leftOut():
 			late = max(late, run.LongestBackup())
 		}

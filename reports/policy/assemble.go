@@ -17,7 +17,8 @@ const MinRuns = 3
 // several runs with the same point and number the last counts, for a run that the
 // harness broke is made again.
 func (r Result) Assemble(runs []Run) Result {
-	r.Schema, r.Kind = SchemaVersion, Kind
+	r.Schema = SchemaVersion
+	r.Kind = Kind
 	points := r.Points()
 	r.Planned = len(points) * r.Sweep.Runs
 	r.Runs = latest(points, runs)
@@ -63,7 +64,8 @@ func ofPoint(runs []Run, p Point) []Run {
 func summarise(p Point, runs []Run) Summary {
 	s := Summary{Point: p, Runs: len(runs), Held: lists.Count(runs, Run.held), Phases: map[Phase]Spread{}}
 	out := lists.Filter(runs, Run.leftOut)
-	s.LeftOut, s.LeftOutMS = len(out), recoveriesOf(out).longest
+	s.LeftOut = len(out)
+	s.LeftOutMS = recoveriesOf(out).longest
 	var recovered, lost, writes, bound []int64
 	phases := map[Phase][]int64{}
 	for _, run := range runs {
@@ -84,13 +86,18 @@ func summarise(p Point, runs []Run) Summary {
 			s.UnrecoveredMS = max(s.UnrecoveredMS, run.Unrecovered)
 		}
 		if run.Loss != nil {
-			lost, writes, bound = append(lost, run.Loss.LostMS), append(writes, run.Loss.LostWrites), append(bound, run.Loss.BoundMS)
+			lost = append(lost, run.Loss.LostMS)
+			writes = append(writes, run.Loss.LostWrites)
+			bound = append(bound, run.Loss.BoundMS)
 		}
 	}
 	for phase, figures := range phases {
 		s.Phases[phase] = SpreadOf(figures)
 	}
-	s.Recovered, s.LostMS, s.LostWrites, s.BoundMS = SpreadOf(recovered), SpreadOf(lost), SpreadOf(writes), SpreadOf(bound)
+	s.Recovered = SpreadOf(recovered)
+	s.LostMS = SpreadOf(lost)
+	s.LostWrites = SpreadOf(writes)
+	s.BoundMS = SpreadOf(bound)
 	s.Applications = summariseApplications(runs)
 	return s
 }
@@ -102,12 +109,15 @@ func SpreadOf(figures []int64) Spread {
 		return s
 	}
 	values := lists.Map(figures, func(n int64) float64 { return float64(n) })
-	s.P50, s.Worst = int64(statistics.Median(values)), slices.Max(figures)
+	s.P50 = int64(statistics.Median(values))
+	s.Worst = slices.Max(figures)
 	if p95, ok := statistics.P95(values); ok {
 		s.P95 = new(int64(p95))
 	}
 	if i, ok := statistics.MedianInterval(values, statistics.Level); ok {
-		s.Low, s.High, s.Confidence = new(int64(i.Low)), new(int64(i.High)), i.Confidence
+		s.Low = new(int64(i.Low))
+		s.High = new(int64(i.High))
+		s.Confidence = i.Confidence
 	}
 	return s
 }

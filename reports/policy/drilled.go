@@ -85,7 +85,8 @@ func hostsOf(r reports.Report) []HostTimes {
 	of := func(name string) *HostTimes {
 		i := slices.IndexFunc(hosts, func(h HostTimes) bool { return h.Host == name })
 		if i < 0 {
-			i, hosts = len(hosts), append(hosts, HostTimes{Host: name})
+			i = len(hosts)
+			hosts = append(hosts, HostTimes{Host: name})
 		}
 		return &hosts[i]
 	}
@@ -93,7 +94,8 @@ func hostsOf(r reports.Report) []HostTimes {
 	for _, f := range r.Fetches {
 		if f.Backup == restored && r.Cluster == "" { // a runbook fetches it in its own lines
 			h := of(f.Host)
-			h.Fetch, h.Verify = max(h.Fetch, f.Fetch), max(h.Verify, f.Verify)
+			h.Fetch = max(h.Fetch, f.Fetch)
+			h.Verify = max(h.Verify, f.Verify)
 		}
 	}
 	for _, s := range r.Steps {

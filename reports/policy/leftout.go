@@ -43,7 +43,8 @@ func recoveriesOf(runs []Run) recoveries {
 		s.longest = max(s.longest, run.Recovered)
 	}
 	if s.without > 0 && s.without >= s.longest {
-		s.longest, s.open = s.without, true
+		s.longest = s.without
+		s.open = true
 	}
 	return s
 }

@@ -52,7 +52,8 @@ func (r *Run) noteRunbook(report reports.Report) {
 		return LineTime{Place: l.Place, Command: l.Command, Sleep: l.Sleep, Took: l.Took.Milliseconds()}
 	})
 	r.Prepared = PreparationTime(report)
-	r.Recovered, r.Unrecovered = max(0, r.Recovered-r.Prepared), max(0, r.Unrecovered-r.Prepared)
+	r.Recovered = max(0, r.Recovered-r.Prepared)
+	r.Unrecovered = max(0, r.Unrecovered-r.Prepared)
 	r.note(Outage, r.Phases[Outage]-r.Prepared)
 }
 
@@ -65,7 +66,8 @@ func (r Result) lines() (lines []Line) {
 		for _, run := range slices.Backward(runs) { // the largest database has the most lines
 			for _, l := range run.Lines {
 				if !seen[l.Place] {
-					seen[l.Place], lines = true, append(lines, lineOver(runs, l))
+					seen[l.Place] = true
+					lines = append(lines, lineOver(runs, l))
 				}
 			}
 		}
@@ -84,7 +86,9 @@ func lineOver(runs []Run, l LineTime) Line {
 	}
 	line.Took = lists.Map(line.Sizes, func(size Size) int64 { return SpreadOf(times[size]).P50 })
 	last := len(line.Sizes) - 1
-	small, large, growth := line.Sizes[0], line.Sizes[last], line.Took[last]-line.Took[0]
+	small := line.Sizes[0]
+	large := line.Sizes[last]
+	growth := line.Took[last] - line.Took[0]
 	if min(len(times[small]), len(times[large])) < minGrowthRuns {
 		return line
 	}

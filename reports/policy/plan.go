@@ -159,7 +159,8 @@ func each[T comparable](wrong *Problems, key string, values []T, what string, go
 func (p Plan) Differences(from Plan) []string {
 	var lines []string
 	for _, key := range Keys() {
-		is, was := p.Get(key), from.Get(key)
+		is := p.Get(key)
+		was := from.Get(key)
 		if is == was {
 			continue
 		}

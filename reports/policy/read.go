@@ -53,7 +53,8 @@ func readSection(wrong *Problems, at string, section *yaml.Node, into reflect.Va
 
 	seen := map[string]string{}
 	for i := 0; i < len(section.Content); i += 2 {
-		key, value := section.Content[i], section.Content[i+1]
+		key := section.Content[i]
+		value := section.Content[i+1]
 		field, ok := known[key.Value]
 		if !ok {
 			*wrong = append(*wrong, Problem{Line: key.Line, Key: at + key.Value, Text: "there is no such key", Known: names})

@@ -180,7 +180,8 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		run.note(Snapshot, restored.Snapshot)
 		run.note(VerifyTaken, restored.Verify)
 		run.note(Upload, restored.Upload)
-		run.DatabaseBytes, run.Keys = restored.Bytes, restored.Keys
+		run.DatabaseBytes = restored.Bytes
+		run.Keys = restored.Keys
 	}
 	if r.Loss != nil {
 		run.Loss = &Loss{AckedWrites: r.Loss.AckedWrites, LostWrites: r.Loss.LostWrites, LostMS: r.Loss.LostSpan}

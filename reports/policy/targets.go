@@ -102,7 +102,8 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 		}
 		took := max(run.Recovered, run.Unrecovered)
 		if took > v.Worst || (took == v.Worst && run.Recovered == 0) {
-			v.Worst, v.AtLeast = took, run.Recovered == 0
+			v.Worst = took
+			v.AtLeast = run.Recovered == 0
 		}
 		switch {
 		case took-run.Own-run.Delay > wanted:
@@ -150,14 +151,19 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 // machine was too busy, or that a drill did not hold, excuses none.
 func (r Result) judgeBound() Verdict {
 	v := Verdict{Target: TargetBound}
-	seen, above, undecided, tightest := 0, 0, 0, int64(0)
+	seen := 0
+	above := 0
+	undecided := 0
+	tightest := int64(0)
 	for _, run := range r.Runs {
 		if run.Loss == nil {
 			continue
 		}
 		lost := max(run.Loss.LostMS, run.Loss.AgeMS)
 		if room := run.Loss.BoundMS - lost; seen == 0 || room < tightest {
-			tightest, v.Wanted, v.Worst = room, run.Loss.BoundMS, lost
+			tightest = room
+			v.Wanted = run.Loss.BoundMS
+			v.Worst = lost
 		}
 		seen++
 		if run.Loss.Exceeded() {

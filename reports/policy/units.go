@@ -63,7 +63,8 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 // UnmarshalText reads what time.ParseDuration reads, and days before it, as in "7d" and "1d12h". A negative time is
 // an error.
 func (d *Duration) UnmarshalText(text []byte) error {
-	rest, whole := string(text), time.Duration(0)
+	rest := string(text)
+	whole := time.Duration(0)
 	if days, after, found := strings.Cut(rest, "d"); found {
 		n, err := strconv.ParseFloat(days, 64)
 		if err != nil || math.IsNaN(n) || n < 0 || n > 1e5 {

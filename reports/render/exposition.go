@@ -27,9 +27,11 @@ func newExposition(subsystem, label, of string) *exposition {
 
 // set sets a gauge; labels are names and values in turn.
 func (p *exposition) set(name, help string, value float64, labels ...string) {
-	names, values := []string{p.label}, []string{p.of}
+	names := []string{p.label}
+	values := []string{p.of}
 	for i := 0; i+1 < len(labels); i += 2 {
-		names, values = append(names, labels[i]), append(values, labels[i+1])
+		names = append(names, labels[i])
+		values = append(values, labels[i+1])
 	}
 	gauge, ok := p.gauges[name]
 	if !ok {

@@ -167,7 +167,8 @@ func junitOf(o Outcome) junitCase {
 	}
 	result := sections.Drill(sections.Outcome(o), "", sections.Text)
 	summary := Style{}.text(result)
-	c.File, c.Line = result.File, result.Line
+	c.File = result.File
+	c.Line = result.Line
 	if why := result.Reason(); why != "" {
 		c.Failure = &junitProblem{Type: o.Report.Verdict.String(), Message: why, Text: summary}
 		return c
@@ -181,7 +182,8 @@ func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
 // RehearsalJUnit writes a rehearsal as a JUnit file, with one test case for each promise. As in JUnit, inconclusive is a
 // failure too. If broke is not nil, there is no verdict, and the file has one case with that error.
 func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke error) error {
-	r, broke = legible(r), legible(broke)
+	r = legible(r)
+	broke = legible(broke)
 	suite := junitSuite{Name: "firedrill rehearse", junitTotals: junitTotals{Time: seconds(took.Seconds())}}
 	class := "firedrill.rehearse"
 	if r.Runtime != "" {

@@ -113,7 +113,8 @@ func (s Style) planWarnings(b *strings.Builder, warnings []reports.PlanWarning, 
 	for _, w := range warnings {
 		items := s.warningItems(w.Items, limit)
 		if line := w.Problem + " " + strings.Join(items, ", "); len(items) == 1 || fold >= foldItems || warningColumn+visible(line) <= s.width() {
-			w.Problem, items = line, nil
+			w.Problem = line
+			items = nil
 		}
 		b.WriteString(s.hang(label, warningColumn, harness.Printable(w.Problem)))
 		for _, item := range items {

@@ -86,7 +86,8 @@ func (s Style) hang(label string, indent int, text string) string {
 		if label != "" {
 			b.WriteString(label + "\n")
 		}
-		label, indent = "", 6
+		label = ""
+		indent = 6
 	}
 	for _, line := range fold(text, max(s.width()-indent, narrowest)) {
 		b.WriteString(strings.TrimRight(padded(label, indent)+line, " ") + "\n")

@@ -17,9 +17,11 @@ const (
 
 // text is the writer of text.
 func (s Style) text(r sections.Result) string {
-	blocks, indent := []string{s.header(r)}, 2
+	blocks := []string{s.header(r)}
+	indent := 2
 	if r.Title == "" {
-		blocks, indent = nil, 0
+		blocks = nil
+		indent = 0
 	}
 	for _, section := range r.Sections {
 		blocks = append(blocks, s.section(section, indent))
@@ -38,7 +40,8 @@ func joinBlocks(blocks []string) string {
 }
 
 func (s Style) header(r sections.Result) string {
-	verdict, title := s.verdictWord(r), strings.TrimSpace(r.Title+" "+r.Setting)
+	verdict := s.verdictWord(r)
+	title := strings.TrimSpace(r.Title + " " + r.Setting)
 	line := verdict + "  " + title + "\n" // folded only for a terminal, because programs look for this line
 	if s.Width > 0 {
 		line = s.hang(verdict, visible(verdict)+2, title)

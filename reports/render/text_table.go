@@ -15,9 +15,11 @@ func (s Style) table(t sections.Section, indent int) string {
 	rows := make([][]string, 1+len(t.Rows))
 	widths := make([]int, len(t.Columns))
 	for i, c := range t.Columns {
-		rows[0], widths[i] = append(rows[0], s.paint(dim, c.Name)), visible(c.Name)
+		rows[0] = append(rows[0], s.paint(dim, c.Name))
+		widths[i] = visible(c.Name)
 		for n, r := range t.Rows {
-			rows[1+n], widths[i] = append(rows[1+n], s.cell(c.Kind, r.Cells[i])), max(widths[i], visible(r.Cells[i]))
+			rows[1+n] = append(rows[1+n], s.cell(c.Kind, r.Cells[i]))
+			widths[i] = max(widths[i], visible(r.Cells[i]))
 		}
 	}
 	if s.Width > 0 && indent+neededWidth(widths, t.Columns) > s.Width {

@@ -57,7 +57,8 @@ func Adjust(p []float64) []float64 {
 		order[i] = i
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(p[a], p[b]) })
-	adjusted, least := make([]float64, len(p)), 1.0
+	adjusted := make([]float64, len(p))
+	least := 1.0
 	for rank := len(order); rank > 0; rank-- {
 		i := order[rank-1]
 		least = min(least, p[i]*float64(len(p))/float64(rank))

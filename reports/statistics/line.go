@@ -32,7 +32,8 @@ func FitLine(x, y []float64) (l Line, ok bool) {
 	if err != nil {
 		return Line{}, false
 	}
-	first, last := fitted[floats.MinIdx(x)], fitted[floats.MaxIdx(x)]
+	first := fitted[floats.MinIdx(x)]
+	last := fitted[floats.MaxIdx(x)]
 	l.Slope = (last.Y - first.Y) / (last.X - first.X)
 	l.Fixed = first.Y - l.Slope*first.X
 	left := make([]float64, len(x))

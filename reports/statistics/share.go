@@ -15,8 +15,10 @@ type Share struct{ Have, Of int }
 // with so many in all. Where Least is not below Alpha there are too few, and P says
 // nothing.
 func CompareShares(before, after Share) (p, least float64) {
-	have, of := before.Have+after.Have, before.Of+after.Of
-	low, high := max(0, have-before.Of), min(have, after.Of)
+	have := before.Have + after.Have
+	of := before.Of + after.Of
+	low := max(0, have-before.Of)
+	high := min(have, after.Of)
 	// exactly is how likely chance puts so many of all that have it into after.
 	exactly := func(n int) float64 {
 		return math.Exp(choices(have, n) + choices(of-have, after.Of-n) - choices(of, after.Of))

@@ -32,7 +32,8 @@ func recoveryOf(sources []Source, subject Subject) (r Recovery, seen bool) {
 	r = Recovery{Subject: subject, Counted: []int{}, Unrecovered: []int{}, Change: NotInBoth, P: 1, Adjusted: 1, least: 1}
 	for _, s := range sources {
 		of := s.outcomes[subject]
-		r.Counted, r.Unrecovered = append(r.Counted, of.counted), append(r.Unrecovered, of.unrecovered)
+		r.Counted = append(r.Counted, of.counted)
+		r.Unrecovered = append(r.Unrecovered, of.unrecovered)
 		seen = seen || of.counted > 0
 	}
 	first, last := r.ends()

@@ -53,7 +53,9 @@ func Read(name string, text []byte) (Source, error) {
 }
 
 func (s *Source) sweep(r policy.Result) {
-	s.Firedrill, s.Etcd, s.CPUs = r.Firedrill, r.Etcd, r.Machine.CPUs
+	s.Firedrill = r.Firedrill
+	s.Etcd = r.Etcd
+	s.CPUs = r.Machine.CPUs
 	s.under.sweep(r)
 	for _, run := range r.Runs {
 		s.add(Subject{Kind: Drills, Procedure: run.Procedure, Runtime: r.Runtime, Members: run.Members, Size: run.Size, ValueSize: run.ValueSize}, run, sweptUnrecovered(run))
@@ -61,7 +63,9 @@ func (s *Source) sweep(r policy.Result) {
 }
 
 func (s *Source) drill(r reports.Report) {
-	s.Firedrill, s.Etcd, s.CPUs = r.Firedrill, r.EtcdVersion, r.CPUs
+	s.Firedrill = r.Firedrill
+	s.Etcd = r.EtcdVersion
+	s.CPUs = r.CPUs
 	s.under.drill(r)
 	s.add(drilled(r), policy.Plan{}.NewRun(policy.Point{}, 1, r, 0), drillUnrecovered(r))
 }
@@ -69,10 +73,13 @@ func (s *Source) drill(r reports.Report) {
 // rehearsal takes a rehearsal's figures, also if the backup was too old: that does not
 // change how long a restore takes.
 func (s *Source) rehearsal(r reports.Rehearsal) {
-	s.Firedrill, s.Etcd, s.CPUs = r.Firedrill, r.EtcdVersion, r.Machine.CPUs
+	s.Firedrill = r.Firedrill
+	s.Etcd = r.EtcdVersion
+	s.CPUs = r.Machine.CPUs
 	s.under.note(condition{what: etcd}, r.EtcdVersion)
 	s.under.machine(r.Machine)
-	run, unrecovered := policy.Run{Started: r.Started, Verdict: r.Verdict, Phases: map[policy.Phase]int64{}}, rehearsalUnrecovered(r)
+	run := policy.Run{Started: r.Started, Verdict: r.Verdict, Phases: map[policy.Phase]int64{}}
+	unrecovered := rehearsalUnrecovered(r)
 	if r.Phases.Recovered == 0 { // what was not restored everywhere has no time of restoring
 		if !unrecovered {
 			run.Verdict = harness.Inconclusive

@@ -121,7 +121,8 @@ func rowOf(sources []Source, subject Subject, phase policy.Phase) (r Row, seen b
 		return r, seen
 	}
 	c := statistics.Compare(sources[0].figures[subject][phase], sources[len(sources)-1].figures[subject][phase])
-	r.Ratio, r.least = c.Ratio, c.Least
+	r.Ratio = c.Ratio
+	r.least = c.Least
 	if c.Least < statistics.Alpha {
 		r.P = c.P
 	}

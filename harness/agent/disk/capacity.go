@@ -57,7 +57,8 @@ func (u *usage) measure() int64 {
 }
 
 func (u *usage) count() {
-	u.bytes, u.current = 0, true
+	u.bytes = 0
+	u.current = true
 	_ = filepath.WalkDir(u.dir, func(_ string, entry os.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() {
 			return nil // a file may vanish meanwhile
@@ -100,7 +101,11 @@ func (n *node) Statfs(ctx context.Context, out *fuse.StatfsOut) syscall.Errno {
 	errno := n.LoopbackNode.Statfs(ctx, out)
 	if capacity := n.fault.Load().Capacity; capacity > 0 {
 		free := uint64(max(0, capacity-n.usage.measure()) / pageSize)
-		out.Bsize, out.Frsize, out.Blocks, out.Bfree, out.Bavail = pageSize, pageSize, uint64(capacity/pageSize), free, free
+		out.Bsize = pageSize
+		out.Frsize = pageSize
+		out.Blocks = uint64(capacity / pageSize)
+		out.Bfree = free
+		out.Bavail = free
 	}
 	return errno
 }

@@ -61,7 +61,8 @@ func Mount(dir string, device *os.File, server *exec.Cmd, onThread func(func() e
 	}
 	// In a copy of the mounts from before, the server sees the directory below.
 	server.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
-	server.ExtraFiles, server.Stderr = []*os.File{device}, os.Stderr
+	server.ExtraFiles = []*os.File{device}
+	server.Stderr = os.Stderr
 	in, err := server.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -125,7 +126,8 @@ func (d *Disk) ask(r request, a *answer) error {
 func Serve(dir string, in io.Reader, out io.Writer) error {
 	syscall.Umask(0) // the kernel has applied that of the caller
 	s := &fileSystem{cache: pageCache{files: map[uint64]*dirtyFile{}}, usage: usage{dir: dir}}
-	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
+	requests := json.NewDecoder(in)
+	answers := json.NewEncoder(out)
 	serve := sync.OnceValue(func() error { return s.serve(dir) }) // the first request says that it is mounted
 	for {
 		var r request

@@ -56,7 +56,8 @@ func (c *pageCache) write(inode uint64, fd int, data []byte, at int64) error {
 			f.pages[begin] = page
 		}
 		n := copy(page[at-begin:], data)
-		data, at = data[n:], at+int64(n)
+		data = data[n:]
+		at += int64(n)
 	}
 	if len(f.pages) > maxDirty {
 		return c.writeBack(inode)

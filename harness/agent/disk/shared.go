@@ -36,8 +36,10 @@ func MountShared(dir string) (*Mounted, error) {
 func (m *Mounted) Start(server *exec.Cmd, fill func() error) ([]*os.File, error) {
 	defer m.device.Close()
 	defer m.below.Close()
-	server.Dir, server.SysProcAttr = fmt.Sprint("/proc/self/fd/", m.below.Fd()), &syscall.SysProcAttr{Setsid: true}
-	server.ExtraFiles, server.Stderr = []*os.File{m.device}, os.Stderr
+	server.Dir = fmt.Sprint("/proc/self/fd/", m.below.Fd())
+	server.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	server.ExtraFiles = []*os.File{m.device}
+	server.Stderr = os.Stderr
 	requests, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -46,7 +48,8 @@ func (m *Mounted) Start(server *exec.Cmd, fill func() error) ([]*os.File, error)
 	if err != nil {
 		return nil, err
 	}
-	server.Stdin, server.Stdout = requests, answers
+	server.Stdin = requests
+	server.Stdout = answers
 	if err := errors.Join(server.Start(), requests.Close(), answers.Close()); err != nil {
 		return nil, fmt.Errorf("start the file system: %w", err)
 	}

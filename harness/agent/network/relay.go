@@ -71,7 +71,8 @@ func (r *Relay) serve(outer net.Conn, to string) {
 	defer end()
 	defer outer.Close()
 	sender := sync.OnceValues(func() (string, error) { return r.Sender(outer) })
-	in, out := direction{r, sender, true}, direction{r, sender, false}
+	in := direction{r, sender, true}
+	out := direction{r, sender, false}
 	if wait.Within(ctx, connectTimeout, in.awaitOpen) != nil {
 		return
 	}
@@ -79,7 +80,10 @@ func (r *Relay) serve(outer net.Conn, to string) {
 	if err != nil {
 		return
 	}
-	context.AfterFunc(ctx, func() { _, _ = outer.Close(), etcd.Close() })
+	context.AfterFunc(ctx, func() {
+		_ = outer.Close()
+		_ = etcd.Close()
+	})
 	go func() {
 		defer end()
 		in.copy(ctx, etcd, outer)

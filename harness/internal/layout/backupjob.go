@@ -76,7 +76,8 @@ type JobCommand struct {
 
 // readBackupJob finds the job on each of its hosts. nodes are in the order of Hosts.
 func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) error {
-	job, place := given.Job, c.placeIn(given, "backup-job")
+	job := given.Job
+	place := c.placeIn(given, "backup-job")
 	if job == nil {
 		return nil
 	}
@@ -110,7 +111,8 @@ func (c *Cluster) readBackupJob(given settings, nodes []*node, files []File) err
 			return err
 		}
 		m := c.host(i)
-		m.Job, c.Job = onHost, job
+		m.Job = onHost
+		c.Job = job
 		m.Idle = slices.DeleteFunc(m.Idle, func(unit string) bool { return unit == onHost.Service })
 	}
 	if c.Job == nil {
@@ -148,7 +150,8 @@ func (j *BackupJob) complete() error {
 	case j.Timer != "":
 		j.Timer = strings.TrimSuffix(path.Base(j.Timer), ".timer") + ".timer"
 	case j.Script != "":
-		j.User, j.Path = cmp.Or(j.User, "root"), cmp.Or(j.Path, crontab.SystemPath)
+		j.User = cmp.Or(j.User, "root")
+		j.Path = cmp.Or(j.Path, crontab.SystemPath)
 	}
 	return nil
 }
@@ -187,9 +190,11 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 	if err != nil {
 		return nil, err
 	}
-	h.Path, h.SetsUser = cmp.Or(job.Path, n.System.cronPath()), n.System.Cron == Cronie
+	h.Path = cmp.Or(job.Path, n.System.cronPath())
+	h.SetsUser = n.System.Cron == Cronie
 	for _, e := range h.Entries {
-		commands, h.Users = commands+e.Command+"\n", append(h.Users, e.User)
+		commands = commands + e.Command + "\n"
+		h.Users = append(h.Users, e.User)
 	}
 	for _, c := range shellscan.Calls(commands) {
 		if log := shellscan.Last(c.Args); c.Is(shellscan.Writes) && path.IsAbs(log) && !hostsOwn.MatchString(log) {

@@ -54,7 +54,8 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 	}
 	var hosts, peers []string
 	for i := range members {
-		hosts, peers = append(hosts, fmt.Sprint("m", i+1)), append(peers, fmt.Sprintf("m%d=%s://%s:2380", i+1, data.Scheme, v.at(i)))
+		hosts = append(hosts, fmt.Sprint("m", i+1))
+		peers = append(peers, fmt.Sprintf("m%d=%s://%s:2380", i+1, data.Scheme, v.at(i)))
 	}
 	data.Peers = strings.Join(peers, ",")
 	for _, arg := range etcdArgs {
@@ -76,7 +77,8 @@ func (v Variant) builtin(name string, members int, etcdArgs []string) (files []F
 		t, err := template.ParseFS(templates, at)
 		for i := 0; err == nil && i < members && (i == 0 || strings.HasPrefix(from, "HOST/")); i++ {
 			var text bytes.Buffer
-			data.Host, data.At = hosts[i], v.at(i)
+			data.Host = hosts[i]
+			data.At = v.at(i)
 			err = t.Execute(&text, data)
 			files = append(files, File{From: strings.Replace(from, "HOST", data.Host, 1), Mode: 0o644, Content: text.Bytes()})
 		}

@@ -40,7 +40,8 @@ var cronJobKind = lazyregexp.New(`(?m)^[^#\n]*\bkind"?: *["']?CronJob\b`)
 func (j *BackupJob) recognizeCronJob(nodes []*node) {
 	for _, n := range nodes {
 		if f, ok := n.file(j.Cron); ok && j.CronJob == nil && !f.isScript() && cronJobKind.Match(f.Content) {
-			j.Cron, j.CronJob = "", []string{f.From}
+			j.Cron = ""
+			j.CronJob = []string{f.From}
 		}
 	}
 }
@@ -71,7 +72,8 @@ func (c *Cluster) readCronJob(job *BackupJob, files []File, place string) error 
 	}
 	errs = append(errs, job.checkReferences(m), job.checkVolumes(m, place), job.checkFiles(m, place))
 
-	c.Job, job.InKubernetes = job, &CronJob{Manifests: m, Interval: interval}
+	c.Job = job
+	job.InKubernetes = &CronJob{Manifests: m, Interval: interval}
 	for i := range c.Members { // Kubernetes chooses among them
 		c.Members[i].Job = &HostJob{Users: []string{"root"}}
 	}

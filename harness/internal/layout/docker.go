@@ -137,7 +137,8 @@ func (d *inDocker) adopt() error {
 	}
 
 	user, group, _ := strings.Cut(d.User, ":")
-	n.User, n.Group = cmp.Or(user, "root"), cmp.Or(group, "root")
+	n.User = cmp.Or(user, "root")
+	n.Group = cmp.Or(group, "root")
 	if !userName.MatchString(n.User) || !userName.MatchString(n.Group) {
 		return fmt.Errorf("%s: %q is not a valid user", n.start, d.User)
 	}

@@ -77,7 +77,10 @@ func (n *node) readPod(name string) error {
 		return n.cluster.yamlError(f, err)
 	}
 	n.runner = inPod{n}
-	n.pod, n.Manifest, n.User, n.Group = &pod, name, "root", "root"
+	n.pod = &pod
+	n.Manifest = name
+	n.User = "root"
+	n.Group = "root"
 	n.Image = pod.Images[pod.Container]
 	n.noteImage("static Pod")
 	n.start = n.cluster.place(f, f.lineOf("command"))
@@ -92,7 +95,8 @@ func (n *node) use(name string) (File, error) {
 		return f, hint.Add(fmt.Errorf("%s is missing", path.Join(n.cluster.Name, n.Hostname, name)), "copy it from the node; a file with a private key is not read")
 	}
 	if !slices.Contains(n.Sources, f.From) {
-		n.sources, n.Sources = append(n.sources, f), append(n.Sources, f.From)
+		n.sources = append(n.sources, f)
+		n.Sources = append(n.Sources, f.From)
 	}
 	return f.Whole()
 }

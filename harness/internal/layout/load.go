@@ -29,7 +29,9 @@ func Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, error) {
 	c := &Cluster{Name: name}
 	if v.Nodes {
-		c.Kubernetes, v.TLS, v.Addresses = &Kubernetes{Prefix: DefaultPrefix}, true, true
+		c.Kubernetes = &Kubernetes{Prefix: DefaultPrefix}
+		v.TLS = true
+		v.Addresses = true
 	}
 	if slices.Contains(Builtins, name) {
 		files, err := v.builtin(name, cmp.Or(members, 3), etcdArgs)
@@ -77,7 +79,8 @@ func (c *Cluster) list() (files []File, err error) {
 		file := File{From: f.Name, Mode: 0o644} // etcd's user must be able to read it, although it belongs to root
 		size := f.Size
 		if size > maxKept {
-			size, file.RestIn = startSize, dir.Dir
+			size = startSize
+			file.RestIn = dir.Dir
 		}
 		if file.Content, err = dir.ReadStart(f.Name, size); err != nil {
 			return nil, err
@@ -117,7 +120,10 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	obstacles.Add(err)
 	obstacles.ofSettings = len(obstacles.List)
 	c.SettingsFile = given.file.From
-	c.SSHUser, c.SSHPort, c.Backup, c.EtcdVersion = given.SSHUser, given.port(), given.Backup, strings.TrimPrefix(given.EtcdVersion, "v")
+	c.SSHUser = given.SSHUser
+	c.SSHPort = given.port()
+	c.Backup = given.Backup
+	c.EtcdVersion = strings.TrimPrefix(given.EtcdVersion, "v")
 	all, err := c.nodes(files, given)
 	if err != nil {
 		return nil, obstacles.endWith(c.blamePlatform(err, files, given))
@@ -162,7 +168,8 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 	c.chooseReplacement(given)
 	slices.Sort(c.Notes)
 	slices.SortFunc(c.LeftOut, func(a, b userdir.Omitted) int { return strings.Compare(a.Name, b.Name) })
-	c.Notes, c.LeftOut = slices.Compact(c.Notes), slices.Compact(c.LeftOut)
+	c.Notes = slices.Compact(c.Notes)
+	c.LeftOut = slices.Compact(c.LeftOut)
 	if len(obstacles.List) > 0 {
 		return nil, obstacles
 	}

@@ -34,7 +34,8 @@ func readNodes(all []*node, given settings) (members, others []*node, err error)
 		case err == nil:
 			members = append(members, n)
 		case declared == nil && unread.etcdSource(given).isAbsent(&unread):
-			others, absent[&unread] = append(others, &unread), err
+			others = append(others, &unread)
+			absent[&unread] = err
 		case len(given.Hosts) > 0 && declared == nil && n.hasOnlySharedSources():
 			members = append(members, n)
 			errs = append(errs, hint.Add(err, declareWithoutEtcd, n.Hostname))

@@ -80,7 +80,9 @@ func (n *node) findPodPaths() {
 // It leaves out the paths that etcd or the drill creates later.
 func (n *node) jobPaths(unit string, s service) (paths, bindTargets []string) {
 	job := n.scratch()
-	job.Unit, job.service, job.Flags = unit, s, n.Flags
+	job.Unit = unit
+	job.service = s
+	job.Flags = n.Flags
 	job.findSandboxPaths()
 	needed := slices.Concat(job.SandboxPaths, job.pathsOf("WorkingDirectory"))
 	return slices.DeleteFunc(needed, func(name string) bool {

@@ -83,7 +83,8 @@ func isEndpoint(text string) bool {
 
 // readS3 sets the buckets: those of the key s3, and those in which backups lie.
 func (c *Cluster) readS3(given settings) error {
-	s3, locations := given.S3, []string{given.Backup}
+	s3 := given.S3
+	locations := []string{given.Backup}
 	if given.Job != nil {
 		locations = given.Job.Files
 	}

@@ -61,7 +61,8 @@ func (n *node) isDaemon(unit string) bool {
 		return false
 	}
 	hasTimer := slices.ContainsFunc(inUnitDirs(strings.TrimSuffix(unit, "service")+"timer"), n.provides)
-	restart, kind := s.last("Restart").value, s.last("Type").value
+	restart := s.last("Restart").value
+	kind := s.last("Type").value
 	if program, _ := n.file(s.program()); program.isScript() || debianProgram.MatchString(merged(s.program())) {
 		return restart == "always" && !hasTimer && !n.runsEtcd(unit) // it would really run, and may be a job that is retried
 	}

@@ -49,7 +49,8 @@ func (n *node) readService(unit string) (service, error) {
 	if prefix, _, instance := strings.Cut(unit, "@"); instance {
 		names = append(names, prefix+"@"+path.Ext(unit))
 	}
-	main, dropIns := "", map[string]string{}
+	main := ""
+	dropIns := map[string]string{}
 	for _, name := range append(names, "service") {
 		for _, at := range inUnitDirs(name) {
 			if _, ok := n.file(at); ok {
@@ -86,7 +87,8 @@ func (n *node) readUnit(unit string) error {
 	if err != nil {
 		return err
 	}
-	n.Unit, n.service = unit, s
+	n.Unit = unit
+	n.service = s
 	n.runner = inUnit{n}
 	for _, key := range []string{"User", "Group", "WorkingDirectory", "StateDirectory", "Environment", "EnvironmentFile", "ExecStart"} {
 		for i, a := range s[key] {

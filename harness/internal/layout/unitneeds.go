@@ -36,7 +36,8 @@ func (n *node) checkNeeds() error {
 		return err
 	}
 	n.notePrefixes()
-	s, other := n.service, n.scratch()
+	s := n.service
+	other := n.scratch()
 	for _, key := range slices.Sorted(maps.Keys(s)) {
 		switch line := s.last(key).onHost + ": " + key + "=" + s.last(key).value; {
 		case privileged.MatchString(key):

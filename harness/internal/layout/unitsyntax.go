@@ -20,7 +20,9 @@ func (a assignment) program() string { return strings.Trim(strings.Fields(a.valu
 
 // assignments returns those of a file (systemd.syntax(7)). go-systemd's reader tells no lines.
 func (c *Cluster) assignments(f File) (all []assignment) {
-	section, joined, first := "", "", 0
+	section := ""
+	joined := ""
+	first := 0
 	for i, line := range strings.Split(f.text()+"\n", "\n") {
 		if trimmed := strings.TrimSpace(line); strings.HasPrefix(trimmed, "#") || strings.HasPrefix(trimmed, ";") {
 			continue // also between continued lines
@@ -32,7 +34,8 @@ func (c *Cluster) assignments(f File) (all []assignment) {
 			joined += line[:len(line)-1] + " "
 			continue
 		}
-		line, joined = strings.TrimSpace(joined+line), ""
+		line = strings.TrimSpace(joined + line)
+		joined = ""
 		if strings.HasPrefix(line, "[") {
 			section = line
 		} else if key, value, ok := strings.Cut(line, "="); ok && section != "" {
@@ -46,21 +49,25 @@ func (c *Cluster) assignments(f File) (all []assignment) {
 // split splits a value into words, and removes their quotes. With escapes, it also replaces those of C.
 func split(value string, escapes bool) (words []string, err error) {
 	var word []byte
-	quote, begun := byte(0), false
+	quote := byte(0)
+	begun := false
 	for rest := value + " "; rest != ""; {
 		c := rest[0]
 		switch rest = rest[1:]; {
 		case c == '\\' && rest != "":
 			if r, _, tail, err := strconv.UnquoteChar(`\`+rest, '"'); err == nil && escapes {
-				word, rest = append(word, string(r)...), tail
+				word = append(word, string(r)...)
+				rest = tail
 			} else {
-				word, rest = append(word, rest[0]), rest[1:]
+				word = append(word, rest[0])
+				rest = rest[1:]
 			}
 		case quote == 0 && strings.IndexByte(" \t\n\r", c) >= 0:
 			if begun {
 				words = append(words, string(word))
 			}
-			word, begun = nil, false
+			word = nil
+			begun = false
 			continue
 		case quote == 0 && (c == '"' || c == '\''):
 			quote = c
@@ -128,7 +135,8 @@ func (n *node) readVariables(f File, env map[string]string) {
 		if at[2] < 0 {
 			continue
 		}
-		name, value := strings.TrimSpace(text[at[2]:at[3]]), ""
+		name := strings.TrimSpace(text[at[2]:at[3]])
+		value := ""
 		for _, part := range envQuoted.FindAllStringSubmatch(text[at[4]:at[5]], -1) {
 			value += part[1] + quotedEscape.ReplaceAllString(part[2], "$1")
 		}

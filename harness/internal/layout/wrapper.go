@@ -24,7 +24,9 @@ const unknownOutput = "\x01"
 func (n *node) follow(args, env []string) error {
 	env = append([]string{"HOSTNAME=" + n.Hostname, "HOME=/"}, env...)
 	start, err := etcdstart.Follow(etcdconfig.Process{Args: args, Env: env, Dir: path.Join("/", n.Dir)}, scriptHost{n}, etcdstart.Lenient)
-	n.process, n.prefixes, n.writes = start.Etcd, start.Prefixes, start.Writes
+	n.process = start.Etcd
+	n.prefixes = start.Prefixes
+	n.writes = start.Writes
 	return err
 }
 

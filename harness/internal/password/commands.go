@@ -95,7 +95,8 @@ func (f file) commandsInLiterals() (commands []command) {
 		if strings.Trim(f.text[list.end:l.start], ", \t\r\n") != "" {
 			list.argv = append(list.argv, "") // an element that is computed
 		}
-		list.argv, list.end = append(list.argv, text), l.end
+		list.argv = append(list.argv, text)
+		list.end = l.end
 	}
 	for _, list := range lists {
 		for _, call := range shellscan.Of(list.argv) {

@@ -57,7 +57,8 @@ var passwordFile = lazyregexp.New(`(?i)(pass(word|wd|phrase)|(\b|_|pg)(pass|pwd?
 // isOneSecret reports whether all of a file is a secret. A line with a blank may be a command, and plain names or
 // several lines may list secrets.
 func (f file) isOneSecret() bool {
-	text, name := strings.TrimSpace(f.text), path.Base(f.path)
+	text := strings.TrimSpace(f.text)
+	name := path.Base(f.path)
 	if text == "" || !f.isBare() || strings.ContainsAny(text, " \t") {
 		return false
 	}

@@ -91,7 +91,8 @@ func (f file) inSingleQuotes(s span) bool {
 
 // mayReplace reports whether the file still works if a span is replaced.
 func (f file) mayReplace(s span) bool {
-	value, before := f.value(s), f.before(s)
+	value := f.value(s)
+	before := f.before(s)
 	switch {
 	case !f.isLiteral(s), notAValue.MatchString(value), otherColon.MatchString(before):
 		return false

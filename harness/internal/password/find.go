@@ -139,7 +139,9 @@ func (m *Masker) find(text string) (spans []span) {
 func (m *Masker) findEnclosed(text string) (spans []span) {
 	for _, r := range slices.Concat(enclosed, m.moreEnclosed) {
 		for _, match := range r.matches(text) {
-			k, start, end := r.kind, match[len(match)-2], match[len(match)-1]
+			k := r.kind
+			start := match[len(match)-2]
+			end := match[len(match)-1]
 			if k == none {
 				name := text[match[2]:match[3]]
 				k = m.kindOf(name)

@@ -110,7 +110,8 @@ func isToken(value string) bool {
 // find is Masker.find for a whole file, with the rules for files. It adds the arguments, and follows the variables in them.
 // isSecret reports whether a further name has a secret.
 func (f file) find(m *Masker, arguments []span, isSecret func(name string) bool) []span {
-	m.moreRules, m.moreEnclosed = slices.Concat(fileRules, m.moreRules), fileEnclosed
+	m.moreRules = slices.Concat(fileRules, m.moreRules)
+	m.moreEnclosed = fileEnclosed
 	for _, name := range anyName.FindAllString(f.text, -1) {
 		if isSecret(name) && !publicName.MatchString(name) && !m.skips(name) {
 			m.learnVariable(name, whole)
@@ -120,20 +121,23 @@ func (f file) find(m *Masker, arguments []span, isSecret func(name string) bool)
 		m.learnPassword(f.value(s), s.kind)
 	}
 	m.learn(f.text)
-	spans, patterns := append(m.find(f.text), arguments...), settings
+	spans := append(m.find(f.text), arguments...)
+	patterns := settings
 	if f.language == data {
 		patterns = append(slices.Clone(patterns), lineSetting)
 	}
 	for _, pattern := range patterns {
 		for _, match := range pattern.FindAllStringSubmatchIndex(f.text, -1) {
-			name, value := f.text[match[2]:match[3]], f.text[match[4]:match[5]]
+			name := f.text[match[2]:match[3]]
+			value := f.text[match[4]:match[5]]
 			if pattern == lineSetting && hasCommand.MatchString(value) {
 				continue
 			}
 			value = strings.TrimLeft(yamlBlock.ReplaceAllString(value, ""), `"'`)
 			k := m.kindOf(name)
 			if user := loginStart.FindString(value); k == login && user != "" && !strings.HasPrefix(value, "${") && !strings.HasPrefix(value, user+"//") {
-				k, value = whole, value[len(user):]
+				k = whole
+				value = value[len(user):]
 			}
 			start := match[5] - len(value)
 			spans = append(spans, span{start, start + len(strings.TrimRight(value, "\"' \r")), k})

@@ -20,7 +20,9 @@ func (m *Masker) Source(path, text string) string {
 		end := start + len(strings.TrimSuffix(line, "\n"))
 		var inLine []span
 		for _, s := range spans {
-			if from, to := max(s.start, start), min(s.end, end); from < to {
+			from := max(s.start, start)
+			to := min(s.end, end)
+			if from < to {
 				inLine = append(inLine, span{start: from - start, end: to - start})
 			}
 		}

@@ -105,7 +105,8 @@ func isDoubtfulName(name string) bool {
 
 // isSuspect reports whether the value of a span could be a secret.
 func (f file) isSuspect(s span) bool {
-	value, before := f.value(s), f.before(s)
+	value := f.value(s)
+	before := f.before(s)
 	if f.isCode(s) || otherFlag.MatchString(before) || otherColon.MatchString(before) {
 		return false
 	}

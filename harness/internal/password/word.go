@@ -46,7 +46,8 @@ func word(text string, at int, open string) (start, end int) {
 		if at > 0 && text[at-1] != ' ' { // it closes the argument
 			return at, at
 		}
-		at, open = at+1, argQuote
+		at++
+		open = argQuote
 	}
 	if open == argQuote {
 		arg, _, _ := strings.Cut(text[at:], argQuote)

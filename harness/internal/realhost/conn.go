@@ -27,7 +27,8 @@ func Join(a, b net.Conn) {
 	both.Go(func() { pass(a, b) })
 	pass(b, a)
 	both.Wait()
-	_, _ = a.Close(), b.Close()
+	_ = a.Close()
+	_ = b.Close()
 }
 
 // halfCloser is a connection that can end its writing half alone.

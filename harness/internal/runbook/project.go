@@ -47,7 +47,8 @@ func (r *Runbook) widen(root string, omit []string) error {
 	}
 	files, err := userdir.Holding(resolved, name, omit...)
 	if err == nil {
-		r.Files, r.Name = files, name
+		r.Files = files
+		r.Name = name
 	}
 	return err
 }
@@ -89,7 +90,8 @@ func (r *Runbook) Neighbour() string {
 	neighbours := map[string]bool{}
 	for _, f := range r.Files.Files {
 		if f.Name != r.Name {
-			neighbours["./"+f.Name], neighbours[f.Name] = true, f.Mode.IsDir() || f.Mode&0o111 == 0 || strings.ContainsAny(f.Name, "./")
+			neighbours["./"+f.Name] = true
+			neighbours[f.Name] = f.Mode.IsDir() || f.Mode&0o111 == 0 || strings.ContainsAny(f.Name, "./")
 		}
 	}
 	for _, name := range r.namedPaths() {

@@ -78,13 +78,16 @@ func Around(file string, omit ...string) (Copy, error) {
 
 // Holding is Around for any directory above the file. name is relative to dir.
 func Holding(dir, name string, omit ...string) (Copy, error) {
-	file, start, note := filepath.Join(dir, name), ".", ""
+	file := filepath.Join(dir, name)
+	start := "."
+	note := ""
 	dir, err := Resolve(dir)
 	if err != nil {
 		return Copy{}, err
 	}
 	if tooWide(dir) {
-		start, note = name, fmt.Sprintf("only %s is copied from %s: %v", name, dir, ErrTooWide)
+		start = name
+		note = fmt.Sprintf("only %s is copied from %s: %v", name, dir, ErrTooWide)
 	}
 	c, err := list(dir, start, omit, true)
 	if at := slices.IndexFunc(c.Omitted, func(o Omitted) bool { return within(o.Name, name) }); at >= 0 {
@@ -152,7 +155,8 @@ func list(dir, start string, omit []string, links bool) (Copy, error) {
 		case info.IsDir():
 			c.Files = append(c.Files, File{Name: name, Mode: info.Mode()})
 		default:
-			c.Files, c.Bytes = append(c.Files, File{Name: name, Mode: info.Mode(), Size: info.Size()}), c.Bytes+info.Size()
+			c.Files = append(c.Files, File{Name: name, Mode: info.Mode(), Size: info.Size()})
+			c.Bytes += info.Size()
 		}
 		return nil
 	})
@@ -227,7 +231,8 @@ func (c Copy) withoutKeys() Copy {
 		}
 		err := c.withFile(f.Name, func(file *os.File) error { return searchKeys(file, window) })
 		if err != nil {
-			c.Omitted, c.Bytes = append(c.Omitted, Omitted{f.Name, errors.Unwrap(err).Error()}), c.Bytes-f.Size
+			c.Omitted = append(c.Omitted, Omitted{f.Name, errors.Unwrap(err).Error()})
+			c.Bytes -= f.Size
 		}
 		return err != nil
 	})
@@ -287,13 +292,15 @@ func (c Copy) WriteTar(w io.Writer) error {
 		header := &tar.Header{Typeflag: tar.TypeDir, Name: f.Name, Mode: int64(f.Mode.Perm())}
 		var content []byte
 		if f.Link != "" {
-			header.Typeflag, header.Linkname = tar.TypeSymlink, f.Link
+			header.Typeflag = tar.TypeSymlink
+			header.Linkname = f.Link
 		} else if !f.Mode.IsDir() {
 			var err error
 			if content, err = c.Read(f.Name); err != nil {
 				return err
 			}
-			header.Typeflag, header.Size = tar.TypeReg, int64(len(content))
+			header.Typeflag = tar.TypeReg
+			header.Size = int64(len(content))
 		}
 		if err := archive.WriteHeader(header); err != nil {
 			return err

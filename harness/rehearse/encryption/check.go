@@ -67,7 +67,9 @@ func (c *Check) Open(key, value []byte) []byte {
 		c.uses = map[name]Use{}
 	}
 	use := c.uses[by]
-	use.Provider, use.Key, use.Values = by.provider, by.key, use.Values+1
+	use.Provider = by.provider
+	use.Key = by.key
+	use.Values++
 	if problem == "" {
 		use.Readable++
 	} else if c.Config != nil {
@@ -119,7 +121,8 @@ func (c *Config) read(by *name, at, value []byte) (plain []byte, problem string)
 		if k.provider == "kms" {
 			return nil, ByKMS
 		}
-		plain, problem = ciphers[k.provider](k.secret, data, at), cmp.Or(problem, "this key does not decrypt them")
+		plain = ciphers[k.provider](k.secret, data, at)
+		problem = cmp.Or(problem, "this key does not decrypt them")
 		switch r, ok := object.Resource(string(at), plain); {
 		case plain == nil:
 		case !ok:

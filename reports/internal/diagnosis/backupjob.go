@@ -27,7 +27,8 @@ func (d *drill) locateInJob(c *Cause) {
 		return
 	}
 	if f := cmp.Or(d.BackupJob.Failure, d.BackupJob.FailureAfter); f != nil && f.File != "" && c.Place == lineOfJob(f).Place {
-		c.File, c.Line = f.File, f.Line
+		c.File = f.File
+		c.Line = f.Line
 	}
 }
 

@@ -77,7 +77,8 @@ func valuesChanged(d *drill) *mistake {
 	case !known:
 		m.text = fmt.Sprintf("The recovery wrote the key %q, which did not exist before the deletion.", app.Wrong)
 	case app.WrongLease:
-		m.text, m.remedy = app.Wrong+" was put back with a lease, so it will expire.", "Put the keys back without --lease."
+		m.text = app.Wrong + " was put back with a lease, so it will expire."
+		m.remedy = "Put the keys back without --lease."
 	case app.WrongValue == want+"\n":
 		m.text = fmt.Sprintf("Values were put back with a newline at their end, such as that of %s.", app.Wrong)
 	default:
@@ -144,7 +145,9 @@ func removedUnderEtcd(e harness.StepEffect, l *line) *mistake {
 }
 
 func keysDeleted(d *drill) *mistake {
-	l, was, is := lastOf(d.lines, runs("del")), d.DatasetBefore, d.DatasetAfter
+	l := lastOf(d.lines, runs("del"))
+	was := d.DatasetBefore
+	is := d.DatasetAfter
 	if l == nil || was == nil || is == nil || (is.Keys >= was.Keys && is.Witnesses >= d.Witnesses) {
 		return nil
 	}

@@ -22,7 +22,8 @@ const recreate = "A container keeps its settings through a restart: create it an
 // dataDirIn returns the data directory of a host's etcd, or "". In Docker it is the host's path, because the setting is the
 // container's.
 func dataDirIn(s harness.Settings, host string) string {
-	dir, seen := setting(s, host, "data-dir"), s.Hosts[host]
+	dir := setting(s, host, "data-dir")
+	seen := s.Hosts[host]
 	data := lists.Filter(seen.Files, func(f harness.FileAccess) bool { return f.Object == harness.ObjectData })
 	isOfPod := slices.ContainsFunc(seen.Supervision, func(s string) bool { return strings.HasPrefix(s, "kubelet:") || strings.HasPrefix(s, "pod:") })
 	if isOfPod || data == nil || slices.ContainsFunc(data, func(f harness.FileAccess) bool { return f.Path == dir }) {

@@ -98,13 +98,15 @@ func (d *drill) lastExit(host string) *harness.HostExit {
 
 // runs reports whether a host's etcd ran at the end.
 func (d *drill) runs(host string) bool {
-	start, exit := last(d.Starts, func(s harness.HostStart) bool { return s.Host == host }), d.lastExit(host)
+	start := last(d.Starts, func(s harness.HostStart) bool { return s.Host == host })
+	exit := d.lastExit(host)
 	return d.serves(host) || (start != nil && start.At > d.Gone[host] && (exit == nil || exit.At < start.At))
 }
 
 // lastWords returns etcd's reason for its exit, if a host's etcd does not stay up since the recovery last started it.
 func (d *drill) lastWords(host string) string {
-	exit, start := d.lastExit(host), d.lastStart(host, asked)
+	exit := d.lastExit(host)
+	start := d.lastStart(host, asked)
 	if exit == nil || start == nil || exit.Asked || exit.Signal != "" || exit.At < max(start.At, d.restoredAt(host)) || viewOf(d.After, host).MemberID != 0 {
 		return ""
 	}

@@ -89,9 +89,11 @@ func etcdExits(d *drill) *mistake {
 	}
 	for _, reason := range exitReasons {
 		if reason.pattern.MatchString(said) {
-			m.remedy, name = reason.remedy, cmp.Or(reason.setting, name)
+			m.remedy = reason.remedy
+			name = cmp.Or(reason.setting, name)
 			if reason.because != "" {
-				m.text, m.line = fmt.Sprintf("etcd on %s exits, because %s.", host, reason.because), d.starter(host)
+				m.text = fmt.Sprintf("etcd on %s exits, because %s.", host, reason.because)
+				m.line = d.starter(host)
 			}
 			break
 		}

@@ -50,7 +50,9 @@ func StopOf(ev *harness.Evidence) *Stop {
 	// A loop on the workstation that waits for a host has made no step there. Its last step was on another host.
 	given, step := d.Procedure.Failure, d.failure.step
 	if d.Procedure.TimedOut && step.Kind == harness.StepCommand && step.Outcome == harness.StepSucceeded && given.Command != step.Command {
-		c.Step, c.Host, c.Command = 0, "", words.Clip(cmp.Or(given.Expanded, given.Command), maxCommand)
+		c.Step = 0
+		c.Host = ""
+		c.Command = words.Clip(cmp.Or(given.Expanded, given.Command), maxCommand)
 	}
 	return &Stop{c.Step, c.Command, c.Host, c.Place, c.File, c.Line, d.failure.code, d.failure.output, d.Procedure.TimedOut}
 }
@@ -154,12 +156,16 @@ func (d *drill) lastTry() *failure {
 	try := harness.StepFailure{Place: given.Place, Output: given.Output, ExitCode: given.ExitCode}
 	switch {
 	case work != nil && failed(work):
-		try.Step, try.Host, try.Output, try.ExitCode = work.Step, work.Host, cmp.Or(d.errorOf(work), given.Output), work.step.Output.ExitCode
+		try.Step = work.Step
+		try.Host = work.Host
+		try.Output = cmp.Or(d.errorOf(work), given.Output)
+		try.ExitCode = work.step.Output.ExitCode
 	case local != nil && given.Host == "" && (work == nil || local.At > work.step.At):
 		try = local.StepFailure
 		try.Output = cmp.Or(try.Output, given.Output)
 	case work != nil && queries(work): // the script has not accepted its answer
-		try.Step, try.Host = work.Step, work.Host
+		try.Step = work.Step
+		try.Host = work.Host
 	default:
 		return nil
 	}
@@ -169,7 +175,8 @@ func (d *drill) lastTry() *failure {
 // gaveUpWaiting reports whether a script ended right after it had started etcd or asked for its state. Its own test may
 // be no step, as a grep or a curl on the workstation.
 func (d *drill) gaveUpWaiting() bool {
-	l, f := d.lastBeforeFailure(not(idles)), d.failure
+	l := d.lastBeforeFailure(not(idles))
+	f := d.failure
 	tested := len(d.FailureCalls) > 0 && d.FailureCalls[0].Action == harness.ActionIdle
 	if l == nil || misused.MatchString(f.output) || (!d.gaveUp() && !tested && f.output != "") {
 		return false

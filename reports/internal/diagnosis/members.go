@@ -52,9 +52,12 @@ func oldDataKept(d *drill) *mistake {
 		if !d.awaited(host) && !strings.Contains(d.lastWords(host), "permanently removed") {
 			continue
 		}
-		data, remedy, l := "its old data", joinCluster, d.starter(host)
+		data := "its old data"
+		remedy := joinCluster
+		l := d.starter(host)
 		if d.restored(host) {
-			data, l = "restored or copied data", cmp.Or(d.filler(host), l)
+			data = "restored or copied data"
+			l = cmp.Or(d.filler(host), l)
 		} else if m := futileRemoval(d.on(host), d.dataDir(host), "its etcd cannot join as a new member"); m != nil && d.wiper(host) == nil {
 			return m
 		}
@@ -250,7 +253,9 @@ func healthyMemberStopped(d *drill) *mistake {
 
 func memberMisnamed(d *drill) *mistake {
 	for _, h := range d.Site {
-		if m, want := d.memberOn(h.Host), cmp.Or(h.Member, h.Host); m != nil && m.Name != "" && m.Name != want {
+		m := d.memberOn(h.Host)
+		want := cmp.Or(h.Member, h.Host)
+		if m != nil && m.Name != "" && m.Name != want {
 			return &mistake{
 				fmt.Sprintf("The member on %s has the name %q instead of %q.", h.Host, m.Name, want),
 				"Give each member its own host's name in etcd's settings.", d.setter(h.Host, "name"),

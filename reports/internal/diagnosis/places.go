@@ -24,7 +24,10 @@ func (d *drill) locate(l *line) (c Cause) {
 	if l == nil {
 		return c
 	}
-	c.Step, c.Host, c.Place, c.Command = l.Step, l.Host, d.ownFrame(l), strings.Join(strings.Fields(l.Text), " ")
+	c.Step = l.Step
+	c.Host = l.Host
+	c.Place = d.ownFrame(l)
+	c.Command = strings.Join(strings.Fields(l.Text), " ")
 	if l.step.Kind == harness.StepDocumented || l.step.Kind == harness.StepTask {
 		c.Command = cmp.Or(l.step.Name, c.Command)
 	}

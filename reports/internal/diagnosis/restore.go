@@ -238,7 +238,8 @@ func notStopped(d *drill) *mistake {
 // walNotRestored fits a restore without --wal-dir, for an etcd that keeps its write-ahead log apart from its data.
 func walNotRestored(d *drill) *mistake {
 	for _, host := range d.Hosts {
-		l, walDir := d.unusedRestore(host), setting(d.Settings.After, host, "wal-dir")
+		l := d.unusedRestore(host)
+		walDir := setting(d.Settings.After, host, "wal-dir")
 		_, dir := restoredPaths(l)
 		if dir == "" || walDir == "" || strings.HasSuffix(walDir, "/member/wal") || !d.startedSince(host, l.step.At) || (d.origin(host).Joins && d.serves(host)) {
 			continue
@@ -262,7 +263,8 @@ func restoredElsewhere(d *drill) *mistake {
 		if l == nil || !d.startedSince(host, l.step.At) || (d.origin(host).Joins && d.serves(host)) {
 			continue
 		}
-		from, dataDir := "from its old data", d.dataDir(host)
+		from := "from its old data"
+		dataDir := d.dataDir(host)
 		if !d.hasOldData(host) {
 			from = "empty"
 		}
@@ -296,7 +298,8 @@ func restoredElsewhere(d *drill) *mistake {
 
 // misplaced returns the mistake of a move or a copy into the data directory, after which etcd did not find the restored data.
 func (d *drill) misplaced(text string, mover *line) *mistake {
-	dataDir, target := d.dataDir(mover.Host), path.Clean(mover.target())
+	dataDir := d.dataDir(mover.Host)
+	target := path.Clean(mover.target())
 	m := &mistake{text, "Move the old data aside, and put the whole restored member directory, with snap and wal, directly in " + dataDir + ".", mover}
 	switch {
 	case inside(target, path.Join(dataDir, "member/snap")):

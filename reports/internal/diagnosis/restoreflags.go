@@ -30,7 +30,8 @@ func restoredApart(d *drill) *mistake {
 	if other == nil {
 		return nil
 	}
-	first, second := d.restoreFor(restored[0]), d.restoreFor(*other)
+	first := d.restoreFor(restored[0])
+	second := d.restoreFor(*other)
 	difference := "--initial-cluster-token or --initial-cluster"
 	firstToken := first.flag("--initial-cluster-token")
 	secondToken := second.flag("--initial-cluster-token")
@@ -76,7 +77,8 @@ func differentBackups(d *drill) *mistake {
 	}
 	m := &mistake{"The members were restored from different data, so they give different answers.", "Copy one backup to all hosts, and compare its checksum there.", lastOf(d.lines, restores)}
 	if odd := d.oddReplica(); odd != "" {
-		m.text, m.line = odd+" was restored from another backup than the other members, so it gives different answers.", d.restoreFor(odd)
+		m.text = odd + " was restored from another backup than the other members, so it gives different answers."
+		m.line = d.restoreFor(odd)
 	}
 	return m
 }

@@ -41,7 +41,8 @@ func separateClusters(d *drill) *mistake {
 	m.remedy = "Start one cluster, and let every other host join it by etcdctl member add, without data."
 	for _, v := range leaders {
 		if d.wasForced(v.Host) {
-			m.remedy, m.line = "Use force-new-cluster on one member only, and let the others join it without data.", d.forcer(v.Host)
+			m.remedy = "Use force-new-cluster on one member only, and let the others join it without data."
+			m.line = d.forcer(v.Host)
 		} else if d.restored(v.Host) {
 			m.remedy = "Restore with an --initial-cluster of all members, and each host's own --name and --initial-advertise-peer-urls."
 			m.line = d.restoreFor(v.Host)

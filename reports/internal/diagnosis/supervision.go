@@ -88,7 +88,8 @@ func notStarted(d *drill) *mistake {
 	if hosts == nil {
 		return nil
 	}
-	host, all := hosts[0], words.And(hosts)
+	host := hosts[0]
+	all := words.And(hosts)
 	m := &mistake{remedy: "Start etcd on every member, before you wait for any of them."}
 	exit := d.lastExit(host)
 	if l := lastOf(d.on(host), either(starts, stops)); l != nil && starts(l) && (failed(l) || mentions("etcd")(l)) {
@@ -99,24 +100,29 @@ func notStarted(d *drill) *mistake {
 	}
 	switch {
 	case d.withProblem(harness.ProblemKubelet) != nil && d.kubeletStopper(host) != nil && lastOf(d.on(host), starts) == nil:
-		m.text, m.line = fmt.Sprintf("The kubelet on %s was stopped and not started again, so nothing starts etcd.", host), d.kubeletStopper(host)
+		m.text = fmt.Sprintf("The kubelet on %s was stopped and not started again, so nothing starts etcd.", host)
+		m.line = d.kubeletStopper(host)
 		m.remedy = "Start the kubelet when the data are ready."
 	case d.withProblem(harness.ProblemKubelet) != nil:
 		return notSupervised(d)
 	case d.awaited(host):
-		m.text, m.line = fmt.Sprintf("A member was added for %s, but its etcd was not started, and the cluster waits for it.", host), d.adder(host)
+		m.text = fmt.Sprintf("A member was added for %s, but its etcd was not started, and the cluster waits for it.", host)
+		m.line = d.adder(host)
 		m.remedy = "Start each member right after member add, before the next change of members."
 	case d.unusedRestore(host) != nil:
-		m.text, m.line = fmt.Sprintf("etcd on %s was not started after the restore.", all), cmp.Or(d.starterOfOthers(), lastOf(d.on(host), restores))
+		m.text = fmt.Sprintf("etcd on %s was not started after the restore.", all)
+		m.line = cmp.Or(d.starterOfOthers(), lastOf(d.on(host), restores))
 	case exit != nil && exit.Asked && exit.At > d.began:
-		m.text, m.line = fmt.Sprintf("etcd on %s was stopped, and not started again.", host), d.during(host, exit.At, stops)
+		m.text = fmt.Sprintf("etcd on %s was stopped, and not started again.", host)
+		m.line = d.during(host, exit.At, stops)
 	case len(d.FilledDisks) > 0:
 		m.text = fmt.Sprintf("etcd on %s exited when the disk was full, and was not started after there was room.", all)
 		m.remedy = "Run systemctl reset-failed and restart etcd, because systemd gives up on a unit that keeps failing."
 	case d.struck(host) && d.oldMemberListed(host) && slices.ContainsFunc(d.Hosts, d.serves):
 		return d.notRemoved(host, &mistake{text: fmt.Sprintf("The member on %s is still down, and was not replaced.", host), remedy: replaceMember})
 	case d.Marks[harness.SteadyStateSeen] > d.began: // the recovery has installed the cluster
-		m.text, m.line = fmt.Sprintf("etcd on %s was not started with the other members.", all), d.starterOfOthers()
+		m.text = fmt.Sprintf("etcd on %s was not started with the other members.", all)
+		m.line = d.starterOfOthers()
 	default:
 		return nil
 	}
@@ -168,7 +174,8 @@ func waitsForExit(d *drill) *mistake {
 		return nil
 	}
 	host := d.failure.Host
-	l, problem := d.kubeletStopper(host), d.withProblem(harness.ProblemKubelet)
+	l := d.kubeletStopper(host)
+	problem := d.withProblem(harness.ProblemKubelet)
 	if l == nil || problem == nil || !d.runs(host) || d.startedSince(host, l.step.At) {
 		return nil
 	}
@@ -214,17 +221,21 @@ func notSupervised(d *drill) *mistake {
 	disabler := d.disabler(h.Host)
 	switch h.ProblemKind {
 	case harness.ProblemNotEnabled:
-		m.remedy, m.line = "Run systemctl enable at the end, after systemctl unmask if the unit is masked.", disabler
+		m.remedy = "Run systemctl enable at the end, after systemctl unmask if the unit is masked."
+		m.line = disabler
 		return d.unlessTried(m, lastOf(d.after(disabler), all(runs("enable"), failed)))
 	case harness.ProblemKubelet:
-		m.remedy, m.line = "Start that unit again, and enable it, before the recovery waits for etcd.", cmp.Or(disabler, d.kubeletStopper(h.Host), lastOf(d.on(h.Host), all(stops, mentions("containerd"))))
+		m.remedy = "Start that unit again, and enable it, before the recovery waits for etcd."
+		m.line = cmp.Or(disabler, d.kubeletStopper(h.Host), lastOf(d.on(h.Host), all(stops, mentions("containerd"))))
 	case harness.ProblemVolatile:
 		if inContainer := d.dataInContainer(h.Host, m.text); inContainer != nil {
 			return inContainer
 		}
-		m.remedy, m.line = "Keep etcd's data on a lasting disk, such as in /var/lib.", d.setter(h.Host, "data-dir")
+		m.remedy = "Keep etcd's data on a lasting disk, such as in /var/lib."
+		m.line = d.setter(h.Host, "data-dir")
 	default:
-		m.remedy, m.line = "Restart etcd after the last change of its settings, and see that it serves.", d.lineOf(d.effect(h.Host, harness.ObjectConfiguration))
+		m.remedy = "Restart etcd after the last change of its settings, and see that it serves."
+		m.line = d.lineOf(d.effect(h.Host, harness.ObjectConfiguration))
 		if starter := lastOf(d.on(h.Host), starts); byDocker(starter) {
 			m.remedy = "Leave etcd's settings in its files, and create the container from them at the end. A restart keeps the old settings."
 			m.line = cmp.Or(d.keptContainer(h.Host), m.line, starter)

@@ -168,7 +168,10 @@ func Find(ev *harness.Evidence, findings []harness.Finding, changes []harness.Ch
 		}
 		if m != nil {
 			cause := d.locate(m.line)
-			cause.ID, cause.Text, cause.Remedy, cause.Check = r.id, m.text, d.helpful(m, finding.Check), finding.Check
+			cause.ID = r.id
+			cause.Text = m.text
+			cause.Remedy = d.helpful(m, finding.Check)
+			cause.Check = finding.Check
 			d.locateInJob(&cause)
 			return &cause
 		}

@@ -68,7 +68,8 @@ func peerURLWrong(d *drill) *mistake {
 		}
 	}
 	if restored := d.hosts(d.restored); e == nil && restored != nil {
-		m.remedy, m.line = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls.", d.restoreFor(restored[0])
+		m.remedy = "Restore with the members' present peer URLs in --initial-cluster and --initial-advertise-peer-urls."
+		m.line = d.restoreFor(restored[0])
 	}
 	if strings.Contains(stray, "//workstation:") {
 		m.text = fmt.Sprintf("A member got the peer URL %s, because the host's name was expanded on the workstation, before ssh ran.", stray)

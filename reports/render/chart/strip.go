@@ -112,13 +112,15 @@ func (k Strip) limit(c *canvas, l Limit, bottom float64) {
 func (k Strip) dots(c *canvas, dots []Dot, middle float64) {
 	const near = 1.6 // per cent
 	sorted := slices.SortedStableFunc(slices.Values(dots), func(a, b Dot) int { return cmp.Compare(a.MS, b.MS) })
-	last, together := math.Inf(-1), 0
+	last := math.Inf(-1)
+	together := 0
 	for _, d := range sorted {
 		x := k.Scale.at(d.MS)
 		if x-last < near {
 			together++
 		} else {
-			last, together = x, 0
+			last = x
+			together = 0
 		}
 		// 0, one up, one down, two up …; a crowd does not leave its row.
 		away := float64((together + 1) / 2 * 5)

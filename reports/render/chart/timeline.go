@@ -190,7 +190,8 @@ type placed struct {
 // keys writes those keys that do not run into the one before: more on a wide
 // picture than on a narrow one.
 func (c *canvas) keys(keys []placed, y float64) {
-	onWide, onNarrow := fitting(keys, wide), fitting(keys, narrow)
+	onWide := fitting(keys, wide)
+	onNarrow := fitting(keys, narrow)
 	for i, k := range keys {
 		onWide, onNarrow := onWide[i], onNarrow[i]
 		switch {
@@ -213,7 +214,8 @@ func fitting(keys []placed, width float64) []bool {
 		half := letter * float64(len([]rune(k.key))) / 2
 		middle := k.x / 100 * width
 		if k.key != "" && middle-half >= last+space {
-			out[i], last = true, middle+half
+			out[i] = true
+			last = middle + half
 		}
 	}
 	return out

@@ -108,7 +108,8 @@ func completed(have map[reportKey]reports.Report) []render.Outcome {
 			continue
 		}
 		position := *first.Batch
-		position.Drill, position.ID = drill, ""
+		position.Drill = drill
+		position.ID = ""
 		why := errNoReport
 		if position.Shards > 0 {
 			position.Shard = shardOf(drill, position.Shards)

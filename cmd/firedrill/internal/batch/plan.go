@@ -55,7 +55,8 @@ func Deal(round []Job, repeat int, shard Shard) ([]Job, error) {
 
 // numbered records in each job its position in the batch, by which Merge finds missing drills.
 func numbered(jobs []Job, repeat int, shard Shard) []Job {
-	id, names := fmt.Sprintf("%08x", rand.Uint32()), make([]string, len(jobs)/repeat)
+	id := fmt.Sprintf("%08x", rand.Uint32())
+	names := make([]string, len(jobs)/repeat)
 	for i, j := range jobs {
 		names[i%len(names)] = j.Scenario.Name
 		jobs[i].Options.Batch = &harness.Batch{ID: id, Scenarios: names, Repeat: repeat, Drill: i + 1, Shard: shard.number, Shards: shard.of}
@@ -92,7 +93,8 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		if at := j.Options.Interrupt; at.Step > 0 {
 			planned.Interrupt = at.String()
 		}
-		planned.Complication, planned.Victims = string(j.Options.Complication), strings.Join(j.Options.Victims, ",")
+		planned.Complication = string(j.Options.Complication)
+		planned.Victims = strings.Join(j.Options.Victims, ",")
 		planned.Title = j.title(harness.FirstTime)
 		planned.Twice = j.Options.Twice
 		plan.Drills = append(plan.Drills, planned)

@@ -104,13 +104,16 @@ func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.O
 		shown = true
 		r.hold(ctx, enter)
 	}
-	begun, occurrence := time.Now(), harness.FirstTime
+	begun := time.Now()
+	occurrence := harness.FirstTime
 	j.Options.FirstHeld = func(report reports.Report) {
 		d.result(report)
 		first := outcome
-		first.Report, first.Took = report, time.Since(begun)
+		first.Report = report
+		first.Took = time.Since(begun)
 		outcomes = append(outcomes, first)
-		begun, occurrence = time.Now(), harness.SecondTime
+		begun = time.Now()
+		occurrence = harness.SecondTime
 		d.announce(j.title(harness.SecondTime), j.Options.Seed)
 	}
 	outcome.Err = crew.Surely(func() (err error) {

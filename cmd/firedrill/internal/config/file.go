@@ -68,7 +68,8 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 					return fmt.Errorf("%s: %w", from, err)
 				}
 				if strings.HasPrefix(c.CommandPath()+" ", sub.CommandPath()+" ") {
-					deeper, deeperOwner = value, sub
+					deeper = value
+					deeperOwner = sub
 				}
 			case option.Named(key).Is(option.TypedOnly):
 				return fmt.Errorf("%s: --%s must be typed", from, key)
@@ -78,7 +79,8 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 				all.putKey(c, owner, key, setting{values: valuesOf(value), from: from, file: true})
 			}
 		}
-		section, owner = deeper, deeperOwner
+		section = deeper
+		owner = deeperOwner
 	}
 	return nil
 }

@@ -83,7 +83,8 @@ func (f *formatFlag) Set(format string) error {
 	if !slices.Contains(f.formats, format) {
 		return fmt.Errorf("it takes %s", strings.Join(f.formats, ", "))
 	}
-	f.console.Format, f.console.Out = format, f.out
+	f.console.Format = format
+	f.console.Out = f.out
 	if format == YAML {
 		f.console.Out = &yamlWriter{to: f.out}
 	}

@@ -60,11 +60,13 @@ func (i *Interrupts) Intercept(handler func(os.Signal) bool, messages io.Writer)
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	before := i.messages
-	i.handler, i.messages = handler, messages
+	i.handler = handler
+	i.messages = messages
 	return func() {
 		i.mu.Lock()
 		defer i.mu.Unlock()
-		i.handler, i.messages = nil, before
+		i.handler = nil
+		i.messages = before
 	}
 }
 

@@ -22,7 +22,8 @@ type Options struct {
 func Examine(ctx context.Context, o Options) Result {
 	var why string
 	o.Hosts.Runtime, why = o.Hosts.Choose(ctx)
-	processes, pods := o.checkProcesses(), o.checkPods(ctx)
+	processes := o.checkProcesses()
+	pods := o.checkPods(ctx)
 	containers, realHosts := o.checkEngine(ctx)
 	chosen := map[string]Finding{"process": processes, "container": containers, "kubernetes": pods}[o.Hosts.Runtime]
 	controlPlane, apiServer := o.checkKubernetes(ctx)

@@ -20,7 +20,8 @@ func (r Result) Text(width int) string {
 	shownFor := map[string]string{}
 	for _, k := range r.Kinds {
 		if first, shown := shownFor[k.Detail]; shown {
-			k.Detail, k.Hints = fmt.Sprintf("see %q", first), nil
+			k.Detail = fmt.Sprintf("see %q", first)
+			k.Hints = nil
 		} else {
 			shownFor[k.Detail] = k.title
 		}

@@ -118,7 +118,8 @@ func (Client) adaptStart(c *cobra.Command) {
 
 // adaptStartControllers takes the argument from a flag.
 func (cl Client) adaptStartControllers(c *cobra.Command) {
-	c.Use, c.Args = "start-controllers [--after TIME]", usage.NoArgs
+	c.Use = "start-controllers [--after TIME]"
+	c.Args = usage.NoArgs
 	after := c.Flags().Duration("after", harness.ControllersWait, "start the controllers when the API server has answered for this `time`")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		return cl.send(c.Context(), nil, cl.Console.Out, bastion.StartControllers, after.String())

@@ -75,7 +75,8 @@ func wrap(line string, columns int) (rows []string) {
 		if space := strings.LastIndex(row, " "); space > len(indent) {
 			row = row[:space]
 		}
-		rows, line = append(rows, row), indent+strings.TrimLeft(line[len(row):], " ")
+		rows = append(rows, row)
+		line = indent + strings.TrimLeft(line[len(row):], " ")
 	}
 	return append(rows, line)
 }

@@ -73,7 +73,9 @@ func (g *GameDay) Conduct(ctx context.Context, team, documented batch.Job) (err 
 // runDrills runs the team's drill and then the documented one, and writes the after-action report.
 func (g *GameDay) runDrills(ctx context.Context, team, documented batch.Job) (outcomes []render.Outcome, err error) {
 	progress := g.Runner.Console.Progress
-	team.Options.GameDay.Open, team.Options.GameDay.Paper, team.Shows = g.open, earlyAfterAction, g.shows
+	team.Options.GameDay.Open = g.open
+	team.Options.GameDay.Paper = earlyAfterAction
+	team.Shows = g.shows
 	team.Clock = g.clock
 	progress("preparing a cluster; what breaks, and when, is not shown here\n\n")
 	outcomes = g.Runner.Run(ctx, team)
@@ -123,13 +125,16 @@ const flushTimeout = 2 * time.Second
 func (g *GameDay) detach() func() error {
 	c := g.Runner.Console
 	out, errOut := c.Out, c.Err
-	screen, notes := terminal.NewNonBlockingWriter(out), terminal.NewNonBlockingWriter(errOut)
-	c.Out, c.Err = screen, notes
+	screen := terminal.NewNonBlockingWriter(out)
+	notes := terminal.NewNonBlockingWriter(errOut)
+	c.Out = screen
+	c.Err = notes
 	release := g.Signals.Intercept(g.handle, notes)
 	return func() error {
 		release()
 		err := errors.Join(screen.End(flushTimeout), notes.End(flushTimeout))
-		c.Out, c.Err = out, errOut
+		c.Out = out
+		c.Err = errOut
 		if err == nil || g.closed.Load() {
 			return nil
 		}

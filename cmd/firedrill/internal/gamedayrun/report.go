@@ -29,7 +29,8 @@ func (g *GameDay) compare(outcomes []render.Outcome, runbook string) error {
 
 // afterAction writes the after-action report, and returns the path of its page.
 func afterAction(o render.Outcome) (string, error) {
-	one, page := []render.Outcome{o}, inRunDirectory(o, "after-action.html")
+	one := []render.Outcome{o}
+	page := inRunDirectory(o, "after-action.html")
 	if err := page.Write(func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
 		return "", err
 	}

@@ -17,7 +17,8 @@ type Set[T any] struct {
 func (s *Set[T]) Add(flags *pflag.FlagSet, name, usage string, render func(io.Writer, T) error) {
 	f := &File{Name: "--" + name}
 	flags.StringVar(&f.Path, name, "", usage)
-	s.files, s.renders = append(s.files, f), append(s.renders, render)
+	s.files = append(s.files, f)
+	s.renders = append(s.renders, render)
 }
 
 // AddText adds a file whose content is rendered as a string.

@@ -27,7 +27,8 @@ func (a *Additions) Add(d Disaster, f *pflag.Flag, value string) {
 	case value == "":
 		*node = yaml.Node{Kind: yaml.ScalarNode, Value: "true"}
 	case isList:
-		node.Kind, node.Content = yaml.SequenceNode, append(node.Content, text(value))
+		node.Kind = yaml.SequenceNode
+		node.Content = append(node.Content, text(value))
 		if setting, has := d.Settings[f.Name]; has && !setting.FromFlag {
 			key.LineComment = "before the entries that it has"
 		}
@@ -59,8 +60,10 @@ func pairOf(mapping *yaml.Node, name string) (key, value *yaml.Node) {
 			return pair[0], pair[1]
 		}
 	}
-	key, value = &yaml.Node{Kind: yaml.ScalarNode, Value: name}, &yaml.Node{}
-	mapping.Kind, mapping.Content = yaml.MappingNode, append(mapping.Content, key, value)
+	key = &yaml.Node{Kind: yaml.ScalarNode, Value: name}
+	value = &yaml.Node{}
+	mapping.Kind = yaml.MappingNode
+	mapping.Content = append(mapping.Content, key, value)
 	return key, value
 }
 

@@ -178,7 +178,8 @@ func (r Reader) values(e entry) (values []string, err error) {
 
 // resolve returns a relative path as it is reached from the working directory.
 func (r Reader) resolve(key, value string) string {
-	dir, isBuiltIn := filepath.Dir(r.Path), key == "cluster" && slices.Contains(r.Clusters, value)
+	dir := filepath.Dir(r.Path)
+	isBuiltIn := key == "cluster" && slices.Contains(r.Clusters, value)
 	if !option.Named(key).Is(option.Path) || isBuiltIn || dir == "." || filepath.IsAbs(value) || strings.TrimSpace(value) == "" {
 		return value
 	}

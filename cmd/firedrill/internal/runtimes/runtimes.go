@@ -160,7 +160,8 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 		options.BaseImage = "" // it may be a default, which is for real hosts
 		if o.Cluster != "" {
 			options.NoUserNamespace = o.NoUserNamespace
-			options.BaseImage, options.Progress = cmp.Or(o.BaseImage, container.DefaultBaseImage), o.Progress
+			options.BaseImage = cmp.Or(o.BaseImage, container.DefaultBaseImage)
+			options.Progress = o.Progress
 		}
 		rt, err = container.New(ctx, options)
 	case "kubernetes":

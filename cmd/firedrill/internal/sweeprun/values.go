@@ -87,7 +87,8 @@ func nameOf(entry string) string {
 // compare values only with a sweep of an earlier version, which has stored them. The error quotes no value.
 func CheckResumed(given, stored policy.Runbook) error {
 	var differences []string
-	is, was := variablesOf(given.Env), variablesOf(stored.Env)
+	is := variablesOf(given.Env)
+	was := variablesOf(stored.Env)
 	for _, entry := range effective(stored.Env) {
 		if difference := differenceOf(nameOf(entry), is, was); difference != "" {
 			differences = append(differences, difference)

@@ -77,7 +77,8 @@ func start(b realhost.Boot, setup *realhost.Setup, restrict func() error) (err e
 	}
 
 	agent := exec.Command(realhost.Program, "agent", "real")
-	agent.Stderr, agent.SysProcAttr = os.Stderr, &syscall.SysProcAttr{Setsid: true}
+	agent.Stderr = os.Stderr
+	agent.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if failing == nil {
 		err = apply(setup)
 	} else {

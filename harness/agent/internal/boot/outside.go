@@ -89,7 +89,8 @@ func startHost(b realhost.Boot, o orders) (*host, error) {
 	}
 	ids := []syscall.SysProcIDMap{{HostID: realhost.FirstID, Size: realhost.IDs}}
 	first := exec.Command(realhost.Program, "agent", "boot-inside")
-	first.Env, first.Stderr = append(os.Environ(), realhost.BootVariable+"="+string(described)), os.Stderr
+	first.Env = append(os.Environ(), realhost.BootVariable+"="+string(described))
+	first.Stderr = os.Stderr
 	first.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags:  unix.CLONE_NEWUSER | unix.CLONE_NEWNS | unix.CLONE_NEWPID | unix.CLONE_NEWNET | unix.CLONE_NEWUTS | unix.CLONE_NEWIPC,
 		UidMappings: ids, GidMappings: ids, GidMappingsEnableSetgroups: true, Credential: &syscall.Credential{}, Setsid: true,

@@ -48,7 +48,8 @@ func toPathStyle(s3 layout.S3, next http.Handler) http.Handler {
 		host, _, _ := strings.Cut(r.Host, ":")
 		for _, server := range servers {
 			if bucket, ok := strings.CutSuffix(host, "."+server); ok && slices.Contains(s3.Buckets, bucket) {
-				r.URL.Path, r.URL.RawPath = "/"+bucket+r.URL.Path, ""
+				r.URL.Path = "/" + bucket + r.URL.Path
+				r.URL.RawPath = ""
 				break
 			}
 		}

@@ -124,7 +124,8 @@ func (p *Process) PauseChanged() (paused, ok bool) {
 		if err != nil || info.Signo == 0 {
 			break
 		}
-		paused, ok = info.Code == stopped, info.Code == stopped || info.Code == continued
+		paused = info.Code == stopped
+		ok = info.Code == stopped || info.Code == continued
 	}
 	return paused, ok
 }

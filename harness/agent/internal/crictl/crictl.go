@@ -48,7 +48,8 @@ func (c Command) run(args []string) error {
 	} else if global.NArg() == 0 {
 		return errors.New(commands)
 	}
-	name, f := global.Arg(0), newFlags()
+	name := global.Arg(0)
+	f := newFlags()
 	var do func(ids []string) error
 	switch name {
 	case "ps", "pods":
@@ -119,10 +120,13 @@ func (c Command) find(sandbox bool, id string) (item, error) {
 
 // end is stop, stopp, rm and rmp. Without --timeout, a container is killed at once.
 func (c Command) end(f *pflag.FlagSet, remove, sandbox bool) func([]string) error {
-	all, force, timeout := f.BoolP("all", "a", false, ""), f.BoolP("force", "f", false, ""), f.IntP("timeout", "t", 0, "")
+	all := f.BoolP("all", "a", false, "")
+	force := f.BoolP("force", "f", false, "")
+	timeout := f.IntP("timeout", "t", 0, "")
 	var stopped, removed string
 	if sandbox {
-		stopped, removed = "Stopped sandbox ", "Removed sandbox "
+		stopped = "Stopped sandbox "
+		removed = "Removed sandbox "
 	}
 	one := func(id string) error {
 		found, err := c.find(sandbox, id)

@@ -159,7 +159,10 @@ func (c container) runOnHost(program string, p process) error {
 		cmd.Env = append(cmd.Env, c.translated(variable))
 	}
 	cmd.Env = append(cmd.Env, "PATH="+c.etcdDir+":"+os.Getenv("PATH"))
-	cmd.Dir, cmd.Stdin, cmd.Stdout, cmd.Stderr = c.onHost("/", p.dir), p.streams.In, p.streams.Out, p.streams.Err
+	cmd.Dir = c.onHost("/", p.dir)
+	cmd.Stdin = p.streams.In
+	cmd.Stdout = p.streams.Out
+	cmd.Stderr = p.streams.Err
 	return cmd.Run()
 }
 

@@ -61,12 +61,18 @@ func (i item) object() object {
 
 // list is ps and pods.
 func (c Command) list(f *pflag.FlagSet, sandboxes bool) func([]string) error {
-	all, quiet := f.BoolP("all", "a", false, ""), f.BoolP("quiet", "q", false, "")
-	state, output := f.StringP("state", "s", "", ""), f.StringP("output", "o", "table", "")
-	name, namespace, labels := f.String("name", "", ""), f.String("namespace", "", ""), f.StringToString("label", nil, "")
-	key, states := "containers", []string{"created", "running", "exited", "unknown"}
+	all := f.BoolP("all", "a", false, "")
+	quiet := f.BoolP("quiet", "q", false, "")
+	state := f.StringP("state", "s", "", "")
+	output := f.StringP("output", "o", "table", "")
+	name := f.String("name", "", "")
+	namespace := f.String("namespace", "", "")
+	labels := f.StringToString("label", nil, "")
+	key := "containers"
+	states := []string{"created", "running", "exited", "unknown"}
 	if sandboxes {
-		key, states = "items", []string{"ready", "notready"}
+		key = "items"
+		states = []string{"ready", "notready"}
 	}
 	return func([]string) error {
 		if *state != "" && !slices.Contains(states, strings.ToLower(*state)) {
@@ -112,7 +118,8 @@ func (c Command) printTable(items []item, sandboxes, quiet bool) error {
 	}
 	for _, i := range items {
 		state, _ := i.state()
-		age, attempt := units.HumanDuration(time.Since(i.Created))+" ago", strconv.Itoa(i.Attempt)
+		age := units.HumanDuration(time.Since(i.Created)) + " ago"
+		attempt := strconv.Itoa(i.Attempt)
 		switch {
 		case quiet:
 			row(i.ID)

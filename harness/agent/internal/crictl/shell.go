@@ -35,7 +35,8 @@ func (c container) shell(p process) error {
 		defer file.Close()
 		source = file
 	case script.Text == "" && p.streams.In != nil:
-		source, p.streams.In = p.streams.In, nil
+		source = p.streams.In
+		p.streams.In = nil
 	}
 	shell, err := c.interpreter(p, script.Params)
 	if err != nil {

@@ -91,14 +91,17 @@ func (w *Watcher) started(ctx context.Context, pid int, c container, r shim.Repo
 	atBoot := w.booting && !is.ByHand
 	if !is.ByHand {
 		is.Unasked = atBoot || c.RestartCount > 0 || w.unit.Restarts > w.restarts
-		w.booting, w.restarts = false, w.unit.Restarts
+		w.booting = false
+		w.restarts = w.unit.Restarts
 	}
 	if used, err := etcdconfig.Read(command); err == nil { // or else etcd will refuse to start
-		p.dataDir, p.wal.Dir = c.onHost(used.Path("data-dir")), c.onHost(used.WALDir())
+		p.dataDir = c.onHost(used.Path("data-dir"))
+		p.wal.Dir = c.onHost(used.WALDir())
 		if atBoot {
 			w.data.Remember(p.wal.Dir) // the container may differ from the host's files
 		}
-		is.Forced, is.Joins = used.Bool("force-new-cluster"), used.Get("initial-cluster-state") == "existing"
+		is.Forced = used.Bool("force-new-cluster")
+		is.Joins = used.Get("initial-cluster-state") == "existing"
 		is = w.data.Origin(root+used.WALDir(), is)
 		if is.Data == harness.OtherData && slices.ContainsFunc(w.running, func(other *process) bool { return other != p && other.wal.Dir == p.wal.Dir }) {
 			is.Data = harness.OwnData // the running etcd has added to it

@@ -94,14 +94,21 @@ func (s *situation) isMeantToRun() bool {
 
 // describe sets the state. It describes the oldest etcd, because a later one on the same ports or data cannot run.
 func (s *situation) describe(st *harness.EtcdState) {
-	st.Manifest, st.Unit = s.isMeantToRun(), s.status()
-	st.PID, st.Paused, st.ByHand = 0, false, ""
-	st.ProblemKind, st.Problem = "", ""
+	st.Manifest = s.isMeantToRun()
+	st.Unit = s.status()
+	st.PID = 0
+	st.Paused = false
+	st.ByHand = ""
+	st.ProblemKind = ""
+	st.Problem = ""
 	for _, p := range slices.Backward(s.running) {
 		c := s.containerOf(p)
 		stat, _ := child.StatOf(p.pid)
-		st.PID, st.Paused, st.Settings = p.pid, stat.Paused || c.State.Paused, lifecycle.Settings(p.settings)
-		st.DataDir, st.WALDir = cmp.Or(p.dataDir, st.DataDir), cmp.Or(p.wal.Dir, st.WALDir)
+		st.PID = p.pid
+		st.Paused = stat.Paused || c.State.Paused
+		st.Settings = lifecycle.Settings(p.settings)
+		st.DataDir = cmp.Or(p.dataDir, st.DataDir)
+		st.WALDir = cmp.Or(p.wal.Dir, st.WALDir)
 		if p.gone || p.settings == nil {
 			continue
 		}
@@ -109,7 +116,8 @@ func (s *situation) describe(st *harness.EtcdState) {
 			st.ByHand = p.settings.Get("listen-client-urls")
 		}
 		if kind, problem := s.problem(p); problem != "" {
-			st.ProblemKind, st.Problem = kind, problem
+			st.ProblemKind = kind
+			st.Problem = problem
 		}
 	}
 }

@@ -112,14 +112,16 @@ func (w *Watcher) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w.dockerd, w.unit = dockerd, unit
+	w.dockerd = dockerd
+	w.unit = unit
 	w.containers = readContainers()
 	w.files = w.readFiles()
 	if w.files.err == nil {
 		w.understood = w.looked
 	}
 	if !w.isMeantToRun() {
-		w.booting, w.restarts = false, unit.Restarts
+		w.booting = false
+		w.restarts = unit.Restarts
 	}
 	return nil
 }

@@ -40,7 +40,8 @@ func readAccounts() accounts {
 
 // parseAccounts follows passwd(5) and group(5).
 func parseAccounts(passwd, group string) accounts {
-	a, memberships := accounts{groups: map[uint32]string{}}, map[string][]uint32{}
+	a := accounts{groups: map[uint32]string{}}
+	memberships := map[string][]uint32{}
 	for line := range strings.SplitSeq(group, "\n") {
 		if fields := strings.Split(line, ":"); len(fields) >= 4 {
 			id := parseID(fields[2])

@@ -108,7 +108,8 @@ func (in *inspection) addManifests(dir string) {
 		if err != nil {
 			continue
 		}
-		in.state.RestartPolicy, in.state.HasLivenessProbe = cmp.Or(pod.RestartPolicy, "Always"), pod.HasLivenessProbe
+		in.state.RestartPolicy = cmp.Or(pod.RestartPolicy, "Always")
+		in.state.HasLivenessProbe = pod.HasLivenessProbe
 		in.addPod(pod)
 	}
 }
@@ -156,7 +157,8 @@ func (in *inspection) add(path string, object harness.EffectObject, flag string)
 	f := etcdfiles.File{FileAccess: harness.FileAccess{Path: path, Object: object, Flag: flag}}
 	var stat unix.Stat_t
 	if unix.Stat(path, &stat) == nil {
-		f.Mode, f.Owner = fmt.Sprintf("%04o", stat.Mode&0o7777), in.accounts.owner(stat)
+		f.Mode = fmt.Sprintf("%04o", stat.Mode&0o7777)
+		f.Owner = in.accounts.owner(stat)
 		in.describe(&f)
 	}
 	in.state.Files[path] = f

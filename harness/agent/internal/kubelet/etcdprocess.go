@@ -40,7 +40,8 @@ func (k *Kubelet) start() {
 	k.declared = declaredBy(k.applied) // the files that the manifest names may have changed
 	k.publish(nil)
 	settings, _ := k.wanted.Config(readFile) // nil: etcd will report the mistake
-	began, logged := origin(&k.data, *k.wanted, settings), k.logSize()
+	began := origin(&k.data, *k.wanted, settings)
+	logged := k.logSize()
 	began.Unasked = k.unasked
 	p, err := k.startEtcd(*k.wanted, settings)
 	if err != nil {
@@ -48,15 +49,20 @@ func (k *Kubelet) start() {
 		k.delayStart("etcd cannot be started: "+err.Error(), max(2, k.failures))
 		return
 	}
-	k.running, k.stopping = p, false
+	k.running = p
+	k.stopping = false
 	p.container = k.sandboxOf(p.pod).run(p.pod.Container)
-	p.container.PID, p.container.LogFrom = p.PID, logged
+	p.container.PID = p.PID
+	p.container.LogFrom = logged
 	data, wal := dirsOf(p.pod)
 	p.wal.Dir = wal
 	k.History.Record(func(st *harness.EtcdState) {
-		st.PID, st.Paused = p.PID, false
+		st.PID = p.PID
+		st.Paused = false
 		st.Starts++
-		st.DataDir, st.WALDir, st.Settings = data, wal, lifecycle.Settings(settings)
+		st.DataDir = data
+		st.WALDir = wal
+		st.Settings = lifecycle.Settings(settings)
 	}, &harness.HostEvent{Kind: harness.EtcdStarted, Text: fmt.Sprintf("pid %d", p.PID), Start: &began})
 }
 
@@ -67,7 +73,8 @@ func origin(own *lifecycle.Data, wanted staticpod.Pod, settings *etcdconfig.Conf
 	if settings == nil {
 		return is
 	}
-	is.Forced, is.Joins = settings.Bool("force-new-cluster"), settings.Get("initial-cluster-state") == "existing"
+	is.Forced = settings.Bool("force-new-cluster")
+	is.Joins = settings.Get("initial-cluster-state") == "existing"
 	if dir, mount := wanted.OnHost(settings.WALDir()); mount != nil {
 		return own.Origin(dir, is)
 	}
@@ -119,7 +126,8 @@ func (k *Kubelet) startEtcd(wanted staticpod.Pod, settings *etcdconfig.Config) (
 
 // command returns etcd's arguments and variables with the host's paths. It copies a configuration file, to translate that too.
 func command(p staticpod.Pod, settings *etcdconfig.Config) (args, env []string, err error) {
-	args, env = p.Argv, p.Env
+	args = p.Argv
+	env = p.Env
 	if settings != nil && settings.File != "" {
 		const inside = "/etcd-config.json"
 		var file []byte
@@ -163,20 +171,26 @@ func (k *Kubelet) onExit(end exit) {
 	}
 	k.running = nil
 	c := end.of.container
-	c.Running, c.PID, c.ExitCode, c.LogTo = false, 0, reason.Code, k.logSize()
+	c.Running = false
+	c.PID = 0
+	c.ExitCode = reason.Code
+	c.LogTo = k.logSize()
 	if end.status.Signaled() {
 		c.ExitCode = 128 + int(end.status.Signal())
 	}
 	k.data.Exited(end.of.wal)
 	k.History.Record(func(st *harness.EtcdState) {
-		st.PID, st.Paused, st.LastExit = 0, false, reason
+		st.PID = 0
+		st.Paused = false
+		st.LastExit = reason
 		st.Exits++
 	}, &harness.HostEvent{Kind: harness.EtcdExited, Exit: reason, Text: text})
 
 	switch {
 	case k.wanted == nil:
 	case reason.Asked:
-		k.failures, k.unasked = 0, false
+		k.failures = 0
+		k.unasked = false
 	default:
 		k.unasked = true
 		if time.Since(end.of.began) >= k.config.BackOff.Reset {

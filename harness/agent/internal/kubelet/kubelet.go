@@ -135,7 +135,8 @@ func (k *Kubelet) Run(ctx, power context.Context) {
 	case <-power.Done():
 	}
 	close(k.booted)
-	live, powered := ctx.Done(), power.Done()
+	live := ctx.Done()
+	powered := power.Done()
 	ticks := k.tick.C
 	for {
 		select {
@@ -163,11 +164,14 @@ func (k *Kubelet) Run(ctx, power context.Context) {
 				k.running.Kill()
 			}
 		case <-live:
-			live, ticks = nil, nil
+			live = nil
+			ticks = nil
 			k.wanted = nil
 			k.stop(k.config.Grace)
 		case <-powered:
-			powered, live, ticks = nil, nil, nil
+			powered = nil
+			live = nil
+			ticks = nil
 			k.wanted = nil
 			if k.running != nil {
 				k.running.Kill()
@@ -231,7 +235,8 @@ func (k *Kubelet) readManifests(settled bool) {
 		k.pending = files
 		return
 	}
-	k.pending, k.applied = nil, files
+	k.pending = nil
+	k.applied = files
 	k.unreported = files
 	k.apply(declaredBy(files))
 	k.reconcile()
@@ -251,7 +256,9 @@ func (k *Kubelet) apply(now declared) {
 	k.journalManifests()
 	switch {
 	case now.pod != nil && (k.wanted == nil || k.wanted.Identity != now.pod.Identity):
-		k.wanted, k.failures, k.unasked = now.pod, 0, k.booting
+		k.wanted = now.pod
+		k.failures = 0
+		k.unasked = k.booting
 		k.forgetBackOff()
 	case now.pod == nil && now.invalid && k.wanted != nil:
 		k.listing.Reset(k.config.Listing)
@@ -274,7 +281,8 @@ func (k *Kubelet) reconcile() {
 		return
 	}
 	k.reportUnimitated()
-	pods, wanted := slices.Clip(k.declared.others), k.wanted != nil && !k.node.held
+	pods := slices.Clip(k.declared.others)
+	wanted := k.wanted != nil && !k.node.held
 	if wanted {
 		pods = append(pods, *k.wanted)
 	}

@@ -98,13 +98,15 @@ type declared struct {
 func declaredBy(files []manifestFile) (d declared) {
 	var running []string
 	for _, f := range files {
-		p, err := staticpod.Pod{}, f.err
+		p := staticpod.Pod{}
+		err := f.err
 		if err == nil {
 			p, err = staticpod.Parse(f.text)
 		}
 		switch {
 		case errors.Is(err, staticpod.ErrNoEtcd):
-			d.others, d.valid = append(d.others, p), append(d.valid, f.name)
+			d.others = append(d.others, p)
+			d.valid = append(d.valid, f.name)
 		case err == nil:
 			d.valid = append(d.valid, f.name)
 		default:
@@ -112,9 +114,13 @@ func declaredBy(files []manifestFile) (d declared) {
 		}
 		switch {
 		case err == nil:
-			d.pod, d.file, running = &p, f.name, append(running, f.name)
+			d.pod = &p
+			d.file = f.name
+			running = append(running, f.name)
 		case f.name == etcdManifest, p.Name == "etcd", strings.Contains(f.name, "etcd") && !errors.Is(err, staticpod.ErrNoEtcd):
-			d.problem, d.invalid, d.unknown = fmt.Sprintf("%s: %v", f.name, err), true, errors.Is(err, etcdstart.ErrUnknown)
+			d.problem = fmt.Sprintf("%s: %v", f.name, err)
+			d.invalid = true
+			d.unknown = errors.Is(err, etcdstart.ErrUnknown)
 		}
 	}
 	const every = "a kubelet reads every file in the directory of manifests whose name does not begin with a dot"
@@ -150,7 +156,8 @@ func flawOf(p staticpod.Pod) string {
 	} else if err != nil {
 		return "" // etcd will report it
 	}
-	data, wal := config.Path("data-dir"), config.WALDir()
+	data := config.Path("data-dir")
+	wal := config.WALDir()
 	flaws := []string{misplaced(p, "the data directory", data, true), misplaced(p, "the directory of the write-ahead log,", wal, true), wrongType(p), p.Flaw}
 	for _, flag := range config.Flags() {
 		if name, _, _ := strings.Cut(flag, "="); strings.HasSuffix(name, "-file") {
@@ -171,7 +178,8 @@ func probeFlaw(to url.URL, config *etcdconfig.Config) string {
 		if err != nil || at.Scheme != to.Scheme || at.Port() != to.Port() {
 			return false
 		}
-		sought, bound := net.ParseIP(to.Hostname()), net.ParseIP(at.Hostname())
+		sought := net.ParseIP(to.Hostname())
+		bound := net.ParseIP(at.Hostname())
 		named := sought == nil || bound == nil // any name but localhost counts as the host's own
 		return bound.IsUnspecified() || (!named && sought.Equal(bound)) || (named && settings.Loopback(to.String()) == settings.Loopback(listening))
 	}

@@ -64,10 +64,12 @@ func (k *Kubelet) unitStarted(name string, unit net.Conn) {
 	if !slices.Contains(k.node.started, name) {
 		k.node.started = append(k.node.started, name)
 	} else if name == kubeletUnit || k.node.held { // somebody has restarted it
-		k.node.held, k.unasked = false, false
+		k.node.held = false
+		k.unasked = false
 	}
 	if name == kubeletUnit {
-		k.wanted, k.failures = k.declared.pod, 0
+		k.wanted = k.declared.pod
+		k.failures = 0
 		k.forgetBackOff()
 		k.journalManifests()
 	}
@@ -83,7 +85,8 @@ func (k *Kubelet) watchNode() {
 	if !k.node.held {
 		k.node.restore = restore{}
 	} else if k.pending == nil && (k.manifestStamp() != k.node.heldAt || k.restored()) {
-		k.node.held, k.unasked = false, false
+		k.node.held = false
+		k.unasked = false
 		k.reconcile()
 	}
 	if k.running != nil {
@@ -127,7 +130,9 @@ func (k *Kubelet) StartEtcd(ctx context.Context) error {
 		if k.wanted == nil {
 			return fmt.Errorf("%s has no valid manifest of etcd %q", k.config.ManifestDir, k.declared.errors)
 		}
-		k.node.held, k.unasked, k.failures = false, false, 0
+		k.node.held = false
+		k.unasked = false
+		k.failures = 0
 		k.forgetBackOff()
 		if k.running == nil {
 			k.start()

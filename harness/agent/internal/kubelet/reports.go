@@ -22,7 +22,8 @@ import (
 
 // answer answers the reports of one call of runc.
 func (w *Watcher) answer(ctx context.Context, conn net.Conn) {
-	in, out := json.NewDecoder(conn), json.NewEncoder(conn)
+	in := json.NewDecoder(conn)
+	out := json.NewEncoder(conn)
 	var r lifecycle.RuncReport
 	if in.Decode(&r) != nil {
 		return
@@ -101,7 +102,8 @@ func (w *Watcher) recordStart(c *container, began harness.EtcdStart) bool {
 	if w.hold != nil {
 		return false
 	}
-	w.running, w.asked = append(w.running, c), false
+	w.running = append(w.running, c)
+	w.asked = false
 	w.History.Record(func(st *harness.EtcdState) {
 		w.describe(st)
 		st.Starts++

@@ -40,7 +40,8 @@ func (r *restore) isDone(pod staticpod.Pod) bool {
 		})
 	}
 	if version != r.version {
-		r.version, r.since = version, time.Now()
+		r.version = version
+		r.since = time.Now()
 	}
 	return time.Since(r.since) > restoreQuiet
 }

@@ -20,12 +20,16 @@ type situation struct {
 func (s situation) describe(st *harness.EtcdState) {
 	problem, off, gone := s.unitProblem()
 	st.Manifest = (s.declared.pod != nil || s.declared.invalid) && !s.held && (!gone || s.etcdRuns)
-	st.ProblemKind, st.Problem, st.Unit = "", "", ""
+	st.ProblemKind = ""
+	st.Problem = ""
+	st.Unit = ""
 	switch {
 	case s.declared.problem != "":
-		st.ProblemKind, st.Problem = harness.ProblemManifests, s.declared.problem
+		st.ProblemKind = harness.ProblemManifests
+		st.Problem = s.declared.problem
 	case problem != "":
-		st.ProblemKind, st.Problem = harness.ProblemKubelet, problem
+		st.ProblemKind = harness.ProblemKubelet
+		st.Problem = problem
 	}
 	switch {
 	case s.held:

@@ -109,7 +109,8 @@ func (w *Watcher) look() {
 		}
 	}
 	if w.hold != nil && w.isReleased() {
-		w.hold, w.asked = nil, true
+		w.hold = nil
+		w.asked = true
 	}
 	if w.hold == nil && w.declared.pod != nil {
 		_ = os.Remove(realhost.DormantPath) // only a new node has it
@@ -125,7 +126,8 @@ func (w *Watcher) readManifests() {
 	was := w.podIdentity()
 	w.declared = declaredBy(manifestFiles(w.config.ManifestDir))
 	if w.podIdentity() != was {
-		w.changed, w.asked = time.Now(), true
+		w.changed = time.Now()
+		w.asked = true
 	}
 	if pod := w.declared.pod; pod != nil {
 		w.checkImage(pod.Images[pod.Container])
@@ -185,11 +187,17 @@ func (w *Watcher) describe(st *harness.EtcdState) {
 		is.declared.pod = nil // nobody must wait for it
 	}
 	is.describe(st)
-	st.PID, st.Paused, st.Outdated = 0, false, false
+	st.PID = 0
+	st.Paused = false
+	st.Outdated = false
 	if len(w.running) > 0 {
 		c := w.running[0]
 		stat, _ := child.StatOf(c.pid)
-		st.PID, st.Paused, st.Settings, st.DataDir, st.WALDir = c.pid, stat.Paused, c.settings, c.dataDir, c.wal.Dir
+		st.PID = c.pid
+		st.Paused = stat.Paused
+		st.Settings = c.settings
+		st.DataDir = c.dataDir
+		st.WALDir = c.wal.Dir
 		st.Outdated = c.signalled || (c.pod != w.podIdentity() && time.Since(w.changed) < replaceTimeout)
 	}
 }
@@ -247,7 +255,8 @@ func (w *Watcher) StopEtcd(ctx context.Context) error {
 		w.look()
 		for _, c := range w.running { // a signal fails only if etcd has just ended
 			if !c.signalled {
-				c.signalled, _ = true, syscall.Kill(c.pid, syscall.SIGTERM)
+				c.signalled = true
+				_ = syscall.Kill(c.pid, syscall.SIGTERM)
 			} else if time.Since(began) > gracePeriod {
 				_ = syscall.Kill(c.pid, syscall.SIGKILL)
 			}

@@ -73,7 +73,8 @@ func (l *Log) openFile() error {
 	if err != nil {
 		return errors.Join(err, file.Close())
 	}
-	l.file, l.size = file, info.Size()
+	l.file = file
+	l.size = info.Size()
 	return nil
 }
 
@@ -154,7 +155,9 @@ func (l *Log) Fetch(ctx context.Context) ([]byte, error) {
 			for _, line := range l.queue {
 				text = append(text, line...)
 			}
-			l.queue, l.queued, l.dropped = nil, 0, 0
+			l.queue = nil
+			l.queued = 0
+			l.dropped = 0
 			return text, nil
 		}
 		l.mu.Unlock()

@@ -92,7 +92,8 @@ func (d *Data) Origin(walDir string, is harness.EtcdStart) harness.EtcdStart {
 	default:
 		is.Data = harness.OtherData
 	}
-	is.ClusterID, is.MemberID = log.ClusterID, log.MemberID
+	is.ClusterID = log.ClusterID
+	is.MemberID = log.MemberID
 	return is
 }
 

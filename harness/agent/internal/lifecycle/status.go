@@ -83,7 +83,8 @@ func (h *History) Since(number int) (changes []Status, changed <-chan struct{}) 
 
 // Stream writes every change as JSON, until ctx ends or a write fails.
 func (h *History) Stream(ctx context.Context, w io.Writer) {
-	last, out := 0, json.NewEncoder(w)
+	last := 0
+	out := json.NewEncoder(w)
 	for {
 		changes, changed := h.Since(last)
 		for _, status := range changes {

@@ -70,10 +70,12 @@ const queueLength = 1000
 
 // forward has a queue for each address, because frames keep their order, and links differ in their delay.
 func (s *Shaper) forward() {
-	queues, buffer := map[string]chan delayed{}, make([]byte, maxFrame)
+	queues := map[string]chan delayed{}
+	buffer := make([]byte, maxFrame)
 	for {
 		f := s.socket.receive(buffer)
-		now, to := time.Now(), f.destination()
+		now := time.Now()
+		to := f.destination()
 		delay, arrives := s.linkTo(to).carry(now)
 		if !arrives {
 			continue

@@ -37,7 +37,8 @@ func (b *bundle) capLimits() {
 	for i, limit := range b.Process.Rlimits {
 		var own unix.Rlimit
 		if resource, known := resources[limit.Type]; known && unix.Getrlimit(resource, &own) == nil {
-			b.Process.Rlimits[i].Soft, b.Process.Rlimits[i].Hard = min(limit.Soft, own.Max), min(limit.Hard, own.Max)
+			b.Process.Rlimits[i].Soft = min(limit.Soft, own.Max)
+			b.Process.Rlimits[i].Hard = min(limit.Hard, own.Max)
 		}
 	}
 	text, _ := os.ReadFile("/proc/self/oom_score_adj")

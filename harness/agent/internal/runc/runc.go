@@ -108,7 +108,8 @@ func createEtcd(b *bundle, args []string) error {
 	if exchange(agent, r) != nil {
 		return errors.New("the drill has stopped this etcd: it starts when its manifest is touched, or the kubelet is restarted")
 	}
-	b.Process.Args, b.Process.Env = r.Args, r.Env
+	b.Process.Args = r.Args
+	b.Process.Env = r.Env
 	if err := b.create(args); err != nil {
 		return err
 	}

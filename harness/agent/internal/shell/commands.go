@@ -198,11 +198,13 @@ func compare(ctx context.Context, c call) error {
 		defer file.Close()
 		files[i] = file
 	}
-	one, other := bufio.NewReader(ctxio.Reader(ctx, files[0])), bufio.NewReader(ctxio.Reader(ctx, files[1]))
+	one := bufio.NewReader(ctxio.Reader(ctx, files[0]))
+	other := bufio.NewReader(ctxio.Reader(ctx, files[1]))
 	for at := 1; ; at++ {
 		a, errA := one.ReadByte()
 		b, errB := other.ReadByte()
-		endA, endB := errors.Is(errA, io.EOF), errors.Is(errB, io.EOF)
+		endA := errors.Is(errA, io.EOF)
+		endB := errors.Is(errB, io.EOF)
 		switch {
 		case (errA != nil && !endA) || (errB != nil && !endB):
 			return usageError(errors.Join(errA, errB).Error())
@@ -239,7 +241,9 @@ func checksum(ctx context.Context, c call) error {
 // what it reads as further arguments, split at white space or, with -0, at zero
 // bytes. Without input nothing is run, with -r or without.
 func eachArgs(ctx context.Context, c call) error {
-	maxArgs, zero, args := 5000, false, c.args
+	maxArgs := 5000
+	zero := false
+	args := c.args
 	for len(args) > 0 && strings.HasPrefix(args[0], "-") {
 		switch {
 		case args[0] == "-0":
@@ -250,7 +254,8 @@ func eachArgs(ctx context.Context, c call) error {
 			if err != nil || n < 1 {
 				return usageError(fmt.Sprintf("-n %s: not a number above 0", args[1]))
 			}
-			maxArgs, args = n, args[1:]
+			maxArgs = n
+			args = args[1:]
 		default:
 			return usageError("there is no option " + args[0])
 		}

@@ -43,7 +43,8 @@ func (s *script) kill(ctx context.Context, c call) error {
 	if len(args) == 2 && strings.HasPrefix(args[0], "-") {
 		name := strings.ToUpper(args[0][1:])
 		number, _ := strconv.Atoi(name)
-		sig, args = max(syscall.Signal(number), unix.SignalNum("SIG"+strings.TrimPrefix(name, "SIG"))), args[1:]
+		sig = max(syscall.Signal(number), unix.SignalNum("SIG"+strings.TrimPrefix(name, "SIG")))
+		args = args[1:]
 	}
 	pid := s.shell.EtcdPID()
 	if sig == 0 || len(args) != 1 || pid == 0 || args[0] != strconv.Itoa(pid) {

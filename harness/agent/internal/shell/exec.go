@@ -82,7 +82,8 @@ const cancelLinger = 2 * time.Second
 // runCommand runs one of our own commands.
 func (s *script) runCommand(ctx context.Context, run command, args []string) error {
 	hc := interp.HandlerCtx(ctx)
-	stdin, out := hc.Stdin, ctxio.Writer(ctx, hc.Stdout)
+	stdin := hc.Stdin
+	out := ctxio.Writer(ctx, hc.Stdout)
 	if stdin == nil {
 		stdin = devNull{}
 	}

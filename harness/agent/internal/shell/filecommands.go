@@ -41,7 +41,8 @@ func options(args []string, known string, long map[string]rune) (set map[rune]bo
 
 // makeDirs is mkdir [-p] [-m MODE] DIR….
 func makeDirs(_ context.Context, c call) error {
-	mode, perm := "", fs.FileMode(0o777)
+	mode := ""
+	perm := fs.FileMode(0o777)
 	var args []string
 	for i := 0; i < len(c.args); i++ {
 		if c.args[i] == "-m" && i+1 < len(c.args) {
@@ -187,7 +188,8 @@ func (c call) eachTarget(names []string, do func(from, to string) error) error {
 	if len(names) < 2 {
 		return usageError("FILE TARGET, or FILE… DIRECTORY")
 	}
-	files, target := names[:len(names)-1], names[len(names)-1]
+	files := names[:len(names)-1]
+	target := names[len(names)-1]
 	if target == "" { // as from a mktemp that failed
 		return &fs.PathError{Op: "into", Path: `""`, Err: syscall.ENOENT}
 	}

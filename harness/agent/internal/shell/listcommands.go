@@ -103,7 +103,8 @@ type search struct {
 func parseFind(args []string) (search, error) {
 	s := search{depth: -1, perm: -1}
 	for len(args) > 0 && !strings.HasPrefix(args[0], "-") {
-		s.paths, args = append(s.paths, args[0]), args[1:]
+		s.paths = append(s.paths, args[0])
+		args = args[1:]
 	}
 	if len(s.paths) == 0 {
 		s.paths = []string{"."}
@@ -135,7 +136,8 @@ func parseFind(args []string) (search, error) {
 			if end < 1 {
 				return s, findUsage
 			}
-			s.exec, args = args[:end], args[end:]
+			s.exec = args[:end]
+			args = args[end:]
 		default:
 			return s, findUsage
 		}

@@ -19,7 +19,9 @@ import (
 // processes that it leaves go on.
 func ExecProgram(ctx context.Context, argv []string, streams harness.Streams) int {
 	cmd := exec.Command(argv[0], argv[1:]...)
-	cmd.Env, cmd.Dir, cmd.SysProcAttr = child.Env(), "/", &syscall.SysProcAttr{Setsid: true}
+	cmd.Env = child.Env()
+	cmd.Dir = "/"
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := runToEnd(ctx, cmd, streams); err != nil {
 		fmt.Fprintln(streams.Err, "sh:", err)
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, exec.ErrNotFound) {

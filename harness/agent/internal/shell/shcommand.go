@@ -84,10 +84,13 @@ func parseInvocation(args []string) (invocation, error) {
 		inv.text = &args[0]
 		args = args[1:]
 		if len(args) > 0 {
-			inv.name, args = args[0], args[1:]
+			inv.name = args[0]
+			args = args[1:]
 		}
 	case len(args) > 0 && !input:
-		inv.file, inv.name, args = args[0], args[0], args[1:]
+		inv.file = args[0]
+		inv.name = args[0]
+		args = args[1:]
 	}
 	inv.params = args
 	return inv, nil
@@ -234,7 +237,8 @@ func (l *lineByLine) Read(p []byte) (int, error) {
 		l.last = p[0]
 		return n, nil
 	case errors.Is(err, io.EOF) && l.last != 0 && l.last != '\n':
-		l.ended, p[0] = true, '\n'
+		l.ended = true
+		p[0] = '\n'
 		return 1, nil
 	}
 	return n, err

@@ -66,7 +66,8 @@ func follow(ctx context.Context, since time.Time, each func(entry)) {
 			from = "--after-cursor=" + e.Cursor
 			each(e)
 		}
-		_, _ = cmd.Process.Kill(), cmd.Wait()
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
 	})
 }
 

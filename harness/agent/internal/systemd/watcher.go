@@ -154,15 +154,19 @@ func (w *Watcher) started(r shim.Report) (args, env []string) {
 	r.Args[0] = cmp.Or(w.config.Program, r.Args[0])
 	command := etcdconfig.Process{Args: r.Args, Env: r.Env, Dir: r.Dir, ReadFile: os.ReadFile}
 	given, _ := etcdconfig.Read(command)
-	p, text, atBoot := &process{pid: r.PID, given: lifecycle.Settings(given)}, fmt.Sprintf("pid %d", r.PID), false
+	p := &process{pid: r.PID, given: lifecycle.Settings(given)}
+	text := fmt.Sprintf("pid %d", r.PID)
+	atBoot := false
 	var is harness.EtcdStart
 	if w.unit.has(p.pid) {
-		p.invocation, atBoot = w.unit["InvocationID"], w.booting
+		p.invocation = w.unit["InvocationID"]
+		atBoot = w.booting
 		if _, err := w.unit.settings(); err == nil {
 			p.settings = given
 		}
 		is.Unasked = atBoot || w.unit.number("NRestarts") > w.restarts
-		w.booting, w.restarts = false, w.unit.number("NRestarts")
+		w.booting = false
+		w.restarts = w.unit.number("NRestarts")
 	} else {
 		text += ", not by " + w.config.Unit
 		is.ByHand = true
@@ -172,11 +176,13 @@ func (w *Watcher) started(r shim.Report) (args, env []string) {
 	}
 	command.Args, command.Env, p.closePorts = w.config.Forward(command)
 	if c, err := etcdconfig.Read(command); err == nil { // or else etcd will refuse to start
-		p.dataDir, p.wal.Dir = lifecycle.Resolve(c.Path("data-dir")), lifecycle.Resolve(c.WALDir())
+		p.dataDir = lifecycle.Resolve(c.Path("data-dir"))
+		p.wal.Dir = lifecycle.Resolve(c.WALDir())
 		if atBoot {
 			w.data.Remember(p.wal.Dir) // the unit's files may not have told the directory
 		}
-		is.Forced, is.Joins = c.Bool("force-new-cluster"), c.Get("initial-cluster-state") == "existing"
+		is.Forced = c.Bool("force-new-cluster")
+		is.Joins = c.Get("initial-cluster-state") == "existing"
 		is = w.data.Origin(p.wal.Dir, is)
 		if is.Data == harness.OtherData && slices.ContainsFunc(w.running, func(other *process) bool { return other.wal.Dir == p.wal.Dir }) {
 			is.Data = harness.OwnData // the running etcd has added to it
@@ -215,7 +221,8 @@ func (w *Watcher) look(ctx context.Context) error {
 		w.recordExit(ctx, u, &process{invocation: invocation, closePorts: func() {}})
 	}
 	if u.idle() {
-		w.booting, w.restarts = false, u.number("NRestarts")
+		w.booting = false
+		w.restarts = u.number("NRestarts")
 	}
 	w.publish(nil, nil)
 	return nil
@@ -261,8 +268,11 @@ func (w *Watcher) publish(change func(*harness.EtcdState), event *harness.HostEv
 		byHand = w.running[at].clientURLs
 	}
 	w.History.Update(func(st *harness.EtcdState) {
-		st.Manifest, st.Problem, st.Unit = meant, problem, w.config.Unit+" is "+w.unit["ActiveState"]
-		st.ProblemKind, st.ByHand = kind, byHand
+		st.Manifest = meant
+		st.Problem = problem
+		st.Unit = w.config.Unit + " is " + w.unit["ActiveState"]
+		st.ProblemKind = kind
+		st.ByHand = byHand
 		w.describeProcess(st)
 		if change != nil {
 			change(st)
@@ -272,12 +282,16 @@ func (w *Watcher) publish(change func(*harness.EtcdState), event *harness.HostEv
 
 // describeProcess describes the oldest etcd, because a later one on the same ports or data cannot run.
 func (w *Watcher) describeProcess(st *harness.EtcdState) {
-	st.PID, st.Paused = 0, false
+	st.PID = 0
+	st.Paused = false
 	if len(w.running) > 0 {
 		p := w.running[0]
 		stat, _ := child.StatOf(p.pid)
-		st.PID, st.Paused, st.Settings = p.pid, stat.Paused, p.given
-		st.DataDir, st.WALDir = cmp.Or(p.dataDir, st.DataDir), cmp.Or(p.wal.Dir, st.WALDir)
+		st.PID = p.pid
+		st.Paused = stat.Paused
+		st.Settings = p.given
+		st.DataDir = cmp.Or(p.dataDir, st.DataDir)
+		st.WALDir = cmp.Or(p.wal.Dir, st.WALDir)
 	}
 }
 
@@ -296,9 +310,11 @@ func (w *Watcher) problem() (kind harness.ProblemKind, problem string) {
 			continue
 		}
 		if now, err := w.unit.settings(); err != nil {
-			kind, problem = harness.ProblemUnitDiffers, fmt.Sprintf("%s cannot start etcd again: %v", name, err)
+			kind = harness.ProblemUnitDiffers
+			problem = fmt.Sprintf("%s cannot start etcd again: %v", name, err)
 		} else if how := lifecycle.Drift(p.settings, now); how != "" {
-			kind, problem = harness.ProblemUnitDiffers, name+" would start etcd "+how
+			kind = harness.ProblemUnitDiffers
+			problem = name + " would start etcd " + how
 		}
 	}
 	return kind, problem

@@ -28,18 +28,21 @@ const (
 // recordSSH is the ForceCommand of sshd. It runs the client's command as sshd would: see sshd_config(5).
 func recordSSH() (code int) {
 	const original = "SSH_ORIGINAL_COMMAND"
-	shell, text := cmp.Or(os.Getenv("SHELL"), "/bin/sh"), os.Getenv(original)
+	shell := cmp.Or(os.Getenv("SHELL"), "/bin/sh")
+	text := os.Getenv(original)
 	_ = os.Unsetenv(original)
 	argv := []string{path.Base(shell), "-c", text}
 	if text == "" {
 		argv = []string{"-" + path.Base(shell)}
 	}
-	step, streams := realstep.Step{Kind: realstep.SSH, Command: cmp.Or(text, shell)}, newStreams()
+	step := realstep.Step{Kind: realstep.SSH, Command: cmp.Or(text, shell)}
+	streams := newStreams()
 	switch terminal := os.Getenv("SSH_TTY") != ""; {
 	case terminal && text == "":
 		return Become(shell, argv...)
 	case strings.TrimSpace(text) == sftpServer:
-		argv[2], step.Title = sftpServer+sftpLog, "copy files (scp or sftp)"
+		argv[2] = sftpServer + sftpLog
+		step.Title = "copy files (scp or sftp)"
 		streams.tapLog()
 	case !terminal:
 		streams.tapAll()

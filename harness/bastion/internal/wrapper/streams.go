@@ -52,7 +52,8 @@ func (s *streams) tapInput() {
 	if err != nil {
 		return // the command still runs
 	}
-	s.files[syscall.Stdin], s.pipes = theirs, append(s.pipes, theirs)
+	s.files[syscall.Stdin] = theirs
+	s.pipes = append(s.pipes, theirs)
 	go func() { // it may outlast the child, because a client need not close its input
 		_, _ = io.Copy(ours, io.TeeReader(os.Stdin, s.in))
 		_ = ours.Close()
@@ -64,7 +65,8 @@ func (s *streams) tapOutput(descriptor int, to io.Writer) {
 	if err != nil {
 		return // the command still runs
 	}
-	s.files[descriptor], s.pipes = theirs, append(s.pipes, theirs)
+	s.files[descriptor] = theirs
+	s.pipes = append(s.pipes, theirs)
 	s.printing.Go(func() {
 		_, _ = io.Copy(to, ours)
 		_ = ours.Close()
@@ -89,7 +91,8 @@ func (s *streams) wait() (r realstep.Result) {
 	s.printing.Wait()
 	r.Input, r.InputDropped = s.in.Kept()
 	if r.InputDropped > 0 { // only its beginning is recorded
-		r.Input, r.InputDropped = r.Input[:maxStream], r.InputDropped+maxStream
+		r.Input = r.Input[:maxStream]
+		r.InputDropped += maxStream
 	}
 	r.Stdout = r.Text(s.out)
 	r.Stderr = r.Text(s.errOut)

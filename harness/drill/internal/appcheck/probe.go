@@ -110,7 +110,8 @@ func (p *Probe) last() result {
 
 // note records a result if it differs from the one before.
 func (p *Probe) note(r result) {
-	was, is := p.last().state, r.state
+	was := p.last().state
+	is := r.state
 	switch {
 	case is.Status != was.Status:
 		p.recorder.AddApplicationState(p.app.Name, is)

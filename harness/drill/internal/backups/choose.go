@@ -45,7 +45,8 @@ func (b *Backups) choose(ctx context.Context, kept []harness.Backup, host string
 		if err == nil && back == 0 {
 			carried := time.Now()
 			err = bring(one, file)
-			record.Carry, record.Brought = time.Since(carried), err == nil
+			record.Carry = time.Since(carried)
+			record.Brought = err == nil
 		}
 		done()
 		b.recorder.AddFetch(record)
@@ -55,7 +56,8 @@ func (b *Backups) choose(ctx context.Context, kept []harness.Backup, host string
 		case err != nil:
 			return "", err
 		case back > 0:
-			back, usable = back-1, usable+1
+			back--
+			usable++
 		default:
 			return passed + fmt.Sprintf("%s: hash %x, revision %d, total keys %d, total size %d", one.Name, one.Hash, one.Revision, one.Keys, one.Size), nil
 		}
@@ -127,7 +129,8 @@ func (b *Backups) File(ctx context.Context, one harness.Backup, record *harness.
 		}
 	}()
 	if b.Store.Dir != "" { // it is a file already, with a hash of its own
-		path, done = filepath.Join(b.Store.Dir, one.Name), func() {}
+		path = filepath.Join(b.Store.Dir, one.Name)
+		done = func() {}
 	} else {
 		begun := time.Now()
 		path, done, err = b.Store.fetch(ctx, one.Name, one.SHA256, record.Host)

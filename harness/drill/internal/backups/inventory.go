@@ -171,7 +171,8 @@ func (b *Backups) isOther(ctx context.Context, desk, name string, written time.T
 	b.mu.Unlock()
 	if !ok {
 		if was, began := b.asItBegan(name); began && was.Desk == at.desk && !was.Written.IsZero() {
-			known, ok = writtenAs{at: was.Written}, true
+			known = writtenAs{at: was.Written}
+			ok = true
 		}
 	}
 	switch {
@@ -222,7 +223,9 @@ func (b *Backups) evidence(ctx context.Context, name string) harness.KeptBackup 
 	desk := b.atDesk()
 	is := harness.KeptBackup{Backup: name, Desk: desk != ""}
 	found, err := b.stat(look, desk, name)
-	is.Bytes, is.SHA256, is.Written = found.Bytes, found.SHA256, found.Modified
+	is.Bytes = found.Bytes
+	is.SHA256 = found.SHA256
+	is.Written = found.Modified
 	switch was, ok := b.asItBegan(name); {
 	case !ok || err != nil:
 	case is.HarmedSince(was) == "" && !is.Written.Equal(was.Written):

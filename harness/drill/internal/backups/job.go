@@ -99,7 +99,8 @@ func (b *Backups) List() []harness.Backup {
 func (b *Backups) Add(taken ...harness.Backup) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.taken, b.pace.underWay = append(b.taken, taken...), false
+	b.taken = append(b.taken, taken...)
+	b.pace.underWay = false
 }
 
 // NewestFirst returns the backups that are kept now. The error is ErrNoBackup where the site

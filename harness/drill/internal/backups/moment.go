@@ -142,7 +142,8 @@ func (b *Backups) begin(ctx context.Context) bool {
 		b.mu.Lock()
 		held := b.pace.held
 		if held == nil {
-			b.pace.begun, b.pace.underWay = b.recorder.Now(), true
+			b.pace.begun = b.recorder.Now()
+			b.pace.underWay = true
 			b.mu.Unlock()
 			return ctx.Err() == nil
 		}

@@ -60,9 +60,11 @@ const backupScript = `rm -f ` + onHost + ` && {{etcdctl name}} --command-timeout
 func (b *Backups) Try(ctx context.Context, hosts []harness.Host) (*harness.Backup, error) {
 	one, err := b.take(ctx, harness.Backup{Begun: b.recorder.Now()}, hosts, func(ctx context.Context, h harness.Host, one *harness.Backup) (err error) {
 		one.Bytes, err = dataset.VerifyStream(func(w io.Writer) error { return h.Download(ctx, onHost, w) })
-		one.Verified, one.Problem = err == nil, ""
+		one.Verified = err == nil
+		one.Problem = ""
 		if errors.Is(err, dataset.ErrDamaged) {
-			one.Problem, err = "the snapshot does not verify: "+err.Error(), nil
+			one.Problem = "the snapshot does not verify: " + err.Error()
+			err = nil
 		}
 		return err
 	})
@@ -151,8 +153,11 @@ func (b *Backups) pull(ctx context.Context, h harness.Host, one *harness.Backup)
 	b.looks(true)
 	defer b.looks(false)
 	kept := b.recorder.Now()
-	one.Upload, one.Took = kept-verified, kept-one.Begun
-	one.Verified, one.Unverified, one.Problem = !b.Job.Unverified, b.Job.Unverified, ""
+	one.Upload = kept - verified
+	one.Took = kept - one.Begun
+	one.Verified = !b.Job.Unverified
+	one.Unverified = b.Job.Unverified
+	one.Problem = ""
 	return b.look(ctx, h, one)
 }
 
@@ -173,7 +178,8 @@ func (b *Backups) look(ctx context.Context, h harness.Host, one *harness.Backup)
 	if known {
 		return nil
 	}
-	one.Verified, one.Unverified = false, false
+	one.Verified = false
+	one.Unverified = false
 	return errors.Join(err, b.withdraw(ctx, one.Name))
 }
 
@@ -196,7 +202,10 @@ func (b *Backups) status(ctx context.Context, h harness.Host, one *harness.Backu
 		one.Problem = status.Problem
 		return false, nil
 	}
-	one.Hash, one.Revision, one.Keys, one.Size = status.Hash, status.Revision, status.Keys, status.Size
+	one.Hash = status.Hash
+	one.Revision = status.Revision
+	one.Keys = status.Keys
+	one.Size = status.Size
 	return true, nil
 }
 

@@ -15,7 +15,9 @@ var ErrJobFailed = errors.New("the backup job left no usable backup")
 // UseJob replaces the drill's job by the user's own, which removes its old backups itself. The store then has unpacked copies
 // for the checks, and no recovery gets them. limit bounds one run on a small database.
 func (b *Backups) UseJob(run Run, limit time.Duration) {
-	b.run, b.userLimit, b.Job.Keep = run, limit, harness.Retention{}
+	b.run = run
+	b.userLimit = limit
+	b.Job.Keep = harness.Retention{}
 }
 
 // ByUser reports whether UseJob was called.

@@ -118,7 +118,8 @@ func (c *Cluster) LogIn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c.app.held, view.At = held, at
+	c.app.held = held
+	view.At = at
 	c.Site.Recorder.SetLogin(&harness.LoginRecord{User: c.app.user.Name, Prefix: c.app.user.Prefix, Before: view})
 	return nil
 }
@@ -141,7 +142,8 @@ func (c *Cluster) AskAgain(ctx context.Context, source observe.Target) error {
 	c.app.held.SetEndpoints(source.Endpoint)
 	told := observe.Ask(ctx, c.app.held, c.app.user.Prefix)
 	login := *c.Site.Recorder.Evidence().Login
-	login.After, login.Held = &fresh, &told
+	login.After = &fresh
+	login.Held = &told
 	c.Site.Recorder.SetLogin(&login)
 	c.Site.Recorder.SayRoutine(harness.DrillEvent, "", "a fresh client of user %s was answered after %d ms, one logged in before the strike after %d ms: %s",
 		login.User, fresh.Below.Took.Milliseconds(), told.Took.Milliseconds(), outcomeOf(told))

@@ -75,7 +75,8 @@ rm -r "$data/preload" ` + snapshotOnHost
 func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	hosts := c.Site.Hosts
 	flags, _ := hosts.Flags(h.Name())
-	at, member := hosts.DataDir(h.Name()), ""
+	at := hosts.DataDir(h.Name())
+	member := ""
 	for _, name := range []string{"name", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token"} {
 		member += " --" + name + " " + words.Quote(etcdconfig.Of(flags).Get(name))
 	}
@@ -240,6 +241,7 @@ func (l *loader) flush(ctx context.Context) error {
 			return err
 		}
 	}
-	l.batch, l.bytes = l.batch[:0], 0
+	l.batch = l.batch[:0]
+	l.bytes = 0
 	return nil
 }

@@ -107,7 +107,8 @@ func (l *listing) addCall(c shellscan.Call, redirections []shellscan.Call, place
 		call.Writes = append(call.Writes, r.Args...)
 	}
 	if call.Input == "" && !c.Fed && (c.Program == "tee" || (c.Program == "cat" && len(c.Args) == 0)) {
-		call.Input, l.input = l.input, ""
+		call.Input = l.input
+		l.input = ""
 	}
 	call.Text = words.Clip(strings.Join(strings.Fields(strings.ReplaceAll(call.Text, "\\\n", " ")), " "), maxText)
 	call.Input = words.Clip(call.Input, maxInput)

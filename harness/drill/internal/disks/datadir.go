@@ -40,7 +40,8 @@ func (s *Searcher) disk(ctx context.Context, h harness.Host) harness.HostDisk {
 	case err != nil:
 		is = harness.HostDisk{Error: err.Error()}
 	}
-	is.Host, is.At = h.Name(), s.recorder.Now()
+	is.Host = h.Name()
+	is.At = s.recorder.Now()
 	return is
 }
 
@@ -61,7 +62,8 @@ func (s *Searcher) lookAt(ctx context.Context, h harness.Host) (is harness.HostD
 		return is, fmt.Errorf("look at the disk of %s: %w", h.Name(), err)
 	}
 	heads, err := ReadHeads(ctx, h, at.DB, is.OldestLog())
-	is.Database, is.LogRestored = heads.IsDatabase, heads.LogRestored
+	is.Database = heads.IsDatabase
+	is.LogRestored = heads.LogRestored
 	if heads.LogWritten {
 		is.LogHead = hex.EncodeToString(heads.Log[:])
 	}

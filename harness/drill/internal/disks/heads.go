@@ -37,12 +37,16 @@ func ReadHeads(ctx context.Context, h harness.Host, db, log string) (is Heads, e
 	if err != nil {
 		return is, err
 	}
-	is.IsDatabase, is.IsArchive, is.Database = IsDatabase(pages), isArchive(pages), sha256.Sum256(pages)
+	is.IsDatabase = IsDatabase(pages)
+	is.IsArchive = isArchive(pages)
+	is.Database = sha256.Sum256(pages)
 	if log == "" {
 		return is, nil
 	}
 	head, err := Beginning(ctx, h, log, LogHead)
-	is.LogWritten, is.LogRestored, is.Log = isWritten(head), dataset.IsRestoredLog(head), sha256.Sum256(head)
+	is.LogWritten = isWritten(head)
+	is.LogRestored = dataset.IsRestoredLog(head)
+	is.Log = sha256.Sum256(head)
 	return is, err
 }
 

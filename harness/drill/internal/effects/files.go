@@ -25,14 +25,19 @@ func (f *files) update(now etcdfiles.State, byEtcd bool) (found []harness.StepEf
 		was, is := f.byPath[path], now.Files[path]
 		if change := contentChange(was, is, byEtcd); change != "" {
 			e := harness.StepEffect{Object: is.Object, Name: path, Change: change}
-			before, after := linesOf(was.Text), linesOf(is.Text)
-			e.Added, e.Removed = onlyIn(after, before), onlyIn(before, after)
+			before := linesOf(was.Text)
+			after := linesOf(is.Text)
+			e.Added = onlyIn(after, before)
+			e.Removed = onlyIn(before, after)
 			found = append(found, e)
 		}
 		found = append(found, lostParts(was, is)...)
 		found = append(found, accessChanges(was, is)...)
 		if is.Mode == "" {
-			is.Text, is.Mode, is.Owner, is.Readers = was.Text, was.Mode, was.Owner, was.Readers
+			is.Text = was.Text
+			is.Mode = was.Mode
+			is.Owner = was.Owner
+			is.Readers = was.Readers
 		}
 		known[path] = is
 	}
@@ -45,7 +50,8 @@ func (f *files) update(now etcdfiles.State, byEtcd bool) (found []harness.StepEf
 			found = append(found, e)
 		}
 	}
-	f.byPath, f.units = known, now.Units
+	f.byPath = known
+	f.units = now.Units
 	return found
 }
 
@@ -131,7 +137,8 @@ func onlyIn(lines, others []string) (only []string) {
 		if count[line] > 0 {
 			count[line]--
 		} else if len(line) <= room {
-			only, room = append(only, line), room-len(line)
+			only = append(only, line)
+			room -= len(line)
 		}
 	}
 	return only

@@ -37,7 +37,9 @@ func (l *link) connect(endpoint string, config *tls.Config) {
 		if err != nil {
 			return
 		}
-		l.client, l.endpoint, l.tls = c, endpoint, config
+		l.client = c
+		l.endpoint = endpoint
+		l.tls = config
 	}
 	l.client.ActiveConnection().Connect()
 }
@@ -54,7 +56,8 @@ func (l *link) close() {
 func (l *link) list(ctx context.Context, started int) (members []harness.Member) {
 	var wait time.Duration
 	if l.client != nil && l.started != started {
-		l.started, wait = started, connectTimeout
+		l.started = started
+		wait = connectTimeout
 		l.connect(l.endpoint, l.tls)
 	}
 	if l.client == nil || !l.isReady(ctx, wait) {

@@ -75,7 +75,8 @@ func (m *members) close() {
 func (m *members) changes(ctx context.Context) (found []harness.StepEffect) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	starts, now := m.site.Recorder.Evidence().Starts, m.site.Recorder.Now()
+	starts := m.site.Recorder.Evidence().Starts
+	now := m.site.Recorder.Now()
 	for _, c := range slices.Concat(parallel.Map(m.sources, func(s *source) []memberChange { return s.changes(ctx, starts, now) })...) {
 		urls := strings.Join(c.member.PeerURLs, ",")
 		change := fmt.Sprint(c.member.ID, c.change, urls)
@@ -86,7 +87,8 @@ func (m *members) changes(ctx context.Context) (found []harness.StepEffect) {
 		e := harness.StepEffect{Object: harness.ObjectMember, Host: m.hostOf(c.member), Name: cmp.Or(c.member.Name, urls), Change: c.change}
 		switch c.change {
 		case harness.ChangeAdded, harness.ChangeUpdated:
-			e.Before, e.After = strings.Join(c.formerURLs, ","), urls
+			e.Before = strings.Join(c.formerURLs, ",")
+			e.After = urls
 		case harness.ChangeRemoved:
 			e.Before = urls
 		}
@@ -109,7 +111,8 @@ func (m *members) hostOf(member harness.Member) string {
 
 // changes asks the host, and compares the list with its last one.
 func (s *source) changes(ctx context.Context, starts []harness.HostStart, now time.Duration) []memberChange {
-	started, continues := 0, s.list != nil
+	started := 0
+	continues := s.list != nil
 	for _, start := range starts {
 		if start.Host != s.host || start.EtcdStart == nil {
 			continue
@@ -129,7 +132,8 @@ func (s *source) changes(ctx context.Context, starts []harness.HostStart, now ti
 	if !continues { // the start has made this list, and Evidence.Starts has it. Only a member without a name was added since
 		before = slices.DeleteFunc(slices.Clone(list), func(m harness.Member) bool { return m.Name == "" })
 	}
-	s.list, s.at = list, now
+	s.list = list
+	s.at = now
 	return compareMembers(before, list)
 }
 

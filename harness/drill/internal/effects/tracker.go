@@ -145,7 +145,8 @@ func (t *Tracker) end(ctx context.Context, s *Step) {
 		found = append(found, t.members.changes(ctx)...)
 	}
 	for _, e := range found {
-		e.Step, e.At = s.Record.Number, t.site.Recorder.Now()
+		e.Step = s.Record.Number
+		e.At = t.site.Recorder.Now()
 		for _, lines := range [][]string{e.Added, e.Removed} {
 			for i, line := range lines {
 				lines[i] = t.site.Backups.Store.Secrets.Redact(line)
@@ -222,7 +223,9 @@ func (t *Tracker) look(ctx context.Context, h harness.Host, last *hostFiles) []h
 	}
 	ev := t.site.Recorder.Evidence()
 	found := last.known.update(state, last.etcdMakesData(&ev, h.Name()))
-	last.of, last.faults, last.at = h, len(ev.Faults), t.site.Recorder.Now()
+	last.of = h
+	last.faults = len(ev.Faults)
+	last.at = t.site.Recorder.Now()
 	for i := range found {
 		found[i].Host = h.Name()
 	}

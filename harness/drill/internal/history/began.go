@@ -60,7 +60,8 @@ func otherHistory(before, after []harness.MemberView) bool {
 	var clusters []uint64
 	for _, v := range before {
 		if v.Error == "" {
-			term, clusters = max(term, v.Term), append(clusters, v.ClusterID)
+			term = max(term, v.Term)
+			clusters = append(clusters, v.ClusterID)
 		}
 	}
 	return len(clusters) > 0 && slices.ContainsFunc(after, func(v harness.MemberView) bool {

@@ -29,7 +29,8 @@ func hasName(text, name string) bool {
 		if at < 0 {
 			break
 		}
-		before, after := text[:from+at], text[from+at+len(name):]
+		before := text[:from+at]
+		after := text[from+at+len(name):]
 		begins := before == "" || !inName(rune(before[len(before)-1])) || strings.HasSuffix(before, ":-")
 		ends := after == "" || !inName(rune(after[0]))
 		if begins && ends {

@@ -15,7 +15,8 @@ func OfManifests(ev *harness.Evidence) (lacks []harness.Lack) {
 		return nil
 	}
 	for _, part := range ev.Unimitated {
-		isNew, hasNewAction := true, part.Action != ""
+		isNew := true
+		hasNewAction := part.Action != ""
 		for _, old := range ev.Unimitated {
 			if old.At < began && old.Name == part.Name {
 				isNew = isNew && old.Content != part.Content
@@ -51,7 +52,8 @@ func writerOf(ev *harness.Evidence, part harness.ManifestPart) (number int, plac
 		}
 		at := slices.IndexFunc(ev.Steps, func(s harness.StepRecord) bool { return s.Number == e.Step && s.Host == e.Host })
 		if at >= 0 && ev.Steps[at].At <= part.At {
-			number, place = e.Step, ev.Steps[at].Place
+			number = e.Step
+			place = ev.Steps[at].Place
 		}
 	}
 	return number, place

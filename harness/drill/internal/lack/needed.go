@@ -15,7 +15,8 @@ import (
 func mayBeNeeded(s harness.Sighting, script string) bool {
 	var texts [][]shellscan.Call
 	if inner, byShell := strings.CutPrefix(s.Args, "-c "); byShell && s.Program == "" && IsNamedIn(s, inner) { // as from Python's os.system
-		texts, s.Args = append(texts, shellscan.Calls(inner)), ""
+		texts = append(texts, shellscan.Calls(inner))
+		s.Args = ""
 	}
 	if calls := shellscan.Calls(script); slices.ContainsFunc(calls, func(c shellscan.Call) bool { return isAbout(c, s) }) {
 		texts = append(texts, calls)

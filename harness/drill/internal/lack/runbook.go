@@ -37,7 +37,8 @@ func OfRunbook(trace *harness.RunbookTrace, steps []harness.StepRecord) (lacks [
 		if locksOut || slices.ContainsFunc(trace.Sightings, func(later harness.Sighting) bool { return wouldHaveCreated(s, later) }) {
 			s.Missing.Fatal = true
 		} else if len(fatal) == 0 && mayHaveNeeded(s, first, steps) {
-			s.Missing.Fatal, s.Missing.WentOn = true, true
+			s.Missing.Fatal = true
+			s.Missing.WentOn = true
 		}
 		lacks = addLack(s, lacks)
 	}

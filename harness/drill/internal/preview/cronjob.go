@@ -75,7 +75,8 @@ func (r *review) checkEtcdContainer(ctx context.Context, c jobmanifest.Container
 	}
 	if c.Script != nil {
 		source := c.Script.Source
-		command.Text, command.Place = source.Text(), fmt.Sprint(source.File, ":", source.LineInFile(1))
+		command.Text = source.Text()
+		command.Place = fmt.Sprint(source.File, ":", source.LineInFile(1))
 	}
 	r.found = calls.OfJob(layout.Member{Job: &layout.HostJob{Commands: []layout.JobCommand{command}}}, r.cluster)
 	r.checkEtcdCommands(ctx)

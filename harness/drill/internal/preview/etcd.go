@@ -63,14 +63,16 @@ func (r *review) checkSettings(ctx context.Context) {
 func (r *review) checkEtcdCommands(ctx context.Context) {
 	hasAPIv2 := strings.HasPrefix(r.etcd.Version, "3.4.") || strings.HasPrefix(r.etcd.Version, "3.5.")
 	for _, c := range r.found.Calls {
-		program, args := c.Program(), c.Argv[1:]
+		program := c.Program()
+		args := c.Argv[1:]
 		other := otherTool[program]
 		if (other == "" && program != "etcd") || (c.APIv2 && hasAPIv2) {
 			continue
 		}
 		for _, missing := range r.etcd.Lacks(ctx, program, args) {
 			w := reports.PlanWarning{Kind: "etcd-command", Problem: "etcd " + r.etcd.Version + " lacks", Hint: r.chooseEtcd()}
-			name, parts := "`"+missing+"`", strings.Fields(missing)
+			name := "`" + missing + "`"
+			parts := strings.Fields(missing)
 			if other != "" && len(r.etcd.Lacks(ctx, other, parts[1:])) == 0 {
 				if r.choosesTool(c) {
 					continue

@@ -152,7 +152,8 @@ func (p *preview) runbook(r *runbook.Runbook) {
 }
 
 func (p *preview) step(step page.Step) {
-	name, where := fmt.Sprint("line ", step.Line), "on "+step.Shell.On
+	name := fmt.Sprint("line ", step.Line)
+	where := "on " + step.Shell.On
 	if step.Shell.User != "" {
 		where += " as " + step.Shell.User
 	}

@@ -31,7 +31,8 @@ type machine struct {
 // add records programs in a directory.
 func (m machine) add(dir string, names ...string) {
 	for _, name := range names {
-		m.has[name], m.has[path.Join(dir, name)] = true, true
+		m.has[name] = true
+		m.has[path.Join(dir, name)] = true
 		m.has[path.Join(strings.TrimPrefix(dir, "/usr"), name)] = true // Debian's /bin is /usr/bin
 	}
 }
@@ -93,7 +94,8 @@ func (m machine) addFiles(files []layout.File) {
 
 // checkPrograms finds the programs that the runbook or the job calls, and that their machine lacks.
 func (r *review) checkPrograms(ctx context.Context) {
-	hosts, station := r.newMachine(r.images.Host, true), r.newMachine(r.images.Workstation, false)
+	hosts := r.newMachine(r.images.Host, true)
+	station := r.newMachine(r.images.Workstation, false)
 	for _, c := range r.missing(ctx, hosts) {
 		hint := r.howToAdd(hosts)
 		if r.runbook == nil && path.IsAbs(sought(c)) {
@@ -174,7 +176,8 @@ func (r *review) missing(ctx context.Context, m machine) (missing []calls.Call) 
 		if m.isHost && !m.image.Built && r.dockerfileNames(c.Program()) {
 			continue
 		}
-		missing, names = append(missing, c), append(names, name)
+		missing = append(missing, c)
+		names = append(names, name)
 	}
 	absent := r.absentFrom(ctx, m.image, names)
 	return slices.DeleteFunc(missing, func(c calls.Call) bool { return !slices.Contains(absent, sought(c)) })

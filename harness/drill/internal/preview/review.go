@@ -53,7 +53,8 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 	}
 	r.checkCronJob(ctx)
 	if rb != nil {
-		r.runbook, r.kind = rb, rb.Preview()
+		r.runbook = rb
+		r.kind = rb.Preview()
 		r.summarizeRunbook()
 		r.checkSyntax(ctx)
 		r.checkCalls(ctx, rb.Calls(c))
@@ -107,12 +108,14 @@ func (r *review) warn(w reports.PlanWarning, name, place string) {
 	all := &r.result.Warnings
 	at := slices.IndexFunc(*all, func(old reports.PlanWarning) bool { return old.Problem == w.Problem && old.Hint == w.Hint })
 	if at < 0 {
-		at, *all = len(*all), append(*all, w)
+		at = len(*all)
+		*all = append(*all, w)
 	}
 	items := &(*all)[at].Items
 	at = slices.IndexFunc(*items, func(old reports.PlanItem) bool { return old.Name == name })
 	if at < 0 {
-		at, *items = len(*items), append(*items, reports.PlanItem{Name: name})
+		at = len(*items)
+		*items = append(*items, reports.PlanItem{Name: name})
 	}
 	if item := &(*items)[at]; place != "" && !slices.Contains(item.Places, place) {
 		item.Places = append(item.Places, place)

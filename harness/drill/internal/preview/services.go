@@ -13,7 +13,8 @@ func (r *review) summarizeServices(ctx context.Context) {
 	var running, standIns, idle, unknown []string
 	var services []layout.Service
 	for _, m := range r.cluster.Hosts() {
-		services, idle = append(services, m.Services...), append(idle, m.Idle...)
+		services = append(services, m.Services...)
+		idle = append(idle, m.Idle...)
 		for _, unit := range m.StandIns {
 			standIns = append(standIns, unit+", because the hosts run no containers")
 		}

@@ -16,5 +16,6 @@ func (r *Recorder) AddEffect(e harness.StepEffect) {
 
 func (r *Recorder) maskEffect(e *harness.StepEffect) {
 	mask := func(line *string) { r.maskTexts(line) }
-	e.Added, e.Removed = edited(e.Added, mask), edited(e.Removed, mask)
+	e.Added = edited(e.Added, mask)
+	e.Removed = edited(e.Removed, mask)
 }

@@ -15,7 +15,9 @@ func (r *Recorder) Evidence() harness.Evidence {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	ev := r.evidence
-	ev.Marks, ev.Gone, ev.Components = maps.Clone(ev.Marks), maps.Clone(ev.Gone), maps.Clone(ev.Components)
+	ev.Marks = maps.Clone(ev.Marks)
+	ev.Gone = maps.Clone(ev.Gone)
+	ev.Components = maps.Clone(ev.Components)
 	ev.ComponentHosts = maps.Clone(ev.ComponentHosts)
 	return ev
 }
@@ -30,9 +32,13 @@ func (r *Recorder) update(change func(*harness.Evidence)) {
 
 // Begin begins the evidence with the facts that are known before the first host starts.
 func (r *Recorder) Begin(known harness.Evidence) {
-	known.Marks, known.Gone, known.Components = map[harness.Mark]time.Duration{}, map[string]time.Duration{}, map[string]bool{}
+	known.Marks = map[harness.Mark]time.Duration{}
+	known.Gone = map[string]time.Duration{}
+	known.Components = map[string]bool{}
 	known.ComponentHosts = map[string]string{}
-	known.Starts, known.Fetches, known.Survivors = []harness.HostStart{}, []harness.FetchRecord{}, []harness.SurvivorRead{}
+	known.Starts = []harness.HostStart{}
+	known.Fetches = []harness.FetchRecord{}
+	known.Survivors = []harness.SurvivorRead{}
 	known.Rerun = r.Passwords.Command(known.Rerun)
 	r.update(func(ev *harness.Evidence) { *ev = known })
 	r.learnOwnWords()
@@ -83,7 +89,8 @@ func (r *Recorder) AddHostEvent(e harness.HostEvent, at time.Duration) {
 			ev.Unobserved = append(ev.Unobserved, "on "+e.Host+" "+e.Text)
 		case e.Kind == harness.ManifestUnimitated && e.Part != nil:
 			part := *e.Part
-			part.Host, part.At = e.Host, at
+			part.Host = e.Host
+			part.At = at
 			ev.Unimitated = append(ev.Unimitated, part)
 		case e.Kind == harness.HostDestroyed && !gone:
 			ev.Gone[e.Host] = at
@@ -110,7 +117,11 @@ func (r *Recorder) SetRevisionGap(gap *harness.RevisionGap) {
 
 // SetSteadyState records the cluster in its steady state.
 func (r *Recorder) SetSteadyState(version string, members []harness.MemberView, leases []harness.LeaseView) {
-	r.update(func(ev *harness.Evidence) { ev.EtcdVersion, ev.Before, ev.LeasesBefore = version, members, leases })
+	r.update(func(ev *harness.Evidence) {
+		ev.EtcdVersion = version
+		ev.Before = members
+		ev.LeasesBefore = leases
+	})
 }
 
 // SetVersionedCalls records the calls of etcd's tools that depend on its version.
@@ -140,7 +151,11 @@ func (r *Recorder) SetLogin(login *harness.LoginRecord) {
 
 // SetTries records the answers of the ports in steady state and at collection, and the backup job's attempt.
 func (r *Recorder) SetTries(before, after []harness.PortTry, backup *harness.Backup) {
-	r.update(func(ev *harness.Evidence) { ev.PortsBefore, ev.PortsAfter, ev.BackupAfter = before, after, backup })
+	r.update(func(ev *harness.Evidence) {
+		ev.PortsBefore = before
+		ev.PortsAfter = after
+		ev.BackupAfter = backup
+	})
 }
 
 // SetCertificatesStruck records the certificates that the members serve after the strike.
@@ -201,13 +216,19 @@ type Storage struct {
 
 // SetStorageBefore records the storage when the recovery begins.
 func (r *Recorder) SetStorageBefore(s Storage) {
-	r.update(func(ev *harness.Evidence) { ev.DisksBegan, ev.CopiesBegan, ev.KeptBegan = s.Disks, s.Copies, s.Backups })
+	r.update(func(ev *harness.Evidence) {
+		ev.DisksBegan = s.Disks
+		ev.CopiesBegan = s.Copies
+		ev.KeptBegan = s.Backups
+	})
 }
 
 // SetStorageAfter records the storage at collection.
 func (r *Recorder) SetStorageAfter(s Storage) {
 	r.update(func(ev *harness.Evidence) {
-		ev.DisksAfter, ev.CopiesAfter, ev.KeptAfter = s.Disks, s.Copies, append(ev.KeptAfter, s.Backups...)
+		ev.DisksAfter = s.Disks
+		ev.CopiesAfter = s.Copies
+		ev.KeptAfter = append(ev.KeptAfter, s.Backups...)
 	})
 }
 
@@ -243,7 +264,8 @@ func (r *Recorder) SetAnnounced(hosts []string) {
 // SetOutcome records how the steps ended, and where they were interrupted.
 func (r *Recorder) SetOutcome(outcome harness.ProcedureRecord, interruption harness.InterruptionRecord) {
 	r.update(func(ev *harness.Evidence) {
-		outcome.Announced, outcome.Left = ev.Procedure.Announced, ev.Procedure.Left
+		outcome.Announced = ev.Procedure.Announced
+		outcome.Left = ev.Procedure.Left
 		ev.Procedure = outcome
 		if interruption.Step > 0 {
 			ev.Interruption = &interruption
@@ -272,7 +294,8 @@ func (r *Recorder) AddNote(host, place, text string) {
 		notes := slices.Clone(ev.Runbook.Notes)
 		at := slices.IndexFunc(notes, func(n harness.RunbookNote) bool { return n.Text == text })
 		if at < 0 {
-			at, notes = len(notes), append(notes, harness.RunbookNote{Text: text, Place: place})
+			at = len(notes)
+			notes = append(notes, harness.RunbookNote{Text: text, Place: place})
 		}
 		if host != "" {
 			notes[at].Hosts = slices.Compact(slices.Sorted(slices.Values(append([]string{host}, notes[at].Hosts...))))
@@ -284,8 +307,10 @@ func (r *Recorder) AddNote(host, place, text string) {
 // SetPage records the parts of a page that did not run as they are written.
 func (r *Recorder) SetPage(page harness.RunbookRecord) {
 	r.update(func(ev *harness.Evidence) {
-		ev.Runbook.Omitted, ev.Runbook.StandIns = page.Omitted, page.StandIns
-		ev.Runbook.Tolerated, ev.Runbook.Repeated = page.Tolerated, page.Repeated
+		ev.Runbook.Omitted = page.Omitted
+		ev.Runbook.StandIns = page.StandIns
+		ev.Runbook.Tolerated = page.Tolerated
+		ev.Runbook.Repeated = page.Repeated
 	})
 }
 
@@ -337,7 +362,10 @@ func (r *Recorder) AddNodes(v harness.NodesView) {
 // SetHostComponent records whether a container of a static Pod, or a unit beside etcd's, runs on a host.
 func (r *Recorder) SetHostComponent(component, host string, runs bool) {
 	name := component + " on " + host
-	r.update(func(ev *harness.Evidence) { ev.Components[name], ev.ComponentHosts[name] = runs, host })
+	r.update(func(ev *harness.Evidence) {
+		ev.Components[name] = runs
+		ev.ComponentHosts[name] = host
+	})
 }
 
 // AddDisabled records a unit beside etcd's that the recovery has left disabled.
@@ -352,13 +380,22 @@ func (r *Recorder) SetComponent(name string, runs bool) {
 
 // SetClients records the watchers and caches of the clients, once they have stopped.
 func (r *Recorder) SetClients(watcher harness.WatcherRecord, caches []harness.CacheRecord, watches []harness.MemberWatch) {
-	r.update(func(ev *harness.Evidence) { ev.Watcher, ev.Caches, ev.MemberWatches = watcher, caches, watches })
+	r.update(func(ev *harness.Evidence) {
+		ev.Watcher = watcher
+		ev.Caches = caches
+		ev.MemberWatches = watches
+	})
 }
 
 // SetRecovered records the recovered cluster's hosts, their members' views, and all hosts of the site.
 func (r *Recorder) SetRecovered(hosts []string, members []harness.MemberView, site []harness.SiteHost) {
 	peerings := r.Peerings()
-	r.update(func(ev *harness.Evidence) { ev.Hosts, ev.After, ev.Site, ev.Peerings = hosts, members, site, peerings })
+	r.update(func(ev *harness.Evidence) {
+		ev.Hosts = hosts
+		ev.After = members
+		ev.Site = site
+		ev.Peerings = peerings
+	})
 }
 
 // maxLastWords is how many characters of a member's last words the evidence has.
@@ -381,7 +418,10 @@ type Contents struct {
 // SetContents records the data of the recovered cluster.
 func (r *Recorder) SetContents(c Contents) {
 	r.update(func(ev *harness.Evidence) {
-		ev.Hashes, ev.DatasetAfter, ev.Replay, ev.LeasesAfter = c.Hashes, c.Dataset, c.Replay, c.Leases
+		ev.Hashes = c.Hashes
+		ev.DatasetAfter = c.Dataset
+		ev.Replay = c.Replay
+		ev.LeasesAfter = c.Leases
 	})
 }
 
@@ -402,6 +442,10 @@ func (r *Recorder) Preliminary(taken []harness.Backup, machine harness.MachineRe
 
 // Finish completes the evidence.
 func (r *Recorder) Finish(taken []harness.Backup, machine harness.MachineRecord, checks []harness.StoredCheck) {
-	r.update(func(ev *harness.Evidence) { ev.Backups, ev.Machine, ev.Checks = taken, machine, checks })
+	r.update(func(ev *harness.Evidence) {
+		ev.Backups = taken
+		ev.Machine = machine
+		ev.Checks = checks
+	})
 	r.update(r.maskEvidence)
 }

@@ -32,7 +32,8 @@ func (l *peerLog) add(p []byte) {
 func (l *peerLog) read(line []byte) {
 	switch {
 	case bytes.Contains(line, []byte(`"starting an etcd server"`)):
-		l.urls, l.otherCluster = map[string][]string{}, false
+		l.urls = map[string][]string{}
+		l.otherCluster = false
 	case bytes.Contains(line, []byte("cluster ID mismatch")):
 		l.otherCluster = true
 	case l.urls != nil && bytes.Contains(line, []byte(`ed remote peer"`)):

@@ -46,7 +46,8 @@ func (r *Recorder) Open(out, scenario string, started time.Time, progress func(h
 	if r.timeline.file, err = files.Begin(filepath.Join(r.Dir, timelineFile)); err != nil {
 		return fmt.Errorf("start the timeline: %w", err)
 	}
-	r.timeline.start, r.timeline.progress = time.Now(), progress
+	r.timeline.start = time.Now()
+	r.timeline.progress = progress
 	if r.Transcript, err = newTranscript(r.Dir); err != nil {
 		return err
 	}

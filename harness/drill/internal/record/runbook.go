@@ -25,7 +25,8 @@ func (r *Recorder) SetSources(sources []harness.RunbookSource, redact func(strin
 // maskSource also cuts a long file, at the end of a line.
 func (r *Recorder) maskSource(s *harness.RunbookSource) {
 	if len(s.Text) > maxSource {
-		s.Text, s.Cut = s.Text[:strings.LastIndexByte(s.Text[:maxSource], '\n')+1], true
+		s.Text = s.Text[:strings.LastIndexByte(s.Text[:maxSource], '\n')+1]
+		s.Cut = true
 	}
 	s.Text = r.Passwords.Source(s.Name, s.Text)
 }
@@ -40,7 +41,9 @@ func (r *Recorder) SetFailedLines(lines []harness.FailedLine, redact func(string
 // commands that are masked already.
 func (r *Recorder) SetCalls(calls, failureCalls []harness.StepCall, ignoredPlaces []string) {
 	r.update(func(ev *harness.Evidence) {
-		ev.Calls, ev.FailureCalls, ev.IgnoredPlaces = calls, failureCalls, ignoredPlaces
+		ev.Calls = calls
+		ev.FailureCalls = failureCalls
+		ev.IgnoredPlaces = ignoredPlaces
 	})
 }
 

@@ -190,7 +190,10 @@ const maxCommand = 2000
 func abridged(s harness.StepRecord) harness.StepRecord {
 	s.InputDropped += int64(len(s.Input))
 	s.Output.Dropped += int64(len(s.Output.Stdout) + len(s.Output.Stderr))
-	s.Expanded, s.Input, s.Output.Stdout, s.Output.Stderr = "", "", "", ""
+	s.Expanded = ""
+	s.Input = ""
+	s.Output.Stdout = ""
+	s.Output.Stderr = ""
 	if len(s.Command) > maxCommand {
 		s.Command = strings.ToValidUTF8(s.Command[:maxCommand], "") + "…"
 	}

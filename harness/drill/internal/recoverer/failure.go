@@ -85,7 +85,8 @@ func endFirst(printed string) string {
 	if len(lines) == 0 {
 		return "nothing"
 	}
-	last, before := lines[len(lines)-1], lines[:len(lines)-1]
+	last := lines[len(lines)-1]
+	before := lines[:len(lines)-1]
 	if len(before) == 0 {
 		return last
 	}

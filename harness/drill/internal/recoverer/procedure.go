@@ -76,7 +76,10 @@ func (p *Procedure) Run(ctx, within context.Context) error {
 			return fmt.Errorf("step %d (%s): %w", i+1, step.Name, err)
 		}
 		if ended != (outcome{}) {
-			record.Completed, record.Refused, record.Failed, record.TimedOut = false, ended.refused, ended.failed, ended.timedOut
+			record.Completed = false
+			record.Refused = ended.refused
+			record.Failed = ended.failed
+			record.TimedOut = ended.timedOut
 			record.Failure = ended.failure
 			break
 		}
@@ -184,7 +187,8 @@ func (p *Procedure) stepOn(ctx context.Context, number int, step harness.Step, o
 	record.DataVanished = p.Site.Disks.Vanished(ctx, record.Host)
 	cut := runErr != nil && errors.Is(context.Cause(ctx), errCut) && !errors.Is(runErr, harness.ErrAgentLost)
 	if cut {
-		runErr, record.Output.ExitCode = errCut, 0
+		runErr = errCut
+		record.Output.ExitCode = 0
 	}
 	if runErr != nil {
 		record.Error = runErr.Error()

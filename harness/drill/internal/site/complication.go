@@ -15,7 +15,8 @@ import (
 // victims of the disaster, if the user chose them.
 func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen []string) (c harness.ComplicationRecord, err error) {
 	c.Name = name
-	begun, hit := s.Recorder.Now(), []string{}
+	begun := s.Recorder.Now()
+	hit := []string{}
 	if name == harness.BackupDamaged || name == harness.BackupMissing {
 		kept, _ := s.Backups.NewestFirst()                            // the plan has seen that the site takes some
 		if len(kept) == 0 || (len(kept) < 2 && !s.Backups.ByUser()) { // the user's job may keep only one
@@ -31,7 +32,8 @@ func (s *Site) Complicate(ctx context.Context, name harness.Complication, chosen
 			return c, nil
 		}
 		h := s.victim(name, on, chosen)
-		c.Host, hit = h.Name(), []string{h.Name()}
+		c.Host = h.Name()
+		hit = []string{h.Name()}
 		c.Text, err = s.hamper(ctx, name, h)
 	}
 	if err != nil {

@@ -19,14 +19,17 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 		is.PeerURL, is.ClientURL = s.Hosts.URLs(name)
 		m := s.Provider.Member(name)
 		is.ClientURL = cmp.Or(m.UnpublishedURL, is.ClientURL)
-		is.Member, is.Names = m.Name, strings.Join(m.Names, " ")
+		is.Member = m.Name
+		is.Names = strings.Join(m.Names, " ")
 		if h := s.Hosts.Named(name); h != nil {
 			state, err := h.Etcd(ctx) // one that is off runs nothing
 			s.Hosts.NoteLost(h, err)
 			if err == nil {
 				running = append(running, h)
 			}
-			is.Problem, is.ProblemKind, is.ByHand = state.Problem, state.ProblemKind, state.ByHand
+			is.Problem = state.Problem
+			is.ProblemKind = state.ProblemKind
+			is.ByHand = state.ByHand
 			if h, ok := h.(harness.Impairable); ok {
 				for _, i := range h.Impairments() {
 					if text, err := s.inForce(ctx, name, state, i); err != nil {

@@ -157,8 +157,10 @@ func (hs *Hosts) noteAddresses(h harness.Host) {
 	hs.mu.Lock()
 	defer hs.mu.Unlock()
 	hs.addresses = append(hs.addresses, address)
-	hs.byName[name], hs.reached[name] = h, h.ClientAddress()
-	hs.templates.Peers[name], hs.templates.Clients[name] = peer, client
+	hs.byName[name] = h
+	hs.reached[name] = h.ClientAddress()
+	hs.templates.Peers[name] = peer
+	hs.templates.Clients[name] = client
 	hs.keyring.Add(h.ClientAddress())
 }
 

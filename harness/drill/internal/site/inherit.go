@@ -15,7 +15,8 @@ func (s *Site) Inherit(former *Site) {
 	s.Provider.Inherit(former.Provider)
 
 	hs, old := s.Hosts, former.Hosts
-	hs.rack, old.rack = old.rack, nil
+	hs.rack = old.rack
+	old.rack = nil
 	hs.feed = old.feed
 	hs.keyring = old.keyring
 	hs.installed = old.installed

@@ -44,10 +44,12 @@ func (m Member) Files() etcdfiles.Query {
 	q.Paths = map[string]harness.EffectObject{m.DataDir: harness.ObjectData}
 	for _, at := range append(slices.Clone(m.Clients), m.TLS, m.Operator) {
 		if at.CA != "" {
-			q.Paths[at.CA], q.Paths[AuthorityKey(at.CA)] = harness.ObjectCertificate, harness.ObjectKey
+			q.Paths[at.CA] = harness.ObjectCertificate
+			q.Paths[AuthorityKey(at.CA)] = harness.ObjectKey
 		}
 		if at.ClientKey != "" {
-			q.Paths[at.ClientCert], q.Paths[at.ClientKey] = harness.ObjectCertificate, harness.ObjectKey
+			q.Paths[at.ClientCert] = harness.ObjectCertificate
+			q.Paths[at.ClientKey] = harness.ObjectKey
 		}
 	}
 	return q

@@ -11,7 +11,8 @@ import (
 
 // Move powers hosts off, and on again at new addresses. fault.ChangeAddresses calls it.
 func (s strike) Move(ctx context.Context, hosts []harness.Host) error {
-	hs, reached := s.site.Hosts, hosts[0].ClientAddress()
+	hs := s.site.Hosts
+	reached := hosts[0].ClientAddress()
 	peerURL, _ := hs.URLs(hosts[0].Name())
 	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOff(ctx) }); err != nil {
 		return err

@@ -82,11 +82,13 @@ func (c *Cluster) Add(at time.Duration, look []Member) {
 		m.crashed = seen.Process.Exits > was.last.Process.Exits || seen.Process.PID == 0 || (was.crashed && timedOut(seen.View.Error) && m.campaigned != at)
 		m.is, m.detail = m.classify(m.campaigned > 0 && at-m.campaigned < c.timeOuts(brief))
 		if m.is != was.is || m.detail != was.detail {
-			m.since, changed = at, true
+			m.since = at
+			changed = true
 		}
 		members[i] = m
 	}
-	c.members, c.now = members, at
+	c.members = members
+	c.now = at
 	if changed {
 		c.noteChange()
 	}
@@ -193,7 +195,8 @@ func (c *Cluster) Stuck() (hosts []string) {
 	for _, m := range c.members {
 		since, timeout := m.since, brief
 		if m.is == starting || (m.is == restarting && m.last.Process.PID != 0) {
-			since, timeout = m.since+c.Pace.InitialCheck, silent
+			since = m.since + c.Pace.InitialCheck
+			timeout = silent
 		}
 		if m.is != serving && c.lasted(since, timeout) {
 			hosts = append(hosts, m.last.View.Host)

@@ -33,7 +33,8 @@ func verify(dir string, text []byte) error {
 	}
 
 	// Line ends are included, so that a text that was cut off within a line differs.
-	found, want := slices.Collect(bytes.Lines(checksums(text))), slices.Collect(bytes.Lines(stored))
+	found := slices.Collect(bytes.Lines(checksums(text)))
+	want := slices.Collect(bytes.Lines(stored))
 	for i := range max(len(found), len(want)) {
 		switch {
 		case i >= len(found):

@@ -44,7 +44,8 @@ func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Fi
 	}
 	excused = slices.Clone(r.Findings)
 	f := &excused[delivers]
-	f.Verdict, f.Detail = harness.Inconclusive, reason+"; "+f.Detail
+	f.Verdict = harness.Inconclusive
+	f.Detail = reason + "; " + f.Detail
 	return excused, difference
 }
 
@@ -88,7 +89,8 @@ func nodesMayHave(ev *harness.Evidence, flag string) bool {
 // versionDifference describes a difference between the two versions that the drill has met, or returns "". A command that only
 // reads counts only with outputMatters, because many runbooks merely show its output.
 func versionDifference(ev *harness.Evidence, outputMatters bool) string {
-	ours, theirs := harness.MinorOf(ev.EtcdVersion), harness.MinorOf(ev.NodesEtcdVersion)
+	ours := harness.MinorOf(ev.EtcdVersion)
+	theirs := harness.MinorOf(ev.NodesEtcdVersion)
 	if flag := ev.RefusedFlag(); flag != "" && nodesMayHave(ev, flag) {
 		return "this etcd has no flag " + flag
 	}

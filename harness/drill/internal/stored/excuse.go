@@ -21,7 +21,9 @@ func excuseAllBut(kept []string, findings []harness.Finding, subject, reason str
 	}}
 	for _, f := range findings {
 		if f.Verdict == harness.Violated && f.Kind != harness.Premise && !slices.Contains(kept, damageOf(f)) {
-			f.Verdict, f.Outcome, f.Offending = harness.Inconclusive, "", nil
+			f.Verdict = harness.Inconclusive
+			f.Outcome = ""
+			f.Offending = nil
 			f.Detail = "not judged, because " + subject + " could not do its work: " + f.Detail
 		}
 		switch {

@@ -41,7 +41,8 @@ func upgradeStep(s *harness.StepRecord) {
 	s.Outcome = derived.Outcome(*s)
 	first, rest, _ := strings.Cut(s.Output.Stdout, "\n")
 	if outcome := olderOutcomes[first]; outcome != "" && s.Kind == harness.StepTask {
-		s.Outcome, s.Output.Stdout = outcome, strings.TrimSuffix(rest, "non-zero return code\n")
+		s.Outcome = outcome
+		s.Output.Stdout = strings.TrimSuffix(rest, "non-zero return code\n")
 	}
 }
 

@@ -153,7 +153,8 @@ func starvedFailure(ev *harness.Evidence) string {
 	}
 
 	if step, ok := failedStep(steps, failure); ok {
-		began, ended = step.At, step.At+step.Took
+		began = step.At
+		ended = step.At + step.Took
 		timedOut = timedOut || mayHaveTimedOut(step)
 	}
 	switch {

@@ -17,7 +17,8 @@ func (s Script) Culprit(timedOut bool) (_ harness.TracedCommand, output string) 
 	if len(s) == 0 {
 		return harness.TracedCommand{}, ""
 	}
-	last, before := s[len(s)-1], s[:len(s)-1]
+	last := s[len(s)-1]
+	before := s[:len(s)-1]
 	if timedOut && !Works(last) {
 		for _, c := range slices.Backward(s.Round()) {
 			if Works(c) {

@@ -55,10 +55,12 @@ func (s Script) endsInFailedWork() bool {
 // on a command, an argument, or a file or a limit for which the script has a default.
 func (s Script) unsetBehind(test harness.TracedCommand) (names []string) {
 	condition := conditionOf(test.Text)
-	readers, wanted := Script{{Text: condition, Unset: test.Unset}}, variablesIn(condition)
+	readers := Script{{Text: condition, Unset: test.Unset}}
+	wanted := variablesIn(condition)
 	for _, c := range slices.Backward(s) {
 		if at := setBy(c.Text, wanted); at >= 0 {
-			readers, wanted = append(readers, c), append(slices.Delete(wanted, at, at+1), variablesIn(c.Text)...)
+			readers = append(readers, c)
+			wanted = append(slices.Delete(wanted, at, at+1), variablesIn(c.Text)...)
 		}
 	}
 	defaultSuffices := hasOwnSubject(condition) || has(condition, checksLimit)

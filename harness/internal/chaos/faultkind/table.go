@@ -10,7 +10,8 @@ import (
 
 // On returns every kind of fault, aimed at one of these hosts.
 func On(host string, hosts []string) []Kind {
-	one, pair := []string{host}, withNext(host, hosts)
+	one := []string{host}
+	pair := withNext(host, hosts)
 	who := harness.Hosts(host)
 	return []Kind{
 		{"kill-etcd", "kill etcd; its supervisor starts it again", EtcdRuns, Down, BySupervisor, fault.KillEtcd{Who: who}, one},

@@ -22,7 +22,8 @@ func parseEvent(text string) (e harness.ScheduleEvent, err error) {
 	rest := strings.Fields(text)
 	next := func() (word string) {
 		if len(rest) > 0 {
-			word, rest = rest[0], rest[1:]
+			word = rest[0]
+			rest = rest[1:]
 		}
 		return word
 	}
@@ -36,7 +37,8 @@ func parseEvent(text string) (e harness.ScheduleEvent, err error) {
 		e.Host = next()
 	}
 	for len(rest) > 0 {
-		key, value := next(), next()
+		key := next()
+		value := next()
 		if times[key] == nil {
 			return e, hint.Add(fmt.Errorf("%q does not belong here", key), syntax)
 		}

@@ -54,7 +54,8 @@ func Read(file io.Reader, limits Limits) (harness.Schedule, error) {
 	}
 	events := top
 	for i := 0; i < len(top.Content); i += 2 {
-		key, value := top.Content[i], top.Content[i+1]
+		key := top.Content[i]
+		value := top.Content[i+1]
 		if !slices.Contains(fileKeys, key.Value) {
 			return s, fmt.Errorf("line %d: there is no key %q, only %s", key.Line, key.Value, words.And(fileKeys))
 		}

@@ -15,7 +15,8 @@ func (c *comparison) hosts(from, to harness.Settings) {
 	before := from.Hosts
 	after := to.Hosts
 	for _, host := range slices.Sorted(maps.Keys(after)) {
-		was, is := parse(before[host].Supervision), parse(after[host].Supervision)
+		was := parse(before[host].Supervision)
+		is := parse(after[host].Supervision)
 		c.supervision(host, was.withFlags(from.Members[host]), is.withFlags(to.Members[host]), namesOf(was))
 		if former, known := before[host]; known {
 			c.firewall(host, former.Firewall, after[host].Firewall)
@@ -70,7 +71,8 @@ func exposureOf(was, is harness.FileAccess, own []string) exposure {
 func (e exposure) isToAll() bool { return slices.Contains(e.users, harness.AllUsers) }
 
 func (e exposure) describe(object harness.EffectObject) string {
-	who, what := words.And(e.users), "etcd's data"
+	who := words.And(e.users)
+	what := "etcd's data"
 	if e.isToAll() {
 		who = "every user of the host"
 	}

@@ -26,7 +26,8 @@ func Compare(r harness.SettingsRecord, expected []string) []harness.Change {
 	c.hosts(r.Before, r.After)
 	c.hosts(r.Before, r.Restarted)
 	if r.Before.Auth != nil && r.After.Auth != nil {
-		before, after := parse(r.Before.Auth), parse(r.After.Auth)
+		before := parse(r.Before.Auth)
+		after := parse(r.After.Auth)
 		for _, name := range namesOf(before, after) {
 			c.add(name, nil, before, after, harm(name, before, after))
 		}
@@ -131,7 +132,8 @@ func (c *comparison) members(before, after map[string][]string) {
 		if !stayed {
 			old = before[model]
 		}
-		was, is := parse(old), parse(after[host])
+		was := parse(old)
+		is := parse(after[host])
 		for _, name := range namesOf(was, is) {
 			why := harm(name, was, is)
 			if other := dissenter(name, is, after); why == "" && other != "" && dissenter(name, was, before) == "" {

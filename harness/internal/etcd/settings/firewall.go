@@ -88,7 +88,9 @@ func isHairpin(rule string) bool {
 func (c *comparison) firewall(host string, before, after []string) {
 	hadFilter := slices.ContainsFunc(before, func(rule string) bool { return hasVerdict(rule, blocks) })
 	record := func(change harness.Change, ifItBlocks, ifItAdmits string) {
-		change.Setting, change.Members, change.Expected = firewall, []string{host}, slices.Contains(c.expected, firewall)
+		change.Setting = firewall
+		change.Members = []string{host}
+		change.Expected = slices.Contains(c.expected, firewall)
 		switch rule := change.Before + change.After; {
 		case hasVerdict(rule, blocks):
 			change.Harm = ifItBlocks

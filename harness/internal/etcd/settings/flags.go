@@ -92,11 +92,13 @@ var groups = []struct {
 
 // classes and defaults are the groups by the name of a setting.
 var classes, defaults = func() (map[string]class, map[string]string) {
-	classes, defaults := map[string]class{}, map[string]string{}
+	classes := map[string]class{}
+	defaults := map[string]string{}
 	for _, g := range groups {
 		for setting := range strings.FieldsSeq(g.settings) {
 			name, value, _ := strings.Cut(setting, "=")
-			classes[name], defaults[name] = g.class, value
+			classes[name] = g.class
+			defaults[name] = value
 		}
 	}
 	return classes, defaults

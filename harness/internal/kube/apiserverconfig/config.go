@@ -25,9 +25,11 @@ func Files(token string) (map[string][]byte, error) {
 
 // Flags returns the flags of an API server on a port of 127.0.0.1. Paths are relative to the directory that it runs in.
 func Flags(port int, etcd []string, etcdTLS bool) []string {
-	scheme, flags := "http://", []string{}
+	scheme := "http://"
+	flags := []string{}
 	if etcdTLS {
-		scheme, flags = "https://", []string{"--etcd-cafile=etcd-ca.crt", "--etcd-certfile=etcd.crt", "--etcd-keyfile=etcd.key"}
+		scheme = "https://"
+		flags = []string{"--etcd-cafile=etcd-ca.crt", "--etcd-certfile=etcd.crt", "--etcd-keyfile=etcd.key"}
 	}
 	return append(flags, "--etcd-servers="+scheme+strings.Join(etcd, ","+scheme),
 		"--bind-address=127.0.0.1", fmt.Sprint("--secure-port=", port), "--cert-dir=certificates",

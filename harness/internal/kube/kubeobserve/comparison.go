@@ -60,7 +60,8 @@ func (c *comparison) once(ctx context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !maps.Equal(after, c.seen) {
-		c.seen, c.moved = after, at
+		c.seen = after
+		c.moved = at
 	}
 	for i, one := range c.of {
 		r := &one.rec
@@ -71,11 +72,15 @@ func (c *comparison) once(ctx context.Context) {
 		}
 		differing := differ(held[i], before, after)
 		if len(differing) > 0 {
-			r.EqualSince, c.moved = 0, at
+			r.EqualSince = 0
+			c.moved = at
 		} else if !r.Equal {
 			r.EqualSince = at
 		}
-		r.Equal, r.Compared, r.Differ, r.Differing = len(differing) == 0, at, len(differing), differing[:min(len(differing), maxDiffering)]
+		r.Equal = len(differing) == 0
+		r.Compared = at
+		r.Differ = len(differing)
+		r.Differing = differing[:min(len(differing), maxDiffering)]
 	}
 }
 

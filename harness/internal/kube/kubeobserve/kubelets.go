@@ -78,7 +78,8 @@ const heartbeatEvery = 5 * time.Second
 
 // run plays the kubelets until ctx ends. What the API server does not take is tried again.
 func (k *kubelets) run(ctx context.Context) {
-	look, beat := time.NewTicker(100*time.Millisecond), time.NewTicker(heartbeatEvery)
+	look := time.NewTicker(100 * time.Millisecond)
+	beat := time.NewTicker(heartbeatEvery)
 	defer look.Stop()
 	defer beat.Stop()
 	for {
@@ -118,7 +119,8 @@ func (k *kubelets) sync(ctx context.Context, pods []*unstructured.Unstructured) 
 
 // remove deletes a pod for good, whose containers have ended.
 func (k *kubelets) remove(ctx context.Context, pod *unstructured.Unstructured) {
-	uid, now := pod.GetUID(), int64(0)
+	uid := pod.GetUID()
+	now := int64(0)
 	// It is tried again while the informer has the pod.
 	_ = k.of(pod).Delete(ctx, pod.GetName(), metav1.DeleteOptions{GracePeriodSeconds: &now, Preconditions: &metav1.Preconditions{UID: &uid}})
 }
@@ -129,7 +131,8 @@ func (k *kubelets) of(pod *unstructured.Unstructured) dynamic.ResourceInterface 
 
 // report says what became of a pod.
 func (k *kubelets) report(ctx context.Context, pod *unstructured.Unstructured, phase string) {
-	state, ready := map[string]any{"running": map[string]any{"startedAt": stamp()}}, phase == "Running"
+	state := map[string]any{"running": map[string]any{"startedAt": stamp()}}
+	ready := phase == "Running"
 	if !ready {
 		state = map[string]any{"terminated": map[string]any{"exitCode": 0, "reason": "Completed", "startedAt": stamp(), "finishedAt": stamp()}}
 	}

@@ -173,7 +173,8 @@ func (o *objects) change(ctx context.Context, name, changed string) error {
 	if err != nil {
 		return fmt.Errorf("change %s: %w", name, err)
 	}
-	was.change, was.revision = was.change+1, revisionOf(is)
+	was.change++
+	was.revision = revisionOf(is)
 	o.told[name] = was
 	return nil
 }

@@ -39,7 +39,8 @@ func Empty(name string) Image {
 // OfPause returns an image whose program only waits.
 func OfPause(name string) Image {
 	i := Empty(name)
-	i.links["pause"], i.command = nodeUsr+"/bin/sleep", []string{"/pause", "infinity"}
+	i.links["pause"] = nodeUsr + "/bin/sleep"
+	i.command = []string{"/pause", "infinity"}
 	return i
 }
 
@@ -59,9 +60,11 @@ func OfEtcd(name string) Image {
 	i.command = []string{"/usr/local/bin/etcd"}
 	switch ContentsOfPulled(name) {
 	case ShellAndCopy:
-		i.links["bin/sh"], i.links["bin/cp"] = nodeUsr+"/bin/bash", nodeUsr+"/bin/cp"
+		i.links["bin/sh"] = nodeUsr + "/bin/bash"
+		i.links["bin/cp"] = nodeUsr + "/bin/cp"
 	case UnknownPrograms:
-		i.links["bin"], i.links["usr/bin"] = nodeUsr+"/bin", nodeUsr+"/bin"
+		i.links["bin"] = nodeUsr + "/bin"
+		i.links["usr/bin"] = nodeUsr + "/bin"
 	case OnlyEtcd:
 	}
 	return i

@@ -73,7 +73,8 @@ func visit(ctx context.Context, host string, o Options) (*node, error) {
 
 // identify finds the node's names, its address and its login.
 func (n *node) identify(host string) {
-	n.hostname, n.user = n.shell.need(showName).text(), n.shell.need(showUser).text()
+	n.hostname = n.shell.need(showName).text()
+	n.user = n.shell.need(showUser).text()
 	if !layout.IsNodeName(n.hostname) {
 		n.shell.fail(hint.Add(fmt.Errorf("its name is %q, which a node of a drill cannot have", n.hostname), "copy its files by hand; `firedrill cluster new DIR` writes an example"))
 	}

@@ -59,7 +59,8 @@ func Parse(file, text string) (entries []Entry, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("%d: %w", i+1, err)
 		}
-		user, command := path.Base(file), line[len(times):]
+		user := path.Base(file)
+		command := line[len(times):]
 		if strings.HasPrefix(command, "*") {
 			return nil, fmt.Errorf("%d: cron refuses the line, because a schedule has five fields and no seconds", i+1)
 		}
@@ -68,7 +69,8 @@ func Parse(file, text string) (entries []Entry, err error) {
 			if m == nil {
 				return nil, fmt.Errorf("%d: cron needs a user between the schedule and the command, except below /var/spool/cron", i+1)
 			}
-			user, command = m[1], m[2]
+			user = m[1]
+			command = m[2]
 		}
 		command, input, _ := strings.Cut(percents.Replace(command), "\n")
 		entries = append(entries, Entry{Line: i + 1, User: user, Command: command, Input: input, Env: env, Schedule: when})

@@ -63,7 +63,8 @@ func parseSchedule(text string) (Schedule, error) {
 		given = strings.Fields(long)
 	}
 	if wrapsToSunday.MatchString(given[4]) {
-		given[4], s.NeedsCronie = wrapsToSunday.ReplaceAllString(given[4], "${1}-7${2}"), true
+		given[4] = wrapsToSunday.ReplaceAllString(given[4], "${1}-7${2}")
+		s.NeedsCronie = true
 	}
 	for i, values := range []*set{&s.minutes, &s.hours, &s.days, &s.months, &s.weekdays} {
 		for item := range strings.SplitSeq(given[i], ",") {
@@ -93,8 +94,12 @@ func (f field) parse(item string) (values set, err error) {
 	if m == nil {
 		return 0, errors.New("each item of a list must begin with a value or a star")
 	}
-	star, isRange, hasStep := m[1] != "", strings.Contains(m[0], "-"), strings.Contains(m[0], "/")
-	from, to, step := f.low, f.high, 1
+	star := m[1] != ""
+	isRange := strings.Contains(m[0], "-")
+	hasStep := strings.Contains(m[0], "/")
+	from := f.low
+	to := f.high
+	step := 1
 	if !star {
 		if from, err = f.value(m[2]); err != nil {
 			return 0, err
@@ -133,7 +138,8 @@ func (f field) value(text string) (int, error) {
 }
 
 func (s Schedule) runsOn(day time.Time) bool {
-	byDate, byWeekday := s.days.has(day.Day()), s.weekdays.has(int(day.Weekday()))
+	byDate := s.days.has(day.Day())
+	byWeekday := s.weekdays.has(int(day.Weekday()))
 	return s.months.has(int(day.Month())) && ((byDate && byWeekday) || (s.eitherDay && (byDate || byWeekday)))
 }
 

@@ -82,7 +82,8 @@ func startDependencies(of Container, services []Container) {
 
 // load reads the project's variables and files, and finds its name.
 func (p *project) load(flags shellscan.Options) error {
-	files, givenDir := flags.Values("-f", "--file"), flags.Value("--project-directory")
+	files := flags.Values("-f", "--file")
+	givenDir := flags.Value("--project-directory")
 	p.dir = absolute(p.Dir, givenDir)
 	if givenDir == "" && len(files) > 0 {
 		p.dir = path.Dir(absolute(p.Dir, files[0]))

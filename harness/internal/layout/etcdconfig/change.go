@@ -11,7 +11,8 @@ import (
 // configuration file, they name the path copyAt instead, and the caller must write file there. Otherwise file is nil.
 // In a file it can change only texts, such as URLs and paths.
 func (c *Config) Change(copyAt string, changes ...string) (args, env []string, file []byte) {
-	args, env = slices.Clone(c.process.Args), slices.Clone(c.process.Env)
+	args = slices.Clone(c.process.Args)
+	env = slices.Clone(c.process.Env)
 	set := func(name, value string, was Setting) {
 		switch {
 		case was.Source != Flag:

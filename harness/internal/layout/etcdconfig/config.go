@@ -78,7 +78,8 @@ func Read(p Process) (*Config, error) {
 	// With a file, etcd ignores all other flags and variables.
 	for _, c.fileSet = range []Setting{c.given["config-file"], variables["config-file"]} {
 		if c.fileSet.Value != "" {
-			c.File, c.given = c.absolute(c.fileSet.Value), map[string]Setting{}
+			c.File = c.absolute(c.fileSet.Value)
+			c.given = map[string]Setting{}
 			if err := c.readFile(); err != nil {
 				return nil, &Error{File: c.File, Err: err}
 			}

@@ -20,7 +20,8 @@ var nested = func() map[string][2]string {
 		"peer-skip-client-san-verification": {peer, "skip-client-san-verification"},
 	}
 	for _, key := range strings.Fields("cert-file key-file client-cert-file client-key-file client-cert-auth trusted-ca-file auto-tls") {
-		keys[key], keys["peer-"+key] = [2]string{client, key}, [2]string{peer, key}
+		keys[key] = [2]string{client, key}
+		keys["peer-"+key] = [2]string{peer, key}
 	}
 	return keys
 }()

@@ -13,14 +13,17 @@ import (
 func withoutPrefixes(p etcdconfig.Process) (_ etcdconfig.Process, prefixes [][]string) {
 	for {
 		w, _ := shellscan.Unwrap(p.Args)
-		env, known := p.Env, w.Tunes()
+		env := p.Env
+		known := w.Tunes()
 		if w.Name == "env" {
 			env, known = afterEnv(p.Env, w)
 		}
 		if !known || len(w.Argv) == 0 {
 			return p, prefixes
 		}
-		p.Args, p.Env, prefixes = w.Argv, env, append(prefixes, w.Own)
+		p.Args = w.Argv
+		p.Env = env
+		prefixes = append(prefixes, w.Own)
 	}
 }
 

@@ -95,7 +95,8 @@ func (r *scriptReader) parse(script Script, dir string) (parsed *syntax.File, er
 				r.start.Detached = true
 			}
 			if node.Cmd != nil { // $(<FILE) has none
-				node.Redirs, node.Background = nil, false
+				node.Redirs = nil
+				node.Background = false
 			}
 		case *syntax.BinaryCmd:
 			if node.Op == syntax.Pipe || node.Op == syntax.PipeAll {
@@ -173,7 +174,8 @@ func (r *scriptReader) exec(ctx context.Context, args []string) error {
 		}
 	})
 	if err == nil && searchesNothing(ctx, args) {
-		output, ok = "", false
+		output = ""
+		ok = false
 	}
 	fmt.Fprintln(interp.HandlerCtx(ctx).Stdout, output)
 	if !ok {

@@ -18,7 +18,8 @@ func (p *Pod) follow() error {
 	if err != nil {
 		return err
 	}
-	p.Argv, p.Env = start.Etcd.Args, start.Etcd.Env
+	p.Argv = start.Etcd.Args
+	p.Env = start.Etcd.Env
 	if start.Detached {
 		p.Flaw = "starts etcd in the background, so its container ends at once"
 	}

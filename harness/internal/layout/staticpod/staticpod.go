@@ -129,7 +129,8 @@ func Parse(text []byte) (Pod, error) {
 		return p, ErrNoEtcd
 	}
 	c := m.Spec.Containers[at]
-	p.Container, p.Dir = c.Name, path.Join("/", c.WorkingDir)
+	p.Container = c.Name
+	p.Dir = path.Join("/", c.WorkingDir)
 	if p.Mounts, err = m.mounts(c); err != nil {
 		return Pod{}, err
 	}
@@ -149,15 +150,18 @@ func Parse(text []byte) (Pod, error) {
 	}
 	p.HasLivenessProbe = c.LivenessProbe.isSet()
 	probes, flaw := m.demands(c)
-	p.Probes, p.Flaw = probes, cmp.Or(p.Flaw, flaw)
+	p.Probes = probes
+	p.Flaw = cmp.Or(p.Flaw, flaw)
 	return p, nil
 }
 
 // demands returns Pod.Probes and Pod.Flaw.
 func (m manifest) demands(c container) (probes []url.URL, flaw string) {
-	named, reached := map[string]any{}, m.Spec.HostNetwork
+	named := map[string]any{}
+	reached := m.Spec.HostNetwork
 	for _, port := range c.Ports {
-		named[fmt.Sprint(port.Name)], reached = port.ContainerPort, reached || port.HostPort != nil
+		named[fmt.Sprint(port.Name)] = port.ContainerPort
+		reached = reached || port.HostPort != nil
 	}
 	for _, get := range []map[string]any{c.LivenessProbe.HTTPGet, c.StartupProbe.HTTPGet} {
 		if port := fmt.Sprint(get["port"]); get != nil {

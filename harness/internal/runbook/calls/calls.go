@@ -74,7 +74,8 @@ func (c Call) Place(words ...string) (place string) {
 	for _, span := range c.spans {
 		for number := span.First; number <= span.Last; number++ {
 			if score := c.score(span.Script.Line(number), words); score > best {
-				best, place = score, fmt.Sprintf("%s:%d", span.Script.Path, number)
+				best = score
+				place = fmt.Sprintf("%s:%d", span.Script.Path, number)
 			}
 		}
 	}

@@ -58,7 +58,8 @@ func OfPlaybook(start Start, c *layout.Cluster) Found {
 // load returns the content of the first of these files that exists, and its scope. It returns each file only once.
 func (p *playbook) load(s scope, names ...string) (*yaml.Node, scope) {
 	for _, name := range names {
-		s.file, s.dir = p.reader.open(name), path.Dir(name)
+		s.file = p.reader.open(name)
+		s.dir = path.Dir(name)
 		if s.file == nil {
 			continue
 		}
@@ -184,7 +185,8 @@ func (p *playbook) keyword(t task) {
 		t.scope.onHost = t.scope.onHost && t.module == "action"
 		args := *t.args
 		t.module, args.Value, _ = strings.Cut(cmp.Or(args.Value, argument(&args, "module")), " ")
-		t.module, t.args = shortName(t.module), &args
+		t.module = shortName(t.module)
+		t.args = &args
 		p.tasks = append(p.tasks, t)
 	default:
 		p.tasks = append(p.tasks, t)

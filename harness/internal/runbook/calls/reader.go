@@ -60,7 +60,8 @@ func newReader(start Start, c *layout.Cluster) *reader {
 
 // inShell calls read with a new shell.
 func (r *reader) inShell(onHost bool, read func()) {
-	r.shell, r.onHost = shellscan.New(r.start.Dir, r), onHost
+	r.shell = shellscan.New(r.start.Dir, r)
+	r.onHost = onHost
 	r.shell.Run([]string{"cd", r.workdir()})
 	before := len(r.found.Calls)
 	read()

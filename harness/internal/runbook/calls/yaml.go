@@ -52,7 +52,8 @@ func argument(args *yaml.Node, key string) string {
 
 // lastLine returns the last line of a value that begins in a line, and whose key is in a column.
 func lastLine(file *shellscan.Script, first, column int) int {
-	lines, last := strings.Split(file.Text, "\n"), first
+	lines := strings.Split(file.Text, "\n")
+	last := first
 	for last < len(lines) && (lines[last] == "" || strings.HasPrefix(lines[last], strings.Repeat(" ", column))) {
 		last++
 	}

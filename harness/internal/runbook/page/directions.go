@@ -44,10 +44,12 @@ var (
 
 // directionIn reads a comment or a paragraph. Its last words on a place count. host returns the host that a word names, or "".
 func directionIn(e Excerpt, host func(string) string) (d direction, ok bool) {
-	text, last := strings.TrimSpace(emphasis.Replace(e.Text)), -1
+	text := strings.TrimSpace(emphasis.Replace(e.Text))
+	last := -1
 	found := func(at []int, place string) {
 		if at[0] >= last {
-			last, d = at[0], direction{words: Excerpt{Line: e.Line, Text: text[at[0]:at[1]]}, place: place}
+			last = at[0]
+			d = direction{words: Excerpt{Line: e.Line, Text: text[at[0]:at[1]]}, place: place}
 		}
 	}
 	for _, kind := range []struct {
@@ -107,9 +109,11 @@ func directionsOf(b block, lines []line, host func(string) string) []direction {
 			continue
 		}
 		if d, ok := directionIn(Excerpt{Line: l.number, Text: l.comment}, host); ok && !continues(textOf(lines[from:i])) {
-			d.first, d.words.Text = i+1, l.comment
+			d.first = i + 1
+			d.words.Text = l.comment
 			all[len(all)-1].lines = lines[from:i]
-			all, from = append(all, d), i
+			all = append(all, d)
+			from = i
 		}
 	}
 	all[len(all)-1].lines = lines[from:]

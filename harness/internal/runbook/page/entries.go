@@ -38,7 +38,8 @@ func entriesOf(lines []line) (entries []entry) {
 		starts = []int{at}
 	}
 	for i, start := range starts {
-		from, to := start, len(lines)
+		from := start
+		to := len(lines)
 		if i == 0 {
 			from = 0
 		}

@@ -88,7 +88,8 @@ func Parse(name string, source []byte, o Options) (Page, error) {
 		}
 		for _, proposal := range next {
 			if !isAmong(proposal.Flag, p.Flags) {
-				p.Flags, o = append(p.Flags, proposal.Flag), o.with(proposal.Flag)
+				p.Flags = append(p.Flags, proposal.Flag)
+				o = o.with(proposal.Flag)
 			}
 		}
 		mended = append(mended, next...)
@@ -96,9 +97,11 @@ func Parse(name string, source []byte, o Options) (Page, error) {
 		if err != nil {
 			further = Page{refusals: []error{err}}
 		}
-		last, refusals = further, append(slices.Clip(refusals), further.refusals...)
+		last = further
+		refusals = append(slices.Clip(refusals), further.refusals...)
 	}
-	p.Proposals, p.Proposed = slices.Concat(mended, last.Proposals), last.Steps
+	p.Proposals = slices.Concat(mended, last.Proposals)
+	p.Proposed = last.Steps
 	switch {
 	case p.refusals == nil:
 		p.LaterRefusal = refusalOf(last.refusals, nil)

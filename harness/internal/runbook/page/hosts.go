@@ -62,7 +62,8 @@ func (n needs) promptHosts() (hosts []Excerpt) {
 	}
 	for _, c := range n.calls {
 		if host := c.line.prompt.host; !seen[host] && c.line.mark.on == "" && c.shell.Login == 0 {
-			seen[host], hosts = true, append(hosts, Excerpt{Line: c.line.number, Text: host})
+			seen[host] = true
+			hosts = append(hosts, Excerpt{Line: c.line.number, Text: host})
 		}
 	}
 	return hosts

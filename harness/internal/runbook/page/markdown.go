@@ -189,7 +189,8 @@ func (r *reader) inlineCode(span *ast.CodeSpan) error {
 
 // addMarked adds a block with the marks that wait for it.
 func (r *reader) addMarked(b block) error {
-	b.marks, r.next = r.next, marks{}
+	b.marks = r.next
+	r.next = marks{}
 	if b.line == 0 {
 		return nil
 	}
@@ -209,7 +210,8 @@ func (r *reader) addMarked(b block) error {
 // html reads the marks in a piece of HTML. It also keeps code that is in the HTML, because Markdown sees no block there.
 func (r *reader) html(line int, html string) error {
 	for _, at := range comment.FindAllStringSubmatchIndex(html, -1) {
-		body, line := html[at[2]:at[3]], line+strings.Count(html[:at[0]], "\n")
+		body := html[at[2]:at[3]]
+		line := line + strings.Count(html[:at[0]], "\n")
 		if !markStart.MatchString(body) {
 			continue
 		}

@@ -37,7 +37,8 @@ func parseMark(comment string) (m mark, ok bool) {
 		run := word[4]
 		switch {
 		case on != "":
-			ok, m.on = m.on == "", on
+			ok = m.on == ""
+			m.on = on
 		case first != "":
 			ok = m.first == 0
 			m.first, _ = strconv.Atoi(first)
@@ -74,11 +75,15 @@ func (m *mark) setFlag(word string) (known bool) {
 
 // with returns the effect of two marks. The second one wins.
 func (m mark) with(other mark) mark {
-	other.on, other.rule = cmp.Or(other.on, m.on), cmp.Or(other.rule, m.rule)
-	other.skip, other.root = other.skip || m.skip, other.root || m.root
-	other.hashPrompt, other.inline = other.hashPrompt || m.hashPrompt, other.inline || m.inline
+	other.on = cmp.Or(other.on, m.on)
+	other.rule = cmp.Or(other.rule, m.rule)
+	other.skip = other.skip || m.skip
+	other.root = other.root || m.root
+	other.hashPrompt = other.hashPrompt || m.hashPrompt
+	other.inline = other.inline || m.inline
 	if other.run == "" && m.run != "" {
-		other.run, other.first = m.run, m.first
+		other.run = m.run
+		other.first = m.first
 	}
 	return other
 }

@@ -112,7 +112,8 @@ func pauseBeforeMemberChanges(steps []Step) {
 	for _, step := range steps {
 		for n, part := range step.Parts {
 			if started && slices.ContainsFunc(shellscan.Calls(part.Text), changesMembers) {
-				step.Parts[n].Pause, started = max(part.Pause, memberPause), false
+				step.Parts[n].Pause = max(part.Pause, memberPause)
+				started = false
 			}
 		}
 		started = started || startsEtcd(step.lastChange())

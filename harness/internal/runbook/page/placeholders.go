@@ -70,7 +70,8 @@ func newValues(page string, set map[string]string, blocks []block) *values {
 
 // replaceIn replaces the names that are no <NAME>. It comes before prompts are read, because it may rename their hosts.
 func (v *values) replaceIn(b block) block {
-	b.written, b.text = b.text, v.replace(b.text, v.texts)
+	b.written = b.text
+	b.text = v.replace(b.text, v.texts)
 	for i, m := range b.marks.ofLines {
 		b.marks.ofLines[i].run = v.replace(m.run, v.texts)
 	}
@@ -90,7 +91,8 @@ func (v *values) replace(text string, forms []spelling) string {
 		}
 		if !isInNumber(text, at[0]) && !isInNumber(text, at[1]) {
 			replaced.WriteString(v.replace(text[done:at[0]], forms[1:]) + v.set[forms[0].name])
-			done, v.used[forms[0].name] = at[1], true
+			done = at[1]
+			v.used[forms[0].name] = true
 		}
 	}
 	return replaced.String() + v.replace(text[done:], forms[1:])
@@ -106,7 +108,8 @@ func (v *values) fill(lines []line) {
 	whole := textOf(lines)
 	for i := range lines {
 		if l := &lines[i]; !l.mark.skip {
-			l.mark.on, l.text = v.fillLine(l.mark.on, l.number, ""), v.fillLine(l.text, l.number, whole)
+			l.mark.on = v.fillLine(l.mark.on, l.number, "")
+			l.text = v.fillLine(l.text, l.number, whole)
 		}
 	}
 }
@@ -123,7 +126,8 @@ func (v *values) fillLine(text string, number int, block string) string {
 		switch {
 		case given:
 			filled.WriteString(text[done:at[0]] + value)
-			done, v.used[key] = at[1], true
+			done = at[1]
+			v.used[key] = true
 		case needsValue(text, at[0]) && !strings.Contains(block, "</"+key+">"):
 			if _, seen := v.fillIns[key]; !seen {
 				v.fillIns[key] = numberedFillIn(len(v.missing))

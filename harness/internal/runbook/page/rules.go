@@ -39,7 +39,8 @@ func applyRules(steps []Step) {
 			step.Parts[n].Rule = cmp.Or(part.Rule, ruleOf(part.purpose, afterChange, guards))
 			afterChange = afterChange || isChange(part)
 		}
-		steps[i].Text, steps[i].Parts = join(step.Parts).Text, merge(step.Parts)
+		steps[i].Text = join(step.Parts).Text
+		steps[i].Parts = merge(step.Parts)
 	}
 }
 
@@ -105,7 +106,8 @@ func merge(parts []Part) (merged []Part) {
 		for n < len(parts) && isPlain(parts[0]) && isPlain(parts[n]) && parts[n].Pause == 0 && parts[n].AsSSHUser == parts[0].AsSSHUser {
 			n++
 		}
-		merged, parts = append(merged, join(parts[:n])), parts[n:]
+		merged = append(merged, join(parts[:n]))
+		parts = parts[n:]
 	}
 	return merged
 }

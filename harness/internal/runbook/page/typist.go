@@ -99,7 +99,8 @@ func (s *Step) add(part Part, e entry) {
 		return
 	}
 	last := &s.Parts[len(s.Parts)-1]
-	last.Text, last.purpose = last.Text+part.Text, max(last.purpose, part.purpose)
+	last.Text += part.Text
+	last.purpose = max(last.purpose, part.purpose)
 	last.Defines = false
 }
 
@@ -121,11 +122,13 @@ func (t *typist) placeOf(l line) string {
 // shellOf returns the shell that gets a line, and its index among the open logins, or -1.
 func (t *typist) shellOf(l line) (at int, shell Shell) {
 	place := t.placeOf(l)
-	at, shell = -1, Shell{On: cmp.Or(place, t.options.On, Workstation)}
+	at = -1
+	shell = Shell{On: cmp.Or(place, t.options.On, Workstation)}
 	for i, s := range t.open {
 		follows := s.from == l.mark.on && (place == "" || (l.mark.on != "" && s.block == t.block))
 		if follows || t.options.isSame(s.shell.On, shell.On) {
-			at, shell = i, s.shell
+			at = i
+			shell = s.shell
 		}
 	}
 	if place == "" && l.prompt.host != "" {
@@ -206,7 +209,8 @@ func (t *typist) logIn(e entry, l shellscan.Login, from Shell) (*Login, error) {
 	t.logins++
 	to := Shell{On: from.On, Login: t.logins, User: cmp.Or(l.User, from.User)}
 	if l.Host != "" {
-		to.On, to.User = t.expand(l.Host), cmp.Or(t.expand(l.User), t.options.SSHUser)
+		to.On = t.expand(l.Host)
+		to.User = cmp.Or(t.expand(l.User), t.options.SSHUser)
 		if t.options.Host(to.On) == "" && !slices.ContainsFunc(t.unknown, func(host Excerpt) bool { return host.Text == l.Host }) {
 			t.unknown = append(t.unknown, Excerpt{Line: e.first.number, Text: l.Host})
 		}

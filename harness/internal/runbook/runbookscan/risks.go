@@ -67,8 +67,10 @@ var remotePath = lazyregexp.New(`^[^/]+:`)
 
 // judge reports a program that acts outside the drill with these arguments.
 func (s *scanner) judge(argv []string) {
-	name, args := filepath.Base(argv[0]), argv[1:]
-	words, risky := shellscan.Operands(args), subcommands[name]
+	name := filepath.Base(argv[0])
+	args := argv[1:]
+	words := shellscan.Operands(args)
+	risky := subcommands[name]
 	switch {
 	case programs[name] != "":
 		s.report(name, programs[name])

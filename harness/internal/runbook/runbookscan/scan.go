@@ -57,7 +57,8 @@ func File(path string, environment []string) Result {
 
 	// The risks of functions whose call was not seen count, to be safe. Their calls of firedrill count only if a computed
 	// command may lead there.
-	calls, computed := s.found.CallsFiredrill, s.shell.Computed()
+	calls := s.found.CallsFiredrill
+	computed := s.shell.Computed()
 	s.shell.Uncalled()
 	s.found.CallsFiredrill = calls || (computed && s.found.CallsFiredrill)
 	if s.shell.Exhausted() {
@@ -102,7 +103,8 @@ func (s *scanner) Inherited(name string) (value string, set bool) {
 
 // Runs judges a command. It does not follow firedrill, whose arguments are for a drill's host.
 func (s *scanner) Runs(argv []string) (follow bool) {
-	name, args := filepath.Base(argv[0]), argv[1:]
+	name := filepath.Base(argv[0])
+	args := argv[1:]
 	if !isFiredrill(name, args) {
 		s.judge(argv)
 		return programs[name] == ""

@@ -49,7 +49,10 @@ type simple struct {
 }
 
 func (r *reader) add(c Call, line int, text string, in scope) {
-	c.Line, c.Text, c.Setting, c.Unparsed = line, text, in.Setting, in.unparsed
+	c.Line = line
+	c.Text = text
+	c.Setting = in.Setting
+	c.Unparsed = in.unparsed
 	if in.input != nil {
 		c.Document = in.input.text
 	}
@@ -87,9 +90,11 @@ func (r *reader) statement(s source, stmt *syntax.Stmt, in scope) {
 		r.giveUp(s.lineOf(stmt), in)
 		return
 	}
-	in.Background, in.Negated = in.Background || stmt.Background, in.Negated || stmt.Negated
+	in.Background = in.Background || stmt.Background
+	in.Negated = in.Negated || stmt.Negated
 	if len(in.Wrappers) == 0 {
-		in.FirstLine, in.LastLine = s.lineOf(stmt), s.line+int(stmt.End().Line())-1
+		in.FirstLine = s.lineOf(stmt)
+		in.LastLine = s.line + int(stmt.End().Line()) - 1
 	}
 	for _, redirect := range stmt.Redirs {
 		in = r.redirect(s, redirect, in)
@@ -101,7 +106,8 @@ func (r *reader) statement(s source, stmt *syntax.Stmt, in scope) {
 	case *syntax.BinaryCmd:
 		r.binary(s, cmd, in)
 	default:
-		in.depth, in.login.indirect = in.depth+1, true
+		in.depth++
+		in.login.indirect = true
 		r.compound(s, cmd, in)
 	}
 }
@@ -115,9 +121,11 @@ func (r *reader) redirect(s source, n *syntax.Redirect, in scope) scope {
 	switch target := s.word(n.Word); n.Op {
 	case syntax.Hdoc, syntax.DashHdoc, syntax.WordHdoc:
 		document := s.document(n)
-		in.input, in.Fed = &document, true
+		in.input = &document
+		in.Fed = true
 	case syntax.RdrIn, syntax.DplIn:
-		in.input, in.Fed = nil, true
+		in.input = nil
+		in.Fed = true
 	case syntax.DplOut:
 	default:
 		output := Discarded
@@ -136,8 +144,10 @@ func (r *reader) binary(s source, n *syntax.BinaryCmd, in scope) {
 	left, right := in, in
 	switch n.Op {
 	case syntax.Pipe, syntax.PipeAll:
-		left.Output, left.login.indirect = Piped, true
-		right.input, right.Fed = nil, true
+		left.Output = Piped
+		left.login.indirect = true
+		right.input = nil
+		right.Fed = true
 		if isCallOf(n.X, "cat") && len(n.X.Redirs) == 1 && n.X.Redirs[0].Hdoc != nil {
 			document := s.document(n.X.Redirs[0])
 			right.input = &document
@@ -175,7 +185,8 @@ func (r *reader) compound(s source, cmd syntax.Command, in scope) {
 		word := map[bool]string{false: "while", true: "until"}[n.Until]
 		keyword(word, nil, word)
 		from := len(r.calls)
-		condition.Awaited, condition.Polls = true, true
+		condition.Awaited = true
+		condition.Polls = true
 		r.list(s, n.Cond, condition)
 		in.Polls = in.Polls || !slices.ContainsFunc(r.calls[from:], func(c Call) bool { return c.Is(Asks) })
 		r.list(s, n.Do, in)
@@ -228,7 +239,10 @@ func (r *reader) loop(s source, body []*syntax.Stmt, in scope) {
 func (r *reader) substitutions(s source, root syntax.Node, in scope) {
 	captured := in
 	captured.Substituted = true
-	captured.Output, captured.input, captured.depth, captured.login.indirect = Captured, nil, in.depth+1, true
+	captured.Output = Captured
+	captured.input = nil
+	captured.depth = in.depth + 1
+	captured.login.indirect = true
 	syntax.Walk(root, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.CmdSubst:
@@ -275,7 +289,8 @@ func (r *reader) simple(s source, n *syntax.CallExpr, in scope) {
 	}
 	cmd := simple{text: s.of(n)}
 	for _, word := range n.Args {
-		cmd.argv, cmd.lines = append(cmd.argv, s.word(word)), append(cmd.lines, s.lineOf(word))
+		cmd.argv = append(cmd.argv, s.word(word))
+		cmd.lines = append(cmd.lines, s.lineOf(word))
 	}
 	cmd.lines[0] = s.lineOf(n)
 	r.command(cmd, in)
@@ -293,13 +308,15 @@ func (r *reader) command(cmd simple, in scope) {
 		return
 	}
 	w, wraps := Unwrap(cmd.argv)
-	inner, before := in, len(r.calls)
+	inner := in
+	before := len(r.calls)
 	if wraps {
 		inner.Setting = in.behind(w)
 	}
 	switch {
 	case len(w.Argv) > 0:
-		cmd.argv, cmd.lines = w.Argv, cmd.lines[len(w.Own):]
+		cmd.argv = w.Argv
+		cmd.lines = cmd.lines[len(w.Own):]
 		cmd.lines[0] = line
 		r.command(cmd, inner)
 		return
@@ -347,7 +364,9 @@ func (r *reader) program(cmd simple, opensShell bool, in scope) {
 // behind returns the setting of a wrapper's command.
 func (s Setting) behind(w Wrapping) Setting {
 	s.Wrappers = append(slices.Clip(s.Wrappers), w.Name)
-	s.User, s.Host, s.Container = cmp.Or(w.User, s.User), cmp.Or(w.Host, s.Host), cmp.Or(w.Container, s.Container)
+	s.User = cmp.Or(w.User, s.User)
+	s.Host = cmp.Or(w.Host, s.Host)
+	s.Container = cmp.Or(w.Container, s.Container)
 	s.login = s.login.behind(w)
 	return s
 }

@@ -59,7 +59,8 @@ func (s *Shell) noteSought(name string, args []string) {
 
 // condition reads a condition. The programs that it asks for are Guarded until leave is called.
 func (s *Shell) condition(read func()) (leave func()) {
-	outer, from := s.guards, len(s.sought)
+	outer := s.guards
+	from := len(s.sought)
 	read()
 	s.guards = slices.Concat(outer, s.sought[from:])
 	return func() { s.guards = outer }

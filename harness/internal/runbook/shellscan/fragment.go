@@ -26,7 +26,8 @@ var (
 // fragment reads a text that is no whole script. Traces and single lines have only the head of a loop, and evidence has texts
 // whose end is cut off.
 func (r *reader) fragment(s source, problem error, in scope) {
-	in.unparsed, in.login.indirect = true, true
+	in.unparsed = true
+	in.login.indirect = true
 	if file := completed(s.text, problem); file != nil {
 		r.list(s, file.Stmts, in)
 		return

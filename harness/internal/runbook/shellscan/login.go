@@ -29,7 +29,8 @@ func (l login) behind(w Wrapping) login {
 	default:
 		l.indirect = true
 	}
-	l.losesDirectory, l.losesVariables = l.losesDirectory || fresh, l.losesVariables || fresh
+	l.losesDirectory = l.losesDirectory || fresh
+	l.losesVariables = l.losesVariables || fresh
 	return l
 }
 

@@ -32,9 +32,12 @@ func (all *Options) read(args []string, takesValue func(flag string) bool) []str
 	flag, value, joined := strings.Cut(args[0], "=")
 	if letters := args[0][1:]; isShort(args[0]) && len(flag) != len("-v") {
 		for len(letters) > 1 && !takesValue("-"+letters[:1]) {
-			*all, letters = append(*all, Option{Flag: "-" + letters[:1]}), letters[1:]
+			*all = append(*all, Option{Flag: "-" + letters[:1]})
+			letters = letters[1:]
 		}
-		flag, value, joined = "-"+letters[:1], letters[1:], len(letters) > 1
+		flag = "-" + letters[:1]
+		value = letters[1:]
+		joined = len(letters) > 1
 	}
 	if !joined && len(args) > 1 && takesValue(flag) {
 		args = args[1:]

@@ -305,7 +305,8 @@ func (p program) subcommand(args []string) (found string) {
 		case !known && (afterFlag || strings.ContainsAny(arg[:1], "$`"+Unknown)):
 			skipped = longer
 		default:
-			found, skipped = longer, ""
+			found = longer
+			skipped = ""
 		}
 		afterFlag = strings.HasPrefix(arg, "-") && !strings.Contains(arg, "=")
 	}

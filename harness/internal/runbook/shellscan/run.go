@@ -20,7 +20,8 @@ func (s *Shell) Run(argv []string) {
 	if s.builtin(argv[0], argv[1:]) {
 		return
 	}
-	name, args := filepath.Base(argv[0]), argv[1:]
+	name := filepath.Base(argv[0])
+	args := argv[1:]
 	w, wraps := Unwrap(argv)
 	follow := s.observer.Runs(argv)
 	switch output, prints := s.prints(name, args); {

@@ -134,9 +134,11 @@ func (s *Shell) within(file *Script, node syntax.Node) {
 		return
 	}
 	outer := s.script
-	s.script, s.depth = file, s.depth+1
+	s.script = file
+	s.depth++
 	s.walk(node)
-	s.script, s.depth = outer, s.depth-1
+	s.script = outer
+	s.depth--
 }
 
 // open returns a script by the name that a command gives it, or nil.

@@ -47,10 +47,12 @@ func with(values [][]string, value []string) [][]string {
 
 // subshell reads commands whose assignments are lost afterwards.
 func (s *Shell) subshell(read func()) {
-	before, locals := maps.Clone(s.variables), s.locals
+	before := maps.Clone(s.variables)
+	locals := s.locals
 	s.locals = nil
 	read()
-	s.variables, s.locals = before, locals
+	s.variables = before
+	s.locals = locals
 }
 
 // maybe reads commands that may not run. Afterwards a variable has its old values and its new ones.

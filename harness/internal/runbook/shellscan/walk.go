@@ -191,7 +191,8 @@ func (s *Shell) simple(n *syntax.CallExpr) {
 	}
 	outer := s.doubtful
 	for i, argv := range commands {
-		s.doubtful, s.inWrapper = outer || (blank[i] && slices.Contains(blank, false)), false
+		s.doubtful = outer || (blank[i] && slices.Contains(blank, false))
+		s.inWrapper = false
 		switch {
 		case len(argv) == 0:
 		case i == 0:
@@ -231,7 +232,8 @@ func (s *Shell) call(f *function, args []string) {
 	outer := s.locals
 	s.locals = variables{"@": s.variables.of("@")}
 	s.variables.set("@", args...)
-	f.called, f.running = true, true
+	f.called = true
+	f.running = true
 	s.within(f.script, f.body)
 	f.running = false
 	maps.Copy(s.variables, s.locals)

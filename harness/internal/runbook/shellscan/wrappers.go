@@ -134,7 +134,8 @@ func Unwrap(argv []string) (_ Wrapping, ok bool) {
 		w.User = cmp.Or(w.User, operand, "root")
 	case remote:
 		at := strings.LastIndex(operand, "@")
-		w.User, w.Host = cmp.Or(w.User, operand[:max(at, 0)]), operand[at+1:]
+		w.User = cmp.Or(w.User, operand[:max(at, 0)])
+		w.Host = operand[at+1:]
 	case container:
 		w.Container = operand
 	default:
@@ -147,7 +148,8 @@ func Unwrap(argv []string) (_ Wrapping, ok bool) {
 
 // readOwn reads the wrapper's own words, and returns its operand and the other words. ok is false for another subcommand.
 func (w *Wrapping) readOwn(row wrapper, argv []string) (operand string, rest []string, ok bool) {
-	verb, operands := strings.Fields(row.verb), row.operands
+	verb := strings.Fields(row.verb)
+	operands := row.operands
 	ended := false // by --
 	for rest = argv[1:]; len(rest) > 0; rest = rest[1:] {
 		switch arg := rest[0]; {
@@ -166,7 +168,8 @@ func (w *Wrapping) readOwn(row wrapper, argv []string) (operand string, rest []s
 		case (w.Name == "env" || w.Name == "sudo") && isAssignment(arg):
 			w.Env = append(w.Env, arg)
 		case operands > 0 && (row.kind != suLike || !w.Has("-u", "--user")):
-			operand, operands = arg, operands-1
+			operand = arg
+			operands--
 		default:
 			return operand, rest, true
 		}
@@ -181,15 +184,20 @@ func (w *Wrapping) readCommand(row wrapper, rest []string) {
 		w.Script = w.Value(script...)
 	case row.kind == shell && w.Has("-n", "--version"): // it only parses
 	case row.kind == shell && w.Has("-c") && len(rest) > 0:
-		w.Script, w.Params, w.scriptAt = rest[0], rest[min(2, len(rest)):], len(w.Own)
+		w.Script = rest[0]
+		w.Params = rest[min(2, len(rest)):]
+		w.scriptAt = len(w.Own)
 	case row.kind == shell && !w.Has("-s") && len(rest) > 0:
-		w.File, w.Params = rest[0], rest[1:]
+		w.File = rest[0]
+		w.Params = rest[1:]
 	case row.kind == shell:
-		w.ReadsInput, w.Params = true, rest
+		w.ReadsInput = true
+		w.Params = rest
 	case len(rest) == 0:
 		w.ReadsInput = row.kind == suLike || (row.kind == sudoLike && w.Has("-i", "-s", "--login", "--shell")) || (w.Host != "" && !w.Has("-f", "-n"))
 	case row.kind == joiner, w.Name == "ssh":
-		w.Script, w.scriptAt = strings.Join(rest, " "), len(w.Own)
+		w.Script = strings.Join(rest, " ")
+		w.scriptAt = len(w.Own)
 	default:
 		w.Argv = rest
 	}
@@ -208,7 +216,8 @@ func findActions(args []string, found string) (commands [][]string) {
 		case arg == "-exec" || arg == "-execdir":
 			from = i + 1
 		case from > 0 && (arg == ";" || arg == "+"):
-			commands, from = append(commands, replaced(args[from:i], "{}", found)), 0
+			commands = append(commands, replaced(args[from:i], "{}", found))
+			from = 0
 		}
 	}
 	return commands

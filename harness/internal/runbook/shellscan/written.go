@@ -56,7 +56,8 @@ func copied(args []string) []string {
 	sources := Operands(args)
 	to := Last(Values(args, "-t", "--target-directory"))
 	if to == "" {
-		to, sources = Last(sources), sources[:max(len(sources)-1, 0)]
+		to = Last(sources)
+		sources = sources[:max(len(sources)-1, 0)]
 	}
 	paths := []string{to}
 	for _, source := range sources {

@@ -75,7 +75,8 @@ func Between(m harness.MachineRecord, from, to time.Duration) Delay {
 
 	d.Lost = covered(severe, from, to)
 	for _, p := range crowded {
-		begin, end := max(p.From, from), min(p.To, to)
+		begin := max(p.From, from)
+		end := min(p.To, to)
 		running := end - begin - covered(severe, begin, end)
 		d.Slowed += running - running/time.Duration(p.Slowdown)
 	}
@@ -99,7 +100,8 @@ func busyPeriods(m harness.MachineRecord) []harness.BusyPeriod {
 // covered returns how much of the time between two moments lies in any of the sorted periods.
 func covered(periods []harness.BusyPeriod, from, to time.Duration) (sum time.Duration) {
 	for _, p := range periods {
-		begin, end := max(p.From, from), min(p.To, to)
+		begin := max(p.From, from)
+		end := min(p.To, to)
 		if begin < end {
 			sum += end - begin
 			from = end

@@ -44,7 +44,9 @@ func (s Sandbox) Run(ctx context.Context) ([]byte, error) {
 	runtime.LockOSThread() // Pdeathsig is sent when the thread ends
 	defer runtime.UnlockOSThread()
 	cmd := exec.CommandContext(ctx, "/proc/self/exe")
-	cmd.Args, cmd.Env, cmd.Stdin = []string{initName}, []string{}, bytes.NewReader(spec)
+	cmd.Args = []string{initName}
+	cmd.Env = []string{}
+	cmd.Stdin = bytes.NewReader(spec)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: unix.SIGKILL, Cloneflags: unix.CLONE_NEWPID, Unshareflags: unix.CLONE_NEWNS}
 	if os.Geteuid() != 0 {
 		cmd.SysProcAttr.Cloneflags |= unix.CLONE_NEWUSER

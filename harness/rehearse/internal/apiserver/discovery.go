@@ -39,7 +39,8 @@ func (c *client) discover(ctx context.Context, resources map[string]*Resource) e
 						continue
 					}
 					if len(r.endpoints) == 0 {
-						r.Name, r.Kind = name, served.ResponseKind.Kind
+						r.Name = name
+						r.Kind = served.ResponseKind.Kind
 					}
 					r.endpoints = append(r.endpoints, api+"/"+served.Resource)
 				}

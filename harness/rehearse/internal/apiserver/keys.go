@@ -41,9 +41,11 @@ func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefi
 	resources := map[string]*Resource{}
 	return resources, observe.KeyValues(ctx, etcd, revision, func(key, value []byte) error {
 		object, below := strings.CutPrefix(string(key), prefix)
-		directory, parts := "other prefixes", objectKey.FindStringSubmatch(object)
+		directory := "other prefixes"
+		parts := objectKey.FindStringSubmatch(object)
 		if below && parts != nil && !ownRecords[parts[1]] {
-			directory, object = parts[1], parts[2]
+			directory = parts[1]
+			object = parts[2]
 		} else if below || !bytes.HasPrefix(value, []byte("k8s")) { // the others are of another API server, as OpenShift has
 			return nil
 		}

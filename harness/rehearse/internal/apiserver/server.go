@@ -103,7 +103,8 @@ func (s *Server) Serve(ctx context.Context, etcd observe.Target, etcdTLS map[str
 	s.Kubeconfig = apiserverconfig.Kubeconfig(reserved.Number, s.client.token)
 	maps.Copy(s.box.Files, etcdTLS)
 	s.client.address = fmt.Sprint("127.0.0.1:", reserved.Number)
-	s.box.Listen, s.box.Etcd = s.client.address, etcd.Endpoint
+	s.box.Listen = s.client.address
+	s.box.Etcd = etcd.Endpoint
 	s.box.Command = slices.Concat(s.box.Command, apiserverconfig.Flags(reserved.Number, []string{sandbox.EtcdInside}, etcdTLS != nil), []string{
 		"--etcd-prefix=" + prefix, "--etcd-compaction-interval=0",
 		"--watch-cache=false", "--enable-priority-and-fairness=false", // both wait for lists, which one unreadable object fails

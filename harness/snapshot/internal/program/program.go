@@ -10,8 +10,11 @@ import (
 
 // Command returns a command without a terminal, so that a prompt fails at once. Cancelling it kills its children too.
 func Command(ctx context.Context, name string, args ...string) (*exec.Cmd, *Stderr) {
-	cmd, stderr := exec.CommandContext(ctx, name, args...), new(Stderr)
-	cmd.Stderr, cmd.SysProcAttr, cmd.WaitDelay = stderr, &syscall.SysProcAttr{Setsid: true}, time.Second
+	cmd := exec.CommandContext(ctx, name, args...)
+	stderr := new(Stderr)
+	cmd.Stderr = stderr
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.WaitDelay = time.Second
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	return cmd, stderr
 }

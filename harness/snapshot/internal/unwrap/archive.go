@@ -55,7 +55,8 @@ func (l *layer) openArchive(next func(file *layer) (size int64, err error)) Iden
 		if err != nil {
 			return l.failed(l.blame(err))
 		}
-		id, named := file.open(), namedAsBackup.MatchString(file.entry)
+		id := file.open()
+		named := namedAsBackup.MatchString(file.entry)
 		unopened := id.Kind == Damaged || id.Kind == Locked
 		pastLimit := !errors.Is(id.Problem, dataset.ErrDamaged) // or another error that is not the file's fault
 		switch {
@@ -86,7 +87,8 @@ func (l *layer) openTar(in io.Reader) Identity {
 		} else if err != nil {
 			return 0, err
 		}
-		file.r, file.entry = archive, h.Name
+		file.r = archive
+		file.entry = h.Name
 		return h.Size, nil
 	})
 }
@@ -114,7 +116,8 @@ func (l *layer) openZip(in *bufio.Reader) Identity {
 			return 0, io.EOF
 		}
 		f := archive.File[0]
-		archive.File, file.entry = archive.File[1:], f.Name
+		archive.File = archive.File[1:]
+		file.entry = f.Name
 		if file.r, err = f.Open(); errors.Is(err, zip.ErrAlgorithm) || f.Flags&1 != 0 {
 			err = hint.Add(fmt.Errorf("unpack the backup: %q in the zip archive has a password, or an unknown compression", f.Name), hintUnpack)
 		}

@@ -29,12 +29,17 @@ func outagesOf(r reports.Report) []Figure {
 		switch {
 		case app.Outage > 0:
 		case app.OutageOpen || app.Unseen > 0:
-			f.Value, f.Class, f.Notes = "not seen", "none", []string{"whether " + app.Name + " had an outage"}
+			f.Value = "not seen"
+			f.Class = "none"
+			f.Notes = []string{"whether " + app.Name + " had an outage"}
 		default:
-			f.Value, f.Class, f.Notes = "no outage", "none", []string{"for " + app.Name}
+			f.Value = "no outage"
+			f.Class = "none"
+			f.Notes = []string{"for " + app.Name}
 		}
 		if app.OutageOpen && app.Outage > 0 {
-			f.Class, f.Notes = "bad", append(f.Notes, "it was not seen to come back")
+			f.Class = "bad"
+			f.Notes = append(f.Notes, "it was not seen to come back")
 		}
 		if app.Unseen > 0 {
 			f.Notes = append(f.Notes, fmt.Sprintf("not checked for %s, without its host %s", human(app.Unseen), app.Host))

@@ -80,10 +80,14 @@ func (c catalogue) measuredOnce() int {
 // verdicts says how many drills ran, and how many of them held.
 func (c catalogue) verdicts() string {
 	parts := make([]string, len(c.runtimes))
-	held, unfit, unmet := 0, 0, 0
+	held := 0
+	unfit := 0
+	unmet := 0
 	for i, rt := range c.runtimes {
 		t := reports.Count(lists.Filter(c.drills, func(r reports.Report) bool { return r.Runtime == rt }))
-		held, unfit, unmet = held+t.Held, unfit+t.Unfit, unmet+t.Unmet
+		held += t.Held
+		unfit += t.Unfit
+		unmet += t.Unmet
 		parts[i] = fmt.Sprintf("%d on the %s runtime", t.Drills, rt)
 	}
 	text := fmt.Sprintf("The tables come from %s: %s. Of these, %d held.", words.Count(len(c.drills), "drill"), words.And(parts), held)
@@ -98,7 +102,10 @@ func (c catalogue) verdicts() string {
 
 // conditions says with which versions, cores and flags the drills ran, and when.
 func (c catalogue) conditions() string {
-	etcd, builds, cores, flags := map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]int{}
+	etcd := map[string]bool{}
+	builds := map[string]bool{}
+	cores := map[string]bool{}
+	flags := map[string]int{}
 	var latest time.Time
 	for _, r := range c.drills {
 		etcd[orUnknown(r.EtcdVersion)] = true

@@ -48,7 +48,8 @@ func (c catalogue) hazardRow(sc harness.Scenario) []string {
 		}
 		notes := outcomes(h) // shown once, in the first column that lists the hazard
 		if h.Present > 0 {
-			present, notes = append(present, describe(h.Present, notes...)), nil
+			present = append(present, describe(h.Present, notes...))
+			notes = nil
 		}
 		if h.Absent > 0 {
 			absent = append(absent, describe(h.Absent, notes...))

@@ -44,22 +44,26 @@ func (r Result) Reason() string {
 // point gives the tools of CI a line, unless they have one.
 func (r *Result) point(file string, line int) {
 	if r.File == "" {
-		r.File, r.Line = file, line
+		r.File = file
+		r.Line = line
 	}
 }
 
 // explain puts the cause of a drill's verdict into its header, the facts, and the finding that shows it.
 func explain(result *Result, r reports.Report) {
 	decisive := decisiveOf(r)
-	result.Because, result.Others = because(r.Verdict, decisive), otherFindings(r, decisive)
+	result.Because = because(r.Verdict, decisive)
+	result.Others = otherFindings(r, decisive)
 	if c := r.Cause; c != nil {
 		line := Observation{Name: nameWhere, Subject: where(c.Place, c.Step, c.Host), Quote: words.FirstLine(c.Command)}
-		result.Sentence, result.Cause = fullStop(c.Text), &Cause{Line: line, Remedy: c.Remedy}
+		result.Sentence = fullStop(c.Text)
+		result.Cause = &Cause{Line: line, Remedy: c.Remedy}
 		result.point(c.File, c.Line)
 	}
 	observe(result, r)
 	if r.Verdict == harness.Violated && decisive != nil && repeatsFacts(*decisive, r) {
-		result.Because, result.Others = otherFindings(r, nil), ""
+		result.Because = otherFindings(r, nil)
+		result.Others = ""
 	}
 	result.Observations = append(hazardAdvice(r, decisive), result.Observations...)
 }

@@ -24,7 +24,9 @@ func changesOf(r reports.Report, out Output) Section {
 		if out == Screen && strings.HasPrefix(c.Setting, "initial-") {
 			continue
 		}
-		before, after, note := cmp.Or(c.Before, "–"), cmp.Or(c.After, "–"), c.Harm
+		before := cmp.Or(c.Before, "–")
+		after := cmp.Or(c.After, "–")
+		note := c.Harm
 		if out <= Text {
 			before, after = clipped(before, after)
 		}
@@ -45,7 +47,9 @@ func clipped(before, after string) (string, string) {
 		if !more || !same {
 			break
 		}
-		before, after, omitted = rest, others, "…,"
+		before = rest
+		after = others
+		omitted = "…,"
 	}
 	return words.Clip(omitted+before, widestValue), words.Clip(omitted+after, widestValue)
 }

@@ -55,8 +55,11 @@ func comparedFigures(c reports.Comparison) Section {
 			}
 			return text
 		}
-		team, book := value("team", l.Team), value("document", l.Book)
-		less, difference, ratio := "", "–", "–"
+		team := value("team", l.Team)
+		book := value("document", l.Book)
+		less := ""
+		difference := "–"
+		ratio := "–"
 		if l.Team.LessPauses != nil {
 			paused = true
 			less = amount(*l.Team.LessPauses, l.Unit)

@@ -21,7 +21,8 @@ func Drill(o Outcome, id string, out Output) Result {
 		}
 	}
 	r := withUserNames(o.Report)
-	result, c := drillHeader(r), courseOf(r)
+	result := drillHeader(r)
+	c := courseOf(r)
 	result.ID = id
 	result.Title = Outcome{Report: r}.verdictName()
 	if out == Screen && r.Verdict != harness.Held {
@@ -132,7 +133,8 @@ func evidenceOf(r reports.Report, out Output) Section {
 	}
 	s.Verbatim = slices.DeleteFunc(s.Verbatim, func(f Fact) bool { return f.Value == "" })
 	if out > Text {
-		s.Title, s.About = "Look closer, or run it again", "The evidence has the ledger, the transcript, the timeline and each host's etcd log."
+		s.Title = "Look closer, or run it again"
+		s.About = "The evidence has the ledger, the transcript, the timeline and each host's etcd log."
 		s.Link = Fact{"Open the picture of the operations that are not linearizable", r.Picture}
 	}
 	return s

@@ -17,7 +17,8 @@ func (c course) gaps() Section {
 		t.AddRow(c.clock(g.From), bound(g.Open)+human(g.MS), g.Cause)
 	}
 	if len(short) > 0 {
-		longest, total := slices.MaxFunc(short, func(a, b reports.Gap) int { return cmp.Compare(a.MS, b.MS) }), int64(0)
+		longest := slices.MaxFunc(short, func(a, b reports.Gap) int { return cmp.Compare(a.MS, b.MS) })
+		total := int64(0)
 		for _, g := range short {
 			total += g.MS
 		}
@@ -53,7 +54,8 @@ func membersOf(r reports.Report) Section {
 	names := slices.Concat(r.MembersBefore, r.MembersAfter)
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		before, after := slices.Contains(r.MembersBefore, name), slices.Contains(r.MembersAfter, name)
+		before := slices.Contains(r.MembersBefore, name)
+		after := slices.Contains(r.MembersAfter, name)
 		note := "new, of the same name"
 		switch {
 		case len(r.MembersAfter) == 0:
@@ -93,9 +95,12 @@ func (c course) stepsTable() Section {
 		{"no.", NumberCell}, {"step", TextCell}, {"line", TextCell}, {"host", WordCell}, {"at", NumberCell}, {"took", NumberCell}, {"attempts", NumberCell}, {"exit", NumberCell},
 	}}
 	for i, s := range steps {
-		number, name, attempts := fmt.Sprint(s.Number), s.Name, ""
+		number := fmt.Sprint(s.Number)
+		name := s.Name
+		attempts := ""
 		if i > 0 && steps[i-1].Number == s.Number && steps[i-1].Name == s.Name {
-			number, name = "", ""
+			number = ""
+			name = ""
 		}
 		if s.Attempts > 1 {
 			attempts = fmt.Sprint(s.Attempts)

@@ -43,8 +43,10 @@ func (o Outcome) verdict() string {
 // Drills returns the sections of several drills: an index, and a comparison of their effects on Kubernetes.
 // Text ends with the cause of each failure. Markdown and HTML have each drill instead.
 func Drills(drills []Outcome, out Output) Result {
-	index, kubernetes := indexOf(drills), kubernetesTable(drills)
-	troubles, victims := Section{Sections: complicationTables(drills)}, victimsSentences(drills)
+	index := indexOf(drills)
+	kubernetes := kubernetesTable(drills)
+	troubles := Section{Sections: complicationTables(drills)}
+	victims := victimsSentences(drills)
 	index.Warnings = otherEtcdOfAll(drills)
 	if out <= Text {
 		index.Note = words.Count(plannedCount(drills), "drill") + ": " + countsOf(drills)
@@ -107,9 +109,11 @@ func figureCells(o Outcome) (outage, lost, redundancy string) {
 		return "", "", ""
 	}
 	redundant, _ := sinceStrike(o.Report, o.Report.Phases.Redundancy)
-	outage, lost = outageCell(o.Report), "?"
+	outage = outageCell(o.Report)
+	lost = "?"
 	if o.stoppedSafely() {
-		outage, lost = "stopped safely", cell(0)
+		outage = "stopped safely"
+		lost = cell(0)
 	} else if l := o.Report.Loss; l != nil {
 		lost = words.Number(l.LostWrites)
 	}
@@ -125,7 +129,8 @@ func WithoutRunbook(drills []Outcome) (disasters []string) {
 	for _, o := range drills {
 		for _, name := range cmp.Or(o.Report.Batch, &harness.Batch{}).WithoutRunbook {
 			if !seen[name] {
-				disasters, seen[name] = append(disasters, name), true
+				disasters = append(disasters, name)
+				seen[name] = true
 			}
 		}
 	}

@@ -174,7 +174,8 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 		e.Backup.Taken = "last modified " + recordedTime(*r.Source.Taken, minutes)
 	}
 	if r.Phases.Recovered > 0 { // how old a backup is that does not restore is no recovery point
-		e.RTO.Reached, e.RPO.Reached = human(r.Phases.Recovered), ""
+		e.RTO.Reached = human(r.Phases.Recovered)
+		e.RPO.Reached = ""
 		switch {
 		case r.Snapshot != nil && r.Snapshot.Renewed != nil:
 			e.RPO.Reached = "content last changed " + aged(r.Started.Sub(*r.Snapshot.Renewed), "earlier")
@@ -240,7 +241,8 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.Why = strings.TrimSpace(fullStop(c.Text) + " " + c.Remedy)
 	}
 	if g := r.GameDay; g != nil {
-		e.Kind, e.Followed = kindGameDay, "by hand"
+		e.Kind = kindGameDay
+		e.Followed = "by hand"
 		if written != "" {
 			e.Followed += "; the scenario is that of " + written
 		}
@@ -400,7 +402,8 @@ func sweepExercise(r policy.Result) exercise {
 	for _, t := range r.Targets {
 		worst, computed := "not seen", ""
 		if !Unseen(t) {
-			worst, computed = bound(t.AtLeast)+lasting(t.Worst), ", computed"
+			worst = bound(t.AtLeast) + lasting(t.Worst)
+			computed = ", computed"
 		}
 		switch t.Target {
 		case policy.TargetRTO:

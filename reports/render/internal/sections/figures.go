@@ -60,14 +60,16 @@ func outageOf(r reports.Report) Figure {
 	case r.OutageUnmeasured != "":
 		return Figure{Name: "Outage", Value: "not measured", Class: "none", Notes: []string{"because " + r.OutageUnmeasured}}
 	case n == 0:
-		f.Value, f.Notes = "none", []string{"longer than 250 ms"}
+		f.Value = "none"
+		f.Notes = []string{"longer than 250 ms"}
 	case n == 1:
 		f.Notes = []string{"in one gap"}
 	default:
 		f.Notes = []string{fmt.Sprintf("in %d gaps, %s from the first to the last", n, human(r.Phases.OutageSpan))}
 	}
 	if r.OutageOpen {
-		f.Class, f.Notes = "bad", append(f.Notes, "service did not come back")
+		f.Class = "bad"
+		f.Notes = append(f.Notes, "service did not come back")
 	}
 	if own := r.Phases.OutageOwn; own > 0 {
 		f.Notes = append(f.Notes, "firedrill's own part: "+human(own))

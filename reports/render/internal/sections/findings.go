@@ -55,9 +55,11 @@ func findingsOf(findings []harness.Finding, strict bool, out Output, decisive *h
 			s.Title = ""
 			s.About = ""
 		}
-		all, word := len(held)+len(s.Findings), findingWord(k.kind, harness.Held)
+		all := len(held) + len(s.Findings)
+		word := findingWord(k.kind, harness.Held)
 		if !short {
-			s.Tag, s.Findings = fmt.Sprintf("%d of %d %s", len(held), all, word), append(s.Findings, held...)
+			s.Tag = fmt.Sprintf("%d of %d %s", len(held), all, word)
+			s.Findings = append(s.Findings, held...)
 		} else if all > 0 {
 			counts = append(counts, fmt.Sprintf("%d of %s %s", len(held), words.Count(all, k.noun), word))
 		}

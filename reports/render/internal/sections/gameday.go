@@ -177,7 +177,8 @@ func (c course) crew() Section {
 	for _, p := range crewOf(c.Report) {
 		opened, closed := "–", "–"
 		if p.Shell != nil {
-			opened, closed = c.clock(p.Shell.Opened), "at the end"
+			opened = c.clock(p.Shell.Opened)
+			closed = "at the end"
 			if p.Shell.Closed > 0 {
 				closed = c.clock(p.Shell.Closed)
 			}
@@ -206,12 +207,15 @@ func (c course) commands() Section {
 		{"host", WordCell}, {"command", CommandCell}, {"took", NumberCell}, {"exit", NumberCell}, {"note", TextCell},
 	}}
 	for i, s := range c.Typed() {
-		exit, note := fmt.Sprint(s.ExitCode), wrong[s.Number]
+		exit := fmt.Sprint(s.ExitCode)
+		note := wrong[s.Number]
 		switch ended := c.GameDay.Ended; {
 		case s.ExitUnknown && ended != nil && s.At+s.Took >= ended.At:
-			exit, note = "–", "; still running at the end"+note
+			exit = "–"
+			note = "; still running at the end" + note
 		case s.Error != "":
-			exit, note = "–", "; not run to its end: "+s.Error+note
+			exit = "–"
+			note = "; not run to its end: " + s.Error + note
 		}
 		lessPauses := "" // as the facilitator's page showed it
 		if paused := c.GameDay.Paused(c.struck, s.At); paused > 0 {

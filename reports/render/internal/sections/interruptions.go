@@ -48,7 +48,8 @@ func convergingSteps(p reports.Interrupted) string {
 		if len(ranges) > 0 && step.Step == last+1 {
 			ranges[len(ranges)-1] = fmt.Sprintf("%d–%d", first, step.Step)
 		} else {
-			first, ranges = step.Step, append(ranges, fmt.Sprint(step.Step))
+			first = step.Step
+			ranges = append(ranges, fmt.Sprint(step.Step))
 		}
 		last = step.Step
 	}
@@ -101,7 +102,8 @@ func (s *Section) footnotes(reasons ...string) string {
 	return strings.Join(lists.Map(reasons, func(why string) string {
 		at := slices.IndexFunc(s.List, func(note string) bool { _, text, _ := strings.Cut(note, " "); return text == why })
 		if at < 0 {
-			at, s.List = len(s.List), append(s.List, fmt.Sprintf("(%d) %s", len(s.List)+1, why))
+			at = len(s.List)
+			s.List = append(s.List, fmt.Sprintf("(%d) %s", len(s.List)+1, why))
 		}
 		return fmt.Sprintf("(%d)", at+1)
 	}), " ")

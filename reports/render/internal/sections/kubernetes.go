@@ -29,7 +29,8 @@ func apiOutageOf(k *reports.Kubernetes) Figure {
 	f := Figure{Name: "API outage", Value: bound(k.APIOutageOpen) + human(k.APIOutage), Notes: []string{"without a successful write through kube-apiserver"}}
 	switch n := len(k.APIGaps); {
 	case k.APIOutageOpen:
-		f.Class, f.Notes = "bad", append(f.Notes, "it did not come back")
+		f.Class = "bad"
+		f.Notes = append(f.Notes, "it did not come back")
 	case n == 0:
 		f.Value = "none"
 	case n > 1:
@@ -48,7 +49,9 @@ func informersOf(k *reports.Kubernetes) Figure {
 		f.Notes[0] = "after the strike every one held what etcd holds"
 	}
 	if atLeast {
-		f.Value, f.Class, f.Notes = "not seen", "none", []string{"that every one held what etcd holds"}
+		f.Value = "not seen"
+		f.Class = "none"
+		f.Notes = []string{"that every one held what etcd holds"}
 	}
 	for _, i := range k.Informers {
 		name := cmp.Or(informerNames[i.Name], i.Name)
@@ -58,7 +61,9 @@ func informersOf(k *reports.Kubernetes) Figure {
 		case i.ComparedAfter == 0:
 			f.Notes = append(f.Notes, name+": not compared")
 		default:
-			f.Value, f.Class, f.Notes[0] = "outdated", "none bad", "when they were last compared with etcd"
+			f.Value = "outdated"
+			f.Class = "none bad"
+			f.Notes[0] = "when they were last compared with etcd"
 			f.Notes = append(f.Notes, fmt.Sprintf("%s: %s outdated after %s", name, words.Count(i.Differ, "object"), human(i.ComparedAfter)))
 		}
 	}
@@ -79,7 +84,8 @@ func podsFigure(k *reports.Kubernetes) Figure {
 	}
 	f := Figure{Name: "Pods", Value: "none deleted", Class: "none", Notes: []string{fmt.Sprintf("of %d that were healthy%s", k.ReadyPods, election(k))}}
 	if n := len(k.DisturbedPods); n > 0 {
-		f.Value, f.Class = fmt.Sprintf("%d deleted", n), "none bad"
+		f.Value = fmt.Sprintf("%d deleted", n)
+		f.Class = "none bad"
 	}
 	for _, u := range k.Unready {
 		f.Notes = append(f.Notes, fmt.Sprintf("%s had no ready pod for %s", u.Workload, human(u.Longest)))
@@ -90,10 +96,12 @@ func podsFigure(k *reports.Kubernetes) Figure {
 func objectsOf(k *reports.Kubernetes) Figure {
 	f := Figure{Name: "Objects", Value: "none wrong", Class: "none", Notes: []string{fmt.Sprintf("of %d that clients had changed", k.Changed)}}
 	if k.Changed == 0 {
-		f.Value, f.Notes = "not seen", []string{"because clients had changed none"}
+		f.Value = "not seen"
+		f.Notes = []string{"because clients had changed none"}
 	}
 	if n := len(k.Wrong); n > 0 {
-		f.Value, f.Class = fmt.Sprintf("%d wrong", n), "none bad"
+		f.Value = fmt.Sprintf("%d wrong", n)
+		f.Class = "none bad"
 		kinds := map[harness.ObjectWrong]int{}
 		for _, w := range k.Wrong {
 			kinds[w.Wrong]++

@@ -93,7 +93,9 @@ func scheduleLoss(s reports.BackupSchedule) string {
 	format := func(ms int64) string {
 		return strings.Replace(words.Roughly(time.Duration(ms)*time.Millisecond), ".0 ", " ", 1)
 	}
-	if low, high := format(s.Interval), format(s.RarestInterval); low != high {
+	low := format(s.Interval)
+	high := format(s.RarestInterval)
+	if low != high {
 		return low + " to " + high
 	}
 	return format(s.Interval)

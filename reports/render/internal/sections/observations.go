@@ -55,8 +55,11 @@ func observe(result *Result, r reports.Report) {
 	}
 	if failed != nil && stop != nil && failed.Place != "" && failed.Place == stop.Place { // a job in the background
 		merged := *stop
-		merged.Host, merged.Command, merged.Output = failed.Host, failed.Command, cmp.Or(failed.Output, stop.Output)
-		stop, failed = &merged, nil
+		merged.Host = failed.Host
+		merged.Command = failed.Command
+		merged.Output = cmp.Or(failed.Output, stop.Output)
+		stop = &merged
+		failed = nil
 	}
 	if c := failed; c != nil {
 		result.point(c.File, c.Line)
@@ -114,7 +117,9 @@ func (h header) addCommand(name, place string, step int, host, command, result s
 	if c := h.cause; c != nil && h.Cause.Line.Result == "" && (isAt(place, c.Place) || (place == "" && step > 0 && step == c.Step)) {
 		if host == "" || c.Host == "" || host == c.Host {
 			line := &h.Cause.Line
-			line.Subject, line.Quote, line.Result = where(c.Place, c.Step, cmp.Or(host, c.Host)), cmp.Or(o.Quote, line.Quote), result
+			line.Subject = where(c.Place, c.Step, cmp.Or(host, c.Host))
+			line.Quote = cmp.Or(o.Quote, line.Quote)
+			line.Result = result
 			return
 		}
 		if result == "" { // the line failed on another host too, as the cause says
@@ -210,7 +215,9 @@ func groupEffects(effects []reports.Effect) (groups []effectGroup) {
 		key := [4]string{where(e.Place, e.Step, ""), effectWords(e), e.Name, strings.Join(diffOf(e), "\n")}
 		i, seen := index[key]
 		if !seen {
-			i, index[key], groups = len(groups), len(groups), append(groups, effectGroup{Effect: e})
+			i = len(groups)
+			index[key] = len(groups)
+			groups = append(groups, effectGroup{Effect: e})
 		}
 		if e.Host != "" && !slices.Contains(groups[i].hosts, e.Host) {
 			groups[i].hosts = append(groups[i].hosts, e.Host)

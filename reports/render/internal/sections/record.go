@@ -80,7 +80,9 @@ func setTitles(all []exercise) {
 
 // recordFigures are the first things that an auditor asks for.
 func recordFigures(all []exercise) []Figure {
-	kinds, counts, open := map[string]int64{}, map[string]int{}, 0
+	kinds := map[string]int64{}
+	counts := map[string]int{}
+	open := 0
 	first := all[len(all)-1]
 	for _, e := range slices.Backward(all) {
 		if !e.Started.IsZero() {

@@ -16,7 +16,8 @@ func RehearsalPage(r reports.Rehearsal) Result {
 	if !r.Started.IsZero() {
 		result.Remarks = []string{r.Started.UTC().Format(minutes)}
 	}
-	advice, notes := Section{Warnings: rehearsalWarnings(r)}, Section{Title: "Notes"}
+	advice := Section{Warnings: rehearsalWarnings(r)}
+	notes := Section{Title: "Notes"}
 	for _, note := range r.Notes {
 		if hint, isHint := strings.CutPrefix(note, "hint: "); isHint {
 			advice.Warnings = append(advice.Warnings, Fact{"hint", hint})

@@ -27,7 +27,8 @@ func failureOnScreen(result Result, r reports.Report) Result {
 		c.Remedy = words.Clip(c.Remedy, maxScreenRemedy)
 	}
 	if r.Cause != nil { // the findings are its consequences
-		result.Because, result.Others = otherFindings(r, nil), ""
+		result.Because = otherFindings(r, nil)
+		result.Others = ""
 	}
 	if result.Others == "" {
 		result.Because += seeVerbose

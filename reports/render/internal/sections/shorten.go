@@ -28,7 +28,8 @@ func (r Result) Shortened(room Room) Result {
 		named := lists.Filter(all, func(o Observation) bool { return o.Name == name })
 		limit, more := room.Changes, "other hosts have other changes"
 		if name == nameDown {
-			limit, more = room.Down, "more are down"
+			limit = room.Down
+			more = "more are down"
 		}
 		shown := lists.Map(named[:min(len(named), limit)], func(o Observation) Observation { return o.Shortened(room) })
 		if last := &shown[len(shown)-1]; len(shown) < len(named) && last.More == "" {
@@ -61,7 +62,8 @@ func (o Observation) Shortened(room Room) Observation {
 
 // clipToDifference shortens a line of a diff, and keeps the place at which it differs from the most similar of the others.
 func clipToDifference(line string, others []string, limit int) string {
-	letters, differs := []rune(line), 0
+	letters := []rune(line)
+	differs := 0
 	for _, other := range others {
 		same := 1 // after the mark
 		theirs := []rune(other)
@@ -70,7 +72,9 @@ func clipToDifference(line string, others []string, limit int) string {
 		}
 		differs = max(differs, same)
 	}
-	if kept, from := limit/3, differs-limit/4; len(letters) > limit && from > kept+1 {
+	kept := limit / 3
+	from := differs - limit/4
+	if len(letters) > limit && from > kept+1 {
 		line = string(letters[:kept]) + "…" + string(letters[from:])
 	}
 	return words.Clip(line, limit)

@@ -39,7 +39,8 @@ func sourcesOf(r reports.Report) (s Section) {
 		if marked := slices.ContainsFunc(file.Source, func(l SourceLine) bool { return l.Mark != "" }); r.Verdict == harness.Held || (i > 0 && !marked) {
 			file.Class = "folded"
 		}
-		s.Title, s.Sections = "The runbook", append(s.Sections, file)
+		s.Title = "The runbook"
+		s.Sections = append(s.Sections, file)
 	}
 	return s
 }

@@ -128,7 +128,8 @@ func WorstRun(result policy.Result) (worst policy.Run, ok bool) {
 	for _, run := range result.Runs {
 		worse := cmp.Or(cmp.Compare(run.Unrecovered, worst.Unrecovered), cmp.Compare(run.Recovered, worst.Recovered)) > 0
 		if run.Counts() && worse && run.Directory != "" {
-			worst, ok = run, true
+			worst = run
+			ok = true
 		}
 	}
 	return worst, ok

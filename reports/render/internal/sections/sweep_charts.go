@@ -215,9 +215,11 @@ func (k spreadOf) row(p measuredPoint) chart.Row {
 	row := chart.Row{Name: p.Size.String()}
 	for _, r := range p.runs {
 		ms, seen := k.figure(r)
-		took, open := human(ms), false
+		took := human(ms)
+		open := false
 		if !seen && !k.bounds && r.Unrecovered > 0 {
-			ms, open = r.Unrecovered, true
+			ms = r.Unrecovered
+			open = true
 			took = beyond(ms) + ", not back when watching ended"
 		}
 		if !seen && !open {

@@ -187,7 +187,8 @@ func alternatives(r policy.Result) Section {
 			stored = ""
 		}
 		if a.Count > 0 {
-			kept, stored = fmt.Sprint(a.Count), sizeCell(a.Bytes)
+			kept = fmt.Sprint(a.Count)
+			stored = sizeCell(a.Bytes)
 		}
 		meets := ""
 		if a.MeetsRPO != nil {
@@ -205,12 +206,17 @@ func (g group) everyRun() Section {
 	}}
 	for _, p := range g.points {
 		for _, r := range p.runs {
-			word, lost, expected, writes := r.Verdict.String(), "–", "–", "–"
+			word := r.Verdict.String()
+			lost := "–"
+			expected := "–"
+			writes := "–"
 			if r.Broke != "" {
 				word = Broke
 			}
 			if r.Loss != nil {
-				lost, expected, writes = human(r.Loss.LostMS), human(r.Loss.BoundMS), words.Number(r.Loss.LostWrites)
+				lost = human(r.Loss.LostMS)
+				expected = human(r.Loss.BoundMS)
+				writes = words.Number(r.Loss.LostWrites)
 			}
 			t.AddRow(r.Size.String(), strconv.Itoa(r.Number), word, cell(r.Recovered), cell(r.Phases[policy.Outage]), cell(redundantAfterStrike(r)),
 				lost, expected, writes, cell(r.Took), strconv.FormatInt(r.Seed, 10), problemsOf(r))

@@ -17,7 +17,8 @@ func (c course) timeline(id string) Section {
 	draw := func(id, title, text string, from, to int64) Picture {
 		return Picture{Caption: title, Text: text, SVG: template.HTML(c.chart(id, title, from, to).SVG()), Axis: "seconds " + c.clockName()}
 	}
-	whole, events := draw(id+"-whole", "The whole drill", "", 0, c.end), c.events(false)
+	whole := draw(id+"-whole", "The whole drill", "", 0, c.end)
+	events := c.events(false)
 	events.Class = "folded"
 	s := Section{Title: "Timeline", Legend: lists.Map(legendOf(whole.SVG), c.withApplications), Pictures: []Picture{whole}, Sections: []Section{events}}
 	if from, to, ok := c.closeUp(); ok {

@@ -95,6 +95,7 @@ func (c course) closeUp() (from, to int64, ok bool) {
 		}
 	}
 	margin := max((to-c.struck)/20, 250)
-	from, to = max(c.struck-margin, 0), min(to+margin, c.end)
+	from = max(c.struck-margin, 0)
+	to = min(to+margin, c.end)
 	return from, to, float64(to-from) < 0.6*float64(c.end)
 }

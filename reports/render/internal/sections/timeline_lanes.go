@@ -42,7 +42,8 @@ func (c course) steps() chart.Lane {
 		var hosts []string
 		for ; i < len(c.Steps) && c.Steps[i].Number == first.Number; i++ {
 			s := c.Steps[i]
-			bar.From, bar.To = min(bar.From, s.At), max(bar.To, s.At+s.Took)
+			bar.From = min(bar.From, s.At)
+			bar.To = max(bar.To, s.At+s.Took)
 			if s.Host != "" && !slices.Contains(hosts, s.Host) {
 				hosts = append(hosts, s.Host)
 			}
@@ -61,7 +62,8 @@ func (c course) backups() chart.Lane {
 	for _, b := range c.Backups {
 		bar := chart.Bar{From: b.At, To: b.At + b.Took, Paint: chart.Backup, Title: fmt.Sprintf("backup %s at %s, %s", b.Name, c.clock(b.At), sizeCell(b.Bytes))}
 		if b.Problem != "" || !b.Kept {
-			bar.Paint, bar.Title = chart.Dropped, bar.Title+": "+backupFate(b)
+			bar.Paint = chart.Dropped
+			bar.Title = bar.Title + ": " + backupFate(b)
 		}
 		lane.Bars = append(lane.Bars, bar)
 	}

@@ -32,7 +32,8 @@ func trendWords(t trend.Trend) string {
 	if len(t.Sources) < 2 {
 		return "one file alone has no trend"
 	}
-	from, to := t.Sources[0], t.Sources[len(t.Sources)-1]
+	from := t.Sources[0]
+	to := t.Sources[len(t.Sources)-1]
 	first, last := from.Name, to.Name
 	failed := ""
 	if to.Unrecovered > 0 {

@@ -60,13 +60,17 @@ type versionMatrix struct {
 func newVersionMatrix(all []reports.VersionTally) versionMatrix {
 	m := versionMatrix{cells: map[[2]string]reports.VersionTally{}}
 	for _, c := range all {
-		m.scenarios, m.versions = append(m.scenarios, c.Scenario), append(m.versions, orUnknown(c.Etcd))
+		m.scenarios = append(m.scenarios, c.Scenario)
+		m.versions = append(m.versions, orUnknown(c.Etcd))
 		m.cells[[2]string{c.Scenario, orUnknown(c.Etcd)}] = c
-		m.held, m.drills, m.maxDrills = m.held+c.Held, m.drills+c.Drills, max(m.maxDrills, c.Drills)
+		m.held += c.Held
+		m.drills += c.Drills
+		m.maxDrills = max(m.maxDrills, c.Drills)
 	}
 	slices.Sort(m.scenarios)
 	slices.Sort(m.versions)
-	m.scenarios, m.versions = slices.Compact(m.scenarios), slices.Compact(m.versions)
+	m.scenarios = slices.Compact(m.scenarios)
+	m.versions = slices.Compact(m.versions)
 	slices.SortStableFunc(m.versions, func(a, b string) int { return version.Compare("go"+a, "go"+b) }) // 3.5.4 before 3.5.36
 	return m
 }

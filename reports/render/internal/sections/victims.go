@@ -40,13 +40,15 @@ func notVaried(r reports.Report) string {
 	}
 	var fixed, flags []string
 	if v.Choices > 1 && !v.Varied {
-		fixed, flags = []string{v.String()}, []string{"--victim each"}
+		fixed = []string{v.String()}
+		flags = []string{"--victim each"}
 		if v.Leader != "" {
 			fixed = append(fixed, v.Leader+" leads")
 		}
 	}
 	if r.Occurrence == "" && r.Cluster != "" {
-		fixed, flags = append(fixed, "it strikes once"), append(flags, "--twice")
+		fixed = append(fixed, "it strikes once")
+		flags = append(flags, "--twice")
 	}
 	if len(fixed) == 0 {
 		return ""

@@ -29,7 +29,8 @@ func (s Scope) network(l harness.Lack, program string) (_ harness.Lack, ok bool)
 	}
 	if host, port, err := net.SplitHostPort(l.Name); err == nil {
 		if port == layout.APIServerPort && s.Cluster.Kubernetes == nil { // it is listed as running, but runs no program
-			l.Kind, l.Name = harness.LacksProgram, "kube-apiserver"
+			l.Kind = harness.LacksProgram
+			l.Name = "kube-apiserver"
 			return l, true
 		}
 		l.Name = host

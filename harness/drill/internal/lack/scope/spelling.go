@@ -34,10 +34,12 @@ const (
 func isSlip(typed, right string) bool {
 	length := len(right)
 	for typed != "" && right != "" && typed[0] == right[0] {
-		typed, right = typed[1:], right[1:]
+		typed = typed[1:]
+		right = right[1:]
 	}
 	for typed != "" && right != "" && typed[len(typed)-1] == right[len(right)-1] {
-		typed, right = typed[:len(typed)-1], right[:len(right)-1]
+		typed = typed[:len(typed)-1]
+		right = right[:len(right)-1]
 	}
 	switch {
 	case length < minForOmission || strings.ContainsAny(typed+right, "0123456789"):

@@ -18,7 +18,8 @@ const rclone = "rclone --quiet --config= --s3-provider=Other --s3-endpoint=http:
 func run(ctx context.Context, h harness.Host, s harness.Streams, inDir, inBucket, path string, more ...string) error {
 	script, at := inDir, path
 	if key, ok := strings.CutPrefix(path, "s3://"); ok {
-		script, at = inBucket, ":s3:"+key
+		script = inBucket
+		at = ":s3:" + key
 	}
 	var printed strings.Builder
 	s.Err = &printed

@@ -37,7 +37,8 @@ func (r *Runner) defaults(ctx context.Context) (fields, error) {
 		for _, name := range []string{"SSL_CERT_FILE", "AWS_CA_BUNDLE", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE"} {
 			data[name] = defaultsDir + "/" + authorityKey
 		}
-		data["AWS_ACCESS_KEY_ID"], data["AWS_SECRET_ACCESS_KEY"] = "made-up", "made-up"
+		data["AWS_ACCESS_KEY_ID"] = "made-up"
+		data["AWS_SECRET_ACCESS_KEY"] = "made-up"
 	}
 	return r.object(jobmanifest.ConfigMap, defaultsName, "data", data), nil
 }
@@ -56,7 +57,8 @@ func (r *Runner) fit(pod *corev1.PodSpec) {
 	}
 	pod.NodeSelector[corev1.LabelOSStable] = "linux" // the simulated workers have no labels
 	prefer(pod, strings.ToLower(r.cluster.Members[0].Hostname))
-	pod.DNSPolicy, pod.DNSConfig = corev1.DNSDefault, nil
+	pod.DNSPolicy = corev1.DNSDefault
+	pod.DNSConfig = nil
 	pod.ImagePullSecrets = nil
 	for i, v := range pod.Volumes {
 		if r.cluster.Job.Volumes[v.Name] != "" && v.PersistentVolumeClaim == nil {

@@ -67,8 +67,10 @@ func (r *Runner) Prepare(ctx context.Context, o Options) (*Run, error) {
 func (r *Runner) newRun(cronJob batchv1.CronJob, o Options) *Run {
 	run := &Run{runner: r, job: batchv1.Job{Spec: cronJob.Spec.JobTemplate.Spec}, exits: map[string]Container{}}
 	job := &run.job
-	job.APIVersion, job.Kind = "batch/v1", "Job"
-	job.Namespace, job.Name = cronJob.Namespace, cronJob.Name+"-"+strings.ToLower(rand.Text()[:4])
+	job.APIVersion = "batch/v1"
+	job.Kind = "Job"
+	job.Namespace = cronJob.Namespace
+	job.Name = cronJob.Name + "-" + strings.ToLower(rand.Text()[:4])
 	job.Labels = map[string]string{runLabel: ""}
 	pod := &job.Spec.Template.Spec
 	r.fit(pod)
@@ -80,7 +82,9 @@ func (r *Runner) newRun(cronJob batchv1.CronJob, o Options) *Run {
 		*backoffLimit = 100
 	}
 	job.Spec.BackoffLimit = backoffLimit
-	job.Spec.TTLSecondsAfterFinished, job.Spec.ActiveDeadlineSeconds, pod.ActiveDeadlineSeconds = nil, nil, nil
+	job.Spec.TTLSecondsAfterFinished = nil
+	job.Spec.ActiveDeadlineSeconds = nil
+	pod.ActiveDeadlineSeconds = nil
 	pod.TerminationGracePeriodSeconds = new(int64(1))
 
 	for _, c := range containersOf(pod) {

@@ -64,7 +64,8 @@ func (t *Tracer) attach(pod *corev1.PodSpec, described []jobmanifest.Container) 
 		if script.Word > 0 {
 			words = words[1:] // the image's shell
 		}
-		c.Command, c.Args = t.bash, words
+		c.Command = t.bash
+		c.Args = words
 		setEnv(c, "BASH_ENV="+t.Dir+"/prelude", "FIREDRILL_SCRIPT="+c.Name)
 		volume := fmt.Sprint("firedrill-trace-", i)
 		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: t.Dir + "/" + c.Name}}})

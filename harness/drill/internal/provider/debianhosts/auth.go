@@ -11,7 +11,8 @@ import (
 
 // chooseAdmins sets the users of a cluster with authentication, and has their passwords masked.
 func (p *Provider) chooseAdmins() {
-	admins, first := map[string]string{}, p.layout.Members[0]
+	admins := map[string]string{}
+	first := p.layout.Members[0]
 	if p.layout.Auth.ByCertificate {
 		admins[commonName(first, realhost.Workstation)] = ""
 		for _, m := range p.layout.Hosts() {

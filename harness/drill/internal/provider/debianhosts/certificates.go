@@ -114,7 +114,8 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	if err != nil {
 		return nil, err
 	}
-	authority, files := p.site.Certificates.Authority, map[string][]byte{}
+	authority := p.site.Certificates.Authority
+	files := map[string][]byte{}
 	add := func(content []byte, paths ...string) {
 		for _, path := range paths {
 			if path != "" && !bytes.Contains(files[path], content) {

@@ -9,7 +9,8 @@ import (
 // Inherit takes over the workstation, and the facts that an earlier drill has found about the same hosts.
 func (p *Provider) Inherit(from site.Provider) {
 	former := from.(*Provider)
-	p.workstation, p.workstationUp = former.workstation, former.workstationUp
+	p.workstation = former.workstation
+	p.workstationUp = former.workstationUp
 	p.nftWorks.Store(former.nftWorks.Load())
 	for unit, failed := range former.failedUnits.Range {
 		p.failedUnits.Store(unit, failed)

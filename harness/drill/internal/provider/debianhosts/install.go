@@ -77,11 +77,13 @@ func (p *Provider) introduce(whyConfined string) {
 func (p *Provider) facts() map[string]string {
 	known := map[string]string{}
 	for _, m := range p.layout.Members {
-		config, data := etcdconfig.Of(p.InitialFlags(m.Host)), words.Quote(m.DataDir+"/member")
+		config := etcdconfig.Of(p.InitialFlags(m.Host))
+		data := words.Quote(m.DataDir + "/member")
 		if wal := config.Get("wal-dir"); wal != "" {
 			data += " " + words.Quote(wal)
 		}
-		known["member of "+m.Host], known["data of "+m.Host] = words.Quote(m.Name), data
+		known["member of "+m.Host] = words.Quote(m.Name)
+		known["data of "+m.Host] = data
 		known["peer URLs of "+m.Host] = words.Quote(config.Get("initial-advertise-peer-urls"))
 	}
 	return known

@@ -79,7 +79,8 @@ func (p *Provider) InitialFlags(host string) []string {
 
 // SettingsFile returns the last file that has settings of a host's etcd.
 func (p *Provider) SettingsFile(host string) string {
-	m, last := p.layoutOf(host), harness.ManifestPath
+	m := p.layoutOf(host)
+	last := harness.ManifestPath
 	for _, f := range m.Files {
 		if len(m.Sources) > 0 && f.From == m.Sources[len(m.Sources)-1] {
 			last = f.Path

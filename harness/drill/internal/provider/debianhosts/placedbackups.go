@@ -44,11 +44,14 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 	if _, err := p.Workstation(ctx); err != nil || p.site.Backups.Job.Every == 0 {
 		return err
 	}
-	latest, dir, machines := p.layout.Backup, p.layout.BackupLocations()[0], b.machines(ctx)
+	latest := p.layout.Backup
+	dir := p.layout.BackupLocations()[0]
+	machines := b.machines(ctx)
 	var older []string
 	b.paths = map[string]string{}
 	chose, err := p.site.Backups.BringRecent(ctx, func(one harness.Backup, file string, newest bool) error {
-		to, kept := latest, p.site.Backups.KeptTime(one)
+		to := latest
+		kept := p.site.Backups.KeptTime(one)
 		if !newest && p.site.Backups.Placement.OnlyLatest {
 			return nil // a bucket would date it later than the newest
 		}

@@ -37,7 +37,8 @@ type Provider struct {
 // New returns the provider of a site.
 func New(s *site.Site, cluster *layout.Cluster) *Provider {
 	p := &Provider{site: s, layout: cluster, nodes: imitated{}}
-	s.Backups.AnyAge, p.backups = true, &placedBackups{provider: p}
+	s.Backups.AnyAge = true
+	p.backups = &placedBackups{provider: p}
 	s.Backups.Placement = &backups.Placement{Latest: path.Base(cluster.Backup), OnlyLatest: harness.InS3(cluster.Backup)}
 	if cluster.Job != nil && s.Backups.Job.Every > 0 {
 		p.backups = userjob.New(s, cluster)

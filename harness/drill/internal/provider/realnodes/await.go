@@ -91,7 +91,8 @@ type watch struct {
 // look asks every node once.
 func (w *watch) look(ctx context.Context) harness.NodesView {
 	view := harness.NodesView{Nodes: parallel.Map(w.nodes, func(n *node) harness.NodeView { return n.look(ctx, w.etcd, w.prefix) })}
-	view.Waited, view.TokenTried = time.Since(w.began), w.token != nil
+	view.Waited = time.Since(w.began)
+	view.TokenTried = w.token != nil
 	for i, n := range w.nodes {
 		if w.token != nil && view.Nodes[i].APIServer == "" {
 			n.tryToken(ctx, w.token, &view.Nodes[i])
@@ -101,7 +102,8 @@ func (w *watch) look(ctx context.Context) harness.NodesView {
 	if working < 0 {
 		return view
 	}
-	api, deployment := w.nodes[working].api, fmt.Sprint("firedrill-", w.began.UnixMilli())
+	api := w.nodes[working].api
+	deployment := fmt.Sprint("firedrill-", w.began.UnixMilli())
 	for i, n := range w.nodes {
 		view.Nodes[i].Node = textOf(n.tryKubelet(ctx, api, w.began))
 		if i > working && view.Nodes[i].APIServer == "" {

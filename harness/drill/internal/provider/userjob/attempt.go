@@ -174,7 +174,9 @@ func (j *Job) judge(a attempt, current int64) *harness.JobFailure {
 	blamed := a.results[max(0, slices.IndexFunc(a.results, func(r result) bool { return r.code != 0 }))]
 	for _, location := range j.cluster.Job.Files {
 		if f := a.judgeLocation(location, current); f != nil {
-			f.Host, f.ExitCode, f.Problem = blamed.host, blamed.code, fmt.Sprintf("exited with status %d, and %s", blamed.code, f.Problem)
+			f.Host = blamed.host
+			f.ExitCode = blamed.code
+			f.Problem = fmt.Sprintf("exited with status %d, and %s", blamed.code, f.Problem)
 			return f
 		}
 	}

@@ -136,7 +136,8 @@ const maxDepth = 8
 func (c *catalog) list(ctx context.Context, h harness.Host, location string) (files []file, err error) {
 	host, liveData := "", ""
 	if !harness.InS3(location) && !c.cluster.Job.IsOnVolume(location) {
-		host, liveData = h.Name(), c.site.Provider.Member(h.Name()).DataDir+"/member"
+		host = h.Name()
+		liveData = c.site.Provider.Member(h.Name()).DataDir + "/member"
 	}
 	sums, err := backupfiles.List(ctx, h, location, maxDepth, liveData)
 	if err != nil {

@@ -55,7 +55,8 @@ func (c *catalog) examine(ctx context.Context, local *os.File) (*content, error)
 		found.revision, err = c.adopt(ctx, copied)
 	}
 	if !snapshot.IsUnfit(err) && errors.As(err, new(*hint.Error)) { // a limit, or an archive with several snapshots
-		found.problem, found.doubt = words.FirstLine(err.Error()), "the drill cannot unpack the backup"
+		found.problem = words.FirstLine(err.Error())
+		found.doubt = "the drill cannot unpack the backup"
 		return found, nil
 	}
 	if !snapshot.IsUnfit(err) {
@@ -106,6 +107,7 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, size int64) (
 	if err != nil {
 		return nil, err
 	}
-	found.size, found.packed = size, strings.TrimSuffix("encrypted, "+found.packed, ", ")
+	found.size = size
+	found.packed = strings.TrimSuffix("encrypted, "+found.packed, ", ")
 	return found, nil
 }

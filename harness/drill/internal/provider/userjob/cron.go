@@ -65,7 +65,9 @@ func (h jobHost) startEntries(ctx context.Context, entries []crontab.Entry, c co
 			e.Command += " wait"
 		}
 		output, code, err := h.sh(ctx, cronScript, append([]string{e.User, c.prelude + e.Command, e.Input}, env...)...)
-		r.output, r.code, r.err = r.output+output, cmp.Or(r.code, code), errors.Join(r.err, err)
+		r.output += output
+		r.code = cmp.Or(r.code, code)
+		r.err = errors.Join(r.err, err)
 	}
 	return r
 }

@@ -16,7 +16,8 @@ import (
 
 // explain adds the line to an attempt's failure, and the doubt if the hosts may be its cause.
 func (j *Job) explain(ctx context.Context, a attempt) error {
-	f, hosts := a.failure, j.hosts(ctx)
+	f := a.failure
+	hosts := j.hosts(ctx)
 	at := slices.IndexFunc(hosts, func(h jobHost) bool { return h.machine.Name() == f.Host })
 	if at < 0 || f.Unscheduled || f.Doubt != "" {
 		return nil
@@ -62,7 +63,8 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 		f.Line, f.Command = l.source()
 		f.Line = run.lineInFile(l.script, f.Line)
 		trace.Line = harness.TracedCommand{Text: f.Command, Output: l.printed, Failed: l.failed()}
-		f.File, f.InPipe = filepath.Join(j.cluster.Name, l.script.From), l.hiddenByPipe() && f.ExitCode == 0
+		f.File = filepath.Join(j.cluster.Name, l.script.From)
+		f.InPipe = l.hiddenByPipe() && f.ExitCode == 0
 		f.Output = cmp.Or(shellPrefix.ReplaceAllString(lastLine(l.printed), ""), f.Output)
 	}
 	if struck {
@@ -98,7 +100,8 @@ type jobLine struct{ command, place string }
 // locate gives a failure this line.
 func (l jobLine) locate(f *harness.JobFailure) {
 	if colon := strings.LastIndex(l.place, ":"); colon >= 0 {
-		f.File, f.Command = l.place[:colon], l.command
+		f.File = l.place[:colon]
+		f.Command = l.command
 		f.Line, _ = strconv.Atoi(l.place[colon+1:])
 	}
 }

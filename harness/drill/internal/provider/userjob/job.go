@@ -203,7 +203,9 @@ func (j *Job) SpoilCopies(ctx context.Context, newest harness.Backup, how harnes
 	ofRun := slices.DeleteFunc(j.site.Backups.List(), func(one harness.Backup) bool { return !one.SameRun(newest) })
 	for _, f := range slices.Backward(j.catalog.usable()) {
 		if slices.ContainsFunc(ofRun, f.holds) && !site.IsOff(ctx, f.machine) {
-			name, size, err = f.path, f.content.size, errors.Join(err, backupfiles.Spoil(ctx, f.machine, f.path, f.content.size, how))
+			name = f.path
+			size = f.content.size
+			err = errors.Join(err, backupfiles.Spoil(ctx, f.machine, f.path, f.content.size, how))
 		}
 	}
 	return name, size, errors.Join(err, j.catalog.shareVolumes(ctx))

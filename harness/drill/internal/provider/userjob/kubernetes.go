@@ -95,7 +95,9 @@ func (k *inKubernetes) resultOfError(ctx context.Context, err error) result {
 	r := result{host: "the nodes"}
 	switch obstacle, ok := errors.AsType[*cronjob.Obstacle](err); {
 	case ok:
-		r.unscheduled, r.doubt, r.line.place = obstacle.Reason, obstacle.Doubt, obstacle.Place
+		r.unscheduled = obstacle.Reason
+		r.doubt = obstacle.Doubt
+		r.line.place = obstacle.Place
 	case errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil, errors.Is(err, harness.ErrHostOff), errors.Is(err, harness.ErrHostGone):
 		r.timedOut = true
 	default:

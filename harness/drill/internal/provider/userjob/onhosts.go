@@ -66,7 +66,8 @@ func (o *onHosts) start(ctx context.Context, h jobHost, c conditions) result {
 		r.line = jobLine{h.job.Command, h.job.Place}
 	}
 	if (limited.Err() != nil && ctx.Err() == nil) || errors.Is(r.err, harness.ErrHostOff) || errors.Is(r.err, harness.ErrHostGone) {
-		r.timedOut, r.err = true, nil
+		r.timedOut = true
+		r.err = nil
 	}
 	return r
 }

@@ -156,7 +156,8 @@ func timerInterval(ctx context.Context, t layout.Timer, analyze analyzer) (inter
 			return ""
 		}
 		output, code, failure := analyze(ctx, args...)
-		known, err = failure == nil && code <= exitOfBadValue, failure
+		known = failure == nil && code <= exitOfBadValue
+		err = failure
 		return output
 	}
 	var events [][]time.Time

@@ -94,7 +94,8 @@ func culprit(lines []tracedLine, gone bool) (found tracedLine, ok bool) {
 		case l.failed() && (!slices.ContainsFunc(calls, shellscan.Call.Answers) || strings.Contains(l.printed, "command not found")):
 			failed = append(failed, l)
 		case gone && removes(text):
-			found, ok = l, true
+			found = l
+			ok = true
 		}
 	}
 	if len(failed) == 0 {

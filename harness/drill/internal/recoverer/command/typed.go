@@ -46,7 +46,8 @@ const maxSummary = 100
 
 // Summary returns a call as a line of the timeline shows it.
 func Summary(c bastion.Call) string {
-	op, args := operation.Of(c.Verb), c.Args
+	op := operation.Of(c.Verb)
+	args := c.Args
 	if op.Effect == operation.RunsCommand {
 		args = slices.DeleteFunc(slices.Clone(args), isCertificate)
 	}

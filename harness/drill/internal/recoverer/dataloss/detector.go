@@ -236,8 +236,10 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 	lost := m.gameDay.Service().Since
 	m.told.Lock()
 	defer m.told.Unlock()
-	mine, missed := m.known[host], m.missed(host)
-	best, of := int64(0), ""
+	mine := m.known[host]
+	missed := m.missed(host)
+	best := int64(0)
+	of := ""
 	for name, c := range m.copies {
 		if name == host || !c.still {
 			continue
@@ -247,7 +249,8 @@ func (m *Detector) loss(host string, was *dataCopy) string {
 			return ""
 		}
 		if of == "" || theirs.revision > best {
-			best, of = theirs.revision, name
+			best = theirs.revision
+			of = name
 		}
 	}
 	switch {

@@ -47,14 +47,16 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	if c.By == "" {
 		c.By = a.recovery.name
 	}
-	host, shown := command.Host(c), a.shown(c)
+	host := command.Host(c)
+	shown := a.shown(c)
 	reported, isStep := realstep.Of(shown)
 	if reported.Kind == realstep.Note {
 		a.recorder.Say(harness.WarningEvent, host, "%s", reported.Title)
 		a.recorder.AddNote(host, reported.Place, reported.Title)
 		return 0, nil
 	}
-	change, interruption := a.recovery.changes.number(c), a.recovery.interruption.Load()
+	change := a.recovery.changes.number(c)
+	interruption := a.recovery.interruption.Load()
 	a.recovery.effects.Wait() // an interruption may end meanwhile, and must still refuse this command
 	ended, err := interruption.begins(ctx, shown, change)
 	if err != nil {
@@ -62,14 +64,18 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	}
 	defer ended()
 	step := a.recovery.step(c.By, host, command.Summary(shown), command.Typed(shown))
-	step.Looks, step.Place, step.Change = !command.Changes(c), cmp.Or(reported.Place, toolPlace), change
+	step.Looks = !command.Changes(c)
+	step.Place = cmp.Or(reported.Place, toolPlace)
+	step.Change = change
 	step.Kind = kindOf(c)
 	if a.recovery.Observer != nil {
 		a.recovery.Observer.StepBegins(c, step)
 	}
 	recordEffects := a.recovery.trackEffects(ctx, step, reported.Kind)
-	out, errOut := relay.Clip{Most: maxOutputKept}, relay.Clip{Most: maxOutputKept}
-	outKept, errKept := a.site.Backups.Store.Secrets.Writer(&out), a.site.Backups.Store.Secrets.Writer(&errOut)
+	out := relay.Clip{Most: maxOutputKept}
+	errOut := relay.Clip{Most: maxOutputKept}
+	outKept := a.site.Backups.Store.Secrets.Writer(&out)
+	errKept := a.site.Backups.Store.Secrets.Writer(&errOut)
 	fed := &input{from: s.In}
 	var result realstep.Result
 	if isStep {
@@ -79,7 +85,9 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		if reported.Kind == realstep.Typed && err == nil {
 			result.Stderr += screen.outputOf(ctx, step, result.Code)
 		}
-		code, fed.head, fed.total = result.Code, result.Input, int64(len(result.Input))+result.InputDropped
+		code = result.Code
+		fed.head = result.Input
+		fed.total = int64(len(result.Input)) + result.InputDropped
 		_, _ = io.WriteString(outKept, result.Stdout)
 		_, _ = io.WriteString(errKept, result.Stderr)
 	} else {
@@ -92,7 +100,8 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	skipped := harness.StepOutcome(result.Outcome) == harness.StepSkipped
 	recordEffects(!skipped)
 	if skipped { // it explains no outage, and is no point for an interruption
-		step.Looks, step.Change = true, 0
+		step.Looks = true
+		step.Change = 0
 	}
 	step.DataVanished = a.site.Disks.Vanished(ctx, host)
 	step.Input, step.InputDropped = fed.kept()
@@ -151,7 +160,8 @@ func (a HostAPI) shown(c bastion.Call) bastion.Call {
 	}
 	passwords := &a.recorder.Passwords
 	if step, ok := realstep.Of(c); ok {
-		step.Command, step.Title = passwords.Command(step.Command), passwords.Text(step.Title)
+		step.Command = passwords.Command(step.Command)
+		step.Title = passwords.Text(step.Title)
 		return step.Call(c.By)
 	}
 	c.Args = passwords.Args(c.Args)

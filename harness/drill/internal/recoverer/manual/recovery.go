@@ -69,14 +69,17 @@ func New(p *recoverer.Procedure) *Recovery {
 // beginning.
 func NewFromWorkstation(p *recoverer.Procedure) *Recovery {
 	r := New(p)
-	r.announced, r.noDesk = true, "a runbook on real hosts has no variables of the drill"
+	r.announced = true
+	r.noDesk = "a runbook on real hosts has no variables of the drill"
 	return r
 }
 
 // Hooks returns the hooks that a runbook and a team have in common.
 func (r *Recovery) Hooks() recoverer.Hooks {
 	hooks := r.procedure.Hooks()
-	hooks.Prepare, hooks.Settle, hooks.Collected = r.PrepareDesk, r.settle, r.collected
+	hooks.Prepare = r.PrepareDesk
+	hooks.Settle = r.settle
+	hooks.Collected = r.collected
 	return hooks
 }
 
@@ -92,14 +95,19 @@ type Observer interface {
 func (r *Recovery) Begin(name string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.working, r.name, r.number, r.taken = true, name, len(r.procedure.Steps), map[string]bool{}
+	r.working = true
+	r.name = name
+	r.number = len(r.procedure.Steps)
+	r.taken = map[string]bool{}
 }
 
 // End ends the record, and marks the phases that the recovery had. Spare hosts on which no etcd
 // was ever started are no part of the site.
 func (r *Recovery) End() {
 	r.mu.Lock()
-	was, fetched, restored := r.working, r.fetched, r.restored
+	was := r.working
+	fetched := r.fetched
+	restored := r.restored
 	r.working = false
 	r.mu.Unlock()
 	if !was {

@@ -61,7 +61,8 @@ func (r *Recovery) RunbookHooks(run func(context.Context, Printer) (harness.Outp
 func (r *runbook) hooks() recoverer.Hooks {
 	r.site.Runbook = r.execute
 	hooks := r.recovery.Hooks()
-	hooks.Recover, hooks.Close = r.recover, r.close
+	hooks.Recover = r.recover
+	hooks.Close = r.close
 	return hooks
 }
 
@@ -123,7 +124,8 @@ func (r *runbook) program(ctx context.Context, path string) (out harness.Output,
 	if left == nil {
 		err = errors.Join(err, cutOff())
 	} else {
-		r.left, r.recovery.deskIdle = left.Commands, left.Ended()
+		r.left = left.Commands
+		r.recovery.deskIdle = left.Ended()
 		r.end = func() error { _, err := left.End(); return errors.Join(err, cutOff()) }
 	}
 	told.end()

@@ -34,7 +34,8 @@ func (n *changes) number(c bastion.Call) int {
 		return number
 	}
 	if typed := command.Host(c) + " " + command.Summary(c) + step.Key; typed != n.last {
-		n.count, n.last = n.count+1, typed
+		n.count++
+		n.last = typed
 	}
 	if step.Key != "" {
 		if n.keys == nil {
@@ -49,7 +50,9 @@ func (n *changes) number(c bastion.Call) int {
 func (n *changes) restart() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.count, n.last, n.keys = 0, "", nil
+	n.count = 0
+	n.last = ""
+	n.keys = nil
 }
 
 // interruption ends a runbook after a number of changes, or during one of them.
@@ -100,14 +103,16 @@ func (i *interruption) begins(ctx context.Context, c bastion.Call, change int) (
 	if change < i.at.Step || repeated {
 		return ended, nil
 	}
-	i.name, i.hosts = command.Summary(c), append(i.hosts, command.Host(c))
+	i.name = command.Summary(c)
+	i.hosts = append(i.hosts, command.Host(c))
 	if i.at.After == 0 {
 		return ended, nil
 	}
 	timer := time.AfterFunc(i.at.After, func() {
 		i.mu.Lock()
 		defer i.mu.Unlock()
-		i.stopped, i.over = true, true
+		i.stopped = true
+		i.over = true
 		i.end()
 	})
 	return func() { timer.Stop() }, nil
@@ -134,10 +139,14 @@ func (r *runbook) interrupted(ctx context.Context, path string) (out harness.Out
 		if err := r.end(); err != nil {
 			return out, false, err
 		}
-		r.end, r.left, r.recovery.deskIdle = nil, nil, nil
+		r.end = nil
+		r.left = nil
+		r.recovery.deskIdle = nil
 	}
 	at := &r.procedure.Interruption
-	at.At, at.Name, at.Late = r.recorder.Now(), i.name, i.at.After > 0 && !i.stopped
+	at.At = r.recorder.Now()
+	at.Name = i.name
+	at.Late = i.at.After > 0 && !i.stopped
 	r.recorder.Say(harness.StepEvent, "", "the runbook is interrupted after command %d (%s), and is started again", i.at.Step, i.name)
 	if err := r.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) (err error) {
 		if i.at.Power && slices.Contains(i.hosts, h.Name()) {

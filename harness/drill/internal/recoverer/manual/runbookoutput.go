@@ -85,9 +85,11 @@ func (s *lineStream) tell() {
 	masked := s.of.recovery.recorder.Passwords.Text(string(s.part))
 	text := strings.ToValidUTF8(masked[:min(len(masked), maxLine)], "\uFFFD")
 	if s.cut || len(masked) > maxLine {
-		text, s.of.cut = text+"…", true
+		text += "…"
+		s.of.cut = true
 	}
-	s.part, s.cut = s.part[:0], false
+	s.part = s.part[:0]
+	s.cut = false
 	switch l := s.of; {
 	case l.told < maxLines:
 		l.say(s.host, text)

@@ -19,7 +19,8 @@ func (r *Recovery) prepareSpares(ctx context.Context) error {
 		}
 	}
 	// A team may have ordered hosts before anything was broken.
-	names, known := make([]string, missing), r.site.Hosts.EverKnown()
+	names := make([]string, missing)
+	known := r.site.Hosts.EverKnown()
 	number := len(r.site.Cluster.Initial)
 	for i := range names {
 		for names[i] == "" || slices.Contains(known, names[i]) {

@@ -53,7 +53,8 @@ func (p *player) apply(ctx context.Context, host string, voters []string, c chan
 func bestOf(views []harness.MemberView) (best harness.MemberView, ok bool) {
 	for _, v := range views {
 		if v.Serves && (!ok || v.Leader == v.MemberID) {
-			best, ok = v, true
+			best = v
+			ok = true
 		}
 	}
 	return best, ok

@@ -93,7 +93,8 @@ func (p *player) clear(ctx context.Context, host string) error {
 		return err
 	}
 	installed := p.site.Hosts.DataDir(host)
-	data, wal := cmp.Or(state.DataDir, installed.Dir), cmp.Or(state.WALDir, installed.WAL)
+	data := cmp.Or(state.DataDir, installed.Dir)
+	wal := cmp.Or(state.WALDir, installed.WAL)
 	return supervisor.Run(ctx, h, "rm -rf "+words.Quote(data+"/member")+" "+words.Quote(wal)+"/*")
 }
 

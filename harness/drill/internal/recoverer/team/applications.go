@@ -26,7 +26,8 @@ func applicationOnWall(record harness.ApplicationRecord, struck, now time.Durati
 		if state.Status != app.Status {
 			app.Since = state.At
 		}
-		app.Status, app.Text = state.Status, state.Text
+		app.Status = state.Status
+		app.Text = state.Text
 		until := now
 		if i+1 < len(record.States) {
 			until = record.States[i+1].At
@@ -37,7 +38,8 @@ func applicationOnWall(record harness.ApplicationRecord, struck, now time.Durati
 		case state.Status == harness.ApplicationUnseen:
 			app.Text = "" // the team must find out what has happened to the host
 		case state.Text != output:
-			app.Former, output = output, state.Text
+			app.Former = output
+			output = state.Text
 		}
 	}
 	return app

@@ -84,7 +84,8 @@ func (e *state) paused() bool {
 // passUntilStrike returns when the planned moment of the strike has come: see passSince.
 func (e *state) passUntilStrike(ctx context.Context) error {
 	e.mu.Lock()
-	since, limit := e.planned, e.strikeAt-e.planned
+	since := e.planned
+	limit := e.strikeAt - e.planned
 	e.mu.Unlock()
 	return e.passSince(ctx, since, limit)
 }
@@ -108,7 +109,8 @@ func (e *state) passSince(ctx context.Context, since, limit time.Duration) error
 		e.mu.Lock()
 		now := e.clock()
 		left := limit - (now - since - e.kept.Paused(since, now))
-		turned, still := e.turned, e.paused()
+		turned := e.turned
+		still := e.paused()
 		if left <= 0 && (!still || e.struck > 0) {
 			e.mu.Unlock()
 			return nil

@@ -117,7 +117,8 @@ func causeOf(steps []harness.StepRecord, host string, at time.Duration) (cause h
 		case command.NamesRepair(s.Host, s.Command):
 			return s, true
 		case !found:
-			cause, found = s, true
+			cause = s
+			found = true
 		}
 	}
 	return cause, found

@@ -92,7 +92,10 @@ func (f *figures) seconds(now time.Duration) []gameday.Second {
 			if s.probes != nil {
 				s.p50, s.p99 = quantiles(s.probes)
 			}
-			is.Acked, is.Failed, is.P50, is.P99 = s.acked, s.failed, s.p50, s.p99
+			is.Acked = s.acked
+			is.Failed = s.failed
+			is.P50 = s.p50
+			is.P99 = s.p99
 		}
 		shown = append(shown, is)
 	}
@@ -116,7 +119,9 @@ const confirmed = 2 * time.Second
 func (e *state) Serves(at time.Duration, serving bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.service.Known, e.service.Serving, e.service.Since = true, serving, at
+	e.service.Known = true
+	e.service.Serving = serving
+	e.service.Since = at
 	if serving {
 		e.service.Back = at
 	}

@@ -76,14 +76,23 @@ func New(ctx context.Context, p *recoverer.Procedure, plan Plan) recoverer.Hooks
 	g.state = newState(plan.Surprise, p.Within, g.recorder.Now, say)
 	g.watching, g.endWatching = context.WithCancel(context.Background())
 	g.losses = dataloss.New(g.watching, g.site, g.state, plan.Scenario.Promises)
-	g.recovery.Observer, g.site.Team, p.Silent = g, g.await, true
+	g.recovery.Observer = g
+	g.site.Team = g.await
+	p.Silent = true
 	if plan.Surprise {
 		g.recorder.Say(harness.DrillEvent, "", "a surprise: the scenario is shown when the game day is over")
 	}
 	hooks := g.recovery.Hooks()
-	hooks.AwaitStrike, hooks.Strike, hooks.Recover, hooks.Close = g.awaitStrike, g.strike, g.recover, g.close
-	hooks.Answered, hooks.Serves, hooks.Unmeasured = g.state.Answered, g.state.Serves, g.state.Unmeasured
-	hooks.Prepare, hooks.Holds, hooks.Judged = g.seat.prepare, g.losses.Learn, g.judged
+	hooks.AwaitStrike = g.awaitStrike
+	hooks.Strike = g.strike
+	hooks.Recover = g.recover
+	hooks.Close = g.close
+	hooks.Answered = g.state.Answered
+	hooks.Serves = g.state.Serves
+	hooks.Unmeasured = g.state.Unmeasured
+	hooks.Prepare = g.seat.prepare
+	hooks.Holds = g.losses.Learn
+	hooks.Judged = g.judged
 	return hooks
 }
 
@@ -281,7 +290,8 @@ func (g *GameDay) shut() (err error) {
 	if g.plan.Surprise {
 		g.recorder.Say(harness.DrillEvent, "", "%s: %s", g.plan.Scenario.Name, g.plan.Scenario.Summary)
 	}
-	game, ev := g.state.record(), g.recorder.Evidence()
+	game := g.state.record()
+	ev := g.recorder.Evidence()
 	credit(&game, &ev, g.state.StruckAt())
 	game.Symptom = g.state.whyAlarm()
 	game.Checkpoints = g.checkpoints.list
@@ -300,13 +310,16 @@ func (g *GameDay) AwaitBegun(ctx context.Context) error { return g.state.awaitBe
 
 // judged shows the verdict on the pages and in the shells, and where the after-action report is.
 func (g *GameDay) judged(report *reports.Report) {
-	verdict, path, text := "", "", noVerdict
+	verdict := ""
+	path := ""
+	text := noVerdict
 	otherEtcd := ""
 	if report != nil {
 		if g.plan.WriteReport != nil {
 			path = g.plan.WriteReport(*report)
 		}
-		verdict, text = report.Verdict.String(), verdictText(g.plan.Scenario, report, path)
+		verdict = report.Verdict.String()
+		text = verdictText(g.plan.Scenario, report, path)
 		g.state.setDebrief(debriefOf(*report))
 		if m := report.VersionMismatch; m != nil {
 			otherEtcd = m.String()

@@ -131,7 +131,8 @@ func (w *atWorkstation) guide() guide {
 	}
 	for _, m := range w.layout.Members {
 		_, endpoint := w.site.Hosts.URLs(m.Host)
-		g.hosts, g.endpoints = append(g.hosts, m.Hostname), append(g.endpoints, endpoint)
+		g.hosts = append(g.hosts, m.Hostname)
+		g.endpoints = append(g.endpoints, endpoint)
 	}
 	for _, m := range w.layout.Others {
 		g.hosts = append(g.hosts, m.Hostname)

@@ -85,7 +85,8 @@ func (t calls) join(ctx context.Context, name, session string, s harness.Streams
 	if err != nil {
 		return err
 	}
-	kit.Greeting, kit.News = t.greeting, t.news
+	kit.Greeting = t.greeting
+	kit.News = t.news
 	if err := json.NewEncoder(s.Out).Encode(kit); err != nil {
 		return err
 	}

@@ -102,7 +102,8 @@ func (e *state) change() {
 // returns the news for everybody, "" if nothing has changed.
 func (e *state) act(do func() (news string, err error)) error {
 	e.mu.Lock()
-	news, err := "", refused("the game day is over: %s", e.ended)
+	news := ""
+	err := refused("the game day is over: %s", e.ended)
 	if !e.isOverLocked() {
 		news, err = do()
 	}
@@ -197,7 +198,8 @@ func (e *state) endBy(by string, left bool, said string) error {
 		case e.paused():
 			return "", hint.Add(refused("the game day is paused"), "the facilitator can resume it with firedrill gameday --unpause")
 		}
-		e.kept.Ended, e.kept.Left = harness.Deed{By: by, At: e.clock()}, left
+		e.kept.Ended = harness.Deed{By: by, At: e.clock()}
+		e.kept.Left = left
 		e.finishLocked(by + " said that " + said)
 		return by + " says that " + said, nil
 	})
@@ -212,7 +214,8 @@ func (e *state) stop(by, why string) error {
 		return refused("the reason has %d characters, and %d at most are kept", n, maxText)
 	}
 	return e.act(func() (string, error) {
-		e.kept.Ended, e.kept.Stopped = harness.Deed{By: by, At: e.clock()}, why
+		e.kept.Ended = harness.Deed{By: by, At: e.clock()}
+		e.kept.Stopped = why
 		e.finishLocked(fmt.Sprintf("%s stopped it: %s", by, why))
 		return fmt.Sprintf("%s has stopped the game day: %s", by, why), nil
 	})
@@ -269,7 +272,8 @@ func (e *state) Hint(text string) error {
 func (e *state) planStrike(at time.Duration) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.planned, e.strikeAt = e.clock(), at
+	e.planned = e.clock()
+	e.strikeAt = at
 	e.change()
 }
 
@@ -336,9 +340,11 @@ func (e *state) record() harness.GameDayRecord {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	kept := e.kept
-	kept.Shells, kept.Pauses = slices.Clone(kept.Shells), slices.Clone(kept.Pauses)
+	kept.Shells = slices.Clone(kept.Shells)
+	kept.Pauses = slices.Clone(kept.Pauses)
 	kept.FalseAlarms = slices.Clone(kept.FalseAlarms)
-	kept.Hints, kept.WrongMoves = slices.Clone(kept.Hints), slices.Clone(kept.WrongMoves)
+	kept.Hints = slices.Clone(kept.Hints)
+	kept.WrongMoves = slices.Clone(kept.WrongMoves)
 	kept.GivenUp = slices.Clone(kept.GivenUp)
 	return kept
 }
@@ -353,7 +359,8 @@ func (e *state) concluded(verdict, otherEtcd, report string) {
 	if !e.isOverLocked() {
 		e.finishLocked("the drill was ended")
 	}
-	e.verdict, e.report = &verdict, report
+	e.verdict = &verdict
+	e.report = report
 	e.otherEtcd = otherEtcd
 	close(e.changed) // for good
 }

@@ -23,7 +23,8 @@ const stepsOnWall = 50
 // Wall is what everybody may see.
 func (g *GameDay) Wall() gameday.Wall {
 	w := g.state.wall()
-	w.Recovered, w.Real = []string{}, g.plan.Layout != nil
+	w.Recovered = []string{}
+	w.Real = g.plan.Layout != nil
 	if w.Alarm > 0 {
 		w.Recovered = g.recovered()
 	}
@@ -99,7 +100,9 @@ func (e *state) wall() gameday.Wall {
 
 	switch {
 	case e.verdict != nil:
-		w.Phase, w.Verdict, w.Report = gameday.Over, *e.verdict, e.report
+		w.Phase = gameday.Over
+		w.Verdict = *e.verdict
+		w.Report = e.report
 		w.OtherEtcd = e.otherEtcd
 		w.Debrief = e.debrief
 	case e.isOverLocked():
@@ -117,9 +120,12 @@ func (g *GameDay) Stage() gameday.Stage {
 	s.Wall.Recovered = g.recovered()
 	g.state.mu.Lock()
 	defer g.state.mu.Unlock()
-	s.FalseAlarms, s.Hosts = slices.Clone(g.state.kept.FalseAlarms), append([]gameday.Inside{}, g.state.hosts...)
-	s.StrikeAt, s.Steps = g.state.strikesAt(s.Wall.Now), append([]gameday.Step{}, g.state.steps...)
-	s.WrongMoves, s.GivenUp = slices.Clone(g.state.kept.WrongMoves), append([]harness.WrongMove{}, g.state.kept.GivenUp...)
+	s.FalseAlarms = slices.Clone(g.state.kept.FalseAlarms)
+	s.Hosts = append([]gameday.Inside{}, g.state.hosts...)
+	s.StrikeAt = g.state.strikesAt(s.Wall.Now)
+	s.Steps = append([]gameday.Step{}, g.state.steps...)
+	s.WrongMoves = slices.Clone(g.state.kept.WrongMoves)
+	s.GivenUp = append([]harness.WrongMove{}, g.state.kept.GivenUp...)
 	s.Pauses = slices.Clone(g.state.kept.Pauses)
 
 	g.useHostNames(&s.Summary)
@@ -171,7 +177,9 @@ func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) 
 		return
 	}
 	s := &g.state.steps[i]
-	s.Running, s.ExitCode, s.Error = false, r.Output.ExitCode, words.Clip(r.Error, maxText)
+	s.Running = false
+	s.ExitCode = r.Output.ExitCode
+	s.Error = words.Clip(r.Error, maxText)
 	g.state.change()
 }
 

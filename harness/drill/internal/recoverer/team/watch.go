@@ -59,7 +59,8 @@ func (g *GameDay) round(ctx context.Context) {
 			switch {
 			case told.Etcd == nil:
 			case told.Etcd.PID == 0 || told.Etcd.Paused:
-				is.Etcd, is.Error = told.Etcd.Text, "it does not run"
+				is.Etcd = told.Etcd.Text
+				is.Error = "it does not run"
 			default:
 				is.Etcd = told.Etcd.Text
 				targets = append(targets, g.site.Hosts.Client().Targets(h)...)
@@ -97,7 +98,8 @@ func seen(h gameday.Inside, v harness.MemberView) gameday.Inside {
 		return h
 	}
 	h.EtcdAnswers = true
-	h.Revision, h.Alarms = v.Revision, append(h.Alarms, v.Alarms...)
+	h.Revision = v.Revision
+	h.Alarms = append(h.Alarms, v.Alarms...)
 	for _, m := range v.Members {
 		name := cmp.Or(m.Name, fmt.Sprintf("%x (never started)", m.ID))
 		if m.Learner {
@@ -125,7 +127,8 @@ func (e *state) refresh() {
 func (e *state) show(hosts []gameday.Inside, unused []string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.hosts, e.unused = hosts, unused
+	e.hosts = hosts
+	e.unused = unused
 	e.change()
 }
 

@@ -32,7 +32,8 @@ func loadError(rb *runbook.Runbook, output string) (message, place string, ok bo
 		place = placeOf(m[1] + m[3] + ":" + m[2] + m[4])
 	}
 	if m := ansibleMissing.FindStringSubmatch(output[at[0]:at[1]]); m != nil {
-		message, place = fmt.Sprintf("%s: could not find %s", message, placeOf(m[1])), cmp.Or(place, lineWith(rb, path.Base(m[1])))
+		message = fmt.Sprintf("%s: could not find %s", message, placeOf(m[1]))
+		place = cmp.Or(place, lineWith(rb, path.Base(m[1])))
 	}
 	return strings.Join(strings.Fields(message), " "), place, true
 }

@@ -28,7 +28,8 @@ func expanded(command string, known values) string {
 		text     string
 	}
 	var all []replacement
-	env, arguments := &environment{known: known, assigned: assignedIn(file)}, map[*syntax.Word]bool{}
+	env := &environment{known: known, assigned: assignedIn(file)}
+	arguments := map[*syntax.Word]bool{}
 	documents := map[*syntax.Word]bool{}
 	syntax.Walk(file, func(node syntax.Node) bool {
 		switch n := node.(type) {
@@ -95,11 +96,13 @@ func (e *environment) Get(name string) expand.Variable {
 	if all, hasAll := e.known[positional]; hasAll {
 		switch number, err := strconv.Atoi(name); {
 		case name == "*":
-			v, ok = all, true
+			v = all
+			ok = true
 		case err == nil && number > len(all.List):
 			ok = true
 		case err == nil && number > 0:
-			v, ok = expand.Variable{Set: true, Kind: expand.String, Str: all.List[number-1]}, true
+			v = expand.Variable{Set: true, Kind: expand.String, Str: all.List[number-1]}
+			ok = true
 		}
 	}
 	always := name == "IFS" || name == "PWD" // package expand asks for these in every word

@@ -42,7 +42,8 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 		delete(r.leaveStep, record.Number)
 	}
 	step, isStep := realstep.Of(c)
-	this, before := recorded{step, record}, r.done[record.Host]
+	this := recorded{step, record}
+	before := r.done[record.Host]
 	r.done[record.Host] = this
 	if r.running[record.Host].record.Number == record.Number {
 		delete(r.running, record.Host)
@@ -54,7 +55,8 @@ func (r *runner) StepEnds(c bastion.Call, record harness.StepRecord, _ int64) {
 	switch {
 	case record.Kind == harness.StepBlock, record.Outcome == harness.StepIgnored:
 	case record.Output.ExitCode != 0:
-		r.failed, r.beforeFailed = this, before
+		r.failed = this
+		r.beforeFailed = before
 	case record.Host == r.failed.record.Host:
 		r.failed = recorded{}
 	}
@@ -143,7 +145,8 @@ func (r *runner) failedAt(s *shell, at recorded) recoverer.Failure {
 	c, where := r.lineOf(s)
 	f := recoverer.Failure{Where: where, Command: &c}
 	if message, place, ok := loadError(r.runbook, c.Output); ok && s.err == nil {
-		c.Place, c.Output = cmp.Or(place, c.Place), message
+		c.Place = cmp.Or(place, c.Place)
+		c.Output = message
 		f.Where = cmp.Or(place, where)
 		return f
 	}
@@ -155,7 +158,8 @@ func (r *runner) failedAt(s *shell, at recorded) recoverer.Failure {
 			f.Where += ", run by " + where + ","
 		}
 	case step.Place != "" && step.Place == c.Place && (s.host == "" || s.host == step.Host):
-		c.Host, c.Step = step.Host, step.Number
+		c.Host = step.Host
+		c.Step = step.Number
 	}
 	return f
 }
@@ -177,11 +181,14 @@ func (r *runner) lineOf(s *shell) (c harness.StepFailure, where string) {
 	named := r.runbook.WithScriptNames(c.Output)
 	if lines := pattern.FindAllStringSubmatch(named, -1); lines != nil && (pattern == traceback || s.code == exitSyntax) {
 		last := lines[len(lines)-1]
-		c.Place, c.Output = placeOf(last[1]+":"+last[2]), named[strings.LastIndex(named, last[0]):]
+		c.Place = placeOf(last[1] + ":" + last[2])
+		c.Output = named[strings.LastIndex(named, last[0]):]
 		return c, c.Place
 	}
 	if last, output := s.trace.recent.script().Culprit(s.hung()); last.Place != "" {
-		c.Place, c.Command, c.Output = last.Place, last.Text, output
+		c.Place = last.Place
+		c.Command = last.Text
+		c.Output = output
 		c.Expanded = s.trace.recent.expansionOf(last)
 		return c, fmt.Sprintf("%s (%s)", c.Place, quote(last.Text))
 	}

@@ -28,7 +28,8 @@ func hostKeyNamed(members []layout.Member, name string) (key hostKey, found bool
 		at := slices.IndexFunc(paths, func(p string) bool { return path.Base(p) == path.Base(name) })
 		isNamed := slices.ContainsFunc(m.Names(), func(host string) bool { return slices.Contains(dirs, host) })
 		if at >= 0 && (!found || isNamed) {
-			key, found = hostKey{m.Host, paths[at]}, true
+			key = hostKey{m.Host, paths[at]}
+			found = true
 		}
 	}
 	return key, found

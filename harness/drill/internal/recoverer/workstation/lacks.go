@@ -33,8 +33,10 @@ func (r *runner) runbookTrace(ctx context.Context, shells []*shell) *harness.Run
 	r.mu.Unlock()
 	t := &harness.RunbookTrace{Sightings: r.confirm(ctx, r.sightings.all()), NoChanges: r.driver.tracing() == byTask && !changed}
 	if failure := r.procedure.Failure.Command; failure != nil {
-		t.FailedAt, t.FailedInTask = failure.Place, failure.Task != ""
-		t.FailedStep, t.StepBefore = r.tracedStep(ctx, failed), r.tracedStep(ctx, before)
+		t.FailedAt = failure.Place
+		t.FailedInTask = failure.Task != ""
+		t.FailedStep = r.tracedStep(ctx, failed)
+		t.StepBefore = r.tracedStep(ctx, before)
 	}
 	seen := slices.Concat(t.Sightings, t.FailedStep.Silent, t.StepBefore.Silent)
 	for _, s := range shells[:min(len(shells), maxShells)] {

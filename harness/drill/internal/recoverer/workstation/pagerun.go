@@ -154,7 +154,9 @@ func (p *pageRun) runPart(ctx context.Context, s *shell, part page.Part, file st
 		s.runPart(strictMode(part), user, file)
 		return
 	}
-	began, timeout, tries := time.Now(), p.timeoutOf(part.Rule), 1
+	began := time.Now()
+	timeout := p.timeoutOf(part.Rule)
+	tries := 1
 	m := tried
 	if part.Rule == page.MayFail {
 		m = lenient
@@ -194,7 +196,8 @@ func (p *pageRun) setGaveUp(gaveUp bool) {
 
 func (p *pageRun) note(list *[]harness.PagePart, s *shell, part page.Part, reason string) {
 	noted := p.driver.pagePart(part.Command())
-	noted.Host, noted.Reason = s.host, reason
+	noted.Host = s.host
+	noted.Reason = reason
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	*list = append(*list, noted)

@@ -37,14 +37,18 @@ func tracedPOSIX(name string, source []byte) string {
 	if err != nil {
 		return ""
 	}
-	calls, functions, operands := map[uint]string{}, map[string]bool{}, map[*syntax.Stmt]bool{}
-	handlers, inHandler := trapHandlers(file), uint(0)
+	calls := map[uint]string{}
+	functions := map[string]bool{}
+	operands := map[*syntax.Stmt]bool{}
+	handlers := trapHandlers(file)
+	inHandler := uint(0)
 	syntax.Walk(file, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Word:
 			return false
 		case *syntax.FuncDecl:
-			functions[n.Name.Value], operands[n.Body] = true, true
+			functions[n.Name.Value] = true
+			operands[n.Body] = true
 			if slices.Contains(handlers, n.Name.Value) {
 				inHandler = n.End().Offset()
 			}
@@ -52,7 +56,8 @@ func tracedPOSIX(name string, source []byte) string {
 			call, simple := n.Cmd.(*syntax.CallExpr)
 			list, joined := n.Cmd.(*syntax.BinaryCmd)
 			if joined {
-				operands[list.X], operands[list.Y] = true, true
+				operands[list.X] = true
+				operands[list.Y] = true
 			}
 			if !operands[n] && (joined || simple) {
 				flags := ""
@@ -72,9 +77,11 @@ func tracedPOSIX(name string, source []byte) string {
 	for at, line := range functionsInArguments(file, functions) {
 		calls[at] = fmt.Sprintf(`{ __firedrill_argument $? %s && :; } 2>/dev/null && :; `, singleQuoted(fmt.Sprint(name, ":", line))) + calls[at]
 	}
-	traced, done := []string{posixTracer, posixArgument, posixObserver}, uint(0)
+	traced := []string{posixTracer, posixArgument, posixObserver}
+	done := uint(0)
 	for _, at := range slices.Sorted(maps.Keys(calls)) {
-		traced, done = append(traced, string(source[done:at]), calls[at]), at
+		traced = append(traced, string(source[done:at]), calls[at])
+		done = at
 	}
 	return strings.Join(append(traced, string(source[done:])), "")
 }

@@ -87,9 +87,11 @@ func observePOSIX(file *syntax.File, inserts map[uint]string) {
 		if !simple || stmt.Background { // $! must stay the command's own process
 			return !stmt.Background
 		}
-		from, to := call.Pos().Offset(), call.End().Offset()
+		from := call.Pos().Offset()
+		to := call.End().Offset()
 		for _, r := range stmt.Redirs {
-			from, to = min(from, r.Pos().Offset()), max(to, r.Word.End().Offset())
+			from = min(from, r.Pos().Offset())
+			to = max(to, r.Word.End().Offset())
 		}
 		if observer := observerCall(call); observer != "" {
 			inserts[from] += "{ " + observer

@@ -37,7 +37,8 @@ func (p *profile) enter(place, command string) (leave func()) {
 	l := p.byLine[place]
 	if l == nil {
 		l = &timedLine{time: harness.LineTime{Place: place, Command: command}}
-		p.byLine[place], p.lines = l, append(p.lines, l)
+		p.byLine[place] = l
+		p.lines = append(p.lines, l)
 	}
 	l.running++
 	if l.running == 1 {

@@ -51,13 +51,20 @@ type runner struct {
 func Hooks(rb *runbook.Runbook, p *recoverer.Procedure, cluster *layout.Cluster) recoverer.Hooks {
 	recovery := manual.NewFromWorkstation(p)
 	r := &runner{runbook: rb, driver: driverOf(rb, cluster.SSHUser), procedure: p, workstation: New(p.Site, cluster, recovery.API(realhost.BastionSocket))}
-	r.running, r.done = map[string]recorded{}, map[string]recorded{}
-	r.lineProfile, r.stepProfile, r.leaveStep = newProfile(p.Recorder.Now), newProfile(p.Recorder.Now), map[int]func(){}
-	r.sightings.now, r.workstation.missing = p.Recorder.Now, r.reported
+	r.running = map[string]recorded{}
+	r.done = map[string]recorded{}
+	r.lineProfile = newProfile(p.Recorder.Now)
+	r.stepProfile = newProfile(p.Recorder.Now)
+	r.leaveStep = map[int]func(){}
+	r.sightings.now = p.Recorder.Now
+	r.workstation.missing = r.reported
 	r.workstation.remote = r.traceRemote
-	recovery.Observer, recovery.Left = r, r.workstation.Left
+	recovery.Observer = r
+	recovery.Left = r.workstation.Left
 	hooks := recovery.RunbookHooks(r.run)
-	hooks.AwaitStrike, hooks.Prepare, hooks.Close = r.awaitStrike, r.prepare, r.workstation.Close
+	hooks.AwaitStrike = r.awaitStrike
+	hooks.Prepare = r.prepare
+	hooks.Close = r.workstation.Close
 	return hooks
 }
 

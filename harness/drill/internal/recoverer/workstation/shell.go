@@ -59,7 +59,8 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 	s.trace = &trace{out: printer(host, &s.printed), host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
 	s.trace.secrets.passwords = &r.procedure.Recorder.Passwords
 	if host != "" {
-		s.trace.begin, s.trace.reply = s.begin, reply
+		s.trace.begin = s.begin
+		s.trace.reply = reply
 	} else {
 		s.trace.begin = r.failedLines.begin
 	}
@@ -76,7 +77,8 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 		})
 		s.trace.end(s.code, s.err == nil)
 		if s.endedFor != nil && errors.Is(s.err, context.Canceled) {
-			s.code, s.err = exitTerminated, nil
+			s.code = exitTerminated
+			s.err = nil
 		}
 		s.ended = time.Now()
 	}()

@@ -42,7 +42,9 @@ func (ss *sightings) add(s harness.Sighting) {
 		}
 	}
 	if ofKind < maxSightings {
-		s.Missing.At, s.Last, s.Times = ss.now(), ss.now(), 1
+		s.Missing.At = ss.now()
+		s.Last = ss.now()
+		s.Times = 1
 		ss.list = append(ss.list, s)
 	}
 }
@@ -51,7 +53,8 @@ func (ss *sightings) add(s harness.Sighting) {
 func (ss *sightings) read(output string, at harness.Sighting) {
 	for line := range strings.Lines(output) {
 		if l, ok := lack.In(line); ok {
-			at.Missing.Kind, at.Missing.Name = l.Kind, l.Name
+			at.Missing.Kind = l.Kind
+			at.Missing.Name = l.Name
 			ss.add(at)
 		}
 	}
@@ -119,11 +122,16 @@ func (r *runner) reported(report realstep.Step) {
 		}
 		return
 	}
-	s.Missing.Kind, s.Missing.Name, s.Missing.Host = harness.LackKind(report.Key), report.Title, report.Host
+	s.Missing.Kind = harness.LackKind(report.Key)
+	s.Missing.Name = report.Title
+	s.Missing.Host = report.Host
 	if report.Kind == realstep.Unreached {
-		s.Missing.Kind, s.Program = harness.LacksNetwork, report.Key
+		s.Missing.Kind = harness.LacksNetwork
+		s.Program = report.Key
 	}
-	s.Line, s.Args, s.Probe = cmp.Or(report.Place, s.Line), report.Command, report.Kind == realstep.Probe
+	s.Line = cmp.Or(report.Place, s.Line)
+	s.Args = report.Command
+	s.Probe = report.Kind == realstep.Probe
 	if !during.isTask() {
 		s.Missing.Place = s.Line
 	}

@@ -15,7 +15,8 @@ func (r recorded) silentlyMissed() []harness.Sighting {
 	if len(calls) == 0 || r.step.Kind == realstep.ModuleTask {
 		return nil
 	}
-	call, before := calls[0], calls[:len(calls)-1]
+	call := calls[0]
+	before := calls[:len(calls)-1]
 	isPipeline := !slices.ContainsFunc(before, func(c shellscan.Call) bool { return c.Output != shellscan.Piped })
 	program := ""
 	switch {
@@ -31,7 +32,10 @@ func (r recorded) silentlyMissed() []harness.Sighting {
 		return nil
 	}
 	s := r.sighting()
-	s.Missing.Kind, s.Missing.Name, s.Missing.At, s.Probe = harness.LacksProgram, program, r.record.At, true
+	s.Missing.Kind = harness.LacksProgram
+	s.Missing.Name = program
+	s.Missing.At = r.record.At
+	s.Probe = true
 	return []harness.Sighting{s}
 }
 

@@ -151,7 +151,8 @@ func (t *trace) event(fields []string) {
 	kind := fields[0]
 	if kind == string(realstep.Lack) || kind == string(realstep.Probe) {
 		s := t.sighting(harness.LackKind(fields[3]), fields[4])
-		s.Args, s.Probe = fields[5], kind == string(realstep.Probe)
+		s.Args = fields[5]
+		s.Probe = kind == string(realstep.Probe)
 		t.seen.add(s)
 		return
 	}
@@ -209,7 +210,9 @@ func (t *trace) blame(e event, afterFailure, inHandler bool) {
 		if n > 0 {
 			t.recent[n-1].failed = afterFailure
 		}
-		t.last, t.recent, t.inTrap = e, t.recent.with(e), false
+		t.last = e
+		t.recent = t.recent.with(e)
+		t.inTrap = false
 	}
 }
 
@@ -231,7 +234,8 @@ func (t *trace) command(e event) bool {
 		if line != t.lastChange {
 			t.rounds[line]++
 		}
-		t.lastChange, step.Key = line, fmt.Sprint(t.rounds[line], " ", line)
+		t.lastChange = line
+		step.Key = fmt.Sprint(t.rounds[line], " ", line)
 	} else if len(t.running) > 0 && e.level > t.last.level && e.place == t.last.place {
 		return true // it only computes an argument of the step that runs
 	}

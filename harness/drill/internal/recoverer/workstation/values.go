@@ -59,7 +59,8 @@ func (s *secrets) hides(name string, v expand.Variable) (hidden bool) {
 		}):
 			hidden = true
 		case s.passwords.IsSecret(name, value):
-			s.seen, hidden = append(s.seen[max(0, len(s.seen)-maxSecrets+1):], value), true
+			s.seen = append(s.seen[max(0, len(s.seen)-maxSecrets+1):], value)
+			hidden = true
 		}
 	}
 	return hidden
@@ -67,7 +68,8 @@ func (s *secrets) hides(name string, v expand.Variable) (hidden bool) {
 
 // variableOf takes the keys and the values of a variable, in turns.
 func variableOf(name string, elements []string) expand.Variable {
-	byKey, list := map[string]string{}, []string{}
+	byKey := map[string]string{}
+	list := []string{}
 	for i := 0; i+1 < len(elements); i += 2 {
 		byKey[elements[i]] = elements[i+1]
 		if elements[i] == strconv.Itoa(len(list)) {

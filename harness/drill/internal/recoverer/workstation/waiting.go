@@ -37,7 +37,8 @@ func (s *shell) watchLoops(ctx context.Context) {
 
 // awaited returns the missing things for which the shell waits. With overdue, it must have waited long enough.
 func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
-	r, now := s.runner, s.runner.sightings.now()
+	r := s.runner
+	now := s.runner.sightings.now()
 	seen := r.sightings.all()
 	r.mu.Lock()
 	steps := slices.Collect(maps.Values(r.running))
@@ -59,13 +60,16 @@ func (s *shell) awaited(overdue bool) (found []harness.Sighting) {
 		}
 	}
 	for _, step := range steps { // sh reports nothing, and a task's output comes only at its end
-		text, age := step.step.Command, now-step.record.At
+		text := step.step.Command
+		age := now - step.record.At
 		if step.step.Kind == realstep.Block || (s.host != "" && s.host != step.record.Host) || age < loopTimeout {
 			continue
 		}
 		if program := awaitedProgram(text); program != "" && age >= timeoutOf(text) {
 			one := step.sighting()
-			one.Missing.Kind, one.Missing.Name, one.Missing.At = harness.LacksProgram, program, step.record.At
+			one.Missing.Kind = harness.LacksProgram
+			one.Missing.Name = program
+			one.Missing.At = step.record.At
 			found = append(found, one)
 		}
 	}
@@ -80,7 +84,8 @@ func awaitedProgram(script string) string {
 	if at < 1 || slices.ContainsFunc(calls[:at+1], mayProvide) {
 		return ""
 	}
-	loop, condition := calls[at-1], calls[at:]
+	loop := calls[at-1]
+	condition := calls[at:]
 	if end := slices.IndexFunc(condition, func(c shellscan.Call) bool { return !c.Awaited }); end >= 0 {
 		condition = condition[:end]
 	}

@@ -124,7 +124,8 @@ func (w *Workstation) equip(ctx context.Context, host string, h realhost.Host) e
 		return nil
 	}
 	h.HandleCalls(func(conn net.Conn) { w.answer(conn, host) })
-	all, install := maps.Clone(w.Files), []string{ownDir + "/install", "/usr/local/bin", "/usr/bin"}
+	all := maps.Clone(w.Files)
+	install := []string{ownDir + "/install", "/usr/local/bin", "/usr/bin"}
 	if host == "" {
 		maps.Copy(all, w.ownFiles())
 	}

@@ -127,7 +127,9 @@ type Site struct {
 // not 0.
 func Build(t *testing.T, every time.Duration, hosts ...*Host) *Site {
 	t.Helper()
-	s, all, names := &Site{}, rack{}, []string{}
+	s := &Site{}
+	all := rack{}
+	names := []string{}
 	for _, h := range hosts {
 		all[h.name] = h
 		if h.Takes == 0 {
@@ -187,6 +189,7 @@ func (s *Site) Keep(t *testing.T, b harness.Backup) {
 	if err := at.Close(); err != nil {
 		t.Error(err)
 	}
-	b.Bytes, b.SHA256 = kept.Bytes, kept.SHA256
+	b.Bytes = kept.Bytes
+	b.SHA256 = kept.SHA256
 	s.Backups.Add(b)
 }
