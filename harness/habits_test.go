@@ -87,6 +87,8 @@ func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {
 	if slices.Contains(forbiddenNames, file.Name.Name) || slices.Contains(forbiddenNames, path.Base(importPath)) {
 		say(file.Package, "package %s: name a package by what it is for", file.Name.Name)
 	}
+	crowdedStatements(file, func(n ast.Node, advice string) { say(n.Pos(), "%s", advice) })
+
 	imported := importNames(file)
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -179,6 +181,15 @@ func TestBreachesAreSeen(t *testing.T) {
 		{"harness/drill", "package drill\nfunc f() { err := cmp.Or(open(), read()) }", "if err != nil"},
 		{"harness/drill", "package drill\nfunc f() { err = cmp.Or(finish(), err); name = cmp.Or(name, user()) }", ""},
 		{"harness/drill", "package drill\nimport \"mvdan.cc/sh/v3/syntax\"\nvar parser = syntax.NewParser()", "ask shellscan"},
+		{"harness/drill", "package drill\nfunc f() { a, b = x, y }", "own statement"},
+		{"harness/drill", "package drill\nfunc f() { a, b := x, g() }", "own statement"},
+		{"harness/drill", "package drill\nfunc f() { a, b, c := 1, 2, 3 }", "own statement"},
+		{"harness/drill", "package drill\nfunc f() { a, b = b, a; from, to := 0, n; c, err = g() }", ""},
+		{"harness/drill", "package drill\nfunc f() { ok = a || b && c }", "parentheses"},
+		{"harness/drill", "package drill\nfunc f() { ok = a || (b && c) }", ""},
+		{"harness/drill", "package drill\nfunc f() { if n++; n > 1 {} }", "side effect"},
+		{"harness/drill", "package drill\nfunc f() { if n = g(); n > 1 {} }", "side effect"},
+		{"harness/drill", "package drill\nfunc f() { if err = g(); err != nil {} }", ""},
 		{"harness/util", "package util", "name a package"},
 		{"harness/observe", "package observe\nimport etcd \"go.etcd.io/etcd/client/v3\"\nvar dial = etcd.New", "dials etcd"},
 		{"harness/client", "package client\nimport \"go.etcd.io/etcd/client/v3\"\nvar dial = clientv3.New", ""},

@@ -47,7 +47,8 @@ func lacksOf(r Report, runbook harness.RunbookFile) []Lack {
 	}
 	for _, l := range all {
 		slices.Sort(l.Hosts)
-		l.Text, l.Remedy = l.text(), l.remedy()
+		l.Text = l.text()
+		l.Remedy = l.remedy()
 		l.File, l.Line = diagnosis.FileAndLine(runbook, l.Place)
 		if l.Fatal {
 			fatal = append(fatal, l)

@@ -114,7 +114,7 @@ func (r *rehearsal) secretsReadable() harness.Result {
 			untried = append(untried, line)
 		case u.Readable < u.Values:
 			unreadable = append(unreadable, line)
-			failed = failed + u.Values - u.Readable
+			failed += u.Values - u.Readable
 		}
 	}
 

@@ -163,7 +163,7 @@ func comment(text string) string {
 	out, column := "#", 1
 	for _, w := range strings.Fields(text) {
 		if long := utf8.RuneCountInString(w); column+1+long > width && column > 1 {
-			out = out + "\n" + margin
+			out += "\n" + margin
 			column = len(margin) + 1 + long
 		} else {
 			column += 1 + long

@@ -193,7 +193,7 @@ func (n *node) readJob(job *BackupJob, f File, place string) (h *HostJob, err er
 	h.Path = cmp.Or(job.Path, n.System.cronPath())
 	h.SetsUser = n.System.Cron == Cronie
 	for _, e := range h.Entries {
-		commands = commands + e.Command + "\n"
+		commands += e.Command + "\n"
 		h.Users = append(h.Users, e.User)
 	}
 	for _, c := range shellscan.Calls(commands) {

@@ -59,7 +59,8 @@ func (n *node) refusal(name, value string) string {
 // readFlags lists etcd's settings, with the paths that the host has.
 func (n *node) readFlags() error {
 	var errs []error
-	n.Name, n.DataDir = n.config.Get("name"), n.onHost(n.config.Path("data-dir"))
+	n.Name = n.config.Get("name")
+	n.DataDir = n.onHost(n.config.Path("data-dir"))
 	for _, flag := range harness.ChangeFlags(n.config.Flags(), "name="+n.Name, "data-dir="+n.DataDir) {
 		name, value, _ := strings.Cut(flag, "=")
 		if why := n.refusal(name, value); why != "" {

@@ -43,7 +43,7 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		for _, members := range s.Plan.Sweep.Members {
 			if u := (policy.Untried{Procedure: name, Members: members, Reason: s.whyUnsuited(sc, members)}); u.Reason != "" {
 				s.Untried = append(s.Untried, u)
-				reasons = reasons + "\n  " + u.String()
+				reasons += "\n  " + u.String()
 			}
 		}
 	}

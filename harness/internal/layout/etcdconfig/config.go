@@ -143,7 +143,7 @@ func (c *Config) readFlags() error {
 		if before := c.given[name].Value; name == "feature-gates" && before != "" {
 			value = before + "," + value // etcd merges them (pkg/featuregate)
 		}
-		c.given[name] = (Setting{Value: value, Source: Flag, Word: word, arg: i})
+		c.given[name] = Setting{Value: value, Source: Flag, Word: word, arg: i}
 		if name == "h" || name == "help" {
 			return ErrNoServer
 		}

@@ -166,7 +166,7 @@ func (s *Shell) wrapped(w Wrapping) {
 // readInput reads the current input as commands.
 func (s *Shell) readInput() {
 	in := s.input
-	s.input = (input{text: Unknown})
+	s.input = input{text: Unknown}
 	if in.file == "" {
 		s.inline(in.text)
 	} else if file := s.open(in.file); file != nil {

@@ -88,7 +88,7 @@ func (s *Shell) Start(file *Script, args ...string) {
 // has the commands. Functions stay, because scripts send them along by `declare -f`.
 func (s *Shell) Remote(command string) {
 	s.subshell(func() {
-		s.variables = (variables{})
+		s.variables = variables{}
 		if command == "" {
 			s.readInput()
 		} else {

@@ -63,7 +63,7 @@ func (c course) backups() chart.Lane {
 		bar := chart.Bar{From: b.At, To: b.At + b.Took, Paint: chart.Backup, Title: fmt.Sprintf("backup %s at %s, %s", b.Name, c.clock(b.At), sizeCell(b.Bytes))}
 		if b.Problem != "" || !b.Kept {
 			bar.Paint = chart.Dropped
-			bar.Title = bar.Title + ": " + backupFate(b)
+			bar.Title += ": " + backupFate(b)
 		}
 		lane.Bars = append(lane.Bars, bar)
 	}
