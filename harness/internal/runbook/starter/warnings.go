@@ -14,7 +14,8 @@ import (
 func (s *site) findWarnings() {
 	if s.SearchesImages {
 		s.warn("The nodes are not known to have etcd's tools, so the script copies them from etcd's image with ctr. Only a drill on real " +
-			"Kubernetes nodes tests that step. To avoid it, install the tools, and list them in system.tools of cluster.yaml.")
+			"Kubernetes nodes tests that step. If a node has neither ctr nor the tools, it runs the only copy in any unpacked image, " +
+			"as root and before it asks you. To avoid both, install the tools, and list them in system.tools of cluster.yaml.")
 	}
 	if s.cluster.EtcdVersion == "" && !slices.Contains(layout.Builtins, s.cluster.Name) {
 		s.warn("The script needs etcd 3.5.10 to 3.7 and its tools, but the nodes' version is not known. Debian 12 packages 3.4. " +
