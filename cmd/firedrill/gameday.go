@@ -59,7 +59,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 			"checked as after any drill. Then the scenario runs again with its documented procedure or a starter runbook. The report is\n" +
 			"after-action.html, and after-action.md, in the run directory.\n\n" +
 			"With --invite, players join from their own machines with plain ssh, and you start the game day on your page. If a page\n" +
-			"is open in a browser at the end, the wall shows the debrief until you close the game day.\n\n" +
+			"is open or an invited player is connected at the end, the wall shows the debrief until you close the game day.\n\n" +
 			"With --plan, the cluster, its etcd and the limits come from your plan. The team finds the plan's runbooks on its\n" +
 			"workstation, and the one for this disaster runs as the comparison. Without SCENARIO and --surprise, the game day is a\n" +
 			"surprise from the disasters in firedrill.yaml.\n\n" +

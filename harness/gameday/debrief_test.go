@@ -40,6 +40,17 @@ func TestThePagesStayWhileSomebodyReadsThem(t *testing.T) {
 	}
 }
 
+func TestThePagesStayWhileAPlayerIsConnected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const connected = 10 * time.Minute
+		var s Server
+		began := time.Now()
+		time.AfterFunc(connected, s.Attend())
+		s.Linger(t.Context(), func() {})
+		NewWithT(t).Expect(time.Since(began)).To(BeNumerically("~", connected+absenceLimit, changeEvery))
+	})
+}
+
 func TestTheReportIsServedWhenTheGameDayIsOver(t *testing.T) {
 	g, e, v := NewWithT(t), newFake(), newVisitor(t)
 	s := open(t, e, "")

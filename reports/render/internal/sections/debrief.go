@@ -63,7 +63,7 @@ func (c course) whatBroke() (sentences []string) {
 		sentences = append(sentences, "Complication: "+fullStop(c.Complication.Text))
 	}
 	if symptom := c.GameDay.Symptom; symptom != "" {
-		sentences = append(sentences, fmt.Sprintf("Alarm at %s: %s.", c.teamClock(c.GameDay.Alarm), oneLine(symptom, 200)))
+		sentences = append(sentences, fmt.Sprintf("Alarm at %s. First sign: %s.", c.teamClock(c.GameDay.Alarm), oneLine(symptom, 200)))
 	}
 	return sentences
 }
@@ -80,11 +80,12 @@ func (c course) teamClock(at int64) string {
 // longGap is the shortest gap in service, in milliseconds, that is more than an election.
 const longGap = 3000
 
-// serviceBack returns the time from the fault until service was back for good, or 0. A team may cause further outages.
-func (c course) serviceBack() int64 {
+// lastOutageEnd returns the time from the fault until service was back for good, or 0. A team may cause further outages.
+func (c course) lastOutageEnd() int64 {
 	back := c.Phases.Recovered
 	for _, g := range c.Gaps {
-		if g.MS >= longGap && !g.Open && back > 0 {
+		isLater := g.To-c.struck >= c.Phases.Recovered+longGap
+		if isLater && g.MS >= longGap && !g.Open && back > 0 {
 			back = max(back, g.To-c.struck)
 		}
 	}
@@ -108,8 +109,10 @@ func (c course) teamFigures() []Figure {
 	service := Figure{Name: "Service back", Value: "not seen", Class: "none bad"}
 	if n := len(c.Gaps); c.OutageUnmeasured == "" && !c.OutageOpen {
 		switch {
-		case c.serviceBack() > 0:
-			service = reached(service.Name, c.struck+c.serviceBack())
+		case c.lastOutageEnd() > c.Phases.Recovered:
+			service = reached("Last outage ended", c.struck+c.lastOutageEnd())
+		case c.Phases.Recovered > 0:
+			service = reached(service.Name, c.struck+c.Phases.Recovered)
 		case n > 0:
 			service = reached(service.Name, c.Gaps[n-1].To)
 		default:
@@ -163,11 +166,6 @@ func (c course) lessons() Section {
 		}
 		lessons = append(lessons, lesson)
 	}
-	// Published procedures add voters to a cluster of one, so this is advice and not a setback.
-	if g := lists.Find(c.Gaps, func(g reports.Gap) bool { return g.MS >= longGap && strings.Contains(g.Cause, "member add") }); g != nil {
-		lessons = append(lessons, fmt.Sprintf("Writes stopped for %s after member add. A new voter counts towards the quorum before it runs; "+
-			"add it with --learner, and promote it afterwards.", roughly(g.MS)))
-	}
 	if c.GameDay.Noticed == nil && c.GameDay.Alarm > 0 {
 		lessons = append(lessons, "Nobody responded to the alarm. Check that your monitoring has an alert for this symptom, and agree on who answers it.")
 	}
@@ -185,6 +183,11 @@ func (c course) lessons() Section {
 	lessons = lists.Distinct(lessons, func(text string) string { return text })
 	lessons = lessons[:min(len(lessons), maxLessons)]
 
+	// Published procedures add voters to a cluster of one, so this is not a setback. Only this lesson explains it, so it is never cut.
+	if g := lists.Find(c.Gaps, c.followsNewVoter); g != nil {
+		lessons = append(lessons, fmt.Sprintf("Writes stopped for %s after member add. A new voter counts towards the quorum before it runs; "+
+			"add it with --learner, and promote it afterwards.", roughly(g.MS)))
+	}
 	if loss := c.GameDay.AvoidableLoss; loss != "" {
 		lessons = slices.Insert(lessons, 0, "Data loss was avoidable. "+loss)
 	}
@@ -192,6 +195,17 @@ func (c course) lessons() Section {
 		lessons = []string{"The team met every goal. Check that your runbook has the steps that worked today."}
 	}
 	return Section{Title: "What to learn", List: lessons}
+}
+
+// followsNewVoter reports whether a long gap began during a successful command that adds a voting member.
+func (c course) followsNewVoter(g reports.Gap) bool {
+	const margin = 1000 // ms: a gap counts from the last acknowledged write, which may precede the command
+	return g.MS >= longGap && slices.ContainsFunc(c.Steps, func(s reports.Step) bool {
+		addsVoter := strings.Contains(s.Command, "member add") && !strings.Contains(s.Command, "--learner")
+		succeeded := s.ExitCode == 0 && s.Error == "" && !s.ExitUnknown
+		coincides := g.From >= s.At-margin && g.From <= s.At+s.Took+margin
+		return addsVoter && succeeded && coincides
+	})
 }
 
 func (c course) setbacks(out Output) Section {

@@ -115,9 +115,12 @@ func (c course) times() Section {
 	did("noticed", g.Noticed, mistaken, "nobody noticed")
 	did("first look", c.firstLook(), "", "nobody typed a new command")
 	did("first change", g.Decided, "", "nobody changed anything")
-	switch back := c.serviceBack(); {
+	switch back := c.Phases.Recovered; {
 	case back > 0:
 		add("service back", c.struck+back, "", "writes are acknowledged again")
+		if last := c.lastOutageEnd(); last > back {
+			add("last outage ended", c.struck+last, "", "writes had stopped again")
+		}
 	case len(c.Gaps) == 0 && c.OutageUnmeasured == "":
 		t.AddRow("service back", "–", "", "", "service was not lost")
 	default:

@@ -1,0 +1,48 @@
+package sections
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/reports"
+)
+
+// dayWithTwoOutages has enough setbacks to fill the list of lessons.
+func dayWithTwoOutages() course {
+	var c course
+	c.GameDay = &reports.GameDay{Setbacks: []reports.Setback{{Remedy: "One."}, {Remedy: "Two."}, {Remedy: "Three."}}}
+	c.Phases.Recovered = 39000
+	c.Gaps = []reports.Gap{{To: 39001, MS: 39001}, {From: 43000, To: 53000, MS: 10000}}
+	return c
+}
+
+func TestDebriefDistinguishesALaterOutage(t *testing.T) {
+	for i, want := range []string{"Service back: 39 s", "Last outage ended: 53 s"} {
+		c := dayWithTwoOutages()
+		c.Gaps = c.Gaps[:i+1]
+		f := c.teamFigures()[1]
+		if got := f.Name + ": " + f.Value; got != want {
+			t.Errorf("with %d gaps: got %q, want %q", len(c.Gaps), got, want)
+		}
+	}
+}
+
+func TestDebriefAdvisesLearnersOnlyAfterANewVoter(t *testing.T) {
+	const add = "etcdctl member add m2"
+	for name, test := range map[string]struct {
+		step reports.Step
+		want bool
+	}{
+		"a voter":             {reports.Step{At: 43000, Command: add}, true},
+		"a learner":           {reports.Step{At: 43000, Command: add + " --learner"}, false},
+		"a failed addition":   {reports.Step{At: 43000, Command: add, ExitCode: 1}, false},
+		"an earlier addition": {reports.Step{At: 40000, Command: add}, false},
+	} {
+		c := dayWithTwoOutages()
+		c.Steps = []reports.Step{test.step}
+		lessons := strings.Join(c.lessons().List, " ")
+		if got := strings.Contains(lessons, "--learner"); got != test.want {
+			t.Errorf("%s: got %q, want advice on learners: %t", name, lessons, test.want)
+		}
+	}
+}
