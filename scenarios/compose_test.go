@@ -79,7 +79,8 @@ func replacementCases() []drillCase {
 // departureCases have projects that a drill cannot run exactly as they are deployed, so the result must name the difference.
 func departureCases() []drillCase {
 	const flags = "--rate 40 --on h1"
-	serverOnly := realDrill{name: "server-only", scenario: "data-lost", cluster: composeProjects + "server-only", runbook: "../beside-app/restore.sh", flags: flags}
+	serverOnly := realDrill{name: "server-only", scenario: "data-lost", cluster: composeProjects + "server-only", runbook: "../beside-app/restore.sh",
+		flags: flags + " --etcd-version " + embedded.Version}
 	losesMetrics := realDrill{name: "loses-metrics", scenario: "data-lost", cluster: composeProjects + "host-network", runbook: "loses-metrics.sh", flags: flags}
 	return []drillCase{
 		serverOnly.asCase().expecting(func(report reports.Report) {

@@ -92,7 +92,10 @@ func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.M
 		return err
 	}
 	version := strings.TrimSpace(out.Stdout)
-	isChosen := k.runtime.opt.replacesEtcd(k.cluster)
+	isChosen := k.runtime.opt.choosesEtcd()
+	if err := k.runtime.opt.checkReplacedServer(k.cluster, m, version); err != nil {
+		return err
+	}
 
 	var images []podimage.Image
 	for _, name := range names {
@@ -112,6 +115,23 @@ func (k *realRack) giveStandIns(ctx context.Context, h realhost.Host, m layout.M
 		return err
 	}
 	return loadImages(ctx, h, bytes.NewReader(archive))
+}
+
+// checkReplacedServer refuses to replace the server in a member's image with another minor version, unless a flag has chosen it.
+func (o Options) checkReplacedServer(of *layout.Cluster, m layout.Member, version string) error {
+	hasOwnImage := m.Container != nil && m.Container.Image != nil
+	if !hasOwnImage || !o.replacesEtcd(of) || o.choosesEtcd() {
+		return nil
+	}
+	image := m.Container.Image
+	if harness.MinorOf(image.EtcdVersion) == harness.MinorOf(version) {
+		return nil
+	}
+
+	reason := cmp.Or(image.Unportable, "another member's image needs the drill's etcd")
+	err := fmt.Errorf("the drill must replace the server in the image %s (%s), and etcd %s cannot stand in for another or an unknown minor version", m.Image, reason, version)
+	return hint.Add(err, "pass --etcd-version %s to run the image's version; to test another version on purpose, pass --etcd-version %s",
+		cmp.Or(image.EtcdVersion, "VERSION"), version)
 }
 
 // loadImages waits for dockerd through its socket.

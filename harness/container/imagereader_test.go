@@ -80,3 +80,23 @@ func TestADigestIsLoadedAsATag(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAFlagReplacesAServerWithAnotherMinorVersion(t *testing.T) {
+	for _, c := range []struct {
+		inImage, unportable, flag string
+		refused                   bool
+	}{
+		{"3.4.23", "it has no etcdctl", "", true},
+		{"", "its etcd needs musl", "", true},
+		{"3.7.0", "it has no etcdctl", "", false},
+		{"3.4.23", "it has no etcdctl", "3.7.3", false},
+		{"3.4.23", "", "", false},
+	} {
+		var m layout.Member
+		m.Container = &layout.Container{Image: &layout.ImageConfig{EtcdVersion: c.inImage, Unportable: c.unportable}}
+		err := Options{EtcdVersion: c.flag}.checkReplacedServer(&layout.Cluster{Members: []layout.Member{m}}, m, "3.7.3")
+		if (err != nil) != c.refused {
+			t.Errorf("%+v: got %v, want an error: %t", c, err, c.refused)
+		}
+	}
+}

@@ -43,7 +43,7 @@ func (o Options) Inspect(ctx context.Context, of *layout.Cluster, look func(real
 	runEtcd := r.inspectEtcd(ctx, images.Host, of)
 	images.Etcd = func(ctx context.Context, argv ...string) (string, error) { return runEtcd(ctx, nil, argv...) }
 	images.EtcdWithConfig = func(ctx context.Context, config []byte) (string, error) { return runEtcd(ctx, config, "etcd") }
-	images.EtcdIsChosen = o.replacesEtcd(of)
+	images.EtcdIsChosen = o.choosesEtcd()
 	images.Has = func(ctx context.Context, name string) bool {
 		_, has := r.present(ctx, name)
 		return has || of.Builds(name)

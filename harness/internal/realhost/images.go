@@ -45,7 +45,7 @@ type Images struct {
 	Lacks func(ctx context.Context, name string) bool
 	// Has is the opposite of Lacks, but also reports false without an engine.
 	Has func(ctx context.Context, name string) bool
-	// EtcdIsChosen reports whether the drill's etcd replaces that of the nodes, as it does if a flag has chosen its version.
+	// EtcdIsChosen reports whether a flag has chosen the version of etcd, which then replaces that of the nodes.
 	EtcdIsChosen bool
 	// Etcd runs etcd, etcdctl or etcdutl of the chosen version, and returns both its outputs, whatever its exit status. The
 	// error is fs.ErrNotExist if that version has no such program. It may run on this machine, so ask only for help.
