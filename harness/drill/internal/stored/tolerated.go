@@ -8,13 +8,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// toleratedDelay returns the time that a busy machine lost during the outage, if the figures count nevertheless.
-func toleratedDelay(m harness.MachineRecord, gaps []reports.Silence) (sum time.Duration) {
+// toleratedDelay returns the time that a busy machine lost during the outage, if the figures count nevertheless. It counts from
+// the start of the procedure to the first acknowledged write, because the drill's preparation is subtracted from the RTO separately.
+func toleratedDelay(m harness.MachineRecord, began time.Duration, timings reports.Timings) (sum time.Duration) {
 	if !m.FiguresFit {
 		return 0
 	}
-	for _, gap := range gaps {
-		d := delay.Between(m, gap.From, gap.To)
+	for _, gap := range timings.Gaps {
+		from := max(gap.From, began)
+		to := gap.To
+		if timings.FirstAck > 0 {
+			to = min(to, began+timings.FirstAck)
+		}
+		if from >= to {
+			continue
+		}
+
+		d := delay.Between(m, from, to)
 		sum += d.Lost + d.Slowed
 	}
 	return sum
