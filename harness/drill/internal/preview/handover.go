@@ -1,7 +1,10 @@
 package preview
 
 import (
+	"slices"
+
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -11,6 +14,9 @@ func (r *review) checkBackupHandover() {
 	rb := r.runbook
 	option := rb.Options.OptionWith(runbook.Backup)
 	savesOnHosts := r.cluster.Job != nil && !harness.InS3(r.cluster.BackupLocations()[0])
+	if option == "" && savesOnHosts {
+		r.checkBackupDir()
+	}
 	if option == "" || !savesOnHosts || len(rb.StartHosts) < 2 || !rb.IsLocal() {
 		return
 	}
@@ -18,4 +24,20 @@ func (r *review) checkBackupHandover() {
 		Kind: "backup", Problem: "all members must restore the same file, but only one host of --on has",
 		Hint: "unless your backup job copies it to every host, add that step: for example, a script for the workstation that runs scp, and then your runbook by ssh",
 	}, runbook.Backup, "--"+option)
+}
+
+// checkBackupDir warns of a runbook that expects the backup job's directory on a machine that does not run the job.
+func (r *review) checkBackupDir() {
+	rb := r.runbook
+	option := rb.Options.OptionWith(runbook.BackupDir)
+	lacksJob := func(host string) bool {
+		return !slices.ContainsFunc(r.cluster.Hosts(), func(m layout.Member) bool { return m.Host == host && m.Job != nil })
+	}
+	if option == "" || !rb.IsLocal() || !slices.ContainsFunc(rb.StartHosts, lacksJob) {
+		return
+	}
+	r.warn(reports.PlanWarning{
+		Kind: "backup", Problem: "the runbook starts on a machine without the backup job, and the drill does not copy",
+		Hint: "unless your backup job copies the directory there, add that step to the runbook, or choose a host of the job with --on",
+	}, runbook.BackupDir, "--"+option)
 }

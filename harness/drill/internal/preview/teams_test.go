@@ -235,4 +235,8 @@ func TestDryRunWarnsIfNothingCopiesTheBackupToEachHost(t *testing.T) {
 	} {
 		expectParts(t, dryRun(t, "./nodes", c.file, runbook.Options{On: c.on, Args: []string{"{backup}"}}), c.want)
 	}
+
+	for on, want := range map[string]string{"m1": "!without the backup job", "m2": "without the backup job"} {
+		expectParts(t, dryRun(t, "./nodes", "book/local.sh", runbook.Options{On: on, Args: []string{"{backup-dir}"}}), want)
+	}
 }

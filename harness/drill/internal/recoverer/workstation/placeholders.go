@@ -61,17 +61,33 @@ func backupFor(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) harne
 // newestFile returns a file of the job's last run that the disaster has left. It prefers the job's first location, and then
 // the first of these hosts. If every file is lost, it returns a lost one.
 func newestFile(job harness.BackupJobRecord, taken []harness.Backup, hosts []string) harness.BackupFile {
-	runs := map[string]int{} // by the name of a file
+	runs := map[string]int{}      // by the name of a file
+	isReused := map[string]bool{} // several runs have written this name
+	lastRunOn := map[string]int{} // by host
 	for _, one := range taken {
-		runs[strings.TrimSuffix(one.Name, fmt.Sprint("@", one.Revision))] = one.Run
+		name := strings.TrimSuffix(one.Name, fmt.Sprint("@", one.Revision))
+		isReused[name] = isReused[name] || (runs[name] != 0 && runs[name] != one.Run)
+		runs[name] = one.Run
+		lastRunOn[one.Host] = one.Run
 	}
 
 	ranks := map[harness.BackupFile][]int{}
+	newestIn := map[int]string{} // the path of each location's newest file
 	run := 0
-	for _, f := range job.Files {
+	for age, f := range job.Files {
 		run = cmp.Or(runs[path.Base(f.Path)], run) // a file without a record has the revision of its neighbour
 		location := slices.IndexFunc(job.Locations, func(dir string) bool { return strings.HasPrefix(f.Path, strings.TrimSuffix(dir, "/")+"/") })
 		ranks[f] = []int{-run, location, slices.Index(hosts, f.Host)}
+
+		// If the name does not tell the run, as in RUN/etcd.db, a file that may be from an earlier run is ranked by its age alone.
+		newestIn[location] = cmp.Or(newestIn[location], f.Path)
+		isNewestOfHost := !slices.ContainsFunc(job.Files[:age], func(newer harness.BackupFile) bool {
+			return newer.Host == f.Host && ranks[newer][1] == location
+		})
+		isOfLastRun := f.Path == newestIn[location] || (isNewestOfHost && lastRunOn[f.Host] == run)
+		if isReused[path.Base(f.Path)] && !isOfLastRun {
+			ranks[f][0] = age
+		}
 	}
 
 	left := slices.DeleteFunc(slices.Clone(job.Files), func(f harness.BackupFile) bool { return f.Lost })
@@ -93,6 +109,8 @@ func (r *runner) fillPlaceholders(ctx context.Context) error {
 	}
 	if r.runbook.Options.OptionWith(runbook.Backup) != "" {
 		r.backup = backupFor(w.site, w.layout, r.runbook)
+	} else if r.runbook.Options.OptionWith(runbook.BackupDir) != "" {
+		r.noteMissingBackupDir(ctx, backupFor(w.site, w.layout, r.runbook))
 	}
 	r.runbook.Values = values
 	r.runbook = r.runbook.Filled()
@@ -144,6 +162,25 @@ func (r *runner) handOverBackup(ctx context.Context) {
 	})
 	if len(lacking) > 0 && r.runbook.IsLocal() {
 		recorder.AddNote("", "", fmt.Sprintf("The drill did not copy %s to %s, because that is a step of the recovery.", runbook.Backup, words.And(lacking)))
+	}
+}
+
+// noteMissingBackupDir names the machines that start the runbook without the directory of the job's file.
+func (r *runner) noteMissingBackupDir(ctx context.Context, file harness.BackupFile) {
+	if file.Host == "" || file.Lost {
+		return
+	}
+
+	dir := path.Dir(file.Path)
+	var lacking []string
+	for _, host := range r.runbook.StartHosts {
+		if !r.mayHaveFile(ctx, host, dir) {
+			lacking = append(lacking, cmp.Or(host, "the workstation"))
+		}
+	}
+	if len(lacking) > 0 {
+		r.procedure.Recorder.AddNote("", "", fmt.Sprintf("The drill did not copy %s from %s to %s. If the runbook reads %s there, it must copy it first.",
+			runbook.BackupDir, file.Host, words.And(lacking), dir))
 	}
 }
 

@@ -50,3 +50,18 @@ func TestABackupIsSplitIntoItsDirectoryAndName(t *testing.T) {
 		}
 	}
 }
+
+func TestBackupIsFromTheLastRunIfAllRunsUseOneName(t *testing.T) {
+	job := harness.BackupJobRecord{Locations: []string{"/b"}, Files: []harness.BackupFile{
+		{Host: "m3", Path: "/b/21/etcd.db"}, {Host: "m2", Path: "/b/20/etcd.db"}, {Host: "m1", Path: "/b/10/etcd.db"},
+	}}
+	taken := []harness.Backup{
+		{Name: "etcd.db", Host: "m1", Run: 1, Revision: 10},
+		{Name: "etcd.db@20", Host: "m2", Run: 2, Revision: 20},
+		{Name: "etcd.db@21", Host: "m3", Run: 2, Revision: 21},
+	}
+	const want = "/b/20/etcd.db"
+	if got := newestFile(job, taken, []string{"m1", "m2", "m3"}).Path; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
