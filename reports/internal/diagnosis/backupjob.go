@@ -89,7 +89,14 @@ func (d *drill) hostsWhereJobSkipped() (hosts []string) {
 	if d.BackupJob == nil || !strings.Contains(d.jobFailure().Problem, "no new file") {
 		return nil
 	}
-	for _, run := range d.BackupJob.Runs {
+	job := d.BackupJob
+	mayHaveSaved := job.Delivered > 0 || len(job.Locations) > 1 // the failure describes only one location
+	commandFailed := job.Trace != nil && job.Trace.Line.Failed
+	if mayHaveSaved || commandFailed {
+		return nil
+	}
+
+	for _, run := range job.Runs {
 		if run.ExitCode != 0 {
 			return nil
 		}

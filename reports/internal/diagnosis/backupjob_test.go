@@ -19,3 +19,18 @@ func TestAJobThatSkipsEveryHostNamesThemAll(t *testing.T) {
 		}
 	}
 }
+
+func TestAJobThatTriedToSaveIsNotSaidToSkip(t *testing.T) {
+	for name, job := range map[string]*harness.BackupJobRecord{
+		"works once":       {Delivered: 1},
+		"uploads nothing":  {Locations: []string{"/b", "s3://b"}},
+		"a command failed": {Trace: &harness.JobTrace{Line: harness.TracedCommand{Failed: true}}},
+	} {
+		job.Failure = &harness.JobFailure{Problem: "left no new file in s3://b"}
+		job.Runs = []harness.JobRun{{Host: "m1"}, {Host: "m2"}}
+		const want = "Correct the line"
+		if got := jobLeavesNoBackup(&drill{Evidence: &harness.Evidence{BackupJob: job}}).remedy; !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}

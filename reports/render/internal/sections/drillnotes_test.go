@@ -22,3 +22,12 @@ func TestShortResultsAndRecordsSayHowTheDrillDiffered(t *testing.T) {
 		t.Errorf("got the record's notes %q, want %q", got, departure)
 	}
 }
+
+func TestALongNoteOnTheDrillDoesNotHideTheNext(t *testing.T) {
+	const want = "The drill does not start the service shop"
+	var r reports.Report
+	r.Runbook.Notes = []harness.RunbookNote{{Text: strings.Repeat("long ", maxScreenLacks)}, {Text: want}}
+	if got := Reservations(Result{}, r); !strings.Contains(got, want) {
+		t.Errorf("got the reservations %q, want %q", got, want)
+	}
+}

@@ -57,8 +57,11 @@ func Reservations(result Result, r reports.Report) string {
 		add(len(r.FailedChanges) > 0, words.Count(len(r.FailedChanges), "failed change"))
 	}
 	ofDrill := drillNotes(r.Runbook)
+	for i, note := range ofDrill {
+		ofDrill[i] = words.Clip(note, maxScreenLacks)
+	}
 	ofRunbook := len(r.Runbook.Notes) - len(ofDrill)
-	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" on the drill: "+words.Clip(strings.Join(ofDrill, ". "), maxScreenLacks))
+	add(len(ofDrill) > 0, words.Count(len(ofDrill), "note")+" on the drill: "+strings.Join(ofDrill, ". "))
 	add(ofRunbook > 0, words.Count(ofRunbook, "note")+" on the runbook")
 	add(!Section{Sections: pageOf(r.Runbook)}.Empty(), "parts of the page did not run as written")
 	add(r.ForeignKeys != nil, "the keys of other programs were not checked")
