@@ -55,7 +55,9 @@ func TestNoStructEmbedsAnother(t *testing.T) {
 
 func TestOnlyRecordStoresEvidence(t *testing.T) {
 	// older.go completes evidence that was read from a file. It replaces lists, and changes none.
-	forbid(t, "record internal/stored/older.go", "return the value, and store it by a method of record.Recorder", evidenceWrites)
+	// interim.go and goals.go do the same with a copy that is judged for `gameday --check`, and never stored.
+	const exempt = "record internal/stored/older.go interim.go internal/recoverer/team/goals.go"
+	forbid(t, exempt, "return the value, and store it by a method of record.Recorder", evidenceWrites)
 
 	recorder := reflect.TypeFor[*record.Recorder]()
 	for m := range recorder.Methods() {

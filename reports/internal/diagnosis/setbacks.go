@@ -94,12 +94,13 @@ func merged(found []Setback) (distinct []Setback) {
 			continue
 		}
 
-		if s.Kind == first.Kind {
+		switch s.Kind {
+		case first.Kind:
 			first.Count += s.Count
 			first.To = max(first.To, s.To)
 			first.Open = first.Open || s.Open
 			first.Hosts = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Hosts, s.Hosts))))
-		} else if s.Kind == KindOutage || s.Kind == KindExits { // it has the more telling cost
+		case KindOutage, KindExits: // it has the more telling cost
 			*first = s
 		}
 	}

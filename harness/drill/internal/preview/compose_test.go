@@ -12,6 +12,9 @@ import (
 )
 
 func TestRealHostsComposeNamesAMisspeltKey(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it builds an image")
+	}
 	images := container.Options{BaseImage: debian.BaseImage(t)}
 	enter(t, "-- book/run.sh --\ntrue\n")
 	must(t, layout.Write("stack", "docker"))

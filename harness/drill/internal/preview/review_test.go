@@ -13,6 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -22,6 +23,9 @@ import (
 
 func TestMain(m *testing.M) {
 	embedded.Main(os.Args)
+	if status, ran := agent.Main(os.Args); ran { // the container runtime starts this program to probe the engine
+		os.Exit(status)
+	}
 	m.Run()
 }
 
