@@ -84,7 +84,8 @@ func newestFile(job harness.BackupJobRecord, taken []harness.Backup, hosts []str
 		isNewestOfHost := !slices.ContainsFunc(job.Files[:age], func(newer harness.BackupFile) bool {
 			return newer.Host == f.Host && ranks[newer][1] == location
 		})
-		isOfLastRun := f.Path == newestIn[location] || (isNewestOfHost && lastRunOn[f.Host] == run)
+		isCopy := f.Path == newestIn[location] && lastRunOn[f.Host] == 0 // the job saved nothing on this host
+		isOfLastRun := isCopy || (isNewestOfHost && lastRunOn[f.Host] == run)
 		if isReused[path.Base(f.Path)] && !isOfLastRun {
 			ranks[f][0] = age
 		}

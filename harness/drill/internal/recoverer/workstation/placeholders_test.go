@@ -65,3 +65,16 @@ func TestBackupIsFromTheLastRunIfAllRunsUseOneName(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestBackupIsFromTheNewLeaderIfEachRunOverwritesOnePath(t *testing.T) {
+	job := harness.BackupJobRecord{Locations: []string{"/b"}, Files: []harness.BackupFile{
+		{Host: "m2", Path: "/b/etcd.db"}, {Host: "m1", Path: "/b/etcd.db"},
+	}}
+	taken := []harness.Backup{
+		{Name: "etcd.db", Host: "m1", Run: 1, Revision: 10},
+		{Name: "etcd.db@20", Host: "m2", Run: 2, Revision: 20},
+	}
+	if got := newestFile(job, taken, []string{"m1", "m2"}).Host; got != "m2" {
+		t.Errorf("got the file of %s, want that of m2", got)
+	}
+}
