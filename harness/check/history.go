@@ -28,7 +28,7 @@ type histories struct {
 
 	acked             int64         // number of acknowledged changes by writers and probes in the old history
 	greatest          int64         // the greatest revision of those changes
-	firstNew          int64         // the smallest acknowledged revision of the new history, or MaxInt64 if there is none
+	firstNew          int64         // the smallest acknowledged revision of the new history; MaxInt64 if it acknowledged no write
 	zombies           int64         // number of acknowledged changes in zombieEra
 	ackedBeforeStrike int64         // the part of acked that was acknowledged before the strike
 	lastOld           time.Duration // time of the last acknowledgement that certainly belongs to the old history

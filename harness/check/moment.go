@@ -12,7 +12,7 @@ import (
 // terms are the raft terms of the two histories, from acknowledgements that certainly belong to one of them.
 type terms struct {
 	upTo uint64 // the greatest term of the old history
-	from uint64 // the smallest term of the new history, or MaxUint64 if there is none
+	from uint64 // the smallest term of the new history; MaxUint64 if no such term was seen
 }
 
 func (t *terms) add(o *harness.Operation, e era) {

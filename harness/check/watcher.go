@@ -189,8 +189,8 @@ func (s *staleness) judgeChange(o *harness.Operation, seen bool) {
 	}
 }
 
-// judgeEvent judges an event by the write that caused it, which is nil if there is none. judgeChange handles the events of
-// acknowledged writes.
+// judgeEvent judges an event by the write that caused it. The write is nil if no write matches the event.
+// judgeChange handles the events of acknowledged writes.
 func (s *staleness) judgeEvent(k *harness.KeyHistory, e *harness.WatchEvent, o *harness.Operation) {
 	what := "the value"
 	if e.Delete {

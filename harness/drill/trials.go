@@ -174,7 +174,7 @@ func rank(spec harness.TrialSpec) int {
 const unchangedTimeout = 15 * time.Second
 
 // awaitUnchanged waits until the members are as they were at collection, because a trial on another cluster shows nothing.
-// It returns the difference, "" if there is none. If a trial has broken the cluster, it does not retry.
+// It returns the difference, or "" if the views match. If a trial has broken the cluster, it does not retry.
 func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	ctx, cancel := context.WithTimeout(ctx, d.site.Limit(unchangedTimeout))
 	defer cancel()
@@ -193,7 +193,7 @@ func (d *drill) awaitUnchanged(ctx context.Context) (differs string) {
 	return differs
 }
 
-// firstDifference returns the first difference in the views of the hosts that answered before, "" if there is none.
+// firstDifference returns the first difference in the views of the hosts that answered before, or "" if they match.
 func firstDifference(before, now []harness.MemberView) string {
 	for _, was := range before {
 		if was.Error != "" {

@@ -27,8 +27,8 @@ func locateObject(ctx context.Context, location string, q Query) (*Source, error
 	return s, nil
 }
 
-// chooseInBucket chooses the newest snapshot under a key, which it treats as a folder. If there is none, it takes the object
-// with exactly that key. A key that ends in a star is a prefix. This order avoids listing more than the user asked for,
+// chooseInBucket chooses the newest snapshot under a key, which it treats as a folder. If that folder has no snapshot,
+// it takes the object with exactly that key. A key that ends in a star is a prefix. This order avoids listing more than the user asked for,
 // because the credentials may allow no more.
 func chooseInBucket(ctx context.Context, b *store.Bucket, key string, q Query) (*Source, error) {
 	prefix, isPattern := strings.CutSuffix(key, "*")

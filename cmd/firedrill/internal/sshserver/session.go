@@ -18,7 +18,7 @@ import (
 // Session is one login of a player.
 type Session struct {
 	Player  string
-	Term    string          // the type of the terminal; "": there is none
+	Term    string          // the terminal type; empty for a session without a terminal
 	Streams harness.Streams // Out and Err may be used concurrently
 	Resized chan struct{}   // receives after Size has changed
 

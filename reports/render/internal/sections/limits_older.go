@@ -25,7 +25,7 @@ func parseRTO(r reports.Report) time.Duration {
 	if f == nil {
 		return 0
 	}
-	limit, _ := time.ParseDuration(f.Claim[strings.LastIndex(f.Claim, " ")+1:]) // 0 if it is none
+	limit, _ := time.ParseDuration(f.Claim[strings.LastIndex(f.Claim, " ")+1:]) // 0 if the claim does not end with a duration
 	return limit
 }
 
