@@ -38,7 +38,7 @@ func linesOf(team, book Report) []Line {
 const (
 	noFetch      = "no backup was brought onto a host"
 	noRestore    = "no data directory was restored"
-	noAck        = "no write was acknowledged"
+	noAck        = "no end of an outage was seen"
 	noGap        = "no gap longer than 250 ms"
 	noRedundancy = "full redundancy was not seen"
 	noCut        = "no consistent cut was found"
