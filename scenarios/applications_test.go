@@ -45,7 +45,7 @@ func applicationCases() []drillCase {
 			expectFinding(report, "applications-survive-reboot", harness.Violated, "mail does not work")
 		}),
 		applicationCase(realDrill{
-			name: "host lost twice", scenario: "member-lost", cluster: "testdata/local-backups", flags: "--twice --runbook " + realRunbook("replace-lost.sh"),
+			name: "host lost twice", scenario: "member-lost", cluster: "testdata/local-backups", flags: "--twice --runbook " + realRunbook(replaceLost),
 			added: settings + "applications: {shop: {prefix: /shop/, host: m3, check: etcdctl put /shop/seen yes && etcdctl put /legacy/seen yes}}\n",
 		}, expectCheckOnNewHost),
 	}

@@ -30,8 +30,8 @@ var dockerDrills = []realDrill{
 		place: "hosts-no-restart.sh:13", catches: "manifests-sound", detail: "restart policy"},
 
 	{name: "data lost", scenario: "data-lost", cluster: "docker", runbook: "docker-restore.sh"},
-	{name: "first member lost", scenario: "member-lost", cluster: "docker", runbook: "docker-replace.sh", flags: "--victim m1 --arg m1"},
-	{name: "member corrupt", scenario: "member-corrupt", cluster: "docker", runbook: "docker-replace.sh", flags: "--arg m3"},
+	{name: "first member lost", scenario: "member-lost", cluster: "docker", runbook: dockerRunbooks + "docker-replace.sh", flags: "--victim m1 --arg m1"},
+	{name: "member corrupt", scenario: "member-corrupt", cluster: "docker", runbook: dockerRunbooks + "docker-replace.sh", flags: "--arg m3"},
 	{name: "certificates expired", scenario: "certificates-expired", cluster: "docker", runbook: "docker-renew-certificates.sh", flags: "--on each"},
 	{name: "addresses changed", scenario: "addresses-changed", cluster: "docker", runbook: "docker-new-addresses.sh"},
 	{name: "prefix deleted", scenario: "prefix-deleted", cluster: "docker", runbook: "docker-before-deletion.sh"},
@@ -63,7 +63,7 @@ func givesUpCase() drillCase {
 }
 
 func playWithDocker(ctx SpecContext, _ place) reports.Report {
-	runbook, err := os.ReadFile(realRunbook("docker-replace.sh"))
+	runbook, err := os.ReadFile(realRunbook(dockerRunbooks + "docker-replace.sh"))
 	Expect(err).NotTo(HaveOccurred())
 	day := openDoors(ctx, onContainers, "member-lost", time.Second, "--cluster", "docker", "--base-image", debian.BaseImage(GinkgoT()))
 	ann, did := day.shell(ctx, "ann", "cat >replace.sh <<'END'\n"+string(runbook)+`END

@@ -28,6 +28,9 @@ func realRunbook(name string) string { return filepath.Join(fixtures, "runbooks"
 
 const backup = "/var/backups/etcd/latest.db"
 
+// replaceLost is a runbook that finds the lost member by itself. The path is relative to the samples.
+const replaceLost = "../../../scenarios/testdata/victims/replace-lost.sh"
+
 // realDrill is a drill on real hosts, and its expected result.
 type realDrill struct {
 	name     string
@@ -59,7 +62,7 @@ var realDrills = []realDrill{
 	{name: "interrupted", scenario: "quorum-lost", cluster: "systemd", runbook: "ssh-restore.sh", flags: "--arg " + backup + " --input yes --interrupt 7:power"},
 	{name: "survivor's snapshot", scenario: "quorum-lost", cluster: "systemd", runbook: "fresh-snapshot.sh"},
 	{name: "survivor's data", scenario: "quorum-lost", cluster: "systemd", runbook: "force-new-cluster.sh"},
-	{name: "one of five lost", scenario: "member-lost", cluster: "systemd", runbook: "replace-lost.sh", flags: "--members 5"},
+	{name: "one of five lost", scenario: "member-lost", cluster: "systemd", runbook: replaceLost, flags: "--members 5"},
 	{name: "Python", scenario: "quorum-lost", cluster: "systemd", runbook: "python-restore.py", flags: "--arg " + backup + " --input yes"},
 	{name: "page with marks", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-with-marks.md"},
 	{name: "clients fenced", scenario: "quorum-lost", cluster: "systemd", runbook: "fence-clients.sh"},

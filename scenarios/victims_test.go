@@ -22,7 +22,7 @@ func victimCases() (cases []drillCase) {
 		struck []string
 		line   int // of the cause
 	}{
-		{realDrill{name: "first host lost", scenario: "member-lost", runbook: "replace-lost.sh"}, []string{"m1"}, 0},
+		{realDrill{name: "first host lost", scenario: "member-lost", runbook: replaceLost}, []string{"m1"}, 0},
 		{realDrill{name: "second host survives", scenario: "quorum-lost", runbook: "force-new-cluster.sh", flags: "--arg {survivor} --expect-loss survivor={survivor}"}, []string{"m1", "m3"}, 0},
 		{realDrill{name: "asks the first host", scenario: "member-lost", runbook: lucky + "asks-first-host.sh", catches: "procedure-completed"}, []string{"m1"}, 11},
 		{realDrill{name: "wipes the survivor", scenario: "quorum-lost", runbook: lucky + "first-host-survives.sh", catches: "procedure-completed"}, []string{"m1", "m3"}, 10},

@@ -133,7 +133,6 @@ func TestSoundSamplesGetNoWarning(t *testing.T) {
 		"new-addresses.sh":              {},
 		"python-restore.py":             {},
 		"renew-certificates.sh":         {},
-		"replace-lost.sh":               {},
 		"replace-member.md":             {Set: map[string]string{"BAD-SERVER": "m3"}},
 		"restore-before-deletion.sh":    {},
 		"restore-with-marks.md":         {},
